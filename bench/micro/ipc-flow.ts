@@ -7,7 +7,7 @@ import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
 import { IpcFlow } from '../../packages/driver/src/conductor/ipc-flow.ts';
 import { ipcLogParameters } from '../../packages/driver/src/conductor/log-parameters.ts';
 import { MappedLog } from '../../packages/driver/src/resources/mapped-log.ts';
-import { PLAIN_PARAMS } from '../../packages/driver/src/testing/ipc-log.ts';
+import { DEFAULT_PUBLICATION_PARAMS } from '../../packages/driver/src/testing/ipc-log.ts';
 import { measure } from './micro.ts';
 
 const TERM_LENGTH = 64 * 1024;
@@ -22,7 +22,14 @@ function newFlow(subscriberCount: number) {
     TERM_LENGTH,
   );
   const start = { initialTermId: 0, termId: 0, termOffset: 0 };
-  const stream = { registrationId: 1, sessionId: 2, streamId: 3, isExclusive: false, params: PLAIN_PARAMS, start };
+  const stream = {
+    registrationId: 1,
+    sessionId: 2,
+    streamId: 3,
+    isExclusive: false,
+    params: DEFAULT_PUBLICATION_PARAMS,
+    start,
+  };
   initialiseLog(log.metadata, ipcLogParameters(stream, 4096));
   const values = AtomicBuffer.allocate(128 * (2 + subscriberCount));
   const flow = new IpcFlow({

@@ -3,7 +3,7 @@
 import {
   checkedPartsLength,
   exclusivePosition,
-  openExclusive,
+  initExclusiveWriter,
   PublicationLog,
   seekTail,
   TermCleaner,
@@ -25,7 +25,7 @@ const CALLS = 3_000_000;
 
 function newLog(): PublicationLog {
   const log = new PublicationLog(newTestLog({ termLength: TERM_LENGTH, initialTermId: 7 }));
-  openExclusive(log);
+  initExclusiveWriter(log);
   return log;
 }
 

@@ -16,7 +16,7 @@ import { StaticWindowCongestionControl } from '../../packages/driver/src/strateg
 import { StaticDelayGenerator } from '../../packages/driver/src/strategies/feedback-delay.ts';
 import { LossDetector } from '../../packages/driver/src/strategies/loss-detector.ts';
 import { WindowLossDetector } from '../../packages/driver/src/strategies/window-loss-detector.ts';
-import { PLAIN_PARAMS } from '../../packages/driver/src/testing/ipc-log.ts';
+import { DEFAULT_PUBLICATION_PARAMS } from '../../packages/driver/src/testing/ipc-log.ts';
 import { measure } from './micro.ts';
 
 const TERM_LENGTH = 64 * 1024;
@@ -36,7 +36,14 @@ function newPublicationFlow() {
     TERM_LENGTH,
   );
   const start = { initialTermId: 0, termId: 0, termOffset: 0 };
-  const stream = { registrationId: 1, sessionId: 2, streamId: 3, isExclusive: false, params: PLAIN_PARAMS, start };
+  const stream = {
+    registrationId: 1,
+    sessionId: 2,
+    streamId: 3,
+    isExclusive: false,
+    params: DEFAULT_PUBLICATION_PARAMS,
+    start,
+  };
   initialiseLog(log.metadata, ipcLogParameters(stream, 4096));
   const flow = new PublicationFlow({
     log,

@@ -3,7 +3,7 @@
  * An attacker without a key on a simulated network. For some of the datagrams that it sees, it sends one of its own.
  */
 import type { SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
-import { type SeenDatagram, Wiretap } from '@aeron/driver/testing/security-harness';
+import { type CapturedDatagram, Wiretap } from '@aeron/driver/testing/security-harness';
 import { expectThat } from './model/expect.ts';
 
 const ATTACK_RATE = 0.05;
@@ -11,7 +11,7 @@ const KEPT = 2000;
 /** Byte 4 of each datagram of transport security. */
 const MARK = 0xae;
 
-type Attack = (datagram: SeenDatagram, earlier: SeenDatagram, random: SeededRandom) => SeenDatagram;
+type Attack = (datagram: CapturedDatagram, earlier: CapturedDatagram, random: SeededRandom) => CapturedDatagram;
 
 const ATTACKS: readonly Attack[] = [
   (_, earlier) => earlier,
@@ -45,7 +45,7 @@ export class Attacker {
     tap.onDatagram = (datagram) => {
       this.#plainCount += Number(datagram.content[4] !== MARK);
       if (tap.seen.length > KEPT) {
-        tap.seen[random.nextInt(KEPT)] = tap.seen.pop() as SeenDatagram;
+        tap.seen[random.nextInt(KEPT)] = tap.seen.pop() as CapturedDatagram;
       }
       if (random.chance(ATTACK_RATE)) {
         this.attackCount++;

@@ -5,7 +5,7 @@
  * prints.
  */
 import { fieldOf, type LogEvent, type LogValue } from '@aeron/agent';
-import { classicParts, EventCatalogue, type EventDefinition, type FieldKind } from '@aeron/codecs/internal';
+import { EventCatalogue, type EventDefinition, type FieldKind, legacyRecordParts } from '@aeron/codecs/internal';
 
 const HEADER_LENGTH = 16;
 const TRANSITION = ' -> ';
@@ -51,7 +51,7 @@ export function readClassicRecord(typeId: number, record: Buffer): LogEvent {
     }
   };
   const values = new Map<string, LogValue>();
-  for (const part of classicParts(row)) {
+  for (const part of legacyRecordParts(row)) {
     if (part.form === 'transition') {
       const [from, to] = sized().toString('latin1').split(TRANSITION);
       values
@@ -81,7 +81,7 @@ export function readClassicRecord(typeId: number, record: Buffer): LogEvent {
 /** @param event must not be truncated. */
 export function writeClassicRecord(event: LogEvent): Buffer {
   const rawOf = (field: string): unknown => fieldOf(event, field)?.value;
-  const parts = classicParts(definitionOf(event.typeId).row).flatMap((part) => {
+  const parts = legacyRecordParts(definitionOf(event.typeId).row).flatMap((part) => {
     if (part.form === 'transition') {
       return bytesOf('text', `${rawOf(part.from)}${TRANSITION}${rawOf(part.to)}`);
     }

@@ -4,7 +4,7 @@
 import { errorLogMessage, formatLogMessage } from '@aeron/base/internal';
 import { ChannelUri, channelsWithAeronUnits, parseIpAddress } from '@aeron/codecs/internal';
 import {
-  LARGE_DATAGRAMS,
+  LARGE_DATAGRAMS_MESSAGE,
   parseLargeDatagramsWarning,
 } from '../../packages/driver/src/channels/large-datagrams-warning.ts';
 
@@ -23,7 +23,7 @@ export const TEXT_READERS: Readonly<Record<string, TextReader>> = {
     start: 'rejected: ',
     read: (text) => formatLogMessage(errorLogMessage(new Error(text), 'test', 0)),
   },
-  'error text: diagnosis': { start: LARGE_DATAGRAMS, read: parseLargeDatagramsWarning },
+  'error text: diagnosis': { start: LARGE_DATAGRAMS_MESSAGE, read: parseLargeDatagramsWarning },
 };
 
 export const HONEST_UNIT = 'a';
@@ -41,7 +41,7 @@ export const HOSTILE_UNITS = [
   ',t:',
   ',t:1m',
   ' mtu=1',
-  LARGE_DATAGRAMS,
+  LARGE_DATAGRAMS_MESSAGE,
 ];
 
 /** The end keeps a pattern from matching, so that it tries all its ways. */

@@ -17,7 +17,7 @@ import { buildSync } from 'esbuild';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { WebSocket } from 'ws';
 import { GatewayLink, TICK_MS } from '../../packages/thin-client/src/thin/gateway-link.ts';
-import { socketUrlOf, webSocketsTo } from '../../packages/thin-client/src/thin/web-sockets.ts';
+import { createWebSocketOpener, socketUrlOf } from '../../packages/thin-client/src/thin/web-sockets.ts';
 import { Tokens } from '../../packages/typed/src/gateway/access/tokens.ts';
 import { resolveGatewayConfig } from '../../packages/typed/src/gateway/config/gateway-config.ts';
 import type { GatewayOptions } from '../../packages/typed/src/gateway/config/options.ts';
@@ -193,7 +193,7 @@ it.each([/^upgrade/, /^(upgrade|sec-)/])('a proxy that drops the headers %s is n
     const headers = Object.fromEntries(Object.entries(incoming.headers).filter(([name]) => !dropped.test(name)));
     request(url, { headers }, (reply) => reply.pipe(response.writeHead(reply.statusCode ?? 0))).end();
   });
-  const open = await webSocketsTo([socketUrlOf(`http://${await hostOf(proxy)}`)]);
+  const open = await createWebSocketOpener([socketUrlOf(`http://${await hostOf(proxy)}`)]);
   const { message } = await new Promise<Error>((onClose) => open({ onOpen: ignore, onFrame: ignore, onClose }));
   expect(message).toContain('a proxy in front of the gateway does not forward WebSocket upgrades');
 });
@@ -287,7 +287,7 @@ it.each([
   ['whole on a slow network @weekly', false, 150],
 ])('a long frame arrives %s', async (_, needsParts, pauseMs) => {
   const { port, sessions } = await start();
-  const open = await webSocketsTo([socketUrlOf(await tunnelTo(port, pauseMs))]);
+  const open = await createWebSocketOpener([socketUrlOf(await tunnelTo(port, pauseMs))]);
   const openStandard: typeof open = (listener) => ({ ...open({ ...listener, onProgress: ignore }), needsParts });
   const events: unknown[] = [];
   const note = (event: unknown) => events.push(event);

@@ -114,7 +114,7 @@ describe.each(MESSAGES.map((row) => [`${row.schema.name} ${row.name}`, row] as c
           try {
             message.toObject();
           } catch (error) {
-            expect([row.schema.isForUsers, error]).toMatchObject([true, { code: 'INVALID_MESSAGE' }]);
+            expect([row.schema.isUserSchema, error]).toMatchObject([true, { code: 'INVALID_MESSAGE' }]);
           }
           expect(message.encodedLength).toBeLessThanOrEqual(length);
         }

@@ -147,7 +147,7 @@ export interface AboutSchema {
 export function schema(name: string, about: AboutSchema): Schema {
   const { id, version, doc, source, headerLength = STANDARD_HEADER.length } = about;
   const header = { ...STANDARD_HEADER, length: headerLength };
-  return { name, id, version, doc, source: `@source ${source}`, isLittleEndian: true, isForUsers: false, header };
+  return { name, id, version, doc, source: `@source ${source}`, isLittleEndian: true, isUserSchema: false, header };
 }
 
 /** Describes an enumeration that is encoded as an i32. */

@@ -22,7 +22,7 @@ const TOPICS = {
     { within: 'end', from: 'row !== NONE', to: 'true', reason: NO_ROW },
     { within: 'isOpen', from: 'row !== NONE', to: 'true', reason: NO_ROW },
     { within: 'releaseUnread', from: 'row !== NONE', to: 'true', reason: NO_ROW },
-    { within: '#isHeld', from: 'row !== NONE', to: 'true', reason: NO_ROW },
+    { within: '#isInFlightUnder', from: 'row !== NONE', to: 'true', reason: NO_ROW },
     { within: '#lastDeliveredBy', from: 'row !== NONE', to: 'true', reason: NO_ROW },
     { within: 'done', from: 'row === NONE', to: 'false', reason: NO_ROW },
     { within: '#onFailed', from: 'row === NONE', to: 'false', reason: NO_ROW },
@@ -92,7 +92,7 @@ const TOPICS = {
     },
     {
       within: 'filterOf',
-      from: 'only === null && !this.#areEventsGuarded()',
+      from: 'only === null && !this.#hasEventPermissions()',
       to: 'false',
       reason: 'It is only slower. Under this condition, the filter passes all events.',
     },
@@ -163,7 +163,7 @@ const CONSENSUS = {
   ],
   'configuration.ts': [
     {
-      within: 'replaces',
+      within: 'supersedes',
       from: '(other.termId - current.termId || other.changeTermId - current.changeTermId) > 0',
       to: '(other.termId - current.termId || other.changeTermId - current.changeTermId) >= 0',
       reason: 'The changes differ, so the difference is never 0.',
@@ -203,7 +203,7 @@ const CONSENSUS = {
   ],
   'java-peers.ts': [
     {
-      within: 'identifyPeer',
+      within: 'detectJavaPeer',
       from: "type === 'NewLeadershipTerm' || type === 'CommitPosition'",
       to: 'true',
       reason: 'Only a LeadershipTransfer could also have isFromJava, and no Java member sends one.',
@@ -310,8 +310,8 @@ const CONSENSUS = {
     },
     {
       within: 'differingTerms',
-      from: 'distance > 0',
-      to: 'distance >= 0',
+      from: 'termIdDifference > 0',
+      to: 'termIdDifference >= 0',
       reason: 'The next line drops a term with a distance of 0.',
     },
     {
@@ -374,7 +374,7 @@ const CONSENSUS = {
       reason: IS_MONOTONIC,
     },
     {
-      within: '#leadsTerm',
+      within: '#isLeaderInReadTerm',
       from: 'this.#view.leadershipTermId === this.#termId',
       to: 'this.#view.leadershipTermId <= this.#termId',
       reason: IS_MONOTONIC,
@@ -397,7 +397,7 @@ const DATA = {
     },
     {
       within: 'matchesSource',
-      from: 'isWithinFrame(error)',
+      from: 'isStartInsideFrameError(error)',
       to: 'true',
       reason: 'The replication fails in both cases, only with another error.',
     },
@@ -408,8 +408,8 @@ const DATA = {
   'producer.ts': [
     {
       within: '#onError',
-      from: 'batch.attemptCount < MAX_REGISTRATIONS',
-      to: 'batch.attemptCount <= MAX_REGISTRATIONS',
+      from: 'batch.attemptCount < MAX_REGISTRATION_EXPIRIES',
+      to: 'batch.attemptCount <= MAX_REGISTRATION_EXPIRIES',
       reason: 'One more retry of a batch that was not applied only delays the error.',
     },
   ],

@@ -21,7 +21,14 @@ const consensus = {
     { path: `${RULES}/quorum.ts` },
     {
       path: `${RULES}/backoff.ts`,
-      only: ['ballotLimitMs', 'diskWaitMs', 'electionTimeoutMs', 'ballotTimeoutMs', 'onSyncTimed', 'onBallotExpired'],
+      only: [
+        'maxBallotDurationMs',
+        'diskWaitMs',
+        'electionTimeoutMs',
+        'ballotTimeoutMs',
+        'onSyncTimed',
+        'onBallotExpired',
+      ],
     },
     {
       path: `${RULES}/electing.ts`,
@@ -35,8 +42,8 @@ const consensus = {
         'onVote',
         'onRequestVote',
         'acceptLeader',
-        'earliestTerm',
-        'truncate',
+        'minAcceptableLeaderTerm',
+        'truncateConflictingSuffix',
       ],
     },
     {
@@ -55,7 +62,7 @@ const consensus = {
     },
     { path: `${RULES}/peers.ts`, only: ['update', 'resetElection'] },
     { path: `${RULES}/consensus-rules.ts`, only: ['pollLimit', 'isAppending', 'isConfigurationCommitted'] },
-    { path: `${RULES}/start-election.ts`, only: ['leaveForLaterTerm'] },
+    { path: `${RULES}/start-election.ts`, only: ['startElectionIfTermIsLater'] },
     {
       path: `${RULES}/leading.ts`,
       only: [
@@ -89,7 +96,7 @@ const consensus = {
     { path: `${RULES}/configuration.ts`, except: ['MEMBER_ROLES'] },
     { path: `${RULES}/choose-configuration.ts` },
     { path: `${RULES}/leadership-transfer.ts`, only: ['changeMembers', 'configurationReceived'] },
-    { path: `${RULES}/read-barrier.ts`, only: ['add', 'onMessage', 'poll', '#leadsTerm', 'ReadBarrier'] },
+    { path: `${RULES}/read-barrier.ts`, only: ['add', 'onMessage', 'poll', '#isLeaderInReadTerm', 'ReadBarrier'] },
     { path: `${RULES}/plan-retention.ts` },
     { path: `${RULES}/plan-rejoin.ts`, except: ['incarnationText'] },
     { path: `${RULES}/plan-recovery.ts` },
@@ -139,7 +146,7 @@ const topics = {
         '#evaluate',
         '#requirePermission',
         '#call',
-        '#permittedInput',
+        '#authorizeAndValidate',
       ],
     },
     { path: `${TYPED}/service/validation.ts` },
@@ -186,7 +193,7 @@ const record = withOwnTests(
       'poll',
       '#commitChange',
       '#advanceChange',
-      '#plan',
+      '#prepareChange',
       '#interruptBackground',
       '#supersedeBackground',
       '#completeBackground',
@@ -223,7 +230,7 @@ const tokens = withOwnTests({
   only: [
     'admit',
     'check',
-    '#problemOf',
+    '#rejectionReasonOf',
     '#verifyByKey',
     '#verifyByProvider',
     'parseRevocations',

@@ -7,7 +7,13 @@ export * from './index.ts';
 export * from './low-level.ts';
 export { checkClaim } from './publication/buffer-claim.ts';
 export { MessageEncoder } from './publication/message-encoder.ts';
-export { checkBatch, checkMessage, checkMessageAndRange, checkPacked, toVector } from './publication/message-parts.ts';
+export {
+  checkBatchArguments,
+  checkMessage,
+  checkMessageAndRange,
+  checkPackedMessages,
+  toVector,
+} from './publication/message-parts.ts';
 export { OfferQueue } from './publication/offer-queue.ts';
 export { checkOfferResult } from './publication/offer-result.ts';
 export { checkCredentialsSupplier } from './servers/authenticator.ts';
@@ -35,7 +41,7 @@ export {
 export { Header } from './subscription/header.ts';
 export { MAX_BATCH_MESSAGES, MessageBatchScanner } from './subscription/message-batch-scanner.ts';
 export { MessageReader, type ReadMode } from './subscription/message-reader.ts';
-export { checkPoll } from './waiting/arguments.ts';
+export { checkPollArguments } from './waiting/arguments.ts';
 export { DriverShutdownError } from './waiting/client-errors.ts';
 export { delay } from './waiting/delay.ts';
 export * from './waiting/resource-conductor.ts';

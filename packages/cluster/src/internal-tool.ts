@@ -8,13 +8,13 @@ export { ClusterRandom } from './service/cluster-random.ts';
 export { containerSettings } from './service/container-settings.ts';
 export { importService } from './service/import-service.ts';
 export { createToolContext, runCommand } from './tools/cluster-tool.ts';
-export { CLUSTER_COMMANDS, type CommandRow, withMark } from './tools/commands.ts';
+export { CLUSTER_COMMANDS, type CommandRow, withMarkFile } from './tools/commands.ts';
 export { scratchDirectoryOf } from './tools/embedded-archive.ts';
 export { withNode } from './tools/live-node.ts';
 export { queryMembers } from './tools/members.ts';
 export { clusterToolProgram, readToolArguments } from './tools/program.ts';
 export { ReplayedFiles } from './tools/replayed-files.ts';
-export { type ReplayStart, StoredLog, toPositionOf } from './tools/stored-log.ts';
+export { type ReplayStart, StoredLog, targetPositionOf } from './tools/stored-log.ts';
 export {
   type ClusterToolContext,
   fail,

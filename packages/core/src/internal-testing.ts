@@ -12,4 +12,4 @@ export { SimulatedRouter } from './platform/sim/simulated-router.ts';
 export { SimulatedWorld } from './platform/sim/simulated-world.ts';
 export { invokeWithSyncLimit, outsideDutyCycle } from './platform/sim/sync-limit.ts';
 export * from './testing/test-logger.ts';
-export { wokenPlatform } from './testing/woken-platform.ts';
+export { wakeDrivenPlatform } from './testing/woken-platform.ts';

@@ -51,7 +51,7 @@ export {
   mixHashWord,
   nearestName,
   needsSchemaValidation,
-  nextStride,
+  nextCallsPerClockRead,
   type OptionKinds,
   onAbort,
   optionsProblem,
@@ -72,7 +72,7 @@ export {
   TIME_SLICE_NS,
   throwInvalidArgument,
   toError,
-  unknownOption,
+  unknownOptionMessage,
   WAIT_OPTIONS,
   widenStrings,
   withFields,
@@ -120,7 +120,7 @@ export * from './config/idle-strategy-settings.ts';
 export * from './config/log-settings.ts';
 export * from './config/properties.ts';
 export * from './config/resolve-settings.ts';
-export { COMMON_OPTION_KINDS, SERVER_DEPENDENCIES } from './config/server-dependencies.ts';
+export { COMMON_OPTION_KINDS, SERVER_DEPENDENCY_KINDS } from './config/server-dependencies.ts';
 export * from './config/setting-kinds.ts';
 export * from './config/settings.ts';
 export * from './config/settings-text.ts';
@@ -137,7 +137,7 @@ export { lockUnusedMarkFile } from './mark-file/claim-mark-file.ts';
 export type * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file-header.ts';
-export { DELETION_DELAY_MS, LARGE_STEP_MS } from './platform/clock-steps.ts';
+export { DELETION_DELAY_MS, LARGE_CLOCK_STEP_MS } from './platform/clock-steps.ts';
 export * from './platform/durable-files.ts';
 export * from './platform/file-names.ts';
 export * from './platform/newer-files.ts';

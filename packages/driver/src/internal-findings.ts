@@ -4,7 +4,7 @@ export * from './observe/clusters.ts';
 export type * from './observe/driver-state.ts';
 export {
   type Finding,
-  MIN_DURATION_MS,
+  MIN_REPORTED_DURATION_MS,
 } from './observe/driver-state.ts';
 export { explain } from './observe/explain.ts';
 export * from './observe/flows.ts';

@@ -8,10 +8,10 @@ export {
   serveProbes,
 } from './health/health-endpoint.ts';
 export {
-  familyLines,
   gaugeLines,
   type Health,
   type HealthTarget,
+  metricFamilyLines,
   unhealthy,
   withProblems,
 } from './health/health-reader.ts';

@@ -83,11 +83,11 @@ export {
   formatOffsets,
   type Loss,
   mergeLosses,
-  type Verified,
+  type VerifyStepResult,
 } from './wire/corruption.ts';
 export {
   decode,
-  decodeAll,
+  decodeSnapshotValues,
   encode,
   encodeOutcome,
   encodeWithTrailingBytes,
@@ -163,7 +163,6 @@ export {
 export { FrozenCopier } from './wire/frozen-copier.ts';
 export {
   type ControlFrame,
-  DROPPED_UPGRADE,
   decodeControlFrame,
   encodeControlFrame,
   encodeFrame,
@@ -175,6 +174,7 @@ export {
   QUERY_FRAME,
   RESPONSE_FRAME,
   type TransientReason,
+  UPGRADE_NOT_FORWARDED_TEXT,
 } from './wire/gateway-frames.ts';
 export {
   type Inspection,
@@ -191,7 +191,7 @@ export {
   decodeRecord,
   dueMsOf,
   encodeRecord,
-  hasWaitAt,
+  hasDueTimeAt,
   headersLengthOf,
   isPackedAt,
   keyHashOf,
@@ -220,21 +220,21 @@ export {
   formatCheckpoint,
   type Grant,
   grantKeyOf,
-  type KnownStart,
   MAX_ACCESS_COUNT,
   MAX_DURATION_MS,
   MAX_FILTER_COUNT,
   MIN_AGE_MS,
   MIN_TOPIC_LENGTH,
   type OpenedTopic,
-  PLAIN_NAME,
   type PublishResult,
   parseCheckpoint,
   parseTopicName,
   type ReadResult,
   type RecordBatch,
   type Removed,
+  type ResolvedStart,
   type SettingOrigins,
+  SIMPLE_NAME,
   type Start,
   type StartOrAge,
   settingEntriesOf,
@@ -251,7 +251,14 @@ export {
   type TopicPermission,
   type TopicSettings,
 } from './wire/topic-values.ts';
-export { activeTraceparent, currentTracer, hasContext, inConsumerSpan, parentOf, SPAN } from './wire/tracing.ts';
+export {
+  activeTraceparent,
+  currentTracer,
+  hasContextManager,
+  inConsumerSpan,
+  parentContextOf,
+  SPAN,
+} from './wire/tracing.ts';
 export { hasTooManyValues, MAX_DECODED_DEPTH, SLOTS_PER_VALUE, slotCountOf } from './wire/value-counts.ts';
 export {
   type Credit,

@@ -2,7 +2,7 @@
 /** The page layout: tabs, tools, findings, and the selected tab. */
 import type { Finding } from '@aeron/driver/internal-findings';
 import { useMemo, useState } from 'preact/hooks';
-import { MINUTES_MS } from '../src/snapshot/snapshot.ts';
+import { FIVE_MINUTES_MS } from '../src/snapshot/snapshot.ts';
 import { Archives } from './archives.tsx';
 import { Clusters, clusterKeysOf } from './clusters.tsx';
 import { Drivers } from './drivers.tsx';
@@ -38,7 +38,7 @@ const MIN_RANGE_MS = 10_000;
 export function App() {
   const [tab, setTab] = useState('Streams');
   const [flowKey, setFlowKey] = useState('');
-  const [lengthMs, setLengthMs] = useState(MINUTES_MS);
+  const [lengthMs, setLengthMs] = useState(FIVE_MINUTES_MS);
   const [zoom, zoomTo] = useState<Range>();
   const source = useSource(flowKey);
   const model = useMemo(() => source.snapshot && createViewModel(source.snapshot), [source.snapshot]);

@@ -3,7 +3,7 @@
 import {
   type ArchiveState,
   backlogOf,
-  CLUSTER_STREAMS,
+  CLUSTER_STREAM_PURPOSES,
   type DriverState,
   describeClient,
   describeDriver,
@@ -85,8 +85,8 @@ function Archive({ model, driver, archive }: { model: ViewModel; driver: DriverS
         columns={{
           Id: ({ id }) => id,
           Stream: ({ streamId }) =>
-            driver.members.length > 0 && streamId in CLUSTER_STREAMS
-              ? `${CLUSTER_STREAMS[streamId]} · ${streamId}`
+            driver.members.length > 0 && streamId in CLUSTER_STREAM_PURPOSES
+              ? `${CLUSTER_STREAM_PURPOSES[streamId]} · ${streamId}`
               : streamId,
           Channel: ({ channel }) => <span title={channel}>{formatChannel(channel)}</span>,
           State: ({ recorded }) =>

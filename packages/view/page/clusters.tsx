@@ -9,7 +9,7 @@ import {
   unreachableFollowers,
 } from '@aeron/driver/internal-findings';
 import { useContext } from 'preact/hooks';
-import { downMemberIds, PHASES, type Phase, phaseOf, type Span } from '../src/snapshot/snapshot.ts';
+import { downMemberIds, PHASES, type Phase, phaseOf, type TimelineSpan } from '../src/snapshot/snapshot.ts';
 import { Card, Empty, formatClockTime, formatRate, Info, percent, Table, useTruncatedList } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import { TimeAxis, type ViewModel } from './view-model.ts';
@@ -21,7 +21,7 @@ const PHASE_COLORS: Readonly<Record<Phase, string>> = {
   down: 'critical',
 };
 
-const spanClusterKey = ({ clusterKey, clusterId }: Span): string => clusterKey ?? `${clusterId}`;
+const spanClusterKey = ({ clusterKey, clusterId }: TimelineSpan): string => clusterKey ?? `${clusterId}`;
 
 /**
  * Returns the keys of all clusters, including stopped ones. A new member has a temporary key until it gets an
@@ -114,7 +114,7 @@ function degradationOf(leader: MemberState, downIds: readonly number[]): string 
 }
 
 /** The card of a member that is not found on any driver in this view. */
-function MissingMember({ memberId, spans }: { memberId: number; spans: readonly Span[] }) {
+function MissingMember({ memberId, spans }: { memberId: number; spans: readonly TimelineSpan[] }) {
   const last = spans.findLast((span) => span.memberId === memberId && span.phase !== 'down');
   return (
     <article class={`member ${PHASE_COLORS.down}`} aria-label={describeMember({ memberId })}>
@@ -159,7 +159,7 @@ function Member({ driver, member, phase }: { driver: DriverState; member: Member
   );
 }
 
-function Timeline({ spans }: { spans: readonly Span[] }) {
+function Timeline({ spans }: { spans: readonly TimelineSpan[] }) {
   const [fromMs, toMs] = useContext(TimeAxis).range;
   const visible = spans.filter((span) => span.toMs >= fromMs && span.fromMs <= toMs);
   const shareOf = (durationMs: number): string => percent(durationMs / (toMs - fromMs));

@@ -2,7 +2,7 @@
 /** The buttons at the top: range, pause, snapshot files and theme. */
 import type { ComponentChildren } from 'preact';
 import { useContext, useRef, useState } from 'preact/hooks';
-import { HOUR_MS, MINUTES_MS } from '../src/snapshot/snapshot.ts';
+import { FIVE_MINUTES_MS, HOUR_MS } from '../src/snapshot/snapshot.ts';
 import { formatClockTime } from './parts.tsx';
 import type { Source } from './use-source.ts';
 import { TimeAxis } from './view-model.ts';
@@ -91,7 +91,7 @@ export function RangeButtons({
   };
   return (
     <fieldset aria-label="Range of the plots">
-      <button type="button" aria-pressed={lengthMs === MINUTES_MS} onClick={() => choose(MINUTES_MS)}>
+      <button type="button" aria-pressed={lengthMs === FIVE_MINUTES_MS} onClick={() => choose(FIVE_MINUTES_MS)}>
         5 min
       </button>
       <button type="button" aria-pressed={lengthMs === HOUR_MS} onClick={() => choose(HOUR_MS)}>

@@ -38,7 +38,7 @@ const client = new HostileClient({
 
 const memberEnd = new SecureEndpoint(platform, '127.0.0.1', [keyOf('node0')], { port: 0 });
 const unknownPeer = new SecureEndpoint(platform, '127.0.0.1', [keyOf('outsider')], { port: 0 });
-const initiations = Array.from({ length: 64 }, () => unknownPeer.initiationWith(memberEnd, random));
+const initiations = Array.from({ length: 64 }, () => unknownPeer.initiationFor(memberEnd, random));
 const run = Buffer.concat(initiations);
 const lengths = Int32Array.from(initiations, ({ length }) => length);
 const flood = platform.datagrams.open({ bind: { ...ingress, port: 0 } });

@@ -3,7 +3,7 @@
 /** archive-tool and the Java ArchiveTool on the same directory: what they print and what they change. */
 import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { oldCatalog } from '../../../packages/archive/src/testing/old-catalog.ts';
+import { toOldCatalogFormat } from '../../../packages/archive/src/testing/old-catalog.ts';
 import { freshDirectory } from '../support/driver-directories.ts';
 import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import { type ArchiveTool, javaTool, javaToolAlone, nodeTool, type ToolResult } from './support/archive-tools.ts';
@@ -125,7 +125,7 @@ describe.each<ArchiveKind>(['node', 'java'])('on the directory of an archive of 
   it('converts an old directory in the same way', async () => {
     const old = copyOf(intact);
     const catalog = join(old, 'archive.catalog');
-    writeFileSync(catalog, oldCatalog(readFileSync(catalog)));
+    writeFileSync(catalog, toOldCatalogFormat(readFileSync(catalog)));
     const markFile = join(old, 'archive-mark.dat');
     const mark = readFileSync(markFile);
     mark.writeInt32LE(2 << 16, MARK_FILE_VERSION_OFFSET);

@@ -11,7 +11,7 @@ import fc from 'fast-check';
 import { readIncludedFile, readSchemaFile } from '../../../packages/sbe/src/bin/schema-files.ts';
 import { decodeMessages } from '../../../packages/sbe/src/commands/decode.ts';
 import { generateSbe } from '../../../packages/sbe/src/commands/generate.ts';
-import { type ReadSchema, readSchema } from '../../../packages/sbe/src/schema/schema.ts';
+import { type ParsedSchema, readSchema } from '../../../packages/sbe/src/schema/schema.ts';
 import { valuesOf } from '../../../tools/codegen/sbe-values.ts';
 import { runMaven } from '../../support/maven.ts';
 import { compareValues } from './compare.ts';
@@ -26,7 +26,7 @@ const scratch = runtime.AtomicBuffer.allocate(1 << 20);
 type Message = runtime.SbeFlyweight & { set(values: object): Message; toJSON(): unknown };
 
 interface Ours {
-  readonly model: ReadSchema;
+  readonly model: ParsedSchema;
   readonly create: (templateId: number) => Message;
   /** The values of the messages that we wrote, in their order. */
   readonly sent: readonly object[];

@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
-import { memberSubject } from '@aeron/cluster/launcher/node-health';
+import { memberHealthTarget } from '@aeron/cluster/launcher/node-health';
 import { SimulationFailure, type SimulationOptions, simulate } from '@aeron/cluster/testing';
 import { MemoryPool, SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import { driverHealthTarget } from '@aeron/driver/health/driver-health';
@@ -192,7 +192,7 @@ async function runIncident<Extras>(
       aeronDirectory: '/dev/shm/aeron',
       servers: cluster.nodes,
       targetOf: (node) =>
-        memberSubject({ clusterId: Number(node.properties['aeron.cluster.id'] ?? 0), directories: [] }),
+        memberHealthTarget({ clusterId: Number(node.properties['aeron.cluster.id'] ?? 0), directories: [] }),
       log: () => trace.slice(firstLine).map((line) => line.replace(/^ *[\d.]+ /, '')),
       advance: (durationMs) => cluster.advance(durationMs),
     });

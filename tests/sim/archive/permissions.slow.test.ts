@@ -8,7 +8,7 @@ import { compact } from '@aeron/archive/tool';
 import { Aeron } from '@aeron/client';
 import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
-import { SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
+import { SimulatedWorld, testLogger, wakeDrivenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { REQUIREMENTS } from '../../../packages/archive/src/server/conductor/request-permissions.ts';
@@ -46,7 +46,7 @@ async function open(options: ArchiveOptions = {}, security = 'clients') {
     if (!started.has(host)) {
       started.add(host);
       const own = { ...DRIVER, ...(host in ROLES && KEY_OPTIONS), aeronDirectoryName: AERON_DIRECTORY };
-      const woken = wokenPlatform(world.platform(host), 1);
+      const woken = wakeDrivenPlatform(world.platform(host), 1);
       fixture.invoke((await MediaDriver.launch({ ...own, threadingMode: 'INVOKER', platform: woken })).invoker);
     }
     const aeron = await fixture.settle(Aeron.connect({ ...QUIET, platform, aeronDirectoryName: AERON_DIRECTORY }));

@@ -11,7 +11,7 @@ import {
   SimulatedRouter,
   SimulatedWorld,
   testLogger,
-  wokenPlatform,
+  wakeDrivenPlatform,
 } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
@@ -56,7 +56,7 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
         publicationTermBufferLength: '64k',
         ipcTermBufferLength: '64k',
         logger: testLogger(),
-        platform: wokenPlatform(newPlatform(), world.seed),
+        platform: wakeDrivenPlatform(newPlatform(), world.seed),
       }),
     );
     fixture.invoke({ invoke: () => (state.isRunning ? driver.invoker.invoke() : 0) });
@@ -67,7 +67,7 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
         segmentFileLength: '256k',
         controlChannel: `${controlOf(host)}${hasKeys ? '|security=clients' : ''}`,
         logger: testLogger((text) => void notices.push(text)),
-        platform: wokenPlatform(newPlatform(), world.seed),
+        platform: wakeDrivenPlatform(newPlatform(), world.seed),
         ...archiveOptions,
       });
     const archive = hasArchive ? await fixture.settle(launchArchive()) : undefined;

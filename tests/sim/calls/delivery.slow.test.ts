@@ -6,7 +6,7 @@ import { AERON_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-
 import { Aeron, type Publication, writable, writableStream } from '@aeron/client';
 import { DRIVER_COUNTERS } from '@aeron/client/low-level';
 import { Receipts } from '@aeron/codecs/internal';
-import { SimulatedWorld, wokenPlatform } from '@aeron/core/internal-testing';
+import { SimulatedWorld, wakeDrivenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { deliverAtClose } from '../../../packages/driver/src/launch/deliver-at-close.ts';
 import { IPC, openFixture } from './call-fixture.ts';
@@ -26,7 +26,7 @@ async function openStream(channel = CHANNEL) {
   const far = { aeronDirectoryName: AERON_DIRECTORY, platform: world.platform('far') };
   const farDriver = await MediaDriver.launch({
     ...far,
-    platform: wokenPlatform(world.platform('far')),
+    platform: wakeDrivenPlatform(world.platform('far')),
     threadingMode: 'INVOKER',
     environment: {},
   });

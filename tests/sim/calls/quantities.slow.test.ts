@@ -16,7 +16,7 @@ import { MessageWriter } from '../../../packages/cluster/src/protocol/message-wr
 import { parseProperties } from '../../../packages/core/src/config/properties.ts';
 import { parseFlowControl } from '../../../packages/driver/src/strategies/create-flow-control.ts';
 import { parseStatArguments } from '../../../packages/driver/src/tools/aeron-stat.ts';
-import { boundedBytes, boundedMs } from '../../../packages/thin-client/src/topics/topic-link.ts';
+import { parseBoundedDurationMs, parseBoundedSize } from '../../../packages/thin-client/src/topics/topic-link.ts';
 import { parsePosition } from '../../../packages/topics/src/tool/formatting.ts';
 import { pay } from '../typed/bank.ts';
 import { type CallFixture, IPC, openFixture } from './call-fixture.ts';
@@ -77,7 +77,7 @@ const DURATION_READERS: Record<string, Read> = {
   'flow control': (text) => Number(parseFlowControl(`min,t:${text}`).receiverTimeoutNs) / 1e6,
   applyRetention: (text) => Number(retentionFields({ maxAgeMs: text }).maxAgeMs),
   'the limits of a service': (text) => limitsOf({ eventMaxAgeMs: text }).eventMaxAgeMs,
-  'topics and workers': (text) => boundedMs('maxAge', text, 1),
+  'topics and workers': (text) => parseBoundedDurationMs('maxAge', text, 1),
   'aeron-stat delay=': (text) => parseStatArguments([`delay=${text}`]).updateIntervalMs,
   'aeron-topics --from': (text) => (parsePosition(text) as { ageMs: number }).ageMs,
 };
@@ -90,7 +90,7 @@ const SIZE_READERS: Record<string, Read> = {
   'a replay': (text) => Number(replayFields(0, IPC, 1, { fileIoMaxLength: text }).fileIoMaxLength),
   'a replication': (text) => replicationFields({ fileIoMaxLength: text }).fileIoMaxLength,
   'the limits of a service': (text) => limitsOf({ tableMemoryBytes: text }).tableMemoryBytes,
-  topics: (text) => boundedBytes('maxBytes', text, 1),
+  topics: (text) => parseBoundedSize('maxBytes', text, 1),
 };
 
 describe.each([

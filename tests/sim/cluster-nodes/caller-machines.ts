@@ -3,7 +3,7 @@
 import { Aeron } from '@aeron/client';
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
-import { testLogger, wokenPlatform } from '@aeron/core/internal-testing';
+import { testLogger, wakeDrivenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_PROPERTIES, type TestKey, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { SIMULATION_PROPERTIES } from '../../../packages/cluster/src/testing/kit/simulation-options.ts';
@@ -29,7 +29,7 @@ export async function startMachine(
   const platform = world.platform(name);
   const errorHandler = (): void => undefined;
   const { aeronDirectoryName, invoker } = await MediaDriver.launch({
-    platform: wokenPlatform(world.platform(name)),
+    platform: wakeDrivenPlatform(world.platform(name)),
     properties: { ...SIMULATION_PROPERTIES, ...KEY_PROPERTIES },
     errorHandler,
     logger: testLogger(),

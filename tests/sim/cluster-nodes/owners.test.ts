@@ -8,7 +8,7 @@ import { Aeron } from '@aeron/client';
 import { ALLOW_ALL_AUTHENTICATOR, type SessionProxy } from '@aeron/client/low-level';
 import type { ConsensusModuleControl } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { testLogger, wokenPlatform } from '@aeron/core/internal-testing';
+import { testLogger, wakeDrivenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_PROPERTIES, SecureEndpoint, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
@@ -39,7 +39,7 @@ async function otherClient({ world }: SimulatedCluster, properties: Record<strin
   const options = { platform, properties, errorHandler: () => undefined, logger: testLogger() };
   const { aeronDirectoryName, invoker } = await MediaDriver.launch({
     ...options,
-    platform: wokenPlatform(world.platform('other')),
+    platform: wakeDrivenPlatform(world.platform('other')),
     threadingMode: 'INVOKER',
   });
   const work = (): void => {

@@ -156,7 +156,7 @@ export class JavaRules implements ConsensusView {
   readonly inSyncFollowerIds = [];
   readonly followerDisks = [];
   readonly slowestVoterPosition = Number.POSITIVE_INFINITY;
-  readonly settledMs = 0;
+  readonly timeSinceElectionMs = 0;
   readonly lastContactMs = (): number => 0;
   readonly problem = undefined;
   /** These two only feed counters, which the model does not have. */

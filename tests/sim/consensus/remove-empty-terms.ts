@@ -5,7 +5,7 @@ import { LogTerms } from '@aeron/cluster/consensus/log-terms';
 export function removeEmptyTerms(): void {
   const { add } = LogTerms.prototype;
   jest.spyOn(LogTerms.prototype, 'add').mockImplementation(function (this: LogTerms, term) {
-    if (this.lastTermId >= 0 && this.lastBasePosition === term.termBaseLogPosition) {
+    if (this.lastTermId >= 0 && this.lastTermBasePosition === term.termBaseLogPosition) {
       this.removeAfter(this.lastTermId - 1);
     }
     add.call(this, term);

@@ -3,7 +3,12 @@
 import { AddressType, FRAME_HEADER_BLOCK_LENGTH, FrameType, SystemCounterId } from '@aeron/codecs/internal';
 import type { DatagramHandler } from '@aeron/core/internal';
 import { SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
-import { BATCH_COUNT, FuzzSocket, MAX_LENGTH, pushMutated } from '@aeron/driver/testing/datagram-fuzz';
+import {
+  FuzzSocket,
+  MAX_DATAGRAM_LENGTH,
+  MAX_PENDING_DATAGRAMS,
+  pushMutated,
+} from '@aeron/driver/testing/datagram-fuzz';
 import { GossipNode } from '@aeron/driver/testing/gossip-harness';
 import { expectThat } from '../model/expect.ts';
 import { GossipModel } from './gossip-model.ts';
@@ -37,7 +42,7 @@ class GossipSocket extends FuzzSocket {
 
 /** Mostly valid names. @param range number of names and hosts. */
 function plausible(random: SeededRandom, range: number): Uint8Array {
-  const bytes = new Uint8Array(MAX_LENGTH / 2);
+  const bytes = new Uint8Array(MAX_DATAGRAM_LENGTH / 2);
   const view = new DataView(bytes.buffer);
   let length = FRAME_HEADER_BLOCK_LENGTH;
   for (let count = 1 + random.nextInt(6); count > 0; count--) {
@@ -101,15 +106,15 @@ export function fuzzGossip(seed: number, count: number): void {
       () => `name=${name} found=${node.cachedAddress(name)} expected=${address} after ${done} datagrams`,
     );
   };
-  for (let done = 0; done < count; done += BATCH_COUNT) {
-    for (let i = 0; i < BATCH_COUNT; i++) {
+  for (let done = 0; done < count; done += MAX_PENDING_DATAGRAMS) {
+    for (let i = 0; i < MAX_PENDING_DATAGRAMS; i++) {
       pushMutated(socket, corpus, random);
     }
-    step(done + BATCH_COUNT);
+    step(done + MAX_PENDING_DATAGRAMS);
     expectThat(socket.waitingCount === 0, () => `datagrams wait: ${socket.waitingCount}`);
   }
   expectThat(node.errors.length === 0, () => `the resolver reported: ${node.errors[0]?.message}`);
-  const seconds = Math.ceil((count / BATCH_COUNT) * (BATCH_NS / 1e9)) + 1;
+  const seconds = Math.ceil((count / MAX_PENDING_DATAGRAMS) * (BATCH_NS / 1e9)) + 1;
   const sentLimit = seconds * MAX_NEIGHBORS * (1 + MAX_NAMES / LONGEST_NAMES_IN_FRAME);
   expectThat(socket.sentCount <= sentLimit, () => `sent=${socket.sentCount} in ${seconds} s`);
   for (let waited = 0; waited <= TIMEOUT_NS; waited += BATCH_NS) {

@@ -5,8 +5,8 @@
  */
 
 import type { SeededRandom } from '@aeron/core/internal-testing';
-import { HANDSHAKE_TIMEOUT_MS, SESSIONS_PER_LINK } from '@aeron/driver/security/limits';
-import { type SecureEndpoint, SecureFixture, type SeenDatagram } from '@aeron/driver/testing/security-harness';
+import { HANDSHAKE_TIMEOUT_MS, MAX_SESSIONS_PER_LINK } from '@aeron/driver/security/limits';
+import { type CapturedDatagram, type SecureEndpoint, SecureFixture } from '@aeron/driver/testing/security-harness';
 import { expectThat } from '../model/expect.ts';
 
 const PER_STEP = 10;
@@ -19,11 +19,11 @@ export function fuzzHandshake(seed: number, count: number): void {
   const [keyA, keyB] = [fixture.key('a'), fixture.key('b')];
   const b = fixture.open('b', [keyB, keyA]);
   let a = fixture.open('a', [keyA, keyB]);
-  const real: SeenDatagram[] = [];
-  const attack = (datagram: SeenDatagram): void => {
+  const real: CapturedDatagram[] = [];
+  const attack = (datagram: CapturedDatagram): void => {
     const receiver = datagram.target.address === b.address.address ? b : a;
     const content = mutated(datagram.content, random);
-    fixture.tap.inject({ ...datagram, content: random.chance(0.5) ? receiver.withMac(content) : content });
+    fixture.tap.inject({ ...datagram, content: random.chance(0.5) ? receiver.withValidMac(content) : content });
   };
   // The forgeries arrive before the real datagram, while its receiver waits for it.
   fixture.tap.onDatagram = (datagram) => {
@@ -40,7 +40,7 @@ export function fuzzHandshake(seed: number, count: number): void {
       expectNothing(a);
       fixture.kill(a);
       a = fixture.open('a', [keyA, keyB]);
-      fixture.tap.inject({ content: a.initiationWith(b, random), source: a.address, target: b.address });
+      fixture.tap.inject({ content: a.initiationFor(b, random), source: a.address, target: b.address });
     }
     send();
     for (let i = 0; i < PER_STEP; i++) {
@@ -56,7 +56,7 @@ export function fuzzHandshake(seed: number, count: number): void {
   expectThat(isGenuine && new Set(b.received).size === b.received.length, () => 'a forged datagram was delivered');
   // A response that was never confirmed has a session too, until it times out.
   fixture.elapse(HANDSHAKE_TIMEOUT_MS, send, 100);
-  expectThat(b.sessionCount <= SESSIONS_PER_LINK, () => `sessions remain: count=${b.sessionCount}`);
+  expectThat(b.sessionCount <= MAX_SESSIONS_PER_LINK, () => `sessions remain: count=${b.sessionCount}`);
   expectThat(b.counts.forged > 0 && fixture.world.nonces.reusedCount === 0, () => JSON.stringify(b.counts));
 }
 

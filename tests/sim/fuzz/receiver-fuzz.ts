@@ -2,11 +2,11 @@
 /** Sends mutated datagrams of each type to a receiver, and counts the errors that it must report. */
 import { SeededRandom } from '@aeron/core/internal-testing';
 import {
-  BATCH_COUNT,
   FuzzSocket,
-  MAX_LENGTH,
-  plausibleForReceiver,
+  MAX_DATAGRAM_LENGTH,
+  MAX_PENDING_DATAGRAMS,
   pushMutated,
+  randomReceiverDatagram,
 } from '@aeron/driver/testing/datagram-fuzz';
 import { MS, ReceiverHarness } from '@aeron/driver/testing/receiver-harness';
 import { expectThat } from '../model/expect.ts';
@@ -22,17 +22,17 @@ export function fuzzReceiver(seed: number, count: number): void {
   const socket = new FuzzSocket();
   socket.random = random;
   const view = new DataView(socket.bytes.buffer);
-  const corpus = Array.from({ length: CORPUS_LENGTH }, () => plausibleForReceiver(random));
+  const corpus = Array.from({ length: CORPUS_LENGTH }, () => randomReceiverDatagram(random));
   const harness = new ReceiverHarness({ seed, config: { streamSessionLimit: SESSION_LIMIT } });
   harness.platform.datagrams.open = () => socket;
   harness.open();
   harness.addInterest();
   harness.run(1 * MS);
-  for (let done = 0; done < count; done += BATCH_COUNT) {
+  for (let done = 0; done < count; done += MAX_PENDING_DATAGRAMS) {
     let [certain, possible] = [0, 0];
-    for (let i = 0; i < BATCH_COUNT; i++) {
+    for (let i = 0; i < MAX_PENDING_DATAGRAMS; i++) {
       pushMutated(socket, corpus, random);
-      const outcome = receiverOutcome(view, i * MAX_LENGTH, socket.lengths[i] as number);
+      const outcome = receiverOutcome(view, i * MAX_DATAGRAM_LENGTH, socket.lengths[i] as number);
       certain += outcome === 'invalid' ? 1 : 0;
       possible += outcome === 'valid' ? 0 : 1;
     }

@@ -2,7 +2,12 @@
 /** Sends mutated control frames of each type to a sender, which must count each correctly. */
 import { FrameType } from '@aeron/codecs/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
-import { BATCH_COUNT, FuzzSocket, MAX_LENGTH, pushMutated } from '@aeron/driver/testing/datagram-fuzz';
+import {
+  FuzzSocket,
+  MAX_DATAGRAM_LENGTH,
+  MAX_PENDING_DATAGRAMS,
+  pushMutated,
+} from '@aeron/driver/testing/datagram-fuzz';
 import { TERM_LENGTH } from '@aeron/driver/testing/ipc-log';
 import { INITIAL_TERM_ID, SESSION_ID, STREAM_ID } from '@aeron/driver/testing/receiver-peer';
 import {
@@ -27,7 +32,7 @@ const COUNTED = [
   'ERROR_FRAMES_RECEIVED',
 ] as const satisfies readonly SenderOutcome[];
 /** Maximum data sent to one destination: all data again for each NAK, or a SETUP for each status message. */
-const SENT_LIMIT_PER_BATCH = BATCH_COUNT * (SENT_DATAGRAMS + 1);
+const SENT_LIMIT_PER_BATCH = MAX_PENDING_DATAGRAMS * (SENT_DATAGRAMS + 1);
 
 /** A mostly valid control frame. */
 function plausible(random: SeededRandom): Uint8Array {
@@ -63,10 +68,10 @@ export function fuzzSender(seed: number, count: number): void {
   }
   const known = { sessionId: SESSION_ID, streamId: STREAM_ID, termLength: TERM_LENGTH };
   const expected = new Map<SenderOutcome, number>(COUNTED.map((name) => [name, 0]));
-  for (let done = 0; done < count; done += BATCH_COUNT) {
-    for (let i = 0; i < BATCH_COUNT; i++) {
+  for (let done = 0; done < count; done += MAX_PENDING_DATAGRAMS) {
+    for (let i = 0; i < MAX_PENDING_DATAGRAMS; i++) {
       pushMutated(socket, corpus, random);
-      const outcome = senderOutcome(view, i * MAX_LENGTH, socket.lengths[i] as number, known);
+      const outcome = senderOutcome(view, i * MAX_DATAGRAM_LENGTH, socket.lengths[i] as number, known);
       if (outcome !== undefined) {
         expected.set(outcome, (expected.get(outcome) ?? 0) + 1);
       }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A driver with its shipped defaults with little shared memory, and a client whose streams check their messages. */
 import { Aeron, type Publication, type Subscription } from '@aeron/client';
-import { type SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
+import { type SimulatedWorld, testLogger, wakeDrivenPlatform } from '@aeron/core/internal-testing';
 import { type DriverOptions, MediaDriver } from '@aeron/driver';
 import { expectThat } from '../model/expect.ts';
 
@@ -149,6 +149,6 @@ export class LimitedDriver {
 }
 
 function optionsOf(world: SimulatedWorld, errors: Error[]) {
-  const platform = wokenPlatform(world.platform(HOST), world.seed);
+  const platform = wakeDrivenPlatform(world.platform(HOST), world.seed);
   return { platform, aeronDirectoryName: DIRECTORY, errorHandler: (error: Error) => void errors.push(error) };
 }

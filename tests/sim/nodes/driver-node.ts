@@ -6,7 +6,12 @@
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError } from '@aeron/core';
 import { ManyToOneRingBuffer, type Platform, threadWatches } from '@aeron/core/internal';
-import { type SimulatedPlatform, type SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
+import {
+  type SimulatedPlatform,
+  type SimulatedWorld,
+  testLogger,
+  wakeDrivenPlatform,
+} from '@aeron/core/internal-testing';
 import { type DriverOptions, MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 import { launchWithRingQueues, type SteppedDriver } from '@aeron/driver/testing/ring-queue-driver';
 import type { Properties } from '../../settings/row.ts';
@@ -157,7 +162,7 @@ export class DriverNode {
   }
 
   async #launch(platform: SimulatedPlatform): Promise<SteppedDriver> {
-    const woken = wokenPlatform(platform, this.#world.seed);
+    const woken = wakeDrivenPlatform(platform, this.#world.seed);
     const launch = this.options.hasRingQueues ? launchWithRingQueues : launchInvoked;
     const driver = await launch(this.#launchOptions(woken));
     const close = async (): Promise<void> => {

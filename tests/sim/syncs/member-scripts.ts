@@ -3,7 +3,7 @@
 import { ArchiveError } from '@aeron/archive';
 import type { MemberPolicy } from '@aeron/cluster/config/member-policy';
 import { requireAccessChecks } from '@aeron/cluster/files/access-checks';
-import { FILE_BLOCK_HEADER_BYTES, hashOfName, NO_PREFIX, writeHeader } from '@aeron/cluster/files/file-blocks';
+import { EMPTY_FILE_PREFIX, FILE_BLOCK_HEADER_BYTES, hashOfName, writeHeader } from '@aeron/cluster/files/file-blocks';
 import { MemberFiles } from '@aeron/cluster/files/member-files';
 import { COPY_NAMES } from '@aeron/cluster/files/member-record';
 import { clearRemovalMarker, isRemoved, markRemoved } from '@aeron/cluster/files/removal-marker';
@@ -62,7 +62,7 @@ function watchMember(cuts: PowerCuts) {
 function watchServiceFile(cuts: PowerCuts, directory: string) {
   const machine = newMachine();
   const [header, payload] = [new Uint8Array(FILE_BLOCK_HEADER_BYTES), Buffer.alloc(4000, 'a')];
-  const checksum = writeHeader(new DataView(header.buffer), hashOfName('a'), NO_PREFIX, [payload]);
+  const checksum = writeHeader(new DataView(header.buffer), hashOfName('a'), EMPTY_FILE_PREFIX, [payload]);
   const bytes = Buffer.concat([header, payload]);
   const file = { name: 'a', length: bytes.length, checksum, abandoned: [] };
   const source: FileSource = {
@@ -88,7 +88,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
     title: 'the vote of a new member survives',
     needs: [
       'member-files.ts #write syncData',
-      'member-files.ts #putFile replaceFile',
+      'member-files.ts #overwriteOrReplaceFile replaceFile',
       'member-files.ts #rewrite syncEachParentDirectory',
       'durable-files.ts syncEachParentDirectory syncDirectory',
     ],
@@ -197,7 +197,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
       const codes: string[] = [];
       const reporting = { logger: { log: (code: string) => codes.push(code) }, membership: { memberId: 0 } };
       const capacity = new RepairSpace({ platform, config, memberFiles, recordingLog, archive, ...reporting } as never);
-      capacity.spareRecordingIds = [SNAPSHOT.recordingId];
+      capacity.deletableRecordingIds = [SNAPSHOT.recordingId];
       const task = capacity.onFailedCopy(new ArchiveError('STORAGE_SPACE', 'the disk is full'));
       await cuts.change('vote=-1', () => expect(() => finish(task, world)).toThrow('the first use of the archive'));
       expect(codes).toEqual(['DATA_DISCARDED']);

@@ -6,7 +6,7 @@ import { Catalog } from '@aeron/archive/storage/catalog';
 import { readCommitFile } from '@aeron/archive/storage/commit-file';
 import { importRecordings } from '@aeron/archive/storage/import-recordings';
 import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
-import { oldCatalog } from '@aeron/archive/testing/old-catalog';
+import { toOldCatalogFormat } from '@aeron/archive/testing/old-catalog';
 import { migrate } from '@aeron/archive/tools/migrate';
 import { composeVersion, majorVersion } from '@aeron/codecs/internal';
 import { RecordingState } from '@aeron/codecs/internal-archive';
@@ -252,7 +252,7 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
       const { host, platform, files } = newMachine();
       openCatalog(platform).add(RECORDING);
       for (const [path, content] of [
-        [CATALOG, oldCatalog(files.read(CATALOG))],
+        [CATALOG, toOldCatalogFormat(files.read(CATALOG))],
         [MARK_FILE, new Uint8Array(16_384)],
       ] as const) {
         new AtomicBuffer(content).putInt32(0, composeVersion(1, 0, 0));

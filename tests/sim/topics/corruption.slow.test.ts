@@ -3,7 +3,7 @@
  * Corruption in the files of a topic costs only the messages that it has hit. See
  * docs/internals/typed-services.md#topics.
  */
-import { FileWindow, hashOfName, NO_PREFIX, writeHeader } from '@aeron/cluster/files/file-blocks';
+import { EMPTY_FILE_PREFIX, FileWindow, hashOfName, writeHeader } from '@aeron/cluster/files/file-blocks';
 import type { Topic } from '@aeron/typed';
 import { follow, range, run, type TopicsFixture } from './fixture.ts';
 
@@ -184,7 +184,7 @@ it('readers notice nothing if the growing file of the leader is that of another 
       const leader = cluster.leader as Node;
       const [path, name] = [filesOf(leader)[0] as string, 'topic-2-0.seg'];
       const file = Buffer.from(cluster.world.platform(leader.host.name).files.read(path));
-      let prefix = NO_PREFIX;
+      let prefix = EMPTY_FILE_PREFIX;
       for (const { position, end, bytes = Buffer.alloc(0) } of new FileWindow(name, 0, file).split(0, file.length)) {
         bytes.fill(0xee, 20, 28); // the two fingerprints
         const header = new DataView(file.buffer, file.byteOffset + position);

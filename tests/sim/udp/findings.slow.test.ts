@@ -7,7 +7,7 @@
 import { BACK_PRESSURED } from '@aeron/client';
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { DriverObserver } from '@aeron/driver/observe/driver-observer';
-import { MIN_DURATION_MS } from '@aeron/driver/observe/driver-state';
+import { MIN_REPORTED_DURATION_MS } from '@aeron/driver/observe/driver-state';
 import { explain } from '@aeron/driver/observe/explain';
 import { DIRECTORY, UdpWorld } from './udp-world.ts';
 
@@ -23,7 +23,7 @@ const PUBLISHERS = ['floods', 'trickles'] as const;
 interface Truth {
   readonly reader: (typeof READERS)[number];
   readonly wasBackPressured: boolean;
-  /** Within the last `MIN_DURATION_MS`, which is the time that a finding speaks about. */
+  /** Within the last `MIN_REPORTED_DURATION_MS`, which is the time that a finding speaks about. */
   readonly hasPublished: boolean;
 }
 
@@ -83,7 +83,7 @@ it.each(Array.from({ length: SEED_COUNT }, (_, index) => index + 1))(
     const truth = {
       reader,
       wasBackPressured,
-      hasPublished: publication.position !== positions.at(-MIN_DURATION_MS / SAMPLE_INTERVAL_MS),
+      hasPublished: publication.position !== positions.at(-MIN_REPORTED_DURATION_MS / SAMPLE_INTERVAL_MS),
     };
     const views = { publisher: drivers.slice(0, 1), subscriber: drivers.slice(-1), both: drivers };
     for (const [view, seen] of Object.entries(views)) {

@@ -7,7 +7,7 @@
 import { Aeron, type ExclusivePublication, type Publication, type Subscription } from '@aeron/client';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader } from '@aeron/core';
-import { type SimulatedPlatform, SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
+import { type SimulatedPlatform, SimulatedWorld, testLogger, wakeDrivenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 
 const MS = 1_000_000;
@@ -93,7 +93,7 @@ export class UdpWorld {
     const platform = this.world.platform(host);
     const errors: string[] = [];
     const driver = await MediaDriver.launch({
-      platform: wokenPlatform(platform),
+      platform: wakeDrivenPlatform(platform),
       environment: {},
       aeronDirectoryName: DIRECTORY,
       threadingMode: 'INVOKER',

@@ -4,7 +4,7 @@
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { durationInMs, findCommand, nodePlatform, settingsTable, text } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/internal-program';
-import { callControl } from '../control/control-client.ts';
+import { sendControlRequest } from '../control/control-client.ts';
 import { CONTROL_ACTIONS, type ControlAction, type ControlResponse } from '../control/control-messages.ts';
 
 const settings = settingsTable({
@@ -22,11 +22,15 @@ const settings = settingsTable({
   }),
 });
 
-const EVENT_COMMAND = { usage: '[events]', options: ['aeronDirectoryName', 'timeoutMs', 'component'] };
+const COMMON_COMMAND_FIELDS = { usage: '[events]', options: ['aeronDirectoryName', 'timeoutMs', 'component'] };
 const COMMANDS = {
-  on: { group: 'Switch', doc: 'Enables these events, and keeps those that are already enabled.', ...EVENT_COMMAND },
-  set: { group: 'Switch', doc: 'Enables only these events.', ...EVENT_COMMAND },
-  off: { group: 'Switch', doc: 'Disables these events.', ...EVENT_COMMAND },
+  on: {
+    group: 'Switch',
+    doc: 'Enables these events, and keeps those that are already enabled.',
+    ...COMMON_COMMAND_FIELDS,
+  },
+  set: { group: 'Switch', doc: 'Enables only these events.', ...COMMON_COMMAND_FIELDS },
+  off: { group: 'Switch', doc: 'Disables these events.', ...COMMON_COMMAND_FIELDS },
   status: {
     group: 'Inspect',
     doc: 'Shows the enabled events of all components.',
@@ -61,7 +65,7 @@ void runProgram({
     const platform = nodePlatform();
     const aeronDirectory = platform.files.canonical(aeronDirectoryName ?? defaultAeronDirectory(platform.host));
     const request = { action: action as ControlAction, component, events };
-    const response = await callControl({ platform, aeronDirectory, timeoutMs }, request);
+    const response = await sendControlRequest({ platform, aeronDirectory, timeoutMs }, request);
     context.print(statusText(response), response);
     return undefined;
   },

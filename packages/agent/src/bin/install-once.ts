@@ -9,7 +9,7 @@ import type { EventLog } from '../reader/event-log.ts';
 import { install } from '../reader/install.ts';
 import { loadModule } from './load-module.ts';
 
-const INSTALLED = Symbol.for('@aeron/agent');
+const INSTALLED_LOG_KEY = Symbol.for('@aeron/agent');
 /**
  * The key of a global function that installs event logging. Each command in `PROGRAMS_WITH_PROPERTIES` first reads its
  * properties files, and then calls that function with its settings.
@@ -20,8 +20,8 @@ const EXIT_TIMEOUT_MS = 2000;
 
 type Settings = Pick<AgentSources, 'environment' | 'properties'>;
 
-type WithEventLog = typeof globalThis & {
-  [INSTALLED]?: EventLog;
+type GlobalWithEventLog = typeof globalThis & {
+  [INSTALLED_LOG_KEY]?: EventLog;
   [INSTALL_HOOK_KEY]?: (settings: Settings) => void;
 };
 
@@ -44,27 +44,27 @@ export function installEventLog(options: AgentOptions = {}): EventLog {
  */
 export function installForProgram(): void {
   if (readsProperties(process.argv)) {
-    (globalThis as WithEventLog)[INSTALL_HOOK_KEY] = installOnce;
+    (globalThis as GlobalWithEventLog)[INSTALL_HOOK_KEY] = installOnce;
   } else {
     installEventLog();
   }
 }
 
 function installOnce(sources: AgentSources): EventLog {
-  const shared = globalThis as WithEventLog;
-  if (shared[INSTALLED] === undefined) {
+  const globals = globalThis as GlobalWithEventLog;
+  if (globals[INSTALLED_LOG_KEY] === undefined) {
     const log = install(sources, {
       platform: nodePlatform(),
       warn: (text) => console.error(`event logging: ${text}`),
-      readerModule: readerModule(),
+      readerModule: findReaderScript(),
       load: loadModule,
     });
-    shared[INSTALLED] = log;
+    globals[INSTALLED_LOG_KEY] = log;
     process.on('exit', () => {
       log.stop(EXIT_TIMEOUT_MS); // writes the pending events before the process exits
     });
   }
-  return shared[INSTALLED];
+  return globals[INSTALLED_LOG_KEY];
 }
 
 /** Whether the command line starts one of the Aeron server commands, and passes properties files to it. */
@@ -76,8 +76,8 @@ export function readsProperties([, program = '', ...args]: readonly string[]): b
 /** Collects the settings from the environment and the command line. As in aeronmd, the command line wins. */
 export function collectSettings(args: readonly string[], environment: Settings['environment']): Settings {
   const properties = parseDefineArgs(args);
-  const defined = Object.entries(properties).map(([name, value]) => [environmentNameOf(name), value]);
-  return { environment: { ...environment, ...Object.fromEntries(defined) }, properties };
+  const commandLineOverrides = Object.entries(properties).map(([name, value]) => [environmentNameOf(name), value]);
+  return { environment: { ...environment, ...Object.fromEntries(commandLineOverrides) }, properties };
 }
 
 /** Parses the event logging properties from `-Dname=value` and `-D name=value` arguments, as aeronmd does. */
@@ -97,7 +97,7 @@ function parseDefineArgs(args: readonly string[]): Record<string, string> {
  * Finds the built script of the reader thread. It is next to this file, or one directory up if this file runs from a
  * subdirectory.
  */
-function readerModule(): string {
+function findReaderScript(): string {
   const file = ['./reader-thread.js', '../reader-thread.js']
     .map((name) => fileURLToPath(new URL(name, import.meta.url)))
     .find((path) => existsSync(path));

@@ -2,7 +2,7 @@
 /** Logs events defined by the user, from any thread of the process. */
 
 import type { EventRows, EventSource, EventTable } from '@aeron/codecs/internal';
-import { findEvents } from '@aeron/codecs/internal';
+import { createEventSource } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
 
 /**
@@ -11,5 +11,5 @@ import { nodePlatform } from '@aeron/core/internal';
  * changes to the set of enabled events.
  */
 export function openEvents<R extends EventRows>(table: EventTable<R>): EventSource<R> {
-  return findEvents(table, nodePlatform());
+  return createEventSource(table, nodePlatform());
 }

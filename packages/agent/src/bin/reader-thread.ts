@@ -8,8 +8,8 @@ import { ReaderThread } from '../reader/reader-thread.ts';
 import { loadModule } from './load-module.ts';
 
 const STANDARD_OUTPUT = 1;
-const RETRY_MS = 1;
-const sleepWord = new Int32Array(new SharedArrayBuffer(4));
+const WRITE_RETRY_DELAY_MS = 1;
+const sleepBuffer = new Int32Array(new SharedArrayBuffer(4));
 
 const port = parentPort;
 if (port === null) {
@@ -38,7 +38,7 @@ function print(bytes: Uint8Array): void {
       if (code !== 'EAGAIN') {
         throw error;
       }
-      Atomics.wait(sleepWord, 0, 0, RETRY_MS);
+      Atomics.wait(sleepBuffer, 0, 0, WRITE_RETRY_DELAY_MS);
     }
   }
 }

@@ -60,7 +60,7 @@ export function fileMaxLength({ eventLogFileMaxLength: text }: AgentConfig, warn
   return length;
 }
 
-export function memoryFlags(config: AgentConfig): number {
+export function eventFlagsOf(config: AgentConfig): number {
   return (
     (config.eventLogRenderData ? EventFlag.RENDER_DATA : 0) |
     (config.eventLogThrowExceptions ? EventFlag.THROW_EXCEPTIONS : 0)
@@ -69,15 +69,15 @@ export function memoryFlags(config: AgentConfig): number {
 
 // The settings of event logging. Those in `extensionSettings` do not exist in Java Aeron.
 
-const isPowerOfTwo = (value: number): string | undefined =>
+const powerOfTwoProblem = (value: number): string | undefined =>
   Number.isInteger(Math.log2(value)) ? undefined : 'expected a power of two';
 
-const events = (property: string, component: string) =>
+const enabledEventsSetting = (property: string, component: string) =>
   text({
     property,
     doc: `Events of ${component} to log: \`all\`, names and ids, separated by commas; the driver also accepts \`admin\` (all but frame events). Names are case-sensitive. Unknown events are reported and ignored.`,
   });
-const disabled = (property: string, component: string) =>
+const disabledEventsSetting = (property: string, component: string) =>
   text({
     property,
     doc: `Events of ${component} to exclude from the enabled events: \`all\`, names and ids, separated by commas.`,
@@ -85,18 +85,18 @@ const disabled = (property: string, component: string) =>
 
 const selectionSettings = settingsTable(
   {
-    eventLog: events('aeron.event.log', 'the driver'),
-    eventLogDisable: disabled('aeron.event.log.disable', 'the driver'),
-    eventArchiveLog: events('aeron.event.archive.log', 'the archive'),
-    eventArchiveLogDisable: disabled('aeron.event.archive.log.disable', 'the archive'),
-    eventClusterLog: events('aeron.event.cluster.log', 'the cluster'),
-    eventClusterLogDisable: disabled('aeron.event.cluster.log.disable', 'the cluster'),
+    eventLog: enabledEventsSetting('aeron.event.log', 'the driver'),
+    eventLogDisable: disabledEventsSetting('aeron.event.log.disable', 'the driver'),
+    eventArchiveLog: enabledEventsSetting('aeron.event.archive.log', 'the archive'),
+    eventArchiveLogDisable: disabledEventsSetting('aeron.event.archive.log.disable', 'the archive'),
+    eventClusterLog: enabledEventsSetting('aeron.event.cluster.log', 'the cluster'),
+    eventClusterLogDisable: disabledEventsSetting('aeron.event.cluster.log.disable', 'the cluster'),
   },
   'Events',
 );
 
 /** Maps the reader class names from all Java Aeron releases to the names of the built-in readers. */
-const READERS = {
+const READER_BY_JAVA_CLASS = {
   'io.aeron.agent.EventLogReaderAgent': 'default',
   'io.aeron.logging.CborLoggerReaderAgent': 'default',
   'io.aeron.agent.CollectingEventLogReaderAgent': 'collecting',
@@ -106,7 +106,7 @@ const READERS = {
 
 /** Resolves the setting `eventLogReader` to the name of a built-in reader, or to the module of a user's reader. */
 export function resolveReader(name: string): string {
-  return (READERS as Readonly<Record<string, string>>)[name] ?? name;
+  return (READER_BY_JAVA_CLASS as Readonly<Record<string, string>>)[name] ?? name;
 }
 
 const outputSettings = settingsTable(
@@ -139,7 +139,7 @@ const outputSettings = settingsTable(
       default: '8m',
       min: '64k',
       max: '1g',
-      check: isPowerOfTwo,
+      check: powerOfTwoProblem,
       doc: 'Length of the ring buffer between the driver and the event reader. Events that do not fit are dropped and counted.',
     }),
   },

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { archiveEvents, driverEvents, type EventTable } from '@aeron/codecs/internal';
-import { enabledEvents, fileMaxLength, memoryFlags, resolveAgentConfig, resolveReader } from './agent-config.ts';
+import { enabledEvents, eventFlagsOf, fileMaxLength, resolveAgentConfig, resolveReader } from './agent-config.ts';
 import { selectedMask, selectedNames } from './event-selection.ts';
 
 function select(enabled: string | undefined, disabled?: string, table: EventTable = driverEvents) {
@@ -85,7 +85,7 @@ describe('settings of event logging', () => {
   });
 
   it('select the content of records, and whether hooks throw', () => {
-    const flags = (properties: Record<string, string>) => memoryFlags(resolveAgentConfig({ ...none, properties }));
+    const flags = (properties: Record<string, string>) => eventFlagsOf(resolveAgentConfig({ ...none, properties }));
     expect(flags({})).toBe(0);
     expect(flags({ 'aeron.event.log.render.data': 'true' })).toBe(1);
     expect(flags({ 'aeron.event.log.throw.exceptions': 'true' })).toBe(4);

@@ -12,14 +12,14 @@ const ALL = 'all';
 const NONE = 'none';
 
 /** Maps the bits of the C driver's event mask to the names of the events that they enable. */
-const MASK_GROUPS: readonly { readonly bits: number; readonly pattern: RegExp }[] = [
+const C_DRIVER_MASK_BITS: readonly { readonly bits: number; readonly pattern: RegExp }[] = [
   { bits: 0x1, pattern: /^CMD_IN_/ },
   { bits: 0x2, pattern: /^CMD_OUT_/ },
   { bits: 0x4, pattern: /^FRAME_IN$/ },
   { bits: 0x18, pattern: /^FRAME_OUT$/ },
   { bits: 0x80, pattern: /^UNTETHERED_SUBSCRIPTION_STATE_CHANGE$/ },
 ];
-const MASK_ALL = 0xffff;
+const C_DRIVER_MASK_ALL = 0xffff;
 
 /** Parses a comma-separated selection of events into a mask. @param onUnknown called with each unknown token. */
 export function selectEvents(table: EventTable, text: string, onUnknown: (token: string) => void): EventMask {
@@ -53,7 +53,7 @@ export function withoutEvents(mask: EventMask, removed: EventMask): EventMask {
   return mask.map((bits, word) => bits & ~(removed[word] ?? 0));
 }
 
-export function isAnyEvent(mask: EventMask): boolean {
+export function hasAnyEvent(mask: EventMask): boolean {
   return mask.some((bits) => bits !== 0);
 }
 
@@ -85,15 +85,21 @@ function resolveEventIds(table: EventTable, token: string): number[] | undefined
   if (/^\d+$/.test(token)) {
     return rows.some(([, { id }]) => id === Number(token)) ? [Number(token)] : undefined;
   }
-  return table.typeCode === EventTypeCode.DRIVER ? idsOfMask(rows, token) : undefined;
+  return table.typeCode === EventTypeCode.DRIVER ? eventIdsOfCDriverMask(rows, token) : undefined;
 }
 
-function idsOfMask(rows: readonly [string, { readonly id: number }][], token: string): number[] | undefined {
+function eventIdsOfCDriverMask(
+  rows: readonly [string, { readonly id: number }][],
+  token: string,
+): number[] | undefined {
   if (!/^0x[0-9a-f]{1,8}$/i.test(token)) {
     return undefined;
   }
   const mask = Number(token);
   return rows
-    .filter(([name]) => mask >= MASK_ALL || MASK_GROUPS.some(({ bits, pattern }) => mask & bits && pattern.test(name)))
+    .filter(
+      ([name]) =>
+        mask >= C_DRIVER_MASK_ALL || C_DRIVER_MASK_BITS.some(({ bits, pattern }) => mask & bits && pattern.test(name)),
+    )
     .map(([, { id }]) => id);
 }

@@ -6,9 +6,9 @@ import { type ControlRequest, type ControlResponse, parseResponse } from './cont
 
 const POLL_INTERVAL_MS = 10;
 /** If a request stays half-written for this long, the client that was writing it is assumed to have died. */
-const ABANDONED_MS = 1000;
+const ABANDONED_WRITE_TIMEOUT_MS = 1000;
 
-export interface ControlCall {
+export interface ControlCallOptions {
   readonly platform: Platform;
   readonly aeronDirectory: string;
   readonly timeoutMs: number;
@@ -21,7 +21,7 @@ export interface ControlCall {
  * reply; CONFIGURATION when the process has an incompatible version; INVALID_ARGUMENT, with the message of the process,
  * when it rejects the request.
  */
-export async function callControl(call: ControlCall, request: ControlRequest): Promise<ControlResponse> {
+export async function sendControlRequest(call: ControlCallOptions, request: ControlRequest): Promise<ControlResponse> {
   const file = openFile(call);
   try {
     const generation = await send(call, file, JSON.stringify(request));
@@ -35,7 +35,7 @@ export async function callControl(call: ControlCall, request: ControlRequest): P
   }
 }
 
-function openFile({ platform, aeronDirectory }: ControlCall): ControlFile {
+function openFile({ platform, aeronDirectory }: ControlCallOptions): ControlFile {
   try {
     const file = ControlFile.open(platform, aeronDirectory);
     if (!platform.host.isProcessAlive(file.pid)) {
@@ -62,7 +62,7 @@ function openFile({ platform, aeronDirectory }: ControlCall): ControlFile {
 }
 
 /** Writes a request into the control file once the file is free. @returns the request's generation number. */
-async function send(call: ControlCall, file: ControlFile, text: string): Promise<number> {
+async function send(call: ControlCallOptions, file: ControlFile, text: string): Promise<number> {
   const { clock } = call.platform;
   const deadlineMs = clock.epochMs() + call.timeoutMs;
   let lastGeneration = file.requestGeneration;
@@ -76,31 +76,38 @@ async function send(call: ControlCall, file: ControlFile, text: string): Promise
     }
     const isBeingWritten = (generation & 1) !== 0;
     const hasResponse = generation === file.responseGeneration;
-    const isAbandoned = nowMs - lastChangeMs >= ABANDONED_MS;
+    const isAbandoned = nowMs - lastChangeMs >= ABANDONED_WRITE_TIMEOUT_MS;
     if ((!isBeingWritten && hasResponse) || isAbandoned) {
-      const claimed = (generation + (isBeingWritten ? 2 : 1)) | 0;
-      if (file.casRequestGeneration(generation, claimed)) {
+      const claimedGeneration = (generation + (isBeingWritten ? 2 : 1)) | 0;
+      if (file.casRequestGeneration(generation, claimedGeneration)) {
         file.putRequest(text);
-        file.casRequestGeneration(claimed, (claimed + 1) | 0);
-        return (claimed + 1) | 0;
+        file.casRequestGeneration(claimedGeneration, (claimedGeneration + 1) | 0);
+        return (claimedGeneration + 1) | 0;
       }
     }
-    await sleep(call, deadlineMs);
+    await sleepOrTimeOut(call, deadlineMs);
   }
 }
 
-async function awaitResponse(call: ControlCall, file: ControlFile, generation: number): Promise<ControlResponse> {
+async function awaitResponse(
+  call: ControlCallOptions,
+  file: ControlFile,
+  generation: number,
+): Promise<ControlResponse> {
   const deadlineMs = call.platform.clock.epochMs() + call.timeoutMs;
   while (file.responseGeneration !== generation) {
     if (file.requestGeneration !== generation) {
       throw new AeronError('AERON', 'interrupted by another aeron-agent command, try again');
     }
-    await sleep(call, deadlineMs);
+    await sleepOrTimeOut(call, deadlineMs);
   }
   return parseResponse(file.response());
 }
 
-async function sleep({ platform, aeronDirectory, timeoutMs }: ControlCall, deadlineMs: number): Promise<void> {
+async function sleepOrTimeOut(
+  { platform, aeronDirectory, timeoutMs }: ControlCallOptions,
+  deadlineMs: number,
+): Promise<void> {
   if (platform.clock.epochMs() >= deadlineMs) {
     throw new AeronError(
       'TIMEOUT',

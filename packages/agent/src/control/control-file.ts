@@ -65,7 +65,7 @@ export class ControlFile {
     }
     const control = new ControlFile(mapper.create(path, CONTROL_FILE_LENGTH, { sparse: false }));
     control.#buffer.putInt64(PID_OFFSET, host.pid);
-    control.touch(clock.epochMs());
+    control.updateHeartbeat(clock.epochMs());
     control.#buffer.putInt32(VERSION_OFFSET, VERSION);
     control.#buffer.putInt32Release(MAGIC_OFFSET, MAGIC);
     return control;
@@ -74,10 +74,11 @@ export class ControlFile {
   /** Opens the control file. @throws AeronError FILE_ACCESS if missing; CONFIGURATION if invalid; FORMAT_TOO_NEW. */
   static open({ mapper }: Pick<Platform, 'mapper'>, aeronDirectory: string): ControlFile {
     const file = mapper.map(controlFilePath(aeronDirectory), { access: 'read-write' });
-    const head = new DataView(file.memory, file.memoryOffset, file.length);
-    const hasMagic = file.length >= VERSION_OFFSET + 4 && head.getInt32(MAGIC_OFFSET, true) === MAGIC;
+    const headerView = new DataView(file.memory, file.memoryOffset, file.length);
+    const hasMagic = file.length >= VERSION_OFFSET + 4 && headerView.getInt32(MAGIC_OFFSET, true) === MAGIC;
     const versionError =
-      hasMagic && newerVersionError(FORMATS.eventControl, head.getInt32(VERSION_OFFSET, true), `path=${file.path}`);
+      hasMagic &&
+      newerVersionError(FORMATS.eventControl, headerView.getInt32(VERSION_OFFSET, true), `path=${file.path}`);
     if (versionError) {
       file.unmap();
       throw versionError;
@@ -112,7 +113,7 @@ export class ControlFile {
   }
 
   /** Updates the heartbeat timestamp, which shows that the process is polling for requests. */
-  touch(epochMs: number): void {
+  updateHeartbeat(epochMs: number): void {
     this.#buffer.putInt64Release(HEARTBEAT_OFFSET, epochMs);
   }
 

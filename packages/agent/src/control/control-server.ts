@@ -5,7 +5,7 @@
  */
 import { type EventCatalogue, type EventMemory, EventSource, type EventTable } from '@aeron/codecs/internal';
 import { type Clock, type ErrorHandler, type Platform, toError, VERSION } from '@aeron/core/internal';
-import { isAnyEvent, selectEvents, selectedNames, withEvents, withoutEvents } from '../config/event-selection.ts';
+import { hasAnyEvent, selectEvents, selectedNames, withEvents, withoutEvents } from '../config/event-selection.ts';
 import { ControlFile } from './control-file.ts';
 import { type ControlRequest, type ControlResponse, parseRequest } from './control-messages.ts';
 
@@ -19,7 +19,7 @@ export interface ControlServerOptions {
 interface ControlledDirectory {
   readonly file: ControlFile | undefined;
   /** Generation (sequence number in the control file) of the last request that was handled. */
-  seenGeneration: number;
+  lastHandledGeneration: number;
 }
 
 export class ControlServer {
@@ -32,11 +32,11 @@ export class ControlServer {
 
   /** Polls all control files. @returns the number of requests handled. */
   doWork(): number {
-    this.#syncDirectories();
+    this.#refreshDirectories();
     const nowMs = this.#options.platform.clock.epochMs();
     let count = 0;
     for (const directory of this.#directoriesById.values()) {
-      directory.file?.touch(nowMs);
+      directory.file?.updateHeartbeat(nowMs);
       count += this.#respond(directory);
     }
     return count;
@@ -48,7 +48,7 @@ export class ControlServer {
     }
   }
 
-  #syncDirectories(): void {
+  #refreshDirectories(): void {
     const directories = this.#options.memory.directories();
     for (const id of [...this.#directoriesById.keys()]) {
       if (!directories.some((directory) => directory.id === id)) {
@@ -57,12 +57,12 @@ export class ControlServer {
     }
     for (const { id, path } of directories) {
       if (!this.#directoriesById.has(id)) {
-        this.#directoriesById.set(id, { file: this.#create(path), seenGeneration: 0 });
+        this.#directoriesById.set(id, { file: this.#tryCreateControlFile(path), lastHandledGeneration: 0 });
       }
     }
   }
 
-  #create(path: string): ControlFile | undefined {
+  #tryCreateControlFile(path: string): ControlFile | undefined {
     try {
       return ControlFile.create(this.#options.platform, path);
     } catch (error) {
@@ -75,7 +75,7 @@ export class ControlServer {
   #removeDirectory(id: number): void {
     const file = this.#directoriesById.get(id)?.file;
     this.#directoriesById.delete(id);
-    file?.touch(0);
+    file?.updateHeartbeat(0);
     file?.close();
   }
 
@@ -85,10 +85,10 @@ export class ControlServer {
       return 0;
     }
     const generation = file.requestGeneration;
-    if (generation === directory.seenGeneration || (generation & 1) !== 0) {
+    if (generation === directory.lastHandledGeneration || (generation & 1) !== 0) {
       return 0;
     }
-    directory.seenGeneration = generation;
+    directory.lastHandledGeneration = generation;
     file.putResponse(JSON.stringify(this.#execute(file)), generation);
     return 1;
   }
@@ -122,7 +122,7 @@ export class ControlActions {
   }
 
   execute(request: ControlRequest): ControlResponse {
-    const problem = request.action === 'status' ? undefined : this.#change(request);
+    const problem = request.action === 'status' ? undefined : this.#changeEnabledEvents(request);
     return { ...(problem !== undefined && { problem }), ...this.#status() };
   }
 
@@ -136,23 +136,27 @@ export class ControlActions {
    *
    * @returns the problem if the request is invalid. In that case nothing has changed.
    */
-  #change({ action, component, events }: ControlRequest): string | undefined {
+  #changeEnabledEvents({ action, component, events }: ControlRequest): string | undefined {
     const { memory, catalogue } = this.#options;
     const table = catalogue.tables.find(({ context }) => context.toLowerCase() === component.toLowerCase());
     if (table === undefined) {
       const componentNames = catalogue.tables.map(({ context }) => context.toLowerCase()).join(', ');
       return `unknown component: ${component}; expected one of ${componentNames}`;
     }
-    const unknown: string[] = [];
-    const selected = selectEvents(table, events, (token) => unknown.push(token));
-    if (unknown.length > 0) {
-      return `unknown event code: ${unknown.join(', ')}`;
+    const unknownEvents: string[] = [];
+    const selected = selectEvents(table, events, (token) => unknownEvents.push(token));
+    if (unknownEvents.length > 0) {
+      return `unknown event code: ${unknownEvents.join(', ')}`;
     }
-    const before = memory.enabled(table.typeCode);
-    const after =
-      action === 'set' ? selected : action === 'on' ? withEvents(before, selected) : withoutEvents(before, selected);
-    memory.setEnabled(table.typeCode, after);
-    if (!isAnyEvent(before) && isAnyEvent(after)) {
+    const oldEventMask = memory.enabled(table.typeCode);
+    const newEventMask =
+      action === 'set'
+        ? selected
+        : action === 'on'
+          ? withEvents(oldEventMask, selected)
+          : withoutEvents(oldEventMask, selected);
+    memory.setEnabled(table.typeCode, newEventMask);
+    if (!hasAnyEvent(oldEventMask) && hasAnyEvent(newEventMask)) {
       this.#logStart(table);
     }
     return undefined;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { EventCatalogue, EventMemory } from '@aeron/codecs/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
-import { callControl } from './control-client.ts';
+import { sendControlRequest } from './control-client.ts';
 import { ControlFile, controlFilePath } from './control-file.ts';
 import type { ControlRequest } from './control-messages.ts';
 import { ControlActions, ControlServer } from './control-server.ts';
@@ -40,9 +40,11 @@ type Fixture = ReturnType<typeof createFixture>;
 async function call(fixture: Fixture, request: Partial<ControlRequest>, platform: SimulatedPlatform = fixture.tool) {
   const requested = { action: 'status', component: 'driver', events: 'all', ...request } as const;
   let settled = false;
-  const response = callControl({ platform, aeronDirectory: DIRECTORY, timeoutMs: 3000 }, requested).finally(() => {
-    settled = true;
-  });
+  const response = sendControlRequest({ platform, aeronDirectory: DIRECTORY, timeoutMs: 3000 }, requested).finally(
+    () => {
+      settled = true;
+    },
+  );
   response.catch(() => undefined);
   for (let i = 0; i < 2000 && !settled; i++) {
     fixture.server.doWork();
@@ -84,7 +86,7 @@ describe('control of event logging', () => {
     const fixture = createFixture();
     const { tool } = fixture;
     await expect(
-      callControl(
+      sendControlRequest(
         { platform: tool, aeronDirectory: '/dev/shm/none', timeoutMs: 10 },
         {
           action: 'status',
@@ -100,7 +102,7 @@ describe('control of event logging', () => {
   it('times out when the process does not reply', async () => {
     const fixture = createFixture();
     const { world, tool } = fixture;
-    const response = callControl(
+    const response = sendControlRequest(
       { platform: tool, aeronDirectory: DIRECTORY, timeoutMs: 100 },
       {
         action: 'status',

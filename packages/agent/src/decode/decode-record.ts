@@ -16,8 +16,8 @@ const MajorType = { UNSIGNED: 0, NEGATIVE: 1, BYTES: 2, TEXT: 3, ARRAY: 4, MAP: 
 const FALSE = 20;
 const TRUE = 21;
 const NULL = 22;
-const INDEFINITE = 31;
-const ENTRIES = 5;
+const INDEFINITE_LENGTH = 31;
+const RECORD_ARRAY_LENGTH = 5;
 /** A record with more fields than this is corrupt, because no event has that many. */
 const MAX_FIELDS = 256;
 const NO_TAG = 0;
@@ -37,7 +37,7 @@ export function decodeRecord(
   length: number,
 ): LogEvent {
   const input = new CborInput(buffer, offset, length);
-  input.expectHead(MajorType.ARRAY, ENTRIES);
+  input.expectHead(MajorType.ARRAY, RECORD_ARRAY_LENGTH);
   const timeNs = Number(input.number());
   const recordTypeId = Number(input.number());
   if (recordTypeId !== typeId) {
@@ -46,9 +46,9 @@ export function decodeRecord(
     );
   }
   const name = input.text();
-  input.expectHead(MajorType.MAP, INDEFINITE);
+  input.expectHead(MajorType.MAP, INDEFINITE_LENGTH);
   const fields: LogField[] = [];
-  while (!input.takeBreak()) {
+  while (!input.tryConsumeBreak()) {
     if (fields.length === MAX_FIELDS) {
       throw new MalformedRecordError(`too many fields: max=${MAX_FIELDS}`);
     }
@@ -64,23 +64,23 @@ export function decodeRecord(
 /** Reads the CBOR values of one record in order, and never reads past the end of the record. */
 class CborInput {
   readonly #buffer: AtomicBuffer;
-  #at: number;
+  #offset: number;
   readonly #end: number;
-  #major = 0;
-  #extra = 0;
+  #majorType = 0;
+  #additionalInfo = 0;
 
   constructor(buffer: AtomicBuffer, offset: number, length: number) {
     buffer.boundsCheck(offset, length);
     this.#buffer = buffer;
-    this.#at = offset;
+    this.#offset = offset;
     this.#end = offset + length;
   }
 
   expectHead(major: number, extra: number): void {
-    this.#head();
-    if (this.#major !== major || this.#extra !== extra) {
+    this.#readInitialByte();
+    if (this.#majorType !== major || this.#additionalInfo !== extra) {
       throw new MalformedRecordError(
-        `unexpected CBOR value: major=${this.#major} extra=${this.#extra} expected=${major}/${extra}`,
+        `unexpected CBOR value: major=${this.#majorType} extra=${this.#additionalInfo} expected=${major}/${extra}`,
       );
     }
   }
@@ -90,36 +90,36 @@ class CborInput {
    * for an address that is null.
    */
   expectEnd(): void {
-    const rest = this.#buffer.subarray(this.#at, this.#remaining);
-    if (rest.length > NULL_ADDRESS_EXTRA_BYTES || rest.some((byte) => byte !== 0)) {
-      throw new MalformedRecordError(`unexpected bytes at the end of the record: length=${rest.length}`);
+    const trailingBytes = this.#buffer.subarray(this.#offset, this.#remaining);
+    if (trailingBytes.length > NULL_ADDRESS_EXTRA_BYTES || trailingBytes.some((byte) => byte !== 0)) {
+      throw new MalformedRecordError(`unexpected bytes at the end of the record: length=${trailingBytes.length}`);
     }
   }
 
-  takeBreak(): boolean {
-    const isBreak = this.#buffer.getUint8(this.#take(1)) === 0xff;
+  tryConsumeBreak(): boolean {
+    const isBreak = this.#buffer.getUint8(this.#consume(1)) === 0xff;
     if (!isBreak) {
-      this.#at--; // not a break marker, so the byte belongs to the next value
+      this.#offset--; // not a break marker, so the byte belongs to the next value
     }
     return isBreak;
   }
 
   number(): number | bigint {
-    this.#head();
-    return this.#number();
+    this.#readInitialByte();
+    return this.#readNumber();
   }
 
   text(): string {
-    this.#head();
-    return this.#ascii(this.#length(MajorType.TEXT));
+    this.#readInitialByte();
+    return this.#ascii(this.#readLength(MajorType.TEXT));
   }
 
   bool(): boolean {
-    this.#head();
-    if (this.#major !== MajorType.SIMPLE || (this.#extra !== TRUE && this.#extra !== FALSE)) {
-      throw new MalformedRecordError(`expected a boolean: major=${this.#major} extra=${this.#extra}`);
+    this.#readInitialByte();
+    if (this.#majorType !== MajorType.SIMPLE || (this.#additionalInfo !== TRUE && this.#additionalInfo !== FALSE)) {
+      throw new MalformedRecordError(`expected a boolean: major=${this.#majorType} extra=${this.#additionalInfo}`);
     }
-    return this.#extra === TRUE;
+    return this.#additionalInfo === TRUE;
   }
 
   /**
@@ -129,29 +129,29 @@ class CborInput {
    * record.
    */
   value(kind: string | undefined): LogValue {
-    this.#head();
+    this.#readInitialByte();
     let tag = NO_TAG;
-    if (this.#major === MajorType.TAG) {
-      tag = Number(this.#argument());
-      this.#head();
+    if (this.#majorType === MajorType.TAG) {
+      tag = Number(this.#readArgument());
+      this.#readInitialByte();
     }
-    switch (this.#major) {
+    switch (this.#majorType) {
       case MajorType.UNSIGNED:
       case MajorType.NEGATIVE:
-        return { kind: 'number', value: this.#number() };
+        return { kind: 'number', value: this.#readNumber() };
       case MajorType.TEXT:
-        return { kind: tag === CborTag.ENUM ? 'enum' : 'text', value: this.#ascii(this.#length(MajorType.TEXT)) };
+        return { kind: tag === CborTag.ENUM ? 'enum' : 'text', value: this.#ascii(this.#readLength(MajorType.TEXT)) };
       case MajorType.BYTES:
-        return decodeTaggedBytes(tag, this.#bytes(this.#length(MajorType.BYTES)));
+        return decodeTaggedBytes(tag, this.#bytes(this.#readLength(MajorType.BYTES)));
       case MajorType.SIMPLE:
         return this.#readSimpleValue(kind);
       default:
-        throw new MalformedRecordError(`unsupported field value: major=${this.#major}`);
+        throw new MalformedRecordError(`unsupported field value: major=${this.#majorType}`);
     }
   }
 
   get #remaining(): number {
-    return this.#end - this.#at;
+    return this.#end - this.#offset;
   }
 
   /**
@@ -160,43 +160,43 @@ class CborInput {
    * @returns the offset at which those bytes start.
    * @throws MalformedRecordError if the record has fewer bytes left.
    */
-  #take(length: number): number {
+  #consume(length: number): number {
     if (!(length >= 0 && length <= this.#remaining)) {
       throw new MalformedRecordError(`record is truncated: needed=${length} available=${this.#remaining}`);
     }
-    this.#at += length;
-    return this.#at - length;
+    this.#offset += length;
+    return this.#offset - length;
   }
 
   #ascii(length: number): string {
-    return this.#buffer.getAscii(this.#take(length), length);
+    return this.#buffer.getAscii(this.#consume(length), length);
   }
 
   #bytes(length: number): Uint8Array {
-    return Uint8Array.from(this.#buffer.subarray(this.#take(length), length));
+    return Uint8Array.from(this.#buffer.subarray(this.#consume(length), length));
   }
 
   #readSimpleValue(kind: string | undefined): LogValue {
-    switch (this.#extra) {
+    switch (this.#additionalInfo) {
       case TRUE:
       case FALSE:
-        return { kind: 'bool', value: this.#extra === TRUE };
+        return { kind: 'bool', value: this.#additionalInfo === TRUE };
       case NULL:
         return { kind: kind === 'enum' || kind === 'address' ? kind : 'text', value: null };
       default:
-        throw new MalformedRecordError(`unsupported simple value: extra=${this.#extra}`);
+        throw new MalformedRecordError(`unsupported simple value: extra=${this.#additionalInfo}`);
     }
   }
 
-  #head(): void {
-    const first = this.#buffer.getUint8(this.#take(1));
-    this.#major = first >> 5;
-    this.#extra = first & 0x1f;
+  #readInitialByte(): void {
+    const first = this.#buffer.getUint8(this.#consume(1));
+    this.#majorType = first >> 5;
+    this.#additionalInfo = first & 0x1f;
   }
 
-  #number(): number | bigint {
-    const magnitude = this.#argument();
-    switch (this.#major) {
+  #readNumber(): number | bigint {
+    const magnitude = this.#readArgument();
+    switch (this.#majorType) {
       case MajorType.UNSIGNED:
         return magnitude;
       case MajorType.NEGATIVE:
@@ -204,27 +204,27 @@ class CborInput {
           ? -1n - BigInt(magnitude)
           : -1 - magnitude;
       default:
-        throw new MalformedRecordError(`expected a number: major=${this.#major}`);
+        throw new MalformedRecordError(`expected a number: major=${this.#majorType}`);
     }
   }
 
-  #length(major: number): number {
-    if (this.#major !== major) {
-      throw new MalformedRecordError(`unexpected CBOR value: major=${this.#major} expected=${major}`);
+  #readLength(major: number): number {
+    if (this.#majorType !== major) {
+      throw new MalformedRecordError(`unexpected CBOR value: major=${this.#majorType} expected=${major}`);
     }
-    return Number(this.#argument());
+    return Number(this.#readArgument());
   }
 
-  #argument(): number | bigint {
+  #readArgument(): number | bigint {
     const { view } = this.#buffer;
-    const width = this.#extra < 24 ? 0 : 1 << (this.#extra - 24);
-    if (this.#extra > 27) {
-      throw new MalformedRecordError(`invalid length or number: extra=${this.#extra}`);
+    const width = this.#additionalInfo < 24 ? 0 : 1 << (this.#additionalInfo - 24);
+    if (this.#additionalInfo > 27) {
+      throw new MalformedRecordError(`invalid length or number: extra=${this.#additionalInfo}`);
     }
-    const at = this.#take(width);
+    const at = this.#consume(width);
     switch (width) {
       case 0:
-        return this.#extra;
+        return this.#additionalInfo;
       case 1:
         return view.getUint8(at);
       case 2:

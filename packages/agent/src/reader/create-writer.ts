@@ -73,7 +73,11 @@ export function createWriter(config: AgentConfig, dependencies: WriterDependenci
 function newOutput(config: AgentConfig, format: LineFormat, dependencies: WriterDependencies): LineOutput {
   const { platform, warn, onError } = dependencies;
   const firstLine = (): string =>
-    format.started(platform.clock.nanoTime(), dateTimeText(platform.clock.epochMs()), loggersText(dependencies));
+    format.started(
+      platform.clock.nanoTime(),
+      dateTimeText(platform.clock.epochMs()),
+      formatEnabledLoggers(dependencies),
+    );
   const { eventLogFilename: path } = config;
   return path === undefined
     ? new StreamOutput(dependencies.print, firstLine())
@@ -81,7 +85,7 @@ function newOutput(config: AgentConfig, format: LineFormat, dependencies: Writer
 }
 
 /** Lists the name and version of each component that has at least one event enabled. */
-function loggersText({ catalogue, memory }: WriterDependencies): string {
+function formatEnabledLoggers({ catalogue, memory }: WriterDependencies): string {
   return catalogue.tables
     .filter(({ typeCode, rows }) => Object.values(rows).some(({ id }) => hasEvent(memory.enabled(typeCode), id)))
     .map(({ context }) => `${context}: version=${VERSION} commit=${COMMIT}`)

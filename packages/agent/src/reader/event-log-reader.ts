@@ -28,7 +28,7 @@ export class EventLogReader implements Agent {
   readonly roleName = 'event-log-reader';
   readonly #options: EventLogReaderOptions;
   #malformedCount = 0;
-  #droppedCount = 0;
+  #reportedDroppedCount = 0;
   #stuckPosition = -1;
   #stuckSinceNs = 0;
 
@@ -93,11 +93,11 @@ export class EventLogReader implements Agent {
 
   #reportDropped(): boolean {
     const total = this.#options.memory.droppedCount;
-    const count = total - this.#droppedCount;
+    const count = total - this.#reportedDroppedCount;
     if (count === 0) {
       return false;
     }
-    this.#droppedCount = total;
+    this.#reportedDroppedCount = total;
     this.#notifyWriters((writer) => writer.onDropped?.(count, total));
     return true;
   }

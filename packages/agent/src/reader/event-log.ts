@@ -25,7 +25,7 @@ export class EventLog {
   readonly #pendingRequests = new Map<number, (response: Extract<ReaderResponse, { kind: 'response' }>) => void>();
   readonly #warn: (text: string) => void;
   #isReaderRunning = true;
-  #lastId = 0;
+  #lastRequestId = 0;
 
   /** @internal */
   constructor(memory: EventMemory, { platform, thread, warn }: EventLogDependencies) {
@@ -60,12 +60,12 @@ export class EventLog {
    * @throws AeronError INVALID_ARGUMENT for an unknown event.
    */
   select(table: EventTable, events: string): void {
-    const unknown: string[] = [];
-    const mask = selectEvents(table, events, (token) => unknown.push(token));
-    if (unknown.length > 0) {
+    const unknownEvents: string[] = [];
+    const mask = selectEvents(table, events, (token) => unknownEvents.push(token));
+    if (unknownEvents.length > 0) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`unknown event code: ${unknown.join(', ')} context=${table.context}`,
+        withFields`unknown event code: ${unknownEvents.join(', ')} context=${table.context}`,
       );
     }
     this.memory.setEnabled(table.typeCode, mask);
@@ -134,7 +134,7 @@ export class EventLog {
   }
 
   #sendRequest(request: RequestWithoutId<ReaderRequest>): Promise<unknown> {
-    const id = ++this.#lastId;
+    const id = ++this.#lastRequestId;
     const { scheduler } = this.#platform;
     return new Promise((resolve, reject) => {
       // The timer also keeps the process alive until the response arrives. The reader thread does not.

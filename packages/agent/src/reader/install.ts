@@ -5,7 +5,7 @@
  */
 import { EVENT_MEMORY_NAME, EVENT_TABLES, EventMemory } from '@aeron/codecs/internal';
 import type { Platform } from '@aeron/core/internal';
-import { type AgentSources, enabledEvents, memoryFlags, resolveAgentConfig } from '../config/agent-config.ts';
+import { type AgentSources, enabledEvents, eventFlagsOf, resolveAgentConfig } from '../config/agent-config.ts';
 import { EventLog } from './event-log.ts';
 import { type LoadModule, loadEventTables } from './load-extensions.ts';
 import type { ReaderConfig } from './reader-config.ts';
@@ -24,7 +24,7 @@ export function install(sources: AgentSources, { platform, warn, readerModule, l
   const config = resolveAgentConfig(sources);
   const tables = [...EVENT_TABLES, ...loadEventTables(config.eventLogExtensions, load)];
   const memory = EventMemory.create(config.eventBufferLength);
-  memory.flags = memoryFlags(config);
+  memory.flags = eventFlagsOf(config);
   for (const table of tables) {
     memory.setEnabled(table.typeCode, enabledEvents(table, sources, warn));
   }

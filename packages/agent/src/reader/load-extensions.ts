@@ -33,6 +33,7 @@ export function findExport(load: LoadModule, property: string, specifier: string
   } catch (cause) {
     throw new ConfigurationError(`failed to load module: ${property}=${specifier}`, { cause });
   }
-  const inDefault = loaded['default'] as typeof loaded | undefined; // a CommonJS module may only have a default export
-  return loaded[name] ?? inDefault?.[name];
+  // a CommonJS module may only have a default export
+  const defaultExport = loaded['default'] as typeof loaded | undefined;
+  return loaded[name] ?? defaultExport?.[name];
 }

@@ -18,7 +18,7 @@ import type { ReaderConfig, ReaderRequest, ReaderResponse } from './reader-confi
 const IDLE_SLEEP_MS = 1;
 /** Sleep time while no event is enabled. This is the maximum delay before a control request is handled. */
 const DISABLED_SLEEP_MS = 100;
-const CONTROL_INTERVAL_NS = 50_000_000;
+const CONTROL_POLL_INTERVAL_NS = 50_000_000;
 
 export interface ReaderThreadDependencies {
   readonly platform: Platform;
@@ -34,8 +34,8 @@ export class ReaderThread {
   readonly #catalogue: EventCatalogue;
   readonly #writer: EventWriter;
   readonly #reader: EventLogReader;
-  readonly #control: ControlServer;
-  #controlDeadlineNs = 0;
+  readonly #controlServer: ControlServer;
+  #nextControlPollNs = 0;
 
   /** @throws ConfigurationError for an invalid module; Error when the log file can't be opened. */
   constructor(data: ReaderConfig, dependencies: ReaderThreadDependencies) {
@@ -57,19 +57,19 @@ export class ReaderThread {
     const output = reader === 'default' ? (config.eventLogFilename ?? 'standard output') : reader;
     const malformedCount = (): number => this.#reader.malformedCount;
     const actions = new ControlActions({ memory, catalogue, pid: host.pid, output, malformedCount, clock });
-    this.#control = new ControlServer({ memory, platform, actions, onError });
+    this.#controlServer = new ControlServer({ memory, platform, actions, onError });
     writer.flush?.();
   }
 
   /** Runs until the process exits. @param onEnd called after writing all events. */
   run(onEnd: () => void): void {
     if (this.#memory.isStopping) {
-      this.#end();
+      this.#shutDown();
       onEnd();
       return;
     }
     const wakeCount = this.#memory.wakeCount;
-    if (this.#runPass() === 0) {
+    if (this.#runDutyCycle() === 0) {
       this.#memory.waitForWake(wakeCount, this.#isAnyEventEnabled() ? IDLE_SLEEP_MS : DISABLED_SLEEP_MS);
     }
     this.#dependencies.platform.scheduler.soon(() => this.run(onEnd), true);
@@ -85,20 +85,20 @@ export class ReaderThread {
     }
   }
 
-  #runPass(): number {
+  #runDutyCycle(): number {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
     let workCount = this.#reader.doWork();
-    if (nowNs >= this.#controlDeadlineNs || workCount === 0) {
-      this.#controlDeadlineNs = nowNs + CONTROL_INTERVAL_NS;
-      workCount += this.#control.doWork();
+    if (nowNs >= this.#nextControlPollNs || workCount === 0) {
+      this.#nextControlPollNs = nowNs + CONTROL_POLL_INTERVAL_NS;
+      workCount += this.#controlServer.doWork();
     }
     return workCount;
   }
 
-  #end(): void {
+  #shutDown(): void {
     try {
       this.#reader.onClose();
-      this.#control.close();
+      this.#controlServer.close();
     } finally {
       this.#memory.onStopped();
     }

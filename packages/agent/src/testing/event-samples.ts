@@ -4,7 +4,7 @@ import type { FieldKind, LogEventRow } from '@aeron/codecs/internal';
 import type { LogEvent } from '../decode/log-event.ts';
 
 /** Sample strings whose lengths straddle the thresholds at which a CBOR string header grows. */
-const TEXTS = [0, 1, 23, 24, 255, 256].map((length) => 'x'.repeat(length));
+const SAMPLE_STRINGS = [0, 1, 23, 24, 255, 256].map((length) => 'x'.repeat(length));
 
 const SAMPLES: Readonly<Record<FieldKind, readonly unknown[]>> = {
   i8: [0, 1, 23, 24, 127, -1, -24, -25, -128],
@@ -24,7 +24,7 @@ const SAMPLES: Readonly<Record<FieldKind, readonly unknown[]>> = {
     9n,
   ],
   bool: [true, false],
-  text: [...TEXTS, null, 'aeron:udp?endpoint=localhost:40123|alias="x"'],
+  text: [...SAMPLE_STRINGS, null, 'aeron:udp?endpoint=localhost:40123|alias="x"'],
   enum: ['ACTIVE', 'LEADER_LOG_REPLICATION', null],
   address: ['127.0.0.1', '255.0.255.7', '::1', 'fe80::1', '2001:db8:1:2:3:4:5:6', null],
   bytes: [new Uint8Array(0), Uint8Array.of(1, 2, 3)],
@@ -35,11 +35,11 @@ const SAMPLES: Readonly<Record<FieldKind, readonly unknown[]>> = {
 
 /** Returns several sets of field values for an event. Each sample of a field occurs in at least one set. */
 export function sampleValues(row: LogEventRow): Record<string, unknown>[] {
-  const kinds = Object.entries(row.fields);
-  const rounds = Math.max(...kinds.map(([, kind]) => SAMPLES[kind].length), 1);
-  return Array.from({ length: rounds }, (_, round) =>
+  const fieldKindEntries = Object.entries(row.fields);
+  const valueSetCount = Math.max(...fieldKindEntries.map(([, kind]) => SAMPLES[kind].length), 1);
+  return Array.from({ length: valueSetCount }, (_, round) =>
     Object.fromEntries(
-      kinds.map(([name, kind], index) => [name, SAMPLES[kind][(round + index) % SAMPLES[kind].length]]),
+      fieldKindEntries.map(([name, kind], index) => [name, SAMPLES[kind][(round + index) % SAMPLES[kind].length]]),
     ),
   );
 }

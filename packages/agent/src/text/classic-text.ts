@@ -4,11 +4,11 @@
  * `[12.345678900] DRIVER: RESEND [49/49]: sessionId=7 streamId=10 …`.
  */
 import {
-  classicParts,
   type EventCatalogue,
   type FieldKind,
   formatVersion,
   type LogEventRow,
+  legacyRecordParts,
 } from '@aeron/codecs/internal';
 import { hexDump, printable } from '@aeron/core/internal';
 import { fieldOf, type LogEvent, type LogValue } from '../decode/log-event.ts';
@@ -28,7 +28,7 @@ const MAX_CLASSIC_CAPTURE_LENGTH = 4079;
  * The fixed number of bytes that each kind of value takes in a record of Java Aeron up to 1.52. A string or a byte
  * array also takes the length of its content.
  */
-const CLASSIC_WIDTHS: Readonly<Record<FieldKind, number>> = {
+const CLASSIC_FIELD_WIDTHS: Readonly<Record<FieldKind, number>> = {
   i8: 1,
   bool: 1,
   i32: 4,
@@ -44,7 +44,7 @@ const CLASSIC_WIDTHS: Readonly<Record<FieldKind, number>> = {
 
 export class ClassicText implements LineFormat {
   readonly #catalogue: EventCatalogue;
-  readonly #isContentShown: boolean;
+  readonly #shouldShowContent: boolean;
 
   /**
    * @param catalogue provides the template of each event.
@@ -52,7 +52,7 @@ export class ClassicText implements LineFormat {
    */
   constructor(catalogue: EventCatalogue, isContentShown: boolean) {
     this.#catalogue = catalogue;
-    this.#isContentShown = isContentShown;
+    this.#shouldShowContent = isContentShown;
   }
 
   /** Formats an event. */
@@ -96,13 +96,13 @@ export class ClassicText implements LineFormat {
       case 'address':
         return classicAddress(value.value);
       case 'frame':
-        return frameText(value.value, this.#isContentShown);
+        return frameText(value.value, this.#shouldShowContent);
       case 'command':
-        return commandText(event.name, value.value, this.#isContentShown);
+        return commandText(event.name, value.value, this.#shouldShowContent);
       case 'sbe':
         return sbeText(value.value);
       case 'bytes':
-        return this.#isContentShown ? `\n${hexDump(value.value)}` : `${value.value.length} bytes`;
+        return this.#shouldShowContent ? `\n${hexDump(value.value)}` : `${value.value.length} bytes`;
       case 'number':
         return formatNumberField(value.value, form);
       default:
@@ -133,7 +133,7 @@ function namesAndValues({ fields }: LogEvent): string {
 /** Computes the captured and the original length that the event would have in Java Aeron up to 1.52. */
 function classicLengths(event: LogEvent, row: LogEventRow): readonly [number, number] {
   let length = 0;
-  for (const part of classicParts(row)) {
+  for (const part of legacyRecordParts(row)) {
     if (part.form === 'transition') {
       const states = `${fieldOf(event, part.from)?.value} -> ${fieldOf(event, part.to)?.value}`;
       length += 4 + states.length;
@@ -148,7 +148,7 @@ function classicLengths(event: LogEvent, row: LogEventRow): readonly [number, nu
 
 function classicFieldLength(kind: FieldKind, value: LogValue | undefined): number {
   const content = kind === 'text' || kind === 'enum' ? String(value?.value ?? null) : payloadBytes(value);
-  return CLASSIC_WIDTHS[kind] + (content?.length ?? 0);
+  return CLASSIC_FIELD_WIDTHS[kind] + (content?.length ?? 0);
 }
 
 function payloadBytes(value: LogValue | undefined): Uint8Array | undefined {

@@ -16,33 +16,33 @@ import {
 import { AtomicBuffer, hexDump, printable } from '@aeron/core/internal';
 import { TRUNCATION_MARK } from './plain-text.ts';
 
-const REVOKE_LENGTH = REMOVE_PUBLICATION_FLAGS_OFFSET + 8;
-const CLIENT = 'clientId correlationId';
-const DESTINATION = `registrationCorrelationId=resourceRegistrationId ${CLIENT} channel`;
-const REGISTRATION = `registrationId ${CLIENT}`;
-const READY =
+const LENGTH_WITH_REVOKE_FLAG = REMOVE_PUBLICATION_FLAGS_OFFSET + 8;
+const CLIENT_FIELDS = 'clientId correlationId';
+const DESTINATION_FIELDS = `registrationCorrelationId=resourceRegistrationId ${CLIENT_FIELDS} channel`;
+const REGISTRATION_FIELDS = `registrationId ${CLIENT_FIELDS}`;
+const PUBLICATION_READY_FIELDS =
   'sessionId streamId publicationLimitCounterId channelStatusCounterId correlationId registrationId logFileName';
 
 /** The fields to print for each log event, in order. An item is `label=field`, or `field` if both are the same. */
-const LINES: Readonly<Record<string, string>> = {
-  CMD_IN_ADD_PUBLICATION: `streamId ${CLIENT} channel`,
-  CMD_IN_ADD_EXCLUSIVE_PUBLICATION: `streamId ${CLIENT} channel`,
-  CMD_IN_REMOVE_PUBLICATION: REGISTRATION,
-  CMD_IN_ADD_SUBSCRIPTION: `streamId registrationCorrelationId ${CLIENT} channel`,
-  CMD_IN_REMOVE_SUBSCRIPTION: REGISTRATION,
-  CMD_IN_KEEPALIVE_CLIENT: CLIENT,
-  CMD_IN_CLIENT_CLOSE: CLIENT,
-  CMD_IN_ADD_DESTINATION: DESTINATION,
-  CMD_IN_REMOVE_DESTINATION: DESTINATION,
-  CMD_IN_ADD_RCV_DESTINATION: DESTINATION,
-  CMD_IN_REMOVE_RCV_DESTINATION: DESTINATION,
+const FIELDS_BY_EVENT: Readonly<Record<string, string>> = {
+  CMD_IN_ADD_PUBLICATION: `streamId ${CLIENT_FIELDS} channel`,
+  CMD_IN_ADD_EXCLUSIVE_PUBLICATION: `streamId ${CLIENT_FIELDS} channel`,
+  CMD_IN_REMOVE_PUBLICATION: REGISTRATION_FIELDS,
+  CMD_IN_ADD_SUBSCRIPTION: `streamId registrationCorrelationId ${CLIENT_FIELDS} channel`,
+  CMD_IN_REMOVE_SUBSCRIPTION: REGISTRATION_FIELDS,
+  CMD_IN_KEEPALIVE_CLIENT: CLIENT_FIELDS,
+  CMD_IN_CLIENT_CLOSE: CLIENT_FIELDS,
+  CMD_IN_ADD_DESTINATION: DESTINATION_FIELDS,
+  CMD_IN_REMOVE_DESTINATION: DESTINATION_FIELDS,
+  CMD_IN_ADD_RCV_DESTINATION: DESTINATION_FIELDS,
+  CMD_IN_REMOVE_RCV_DESTINATION: DESTINATION_FIELDS,
   CMD_IN_REMOVE_DESTINATION_BY_ID: 'resourceRegistrationId destinationRegistrationId',
-  CMD_IN_ADD_COUNTER: `typeId keyBufferOffset keyBufferLength labelBufferOffset labelBufferLength ${CLIENT}`,
-  CMD_IN_REMOVE_COUNTER: REGISTRATION,
+  CMD_IN_ADD_COUNTER: `typeId keyBufferOffset keyBufferLength labelBufferOffset labelBufferLength ${CLIENT_FIELDS}`,
+  CMD_IN_REMOVE_COUNTER: REGISTRATION_FIELDS,
   CMD_IN_TERMINATE_DRIVER: 'clientId tokenBufferLength',
-  CMD_IN_REJECT_IMAGE: `${CLIENT} imageCorrelationId position reason`,
-  CMD_OUT_PUBLICATION_READY: READY,
-  CMD_OUT_EXCLUSIVE_PUBLICATION_READY: READY,
+  CMD_IN_REJECT_IMAGE: `${CLIENT_FIELDS} imageCorrelationId position reason`,
+  CMD_OUT_PUBLICATION_READY: PUBLICATION_READY_FIELDS,
+  CMD_OUT_EXCLUSIVE_PUBLICATION_READY: PUBLICATION_READY_FIELDS,
   CMD_OUT_AVAILABLE_IMAGE:
     'sessionId streamId subscriberPositionId subscriptionRegistrationId correlationId sourceIdentity logFileName',
   CMD_OUT_ON_UNAVAILABLE_IMAGE: 'streamId correlationId subscriptionRegistrationId channel',
@@ -56,7 +56,7 @@ const LINES: Readonly<Record<string, string>> = {
 
 /** Formats a client or driver message. @param isContentShown whether to dump a counter's key and label in hex. */
 export function commandText(event: string, bytes: Uint8Array, isContentShown: boolean): string {
-  const line = LINES[event];
+  const line = FIELDS_BY_EVENT[event];
   if (line === undefined) {
     return `COMMAND_UNKNOWN: ${event}`;
   }
@@ -68,7 +68,7 @@ export function commandText(event: string, bytes: Uint8Array, isContentShown: bo
     const [label = key, field = label] = key.split('=');
     return `${label}=${printable(String(fields[field]))}`;
   });
-  if (event === 'CMD_IN_REMOVE_PUBLICATION' && bytes.length >= REVOKE_LENGTH) {
+  if (event === 'CMD_IN_REMOVE_PUBLICATION' && bytes.length >= LENGTH_WITH_REVOKE_FLAG) {
     text.push(`revoke=${fields['revokeFlag']}`);
   }
   return text.join(' ') + (event === 'CMD_IN_ADD_COUNTER' && isContentShown ? counterContent(fields) : '');

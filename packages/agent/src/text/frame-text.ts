@@ -23,7 +23,7 @@ const DATA_HEADER_LENGTH = 32;
  * The name of each frame type, and the fields to print, in order. An item is `label=field`, or `field` if both are the
  * same.
  */
-const LINES: Readonly<Record<number, readonly [type: string, keys: string]>> = {
+const FORMAT_BY_FRAME_TYPE: Readonly<Record<number, readonly [type: string, keys: string]>> = {
   [FrameType.DATA]: ['DATA', 'sessionId streamId termId termOffset'],
   [FrameType.PAD]: ['PAD', 'sessionId streamId termId termOffset'],
   [FrameType.SM]: [
@@ -45,9 +45,9 @@ export function frameText(bytes: Uint8Array, isContentShown: boolean): string {
   const buffer = new AtomicBuffer(bytes);
   const type = buffer.getUint16(FRAME_HEADER_TYPE_OFFSET);
   if (type === FrameType.RES) {
-    return resolutionText(buffer);
+    return formatResolutionFrame(buffer);
   }
-  const line = LINES[type];
+  const line = FORMAT_BY_FRAME_TYPE[type];
   const row = frameByType(type);
   if (line === undefined || row === undefined) {
     return `type=UNKNOWN(${type})`;
@@ -61,7 +61,7 @@ export function frameText(bytes: Uint8Array, isContentShown: boolean): string {
     return TRUNCATION_MARK;
   }
   const head = `type=${name} flags=${formatBits(Number(fields['flags']))} frameLength=${fields['frameLength']}`;
-  const text = [head, ...keys.split(' ').map((key) => keyText(key, fields))].join(' ');
+  const text = [head, ...keys.split(' ').map((key) => formatField(key, fields))].join(' ');
   switch (type) {
     case FrameType.ERR:
       return `${text} errorMessage=${quoteString(String(fields['message']))}`;
@@ -85,10 +85,10 @@ export function frameFields(bytes: Uint8Array): DissectedFields | undefined {
     row !== undefined && bytes.length >= row.layout.minLength && row.layout.dissect(buffer, 0, bytes.length);
   return fields === undefined || fields === false || 'problem' in fields
     ? { type }
-    : { ...fields, type: LINES[type]?.[0] ?? row?.name ?? type };
+    : { ...fields, type: FORMAT_BY_FRAME_TYPE[type]?.[0] ?? row?.name ?? type };
 }
 
-function keyText(key: string, fields: DissectedFields): string {
+function formatField(key: string, fields: DissectedFields): string {
   const [label = key, field = label] = key.split('=');
   return `${label}=${fields[field]}`;
 }
@@ -98,11 +98,11 @@ function payloadText(bytes: Uint8Array, frameLength: number): string {
   if (payload.length === 0) {
     return '';
   }
-  const missing = frameLength - DATA_HEADER_LENGTH - payload.length;
-  return ` payload=\n${hexDump(payload)}${missing > 0 ? `${TRUNCATION_MARK}${missing} bytes truncated` : ''}`;
+  const truncatedLength = frameLength - DATA_HEADER_LENGTH - payload.length;
+  return ` payload=\n${hexDump(payload)}${truncatedLength > 0 ? `${TRUNCATION_MARK}${truncatedLength} bytes truncated` : ''}`;
 }
 
-function resolutionText(buffer: AtomicBuffer): string {
+function formatResolutionFrame(buffer: AtomicBuffer): string {
   const flags = formatBits(buffer.getUint8(FRAME_HEADER_FLAGS_OFFSET));
   const frameLength = buffer.getInt32(0);
   const end = Math.min(frameLength, buffer.capacity);

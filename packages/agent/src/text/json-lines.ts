@@ -12,22 +12,22 @@ import { modernAddress } from './plain-text.ts';
 import { sbeFields } from './sbe-text.ts';
 
 export class JsonLines implements LineFormat {
-  readonly #zeroMs: number;
-  readonly #isContentShown: boolean;
+  readonly #wallClockOffsetMs: number;
+  readonly #shouldShowContent: boolean;
 
   /**
    * @param clock provides the monotonic time of the events. The constructor reads its offset from the wall clock once.
    * @param isContentShown whether to include payloads, keys and labels.
    */
   constructor(clock: Clock, isContentShown: boolean) {
-    this.#zeroMs = clock.epochMs() - clock.nanoTime() / NS_PER_MS;
-    this.#isContentShown = isContentShown;
+    this.#wallClockOffsetMs = clock.epochMs() - clock.nanoTime() / NS_PER_MS;
+    this.#shouldShowContent = isContentShown;
   }
 
   /** Formats an event as a JSON document. */
   line(event: LogEvent): string {
     const fields = event.fields.map(({ name, value }) => [name, this.#valueOf(event, value)]);
-    return this.#document(event.timeNs, {
+    return this.#toJsonLine(event.timeNs, {
       component: event.context,
       event: event.name,
       id: eventIdOf(event.typeId),
@@ -37,17 +37,17 @@ export class JsonLines implements LineFormat {
   }
 
   started(timeNs: number, dateTime: string): string {
-    return this.#document(timeNs, { event: 'log started', dateTime });
+    return this.#toJsonLine(timeNs, { event: 'log started', dateTime });
   }
 
   dropped(timeNs: number, count: number, total: number): string {
-    return this.#document(timeNs, { event: 'log dropped events', count, total });
+    return this.#toJsonLine(timeNs, { event: 'log dropped events', count, total });
   }
 
-  #document(timeNs: number, content: object): string {
-    const time = new Date(this.#zeroMs + timeNs / NS_PER_MS).toISOString();
+  #toJsonLine(timeNs: number, content: object): string {
+    const time = new Date(this.#wallClockOffsetMs + timeNs / NS_PER_MS).toISOString();
     return JSON.stringify({ time, timeNs, ...content }, (_, value) =>
-      typeof value === 'bigint' ? String(value) : value instanceof Uint8Array ? this.#bytes(value) : value,
+      typeof value === 'bigint' ? String(value) : value instanceof Uint8Array ? this.#formatBytes(value) : value,
     );
   }
 
@@ -56,24 +56,24 @@ export class JsonLines implements LineFormat {
       case 'address':
         return value === null ? null : modernAddress(value);
       case 'frame':
-        return { ...frameFields(value), ...(this.#isContentShown && { content: this.#bytes(value) }) };
+        return { ...frameFields(value), ...(this.#shouldShowContent && { content: this.#formatBytes(value) }) };
       case 'command':
-        return withoutContent(commandFields(event.name, value) ?? {}, this.#isContentShown);
+        return filterKeyAndLabel(commandFields(event.name, value) ?? {}, this.#shouldShowContent);
       case 'sbe':
         return sbeFields(value);
       case 'bytes':
-        return this.#bytes(value);
+        return this.#formatBytes(value);
       default:
         return value;
     }
   }
 
-  #bytes(bytes: Uint8Array): unknown {
-    return this.#isContentShown ? Buffer.from(bytes).toString('hex') : { length: bytes.length };
+  #formatBytes(bytes: Uint8Array): unknown {
+    return this.#shouldShowContent ? Buffer.from(bytes).toString('hex') : { length: bytes.length };
   }
 }
 
-function withoutContent(fields: Readonly<Record<string, unknown>>, isContentShown: boolean): object {
+function filterKeyAndLabel(fields: Readonly<Record<string, unknown>>, isContentShown: boolean): object {
   const { key, label, ...rest } = fields;
   return isContentShown ? fields : rest;
 }

@@ -15,11 +15,11 @@ import { modernAddress, quoteString, timestamp } from './plain-text.ts';
 import { sbeText } from './sbe-text.ts';
 
 export class ModernText implements LineFormat {
-  readonly #isContentShown: boolean;
+  readonly #shouldShowContent: boolean;
 
   /** @param isContentShown whether to include hex dumps of payloads, keys and labels. */
   constructor(isContentShown: boolean) {
-    this.#isContentShown = isContentShown;
+    this.#shouldShowContent = isContentShown;
   }
 
   /** Formats an event. */
@@ -46,13 +46,13 @@ export class ModernText implements LineFormat {
       case 'address':
         return value.value === null ? '"null"' : modernAddress(value.value);
       case 'frame':
-        return frameText(value.value, this.#isContentShown);
+        return frameText(value.value, this.#shouldShowContent);
       case 'command':
-        return commandText(event.name, value.value, this.#isContentShown);
+        return commandText(event.name, value.value, this.#shouldShowContent);
       case 'sbe':
         return sbeText(value.value);
       case 'bytes':
-        return this.#isContentShown ? `\n${hexDump(value.value)}\n` : `${value.value.length} bytes`;
+        return this.#shouldShowContent ? `\n${hexDump(value.value)}\n` : `${value.value.length} bytes`;
       default:
         return String(value.value);
     }

@@ -11,8 +11,8 @@ import { AtomicBuffer, printable } from '@aeron/core/internal';
 import { TRUNCATION_MARK } from './plain-text.ts';
 
 const HEADER_LENGTH = 8;
-const REQUEST = 'controlSessionId correlationId';
-const CREDENTIALS = 'encodedCredentials';
+const REQUEST_FIELDS = 'controlSessionId correlationId';
+const CREDENTIALS_FIELD = 'encodedCredentials';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -29,18 +29,18 @@ const MESSAGES: ReadonlyMap<number, SbeMessageEntry> = new Map(
 );
 
 /** The fields to print for some messages. Any other message prints all its fields, in the order of the schema. */
-const KEYS: Readonly<Record<string, string>> = {
+const FIELDS_BY_MESSAGE: Readonly<Record<string, string>> = {
   AuthConnectRequest: 'correlationId responseStreamId version responseChannel encodedCredentialsLength clientInfo',
-  BoundedReplayRequest: `${REQUEST} recordingId position length limitCounterId replayStreamId replayChannel`,
-  DetachSegmentsRequest: `${REQUEST} recordingId`,
-  ListRecordingSubscriptionsRequest: `${REQUEST} pseudoIndex applyStreamId subscriptionCount streamId channel`,
-  ReplayRequest: `${REQUEST} recordingId position length replayStreamId replayChannel`,
+  BoundedReplayRequest: `${REQUEST_FIELDS} recordingId position length limitCounterId replayStreamId replayChannel`,
+  DetachSegmentsRequest: `${REQUEST_FIELDS} recordingId`,
+  ListRecordingSubscriptionsRequest: `${REQUEST_FIELDS} pseudoIndex applyStreamId subscriptionCount streamId channel`,
+  ReplayRequest: `${REQUEST_FIELDS} recordingId position length replayStreamId replayChannel`,
   ReplicateRequest2:
-    `${REQUEST} srcRecordingId dstRecordingId stopPosition channelTagId subscriptionTagId srcControlStreamId ` +
+    `${REQUEST_FIELDS} srcRecordingId dstRecordingId stopPosition channelTagId subscriptionTagId srcControlStreamId ` +
     'srcControlChannel liveDestination replicationChannel',
 };
 
-const ENUMS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+const ENUMS_BY_FIELD: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   code: ControlResponseCode,
   signal: RecordingSignal,
   sourceLocation: SourceLocation,
@@ -50,7 +50,7 @@ export function sbeText(bytes: Uint8Array): string {
   const message = archiveMessage(bytes);
   if (message !== undefined) {
     const { name, fields } = message;
-    const keys = KEYS[name]?.split(' ') ?? Object.keys(fields);
+    const keys = FIELDS_BY_MESSAGE[name]?.split(' ') ?? Object.keys(fields);
     return keys.map((key) => `${key}=${printable(String(fields[key]))}`).join(' ');
   }
   if (bytes.length < HEADER_LENGTH || readHeaderFields(bytes).schemaId === ARCHIVE_SCHEMA.id) {
@@ -74,17 +74,17 @@ export function sbeFields(bytes: Uint8Array): Fields {
 /** Decodes an archive control message. @returns undefined if it is truncated or belongs to another schema. */
 function archiveMessage(bytes: Uint8Array): { readonly name: string; readonly fields: Fields } | undefined {
   const { schemaId, templateId } = readHeaderFields(bytes);
-  const kind = schemaId === ARCHIVE_SCHEMA.id ? MESSAGES.get(templateId) : undefined;
-  if (kind === undefined) {
+  const messageEntry = schemaId === ARCHIVE_SCHEMA.id ? MESSAGES.get(templateId) : undefined;
+  if (messageEntry === undefined) {
     return undefined;
   }
-  const { name, flyweight } = kind;
+  const { name, flyweight } = messageEntry;
   flyweight.wrap(new AtomicBuffer(bytes), 0);
   if (flyweight.validate(bytes.length) !== undefined) {
     return undefined;
   }
   const fields = Object.entries(flyweight.toObject()).map(([key, value]) =>
-    key === CREDENTIALS ? [`${key}Length`, (value as Uint8Array).length] : [key, nameOrValue(key, value)],
+    key === CREDENTIALS_FIELD ? [`${key}Length`, (value as Uint8Array).length] : [key, nameOrValue(key, value)],
   );
   return { name, fields: Object.fromEntries(fields) as Fields };
 }
@@ -94,12 +94,17 @@ function nameOrValue(key: string, value: unknown): unknown {
   if (typeof value === 'boolean') {
     return value ? 'TRUE' : 'FALSE';
   }
-  const names = Object.entries(ENUMS[key] ?? {});
+  const names = Object.entries(ENUMS_BY_FIELD[key] ?? {});
   return names.find(([, number]) => number === value)?.[0] ?? value;
 }
 
 function readHeaderFields(bytes: Uint8Array) {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const at = (offset: number): number => (bytes.length < HEADER_LENGTH ? 0 : view.getUint16(offset, true));
-  return { blockLength: at(0), templateId: at(2), schemaId: at(4), version: at(6) };
+  const readUint16At = (offset: number): number => (bytes.length < HEADER_LENGTH ? 0 : view.getUint16(offset, true));
+  return {
+    blockLength: readUint16At(0),
+    templateId: readUint16At(2),
+    schemaId: readUint16At(4),
+    version: readUint16At(6),
+  };
 }

@@ -9,23 +9,23 @@ export interface LineOutput {
 
 /** Writes lines in batches. The first line shows when the log started. */
 export class StreamOutput implements LineOutput {
-  readonly #put: (bytes: Uint8Array) => void;
-  #pending: string[];
+  readonly #writeBatch: (bytes: Uint8Array) => void;
+  #pendingLines: string[];
 
   /** @param put the function that writes a batch. It must write all bytes before it returns. */
   constructor(put: (bytes: Uint8Array) => void, firstLine: string) {
-    this.#put = put;
-    this.#pending = [firstLine];
+    this.#writeBatch = put;
+    this.#pendingLines = [firstLine];
   }
 
   write(line: string): void {
-    this.#pending.push(line);
+    this.#pendingLines.push(line);
   }
 
   flush(): void {
-    if (this.#pending.length > 0) {
-      const lines = this.#pending.splice(0);
-      this.#put(Buffer.from(`${lines.join('\n')}\n`));
+    if (this.#pendingLines.length > 0) {
+      const lines = this.#pendingLines.splice(0);
+      this.#writeBatch(Buffer.from(`${lines.join('\n')}\n`));
     }
   }
 

@@ -65,9 +65,9 @@ export class CollectingWriter implements EventWriter {
     }
     this.#events.push(event);
     if (this.#events.length > this.#maxEvents) {
-      const excess = Math.ceil(this.#maxEvents / 10);
-      this.#events.splice(0, excess); // remove many at once, because each splice moves the whole array
-      this.#missingCount += excess;
+      const discardCount = Math.ceil(this.#maxEvents / 10);
+      this.#events.splice(0, discardCount); // remove many at once, because each splice moves the whole array
+      this.#missingCount += discardCount;
     }
   }
 

@@ -11,7 +11,7 @@ import { type ErrorHandler, type Files, type OpenFile, toError } from '@aeron/co
 import type { LineOutput } from './line-output.ts';
 
 /** Pending lines are written when their total length reaches this value, or when `flush` is called. */
-const BATCH_LENGTH = 64 * 1024;
+const FLUSH_THRESHOLD_BYTES = 64 * 1024;
 
 export interface RollingFileOptions {
   readonly files: Files;
@@ -27,9 +27,9 @@ export class RollingFile implements LineOutput {
   readonly #options: RollingFileOptions;
   #file: OpenFile | undefined;
   #position = 0;
-  #pending: string[] = [];
+  #pendingLines: string[] = [];
   #pendingLength = 0;
-  #hasFailed = false;
+  #hasReportedError = false;
 
   /** @throws Error when the file can't be opened or created. */
   constructor(options: RollingFileOptions) {
@@ -43,19 +43,19 @@ export class RollingFile implements LineOutput {
     if (this.#position + this.#pendingLength >= maxLength) {
       this.flush();
       this.#roll();
-    } else if (this.#pendingLength >= BATCH_LENGTH) {
+    } else if (this.#pendingLength >= FLUSH_THRESHOLD_BYTES) {
       this.flush();
     }
   }
 
   flush(): void {
-    if (this.#pending.length === 0) {
+    if (this.#pendingLines.length === 0) {
       return;
     }
-    const bytes = Buffer.from(this.#pending.join(''));
-    this.#pending = [];
+    const bytes = Buffer.from(this.#pendingLines.join(''));
+    this.#pendingLines = [];
     this.#pendingLength = 0;
-    this.#attempt(() => {
+    this.#runAndReportError(() => {
       if (this.#file === undefined) {
         this.#open();
       }
@@ -71,13 +71,13 @@ export class RollingFile implements LineOutput {
   }
 
   #add(line: string): void {
-    this.#pending.push(`${line}\n`);
+    this.#pendingLines.push(`${line}\n`);
     this.#pendingLength += Buffer.byteLength(line) + 1;
   }
 
   #roll(): void {
     const { files, path } = this.#options;
-    this.#attempt(() => {
+    this.#runAndReportError(() => {
       this.#file?.close();
       this.#file = undefined;
       let number = 1;
@@ -96,17 +96,17 @@ export class RollingFile implements LineOutput {
     }
     this.#file = files.open(path, 'read-write');
     this.#position = this.#file.length();
-    this.#pending.unshift(`${firstLine()}\n`);
-    this.#pendingLength += Buffer.byteLength(this.#pending[0] ?? '');
+    this.#pendingLines.unshift(`${firstLine()}\n`);
+    this.#pendingLength += Buffer.byteLength(this.#pendingLines[0] ?? '');
   }
 
-  #attempt(action: () => void): void {
+  #runAndReportError(action: () => void): void {
     try {
       action();
-      this.#hasFailed = false;
+      this.#hasReportedError = false;
     } catch (error) {
-      if (!this.#hasFailed) {
-        this.#hasFailed = true;
+      if (!this.#hasReportedError) {
+        this.#hasReportedError = true;
         this.#options.onError(toError(error));
       }
     }

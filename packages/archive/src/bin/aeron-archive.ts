@@ -61,7 +61,7 @@ void runProgram({
       'STARTED',
       withFields`Archive is ready: directory=${archiveDirectoryName} aeronDirectory=${aeronDirectoryName}${channel}`,
     );
-    await Promise.race([server.closed, aborted(context.signal)]);
+    await Promise.race([server.closed, waitForAbort(context.signal)]);
     await health?.close();
     await server.close();
     return undefined;
@@ -71,14 +71,14 @@ void runProgram({
 /** @returns undefined if a signal aborted the launch. */
 async function launch(context: ProgramContext<typeof settings>): Promise<RunningArchive | undefined> {
   const { existingDriver, threadingMode } = context.resolve();
-  rejectInvoker('aeron.archive.threading.mode', threadingMode);
+  rejectInvokerMode('aeron.archive.threading.mode', threadingMode);
   const { sources, signal, logger } = context;
   try {
     if (existingDriver) {
       const archive = await Archive.launch({ ...sources, signal, logger });
       return { archive, closed: archive.closed, close: () => archive.close() };
     }
-    rejectInvoker('aeron.threading.mode', resolveSettings(driverSettings, sources).threadingMode);
+    rejectInvokerMode('aeron.threading.mode', resolveSettings(driverSettings, sources).threadingMode);
     // Run the driver on the main thread, which has nothing else to do. An additional thread would cost another heap.
     return await ArchivingMediaDriver.launch({ ...sources, signal, logger, driver: { callingThread: 'owner' } });
   } catch (error) {
@@ -94,7 +94,7 @@ async function launch(context: ProgramContext<typeof settings>): Promise<Running
  *
  * @throws ConfigurationError for that mode.
  */
-function rejectInvoker(property: string, threadingMode: string): void {
+function rejectInvokerMode(property: string, threadingMode: string): void {
   if (threadingMode === 'INVOKER') {
     throw new ConfigurationError(
       `${property}=INVOKER requires an embedding application that calls the agent invoker: use SHARED`,
@@ -102,7 +102,7 @@ function rejectInvoker(property: string, threadingMode: string): void {
   }
 }
 
-function aborted(signal: AbortSignal): Promise<void> {
+function waitForAbort(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     signal.addEventListener('abort', () => resolve(), { once: true });
     if (signal.aborted) {

@@ -34,7 +34,7 @@ const settings = settingsTable({
 
 /** One stdin reader for all questions, because closing a reader would discard the answers that it has buffered. */
 let terminal: Interface | undefined;
-let responses: AsyncIterator<string> | undefined;
+let inputLines: AsyncIterator<string> | undefined;
 
 void runProgram(
   {
@@ -73,8 +73,8 @@ void runProgram(
       }
       // With --json, questions go to standard error, so that standard output holds only the results.
       const prompt = (question: string) =>
-        respond(question, context.has('--json') ? process.stderr : process.stdout, context.signal);
-      let isDeclined = false;
+        readAnswer(question, context.has('--json') ? process.stderr : process.stdout, context.signal);
+      let wasConfirmationDeclined = false;
       const toolContext: ArchiveToolContext = {
         platform,
         directory: path,
@@ -82,7 +82,7 @@ void runProgram(
         printProgress: printOnTerminal,
         confirm: async (question) => {
           const isConfirmed = options.yes || (await prompt(`${question} (type yes)`)) === 'yes';
-          isDeclined ||= !isConfirmed;
+          wasConfirmationDeclined ||= !isConfirmed;
           return isConfirmed;
         },
         promptToContinue: async (question) =>
@@ -100,7 +100,7 @@ void runProgram(
         }),
       ).finally(() => terminal?.close()); // an open terminal would keep the process alive
       // Fail if a confirmation was declined. Otherwise a script with empty stdin would change nothing but exit with 0.
-      if (isDeclined) {
+      if (wasConfirmationDeclined) {
         throw new AeronError('ARCHIVE', 'change cancelled because it was not confirmed. Type yes, or pass --yes');
       }
       return isSuccess === false ? EXIT_FAILURE : undefined;
@@ -111,10 +111,10 @@ void runProgram(
 );
 
 /** Reads one answer from standard input. At the end of the input, and after a signal, the answer is no. */
-async function respond(question: string, output: NodeJS.WriteStream, signal: AbortSignal): Promise<string> {
+async function readAnswer(question: string, output: NodeJS.WriteStream, signal: AbortSignal): Promise<string> {
   output.write(`\n${question}: `);
   terminal ??= createInterface({ input: process.stdin, signal });
-  responses ??= terminal[Symbol.asyncIterator]();
-  const { done, value } = await responses.next();
+  inputLines ??= terminal[Symbol.asyncIterator]();
+  const { done, value } = await inputLines.next();
   return done ? 'no' : value;
 }

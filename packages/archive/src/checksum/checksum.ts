@@ -26,7 +26,10 @@ type NativeCrc = (bytes: Uint8Array, start?: number) => number;
 const NATIVE_MIN_LENGTH = 384;
 
 const POLYNOMIALS: Readonly<Record<ChecksumName, number>> = { 'CRC-32': 0xedb88320, 'CRC-32C': 0x82f63b78 };
-const NATIVE_NAMES = { 'CRC-32': 'crc32', 'CRC-32C': 'crc32c' } as const satisfies Record<ChecksumName, string>;
+const NATIVE_FUNCTION_NAMES = { 'CRC-32': 'crc32', 'CRC-32C': 'crc32c' } as const satisfies Record<
+  ChecksumName,
+  string
+>;
 
 export function createChecksum(name: ChecksumName): Checksum {
   const table = createCrcTable(POLYNOMIALS[name]);
@@ -46,7 +49,7 @@ export const crc32c: Checksum = createChecksum('CRC-32C');
 export const crc32: Checksum = createChecksum('CRC-32');
 
 /** The built-in checksums by their names in lower case. The class names of Java Aeron are accepted too. */
-const BUILT_IN: ReadonlyMap<string, Checksum> = new Map([
+const BUILT_IN_CHECKSUMS: ReadonlyMap<string, Checksum> = new Map([
   ['crc-32', crc32],
   ['io.aeron.archive.checksum.crc32', crc32],
   ['org.agrona.checksum.crc32', crc32],
@@ -59,7 +62,7 @@ const BUILT_IN: ReadonlyMap<string, Checksum> = new Map([
  * Whether the checksum is built in. Protected recordings allow only built-in checksums, because the tools must be able
  * to verify them.
  */
-export function isBuiltIn(checksum: Checksum | undefined): boolean {
+export function isBuiltInChecksum(checksum: Checksum | undefined): boolean {
   return checksum === crc32 || checksum === crc32c;
 }
 
@@ -73,9 +76,10 @@ export function isBuiltIn(checksum: Checksum | undefined): boolean {
 export async function loadChecksum(property: string, source: string | Checksum): Promise<Checksum> {
   const compute =
     typeof source === 'string'
-      ? (BUILT_IN.get(source.toLowerCase()) ?? (await createConfigured<Checksum>(property, source, 'createChecksum')))
+      ? (BUILT_IN_CHECKSUMS.get(source.toLowerCase()) ??
+        (await createConfigured<Checksum>(property, source, 'createChecksum')))
       : source;
-  if (isBuiltIn(compute)) {
+  if (isBuiltInChecksum(compute)) {
     return compute;
   }
   const sample = AtomicBuffer.allocate(FRAME_ALIGNMENT);
@@ -108,5 +112,5 @@ function nativeChecksum(name: ChecksumName, table: Int32Array): Checksum {
 /** @returns undefined if the native CRC module has no build for this machine. */
 function loadNative(name: ChecksumName): NativeCrc | undefined {
   const { module } = loadOptionalModule('@node-rs/crc32', import.meta.url);
-  return (module as Partial<Record<string, NativeCrc>> | undefined)?.[NATIVE_NAMES[name]];
+  return (module as Partial<Record<string, NativeCrc>> | undefined)?.[NATIVE_FUNCTION_NAMES[name]];
 }

@@ -7,8 +7,8 @@
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 
-const TABLES = 8;
-const ENTRIES = 256;
+const TABLE_COUNT = 8;
+const ENTRIES_PER_TABLE = 256;
 
 /**
  * Builds the lookup tables for a polynomial. Entry `k * 256 + b` is what byte `b` contributes to the checksum when `k`
@@ -18,17 +18,17 @@ const ENTRIES = 256;
  * @cold
  */
 export function createCrcTable(polynomial: number): Int32Array {
-  const table = new Int32Array(TABLES * ENTRIES);
-  for (let byte = 0; byte < ENTRIES; byte++) {
+  const table = new Int32Array(TABLE_COUNT * ENTRIES_PER_TABLE);
+  for (let byte = 0; byte < ENTRIES_PER_TABLE; byte++) {
     let crc = byte;
     for (let bit = 0; bit < 8; bit++) {
       crc = (crc & 1) === 0 ? crc >>> 1 : (crc >>> 1) ^ polynomial;
     }
     table[byte] = crc;
   }
-  for (let index = ENTRIES; index < table.length; index++) {
-    const before = table[index - ENTRIES] as number;
-    table[index] = (before >>> 8) ^ (table[before & 0xff] as number);
+  for (let index = ENTRIES_PER_TABLE; index < table.length; index++) {
+    const previousTableEntry = table[index - ENTRIES_PER_TABLE] as number;
+    table[index] = (previousTableEntry >>> 8) ^ (table[previousTableEntry & 0xff] as number);
   }
   return table;
 }

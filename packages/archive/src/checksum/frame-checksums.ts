@@ -77,12 +77,12 @@ export const NO_EPOCH = 0;
 /** If a recording has more spans than this, its oldest spans are merged. */
 const MAX_SPANS = 64;
 
-export function spanOf(position: number, epoch: number): EpochSpan {
+export function singleEpochSpan(position: number, epoch: number): EpochSpan {
   return { position, minEpoch: epoch, maxEpoch: epoch };
 }
 
 export function spanAt(spans: readonly EpochSpan[], position: number): EpochSpan {
-  return spans.findLast((span) => span.position <= position) ?? spanOf(0, NO_EPOCH);
+  return spans.findLast((span) => span.position <= position) ?? singleEpochSpan(0, NO_EPOCH);
 }
 
 /**
@@ -95,8 +95,10 @@ export function mergeSpans(before: readonly EpochSpan[], position: number, after
     ...after.filter((span) => span.position > position),
   ];
   while (spans.length > MAX_SPANS) {
-    const pairWithEpochs = spans.findIndex((span, i) => span.minEpoch !== NO_EPOCH && Boolean(spans[i + 1]?.minEpoch));
-    const index = Math.max(pairWithEpochs, 0);
+    const firstPairWithEpochsIndex = spans.findIndex(
+      (span, i) => span.minEpoch !== NO_EPOCH && Boolean(spans[i + 1]?.minEpoch),
+    );
+    const index = Math.max(firstPairWithEpochsIndex, 0);
     const [first, second] = spans.slice(index) as [EpochSpan, EpochSpan];
     const minEpoch = Math.min(first.minEpoch, second.minEpoch);
     spans.splice(index, 2, { ...first, minEpoch, maxEpoch: Math.max(first.maxEpoch, second.maxEpoch) });

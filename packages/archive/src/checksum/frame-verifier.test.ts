@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DATA_FRAME_TYPE, DATA_HEADER_TYPE_OFFSET } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
-import { putFrameChecksums, spanOf } from './frame-checksums.ts';
+import { putFrameChecksums, singleEpochSpan } from './frame-checksums.ts';
 import { FrameVerifier } from './frame-verifier.ts';
 
 const LENGTH = 96;
@@ -17,7 +17,7 @@ function frameOf(epoch: number): AtomicBuffer {
 
 describe('a frame with a frame checksum', () => {
   it('is corrupted by a change of any bit after its length', () => {
-    const verifier = new FrameVerifier(STREAM, [spanOf(0, 1)]);
+    const verifier = new FrameVerifier(STREAM, [singleEpochSpan(0, 1)]);
     const unnoticedBits: number[] = [];
     for (let bit = 32; bit < 8 * LENGTH; bit++) {
       const frame = frameOf(1);
@@ -30,13 +30,13 @@ describe('a frame with a frame checksum', () => {
   });
 
   it('is corrupted by a change of its length, even within the alignment', () => {
-    const verifier = new FrameVerifier(STREAM, [spanOf(0, 1)]);
+    const verifier = new FrameVerifier(STREAM, [singleEpochSpan(0, 1)]);
     expect(verifier.isIntact(frameOf(1), 0, LENGTH, 0)).toBe(true);
     expect(verifier.isIntact(frameOf(1), 0, LENGTH - 1, 0)).toBe(false);
   });
 
   it('is intact only with the epoch of its position, in any order of reading', () => {
-    const verifier = new FrameVerifier(STREAM, [spanOf(0, 1), spanOf(LENGTH, 2)]);
+    const verifier = new FrameVerifier(STREAM, [singleEpochSpan(0, 1), singleEpochSpan(LENGTH, 2)]);
     const epochsAt = (position: number) =>
       [1, 2, 3].filter((epoch) => verifier.isIntact(frameOf(epoch), 0, LENGTH, position));
     expect([0, LENGTH, 0].map(epochsAt)).toEqual([[1], [2], [1]]);

@@ -20,7 +20,7 @@ import {
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { crc32, crc32c } from './checksum.ts';
-import { type EpochSpan, epochOfFrame, NO_EPOCH, spanAt, spanOf } from './frame-checksums.ts';
+import { type EpochSpan, epochOfFrame, NO_EPOCH, singleEpochSpan, spanAt } from './frame-checksums.ts';
 import { hasValidChecksum } from './payload-checksums.ts';
 
 /** The stream parameters that frame headers must match. */
@@ -33,19 +33,19 @@ export interface FrameStreamInfo {
 export class FrameVerifier {
   /** The epoch of the last frame whose frame checksum was valid. */
   lastEpoch = NO_EPOCH;
-  readonly #info: FrameStreamInfo;
+  readonly #streamInfo: FrameStreamInfo;
   readonly spans: readonly EpochSpan[];
-  #span = spanOf(0, NO_EPOCH);
+  #span = singleEpochSpan(0, NO_EPOCH);
   #spanEnd = 0;
 
   constructor(info: FrameStreamInfo, spans: readonly EpochSpan[]) {
-    this.#info = info;
+    this.#streamInfo = info;
     this.spans = spans;
   }
 
   /** Checks that a frame header matches the frame's position. @returns the problem, or undefined if there is none. */
   headerProblem(buffer: AtomicBuffer, offset: number, frameLength: number, position: number): string | undefined {
-    const { termBufferLength, initialTermId, streamId } = this.#info;
+    const { termBufferLength, initialTermId, streamId } = this.#streamInfo;
     const termOffset = computeTermOffsetFromPosition(position, termBufferLength);
     const termId = computeTermIdFromPosition(position, termBufferLength, initialTermId);
     const type = buffer.getUint16(offset + DATA_HEADER_TYPE_OFFSET);
@@ -57,9 +57,9 @@ export class FrameVerifier {
       return `frameLength=${frameLength} is out of range`;
     }
     return (
-      mismatch('termOffset', buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET), termOffset) ??
-      mismatch('termId', buffer.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET), termId) ??
-      mismatch('streamId', buffer.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET), streamId)
+      describeMismatch('termOffset', buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET), termOffset) ??
+      describeMismatch('termId', buffer.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET), termId) ??
+      describeMismatch('streamId', buffer.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET), streamId)
     );
   }
 
@@ -86,7 +86,13 @@ export class FrameVerifier {
    * @param firstFrameLength the length of the frame at `offset`. It overrides the value in the buffer.
    * @returns the offset at which that range ends.
    */
-  intactEnd(buffer: AtomicBuffer, offset: number, firstFrameLength: number, end: number, position: number): number {
+  findEndOfIntactFrames(
+    buffer: AtomicBuffer,
+    offset: number,
+    firstFrameLength: number,
+    end: number,
+    position: number,
+  ): number {
     let at = offset;
     while (at + DATA_HEADER_BLOCK_LENGTH <= end && !isPaddingFrame(buffer, at)) {
       const frameLength = at === offset ? firstFrameLength : buffer.getInt32(at);
@@ -121,6 +127,6 @@ function hasPayloadChecksum(buffer: AtomicBuffer, offset: number, frameLength: n
   );
 }
 
-function mismatch(name: string, actual: number, expected: number): string | undefined {
+function describeMismatch(name: string, actual: number, expected: number): string | undefined {
   return actual === expected ? undefined : `${name}=${actual} (expected=${expected})`;
 }

@@ -24,7 +24,7 @@ import {
 import { ArchiveError } from '../common/archive-error.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import type { StorageSpace } from '../common/storage-space.ts';
-import { type ArchiveClientOptions, resolveArchiveConnect } from './control/archive-client-options.ts';
+import { type ArchiveClientOptions, resolveArchiveConnectOptions } from './control/archive-client-options.ts';
 import type { ArchiveClientSettings } from './control/archive-client-settings.ts';
 import { ArchiveOperations, type ArchiveWaitOptions } from './control/archive-operations.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './control/archive-proxy.ts';
@@ -122,14 +122,14 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    * abort reason of the signal.
    */
   static async connect(options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {}): Promise<AeronArchive> {
-    const config = resolveArchiveConnect(options);
+    const config = resolveArchiveConnectOptions(options);
     const { signal } = options;
     const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
-    const connecting = new AsyncConnect(aeron, config);
+    const asyncConnect = new AsyncConnect(aeron, config);
     try {
-      return new AeronArchive(await untilConnected(aeron, config, connecting, signal));
+      return new AeronArchive(await untilConnected(aeron, config, asyncConnect, signal));
     } catch (error) {
-      connecting.close();
+      asyncConnect.close();
       if (config.aeron === undefined) {
         await aeron.close();
       }
@@ -290,8 +290,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     replayChannel: string,
     replayStreamId: number,
   ): Promise<bigint>;
-  async startReplay(recordingId: number, ...args: ReplayByParams | ReplayByRange): Promise<bigint> {
-    const [replayChannel, replayStreamId, params = {}, options] = replayArgsFromParams(recordingId, args);
+  async startReplay(recordingId: number, ...args: ReplayArgsWithParams | ReplayArgsWithRange): Promise<bigint> {
+    const [replayChannel, replayStreamId, params = {}, options] = normalizeReplayArgs(recordingId, args);
     checkOptions('options', options, WAIT_OPTIONS);
     if (ChannelUri.parse(replayChannel).hasControlModeResponse) {
       return await this.#startResponseReplay({ recordingId, replayChannel, replayStreamId, params }, options);
@@ -344,8 +344,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     replayChannel: string,
     replayStreamId: number,
   ): Promise<Replay>;
-  async replay(recordingId: number, ...args: ReplayByParams | ReplayByRange): Promise<Replay> {
-    const [replayChannel, replayStreamId, params = {}, options] = replayArgsFromParams(recordingId, args);
+  async replay(recordingId: number, ...args: ReplayArgsWithParams | ReplayArgsWithRange): Promise<Replay> {
+    const [replayChannel, replayStreamId, params = {}, options] = normalizeReplayArgs(recordingId, args);
     checkOptions<Pick<ArchiveWaitOptions, 'signal'>>('options', options, { signal: Expect.signal });
     checkReplayChannel(replayChannel, this.#session.config.channels);
     const target = { recordingId, replayChannel, replayStreamId, params };
@@ -403,19 +403,23 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
 }
 
 /** As in Java Aeron, each replay method has two overloads. These types are their arguments after the recording id. */
-type ReplayByParams = [
+type ReplayArgsWithParams = [
   channel: string,
   streamId: number,
   params?: ReplayParams | undefined,
   options?: ArchiveWaitOptions | undefined,
 ];
-type ReplayByRange = [position: number, length: number, channel: string, streamId: number];
+type ReplayArgsWithRange = [position: number, length: number, channel: string, streamId: number];
 
 /**
  * Normalises and validates the arguments up front, because `replay` adds a subscription before it sends its request.
  */
-function replayArgsFromParams(recordingId: number, args: ReplayByParams | ReplayByRange): ReplayByParams {
-  const result = typeof args[0] === 'string' ? (args as ReplayByParams) : replayArgsFromRange(args as ReplayByRange);
+function normalizeReplayArgs(
+  recordingId: number,
+  args: ReplayArgsWithParams | ReplayArgsWithRange,
+): ReplayArgsWithParams {
+  const result =
+    typeof args[0] === 'string' ? (args as ReplayArgsWithParams) : replayArgsFromRange(args as ReplayArgsWithRange);
   const [replayChannel, replayStreamId, params] = result;
   checkArgument('recordingId', recordingId, Expect.safeInteger);
   checkArgument('replayChannel', replayChannel, Expect.ascii);
@@ -424,7 +428,7 @@ function replayArgsFromParams(recordingId: number, args: ReplayByParams | Replay
   return result;
 }
 
-function replayArgsFromRange([position, length, channel, streamId]: ReplayByRange): ReplayByParams {
+function replayArgsFromRange([position, length, channel, streamId]: ReplayArgsWithRange): ReplayArgsWithParams {
   checkRange(position, length);
   return [channel, streamId, { position, length }];
 }

@@ -34,7 +34,7 @@ import type { ArchiveRequest, RequestObserver } from './control/archive-request.
 import type { ArchiveSession } from './control/archive-session.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
 import type { RecordingDescriptor, RecordingSignalEvent } from './control/recording-descriptor.ts';
-import { checkAwaitedRequest, requestAsync } from './control/request-async.ts';
+import { checkAsyncRequestArgs, requestAsync } from './control/request-async.ts';
 import { SaveQueue } from './following/checkpoint.ts';
 import { type ConsumeOptions, Consumer } from './following/consumer.ts';
 import {
@@ -42,13 +42,13 @@ import {
   type RecordingMessagesOptions,
   recordingMessages,
 } from './following/recording-messages.ts';
-import { listRecordings, RECORDING_FILTER } from './recording/list-recordings.ts';
+import { listRecordings, RECORDING_FILTER_TYPES } from './recording/list-recordings.ts';
 import {
   addExtendingPublication,
   addRecordedPublication,
-  awaitStopped,
+  awaitRecordingStopped,
   type ExtendOptions,
-  findRecordingOf,
+  findLatestRecordingId,
   type RecordedPublication,
   type RecordedPublicationOptions,
 } from './recording/recorded-publication.ts';
@@ -65,7 +65,7 @@ import { RecordingPos } from './recording/recording-pos.ts';
 import type { RecoveringPublication } from './recording/recovering-publication.ts';
 import type { RecordOptions, SourceLocationName } from './recording/start-recording.ts';
 import {
-  checkStream,
+  checkChannelAndStreamId,
   RECORD_OPTIONS,
   SOURCE_LOCATION,
   type StartedRecording,
@@ -73,7 +73,7 @@ import {
 } from './recording/start-recording.ts';
 
 /** Read-only requests, which can be retried if the connection is lost while they are pending. */
-const QUERIES: readonly ArchiveRequestName[] = [
+const READ_ONLY_REQUESTS: readonly ArchiveRequestName[] = [
   'ArchiveIdRequest',
   'DurablePositionRequest',
   'FindLastMatchingRecordingRequest',
@@ -119,14 +119,14 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** The effective options. */
   readonly config: ArchiveClientConfig;
   readonly #link: ArchiveLink;
-  readonly #saves = new SaveQueue();
+  readonly #checkpointSaveQueue = new SaveQueue();
   readonly #runner: SessionRunner;
   readonly #positionWaits = new RecordedWaits(this, () => this.#runner.wake());
   readonly #publications = new RecordedPublications(this, this.#positionWaits);
   #connectError: Error | undefined;
   #hasConnected = false;
   /** When the connection was lost. Set only if the loss was reported to the error handler. */
-  #lostAtNs: number | undefined;
+  #disconnectedAtNs: number | undefined;
   #archiveId = -1n;
   #closePromise: Promise<unknown> | undefined;
   #isClosed = false;
@@ -217,7 +217,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
     options: ArchiveWaitOptions & RequestObserver = {},
   ): Promise<ArchiveRequest<DescriptorOf<Name>>> {
-    checkAwaitedRequest(name, fields, options);
+    checkAsyncRequestArgs(name, fields, options);
     const { clock } = this.config.platform;
     const deadlineNs = this.#deadlineNs(options);
     for (;;) {
@@ -231,7 +231,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
         this.#runner.wake();
         return await request;
       } catch (error) {
-        if (!isAeronError(error, 'ARCHIVE_DISCONNECTED') || !QUERIES.includes(name)) {
+        if (!isAeronError(error, 'ARCHIVE_DISCONNECTED') || !READ_ONLY_REQUESTS.includes(name)) {
           throw error;
         }
       }
@@ -252,7 +252,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     streamId: number,
     options: RecordOptions & { readonly sourceLocation?: SourceLocationName } = {},
   ): Promise<StartedRecording> {
-    checkStream(channel, streamId);
+    checkChannelAndStreamId(channel, streamId);
     checkOptions('options', options, { ...RECORD_OPTIONS, sourceLocation: SOURCE_LOCATION });
     const { sourceLocation, ...recordOptions } = options;
     return await startRecording(this, { channel, streamId, sourceLocation }, recordOptions);
@@ -288,14 +288,19 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     streamId: number,
     options: RecordedPublicationOptions = {},
   ): Promise<RecordedPublication<unknown>> {
-    checkStream(channel, streamId);
+    checkChannelAndStreamId(channel, streamId);
     checkOptions('options', options, { ...AUTO_RECOVER_OPTIONS, extendLatest: Expect.boolean });
-    const wait = pickWaitOptions(options);
+    const waitOptions = pickWaitOptions(options);
     const add = async () => {
-      const latestId = options.extendLatest ? await findRecordingOf(this, channel, streamId, wait) : undefined;
-      return latestId === undefined
-        ? addRecordedPublication(this, channel, streamId, wait)
-        : addExtendingPublication(this, await awaitStopped(this, latestId, wait), { ...wait, channel });
+      const latestRecordingId = options.extendLatest
+        ? await findLatestRecordingId(this, channel, streamId, waitOptions)
+        : undefined;
+      return latestRecordingId === undefined
+        ? addRecordedPublication(this, channel, streamId, waitOptions)
+        : addExtendingPublication(this, await awaitRecordingStopped(this, latestRecordingId, waitOptions), {
+            ...waitOptions,
+            channel,
+          });
     };
     return await this.#publications.add(options as Partial<AutoRecoverOptions>, add);
   }
@@ -318,9 +323,12 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   async extendRecording(recordingId: number, options: ExtendOptions = {}): Promise<RecordedPublication<unknown>> {
     checkArgument('recordingId', recordingId, Expect.safeInteger);
     checkOptions('options', options, { ...AUTO_RECOVER_OPTIONS, channel: Expect.ascii });
-    const wait = pickWaitOptions(options);
+    const waitOptions = pickWaitOptions(options);
     const extendLatest = async () =>
-      addExtendingPublication(this, await awaitStopped(this, recordingId, wait), { ...wait, channel: options.channel });
+      addExtendingPublication(this, await awaitRecordingStopped(this, recordingId, waitOptions), {
+        ...waitOptions,
+        channel: options.channel,
+      });
     return await this.#publications.add(options as Partial<AutoRecoverOptions>, extendLatest);
   }
 
@@ -356,7 +364,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * @throws the errors of `request`.
    */
   recordings(filter: RecordingFilter = {}): AsyncGenerator<RecordingDescriptor, undefined> {
-    checkOptions('filter', filter, RECORDING_FILTER);
+    checkOptions('filter', filter, RECORDING_FILTER_TYPES);
     return listRecordings(this, filter);
   }
 
@@ -381,7 +389,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * for await (const message of archive.consume(recordingId, { name: 'billing' })) …
    */
   consume(recordingId: number, options: ConsumeOptions): Consumer {
-    return new Consumer(this, recordingId, options, this.#saves);
+    return new Consumer(this, recordingId, options, this.#checkpointSaveQueue);
   }
 
   /**
@@ -393,11 +401,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * completely written by then, or NOT_RECORDED for a `RecoveringPublication`. It never rejects.
    */
   async close(): Promise<void> {
-    const watched = this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.watched : [];
+    const watchedPublications = this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.watched : [];
     const { recovering } = this.#publications;
-    if (watched.length + recovering.length > 0) {
+    if (watchedPublications.length + recovering.length > 0) {
       this.#closePromise ??= Promise.all([
-        ...watched.map((each) => this.#awaitEnd(each)),
+        ...watchedPublications.map((each) => this.#closeAndAwaitRecorded(each)),
         ...recovering.map((each) => each.finish()),
       ]);
       await this.#closePromise;
@@ -430,9 +438,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       const text = `not connected to the archive: the Aeron client is closed: ${cause?.message ?? 'closed by the application'}`;
       return new AeronError('ARCHIVE_DISCONNECTED', text, { cause });
     }
-    const isOverdue =
+    const hasReconnectTimedOut =
       !this.isConnected && platform.clock.nanoTime() - this.#link.lostAtNs >= settings.reconnectTimeoutNs;
-    return isOverdue ? this.#notConnected() : undefined;
+    return hasReconnectTimedOut ? this.#notConnectedError() : undefined;
   }
 
   /** @internal */
@@ -466,21 +474,21 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     position: number,
     options: PositionWaitOptions,
   ) {
-    const reached = rejectOnThrow(() => {
+    const positionReached = rejectOnThrow(() => {
       checkPositionWait(recordingId, position, options);
       return this.#publications.wait(durability, recordingId, position, options);
     });
-    return this.aeron.waitSchedule.yielder.settleFairly(reached);
+    return this.aeron.waitSchedule.yielder.settleFairly(positionReached);
   }
 
-  async #awaitEnd({ recordingId, publication, isSettled }: WatchedPublication): Promise<void> {
+  async #closeAndAwaitRecorded({ recordingId, publication, isSettled }: WatchedPublication): Promise<void> {
     const isRemote = this.session?.sharesDriver === false;
     await this.#link.aeron.deliveries.awaitOffers(publication);
     publication.close(); // The publication is closed first, so that no message can follow this position.
     const end = publication.closedPosition;
     if (
       !isSettled() &&
-      !(await (isRemote ? this.#awaitAck(recordingId, end) : this.#awaitCounter(recordingId, end, isSettled)))
+      !(await (isRemote ? this.#awaitAck(recordingId, end) : this.#awaitRecordingCounter(recordingId, end, isSettled)))
     ) {
       const text = withFields`archive client closed with unrecorded messages: recordingId=${recordingId} position=${end}`;
       this.config.errorHandler(new AeronError('NOT_DELIVERED', withFields`${text}. Call awaitRecorded before closing`));
@@ -491,7 +499,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * Waits until the recording's position counter reaches `end`, or until `isSettled` reports that the recording's stop
    * signal has arrived.
    */
-  async #awaitCounter(recordingId: number, end: number, isSettled: () => boolean): Promise<boolean> {
+  async #awaitRecordingCounter(recordingId: number, end: number, isSettled: () => boolean): Promise<boolean> {
     const { aeron } = this.#link;
     const counterId = aeron.isClosed
       ? NULL_COUNTER_ID
@@ -541,9 +549,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onDisconnected: () => this.emit('disconnected') || this.#reportDisconnected(session),
     };
     this.emit('connected', session);
-    if (this.#lostAtNs !== undefined) {
-      const outageMs = Math.round((this.config.platform.clock.nanoTime() - this.#lostAtNs) / 1e6);
-      this.#lostAtNs = undefined;
+    if (this.#disconnectedAtNs !== undefined) {
+      const outageMs = Math.round((this.config.platform.clock.nanoTime() - this.#disconnectedAtNs) / 1e6);
+      this.#disconnectedAtNs = undefined;
       this.config.errorHandler(
         new AeronError('ARCHIVE_REACHABLE', withFields`reconnected to the archive: outageMs=${outageMs}`),
       );
@@ -553,7 +561,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   #reportDisconnected({ lastContactNs }: ArchiveSession): void {
     // An application-supplied Aeron client is not replaced, and has already reported why it closed.
     if (this.config.aeron?.isClosed !== true) {
-      this.#lostAtNs = lastContactNs; // not the current time, because a lost connection is detected seconds later
+      // not the current time, because a lost connection is detected seconds later
+      this.#disconnectedAtNs = lastContactNs;
       const text = 'lost the connection to the archive. The client reconnects and retries its pending queries';
       const details = withFields`controlRequestChannel=${this.config.settings.controlRequestChannel}`;
       this.config.errorHandler(
@@ -573,18 +582,18 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
         throw new AeronError('CLOSED', 'the archive client is closed');
       }
       // A call with a timeout ignores `reconnectTimeoutNs`, and waits for a reconnection until its own timeout expires.
-      const mayFail = deadlineNs === Number.POSITIVE_INFINITY || this.config.aeron?.isClosed;
-      const error = failure() ?? (mayFail ? this.failure : undefined);
+      const canFailBeforeDeadline = deadlineNs === Number.POSITIVE_INFINITY || this.config.aeron?.isClosed;
+      const error = failure() ?? (canFailBeforeDeadline ? this.failure : undefined);
       if (error !== undefined) {
         throw error;
       }
       return this.#link.session;
     };
     const timeoutMs = (deadlineNs - this.config.platform.clock.nanoTime()) / NS_PER_MS;
-    return this.until(probe, { signal, timeoutMs }, () => this.#notConnected());
+    return this.until(probe, { signal, timeoutMs }, () => this.#notConnectedError());
   }
 
-  #notConnected(): AeronError {
+  #notConnectedError(): AeronError {
     const cause = this.#connectError;
     const reason = cause === undefined ? 'the client is reconnecting' : cause.message;
     return new AeronError('ARCHIVE_DISCONNECTED', `not connected to the archive: ${reason}`, { cause });

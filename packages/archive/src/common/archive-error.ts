@@ -105,13 +105,13 @@ export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenStrings({
 /** The name of an archive error code, such as `UNKNOWN_RECORDING`. */
 export type ArchiveErrorCode = keyof typeof ARCHIVE_ERROR_CODES;
 
-const NAMES: ReadonlyMap<number, ArchiveErrorCode> = new Map(
+const ERROR_CODE_NAMES: ReadonlyMap<number, ArchiveErrorCode> = new Map(
   Object.entries(ARCHIVE_ERROR_CODES).map(([name, { value }]) => [value, name as ArchiveErrorCode]),
 );
 
 /** Returns the name of a numeric error code, or GENERIC if this version does not know the code. */
 export function archiveErrorCode(value: number): ArchiveErrorCode {
-  return NAMES.get(value) ?? 'GENERIC';
+  return ERROR_CODE_NAMES.get(value) ?? 'GENERIC';
 }
 
 /** The details of an {@link ArchiveError} besides its code and message. */

@@ -12,4 +12,5 @@ export interface PositionReport {
 }
 
 /** The error message if a recording is truncated while a client waits for one of its positions. */
-export const TRUNCATED = 'the recording was truncated, so the position may hold other data than was published there';
+export const TRUNCATED_MESSAGE =
+  'the recording was truncated, so the position may hold other data than was published there';

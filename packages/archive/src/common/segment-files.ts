@@ -43,7 +43,7 @@ export const DELETED_SEGMENT_SUFFIX = '.rec.del';
 /** The suffix of a file that is prepared in advance. It becomes the next segment once the current segment is full. */
 export const PREPARED_SEGMENT_SUFFIX = '.rec.next';
 
-const SEGMENT_NAME = /^(\d{1,16})-(\d{1,16})\.rec$/;
+const SEGMENT_NAME_PATTERN = /^(\d{1,16})-(\d{1,16})\.rec$/;
 
 /** Name of the file that begins at `basePosition`. */
 export function segmentFileName(recordingId: number, basePosition: number): string {
@@ -52,7 +52,7 @@ export function segmentFileName(recordingId: number, basePosition: number): stri
 
 /** @returns undefined for a file that is not a segment. */
 export function parseSegmentFileName(name: string): SegmentName | undefined {
-  const match = SEGMENT_NAME.exec(name);
+  const match = SEGMENT_NAME_PATTERN.exec(name);
   return match === null ? undefined : { recordingId: Number(match[1]), basePosition: Number(match[2]) };
 }
 
@@ -69,13 +69,13 @@ export function listSegments(names: readonly string[]): ReadonlyMap<number, read
   for (const name of names) {
     const segment = parseSegmentFileName(name);
     if (segment !== undefined) {
-      const bases = segments.get(segment.recordingId) ?? [];
-      bases.push(segment.basePosition);
-      segments.set(segment.recordingId, bases);
+      const basePositions = segments.get(segment.recordingId) ?? [];
+      basePositions.push(segment.basePosition);
+      segments.set(segment.recordingId, basePositions);
     }
   }
-  for (const bases of segments.values()) {
-    bases.sort((a, b) => a - b);
+  for (const basePositions of segments.values()) {
+    basePositions.sort((a, b) => a - b);
   }
   return segments;
 }

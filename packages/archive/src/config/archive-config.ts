@@ -59,12 +59,12 @@ interface Derived {
 /** Every setting, resolved and checked. */
 export type ArchiveConfig = Omit<Settings, keyof Derived> & Derived;
 
-const ANY_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
+const LOCALHOST_EPHEMERAL_CHANNEL = 'aeron:udp?endpoint=localhost:0';
 const WILDCARD_HOST = /^(0\.0\.0\.0|\[::\]):/;
 
 const ARCHIVE_RULES: readonly SettingsRule<Settings>[] = [
-  ['control channel', (c) => (c.controlChannelEnabled ? mediaProblem(c.controlChannel, 'udp') : undefined)],
-  ['local control channel', (c) => mediaProblem(c.localControlChannel, 'ipc')],
+  ['control channel', (c) => (c.controlChannelEnabled ? channelMediaProblem(c.controlChannel, 'udp') : undefined)],
+  ['local control channel', (c) => channelMediaProblem(c.localControlChannel, 'ipc')],
   ['recording events channel', recordingEventsProblem],
   ['catalog sync level', catalogSyncProblem],
   ['aeron.archive.grants', (c) => grantsProblem(c.grants)],
@@ -83,7 +83,7 @@ export function resolveArchiveConfig(
 ): ArchiveConfig {
   const settings = resolveSettings(archiveSettings, sources, ARCHIVE_RULES);
   const archiveDirectoryName = files.canonical(settings.archiveDirectoryName);
-  const anyPort = withAnyPort(settings);
+  const anyPort = ephemeralPortChannel(settings);
   // Except on Linux, recovery needs checksums to tell an all-zero message from a page that never reached the disk.
   const needsChecksums =
     host.operatingSystem !== 'linux' && (settings.fileSyncLevel ?? 0) > 0 && settings.recordChecksum === undefined;
@@ -103,13 +103,15 @@ export function resolveArchiveConfig(
 }
 
 /** Builds a channel with an ephemeral port on the control channel's host, or on localhost if that is a wildcard. */
-function withAnyPort({ controlChannelEnabled, controlChannel }: Settings): string {
+function ephemeralPortChannel({ controlChannelEnabled, controlChannel }: Settings): string {
   const endpoint = controlChannelEnabled ? ChannelUri.parse(controlChannel).get('endpoint') : undefined;
   const anyPort = ChannelUri.replacePortWithWildcard(endpoint);
-  return anyPort === undefined || WILDCARD_HOST.test(anyPort) ? ANY_LOCAL_PORT : `aeron:udp?endpoint=${anyPort}`;
+  return anyPort === undefined || WILDCARD_HOST.test(anyPort)
+    ? LOCALHOST_EPHEMERAL_CHANNEL
+    : `aeron:udp?endpoint=${anyPort}`;
 }
 
-function mediaProblem(channel: string, media: 'udp' | 'ipc'): MessageText | undefined {
+function channelMediaProblem(channel: string, media: 'udp' | 'ipc'): MessageText | undefined {
   const uri = tryParse(channel);
   if (typeof uri === 'string') {
     return uri;

@@ -4,7 +4,7 @@ import { ParameterProblem, URI_PARAMETERS } from '@aeron/codecs/internal';
 import { boolean, duration, integer, list, settingsTable, size, text } from '@aeron/core/internal';
 
 /** Returns a validator that checks a setting against the bounds of the corresponding channel URI parameter. */
-const asParameter =
+const uriParameterCheck =
   (key: 'mtu' | 'termLength') =>
   (length: number): string | undefined => {
     const accepted = URI_PARAMETERS[key].kind.accept(length);
@@ -42,7 +42,7 @@ export const controlSettings = settingsTable(
     controlTermBufferLength: size({
       property: 'aeron.archive.control.term.buffer.length',
       default: '64k',
-      check: asParameter('termLength'),
+      check: uriParameterCheck('termLength'),
       doc: "Term length of responses, unless set in the client's response channel URI.",
     }),
     controlTermBufferSparse: boolean({
@@ -52,7 +52,7 @@ export const controlSettings = settingsTable(
     }),
     controlMtuLength: size({
       property: 'aeron.archive.control.mtu.length',
-      check: asParameter('mtu'),
+      check: uriParameterCheck('mtu'),
       doc: "MTU of responses, unless set in the client's response channel URI. Unset: the media driver's MTU.",
     }),
     peerMaxSessions: integer({

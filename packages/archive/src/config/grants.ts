@@ -3,7 +3,7 @@
 import { type MessageText, withFields } from '@aeron/core/internal';
 
 /** The name that represents all clients without a security key. No key can have this name. */
-export const KEYLESS = '(keyless)';
+export const KEYLESS_CLIENT_NAME = '(keyless)';
 
 /** Gives one security key access to recordings that were not made with that key. */
 export interface Grant {
@@ -30,7 +30,7 @@ export function parseGrant(text: string): Grant | undefined {
 }
 
 export function grantsProblem(texts: readonly string[]): MessageText | undefined {
-  const invalid = texts.find((text) => parseGrant(text) === undefined);
+  const invalidGrant = texts.find((text) => parseGrant(text) === undefined);
   const form = 'KEY:read:SCOPE or KEY:change:SCOPE, where SCOPE is stream=ID, owner=KEY or all';
-  return invalid === undefined ? undefined : withFields`a grant must be ${form}: grant=${invalid}`;
+  return invalidGrant === undefined ? undefined : withFields`a grant must be ${form}: grant=${invalidGrant}`;
 }

@@ -37,13 +37,13 @@ export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, 
     : strategy;
 }
 
-const PARK_WITH_WAKE_UPS_NS = 100_000_000;
+const MAX_PARK_WITH_WAKE_UPS_NS = 100_000_000;
 /** The maximum park time with a Java or C driver, which sends no wake-up signals. */
-const PARK_WITHOUT_WAKE_UPS_NS = 20_000_000;
+const MAX_PARK_WITHOUT_WAKE_UPS_NS = 20_000_000;
 
 /** The maximum park time of an idle conductor. Parking can delay timers, but it does not delay file syncs. */
-export function maxParkNs(isWoken: boolean): number {
-  return isWoken ? PARK_WITH_WAKE_UPS_NS : PARK_WITHOUT_WAKE_UPS_NS;
+export function maxParkNs(driverSendsWakeUps: boolean): number {
+  return driverSendsWakeUps ? MAX_PARK_WITH_WAKE_UPS_NS : MAX_PARK_WITHOUT_WAKE_UPS_NS;
 }
 
 /** Rules that check that each idle strategy accepts the arguments given for it. */

@@ -18,7 +18,7 @@ import {
 
 // The settings for recording, replay and replication.
 
-const powerOfTwo = (value: number): string | undefined =>
+const checkPowerOfTwo = (value: number): string | undefined =>
   Number.isInteger(Math.log2(value)) ? undefined : 'not a power of two';
 
 export const recordingSettings = settingsTable(
@@ -28,7 +28,7 @@ export const recordingSettings = settingsTable(
       default: '128m',
       min: '64k',
       max: '1g',
-      check: powerOfTwo,
+      check: checkPowerOfTwo,
       doc: "Length of a recording's segment files. If the term length is larger, the term length is used instead.",
     }),
     fileIoMaxLength: size({
@@ -36,7 +36,7 @@ export const recordingSettings = settingsTable(
       default: '1m',
       min: '64k',
       max: '1g',
-      check: powerOfTwo,
+      check: checkPowerOfTwo,
       doc: 'Maximum number of bytes in a single file read or write.',
     }),
     fileSyncLevel: integer({
@@ -247,8 +247,8 @@ export function clusterRetentionProblem(
   const key = (['retentionMaxAgeNs', 'retentionMaxBytes', 'retentionMaxCount'] as const).find(
     (each) => config[each] !== undefined,
   );
-  const isAffected = config.retentionStreamIds?.some((id) => clusterStreamIds.includes(Number(id))) ?? true;
-  if (key === undefined || !isAffected || config.retentionDryRun) {
+  const coversClusterStreams = config.retentionStreamIds?.some((id) => clusterStreamIds.includes(Number(id))) ?? true;
+  if (key === undefined || !coversClusterStreams || config.retentionDryRun) {
     return undefined;
   }
   const row = retentionSettings.rows[key];

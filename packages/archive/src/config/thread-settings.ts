@@ -12,10 +12,10 @@ import {
 const ARCHIVE_THREADING_MODES = ['DEDICATED', 'SHARED', 'INVOKER'] as const;
 
 const IDLE_STRATEGY_PROPERTY = 'aeron.archive.idle.strategy';
-const RECORDER_IDLE = 'aeron.archive.recorder.idle.strategy';
-const REPLAYER_IDLE = 'aeron.archive.replayer.idle.strategy';
+const RECORDER_IDLE_PROPERTY = 'aeron.archive.recorder.idle.strategy';
+const REPLAYER_IDLE_PROPERTY = 'aeron.archive.replayer.idle.strategy';
 
-const cycleThreshold = (agent: string) =>
+const cycleThresholdSetting = (agent: string) =>
   duration({
     property: `aeron.archive.${agent}.cycle.threshold`,
     default: '100ms',
@@ -38,13 +38,13 @@ export const threadSettings = settingsTable(
     }),
     idleStrategy: idleStrategySetting(IDLE_STRATEGY_PROPERTY, 'wake', 'the conductor thread (or the shared thread)'),
     idleStrategyInitArgs: idleStrategyArgsSetting(IDLE_STRATEGY_PROPERTY),
-    recorderIdleStrategy: idleStrategySetting(RECORDER_IDLE, undefined, 'the recorder thread'),
-    recorderIdleStrategyInitArgs: idleStrategyArgsSetting(RECORDER_IDLE),
-    replayerIdleStrategy: idleStrategySetting(REPLAYER_IDLE, undefined, 'the replayer thread'),
-    replayerIdleStrategyInitArgs: idleStrategyArgsSetting(REPLAYER_IDLE),
-    conductorCycleThresholdNs: cycleThreshold('conductor'),
-    recorderCycleThresholdNs: cycleThreshold('recorder'),
-    replayerCycleThresholdNs: cycleThreshold('replayer'),
+    recorderIdleStrategy: idleStrategySetting(RECORDER_IDLE_PROPERTY, undefined, 'the recorder thread'),
+    recorderIdleStrategyInitArgs: idleStrategyArgsSetting(RECORDER_IDLE_PROPERTY),
+    replayerIdleStrategy: idleStrategySetting(REPLAYER_IDLE_PROPERTY, undefined, 'the replayer thread'),
+    replayerIdleStrategyInitArgs: idleStrategyArgsSetting(REPLAYER_IDLE_PROPERTY),
+    conductorCycleThresholdNs: cycleThresholdSetting('conductor'),
+    recorderCycleThresholdNs: cycleThresholdSetting('recorder'),
+    replayerCycleThresholdNs: cycleThresholdSetting('replayer'),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',
       default: false,

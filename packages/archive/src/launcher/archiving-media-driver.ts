@@ -6,14 +6,14 @@
  * @source aeron-archive/ArchivingMediaDriver
  */
 
-import { boolean, checkOptions, Expect, SERVER_DEPENDENCIES, settingsTable } from '@aeron/core/internal';
+import { boolean, checkOptions, Expect, SERVER_DEPENDENCY_KINDS, settingsTable } from '@aeron/core/internal';
 import type { MediaDriver, MediaDriverOptions } from '@aeron/driver';
 import { Archive } from '../server/archive.ts';
 import type { ArchiveDependencies, ArchiveOptions } from '../server/archive-options.ts';
 import { checkArchiveOptions } from '../server/archive-options.ts';
 
 /** Makes spies count as subscribers. Otherwise a UDP publication that only the archive reads would never connect. */
-const SPIES_CONNECT = { 'aeron.spies.simulate.connection': 'true' } as const;
+const SPY_CONNECTION_PROPERTIES = { 'aeron.spies.simulate.connection': 'true' } as const;
 
 /** The options of the media driver, the options of the archive, and the options that apply to both. */
 export interface ArchivingMediaDriverOptions
@@ -26,7 +26,7 @@ export interface ArchivingMediaDriverOptions
 
 /** Validates the options, including the archive's, before the driver starts. */
 function checkLaunchOptions(options: ArchivingMediaDriverOptions): void {
-  const { platform: _, ...common } = SERVER_DEPENDENCIES;
+  const { platform: _, ...common } = SERVER_DEPENDENCY_KINDS;
   checkOptions('options', options, { ...common, driver: Expect.record, archive: Expect.record });
   checkArchiveOptions(options.archive ?? {});
 }
@@ -128,7 +128,7 @@ export class ArchivingMediaDriver implements AsyncDisposable {
     });
     const driver = await launchDriver({
       onTerminationRequested,
-      properties: { ...SPIES_CONNECT, ...properties },
+      properties: { ...SPY_CONNECTION_PROPERTIES, ...properties },
       ...common,
       ...driverOptions,
     });

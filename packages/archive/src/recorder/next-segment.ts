@@ -7,21 +7,21 @@
 import { AeronError, type Clock, type Files, type OpenFile } from '@aeron/core/internal';
 import { PREPARED_SEGMENT_SUFFIX, SEGMENT_SUFFIX } from '../common/segment-files.ts';
 
-const STEP_LENGTH = 1024 * 1024;
+const ALLOCATION_STEP_LENGTH = 1024 * 1024;
 /** The maximum number of allocation steps per `reserve` call, so that one call never blocks for a whole segment. */
-const STEPS_PER_CALL = 8;
+const MAX_STEPS_PER_RESERVE = 8;
 /**
  * An allocation step that takes longer than this is slow. In-memory file systems have such steps
  * (docs/internals/archive.md#syncs).
  */
-const STEP_MAX_NS = 150_000;
+const SLOW_STEP_THRESHOLD_NS = 150_000;
 /**
  * Preallocation stops after this many consecutive slow steps. One slow step may only mean that the thread was
  * preempted.
  */
 const MAX_CONSECUTIVE_SLOW_STEPS = 3;
 
-const SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'STORAGE_SPACE']);
+const OUT_OF_SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'STORAGE_SPACE']);
 
 export class NextSegment {
   /** Whether the disk had no space for the file. */
@@ -29,16 +29,16 @@ export class NextSegment {
   readonly #files: Files;
   readonly #clock: Pick<Clock, 'nanoTime'>;
   /** Path that the file gets when it becomes a segment. */
-  readonly #path: string;
+  readonly #segmentPath: string;
   readonly #file: OpenFile;
   #reservedLength = 0;
-  #slowSteps = 0;
+  #consecutiveSlowSteps = 0;
   #isReserving = true;
 
   constructor(files: Files, clock: Pick<Clock, 'nanoTime'>, path: string) {
     this.#files = files;
     this.#clock = clock;
-    this.#path = path;
+    this.#segmentPath = path;
     this.#file = files.open(this.#preparedPath, 'open-or-create');
     this.#file.truncate(0); // a file may be left over from a crash
   }
@@ -54,22 +54,26 @@ export class NextSegment {
    */
   reserve(length: number, segmentFileLength: number): void {
     const end = Math.min(length, segmentFileLength);
-    for (let steps = STEPS_PER_CALL; steps > 0 && this.#isReserving && this.#reservedLength < end; steps--) {
+    for (let steps = MAX_STEPS_PER_RESERVE; steps > 0 && this.#isReserving && this.#reservedLength < end; steps--) {
       try {
         if (!this.#hasSpaceForStep(segmentFileLength)) {
           return;
         }
         const startNs = this.#clock.nanoTime();
-        this.#file.allocate(Math.min(this.#reservedLength + STEP_LENGTH, segmentFileLength), this.#reservedLength);
+        this.#file.allocate(
+          Math.min(this.#reservedLength + ALLOCATION_STEP_LENGTH, segmentFileLength),
+          this.#reservedLength,
+        );
         if (this.#reservedLength === 0 && this.#file.nextData(0) === 0) {
           // Stop preallocating if it wrote real zeros, because recovery could not distinguish them from a lost page.
           this.#isReserving = false;
           this.#file.truncate(0);
           return;
         }
-        this.#reservedLength += STEP_LENGTH;
-        this.#slowSteps = this.#clock.nanoTime() - startNs < STEP_MAX_NS ? 0 : this.#slowSteps + 1;
-        this.#isReserving = this.#slowSteps < MAX_CONSECUTIVE_SLOW_STEPS;
+        this.#reservedLength += ALLOCATION_STEP_LENGTH;
+        this.#consecutiveSlowSteps =
+          this.#clock.nanoTime() - startNs < SLOW_STEP_THRESHOLD_NS ? 0 : this.#consecutiveSlowSteps + 1;
+        this.#isReserving = this.#consecutiveSlowSteps < MAX_CONSECUTIVE_SLOW_STEPS;
       } catch (error) {
         // A failed reservation does not end the recording. If a write fails later, its error says what is wrong.
         this.#isReserving = false;
@@ -80,11 +84,11 @@ export class NextSegment {
 
   /** Renames the prepared file to the segment file. @throws AeronError FILE_ACCESS if that already exists. */
   take(segmentFileLength: number): OpenFile {
-    if (this.#files.kind(this.#path) !== 'none') {
-      throw new AeronError('FILE_ACCESS', `segment file already exists: ${this.#path}`);
+    if (this.#files.kind(this.#segmentPath) !== 'none') {
+      throw new AeronError('FILE_ACCESS', `segment file already exists: ${this.#segmentPath}`);
     }
     this.#file.truncate(segmentFileLength);
-    this.#files.rename(this.#preparedPath, this.#path);
+    this.#files.rename(this.#preparedPath, this.#segmentPath);
     return this.#file;
   }
 
@@ -103,16 +107,16 @@ export class NextSegment {
   #hasSpaceForStep(segmentFileLength: number): boolean {
     const usableLength = this.#files.usableSpace(this.#preparedPath);
     this.isDiskNearlyFull = usableLength < segmentFileLength - this.#reservedLength;
-    this.#isReserving = usableLength >= Math.min(STEP_LENGTH, segmentFileLength) + segmentFileLength;
+    this.#isReserving = usableLength >= Math.min(ALLOCATION_STEP_LENGTH, segmentFileLength) + segmentFileLength;
     return this.#isReserving;
   }
 
   get #preparedPath(): string {
-    return this.#path.slice(0, -SEGMENT_SUFFIX.length) + PREPARED_SEGMENT_SUFFIX;
+    return this.#segmentPath.slice(0, -SEGMENT_SUFFIX.length) + PREPARED_SEGMENT_SUFFIX;
   }
 }
 
 /** Whether an error indicates that the disk is full, or that the user's disk quota is used up. */
 export function isOutOfSpace(error: unknown): boolean {
-  return SPACE_CODES.has((error as { readonly code?: unknown }).code);
+  return OUT_OF_SPACE_CODES.has((error as { readonly code?: unknown }).code);
 }

@@ -35,16 +35,16 @@ const COMMANDS_PER_CYCLE = 10;
  * The interval for checking disk space and segment files. It is short, since a fast recording can write a gigabyte in a
  * second.
  */
-const WATCH_INTERVAL_NS = 100_000_000;
+const DISK_CHECK_INTERVAL_NS = 100_000_000;
 /** The interval for checking disk space and segment files while nothing is written. */
-const IDLE_WATCH_INTERVAL_NS = 500_000_000;
+const IDLE_DISK_CHECK_INTERVAL_NS = 500_000_000;
 /** How long one duty cycle may keep writing frames. Ending the cycle after each write would add latency. */
-const BUSY_CYCLE_NS = 500_000;
+const MAX_BUSY_CYCLE_NS = 500_000;
 /**
  * The maximum number of empty polls after a write. They take a few microseconds in total. That is long enough for a
  * publisher that waits for each acknowledgement to send its next message.
  */
-const EMPTY_POLLS_MAX = 400;
+const MAX_EMPTY_POLLS = 400;
 
 /** The dependencies that the recorder's thread provides. */
 export interface RecorderDependencies extends Omit<RecordingDependencies, 'store' | 'copyBuffer'> {
@@ -73,7 +73,7 @@ interface RecordingEntry {
   /** Undefined while no image is being recorded. */
   session: RecordingSession | undefined;
   /** Whether the entry was removed, because its syncs are complete or one of them failed. */
-  isOver: boolean;
+  isRemoved: boolean;
 }
 
 export class Recorder implements Agent {
@@ -86,17 +86,17 @@ export class Recorder implements Agent {
   readonly #recordings = new Map<number, RecordingEntry>();
   /** The jobs of the recordings that are waiting for a sync. */
   readonly #syncingJobs: Job[] = [];
-  readonly #watchJob: Job;
-  readonly #stopListening: () => void;
+  readonly #diskCheckJob: Job;
+  readonly #removeSyncEndListener: () => void;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
   /** The cleanup tasks of failed recordings. Each step blocks on a sync, so only one runs per duty cycle. */
   readonly #cleanupTasks: Task<void>[] = [];
   readonly #cleanupJob: Job;
-  #lastWatchNs = 0;
-  #nextWatchNs = 0;
+  #lastDiskCheckNs = 0;
+  #nextDiskCheckNs = 0;
   #isSpaceLow = false;
   /** The free disk space at the time when a recording failed to reserve its next segment. 0 if space is not low. */
-  #lowUsableBytes = 0;
+  #usableBytesWhenLow = 0;
 
   /** @param onError receives the errors that are not reported to a client. */
   constructor(dependencies: RecorderDependencies, queues: RecorderQueues, onError: ErrorHandler) {
@@ -112,11 +112,11 @@ export class Recorder implements Agent {
     this.#onError = onError;
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);
     const commandJob = this.schedule.add({ doWork: () => this.#takeCommands() });
-    this.#watchJob = this.schedule.add({ doWork: ({ ns }) => this.#watch(ns) }, { stage: 2 });
+    this.#diskCheckJob = this.schedule.add({ doWork: ({ ns }) => this.#checkDiskPeriodically(ns) }, { stage: 2 });
     this.#cleanupJob = this.schedule.add({ doWork: () => this.#pollCleanup() });
     queues.commands.registerJob(commandJob);
     queues.replies.registerRetryJob(commandJob);
-    this.#stopListening = dependencies.files.onSyncEnd(() => {
+    this.#removeSyncEndListener = dependencies.files.onSyncEnd(() => {
       while (this.#syncingJobs.length > 0) {
         this.#syncingJobs.pop()?.wake();
       }
@@ -128,8 +128,8 @@ export class Recorder implements Agent {
   }
 
   onClose(): void {
-    this.#stopListening();
-    for (const { sync } of this.#sessions().filter(({ awaitsSync }) => awaitsSync)) {
+    this.#removeSyncEndListener();
+    for (const { sync } of this.#sessions().filter(({ requiresSync }) => requiresSync)) {
       try {
         sync.finishNow();
         this.#reportDurable(sync);
@@ -164,7 +164,7 @@ export class Recorder implements Agent {
       return;
     }
     if (command.type === 'syncRecording') {
-      this.#recordingOf(command, command.position).sync.request();
+      this.#getOrCreateEntry(command, command.position).sync.request();
       return;
     }
     const recording = this.#recordings.get(command.recordingId);
@@ -181,7 +181,7 @@ export class Recorder implements Agent {
 
   #start(command: StartRecordingCommand): void {
     const { recordingId, joinPosition } = command;
-    const recording = this.#recordingOf(command, joinPosition);
+    const recording = this.#getOrCreateEntry(command, joinPosition);
     const { sync, job } = recording;
     try {
       recording.session = new RecordingSession(command, this.#dependencies, sync, job);
@@ -201,8 +201,8 @@ export class Recorder implements Agent {
   #pollRecording(recording: RecordingEntry, nowNs: number): number {
     const { session, sync, job } = recording;
     const length = session === undefined ? 0 : this.#recordAll(session, nowNs);
-    const syncCount = recording.isOver ? 0 : this.#pollSync(sync, nowNs);
-    let workCount = length + syncCount;
+    const syncWorkCount = recording.isRemoved ? 0 : this.#pollSync(sync, nowNs);
+    let workCount = length + syncWorkCount;
     recording.session?.publishPosition(nowNs);
     if (sync.isDone) {
       if (recording.session !== undefined) {
@@ -219,19 +219,19 @@ export class Recorder implements Agent {
       job.wakeAt(nextDeadlineNs, NS_PER_MS);
     }
     const hasPendingSync = sync.isStopped || (!isSyncing && sync.durablePosition < sync.writtenPosition);
-    if (session?.hasMore || (syncCount > 0 && (hasPendingSync || session?.isThrottled))) {
+    if (session?.hasMore || (syncWorkCount > 0 && (hasPendingSync || session?.isThrottled))) {
       job.wake();
     }
-    if (workCount > 0 && this.#nextWatchNs > this.#lastWatchNs + WATCH_INTERVAL_NS) {
-      this.#nextWatchNs = this.#lastWatchNs + WATCH_INTERVAL_NS;
-      this.#watchJob.wake();
+    if (workCount > 0 && this.#nextDiskCheckNs > this.#lastDiskCheckNs + DISK_CHECK_INTERVAL_NS) {
+      this.#nextDiskCheckNs = this.#lastDiskCheckNs + DISK_CHECK_INTERVAL_NS;
+      this.#diskCheckJob.wake();
     }
     return workCount;
   }
 
   #removeRecording(recording: RecordingEntry): void {
-    if (!recording.isOver) {
-      recording.isOver = true;
+    if (!recording.isRemoved) {
+      recording.isRemoved = true;
       this.#recordings.delete(recording.sync.recording.recordingId);
       recording.job.close();
       this.#runReportingErrors(() => recording.sync.close());
@@ -240,14 +240,14 @@ export class Recorder implements Agent {
 
   /** Writes one block of frames, and keeps writing while more arrive. @returns the number of bytes recorded. */
   #recordAll(session: RecordingSession, nowNs: number): number {
-    let totalLength = this.#record(session, nowNs);
+    let totalLength = this.#recordBlock(session, nowNs);
     if (totalLength > 0) {
-      const canContinue = this.#dependencies.hasDedicatedThread?.() === true;
-      for (let emptyPolls = 0; canContinue && emptyPolls < EMPTY_POLLS_MAX; ) {
-        if (session.sync.isStopped || session.writtenNs - nowNs > BUSY_CYCLE_NS) {
+      const canSpin = this.#dependencies.hasDedicatedThread?.() === true;
+      for (let emptyPolls = 0; canSpin && emptyPolls < MAX_EMPTY_POLLS; ) {
+        if (session.sync.isStopped || session.lastWriteNs - nowNs > MAX_BUSY_CYCLE_NS) {
           break;
         }
-        const length = this.#record(session, nowNs);
+        const length = this.#recordBlock(session, nowNs);
         totalLength += length;
         emptyPolls = length > 0 ? 0 : emptyPolls + 1;
       }
@@ -255,7 +255,7 @@ export class Recorder implements Agent {
     return totalLength;
   }
 
-  #record(session: RecordingSession, nowNs: number): number {
+  #recordBlock(session: RecordingSession, nowNs: number): number {
     try {
       const length = session.doWork(nowNs);
       if (session.isEnded) {
@@ -272,7 +272,7 @@ export class Recorder implements Agent {
   /** Stops writing the session's recording. If the session is waiting for syncs, it ends after the last of them. */
   #stop(session: RecordingSession): void {
     session.sync.onStopped();
-    if (!session.awaitsSync) {
+    if (!session.requiresSync) {
       this.#endSession(session);
     }
   }
@@ -286,10 +286,14 @@ export class Recorder implements Agent {
   }
 
   /** Removes the data that a failed write or sync has left beyond the end of the recording, and reports that end. */
-  *#cleanUpFailed({ recordingId, sync }: RecordingSession, position: number, error: ArchiveFailure): Task<void> {
+  *#cleanUpFailedRecording(
+    { recordingId, sync }: RecordingSession,
+    position: number,
+    error: ArchiveFailure,
+  ): Task<void> {
     try {
       if (sync.writtenPosition > position) {
-        this.#dependencies.store.removeFollowing(sync.recording, position);
+        this.#dependencies.store.removeSegmentsAfter(sync.recording, position);
         yield 'CLEAR_TAIL';
       }
       this.#dependencies.store.clearTail(sync.recording, position);
@@ -311,18 +315,18 @@ export class Recorder implements Agent {
     if (error === undefined) {
       this.#queues.replies.send({ type: 'recordingStopped', recordingId, position });
     } else {
-      this.#cleanupTasks.push(this.#cleanUpFailed(session, position, error));
+      this.#cleanupTasks.push(this.#cleanUpFailedRecording(session, position, error));
       this.#cleanupJob.wake();
     }
   }
 
   /** Finds or creates a recording's state, and wakes its job. `position` is a lower bound of the written position. */
-  #recordingOf(state: SyncedRecording, position: number): RecordingEntry {
+  #getOrCreateEntry(state: SyncedRecording, position: number): RecordingEntry {
     const recording: RecordingEntry = this.#recordings.get(state.recordingId) ?? {
       sync: new RecordingSync(this.#dependencies, state),
       job: this.schedule.add({ doWork: ({ ns }) => this.#pollRecording(recording, ns) }, { stage: 1, repeats: false }),
       session: undefined,
-      isOver: false,
+      isRemoved: false,
     };
     this.#recordings.set(state.recordingId, recording);
     recording.sync.update(state, position);
@@ -374,24 +378,24 @@ export class Recorder implements Agent {
     }
   }
 
-  #watch(nowNs: number): number {
-    if (nowNs >= this.#nextWatchNs) {
-      this.#lastWatchNs = nowNs;
-      this.#nextWatchNs = nowNs + IDLE_WATCH_INTERVAL_NS;
+  #checkDiskPeriodically(nowNs: number): number {
+    if (nowNs >= this.#nextDiskCheckNs) {
+      this.#lastDiskCheckNs = nowNs;
+      this.#nextDiskCheckNs = nowNs + IDLE_DISK_CHECK_INTERVAL_NS;
       this.#checkDisk();
       // An image can disappear without a wake-up, so wake each recording's job to check for that.
       for (const { job } of this.#recordings.values()) {
         job.wake();
       }
     }
-    this.#watchJob.wakeAt(this.#nextWatchNs, WATCH_INTERVAL_NS);
+    this.#diskCheckJob.wakeAt(this.#nextDiskCheckNs, DISK_CHECK_INTERVAL_NS);
     return 0;
   }
 
   #checkDisk(): void {
     const sessions = this.#sessions();
     this.#dependencies.fileIo?.publish();
-    this.#watchSpace({ isLowOnSpace: sessions.some((session) => session.writer.isDiskNearlyFull) });
+    this.#updateLowSpaceState({ isLowOnSpace: sessions.some((session) => session.writer.isDiskNearlyFull) });
     // Restoring a segment blocks for two syncs, so each check restores at most one.
     let segmentFile: string | undefined;
     for (let index = 0; index < sessions.length && segmentFile === undefined; index++) {
@@ -411,24 +415,24 @@ export class Recorder implements Agent {
    */
   #warnIfFull(failure: ArchiveFailure | undefined): void {
     if (failure?.code === 'STORAGE_SPACE') {
-      this.#watchSpace({ hasWriteFailed: true });
-      this.#lastWatchNs = this.#dependencies.clock.nanoTime();
-      this.#nextWatchNs = this.#lastWatchNs + WATCH_INTERVAL_NS;
-      this.#watchJob.wake();
+      this.#updateLowSpaceState({ hasWriteFailed: true });
+      this.#lastDiskCheckNs = this.#dependencies.clock.nanoTime();
+      this.#nextDiskCheckNs = this.#lastDiskCheckNs + DISK_CHECK_INTERVAL_NS;
+      this.#diskCheckJob.wake();
     }
   }
 
   /** Reports changes of the low-space state. `isLowOnSpace` means that a recording cannot reserve its next segment. */
-  #watchSpace({ isLowOnSpace = false, hasWriteFailed = false }): void {
+  #updateLowSpaceState({ isLowOnSpace = false, hasWriteFailed = false }): void {
     const { config, files } = this.#dependencies;
     const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#runReportingErrors(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
       // Stay in the low-space state until space is freed. `isLowOnSpace` cannot show that, because it resets with each
       // new segment.
-      const lowBytes = Math.max(this.#lowUsableBytes, isLowOnSpace ? usableBytes : 0);
+      const lowBytes = Math.max(this.#usableBytesWhenLow, isLowOnSpace ? usableBytes : 0);
       const isLow = hasWriteFailed || usableBytes <= Math.max(thresholdBytes, lowBytes);
-      this.#lowUsableBytes = isLow ? lowBytes : 0;
+      this.#usableBytesWhenLow = isLow ? lowBytes : 0;
       if (isLow !== this.#isSpaceLow) {
         this.#isSpaceLow = isLow;
         this.#warn({ kind: 'lowSpace', usableBytes, thresholdBytes, isLow });

@@ -8,7 +8,7 @@
  */
 import {
   computeTermOffsetFromPosition,
-  consumedStepLength,
+  consumedSignalIntervalBytes,
   DATA_HEADER_BLOCK_LENGTH,
   DATA_HEADER_END_FLAG,
   DATA_HEADER_FLAGS_OFFSET,
@@ -37,7 +37,7 @@ import {
   type Watch,
   withFields,
 } from '@aeron/core/internal';
-import { type Checksum, isBuiltIn } from '../checksum/checksum.ts';
+import { type Checksum, isBuiltInChecksum } from '../checksum/checksum.ts';
 import { putFrameChecksums } from '../checksum/frame-checksums.ts';
 import { storePayloadChecksums } from '../checksum/payload-checksums.ts';
 import type { FileIoCounters } from '../common/archive-counters.ts';
@@ -70,7 +70,7 @@ export class RecordingSession {
   readonly sync: RecordingSync;
   readonly writer: Readonly<SegmentWriter>;
   /** Whether data counts as recorded only once it is durable. */
-  readonly awaitsSync: boolean;
+  readonly requiresSync: boolean;
   /** Whether the stream has ended or the image is gone. */
   isEnded = false;
   /** Whether the image is unavailable, so that the recording ends with the last frame in its log. */
@@ -82,16 +82,16 @@ export class RecordingSession {
   /** The reason why the recording ends early, if it does. */
   failure: ArchiveFailure | undefined;
   /** The time at which the last block was written. */
-  writtenNs = Number.NEGATIVE_INFINITY;
+  lastWriteNs = Number.NEGATIVE_INFINITY;
   readonly #dependencies: RecordingDependencies;
   readonly #log: LogBuffers;
   /** Wakes the threads that wait for the counter `rec-pos`. */
-  readonly #recordedQueue: WaitQueue;
-  /** Wakes the publisher each time the subscriber position crosses a multiple of `#stepLength`. */
-  readonly #consumedQueue: WaitQueue;
-  readonly #stepLength: number;
+  readonly #recordedWaitQueue: WaitQueue;
+  /** Wakes the publisher each time the subscriber position crosses a multiple of `#wakeUpStepLength`. */
+  readonly #consumedWaitQueue: WaitQueue;
+  readonly #wakeUpStepLength: number;
   /** Wakes the recorder when the image has new data. */
-  readonly #data: Watch;
+  readonly #dataWatch: Watch;
   readonly #job: Job;
   readonly #subscriberPosition: GuardedCounter;
   readonly #recordingPosition: GuardedCounter;
@@ -106,7 +106,7 @@ export class RecordingSession {
     const { joinPosition, segmentFileLength } = command;
     const { counters, mapper, wakeFile } = dependencies;
     this.sync = sync;
-    this.awaitsSync = command.syncLevel > 0;
+    this.requiresSync = command.syncLevel > 0;
     this.#publishedPosition = joinPosition;
     this.#dependencies = dependencies;
     this.#subscriberPosition = new GuardedCounter(counters, command.subscriberPosition);
@@ -120,12 +120,12 @@ export class RecordingSession {
       this.#log.close();
       throw error;
     }
-    this.#recordedQueue = signallingCounterWaitQueue(wakeFile, counters, command.recordingPosition.counterId);
-    this.#consumedQueue = logWaitQueue(wakeFile, metadata, 'consumed');
-    this.#stepLength = consumedStepLength(metadata);
+    this.#recordedWaitQueue = signallingCounterWaitQueue(wakeFile, counters, command.recordingPosition.counterId);
+    this.#consumedWaitQueue = logWaitQueue(wakeFile, metadata, 'consumed');
+    this.#wakeUpStepLength = consumedSignalIntervalBytes(metadata);
     this.#job = job;
     sync.segment = this.writer;
-    this.#data = job.watch(logWaitQueue(wakeFile, metadata, 'data'));
+    this.#dataWatch = job.watch(logWaitQueue(wakeFile, metadata, 'data'));
   }
 
   get recordingId(): number {
@@ -134,7 +134,7 @@ export class RecordingSession {
 
   /** Everything before this position counts as recorded. */
   get position(): number {
-    return this.awaitsSync ? this.sync.durablePosition : this.writer.position;
+    return this.requiresSync ? this.sync.durablePosition : this.writer.position;
   }
 
   /** Writes one block, if available. @returns the bytes recorded. A file system error leaves earlier data intact. */
@@ -142,7 +142,7 @@ export class RecordingSession {
     const { writer } = this;
     const { position } = writer;
     this.hasMore = false;
-    this.isThrottled = this.awaitsSync && position - this.sync.durablePosition > MAX_UNSYNCED_LENGTH;
+    this.isThrottled = this.requiresSync && position - this.sync.durablePosition > MAX_UNSYNCED_LENGTH;
     if (this.sync.isStopped || this.isThrottled) {
       return 0;
     }
@@ -151,7 +151,7 @@ export class RecordingSession {
     const offset = computeTermOffsetFromPosition(position, termLength);
     const length = scanTermBlock(termBuffer, offset, offset + this.#dependencies.config.fileIoMaxLength) - offset;
     if (length === 0) {
-      this.#checkEnd(nowNs);
+      this.#checkEndOfStream(nowNs);
       return 0;
     }
     const { clock, fileIo } = this.#dependencies;
@@ -165,27 +165,27 @@ export class RecordingSession {
       : Math.min(this.sync.partialMessagePosition, position);
     this.publishPosition(endNs);
     this.isEnded = !this.#subscriberPosition.set(writer.position, endNs);
-    if ((offset ^ (offset + length)) >= this.#stepLength) {
-      this.#consumedQueue.signal(); // This signal must come after the subscriber position was moved past the block.
+    if ((offset ^ (offset + length)) >= this.#wakeUpStepLength) {
+      this.#consumedWaitQueue.signal(); // This signal must come after the subscriber position was moved past the block.
     }
-    this.writtenNs = endNs;
+    this.lastWriteNs = endNs;
     fileIo?.add(writtenLength, endNs - startNs);
     const end = offset + length;
     this.hasMore = end === termLength || termBuffer.getInt32Volatile(end) > 0;
     if (!this.hasMore && !this.isEnded) {
-      this.#checkEnd(nowNs);
+      this.#checkEndOfStream(nowNs);
     }
     return length;
   }
 
-  #checkEnd(nowNs: number): void {
+  #checkEndOfStream(nowNs: number): void {
     if (nowNs >= this.#nextEndCheckNs) {
       this.#nextEndCheckNs = nowNs + END_CHECK_INTERVAL_NS;
       const { position } = this.writer;
-      const isImageDue = nowNs - this.writtenNs > IMAGE_CHECK_DELAY_NS;
+      const shouldCheckImage = nowNs - this.lastWriteNs > IMAGE_CHECK_DELAY_NS;
       this.isEnded =
         this.isDraining ||
-        (isImageDue && !this.#subscriberPosition.isOurs) ||
+        (shouldCheckImage && !this.#subscriberPosition.isStillAllocated) ||
         position >= endOfStreamPosition(this.#log.metadata);
     } else if (this.#nextEndCheckNs < this.#job.deadlineNs) {
       this.#job.wakeAt(this.#nextEndCheckNs, NS_PER_MS);
@@ -198,13 +198,13 @@ export class RecordingSession {
     if (position > this.#publishedPosition) {
       this.#publishedPosition = position;
       this.#recordingPosition.set(position, nowNs);
-      this.#recordedQueue.signal();
+      this.#recordedWaitQueue.signal();
     }
   }
 
   close(): void {
     this.sync.segment = this.sync.segment === this.writer ? undefined : this.sync.segment;
-    this.#data.close();
+    this.#dataWatch.close();
     this.#log.close();
     this.writer.close(); // closed last, because it throws if the disk fails
   }
@@ -212,12 +212,15 @@ export class RecordingSession {
 
 /** Whether any frame in a range is the last frame of a message. The range must consist of whole frames. */
 function hasMessageEnd({ view }: AtomicBuffer, offset: number, length: number): boolean {
-  for (let at = offset; at >= offset && at < offset + length; ) {
-    if ((view.getUint8(at + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_END_FLAG) !== 0) {
+  for (let frameOffset = offset; frameOffset >= offset && frameOffset < offset + length; ) {
+    if ((view.getUint8(frameOffset + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_END_FLAG) !== 0) {
       return true;
     }
     // Advances by at least `FRAME_ALIGNMENT`, because a publisher can corrupt the frame length in shared memory.
-    at += Math.max((view.getInt32(at, true) + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT, FRAME_ALIGNMENT);
+    frameOffset += Math.max(
+      (view.getInt32(frameOffset, true) + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT,
+      FRAME_ALIGNMENT,
+    );
   }
   return false;
 }
@@ -261,7 +264,7 @@ class SegmentWriter implements OpenSegment {
   readonly #dependencies: SegmentDependencies;
   readonly #recording: RecordingGeometry;
   readonly #epoch: number | undefined;
-  #next: NextSegment | undefined;
+  #nextSegment: NextSegment | undefined;
 
   /**
    * Opens the segment that holds `position`.
@@ -276,12 +279,12 @@ class SegmentWriter implements OpenSegment {
     this.#recording = recording;
     this.position = position;
     this.basePosition = segmentBasePosition(recording, position);
-    this.file = this.#openFirst();
+    this.file = this.#openFirstSegment();
   }
 
   /** Whether the disk has no space for the next segment. */
   get isDiskNearlyFull(): boolean {
-    return this.#next?.isDiskNearlyFull === true;
+    return this.#nextSegment?.isDiskNearlyFull === true;
   }
 
   /** Appends a block of whole data frames, or one padding frame. If it throws, `position` has not moved. */
@@ -293,9 +296,9 @@ class SegmentWriter implements OpenSegment {
     const segmentOffset = this.position - this.basePosition;
     this.#write(segmentOffset, termBuffer, offset, length);
     this.position += length;
-    const secondHalfLength = segmentOffset + length - segmentFileLength / 2;
-    if (secondHalfLength > 0) {
-      this.#prepareNext(2 * secondHalfLength);
+    const bytesPastMidpoint = segmentOffset + length - segmentFileLength / 2;
+    if (bytesPastMidpoint > 0) {
+      this.#prepareNext(2 * bytesPastMidpoint);
     }
     if (segmentOffset + length === segmentFileLength) {
       try {
@@ -319,7 +322,7 @@ class SegmentWriter implements OpenSegment {
     }
     // Remove any other file that was created under the segment's name after the deletion.
     this.#dependencies.store.remove(this.#recording.recordingId, this.basePosition);
-    const file = this.#create(this.basePosition);
+    const file = this.#createSegmentFile(this.basePosition);
     try {
       copyRange(this.file, file, 0, this.position - this.basePosition);
       file.syncData();
@@ -336,7 +339,7 @@ class SegmentWriter implements OpenSegment {
 
   close(): void {
     this.file.close();
-    this.#next?.discard();
+    this.#nextSegment?.discard();
   }
 
   #write(segmentOffset: number, termBuffer: AtomicBuffer, offset: number, blockLength: number): void {
@@ -349,7 +352,7 @@ class SegmentWriter implements OpenSegment {
     }
     const buffer = this.#dependencies.copyBuffer();
     buffer.putBytes(0, termBuffer, offset, length);
-    if (checksum !== undefined && (this.#epoch === undefined || isBuiltIn(checksum))) {
+    if (checksum !== undefined && (this.#epoch === undefined || isBuiltInChecksum(checksum))) {
       storePayloadChecksums(checksum, buffer, length);
     } else if (this.#epoch !== undefined) {
       putFrameChecksums(buffer, length, this.#epoch);
@@ -359,24 +362,28 @@ class SegmentWriter implements OpenSegment {
 
   #prepareNext(length: number): void {
     const { files, clock } = this.#dependencies;
-    this.#next ??= new NextSegment(files, clock, this.#pathOf(this.basePosition + this.#recording.segmentFileLength));
-    this.#next.reserve(length, this.#recording.segmentFileLength);
+    this.#nextSegment ??= new NextSegment(
+      files,
+      clock,
+      this.#pathOf(this.basePosition + this.#recording.segmentFileLength),
+    );
+    this.#nextSegment.reserve(length, this.#recording.segmentFileLength);
   }
 
   #rollOver(): void {
     const basePosition = this.basePosition + this.#recording.segmentFileLength;
-    if (this.#next?.isDeleted) {
-      this.#next.discard();
-      this.#next = undefined;
+    if (this.#nextSegment?.isDeleted) {
+      this.#nextSegment.discard();
+      this.#nextSegment = undefined;
     }
-    const file = this.#next?.take(this.#recording.segmentFileLength) ?? this.#create(basePosition);
-    this.#next = undefined;
+    const file = this.#nextSegment?.take(this.#recording.segmentFileLength) ?? this.#createSegmentFile(basePosition);
+    this.#nextSegment = undefined;
     this.file.close();
     this.file = file;
     this.basePosition = basePosition;
   }
 
-  #openFirst(): OpenFile {
+  #openFirstSegment(): OpenFile {
     const { files } = this.#dependencies;
     const path = this.#pathOf(this.basePosition);
     const offset = this.position - this.basePosition;
@@ -385,7 +392,7 @@ class SegmentWriter implements OpenSegment {
       if (!isNew && offset > 0) {
         throw new AeronError('FILE_ACCESS', withFields`segment file to extend is missing: path=${path}`);
       }
-      return this.#create(this.basePosition);
+      return this.#createSegmentFile(this.basePosition);
     }
     const file = files.open(path, 'read-write');
     if (isNew && hasFrame(file, offset)) {
@@ -399,7 +406,7 @@ class SegmentWriter implements OpenSegment {
     return file;
   }
 
-  #create(basePosition: number): OpenFile {
+  #createSegmentFile(basePosition: number): OpenFile {
     const path = this.#pathOf(basePosition);
     const file = this.#dependencies.files.open(path, 'create');
     try {

@@ -28,9 +28,9 @@ const CHECKPOINT_INTERVAL_NS = 50_000_000;
 const SYNC_MARKER_DELAY_NS = 100_000_000;
 
 /** How long to delay a sync while the only unsynced data is the start of an incomplete message. */
-const FRAGMENT_DELAY_NS = 5_000_000;
+const PARTIAL_MESSAGE_DELAY_NS = 5_000_000;
 
-const sector = new Uint8Array(SECTOR_LENGTH);
+const markerSectorBuffer = new Uint8Array(SECTOR_LENGTH);
 
 export interface SyncDependencies {
   readonly store: SegmentStore;
@@ -66,23 +66,23 @@ export class RecordingSync {
   #syncLevel = 0;
   #protection: SyncPolicy['protection'];
   /** The highest position that may have been written to the commit file. */
-  #markerPosition = 0;
+  #highestMarkerPosition = 0;
   #storedPosition: number;
   #markerSync: FileSync | undefined;
-  #markerEnd = 0;
-  #markerDueNs = Number.POSITIVE_INFINITY;
+  #markerSyncPosition = 0;
+  #markerSyncDeadlineNs = Number.POSITIVE_INFINITY;
   /** Positions up to this one count as durable only after their sync marker has been synced. */
-  #awaitedEnd = 0;
+  #requiredMarkerPosition = 0;
   #syncedPosition: number;
   /** Data up to this position is synced immediately, without waiting for the sync interval. */
-  #targetPosition = 0;
-  #nextStartNs = Number.POSITIVE_INFINITY;
+  #syncTargetPosition = 0;
+  #nextSyncStartNs = Number.POSITIVE_INFINITY;
   #nextCheckpointNs = Number.NEGATIVE_INFINITY;
-  #syncs: readonly FileSync[] | undefined;
-  #syncEnd = 0;
+  #runningSyncs: readonly FileSync[] | undefined;
+  #syncEndPosition = 0;
   #syncStartNs = 0;
   /** The directory entries of all segments before this position are durable. */
-  #directorySyncedEnd = 0;
+  #directorySyncedPosition = 0;
 
   constructor(dependencies: SyncDependencies, recording: SyncedRecording) {
     this.#dependencies = dependencies;
@@ -98,24 +98,24 @@ export class RecordingSync {
   get isDone(): boolean {
     return (
       this.isStopped &&
-      this.#syncs === undefined &&
+      this.#runningSyncs === undefined &&
       this.#storedPosition >= this.#syncedPosition &&
-      this.checkpointPosition >= Math.max(this.#targetPosition, this.#syncedPosition)
+      this.checkpointPosition >= Math.max(this.#syncTargetPosition, this.#syncedPosition)
     );
   }
 
   /** Whether a sync is in progress. */
   get isSyncing(): boolean {
-    return this.#syncs !== undefined || this.#markerSync !== undefined;
+    return this.#runningSyncs !== undefined || this.#markerSync !== undefined;
   }
 
   /** The time by which `doWork` must be called even if nothing wakes the thread. */
   get nextDeadlineNs(): number {
-    const hasUnsynced = this.writtenPosition > Math.max(this.#syncedPosition, this.#targetPosition);
+    const hasUnsynced = this.writtenPosition > Math.max(this.#syncedPosition, this.#syncTargetPosition);
     return Math.min(
-      hasUnsynced ? this.#nextStartNs : Number.POSITIVE_INFINITY,
+      hasUnsynced ? this.#nextSyncStartNs : Number.POSITIVE_INFINITY,
       this.checkpointPosition < this.durablePosition ? this.#nextCheckpointNs : Number.POSITIVE_INFINITY,
-      this.#markerSync === undefined ? this.#markerDueNs : Number.POSITIVE_INFINITY,
+      this.#markerSync === undefined ? this.#markerSyncDeadlineNs : Number.POSITIVE_INFINITY,
     );
   }
 
@@ -128,9 +128,9 @@ export class RecordingSync {
       const { durablePosition } = recording;
       this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition = durablePosition;
       this.#storedPosition = durablePosition;
-      this.#markerDueNs = Number.POSITIVE_INFINITY;
-      this.#markerPosition = this.#markerEnd = this.#awaitedEnd = 0;
-      this.#syncEnd = this.#targetPosition = this.#directorySyncedEnd = 0;
+      this.#markerSyncDeadlineNs = Number.POSITIVE_INFINITY;
+      this.#highestMarkerPosition = this.#markerSyncPosition = this.#requiredMarkerPosition = 0;
+      this.#syncEndPosition = this.#syncTargetPosition = this.#directorySyncedPosition = 0;
       this.close();
     }
     this.recording = recording;
@@ -141,9 +141,9 @@ export class RecordingSync {
   onStarted({ syncLevel, protection }: SyncPolicy, nowNs: number): void {
     this.#protection = protection;
     this.#syncLevel = syncLevel;
-    this.#directorySyncedEnd = 0;
+    this.#directorySyncedPosition = 0;
     this.isStopped = false;
-    this.#scheduleNext(nowNs);
+    this.#scheduleNextSync(nowNs);
   }
 
   onStopped(): void {
@@ -159,19 +159,19 @@ export class RecordingSync {
 
   /** Syncs what has been written, without delay. */
   request(): void {
-    this.#targetPosition = this.writtenPosition;
+    this.#syncTargetPosition = this.writtenPosition;
   }
 
   /** Advances the syncs, and returns the work count. If it throws, data after the durable position may be lost. */
   doWork(nowNs: number): number {
     let workCount = 0;
-    if (this.#syncs?.every(isDone)) {
+    if (this.#runningSyncs?.every(isDone)) {
       this.#dependencies.fileIo?.syncLatency?.record(nowNs - this.#syncStartNs);
       this.#finishSync();
       workCount++;
     }
     workCount += this.#pollMarker(nowNs);
-    if (this.#syncs === undefined && this.#isDue(nowNs)) {
+    if (this.#runningSyncs === undefined && this.#shouldStartSync(nowNs)) {
       this.#syncStartNs = nowNs;
       workCount += this.#startSync();
     }
@@ -196,7 +196,7 @@ export class RecordingSync {
    */
   resetSyncMarker(): void {
     try {
-      if (this.#markerPosition > this.durablePosition) {
+      if (this.#highestMarkerPosition > this.durablePosition) {
         this.#writeSyncMarker(this.durablePosition, (file) => file.syncData());
       }
     } catch {
@@ -211,29 +211,29 @@ export class RecordingSync {
     file?.close();
   }
 
-  #scheduleNext(nowNs: number): void {
-    this.#nextStartNs = nowNs + (this.#dependencies.config.fileSyncIntervalNs || Number.POSITIVE_INFINITY);
+  #scheduleNextSync(nowNs: number): void {
+    this.#nextSyncStartNs = nowNs + (this.#dependencies.config.fileSyncIntervalNs || Number.POSITIVE_INFINITY);
   }
 
-  #isDue(nowNs: number): boolean {
-    const position = Math.max(this.#syncedPosition, this.#targetPosition);
+  #shouldStartSync(nowNs: number): boolean {
+    const position = Math.max(this.#syncedPosition, this.#syncTargetPosition);
     const length = this.writtenPosition - position;
     const { fileSyncBytes = Number.MAX_VALUE } = this.#dependencies.config;
     const isAwaited = this.#syncLevel > 0 && this.partialMessagePosition > position;
-    if (length > 0 && (isAwaited || nowNs >= this.#nextStartNs || length >= fileSyncBytes)) {
-      this.#targetPosition = this.writtenPosition;
-      this.#scheduleNext(nowNs);
+    if (length > 0 && (isAwaited || nowNs >= this.#nextSyncStartNs || length >= fileSyncBytes)) {
+      this.#syncTargetPosition = this.writtenPosition;
+      this.#scheduleNextSync(nowNs);
     } else if (length > 0 && this.#syncLevel > 0) {
-      this.#nextStartNs = Math.min(this.#nextStartNs, nowNs + FRAGMENT_DELAY_NS);
+      this.#nextSyncStartNs = Math.min(this.#nextSyncStartNs, nowNs + PARTIAL_MESSAGE_DELAY_NS);
     }
-    return this.#syncedPosition < this.#targetPosition;
+    return this.#syncedPosition < this.#syncTargetPosition;
   }
 
   #startSync(): number {
     const { store } = this.#dependencies;
     const { recordingId, segmentFileLength } = this.recording;
     const basePosition = segmentBasePosition(this.recording, this.#syncedPosition);
-    this.#syncEnd = Math.min(basePosition + segmentFileLength, this.writtenPosition);
+    this.#syncEndPosition = Math.min(basePosition + segmentFileLength, this.writtenPosition);
     let sync: FileSync;
     try {
       sync =
@@ -243,8 +243,10 @@ export class RecordingSync {
     } catch (error) {
       return this.#skipMissingSegment(error);
     }
-    this.#syncs =
-      this.#syncEnd <= this.#directorySyncedEnd ? [sync] : [sync, store.files.startDirectorySync(store.directory)];
+    this.#runningSyncs =
+      this.#syncEndPosition <= this.#directorySyncedPosition
+        ? [sync]
+        : [sync, store.files.startDirectorySync(store.directory)];
     return 1;
   }
 
@@ -252,21 +254,22 @@ export class RecordingSync {
     if ((error as { readonly code?: unknown }).code !== 'ENOENT' || this.#syncLevel > 0) {
       throw error;
     }
-    this.#syncedPosition = this.#syncEnd; // The segment was purged before it was synced, so skip it.
+    this.#syncedPosition = this.#syncEndPosition; // The segment was purged before it was synced, so skip it.
     return 1;
   }
 
   #finishSync(): void {
-    const position = this.#syncEnd;
-    this.#syncs = undefined;
+    const position = this.#syncEndPosition;
+    this.#runningSyncs = undefined;
     if (position > this.#syncedPosition) {
       this.#syncedPosition = position;
       // The first sync marker of each segment must be synced before its position counts as durable. Otherwise the loss
       // of the whole segment file would look like an unfinished write.
-      if (position > this.#directorySyncedEnd || this.#syncLevel === 0) {
-        this.#awaitedEnd = position;
+      if (position > this.#directorySyncedPosition || this.#syncLevel === 0) {
+        this.#requiredMarkerPosition = position;
       }
-      this.#directorySyncedEnd = segmentBasePosition(this.recording, position - 1) + this.recording.segmentFileLength;
+      this.#directorySyncedPosition =
+        segmentBasePosition(this.recording, position - 1) + this.recording.segmentFileLength;
     }
   }
 
@@ -277,22 +280,22 @@ export class RecordingSync {
     const position = this.#syncedPosition;
     if (this.#markerSync !== undefined && isDone(this.#markerSync)) {
       this.#markerSync = undefined;
-      this.#storedPosition = Math.max(this.#storedPosition, this.#markerEnd);
+      this.#storedPosition = Math.max(this.#storedPosition, this.#markerSyncPosition);
     }
     if (this.#protection === undefined) {
       this.#storedPosition = position;
     }
     this.durablePosition = Math.max(this.durablePosition, this.#storedPosition);
-    const isAwaited = this.#storedPosition < this.#awaitedEnd;
+    const isAwaited = this.#storedPosition < this.#requiredMarkerPosition;
     if (this.durablePosition < position && !isAwaited) {
       this.#writeSyncMarker(position);
       this.durablePosition = position;
-      this.#markerDueNs = Math.min(this.#markerDueNs, nowNs + SYNC_MARKER_DELAY_NS);
+      this.#markerSyncDeadlineNs = Math.min(this.#markerSyncDeadlineNs, nowNs + SYNC_MARKER_DELAY_NS);
     }
-    const isDue = isAwaited || this.isStopped || nowNs >= this.#markerDueNs;
+    const isDue = isAwaited || this.isStopped || nowNs >= this.#markerSyncDeadlineNs;
     if (this.#storedPosition < position && this.#markerSync === undefined && isDue) {
-      this.#markerDueNs = Number.POSITIVE_INFINITY;
-      this.#markerEnd = position;
+      this.#markerSyncDeadlineNs = Number.POSITIVE_INFINITY;
+      this.#markerSyncPosition = position;
       this.#markerSync = this.#writeSyncMarker(position, (file) => file.startSync());
     }
     assert(this.durablePosition <= position && position <= this.writtenPosition, 'the positions must be in order');
@@ -312,9 +315,9 @@ export class RecordingSync {
     this.#commitFile ??= files.open(commitFilePath(directory, this.recording.recordingId), 'open-or-create');
     try {
       // Record the position before the write, because a write that fails halfway may still have stored it.
-      this.#markerPosition = Math.max(this.#markerPosition, position);
+      this.#highestMarkerPosition = Math.max(this.#highestMarkerPosition, position);
       const { epoch, boot } = protection;
-      this.#commitFile.write(0, putSyncMarker(sector, { position, epoch, boot }), 0, SECTOR_LENGTH);
+      this.#commitFile.write(0, putSyncMarker(markerSectorBuffer, { position, epoch, boot }), 0, SECTOR_LENGTH);
       return sync?.(this.#commitFile);
     } finally {
       if (sync !== undefined) {

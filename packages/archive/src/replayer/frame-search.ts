@@ -24,7 +24,7 @@ const MAX_SEARCH_LENGTH = 16 * READ_LENGTH;
 type Recording = Pick<StartReplayCommand, 'startPosition' | 'termBufferLength' | 'initialTermId' | 'streamId'>;
 
 /** Whether the bytes at `offset` are a frame header that belongs at `position` in this recording. */
-export function isFrameOf(recording: Recording, position: number, buffer: AtomicBuffer, offset: number): boolean {
+export function isFrameHeaderAt(recording: Recording, position: number, buffer: AtomicBuffer, offset: number): boolean {
   const { termBufferLength, initialTermId, streamId } = recording;
   const termOffset = computeTermOffsetFromPosition(position, termBufferLength);
   const termId = computeTermIdFromPosition(position, termBufferLength, initialTermId);
@@ -48,15 +48,15 @@ export function enclosingFrame(
   position: number,
 ): { readonly start: number; readonly end: number } | undefined {
   const termStart = position - computeTermOffsetFromPosition(position, recording.termBufferLength);
-  const lowest = Math.max(recording.startPosition, termStart, position - MAX_SEARCH_LENGTH);
+  const lowestPosition = Math.max(recording.startPosition, termStart, position - MAX_SEARCH_LENGTH);
   const buffer = AtomicBuffer.allocate(READ_LENGTH);
   let bufferPosition = position;
-  for (let start = position - FRAME_ALIGNMENT; start >= lowest; start -= FRAME_ALIGNMENT) {
+  for (let start = position - FRAME_ALIGNMENT; start >= lowestPosition; start -= FRAME_ALIGNMENT) {
     if (start < bufferPosition) {
-      bufferPosition = Math.max(bufferPosition - READ_LENGTH, lowest);
+      bufferPosition = Math.max(bufferPosition - READ_LENGTH, lowestPosition);
       reader.read(bufferPosition, buffer.bytes, 0, READ_LENGTH);
     }
-    if (isFrameOf(recording, start, buffer, start - bufferPosition)) {
+    if (isFrameHeaderAt(recording, start, buffer, start - bufferPosition)) {
       const end = start + alignFrame(buffer.getInt32(start - bufferPosition));
       return end > position ? { start, end } : undefined;
     }

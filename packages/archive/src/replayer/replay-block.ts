@@ -39,10 +39,10 @@ export function rewriteFrames(
   const termOffsetWord = DATA_HEADER_TERM_OFFSET_OFFSET >> 2;
   const sessionIdWord = DATA_HEADER_SESSION_ID_OFFSET >> 2;
   const streamIdWord = DATA_HEADER_STREAM_ID_OFFSET >> 2;
-  const lastHeader = Math.min(end - DATA_HEADER_BLOCK_LENGTH, limit - 1) | 0;
+  const maxHeaderOffset = Math.min(end - DATA_HEADER_BLOCK_LENGTH, limit - 1) | 0;
   let frameOffset = offset | 0;
-  let step = 0;
-  while (frameOffset <= lastHeader) {
+  let alignedFrameLength = 0;
+  while (frameOffset <= maxHeaderOffset) {
     const index = frameOffset >> 2;
     const frameLength = frameOffset === offset ? firstFrameLength : (words[index] as number);
     const isDataFrame =
@@ -55,12 +55,12 @@ export function rewriteFrames(
     }
     words[index + sessionIdWord] = sessionId;
     words[index + streamIdWord] = streamId;
-    // Updates `step` only when the frame length changes. With branch prediction, the CPU can then start on the next
-    // frame without waiting for this length to load.
-    if (frameLength > step || frameLength < step - alignmentMask) {
-      step = (frameLength + alignmentMask) & ~alignmentMask;
+    // Updates `alignedFrameLength` only when the frame length changes. With branch prediction, the CPU can then start
+    // on the next frame without waiting for this length to load.
+    if (frameLength > alignedFrameLength || frameLength < alignedFrameLength - alignmentMask) {
+      alignedFrameLength = (frameLength + alignmentMask) & ~alignmentMask;
     }
-    frameOffset += step;
+    frameOffset += alignedFrameLength;
   }
   return frameOffset;
 }

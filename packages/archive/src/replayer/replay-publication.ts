@@ -8,10 +8,10 @@ import {
   commitBlockExclusive,
   DATA_HEADER_BLOCK_LENGTH,
   exclusivePosition,
+  initExclusiveWriter,
   isConnected,
   LogBuffers,
   logWaitQueue,
-  openExclusive,
   PublicationLog,
   PublisherLimit,
   prepareBlockExclusive,
@@ -33,7 +33,7 @@ export class ReplayPublication {
     this.#limitCounter = new AtomicCounter(counters.valuesBuffer, limitId);
     this.#buffers = LogBuffers.map(mapper, logFile);
     this.#log = new PublicationLog(this.#buffers);
-    openExclusive(this.#log);
+    initExclusiveWriter(this.#log);
     this.#limit = new PublisherLimit(this.#log, logWaitQueue(wakeFile, this.#log.metadata, 'consumed'));
     this.#dataWaitQueue = logWaitQueue(wakeFile, this.#log.metadata, 'data');
     this.#windowWatch = job.watch(logWaitQueue(wakeFile, this.#log.metadata, 'window'), 'on-demand');

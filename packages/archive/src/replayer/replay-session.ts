@@ -34,14 +34,14 @@ import { findCorruptFrame } from '../checksum/payload-checksums.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
 import { SegmentReader, SegmentStore } from '../storage/segment-store.ts';
 import { verifyFrames } from '../storage/verify-frames.ts';
-import { enclosingFrame, isFrameOf } from './frame-search.ts';
+import { enclosingFrame, isFrameHeaderAt } from './frame-search.ts';
 import { rewriteFrames } from './replay-block.ts';
 import type { ReplayDependencies } from './replay-dependencies.ts';
 import { ReplayPublication } from './replay-publication.ts';
 import type { EpochStartedCommand, RecordingEndedCommand, StartReplayCommand } from './replayer-commands.ts';
 
-const FIRST_WORD_LENGTH = 4;
-const HEADER_REST_LENGTH = DATA_HEADER_BLOCK_LENGTH - FIRST_WORD_LENGTH;
+const LENGTH_FIELD_SIZE = 4;
+const HEADER_REST_LENGTH = DATA_HEADER_BLOCK_LENGTH - LENGTH_FIELD_SIZE;
 
 /** OPENING: waits for the segment file. CONNECTING: waits for a subscriber. */
 export type ReplayState = 'OPENING' | 'CONNECTING' | 'REPLAYING' | 'ENDED';
@@ -56,7 +56,7 @@ export class ReplaySession {
   readonly #prefaulter: PagePrefaulter;
   readonly #reader: SegmentReader;
   readonly #store: SegmentStore;
-  readonly #deadlineNs: number;
+  readonly #connectDeadlineNs: number;
   #verifier: FrameVerifier | undefined;
   /** The position of the last individually verified frame, to avoid verifying it again while the replay waits. */
   #verifiedPosition = -1;
@@ -90,7 +90,7 @@ export class ReplaySession {
     this.#store = new SegmentStore(files, config.archiveDirectoryName);
     this.#reader = new SegmentReader(this.#store, command);
     this.#verifier = command.spans && new FrameVerifier(command, command.spans);
-    this.#deadlineNs = clock.nanoTime() + config.connectTimeoutNs;
+    this.#connectDeadlineNs = clock.nanoTime() + config.connectTimeoutNs;
     this.#publication = openPublication(command, dependencies, job);
     this.#prefaulter = new PagePrefaulter(files, command.logFile, command.termBufferLength, command.replayPosition);
     if (typeof command.readLimit === 'object') {
@@ -153,8 +153,8 @@ export class ReplaySession {
   #open(): number {
     this.#refreshReadLimit();
     // At the end of an active recording, the segment file may not exist until its first frame is written.
-    const awaitsData = this.#limitCounter !== undefined && this.#position >= this.#readLimit;
-    if (!awaitsData && !this.#reader.open(this.#position)) {
+    const isAwaitingData = this.#limitCounter !== undefined && this.#position >= this.#readLimit;
+    if (!isAwaitingData && !this.#reader.open(this.#position)) {
       return this.#awaitUntilDeadline('recording segment file not created');
     }
     const { startPosition } = this.#command;
@@ -182,7 +182,7 @@ export class ReplaySession {
       return this.#refreshReadLimit() ? 1 : 0;
     }
     if (!this.#publication.hasCapacityFor(DATA_HEADER_BLOCK_LENGTH)) {
-      return this.#awaitWindow();
+      return this.#onBackPressure();
     }
     if (!this.#reader.open(this.#position)) {
       return this.#fail('recording segment not found');
@@ -208,7 +208,7 @@ export class ReplaySession {
       return this.#fail(`corrupt frame at position=${position}`);
     }
     if (!this.#publication.hasCapacityFor(frameLength)) {
-      return this.#awaitWindow();
+      return this.#onBackPressure();
     }
     this.#stallDeadlineNs = undefined;
     if (isPaddingFrame(header, 0)) {
@@ -241,13 +241,13 @@ export class ReplaySession {
     const offset = computeTermOffsetFromPosition(position, termBuffer.capacity);
     const bodyOffset = offset + DATA_HEADER_BLOCK_LENGTH;
     this.#prefaulter.prefault(termBuffer, position, length);
-    termBuffer.putBytes(offset + FIRST_WORD_LENGTH, header, FIRST_WORD_LENGTH, HEADER_REST_LENGTH);
+    termBuffer.putBytes(offset + LENGTH_FIELD_SIZE, header, LENGTH_FIELD_SIZE, HEADER_REST_LENGTH);
     const bodyLength = length - DATA_HEADER_BLOCK_LENGTH;
     const startNs = clock.nanoTime();
     const end =
       bodyOffset + this.#reader.read(position + DATA_HEADER_BLOCK_LENGTH, termBuffer.bytes, bodyOffset, bodyLength);
     fileIo?.add(end - offset, clock.nanoTime() - startNs);
-    const intactEnd = this.#verifier?.intactEnd(termBuffer, offset, frameLength, end, position) ?? end;
+    const intactEnd = this.#verifier?.findEndOfIntactFrames(termBuffer, offset, frameLength, end, position) ?? end;
     const hasFrameChecksum = this.#verifier !== undefined && this.#verifier.lastEpoch !== NO_EPOCH;
     const corruptOffset =
       checksum === undefined || hasFrameChecksum
@@ -298,13 +298,17 @@ export class ReplaySession {
   /** Whether a frame of this recording starts at `#position`. */
   #isAtFrameStart(): boolean {
     this.#readHeader();
-    return isFrameOf(this.#command, this.#position, this.#dependencies.header, 0);
+    return isFrameHeaderAt(this.#command, this.#position, this.#dependencies.header, 0);
   }
 
   #rejectPosition(): number {
     const frame = enclosingFrame(this.#reader, this.#command, this.#position);
-    const nearest = frame === undefined ? '' : `: the nearest valid positions are ${frame.start} and ${frame.end}`;
-    return this.#fail(`replayPosition=${this.#position} does not point to a valid frame${nearest}`, 'INVALID_POSITION');
+    const nearestPositionsHint =
+      frame === undefined ? '' : `: the nearest valid positions are ${frame.start} and ${frame.end}`;
+    return this.#fail(
+      `replayPosition=${this.#position} does not point to a valid frame${nearestPositionsHint}`,
+      'INVALID_POSITION',
+    );
   }
 
   /** Rereads the limit counter. @returns whether the limit advanced or became final. */
@@ -313,14 +317,14 @@ export class ReplaySession {
     if (counter === undefined) {
       return false;
     }
-    const before = this.#readLimit;
+    const previousReadLimit = this.#readLimit;
     // Check whether the counter is open before reading it, so that a closed counter yields its final value.
-    const isOpen = counter.isOurs;
-    this.#readLimit = Math.max(before, counter.get() ?? before);
+    const isOpen = counter.isStillAllocated;
+    this.#readLimit = Math.max(previousReadLimit, counter.get() ?? previousReadLimit);
     if (!isOpen) {
       this.#endAt(this.#readLimit);
     }
-    return !isOpen || this.#readLimit > before;
+    return !isOpen || this.#readLimit > previousReadLimit;
   }
 
   /** Makes the replay end at `position` at the latest, because the recording will not grow beyond it. */
@@ -330,7 +334,7 @@ export class ReplaySession {
     this.#replayLimit = Math.min(this.#replayLimit, position);
   }
 
-  #awaitWindow(): number {
+  #onBackPressure(): number {
     this.#publication.watchWindow();
     const { clock, config } = this.#dependencies;
     const { replayStallTimeoutNs = Number.POSITIVE_INFINITY } = config;
@@ -341,7 +345,7 @@ export class ReplaySession {
   }
 
   #awaitUntilDeadline(problem: string): number {
-    return this.#dependencies.clock.nanoTime() < this.#deadlineNs ? 0 : this.#fail(problem);
+    return this.#dependencies.clock.nanoTime() < this.#connectDeadlineNs ? 0 : this.#fail(problem);
   }
 
   #fail(problem: string, code: ArchiveFailure['code'] = 'GENERIC'): number {
@@ -376,11 +380,11 @@ function openPublication(command: StartReplayCommand, dependencies: ReplayDepend
 // time.
 
 /** The number of bytes that one page fault maps. Shorter ranges are not worth the system call to prefault them. */
-const FAULT_LENGTH = 64 * 1024;
-const ZEROS = new Uint8Array(2 * FAULT_LENGTH);
+const BYTES_PER_PAGE_FAULT = 64 * 1024;
+const ZEROS = new Uint8Array(2 * BYTES_PER_PAGE_FAULT);
 
 export class PagePrefaulter {
-  readonly #termsLength: number;
+  readonly #totalTermsLength: number;
   /** The position at which the log buffer wraps around, after which all its pages already exist. */
   readonly #endPosition: number;
   /** The open log file; undefined after an error, in which case the replay continues without prefaulting. */
@@ -388,8 +392,8 @@ export class PagePrefaulter {
 
   /** @param position the position of the first frame that will be written to the log. */
   constructor(files: Files, logFile: string, termLength: number, position: number) {
-    this.#termsLength = PARTITION_COUNT * termLength;
-    this.#endPosition = position + this.#termsLength;
+    this.#totalTermsLength = PARTITION_COUNT * termLength;
+    this.#endPosition = position + this.#totalTermsLength;
     try {
       // Open the file now, because later a restarted driver may give this name to another log.
       this.#file = files.open(logFile, 'read-write');
@@ -400,19 +404,19 @@ export class PagePrefaulter {
 
   /** Creates and maps the pages of a range before it is written. The range must be all zeros, within one term. */
   prefault(termBuffer: AtomicBuffer, position: number, length: number): void {
-    if (this.#file === undefined || length < FAULT_LENGTH || position >= this.#endPosition) {
+    if (this.#file === undefined || length < BYTES_PER_PAGE_FAULT || position >= this.#endPosition) {
       return;
     }
     try {
       for (let done = 0; done < length; done += ZEROS.length) {
-        this.#file.write((position + done) % this.#termsLength, ZEROS, 0, Math.min(ZEROS.length, length - done));
+        this.#file.write((position + done) % this.#totalTermsLength, ZEROS, 0, Math.min(ZEROS.length, length - done));
       }
     } catch {
       // A file that is backed by huge pages does not support writes. So ignore the error, and stop using the file.
       this.close();
       return;
     }
-    for (let done = 0; done < length; done += FAULT_LENGTH) {
+    for (let done = 0; done < length; done += BYTES_PER_PAGE_FAULT) {
       // Reading one byte maps the pages around it. The read is atomic so that the compiler does not remove it.
       Atomics.load(termBuffer.bytes, (position + done) % termBuffer.capacity);
     }

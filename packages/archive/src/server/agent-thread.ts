@@ -47,22 +47,22 @@ export function agentThreadSpecs(
 /** Starts the recorder or replayer in this thread. @throws AeronError if the driver's files can't be mapped. */
 export async function startThreadAgent(
   data: AgentThreadData,
-  ownPlatform: Platform,
+  basePlatform: Platform,
   onError: ErrorHandler,
 ): Promise<RunningAgent> {
   const { thread, config, cycles, fileIoCounterIds } = data;
   const checksums = await loadChecksums(config);
-  const platform = threadPlatform(ownPlatform);
+  const platform = threadPlatform(basePlatform);
   const cnc = new CncFile(platform.mapper.map(cncFilePath(config.aeronDirectoryName), { access: 'read-write' }));
   const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
-  const common = { platform, counters, wakeFile: WakeFile.open(platform, config.aeronDirectoryName) };
+  const threadContext = { platform, counters, wakeFile: WakeFile.open(platform, config.aeronDirectoryName) };
   const counterIds = cycles[thread] as CycleCounterIds;
   const dependencies = {
-    ...common,
+    ...threadContext,
     config,
     checksums,
     fileIoCounterIds,
-    queues: threadQueues(data.queues, cycles, common),
+    queues: threadQueues(data.queues, cycles, threadContext),
     tracker: cycleTracker(counters, counterIds, config[`${thread}CycleThresholdNs`]),
     onError,
   };
@@ -75,7 +75,7 @@ export async function startThreadAgent(
   // exits.
   const unmap = (): void => {
     heartbeat.close();
-    common.wakeFile?.close();
+    threadContext.wakeFile?.close();
     cnc.close();
   };
   running.closed.then(unmap, unmap);

@@ -2,21 +2,21 @@
 /** The options of `Archive.launch`: settings, plus objects and functions. */
 
 import type { Authenticator, AuthorisationService, ClientDependencies } from '@aeron/client/low-level';
-import { archiveEvents, missingAgentNotices } from '@aeron/codecs/internal';
+import { archiveEvents, missingAgentWarnings } from '@aeron/codecs/internal';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import {
   ComponentLogger,
   checkSynchronous,
   Expect,
   ExpectObject,
+  embeddedServerLogger,
   ignoredSettingNotices,
   isModulePresent,
   nodePlatform,
   type OptionKinds,
   type Platform,
-  quietLogger,
   resolveSettings,
-  SERVER_DEPENDENCIES,
+  SERVER_DEPENDENCY_KINDS,
   splitOptions,
   type ThreadSharing,
   withFields,
@@ -62,8 +62,8 @@ export interface ArchiveDependencies extends ServerDependencies {
   readonly platform?: Platform;
 }
 
-const DEPENDENCIES: OptionKinds<ArchiveDependencies> = {
-  ...SERVER_DEPENDENCIES,
+const DEPENDENCY_OPTION_TYPES: OptionKinds<ArchiveDependencies> = {
+  ...SERVER_DEPENDENCY_KINDS,
   callingThread: Expect.oneOf('cooperative', 'owner'),
   authenticator: ExpectObject.authenticator,
   authorisationService: ExpectObject.authorisationService,
@@ -75,7 +75,7 @@ const DEPENDENCIES: OptionKinds<ArchiveDependencies> = {
 export type ArchiveOptions = ArchiveSettingsOptions & ArchiveDependencies;
 
 /** The resolved options. */
-export interface ArchivePlan {
+export interface ResolvedArchiveOptions {
   readonly config: ArchiveConfig;
   readonly platform: Platform;
   readonly hooks: ArchiveHooks;
@@ -83,7 +83,7 @@ export interface ArchivePlan {
 }
 
 /** The options that cannot be sent to another thread. */
-const LOCAL_DEPENDENCIES = [
+const SAME_THREAD_OPTIONS = [
   'authenticator',
   'authorisationService',
   'checksum',
@@ -91,24 +91,24 @@ const LOCAL_DEPENDENCIES = [
 ] as const satisfies (keyof ArchiveDependencies)[];
 
 /** Resolves and validates the options. @throws ConfigurationError, which names all invalid settings. */
-export function planArchive(options: ArchiveOptions): ArchivePlan {
-  const { settings } = splitOptions(options, archiveSettings, DEPENDENCIES);
+export function resolveArchiveOptions(options: ArchiveOptions): ResolvedArchiveOptions {
+  const { settings } = splitOptions(options, archiveSettings, DEPENDENCY_OPTION_TYPES);
   const { logger: target, properties = {}, platform = nodePlatform() } = options;
   const { environment = platform.host.environment } = options;
-  const hasThreads = isModulePresent(archiveThreadModule());
-  const defaults = hasThreads ? {} : { 'aeron.archive.threading.mode': 'SHARED' };
+  const hasThreadModules = isModulePresent(archiveThreadModule());
+  const defaults = hasThreadModules ? {} : { 'aeron.archive.threading.mode': 'SHARED' };
   const sources = { options: settings, environment, properties: { ...defaults, ...properties } };
   const config = resolveArchiveConfig(sources, platform);
-  rejectUnusable(config, options);
-  const logger = new ComponentLogger('archive', target ?? quietLogger(config), platform.clock);
+  checkThreadingOptions(config, options);
+  const logger = new ComponentLogger('archive', target ?? embeddedServerLogger(config), platform.clock);
   for (const text of [
     ...ignoredSettingNotices(archiveSettings, config),
-    ...missingAgentNotices(archiveEvents, sources, platform),
+    ...missingAgentWarnings(archiveEvents, sources, platform),
   ]) {
     logger.log('SETTING_NOT_APPLIED', text);
   }
   const onError = logger.errorHandlerFor(options);
-  const dependencies = hasThreads ? options : withoutWorkerThreads(config, options, logger);
+  const dependencies = hasThreadModules ? options : withoutWorkerThreads(config, options, logger);
   return {
     config,
     platform: options.platform ?? nodePlatform({ fileAccess: config.fileAccess }),
@@ -137,11 +137,11 @@ function withoutWorkerThreads(
   return { ...dependencies, callingThread: 'cooperative' };
 }
 
-function rejectUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveDependencies): void {
-  const unusable = LOCAL_DEPENDENCIES.find((name) => dependencies[name] !== undefined);
-  if (unusable !== undefined && threadingMode !== 'INVOKER' && dependencies.callingThread === undefined) {
+function checkThreadingOptions({ threadingMode }: ArchiveConfig, dependencies: ArchiveDependencies): void {
+  const sameThreadOption = SAME_THREAD_OPTIONS.find((name) => dependencies[name] !== undefined);
+  if (sameThreadOption !== undefined && threadingMode !== 'INVOKER' && dependencies.callingThread === undefined) {
     const advice = 'set callingThread, or threadingMode=INVOKER';
-    throw new ConfigurationError(`${unusable} cannot be passed to the archive's thread: ${advice}`);
+    throw new ConfigurationError(`${sameThreadOption} cannot be passed to the archive's thread: ${advice}`);
   }
   checkSynchronous('checksum', dependencies.checksum);
   if (dependencies.checksum !== undefined && threadingMode === 'DEDICATED') {
@@ -155,7 +155,9 @@ function rejectUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveD
   }
 }
 
-/** Validates the options that do not need a running driver. @throws the errors of `planArchive`. */
+/** Validates the options that do not need a running driver. @throws the errors of `resolveArchiveOptions`. */
 export function checkArchiveOptions(options: ArchiveOptions): void {
-  resolveSettings(archiveSettings, { options: splitOptions(options, archiveSettings, DEPENDENCIES).settings });
+  resolveSettings(archiveSettings, {
+    options: splitOptions(options, archiveSettings, DEPENDENCY_OPTION_TYPES).settings,
+  });
 }

@@ -6,12 +6,12 @@
  *     mark file ─▶ catalog and repairs ─▶ Aeron client ─▶ counters ─▶ control channels ─▶ other agents ─▶ conductor
  */
 import { Aeron, type Subscription } from '@aeron/client';
-import { failClosed, peerWarner } from '@aeron/client/internal';
+import { createPeerWarner, failClosed } from '@aeron/client/internal';
 import {
   archiveEvents,
   ChannelUri,
+  createEventSource,
   DirectoryRegistration,
-  findEvents,
   hasTransportSecurity,
   PeerQuotas,
 } from '@aeron/codecs/internal';
@@ -25,7 +25,7 @@ import {
   INT32_MAX,
   type MarkFile,
   type Server,
-  ServerErrors,
+  ServerErrorHandler,
   startWithMarkFile,
   ThreadLocalQueues,
   toError,
@@ -56,7 +56,7 @@ import { hasRetention, Retention } from './conductor/retention.ts';
 import { Scrubber } from './conductor/scrubber.ts';
 import { createOperations } from './conductor/server-operations.ts';
 import { ArchiveIdCheck, checkEndpoints } from './conductor/start-checks.ts';
-import { type ArchiveStorage, hasOwnVersion, openStorage } from './open-storage.ts';
+import { type ArchiveStorage, openStorage, usesNativeFileFormat } from './open-storage.ts';
 
 export interface ArchiveServer extends Server {
   readonly archiveId: bigint;
@@ -65,9 +65,9 @@ export interface ArchiveServer extends Server {
 /** Resources of a running archive that must be closed, besides its agents. */
 interface Resources {
   readonly markFile: MarkFile;
-  readonly errors: ServerErrors;
+  readonly errors: ServerErrorHandler;
   readonly events: ArchiveEvents;
-  readonly servedDirectory: DirectoryRegistration;
+  readonly directoryRegistration: DirectoryRegistration;
   readonly storage: ArchiveStorage;
   readonly aeron: Aeron;
 }
@@ -86,7 +86,7 @@ export async function assembleArchiveServer(setup: ArchiveSetup): Promise<Archiv
   platform.files.createDirectories(config.markFileDirectoryName);
   return startWithMarkFile(
     platform,
-    markFileOptions(config, { logger: hooks.logger, signal }, hasOwnVersion(platform.files, config)),
+    markFileOptions(config, { logger: hooks.logger, signal }, usesNativeFileFormat(platform.files, config)),
     async (markFile) => {
       updateMarkFileLink(
         platform.files,
@@ -94,13 +94,13 @@ export async function assembleArchiveServer(setup: ArchiveSetup): Promise<Archiv
         config.archiveDirectoryName,
         config.markFileDirectoryName,
       );
-      const errors = new ServerErrors(markFile, platform.clock, hooks);
-      const events = findEvents(archiveEvents, platform);
+      const errors = new ServerErrorHandler(markFile, platform.clock, hooks);
+      const events = createEventSource(archiveEvents, platform);
       const storage = openStorage(platform, config, { logger: hooks.logger, events }, setup.checksums.recorder);
       try {
         const aeron = await connectToDriver(setup, errors.onError);
-        const servedDirectory = new DirectoryRegistration(platform);
-        return await assemble(setup, { markFile, errors, events, servedDirectory, storage, aeron });
+        const directoryRegistration = new DirectoryRegistration(platform);
+        return await assemble(setup, { markFile, errors, events, directoryRegistration, storage, aeron });
       } catch (error) {
         storage.catalog.close();
         throw error;
@@ -111,7 +111,7 @@ export async function assembleArchiveServer(setup: ArchiveSetup): Promise<Archiv
 
 async function assemble(setup: ArchiveSetup, resources: Resources): Promise<ArchiveServer> {
   const { platform, config } = setup;
-  const { markFile, errors, events, servedDirectory, aeron } = resources;
+  const { markFile, errors, events, directoryRegistration, aeron } = resources;
   const { onError } = errors;
   try {
     const archiveId = config.archiveId ?? BigInt(aeron.clientId);
@@ -126,7 +126,7 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
       : new ThreadLocalQueues<ArchiveQueueContents>();
     const recordingEvents = await addRecordingEvents(aeron, config);
     const operations = createOperations(
-      newDependencies(setup, resources, { archiveId, counters, queues, recordingEvents }),
+      createConductorDependencies(setup, resources, { archiveId, counters, queues, recordingEvents }),
     );
     operations.dependencies.sessions.add(new Scrubber(operations));
     if (hasRetention(config)) {
@@ -136,13 +136,13 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     const controlSessions = new ControlSessions(operations, subscriptions);
     checkEndpoints(operations.dependencies, setup.hooks.logger);
     operations.dependencies.sessions.add(new ArchiveIdCheck(operations.dependencies));
-    const conductor = new ArchiveConductor(operations, controlSessions, queues, setup.threadUse);
+    const conductor = new ArchiveConductor(operations, controlSessions, queues, setup.threadSharing);
     const threads = isDedicated
       ? await AgentThreads.start(platform, agentThreadSpecs(config, queueMemory, counters), onError)
       : undefined;
     writeMarkFileHeader(markFile, config, archiveId);
     markFile.signalReady(ARCHIVE_FILES_VERSION, platform.clock.epochMs());
-    servedDirectory.open(config.archiveDirectoryName);
+    directoryRegistration.open(config.archiveDirectoryName);
     if (events.isAnyOn) {
       events.log('START', { version: VERSION });
     }
@@ -157,10 +157,10 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     return {
       archiveId,
       agent: isDedicated ? conductor : createSharedAgent(agentDependencies, conductor),
-      idleStrategy: threadIdleStrategy('conductor', config, setup.threadUse),
+      idleStrategy: threadIdleStrategy('conductor', config, setup.threadSharing),
       threads,
       onError,
-      close: () => release(resources),
+      close: () => closeResources(resources),
     };
   } catch (error) {
     await aeron.close();
@@ -168,14 +168,14 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
   }
 }
 
-type NewDependencies = Pick<ConductorDependencies, 'archiveId' | 'counters' | 'recordingEvents'> & {
+type AssembledDependencies = Pick<ConductorDependencies, 'archiveId' | 'counters' | 'recordingEvents'> & {
   readonly queues: AgentQueues<ArchiveQueueContents>;
 };
 
-function newDependencies(
+function createConductorDependencies(
   { platform, config, authenticator, authorisationService, hooks }: ArchiveSetup,
   { markFile, errors, events, storage, aeron }: Resources,
-  { archiveId, counters, queues, recordingEvents }: NewDependencies,
+  { archiveId, counters, queues, recordingEvents }: AssembledDependencies,
 ): ConductorDependencies {
   const { onError } = errors;
   const sessions = new Sessions(onError);
@@ -206,13 +206,17 @@ function newDependencies(
     nextSessionId: () => nextSessionId++,
     onError,
     logger: hooks.logger,
-    warn: peerWarner(new PeerQuotas('ARCHIVE_WARNINGS', counters.limits.ARCHIVE_WARNINGS), platform.clock, onError),
+    warn: createPeerWarner(
+      new PeerQuotas('ARCHIVE_WARNINGS', counters.limits.ARCHIVE_WARNINGS),
+      platform.clock,
+      onError,
+    ),
   });
 }
 
 /** Closes the resources. The mark file is closed last, because that unlocks the directory for other archives. */
-function release({ markFile, errors, servedDirectory, storage, aeron }: Resources): void {
-  servedDirectory.close();
+function closeResources({ markFile, errors, directoryRegistration, storage, aeron }: Resources): void {
+  directoryRegistration.close();
   try {
     storage.catalog.close();
   } catch (error) {

@@ -37,7 +37,7 @@ export interface ArchiveSetup extends ArchiveSecurity {
   readonly config: ArchiveConfig;
   readonly checksums: ArchiveChecksums;
   /** Whether the conductor may block its thread (`owner`) or not (`cooperative`). Omitted in INVOKER mode. */
-  readonly threadUse?: ThreadSharing;
+  readonly threadSharing?: ThreadSharing;
   readonly hooks: ArchiveHooks;
   /** The invoker of a media driver in the same thread. Such a driver does work only when this invoker is called. */
   readonly driverAgentInvoker: ClientDependencies['driverAgentInvoker'];

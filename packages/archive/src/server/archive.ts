@@ -12,7 +12,7 @@ import { ConfigurationError } from '@aeron/core';
 import { type AgentInvoker, describeSettings, withFields } from '@aeron/core/internal';
 import { type ArchiveConfig, archiveSettings } from '../config/archive-config.ts';
 import { loadChecksums } from '../config/checksums.ts';
-import { type ArchiveOptions, planArchive } from './archive-options.ts';
+import { type ArchiveOptions, resolveArchiveOptions } from './archive-options.ts';
 import { loadSecurity } from './archive-setup.ts';
 import { type RunningArchive, startArchive } from './start-archive.ts';
 
@@ -49,7 +49,7 @@ export class Archive implements AsyncDisposable {
    *   ARCHIVE if the directory has an incompatible version; errors of the file system.
    */
   static async launch(options: ArchiveOptions = {}): Promise<Archive> {
-    const { config, platform, hooks, dependencies } = planArchive(options);
+    const { config, platform, hooks, dependencies } = resolveArchiveOptions(options);
     const { authenticator, authorisationService, driverAgentInvoker, signal, callingThread } = dependencies;
     signal?.throwIfAborted();
     const security = await loadSecurity(config);

@@ -8,7 +8,7 @@ import {
   replaceIfUnreadable,
   withFields,
 } from '@aeron/core/internal';
-import { type Checksum, isBuiltIn } from '../checksum/checksum.ts';
+import { type Checksum, isBuiltInChecksum } from '../checksum/checksum.ts';
 import type { ArchiveEvents } from '../common/archive-events.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import { Catalog } from '../storage/catalog.ts';
@@ -50,7 +50,7 @@ export function openStorage(
   if (config.deleteArchiveOnStart) {
     deleteRecordings(files, archiveDirectoryName);
   }
-  const isOwnVersion = hasOwnVersion(files, config);
+  const isOwnVersion = usesNativeFileFormat(files, config);
   // Replace unreadable files only if that loses no catalog entry. If there are segments but no commit files, nothing
   // could restore the catalog, so the start fails with the read error instead.
   if (isOwnVersion) {
@@ -100,9 +100,12 @@ export function openStorage(
  * Whether the directory is known to use this implementation's file format, whatever the mark file or the catalog header
  * says. This is true if there are commit files, or if `protectRecordings` is set and there are no segments yet.
  */
-export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecordings }: ArchiveConfig): boolean {
-  const hasNoData = protectRecordings && new SegmentStore(files, archiveDirectoryName).list().size === 0;
-  return hasNoData || listCommitFiles(files, archiveDirectoryName).length > 0;
+export function usesNativeFileFormat(
+  files: Files,
+  { archiveDirectoryName, protectRecordings }: ArchiveConfig,
+): boolean {
+  const isEmptyAndProtected = protectRecordings && new SegmentStore(files, archiveDirectoryName).list().size === 0;
+  return isEmptyAndProtected || listCommitFiles(files, archiveDirectoryName).length > 0;
 }
 
 /** Replaces an unreadable catalog or commit file. No data is lost, because each can be restored from the other. */
@@ -143,13 +146,13 @@ function weakSettingsWarner(
   checksum: Checksum | undefined,
   logger: ComponentLogger,
 ): () => void {
-  const texts = [
+  const warnings = [
     config.protectedSyncLevel === 0 && 'aeron.archive.file.sync.level=0: a power failure can lose acknowledged data',
-    isBuiltIn(checksum) &&
+    isBuiltInChecksum(checksum) &&
       `aeron.archive.record.checksum=${config.recordChecksum} replaces the frame checksums, and does not cover frame headers`,
   ].filter((text) => text !== false);
   const warn = (): void => {
-    for (const text of texts.splice(0)) {
+    for (const text of warnings.splice(0)) {
       logger.log('WEAK_DURABILITY', text);
     }
   };

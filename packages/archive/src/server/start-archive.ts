@@ -32,9 +32,9 @@ export async function startArchive(
   callingThread: ThreadSharing | undefined,
 ): Promise<RunningArchive> {
   if (setup.config.threadingMode === 'INVOKER') {
-    const assembled = await assembleArchiveServer(setup);
-    const server = invokeServer(assembled);
-    return { server, archiveId: assembled.archiveId, invoker: server.invoker };
+    const assembledServer = await assembleArchiveServer(setup);
+    const server = invokeServer(assembledServer);
+    return { server, archiveId: assembledServer.archiveId, invoker: server.invoker };
   }
   return callingThread === undefined ? startInWorkerThread(setup) : startInCallingThread(setup, callingThread);
 }
@@ -48,14 +48,14 @@ export async function startInCallingThread(
   sharing: ThreadSharing,
 ): Promise<RunningArchive & { readonly server: Awaited<ReturnType<typeof runServer>> }> {
   const platform = threadPlatform(setup.platform);
-  const assembled = await assembleArchiveServer({ ...setup, platform, threadUse: sharing });
-  return { server: await runServer(assembled, platform, sharing), archiveId: assembled.archiveId };
+  const assembledServer = await assembleArchiveServer({ ...setup, platform, threadSharing: sharing });
+  return { server: await runServer(assembledServer, platform, sharing), archiveId: assembledServer.archiveId };
 }
 
 async function startInWorkerThread({ platform, config, hooks }: ArchiveSetup): Promise<RunningArchive> {
   const data: ArchiveThreadData = { config };
-  const plan = { name: conductorThreadName(config), module: archiveThreadModule(), data };
-  const server = await startServerThread(platform, plan, {
+  const threadPlan = { name: conductorThreadName(config), module: archiveThreadModule(), data };
+  const server = await startServerThread(platform, threadPlan, {
     onError: hooks.onError,
     logger: hooks.logger,
     onFailure: (failure) => hooks.onError(failure),

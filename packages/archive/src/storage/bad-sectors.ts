@@ -24,12 +24,15 @@ export function readAroundBadSectors(file: OpenFile, position: number, target: U
     rethrowUnlessBadSector(error);
   }
   const length = Math.max(0, Math.min(target.length, file.length() - position));
-  const [first, last] = [Math.floor(position / SECTOR_LENGTH), Math.floor((position + length - 1) / SECTOR_LENGTH)];
+  const [firstSector, lastSector] = [
+    Math.floor(position / SECTOR_LENGTH),
+    Math.floor((position + length - 1) / SECTOR_LENGTH),
+  ];
   target.fill(0);
-  if (first < last) {
-    const middle = Math.ceil((first + last) / 2) * SECTOR_LENGTH;
-    readAroundBadSectors(file, position, target.subarray(0, middle - position));
-    readAroundBadSectors(file, middle, target.subarray(middle - position, length));
+  if (firstSector < lastSector) {
+    const splitPosition = Math.ceil((firstSector + lastSector) / 2) * SECTOR_LENGTH;
+    readAroundBadSectors(file, position, target.subarray(0, splitPosition - position));
+    readAroundBadSectors(file, splitPosition, target.subarray(splitPosition - position, length));
   }
   return length;
 }

@@ -36,7 +36,7 @@ export type OnCatalogResize = (oldLength: number, newLength: number) => void;
  * When a change is synced. `configured`: as the sync level requires. `always`: immediately. `later`: by `pollDurable`.
  * `never`: only as a side effect of syncing a later change.
  */
-export type CatalogSync = 'configured' | 'always' | 'later' | 'never';
+export type CatalogSyncMode = 'configured' | 'always' | 'later' | 'never';
 
 /** The maximum length of the file, because Java Aeron's offsets into the catalog are int32. */
 const MAX_CAPACITY = 2 ** 31 - 1;
@@ -55,7 +55,7 @@ export class CatalogFile {
    * left unsynced data.
    */
   #changeCount = 1;
-  #durableCount = 0;
+  #durableChangeCount = 0;
   #backgroundSync: { readonly syncs: readonly FileSync[]; readonly changeCount: number } | undefined;
   /** Whether a sync may have failed. If so, the operating system may never write the data that the sync covered. */
   #mayHaveFailedSync = false;
@@ -105,8 +105,9 @@ export class CatalogFile {
     const { version, length, alignment, nextRecordingId } = this.header;
     const isCompatible = majorVersion(version) === majorVersion(ARCHIVE_FILES_VERSION) && alignment > 0;
     const hasValidId = nextRecordingId >= 0 && nextRecordingId < MAX_RECORDING_ID / 2;
-    const isStandard = isCompatible && hasValidId && alignment === ENTRY_ALIGNMENT && length === CATALOG_HEADER_LENGTH;
-    if (version === 0 || (isOwnVersion && !isStandard)) {
+    const isHeaderAsExpected =
+      isCompatible && hasValidId && alignment === ENTRY_ALIGNMENT && length === CATALOG_HEADER_LENGTH;
+    if (version === 0 || (isOwnVersion && !isHeaderAsExpected)) {
       this.change(0, CATALOG_HEADER_LENGTH, () =>
         this.header.set({
           version: ARCHIVE_FILES_VERSION,
@@ -125,10 +126,10 @@ export class CatalogFile {
     offset: number,
     length: number,
     apply: (content: AtomicBuffer) => void,
-    sync: CatalogSync = 'configured',
+    sync: CatalogSyncMode = 'configured',
   ): void {
     const content = this.#content;
-    const before = content.bytes.slice(offset, offset + length);
+    const originalBytes = content.bytes.slice(offset, offset + length);
     try {
       apply(content);
       this.#writtenLength = Math.max(this.#writtenLength, offset + length);
@@ -138,8 +139,8 @@ export class CatalogFile {
         this.#sync(sync);
       }
     } catch (error) {
-      content.putUint8Array(offset, before);
-      this.#tryToRestore(offset, length);
+      content.putUint8Array(offset, originalBytes);
+      this.#tryRollBack(offset, length);
       throw error;
     }
   }
@@ -149,10 +150,10 @@ export class CatalogFile {
    * sync.
    */
   makeDurable(): void {
-    if (this.#durableCount < this.#changeCount) {
+    if (this.#durableChangeCount < this.#changeCount) {
       this.#syncContent();
       this.syncDirectory();
-      this.#durableCount = this.#changeCount;
+      this.#durableChangeCount = this.#changeCount;
     }
   }
 
@@ -172,9 +173,9 @@ export class CatalogFile {
         throw error;
       }
       this.#mayHaveFailedSync = false;
-      this.#durableCount = Math.max(this.#durableCount, backgroundSync.changeCount);
+      this.#durableChangeCount = Math.max(this.#durableChangeCount, backgroundSync.changeCount);
     }
-    if (this.#durableCount < changeCount && this.#backgroundSync === undefined) {
+    if (this.#durableChangeCount < changeCount && this.#backgroundSync === undefined) {
       this.#prepareSync();
       const { catalogFileSyncLevel, archiveDirectoryName } = this.#config;
       const syncs = [
@@ -183,7 +184,7 @@ export class CatalogFile {
       ];
       this.#backgroundSync = { syncs, changeCount: this.#changeCount };
     }
-    return this.#durableCount >= changeCount;
+    return this.#durableChangeCount >= changeCount;
   }
 
   /** Rewrites the file if it differs from the copy in memory. @returns whether it was rewritten. */
@@ -278,7 +279,7 @@ export class CatalogFile {
   }
 
   /** Undoes a change that was written but failed to sync. Otherwise the change would reappear after a restart. */
-  #tryToRestore(offset: number, length: number): void {
+  #tryRollBack(offset: number, length: number): void {
     try {
       this.#file.write(offset, this.#content.bytes, offset, length);
     } catch {
@@ -286,7 +287,7 @@ export class CatalogFile {
     }
   }
 
-  #sync(sync: CatalogSync): void {
+  #sync(sync: CatalogSyncMode): void {
     if (sync === 'always') {
       this.makeDurable();
     } else if (sync === 'configured' && this.#config.catalogFileSyncLevel > 0) {
@@ -352,7 +353,7 @@ export class CatalogIndex {
     const streamRows = this.#rowsOf(streamId);
     this.#byStream.set(streamId, streamRows);
     for (const rows of [this.#allRows, streamRows]) {
-      rows.splice(indexFrom(rows, recordingId), 0, row);
+      rows.splice(lowerBoundIndex(rows, recordingId), 0, row);
     }
   }
 
@@ -363,7 +364,7 @@ export class CatalogIndex {
     }
     const streamRows = this.#rowsOf(row.streamId);
     for (const rows of [this.#allRows, streamRows]) {
-      rows.splice(indexFrom(rows, recordingId), 1);
+      rows.splice(lowerBoundIndex(rows, recordingId), 1);
     }
     if (streamRows.length === 0) {
       this.#byStream.delete(row.streamId);
@@ -373,7 +374,7 @@ export class CatalogIndex {
   /** The lowest matching recording id. */
   first(filter: CatalogFilter): number | undefined {
     const rows = this.#rowsOf(filter.streamId);
-    let index = indexFrom(rows, filter.fromRecordingId ?? 0);
+    let index = lowerBoundIndex(rows, filter.fromRecordingId ?? 0);
     while (index < rows.length && !matches(rows[index] as IndexEntry, filter)) {
       index++;
     }
@@ -402,21 +403,21 @@ function matches(
   );
 }
 
-type WithId = Pick<IndexEntry, 'recordingId'>;
+type WithRecordingId = Pick<IndexEntry, 'recordingId'>;
 
 /** Finds the item with this recording id, in a list that is sorted by recording id. */
-export function findById<Item extends WithId>(items: readonly Item[], recordingId: number): Item | undefined {
-  const item = items[indexFrom(items, recordingId)];
+export function findById<Item extends WithRecordingId>(items: readonly Item[], recordingId: number): Item | undefined {
+  const item = items[lowerBoundIndex(items, recordingId)];
   return item?.recordingId === recordingId ? item : undefined;
 }
 
 /** Returns the index of the first item whose id is at least `recordingId`. The list must be sorted by id. */
-export function indexFrom(items: readonly WithId[], recordingId: number): number {
+export function lowerBoundIndex(items: readonly WithRecordingId[], recordingId: number): number {
   let low = 0;
   let high = items.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((items[middle] as WithId).recordingId < recordingId) {
+    if ((items[middle] as WithRecordingId).recordingId < recordingId) {
       low = middle + 1;
     } else {
       high = middle;

@@ -36,7 +36,7 @@ export const ENTRY_ALIGNMENT = 64;
 const OLD_ENTRY_LENGTH = 1024;
 /** The highest valid recording id; anything higher is corruption. It leaves headroom below MAX_SAFE_INTEGER. */
 export const MAX_RECORDING_ID: number = 2 ** 52;
-const STATES: ReadonlySet<number> = new Set(Object.values(RecordingState));
+const KNOWN_RECORDING_STATES: ReadonlySet<number> = new Set(Object.values(RecordingState));
 
 /** The location of a recording's descriptor in the file. */
 export interface CatalogEntry {
@@ -130,24 +130,24 @@ export function scanCatalog(content: AtomicBuffer): CatalogScan {
     }
     offset += entry?.length ?? alignment;
   }
-  const entries = sortedById(scannedEntries);
+  const entries = dropOutOfOrderEntries(scannedEntries);
   return { entries, problems: [...findProblems(entries), ...findGaps(content, start, entries)] };
 }
 
 /** Converts a catalog of version 2 or older to the layout of version 3, but keeps the old version number. */
-export function convertOldCatalog(old: AtomicBuffer): AtomicBuffer {
-  const { entries } = scanCatalog(old);
-  const lengths = entries.map(({ offset }) => entryLength(readEntry(old, offset), ENTRY_ALIGNMENT));
+export function convertOldCatalog(oldContent: AtomicBuffer): AtomicBuffer {
+  const { entries } = scanCatalog(oldContent);
+  const lengths = entries.map(({ offset }) => entryLength(readEntry(oldContent, offset), ENTRY_ALIGNMENT));
   const content = AtomicBuffer.allocate(lengths.reduce((sum, length) => sum + length, CATALOG_HEADER_LENGTH));
   const header = new CatalogHeaderFlyweight().wrapWithoutHeader(content, 0);
-  header.version = old.getInt32(CATALOG_HEADER_VERSION_OFFSET);
+  header.version = oldContent.getInt32(CATALOG_HEADER_VERSION_OFFSET);
   header.length = CATALOG_HEADER_LENGTH;
   header.nextRecordingId = (entries.at(-1)?.recordingId ?? -1) + 1;
   header.alignment = ENTRY_ALIGNMENT;
   let offset = CATALOG_HEADER_LENGTH;
   for (const [index, entry] of entries.entries()) {
     const length = lengths[index] ?? 0;
-    content.putBytes(offset, old, entry.offset, length);
+    content.putBytes(offset, oldContent, entry.offset, length);
     content.putInt32(offset + RECORDING_DESCRIPTOR_HEADER_LENGTH_OFFSET, length - ENTRY_HEADER_LENGTH);
     offset += length;
   }
@@ -173,8 +173,8 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
     }
     offset = entry.offset + entry.length;
   }
-  const rest = content.bytes.subarray(offset);
-  if (!Buffer.alloc(rest.length).equals(rest)) {
+  const trailingBytes = content.bytes.subarray(offset);
+  if (!Buffer.alloc(trailingBytes.length).equals(trailingBytes)) {
     gaps.push({ recordingId: undefined, offset, reason: 'the last entry is incomplete' });
   }
   return gaps;
@@ -184,7 +184,7 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
  * Drops entries whose id breaks the ascending order. If an id is too high, only that entry is dropped, and not the
  * entries after it.
  */
-function sortedById(entries: readonly CatalogEntry[]): CatalogEntry[] {
+function dropOutOfOrderEntries(entries: readonly CatalogEntry[]): CatalogEntry[] {
   let lastId = -1;
   return entries.filter(({ recordingId }, index) => {
     const nextId = entries[index + 1]?.recordingId ?? Number.MAX_SAFE_INTEGER;
@@ -196,8 +196,9 @@ function sortedById(entries: readonly CatalogEntry[]): CatalogEntry[] {
 
 function entryAt(content: AtomicBuffer, offset: number, alignment: number): CatalogEntry | undefined {
   const length = content.getInt32(offset + RECORDING_DESCRIPTOR_HEADER_LENGTH_OFFSET) + ENTRY_HEADER_LENGTH;
-  const fits = length > ENTRY_HEADER_LENGTH && length % alignment === 0 && length <= content.capacity - offset;
-  if (!fits || !STATES.has(entryState(content, offset))) {
+  const hasValidLength =
+    length > ENTRY_HEADER_LENGTH && length % alignment === 0 && length <= content.capacity - offset;
+  if (!hasValidLength || !KNOWN_RECORDING_STATES.has(entryState(content, offset))) {
     return undefined;
   }
   const descriptor = flyweight.wrapWithoutHeader(content, offset + ENTRY_HEADER_LENGTH);

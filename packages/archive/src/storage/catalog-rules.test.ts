@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mergeCorruption, nextMark, remainingCorruption } from './catalog-rules.ts';
+import { mergeCorruption, nextRecoveryMark, remainingCorruption } from './catalog-rules.ts';
 import type { Corruption } from './commit-file.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 
@@ -13,12 +13,12 @@ const corruptionAt = (position: number, end: Corruption['end']): Corruption => (
 });
 
 it('a truncation lowers the durable position, and a stop does not raise it', () => {
-  expect(nextMark(MARK, 128, endingAt(64), 7)?.durablePosition).toBe(64);
-  expect(nextMark(MARK, NULL_POSITION, endingAt(256), 7)?.durablePosition).toBe(128);
+  expect(nextRecoveryMark(MARK, 128, endingAt(64), 7)?.durablePosition).toBe(64);
+  expect(nextRecoveryMark(MARK, NULL_POSITION, endingAt(256), 7)?.durablePosition).toBe(128);
 });
 
 it('an extension does not make unsynced data durable, and records the current boot', () => {
-  expect(nextMark(MARK, 256, endingAt(NULL_POSITION), 8)).toEqual({ ...MARK, boot: 8 });
+  expect(nextRecoveryMark(MARK, 256, endingAt(NULL_POSITION), 8)).toEqual({ ...MARK, boot: 8 });
 });
 
 it('a truncation clears corruption only if it removes the corrupt frame', () => {

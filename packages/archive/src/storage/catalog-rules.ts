@@ -4,9 +4,9 @@
  * functions.
  */
 import { withFields } from '@aeron/core/internal';
-import { mergeSpans, spanOf } from '../checksum/frame-checksums.ts';
+import { mergeSpans, singleEpochSpan } from '../checksum/frame-checksums.ts';
 import { ArchiveError } from '../common/archive-error.ts';
-import type { CatalogSync } from './catalog-file.ts';
+import type { CatalogSyncMode } from './catalog-file.ts';
 import type { CommitRecord, Corruption } from './commit-file.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
@@ -16,12 +16,12 @@ import type { RecoveryMark } from './recovery-mark.ts';
  * to it, must be durable immediately. Otherwise a power failure could bring back a descriptor whose files are gone, and
  * recovery would truncate the recording there.
  */
-export function chooseSyncMode(before: RecordingDescriptor, after: RecordingDescriptor): CatalogSync {
-  const staysStopped = before.stopPosition !== NULL_POSITION && after.stopPosition !== NULL_POSITION;
-  const movesEnd = staysStopped && before.stopPosition !== after.stopPosition;
-  const isStartOrStop = !staysStopped && before.stopPosition !== after.stopPosition;
+export function chooseSyncMode(before: RecordingDescriptor, after: RecordingDescriptor): CatalogSyncMode {
+  const isStoppedBeforeAndAfter = before.stopPosition !== NULL_POSITION && after.stopPosition !== NULL_POSITION;
+  const changesStopPosition = isStoppedBeforeAndAfter && before.stopPosition !== after.stopPosition;
+  const isStartOrStop = !isStoppedBeforeAndAfter && before.stopPosition !== after.stopPosition;
   const defaultMode = isStartOrStop ? 'later' : 'configured';
-  return movesEnd || before.startPosition !== after.startPosition || before.state !== after.state
+  return changesStopPosition || before.startPosition !== after.startPosition || before.state !== after.state
     ? 'always'
     : defaultMode;
 }
@@ -37,7 +37,7 @@ export function checkDescriptor(descriptor: RecordingDescriptor): void {
  * Computes the new `RecoveryMark` of a recording whose catalog entry is about to be rewritten.
  * @param oldStopPosition the stop position before the change; 0 for a new recording.
  */
-export function nextMark(
+export function nextRecoveryMark(
   mark: RecoveryMark | undefined,
   oldStopPosition: number,
   { startPosition, stopPosition }: RecordingDescriptor,
@@ -57,13 +57,13 @@ export function nextMark(
  * Returns the epoch spans after a change. Extending a recording starts a new epoch. Otherwise recovery would still
  * trust the previous epoch's sync marker, although a truncation may have removed that epoch's frames.
  */
-export function nextSpans(
+export function nextEpochSpans(
   { spans, generation }: CommitRecord,
   { stopPosition }: RecordingDescriptor,
   after: RecordingDescriptor,
 ): CommitRecord['spans'] {
   const isExtended = stopPosition !== NULL_POSITION && after.stopPosition === NULL_POSITION;
-  return isExtended ? mergeSpans(spans, stopPosition, [spanOf(stopPosition, generation + 1)]) : spans;
+  return isExtended ? mergeSpans(spans, stopPosition, [singleEpochSpan(stopPosition, generation + 1)]) : spans;
 }
 
 /** Returns the corruption that still is within the recording after its start or stop position has changed. */
@@ -82,9 +82,9 @@ export function remainingCorruption(
 
 /** Merges two corruption reports. The result has the earlier position, and the more severe `end` status. */
 export function mergeCorruption(previous: Corruption | undefined, reported: Corruption): Corruption {
-  const first = previous !== undefined && previous.position <= reported.position ? previous : reported;
+  const earlierCorruption = previous !== undefined && previous.position <= reported.position ? previous : reported;
   return {
-    ...first,
+    ...earlierCorruption,
     end:
       previous === undefined || previous.end === 'intact' || reported.end === 'unknown' ? reported.end : previous.end,
   };

@@ -22,9 +22,9 @@ import {
   CatalogFile,
   type CatalogFilter,
   CatalogIndex,
-  type CatalogSync,
+  type CatalogSyncMode,
   findById,
-  indexFrom,
+  lowerBoundIndex,
   type OnCatalogResize,
 } from './catalog-file.ts';
 import {
@@ -40,7 +40,13 @@ import {
   scanCatalog,
   writeEntry,
 } from './catalog-layout.ts';
-import { checkDescriptor, chooseSyncMode, nextMark, nextSpans, remainingCorruption } from './catalog-rules.ts';
+import {
+  checkDescriptor,
+  chooseSyncMode,
+  nextEpochSpans,
+  nextRecoveryMark,
+  remainingCorruption,
+} from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';
 import { CommitRecords } from './commit-records.ts';
 import {
@@ -55,7 +61,7 @@ import { bootTag, type RecoveryMark, readRecoveryMark, writeRecoveryMark } from 
 const descriptorFlyweight = new RecordingDescriptorFlyweight();
 
 /** The minimum number of DELETED entries before the catalog is compacted. */
-const MIN_DELETED_COUNT = 500;
+const MIN_DELETED_TO_COMPACT = 500;
 
 /** The offset of an entry that is not in the file yet. */
 const NO_OFFSET = -1;
@@ -93,7 +99,7 @@ export class Catalog {
   readonly commitRecords: CommitRecords;
   readonly #file: CatalogFile;
   readonly #checksum: Checksum | undefined;
-  readonly #boot: number;
+  readonly #bootTag: number;
   /** All entries, whatever their recording state, sorted by recording id. */
   #entries: CatalogEntry[];
   readonly #index = new CatalogIndex();
@@ -108,7 +114,7 @@ export class Catalog {
   constructor(config: CatalogConfig, { files, checksum, bootId, onResize, isOwnVersion = false }: CatalogDependencies) {
     this.commitRecords = new CommitRecords(files, config.archiveDirectoryName);
     this.#checksum = checksum;
-    this.#boot = bootTag(bootId);
+    this.#bootTag = bootTag(bootId);
     this.#file = new CatalogFile(files, config, onResize);
     try {
       this.#file.initialiseHeader(isOwnVersion);
@@ -122,7 +128,7 @@ export class Catalog {
         this.#rewrite(entries);
       }
       for (const entry of this.#entries) {
-        this.#put(entry);
+        this.#putInMemory(entry);
       }
     } catch (error) {
       this.#file.close();
@@ -206,7 +212,11 @@ export class Catalog {
     }
   }
 
-  #update(recordingId: number, changes: RecordingChanges, requestedSync: CatalogSync | undefined): RecordingDescriptor {
+  #update(
+    recordingId: number,
+    changes: RecordingChanges,
+    requestedSync: CatalogSyncMode | undefined,
+  ): RecordingDescriptor {
     const entry = this.#entryOf(recordingId);
     if (entry === undefined) {
       throw new ArchiveError('UNKNOWN_RECORDING', `unknown recording id: ${recordingId}`);
@@ -219,7 +229,7 @@ export class Catalog {
     const commitRecord = this.commitRecords.get(recordingId);
     const newRecord = commitRecord && {
       ...commitRecord,
-      spans: nextSpans(commitRecord, before, descriptor),
+      spans: nextEpochSpans(commitRecord, before, descriptor),
       corruption: remainingCorruption(commitRecord.corruption, changes),
     };
     const sync =
@@ -233,7 +243,7 @@ export class Catalog {
    * Writes a recording's entry and commit record, which makes the recording protected. Replaces a missing or corrupt
    * entry.
    */
-  putProtected(commitRecord: CommitRecord, sync: CatalogSync): void {
+  putProtected(commitRecord: CommitRecord, sync: CatalogSyncMode): void {
     const { descriptor, durablePosition } = commitRecord;
     this.nextRecordingId = descriptor.recordingId + 1;
     const boot = this.recoveryMark(descriptor.recordingId)?.boot ?? 0;
@@ -284,7 +294,7 @@ export class Catalog {
    *
    * @param boot identifies the boot of the machine during which the data after `position` was written.
    */
-  setDurablePosition(recordingId: number, position: number, boot: number = this.#boot): void {
+  setDurablePosition(recordingId: number, position: number, boot: number = this.#bootTag): void {
     const entry = this.#entryOf(recordingId);
     if (entry === undefined) {
       return;
@@ -325,7 +335,7 @@ export class Catalog {
   exclude(recordingId: number, problem: string): void {
     const entry = this.#entryOf(recordingId);
     if (entry !== undefined) {
-      this.#put({ ...entry, problem });
+      this.#putInMemory({ ...entry, problem });
     }
   }
 
@@ -333,7 +343,7 @@ export class Catalog {
   get needsCompaction(): boolean {
     const { length } = this.#entries;
     return (
-      length >= 2 * Math.max(MIN_DELETED_COUNT, this.#index.count) && this.#undeletedEntries().length <= length / 2
+      length >= 2 * Math.max(MIN_DELETED_TO_COMPACT, this.#index.count) && this.#undeletedEntries().length <= length / 2
     );
   }
 
@@ -375,10 +385,10 @@ export class Catalog {
   }
 
   /** Stores a new or changed entry in the in-memory list and index. */
-  #put(entry: CatalogEntry): void {
+  #putInMemory(entry: CatalogEntry): void {
     const { content } = this.#file;
     const { recordingId, offset, problem } = entry;
-    this.#entries[indexFrom(this.#entries, recordingId)] = entry;
+    this.#entries[lowerBoundIndex(this.#entries, recordingId)] = entry;
     this.#index.remove(recordingId);
     if (problem === undefined && entryState(content, offset) === RecordingState.VALID) {
       this.#index.add(descriptorFlyweight.wrapWithoutHeader(content, offset + ENTRY_HEADER_LENGTH));
@@ -391,9 +401,9 @@ export class Catalog {
     const entry = this.#entryOf(recordingId);
     const length = entryLength(descriptor, this.#file.header.alignment);
     if (entry === undefined || length > entry.length) {
-      const others = this.#entries.filter((each) => each !== entry);
+      const otherEntries = this.#entries.filter((each) => each !== entry);
       const resizedEntry = { recordingId, offset: NO_OFFSET, problem: undefined, ...entry, length };
-      this.#rewrite(others.toSpliced(indexFrom(others, recordingId), 0, resizedEntry));
+      this.#rewrite(otherEntries.toSpliced(lowerBoundIndex(otherEntries, recordingId), 0, resizedEntry));
     }
     return this.#entryOf(recordingId) as CatalogEntry;
   }
@@ -401,13 +411,13 @@ export class Catalog {
   #write(
     entry: CatalogEntry,
     descriptor: RecordingDescriptor,
-    sync: CatalogSync,
+    sync: CatalogSyncMode,
     commitRecord?: CommitRecord,
-    newMark = nextMark(
+    newMark = nextRecoveryMark(
       readRecoveryMark(this.#file.content, entry),
       this.#read(entry).stopPosition,
       descriptor,
-      this.#boot,
+      this.#bootTag,
     ),
   ): void {
     const generation = commitRecord === undefined ? 0 : commitRecord.generation + 1;
@@ -420,7 +430,7 @@ export class Catalog {
       this.#putChecksum(content, entry);
     };
     this.#file.change(entry.offset, entry.length, apply, sync);
-    this.#put({ ...entry, problem: descriptorProblem(descriptor), changeCount: this.#file.changeCount });
+    this.#putInMemory({ ...entry, problem: descriptorProblem(descriptor), changeCount: this.#file.changeCount });
     this.#unwrittenStops.delete(entry.recordingId);
     if (commitRecord !== undefined) {
       const durablePosition = this.durablePosition(entry.recordingId);
@@ -430,22 +440,22 @@ export class Catalog {
 
   /** Replaces the catalog file with a new file that contains these entries without gaps. */
   #rewrite(entries: readonly CatalogEntry[]): void {
-    const old = this.#file.content;
+    const oldContent = this.#file.content;
     const length = entries.reduce((sum, entry) => sum + entry.length, CATALOG_HEADER_LENGTH);
     const content = AtomicBuffer.allocate(this.#file.capacityFor(length));
-    content.putBytes(0, old, 0, CATALOG_HEADER_LENGTH);
+    content.putBytes(0, oldContent, 0, CATALOG_HEADER_LENGTH);
     let offset = CATALOG_HEADER_LENGTH;
-    const moved = entries.map((entry) => {
+    const relocatedEntries = entries.map((entry) => {
       const target = { ...entry, offset };
       if (entry.offset !== NO_OFFSET) {
-        copyEntry(old, entry.offset, content, target);
+        copyEntry(oldContent, entry.offset, content, target);
       }
       this.#putChecksum(content, target);
       offset += entry.length;
       return target;
     });
     this.#file.replace(content);
-    this.#entries = moved;
+    this.#entries = relocatedEntries;
     this.#file.syncDirectory();
   }
 

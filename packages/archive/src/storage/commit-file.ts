@@ -32,7 +32,7 @@ export const SECTOR_LENGTH = 512;
  */
 export const COMMIT_RECORDS_OFFSET = 4096;
 
-const shortBuffer = AtomicBuffer.allocate(128);
+const syncMarkerJsonBuffer = AtomicBuffer.allocate(128);
 const encoder = new TextEncoder();
 const POSITION_KEY = encoder.encode('{"position":');
 const EPOCH_KEY = encoder.encode(',"epoch":');
@@ -79,12 +79,12 @@ export interface CommitRecord {
 export interface CommitFileContent {
   readonly syncMarker: SyncMarker | undefined;
   /** Whether the sync marker has only zeros, as it may after a power failure during the creation of the file. */
-  readonly isBlank: boolean;
+  readonly isSyncMarkerBlank: boolean;
   readonly record: CommitRecord | undefined;
 }
 
 const FORMAT_HEADERS = encodeFormatHeaders(FORMATS.commitFile, FORMATS.commitFile);
-const SYNC_MARKER = storedCodec<SyncMarker>({ position: 'position', epoch: 'epoch', boot: 'boot' });
+const SYNC_MARKER_CODEC = storedCodec<SyncMarker>({ position: 'position', epoch: 'epoch', boot: 'boot' });
 
 const RECORD_CODEC = storedCodec<CommitRecord>({
   generation: 'generation',
@@ -145,7 +145,7 @@ export function encodeCommitRecord(record: CommitRecord): Uint8Array {
  */
 export function putSyncMarker(head: Uint8Array, { position, epoch, boot }: SyncMarker): Uint8Array {
   // This gives the same bytes as `encodeLine`, but builds no strings, because it runs on every commit.
-  const json = shortBuffer.bytes;
+  const json = syncMarkerJsonBuffer.bytes;
   let length = putDecimal(json, putText(json, 0, POSITION_KEY), position);
   length = putDecimal(json, putText(json, length, EPOCH_KEY), epoch);
   length = putDecimal(json, putText(json, length, BOOT_KEY), boot);
@@ -153,7 +153,7 @@ export function putSyncMarker(head: Uint8Array, { position, epoch, boot }: SyncM
 
   const start = putText(head, 0, FORMAT_HEADERS);
   head[start] = LINE_FEED;
-  let end = putDecimal(head, start + 1, crc32c(shortBuffer, 0, length) >>> 0);
+  let end = putDecimal(head, start + 1, crc32c(syncMarkerJsonBuffer, 0, length) >>> 0);
   head[end++] = SPACE;
   for (let i = 0; i < length; i++) {
     head[end++] = json[i] as number;
@@ -197,8 +197,8 @@ export function readCommitFile(files: Files, directory: string, recordingId: num
   const record = lastIntactLine(RECORD_CODEC, content.subarray(COMMIT_RECORDS_OFFSET));
   const head = content.subarray(0, SECTOR_LENGTH);
   return {
-    syncMarker: lastIntactLine(SYNC_MARKER, head),
-    isBlank: head.every((byte) => byte === 0),
+    syncMarker: lastIntactLine(SYNC_MARKER_CODEC, head),
+    isSyncMarkerBlank: head.every((byte) => byte === 0),
     record: record?.descriptor?.recordingId === recordingId ? record : undefined,
   };
 }

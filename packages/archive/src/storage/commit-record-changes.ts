@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The updates that a running archive makes to commit records. */
-import { mergeSpans, spanOf } from '../checksum/frame-checksums.ts';
+import { mergeSpans, singleEpochSpan } from '../checksum/frame-checksums.ts';
 import type { Catalog } from './catalog.ts';
 import { mergeCorruption } from './catalog-rules.ts';
 import type { CommitRecord, Corruption } from './commit-file.ts';
@@ -16,7 +16,7 @@ export function beginEpoch(
   position: number,
 ): { readonly epoch: number; readonly spans: CommitRecord['spans'] } {
   const record = commitRecordOf(catalog, descriptor);
-  const spans = mergeSpans(record.spans, position, [spanOf(position, record.generation + 1)]);
+  const spans = mergeSpans(record.spans, position, [singleEpochSpan(position, record.generation + 1)]);
   if (hasUnprotectedFrames(catalog, descriptor, position)) {
     // The recording already has frames without checksums, and only the commit file records which ones. That file must
     // therefore be durable before the catalog marks the recording as protected.
@@ -48,16 +48,20 @@ export function markCorrupt(catalog: Catalog, descriptor: RecordingDescriptor, c
  * `destination`, and their frames must still pass verification. No segment may move until `Catalog.pollDurable` has
  * returned true.
  */
-export function adoptEpochs(catalog: Catalog, source: RecordingDescriptor, destination: RecordingDescriptor): void {
-  const [from, to] = [commitRecordOf(catalog, source), commitRecordOf(catalog, destination)];
-  const generation = Math.max(from.generation, to.generation);
+export function copyEpochsToDestination(
+  catalog: Catalog,
+  source: RecordingDescriptor,
+  destination: RecordingDescriptor,
+): void {
+  const [sourceRecord, destinationRecord] = [commitRecordOf(catalog, source), commitRecordOf(catalog, destination)];
+  const generation = Math.max(sourceRecord.generation, destinationRecord.generation);
   if (generation > 0) {
     const spans =
       source.stopPosition === destination.startPosition
-        ? mergeSpans(from.spans, source.stopPosition, to.spans)
-        : mergeSpans(to.spans, source.startPosition, from.spans);
-    catalog.commitRecords.store({ ...to, generation: generation + 1, spans });
-    catalog.putProtected({ ...to, generation, spans }, 'later');
+        ? mergeSpans(sourceRecord.spans, source.stopPosition, destinationRecord.spans)
+        : mergeSpans(destinationRecord.spans, source.startPosition, sourceRecord.spans);
+    catalog.commitRecords.store({ ...destinationRecord, generation: generation + 1, spans });
+    catalog.putProtected({ ...destinationRecord, generation, spans }, 'later');
   }
 }
 

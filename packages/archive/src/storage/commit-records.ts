@@ -12,7 +12,7 @@ import {
 } from './commit-file.ts';
 
 /** A commit file larger than this is compacted to its latest record when its recording stops. */
-const MAX_FILE_LENGTH = 256 * 1024;
+const COMPACTION_THRESHOLD_BYTES = 256 * 1024;
 
 export class CommitRecords {
   readonly #files: Files;
@@ -46,17 +46,17 @@ export class CommitRecords {
    * Updates a commit record after a catalog change. Ignores write errors, because the catalog change has already taken
    * effect.
    */
-  put(record: CommitRecord, waitsForDisk: boolean): void {
+  put(record: CommitRecord, shouldSync: boolean): void {
     const { recordingId, state } = record.descriptor;
     this.#records.set(recordingId, record);
     try {
-      if (state === RecordingState.DELETED && waitsForDisk) {
+      if (state === RecordingState.DELETED && shouldSync) {
         this.remove(recordingId);
       } else if (state === RecordingState.DELETED) {
         // The commit file stays until the catalog's change is durable. Otherwise, after a crash, the recording would
         // seem to have lost its commit file.
         this.#records.delete(recordingId);
-      } else if (waitsForDisk) {
+      } else if (shouldSync) {
         // An existing commit file needs no directory sync, because the catalog has just synced the directory.
         this.store(record, this.#files.kind(commitFilePath(this.#directory, recordingId)) === 'file');
       } else {
@@ -137,10 +137,10 @@ export class CommitRecords {
       'open-or-create',
       (file) => {
         const offset = Math.max(file.length(), COMMIT_RECORDS_OFFSET);
-        if (offset > MAX_FILE_LENGTH && record.descriptor.stopPosition >= 0) {
-          replaceFile(this.#files, file.path, newFile(line));
+        if (offset > COMPACTION_THRESHOLD_BYTES && record.descriptor.stopPosition >= 0) {
+          replaceFile(this.#files, file.path, newFileContent(line));
         } else if (file.length() === 0) {
-          file.write(0, newFile(line), 0, COMMIT_RECORDS_OFFSET + line.length);
+          file.write(0, newFileContent(line), 0, COMMIT_RECORDS_OFFSET + line.length);
         } else {
           file.write(offset, line, 0, line.length);
         }
@@ -154,7 +154,7 @@ export class CommitRecords {
  * Builds the content of a new commit file. It always has a sync marker, so recovery can treat a missing marker as data
  * loss.
  */
-function newFile(line: Uint8Array): Uint8Array {
+function newFileContent(line: Uint8Array): Uint8Array {
   const head = putSyncMarker(new Uint8Array(COMMIT_RECORDS_OFFSET), { position: 0, epoch: 0, boot: 0 });
   return Buffer.concat([head, line]);
 }

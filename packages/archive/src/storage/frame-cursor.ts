@@ -23,7 +23,7 @@ export const PAGE_LENGTH = 4096;
 const READ_LENGTH = 1024 * 1024;
 
 /** The recording's fields against which frame headers are validated. */
-export type FrameInfo = Pick<
+export type FrameValidationFields = Pick<
   RecordingDescriptor,
   'recordingId' | 'startPosition' | 'segmentFileLength' | 'termBufferLength' | 'initialTermId' | 'streamId'
 >;
@@ -61,7 +61,7 @@ export class FrameCursor {
    * Set this after a power failure. `isWritten` is then true only if the file system reports sparse file holes exactly.
    */
   needsExactHoles = false;
-  readonly #info: FrameInfo;
+  readonly #info: FrameValidationFields;
   readonly #verifier: FrameVerifier;
   readonly #reader: SegmentReader;
   #nextPosition: number;
@@ -72,7 +72,12 @@ export class FrameCursor {
   #trustsHoles = false;
 
   /** Starts at the frame at `position`. Pass a `buffer` from `createFrameBuffer` to reuse it across cursors. */
-  constructor(store: SegmentStore, info: FrameInfo, position: number, buffer: AtomicBuffer = createFrameBuffer()) {
+  constructor(
+    store: SegmentStore,
+    info: FrameValidationFields,
+    position: number,
+    buffer: AtomicBuffer = createFrameBuffer(),
+  ) {
     this.buffer = buffer;
     this.#info = info;
     this.#verifier = new FrameVerifier(info, []);
@@ -115,8 +120,8 @@ export class FrameCursor {
    * frame are zero too.
    */
   hasZeroPage(): boolean {
-    const firstPage = PAGE_LENGTH - (this.fileOffset % PAGE_LENGTH);
-    for (let start = firstPage; start < this.frameLength; start += PAGE_LENGTH) {
+    const lengthInFirstPage = PAGE_LENGTH - (this.fileOffset % PAGE_LENGTH);
+    for (let start = lengthInFirstPage; start < this.frameLength; start += PAGE_LENGTH) {
       this.#load(start + PAGE_LENGTH);
       const limit = this.#reportsHoles ? this.#bufferLength : this.offset + this.frameLength;
       const end = Math.min(this.offset + start + PAGE_LENGTH, limit);
@@ -135,18 +140,20 @@ export class FrameCursor {
    * Ensures that the buffer holds `length` bytes from the current position. @returns false if they were never written.
    */
   #load(length: number): boolean {
-    const skipped = this.position - this.#bufferPosition;
-    if (skipped < 0 || skipped + length > this.#bufferLength) {
+    const offsetInBuffer = this.position - this.#bufferPosition;
+    if (offsetInBuffer < 0 || offsetInBuffer + length > this.#bufferLength) {
       if (!this.#reader.open(this.position)) {
         return false;
       }
-      const hole = this.mayGrow ? this.#reader.nextHole(this.position) : this.#reader.nextListedHole(this.position);
+      const nextHolePosition = this.mayGrow
+        ? this.#reader.nextHole(this.position)
+        : this.#reader.nextCachedHole(this.position);
       // Don't read into the hole, because some file systems report a hole as data once it has been read.
       const readLength = Math.min(
         this.readsAhead ? READ_LENGTH : length,
-        (hole ?? Number.MAX_SAFE_INTEGER) - this.position,
+        (nextHolePosition ?? Number.MAX_SAFE_INTEGER) - this.position,
       );
-      this.#reportsHoles = hole !== undefined;
+      this.#reportsHoles = nextHolePosition !== undefined;
       this.#trustsHoles = this.#reportsHoles && (!this.needsExactHoles || this.#reader.areHolesExact);
       this.#bufferPosition = this.position;
       this.#bufferLength = 0; // empty the buffer first, in case the read throws
@@ -163,7 +170,7 @@ export function createFrameBuffer(): AtomicBuffer {
 }
 
 /** Checks that a frame of the recording starts at this position. @returns the problem, or undefined. */
-export function frameProblem(store: SegmentStore, info: FrameInfo, position: number): string | undefined {
+export function frameProblem(store: SegmentStore, info: FrameValidationFields, position: number): string | undefined {
   const frame = new FrameCursor(store, info, position);
   frame.mayGrow = true; // only one header matters, so the holes of the whole segment need not be listed
   try {

@@ -2,7 +2,7 @@
 /** Creates protected recordings from frames, in the directory of an archive that is new or stopped. */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_STREAM_ID_OFFSET } from '@aeron/codecs/internal';
 import { AtomicBuffer, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';
-import { putFrameChecksums, spanOf } from '../checksum/frame-checksums.ts';
+import { putFrameChecksums, singleEpochSpan } from '../checksum/frame-checksums.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import { Catalog } from './catalog.ts';
 import type { NewRecording, RecordingDescriptor } from './recording-descriptor.ts';
@@ -37,7 +37,7 @@ export function* importRecordings(
     for (const { info, frames } of recordings) {
       const descriptor = catalog.add(info);
       recordingIds.push(descriptor.recordingId);
-      const spans = [spanOf(descriptor.startPosition, FIRST_EPOCH)];
+      const spans = [singleEpochSpan(descriptor.startPosition, FIRST_EPOCH)];
       const record = { generation: FIRST_EPOCH, descriptor, durablePosition: descriptor.stopPosition, spans };
       catalog.putProtected(record, 'always');
       // Store the commit record again, because `store` throws if the write fails, and `putProtected` does not.
@@ -61,7 +61,7 @@ function* writeSegments(
   const block = AtomicBuffer.allocate(BLOCK_LENGTH);
   const paths = new Set<string>();
   let [position, length] = [recording.startPosition, 0];
-  const write = (): void => {
+  const flushBlock = (): void => {
     const basePosition = segmentBasePosition(recording, position);
     const path = store.pathOf(recording.recordingId, basePosition);
     putFrameChecksums(block, length, FIRST_EPOCH);
@@ -79,12 +79,12 @@ function* writeSegments(
     block.putInt32(length + DATA_HEADER_STREAM_ID_OFFSET, recording.streamId);
     length += storedLength;
     if (isPadding || length > BLOCK_LENGTH / 2 || endPosition % recording.termBufferLength === 0) {
-      write();
+      flushBlock();
       [position, length] = [endPosition, 0];
       yield 'WRITE_SEGMENT';
     }
   }
-  write();
+  flushBlock();
   for (const path of paths) {
     const sync = startFileSync(store.files, path);
     yield* until('SYNC_SEGMENT', () => sync.state !== 'pending' || undefined);

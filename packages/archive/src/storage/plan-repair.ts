@@ -13,26 +13,31 @@ import { segmentBasePosition } from '../common/segment-files.ts';
 import { mergeCorruption } from './catalog-rules.ts';
 import type { Corruption } from './commit-file.ts';
 import { NULL_POSITION } from './recording-descriptor.ts';
-import type { CommonInfo, ProtectedInfo, RecordingInspection, UnprotectedInfo } from './recording-end.ts';
+import type {
+  CommonInspection,
+  ProtectedInspection,
+  RecordingInspection,
+  UnprotectedInspection,
+} from './recording-end.ts';
 import { FAILED_SYNC_BOOT, UNKNOWN_BOOT } from './recovery-mark.ts';
 import type { VerifiedRange } from './verify-frames.ts';
 
 /**
  * The most unsynced data that recovery rewrites and syncs at startup. More is synced later, unless a sync has failed.
  */
-const MAX_REWRITTEN_LENGTH = 128 * 1024 * 1024;
+const MAX_STARTUP_REWRITE_BYTES = 128 * 1024 * 1024;
 /** The `generation` that a new recording has after its commit file was restored from the catalog. */
 const RESTORED_FIRST_GENERATION = 2;
 
-const wasActive = ({ descriptor }: CommonInfo): boolean => descriptor.stopPosition === NULL_POSITION;
+const wasActive = ({ descriptor }: CommonInspection): boolean => descriptor.stopPosition === NULL_POSITION;
 
 /** The rules for where a recording ends. Each returns the stop position, or undefined if it does not apply. */
 const END_ROWS = {
   ACTIVE: (info) => (wasActive(info) ? info.intactPosition : undefined),
   // The stop position in the catalog reached the disk, but the last frames did not.
   TAIL_LOST: (info) => {
-    const isShort = info.intactPosition < info.descriptor.stopPosition;
-    return isShort && info.mayHaveMissingBlocks && (!info.isProtected || info.isTailTorn)
+    const endsBeforeStopPosition = info.intactPosition < info.descriptor.stopPosition;
+    return endsBeforeStopPosition && info.mayHaveMissingBlocks && (!info.isProtected || info.isTailTorn)
       ? info.intactPosition
       : undefined;
   },
@@ -59,7 +64,7 @@ const CORRUPTION_ROWS = {
       : undefined,
   SEGMENT_SHORT: ({ shortSegment }) =>
     shortSegment && findCorruption(shortSegment.range, shortSegment.isLast ? 'corrupt' : 'intact'),
-} satisfies Record<string, (info: ProtectedInfo) => Corruption | undefined>;
+} satisfies Record<string, (info: ProtectedInspection) => Corruption | undefined>;
 
 interface RecordingEndState {
   readonly row: keyof typeof END_ROWS;
@@ -86,9 +91,9 @@ export interface ProtectedPlan extends RecordingEndState {
  * Plans the repair of an unprotected recording. Such a recording can't be marked as corrupt, so it is truncated at the
  * first fault.
  */
-export function planUnprotectedRepair(info: UnprotectedInfo): UnprotectedPlan {
+export function planUnprotectedRepair(info: UnprotectedInspection): UnprotectedPlan {
   const { descriptor, mark, mayHaveMissingBlocks, lastSegmentPosition } = info;
-  const end = decideEnd(info);
+  const end = decideStopPosition(info);
   const { stopPosition } = end;
   // Assert that synced data is kept, but only if the machine may have crashed. If only the process crashed, recovery
   // scans the whole last segment and deliberately truncates at any corruption, even in synced data.
@@ -100,8 +105,8 @@ export function planUnprotectedRepair(info: UnprotectedInfo): UnprotectedPlan {
   return { ...end, ...planSync(info, stopPosition), mayHaveTrailingData };
 }
 
-export function planProtectedRepair(info: ProtectedInfo): ProtectedPlan {
-  const end = decideEnd(info);
+export function planProtectedRepair(info: ProtectedInspection): ProtectedPlan {
+  const end = decideStopPosition(info);
   const corruptionRows: (keyof typeof CORRUPTION_ROWS)[] = [];
   let corruption: Corruption | undefined;
   for (const [row, find] of Object.entries(CORRUPTION_ROWS)) {
@@ -125,7 +130,7 @@ export function planProtectedRepair(info: ProtectedInfo): ProtectedPlan {
   return { ...end, corruptionRows, corruption };
 }
 
-function decideEnd(info: RecordingInspection): RecordingEndState {
+function decideStopPosition(info: RecordingInspection): RecordingEndState {
   for (const [row, find] of Object.entries(END_ROWS)) {
     const stopPosition = find(info);
     if (stopPosition !== undefined) {
@@ -139,7 +144,11 @@ function decideEnd(info: RecordingInspection): RecordingEndState {
  * Asserts that a repair neither truncates acknowledged data nor makes a stopped recording longer. Old or corrupt files
  * can claim a position beyond the end of a stopped recording. In that case the whole recording must remain.
  */
-function assertNoDataLoss(info: CommonInfo, { row, stopPosition }: RecordingEndState, durablePosition: number): void {
+function assertNoDataLoss(
+  info: CommonInspection,
+  { row, stopPosition }: RecordingEndState,
+  durablePosition: number,
+): void {
   const oldStopPosition = wasActive(info) ? Number.POSITIVE_INFINITY : info.descriptor.stopPosition;
   const text = `row=${row} stopPosition=${stopPosition} oldStopPosition=${oldStopPosition} durablePosition=${durablePosition}`;
   assert(
@@ -149,18 +158,19 @@ function assertNoDataLoss(info: CommonInfo, { row, stopPosition }: RecordingEndS
   assert(stopPosition <= oldStopPosition, `a repair must not lengthen a stopped recording: ${text}`);
 }
 
-function planSync({ descriptor, mark, boot }: UnprotectedInfo, stopPosition: number) {
+function planSync({ descriptor, mark, boot }: UnprotectedInspection, stopPosition: number) {
   if (mark === undefined || ![boot, UNKNOWN_BOOT, FAILED_SYNC_BOOT].includes(mark.boot)) {
     // No rewrite is needed without a recovery mark. None is needed after a reboot either, because then the data was
     // read from the disk and is durable.
     return { rewritePosition: undefined, isDurable: mark !== undefined };
   }
   const from = Math.max(descriptor.startPosition, mark.durablePosition);
-  const isUnchanged = mark.boot === boot && (from >= stopPosition || stopPosition - from > MAX_REWRITTEN_LENGTH);
-  return { rewritePosition: isUnchanged ? undefined : from, isDurable: !isUnchanged };
+  const canSkipRewrite =
+    mark.boot === boot && (from >= stopPosition || stopPosition - from > MAX_STARTUP_REWRITE_BYTES);
+  return { rewritePosition: canSkipRewrite ? undefined : from, isDurable: !canSkipRewrite };
 }
 
-function isCommitFileLost(info: ProtectedInfo): boolean {
+function isCommitFileLost(info: ProtectedInspection): boolean {
   const { descriptor, generation, syncMarker, commitFileGeneration, lastAcked, tail } = info;
   // After a crash, a new recording may have no commit file yet. Nothing is lost, because it has no frames either.
   const hadCommitFile = generation > RESTORED_FIRST_GENERATION || tail.position > descriptor.startPosition;

@@ -41,15 +41,15 @@ export function descriptorProblem(descriptor: RecordingDescriptorFields): string
   if (!(mtuLength > 0 && mtuLength <= MAX_UDP_PAYLOAD_LENGTH)) {
     return `mtuLength=${mtuLength} is out of range`;
   }
-  if (!isPosition(startPosition)) {
+  if (!isValidFramePosition(startPosition)) {
     return `startPosition=${startPosition} is not the start of a frame`;
   }
-  if (stopPosition !== NULL_POSITION && !(isPosition(stopPosition) && stopPosition >= startPosition)) {
+  if (stopPosition !== NULL_POSITION && !(isValidFramePosition(stopPosition) && stopPosition >= startPosition)) {
     return `stopPosition=${stopPosition} is invalid for a recording with startPosition=${startPosition}`;
   }
   return undefined;
 }
 
-function isPosition(position: number): boolean {
+function isValidFramePosition(position: number): boolean {
   return position >= 0 && position % FRAME_ALIGNMENT === 0;
 }

@@ -18,11 +18,11 @@ import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
 /** When recovery verifies a frame's checksum, it also tries this many epochs after the last known one. */
-export const LATER_EPOCHS = 4096;
+export const MAX_EPOCH_LOOKAHEAD = 4096;
 
 let frameBuffer: AtomicBuffer | undefined;
 
-export interface CommonInfo {
+export interface CommonInspection {
   readonly descriptor: RecordingDescriptor;
   /** Whether unsynced writes may be lost, because the machine may have gone down. */
   readonly mayHaveMissingBlocks: boolean;
@@ -30,7 +30,7 @@ export interface CommonInfo {
   readonly intactPosition: number;
 }
 
-export interface UnprotectedInfo extends CommonInfo {
+export interface UnprotectedInspection extends CommonInspection {
   readonly isProtected: false;
   readonly mark: RecoveryMark | undefined;
   /** Identifies the current boot of the machine; see `bootTag`. */
@@ -41,7 +41,7 @@ export interface UnprotectedInfo extends CommonInfo {
 }
 
 /** The state of a protected recording's catalog entry and commit file at startup. */
-export interface RestartInfo extends Pick<CommonInfo, 'mayHaveMissingBlocks'> {
+export interface RestartInfo extends Pick<CommonInspection, 'mayHaveMissingBlocks'> {
   /** Whether it is certain that no data beyond the durable position was ever acknowledged. */
   readonly isDurablePositionExact: boolean;
   readonly syncMarker: 'intact' | 'blank' | 'corrupt';
@@ -51,7 +51,7 @@ export interface RestartInfo extends Pick<CommonInfo, 'mayHaveMissingBlocks'> {
   readonly superseded: RecordingDescriptor | undefined;
 }
 
-export interface ProtectedInfo extends CommonInfo, RestartInfo, Omit<CommitRecord, 'spans' | 'corruption'> {
+export interface ProtectedInspection extends CommonInspection, RestartInfo, Omit<CommitRecord, 'spans' | 'corruption'> {
   readonly isProtected: true;
   /** The result of verifying the last term before the durable position. Undefined unless the recording was active. */
   readonly lastAcked: VerifiedRange | undefined;
@@ -65,14 +65,14 @@ export interface ProtectedInfo extends CommonInfo, RestartInfo, Omit<CommitRecor
   readonly shortSegment: { readonly range: VerifiedRange; readonly isLast: boolean } | undefined;
 }
 
-export type RecordingInspection = UnprotectedInfo | ProtectedInfo;
+export type RecordingInspection = UnprotectedInspection | ProtectedInspection;
 
 export function inspectUnprotected(
   store: SegmentStore,
-  baseInfo: Pick<UnprotectedInfo, 'descriptor' | 'mark' | 'boot' | 'lastSegmentPosition'>,
+  baseInfo: Pick<UnprotectedInspection, 'descriptor' | 'mark' | 'boot' | 'lastSegmentPosition'>,
   checksum: Checksum | undefined,
   mayBeAcknowledged = false,
-): UnprotectedInfo {
+): UnprotectedInspection {
   const { descriptor, mark, boot, lastSegmentPosition } = baseInfo;
   const mayHaveMissingBlocks = mark !== undefined && mark.boot !== boot;
   let end: IntactEnd = { position: descriptor.stopPosition, corruption: undefined };
@@ -91,7 +91,7 @@ export function inspectUnprotected(
   return { ...baseInfo, isProtected: false, mayHaveMissingBlocks, intactPosition: end.position, fault: end.corruption };
 }
 
-export function inspectProtected(store: SegmentStore, record: CommitRecord, restart: RestartInfo): ProtectedInfo {
+export function inspectProtected(store: SegmentStore, record: CommitRecord, restart: RestartInfo): ProtectedInspection {
   const { descriptor, spans, durablePosition, generation } = record;
   const verify = (from: number, to: number): VerifiedRange => verifyFrames(store, descriptor, spans, from, to);
   const wasActive = descriptor.stopPosition === NULL_POSITION;
@@ -105,9 +105,10 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
   // a frame with a known epoch is left over from a truncation. The exception is when the catalog and the commit file
   // disagreed, and the losing copy of the entry ends later. That copy may in fact be the newer one, so a frame of any
   // epoch may have been acknowledged.
-  const supersededStop = restart.superseded?.stopPosition ?? endPosition;
-  const minEpoch = supersededStop === NULL_POSITION || supersededStop > endPosition ? 1 : generation + 1;
-  const hasLaterFrame = hasEpoch(store, record, endPosition, minEpoch, generation + LATER_EPOCHS);
+  const supersededStopPosition = restart.superseded?.stopPosition ?? endPosition;
+  const minEpoch =
+    supersededStopPosition === NULL_POSITION || supersededStopPosition > endPosition ? 1 : generation + 1;
+  const hasLaterFrame = hasFrameInEpochRange(store, record, endPosition, minEpoch, generation + MAX_EPOCH_LOOKAHEAD);
   return {
     ...restart,
     isProtected: true,
@@ -125,11 +126,12 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
 
 function isTorn(store: SegmentStore, record: CommitRecord, { position, isUnwritten }: VerifiedRange): boolean {
   const { descriptor, durablePosition, spans } = record;
-  const firstUnacked = Math.max(segmentBasePosition(descriptor, position), descriptor.startPosition);
+  const segmentDataStart = Math.max(segmentBasePosition(descriptor, position), descriptor.startPosition);
   const span = spans.at(-1);
-  const epochStart = span?.minEpoch === span?.maxEpoch ? (span?.position ?? 0) : 0;
+  const lastEpochStartPosition = span?.minEpoch === span?.maxEpoch ? (span?.position ?? 0) : 0;
   return (
-    isUnwritten || (durablePosition <= Math.max(firstUnacked, epochStart) && hasStaleData(store, record, position))
+    isUnwritten ||
+    (durablePosition <= Math.max(segmentDataStart, lastEpochStartPosition) && hasStaleData(store, record, position))
   );
 }
 
@@ -137,10 +139,12 @@ function isTorn(store: SegmentStore, record: CommitRecord, { position, isUnwritt
 function hasStaleData(store: SegmentStore, record: CommitRecord, position: number): boolean {
   const base = segmentBasePosition(record.descriptor, position);
   const length = store.lengthOf(record.descriptor.recordingId, base) ?? 0;
-  return length < record.descriptor.segmentFileLength || hasEpoch(store, record, position, 1, record.generation);
+  return (
+    length < record.descriptor.segmentFileLength || hasFrameInEpochRange(store, record, position, 1, record.generation)
+  );
 }
 
-function hasEpoch(
+function hasFrameInEpochRange(
   store: SegmentStore,
   { descriptor }: CommitRecord,
   position: number,
@@ -155,7 +159,7 @@ function hasEpoch(
 function findShortSegment(
   store: SegmentStore,
   { descriptor, spans, durablePosition }: CommitRecord,
-): ProtectedInfo['shortSegment'] {
+): ProtectedInspection['shortSegment'] {
   const { recordingId, startPosition, segmentFileLength } = descriptor;
   for (let base = segmentBasePosition(descriptor, startPosition); base < durablePosition; base += segmentFileLength) {
     const end = Math.min(base + segmentFileLength, durablePosition);

@@ -9,8 +9,8 @@ const OWNER_PREFIX = ' owner=';
 
 /** The name of the security key that owns the recording; undefined if a member or local client created it. */
 export function ownerOf({ sourceIdentity }: { readonly sourceIdentity: string }): string | undefined {
-  const at = sourceIdentity.lastIndexOf(OWNER_PREFIX);
-  return at < 0 ? undefined : sourceIdentity.slice(at + OWNER_PREFIX.length);
+  const prefixIndex = sourceIdentity.lastIndexOf(OWNER_PREFIX);
+  return prefixIndex < 0 ? undefined : sourceIdentity.slice(prefixIndex + OWNER_PREFIX.length);
 }
 
 export function withOwner(sourceIdentity: string, owner: string | undefined): string {

@@ -8,7 +8,7 @@
  *   | check | durable position | boot   | generation |
  * ```
  *
- * `check` is a checksum of the mark and of the ids of the last request that extended the recording. The checksum does
+ * `storedChecksum` covers the mark and the ids of the last request that extended the recording. The checksum does
  * not match if Java Aeron has extended the recording since, or if a power failure has torn the entry. After a mismatch,
  * no data of the recording is known to be on the disk. For a protected recording, which has a generation, the check
  * covers the whole entry.
@@ -18,11 +18,11 @@ import { AtomicBuffer } from '@aeron/core/internal';
 import { crc32c } from '../checksum/checksum.ts';
 import { type CatalogEntry, ENTRY_HEADER_LENGTH, entryLength, readEntry } from './catalog-layout.ts';
 
-const CHECK_OFFSET = 12;
+const CHECKSUM_OFFSET = 12;
 const DURABLE_POSITION_OFFSET = 16;
 const BOOT_OFFSET = 24;
 const MARK_LENGTH = 12;
-const IDS_LENGTH = 16;
+const REQUEST_IDS_LENGTH = 16;
 const GENERATION_OFFSET = 28;
 
 /** A special value of `boot`: the data may be missing blocks, even though the machine has not restarted. */
@@ -57,8 +57,8 @@ export function readRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry
     return undefined;
   }
   const storedGeneration = content.getInt32(offset + GENERATION_OFFSET);
-  const check = content.getInt32(offset + CHECK_OFFSET);
-  const generation = [storedGeneration, 0].find((each) => check === computeChecksum(content, offset, each));
+  const storedChecksum = content.getInt32(offset + CHECKSUM_OFFSET);
+  const generation = [storedGeneration, 0].find((each) => storedChecksum === computeChecksum(content, offset, each));
   return generation === undefined
     ? { durablePosition: 0, boot: 0, generation: storedGeneration }
     : { durablePosition: content.getInt64Unaligned(offset + DURABLE_POSITION_OFFSET), boot, generation };
@@ -69,7 +69,7 @@ export function writeRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntr
   content.putInt64Unaligned(offset + DURABLE_POSITION_OFFSET, mark.durablePosition);
   content.putInt32(offset + BOOT_OFFSET, mark.boot || UNKNOWN_BOOT);
   content.putInt32(offset + GENERATION_OFFSET, mark.generation);
-  content.putInt32(offset + CHECK_OFFSET, computeChecksum(content, offset, mark.generation));
+  content.putInt32(offset + CHECKSUM_OFFSET, computeChecksum(content, offset, mark.generation));
 }
 
 function computeChecksum(content: AtomicBuffer, offset: number, generation: number): number {
@@ -78,6 +78,6 @@ function computeChecksum(content: AtomicBuffer, offset: number, generation: numb
     const descriptor = readEntry(content, offset);
     return crc32c(content, start, entryLength(descriptor, 1) - DURABLE_POSITION_OFFSET) ^ descriptor.state;
   }
-  const ids = offset + ENTRY_HEADER_LENGTH + RECORDING_DESCRIPTOR_CONTROL_SESSION_ID_OFFSET;
-  return crc32c(content, start, MARK_LENGTH) ^ crc32c(content, ids, IDS_LENGTH);
+  const requestIdsOffset = offset + ENTRY_HEADER_LENGTH + RECORDING_DESCRIPTOR_CONTROL_SESSION_ID_OFFSET;
+  return crc32c(content, start, MARK_LENGTH) ^ crc32c(content, requestIdsOffset, REQUEST_IDS_LENGTH);
 }

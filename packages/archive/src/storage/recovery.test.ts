@@ -6,7 +6,12 @@ import { type SentFrame, TEST_TERM_LENGTH } from '../testing/test-stream.ts';
 import { Catalog } from './catalog.ts';
 import { planProtectedRepair, planUnprotectedRepair } from './plan-repair.ts';
 import type { NewRecording, RecordingDescriptor } from './recording-descriptor.ts';
-import { inspectProtected, inspectUnprotected, type ProtectedInfo, type UnprotectedInfo } from './recording-end.ts';
+import {
+  inspectProtected,
+  inspectUnprotected,
+  type ProtectedInspection,
+  type UnprotectedInspection,
+} from './recording-end.ts';
 import { type RecordingRepair, recoverRecordings } from './recovery.ts';
 import { FAILED_SYNC_BOOT } from './recovery-mark.ts';
 import { SegmentStore } from './segment-store.ts';
@@ -218,7 +223,7 @@ describe('the tables of a repair', () => {
   const range = (position: number, problem?: string) => ({ position, problem, isUnwritten: false, lastEpoch: 3 });
   const markOf = (boot: number) => ({ durablePosition: 1024, boot, generation: 0 });
   /** Killed at 2048, of which 1024 were synced. */
-  const PLAIN: UnprotectedInfo = {
+  const PLAIN: UnprotectedInspection = {
     isProtected: false,
     descriptor: stoppedAt(-1),
     mark: markOf(BOOT),
@@ -228,7 +233,7 @@ describe('the tables of a repair', () => {
     intactPosition: 2048,
     fault: undefined,
   };
-  const PROTECTED: ProtectedInfo = {
+  const PROTECTED: ProtectedInspection = {
     isProtected: true,
     descriptor: stoppedAt(-1),
     generation: 3,
@@ -248,7 +253,7 @@ describe('the tables of a repair', () => {
   const afterPowerLoss = { mark: markOf(5), mayHaveMissingBlocks: true };
   const stopped = { descriptor: stoppedAt(4096), lastAcked: undefined };
 
-  it.each<[string, Partial<UnprotectedInfo>, object]>([
+  it.each<[string, Partial<UnprotectedInspection>, object]>([
     ['ACTIVE', {}, { stopPosition: 2048, rewritePosition: 1024, isDurable: true, mayHaveTrailingData: true }],
     ['ACTIVE', { intactPosition: 2 ** 28 }, { rewritePosition: undefined, isDurable: false }],
     [
@@ -272,7 +277,7 @@ describe('the tables of a repair', () => {
     expect(planUnprotectedRepair({ ...PLAIN, ...info })).toMatchObject({ row, ...plan });
   });
 
-  it.each<[string, Partial<ProtectedInfo>, number]>([
+  it.each<[string, Partial<ProtectedInspection>, number]>([
     ['ACTIVE', {}, 2048],
     ['TAIL_LOST', { ...stopped, mayHaveMissingBlocks: true }, 2048],
     ['STOPPED', { ...stopped, intactPosition: 4096, tail: range(4096), isTailTorn: false }, 4096],
@@ -281,7 +286,7 @@ describe('the tables of a repair', () => {
   });
 
   const flawed = { lastAcked: range(512, 'fault'), isTailTorn: false };
-  it.each<[string, Partial<ProtectedInfo>, position: number, end: string, stopPosition: number]>([
+  it.each<[string, Partial<ProtectedInspection>, position: number, end: string, stopPosition: number]>([
     ['FILES_OUTDATED', { laterFramePosition: 2048 }, 2048, 'unknown', 2048],
     ['ACKED_DATA_CORRUPT', flawed, 512, 'corrupt', 2048],
     ['ACKED_DATA_CORRUPT', { ...flawed, isDurablePositionExact: false }, 512, 'unknown', 2048],

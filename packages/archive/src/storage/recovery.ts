@@ -30,13 +30,13 @@ import { mergeCorruption } from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';
 import { type ProtectedPlan, planProtectedRepair, planUnprotectedRepair } from './plan-repair.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
-import { type IntactEnd, inspectProtected, inspectUnprotected, LATER_EPOCHS } from './recording-end.ts';
+import { type IntactEnd, inspectProtected, inspectUnprotected, MAX_EPOCH_LOOKAHEAD } from './recording-end.ts';
 import { bootTag } from './recovery-mark.ts';
 import type { FoundCommitFile } from './restore-catalog.ts';
 import { SegmentStore } from './segment-store.ts';
 import { isResourceExhausted, verifyFrames } from './verify-frames.ts';
 
-const ATTEMPTS = 2;
+const MAX_REPAIR_ATTEMPTS = 2;
 
 /** The repair of one recording. */
 export interface RecordingRepair {
@@ -101,7 +101,7 @@ class Recovery {
   repair(
     descriptor: RecordingDescriptor,
     segments: readonly number[],
-    attemptCount: number = ATTEMPTS,
+    remainingAttempts: number = MAX_REPAIR_ATTEMPTS,
   ): RecordingRepair | undefined {
     try {
       const record = this.#catalog.commitRecords.get(descriptor.recordingId);
@@ -112,8 +112,8 @@ class Recovery {
       if (this.#dependencies.isStrict) {
         throw error;
       }
-      if (attemptCount > 1) {
-        return this.repair(descriptor, segments, attemptCount - 1);
+      if (remainingAttempts > 1) {
+        return this.repair(descriptor, segments, remainingAttempts - 1);
       }
       if (isResourceExhausted(error)) {
         throw error; // Don't hide the recording, because a cluster member would conclude that its log is lost.
@@ -133,7 +133,7 @@ class Recovery {
     // With a sync level above 0, data may be acknowledged as durable before the catalog records that.
     const info = inspectUnprotected(this.#store, baseInfo, checksum, (config.fileSyncLevel ?? 0) > 0);
     const { stopPosition, rewritePosition, isDurable, mayHaveTrailingData } = planUnprotectedRepair(info);
-    this.#checkTruncation(descriptor, { position: info.intactPosition, corruption: info.fault });
+    this.#throwIfStrictAndCorrupt(descriptor, { position: info.intactPosition, corruption: info.fault });
     if (rewritePosition !== undefined) {
       this.#store.rewrite(descriptor, rewritePosition, stopPosition);
     }
@@ -146,8 +146,8 @@ class Recovery {
       this.#catalog.setDurablePosition(recordingId, stopPosition);
     }
     const loss = info.fault ?? (hadTrailingData ? 'data after the stop position' : undefined);
-    const isRepair = stopPosition !== oldStopPosition || loss !== undefined;
-    return isRepair ? { recordingId, oldStopPosition, stopPosition, loss } : undefined;
+    const wasRepaired = stopPosition !== oldStopPosition || loss !== undefined;
+    return wasRepaired ? { recordingId, oldStopPosition, stopPosition, loss } : undefined;
   }
 
   #repairProtected(record: CommitRecord, segments: readonly number[]): RecordingRepair | undefined {
@@ -162,13 +162,13 @@ class Recovery {
         this.#boot !== 0 &&
         commitFile?.syncMarker?.boot === this.#boot &&
         commitFile.syncMarker.position === durablePosition,
-      syncMarker: commitFile?.syncMarker ? 'intact' : commitFile?.isBlank === false ? 'corrupt' : 'blank',
+      syncMarker: commitFile?.syncMarker ? 'intact' : commitFile?.isSyncMarkerBlank === false ? 'corrupt' : 'blank',
       commitFileGeneration: commitFile?.record?.generation ?? 0,
       superseded: commitFile?.superseded,
     });
     const plan = planProtectedRepair(details);
     const { stopPosition, corruption } = plan;
-    this.#checkTruncation(descriptor, {
+    this.#throwIfStrictAndCorrupt(descriptor, {
       position: corruption?.position ?? stopPosition,
       corruption: corruption?.reason,
     });
@@ -182,18 +182,18 @@ class Recovery {
     if (stopPosition !== oldStopPosition || durablePosition < stopPosition || corruption !== undefined) {
       this.#stopProtected(currentRecord, plan);
     }
-    const keepsTrailingData = this.#catalog.commitRecords.get(recordingId)?.corruption?.end === 'unknown';
-    const hadTrailingData = !keepsTrailingData && this.#removeTrailingData(descriptor, stopPosition, segments);
+    const shouldKeepTrailingData = this.#catalog.commitRecords.get(recordingId)?.corruption?.end === 'unknown';
+    const hadTrailingData = !shouldKeepTrailingData && this.#removeTrailingData(descriptor, stopPosition, segments);
     const loss = hadTrailingData ? 'data that was never acknowledged as durable' : undefined;
     return stopPosition === oldStopPosition ? undefined : { recordingId, oldStopPosition, stopPosition, loss };
   }
 
   #stopProtected(record: CommitRecord, { stopPosition, corruption }: ProtectedPlan): void {
-    const stop = stopPosition !== record.descriptor.stopPosition && {
+    const stopFields = stopPosition !== record.descriptor.stopPosition && {
       stopPosition,
       stopTimestamp: this.#dependencies.clock.epochMs(),
     };
-    const stopped = { ...record, descriptor: { ...record.descriptor, ...stop }, durablePosition: stopPosition };
+    const stopped = { ...record, descriptor: { ...record.descriptor, ...stopFields }, durablePosition: stopPosition };
     if (corruption === undefined) {
       this.#catalog.putProtected(stopped, 'always');
       return;
@@ -201,14 +201,17 @@ class Recovery {
     // If the end is unknown, the recording may have used later epochs than its files list. Advance the generation past
     // them, so that no epoch is reused. Store the corruption before the stop position, because the next startup might
     // not detect it again once the recording is stopped.
-    const generation = record.generation + (corruption.end === 'unknown' ? LATER_EPOCHS : 0);
+    const generation = record.generation + (corruption.end === 'unknown' ? MAX_EPOCH_LOOKAHEAD : 0);
     const corrupt = { ...stopped, generation, corruption: mergeCorruption(record.corruption, corruption) };
     this.#catalog.commitRecords.store({ ...corrupt, generation: generation + 1 });
     this.#catalog.putProtected(corrupt, 'always');
   }
 
   /** In strict mode, throws if the recording is corrupt or is missing data at its end. Call it before any change. */
-  #checkTruncation({ recordingId, stopPosition }: RecordingDescriptor, { position, corruption }: IntactEnd): void {
+  #throwIfStrictAndCorrupt(
+    { recordingId, stopPosition }: RecordingDescriptor,
+    { position, corruption }: IntactEnd,
+  ): void {
     if (this.#dependencies.isStrict && (corruption !== undefined || position < stopPosition)) {
       const details = withFields`recordingId=${recordingId} position=${position}: ${corruption ?? 'data at the end of the recording is missing'}`;
       const advice =
@@ -226,14 +229,14 @@ class Recovery {
    */
   #removeTrailingData(descriptor: RecordingDescriptor, position: number, segments: readonly number[]): boolean {
     const { files } = this.#dependencies;
-    const lastBase = segmentBasePosition(descriptor, position);
+    const lastSegmentBase = segmentBasePosition(descriptor, position);
     let hadTrailingData = false;
-    for (const base of segments.filter((each) => each >= lastBase)) {
+    for (const base of segments.filter((each) => each >= lastSegmentBase)) {
       const path = this.#store.pathOf(descriptor.recordingId, base);
       if (files.kind(path) === 'none') {
         continue; // an earlier, failed attempt at this repair has already removed the file
       }
-      if (base === lastBase) {
+      if (base === lastSegmentBase) {
         hadTrailingData = this.#store.clearTail(descriptor, position) || hadTrailingData;
       } else if (descriptor.stopPosition === NULL_POSITION) {
         files.deleteFile(path);

@@ -6,7 +6,7 @@
 
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { type ComponentLogger, withFields } from '@aeron/core/internal';
-import { type EpochSpan, mergeSpans, NO_EPOCH, spanOf } from '../checksum/frame-checksums.ts';
+import { type EpochSpan, mergeSpans, NO_EPOCH, singleEpochSpan } from '../checksum/frame-checksums.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import type { Catalog } from './catalog.ts';
 import { remainingCorruption } from './catalog-rules.ts';
@@ -53,7 +53,7 @@ export function restoreCatalog(
     const content = readCommitFile(files, directory, recordingId);
     const superseded = supersededCopy(catalog, recordingId, content.record);
     commitFiles.set(recordingId, { ...content, superseded });
-    const outcome = restoreEntry(catalog, store, recordingId, ackedRecord(content));
+    const outcome = restoreEntry(catalog, store, recordingId, recordWithSyncMarker(content));
     if (outcome !== undefined) {
       logger.log('FILE_CORRUPT', withFields`${outcome}: recordingId=${recordingId}`);
     }
@@ -61,11 +61,11 @@ export function restoreCatalog(
   return commitFiles;
 }
 
-function isSameExtension(entry: RecordingDescriptor, record: CommitRecord | undefined): boolean {
+function isSameActiveExtension(entry: RecordingDescriptor, record: CommitRecord | undefined): boolean {
   return (
     entry.stopPosition === NULL_POSITION &&
     record?.descriptor.stopPosition === NULL_POSITION &&
-    hasSameOrigin(entry, record.descriptor)
+    isFromSameExtension(entry, record.descriptor)
   );
 }
 
@@ -73,7 +73,7 @@ function isSameExtension(entry: RecordingDescriptor, record: CommitRecord | unde
  * Whether two descriptors come from the same start or extension of a recording. The correlation id alone is not enough:
  * correlation ids restart with each media driver, and one request can extend a recording with several images.
  */
-function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): boolean {
+function isFromSameExtension(entry: RecordingDescriptor, other: RecordingDescriptor): boolean {
   return (
     entry.controlSessionId === other.controlSessionId &&
     entry.sessionId === other.sessionId &&
@@ -93,14 +93,14 @@ function supersededCopy(
 ): RecordingDescriptor | undefined {
   const entry = catalog.describe(recordingId);
   const mark = catalog.recoveryMark(recordingId);
-  if (entry === undefined || !mark?.boot || record === undefined || hasSameOrigin(entry, record.descriptor)) {
+  if (entry === undefined || !mark?.boot || record === undefined || isFromSameExtension(entry, record.descriptor)) {
     return undefined;
   }
   return mark.generation > record.generation ? record.descriptor : entry;
 }
 
 /** Returns the commit record, with its durable position raised to the sync marker's position if their epochs match. */
-function ackedRecord({ record, syncMarker }: CommitFileContent): CommitRecord | undefined {
+function recordWithSyncMarker({ record, syncMarker }: CommitFileContent): CommitRecord | undefined {
   const isActive = record?.descriptor.stopPosition === NULL_POSITION;
   return isActive && syncMarker !== undefined && syncMarker.epoch === record.spans.at(-1)?.maxEpoch
     ? { ...record, durablePosition: Math.max(record.durablePosition, syncMarker.position) }
@@ -117,7 +117,7 @@ function restoreEntry(
   const entry = catalog.describe(recordingId);
   const mark = catalog.recoveryMark(recordingId);
   const isIntact = entry !== undefined && mark !== undefined && mark.boot !== 0 && mark.generation > 0;
-  if (isIntact && mark.generation === record?.generation && hasSameOrigin(entry, record.descriptor)) {
+  if (isIntact && mark.generation === record?.generation && isFromSameExtension(entry, record.descriptor)) {
     catalog.commitRecords.load(record);
     return undefined;
   }
@@ -150,23 +150,23 @@ function restoreEntry(
 function recordFromCatalog(
   descriptor: RecordingDescriptor,
   { generation, durablePosition }: RecoveryMark,
-  old: CommitRecord | undefined,
+  oldRecord: CommitRecord | undefined,
 ): CommitRecord {
-  const matchingRecord = isSameExtension(descriptor, old) ? old : undefined;
+  const matchingRecord = isSameActiveExtension(descriptor, oldRecord) ? oldRecord : undefined;
   // Keep the epoch spans if possible, because the sync marker is valid only while its epoch matches the last span. The
   // marker is needed again if this startup is interrupted.
   const hasAllEpochs =
     matchingRecord !== undefined && descriptor.startPosition >= matchingRecord.descriptor.startPosition;
   const spans = hasAllEpochs
     ? matchingRecord.spans
-    : (old?.spans ?? [spanOf(0, 1)]).map((span) => ({ ...span, maxEpoch: generation }));
-  const wasTruncated = descriptor.stopPosition !== old?.descriptor.stopPosition;
+    : (oldRecord?.spans ?? [singleEpochSpan(0, 1)]).map((span) => ({ ...span, maxEpoch: generation }));
+  const wasTruncated = descriptor.stopPosition !== oldRecord?.descriptor.stopPosition;
   return {
     generation,
     descriptor,
     spans,
     durablePosition: Math.max(durablePosition, matchingRecord?.durablePosition ?? 0),
-    corruption: wasTruncated ? undefined : old?.corruption,
+    corruption: wasTruncated ? undefined : oldRecord?.corruption,
   };
 }
 
@@ -251,7 +251,7 @@ function* epochRanges(
     if (lastEpoch === NO_EPOCH) {
       return;
     }
-    const span = spanOf(position, lastEpoch);
+    const span = singleEpochSpan(position, lastEpoch);
     position = verifyFrames(store, descriptor, [span], position, to).position;
     yield { span, end: position };
   }
@@ -270,24 +270,29 @@ function withExternalChanges(store: SegmentStore, record: CommitRecord, entry: R
   if (isExtended(store, record, entry)) {
     return withExtension(store, record, entry);
   }
-  const committed = record.descriptor;
+  const committedDescriptor = record.descriptor;
   const { startPosition, stopPosition, stopTimestamp, state, strippedChannel, originalChannel } = entry;
-  const isStartGone = !store.has(committed.recordingId, segmentBasePosition(committed, committed.startPosition));
-  const isStartValid = startPosition === stopPosition || frameAt(store, committed, startPosition).problem === undefined;
-  const isRenamed = CHANNEL_FIELDS.every(
-    (name) => entry[name] !== committed[name] && /^aeron[ -~]+$/.test(entry[name]),
+  const isFirstSegmentMissing = !store.has(
+    committedDescriptor.recordingId,
+    segmentBasePosition(committedDescriptor, committedDescriptor.startPosition),
+  );
+  const isStartValid =
+    startPosition === stopPosition || verifyFrameAt(store, committedDescriptor, startPosition).problem === undefined;
+  const hasChangedChannels = CHANNEL_FIELDS.every(
+    (name) => entry[name] !== committedDescriptor[name] && /^aeron[ -~]+$/.test(entry[name]),
   );
   const wasTruncated = isTruncated(store, record, entry);
   const changes = {
-    ...((isStartGone || startPosition < committed.startPosition) && isStartValid && { startPosition }),
+    ...((isFirstSegmentMissing || startPosition < committedDescriptor.startPosition) &&
+      isStartValid && { startPosition }),
     ...(wasTruncated && { stopPosition, stopTimestamp }),
-    ...((isStartGone || state === RecordingState.VALID) && { state }),
-    ...(isRenamed && { strippedChannel, originalChannel }),
+    ...((isFirstSegmentMissing || state === RecordingState.VALID) && { state }),
+    ...(hasChangedChannels && { strippedChannel, originalChannel }),
   };
   const durablePosition = wasTruncated ? Math.min(stopPosition, record.durablePosition) : record.durablePosition;
   return {
     ...record,
-    descriptor: { ...committed, ...changes },
+    descriptor: { ...committedDescriptor, ...changes },
     durablePosition,
     corruption: remainingCorruption(record.corruption, changes),
   };
@@ -309,27 +314,36 @@ function isTruncated(
 
 function isExtended(
   store: SegmentStore,
-  { descriptor: committed, spans }: CommitRecord,
+  { descriptor: committedDescriptor, spans }: CommitRecord,
   entry: RecordingDescriptor,
 ): boolean {
   const { startPosition, stopPosition } = entry;
-  const hasNewIds = EXTENSION_FIELDS.filter((name) => entry[name] !== committed[name]).length > 1;
-  const isLonger = committed.stopPosition !== NULL_POSITION && stopPosition > committed.stopPosition;
-  if (!hasNewIds && !(isLonger && frameAt(store, committed, committed.stopPosition).problem === undefined)) {
+  const hasNewIds = EXTENSION_FIELDS.filter((name) => entry[name] !== committedDescriptor[name]).length > 1;
+  const isLonger =
+    committedDescriptor.stopPosition !== NULL_POSITION && stopPosition > committedDescriptor.stopPosition;
+  if (
+    !hasNewIds &&
+    !(isLonger && verifyFrameAt(store, committedDescriptor, committedDescriptor.stopPosition).problem === undefined)
+  ) {
     return false;
   }
-  const hidesFrames =
-    stopPosition !== NULL_POSITION && frameAt(store, committed, stopPosition, spans).problem === undefined;
-  return !hidesFrames && (startPosition === stopPosition || frameAt(store, entry, startPosition).problem === undefined);
+  const hasFramesAfterStop =
+    stopPosition !== NULL_POSITION &&
+    verifyFrameAt(store, committedDescriptor, stopPosition, spans).problem === undefined;
+  return (
+    !hasFramesAfterStop &&
+    (startPosition === stopPosition || verifyFrameAt(store, entry, startPosition).problem === undefined)
+  );
 }
 
 /** Updates the record of a recording that Java Aeron has extended, possibly after truncating it to any position. */
 function withExtension(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
   const stopPosition = entry.stopPosition === NULL_POSITION ? findStopPosition(store, entry) : entry.stopPosition;
   const { position } = verifyFrames(store, entry, record.spans, entry.startPosition, stopPosition);
-  const first = frameAt(store, entry, position);
+  const firstNewFrame = verifyFrameAt(store, entry, position);
   const isCorruption =
-    first.problem !== undefined || frameAt(store, entry, first.position, record.spans).lastEpoch !== NO_EPOCH;
+    firstNewFrame.problem !== undefined ||
+    verifyFrameAt(store, entry, firstNewFrame.position, record.spans).lastEpoch !== NO_EPOCH;
   const committedEnd = Math.max(record.durablePosition, record.descriptor.stopPosition, position);
   const verifiedEnd = isCorruption ? Math.min(committedEnd, stopPosition) : position;
   const stopTimestamp = Math.max(entry.stopTimestamp, entry.startTimestamp);
@@ -342,7 +356,7 @@ function withExtension(store: SegmentStore, record: CommitRecord, entry: Recordi
   };
 }
 
-function frameAt(
+function verifyFrameAt(
   store: SegmentStore,
   recording: RecordingDescriptor,
   position: number,

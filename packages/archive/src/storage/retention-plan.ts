@@ -73,24 +73,29 @@ export function planRetention(
   nowMs: number,
 ): readonly RetentionDeletion[] {
   const { maxAgeMs = Number.POSITIVE_INFINITY, maxBytes = Number.POSITIVE_INFINITY } = limits;
-  const dropped = new Set(excessRecordings(recordings, limits.maxCount));
-  const parts = recordings.flatMap(deletableParts).sort((a, b) => a.modifiedMs - b.modifiedMs || a.index - b.index);
-  let remainingBytes = parts.reduce((sum, { recording, length }) => sum + (dropped.has(recording) ? 0 : length), 0);
+  const fullyDeleted = new Set(excessRecordings(recordings, limits.maxCount));
+  const candidates = recordings
+    .flatMap(segmentCandidates)
+    .sort((a, b) => a.modifiedMs - b.modifiedMs || a.index - b.index);
+  let remainingBytes = candidates.reduce(
+    (sum, { recording, length }) => sum + (fullyDeleted.has(recording) ? 0 : length),
+    0,
+  );
   /** The number of segments to delete from each recording. */
-  const deletions = new Map<RetainedRecording, number>();
-  for (const { recording, index, modifiedMs, length } of parts) {
-    const isDue = nowMs - modifiedMs > maxAgeMs || remainingBytes > maxBytes;
+  const deletedSegmentCounts = new Map<RetainedRecording, number>();
+  for (const { recording, index, modifiedMs, length } of candidates) {
+    const exceedsLimit = nowMs - modifiedMs > maxAgeMs || remainingBytes > maxBytes;
     // Segments are deleted only from the start of a recording, so that no gap appears.
-    const isNext = (deletions.get(recording) ?? 0) === index;
-    const isNeeded = isActive(recording) && index === recording.segments.length - 1;
-    if (isDue && isNext && !isNeeded && !dropped.has(recording)) {
-      deletions.set(recording, index + 1);
+    const isFirstRemaining = (deletedSegmentCounts.get(recording) ?? 0) === index;
+    const isBeingWritten = isActive(recording) && index === recording.segments.length - 1;
+    if (exceedsLimit && isFirstRemaining && !isBeingWritten && !fullyDeleted.has(recording)) {
+      deletedSegmentCounts.set(recording, index + 1);
       remainingBytes -= length;
     }
   }
   return recordings.flatMap((recording) => {
-    const count = dropped.has(recording) ? recording.segments.length : (deletions.get(recording) ?? 0);
-    return count === 0 && !dropped.has(recording) ? [] : [toDeletion(recording, count)];
+    const count = fullyDeleted.has(recording) ? recording.segments.length : (deletedSegmentCounts.get(recording) ?? 0);
+    return count === 0 && !fullyDeleted.has(recording) ? [] : [toDeletion(recording, count)];
   });
 }
 
@@ -99,12 +104,13 @@ export function planRetention(
  * which is robust against wall-clock jumps.
  */
 function excessRecordings(recordings: readonly RetainedRecording[], maxCount = recordings.length): RetainedRecording[] {
-  const excess = Math.max(0, recordings.length - maxCount);
-  const writtenMs = ({ segments }: RetainedRecording): number => segments.at(-1)?.modifiedMs ?? Number.MIN_SAFE_INTEGER;
+  const excessCount = Math.max(0, recordings.length - maxCount);
+  const lastWriteMs = ({ segments }: RetainedRecording): number =>
+    segments.at(-1)?.modifiedMs ?? Number.MIN_SAFE_INTEGER;
   return recordings
     .filter((recording) => !isActive(recording))
-    .sort((a, b) => writtenMs(a) - writtenMs(b))
-    .slice(0, excess);
+    .sort((a, b) => lastWriteMs(a) - lastWriteMs(b))
+    .slice(0, excessCount);
 }
 
 function toDeletion({ descriptor, segments }: RetainedRecording, count: number): RetentionDeletion {
@@ -115,7 +121,7 @@ function toDeletion({ descriptor, segments }: RetainedRecording, count: number):
   return { recordingId, newStartPosition, basePositions, deletedBytes };
 }
 
-function deletableParts(recording: RetainedRecording): SegmentCandidate[] {
+function segmentCandidates(recording: RetainedRecording): SegmentCandidate[] {
   const { startPosition, stopPosition, segmentFileLength } = recording.descriptor;
   const end = stopPosition === NULL_POSITION ? Number.MAX_SAFE_INTEGER : stopPosition;
   return recording.segments.map(({ basePosition, modifiedMs }, index) => {

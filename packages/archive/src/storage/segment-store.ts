@@ -3,8 +3,8 @@
 import { type FileMode, type Files, type OpenFile, syncFile, withOpenFile } from '@aeron/core/internal';
 import { listSegments, type RecordingGeometry, segmentBasePosition, segmentFileName } from '../common/segment-files.ts';
 
-const COPY_LENGTH = 1024 * 1024;
-const READ_LENGTH = 64 * 1024;
+const COPY_CHUNK_LENGTH = 1024 * 1024;
+const READ_CHUNK_LENGTH = 64 * 1024;
 
 export class SegmentStore {
   readonly files: Files;
@@ -92,7 +92,7 @@ export class SegmentStore {
   }
 
   /** Durably deletes the segments after the one that holds `position`, in reverse order. */
-  removeFollowing(recording: RecordingGeometry, position: number): void {
+  removeSegmentsAfter(recording: RecordingGeometry, position: number): void {
     const { recordingId, segmentFileLength } = recording;
     const bases: number[] = [];
     let base = segmentBasePosition(recording, position) + segmentFileLength;
@@ -130,7 +130,7 @@ export class SegmentStore {
 
 /** Copies a range of bytes to the same offsets in `target`. Holes in `source` are skipped. */
 export function copyRange(source: OpenFile, target: OpenFile, from: number, to: number): void {
-  for (const { offset, bytes } of readChunks(source, from, to, COPY_LENGTH)) {
+  for (const { offset, bytes } of readChunks(source, from, to, COPY_CHUNK_LENGTH)) {
     target.write(offset, bytes, 0, bytes.length);
   }
 }
@@ -153,7 +153,7 @@ export function clearTail(file: OpenFile, offset: number, segmentFileLength: num
 }
 
 function hasDataAfter(file: OpenFile, offset: number): boolean {
-  for (const { bytes } of readChunks(file, offset, Number.POSITIVE_INFINITY, READ_LENGTH)) {
+  for (const { bytes } of readChunks(file, offset, Number.POSITIVE_INFINITY, READ_CHUNK_LENGTH)) {
     if (!isZero(bytes)) {
       return true;
     }
@@ -210,7 +210,7 @@ export class SegmentReader {
   readonly #geometry: RecordingGeometry;
   #file: OpenFile | undefined;
   #basePosition = 0;
-  #listedRanges: readonly DataRange[] | undefined;
+  #cachedDataRanges: readonly DataRange[] | undefined;
 
   constructor(store: SegmentStore, geometry: RecordingGeometry) {
     this.#store = store;
@@ -252,15 +252,15 @@ export class SegmentReader {
    * Like `nextHole`, but lists the segment's holes on the first call, so that later reads can't hide them (see
    * `dataRanges`). The position must not decrease between calls.
    */
-  nextListedHole(position: number): number | undefined {
+  nextCachedHole(position: number): number | undefined {
     const offset = position - this.#basePosition;
-    if (this.#listedRanges === undefined) {
+    if (this.#cachedDataRanges === undefined) {
       if (this.#file?.nextHole(offset) === undefined) {
         return undefined;
       }
-      this.#listedRanges = dataRanges(this.#file, offset, Number.POSITIVE_INFINITY);
+      this.#cachedDataRanges = dataRanges(this.#file, offset, Number.POSITIVE_INFINITY);
     }
-    const range = this.#listedRanges.find(({ start, end }) => start <= offset && offset < end);
+    const range = this.#cachedDataRanges.find(({ start, end }) => start <= offset && offset < end);
     return this.#basePosition + (range?.end ?? offset);
   }
 
@@ -272,6 +272,6 @@ export class SegmentReader {
   close(): void {
     this.#file?.close();
     this.#file = undefined;
-    this.#listedRanges = undefined;
+    this.#cachedDataRanges = undefined;
   }
 }

@@ -19,7 +19,7 @@ import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.
 import { SegmentStore } from './segment-store.ts';
 
 /** The maximum frame length for single-bit error correction, whose cost is quadratic in the length. */
-const MAX_CORRECTED_LENGTH = 16 * 1024;
+const MAX_CORRECTABLE_LENGTH = 16 * 1024;
 
 /** A message that was read from a recording. Its bytes are valid until the next message is read. */
 export interface StoredMessage {
@@ -88,7 +88,7 @@ function* readFrames(
   frame.mayGrow = recording.stopPosition === NULL_POSITION;
   try {
     while (frame.endPosition < to) {
-      const isRead = advance(frame) && frame.isWritten !== false;
+      const isRead = readNextFrame(frame) && frame.isWritten !== false;
       const { buffer, offset, frameLength, endPosition: position } = frame;
       const isIntact = isRead && verifier.isIntact(buffer, offset, frameLength, frame.position);
       if (isRead && !isIntact && onCorrected !== undefined && correctOneBit(verifier, frame, recording)) {
@@ -113,7 +113,7 @@ function* readFrames(
 }
 
 /** Calls `frame.next()`. After a bad sector, retries without read-ahead to reach the intact frames before it. */
-function advance(frame: FrameCursor): boolean {
+function readNextFrame(frame: FrameCursor): boolean {
   try {
     return frame.next();
   } catch (error) {
@@ -135,20 +135,20 @@ function correctOneBit(
   const length = isPadding ? DATA_HEADER_BLOCK_LENGTH : frameLength;
   const { minEpoch, maxEpoch } = spanAt(verifier.spans, position);
   // If the epoch is not known exactly, several checksums would be valid, so a correction could not be trusted.
-  if (minEpoch !== maxEpoch || length > MAX_CORRECTED_LENGTH) {
+  if (minEpoch !== maxEpoch || length > MAX_CORRECTABLE_LENGTH) {
     return false;
   }
   // A bit flip in the checksum can look like a bit flip in the header fields before it. So the bits of the checksum are
   // tried first, and a corrected frame must also have the right term offset.
   for (let bit = 0; bit < 8 * length; bit++) {
-    const at = offset + ((DATA_HEADER_SESSION_ID_OFFSET + (bit >> 3)) % length);
-    const originalByte = buffer.getUint8(at);
-    buffer.putUint8(at, originalByte ^ (1 << (bit & 7)));
+    const byteOffset = offset + ((DATA_HEADER_SESSION_ID_OFFSET + (bit >> 3)) % length);
+    const originalByte = buffer.getUint8(byteOffset);
+    buffer.putUint8(byteOffset, originalByte ^ (1 << (bit & 7)));
     const hasValidOffset = buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) === position % termBufferLength;
     if (hasValidOffset && verifier.isIntact(buffer, offset, frameLength, position)) {
       return true;
     }
-    buffer.putUint8(at, originalByte);
+    buffer.putUint8(byteOffset, originalByte);
   }
   return false;
 }
@@ -170,10 +170,10 @@ export function* assembleMessages(frames: Iterable<StoredFrame>): Generator<Stor
     fragments = isFirst ? [] : fragments;
     fragments.push(new Uint8Array(buffer.subarray(offset + DATA_HEADER_BLOCK_LENGTH, length)));
     if (isLast) {
-      const whole = Buffer.concat(fragments);
-      const assembled = AtomicBuffer.allocate(whole.length);
-      assembled.bytes.set(whole);
-      yield { buffer: assembled, offset: 0, length: whole.length, position };
+      const concatenated = Buffer.concat(fragments);
+      const assembled = AtomicBuffer.allocate(concatenated.length);
+      assembled.bytes.set(concatenated);
+      yield { buffer: assembled, offset: 0, length: concatenated.length, position };
     }
   }
 }

@@ -29,7 +29,7 @@ type SearchRange = Pick<RecordingDescriptor, 'recordingId' | 'startPosition' | '
 const ENTRY_LENGTH = 16;
 const POSITION_OFFSET = 8;
 /** A safety margin, because the modification time of a file may be a little earlier than its last write. */
-const FILE_TIME_ERROR_MS = 1000;
+const MODIFIED_TIME_MARGIN_MS = 1000;
 
 /**
  * The maximum size in bytes of the index entries in one response. It fits in one message at the minimum term length.
@@ -37,7 +37,7 @@ const FILE_TIME_ERROR_MS = 1000;
 const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
 
 const FORMAT_HEADER = encodeFormatHeaders(FORMATS.timeIndex);
-const entry = AtomicBuffer.allocate(ENTRY_LENGTH);
+const entryBuffer = AtomicBuffer.allocate(ENTRY_LENGTH);
 
 export function timeIndexFileName(recordingId: number): string {
   return `${recordingId}.time`;
@@ -52,7 +52,7 @@ export class TimeIndexWriter {
   /** @param joinPosition the position at which the recording continues. Entries for later positions are dropped. */
   constructor(files: Files, path: string, joinPosition: number) {
     this.#file = files.open(path, 'open-or-create');
-    this.#length = lastEntry(this.#file, (_, position) => position <= joinPosition).end;
+    this.#length = findLastEntry(this.#file, (_, position) => position <= joinPosition).end;
     this.#file.truncate(this.#length);
     this.#position = joinPosition;
   }
@@ -65,9 +65,9 @@ export class TimeIndexWriter {
       return false;
     }
     this.#position = position;
-    entry.putInt64(0, epochMs);
-    entry.putInt64(POSITION_OFFSET, position);
-    const bytes = this.#length === 0 ? Buffer.concat([FORMAT_HEADER, entry.bytes]) : entry.bytes;
+    entryBuffer.putInt64(0, epochMs);
+    entryBuffer.putInt64(POSITION_OFFSET, position);
+    const bytes = this.#length === 0 ? Buffer.concat([FORMAT_HEADER, entryBuffer.bytes]) : entryBuffer.bytes;
     this.#file.write(this.#length, bytes, 0, bytes.length);
     this.#length += bytes.length;
     return true;
@@ -96,14 +96,18 @@ export function positionAtTime(
 }
 
 /** Reads the next batch of raw index entries whose positions are greater than `position`. */
-export function readTimes({ files, directory }: SegmentStore, recordingId: number, position: number): Uint8Array {
+export function readTimeIndexEntries(
+  { files, directory }: SegmentStore,
+  recordingId: number,
+  position: number,
+): Uint8Array {
   const path = `${directory}/${timeIndexFileName(recordingId)}`;
   if (files.kind(path) !== 'file') {
     return new Uint8Array(0);
   }
   return withOpenFile(files, path, 'read', (file) => {
     const bytes = new Uint8Array(MAX_READ_LENGTH);
-    const { end } = lastEntry(file, (_, each) => each <= position);
+    const { end } = findLastEntry(file, (_, each) => each <= position);
     const length = end === 0 ? 0 : file.read(end, bytes, 0, bytes.length);
     return bytes.subarray(0, length - (length % ENTRY_LENGTH));
   });
@@ -117,7 +121,12 @@ export function lastIndexedPosition(
 ): number {
   const path = `${directory}/${timeIndexFileName(recordingId)}`;
   return files.kind(path) === 'file'
-    ? withOpenFile(files, path, 'read', (file) => lastEntry(file, (_, position) => position <= endPosition).position)
+    ? withOpenFile(
+        files,
+        path,
+        'read',
+        (file) => findLastEntry(file, (_, position) => position <= endPosition).position,
+      )
     : 0;
 }
 
@@ -128,7 +137,7 @@ export function lastIndexedPosition(
  * @param position the position of the last entry in the file.
  * @returns the position of the last entry afterwards.
  */
-export function appendTimes(
+export function appendTimeIndexEntries(
   { files, directory }: SegmentStore,
   recordingId: number,
   bytes: Uint8Array,
@@ -136,23 +145,23 @@ export function appendTimes(
 ): number {
   const entries = new AtomicBuffer(new Uint8Array(bytes));
   let writer: TimeIndexWriter | undefined;
-  let last = position;
+  let lastPosition = position;
   try {
     for (let offset = 0; offset + ENTRY_LENGTH <= bytes.length; offset += ENTRY_LENGTH) {
       const [epochMs, next] = [offset, offset + POSITION_OFFSET].map((at) => Number(entries.getBigInt64(at))) as [
         number,
         number,
       ];
-      if (next > last && next <= endPosition && Number.isSafeInteger(epochMs)) {
+      if (next > lastPosition && next <= endPosition && Number.isSafeInteger(epochMs)) {
         writer ??= new TimeIndexWriter(files, `${directory}/${timeIndexFileName(recordingId)}`, position);
         writer.recordPosition(next, epochMs);
-        last = next;
+        lastPosition = next;
       }
     }
   } finally {
     writer?.close();
   }
-  return last;
+  return lastPosition;
 }
 
 /** Like `positionAtTime`, but uses only the index. @returns 0 if the index has no entry before that time. */
@@ -164,7 +173,7 @@ export function positionInIndex(
   const path = `${directory}/${timeIndexFileName(recordingId)}`;
   // Exclude entries from the same millisecond, because they may cover a message that arrived after the given time.
   return files.kind(path) === 'file'
-    ? withOpenFile(files, path, 'read', (file) => lastEntry(file, (entryMs) => entryMs < epochMs).position)
+    ? withOpenFile(files, path, 'read', (file) => findLastEntry(file, (entryMs) => entryMs < epochMs).position)
     : 0;
 }
 
@@ -172,17 +181,17 @@ export function positionInIndex(
 function positionBySegments(store: SegmentStore, recording: SearchRange, epochMs: number): number {
   const { recordingId, segmentFileLength } = recording;
   const basePositions = store.list().get(recordingId) ?? [];
-  const latestMs = epochMs - FILE_TIME_ERROR_MS;
-  const lastOldBase = basePositions.findLast((base) => store.modifiedMs(recordingId, base) <= latestMs);
-  return lastOldBase === undefined ? 0 : lastOldBase + segmentFileLength;
+  const latestMs = epochMs - MODIFIED_TIME_MARGIN_MS;
+  const lastOlderSegmentBase = basePositions.findLast((base) => store.modifiedMs(recordingId, base) <= latestMs);
+  return lastOlderSegmentBase === undefined ? 0 : lastOlderSegmentBase + segmentFileLength;
 }
 
 /**
- * Binary-searches for the last entry that satisfies `holds`. A file without an intact header counts as empty.
+ * Binary-searches for the last entry that satisfies `predicate`. A file without an intact header counts as empty.
  * @returns `position`, the entry's stream position (0 if none), and `end`, the file offset after it (0 without a
  *   header).
  */
-function lastEntry(file: OpenFile, holds: (epochMs: number, position: number) => boolean) {
+function findLastEntry(file: OpenFile, predicate: (epochMs: number, position: number) => boolean) {
   const length = file.length();
   const formatHeader = new Uint8Array(FORMAT_HEADER_LENGTH);
   if (length >= FORMAT_HEADER_LENGTH) {
@@ -196,9 +205,9 @@ function lastEntry(file: OpenFile, holds: (epochMs: number, position: number) =>
   let high = Math.floor(length / ENTRY_LENGTH);
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
-    file.read(middle * ENTRY_LENGTH, entry.bytes, 0, ENTRY_LENGTH);
-    if (holds(entry.getInt64(0), entry.getInt64(POSITION_OFFSET))) {
-      position = entry.getInt64(POSITION_OFFSET);
+    file.read(middle * ENTRY_LENGTH, entryBuffer.bytes, 0, ENTRY_LENGTH);
+    if (predicate(entryBuffer.getInt64(0), entryBuffer.getInt64(POSITION_OFFSET))) {
+      position = entryBuffer.getInt64(POSITION_OFFSET);
       low = middle + 1;
     } else {
       high = middle;

@@ -8,7 +8,7 @@ import { AtomicBuffer } from '@aeron/core/internal';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import { SECTOR_LENGTH } from './commit-file.ts';
-import type { FrameInfo } from './frame-cursor.ts';
+import type { FrameValidationFields } from './frame-cursor.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { SegmentReader } from './segment-store.ts';
 
@@ -35,7 +35,7 @@ type FrameFault = Pick<VerifiedRange, 'problem' | 'isUnwritten'>;
 /** Verifies the frames that begin at or after `from`, and before `to`. @throws file system errors. */
 export function verifyFrames(
   store: SegmentStore,
-  recording: FrameInfo,
+  recording: FrameValidationFields,
   spans: readonly EpochSpan[],
   from: number,
   to: number,
@@ -46,15 +46,15 @@ export function verifyFrames(
   let position = from;
   try {
     while (position < to) {
-      const step = reader.open(position)
+      const lengthOrFault = reader.open(position)
         ? verifyBlock(reader, verifier, position, to)
         : { problem: 'the segment file is missing', isUnwritten: true };
-      if (typeof step !== 'number') {
-        const problem = `${step.problem}: segmentFile=${reader.nameOf(position)}`;
-        return { ...step, problem, position, lastEpoch: verifier.lastEpoch };
+      if (typeof lengthOrFault !== 'number') {
+        const problem = `${lengthOrFault.problem}: segmentFile=${reader.nameOf(position)}`;
+        return { ...lengthOrFault, problem, position, lastEpoch: verifier.lastEpoch };
       }
-      position += step;
-      onProgress?.(step);
+      position += lengthOrFault;
+      onProgress?.(lengthOrFault);
     }
     return { position, problem: undefined, isUnwritten: false, lastEpoch: verifier.lastEpoch };
   } finally {
@@ -68,7 +68,7 @@ export function isResourceExhausted(error: unknown): boolean {
 }
 
 /** The nearest guaranteed frame boundary at or before `position`: the start of its term or of the recording. */
-export function termStartOf({ startPosition, termBufferLength }: FrameInfo, position: number): number {
+export function termStartOf({ startPosition, termBufferLength }: FrameValidationFields, position: number): number {
   return Math.max(startPosition, position - (position % termBufferLength));
 }
 
@@ -88,7 +88,7 @@ function verifyBlock(
   const firstSectorEnd = SECTOR_LENGTH - (position % SECTOR_LENGTH);
   const problem = verifier.headerProblem(buffer, 0, frameLength, position);
   if (problem !== undefined) {
-    const isUnwritten = isZero(0, Math.min(firstSectorEnd, length));
+    const isUnwritten = isRangeAllZeros(0, Math.min(firstSectorEnd, length));
     return { problem: isUnwritten ? 'the data is missing' : problem, isUnwritten };
   }
   const storedLength = isPaddingFrame(buffer, 0) ? DATA_HEADER_BLOCK_LENGTH : alignFrame(frameLength);
@@ -98,19 +98,19 @@ function verifyBlock(
   if (!verifier.isIntact(buffer, 0, frameLength, position)) {
     return { problem: 'the checksum does not match', isUnwritten: hasZeroSector(firstSectorEnd, storedLength) };
   }
-  const end = verifier.intactEnd(buffer, 0, frameLength, Math.min(length, to - position), position);
+  const end = verifier.findEndOfIntactFrames(buffer, 0, frameLength, Math.min(length, to - position), position);
   return Math.max(end, alignFrame(frameLength));
 }
 
 function hasZeroSector(from: number, to: number): boolean {
   for (let offset = from; offset < to; offset += SECTOR_LENGTH) {
-    if (isZero(offset, offset + SECTOR_LENGTH)) {
+    if (isRangeAllZeros(offset, offset + SECTOR_LENGTH)) {
       return true;
     }
   }
   return false;
 }
 
-function isZero(from: number, to: number): boolean {
+function isRangeAllZeros(from: number, to: number): boolean {
   return buffer.bytes.subarray(from, to).every((byte) => byte === 0);
 }

@@ -10,7 +10,7 @@ import {
   SimulatedWorld,
   testLogger,
   type UnsyncedOutcome,
-  wokenPlatform,
+  wakeDrivenPlatform,
 } from '@aeron/core/internal-testing';
 import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 import { Archive } from '../server/archive.ts';
@@ -65,7 +65,7 @@ export class ArchiveFixture {
     this.#driver = await MediaDriver.launch({
       aeronDirectoryName: AERON_DIRECTORY,
       threadingMode: 'INVOKER',
-      platform: wokenPlatform(this.platform(), this.world.seed),
+      platform: wakeDrivenPlatform(this.platform(), this.world.seed),
       environment: {},
       properties: this.properties,
       logger: testLogger(),
@@ -105,7 +105,7 @@ export class ArchiveFixture {
   }
 
   async #launch(platform: SimulatedPlatform, options: ArchiveOptions): Promise<Archive> {
-    const woken = wokenPlatform(platform, this.world.seed);
+    const woken = wakeDrivenPlatform(platform, this.world.seed);
     const launching = Archive.launch({
       aeronDirectoryName: AERON_DIRECTORY,
       archiveDirectoryName: ARCHIVE_DIRECTORY,

@@ -6,13 +6,30 @@ import type { SeededRandom } from '@aeron/core/internal-testing';
 
 type MessageName = keyof (typeof ARCHIVE_SCHEMA)['messages'];
 
-const NAMES = Object.keys(ARCHIVE_SCHEMA.messages) as MessageName[];
+const MESSAGE_NAMES = Object.keys(ARCHIVE_SCHEMA.messages) as MessageName[];
 const BUFFER_LENGTH = 16 * 1024;
 /** The maximum message length of the control channel. Longer messages are truncated. */
 const MAX_MESSAGE_LENGTH = 8192;
-const NUMBERS = [0, 1, 2, 3, -1, -2, 31, 32, 64, 1001, 65_536, 2 ** 31 - 1, -(2 ** 31), 2 ** 40, 2 ** 52, -(2 ** 52)];
-const BIG_INTEGERS = [0n, -1n, 1n, 2n ** 40n, 2n ** 63n - 1n, -(2n ** 63n)];
-const TEXTS = [
+const EDGE_CASE_NUMBERS = [
+  0,
+  1,
+  2,
+  3,
+  -1,
+  -2,
+  31,
+  32,
+  64,
+  1001,
+  65_536,
+  2 ** 31 - 1,
+  -(2 ** 31),
+  2 ** 40,
+  2 ** 52,
+  -(2 ** 52),
+];
+const EDGE_CASE_BIGINTS = [0n, -1n, 1n, 2n ** 40n, 2n ** 63n - 1n, -(2n ** 63n)];
+const EDGE_CASE_STRINGS = [
   '',
   'aeron:ipc',
   'aeron:ipc?term-length=64k',
@@ -31,7 +48,7 @@ const TEXTS = [
 
 /** A well-formed request with random field values. */
 export function randomRequest(random: SeededRandom, controlSessionId: number): AtomicBuffer {
-  const { Flyweight } = ARCHIVE_SCHEMA.messages[random.pick(NAMES)];
+  const { Flyweight } = ARCHIVE_SCHEMA.messages[random.pick(MESSAGE_NAMES)];
   const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
   const message = new Flyweight().wrapAndApplyHeader(buffer, 0);
   const fields = Object.entries(message.toObject()).map(([name, value]) => [name, randomValue(random, value)]);
@@ -52,13 +69,13 @@ export function corruptRequest(random: SeededRandom, controlSessionId: number): 
 function randomValue(random: SeededRandom, value: unknown): unknown {
   switch (typeof value) {
     case 'number':
-      return random.pick(NUMBERS);
+      return random.pick(EDGE_CASE_NUMBERS);
     case 'bigint':
-      return random.pick(BIG_INTEGERS);
+      return random.pick(EDGE_CASE_BIGINTS);
     case 'boolean':
       return random.chance(0.5);
     case 'string':
-      return random.pick(TEXTS);
+      return random.pick(EDGE_CASE_STRINGS);
     default:
       return random.fill(new Uint8Array(random.pick([0, 1, 100, 3000])));
   }

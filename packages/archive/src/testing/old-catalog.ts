@@ -6,7 +6,7 @@ const OLD_ENTRY_LENGTH = 1024;
 const VERSION_2 = 2 << 16;
 
 /** In the old format, entries are 1024 bytes each, and the header holds only the version and that entry length. */
-export function oldCatalog(content: Uint8Array): Uint8Array {
+export function toOldCatalogFormat(content: Uint8Array): Uint8Array {
   const current = new DataView(content.buffer, content.byteOffset, content.byteLength);
   const entries: Uint8Array[] = [];
   for (let offset = HEADER_LENGTH; offset < content.length; ) {

@@ -29,7 +29,7 @@ const CONTROL_STREAM_ID = 10;
 const RESPONSE_CHANNEL = 'aeron:ipc?term-length=64k';
 const BUFFER_LENGTH = 16 * 1024;
 const NO_CREDENTIALS = new Uint8Array(0);
-const RESPONSES = [
+const RESPONSE_MESSAGE_NAMES = [
   'ControlResponse',
   'Challenge',
   'RecordingDescriptor',
@@ -72,7 +72,9 @@ export class RawArchiveClient {
   readonly #buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
   readonly #router = new SbeRouter<Messages, void, void>(
     ARCHIVE_SCHEMA,
-    Object.fromEntries(RESPONSES.map((name) => [name, (message: SbeFlyweight) => this.#onMessage(name, message)])),
+    Object.fromEntries(
+      RESPONSE_MESSAGE_NAMES.map((name) => [name, (message: SbeFlyweight) => this.#onMessage(name, message)]),
+    ),
   );
   readonly #assembler = new FragmentAssembler((buffer, offset, length) => this.#router.route(buffer, offset, length));
 
@@ -116,7 +118,7 @@ export class RawArchiveClient {
   }
 
   /** Connects with the older `ConnectRequest` message, as aeron-go does. @returns the first response. */
-  sendPlainConnect(correlationId: number | bigint): Promise<ControlResponseFields> {
+  sendLegacyConnect(correlationId: number | bigint): Promise<ControlResponseFields> {
     const response = { responseStreamId: this.#responses.streamId, responseChannel: RESPONSE_CHANNEL };
     this.send('ConnectRequest', { correlationId, version: PROTOCOL_VERSION, ...response });
     return this.responseTo(correlationId);

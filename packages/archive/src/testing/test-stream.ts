@@ -15,10 +15,10 @@ import {
   exclusivePosition,
   frameLengthVolatile,
   indexByPosition,
+  initExclusiveWriter,
   isPaddingFrame,
   type LogBuffers,
   LogBufferType,
-  openExclusive,
   PublicationLog,
   putEndOfStreamPosition,
   putIsConnected,
@@ -33,7 +33,7 @@ export const TEST_TERM_LENGTH = 64 * 1024;
 const PAGE_SIZE = 4096;
 
 /** The log buffer parameters that the recorder and the replayer never read. */
-const OTHER_PARAMETERS = {
+const UNUSED_LOG_PARAMETERS = {
   publicationWindowLength: 0,
   receiverWindowLength: 0,
   socketSndbufLength: 0,
@@ -115,11 +115,11 @@ export class TestStream {
       termLength,
       mtuLength,
       pageSize: PAGE_SIZE,
-      ...OTHER_PARAMETERS,
+      ...UNUSED_LOG_PARAMETERS,
     });
     this.#cleaner = new TermCleaner('publication', this.#buffers.terms, position);
     this.#log = new PublicationLog(this.#buffers);
-    openExclusive(this.#log);
+    initExclusiveWriter(this.#log);
     putIsConnected(this.#buffers.metadata, true);
     this.subscriberPosition = newTestCounter(counters, position);
     this.publicationLimitId = newTestCounter(counters, position).counterId;

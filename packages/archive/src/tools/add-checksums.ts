@@ -3,18 +3,18 @@
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
 import type { OpenFile, Progress } from '@aeron/core/internal';
 import { checkOptions, Expect } from '@aeron/core/internal';
-import { type Checksum, isBuiltIn, loadChecksum } from '../checksum/checksum.ts';
+import { type Checksum, isBuiltInChecksum, loadChecksum } from '../checksum/checksum.ts';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
 import {
   type ArchiveToolContext,
   checkToolContext,
-  FRAME_OPTIONS,
+  FRAME_OPTION_TYPES,
   isProtected,
   segmentStoreOf,
   startProgress,
-  whileStopped,
+  withArchiveStopped,
 } from './tool-context.ts';
 
 /** Options of `addChecksums`. */
@@ -34,8 +34,8 @@ export interface AddChecksumsOptions {
  */
 export async function addChecksums(context: ArchiveToolContext, options: AddChecksumsOptions): Promise<void> {
   checkToolContext(context);
-  checkOptions('options', options, { ...FRAME_OPTIONS, checksum: Expect.required(FRAME_OPTIONS.checksum) });
-  return await whileStopped(context, async () => {
+  checkOptions('options', options, { ...FRAME_OPTION_TYPES, checksum: Expect.required(FRAME_OPTION_TYPES.checksum) });
+  return await withArchiveStopped(context, async () => {
     const checksum = await loadChecksum('checksum', options.checksum);
     const { recordings } = readCatalog(context);
     const { recordingId } = options;
@@ -43,15 +43,15 @@ export async function addChecksums(context: ArchiveToolContext, options: AddChec
     const segments = segmentStoreOf(context).list();
     const progress = startProgress(context, selected, options.isComplete === true);
     for (const recording of selected) {
-      const lastBase = segments.get(recording.recordingId)?.at(-1);
-      if (!isBuiltIn(checksum) && isProtected(context, recording.recordingId)) {
+      const lastSegmentBase = segments.get(recording.recordingId)?.at(-1);
+      if (!isBuiltInChecksum(checksum) && isProtected(context, recording.recordingId)) {
         context.print(
           `(recordingId=${recording.recordingId}) skipping: a protected recording keeps its frame checksums`,
         );
-      } else if (lastBase !== undefined) {
+      } else if (lastSegmentBase !== undefined) {
         const { startPosition } = recording;
-        const from = options.isComplete ? startPosition : Math.max(startPosition, lastBase);
-        protectFrames(context, recording, from, { checksum, progress });
+        const from = options.isComplete ? startPosition : Math.max(startPosition, lastSegmentBase);
+        writeFrameChecksums(context, recording, from, { checksum, progress });
       }
     }
     changeCatalog(
@@ -66,30 +66,30 @@ export async function addChecksums(context: ArchiveToolContext, options: AddChec
   });
 }
 
-function protectFrames(
+function writeFrameChecksums(
   context: ArchiveToolContext,
   recording: RecordingDescriptor,
   from: number,
   { checksum, progress }: { readonly checksum: Checksum; readonly progress: Progress },
 ): void {
-  const value = new DataView(new ArrayBuffer(4));
-  const bytes = new Uint8Array(value.buffer);
+  const checksumView = new DataView(new ArrayBuffer(4));
+  const bytes = new Uint8Array(checksumView.buffer);
   const frame = new FrameCursor(segmentStoreOf(context), recording, from);
   let file: OpenFile | undefined;
-  let filePosition = -1;
+  let openSegmentBase = -1;
   try {
     while (frame.next()) {
       progress.advance(alignFrame(frame.frameLength));
       const basePosition = frame.position - frame.fileOffset;
-      if (basePosition !== filePosition) {
+      if (basePosition !== openSegmentBase) {
         file?.close();
         file = segmentStoreOf(context).open(recording.recordingId, basePosition, 'read-write');
-        filePosition = basePosition;
+        openSegmentBase = basePosition;
       }
       // An incomplete frame gets no checksum, because a valid checksum would hide the corruption.
       if (!frame.isPadding && frame.isWritten !== false) {
         const payloadLength = alignFrame(frame.frameLength) - DATA_HEADER_BLOCK_LENGTH;
-        value.setInt32(0, checksum(frame.buffer, frame.offset + DATA_HEADER_BLOCK_LENGTH, payloadLength), true);
+        checksumView.setInt32(0, checksum(frame.buffer, frame.offset + DATA_HEADER_BLOCK_LENGTH, payloadLength), true);
         file?.write(frame.fileOffset + DATA_HEADER_SESSION_ID_OFFSET, bytes, 0, bytes.length);
       }
     }

@@ -17,7 +17,7 @@ import { list } from './list.ts';
 import { migrate } from './migrate.ts';
 import { retain } from './retain.ts';
 import type { ArchiveToolContext } from './tool-context.ts';
-import { readOwner, whileStopped } from './tool-context.ts';
+import { readMarkFileContents, withArchiveStopped } from './tool-context.ts';
 import { verify } from './verify.ts';
 
 /** Values of the command-line options. */
@@ -75,7 +75,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Inspect',
     doc: 'Prints the process id of the archive.',
     run: (context) => {
-      const { pid } = readOwner(context).header;
+      const { pid } = readMarkFileContents(context).header;
       context.print(String(pid), { pid });
     },
   },
@@ -165,7 +165,7 @@ function parseId(text: string): number {
 async function changeCapacity(context: ArchiveToolContext, [text]: readonly string[]): Promise<void> {
   if (text !== undefined) {
     const catalogCapacity = toByteCount('capacity', text);
-    await whileStopped(context, () => changeCatalog(context, () => undefined, { catalogCapacity }));
+    await withArchiveStopped(context, () => changeCatalog(context, () => undefined, { catalogCapacity }));
   }
   const { capacity } = readCatalog(context);
   context.print(String(capacity), { capacity });

@@ -5,7 +5,7 @@ import { checkArgument, Expect, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../common/archive-error.ts';
 import { changeCatalog } from './catalog-view.ts';
 import { stateName } from './describe.ts';
-import { type ArchiveToolContext, checkToolContext, unknownRecording, whileStopped } from './tool-context.ts';
+import { type ArchiveToolContext, checkToolContext, unknownRecording, withArchiveStopped } from './tool-context.ts';
 
 /**
  * Sets the state of a recording. It does nothing if the recording already has that state.
@@ -19,7 +19,7 @@ export async function changeState(
   checkToolContext(context);
   checkArgument('recordingId', recordingId, Expect.nonNegativeInteger);
   checkArgument('target', target, Expect.oneOf('VALID', 'INVALID'));
-  return await whileStopped(context, () =>
+  return await withArchiveStopped(context, () =>
     changeCatalog(context, (catalog) => {
       const state = catalog.describe(recordingId)?.state;
       if (state === undefined) {

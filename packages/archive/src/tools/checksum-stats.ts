@@ -10,39 +10,39 @@ import type { FrameCursor } from '../storage/frame-cursor.ts';
 
 export class ChecksumStats {
   /** Whether the descriptor or any frame has a matching checksum. If not, another algorithm or none was used. */
-  isUsed: boolean;
+  hasAnyMatch: boolean;
   /** Whether the descriptor and all frames have matching checksums. */
   isComplete: boolean;
   readonly #checksum: Checksum;
   readonly #sessionId: number;
   /** The first frame whose checksum field holds neither a valid checksum nor a known session id. */
-  #suspect: { readonly position: number; readonly value: number } | undefined;
+  #firstSuspectFrame: { readonly position: number; readonly value: number } | undefined;
   #earlierSessionId: number | undefined;
 
   constructor(checksum: Checksum, sessionId: number, doesDescriptorMatch: boolean) {
     this.#checksum = checksum;
     this.#sessionId = sessionId;
-    this.isUsed = this.isComplete = doesDescriptorMatch;
+    this.hasAnyMatch = this.isComplete = doesDescriptorMatch;
   }
 
   /** The position of the first frame whose checksum is wrong. */
   get corruptPosition(): number | undefined {
-    return this.isUsed ? this.#suspect?.position : undefined;
+    return this.hasAnyMatch ? this.#firstSuspectFrame?.position : undefined;
   }
 
   add({ buffer, offset, frameLength, position }: FrameCursor): void {
     if (hasValidChecksum(this.#checksum, buffer, offset, alignFrame(frameLength))) {
-      this.isUsed = true;
+      this.hasAnyMatch = true;
       return;
     }
     this.isComplete = false;
     const value = buffer.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET);
-    if (value === this.#suspect?.value) {
+    if (value === this.#firstSuspectFrame?.value) {
       // A value that occurs twice is an earlier session id, not a checksum. The catalog stores only the latest id.
       this.#earlierSessionId = value;
-      this.#suspect = undefined;
+      this.#firstSuspectFrame = undefined;
     } else if (value !== this.#sessionId && value !== this.#earlierSessionId) {
-      this.#suspect ??= { position, value };
+      this.#firstSuspectFrame ??= { position, value };
     }
   }
 }

@@ -7,7 +7,7 @@ import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { descriptorProblem, NULL_POSITION } from '../storage/recording-descriptor.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolContext, checkToolContext, segmentStoreOf, whileStopped } from './tool-context.ts';
+import { type ArchiveToolContext, checkToolContext, segmentStoreOf, withArchiveStopped } from './tool-context.ts';
 
 /** Removes recordings that are not VALID from the catalog, with their segment files. @throws the errors of `verify`. */
 export async function compact(context: ArchiveToolContext): Promise<void> {
@@ -18,7 +18,7 @@ export async function compact(context: ArchiveToolContext): Promise<void> {
   if (!(await context.confirm(question))) {
     return;
   }
-  await whileStopped(context, () => {
+  await withArchiveStopped(context, () => {
     const names = context.platform.files.list(context.directory);
     changeCatalog(context, (catalog) => {
       const removed = catalog.entries.filter(
@@ -46,11 +46,11 @@ export async function deleteOrphanedSegments(context: ArchiveToolContext, record
   if (recordingId !== undefined) {
     findRecording(readCatalog(context).recordings, recordingId);
   }
-  const owner = recordingId === undefined ? '' : ` owned by the RecordingId[${recordingId}]`;
-  if (!(await context.confirm(`All orphaned segment files${owner} will be deleted. Continue?`))) {
+  const ownerClause = recordingId === undefined ? '' : ` owned by the RecordingId[${recordingId}]`;
+  if (!(await context.confirm(`All orphaned segment files${ownerClause} will be deleted. Continue?`))) {
     return;
   }
-  await whileStopped(context, () => {
+  await withArchiveStopped(context, () => {
     const segments = segmentStoreOf(context).list();
     // Read the catalog after the confirmation, because an archive may have changed it in the meantime. Skip corrupt
     // entries, because their positions can't be trusted.

@@ -11,7 +11,7 @@ import {
   type ArchiveToolContext,
   checkToolContext,
   isArchiveRunning,
-  readOwner,
+  readMarkFileContents,
   segmentStoreOf,
 } from './tool-context.ts';
 
@@ -46,12 +46,12 @@ export function descriptorInfo(recording: RecordingDescriptor): object {
 
 /** Prints the mark file header and the catalog capacity. */
 export function printArchive(context: ArchiveToolContext): void {
-  const { markFile, header } = readOwner(context);
-  const now = localTime(context.platform.clock.epochMs()).slice(11);
+  const { markFile, header } = readMarkFileContents(context);
+  const now = formatLocalTime(context.platform.clock.epochMs()).slice(11);
   const { capacity } = readCatalog(context);
   const lines = [
     `INFO: mark file exists: ${markFile}`,
-    `${now} (start: ${localTime(header.startTimestamp)}, activity: ${localTime(header.activityTimestamp)})`,
+    `${now} (start: ${formatLocalTime(header.startTimestamp)}, activity: ${formatLocalTime(header.activityTimestamp)})`,
     sbeText(MARK_FILE_HEADER, header),
     `Catalog capacity in bytes: ${capacity}`,
   ];
@@ -67,7 +67,7 @@ export function describe(context: ArchiveToolContext): void {
   for (const recording of valid) {
     context.print(descriptorText(recording), descriptorInfo(recording));
   }
-  printInterrupted(context, valid);
+  printInterruptedRecordings(context, valid);
 }
 
 /** `describe-all`: recordings of all states, and catalog corruption. */
@@ -79,7 +79,7 @@ export function describeAll(context: ArchiveToolContext): void {
     context.print(`${descriptorText(recording)}|${stateName(recording.state)}`, descriptorInfo(recording));
   }
   printCatalogProblems(context, problems);
-  printInterrupted(context, recordings);
+  printInterruptedRecordings(context, recordings);
 }
 
 export function printCatalogProblems(context: ArchiveToolContext, problems: CatalogView['problems']): void {
@@ -94,11 +94,11 @@ export function describeRecording(context: ArchiveToolContext, recordingId: numb
   checkArgument('recordingId', recordingId, Expect.nonNegativeInteger);
   const recording = findRecording(readCatalog(context).recordings, recordingId);
   context.print(descriptorText(recording), descriptorInfo(recording));
-  printInterrupted(context, [recording]);
+  printInterruptedRecordings(context, [recording]);
 }
 
 /** If the archive was killed, prints where its active recordings end. The archive repairs them on restart. */
-function printInterrupted(context: ArchiveToolContext, recordings: readonly RecordingDescriptor[]): void {
+function printInterruptedRecordings(context: ArchiveToolContext, recordings: readonly RecordingDescriptor[]): void {
   const active = recordings.filter(({ stopPosition }) => stopPosition === NULL_POSITION);
   if (active.length === 0 || isArchiveRunning(context)) {
     return;
@@ -112,7 +112,7 @@ function printInterrupted(context: ArchiveToolContext, recordings: readonly Reco
 }
 
 /** `yyyy-MM-dd HH:mm:ss` in the time zone of this machine. */
-export function localTime(epochMs: number): string {
+export function formatLocalTime(epochMs: number): string {
   const date = new Date(epochMs);
   const [year, ...rest] = [
     date.getFullYear(),
@@ -128,7 +128,7 @@ export function localTime(epochMs: number): string {
 
 // Messages as the Java tools print them: `[Name](sbeTemplateId=…|…):field=value|text='value'`.
 
-export interface SbeTextRow {
+export interface SbeMessageInfo {
   readonly name: string;
   readonly templateId: number;
   readonly schemaId: number;
@@ -137,8 +137,8 @@ export interface SbeTextRow {
 }
 
 /** Formats a message as the Java tools print it. `fields` must be in schema order. */
-export function sbeText(row: SbeTextRow, fields: object): string {
-  const { name, templateId, schemaId, schemaVersion, blockLength } = row;
+export function sbeText(messageInfo: SbeMessageInfo, fields: object): string {
+  const { name, templateId, schemaId, schemaVersion, blockLength } = messageInfo;
   const ids = `sbeTemplateId=${templateId}|sbeSchemaId=${schemaId}|sbeSchemaVersion=${schemaVersion}`;
   const values = Object.entries(fields).map(
     ([key, value]) => `${key}=${typeof value === 'string' ? `'${printable(value)}'` : value}`,
@@ -153,7 +153,7 @@ export function sbeText(row: SbeTextRow, fields: object): string {
  */
 export function printErrors(context: ArchiveToolContext): void {
   checkToolContext(context);
-  const { header, errorLog } = readOwner(context);
+  const { header, errorLog } = readMarkFileContents(context);
   context.print(`Archive error log:\n${formatErrorLog(errorLog).text}`, {
     component: 'ARCHIVE',
     errors: distinctErrors(errorLog),

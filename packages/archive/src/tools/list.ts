@@ -18,10 +18,10 @@ export function list(context: ArchiveToolContext): void {
   const segments = store.list();
   const isRunning = recordings.some(isActive) && isArchiveRunning(context);
   const nowMs = context.platform.clock.epochMs();
-  const ago = (timeMs: number): string =>
+  const formatAge = (timeMs: number): string =>
     timeMs < 0 ? '-' : `${formatHumanDuration(Math.max(0, Math.round(nowMs - timeMs)))} ago`;
   const rows: unknown[][] = [];
-  const infos: object[] = [];
+  const jsonRows: object[] = [];
   for (const recording of recordings.filter(({ state }) => state !== RecordingState.DELETED)) {
     const { recordingId, streamId, startPosition, startTimestamp, stopTimestamp, originalChannel } = recording;
     const status = statusOf(recording, isRunning);
@@ -31,20 +31,20 @@ export function list(context: ArchiveToolContext): void {
         ? findIntactEnd(store, recording, segments.get(recordingId)?.at(-1) ?? 0).position
         : recording.stopPosition;
     const bytes = Math.max(0, endPosition - startPosition);
-    infos.push({ ...descriptorInfo(recording), status, bytes });
+    jsonRows.push({ ...descriptorInfo(recording), status, bytes });
     rows.push([
       recordingId,
       streamId,
       status,
       formatHumanSize(bytes),
-      ago(startTimestamp),
-      ago(stopTimestamp),
+      formatAge(startTimestamp),
+      formatAge(stopTimestamp),
       originalChannel,
     ]);
   }
   const [heading, ...lines] = alignColumns([HEADING, ...rows]);
   for (const [index, line] of lines.entries()) {
-    context.print(index === 0 ? `${heading}\n${line}` : line, infos[index]);
+    context.print(index === 0 ? `${heading}\n${line}` : line, jsonRows[index]);
   }
   if (lines.length === 0) {
     context.print('the archive has no recordings');

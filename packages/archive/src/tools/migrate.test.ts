@@ -5,7 +5,7 @@ import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-tes
 import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { ArchiveFixture } from '../testing/archive-fixture.ts';
-import { oldCatalog } from '../testing/old-catalog.ts';
+import { toOldCatalogFormat } from '../testing/old-catalog.ts';
 import { migrate } from './migrate.ts';
 
 const HOST = 'archive-host';
@@ -53,7 +53,7 @@ function writeDirectory(majorVersion: number, files: readonly (readonly [id: num
     catalog.add(recording(start));
   }
   catalog.close();
-  const old = oldCatalog(platform.files.read(`${DIRECTORY}/archive.catalog`));
+  const old = toOldCatalogFormat(platform.files.read(`${DIRECTORY}/archive.catalog`));
   new AtomicBuffer(old).putInt32(0, composeVersion(majorVersion, 0, 0));
   platform.files.write(`${DIRECTORY}/archive.catalog`, old);
   const mark = AtomicBuffer.allocate(16_384);

@@ -25,7 +25,7 @@ import { ARCHIVE_FILES_VERSION, CATALOG_FILE_NAME, convertOldCatalog } from '../
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { readCatalog } from './catalog-view.ts';
 import type { ArchiveToolContext } from './tool-context.ts';
-import { markFilePath, whileStopped } from './tool-context.ts';
+import { markFilePath, withArchiveStopped } from './tool-context.ts';
 
 interface MigrationStep {
   readonly version: number;
@@ -66,7 +66,7 @@ export async function migrate(
   if (isDryRun) {
     forEachStep(context, () => context.print('skipped: dry run'));
   } else if (await context.confirm(question)) {
-    await whileStopped(context, () => forEachStep(context, (from, step) => runStep(context, from, step)));
+    await withArchiveStopped(context, () => forEachStep(context, (from, step) => runStep(context, from, step)));
   }
 }
 
@@ -88,11 +88,11 @@ function runStep(
   { version, newPosition, convertsCatalog }: MigrationStep,
 ): void {
   const { platform, directory } = context;
-  const journal = `${directory}/migration-${from}-to-${version}.dat`;
-  const isInterrupted = platform.files.kind(journal) === 'file';
-  const renames = isInterrupted ? readJournal(context, journal) : planRenames(context, newPosition);
+  const journalPath = `${directory}/migration-${from}-to-${version}.dat`;
+  const isInterrupted = platform.files.kind(journalPath) === 'file';
+  const renames = isInterrupted ? readJournal(context, journalPath) : planRenames(context, newPosition);
   if (!isInterrupted) {
-    replaceFile(platform.files, journal, encodeVersionedJson(FORMATS.migration, renames));
+    replaceFile(platform.files, journalPath, encodeVersionedJson(FORMATS.migration, renames));
   }
   for (const [source, target] of renames) {
     // The renames are ordered so that each target is free. If the target exists, an interrupted run already did this
@@ -143,8 +143,12 @@ function planRenames(context: ArchiveToolContext, newPosition: MigrationStep['ne
  * @throws AeronError FILE_ACCESS if Java Aeron wrote the journal. Java Aeron's journal is empty, and does not say what
  * is left to do.
  */
-function readJournal({ platform }: ArchiveToolContext, journal: string): readonly Rename[] {
-  const renames = decodeVersionedJson(FORMATS.migration, platform.files.read(journal), journal) as readonly Rename[];
+function readJournal({ platform }: ArchiveToolContext, journalPath: string): readonly Rename[] {
+  const renames = decodeVersionedJson(
+    FORMATS.migration,
+    platform.files.read(journalPath),
+    journalPath,
+  ) as readonly Rename[];
   try {
     for (const [from, to] of renames) {
       if (!(parseSegmentFileName(from) && parseSegmentFileName(to))) {
@@ -154,19 +158,23 @@ function readJournal({ platform }: ArchiveToolContext, journal: string): readonl
     return renames;
   } catch (cause) {
     const advice = 'restore the directory from a backup';
-    throw new AeronError('FILE_ACCESS', withFields`another tool started this migration: path=${journal}: ${advice}`, {
-      cause,
-    });
+    throw new AeronError(
+      'FILE_ACCESS',
+      withFields`another tool started this migration: path=${journalPath}: ${advice}`,
+      {
+        cause,
+      },
+    );
   }
 }
 
-function updateCatalog(context: ArchiveToolContext, version: number, isConverted: boolean): void {
+function updateCatalog(context: ArchiveToolContext, version: number, shouldConvert: boolean): void {
   const path = `${context.directory}/${CATALOG_FILE_NAME}`;
   const content = new AtomicBuffer(context.platform.files.read(path));
   if (content.getInt32(CATALOG_HEADER_VERSION_OFFSET) >= version) {
     return; // an interrupted run has already updated the catalog
   }
-  const updated = isConverted ? convertOldCatalog(content) : content;
+  const updated = shouldConvert ? convertOldCatalog(content) : content;
   updated.putInt32(CATALOG_HEADER_VERSION_OFFSET, version);
   replaceFile(context.platform.files, path, updated.bytes);
 }

@@ -12,7 +12,7 @@ import {
 } from '../storage/retention-plan.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolContext, checkToolContext, segmentStoreOf, whileStopped } from './tool-context.ts';
+import { type ArchiveToolContext, checkToolContext, segmentStoreOf, withArchiveStopped } from './tool-context.ts';
 
 /** Options of `retain`. */
 export interface RetainOptions extends RetentionLimits {
@@ -39,7 +39,7 @@ export async function retain(
     maxCount: Expect.nonNegativeInteger,
   });
   const { recordings } = readCatalog(context);
-  const deletions = plan(context, recordings, options);
+  const deletions = planDeletions(context, recordings, options);
   for (const { recordingId, newStartPosition, deletedBytes } of deletions) {
     const range = newStartPosition === undefined ? 'all data' : `data up to position ${newStartPosition}`;
     context.print(`(recordingId=${recordingId}) to delete: ${range}, ${deletedBytes} bytes`, {
@@ -51,7 +51,7 @@ export async function retain(
   if (deletions.length === 0) {
     context.print('nothing to delete');
   } else if (!options.isDryRun && (await context.confirm('This data will be deleted. Continue?'))) {
-    await whileStopped(context, () => {
+    await withArchiveStopped(context, () => {
       if (JSON.stringify(readCatalog(context).recordings) !== JSON.stringify(recordings)) {
         throw new ArchiveError(
           'GENERIC',
@@ -64,7 +64,7 @@ export async function retain(
   return deletions;
 }
 
-function plan(
+function planDeletions(
   { platform, directory }: ArchiveToolContext,
   descriptors: readonly RecordingDescriptor[],
   limits: RetentionLimits,
@@ -95,13 +95,13 @@ function applyDeletions(context: ArchiveToolContext, deletions: readonly Retenti
   });
   const segments = segmentStoreOf(context).list();
   for (const { recordingId, newStartPosition, basePositions } of deletions) {
-    const isWhole = newStartPosition === undefined;
+    const isEntireRecording = newStartPosition === undefined;
     const timeIndex = `${context.directory}/${timeIndexFileName(recordingId)}`;
-    if (isWhole && files.kind(timeIndex) === 'file') {
+    if (isEntireRecording && files.kind(timeIndex) === 'file') {
       files.deleteFile(timeIndex);
     }
     // When a whole recording is deleted, delete all its segment files, including detached ones.
-    for (const basePosition of isWhole ? (segments.get(recordingId) ?? []) : basePositions) {
+    for (const basePosition of isEntireRecording ? (segments.get(recordingId) ?? []) : basePositions) {
       segmentStoreOf(context).remove(recordingId, basePosition);
     }
   }

@@ -47,7 +47,7 @@ export interface ArchiveToolContext {
   readonly isForced: boolean;
 }
 
-const TOOL_CONTEXT: OptionKinds<ArchiveToolContext> = {
+const TOOL_CONTEXT_TYPES: OptionKinds<ArchiveToolContext> = {
   platform: Expect.required(ExpectObject.platform),
   directory: Expect.required(Expect.name),
   print: Expect.required(Expect.function),
@@ -58,7 +58,7 @@ const TOOL_CONTEXT: OptionKinds<ArchiveToolContext> = {
 };
 
 /** The options of the commands that read the frames of recordings. */
-export const FRAME_OPTIONS = {
+export const FRAME_OPTION_TYPES = {
   recordingId: Expect.nonNegativeInteger,
   isComplete: Expect.boolean,
   checksum: Expect.either(Expect.text, Expect.function),
@@ -66,7 +66,7 @@ export const FRAME_OPTIONS = {
 
 /** Validates the context of a public command. @throws AeronError INVALID_ARGUMENT. */
 export function checkToolContext(context: ArchiveToolContext): void {
-  checkOptions('context', context, TOOL_CONTEXT);
+  checkOptions('context', context, TOOL_CONTEXT_TYPES);
 }
 
 /** The error message for a recording id that does not exist, worded as in Java Aeron. */
@@ -96,10 +96,10 @@ export function startProgress(
   const segments = segmentStoreOf(context).list();
   progress.begin('reading recordings');
   for (const { recordingId, startPosition, stopPosition, segmentFileLength } of recordings) {
-    const lastBase = segments.get(recordingId)?.at(-1);
-    if (lastBase !== undefined) {
-      const endPosition = stopPosition === NULL_POSITION ? lastBase + segmentFileLength : stopPosition;
-      progress.expect(Math.max(0, endPosition - Math.max(startPosition, isComplete ? 0 : lastBase)));
+    const lastSegmentBase = segments.get(recordingId)?.at(-1);
+    if (lastSegmentBase !== undefined) {
+      const endPosition = stopPosition === NULL_POSITION ? lastSegmentBase + segmentFileLength : stopPosition;
+      progress.expect(Math.max(0, endPosition - Math.max(startPosition, isComplete ? 0 : lastSegmentBase)));
     }
   }
   return progress;
@@ -107,7 +107,7 @@ export function startProgress(
 
 // The contents of an archive's mark file.
 
-export interface ArchiveOwner {
+export interface MarkFileContents {
   readonly markFile: string;
   readonly header: MarkFileHeaderFields;
   readonly errorLog: AtomicBuffer;
@@ -119,7 +119,7 @@ export function markFilePath({ platform, directory }: ArchiveToolContext): strin
 }
 
 /** Reads the archive's mark file. @throws AeronError FILE_ACCESS if no archive has run in the directory. */
-export function readOwner(context: ArchiveToolContext): ArchiveOwner {
+export function readMarkFileContents(context: ArchiveToolContext): MarkFileContents {
   const { files } = context.platform;
   const markFile = markFilePath(context);
   if (files.kind(markFile) !== 'file') {
@@ -149,7 +149,7 @@ export function isArchiveRunning(context: ArchiveToolContext): boolean {
  *
  * @throws AeronError ACTIVE_MARK_FILE if an archive is running, unless forced.
  */
-export async function whileStopped<T>(context: ArchiveToolContext, action: () => T | Promise<T>): Promise<T> {
+export async function withArchiveStopped<T>(context: ArchiveToolContext, action: () => T | Promise<T>): Promise<T> {
   checkNoNewerFiles(context.platform.files, context.directory);
   const unlock = lockDirectory(context);
   if (unlock === undefined && !context.isForced) {

@@ -21,11 +21,11 @@ import { stateName } from './describe.ts';
 import {
   type ArchiveToolContext,
   checkToolContext,
-  FRAME_OPTIONS,
+  FRAME_OPTION_TYPES,
   isProtected,
   segmentStoreOf,
   startProgress,
-  whileStopped,
+  withArchiveStopped,
 } from './tool-context.ts';
 
 /** Options of `verify`. */
@@ -47,8 +47,8 @@ export interface VerifyOptions {
  */
 export async function verify(context: ArchiveToolContext, options: VerifyOptions = {}): Promise<boolean> {
   checkToolContext(context);
-  checkOptions('options', options, FRAME_OPTIONS);
-  return await whileStopped(context, async () => {
+  checkOptions('options', options, FRAME_OPTION_TYPES);
+  return await withArchiveStopped(context, async () => {
     const { recordings } = readCatalog(context);
     const { recordingId } = options;
     const selected = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
@@ -69,7 +69,7 @@ export async function verify(context: ArchiveToolContext, options: VerifyOptions
 
 class Verifier {
   readonly #context: ArchiveToolContext;
-  readonly #isComplete: boolean;
+  readonly #checksAllSegments: boolean;
   readonly #checksum: Checksum | undefined;
   readonly #segments: ReadonlyMap<number, readonly number[]>;
   readonly #mismatchedDescriptors: ReadonlyMap<number, number | undefined>;
@@ -84,7 +84,7 @@ class Verifier {
   ) {
     this.#progress = progress;
     this.#context = context;
-    this.#isComplete = isComplete;
+    this.#checksAllSegments = isComplete;
     this.#checksum = checksum;
     this.#segments = segmentStoreOf(context).list();
     this.#mismatchedDescriptors = new Map(
@@ -105,13 +105,13 @@ class Verifier {
     const problem = this.#problemOf(recording, checksumStats) ?? this.#checksumProblemOf(recording, checksumStats);
     if (problem !== undefined) {
       this.#context.print(problem, { recordingId, isValid: false, problem });
-      const undo = `archive-tool ${this.#context.directory} mark-valid ${recordingId}`;
-      const effect = `the recording is hidden from clients, and the compact command would delete it. To read its intact part, run: ${undo}`;
-      this.#amend(recordingId, { state: RecordingState.INVALID }, effect);
+      const undoCommand = `archive-tool ${this.#context.directory} mark-valid ${recordingId}`;
+      const effect = `the recording is hidden from clients, and the compact command would delete it. To read its intact part, run: ${undoCommand}`;
+      this.#updateCatalogAndReport(recordingId, { state: RecordingState.INVALID }, effect);
       return false;
     }
     if (checksumStats?.isComplete === false) {
-      const missingText = `${checksumStats.isUsed ? 'a part of the recording' : 'the recording'} has no checksums of the type given in --checksum`;
+      const missingText = `${checksumStats.hasAnyMatch ? 'a part of the recording' : 'the recording'} has no checksums of the type given in --checksum`;
       const advice =
         'Nothing was changed. Verify it without --checksum, or with the checksum that it was recorded with';
       this.#context.print(`(recordingId=${recordingId}) NOT VERIFIED: ${missingText}. ${advice}`, {
@@ -123,14 +123,14 @@ class Verifier {
     const computedValue = await this.#computeStopPosition(recording, checksum);
     if (computedValue !== stopPosition) {
       const effect = `the stop position now matches the segment files: stopPosition=${computedValue} oldStopPosition=${stopPosition}`;
-      this.#amend(
+      this.#updateCatalogAndReport(
         recordingId,
         { stopPosition: computedValue, stopTimestamp: this.#context.platform.clock.epochMs() },
         effect,
       );
     }
     if (state === RecordingState.INVALID && this.#segments.has(recordingId)) {
-      this.#amend(
+      this.#updateCatalogAndReport(
         recordingId,
         { state: RecordingState.VALID },
         'the recording is marked valid again, and is visible to clients',
@@ -143,7 +143,7 @@ class Verifier {
   #checksumProblemOf(recording: RecordingDescriptor, checksumStats: ChecksumStats | undefined): string | undefined {
     const { recordingId } = recording;
     // A stored value of 0 means that the descriptor has no checksum.
-    if (checksumStats?.isUsed && (this.#mismatchedDescriptors.get(recordingId) ?? 0) !== 0) {
+    if (checksumStats?.hasAnyMatch && (this.#mismatchedDescriptors.get(recordingId) ?? 0) !== 0) {
       return `(recordingId=${recordingId}) ERR: invalid Catalog checksum`;
     }
     const position = checksumStats?.corruptPosition;
@@ -159,23 +159,23 @@ class Verifier {
 
   #problemOf(recording: RecordingDescriptor, checksumStats: ChecksumStats | undefined): string | undefined {
     const { recordingId, startPosition, stopPosition, segmentFileLength } = recording;
-    const lastBase = this.#segments.get(recordingId)?.at(-1);
+    const lastSegmentBase = this.#segments.get(recordingId)?.at(-1);
     const prefix = `(recordingId=${recordingId}) ERR:`;
     const problem = descriptorProblem(recording) ?? this.#commitFileProblemOf(recording);
     if (problem !== undefined) {
       return `${prefix} ${problem}`;
     }
-    if (lastBase === undefined) {
+    if (lastSegmentBase === undefined) {
       return undefined;
     }
-    const end = lastBase + segmentFileLength;
+    const end = lastSegmentBase + segmentFileLength;
     if (startPosition >= end || stopPosition > end) {
       const positions = `startPosition=${startPosition} and/or stopPosition=${stopPosition}`;
       return `${prefix} Invariant violation: ${positions} exceed max segment file position=${end - 1}`;
     }
     return this.#frameProblemOf(
       recording,
-      this.#isComplete ? startPosition : Math.max(startPosition, lastBase),
+      this.#checksAllSegments ? startPosition : Math.max(startPosition, lastSegmentBase),
       checksumStats,
     );
   }
@@ -204,20 +204,21 @@ class Verifier {
   ): string | undefined {
     const { stopPosition } = recording;
     const frame = new FrameCursor(segmentStoreOf(this.#context), recording, from, this.#buffer);
-    let missingData: string | undefined;
+    let missingDataProblem: string | undefined;
     while (frame.next()) {
       this.#progress.advance(alignFrame(frame.frameLength));
       if (!frame.isPadding && frame.isWritten === false) {
         const dataLength = alignFrame(frame.frameLength) - DATA_HEADER_BLOCK_LENGTH;
         const offset = frame.fileOffset + DATA_HEADER_BLOCK_LENGTH;
-        missingData ??= `failed to read ${dataLength} byte(s) of data at offset ${offset}`;
+        missingDataProblem ??= `failed to read ${dataLength} byte(s) of data at offset ${offset}`;
       } else if (!frame.isPadding) {
         checksumStats?.add(frame);
       }
     }
     const { position } = frame;
     const problem =
-      frame.problem ?? (position < stopPosition ? (missingData ?? `no frame at position=${position}`) : undefined);
+      frame.problem ??
+      (position < stopPosition ? (missingDataProblem ?? `no frame at position=${position}`) : undefined);
     frame.close();
     return problem && this.#formatProblem(recording, position, problem);
   }
@@ -225,16 +226,16 @@ class Verifier {
   /** Finds the end of the frames in the last segment. Asks the user before truncating an incomplete frame. */
   async #computeStopPosition(recording: RecordingDescriptor, checksum: Checksum | undefined): Promise<number> {
     const { recordingId, startPosition, stopPosition } = recording;
-    const lastBase = this.#segments.get(recordingId)?.at(-1);
-    if (lastBase === undefined) {
+    const lastSegmentBase = this.#segments.get(recordingId)?.at(-1);
+    if (lastSegmentBase === undefined) {
       return startPosition;
     }
     const store = segmentStoreOf(this.#context);
-    const { position, corruption, frameEnd } = findIntactEnd(store, recording, lastBase, false, checksum);
+    const { position, corruption, frameEnd } = findIntactEnd(store, recording, lastSegmentBase, false, checksum);
     if (corruption === undefined) {
       return position;
     }
-    const path = store.pathOf(recordingId, lastBase);
+    const path = store.pathOf(recordingId, lastSegmentBase);
     if (!(await this.#context.confirm(`${corruption}: position=${position} file=${path}. Truncate it?`))) {
       return stopPosition === NULL_POSITION ? frameEnd : stopPosition;
     }
@@ -242,7 +243,7 @@ class Verifier {
     return position;
   }
 
-  #amend(recordingId: number, changes: Partial<RecordingDescriptor>, effect: string): void {
+  #updateCatalogAndReport(recordingId: number, changes: Partial<RecordingDescriptor>, effect: string): void {
     const checksum = this.#checksum;
     changeCatalog(
       this.#context,

@@ -23,23 +23,23 @@ export interface ArgumentKind {
 export type OptionKinds<Options> = { readonly [Name in keyof Options]-?: ArgumentKind };
 
 /** The valid options of a call: a table of their expected types, or a list of names if the caller checks the values. */
-export type ValidOptions = KindTable | readonly string[];
-type KindTable = Readonly<Record<string, ArgumentKind>>;
+export type ValidOptions = ExpectedTypesByName | readonly string[];
+type ExpectedTypesByName = Readonly<Record<string, ArgumentKind>>;
 
-const MAX_SHOWN_LENGTH = 80;
-const NO_KINDS: KindTable = {};
+const MAX_PRINTED_STRING_LENGTH = 80;
+const EMPTY_TABLE: ExpectedTypesByName = {};
 /** Defined separately, so that using `optionsProblem` does not pull all of `Expect` into a browser bundle. */
-const RECORD: ArgumentKind = {
+const PLAIN_OBJECT_TYPE: ArgumentKind = {
   expected: 'an object',
   accepts: (value) => isObject(value) && Object.prototype.toString.call(value) === '[object Object]',
 };
 
-function kind(expected: string, accepts: (value: unknown) => boolean): ArgumentKind {
+function expectedType(expected: string, accepts: (value: unknown) => boolean): ArgumentKind {
   return { expected, accepts };
 }
 
 function integer(min: number, max = Number.MAX_SAFE_INTEGER): ArgumentKind {
-  return kind(`an integer from ${min} to ${max}`, (value) => isIntegerIn(value, min, max));
+  return expectedType(`an integer from ${min} to ${max}`, (value) => isIntegerIn(value, min, max));
 }
 
 function isIntegerIn(value: unknown, min: number, max: number): boolean {
@@ -62,61 +62,75 @@ function isDuration(value: unknown, maxMs: number): boolean {
 }
 
 // The table is created by a function, so that a bundler can drop it from an application that does not use it.
-const argumentKinds = () =>
+const createExpectedTypes = () =>
   ({
-    boolean: kind('true or false', (value) => typeof value === 'boolean'),
-    function: kind('a function', (value) => typeof value === 'function'),
-    text: kind('a string', (value) => typeof value === 'string'),
-    ascii: kind('a string of ASCII characters', (value) => typeof value === 'string' && !/\P{ASCII}/u.test(value)),
+    boolean: expectedType('true or false', (value) => typeof value === 'boolean'),
+    function: expectedType('a function', (value) => typeof value === 'function'),
+    text: expectedType('a string', (value) => typeof value === 'string'),
+    ascii: expectedType(
+      'a string of ASCII characters',
+      (value) => typeof value === 'string' && !/\P{ASCII}/u.test(value),
+    ),
     /** Paths use this type too, because an empty path would silently mean the working directory. */
-    name: kind('a non-empty string', (value) => typeof value === 'string' && value !== ''),
-    bytes: { ...kind('a Uint8Array', isBytes), isSecret: true } as ArgumentKind,
-    date: kind('a valid Date', (value) => value instanceof Date && !Number.isNaN(value.getTime())),
-    signal: kind('an AbortSignal', (value) => isObject(value) && 'aborted' in value),
+    name: expectedType('a non-empty string', (value) => typeof value === 'string' && value !== ''),
+    bytes: { ...expectedType('a Uint8Array', isBytes), isSecret: true } as ArgumentKind,
+    date: expectedType('a valid Date', (value) => value instanceof Date && !Number.isNaN(value.getTime())),
+    signal: expectedType('an AbortSignal', (value) => isObject(value) && 'aborted' in value),
     /** A plain object with arbitrary keys. */
-    record: RECORD,
+    record: PLAIN_OBJECT_TYPE,
 
     integer,
-    int32: kind('a signed 32-bit integer', (value) => isIntegerIn(value, -INT32_MAX - 1, INT32_MAX)),
+    int32: expectedType('a signed 32-bit integer', (value) => isIntegerIn(value, -INT32_MAX - 1, INT32_MAX)),
     /** An integer below 2^53. Larger numbers are rejected, because they may have been rounded. */
-    safeInteger: kind('an integer below 2^53', Number.isSafeInteger),
-    int64: kind('a signed 64-bit integer, as a bigint if 2^53 or more', (value) =>
+    safeInteger: expectedType('an integer below 2^53', Number.isSafeInteger),
+    int64: expectedType('a signed 64-bit integer, as a bigint if 2^53 or more', (value) =>
       typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value),
     ),
-    bigint64: kind('a 64-bit bigint', (value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value),
+    bigint64: expectedType(
+      'a 64-bit bigint',
+      (value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value,
+    ),
     /** A position, an id, an index or a length. */
     nonNegativeInteger: integer(0),
     /** The limit on how much work a call does, such as `fragmentLimit`. A very large value means no limit. */
     limit: (min: number): ArgumentKind =>
-      kind(
+      expectedType(
         `an integer of ${min} or more, or Infinity`,
         (value) => value === Number.POSITIVE_INFINITY || isIntegerIn(value, min, Number.MAX_VALUE),
       ),
     number: (min: number, max: number): ArgumentKind =>
-      kind(`a number from ${min} to ${max}`, (value) => typeof value === 'number' && value >= min && value <= max),
+      expectedType(
+        `a number from ${min} to ${max}`,
+        (value) => typeof value === 'number' && value >= min && value <= max,
+      ),
 
-    duration: kind(`0 or more ms, or ${DURATION_FORMS}`, (value) => isDuration(value, Number.MAX_SAFE_INTEGER)),
+    duration: expectedType(`0 or more ms, or ${DURATION_FORMS}`, (value) => isDuration(value, Number.MAX_SAFE_INTEGER)),
     /** Like `duration`, but also accepts Infinity. A very large value means no timeout. */
-    timeout: kind(`0 or more ms, Infinity, or ${DURATION_FORMS}`, (value) =>
+    timeout: expectedType(`0 or more ms, Infinity, or ${DURATION_FORMS}`, (value) =>
       isDuration(value, Number.POSITIVE_INFINITY),
     ),
     size: (min = 0, max = Number.MAX_SAFE_INTEGER): ArgumentKind =>
-      kind(`${integer(min, max).expected}, or ${SIZE_FORMS}`, (value) =>
+      expectedType(`${integer(min, max).expected}, or ${SIZE_FORMS}`, (value) =>
         isIntegerIn(typeof value === 'string' ? parseSize(value) : value, min, max),
       ),
 
     oneOf: (...values: readonly unknown[]): ArgumentKind =>
-      kind(values.map(describeValue).join(' or '), (value) => values.includes(value)),
+      expectedType(values.map(describeValue).join(' or '), (value) => values.includes(value)),
     either: (...kinds: readonly ArgumentKind[]): ArgumentKind =>
-      kind(kinds.map(({ expected }) => expected).join(', or '), (value) => kinds.some((each) => each.accepts(value))),
+      expectedType(kinds.map(({ expected }) => expected).join(', or '), (value) =>
+        kinds.some((each) => each.accepts(value)),
+      ),
     listOf: (element: ArgumentKind): ArgumentKind =>
-      kind(
+      expectedType(
         `an array in which each element is ${element.expected}`,
         (value) => Array.isArray(value) && Array.from(value).every((each) => element.accepts(each)),
       ),
     /** An object that has these members. Its class does not matter, so a test may pass a stub. */
-    object: (what: string, ...members: readonly string[]): ArgumentKind =>
-      kind(what, (value) => isObject(value) && !(value instanceof Date) && members.every((member) => member in value)),
+    object: (description: string, ...members: readonly string[]): ArgumentKind =>
+      expectedType(
+        description,
+        (value) => isObject(value) && !(value instanceof Date) && members.every((member) => member in value),
+      ),
     optional: (argument: ArgumentKind): ArgumentKind => ({
       ...argument,
       accepts: (value) => value === undefined || argument.accepts(value),
@@ -125,7 +139,7 @@ const argumentKinds = () =>
   }) as const;
 
 /** The expected types for `checkArgument` and `checkOptions`, and functions that build more of them. */
-export const Expect = /* @__PURE__ */ argumentKinds();
+export const Expect = /* @__PURE__ */ createExpectedTypes();
 
 /** The options of each asynchronous call: a timeout and an abort signal. */
 export const WAIT_OPTIONS = /* @__PURE__ */ (() => ({ signal: Expect.signal, timeoutMs: Expect.timeout }) as const)();
@@ -141,22 +155,22 @@ export function checkArgument(name: string, value: unknown, kind: ArgumentKind):
  * Returns an error message if an option is unknown, has the wrong type, or is required but missing. An undefined option
  * counts as omitted. If `options` is undefined, all options count as omitted. The caller chooses the error class.
  */
-export function optionsProblem(name: string, options: unknown, valid: ValidOptions): string | undefined {
-  const names = Array.isArray(valid) ? valid : undefined;
-  const kinds = names === undefined ? (valid as KindTable) : NO_KINDS;
-  if (options === undefined ? hasRequired(kinds) : !RECORD.accepts(options)) {
-    return argumentProblem(name, options, RECORD);
+export function optionsProblem(name: string, options: unknown, validOptions: ValidOptions): string | undefined {
+  const names = Array.isArray(validOptions) ? validOptions : undefined;
+  const kinds = names === undefined ? (validOptions as ExpectedTypesByName) : EMPTY_TABLE;
+  if (options === undefined ? hasRequiredOption(kinds) : !PLAIN_OBJECT_TYPE.accepts(options)) {
+    return invalidArgumentMessage(name, options, PLAIN_OBJECT_TYPE);
   }
-  const values = (options ?? NO_KINDS) as Readonly<Record<string, unknown>>;
+  const values = (options ?? EMPTY_TABLE) as Readonly<Record<string, unknown>>;
   for (const key in values) {
     if (!(names?.includes(key) ?? Object.hasOwn(kinds, key)) && Object.hasOwn(values, key)) {
-      return unknownOption(key, values[key], names ?? Object.keys(kinds));
+      return unknownOptionMessage(key, values[key], names ?? Object.keys(kinds));
     }
   }
   for (const key in kinds) {
     const kind = kinds[key] as ArgumentKind;
     if ((values[key] !== undefined || kind.isRequired === true) && !kind.accepts(values[key])) {
-      return argumentProblem(key, values[key], kind);
+      return invalidArgumentMessage(key, values[key], kind);
     }
   }
   return undefined;
@@ -168,7 +182,7 @@ export function checkOptions<Options extends object>(
   options: Options | undefined,
   kinds: OptionKinds<NoInfer<Options>>,
 ): void {
-  const problem = optionsProblem(name, options, kinds as KindTable);
+  const problem = optionsProblem(name, options, kinds as ExpectedTypesByName);
   if (problem !== undefined) {
     throw new AeronError('INVALID_ARGUMENT', problem);
   }
@@ -187,7 +201,7 @@ export function checkListener<Listener extends object>(
   checkOptions('listener', Object.fromEntries(names.map((name) => [name, listener?.[name]])), kinds as never);
 }
 
-function hasRequired(table: KindTable): boolean {
+function hasRequiredOption(table: ExpectedTypesByName): boolean {
   for (const key in table) {
     if (table[key]?.isRequired === true) {
       return true;
@@ -218,12 +232,13 @@ export function pickWaitOptions<Timeout>(options: {
 }
 
 /** Returns the error message for an unknown option. It hides string values, because the option may hold a password. */
-export function unknownOption(name: string, value: unknown, validNames: readonly string[]): string {
+export function unknownOptionMessage(name: string, value: unknown, validNames: readonly string[]): string {
   const nearest =
     nearestName(name, validNames) ?? validNames.find((each) => each.toLowerCase().startsWith(name.toLowerCase()));
   const advice = nearest === undefined ? '' : `. Did you mean ${nearest}?`;
-  const list = nearest === undefined && validNames.length <= 12 ? `. Valid options are ${validNames.join(', ')}` : '';
-  return `unknown option: ${name}=${typeof value === 'string' ? 'a string' : describeValue(value)}${advice}${list}`;
+  const validOptionsHint =
+    nearest === undefined && validNames.length <= 12 ? `. Valid options are ${validNames.join(', ')}` : '';
+  return `unknown option: ${name}=${typeof value === 'string' ? 'a string' : describeValue(value)}${advice}${validOptionsHint}`;
 }
 
 /**
@@ -232,10 +247,10 @@ export function unknownOption(name: string, value: unknown, validNames: readonly
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function throwInvalidArgument(name: string, value: unknown, kind: Omit<ArgumentKind, 'accepts'>): never {
-  throw new AeronError('INVALID_ARGUMENT', argumentProblem(name, value, kind));
+  throw new AeronError('INVALID_ARGUMENT', invalidArgumentMessage(name, value, kind));
 }
 
-function argumentProblem(name: string, value: unknown, kind: Omit<ArgumentKind, 'accepts'>): string {
+function invalidArgumentMessage(name: string, value: unknown, kind: Omit<ArgumentKind, 'accepts'>): string {
   const valueText = kind.isSecret === true && typeof value === 'string' ? 'a string' : describeValue(value);
   return `${name} must be ${kind.expected}: ${name}=${valueText}`;
 }
@@ -244,7 +259,7 @@ function argumentProblem(name: string, value: unknown, kind: Omit<ArgumentKind, 
 export function describeValue(value: unknown): string {
   switch (typeof value) {
     case 'string':
-      return `${JSON.stringify(value.slice(0, MAX_SHOWN_LENGTH))}${value.length > MAX_SHOWN_LENGTH ? '…' : ''}`;
+      return `${JSON.stringify(value.slice(0, MAX_PRINTED_STRING_LENGTH))}${value.length > MAX_PRINTED_STRING_LENGTH ? '…' : ''}`;
     case 'bigint':
       return `${value}n`;
     case 'function':

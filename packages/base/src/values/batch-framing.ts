@@ -10,26 +10,30 @@ import { fnv1a } from './replicated-hashes.ts';
 const COMMAND_TYPE = 1;
 const QUERY_TYPE = 2;
 /** The maximum number of calls in a batch. A larger batch is invalid. */
-const MAX_COMMAND_COUNT = 1000;
+const MAX_CALLS_PER_BATCH = 1000;
 /** The maximum number of bytes that `putBatchHeader` writes. */
 export const MAX_LIST_HEADER_LENGTH = 3;
 /** The result of `callKind` for a message whose call name can't be read. */
 const UNNAMED_CALL_KIND = -1;
 /** The number of fields between the type field and the name field, in a command and in a query. */
-const COMMAND_FIELD_COUNT = 5;
-const QUERY_FIELD_COUNT = 1;
+const COMMAND_FIELDS_BEFORE_NAME = 5;
+const QUERY_FIELDS_BEFORE_NAME = 1;
 /**
  * Messages up to this length are appended to the log without prior schema validation. A valid batch never exceeds this
  * length.
  */
-const MAX_UNCHECKED_LENGTH = 8192;
+const MAX_UNVALIDATED_LENGTH = 8192;
 /** The names of built-in calls start with these bytes, and no service may use such a name. */
 const BUILT_IN_PREFIX = Array.from('aeron.', (letter) => letter.charCodeAt(0));
 
 /** For each MessagePack marker from 0xc0 to 0xdf, the fixed number of bytes that follow the marker. */
-const FIXED_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 1, 2, 4, 2, 4, 2, 4];
+const FIXED_BYTES_BY_MARKER = [
+  0, 0, 0, 0, 1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 1, 2, 4, 2, 4, 2, 4,
+];
 /** For each marker from 0xc0 to 0xdf, the size in bytes of the length or count field that follows it. */
-const SIZE_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4];
+const SIZE_FIELD_BYTES_BY_MARKER = [
+  0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4,
+];
 
 /**
  * Skips MessagePack values without decoding them.
@@ -38,23 +42,23 @@ const SIZE_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0
  */
 export function skipPackedValues(bytes: Uint8Array, offset: number, end: number, count: number): number {
   let position = offset;
-  let missingCount = count;
-  for (; missingCount > 0 && position < end; missingCount--) {
+  let remainingValueCount = count;
+  for (; remainingValueCount > 0 && position < end; remainingValueCount--) {
     const marker = bytes[position++] as number;
     if (marker >= 0xc0 && marker < 0xe0) {
       let size = 0;
-      for (let i = 0; i < (SIZE_LENGTHS[marker - 0xc0] as number); i++) {
+      for (let i = 0; i < (SIZE_FIELD_BYTES_BY_MARKER[marker - 0xc0] as number); i++) {
         size = 256 * size + (bytes[position + i] ?? 0);
       }
-      position += (FIXED_LENGTHS[marker - 0xc0] as number) + (marker < 0xdc ? size : 0);
-      missingCount += marker < 0xdc ? 0 : marker < 0xde ? size : 2 * size;
+      position += (FIXED_BYTES_BY_MARKER[marker - 0xc0] as number) + (marker < 0xdc ? size : 0);
+      remainingValueCount += marker < 0xdc ? 0 : marker < 0xde ? size : 2 * size;
     } else if (marker >= 0xa0 && marker < 0xc0) {
       position += marker & 0x1f;
     } else if (marker >= 0x80 && marker < 0xa0) {
-      missingCount += (marker < 0x90 ? 2 : 1) * (marker & 0x0f);
+      remainingValueCount += (marker < 0x90 ? 2 : 1) * (marker & 0x0f);
     }
   }
-  return missingCount === 0 ? position : end + 1;
+  return remainingValueCount === 0 ? position : end + 1;
 }
 
 /** @returns the length of the array header that starts with this marker; 0 if the marker does not start an array. */
@@ -72,7 +76,7 @@ export function batchCallCount(bytes: Uint8Array, offset: number, end: number): 
   for (let i = 1; i < length; i++) {
     count = 256 * count + (bytes[offset + i] as number);
   }
-  return count <= MAX_COMMAND_COUNT ? count : 0;
+  return count <= MAX_CALLS_PER_BATCH ? count : 0;
 }
 
 /** @returns the number of bytes before the first call of the batch at this offset. */
@@ -117,7 +121,7 @@ export function callKind(bytes: Uint8Array, offset: number, end: number): number
     return undefined;
   }
   const position = nameOffsetOf(bytes, typeOffset, end);
-  const headerLength = textHeaderLength(bytes[position]);
+  const headerLength = stringHeaderLength(bytes[position]);
   const nameEnd = skipPackedValues(bytes, position, end, 1);
   return headerLength === 0 || nameEnd > end
     ? UNNAMED_CALL_KIND
@@ -130,7 +134,7 @@ export function callKind(bytes: Uint8Array, offset: number, end: number): number
  * single query, which only one member runs, and a single built-in command, which has no service schema.
  */
 export function needsSchemaValidation(bytes: Uint8Array, offset: number, end: number): boolean {
-  if (end - offset <= MAX_UNCHECKED_LENGTH) {
+  if (end - offset <= MAX_UNVALIDATED_LENGTH) {
     return false;
   }
   const callOffset = offset + (batchCallCount(bytes, offset, end) === 1 ? batchHeaderLength(bytes, offset) : 0);
@@ -139,7 +143,7 @@ export function needsSchemaValidation(bytes: Uint8Array, offset: number, end: nu
     return bytes[typeOffset] !== QUERY_TYPE;
   }
   const position = nameOffsetOf(bytes, typeOffset, end);
-  const nameStart = position + textHeaderLength(bytes[position]);
+  const nameStart = position + stringHeaderLength(bytes[position]);
   const nameEnd = Math.min(skipPackedValues(bytes, position, end, 1), end);
   const isBuiltIn =
     nameStart > position &&
@@ -150,13 +154,13 @@ export function needsSchemaValidation(bytes: Uint8Array, offset: number, end: nu
 
 /** Returns the offset of a call's name. @param typeOffset the offset of the type field of the command or query. */
 function nameOffsetOf(bytes: Uint8Array, typeOffset: number, end: number): number {
-  const fieldCount = bytes[typeOffset] === COMMAND_TYPE ? COMMAND_FIELD_COUNT : QUERY_FIELD_COUNT;
+  const fieldCount = bytes[typeOffset] === COMMAND_TYPE ? COMMAND_FIELDS_BEFORE_NAME : QUERY_FIELDS_BEFORE_NAME;
   const position = skipPackedValues(bytes, typeOffset + 1, end, fieldCount);
   return position + arrayHeaderLength(bytes[position]); // The name may be in an array, together with a traceparent.
 }
 
 /** @returns the length of the string header that starts with this marker; 0 if the marker does not start a string. */
-function textHeaderLength(marker = 0): number {
+function stringHeaderLength(marker = 0): number {
   return marker >= 0xd9 && marker <= 0xdb ? 1 + 2 ** (marker - 0xd9) : marker >> 5 === 0b101 ? 1 : 0;
 }
 

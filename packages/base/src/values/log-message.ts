@@ -52,7 +52,7 @@ export interface LogMessage extends LogDetails {
  * Higher size limits for the SETTINGS message, because the list of settings is long and contains no input from peers.
  */
 const SETTINGS_LIMITS: TextLimits = { maxLength: 65_536, maxLineCount: 1024 };
-const MAX_NAME_LENGTH = 100;
+const MAX_ERROR_NAME_LENGTH = 100;
 const MAX_FIELD_COUNT = 32;
 const FIELD_LIMITS: TextLimits = { maxLength: 1024, maxLineCount: 8 };
 /** A termination that one of these errors caused is deliberate, so no stack trace is logged for it. */
@@ -69,8 +69,9 @@ const JOURNAL_PREFIXES: Readonly<Record<LogLevel, string>> = { info: '<6>', warn
 
 /** Returns a logger that calls `write` for every level, with the level, details and text in one object. */
 export function loggerFromSink(write: (record: LogMessage) => unknown): Logger {
-  const at = (level: LogLevel) => (details: LogDetails, message: string) => write({ ...details, level, message });
-  return { info: at('info'), warn: at('warn'), error: at('error') };
+  const methodForLevel = (level: LogLevel) => (details: LogDetails, message: string) =>
+    write({ ...details, level, message });
+  return { info: methodForLevel('info'), warn: methodForLevel('warn'), error: methodForLevel('error') };
 }
 
 /**
@@ -80,19 +81,19 @@ export function loggerFromSink(write: (record: LogMessage) => unknown): Logger {
  */
 export function dispatchLogMessage(logger: Logger, { level, message, ...details }: LogMessage): unknown {
   const { code, errorName, stack } = details;
-  const bounded = {
+  const truncatedDetails = {
     ...details,
-    fields: boundedFields(details.fields),
-    ...(errorName !== undefined && { errorName: String(errorName).slice(0, MAX_NAME_LENGTH) }),
+    fields: truncateFields(details.fields),
+    ...(errorName !== undefined && { errorName: String(errorName).slice(0, MAX_ERROR_NAME_LENGTH) }),
     ...(stack !== undefined && { stack: truncateMiddle(String(stack)) }),
   };
   return logger[level](
-    bounded,
+    truncatedDetails,
     code === 'SETTINGS' ? truncateMiddle(message, SETTINGS_LIMITS) : truncateMiddle(message),
   );
 }
 
-function boundedFields(fields: LogFields): LogFields {
+function truncateFields(fields: LogFields): LogFields {
   const entries = Object.entries(fields).slice(0, MAX_FIELD_COUNT);
   return Object.fromEntries(
     entries.map(([name, value]) => [name, typeof value === 'string' ? truncateMiddle(value, FIELD_LIMITS) : value]),
@@ -111,13 +112,14 @@ export function errorLogMessage(error: Error, component: string, timeMs: number)
 }
 
 function rootCauseStack(error: Error): string | undefined {
-  let origin = error;
-  for (let depth = 0; depth < CAUSE_DEPTH_LIMIT && origin.cause instanceof Error; depth++) {
-    origin = origin.cause;
+  let rootCause = error;
+  for (let depth = 0; depth < CAUSE_DEPTH_LIMIT && rootCause.cause instanceof Error; depth++) {
+    rootCause = rootCause.cause;
   }
-  const isCrash = isAeronError(error, 'TERMINATED') && !EXPECTED_ERROR_CODES.some((code) => isAeronError(origin, code));
-  const isServiceError = origin !== error && isAeronError(error, 'CLUSTER_SERVICE');
-  return isCrash || isServiceError || !('code' in origin) ? origin.stack : undefined;
+  const isCrash =
+    isAeronError(error, 'TERMINATED') && !EXPECTED_ERROR_CODES.some((code) => isAeronError(rootCause, code));
+  const isServiceError = rootCause !== error && isAeronError(error, 'CLUSTER_SERVICE');
+  return isCrash || isServiceError || !('code' in rootCause) ? rootCause.stack : undefined;
 }
 
 /**
@@ -126,10 +128,10 @@ function rootCauseStack(error: Error): string | undefined {
  */
 export function formatLogMessage({ timeMs, level, code, component, memberId, message, stack }: LogMessage): string {
   const source = memberId === undefined ? component : `${component}[${memberId}]`;
-  const head = `${new Date(timeMs).toISOString()} ${level.toUpperCase().padEnd(5)} ${source}`;
+  const linePrefix = `${new Date(timeMs).toISOString()} ${level.toUpperCase().padEnd(5)} ${source}`;
   return printableLines((stack === undefined ? message : `${message}\ncaused by ${stack}`).trimEnd())
     .split('\n')
-    .map((line, index) => (index === 0 ? `${head}: ${line} [${code}]` : `${head}| ${line}`))
+    .map((line, index) => (index === 0 ? `${linePrefix}: ${line} [${code}]` : `${linePrefix}| ${line}`))
     .join('\n');
 }
 
@@ -139,14 +141,14 @@ export function formatLogMessage({ timeMs, level, code, component, memberId, mes
  */
 export function withJournalPriority(text: string, level: LogLevel, descriptor: 1 | 2): string {
   const prefix = JOURNAL_PREFIXES[level];
-  return isJournal(descriptor) ? prefix + text.replaceAll('\n', `\n${prefix}`) : text;
+  return isConnectedToJournald(descriptor) ? prefix + text.replaceAll('\n', `\n${prefix}`) : text;
 }
 
 /**
  * Whether a file descriptor is connected to journald. The device and inode must match JOURNAL_STREAM, because a child
  * process inherits that variable even if its output is redirected.
  */
-function isJournal(descriptor: number): boolean {
+function isConnectedToJournald(descriptor: number): boolean {
   type Files = { fstatSync(descriptor: number, options: { bigint: true }): { dev: bigint; ino: bigint } };
   try {
     const stream = globalThis.process?.env?.['JOURNAL_STREAM'];

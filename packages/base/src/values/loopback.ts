@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Detects loopback addresses. Three security checks use stricter definitions of their own: `allowsPlaintext` for
- * gateways and their clients, `OWN_HOST_HEADER` for aeron-view, and `QUOTA_EXEMPT_ADDRESS` for the quotas of peers.
+ * gateways and their clients, `LOOPBACK_HOST_PATTERN` for aeron-view, and `QUOTA_EXEMPT_ADDRESS` for the quotas of
+ * peers.
  */
 
 const LOOPBACK_IPV4 = /^127(\.(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)){3}$/;

@@ -4,7 +4,7 @@
 // only a letter or two is treated as a mistake.
 
 /** The maximum number of missing, added or replaced letters for which a name counts as a misspelling. */
-const MAX_DISTANCE = 2;
+const MAX_EDIT_DISTANCE = 2;
 
 export interface MisspeltName {
   readonly given: string;
@@ -22,7 +22,7 @@ export function findMisspeltNames(given: readonly string[], known: readonly stri
 
 export function nearestName(name: string, known: readonly string[]): string | undefined {
   let best: string | undefined;
-  let bestDistance = MAX_DISTANCE + 1;
+  let bestDistance = MAX_EDIT_DISTANCE + 1;
   for (const candidate of known) {
     if (Math.abs(candidate.length - name.length) < bestDistance) {
       const distance = editDistance(name, candidate);
@@ -41,8 +41,8 @@ function editDistance(a: string, b: string): number {
   for (let i = 1; i <= a.length; i++) {
     const next = [i];
     for (let j = 1; j <= b.length; j++) {
-      const replaced = (row[j - 1] as number) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(replaced, (row[j] as number) + 1, (next[j - 1] as number) + 1));
+      const substitutionCost = (row[j - 1] as number) + (a[i - 1] === b[j - 1] ? 0 : 1);
+      next.push(Math.min(substitutionCost, (row[j] as number) + 1, (next[j - 1] as number) + 1));
     }
     row = next;
   }

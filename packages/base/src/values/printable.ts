@@ -15,7 +15,7 @@ const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
  * still parses to the same value.
  */
 export function printable(text: string): string {
-  return text.replace(UNPRINTABLE, (character) => character.split('').map(escaped).join(''));
+  return text.replace(UNPRINTABLE, (character) => character.split('').map(escapeCodeUnit).join(''));
 }
 
 /**
@@ -26,7 +26,7 @@ export function printableLines(text: string): string {
   return text.replaceAll('\r\n', '\n').replace(/[^\n\t]+/g, printable);
 }
 
-function escaped(unit: string): string {
+function escapeCodeUnit(unit: string): string {
   return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 

@@ -108,8 +108,8 @@ export function toByteCount(name: string, value: Size | undefined): number | und
   return typeof value === 'string' ? (parseSize(value) ?? throwInvalidQuantity(name, value, SIZE_FORMS)) : value;
 }
 
-function throwInvalidQuantity(name: string, value: string, forms: string): never {
-  throw new AeronError('INVALID_ARGUMENT', `expected ${forms}: ${name}=${value}`);
+function throwInvalidQuantity(name: string, value: string, expectedFormat: string): never {
+  throw new AeronError('INVALID_ARGUMENT', `expected ${expectedFormat}: ${name}=${value}`);
 }
 
 /** Formats a number of bytes as the shortest exact string: `64k`, not `65536`. */

@@ -82,12 +82,12 @@ export const MAX_DIGEST_BYTES = 255;
 export function digestView(hash: number, view: DataView, offset: number, length: number): number {
   const end = (offset + length) | 0;
   let result = digestWord(hash, length);
-  let at = offset | 0;
-  for (const wordsEnd = end - (length & 3); at < wordsEnd; at += 4) {
-    result = digestWord(result, view.getInt32(at, true));
+  let position = offset | 0;
+  for (const wordsEnd = end - (length & 3); position < wordsEnd; position += 4) {
+    result = digestWord(result, view.getInt32(position, true));
   }
-  for (; at < end; at++) {
-    result = digestWord(result, view.getUint8(at));
+  for (; position < end; position++) {
+    result = digestWord(result, view.getUint8(position));
   }
   return result;
 }

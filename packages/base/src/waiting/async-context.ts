@@ -17,7 +17,7 @@ export function captureAsyncContext(): <Result>(run: () => Result) => Result {
   if (Resource === undefined) {
     return (run) => run();
   }
-  const captured = new Resource('AERON_HANDLER');
+  const capturedResource = new Resource('AERON_HANDLER');
   // Before Node 24, `enterWith` modifies the current async resource. So each call runs in its own copy of the resource.
-  return (run) => captured.runInAsyncScope(() => new Resource('AERON_HANDLER').runInAsyncScope(run));
+  return (run) => capturedResource.runInAsyncScope(() => new Resource('AERON_HANDLER').runInAsyncScope(run));
 }

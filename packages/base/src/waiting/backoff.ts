@@ -3,22 +3,22 @@
 export class Backoff {
   readonly #min: number;
   readonly #max: number;
-  #current: number;
+  #nextDelay: number;
 
   constructor(min: number, max: number) {
     this.#min = min;
     this.#max = max;
-    this.#current = min;
+    this.#nextDelay = min;
   }
 
   /** Returns the next delay. @param randomInt32 if given, adds jitter: the result is 50 to 100 % of the delay. */
   next(randomInt32?: number): number {
-    const delay = this.#current;
-    this.#current = Math.min(2 * delay, this.#max);
+    const delay = this.#nextDelay;
+    this.#nextDelay = Math.min(2 * delay, this.#max);
     return randomInt32 === undefined ? delay : Math.ceil(delay * (0.75 + randomInt32 / 2 ** 33));
   }
 
   reset(): void {
-    this.#current = this.#min;
+    this.#nextDelay = this.#min;
   }
 }

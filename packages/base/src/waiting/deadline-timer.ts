@@ -15,15 +15,15 @@ interface TimerDependencies {
 
 export class DeadlineTimer {
   readonly #dependencies: TimerDependencies;
-  readonly #onDue: () => void;
+  readonly #onTimerFired: () => void;
   #deadlineNs = Number.POSITIVE_INFINITY;
   #keepAlive = false;
-  #handle: unknown;
+  #timerHandle: unknown;
 
   /** @param expire called when the timer fires. It must fail the expired calls, and call `fireBy` for all others. */
   constructor(dependencies: TimerDependencies, expire: (nowNs: number) => void) {
     this.#dependencies = dependencies;
-    this.#onDue = () => {
+    this.#onTimerFired = () => {
       this.clear();
       expire(dependencies.clock.nanoTime());
     };
@@ -31,20 +31,20 @@ export class DeadlineTimer {
 
   /** Makes the timer fire no later than `latestNs`. @param keepAlive whether the timer keeps the process alive. */
   fireBy(latestNs: number, keepAlive = false): void {
-    if (latestNs < this.#deadlineNs || (keepAlive !== this.#keepAlive && this.#handle !== undefined)) {
+    if (latestNs < this.#deadlineNs || (keepAlive !== this.#keepAlive && this.#timerHandle !== undefined)) {
       const deadlineNs = Math.min(latestNs, this.#deadlineNs);
       const { clock, scheduler } = this.#dependencies;
       const delayMs = Math.ceil((deadlineNs - clock.nanoTime()) / NS_PER_MS);
       this.clear();
       this.#deadlineNs = deadlineNs;
       this.#keepAlive = keepAlive;
-      this.#handle = scheduler.after(Math.min(Math.max(delayMs, 1), MAX_DELAY_MS), this.#onDue, keepAlive);
+      this.#timerHandle = scheduler.after(Math.min(Math.max(delayMs, 1), MAX_DELAY_MS), this.#onTimerFired, keepAlive);
     }
   }
 
   clear(): void {
-    this.#dependencies.scheduler.cancel(this.#handle);
-    this.#handle = undefined;
+    this.#dependencies.scheduler.cancel(this.#timerHandle);
+    this.#timerHandle = undefined;
     this.#deadlineNs = Number.POSITIVE_INFINITY;
   }
 }

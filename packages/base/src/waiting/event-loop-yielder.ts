@@ -13,37 +13,39 @@ export const TIME_SLICE_NS = 1_000_000;
  * The maximum number of calls or polls between two clock reads. Reading the clock costs as much as a short call, so it
  * is read less often while calls are fast.
  */
-const MAX_STRIDE = 16;
-const FAST_STRIDE_NS = TIME_SLICE_NS / 4;
+const MAX_CALLS_PER_CLOCK_READ = 16;
+const FAST_CALLS_THRESHOLD_NS = TIME_SLICE_NS / 4;
 
 /**
  * Returns the number of calls or polls until the clock is read again.
  *
- * @param elapsedNs the time that the last `stride` calls or polls took.
+ * @param elapsedNs the time that the last `callsPerClockRead` calls or polls took.
  */
-export function nextStride(stride: number, elapsedNs: number): number {
-  return elapsedNs < FAST_STRIDE_NS ? Math.min(2 * stride, MAX_STRIDE) : 1;
+export function nextCallsPerClockRead(callsPerClockRead: number, elapsedNs: number): number {
+  return elapsedNs < FAST_CALLS_THRESHOLD_NS ? Math.min(2 * callsPerClockRead, MAX_CALLS_PER_CLOCK_READ) : 1;
 }
 
 export class EventLoopYielder {
   readonly #clock: NanoClock;
   readonly #scheduler: Pick<Scheduler, 'soon'>;
-  /** Resolves in the next event loop iteration. While this field is set, no iteration has started since `#sinceNs`. */
+  /**
+   * Resolves in the next event loop iteration. While this field is set, no iteration has started since `#sliceStartNs`.
+   */
   #nextIteration: Promise<void> | undefined;
-  #sinceNs: number;
-  #lastReadNs: number;
-  #stride = 1;
-  #countdown = 1;
+  #sliceStartNs: number;
+  #lastClockReadNs: number;
+  #callsPerClockRead = 1;
+  #callsUntilClockRead = 1;
 
   constructor({ clock, scheduler }: { readonly clock: NanoClock; readonly scheduler: Pick<Scheduler, 'soon'> }) {
     this.#clock = clock;
     this.#scheduler = scheduler;
-    this.#sinceNs = this.#lastReadNs = clock.nanoTime();
+    this.#sliceStartNs = this.#lastClockReadNs = clock.nanoTime();
   }
 
   /** Counts one call. @returns a promise to await if the time slice is used up; otherwise undefined. */
   yieldIfDue(): Promise<void> | undefined {
-    return --this.#countdown > 0 ? undefined : this.#check();
+    return --this.#callsUntilClockRead > 0 ? undefined : this.#checkTimeSlice();
   }
 
   /**
@@ -55,23 +57,26 @@ export class EventLoopYielder {
     return nextIteration === undefined ? result : settleAfter(nextIteration, result);
   }
 
-  #check(): Promise<void> | undefined {
+  #checkTimeSlice(): Promise<void> | undefined {
     const nowNs = this.#clock.nanoTime();
-    this.#countdown = this.#stride = nextStride(this.#stride, nowNs - this.#lastReadNs);
-    this.#lastReadNs = nowNs;
-    if (nowNs - this.#sinceNs < TIME_SLICE_NS) {
+    this.#callsUntilClockRead = this.#callsPerClockRead = nextCallsPerClockRead(
+      this.#callsPerClockRead,
+      nowNs - this.#lastClockReadNs,
+    );
+    this.#lastClockReadNs = nowNs;
+    if (nowNs - this.#sliceStartNs < TIME_SLICE_NS) {
       return undefined;
     }
     if (this.#nextIteration === undefined) {
-      this.#watchIteration(nowNs);
+      this.#startTimeSlice(nowNs);
       return undefined;
     }
-    this.#countdown = 1; // later calls wait too, so that promises settle in order
+    this.#callsUntilClockRead = 1; // later calls wait too, so that promises settle in order
     return this.#nextIteration;
   }
 
-  #watchIteration(nowNs: number): void {
-    this.#sinceNs = nowNs;
+  #startTimeSlice(nowNs: number): void {
+    this.#sliceStartNs = nowNs;
     this.#nextIteration = new Promise((resolve) => {
       this.#scheduler.soon(() => {
         this.#nextIteration = undefined;

@@ -48,14 +48,14 @@ export class PendingCalls<Call extends PendingCall> {
    * The pending calls, grouped by abort signal. Each group shares one listener, because Node searches all of a signal's
    * listeners whenever one is added.
    */
-  readonly #signals = new Map<AbortSignal, { readonly calls: Set<Call>; readonly removeListener: () => void }>();
+  readonly #callsBySignal = new Map<AbortSignal, { readonly calls: Set<Call>; readonly removeListener: () => void }>();
   readonly #timer: DeadlineTimer | undefined;
   #nextDeadlineNs = Number.POSITIVE_INFINITY;
 
   constructor(owner: PendingCallsOwner<Call>) {
     const { clock, scheduler } = owner;
     this.#owner = owner;
-    this.#timer = scheduler && new DeadlineTimer({ clock, scheduler }, (nowNs) => this.#scan(nowNs));
+    this.#timer = scheduler && new DeadlineTimer({ clock, scheduler }, (nowNs) => this.#failExpiredCalls(nowNs));
   }
 
   get size(): number {
@@ -83,7 +83,7 @@ export class PendingCalls<Call extends PendingCall> {
     this.#slots[slot] = call;
     this.#slotByKey.set(call.key, slot);
     if (call.signal !== undefined) {
-      this.#callsOf(call.signal).add(call);
+      this.#callsForSignal(call.signal).add(call);
     }
     if (call.deadlineNs < this.#nextDeadlineNs) {
       this.#nextDeadlineNs = call.deadlineNs;
@@ -102,10 +102,10 @@ export class PendingCalls<Call extends PendingCall> {
     this.#slots[slot] = undefined;
     this.#freeSlots.push(slot);
     if (call.signal !== undefined) {
-      const group = this.#signals.get(call.signal);
+      const group = this.#callsBySignal.get(call.signal);
       if (group?.calls.delete(call) && group.calls.size === 0) {
         group.removeListener();
-        this.#signals.delete(call.signal);
+        this.#callsBySignal.delete(call.signal);
       }
     }
     this.#owner.onRemoved?.(call);
@@ -130,11 +130,11 @@ export class PendingCalls<Call extends PendingCall> {
   /** Fails the calls that are overdue. */
   expire(): void {
     if (this.#slotByKey.size > 0 && this.#owner.clock.nanoTime() >= this.#nextDeadlineNs) {
-      this.#scan(this.#owner.clock.nanoTime());
+      this.#failExpiredCalls(this.#owner.clock.nanoTime());
     }
   }
 
-  #scan(nowNs: number): void {
+  #failExpiredCalls(nowNs: number): void {
     let earliestNs = Number.POSITIVE_INFINITY;
     // Reset the deadline first, because a rejection below may add new calls with earlier deadlines.
     this.#nextDeadlineNs = earliestNs;
@@ -155,8 +155,8 @@ export class PendingCalls<Call extends PendingCall> {
     this.#timer?.fireBy(this.#nextDeadlineNs);
   }
 
-  #callsOf(signal: AbortSignal): Set<Call> {
-    let group = this.#signals.get(signal);
+  #callsForSignal(signal: AbortSignal): Set<Call> {
+    let group = this.#callsBySignal.get(signal);
     if (group === undefined) {
       const calls = new Set<Call>();
       const removeListener = onAbort(signal, () => {
@@ -165,7 +165,7 @@ export class PendingCalls<Call extends PendingCall> {
         }
       });
       group = { calls, removeListener };
-      this.#signals.set(signal, group);
+      this.#callsBySignal.set(signal, group);
     }
     return group.calls;
   }

@@ -19,7 +19,10 @@ const timers = nodeModule<typeof globalThis>('node:timers') ?? globalThis;
 const realPerformance = originalGlobal('performance', globalThis.performance);
 
 /** Returns an unfaked global function, bound to `globalThis`, because browsers reject any other `this` for timers. */
-function bound<Name extends keyof typeof globalThis>(owner: typeof globalThis, name: Name): (typeof globalThis)[Name] {
+function bindRealGlobal<Name extends keyof typeof globalThis>(
+  owner: typeof globalThis,
+  name: Name,
+): (typeof globalThis)[Name] {
   return originalGlobal(name, owner[name])?.bind(globalThis);
 }
 
@@ -36,14 +39,14 @@ export const realTime = {
   nowMs: realPerformance.now.bind(realPerformance),
   /** The time at which `nowMs` was 0, in ms since the Unix epoch. */
   originMs: realPerformance.timeOrigin,
-  setTimeout: bound(timers, 'setTimeout'),
-  clearTimeout: bound(timers, 'clearTimeout'),
-  setInterval: bound(timers, 'setInterval'),
-  clearInterval: bound(timers, 'clearInterval'),
+  setTimeout: bindRealGlobal(timers, 'setTimeout'),
+  clearTimeout: bindRealGlobal(timers, 'clearTimeout'),
+  setInterval: bindRealGlobal(timers, 'setInterval'),
+  clearInterval: bindRealGlobal(timers, 'clearInterval'),
   /** Undefined in a browser. The type is declared explicitly, so that it does not depend on Node's typings. */
-  setImmediate: bound(timers, 'setImmediate') as (callback: () => void) => Immediate,
-  clearImmediate: bound(timers, 'clearImmediate') as (immediate: Immediate | undefined) => void,
-  queueMicrotask: bound(globalThis, 'queueMicrotask'),
+  setImmediate: bindRealGlobal(timers, 'setImmediate') as (callback: () => void) => Immediate,
+  clearImmediate: bindRealGlobal(timers, 'clearImmediate') as (immediate: Immediate | undefined) => void,
+  queueMicrotask: bindRealGlobal(globalThis, 'queueMicrotask'),
 
   sleep(durationMs: number, keepsProcessAlive = true): Promise<void> {
     return new Promise((resolve) => {

@@ -81,7 +81,7 @@ interface RequestQueueDependencies<Outgoing, Incoming> {
   /** Tries to send a message. @returns a negative number if the message can't be sent yet. */
   offer(message: Outgoing, isQuery: boolean): number;
   /** The last time at which the stream to the leader was connected. */
-  leaderSeenNs(): number;
+  leaderLastSeenNs(): number;
   /** Returns a suffix for the timeout error that explains why responses don't arrive. Empty if the cause is unknown. */
   describeStall(): MessageText;
   /** The largest message that the cluster accepts, if that is known. */
@@ -101,16 +101,16 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   readonly #onResponse = (key: unknown, response: unknown): void => {
     const request = this.#calls.take(normalizeKey(key));
     if (request !== undefined) {
-      this.#completedSequence = Math.min(this.#completedSequence, request.sequence);
+      this.#minCompletedSequence = Math.min(this.#minCompletedSequence, request.sequence);
       request.resolve(response);
     }
   };
   #nextSequence = 0;
   /** The sequence number of the earliest request that got a response since the last poll. */
-  #completedSequence = Number.POSITIVE_INFINITY;
-  #keyedCount = 0;
+  #minCompletedSequence = Number.POSITIVE_INFINITY;
+  #keyedRequestCount = 0;
   /** Whether a microtask is scheduled to send the unsent requests. Requests added before it runs can be batched. */
-  #isCollecting = false;
+  #isSendScheduled = false;
 
   constructor(dependencies: RequestQueueDependencies<Outgoing, Incoming>) {
     this.#dependencies = dependencies;
@@ -123,13 +123,13 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
         ),
       extend: (request) => {
         if (request.extendsTimeoutOnProgress) {
-          request.deadlineNs = this.#progress.lastBefore(request.sequence) + request.timeoutMs * NS_PER_MS;
+          request.deadlineNs = this.#progress.lastProgressNs(request.sequence) + request.timeoutMs * NS_PER_MS;
         }
       },
       onRemoved: (request) => {
         request.list?.remove(request);
-        this.#keyedCount -= typeof request.match === 'function' ? 0 : 1;
-        if (this.#keyedCount === 0) {
+        this.#keyedRequestCount -= typeof request.match === 'function' ? 0 : 1;
+        if (this.#keyedRequestCount === 0) {
           dependencies.onIdle?.();
         }
       },
@@ -155,7 +155,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     if (oldest === undefined) {
       return 0;
     }
-    const sinceNs = Math.max(oldest.addedAtNs, this.#progress.lastBefore(oldest.sequence));
+    const sinceNs = Math.max(oldest.addedAtNs, this.#progress.lastProgressNs(oldest.sequence));
     return (this.#dependencies.clock.nanoTime() - sinceNs) / NS_PER_MS;
   }
 
@@ -174,7 +174,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
       }
       if (typeof match !== 'function') {
         this.#checkKey(match);
-        this.#keyedCount++;
+        this.#keyedRequestCount++;
       }
       const request = new QueuedRequest(message, match, limits, resolve, reject);
       request.sequence = this.#nextSequence++;
@@ -182,26 +182,26 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
       request.deadlineNs = request.addedAtNs + timeoutMs * NS_PER_MS;
       this.#calls.add(request);
       this.#unsentRequests.push(request);
-      if (itemLength === 0 && (this.#unsentRequests.size === 1 || this.#isCollecting)) {
+      if (itemLength === 0 && (this.#unsentRequests.size === 1 || this.#isSendScheduled)) {
         this.send();
       } else if (this.#unsentRequests.size === 1) {
-        this.#isCollecting = true;
+        this.#isSendScheduled = true;
         realTime.queueMicrotask(this.send);
       }
     });
   }
 
   /** Whether any request has not been sent yet. */
-  get hasUnsent(): boolean {
+  get hasUnsentRequests(): boolean {
     return this.#unsentRequests.size > 0;
   }
 
   /** Fails the expired requests, and sends the unsent ones. @returns how many requests were sent. */
   poll(): number {
-    if (this.#completedSequence < this.#nextSequence && this.#calls.size > 0) {
-      this.#progress.recordResponse(this.#dependencies.clock.nanoTime(), this.#completedSequence);
+    if (this.#minCompletedSequence < this.#nextSequence && this.#calls.size > 0) {
+      this.#progress.recordResponse(this.#dependencies.clock.nanoTime(), this.#minCompletedSequence);
     }
-    this.#completedSequence = Number.POSITIVE_INFINITY;
+    this.#minCompletedSequence = Number.POSITIVE_INFINITY;
     this.#calls.expire();
     return this.send();
   }
@@ -221,7 +221,8 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   requeueIdempotent(): void {
     for (const request of this.#calls.all()) {
       const waitedNs =
-        this.#dependencies.leaderSeenNs() - Math.max(request.sentAtNs, this.#progress.lastBefore(request.sequence));
+        this.#dependencies.leaderLastSeenNs() -
+        Math.max(request.sentAtNs, this.#progress.lastProgressNs(request.sequence));
       if (
         request.isQuery &&
         !request.isLongPoll &&
@@ -296,7 +297,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   /** Sends the unsent requests until an offer is rejected. @returns how many requests were sent. */
   readonly send = (): number => {
     let count = 0;
-    this.#isCollecting = false;
+    this.#isSendScheduled = false;
     for (let first = this.#unsentRequests.first; first !== undefined; first = this.#unsentRequests.first) {
       const requests = this.#nextBatch(first);
       try {
@@ -364,7 +365,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   }
 
   #findByKey(message: Incoming): QueuedRequest | undefined {
-    if (this.#keyedCount === 0) {
+    if (this.#keyedRequestCount === 0) {
       return undefined;
     }
     try {

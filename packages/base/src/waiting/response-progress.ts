@@ -40,7 +40,7 @@ export class ResponseProgress {
   }
 
   /** The last time at which a request with a lower sequence number got a response. */
-  lastBefore(sequence: number): number {
+  lastProgressNs(sequence: number): number {
     return this.#periods.findLast((period) => period.sequence < sequence)?.lastNs ?? Number.NEGATIVE_INFINITY;
   }
 }

@@ -6,7 +6,7 @@
  */
 
 import { EventEmitter } from 'node:events';
-import { heartbeatAgeMs, NULL_VALUE, suppliesSessionIds, toAscii } from '@aeron/codecs/internal';
+import { heartbeatAgeMs, NULL_VALUE, supportsNextSessionId, toAscii } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import {
   type AgentInvoker,
@@ -57,11 +57,14 @@ import { runWithReconnect } from './run-with-reconnect.ts';
 /** The callback of {@link Aeron.run}. `signal` aborts when the client closes or the run is cancelled. */
 export type AeronRunCallback<Result> = (aeron: Aeron, signal: AbortSignal) => Result | Promise<Result>;
 
-const NO_KEY = new Uint8Array(0);
-const IMAGE_HANDLER = Expect.either(Expect.function, Expect.oneOf(null));
-const IMAGE_HANDLERS = { availableImageHandler: IMAGE_HANDLER, unavailableImageHandler: IMAGE_HANDLER };
-const ID_OR_HANDLER = Expect.either(Expect.safeInteger, Expect.function);
-const COUNTER_DETAILS = {
+const EMPTY_COUNTER_KEY = new Uint8Array(0);
+const IMAGE_HANDLER_TYPE = Expect.either(Expect.function, Expect.oneOf(null));
+const IMAGE_HANDLER_OPTIONS = {
+  availableImageHandler: IMAGE_HANDLER_TYPE,
+  unavailableImageHandler: IMAGE_HANDLER_TYPE,
+};
+const ID_OR_HANDLER_TYPE = Expect.either(Expect.safeInteger, Expect.function);
+const COUNTER_DETAILS_TYPES = {
   label: Expect.required(Expect.text),
   key: Expect.either(Expect.bytes, ExpectObject.atomicBuffer),
 };
@@ -245,7 +248,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * reason.
    */
   addPublication(channel: string, streamId: number, options?: WaitOptions): Promise<ConcurrentPublication> {
-    return this.#call(async () => {
+    return this.#callAndYield(async () => {
       return await this.#conductor.commands.request('ADD_PUBLICATION', { streamId, channel }, options);
     });
   }
@@ -256,7 +259,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws the errors of `addPublication`.
    */
   addExclusivePublication(channel: string, streamId: number, options?: WaitOptions): Promise<ExclusivePublication> {
-    return this.#call(async () => {
+    return this.#callAndYield(async () => {
       return await this.#conductor.commands.request('ADD_EXCLUSIVE_PUBLICATION', { streamId, channel }, options);
     });
   }
@@ -302,8 +305,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws the errors of `addPublication`.
    */
   addSubscription(channel: string, streamId: number, options: ImageHandlers & WaitOptions = {}): Promise<Subscription> {
-    return this.#call(async () => {
-      checkOptions('options', options, { ...IMAGE_HANDLERS, ...WAIT_OPTIONS });
+    return this.#callAndYield(async () => {
+      checkOptions('options', options, { ...IMAGE_HANDLER_OPTIONS, ...WAIT_OPTIONS });
       const { commands, registrations } = this.#conductor;
       return await commands.request(
         'ADD_SUBSCRIPTION',
@@ -318,7 +321,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Like `addSubscription`, but without waiting for the driver. @returns the registration id, for `getSubscription`.
    */
   asyncAddSubscription(channel: string, streamId: number, handlers: ImageHandlers = {}): number {
-    checkOptions('handlers', handlers, IMAGE_HANDLERS);
+    checkOptions('handlers', handlers, IMAGE_HANDLER_OPTIONS);
     const registrationId = this.#checkedCommands.send('ADD_SUBSCRIPTION', subscriptionFields(channel, streamId));
     this.#conductor.registrations.openSubscription(registrationId, channel, streamId, handlers);
     return registrationId;
@@ -341,7 +344,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws the errors of `addPublication`.
    */
   addCounter(typeId: number, details: CounterDetails, options?: WaitOptions): Promise<Counter> {
-    return this.#call(async () => {
+    return this.#callAndYield(async () => {
       return await this.#conductor.commands.request('ADD_COUNTER', counterFields(typeId, details), options);
     });
   }
@@ -359,7 +362,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     registrationId: number | bigint,
     options?: WaitOptions,
   ): Promise<Counter> {
-    return this.#call(async () => {
+    return this.#callAndYield(async () => {
       const fields = staticCounterFields(typeId, details, registrationId);
       return await this.#conductor.commands.request('ADD_STATIC_COUNTER', fields, options);
     });
@@ -393,7 +396,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws ConfigurationError; the errors of `addPublication`.
    */
   addRequester(channels: RequestChannels, options: RequesterOptions = {}): Promise<Requester> {
-    return this.#call(async () => {
+    return this.#callAndYield(async () => {
       return await Requester.open(this, this.#conductor, channels, options);
     });
   }
@@ -406,7 +409,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws ConfigurationError; the errors of `addSubscription`.
    */
   addResponder(channels: RequestChannels, handler: RequestHandler, options: ResponderOptions = {}): Promise<Responder> {
-    return this.#call(async () => {
+    return this.#callAndYield(async () => {
       return await Responder.open(this, this.#conductor, channels, handler, options);
     });
   }
@@ -424,11 +427,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws the errors of `addPublication`.
    */
   nextSessionId(streamId: number, options?: WaitOptions): Promise<number> {
-    return this.#call(async () => {
+    return this.#callAndYield(async () => {
       checkArgument('streamId', streamId, Expect.int32);
       checkOptions('options', options, WAIT_OPTIONS);
       const { config, driverVersions } = this.#conductor;
-      return suppliesSessionIds(driverVersions.controlProtocol)
+      return supportsNextSessionId(driverVersions.controlProtocol)
         ? await this.#checkedCommands.request('GET_NEXT_AVAILABLE_SESSION_ID', { streamId }, options)
         : config.platform.host.randomInt32();
     });
@@ -457,42 +460,42 @@ export class Aeron extends EventEmitter<AeronEvents> {
    */
   addAvailableCounterHandler(handler: AvailableCounterHandler): number {
     checkArgument('handler', handler, Expect.function);
-    const id = this.#handlerId();
+    const id = this.#nextHandlerId();
     this.#conductor.callbacks.availableCounterHandlers.add(id, handler);
     return id;
   }
 
   /** Removes a handler. @returns false if it was not registered. */
   removeAvailableCounterHandler(idOrHandler: number | AvailableCounterHandler): boolean {
-    checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER);
+    checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER_TYPE);
     return this.#conductor.callbacks.availableCounterHandlers.remove(idOrHandler);
   }
 
   /** Adds a handler for counters that are freed. @returns an id for `removeUnavailableCounterHandler`. */
   addUnavailableCounterHandler(handler: UnavailableCounterHandler): number {
     checkArgument('handler', handler, Expect.function);
-    const id = this.#handlerId();
+    const id = this.#nextHandlerId();
     this.#conductor.callbacks.unavailableCounterHandlers.add(id, handler);
     return id;
   }
 
   /** Removes a handler. @returns false if it was not registered. */
   removeUnavailableCounterHandler(idOrHandler: number | UnavailableCounterHandler): boolean {
-    checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER);
+    checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER_TYPE);
     return this.#conductor.callbacks.unavailableCounterHandlers.remove(idOrHandler);
   }
 
   /** Adds a handler for when the client closes, for any reason. @returns an id for `removeCloseHandler`. */
   addCloseHandler(handler: () => void): number {
     checkArgument('handler', handler, Expect.function);
-    const id = this.#handlerId();
+    const id = this.#nextHandlerId();
     this.#conductor.callbacks.closeHandlers.add(id, handler);
     return id;
   }
 
   /** Removes a handler. @returns false if it was not registered. */
   removeCloseHandler(idOrHandler: number | (() => void)): boolean {
-    checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER);
+    checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER_TYPE);
     return this.#conductor.callbacks.closeHandlers.remove(idOrHandler);
   }
 
@@ -528,11 +531,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @returns a promise that resolves when everything is closed and unmapped.
    */
   close(): Promise<void> {
-    const published = this.deliveries.awaitOffers();
-    if (published === undefined) {
+    const offersPublished = this.deliveries.awaitOffers();
+    if (offersPublished === undefined) {
       this.#runner.close();
     } else {
-      void published.then(() => this.#runner.close());
+      void offersPublished.then(() => this.#runner.close());
     }
     return this.#conductor.closed;
   }
@@ -544,7 +547,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws the errors of `Publication.flush`.
    */
   flush(options: WaitOptions = {}): Promise<void> {
-    return this.#call(async () => {
+    return this.#callAndYield(async () => {
       checkOptions('options', options, WAIT_OPTIONS);
       this.#conductor.callbacks.guard.ensureActive();
       await Promise.all(this.#conductor.resources.publications().map((publication) => publication.flush(options)));
@@ -580,11 +583,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Runs an async call, and periodically yields to the event loop. Otherwise an application that keeps retrying a call
    * that fails immediately would block the event loop.
    */
-  #call<T>(call: () => Promise<T>): Promise<T> {
+  #callAndYield<T>(call: () => Promise<T>): Promise<T> {
     return this.waitSchedule.yielder.settleFairly(call());
   }
 
-  #handlerId(): number {
+  #nextHandlerId(): number {
     this.#conductor.callbacks.guard.ensureUsable();
     return this.#conductor.proxy.nextCorrelationId();
   }
@@ -597,8 +600,8 @@ function subscriptionFields(channel: string, streamId: number): CommandFields<'A
 function counterFields(typeId: number, details: CounterDetails): CommandFields<'ADD_COUNTER'> {
   checkArgument('details', details, Expect.either(Expect.text, Expect.record));
   const fields = typeof details === 'string' ? { label: details } : details;
-  checkOptions('details', fields, COUNTER_DETAILS);
-  const { label, key: keyOrBuffer = NO_KEY } = fields;
+  checkOptions('details', fields, COUNTER_DETAILS_TYPES);
+  const { label, key: keyOrBuffer = EMPTY_COUNTER_KEY } = fields;
   checkDuplicatePackage(keyOrBuffer, AtomicBuffer);
   const key = keyOrBuffer instanceof AtomicBuffer ? keyOrBuffer.bytes : keyOrBuffer;
   checkArgument('keyLength', key.length, Expect.integer(0, MAX_COUNTER_KEY_LENGTH));

@@ -101,18 +101,18 @@ export class YieldingIdleStrategy extends FixedIdleStrategy {
 /** Sleeps after each duty cycle without work. The event loop's minimum timer delay is 1 ms. */
 export class SleepingIdleStrategy extends FixedIdleStrategy {
   constructor(sleepPeriodNs = 1000) {
-    super('sleep-ns', period('sleepPeriodNs', sleepPeriodNs));
+    super('sleep-ns', checkedPeriod('sleepPeriodNs', sleepPeriodNs));
   }
 }
 
 /** Sleeps for some milliseconds after each duty cycle without work. */
 export class SleepingMillisIdleStrategy extends FixedIdleStrategy {
   constructor(sleepPeriodMs = 1) {
-    super('sleep-ms', period('sleepPeriodMs', sleepPeriodMs) * NS_PER_MS);
+    super('sleep-ms', checkedPeriod('sleepPeriodMs', sleepPeriodMs) * NS_PER_MS);
   }
 }
 
-function period(name: string, value: number): number {
+function checkedPeriod(name: string, value: number): number {
   checkArgument(name, value, Expect.integer(1));
   return value;
 }

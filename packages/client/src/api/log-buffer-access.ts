@@ -194,7 +194,7 @@ export class TermReader {
     header.positionBitsToShift = positionBitsToShift(term.capacity);
     this.offset = termOffset;
     let count = 0;
-    while (count < fragmentLimit && this.#nextFrame(term)) {
+    while (count < fragmentLimit && this.#tryAdvanceToNextFrame(term)) {
       if (header.type !== PADDING_FRAME_TYPE) {
         count++;
         handler(term, header.offset + DATA_HEADER_BLOCK_LENGTH, header.frameLength - DATA_HEADER_BLOCK_LENGTH, header);
@@ -204,7 +204,7 @@ export class TermReader {
   }
 
   /** Advances the header to the next frame. Returns false if that frame is not complete. */
-  #nextFrame(term: AtomicBuffer): boolean {
+  #tryAdvanceToNextFrame(term: AtomicBuffer): boolean {
     const { offset } = this;
     const frameLength = offset < term.capacity ? frameLengthVolatile(term, offset) : 0;
     if (frameLength <= 0) {

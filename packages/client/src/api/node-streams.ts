@@ -37,7 +37,7 @@ export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
 
 const STREAM_OPTIONS = { highWaterMark: Expect.nonNegativeInteger, autoClose: Expect.boolean };
 
-function checkReadable(subscription: Subscription, options: ReadableOptions): void {
+function checkReadableArguments(subscription: Subscription, options: ReadableOptions): void {
   const { copy: _, ...messagesOptions } = MESSAGES_OPTIONS;
   checkArgument('subscription', subscription, ExpectObject.subscription);
   checkOptions('options', options, { ...messagesOptions, ...STREAM_OPTIONS, objectMode: Expect.boolean });
@@ -49,7 +49,7 @@ function checkReadable(subscription: Subscription, options: ReadableOptions): vo
  * reason, and a client failure destroys it with the client's error.
  */
 export function readable(subscription: Subscription, options: ReadableOptions = {}): Readable {
-  checkReadable(subscription, options);
+  checkReadableArguments(subscription, options);
   const { objectMode = false, highWaterMark, autoClose = false, ...messagesOptions } = options;
   const iterator = subscription.messages({ ...messagesOptions, copy: true });
   return new Readable({
@@ -62,7 +62,7 @@ export function readable(subscription: Subscription, options: ReadableOptions = 
       );
     },
     destroy(error, callback): void {
-      finish(iterator, subscription, autoClose).then(
+      closeIterator(iterator, subscription, autoClose).then(
         () => callback(error),
         (failure: unknown) => callback(error ?? (failure as Error)),
       );
@@ -80,7 +80,7 @@ export function readableStream(
   subscription: Subscription,
   options: ReadableOptions = {},
 ): ReadableStream<Uint8Array> | ReadableStream<Message> {
-  checkReadable(subscription, options);
+  checkReadableArguments(subscription, options);
   const { objectMode = false, highWaterMark = 0, autoClose = false, ...messagesOptions } = options;
   const iterator = subscription.messages({ ...messagesOptions, copy: true });
   return new ReadableStream<Uint8Array | Message>(
@@ -89,12 +89,12 @@ export function readableStream(
         const chunk = await nextChunk(iterator, objectMode);
         if (chunk === undefined) {
           controller.close();
-          await finish(iterator, subscription, autoClose);
+          await closeIterator(iterator, subscription, autoClose);
         } else {
           controller.enqueue(chunk);
         }
       },
-      cancel: () => finish(iterator, subscription, autoClose),
+      cancel: () => closeIterator(iterator, subscription, autoClose),
     },
     {
       highWaterMark,
@@ -119,7 +119,7 @@ async function nextChunk(iterator: MessageIterator, objectMode: boolean): Promis
   }
 }
 
-async function finish(iterator: MessageIterator, subscription: Subscription, autoClose: boolean): Promise<void> {
+async function closeIterator(iterator: MessageIterator, subscription: Subscription, autoClose: boolean): Promise<void> {
   await iterator.return();
   if (autoClose) {
     subscription.close();
@@ -218,8 +218,8 @@ export function writableStream(
         signal?.addEventListener('abort', onAbort, { once: true });
         // The controller's signal fires as soon as the stream is aborted. The `abort` callback below runs only after
         // the current write finishes.
-        const aborted = (controller as unknown as { readonly signal: AbortSignal }).signal;
-        aborted.addEventListener('abort', () => writer.abort(aborted.reason), { once: true });
+        const controllerSignal = (controller as unknown as { readonly signal: AbortSignal }).signal;
+        controllerSignal.addEventListener('abort', () => writer.abort(controllerSignal.reason), { once: true });
       },
       write: (chunk) => writer.write(chunk),
       close: () => writer.end(),
@@ -231,8 +231,8 @@ export function writableStream(
 
 class ChunkWriter {
   readonly #publication: WritablePublication;
-  readonly #closesPublication: boolean;
-  readonly #abort = new AbortController();
+  readonly #shouldClosePublication: boolean;
+  readonly #abortController = new AbortController();
   readonly #waitOptions: { signal: AbortSignal; timeoutMs?: number };
 
   constructor(publication: WritablePublication, options: WritableOptions) {
@@ -241,24 +241,24 @@ class ChunkWriter {
     const { autoClose = false } = options;
     const timeoutMs = toMilliseconds('timeoutMs', options.timeoutMs);
     this.#publication = publication;
-    this.#closesPublication = autoClose;
-    this.#waitOptions = { signal: this.#abort.signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
+    this.#shouldClosePublication = autoClose;
+    this.#waitOptions = { signal: this.#abortController.signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
   }
 
   /** Resolves when the log has accepted all of `chunk`. */
   async write(chunk: Uint8Array): Promise<void> {
     const { maxMessageLength } = this.#publication;
     for (let offset = 0; offset < chunk.length; offset += maxMessageLength) {
-      this.#abort.signal.throwIfAborted();
+      this.#abortController.signal.throwIfAborted();
       const length = Math.min(maxMessageLength, chunk.length - offset);
       // Try a plain offer first, which usually succeeds and allocates nothing.
       if (this.#publication.offer(chunk, offset, length) < 0) {
         await this.#publication.offerAsync(chunk.subarray(offset, offset + length), this.#waitOptions);
       }
     }
-    const nextIteration = this.#publication.yielder?.yieldIfDue();
-    if (nextIteration !== undefined) {
-      await nextIteration;
+    const eventLoopYield = this.#publication.yielder?.yieldIfDue();
+    if (eventLoopYield !== undefined) {
+      await eventLoopYield;
     }
   }
 
@@ -271,7 +271,7 @@ class ChunkWriter {
   }
 
   close(): void {
-    if (this.#closesPublication) {
+    if (this.#shouldClosePublication) {
       this.#publication.close();
     }
   }
@@ -279,7 +279,7 @@ class ChunkWriter {
   /** Cancels the pending write and rejects all later ones. */
   abort(reason: unknown): void {
     const { channel, streamId } = this.#publication;
-    this.#abort.abort(
+    this.#abortController.abort(
       reason ?? new AeronError('CLOSED', withFields`stream was closed: channel=${channel} streamId=${streamId}`),
     );
     this.close();

@@ -7,19 +7,19 @@ import { AtomicBuffer } from '@aeron/core';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
 
 /** Once a requester has this many pending responses, its further requests are not read. */
-const MAX_COUNT_PER_REQUESTER = 256;
+const MAX_PENDING_PER_REQUESTER = 256;
 /** Above this many bytes of pending responses, only peers that have no pending response get their requests read. */
 const HIGH_WATER_MARK_BYTES = 16 * 1024 * 1024;
 /**
  * The hard limit on the number of pending responses. A limit in bytes would let one peer's large responses block all
  * other peers.
  */
-const MAX_COUNT = 4096;
+const MAX_PENDING_RESPONSES = 4096;
 /**
  * The memory overhead of a pending response. It covers the promises, the timer and the queue entry (2 KiB), and the
  * block of Node's buffer pool that the request keeps alive (8 KiB).
  */
-const OVERHEAD_LENGTH = 2048 + 8192;
+const RESPONSE_OVERHEAD_BYTES = 2048 + 8192;
 
 interface RequesterInfo {
   readonly identity: string;
@@ -27,7 +27,7 @@ interface RequesterInfo {
 
 /** The memory that a response and its request use while the response is pending. */
 export function estimateResponseBytes(request: { readonly length: number }, response: AwaitableMessage): number {
-  return OVERHEAD_LENGTH + request.length + responseByteLength(response);
+  return RESPONSE_OVERHEAD_BYTES + request.length + responseByteLength(response);
 }
 
 /** Accepts any value that a handler returns. An invalid response is reported later, when it is offered. */
@@ -40,42 +40,43 @@ function responseByteLength(message: unknown): number {
 }
 
 export class PendingResponses<Stream extends RequesterInfo> {
-  readonly #counts = new Map<Stream, number>();
+  readonly #countsByRequester = new Map<Stream, number>();
   readonly #countsByIdentity = new Map<string, number>();
-  #count = 0;
-  #fullCount = 0;
-  #length = 0;
+  #totalCount = 0;
+  #requestersAtLimitCount = 0;
+  #totalBytes = 0;
 
   get requesterCount(): number {
-    return this.#counts.size;
+    return this.#countsByRequester.size;
   }
 
   add(stream: Stream, length: number): void {
-    this.#fullCount += adjustCount(this.#counts, stream, 1) === MAX_COUNT_PER_REQUESTER ? 1 : 0;
+    this.#requestersAtLimitCount +=
+      adjustCount(this.#countsByRequester, stream, 1) === MAX_PENDING_PER_REQUESTER ? 1 : 0;
     adjustCount(this.#countsByIdentity, stream.identity, 1);
-    this.#count++;
-    this.#length += length;
+    this.#totalCount++;
+    this.#totalBytes += length;
   }
 
   /** Stops counting a response. Returns whether a throttled stream may have become readable. */
   remove(stream: Stream, length: number): boolean {
-    const wasAboveHighWaterMark = this.#length >= HIGH_WATER_MARK_BYTES;
-    const wasFull = adjustCount(this.#counts, stream, -1) === MAX_COUNT_PER_REQUESTER - 1;
+    const wasAboveHighWaterMark = this.#totalBytes >= HIGH_WATER_MARK_BYTES;
+    const wasRequesterAtLimit = adjustCount(this.#countsByRequester, stream, -1) === MAX_PENDING_PER_REQUESTER - 1;
     adjustCount(this.#countsByIdentity, stream.identity, -1);
-    this.#fullCount -= wasFull ? 1 : 0;
-    this.#count--;
-    this.#length -= length;
-    return wasFull || wasAboveHighWaterMark;
+    this.#requestersAtLimitCount -= wasRequesterAtLimit ? 1 : 0;
+    this.#totalCount--;
+    this.#totalBytes -= length;
+    return wasRequesterAtLimit || wasAboveHighWaterMark;
   }
 
   readable(streams: readonly Stream[]): readonly Stream[] {
-    if (this.#length >= HIGH_WATER_MARK_BYTES) {
-      const hasCapacity = this.#count < MAX_COUNT;
+    if (this.#totalBytes >= HIGH_WATER_MARK_BYTES) {
+      const hasCapacity = this.#totalCount < MAX_PENDING_RESPONSES;
       return hasCapacity ? streams.filter(({ identity }) => !this.#countsByIdentity.has(identity)) : [];
     }
-    return this.#fullCount === 0
+    return this.#requestersAtLimitCount === 0
       ? streams
-      : streams.filter((stream) => (this.#counts.get(stream) ?? 0) < MAX_COUNT_PER_REQUESTER);
+      : streams.filter((stream) => (this.#countsByRequester.get(stream) ?? 0) < MAX_PENDING_PER_REQUESTER);
   }
 }
 

@@ -51,7 +51,7 @@ export class Requester {
   readonly #conductor: ClientConductor;
   readonly #polling: Polling;
   readonly #pending: PendingCalls<OutstandingRequest>;
-  #lastId = 0;
+  #lastRequestId = 0;
   #unsentCount = 0;
 
   private constructor(
@@ -64,12 +64,15 @@ export class Requester {
     this.#subscription = subscription;
     this.#conductor = conductor;
     const { clock, scheduler } = conductor.config.platform;
-    const stream = withFields`channel=${publication.channel} streamId=${publication.streamId}`;
+    const streamDetails = withFields`channel=${publication.channel} streamId=${publication.streamId}`;
     this.#pending = new PendingCalls({
       clock,
       scheduler,
       timeoutError: ({ timeoutMs }) =>
-        new AeronError('TIMEOUT', withFields`request timed out without a response: timeoutMs=${timeoutMs} ${stream}`),
+        new AeronError(
+          'TIMEOUT',
+          withFields`request timed out without a response: timeoutMs=${timeoutMs} ${streamDetails}`,
+        ),
       onRemoved: () => this.#pending.size === 0 && this.#polling.setAwaited(false),
     });
     const assembler = new FragmentAssembler((buffer, offset, length, header) =>
@@ -90,17 +93,17 @@ export class Requester {
     const { isIpc, responseChannel } = checkRequestChannels(channels);
     checkOptions('options', options, { ...WAIT_OPTIONS, idleStrategy: ExpectObject.idleStrategy });
     const { requestChannel, requestStreamId, responseStreamId } = channels;
-    const wait = pickWaitOptions(options);
-    const sessionId = isIpc ? await aeron.nextSessionId(requestStreamId, wait) : 0;
+    const waitOptions = pickWaitOptions(options);
+    const sessionId = isIpc ? await aeron.nextSessionId(requestStreamId, waitOptions) : 0;
     const responsesParameters = isIpc ? { 'session-id': sessionId } : { 'control-mode': 'response' };
-    const responses = withParameters(responseChannel, responsesParameters);
-    const subscription = await aeron.addSubscription(responses, responseStreamId, wait);
+    const responseUri = withParameters(responseChannel, responsesParameters);
+    const subscription = await aeron.addSubscription(responseUri, responseStreamId, waitOptions);
     try {
       const parameters = isIpc
         ? { 'session-id': sessionId }
         : { 'response-correlation-id': subscription.registrationId };
-      const requests = withParameters(requestChannel, parameters);
-      const publication = await aeron.addExclusivePublication(requests, requestStreamId, wait);
+      const requestUri = withParameters(requestChannel, parameters);
+      const publication = await aeron.addExclusivePublication(requestUri, requestStreamId, waitOptions);
       return new Requester(publication, subscription, conductor, options.idleStrategy);
     } catch (error) {
       subscription.close();
@@ -133,7 +136,7 @@ export class Requester {
       const timeoutMs = timeoutOptionMs(options) ?? DEFAULT_TIMEOUT_MS;
       const { signal } = options;
       signal?.throwIfAborted();
-      const key = ++this.#lastId;
+      const key = ++this.#lastRequestId;
       const isSent = offerNow(this.#publication, message, BigInt(key));
       const deadlineNs = this.#conductor.config.platform.clock.nanoTime() + timeoutMs * NS_PER_MS;
       const request = { key, timeoutMs, deadlineNs, signal, resolve, reject };

@@ -61,7 +61,7 @@ export class Responder {
   readonly #channels: RequestChannels;
   readonly #subscription: Subscription;
   readonly #handler: RequestHandler;
-  readonly #inContext = captureAsyncContext();
+  readonly #runInAsyncContext = captureAsyncContext();
   readonly #options: ResponderOptions;
   readonly #requests: MessageIterator;
   readonly #closeController = new AbortController();
@@ -70,7 +70,7 @@ export class Responder {
   readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
   /** The back-pressured responses, by requester. They do not count towards `maxConcurrentRequests`. */
   readonly #pendingResponses = new PendingResponses<Image>();
-  #activeCount = 0;
+  #runningHandlerCount = 0;
   #isDraining = false;
 
   private constructor(
@@ -113,14 +113,15 @@ export class Responder {
       maxConcurrentRequests: Expect.limit(1),
       sendTimeoutMs: Expect.timeout,
     });
-    const created: { responder?: Responder } = {};
+    const responderRef: { responder?: Responder } = {};
     const subscription = await aeron.addSubscription(channels.requestChannel, channels.requestStreamId, {
       ...pickWaitOptions(options),
       // Client calls are not allowed inside this handler, so the publication is closed afterwards, in a microtask.
-      unavailableImageHandler: (image) => realTime.queueMicrotask(() => created.responder?.closePublication(image)),
+      unavailableImageHandler: (image) =>
+        realTime.queueMicrotask(() => responderRef.responder?.closePublication(image)),
     });
-    created.responder = new Responder(aeron, conductor, channels, subscription, handler, options);
-    return created.responder;
+    responderRef.responder = new Responder(aeron, conductor, channels, subscription, handler, options);
+    return responderRef.responder;
   }
 
   /** Whether the responder or its client was closed. */
@@ -144,12 +145,12 @@ export class Responder {
    */
   async drain(): Promise<void> {
     const { deliveries, callbacks } = this.#conductor;
-    const hasResponded = (): boolean =>
-      this.isClosed || (this.#activeCount === 0 && this.#pendingResponses.requesterCount === 0);
+    const hasSentAllResponses = (): boolean =>
+      this.isClosed || (this.#runningHandlerCount === 0 && this.#pendingResponses.requesterCount === 0);
     this.#isDraining = true;
-    await deliveries.until(hasResponded);
-    if (!hasResponded()) {
-      const details = withFields`activeCount=${this.#activeCount} waitingRequesterCount=${this.#pendingResponses.requesterCount}`;
+    await deliveries.until(hasSentAllResponses);
+    if (!hasSentAllResponses()) {
+      const details = withFields`activeCount=${this.#runningHandlerCount} waitingRequesterCount=${this.#pendingResponses.requesterCount}`;
       callbacks.reportError(
         new AeronError('NOT_DELIVERED', withFields`responder closed with unsent responses: ${details}`),
       );
@@ -180,17 +181,17 @@ export class Responder {
 
   async #run(): Promise<void> {
     const { maxConcurrentRequests = DEFAULT_MAX_CONCURRENT_REQUESTS } = this.#options;
-    let onCapacity: (() => void) | undefined;
-    const onDone = (): void => {
-      this.#activeCount--;
-      onCapacity?.();
-      onCapacity = undefined;
+    let resumeReading: (() => void) | undefined;
+    const onHandlerFinished = (): void => {
+      this.#runningHandlerCount--;
+      resumeReading?.();
+      resumeReading = undefined;
     };
     for await (const request of this.#requests) {
-      const responding = this.#respond(request)?.then(onDone);
-      if (responding !== undefined && ++this.#activeCount >= maxConcurrentRequests) {
+      const responding = this.#respond(request)?.then(onHandlerFinished);
+      if (responding !== undefined && ++this.#runningHandlerCount >= maxConcurrentRequests) {
         await new Promise<void>((resolve) => {
-          onCapacity = resolve;
+          resumeReading = resolve;
         });
       }
     }
@@ -200,7 +201,7 @@ export class Responder {
   #respond(request: Message): Promise<void> | undefined {
     let result: ReturnType<RequestHandler>;
     try {
-      result = this.#inContext(() => this.#handler(request, this.#closeController.signal));
+      result = this.#runInAsyncContext(() => this.#handler(request, this.#closeController.signal));
     } catch (error) {
       this.#sendFailure(request, error);
       return undefined;

@@ -29,7 +29,7 @@ export async function runWithReconnect<Client extends RunClient, Result>(
 ): Promise<Result> {
   for (;;) {
     signal?.throwIfAborted();
-    const aeron = await connectOrReport(connect, reportError);
+    const aeron = await connectOrReportTimeout(connect, reportError);
     if (aeron === undefined) {
       continue;
     }
@@ -40,7 +40,7 @@ export async function runWithReconnect<Client extends RunClient, Result>(
   }
 }
 
-async function connectOrReport<Client>(
+async function connectOrReportTimeout<Client>(
   connect: () => Promise<Client>,
   reportError: (error: Error) => void,
 ): Promise<Client | undefined> {
@@ -61,13 +61,14 @@ async function runOnce<Client extends RunClient, Result>(
   program: RunCallback<Client, Result>,
   signal: AbortSignal | undefined,
 ): Promise<{ readonly result: Result } | undefined> {
-  const runAbort = new AbortController();
-  const onClose = (): void => runAbort.abort(aeron.closeReason ?? new AeronError('CLOSED', 'Aeron client is closed'));
-  const onAbort = (): void => runAbort.abort(signal?.reason);
+  const runAbortController = new AbortController();
+  const onClose = (): void =>
+    runAbortController.abort(aeron.closeReason ?? new AeronError('CLOSED', 'Aeron client is closed'));
+  const onAbort = (): void => runAbortController.abort(signal?.reason);
   aeron.once('close', onClose);
   signal?.addEventListener('abort', onAbort, { once: true });
   try {
-    const result = await program(aeron, runAbort.signal);
+    const result = await program(aeron, runAbortController.signal);
     return aeron.closeReason === undefined ? { result } : undefined;
   } catch (error) {
     if (aeron.closeReason === undefined || signal?.aborted) {

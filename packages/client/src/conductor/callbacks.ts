@@ -44,8 +44,8 @@ export class Callbacks {
   readonly #events: EventEmitter<AeronEvents>;
   readonly #dependencies: ClientDependencies;
   readonly #logger: ComponentLogger;
-  readonly #queue: (() => void)[] = [];
-  readonly #warnings = new Set<string>();
+  readonly #pendingEmits: (() => void)[] = [];
+  readonly #loggedWarnings = new Set<string>();
   #isFlushing = false;
 
   constructor(config: ClientConfig, clientId: number, events: EventEmitter<AeronEvents>) {
@@ -53,7 +53,9 @@ export class Callbacks {
     const identity = { clientId, clientName: settings.clientName, aeronDirectory };
     this.#events = events;
     this.#dependencies = dependencies;
-    this.diagnostics = new ClientDiagnostics(platform.diagnostics, identity, (publish) => this.#queue.push(publish));
+    this.diagnostics = new ClientDiagnostics(platform.diagnostics, identity, (publish) =>
+      this.#pendingEmits.push(publish),
+    );
     this.#logger = config.logger;
     for (const text of ignoredSettingNotices(clientSettings, settings)) {
       this.warn(text);
@@ -65,8 +67,8 @@ export class Callbacks {
    * a peer chose.
    */
   warn(text: string): void {
-    if (!this.#warnings.has(text) && this.#warnings.size < MAX_WARNINGS) {
-      this.#warnings.add(text);
+    if (!this.#loggedWarnings.has(text) && this.#loggedWarnings.size < MAX_WARNINGS) {
+      this.#loggedWarnings.add(text);
       this.#logger.log('SETTING_NOT_APPLIED', text);
     }
   }
@@ -102,10 +104,10 @@ export class Callbacks {
 
   onImage(change: 'available' | 'unavailable', subscription: Subscription, image: Image): void {
     this.diagnostics.onImage(change, subscription, image);
-    this.#queue.push(() => this.#emit(`${change}Image`, image));
+    this.#pendingEmits.push(() => this.#emit(`${change}Image`, image));
     const handler = subscription[`${change}ImageHandler`];
     if (handler !== undefined) {
-      this.guard.callBack(() => handler(image));
+      this.guard.invokeHandler(() => handler(image));
     }
   }
 
@@ -115,10 +117,10 @@ export class Callbacks {
     registrationId: number,
     counterId: number,
   ): void {
-    this.diagnostics.onAnyCounter(change, registrationId, counterId);
-    this.#queue.push(() => this.#emit(`${change}Counter`, registrationId, counterId));
+    this.diagnostics.onCounterAvailability(change, registrationId, counterId);
+    this.#pendingEmits.push(() => this.#emit(`${change}Counter`, registrationId, counterId));
     for (const handler of this[`${change}CounterHandlers`].all()) {
-      this.guard.callBack(() => handler(counters, registrationId, counterId));
+      this.guard.invokeHandler(() => handler(counters, registrationId, counterId));
     }
   }
 
@@ -131,9 +133,9 @@ export class Callbacks {
   }
 
   onClose(): void {
-    this.#queue.push(() => this.#emit('close'));
+    this.#pendingEmits.push(() => this.#emit('close'));
     for (const handler of this.closeHandlers.all()) {
-      this.guard.callBack(handler);
+      this.guard.invokeHandler(handler);
     }
   }
 
@@ -144,7 +146,7 @@ export class Callbacks {
     }
     this.#isFlushing = true;
     try {
-      for (let emit = this.#queue.shift(); emit !== undefined; emit = this.#queue.shift()) {
+      for (let emit = this.#pendingEmits.shift(); emit !== undefined; emit = this.#pendingEmits.shift()) {
         emit();
       }
     } finally {

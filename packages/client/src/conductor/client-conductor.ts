@@ -78,14 +78,14 @@ export class ClientConductor implements Agent, ConductorDependencies {
   readonly #eventsWatch: Watch;
   readonly #cnc: CncFile;
   readonly facade: ConductorFacade;
-  readonly #adapter: DriverEventsAdapter;
+  readonly #driverEventsAdapter: DriverEventsAdapter;
   readonly #liveness: Liveness;
   readonly #wake: () => void;
   readonly #removeExitCallback: () => void;
-  readonly #removeEndCallback: (() => void) | undefined;
+  readonly #removeBeforeExitCallback: (() => void) | undefined;
   #resolveClosed: () => void = () => undefined;
   #isInDutyCycle = false;
-  #closesAfterDutyCycle = false;
+  #shouldCloseAfterDutyCycle = false;
 
   constructor(
     config: ClientConfig,
@@ -112,14 +112,14 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.facade = new ConductorFacade(this);
     this.registrations = new Registrations(this, this.facade);
     const receiver = new CopyBroadcastReceiver(new BroadcastReceiver(cnc.toClients));
-    this.#adapter = new DriverEventsAdapter(receiver, new DriverEventsHandler(this, this.facade));
+    this.#driverEventsAdapter = new DriverEventsAdapter(receiver, new DriverEventsHandler(this, this.facade));
     this.#liveness = new Liveness(config, this.proxy, this.counters, cnc);
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
     });
     this.#addConfiguredHandlers();
     this.#removeExitCallback = config.platform.host.onExit(() => this.#sendClientClose());
-    this.#removeEndCallback = config.platform.host.onBeforeExit?.(this.deliveries.onProcessExit);
+    this.#removeBeforeExitCallback = config.platform.host.onBeforeExit?.(this.deliveries.onProcessExit);
   }
 
   get closeReason(): Error | undefined {
@@ -129,13 +129,13 @@ export class ClientConductor implements Agent, ConductorDependencies {
   /** The time of the next scheduled duty cycle, which sends a heartbeat or times out a command. */
   get nextDeadlineNs(): number {
     const { nextKeepAliveNs, lastServiceNs } = this.#liveness;
-    const serviceNs = Math.max(nextKeepAliveNs, lastServiceNs + this.config.settings.idleSleepDurationNs);
-    return Math.min(serviceNs, this.commands.nextDeadlineNs);
+    const nextServiceNs = Math.max(nextKeepAliveNs, lastServiceNs + this.config.settings.idleSleepDurationNs);
+    return Math.min(nextServiceNs, this.commands.nextDeadlineNs);
   }
 
   /** Whether an event from the driver is waiting to be read by the next duty cycle. */
   get hasDriverEvents(): boolean {
-    return this.callbacks.guard.isActive && this.#adapter.hasNext;
+    return this.callbacks.guard.isActive && this.#driverEventsAdapter.hasNext;
   }
 
   doWork(): number {
@@ -155,9 +155,9 @@ export class ClientConductor implements Agent, ConductorDependencies {
     let workCount = 0;
     try {
       workCount += this.#checkTimeouts();
-      if (this.#adapter.receive() > 0) {
+      if (this.#driverEventsAdapter.receive() > 0) {
         workCount++;
-        this.#liveness.findHeartbeat();
+        this.#liveness.findHeartbeatCounter();
         this.waitSchedule.anyEventSource.notify();
       }
     } catch (error) {
@@ -165,7 +165,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     } finally {
       this.#isInDutyCycle = false;
     }
-    if (this.#closesAfterDutyCycle) {
+    if (this.#shouldCloseAfterDutyCycle) {
       this.#close();
     }
     this.callbacks.flush();
@@ -175,7 +175,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
   /** Called once by the agent's runner or invoker, possibly from inside a callback. */
   onClose(): void {
     if (this.#isInDutyCycle) {
-      this.#closesAfterDutyCycle = true;
+      this.#shouldCloseAfterDutyCycle = true;
     } else {
       this.#close();
     }
@@ -225,7 +225,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
 
   #finishClose(): void {
     this.#removeExitCallback();
-    this.#removeEndCallback?.();
+    this.#removeBeforeExitCallback?.();
     this.logs.unmapLingering();
     this.#sendClientClose();
     this.callbacks.guard.state = 'closed';
@@ -263,7 +263,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
 
   #onServiceError(error: unknown): void {
     const isFatal = isAeronError(error) && (error.isFatal || error.code === 'TERMINATED');
-    if (isFatal || this.#adapter.hasLostMessages) {
+    if (isFatal || this.#driverEventsAdapter.hasLostMessages) {
       this.terminate(error as Error);
     } else {
       this.callbacks.reportError(error);
@@ -328,13 +328,13 @@ export function checkKeepAlive(keepAliveIntervalNs: number, clientLivenessTimeou
 /** Reads the driver's versions from its system counters. They are 0 if the driver does not publish them. */
 function readDriverVersions(counters: CountersReader): DriverVersions {
   return {
-    controlProtocol: systemCounter(counters, SystemCounterId.CONTROL_PROTOCOL_VERSION),
-    aeron: systemCounter(counters, SystemCounterId.AERON_VERSION),
+    controlProtocol: readSystemCounter(counters, SystemCounterId.CONTROL_PROTOCOL_VERSION),
+    aeron: readSystemCounter(counters, SystemCounterId.AERON_VERSION),
   };
 }
 
 /** Reads a system counter, or returns 0 if it is missing. An old driver may use the id for another counter. */
-function systemCounter(counters: CountersReader, counterId: number): number {
+function readSystemCounter(counters: CountersReader, counterId: number): number {
   const exists =
     counterId <= counters.maxCounterId &&
     counters.getCounterState(counterId) === CounterState.ALLOCATED &&

@@ -20,7 +20,7 @@ interface RejectedCommand {
   readonly channel: string;
 }
 
-type Info<Name extends ClientChannelName> = Omit<ClientDiagnosticMessages[Name], keyof ClientMessage>;
+type EventFields<Name extends ClientChannelName> = Omit<ClientDiagnosticMessages[Name], keyof ClientMessage>;
 
 export class ClientDiagnostics {
   readonly #channels: Readonly<Record<ClientChannelName, DiagnosticChannel>>;
@@ -78,20 +78,20 @@ export class ClientDiagnostics {
     });
   }
 
-  onAnyCounter(event: 'available' | 'unavailable', registrationId: number, counterId: number): void {
+  onCounterAvailability(event: 'available' | 'unavailable', registrationId: number, counterId: number): void {
     this.#publish(`aeron:counter:${event}`, () => ({ counterId, registrationId }));
   }
 
-  #publish<Name extends ClientChannelName>(name: Name, infoOf: () => Info<Name>): void {
+  #publish<Name extends ClientChannelName>(name: Name, buildFields: () => EventFields<Name>): void {
     const channel = this.#channels[name];
     if (channel.hasSubscribers) {
-      const message = { ...this.#identity, ...infoOf() };
+      const message = { ...this.#identity, ...buildFields() };
       this.#defer(() => channel.publish(message));
     }
   }
 }
 
-function subscriptionInfo(subscription: Subscription): Info<'aeron:subscription:add'> {
+function subscriptionInfo(subscription: Subscription): EventFields<'aeron:subscription:add'> {
   const { channel, streamId, registrationId } = subscription;
   return { subscription, channel, streamId, registrationId };
 }
@@ -181,10 +181,10 @@ export interface DiagnosticChannelRow {
   readonly fields: readonly string[];
 }
 
-const STREAM = ['channel', 'streamId'] as const;
-const PUBLICATION = ['publication', ...STREAM, 'sessionId', 'registrationId', 'isExclusive'] as const;
-const SUBSCRIPTION = ['subscription', ...STREAM, 'registrationId'] as const;
-const IMAGE = ['image', 'sessionId', 'sourceIdentity', 'position', ...SUBSCRIPTION] as const;
+const STREAM_FIELDS = ['channel', 'streamId'] as const;
+const PUBLICATION_FIELDS = ['publication', ...STREAM_FIELDS, 'sessionId', 'registrationId', 'isExclusive'] as const;
+const SUBSCRIPTION_FIELDS = ['subscription', ...STREAM_FIELDS, 'registrationId'] as const;
+const IMAGE_FIELDS = ['image', 'sessionId', 'sourceIdentity', 'position', ...SUBSCRIPTION_FIELDS] as const;
 
 /** All diagnostics channels of a client. */
 export const CLIENT_CHANNELS = /* @__PURE__ */ widenStrings({
@@ -198,14 +198,14 @@ export const CLIENT_CHANNELS = /* @__PURE__ */ widenStrings({
     doc: 'The driver rejected a command, or its response was invalid.',
     fields: ['error', 'command', 'correlationId', 'channel'],
   },
-  'aeron:publication:add': { doc: 'A publication was added.', fields: PUBLICATION },
-  'aeron:publication:remove': { doc: 'A publication was closed.', fields: PUBLICATION },
-  'aeron:subscription:add': { doc: 'A subscription was added.', fields: SUBSCRIPTION },
-  'aeron:subscription:remove': { doc: 'A subscription was closed.', fields: SUBSCRIPTION },
-  'aeron:image:available': { doc: 'A subscription has a new publisher.', fields: IMAGE },
+  'aeron:publication:add': { doc: 'A publication was added.', fields: PUBLICATION_FIELDS },
+  'aeron:publication:remove': { doc: 'A publication was closed.', fields: PUBLICATION_FIELDS },
+  'aeron:subscription:add': { doc: 'A subscription was added.', fields: SUBSCRIPTION_FIELDS },
+  'aeron:subscription:remove': { doc: 'A subscription was closed.', fields: SUBSCRIPTION_FIELDS },
+  'aeron:image:available': { doc: 'A subscription has a new publisher.', fields: IMAGE_FIELDS },
   'aeron:image:unavailable': {
     doc: 'A publisher disconnected, or the subscription was closed.',
-    fields: IMAGE,
+    fields: IMAGE_FIELDS,
   },
   'aeron:counter:add': {
     doc: 'This client added a counter.',

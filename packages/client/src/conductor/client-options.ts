@@ -119,7 +119,7 @@ const FALLBACK_LOGGERS = {
   no_op: loggerFromSink(() => undefined),
 };
 
-const DEPENDENCIES: OptionKinds<ClientDependencies> = {
+const DEPENDENCY_OPTION_TYPES: OptionKinds<ClientDependencies> = {
   ...COMMON_OPTION_KINDS,
   subscriberErrorHandler: Expect.function,
   availableImageHandler: Expect.function,
@@ -138,10 +138,10 @@ const DEPENDENCIES: OptionKinds<ClientDependencies> = {
 
 /** Resolves and validates the options. @throws ConfigurationError that lists all invalid settings. */
 export function resolveClientOptions(options: AeronOptions): ClientConfig {
-  const { settings: data, dependencies } = splitOptions(options, clientSettings, DEPENDENCIES);
+  const { settings: settingOptions, dependencies } = splitOptions(options, clientSettings, DEPENDENCY_OPTION_TYPES);
   const platform = dependencies.platform ?? nodePlatform();
   const settings = resolveSettings(clientSettings, {
-    options: data,
+    options: settingOptions,
     environment: platform.host.environment,
     host: platform.host,
     ...(dependencies.properties === undefined ? {} : { properties: dependencies.properties }),

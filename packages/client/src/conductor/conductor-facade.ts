@@ -15,7 +15,7 @@ import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import type { Counter, CounterConductor } from './counter.ts';
 
-const MAX_REASON_LENGTH = 1023;
+const MAX_REJECTION_REASON_LENGTH = 1023;
 /** How long a log stays mapped after the application has closed its publication or subscription. */
 const EXPLICIT_CLOSE_LINGER_NS = 1_000_000_000;
 
@@ -23,14 +23,14 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   readonly waitSchedule: WaitSchedule;
-  readonly isInvoked: boolean;
+  readonly usesAgentInvoker: boolean;
   readonly #conductor: ConductorDependencies;
 
   constructor(conductor: ConductorDependencies) {
     this.clock = conductor.config.platform.clock;
     this.scheduler = conductor.config.platform.scheduler;
     this.waitSchedule = conductor.waitSchedule;
-    this.isInvoked = conductor.config.dependencies.useConductorAgentInvoker === true;
+    this.usesAgentInvoker = conductor.config.dependencies.useConductorAgentInvoker === true;
     this.#conductor = conductor;
   }
 
@@ -153,8 +153,8 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     options?: WaitOptions,
   ): Promise<void> {
     checkArgument('reason', reason, Expect.text);
-    if (reason.length > MAX_REASON_LENGTH) {
-      const lengths = withFields`length=${reason.length} max=${MAX_REASON_LENGTH}`;
+    if (reason.length > MAX_REJECTION_REASON_LENGTH) {
+      const lengths = withFields`length=${reason.length} max=${MAX_REJECTION_REASON_LENGTH}`;
       throw new AeronError('INVALID_ARGUMENT', withFields`image rejection reason is too long: ${lengths}`);
     }
     this.#checkDriverVersion('rejecting an image');
@@ -179,10 +179,10 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
    * Throws CONTROL_PROTOCOL if the driver is too old for the command. Aeron renumbered some command type ids, so an
    * older driver would misread them.
    */
-  #checkDriverVersion(purpose: string): void {
+  #checkDriverVersion(operation: string): void {
     const problem = renumberedCommandsProblem(this.#conductor.driverVersions);
     if (problem !== undefined) {
-      throw new AeronError('CONTROL_PROTOCOL', withFields`${purpose} ${problem}`);
+      throw new AeronError('CONTROL_PROTOCOL', withFields`${operation} ${problem}`);
     }
   }
 }

@@ -42,18 +42,18 @@ class EventLoopRunner implements ConductorRunner {
   readonly #runner: AgentRunner;
   readonly #awaitingStrategy: IdleStrategy;
   /** Sleeps until the driver has an event, and then wakes the runner. */
-  readonly #events: Waiter;
+  readonly #driverEventWaiter: Waiter;
   readonly #onEvent = (): void => this.#runner.wake();
-  #keepsProcessAlive: boolean;
-  #wasAwaited = false;
+  #shouldKeepProcessAlive: boolean;
+  #wasAwaitingResponse = false;
 
   constructor(agent: ClientConductor, config: ClientConfig, errorHandler: ErrorHandler) {
     this.#agent = agent;
     this.#awaitingStrategy = config.awaitingIdleStrategy;
-    this.#keepsProcessAlive = config.dependencies.keepProcessAlive === true;
+    this.#shouldKeepProcessAlive = config.dependencies.keepProcessAlive === true;
     const events = new WakeSource(agent.waitSchedule);
     events.watch(namedWaitQueue(agent.waitSchedule.file, 'events'));
-    this.#events = new Waiter(events, { keepAlive: false });
+    this.#driverEventWaiter = new Waiter(events, { keepAlive: false });
     const idleStrategy: IdleStrategy = {
       alias: 'client',
       idle: (workCount) => this.#idle(config, workCount),
@@ -61,26 +61,26 @@ class EventLoopRunner implements ConductorRunner {
     };
     this.#runner = new AgentRunner({ agent, errorHandler, idleStrategy });
     const { scheduler, clock } = config.platform;
-    this.#runner.startOnEventLoop({ scheduler, clock, keepAlive: this.#keepsProcessAlive });
+    this.#runner.startOnEventLoop({ scheduler, clock, keepAlive: this.#shouldKeepProcessAlive });
   }
 
   wake(): void {
     const isAwaited = this.#agent.commands.isAwaited;
-    if (isAwaited === this.#wasAwaited) {
+    if (isAwaited === this.#wasAwaitingResponse) {
       this.#runner.wake();
     } else {
       this.#awaitingStrategy.reset();
-      this.#setAwaited(isAwaited);
+      this.#setAwaitingResponse(isAwaited);
     }
   }
 
   setKeepAlive(keepAlive: boolean): void {
-    this.#keepsProcessAlive = keepAlive;
-    this.#setAwaited(this.#agent.commands.isAwaited);
+    this.#shouldKeepProcessAlive = keepAlive;
+    this.#setAwaitingResponse(this.#agent.commands.isAwaited);
   }
 
   close(): void {
-    this.#events.cancel();
+    this.#driverEventWaiter.cancel();
     void this.#runner.close();
   }
 
@@ -94,7 +94,7 @@ class EventLoopRunner implements ConductorRunner {
     if (workCount > 0 || isUserStrategy || !this.#agent.waitSchedule.canBeWoken) {
       return strategy.idle(workCount);
     }
-    if (!this.#events.isScheduled && this.#events.sleep(this.#onEvent)) {
+    if (!this.#driverEventWaiter.isScheduled && this.#driverEventWaiter.sleep(this.#onEvent)) {
       return IDLE_CONTINUE;
     }
     return Math.max(this.#agent.nextDeadlineNs - platform.clock.nanoTime(), 0) + DEADLINE_MARGIN_NS;
@@ -103,15 +103,16 @@ class EventLoopRunner implements ConductorRunner {
   /** Returns the idle strategy to use. Also keeps the process alive while a command is awaited, or after `ref()`. */
   #chooseIdleStrategy(idle: IdleStrategy): IdleStrategy {
     const isAwaited = this.#agent.commands.isAwaited;
-    if (isAwaited !== this.#wasAwaited) {
-      this.#setAwaited(isAwaited);
+    if (isAwaited !== this.#wasAwaitingResponse) {
+      this.#setAwaitingResponse(isAwaited);
     }
     return isAwaited ? this.#awaitingStrategy : idle;
   }
 
-  #setAwaited(isAwaited: boolean): void {
-    this.#wasAwaited = isAwaited;
-    this.#runner.keepAlive = this.#keepsProcessAlive || isAwaited; // this setter also schedules the next duty cycle
+  #setAwaitingResponse(isAwaited: boolean): void {
+    this.#wasAwaitingResponse = isAwaited;
+    // this setter also schedules the next duty cycle
+    this.#runner.keepAlive = this.#shouldKeepProcessAlive || isAwaited;
   }
 }
 
@@ -124,7 +125,7 @@ class InvokerRunner implements ConductorRunner {
   readonly #agent: ClientConductor;
   readonly #config: ClientConfig;
   readonly #onScheduled = (): void => this.#run();
-  #handle: unknown;
+  #timerHandle: unknown;
 
   constructor(agent: ClientConductor, config: ClientConfig, errorHandler: ErrorHandler) {
     this.#agent = agent;
@@ -134,22 +135,22 @@ class InvokerRunner implements ConductorRunner {
   }
 
   wake(): void {
-    if (this.#handle === undefined && this.#agent.commands.isAwaited) {
+    if (this.#timerHandle === undefined && this.#agent.commands.isAwaited) {
       this.#config.awaitingIdleStrategy.reset();
-      this.#handle = this.#config.platform.scheduler.soon(this.#onScheduled);
+      this.#timerHandle = this.#config.platform.scheduler.soon(this.#onScheduled);
     }
   }
 
   setKeepAlive(): void {}
 
   close(): void {
-    this.#config.platform.scheduler.cancel(this.#handle);
-    this.#handle = undefined;
+    this.#config.platform.scheduler.cancel(this.#timerHandle);
+    this.#timerHandle = undefined;
     this.invoker.close();
   }
 
   #run(): void {
-    this.#handle = undefined;
+    this.#timerHandle = undefined;
     const { driverAgentInvoker } = this.#config.dependencies;
     const workCount = (driverAgentInvoker?.invoke() ?? 0) + this.invoker.invoke();
     if (!this.#agent.commands.isAwaited || this.invoker.isClosed) {
@@ -157,7 +158,7 @@ class InvokerRunner implements ConductorRunner {
     }
     const { scheduler } = this.#config.platform;
     const parkNs = this.#config.awaitingIdleStrategy.idle(workCount);
-    this.#handle =
+    this.#timerHandle =
       parkNs > 0
         ? scheduler.after(Math.max(1, Math.round(parkNs / NS_PER_MS)), this.#onScheduled, true)
         : scheduler.soon(this.#onScheduled);

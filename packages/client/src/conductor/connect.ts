@@ -22,8 +22,8 @@ import { DriverTimeoutError } from '../waiting/client-errors.ts';
 import { delay } from '../waiting/delay.ts';
 import type { ClientConfig } from './client-options.ts';
 
-const FILE_POLL_MS = 16;
-const STALE_POLL_MS = 100;
+const CNC_FILE_RETRY_DELAY_MS = 16;
+const DEAD_DRIVER_RETRY_DELAY_MS = 100;
 
 /** The connection to a running driver. */
 export interface DriverConnection {
@@ -54,7 +54,7 @@ export async function connectToDriver(config: ClientConfig): Promise<DriverConne
       return result;
     }
     if (platform.clock.nanoTime() > deadlineNs) {
-      throw finalError(result.reason, config);
+      throw toConnectError(result.reason, config);
     }
     await delay(platform.scheduler, result.delayMs, dependencies.signal);
   }
@@ -68,7 +68,7 @@ export async function connectToDriver(config: ClientConfig): Promise<DriverConne
 export function connectNow(config: ClientConfig): DriverConnection {
   const result = tryConnect(config);
   if ('reason' in result) {
-    throw finalError(result.reason, config);
+    throw toConnectError(result.reason, config);
   }
   return result;
 }
@@ -99,14 +99,14 @@ function toConnectFailure(error: unknown): ConnectFailure {
     throw error;
   }
   const reason = isAeronError(error) ? error : new AeronError('FILE_ACCESS', error.message, { cause: error });
-  return { reason, delayMs: FILE_POLL_MS };
+  return { reason, delayMs: CNC_FILE_RETRY_DELAY_MS };
 }
 
 function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: ClientConfig): ConnectFailure | undefined {
   const heartbeatMs = toDriver.consumerHeartbeatTimeMs;
   const { driverTimeoutMs } = config.settings;
   if (heartbeatMs === 0) {
-    return { reason: new DriverTimeoutError('no driver heartbeat detected'), delayMs: FILE_POLL_MS };
+    return { reason: new DriverTimeoutError('no driver heartbeat detected'), delayMs: CNC_FILE_RETRY_DELAY_MS };
   }
   const ageMs = config.platform.clock.epochMs() - heartbeatMs;
   if (ageMs > driverTimeoutMs) {
@@ -114,19 +114,19 @@ function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: Cli
       heartbeatMs < 0
         ? 'the driver was shut down'
         : withFields`no driver heartbeat detected: ageMs=${ageMs} driverTimeoutMs=${driverTimeoutMs}`;
-    return { reason: new DriverTimeoutError(text), delayMs: STALE_POLL_MS };
+    return { reason: new DriverTimeoutError(text), delayMs: DEAD_DRIVER_RETRY_DELAY_MS };
   }
   if (hasDriverProcessExited(cnc, config.platform.host)) {
     return {
       reason: new DriverTimeoutError(withFields`the driver process exited: pid=${cnc.pid}`),
-      delayMs: STALE_POLL_MS,
+      delayMs: DEAD_DRIVER_RETRY_DELAY_MS,
     };
   }
   return undefined;
 }
 
 /** Builds the error to throw when giving up. Every cause except a corrupt CnC file is reported as a missing driver. */
-function finalError(reason: AeronError, config: ClientConfig): AeronError {
+function toConnectError(reason: AeronError, config: ClientConfig): AeronError {
   const { aeronDirectory, settings } = config;
   if (reason.code === 'CNC_CORRUPT') {
     return reason;
@@ -145,6 +145,6 @@ function adviceFor(reason: AeronError, { platform, aeronDirectory }: ClientConfi
     return "the driver runs as another user. Use the same user, or join that user's group and start the driver with aeron.file.access=group";
   }
   const siblings = siblingDriverDirectories(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);
-  const others = siblings.length === 0 ? '' : `. Other driver directories: ${siblings.join(' ')}`;
-  return `start a driver (npx --no-install aeronmd), or set the directory of the running one (aeronDirectoryName, AERON_DIR)${others}`;
+  const otherDirectoriesHint = siblings.length === 0 ? '' : `. Other driver directories: ${siblings.join(' ')}`;
+  return `start a driver (npx --no-install aeronmd), or set the directory of the running one (aeronDirectoryName, AERON_DIR)${otherDirectoriesHint}`;
 }

@@ -31,9 +31,9 @@ export function appendToLabel(metadata: AtomicBuffer, counterId: number, suffix:
     return 0;
   }
   const length = metadata.getInt32Volatile(offset + COUNTER_LABEL_LENGTH_OFFSET);
-  const used = Math.min(Math.max(length, 0), MAX_COUNTER_LABEL_LENGTH);
-  const added = suffix.slice(0, MAX_COUNTER_LABEL_LENGTH - used);
-  metadata.putAscii(offset + COUNTER_LABEL_OFFSET + used, added);
-  metadata.putInt32Release(offset + COUNTER_LABEL_LENGTH_OFFSET, used + added.length);
-  return added.length;
+  const currentLength = Math.min(Math.max(length, 0), MAX_COUNTER_LABEL_LENGTH);
+  const appendedText = suffix.slice(0, MAX_COUNTER_LABEL_LENGTH - currentLength);
+  metadata.putAscii(offset + COUNTER_LABEL_OFFSET + currentLength, appendedText);
+  metadata.putInt32Release(offset + COUNTER_LABEL_LENGTH_OFFSET, currentLength + appendedText.length);
+  return appendedText.length;
 }

@@ -21,7 +21,7 @@ import { appendToLabel, setLabel } from './counter-label.ts';
 /**
  * The valid range of a counter value. It extends beyond 2^53, because a position is aligned and so stays exact there.
  */
-const LARGE_VALUE = Expect.integer(-INT64_MAX_AS_NUMBER, INT64_MAX_AS_NUMBER);
+const COUNTER_VALUE_RANGE = Expect.integer(-INT64_MAX_AS_NUMBER, INT64_MAX_AS_NUMBER);
 
 /** The conductor operations that a counter uses. */
 export interface CounterConductor {
@@ -247,7 +247,7 @@ export class Counter {
 
 function checkValue(name: string, value: number): void {
   if (!Number.isSafeInteger(value)) {
-    checkArgument(name, value, LARGE_VALUE);
+    checkArgument(name, value, COUNTER_VALUE_RANGE);
   }
 }
 

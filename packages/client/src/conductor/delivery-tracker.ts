@@ -16,7 +16,7 @@ import type { ConductorDependencies } from './conductor-dependencies.ts';
 const DEFAULT_CLOSE_TIMEOUT_NS = 3e9;
 
 type DeliveryProbe = () => DeliveryState;
-const DELIVERED: DeliveryProbe = () => 'delivered';
+const ALWAYS_DELIVERED_PROBE: DeliveryProbe = () => 'delivered';
 
 export class DeliveryTracker {
   /**
@@ -62,9 +62,9 @@ export class DeliveryTracker {
     const { config, callbacks } = this.#conductor;
     const { signal } = options;
     const timeoutMs = timeoutOptionMs(options) ?? config.settings.driverTimeoutMs;
-    const arePublished = publication.markPendingOffers();
+    const areOffersPublished = publication.markPendingOffers();
     let deadlineNs = this.#nowNs + timeoutMs * NS_PER_MS;
-    let limit = publication.positionLimit;
+    let lastPositionLimit = publication.positionLimit;
     let probe: DeliveryProbe | undefined;
     const isDelivered = (): boolean => {
       if (publication.isClosed) {
@@ -73,13 +73,13 @@ export class DeliveryTracker {
           closedError(withFields`publication is closed: ${describeStream(publication)}`, callbacks.guard.closeReason)
         );
       }
-      probe ??= arePublished() ? this.#createProbe(publication) : undefined;
+      probe ??= areOffersPublished() ? this.#createProbe(publication) : undefined;
       const state = probe?.() ?? 'pending';
       if (state === 'delivered') {
         return true;
       }
-      if (options.timeoutMs === undefined && publication.positionLimit > limit) {
-        limit = publication.positionLimit;
+      if (options.timeoutMs === undefined && publication.positionLimit > lastPositionLimit) {
+        lastPositionLimit = publication.positionLimit;
         deadlineNs = this.#nowNs + timeoutMs * NS_PER_MS;
       }
       if (state === 'abandoned' || this.#nowNs >= deadlineNs) {
@@ -105,7 +105,9 @@ export class DeliveryTracker {
     if (publication === undefined) {
       this.#closeDeadlineNs = Math.min(this.#closeDeadlineNs, this.#nowNs + this.closeTimeoutNs);
     }
-    return offerChecks.length === 0 ? undefined : this.until(() => offerChecks.every((arePublished) => arePublished()));
+    return offerChecks.length === 0
+      ? undefined
+      : this.until(() => offerChecks.every((areOffersPublished) => areOffersPublished()));
   }
 
   /** Waits until the condition holds, the close timeout expires, or the client or driver is gone. */
@@ -122,11 +124,11 @@ export class DeliveryTracker {
    * still open. The log stays mapped until the delivery has finished.
    */
   onClose(publication: Publication): void {
-    const wasIncluded = this.#trackedPublications.delete(publication);
+    const wasTracked = this.#trackedPublications.delete(publication);
     if (publication.failure !== undefined) {
       new Receipts(publication.logBuffers.metadata).isDeliveredAtClose = false;
-    } else if (wasIncluded && !publication.isRevokeRequested) {
-      this.#deliver(publication);
+    } else if (wasTracked && !publication.isRevokeRequested) {
+      this.#startDeliveryWait(publication);
     }
   }
 
@@ -136,14 +138,14 @@ export class DeliveryTracker {
    */
   readonly onProcessExit = (): void => {
     for (const publication of this.#trackedPublications) {
-      this.#deliver(publication);
+      this.#startDeliveryWait(publication);
     }
   };
 
-  #deliver(publication: Publication): void {
+  #startDeliveryWait(publication: Publication): void {
     const { logs, callbacks } = this.#conductor;
     const { position, logBuffers, originalRegistrationId } = publication;
-    const probe = callbacks.guard.closeReason === undefined ? this.#createProbe(publication) : DELIVERED;
+    const probe = callbacks.guard.closeReason === undefined ? this.#createProbe(publication) : ALWAYS_DELIVERED_PROBE;
     if (probe() === 'delivered') {
       return;
     }
@@ -173,7 +175,7 @@ export class DeliveryTracker {
     const { position, originalRegistrationId } = publication;
     // An IPC stream counts as delivered, because its subscribers read directly from the publication's log buffer.
     if (publication.channelStatusId === NO_CHANNEL_STATUS_ID || !publication.isConnected) {
-      return DELIVERED;
+      return ALWAYS_DELIVERED_PROBE;
     }
     const receipts = new Receipts(publication.logBuffers.metadata);
     if (receipts.isSupported) {

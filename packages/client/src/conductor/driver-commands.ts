@@ -77,7 +77,7 @@ export class DriverCommands {
   #waiterCount = 0;
   /** No pending request expires before this time. */
   #nextDeadlineNs = Number.POSITIVE_INFINITY;
-  #lastCompletedId = Number.POSITIVE_INFINITY;
+  #lastCompletedCorrelationId = Number.POSITIVE_INFINITY;
   #lastResponseNs = 0;
 
   constructor(conductor: CommandDependencies, wake: () => void) {
@@ -175,12 +175,12 @@ export class DriverCommands {
    */
   take(correlationId: number, event?: EventName): PendingCommand | undefined {
     const command = this.#pending.get(correlationId);
-    if (command === undefined || (event !== undefined && replyTo(command) !== event)) {
+    if (command === undefined || (event !== undefined && expectedReplyEvent(command) !== event)) {
       return undefined;
     }
     this.#pending.delete(correlationId);
     if (event !== undefined) {
-      this.#lastCompletedId = correlationId;
+      this.#lastCompletedCorrelationId = correlationId;
       this.#lastResponseNs = this.#conductor.config.platform.clock.nanoTime();
     }
     if (command.waiter !== undefined) {
@@ -228,20 +228,20 @@ export class DriverCommands {
     if (waiter === undefined) {
       return Number.POSITIVE_INFINITY;
     }
-    const isQueued = waiter.timeoutNs > 0 && this.#lastCompletedId < correlationId;
-    return Math.max(waiter.deadlineNs, isQueued ? this.#lastResponseNs + waiter.timeoutNs : 0);
+    const isQueuedAtDriver = waiter.timeoutNs > 0 && this.#lastCompletedCorrelationId < correlationId;
+    return Math.max(waiter.deadlineNs, isQueuedAtDriver ? this.#lastResponseNs + waiter.timeoutNs : 0);
   }
 
   #awaitResponse(
     command: Pick<PendingCommand, 'correlationId' | 'name' | 'channel'>,
-    limits: Pick<CommandWaiter, 'deadlineNs' | 'timeoutNs'>,
+    timing: Pick<CommandWaiter, 'deadlineNs' | 'timeoutNs'>,
     signal: AbortSignal | undefined,
   ): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const dispose = onAbort(signal, () => this.#abandon(command.correlationId, signal?.reason));
-      const waiter = { ...limits, resolve, reject, dispose };
+      const waiter = { ...timing, resolve, reject, dispose };
       this.#pending.set(command.correlationId, { ...command, waiter, isCancellation: false });
-      this.#nextDeadlineNs = Math.min(this.nextDeadlineNs, limits.deadlineNs);
+      this.#nextDeadlineNs = Math.min(this.nextDeadlineNs, timing.deadlineNs);
       this.#waiterCount++;
     });
   }
@@ -257,10 +257,10 @@ export class DriverCommands {
 
 /** Whether the result of a command is a resource, which the application can ask for by correlation id. */
 export function addsResource(command: PendingCommand): boolean {
-  return replyTo(command) !== 'ON_OPERATION_SUCCESS';
+  return expectedReplyEvent(command) !== 'ON_OPERATION_SUCCESS';
 }
 
-function replyTo({ name }: PendingCommand): EventName | 'none' | undefined {
+function expectedReplyEvent({ name }: PendingCommand): EventName | 'none' | undefined {
   return COMMANDS.find((row) => row.name === name)?.reply;
 }
 

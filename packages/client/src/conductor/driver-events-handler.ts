@@ -23,7 +23,7 @@ import type { ConductorDependencies } from './conductor-dependencies.ts';
 import type { ConductorFacade } from './conductor-facade.ts';
 import { Counter } from './counter.ts';
 import { addsResource, type PendingCommand } from './driver-commands.ts';
-import { BLOCKED_ADVICE } from './liveness.ts';
+import { BLOCKED_EVENT_LOOP_ADVICE } from './liveness.ts';
 
 export class DriverEventsHandler implements EventHandlers {
   readonly #conductor: ConductorDependencies;
@@ -132,7 +132,9 @@ export class DriverEventsHandler implements EventHandlers {
   ON_CLIENT_TIMEOUT({ clientId }: EventFlyweights['ON_CLIENT_TIMEOUT']): void {
     if (clientId === this.#conductor.proxy.clientId) {
       this.#conductor.terminate(
-        new ClientTimeoutError(withFields`client timeout from driver: clientId=${clientId}: ${BLOCKED_ADVICE}`),
+        new ClientTimeoutError(
+          withFields`client timeout from driver: clientId=${clientId}: ${BLOCKED_EVENT_LOOP_ADVICE}`,
+        ),
       );
     }
   }

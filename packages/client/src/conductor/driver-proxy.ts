@@ -36,7 +36,7 @@ type FlyweightOf<Name extends CommandName> = LayoutOf<Name> extends MessageLayou
  * The commands that a client sends, with their fields in wire order. The order matters, because a field of variable
  * length starts where the previous field ends.
  */
-const FIELDS = {
+const COMMAND_FIELDS = {
   ADD_PUBLICATION: ['streamId', 'channel'],
   ADD_EXCLUSIVE_PUBLICATION: ['streamId', 'channel'],
   REMOVE_PUBLICATION: ['registrationId', 'revokeFlag'],
@@ -56,11 +56,11 @@ const FIELDS = {
 } as const satisfies { readonly [Name in CommandName]?: readonly (keyof FlyweightOf<Name>)[] };
 
 /** Name of a command that a client sends. */
-export type ClientCommandName = keyof typeof FIELDS;
+export type ClientCommandName = keyof typeof COMMAND_FIELDS;
 
 /** The fields of a command, without the ids that every command has. */
 export type CommandFields<Name extends ClientCommandName> = Name extends unknown
-  ? Readonly<Pick<FlyweightOf<Name>, (typeof FIELDS)[Name][number] & keyof FlyweightOf<Name>>>
+  ? Readonly<Pick<FlyweightOf<Name>, (typeof COMMAND_FIELDS)[Name][number] & keyof FlyweightOf<Name>>>
   : never;
 
 export class DriverProxy {
@@ -90,19 +90,23 @@ export class DriverProxy {
    * @throws AeronError INVALID_ARGUMENT if a value does not fit its field; INSUFFICIENT_CAPACITY when the ring is full.
    */
   send<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>): number {
-    const row = COMMANDS.find((each) => each.name === name) as (typeof COMMANDS)[number];
-    checkFields(COMMAND_FIELD_TYPES[row.layout.name as keyof typeof COMMAND_FIELD_TYPES], fields, INTERNAL_FIELDS);
+    const commandDefinition = COMMANDS.find((each) => each.name === name) as (typeof COMMANDS)[number];
+    checkFields(
+      COMMAND_FIELD_TYPES[commandDefinition.layout.name as keyof typeof COMMAND_FIELD_TYPES],
+      fields,
+      INTERNAL_FIELDS,
+    );
     const values = channelsWithAeronUnits(fields) as Readonly<Record<string, unknown>>;
-    const length = row.layout.minLength + OVERHEAD_BYTES + variableLength(values);
-    const command = new row.layout.Flyweight().wrap(AtomicBuffer.allocate(length), 0);
-    const correlationId = row.reply === 'none' ? NULL_VALUE : this.#ring.nextCorrelationId();
+    const length = commandDefinition.layout.minLength + OVERHEAD_BYTES + variableFieldsLength(values);
+    const command = new commandDefinition.layout.Flyweight().wrap(AtomicBuffer.allocate(length), 0);
+    const correlationId = commandDefinition.reply === 'none' ? NULL_VALUE : this.#ring.nextCorrelationId();
     command.clientId = this.clientId;
     command.correlationId = correlationId;
-    for (const field of FIELDS[name]) {
+    for (const field of COMMAND_FIELDS[name]) {
       (command as Flyweight as unknown as Record<string, unknown>)[field] = values[field];
     }
     this.#waitQueue.file?.markClientSignalling(this.clientId);
-    if (!this.#ring.write(row.id, command.buffer, 0, command.encodedLength)) {
+    if (!this.#ring.write(commandDefinition.id, command.buffer, 0, command.encodedLength)) {
       throw new AeronError(
         'INSUFFICIENT_CAPACITY',
         withFields`failed to write command, the driver's command buffer is full: command=${name}`,
@@ -114,7 +118,7 @@ export class DriverProxy {
 }
 
 /** Returns the total length of a command's string and byte array fields. */
-function variableLength(values: Readonly<Record<string, unknown>>): number {
+function variableFieldsLength(values: Readonly<Record<string, unknown>>): number {
   return Object.values(values).reduce<number>(
     (sum, value) => sum + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 0),
     0,

@@ -35,9 +35,9 @@ import type { ClientConfig } from './client-options.ts';
 import { appendToLabel } from './counter-label.ts';
 import type { DriverProxy } from './driver-proxy.ts';
 
-const DRIVER_HAS_SHUT_DOWN = -1;
+const SHUTDOWN_HEARTBEAT_VALUE = -1;
 /** Ends the client timeout errors: why the driver received no heartbeat from this client, and what to do. */
-export const BLOCKED_ADVICE =
+export const BLOCKED_EVENT_LOOP_ADVICE =
   'the event loop was blocked or the process was suspended. Split long work into short steps, run it in a worker thread, ' +
   'or raise the driver setting aeron.client.liveness.timeout';
 
@@ -52,8 +52,8 @@ export class Liveness {
   #lastKeepAliveNs: number;
   #driverHeartbeatMs: number;
   /** When the driver's heartbeat last changed, by the monotonic clock. */
-  #driverHeartbeatNs: number;
-  #heartbeat: AtomicCounter | undefined;
+  #driverHeartbeatChangedNs: number;
+  #heartbeatCounter: AtomicCounter | undefined;
 
   constructor(config: ClientConfig, proxy: DriverProxy, counters: CountersReader, cnc: CncFile) {
     this.#config = config;
@@ -63,7 +63,7 @@ export class Liveness {
     this.#livenessTimeoutNs = cnc.clientLivenessTimeoutNs;
     this.#lastServiceNs = this.#lastKeepAliveNs = config.platform.clock.nanoTime();
     this.#driverHeartbeatMs = proxy.driverHeartbeatMs;
-    this.#driverHeartbeatNs = this.#lastServiceNs;
+    this.#driverHeartbeatChangedNs = this.#lastServiceNs;
   }
 
   get lastServiceNs(): number {
@@ -74,18 +74,18 @@ export class Liveness {
   onService(nowNs: number, hasPendingCommands: boolean): void {
     const intervalNs = nowNs - this.#lastServiceNs;
     // Without a heartbeat counter a removal is invisible, and an unread response may name a resource that was freed.
-    const isUnverifiable = this.#heartbeat === undefined && hasPendingCommands;
-    if (intervalNs > this.#livenessTimeoutNs && (isUnverifiable || this.#isRemoved())) {
+    const isUnverifiable = this.#heartbeatCounter === undefined && hasPendingCommands;
+    if (intervalNs > this.#livenessTimeoutNs && (isUnverifiable || this.#isRemovedByDriver())) {
       throw new ConductorServiceTimeoutError(
         joinMessages([
           withFields`service interval exceeded: timeout=${formatDurationNs(this.#livenessTimeoutNs)}`,
-          withFields`interval=${formatDurationNs(Math.round(intervalNs / NS_PER_MS) * NS_PER_MS)}: ${BLOCKED_ADVICE}`,
+          withFields`interval=${formatDurationNs(Math.round(intervalNs / NS_PER_MS) * NS_PER_MS)}: ${BLOCKED_EVENT_LOOP_ADVICE}`,
         ]),
       );
     }
     // A pause of this process adds at most half the driver timeout to the age of the driver's heartbeat. After a
     // suspend, the client may resume before the driver does.
-    this.#driverHeartbeatNs += Math.max(0, intervalNs - (this.#config.settings.driverTimeoutMs * NS_PER_MS) / 2);
+    this.#driverHeartbeatChangedNs += Math.max(0, intervalNs - (this.#config.settings.driverTimeoutMs * NS_PER_MS) / 2);
     this.#lastServiceNs = nowNs;
   }
 
@@ -108,7 +108,7 @@ export class Liveness {
     if (!this.isKeepAliveDue(nowNs)) {
       return 0;
     }
-    this.#checkDriver(nowNs);
+    this.#checkDriverAlive(nowNs);
     this.#writeHeartbeat(this.#config.platform.clock.epochMs());
     this.#lastKeepAliveNs = nowNs;
     return 1;
@@ -118,15 +118,15 @@ export class Liveness {
    * Looks up the heartbeat counter if it is not yet known, and stores this client's thread id as the counter's
    * reference id. Called after each driver message, so that the driver sees the thread id early.
    */
-  findHeartbeat(): void {
-    if (this.#heartbeat === undefined) {
+  findHeartbeatCounter(): void {
+    if (this.#heartbeatCounter === undefined) {
       this.#writeHeartbeat(this.#config.platform.clock.epochMs());
     }
   }
 
   /** Whether the driver removed this client. Always false before the client's heartbeat counter exists. */
-  #isRemoved(): boolean {
-    const heartbeat = this.#heartbeat;
+  #isRemovedByDriver(): boolean {
+    const heartbeat = this.#heartbeatCounter;
     return heartbeat !== undefined && !isHeartbeatActive(this.#counters, heartbeat.id, this.#proxy.clientId);
   }
 
@@ -134,10 +134,10 @@ export class Liveness {
    * Throws if the driver is gone. Checks that its heartbeat timestamp still changes. Comparing the timestamp with the
    * wall clock would be unreliable, because that clock may jump.
    */
-  #checkDriver(nowNs: number): void {
+  #checkDriverAlive(nowNs: number): void {
     const { aeronDirectory, platform, settings } = this.#config;
     const heartbeatMs = this.#proxy.driverHeartbeatMs;
-    if (heartbeatMs === DRIVER_HAS_SHUT_DOWN) {
+    if (heartbeatMs === SHUTDOWN_HEARTBEAT_VALUE) {
       throw new DriverShutdownError(`MediaDriver (${aeronDirectory}) has been shutdown`);
     }
     if (hasDriverProcessExited(this.#cnc, platform.host)) {
@@ -145,9 +145,9 @@ export class Liveness {
     }
     if (heartbeatMs !== this.#driverHeartbeatMs) {
       this.#driverHeartbeatMs = heartbeatMs;
-      this.#driverHeartbeatNs = nowNs;
+      this.#driverHeartbeatChangedNs = nowNs;
     }
-    const ageMs = Math.round((nowNs - this.#driverHeartbeatNs) / NS_PER_MS);
+    const ageMs = Math.round((nowNs - this.#driverHeartbeatChangedNs) / NS_PER_MS);
     if (ageMs > settings.driverTimeoutMs) {
       const age = withFields`age=${ageMs}ms > timeout=${settings.driverTimeoutMs}ms`;
       throw new DriverTimeoutError(withFields`MediaDriver (${aeronDirectory}) keepalive: ${age}`);
@@ -157,13 +157,13 @@ export class Liveness {
   /** Writes this client's heartbeat, unless the driver has not created its counter yet. */
   #writeHeartbeat(nowMs: number): void {
     const { clientId } = this.#proxy;
-    const heartbeat = this.#heartbeat;
+    const heartbeat = this.#heartbeatCounter;
     if (heartbeat !== undefined) {
-      if (this.#isRemoved()) {
+      if (this.#isRemovedByDriver()) {
         throw new ClientTimeoutError(
           joinMessages([
             withFields`unexpected close of heartbeat timestamp counter: counterId=${heartbeat.id}: the driver removed this client:`,
-            BLOCKED_ADVICE,
+            BLOCKED_EVENT_LOOP_ADVICE,
           ]),
         );
       }
@@ -174,8 +174,8 @@ export class Liveness {
     if (counterId === NULL_COUNTER_ID) {
       return;
     }
-    this.#heartbeat = new AtomicCounter(this.#counters.valuesBuffer, counterId);
-    this.#heartbeat.set(nowMs);
+    this.#heartbeatCounter = new AtomicCounter(this.#counters.valuesBuffer, counterId);
+    this.#heartbeatCounter.set(nowMs);
     putClientThread(this.#counters, counterId, this.#config.platform.host);
     const labelSuffix = heartbeatLabelSuffix(this.#config.settings.clientName, VERSION, COMMIT);
     appendToLabel(this.#counters.metaDataBuffer, counterId, labelSuffix);

@@ -22,17 +22,17 @@ export class LogBuffersRegistry {
   }
 
   /**
-   * Maps a log, or reuses its mapping, and passes it to `createUser`, which creates the publication or image. If
-   * `createUser` throws, the log is released here, because nothing else would release it.
+   * Maps a log, or reuses its mapping, and passes it to `createResource`, which creates the publication or image. If
+   * `createResource` throws, the log is released here, because nothing else would release it.
    *
    * @param id registration id of the publication that created the log, or correlation id of the image.
    * @throws AeronError when the file can't be mapped or is invalid.
    */
-  acquire<User>(id: number, path: string, channel: string, createUser: (log: LogBuffers) => User): User {
+  acquire<User>(id: number, path: string, channel: string, createResource: (log: LogBuffers) => User): User {
     const log = this.#logs.get(id) ?? this.#map(id, path, channel);
     log.referenceCount++;
     try {
-      return createUser(log);
+      return createResource(log);
     } catch (error) {
       this.release(id, log, this.#config.platform.clock.nanoTime());
       throw error;
@@ -78,9 +78,9 @@ export class LogBuffersRegistry {
       return log;
     } catch (error) {
       const code: AeronErrorCode = isAeronError(error) ? error.code : 'MAPPING';
-      const client = withFields`clientId=${this.#clientId} clientName=${settings.clientName}`;
+      const clientDetails = withFields`clientId=${this.#clientId} clientName=${settings.clientName}`;
       const reason = error instanceof Error ? error.message : String(error);
-      const details = withFields`${client} registrationId=${id} channel=${channel} path=${path}`;
+      const details = withFields`${clientDetails} registrationId=${id} channel=${channel} path=${path}`;
       throw new AeronError(code, withFields`failed to map log buffer: ${details}: ${reason}`, { cause: error });
     }
   }

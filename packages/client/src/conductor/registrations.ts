@@ -83,25 +83,25 @@ export class Registrations {
 
   /** Removes a publication, or cancels the command that adds it. */
   removePublication(registrationId: number): void {
-    if (!this.#mayRemove(registrationId)) {
+    if (!this.#canRemove(registrationId)) {
       return;
     }
-    const publication = this.#conductor.resources.findOnly(registrationId, Publication);
+    const publication = this.#conductor.resources.findWithClassCheck(registrationId, Publication);
     if (publication !== undefined) {
       this.#facade.removePublication(publication);
-    } else if (this.#cancel(registrationId, ['ADD_PUBLICATION', 'ADD_EXCLUSIVE_PUBLICATION'])) {
+    } else if (this.#cancelPendingAdd(registrationId, ['ADD_PUBLICATION', 'ADD_EXCLUSIVE_PUBLICATION'])) {
       this.#conductor.commands.send('REMOVE_PUBLICATION', { registrationId, revokeFlag: false }, true);
     }
   }
 
   /** Removes a subscription, or cancels the command that adds it. */
   removeSubscription(registrationId: number): void {
-    if (!this.#mayRemove(registrationId)) {
+    if (!this.#canRemove(registrationId)) {
       return;
     }
-    const subscription = this.#conductor.resources.findOnly(registrationId, Subscription);
+    const subscription = this.#conductor.resources.findWithClassCheck(registrationId, Subscription);
     if (subscription !== undefined) {
-      const wasPending = this.#cancel(registrationId, ['ADD_SUBSCRIPTION']);
+      const wasPending = this.#cancelPendingAdd(registrationId, ['ADD_SUBSCRIPTION']);
       this.#facade.removeSubscription(subscription, wasPending);
       this.#conductor.callbacks.flush();
     }
@@ -109,18 +109,18 @@ export class Registrations {
 
   /** Removes a counter, or cancels the command that adds it. */
   removeCounter(registrationId: number): void {
-    if (!this.#mayRemove(registrationId)) {
+    if (!this.#canRemove(registrationId)) {
       return;
     }
-    const counter = this.#conductor.resources.findOnly(registrationId, Counter);
+    const counter = this.#conductor.resources.findWithClassCheck(registrationId, Counter);
     if (counter !== undefined) {
       counter.closeLocally();
       this.#facade.removeCounter(counter);
-    } else if (this.#cancel(registrationId, ['ADD_COUNTER'])) {
+    } else if (this.#cancelPendingAdd(registrationId, ['ADD_COUNTER'])) {
       this.#conductor.commands.send('REMOVE_COUNTER', { registrationId }, true);
     } else {
       // The driver never frees a static counter, so no REMOVE_COUNTER is sent.
-      this.#cancel(registrationId, ['ADD_STATIC_COUNTER']);
+      this.#cancelPendingAdd(registrationId, ['ADD_STATIC_COUNTER']);
     }
   }
 
@@ -146,12 +146,12 @@ export class Registrations {
     }
   }
 
-  #mayRemove(registrationId: number): boolean {
+  #canRemove(registrationId: number): boolean {
     return registrationId !== NULL_VALUE && this.#conductor.callbacks.guard.mayRelease();
   }
 
   /** Cancels a pending command if its name is in `names`. @returns whether it was cancelled. */
-  #cancel(correlationId: number, names: readonly ClientCommandName[]): boolean {
+  #cancelPendingAdd(correlationId: number, names: readonly ClientCommandName[]): boolean {
     const { commands } = this.#conductor;
     const name = commands.find(correlationId)?.name;
     if (name === undefined || !names.includes(name)) {

@@ -30,7 +30,7 @@ export class ResourceMap {
   }
 
   /** Like `find`, but checks the class. @throws AeronError INVALID_ARGUMENT when the resource is of another class. */
-  findOnly<R extends Resource>(registrationId: number, resourceClass: ResourceClass<R>): R | undefined {
+  findWithClassCheck<R extends Resource>(registrationId: number, resourceClass: ResourceClass<R>): R | undefined {
     const resource = this.#resources.get(registrationId);
     if (resource === undefined || resource instanceof resourceClass) {
       return resource;

@@ -57,13 +57,16 @@ export function observeOpenTelemetryMetrics(
   checkArgument('meter', meter, Expect.object('an OpenTelemetry meter', 'addBatchObservableCallback'));
   checkMetricsArguments(source, options);
   const { prefix = 'aeron', labels = {}, filter, counters } = options;
-  const custom = customFamilies(counters);
+  const customCounterFamilies = customFamilies(counters);
   const commonAttributes = attributesOf(labels);
   const instruments = new Map(
-    [...COUNTER_FAMILIES, ...custom.values()].map((family) => [family, instrumentsOf(meter, family, prefix)]),
+    [...COUNTER_FAMILIES, ...customCounterFamilies.values()].map((family) => [
+      family,
+      createInstruments(meter, family, prefix),
+    ]),
   );
   const observe: BatchCallback = (result) => {
-    for (const sample of readSamples(source, custom, filter)) {
+    for (const sample of readSamples(source, customCounterFamilies, filter)) {
       const attributes = { ...attributesOf(sample.labels), ...commonAttributes };
       result.observe(instruments.get(sample.family)?.[sample.suffix ?? 'value'] as never, sample.value, attributes);
     }
@@ -74,7 +77,7 @@ export function observeOpenTelemetryMetrics(
 }
 
 /** OpenTelemetry has no observable histogram, so a histogram becomes three counters, as in Prometheus. */
-function instrumentsOf(meter: OpenTelemetryMeter, family: CounterFamily, prefix: string): Record<string, unknown> {
+function createInstruments(meter: OpenTelemetryMeter, family: CounterFamily, prefix: string): Record<string, unknown> {
   const { nameParts, fullName, kind, unit, help } = family;
   const name = fullName ?? `${prefix}.${nameParts.join('_')}`;
   const options = { description: help, ...(unit === undefined ? {} : { unit: UNITS[unit] }) };

@@ -23,11 +23,11 @@ const HEADER_LENGTH = 32;
 const FLAGS_OFFSET = 5;
 const TYPE_OFFSET = 6;
 const RESERVED_VALUE_OFFSET = 24;
-const FLAGS = Expect.integer(0, 0xff);
-const HEADER_TYPE = Expect.integer(0, 0xffff);
+const FLAGS_RANGE = Expect.integer(0, 0xff);
+const HEADER_TYPE_RANGE = Expect.integer(0, 0xffff);
 const PADDING_TYPE = 0;
 
-const NO_CLAIM = AtomicBuffer.allocate(0);
+const EMPTY_BUFFER = AtomicBuffer.allocate(0);
 
 /**
  * The space for one message that `Publication.tryClaim` has reserved.
@@ -42,23 +42,23 @@ export class BufferClaim {
   /** @internal Signalled after the commit or the abort, to wake the consumers of the publication. */
   waitQueue: Pick<WaitQueue, 'signal'> = NO_WAIT_QUEUE;
   // The entire term buffer. A slice of it would do the bounds checks, but would cost an allocation per claim.
-  #buffer: AtomicBuffer = NO_CLAIM;
+  #buffer: AtomicBuffer = EMPTY_BUFFER;
   #frameOffset = 0;
-  #offset = 0;
+  #messageOffset = 0;
   #length = 0;
 
   /** Points the claim to a frame. Called by publications. @internal */
   wrap(buffer: AtomicBuffer, frameOffset: number, frameLength: number): void {
     this.#buffer = buffer;
     this.#frameOffset = frameOffset;
-    this.#offset = frameOffset + HEADER_LENGTH;
+    this.#messageOffset = frameOffset + HEADER_LENGTH;
     this.#length = frameLength - HEADER_LENGTH;
   }
 
   /** Writes the header of a higher-level protocol, and shrinks the claim to the bytes after that header. @internal */
   putPrefix(prefix: AtomicBuffer): void {
     this.putBytes(prefix, 0, prefix.capacity);
-    this.#offset += prefix.capacity;
+    this.#messageOffset += prefix.capacity;
     this.#length -= prefix.capacity;
   }
 
@@ -81,12 +81,12 @@ export class BufferClaim {
 
   /** Start of the message in `uncheckedBuffer`, in bytes. */
   get uncheckedOffset(): number {
-    return this.#offset;
+    return this.#messageOffset;
   }
 
   /** Whether space is claimed, and neither committed nor aborted yet. */
   get isActive(): boolean {
-    return this.#buffer !== NO_CLAIM;
+    return this.#buffer !== EMPTY_BUFFER;
   }
 
   /** Fragment flags: 0x80 begins a message, 0x40 ends it. A message in one frame has both. */
@@ -96,7 +96,7 @@ export class BufferClaim {
 
   /** Sets the fragment flags. They are initially 0xC0, which marks an unfragmented message. */
   set flags(value: number) {
-    checkArgument('flags', value, FLAGS);
+    checkArgument('flags', value, FLAGS_RANGE);
     this.#buffer.putUint8(this.#frameOffset + FLAGS_OFFSET, value);
   }
 
@@ -107,7 +107,7 @@ export class BufferClaim {
 
   /** Replaces the frame type. 0 makes the frame padding, which subscribers skip. */
   set headerType(value: number) {
-    checkArgument('headerType', value, HEADER_TYPE);
+    checkArgument('headerType', value, HEADER_TYPE_RANGE);
     this.#buffer.putUint16(this.#frameOffset + TYPE_OFFSET, value);
   }
 
@@ -124,58 +124,58 @@ export class BufferClaim {
 
   /** Writes the low 8 bits of `value`. */
   putUint8(offset: number, value: number): void {
-    this.#buffer.view.setUint8(this.#locate(offset, 1), value);
+    this.#buffer.view.setUint8(this.#checkedTermOffset(offset, 1), value);
   }
 
   /** Writes the low 8 bits of `value`. */
   putInt8(offset: number, value: number): void {
-    this.#buffer.view.setInt8(this.#locate(offset, 1), value);
+    this.#buffer.view.setInt8(this.#checkedTermOffset(offset, 1), value);
   }
 
   /** Writes the low 16 bits of `value`. */
   putUint16(offset: number, value: number): void {
-    this.#buffer.view.setUint16(this.#locate(offset, 2), value, true);
+    this.#buffer.view.setUint16(this.#checkedTermOffset(offset, 2), value, true);
   }
 
   /** Writes the low 16 bits of `value`. */
   putInt16(offset: number, value: number): void {
-    this.#buffer.view.setInt16(this.#locate(offset, 2), value, true);
+    this.#buffer.view.setInt16(this.#checkedTermOffset(offset, 2), value, true);
   }
 
   /** Writes the low 32 bits of `value`. */
   putUint32(offset: number, value: number): void {
-    this.#buffer.view.setUint32(this.#locate(offset, 4), value, true);
+    this.#buffer.view.setUint32(this.#checkedTermOffset(offset, 4), value, true);
   }
 
   /** Writes the low 32 bits of `value`. */
   putInt32(offset: number, value: number): void {
-    this.#buffer.view.setInt32(this.#locate(offset, 4), value, true);
+    this.#buffer.view.setInt32(this.#checkedTermOffset(offset, 4), value, true);
   }
 
   /** Writes a 32-bit floating-point number. */
   putFloat32(offset: number, value: number): void {
-    this.#buffer.view.setFloat32(this.#locate(offset, 4), value, true);
+    this.#buffer.view.setFloat32(this.#checkedTermOffset(offset, 4), value, true);
   }
 
   /** Writes a 64-bit floating-point number. */
   putFloat64(offset: number, value: number): void {
-    this.#buffer.view.setFloat64(this.#locate(offset, 8), value, true);
+    this.#buffer.view.setFloat64(this.#checkedTermOffset(offset, 8), value, true);
   }
 
   /** Writes an integer as an int64, exact up to 2^53. */
   putInt64(offset: number, value: number): void {
-    this.#buffer.putInt64Unaligned(this.#locate(offset, 8), value);
+    this.#buffer.putInt64Unaligned(this.#checkedTermOffset(offset, 8), value);
   }
 
   /** Writes all 64 bits of an integer. */
   putBigInt64(offset: number, value: bigint): void {
-    this.#buffer.putBigInt64(this.#locate(offset, 8), value);
+    this.#buffer.putBigInt64(this.#checkedTermOffset(offset, 8), value);
   }
 
   /** Writes a string as ASCII, with `?` for other characters. @returns the number of bytes written. */
   putAscii(offset: number, value: string): number {
     checkArgument('value', value, Expect.text);
-    return this.#buffer.putAscii(this.#locate(offset, value.length), value);
+    return this.#buffer.putAscii(this.#checkedTermOffset(offset, value.length), value);
   }
 
   /**
@@ -196,12 +196,12 @@ export class BufferClaim {
     checkArgument('source', source, Expect.bytes);
     const count = length === undefined ? source.length - sourceOffset : length;
     checkMessageRange(source, sourceOffset, count);
-    this.#buffer.putUint8Array(this.#locate(offset, count), source, sourceOffset, count);
+    this.#buffer.putUint8Array(this.#checkedTermOffset(offset, count), source, sourceOffset, count);
   }
 
   /** Copies bytes to the start of the message. */
   putBytes(source: AtomicBuffer | Uint8Array, sourceOffset: number, length: number): this {
-    const offset = this.#locate(0, length);
+    const offset = this.#checkedTermOffset(0, length);
     checkMessageRange(source, sourceOffset, length);
     if (source instanceof AtomicBuffer) {
       this.#buffer.putBytes(offset, source, sourceOffset, length);
@@ -213,7 +213,7 @@ export class BufferClaim {
 
   /** Publishes the message and ends the claim. @throws AeronError INVALID_ARGUMENT if the claim is not active. */
   commit(): void {
-    this.#finish();
+    this.#commitFrame();
   }
 
   /** Drops the message and ends the claim. Subscribers skip its space in the stream. @throws the errors of `commit`. */
@@ -221,7 +221,7 @@ export class BufferClaim {
     if (this.isActive) {
       this.headerType = PADDING_TYPE;
     }
-    this.#finish();
+    this.#commitFrame();
   }
 
   /** A description for logs, without the payload. @cold */
@@ -235,22 +235,26 @@ export class BufferClaim {
   }
 
   /** Checks that a range is within the claim, and returns the range's offset in the term buffer. */
-  #locate(offset: number, length: number): number {
+  #checkedTermOffset(offset: number, length: number): number {
     if (
       !((offset | 0) === offset && (length | 0) === length && (offset | length) >= 0 && offset + length <= this.#length)
     ) {
       throwOutsideClaim(offset, length, this.#length);
     }
-    return this.#offset + offset;
+    return this.#messageOffset + offset;
   }
 
-  #finish(): void {
+  #commitFrame(): void {
     if (!this.isActive) {
       throwNotActive();
     }
-    storeInt32Release(this.#buffer.int32, this.#frameOffset >> 2, this.#offset + this.#length - this.#frameOffset);
-    this.#buffer = NO_CLAIM;
-    this.#offset = 0;
+    storeInt32Release(
+      this.#buffer.int32,
+      this.#frameOffset >> 2,
+      this.#messageOffset + this.#length - this.#frameOffset,
+    );
+    this.#buffer = EMPTY_BUFFER;
+    this.#messageOffset = 0;
     this.#length = 0;
     this.waitQueue.signal();
   }

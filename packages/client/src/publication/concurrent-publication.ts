@@ -146,7 +146,7 @@ export class ConcurrentPublication extends Publication {
     this.limit.position[0] = position;
     if (this.limit.admits(length, log.maxMessageLength)) {
       this.#prefaulter.advance(this.limit.position, this.limit.value);
-      openWindow(log, this.limit.value, this.#prefaulter.duePosition);
+      openWindow(log, this.limit.value, this.#prefaulter.nextAdvancePosition);
       return 0;
     }
     this.windowWatch.requestArm();

@@ -26,8 +26,8 @@ export class DirectBufferVector {
   constructor(buffer: AtomicBuffer | Uint8Array = NO_BYTES, offset = 0, length?: number) {
     checkMessageRange(buffer, offset, 0);
     this.buffer = buffer;
-    const rest = (buffer instanceof Uint8Array ? buffer.length : buffer.capacity) - offset;
-    this.reset(buffer, offset, length === undefined ? rest : length);
+    const remainingLength = (buffer instanceof Uint8Array ? buffer.length : buffer.capacity) - offset;
+    this.reset(buffer, offset, length === undefined ? remainingLength : length);
   }
 
   /** @cold The class name, with which `checkDuplicatePackage` detects a second copy of this package. @internal */

@@ -14,11 +14,11 @@ import {
   closeWindow,
   DATA_HEADER_BLOCK_LENGTH,
   exclusivePosition,
-  openExclusive,
+  initExclusiveWriter,
   openWindow,
   Prefaulter,
   prepareBlockExclusive,
-  throwLength,
+  throwInvalidLength,
   tryAppendArrayExclusive,
   tryAppendBatchExclusive,
   tryAppendFrameExclusive,
@@ -51,7 +51,7 @@ export class ExclusivePublication extends Publication {
   /** For the conductor: applications call `Aeron.addExclusivePublication`. @internal */
   constructor(parameters: PublicationParameters) {
     super(parameters);
-    openExclusive(this.log);
+    initExclusiveWriter(this.log);
   }
 
   override get position(): number {
@@ -79,13 +79,13 @@ export class ExclusivePublication extends Publication {
 
   /** Makes `close` revoke the publication: subscribers then discard their unread messages. */
   revokeOnClose(): void {
-    this.revokes = true;
+    this.shouldRevokeOnClose = true;
   }
 
   /** Closes the publication immediately. Subscribers discard their unread messages. */
   revoke(): void {
     if (!this.closed) {
-      this.revokes = true;
+      this.shouldRevokeOnClose = true;
       this.close();
     }
   }
@@ -106,7 +106,7 @@ export class ExclusivePublication extends Publication {
   appendPadding(length: number): number {
     checkArgument('length', length, Expect.nonNegativeInteger);
     if (length > this.log.maxFramedLength) {
-      throwLength('padding exceeds maxFramedLength', length, this.log.maxFramedLength);
+      throwInvalidLength('padding exceeds maxFramedLength', length, this.log.maxFramedLength);
     }
     const limitResult = this.#checkLimit(length, this.log.maxFramedLength);
     return limitResult < 0 ? limitResult : this.signalIfPublished(appendPaddingExclusive(this.log, length));
@@ -219,7 +219,7 @@ export class ExclusivePublication extends Publication {
     this.limit.position[0] = position;
     if (this.limit.admits(length, maxLength)) {
       this.#prefaulter.advance(this.limit.position, this.limit.value);
-      openWindow(log, this.limit.value, this.#prefaulter.duePosition);
+      openWindow(log, this.limit.value, this.#prefaulter.nextAdvancePosition);
       return 0;
     }
     this.windowWatch.requestArm();

@@ -8,7 +8,7 @@
 import { AtomicBuffer } from '@aeron/core';
 
 const INITIAL_LENGTH = 256;
-export const MAX_UTF8_BYTES_PER_UNIT = 3;
+export const MAX_UTF8_BYTES_PER_CHAR = 3;
 /** Up to this length, copying ASCII characters in JavaScript takes less time than a call of Node's encoder. */
 const SHORT_TEXT_LENGTH = 16;
 const FIRST_NON_ASCII = 0x80;
@@ -16,48 +16,48 @@ const FIRST_NON_ASCII = 0x80;
  * Whether `Buffer.write` is faster than `encodeInto`. For 32 characters, they take 86 and 57 ns on Node 20, but 28 and
  * 58 ns on Node 22.
  */
-const HAS_FAST_WRITE = Number.parseInt(process.versions.node, 10) >= 22;
-const NO_VIEW = new DataView(new ArrayBuffer(0));
+const IS_BUFFER_WRITE_FASTER = Number.parseInt(process.versions.node, 10) >= 22;
+const EMPTY_VIEW = new DataView(new ArrayBuffer(0));
 
 export class MessageEncoder {
   /** Holds the UTF-8 bytes of the last string, starting at offset 0. */
   buffer: AtomicBuffer;
   readonly #encoder = new TextEncoder();
   #bytes: Buffer;
-  #view: DataView = NO_VIEW;
-  #viewBytes: Uint8Array;
+  #cachedView: DataView = EMPTY_VIEW;
+  #cachedViewBytes: Uint8Array;
 
   // The fields derived from `buffer` cannot have initializers: the CommonJS build initializes private fields before
   // public ones.
   constructor() {
     this.buffer = AtomicBuffer.allocate(INITIAL_LENGTH);
     this.#bytes = toNodeBuffer(this.buffer);
-    this.#viewBytes = this.#bytes;
+    this.#cachedViewBytes = this.#bytes;
   }
 
   /** Encodes `text` into `buffer`, which is replaced if it may be too small. Returns the length in bytes. */
   encode(text: string): number {
     const { length } = text;
-    if (length <= SHORT_TEXT_LENGTH && this.#copyAscii(text)) {
+    if (length <= SHORT_TEXT_LENGTH && this.#tryCopyAscii(text)) {
       return length;
     }
-    const bound = length * MAX_UTF8_BYTES_PER_UNIT;
-    if (bound > this.#bytes.length) {
-      this.#grow(bound);
+    const maxByteLength = length * MAX_UTF8_BYTES_PER_CHAR;
+    if (maxByteLength > this.#bytes.length) {
+      this.#grow(maxByteLength);
     }
-    return HAS_FAST_WRITE ? this.#bytes.write(text, 0) : this.#encoder.encodeInto(text, this.#bytes).written;
+    return IS_BUFFER_WRITE_FASTER ? this.#bytes.write(text, 0) : this.#encoder.encodeInto(text, this.#bytes).written;
   }
 
   /** The bytes of a DataView. Repeated calls with the same view return the same array. */
   bytesOf(view: DataView): Uint8Array {
-    if (view !== this.#view) {
-      this.#wrap(view);
+    if (view !== this.#cachedView) {
+      this.#cacheViewBytes(view);
     }
-    return this.#viewBytes;
+    return this.#cachedViewBytes;
   }
 
   /** Copies each character of the string as one byte. @returns whether all were ASCII. If not, the copy is invalid. */
-  #copyAscii(text: string): boolean {
+  #tryCopyAscii(text: string): boolean {
     const bytes = this.#bytes;
     let combinedBits = 0;
     for (let i = 0; i < text.length; i++) {
@@ -69,9 +69,9 @@ export class MessageEncoder {
   }
 
   /** @cold */
-  #wrap(view: DataView): void {
-    this.#viewBytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
-    this.#view = view;
+  #cacheViewBytes(view: DataView): void {
+    this.#cachedViewBytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+    this.#cachedView = view;
   }
 
   /** @cold */

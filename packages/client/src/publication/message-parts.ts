@@ -5,7 +5,7 @@ import { checkMessageRange, isInBounds } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { checkArgument, checkDuplicatePackage, Expect, INT32_MAX, throwInvalidArgument } from '@aeron/core/internal';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
-import { MAX_UTF8_BYTES_PER_UNIT } from './message-encoder.ts';
+import { MAX_UTF8_BYTES_PER_CHAR } from './message-encoder.ts';
 
 const EXPECT_LENGTH = Expect.integer(0, INT32_MAX);
 
@@ -22,7 +22,7 @@ export function toVectors(parts: MessageParts): readonly DirectBufferVector[] {
 /** Whether the message has a supported type, a valid byte range, and at most `maxLength` bytes. */
 export function isValidMessage(message: unknown, maxLength: number): boolean {
   if (typeof message === 'string') {
-    return message.length * MAX_UTF8_BYTES_PER_UNIT <= maxLength || Buffer.byteLength(message) <= maxLength;
+    return message.length * MAX_UTF8_BYTES_PER_CHAR <= maxLength || Buffer.byteLength(message) <= maxLength;
   }
   if (message instanceof DirectBufferVector) {
     return message.length <= maxLength && isInBounds(message.buffer, message.offset, message.length);
@@ -55,7 +55,7 @@ export function throwInvalidMessage(name: 'message' | 'part' | 'second', value: 
 }
 
 /** Checks the arguments of `offerBatch`, but not the messages. @throws AeronError INVALID_ARGUMENT. */
-export function checkBatch(messages: MessageParts, from: number): void {
+export function checkBatchArguments(messages: MessageParts, from: number): void {
   if (!Array.isArray(messages)) {
     throwInvalidArgument('messages', messages, { expected: 'an array' });
   }
@@ -63,7 +63,7 @@ export function checkBatch(messages: MessageParts, from: number): void {
 }
 
 /** Throws INVALID_ARGUMENT unless `buffer` holds `count` messages starting at `offset`. */
-export function checkPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): void {
+export function checkPackedMessages(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): void {
   checkAtomicBuffer(buffer);
   checkArgument('messageLength', messageLength, EXPECT_LENGTH);
   checkArgument('count', count, EXPECT_LENGTH);

@@ -35,7 +35,7 @@ import {
   offerAdvice,
 } from './offer-result.ts';
 
-const EAGER_ATTEMPTS = 100;
+const ATTEMPTS_BEFORE_SLEEP = 100;
 const MAX_BATCH_COUNT = 256;
 
 /**
@@ -66,7 +66,7 @@ export interface OfferTarget {
 type OfferQueuePlatform = Pick<ResourceConductor, 'clock' | 'scheduler'> &
   Partial<Pick<ResourceConductor, 'closeReason'>>;
 
-interface Entry {
+interface PendingOffer {
   readonly sequence: number;
   readonly message: AwaitableMessage;
   readonly supplier: ReservedValueSupplier | undefined;
@@ -84,17 +84,17 @@ export class OfferQueue {
   failure: Error | undefined = undefined;
   readonly #publication: OfferTarget;
   readonly #conductor: OfferQueuePlatform;
-  readonly #entries: Entry[] = [];
+  readonly #entries: PendingOffer[] = [];
   readonly #batch: DirectBufferVector[] = [];
-  readonly #onScheduled = (): void => this.#run();
+  readonly #onScheduled = (): void => this.#publishPending();
   readonly #waiter: Waiter;
-  readonly #deadlines: DeadlineTimer;
+  readonly #deadlineTimer: DeadlineTimer;
   #nextSequence = 0;
 
-  /** @param window wakes this queue when the publisher limit may have advanced. */
-  constructor(publication: OfferTarget, conductor: OfferQueuePlatform, window: WakeSource) {
-    this.#waiter = new Waiter(window, { eagerPolls: EAGER_ATTEMPTS });
-    this.#deadlines = new DeadlineTimer(conductor, (nowNs) => this.#expire(nowNs));
+  /** @param windowWakeSource wakes this queue when the publisher limit may have advanced. */
+  constructor(publication: OfferTarget, conductor: OfferQueuePlatform, windowWakeSource: WakeSource) {
+    this.#waiter = new Waiter(windowWakeSource, { eagerPolls: ATTEMPTS_BEFORE_SLEEP });
+    this.#deadlineTimer = new DeadlineTimer(conductor, (nowNs) => this.#expire(nowNs));
     this.#publication = publication;
     this.#conductor = conductor;
   }
@@ -105,19 +105,21 @@ export class OfferQueue {
 
   /** Returns a function that tells whether the offers that are pending now have all settled. */
   mark(): () => boolean {
-    const end = this.#nextSequence;
-    return () => (this.#entries[0]?.sequence ?? end) >= end;
+    const endSequence = this.#nextSequence;
+    return () => (this.#entries[0]?.sequence ?? endSequence) >= endSequence;
   }
 
-  /** Publishes a message, or queues it if it cannot be published yet. `kinds` lists the allowed options. */
+  /**
+   * Publishes a message, or queues it if it cannot be published yet. `allowedOptionTypes` lists the allowed options.
+   */
   async offer(
     message: AwaitableMessage,
     options: OfferOptions = NO_OPTIONS,
-    kinds: OptionKinds<WaitOptions> = WAIT_OPTIONS,
+    allowedOptionTypes: OptionKinds<WaitOptions> = WAIT_OPTIONS,
   ): Promise<number> {
     checkMessage(message);
     if (options !== NO_OPTIONS) {
-      checkOptions<WaitOptions>('options', options, kinds);
+      checkOptions<WaitOptions>('options', options, allowedOptionTypes);
     }
     options.signal?.throwIfAborted();
     if (this.#entries.length > 0) {
@@ -128,7 +130,7 @@ export class OfferQueue {
       return result;
     }
     if (!isRetryable(result)) {
-      throw this.#finalError(result);
+      throw this.#nonRetryableError(result);
     }
     return this.#enqueue(message, options);
   }
@@ -139,16 +141,16 @@ export class OfferQueue {
   }
 
   /** Switches to another wake source, such as that of a new Aeron client, and retries the pending offers. */
-  moveTo(window: WakeSource): void {
+  switchWakeSource(windowWakeSource: WakeSource): void {
     this.#waiter.cancel();
-    this.#waiter.source = window;
-    this.#run();
+    this.#waiter.source = windowWakeSource;
+    this.#publishPending();
   }
 
   /** Rejects all pending offers with `reason`, which defaults to `failure` or else a CLOSED error. */
   close(reason = this.failure): void {
     this.#waiter.cancel();
-    this.#deadlines.clear();
+    this.#deadlineTimer.clear();
     for (const entry of this.#entries.splice(0)) {
       entry.dispose();
       entry.reject(
@@ -162,7 +164,7 @@ export class OfferQueue {
     const { signal, reservedValueSupplier: supplier } = options;
     const timeoutMs = timeoutOptionMs(options);
     return new Promise((resolve, reject) => {
-      const entry: Entry = {
+      const entry: PendingOffer = {
         sequence: this.#nextSequence++,
         message,
         supplier,
@@ -174,7 +176,7 @@ export class OfferQueue {
         dispose: onAbort(signal, () => this.#fail(entry, signal?.reason)),
       };
       this.#entries.push(entry);
-      this.#deadlines.fireBy(entry.deadlineNs);
+      this.#deadlineTimer.fireBy(entry.deadlineNs);
       if (this.#entries.length === 1) {
         this.#waiter.expectWork();
         this.#waiter.yieldToEventLoop(this.#onScheduled);
@@ -182,10 +184,10 @@ export class OfferQueue {
     });
   }
 
-  #run(): void {
+  #publishPending(): void {
     for (let entry = this.#entries[0]; entry !== undefined; entry = this.#entries[0]) {
       const isBatch = entry.vector !== undefined && this.#publication.offerNext !== undefined;
-      if (isBatch ? this.#attemptBatch(entry) : this.#attempt(entry)) {
+      if (isBatch ? this.#tryOfferBatch(entry) : this.#tryOffer(entry)) {
         this.#waiter.recordWork(1);
       } else if (!this.#waiter.onIdle(this.#onScheduled, entry.lastResult === ADMIN_ACTION)) {
         return;
@@ -194,7 +196,7 @@ export class OfferQueue {
   }
 
   /** Offers one queued message. Returns whether its entry was settled. */
-  #attempt(entry: Entry): boolean {
+  #tryOffer(entry: PendingOffer): boolean {
     let result: number;
     try {
       result = this.#publication.offer(entry.message, entry.supplier);
@@ -203,7 +205,7 @@ export class OfferQueue {
       return true;
     }
     if (result < 0) {
-      return this.#onRejection(entry, result);
+      return this.#onOfferFailure(entry, result);
     }
     this.#remove(entry);
     entry.resolve(result);
@@ -211,7 +213,7 @@ export class OfferQueue {
   }
 
   /** Publishes as many queued entries as fit into one commit. Returns whether the first entry was settled. */
-  #attemptBatch(first: Entry): boolean {
+  #tryOfferBatch(first: PendingOffer): boolean {
     const batch = this.#batch;
     batch.length = 0;
     for (let i = 0; i < this.#entries.length && i < MAX_BATCH_COUNT; i++) {
@@ -229,9 +231,9 @@ export class OfferQueue {
       return true;
     }
     if (result < 0) {
-      return this.#onRejection(first, result);
+      return this.#onOfferFailure(first, result);
     }
-    this.#resolveFirst(result);
+    this.#resolvePublished(result);
     return true;
   }
 
@@ -239,14 +241,14 @@ export class OfferQueue {
    * Resolves the first `count` entries, each with its end position. The last entry ends at the publication's
    * `endPosition`, and the other positions are computed backwards from there.
    */
-  #resolveFirst(count: number): void {
+  #resolvePublished(count: number): void {
     const published = this.#entries.splice(0, count);
     let position = this.#publication.endPosition ?? 0;
     for (let i = 1; i < count; i++) {
       position -= frameLengthOf(published[i]);
     }
     for (let i = 0; i < count; i++) {
-      const entry = published[i] as Entry;
+      const entry = published[i] as PendingOffer;
       position += i === 0 ? 0 : frameLengthOf(entry);
       entry.dispose();
       entry.resolve(position);
@@ -254,12 +256,12 @@ export class OfferQueue {
   }
 
   /** Handles a negative offer result. Returns true if it is not retryable, in which case the entry is rejected. */
-  #onRejection(entry: Entry, result: number): boolean {
+  #onOfferFailure(entry: PendingOffer, result: number): boolean {
     entry.lastResult = result;
     if (isRetryable(result)) {
       return false;
     }
-    this.#fail(entry, this.#finalError(result));
+    this.#fail(entry, this.#nonRetryableError(result));
     return true;
   }
 
@@ -268,7 +270,7 @@ export class OfferQueue {
       if (nowNs >= entry.deadlineNs) {
         this.#fail(entry, this.#timeoutError(entry.lastResult));
       } else {
-        this.#deadlines.fireBy(entry.deadlineNs);
+        this.#deadlineTimer.fireBy(entry.deadlineNs);
       }
     }
   }
@@ -284,26 +286,26 @@ export class OfferQueue {
     return new AeronError('TIMEOUT', withFields`offer timed out: ${details}: ${offerAdvice(result)}${causes}`);
   }
 
-  #finalError(result: number): Error {
+  #nonRetryableError(result: number): Error {
     return result === MAX_POSITION_EXCEEDED
       ? new AeronError('MAX_POSITION_EXCEEDED', withFields`publication at max position: ${this.#describeStream()}`)
       : (this.failure ??
           closedError(withFields`publication is closed: ${this.#describeStream()}`, this.#conductor.closeReason));
   }
 
-  #fail(entry: Entry, reason: unknown): void {
+  #fail(entry: PendingOffer, reason: unknown): void {
     this.#remove(entry);
     entry.reject(reason);
   }
 
-  #remove(entry: Entry): void {
+  #remove(entry: PendingOffer): void {
     entry.dispose();
-    const at = this.#entries.indexOf(entry);
-    if (at === 0) {
+    const index = this.#entries.indexOf(entry);
+    if (index === 0) {
       this.#entries.shift();
       this.#waiter.wake();
-    } else if (at > 0) {
-      this.#entries.splice(at, 1);
+    } else if (index > 0) {
+      this.#entries.splice(index, 1);
     }
   }
 }
@@ -316,6 +318,6 @@ function isMultipart(message: AwaitableMessage): message is MessageParts {
  * The aligned frame length of an unfragmented message. This suffices, because only a batch's first message can be
  * fragmented, and this function is never called for that message.
  */
-function frameLengthOf(entry: Entry | undefined): number {
+function frameLengthOf(entry: PendingOffer | undefined): number {
   return alignFrame((entry?.vector?.length ?? 0) + DATA_HEADER_BLOCK_LENGTH);
 }

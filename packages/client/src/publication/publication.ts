@@ -8,7 +8,7 @@
  */
 
 import {
-  bindLimit,
+  bindPublisherLimit,
   checkedPartsLength,
   checkMessageRange,
   closeWindow,
@@ -45,7 +45,14 @@ import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { MessageEncoder } from './message-encoder.ts';
 import type { MessageBytes, MessageParts, MessageRange } from './message-parts.ts';
-import { checkBatch, checkPacked, isValidMessage, throwInvalidMessage, toVector, toVectors } from './message-parts.ts';
+import {
+  checkBatchArguments,
+  checkPackedMessages,
+  isValidMessage,
+  throwInvalidMessage,
+  toVector,
+  toVectors,
+} from './message-parts.ts';
 import { OFFER_OPTIONS, type OfferOptions, OfferQueue } from './offer-queue.ts';
 import {
   ADMIN_ACTION,
@@ -91,7 +98,7 @@ export interface PublicationParameters {
   readonly registrationId: number;
 }
 
-const NULL_STATUS = -1;
+const CLOSED_CHANNEL_STATUS = -1;
 
 /** Publishes messages to a stream: a channel and a stream id. @source aeron-client/Publication */
 export abstract class Publication {
@@ -173,15 +180,15 @@ export abstract class Publication {
   /** @internal */
   protected closed = false;
   /** @internal */
-  protected revokes = false;
+  protected shouldRevokeOnClose = false;
 
-  readonly #encoder = [new MessageEncoder(), new MessageEncoder()] as const;
-  readonly #pair: readonly [DirectBufferVector, DirectBufferVector] = [
+  readonly #encoders = [new MessageEncoder(), new MessageEncoder()] as const;
+  readonly #twoPartVectors: readonly [DirectBufferVector, DirectBufferVector] = [
     new DirectBufferVector(),
     new DirectBufferVector(),
   ];
-  readonly #queue: OfferQueue;
-  readonly #window: WakeSource;
+  readonly #offerQueue: OfferQueue;
+  readonly #windowWakeSource: WakeSource;
 
   /** For the conductor. Applications call `Aeron.addPublication`. @internal */
   constructor(parameters: PublicationParameters) {
@@ -205,14 +212,18 @@ export abstract class Publication {
     this.counterValues = parameters.counterValues;
     this.positionLimitOffset = counterOffset(parameters.positionLimitId);
     this.counterValues.boundsCheck(this.positionLimitOffset, 8);
-    bindLimit(log, this.counterValues, this.positionLimitOffset);
+    bindPublisherLimit(log, this.counterValues, this.positionLimitOffset);
     const { waitSchedule: waits } = parameters.conductor;
     this.yielder = waits.yielder;
     this.dataWaitQueue = logWaitQueue(waits.file, log.metadata, 'data');
     this.limit = new PublisherLimit(log, logWaitQueue(waits.file, log.metadata, 'consumed'));
-    this.#window = new WakeSource(waits);
-    this.windowWatch = waits.watch(logWaitQueue(waits.file, log.metadata, 'window'), 'on-demand', this.#window);
-    this.#queue = new OfferQueue(this, parameters.conductor, this.#window);
+    this.#windowWakeSource = new WakeSource(waits);
+    this.windowWatch = waits.watch(
+      logWaitQueue(waits.file, log.metadata, 'window'),
+      'on-demand',
+      this.#windowWakeSource,
+    );
+    this.#offerQueue = new OfferQueue(this, parameters.conductor, this.#windowWakeSource);
   }
 
   /** Current position of the stream in bytes: the end of what was published or claimed. CLOSED after `close`. */
@@ -303,7 +314,7 @@ export abstract class Publication {
 
   /** Status of the channel endpoint: -1 errored, 0 initializing, 1 active, 2 closing. -1 after `close`. */
   get channelStatus(): number {
-    return this.closed ? NULL_STATUS : this.conductor.channelStatus(this.channelStatusId);
+    return this.closed ? CLOSED_CHANNEL_STATUS : this.conductor.channelStatus(this.channelStatusId);
   }
 
   /** Local addresses of the channel endpoint, as `ip:port`. */
@@ -313,7 +324,7 @@ export abstract class Publication {
 
   /** For the conductor: whether closing revokes the publication. @internal */
   get isRevokeRequested(): boolean {
-    return this.revokes;
+    return this.shouldRevokeOnClose;
   }
 
   /**
@@ -360,7 +371,7 @@ export abstract class Publication {
       result = this.offerArray(message);
     }
     if (result === USE_SLOW_PATH) {
-      result = this.#offer(message, offset, length, second, secondOffset, secondLength, supplier) | 0;
+      result = this.#offerSlowPath(message, offset, length, second, secondOffset, secondLength, supplier) | 0;
     }
     // Checks for waiting consumers here rather than in `signal`, because V8 inlines only a limited amount of code into
     // the caller's loop.
@@ -385,7 +396,7 @@ export abstract class Publication {
    * @throws AeronError INVALID_ARGUMENT when the first message is invalid. `offer` describes the checks.
    */
   offerBatch(messages: MessageParts, from = 0): number {
-    checkBatch(messages, from);
+    checkBatchArguments(messages, from);
     let next = from;
     while (next < messages.length) {
       if (next > from && !isValidMessage(messages[next], this.maxMessageLength)) {
@@ -410,7 +421,7 @@ export abstract class Publication {
    * @throws AeronError INVALID_ARGUMENT when the messages are not inside the buffer, or longer than `maxMessageLength`.
    */
   offerPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): number {
-    checkPacked(buffer, offset, messageLength, count);
+    checkPackedMessages(buffer, offset, messageLength, count);
     let published = 0;
     while (published < count) {
       const next = offset + published * messageLength;
@@ -471,14 +482,14 @@ export abstract class Publication {
    * @throws AeronError CLOSED, MAX_POSITION_EXCEEDED, or TIMEOUT after `timeoutMs`; the signal's reason when it aborts.
    */
   offerAsync(message: MessageBytes | MessageParts, options?: OfferOptions): Promise<number> {
-    return this.yielder.settleFairly(this.#queue.offer(message, options, OFFER_OPTIONS));
+    return this.yielder.settleFairly(this.#offerQueue.offer(message, options, OFFER_OPTIONS));
   }
 
   /**
    * Whether an `offerAsync` call is waiting. If so, a plain `offer` would publish its message out of order. @internal
    */
   get hasPendingOffers(): boolean {
-    return !this.#queue.isEmpty;
+    return !this.#offerQueue.isEmpty;
   }
 
   /**
@@ -497,7 +508,7 @@ export abstract class Publication {
       // be back-pressured.
       return this.isConnected && this.positionLimit > 0 ? true : undefined;
     };
-    await waitFor(this.conductor, { wakeSource: this.#window, what, advice }, probe, options);
+    await waitFor(this.conductor, { wakeSource: this.#windowWakeSource, what, advice }, probe, options);
   }
 
   /**
@@ -515,7 +526,7 @@ export abstract class Publication {
 
   /** @internal Returns a function that tells whether the offers that are pending now have all settled. */
   markPendingOffers(): () => boolean {
-    return this.#queue.mark();
+    return this.#offerQueue.mark();
   }
 
   /** @internal */
@@ -539,13 +550,13 @@ export abstract class Publication {
 
   /** @internal The error that was passed to `fail`, if any. */
   get failure(): Error | undefined {
-    return this.#queue.failure;
+    return this.#offerQueue.failure;
   }
 
   /** Closes the publication without waiting for its receivers. Pending calls fail with `reason`. @internal */
   fail(reason: Error): void {
     if (!this.closed) {
-      this.#queue.failure = reason;
+      this.#offerQueue.failure = reason;
       this.close();
     }
   }
@@ -600,9 +611,9 @@ export abstract class Publication {
     this.closedPosition = this.closed ? this.closedPosition : this.position;
     this.closed = true;
     closeWindow(this.log); // `closeWindow` disables the fast path, which does not check `closed`.
-    this.#queue.close();
+    this.#offerQueue.close();
     this.windowWatch.close();
-    this.#window.notify();
+    this.#windowWakeSource.notify();
   }
 
   /** Same as `close`, for `using`. */
@@ -632,7 +643,7 @@ export abstract class Publication {
     return this.toString();
   }
 
-  #offer(
+  #offerSlowPath(
     message: MessageBytes | MessageParts,
     offset: number | ReservedValueSupplier | undefined,
     length: number | undefined,
@@ -642,37 +653,43 @@ export abstract class Publication {
     supplier: ReservedValueSupplier | undefined,
   ): number {
     if (length === undefined && typeof offset !== 'number') {
-      return this.#offerWhole(message, checkedSupplier(offset));
+      return this.#offerWithoutRange(message, checkedSupplier(offset));
     }
-    const bytes = this.#bytesOf('message', message, this.#encoder[0]);
+    const bytes = this.#bytesOf('message', message, this.#encoders[0]);
     if (secondOffset === undefined && secondLength === undefined) {
       checkMessageRange(bytes, offset as number, length as number);
       return this.offerRange(bytes, offset as number, length as number, checkedSupplier(second));
     }
-    this.#pair[0].reset(bytes, offset as number, length as number);
-    this.#pair[1].reset(
-      this.#bytesOf('second', second, this.#encoder[1]),
+    this.#twoPartVectors[0].reset(bytes, offset as number, length as number);
+    this.#twoPartVectors[1].reset(
+      this.#bytesOf('second', second, this.#encoders[1]),
       secondOffset as number,
       secondLength as number,
     );
-    const checked = checkedSupplier(supplier);
-    return this.closed ? CLOSED : this.offerVectors(this.#pair, this.#pair[0].length + this.#pair[1].length, checked);
+    const validSupplier = checkedSupplier(supplier);
+    return this.closed
+      ? CLOSED
+      : this.offerVectors(
+          this.#twoPartVectors,
+          this.#twoPartVectors[0].length + this.#twoPartVectors[1].length,
+          validSupplier,
+        );
   }
 
-  #offerWhole(message: MessageBytes | MessageParts, supplier: ReservedValueSupplier | undefined): number {
+  #offerWithoutRange(message: MessageBytes | MessageParts, supplier: ReservedValueSupplier | undefined): number {
     if (typeof message === 'string') {
       return this.#offerText(message, supplier);
     }
     if (Array.isArray(message)) {
       return this.#offerParts(message, supplier);
     }
-    const bytes = this.#bytesOf('message', message, this.#encoder[0]);
+    const bytes = this.#bytesOf('message', message, this.#encoders[0]);
     return this.offerRange(bytes, 0, bytes instanceof AtomicBuffer ? bytes.capacity : bytes.length, supplier);
   }
 
   #offerText(message: string, supplier: ReservedValueSupplier | undefined): number {
-    const length = this.#encoder[0].encode(message);
-    const { buffer } = this.#encoder[0]; // Read the buffer only now, because `encode` may have replaced it.
+    const length = this.#encoders[0].encode(message);
+    const { buffer } = this.#encoders[0]; // Read the buffer only now, because `encode` may have replaced it.
     const result = supplier === undefined ? this.offerShort(buffer, 0, length) : USE_SLOW_PATH;
     return result === USE_SLOW_PATH ? this.offerRange(buffer, 0, length, supplier) : result;
   }
@@ -683,11 +700,11 @@ export abstract class Publication {
     return this.closed ? CLOSED : this.offerVectors(vectors, totalLength, supplier);
   }
 
-  #bytesOf(name: 'message' | 'second', source: unknown, text: MessageEncoder): AtomicBuffer | Uint8Array {
+  #bytesOf(name: 'message' | 'second', source: unknown, encoder: MessageEncoder): AtomicBuffer | Uint8Array {
     if (source instanceof Uint8Array || source instanceof AtomicBuffer) {
       return source;
     }
-    return source instanceof DataView ? text.bytesOf(source) : throwInvalidMessage(name, source);
+    return source instanceof DataView ? encoder.bytesOf(source) : throwInvalidMessage(name, source);
   }
 
   async #changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number> {

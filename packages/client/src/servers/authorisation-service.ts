@@ -68,7 +68,7 @@ export interface AuthorisationRule {
  * Rules are validated strictly. Otherwise a misspelt `encodedPrincipal` key would make a rule match all principals, and
  * `isAllowed: 'false'` would allow the request.
  */
-const RULE_KINDS: OptionKinds<AuthorisationRule> = {
+const RULE_FIELD_TYPES: OptionKinds<AuthorisationRule> = {
   isAllowed: Expect.required(Expect.boolean),
   protocolId: Expect.required(Expect.int32),
   actionId: Expect.int32,
@@ -88,8 +88,8 @@ const RULE_KINDS: OptionKinds<AuthorisationRule> = {
  * @source aeron-client/SimpleAuthorisationService
  */
 export class SimpleAuthorisationService implements AuthorisationService {
-  readonly #rules: ReadonlyMap<string, boolean>;
-  readonly #defaultDecision: AuthorisationService;
+  readonly #isAllowedByRuleKey: ReadonlyMap<string, boolean>;
+  readonly #fallbackService: AuthorisationService;
 
   /** @param defaultDecision the service that decides if no rule matches. */
   constructor(rules: readonly AuthorisationRule[], defaultDecision: AuthorisationService = DENY_ALL) {
@@ -97,7 +97,7 @@ export class SimpleAuthorisationService implements AuthorisationService {
     checkArgument('defaultDecision', defaultDecision, ExpectObject.authorisationService);
     const decisions = new Map<string, boolean>();
     for (const rule of rules) {
-      checkOptions('rule', rule, RULE_KINDS);
+      checkOptions('rule', rule, RULE_FIELD_TYPES);
       const { encodedPrincipal, protocolId, actionId, type, isAllowed } = rule;
       if (type !== undefined && actionId === undefined) {
         throw new AeronError(
@@ -108,8 +108,8 @@ export class SimpleAuthorisationService implements AuthorisationService {
       const key = ruleKey(encodedPrincipal, protocolId, actionId, type);
       decisions.set(key, isAllowed || (type !== undefined && decisions.get(key) === true));
     }
-    this.#rules = decisions;
-    this.#defaultDecision = defaultDecision;
+    this.#isAllowedByRuleKey = decisions;
+    this.#fallbackService = defaultDecision;
   }
 
   isAuthorised(
@@ -120,17 +120,22 @@ export class SimpleAuthorisationService implements AuthorisationService {
     subject?: AuthorisationSubject,
   ): boolean {
     return (
-      this.#decide(encodedPrincipal, protocolId, actionId, type) ??
-      this.#decide(undefined, protocolId, actionId, type) ??
-      this.#defaultDecision.isAuthorised(protocolId, actionId, type, encodedPrincipal, subject)
+      this.#findRuleDecision(encodedPrincipal, protocolId, actionId, type) ??
+      this.#findRuleDecision(undefined, protocolId, actionId, type) ??
+      this.#fallbackService.isAuthorised(protocolId, actionId, type, encodedPrincipal, subject)
     );
   }
 
-  #decide(principal: Uint8Array | undefined, protocolId: number, actionId: number, type: unknown): boolean | undefined {
+  #findRuleDecision(
+    principal: Uint8Array | undefined,
+    protocolId: number,
+    actionId: number,
+    type: unknown,
+  ): boolean | undefined {
     return (
-      (type === undefined ? undefined : this.#rules.get(ruleKey(principal, protocolId, actionId, type))) ??
-      this.#rules.get(ruleKey(principal, protocolId, actionId, undefined)) ??
-      this.#rules.get(ruleKey(principal, protocolId, undefined, undefined))
+      (type === undefined ? undefined : this.#isAllowedByRuleKey.get(ruleKey(principal, protocolId, actionId, type))) ??
+      this.#isAllowedByRuleKey.get(ruleKey(principal, protocolId, actionId, undefined)) ??
+      this.#isAllowedByRuleKey.get(ruleKey(principal, protocolId, undefined, undefined))
     );
   }
 }
@@ -179,7 +184,7 @@ export class Authentication {
   #principal: Uint8Array | undefined;
   #isRejected = false;
   #isChallenged = false;
-  #isAwaitingResponse = false;
+  #hasOutstandingChallenge = false;
   #pendingCallCount = 0;
 
   constructor(dependencies: AuthenticationDependencies, session: SessionProxy, identity: Identity) {
@@ -191,7 +196,7 @@ export class Authentication {
       challenge: (bytes) => {
         const isSent = this.#checkBytes('challenge', bytes) && !this.#isDecided && session.challenge(bytes);
         this.#isChallenged ||= isSent;
-        this.#isAwaitingResponse ||= isSent;
+        this.#hasOutstandingChallenge ||= isSent;
         return isSent;
       },
       authenticate: (bytes) => {
@@ -207,23 +212,23 @@ export class Authentication {
   }
 
   onConnectRequest(encodedCredentials: Uint8Array): void {
-    this.#call('onConnectRequest', this.#session.sessionId, encodedCredentials);
+    this.#callAuthenticator('onConnectRequest', this.#session.sessionId, encodedCredentials);
   }
 
   /** Passes credentials to the authenticator. Returns false, and drops them, if no challenge is outstanding. */
   onChallengeResponse(encodedCredentials: Uint8Array): boolean {
-    if (!this.#isAwaitingResponse) {
+    if (!this.#hasOutstandingChallenge) {
       return false;
     }
-    this.#isAwaitingResponse = false;
-    this.#call('onChallengeResponse', this.#session.sessionId, encodedCredentials);
+    this.#hasOutstandingChallenge = false;
+    this.#callAuthenticator('onChallengeResponse', this.#session.sessionId, encodedCredentials);
     return true;
   }
 
   /** Polls the authenticator and applies its decision. Call it while the session is connected and undecided. */
   poll(): void {
-    if (!this.#isDecided && !this.#isAwaitingResponse && this.#pendingCallCount === 0) {
-      this.#call(this.#isChallenged ? 'onChallengedSession' : 'onConnectedSession', this.#proxy);
+    if (!this.#isDecided && !this.#hasOutstandingChallenge && this.#pendingCallCount === 0) {
+      this.#callAuthenticator(this.#isChallenged ? 'onChallengedSession' : 'onConnectedSession', this.#proxy);
     }
     if (this.#isRejected) {
       this.#session.reject();
@@ -236,7 +241,7 @@ export class Authentication {
     return this.#isRejected || this.#principal !== undefined;
   }
 
-  #call(method: keyof Authenticator, ...args: [SessionProxy] | [number, Uint8Array]): void {
+  #callAuthenticator(method: keyof Authenticator, ...args: [SessionProxy] | [number, Uint8Array]): void {
     const { authenticator, platform } = this.#dependencies;
     try {
       const result: unknown = Reflect.apply(authenticator[method], authenticator, [...args, platform.clock.epochMs()]);

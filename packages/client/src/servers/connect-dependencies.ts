@@ -60,7 +60,7 @@ export interface ConnectConfig<Settings> {
   readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
 }
 
-const DEPENDENCIES: OptionKinds<ConnectDependencies> = {
+const DEPENDENCY_OPTION_TYPES: OptionKinds<ConnectDependencies> = {
   ...COMMON_OPTION_KINDS,
   aeron: ExpectObject.aeron,
   credentialsSupplier: ExpectObject.credentialsSupplier,
@@ -71,7 +71,7 @@ const DEPENDENCIES: OptionKinds<ConnectDependencies> = {
  * Resolves and checks the options.
  *
  * @param server the server type, used in log messages.
- * @param extraKinds the expected types of additional options, which the caller reads itself.
+ * @param additionalOptionTypes the expected types of additional options, which the caller reads itself.
  * @throws ConfigurationError listing all invalid options; AeronError INVALID_ARGUMENT for an Aeron client from a second
  *   copy of this package.
  */
@@ -79,11 +79,11 @@ export function resolveConnectOptions<Table extends SettingsTable>(
   server: 'archive' | 'cluster',
   table: Table,
   options: SettingsOptions<Table> & ConnectDependencies,
-  extraKinds: Readonly<Record<string, ArgumentKind>> = {},
+  additionalOptionTypes: Readonly<Record<string, ArgumentKind>> = {},
 ): ConnectConfig<SettingsConfig<Table>> {
   const { settings: data, dependencies } = splitOptions(options as ConnectDependencies, table, {
-    ...DEPENDENCIES,
-    ...extraKinds,
+    ...DEPENDENCY_OPTION_TYPES,
+    ...additionalOptionTypes,
   });
   const { aeron, credentialsSupplier, errorHandler, logger, agentInvoker, properties = {} } = dependencies;
   checkDuplicatePackage(aeron, Aeron);

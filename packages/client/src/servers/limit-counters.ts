@@ -6,7 +6,7 @@
 
 import {
   LIMIT_COUNTER_TYPE_ID,
-  type LimitOf,
+  type LimitNameOf,
   type LimitOwner,
   limitLabel,
   limitsOf,
@@ -16,7 +16,7 @@ import { type Clock, type ErrorHandler, NS_PER_MS } from '@aeron/core/internal';
 import type { Aeron } from '../api/aeron.ts';
 import type { Counter } from '../conductor/counter.ts';
 
-export type LimitCounters<Owner extends LimitOwner> = Readonly<Record<LimitOf<Owner>, Counter>>;
+export type LimitCounters<Owner extends LimitOwner> = Readonly<Record<LimitNameOf<Owner>, Counter>>;
 
 /** Adds a counter for each limit of `owner`. @param suffix the end of each label, such as `clusterId=0`. */
 export async function addLimitCounters<Owner extends LimitOwner>(
@@ -24,26 +24,32 @@ export async function addLimitCounters<Owner extends LimitOwner>(
   owner: Owner,
   suffix: string,
 ): Promise<LimitCounters<Owner>> {
-  const added = limitsOf(owner).map(async (name) => [
+  const counterEntries = limitsOf(owner).map(async (name) => [
     name,
     await aeron.addCounter(LIMIT_COUNTER_TYPE_ID, { label: `${limitLabel(name)} - ${suffix}` }),
   ]);
-  return Object.fromEntries(await Promise.all(added));
+  return Object.fromEntries(await Promise.all(counterEntries));
 }
 
-/** Reports an error that a peer caused. Reports are rate-limited per peer, and a suppressed report skips `create`. */
-export type PeerWarner = (identity: string, create: () => Error) => void;
+/**
+ * Reports an error that a peer caused. Reports are rate-limited per peer, and a suppressed report skips `createError`.
+ */
+export type PeerWarner = (identity: string, createError: () => Error) => void;
 
-export function peerWarner(quotas: PeerQuotas, clock: Pick<Clock, 'nanoTime'>, onError: ErrorHandler): PeerWarner {
-  return (identity, create) => {
+export function createPeerWarner(
+  quotas: PeerQuotas,
+  clock: Pick<Clock, 'nanoTime'>,
+  onError: ErrorHandler,
+): PeerWarner {
+  return (identity, createError) => {
     if (quotas.consume(identity, clock.nanoTime() / NS_PER_MS)) {
-      onError(create());
+      onError(createError());
     }
   };
 }
 
 /** Like `Promise.all`, but for the values of an object. */
-export async function allKeyed<Table extends object>(
+export async function awaitAllValues<Table extends object>(
   table: Table,
 ): Promise<{ [Key in keyof Table]: Awaited<Table[Key]> }> {
   const values = await Promise.all(Object.values(table));

@@ -24,7 +24,7 @@ import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 
 /** An idle peer with more images than this may be skipped briefly, because polling all its images is expensive. */
-const POLL_ALL_MAX_IMAGES = 16;
+const IDLE_SKIP_IMAGE_THRESHOLD = 16;
 /** The time for which an idle peer is skipped, for each of its images. About 25 times the cost of an empty poll. */
 const SKIP_PER_IMAGE_NS = 5000;
 const MAX_SKIP_NS = 1_000_000;
@@ -36,7 +36,7 @@ interface Peer {
   readonly images: Image[];
   /** The index of the image that is read first the next time the peer is polled. */
   nextIndex: number;
-  readonly skipUntil: Int64Cell;
+  readonly skipUntilNs: Int64Cell;
 }
 
 export class PeerReader {
@@ -47,22 +47,22 @@ export class PeerReader {
    */
   #job: Job | undefined;
   /** For each image, the job that is woken when the image has new frames. */
-  readonly #listeners = new Map<Image, Job>();
+  readonly #signalJobsByImage = new Map<Image, Job>();
   /** The last seen image list. The subscription replaces the array on any change, so identity comparison suffices. */
   #images: readonly Image[] = [];
   #peersByIdentity = new Map<string, Peer>();
   /** The peers that may have unread frames. */
-  #peers: Peer[] = [];
+  #peersWithUnread: Peer[] = [];
   #nextIndex = 0;
   #lastSender: Peer | undefined;
-  readonly #activeUntil = new Int64Cell();
+  readonly #lastSenderActiveUntilNs = new Int64Cell();
 
   /**
    * @param handler receives reassembled messages.
-   * @param assembly the quotas that limit the memory for incomplete messages.
+   * @param assemblyQuotas the quotas that limit the memory for incomplete messages.
    */
-  constructor(handler: ControlledFragmentHandler, assembly: PeerQuotas, onError: ErrorHandler) {
-    this.#assembler = new PeerAssembler(handler, assembly, onError);
+  constructor(handler: ControlledFragmentHandler, assemblyQuotas: PeerQuotas, onError: ErrorHandler) {
+    this.#assembler = new PeerAssembler(handler, assemblyQuotas, onError);
   }
 
   /**
@@ -74,12 +74,12 @@ export class PeerReader {
   registerJob(job: Job, subscription: Subscription): void {
     subscription.wakeSource.registerJob(job);
     this.#job = job.schedule.watches?.isWoken === true ? job : undefined;
-    this.#regroup(subscription.images);
+    this.#groupImagesByPeer(subscription.images);
   }
 
   /** Releases all images. Call it when the subscription closes. @cold */
   close(): void {
-    this.#regroup([]);
+    this.#groupImagesByPeer([]);
   }
 
   /**
@@ -91,27 +91,27 @@ export class PeerReader {
    */
   poll({ images }: { readonly images: readonly Image[] }, fragmentLimit: number, nowNs?: number): number {
     if (images !== this.#images) {
-      this.#regroup(images);
+      this.#groupImagesByPeer(images);
     }
-    const peers = this.#peers;
+    const peers = this.#peersWithUnread;
     const start = this.#nextIndex < peers.length ? this.#nextIndex : 0;
     let count = 0;
     for (let i = 0; i < peers.length && count < fragmentLimit; i++) {
       const index = start + i < peers.length ? start + i : start + i - peers.length;
       const peer = peers[index] as Peer;
-      if (nowNs !== undefined && nowNs < peer.skipUntil.value) {
+      if (nowNs !== undefined && nowNs < peer.skipUntilNs.value) {
         continue;
       }
-      const peerCount = this.#pollPeer(peer, fragmentLimit - count);
+      const peerFragmentCount = this.#pollPeer(peer, fragmentLimit - count);
       if (nowNs !== undefined) {
-        this.#recordActivity(peer, peerCount, nowNs);
+        this.#recordActivity(peer, peerFragmentCount, nowNs);
       }
-      if (count === 0 && peerCount > 0) {
+      if (count === 0 && peerFragmentCount > 0) {
         this.#nextIndex = index + 1;
       }
-      count += peerCount;
+      count += peerFragmentCount;
     }
-    if (this.#job !== undefined && this.#removeIdle()) {
+    if (this.#job !== undefined && this.#pruneAndCheckUnread()) {
       if (count > 0) {
         this.#job.wake();
       } else {
@@ -122,8 +122,8 @@ export class PeerReader {
   }
 
   /** Removes drained images and peers from the poll lists. Returns whether any image still has unread frames. */
-  #removeIdle(): boolean {
-    const peers = this.#peers;
+  #pruneAndCheckUnread(): boolean {
+    const peers = this.#peersWithUnread;
     for (let i = peers.length - 1; i >= 0; i--) {
       const { images } = peers[i] as Peer;
       for (let k = images.length - 1; k >= 0; k--) {
@@ -141,13 +141,13 @@ export class PeerReader {
   #recordActivity(peer: Peer, fragmentCount: number, nowNs: number): void {
     if (fragmentCount > 0) {
       this.#lastSender = peer;
-      this.#activeUntil.value = nowNs + ACTIVE_PERIOD_NS;
+      this.#lastSenderActiveUntilNs.value = nowNs + ACTIVE_PERIOD_NS;
     } else if (
-      peer.images.length > POLL_ALL_MAX_IMAGES &&
+      peer.images.length > IDLE_SKIP_IMAGE_THRESHOLD &&
       peer !== this.#lastSender &&
-      nowNs < this.#activeUntil.value
+      nowNs < this.#lastSenderActiveUntilNs.value
     ) {
-      peer.skipUntil.value = nowNs + Math.min(peer.images.length * SKIP_PER_IMAGE_NS, MAX_SKIP_NS);
+      peer.skipUntilNs.value = nowNs + Math.min(peer.images.length * SKIP_PER_IMAGE_NS, MAX_SKIP_NS);
     }
   }
 
@@ -159,57 +159,57 @@ export class PeerReader {
     let count = 0;
     for (let i = 0; i < images.length && count < fragmentLimit; i++) {
       const index = start + i < images.length ? start + i : start + i - images.length;
-      const imageCount = (images[index] as Image).pollBatched(onFragment, fragmentLimit - count);
-      if (count === 0 && imageCount > 0) {
+      const imageFragmentCount = (images[index] as Image).pollBatched(onFragment, fragmentLimit - count);
+      if (count === 0 && imageFragmentCount > 0) {
         peer.nextIndex = index + 1;
       }
-      count += imageCount;
+      count += imageFragmentCount;
     }
     return count;
   }
 
   /** @cold */
-  #regroup(images: readonly Image[]): void {
+  #groupImagesByPeer(images: readonly Image[]): void {
     for (const image of this.#images.filter(({ isClosed }) => isClosed)) {
       this.#assembler.remove(image);
     }
     const peers = new Map<string, Peer>();
-    const unread = new Set(this.#peers.flatMap((peer) => peer.images));
+    const imagesWithUnread = new Set(this.#peersWithUnread.flatMap((peer) => peer.images));
     for (const image of images) {
       const { identity } = image;
       const peer = peers.get(identity) ?? {
         images: [],
         nextIndex: this.#peersByIdentity.get(identity)?.nextIndex ?? 0,
-        skipUntil: new Int64Cell(),
+        skipUntilNs: new Int64Cell(),
       };
-      if (unread.has(image) || !this.#listeners.has(image)) {
+      if (imagesWithUnread.has(image) || !this.#signalJobsByImage.has(image)) {
         peer.images.push(image);
       }
       peers.set(identity, peer);
     }
     this.#images = images;
     this.#lastSender = undefined;
-    this.#activeUntil.value = Number.NEGATIVE_INFINITY;
+    this.#lastSenderActiveUntilNs.value = Number.NEGATIVE_INFINITY;
     this.#peersByIdentity = peers;
-    this.#peers = [...peers.values()].filter((peer) => peer.images.length > 0);
-    this.#listen(new Set(images));
+    this.#peersWithUnread = [...peers.values()].filter((peer) => peer.images.length > 0);
+    this.#updateSignalJobs(new Set(images));
   }
 
   /** @cold */
-  #listen(images: ReadonlySet<Image>): void {
-    for (const [image, listener] of this.#listeners) {
+  #updateSignalJobs(images: ReadonlySet<Image>): void {
+    for (const [image, listener] of this.#signalJobsByImage) {
       if (!images.has(image)) {
-        this.#listeners.delete(image);
+        this.#signalJobsByImage.delete(image);
         listener.close();
       }
     }
     const job = this.#job;
     for (const image of images) {
-      if (job !== undefined && !image.isClosed && !this.#listeners.has(image)) {
+      if (job !== undefined && !image.isClosed && !this.#signalJobsByImage.has(image)) {
         const listener = job.schedule.add({ doWork: () => this.#onSignal(image, job) });
         image.dataWatch.close();
         image.dataWatch = listener.watch(image.dataWaitQueue);
-        this.#listeners.set(image, listener);
+        this.#signalJobsByImage.set(image, listener);
       }
     }
   }
@@ -218,7 +218,7 @@ export class PeerReader {
     if (image.hasUnread) {
       const peer = this.#peersByIdentity.get(image.identity) as Peer;
       if (!peer.images.includes(image) && peer.images.push(image) === 1) {
-        this.#peers.push(peer);
+        this.#peersWithUnread.push(peer);
       }
       job.wake();
     }
@@ -257,17 +257,17 @@ class PeerAssembler {
     }
     return (header.flags & UNFRAGMENTED) === UNFRAGMENTED
       ? this.#delegate(buffer, offset, length, header)
-      : this.#onPart(buffer, offset, length, header);
+      : this.#appendFragment(buffer, offset, length, header);
   };
 
   /** Frees the state of a closed image. @cold */
   remove(image: Image): void {
-    this.#free(image);
+    this.#freeBuilder(image);
     this.#rejectedImages.delete(image);
   }
 
   /** @cold */
-  #free(image: Image): void {
+  #freeBuilder(image: Image): void {
     this.#quotas.release(image.identity, this.#builders.get(image)?.capacity ?? 0);
     this.#builders.delete(image);
     if (this.#overLimitImages.get(image.identity) === image) {
@@ -275,20 +275,20 @@ class PeerAssembler {
     }
   }
 
-  #onPart(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
+  #appendFragment(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     const image = header.context as Image;
     const isFirst = (header.flags & DATA_HEADER_BEGIN_FLAG) !== 0;
-    const builder = this.#builders.get(image) ?? (isFirst ? this.#add(image) : undefined);
+    const builder = this.#builders.get(image) ?? (isFirst ? this.#addBuilder(image) : undefined);
     if (builder === undefined) {
       return ControlledAction.CONTINUE;
     }
     const { limit, capacity } = builder;
-    const required = (isFirst ? 0 : limit) + length;
-    if (required > computeMaxMessageLength(image.termBufferLength)) {
+    const requiredCapacity = (isFirst ? 0 : limit) + length;
+    if (requiredCapacity > computeMaxMessageLength(image.termBufferLength)) {
       this.#rejectOversized(image);
       return ControlledAction.CONTINUE;
     }
-    if (required > capacity && !this.#mayGrow(image, required - capacity)) {
+    if (requiredCapacity > capacity && !this.#tryAllowGrowth(image, requiredCapacity - capacity)) {
       return ControlledAction.ABORT;
     }
     if (isFirst) {
@@ -318,7 +318,7 @@ class PeerAssembler {
       this.#overLimitImages.get(image.identity) === image ||
       this.#quotas.usedBy(image.identity) > this.#quotas.perPeer / 2
     ) {
-      this.#free(image);
+      this.#freeBuilder(image);
     } else {
       builder.reset();
     }
@@ -326,14 +326,14 @@ class PeerAssembler {
   }
 
   /** @cold */
-  #add(image: Image): BufferBuilder {
+  #addBuilder(image: Image): BufferBuilder {
     const builder = new BufferBuilder();
     this.#builders.set(image, builder);
     return builder;
   }
 
   /** @cold */
-  #mayGrow(image: Image, length: number): boolean {
+  #tryAllowGrowth(image: Image, length: number): boolean {
     const { identity } = image;
     const quotas = this.#quotas;
     const overLimitImage = this.#overLimitImages.get(identity);
@@ -364,12 +364,12 @@ class PeerAssembler {
     const quotas = this.#quotas;
     for (const [image, { limit, nextTermOffset }] of this.#builders) {
       if (limit === 0 && nextTermOffset < 0) {
-        this.#free(image);
+        this.#freeBuilder(image);
       }
     }
-    let untrusted = [...this.#builders].filter(([{ identity }]) => !isTrusted(identity));
-    while (untrusted.reduce((sum, [, { capacity }]) => sum + capacity, 0) > quotas.allPeers) {
-      const [image] = untrusted.reduce((largest, each) => {
+    let untrustedBuilders = [...this.#builders].filter(([{ identity }]) => !isTrusted(identity));
+    while (untrustedBuilders.reduce((sum, [, { capacity }]) => sum + capacity, 0) > quotas.allPeers) {
+      const [image] = untrustedBuilders.reduce((largest, each) => {
         const difference = quotas.usedBy(each[0].identity) - quotas.usedBy(largest[0].identity);
         return (difference || each[1].capacity - largest[1].capacity) > 0 ? each : largest;
       });
@@ -377,13 +377,13 @@ class PeerAssembler {
         image,
         `memory limit exceeded for partially assembled messages of all peers combined: limit=${quotas.allPeers}`,
       );
-      untrusted = untrusted.filter(([other]) => other !== image);
+      untrustedBuilders = untrustedBuilders.filter(([other]) => other !== image);
     }
   }
 
   /** @cold */
   #reject(image: Image, problem: string): void {
-    this.#free(image);
+    this.#freeBuilder(image);
     this.#rejectedImages.add(image);
     this.#quotas.countRejection();
     image.reject(`${problem} identity=${image.identity}`).catch(this.#onError);

@@ -48,7 +48,7 @@ export class PendingResource<R> {
     try {
       return this.#calls.get(this.registrationId) ?? undefined;
     } catch (error) {
-      if (!isTemporary(error)) {
+      if (!isTemporaryRejection(error)) {
         throw error;
       }
       this.#retryAtNs = nowNs + RETRY_DELAY_NS;
@@ -98,6 +98,6 @@ export function addDescribedCounter(aeron: Aeron, { typeId, ...details }: Counte
   return aeron.addCounter(typeId, details);
 }
 
-function isTemporary(error: unknown): boolean {
+function isTemporaryRejection(error: unknown): boolean {
   return error instanceof RegistrationError && error.errorCodeValue === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
 }

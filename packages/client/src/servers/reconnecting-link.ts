@@ -80,7 +80,7 @@ export abstract class ReconnectingLink<Opened> {
     const step = this.#attempt?.step;
     try {
       if (this.#attempt === undefined) {
-        this.#renewAeron();
+        this.#replaceClosedAeron();
         this.#attempt = this.startAttempt();
       }
       const opened = this.#attempt.poll();
@@ -108,7 +108,7 @@ export abstract class ReconnectingLink<Opened> {
     this.#attempt?.close();
   }
 
-  #renewAeron(): void {
+  #replaceClosedAeron(): void {
     if (this.aeron.isClosed && this.#config.aeron === undefined) {
       this.aeron = Aeron.connectNow(ownAeronOptions(this.#config));
     }

@@ -11,7 +11,7 @@ import type { Subscription } from '../subscription/subscription.ts';
 import { Waiter, waitUntil } from '../waiting/waiter.ts';
 
 /** The number of empty polls, one per event loop iteration, before backoff starts. Used only without wake-ups. */
-const EAGER_POLLS = 100;
+const POLLS_BEFORE_BACKOFF = 100;
 /** The interval between retries. A subscription whose publisher sends no wake-ups is also polled at this interval. */
 const RETRY_INTERVAL_MS = 20;
 /**
@@ -55,7 +55,7 @@ export interface WaitLimits {
 
 export class SessionRunner {
   /** For each pending call of `until`, the function that tests its condition again. */
-  readonly #conditions = new Set<() => void>();
+  readonly #conditionChecks = new Set<() => void>();
   readonly #session: PollableSession;
   readonly #config: SessionRunnerConfig;
   readonly #run = (): void => this.#poll();
@@ -65,7 +65,10 @@ export class SessionRunner {
   constructor(session: PollableSession, config: SessionRunnerConfig) {
     this.#session = session;
     this.#config = config;
-    this.#waiter = new Waiter(session.aeron.waitSchedule.anyEventSource, { eagerPolls: EAGER_POLLS, keepAlive: false });
+    this.#waiter = new Waiter(session.aeron.waitSchedule.anyEventSource, {
+      eagerPolls: POLLS_BEFORE_BACKOFF,
+      keepAlive: false,
+    });
     this.#waiter.pause(this.#run, 1);
   }
 
@@ -89,24 +92,24 @@ export class SessionRunner {
     let probeAgain = (): void => undefined;
     // Call `probe` directly after a poll, so that a response that has already arrived is seen before the deadline is
     // checked.
-    const afterNextPoll = {
+    const afterPollWaiter = {
       onIdle: (callback: () => void): boolean => {
         probeAgain = callback;
-        this.#conditions.add(callback);
+        this.#conditionChecks.add(callback);
         return false;
       },
       wakeAt: (deadlineNs: number): void => this.#waiter.wakeAt(deadlineNs),
-      cancel: () => this.#conditions.delete(probeAgain),
+      cancel: () => this.#conditionChecks.delete(probeAgain),
     };
-    const result = waitUntil(afterNextPoll, probe, { signal, timeout });
+    const result = waitUntil(afterPollWaiter, probe, { signal, timeout });
     this.wake();
     return this.#session.aeron.waitSchedule.yielder.settleFairly(result);
   }
 
   /** Settles the waits whose condition holds or that timed out. It runs after each poll. */
   checkConditions(): void {
-    if (this.#conditions.size > 0) {
-      for (const probeAgain of [...this.#conditions]) {
+    if (this.#conditionChecks.size > 0) {
+      for (const probeAgain of [...this.#conditionChecks]) {
         probeAgain();
       }
     }
@@ -123,7 +126,7 @@ export class SessionRunner {
   }
 
   #isAwaited(): boolean {
-    return this.#conditions.size > 0 || this.#session.isAwaited;
+    return this.#conditionChecks.size > 0 || this.#session.isAwaited;
   }
 
   #poll(): void {
@@ -156,7 +159,7 @@ export class SessionRunner {
       waiter.yieldToEventLoop(this.#run, true);
       return false;
     }
-    return this.#idle();
+    return this.#scheduleIdlePoll();
   }
 
   /**
@@ -165,20 +168,20 @@ export class SessionRunner {
    *
    * @returns whether to poll again immediately.
    */
-  #idle(): boolean {
+  #scheduleIdlePoll(): boolean {
     // Read `aeron` and `subscription` each time, because both are replaced when the media driver restarts.
     const { aeron, subscription, awaitsOnlyMessages, nextPollNs } = this.#session;
     const waiter = this.#waiter;
     const isAwaited = this.#isAwaited();
     const mustPoll = hasInvokedAgents(aeron, this.#config);
-    const ownSource = awaitsOnlyMessages || !isAwaited ? subscription?.wakeSource : undefined;
-    waiter.source = ownSource ?? aeron.waitSchedule.anyEventSource;
+    const subscriptionWakeSource = awaitsOnlyMessages || !isAwaited ? subscription?.wakeSource : undefined;
+    waiter.source = subscriptionWakeSource ?? aeron.waitSchedule.anyEventSource;
     waiter.keepAlive = isAwaited;
-    waiter.wakeAt(pollTimeNs(this.#config.platform.clock.nanoTime(), nextPollNs));
+    waiter.wakeAt(nextPollTimeNs(this.#config.platform.clock.nanoTime(), nextPollNs));
     if (isAwaited) {
       return waiter.onIdle(this.#run, mustPoll);
     }
-    if (ownSource !== undefined && !mustPoll && aeron.waitSchedule.canBeWoken) {
+    if (subscriptionWakeSource !== undefined && !mustPoll && aeron.waitSchedule.canBeWoken) {
       return waiter.sleep(this.#run, RETRY_INTERVAL_MS);
     }
     waiter.pause(this.#run, RETRY_INTERVAL_MS);
@@ -187,7 +190,7 @@ export class SessionRunner {
 }
 
 /** The time of the next poll if no wake-up comes. */
-function pollTimeNs(nowNs: number, nextPollNs: number): number {
+function nextPollTimeNs(nowNs: number, nextPollNs: number): number {
   return nextPollNs <= nowNs ? nowNs + RETRY_INTERVAL_MS * NS_PER_MS : Math.min(nextPollNs, nowNs + MAX_POLL_DELAY_NS);
 }
 
@@ -229,13 +232,13 @@ export interface SessionConnector<Session> {
 }
 
 /**
- * Polls `connecting` until it returns a session. It polls after each completed step, after each signal of the Aeron
+ * Polls `connector` until it returns a session. It polls after each completed step, after each signal of the Aeron
  * client, and at each deadline. Rejects with the error that `poll` throws, or with the reason of the abort signal.
  */
 export function untilConnected<Session>(
   aeron: Aeron,
   config: SessionRunnerConfig,
-  connecting: SessionConnector<Session>,
+  connector: SessionConnector<Session>,
   signal?: AbortSignal,
 ): Promise<Session> {
   const waiter = new Waiter(aeron.waitSchedule.anyEventSource, {
@@ -244,15 +247,15 @@ export function untilConnected<Session>(
   });
   const probe = (): Session | undefined => {
     invokeAgents(aeron, config);
-    const { step } = connecting;
-    const session = connecting.poll();
+    const { step } = connector;
+    const session = connector.poll();
     if (session !== undefined) {
       return session;
     }
-    if (step !== connecting.step) {
+    if (step !== connector.step) {
       return probe(); // Poll again immediately, because the new step may be able to finish without waiting.
     }
-    waiter.wakeAt(pollTimeNs(config.platform.clock.nanoTime(), connecting.nextPollNs));
+    waiter.wakeAt(nextPollTimeNs(config.platform.clock.nanoTime(), connector.nextPollNs));
     return undefined;
   };
   return waitUntil(waiter, probe, { signal });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '@aeron/core';
 import { bytes } from '../testing/subscription-fixture.ts';
-import { BufferBuilder, suitableCapacity } from './buffer-builder.ts';
+import { BufferBuilder, grownCapacity } from './buffer-builder.ts';
 import { Header } from './header.ts';
 
 const MAX_CAPACITY = 2 ** 31 - 9;
@@ -31,7 +31,7 @@ describe('BufferBuilder', () => {
     [1_500_000_000, 2_000_000_000, MAX_CAPACITY],
     [0, MAX_CAPACITY, MAX_CAPACITY],
   ])('grows from %d bytes for %d to %d', (capacity, required, expected) => {
-    expect(suitableCapacity(capacity, required)).toBe(expected);
+    expect(grownCapacity(capacity, required)).toBe(expected);
   });
 
   it('keeps its content while it grows', () => {

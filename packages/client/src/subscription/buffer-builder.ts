@@ -14,7 +14,7 @@ export const MAX_CAPACITY = 2147483639;
 const MIN_ALLOCATED_CAPACITY = 4096;
 const NO_TERM_OFFSET = -1;
 const NO_LENGTH = -1;
-const NO_CAPACITY = AtomicBuffer.allocate(0);
+const EMPTY_BUFFER = AtomicBuffer.allocate(0);
 
 /** A buffer that grows while fragments are appended. @source aeron-client/BufferBuilder */
 export class BufferBuilder {
@@ -31,7 +31,7 @@ export class BufferBuilder {
    */
   constructor(initialCapacity = 0) {
     checkArgument('initialCapacity', initialCapacity, Expect.integer(0, MAX_CAPACITY));
-    this.#buffer = initialCapacity === 0 ? NO_CAPACITY : AtomicBuffer.allocate(initialCapacity);
+    this.#buffer = initialCapacity === 0 ? EMPTY_BUFFER : AtomicBuffer.allocate(initialCapacity);
   }
 
   /** Number of bytes that fit without allocating. */
@@ -100,21 +100,26 @@ export class BufferBuilder {
       if (requiredCapacity > MAX_CAPACITY) {
         throwTooLong(this.#limit, length);
       }
-      this.#resize(suitableCapacity(this.#buffer.capacity, requiredCapacity));
+      this.#resize(grownCapacity(this.#buffer.capacity, requiredCapacity));
     }
-    const step = fragmentLength > 0 && fragmentLength < length ? fragmentLength : length;
-    const headersLength = step === length ? 0 : (Math.ceil(length / step) - 1) * DATA_HEADER_BLOCK_LENGTH;
+    const bytesPerFragment = fragmentLength > 0 && fragmentLength < length ? fragmentLength : length;
+    const headersLength =
+      bytesPerFragment === length ? 0 : (Math.ceil(length / bytesPerFragment) - 1) * DATA_HEADER_BLOCK_LENGTH;
     source.boundsCheck(sourceOffset, length + headersLength);
     const target = this.#buffer;
-    for (let to = this.#limit, from = sourceOffset; to < requiredCapacity; to += step) {
+    for (
+      let targetOffset = this.#limit, from = sourceOffset;
+      targetOffset < requiredCapacity;
+      targetOffset += bytesPerFragment
+    ) {
       // The best copy function depends on the message length, which is not known yet. Use the buffer's capacity as an
       // estimate: it shows whether this session has sent large messages.
       if (target.capacity >= LONG_MESSAGE_LENGTH) {
-        copyFragment(target, to, source, from, Math.min(step, requiredCapacity - to));
+        copyFragment(target, targetOffset, source, from, Math.min(bytesPerFragment, requiredCapacity - targetOffset));
       } else {
-        copyBytes(target, to, source, from, Math.min(step, requiredCapacity - to));
+        copyBytes(target, targetOffset, source, from, Math.min(bytesPerFragment, requiredCapacity - targetOffset));
       }
-      from += step + DATA_HEADER_BLOCK_LENGTH;
+      from += bytesPerFragment + DATA_HEADER_BLOCK_LENGTH;
     }
     this.#limit = requiredCapacity;
   }
@@ -147,14 +152,14 @@ export class BufferBuilder {
 
   /** @cold */
   #resize(capacity: number): void {
-    const grown = AtomicBuffer.allocate(capacity);
-    grown.putBytes(0, this.#buffer, 0, this.#limit);
-    this.#buffer = grown;
+    const resizedBuffer = AtomicBuffer.allocate(capacity);
+    resizedBuffer.putBytes(0, this.#buffer, 0, this.#limit);
+    this.#buffer = resizedBuffer;
   }
 }
 
 /** Grows a capacity by a factor of 1.5 until it is large enough. The result is between 4096 and 2^31 - 9 bytes. */
-export function suitableCapacity(capacity: number, requiredCapacity: number): number {
+export function grownCapacity(capacity: number, requiredCapacity: number): number {
   let newCapacity = Math.max(capacity, MIN_ALLOCATED_CAPACITY);
   while (newCapacity < requiredCapacity) {
     newCapacity = Math.min(newCapacity + Math.floor(newCapacity / 2), MAX_CAPACITY);

@@ -32,7 +32,7 @@ export class FragmentAssembler {
    * @param initialBufferLength initial size of the buffer for each session, in bytes. It grows as needed.
    */
   constructor(delegate: FragmentHandler, initialBufferLength = 0) {
-    checkAssembler(delegate, initialBufferLength);
+    checkAssemblerArguments(delegate, initialBufferLength);
     this.delegate = delegate;
     this.#builders = new SessionBuilders(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
@@ -80,7 +80,7 @@ export class ControlledFragmentAssembler {
    * @param initialBufferLength initial size of the buffer for each session, in bytes. It grows as needed.
    */
   constructor(delegate: ControlledFragmentHandler, initialBufferLength = 0) {
-    checkAssembler(delegate, initialBufferLength);
+    checkAssemblerArguments(delegate, initialBufferLength);
     this.delegate = delegate;
     this.#builders = new SessionBuilders(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
@@ -137,7 +137,7 @@ export class ImageFragmentAssembler {
    * @param initialBufferLength initial size of the buffer in bytes. It grows as needed.
    */
   constructor(delegate: FragmentHandler, initialBufferLength = 0) {
-    checkAssembler(delegate, initialBufferLength);
+    checkAssemblerArguments(delegate, initialBufferLength);
     this.delegate = delegate;
     this.#builder = new BufferBuilder(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
@@ -184,7 +184,7 @@ export class ImageControlledFragmentAssembler {
    * @param initialBufferLength initial size of the buffer in bytes. It grows as needed.
    */
   constructor(delegate: ControlledFragmentHandler, initialBufferLength = 0) {
-    checkAssembler(delegate, initialBufferLength);
+    checkAssemblerArguments(delegate, initialBufferLength);
     this.delegate = delegate;
     this.#builder = new BufferBuilder(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
@@ -221,7 +221,7 @@ export class ImageControlledFragmentAssembler {
 }
 
 /** @cold */
-function checkAssembler(delegate: unknown, initialBufferLength: number): void {
+function checkAssemblerArguments(delegate: unknown, initialBufferLength: number): void {
   checkArgument('delegate', delegate, Expect.function);
   checkSynchronous('delegate', delegate);
   checkArgument('initialBufferLength', initialBufferLength, Expect.integer(0, MAX_CAPACITY));

@@ -18,7 +18,7 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 
-const NO_BUFFER = AtomicBuffer.allocate(0);
+const EMPTY_BUFFER = AtomicBuffer.allocate(0);
 const NULL_LENGTH = -1;
 
 /** The header of a received frame, valid only during the handler call. @source aeron-client/Header */
@@ -30,7 +30,7 @@ export class Header {
   initialTermId: number = 0;
   /** Start of the frame in `buffer`, in bytes. */
   offset = 0;
-  buffer: AtomicBuffer = NO_BUFFER;
+  buffer: AtomicBuffer = EMPTY_BUFFER;
   /** For an assembled message or a batch: the bytes that its fragments occupy in the term. Otherwise -1. @internal */
   fragmentedFrameLength: number = NULL_LENGTH;
   /** For a batch of fragments: the payload length of each fragment. Otherwise 0. See `Image.pollBatched`. @internal */
@@ -79,8 +79,8 @@ export class Header {
 
   /** Offset of the next frame in the term, in bytes. At the end of the term this is the term length. */
   get nextTermOffset(): number {
-    const occupied = this.fragmentedFrameLength === NULL_LENGTH ? this.frameLength : this.fragmentedFrameLength;
-    return alignFrame(this.termOffset + occupied);
+    const occupiedLength = this.fragmentedFrameLength === NULL_LENGTH ? this.frameLength : this.fragmentedFrameLength;
+    return alignFrame(this.termOffset + occupiedLength);
   }
 
   /** Frame type; 1 for data. */

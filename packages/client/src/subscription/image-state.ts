@@ -7,7 +7,7 @@ import {
   activeTransportCount,
   alignFrame,
   computeTermIdFromPosition,
-  consumedStepLength,
+  consumedSignalIntervalBytes,
   DATA_HEADER_BLOCK_LENGTH,
   DATA_HEADER_TERM_ID_OFFSET,
   endOfStreamPosition,
@@ -73,7 +73,7 @@ export interface ImageParameters {
 }
 
 const SPY_PREFIX = 'aeron-spy:';
-const NO_COUNTERS = AtomicBuffer.allocate(0);
+const EMPTY_BUFFER = AtomicBuffer.allocate(0);
 
 // The base class of `Image`. The fields used in polls have initial values, so that V8 knows their types.
 export abstract class ImageState {
@@ -110,9 +110,9 @@ export abstract class ImageState {
    * Selects the high bits of the subscriber position. To limit wake-ups, a poll wakes the driver only when these bits
    * change. @internal
    */
-  protected readonly stepMask: number = 0;
+  protected readonly wakeUpPositionMask: number = 0;
   /** @internal */
-  protected readonly counterValues: AtomicBuffer = NO_COUNTERS;
+  protected readonly counterValues: AtomicBuffer = EMPTY_BUFFER;
   /** Offset of the subscriber position in `counterValues`, in bytes. @internal */
   protected readonly counterOffset: number = 0;
   /** @internal */
@@ -144,7 +144,8 @@ export abstract class ImageState {
     const { waitSchedule } = parameters.conductor;
     this.dataWaitQueue = logWaitQueue(waitSchedule.file, logBuffers.metadata, 'data');
     this.consumedWaitQueue = logWaitQueue(waitSchedule.file, logBuffers.metadata, 'consumed');
-    this.stepMask = waitSchedule.file === undefined ? 0 : -consumedStepLength(logBuffers.metadata) | 0;
+    this.wakeUpPositionMask =
+      waitSchedule.file === undefined ? 0 : -consumedSignalIntervalBytes(logBuffers.metadata) | 0;
     this.dataWatch = waitSchedule.watch(this.dataWaitQueue, 'persistent', this.subscription.wakeSource);
   }
 
@@ -252,12 +253,12 @@ export abstract class ImageState {
 function lagAt(logBuffers: LogBuffers, position: number): number {
   const { metadata, termLength, initialTermId } = logBuffers;
   if (isImageLog(metadata)) {
-    return contiguousEnd(logBuffers, position) - position;
+    return contiguousEndPosition(logBuffers, position) - position;
   }
   return Math.max(0, producerPosition(metadata, termLength, initialTermId) - position);
 }
 
-function contiguousEnd(logBuffers: LogBuffers, position: number): number {
+function contiguousEndPosition(logBuffers: LogBuffers, position: number): number {
   const { terms, termLength, initialTermId } = logBuffers;
   const limit = position + (PARTITION_COUNT - 1) * termLength;
   let end = position;

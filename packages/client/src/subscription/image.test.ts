@@ -3,9 +3,9 @@
 import {
   appendPaddingExclusive,
   DATA_HEADER_TERM_ID_OFFSET,
+  initExclusiveWriter,
   LOG_METADATA_TYPE_OFFSET,
   LogBufferType,
-  openExclusive,
   PublicationLog,
   putActiveTransportCount,
   putEndOfStreamPosition,
@@ -118,7 +118,7 @@ describe('Image.poll', () => {
   it('reads what an exclusive publication writes, term after term', () => {
     const { image, log } = new SubscriptionFixture().addImage({ initialTermId: 0x7fffffff });
     const publication = new PublicationLog(log.logBuffers);
-    openExclusive(publication);
+    initExclusiveWriter(publication);
     let expected = 0;
     let received = 0;
     for (let round = 0; round < 5_000; round++) {
@@ -140,7 +140,7 @@ describe('Image.poll', () => {
   it('does not count padding that was appended on purpose', () => {
     const { image, log } = new SubscriptionFixture().addImage();
     const publication = new PublicationLog(log.logBuffers);
-    openExclusive(publication);
+    initExclusiveWriter(publication);
     appendPaddingExclusive(publication, 500);
     appendMessageExclusive(publication, bytes(3), 0, 3, undefined);
     expect(image.poll(IGNORE, 1)).toBe(1);
@@ -550,7 +550,7 @@ describe('Image.lag', () => {
   it('is the distance to the tail in the log of a publication', () => {
     const { image, log } = new SubscriptionFixture().addImage();
     const publication = new PublicationLog(log.logBuffers);
-    openExclusive(publication);
+    initExclusiveWriter(publication);
     expect(image.lag).toBe(0);
     appendMessageExclusive(publication, bytes(100), 0, 100, undefined);
     appendMessageExclusive(publication, bytes(100), 0, 100, undefined);
@@ -593,7 +593,7 @@ describe('Image.pollBatched', () => {
     const { image, log } = new SubscriptionFixture().addImage();
     const writer = new PublicationLog(log.logBuffers);
     const messages = lengths.map((length, index) => bytes(length, index));
-    openExclusive(writer);
+    initExclusiveWriter(writer);
     const ends = messages.map((message) => appendMessageExclusive(writer, message, 0, message.length, undefined));
     return { image, messages, ends };
   }

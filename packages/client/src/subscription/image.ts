@@ -23,31 +23,31 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { checkArgument, Expect, loadInt32Acquire, storeInt32Release, toError } from '@aeron/core/internal';
-import { checkPoll } from '../waiting/arguments.ts';
+import { checkPollArguments } from '../waiting/arguments.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import { ControlledAction } from './handlers.ts';
 import { Header } from './header.ts';
 import { corruptFrameError, corruptPositionError, type ImageParameters, ImageState } from './image-state.ts';
-import { TERM_ID_WORD, WHOLE_MESSAGE } from './message-batch-scanner.ts';
+import { TERM_ID_WORD_INDEX, UNFRAGMENTED_HEADER_WORD } from './message-batch-scanner.ts';
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
 /** The frame type is in the upper 16 bits of the header's second int32. The lower bits hold the version and flags. */
 const TYPE_SHIFT = 16;
-const LIMIT_POSITION = Expect.either(Expect.limit(0), Expect.bigint64);
+const LIMIT_POSITION_TYPE = Expect.either(Expect.limit(0), Expect.bigint64);
 const NOTHING_READABLE = -1;
-const NO_TERM = AtomicBuffer.allocate(0);
-const NO_HEADER = new Header(0, 0);
+const EMPTY_BUFFER = AtomicBuffer.allocate(0);
+const PLACEHOLDER_HEADER = new Header(0, 0);
 /** Values for the header's second int32: that of a middle fragment, and the flag that marks a last fragment. */
-const MIDDLE_FRAGMENT = 0x00010000;
-const ENDS_MESSAGE = 0x00004000;
+const MIDDLE_FRAGMENT_WORD = 0x00010000;
+const END_FRAGMENT_FLAG = 0x00004000;
 const TWO_POW_32 = 4294967296;
 
 /** The stream of one publisher as a subscription receives it. @source aeron-client/Image */
 export class Image extends ImageState {
   readonly #errorHandler: ErrorHandler;
   readonly #terms: readonly AtomicBuffer[];
-  readonly #header: Header = NO_HEADER;
-  #termBuffer: AtomicBuffer = NO_TERM;
+  readonly #header: Header = PLACEHOLDER_HEADER;
+  #termBuffer: AtomicBuffer = EMPTY_BUFFER;
   /** The start position of the term in `#termBuffer`. It is initialised to -0.5 so that V8 stores it as a double. */
   #termBeginPosition = -0.5;
   /** `#termBeginPosition` as two int32 words. All positions inside a term have the same high word. */
@@ -77,19 +77,19 @@ export class Image extends ImageState {
    * @returns the number of fragments; 0 when there are none or the image is closed.
    */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
-    checkPoll(handler, 'fragmentLimit', fragmentLimit);
+    checkPollArguments(handler, 'fragmentLimit', fragmentLimit);
     return this.#readFragments(handler, this.termBufferLength, fragmentLimit);
   }
 
   /** Like `poll`, but stops before the first frame that starts at or after `limitPosition`. */
   boundedPoll(handler: FragmentHandler, limitPosition: number | bigint, fragmentLimit: number): number {
-    checkPoll(handler, 'fragmentLimit', fragmentLimit);
+    checkPollArguments(handler, 'fragmentLimit', fragmentLimit);
     return this.#readFragments(handler, this.#offsetLimit(limitPosition), fragmentLimit);
   }
 
   /** Like `poll`, but with a handler that controls the poll: see {@link ControlledAction}. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
-    checkPoll(handler, 'fragmentLimit', fragmentLimit);
+    checkPollArguments(handler, 'fragmentLimit', fragmentLimit);
     return this.#readControlled(handler, this.termBufferLength, fragmentLimit, false);
   }
 
@@ -99,7 +99,7 @@ export class Image extends ImageState {
     limitPosition: number | bigint,
     fragmentLimit: number,
   ): number {
-    checkPoll(handler, 'fragmentLimit', fragmentLimit);
+    checkPollArguments(handler, 'fragmentLimit', fragmentLimit);
     return this.#readControlled(handler, this.#offsetLimit(limitPosition), fragmentLimit, false);
   }
 
@@ -124,8 +124,8 @@ export class Image extends ImageState {
    * @returns the number of bytes read.
    */
   blockPoll(handler: BlockHandler, blockLengthLimit: number): number {
-    checkPoll(handler, 'blockLengthLimit', blockLengthLimit);
-    const offset = this.#unreadOffset();
+    checkPollArguments(handler, 'blockLengthLimit', blockLengthLimit);
+    const offset = this.#firstUnreadOffset();
     const length = offset < 0 ? 0 : this.#blockLength(offset, blockLengthLimit);
     if (length > 0) {
       const termBuffer = this.#termBuffer;
@@ -135,7 +135,7 @@ export class Image extends ImageState {
       } catch (error) {
         this.#onError(error);
       } finally {
-        this.#publish(endPosition);
+        this.#storePosition(endPosition);
       }
     }
     return length;
@@ -143,8 +143,8 @@ export class Image extends ImageState {
 
   /** Like `blockPoll`, but also passes the location of the block in the log file. @returns the number of bytes read. */
   rawPoll(handler: RawBlockHandler, blockLengthLimit: number): number {
-    checkPoll(handler, 'blockLengthLimit', blockLengthLimit);
-    const offset = this.#unreadOffset();
+    checkPollArguments(handler, 'blockLengthLimit', blockLengthLimit);
+    const offset = this.#firstUnreadOffset();
     const length = offset < 0 ? 0 : this.#blockLength(offset, blockLengthLimit);
     if (length > 0) {
       const termBuffer = this.#termBuffer;
@@ -156,7 +156,7 @@ export class Image extends ImageState {
       } catch (error) {
         this.#onError(error);
       } finally {
-        this.#publish(endPosition);
+        this.#storePosition(endPosition);
       }
     }
     return length;
@@ -170,7 +170,7 @@ export class Image extends ImageState {
    */
   peekFrame(): Header | undefined {
     for (;;) {
-      const offset = this.#unreadOffset();
+      const offset = this.#firstUnreadOffset();
       if (offset < 0) {
         return undefined;
       }
@@ -183,7 +183,7 @@ export class Image extends ImageState {
         this.#header.offset = offset;
         return this.#header;
       }
-      this.#publish(this.#termBeginPosition + offset + alignFrame(frameLength));
+      this.#storePosition(this.#termBeginPosition + offset + alignFrame(frameLength));
     }
   }
 
@@ -195,20 +195,20 @@ export class Image extends ImageState {
    * @internal
    */
   advanceToMessage(position: number): Header | undefined {
-    const unreadOffset = this.#unreadOffset();
-    const distance = position - this.#termBeginPosition;
-    if (unreadOffset < 0 || distance <= unreadOffset || distance >= this.#readableLength) {
+    const unreadOffset = this.#firstUnreadOffset();
+    const offsetInTerm = position - this.#termBeginPosition;
+    if (unreadOffset < 0 || offsetInTerm <= unreadOffset || offsetInTerm >= this.#readableLength) {
       return undefined;
     }
-    const offset = distance | 0;
+    const offset = offsetInTerm | 0;
     const words = this.#termBuffer.int32;
     const frameLength = loadInt32Acquire(words, offset >> 2);
     if (
       frameLength < DATA_HEADER_BLOCK_LENGTH ||
       frameLength > this.#readableLength - offset ||
-      words[(offset >> 2) + 1] !== WHOLE_MESSAGE ||
-      ((offset ^ unreadOffset) & this.stepMask) !== 0 ||
-      words[(offset >> 2) + TERM_ID_WORD] !== this.#termId
+      words[(offset >> 2) + 1] !== UNFRAGMENTED_HEADER_WORD ||
+      ((offset ^ unreadOffset) & this.wakeUpPositionMask) !== 0 ||
+      words[(offset >> 2) + TERM_ID_WORD_INDEX] !== this.#termId
     ) {
       return undefined;
     }
@@ -219,12 +219,12 @@ export class Image extends ImageState {
 
   /** Marks everything before `position` as read. Never moves backwards. @internal */
   advanceTo(position: number): void {
-    const unreadOffset = this.#unreadOffset();
+    const unreadOffset = this.#firstUnreadOffset();
     const offset = position - this.#termBeginPosition;
     if (unreadOffset >= 0 && offset > unreadOffset && offset < this.#readableLength) {
-      this.#publishInTerm(this.#termId, offset | 0);
+      this.#storePositionInTerm(this.#termId, offset | 0);
     } else if (!this.closed && position > this.position) {
-      this.#publish(position);
+      this.#storePosition(position);
     }
   }
 
@@ -235,7 +235,7 @@ export class Image extends ImageState {
   }
 
   #readFragments(handler: FragmentHandler, offsetLimit: number, fragmentLimit: number): number {
-    const initialOffset = this.#unreadOffset() | 0;
+    const initialOffset = this.#firstUnreadOffset() | 0;
     if (initialOffset < 0) {
       return 0;
     }
@@ -257,7 +257,7 @@ export class Image extends ImageState {
         if (frameLength < headerLength || frameLength > this.#readableLength - frameOffset) {
           this.#throwCorruptFrame(frameOffset, frameLength);
         }
-        if (words[(frameOffset >> 2) + TERM_ID_WORD] !== termId) {
+        if (words[(frameOffset >> 2) + TERM_ID_WORD_INDEX] !== termId) {
           break;
         }
         offset = frameOffset + alignFrame(frameLength);
@@ -272,7 +272,7 @@ export class Image extends ImageState {
     } finally {
       // Update the subscriber position even if the error handler throws, so that no fragment is delivered twice.
       if (offset > initialOffset) {
-        this.#publishInTerm(termId, offset);
+        this.#storePositionInTerm(termId, offset);
       }
     }
     return fragmentsRead;
@@ -284,8 +284,8 @@ export class Image extends ImageState {
     fragmentLimit: number,
     isBatched: boolean,
   ): number {
-    let publishedOffset = this.#unreadOffset() | 0;
-    if (publishedOffset < 0) {
+    let committedOffset = this.#firstUnreadOffset() | 0;
+    if (committedOffset < 0) {
       return 0;
     }
     const termBuffer = this.#termBuffer;
@@ -294,7 +294,7 @@ export class Image extends ImageState {
     const header = this.#header;
     const headerLength = DATA_HEADER_BLOCK_LENGTH;
     header.batchLimitOffset = isBatched ? Math.max(offsetLimit, 0) | 0 : 0;
-    let offset = publishedOffset;
+    let offset = committedOffset;
     let fragmentsRead = 0;
     try {
       while (fragmentsRead < fragmentLimit && offset < offsetLimit && offset < this.#readableLength) {
@@ -306,7 +306,7 @@ export class Image extends ImageState {
         if (frameLength < headerLength || frameLength > this.#readableLength - frameOffset) {
           this.#throwCorruptFrame(frameOffset, frameLength);
         }
-        if (words[(frameOffset >> 2) + TERM_ID_WORD] !== termId) {
+        if (words[(frameOffset >> 2) + TERM_ID_WORD_INDEX] !== termId) {
           break;
         }
         offset = frameOffset + alignFrame(frameLength);
@@ -317,7 +317,7 @@ export class Image extends ImageState {
         header.offset = frameOffset;
         let length = frameLength - headerLength;
         if (isBatched) {
-          const isLast = ((words[(frameOffset >> 2) + 1] as number) & ENDS_MESSAGE) !== 0;
+          const isLast = ((words[(frameOffset >> 2) + 1] as number) & END_FRAGMENT_FLAG) !== 0;
           const count = isLast ? 1 : this.#countBatchFragments(frameOffset, frameLength, offsetLimit);
           header.batchFragmentLength = count === 1 ? 0 : length;
           header.fragmentedFrameLength = count === 1 ? -1 : count * frameLength;
@@ -330,8 +330,8 @@ export class Image extends ImageState {
           header.consumedBatchLength = 0;
         }
         if (action === ControlledAction.COMMIT) {
-          publishedOffset = offset;
-          this.#publishInTerm(termId, offset);
+          committedOffset = offset;
+          this.#storePositionInTerm(termId, offset);
         } else if (action === ControlledAction.BREAK) {
           break;
         } else if (action === ControlledAction.ABORT) {
@@ -348,8 +348,8 @@ export class Image extends ImageState {
       header.batchLimitOffset = 0;
       header.batchFragmentLength = 0;
       header.fragmentedFrameLength = -1;
-      if (offset > publishedOffset) {
-        this.#publishInTerm(termId, offset);
+      if (offset > committedOffset) {
+        this.#storePositionInTerm(termId, offset);
       }
     }
     return fragmentsRead;
@@ -364,11 +364,15 @@ export class Image extends ImageState {
     const limit = Math.min(offsetLimit, this.#readableLength - frameLength + 1);
     let count = 1;
     if (frameLength > DATA_HEADER_BLOCK_LENGTH && (frameLength & ALIGNMENT_MASK) === 0) {
-      for (let at = frameOffset + frameLength; at < limit; at += frameLength, count++) {
+      for (
+        let nextFrameOffset = frameOffset + frameLength;
+        nextFrameOffset < limit;
+        nextFrameOffset += frameLength, count++
+      ) {
         if (
-          loadInt32Acquire(words, at >> 2) !== frameLength ||
-          words[(at >> 2) + 1] !== MIDDLE_FRAGMENT ||
-          words[(at >> 2) + TERM_ID_WORD] !== this.#termId
+          loadInt32Acquire(words, nextFrameOffset >> 2) !== frameLength ||
+          words[(nextFrameOffset >> 2) + 1] !== MIDDLE_FRAGMENT_WORD ||
+          words[(nextFrameOffset >> 2) + TERM_ID_WORD_INDEX] !== this.#termId
         ) {
           break;
         }
@@ -378,12 +382,12 @@ export class Image extends ImageState {
   }
 
   /** Offset of the next frame in `#termBuffer`; negative when nothing may be read. */
-  #unreadOffset(): number {
+  #firstUnreadOffset(): number {
     const words = this.counterValues.int32;
-    const word = this.counterOffset >> 2;
-    const offset = ((words[word] as number) - this.#termBeginLow) | 0;
+    const wordIndex = this.counterOffset >> 2;
+    const offset = ((words[wordIndex] as number) - this.#termBeginLow) | 0;
     if (
-      words[word + 1] === this.#termBeginHigh &&
+      words[wordIndex + 1] === this.#termBeginHigh &&
       offset >= 0 &&
       offset < this.#readableLength &&
       (offset & ALIGNMENT_MASK) === 0
@@ -398,9 +402,9 @@ export class Image extends ImageState {
     if (position === maxPosition) {
       return NOTHING_READABLE; // The stream reached its maximum position, so there is no next term.
     }
-    const isPossible = position >= 0 && position < maxPosition;
-    if (!isPossible || (position & ALIGNMENT_MASK) !== 0) {
-      return this.#stop(corruptPositionError(this, position));
+    const isInRange = position >= 0 && position < maxPosition;
+    if (!isInRange || (position & ALIGNMENT_MASK) !== 0) {
+      return this.#stopWithError(corruptPositionError(this, position));
     }
     const offset = computeTermOffsetFromPosition(position, this.termBufferLength);
     const termBeginPosition = position - offset;
@@ -417,11 +421,11 @@ export class Image extends ImageState {
   /** Term offset at which a bounded poll stops; negative when nothing may be read. */
   #offsetLimit(limitPosition: number | bigint): number {
     if (!Number.isSafeInteger(limitPosition)) {
-      checkArgument('limitPosition', limitPosition, LIMIT_POSITION);
+      checkArgument('limitPosition', limitPosition, LIMIT_POSITION_TYPE);
     }
     // Positions are multiples of 32, so the conversion is exact far beyond 2^53.
     const limit = typeof limitPosition === 'number' ? limitPosition : Number(limitPosition);
-    return this.#unreadOffset() < 0
+    return this.#firstUnreadOffset() < 0
       ? NOTHING_READABLE
       : Math.min(limit - this.#termBeginPosition, this.termBufferLength);
   }
@@ -433,7 +437,7 @@ export class Image extends ImageState {
 
   /** @internal Whether a poll would find a frame. */
   get hasUnread(): boolean {
-    const offset = this.#unreadOffset();
+    const offset = this.#firstUnreadOffset();
     return offset >= 0 && this.#frameLengthAt(offset) > 0;
   }
 
@@ -441,18 +445,18 @@ export class Image extends ImageState {
   #frameLengthAt(offset: number): number {
     const frameLength = this.#termBuffer.getInt32Volatile(offset);
     if (frameLength > 0 && (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > this.termBufferLength - offset)) {
-      return this.#stop(corruptFrameError(this, offset, frameLength));
+      return this.#stopWithError(corruptFrameError(this, offset, frameLength));
     }
-    return this.#termBuffer.int32[(offset >> 2) + TERM_ID_WORD] === this.#termId ? frameLength : 0;
+    return this.#termBuffer.int32[(offset >> 2) + TERM_ID_WORD_INDEX] === this.#termId ? frameLength : 0;
   }
 
-  #publish(position: number): void {
+  #storePosition(position: number): void {
     if (this.closed) {
       return;
     }
     const changedBits = (this.counterValues.int32[this.counterOffset >> 2] as number) ^ position;
     this.counterValues.putInt64Release(this.counterOffset, position);
-    if ((changedBits & this.stepMask) !== 0) {
+    if ((changedBits & this.wakeUpPositionMask) !== 0) {
       this.consumedWaitQueue.signal();
     }
     if ((changedBits & -this.termBufferLength) !== 0) {
@@ -466,21 +470,21 @@ export class Image extends ImageState {
    * Updates the subscriber position. Takes a term id and an offset, because passing a 64-bit position could allocate a
    * heap number.
    */
-  #publishInTerm(termId: number, offset: number): void {
+  #storePositionInTerm(termId: number, offset: number): void {
     const words = this.counterValues.int32;
-    const word = this.counterOffset >> 2;
-    const low = (this.#termBeginLow + offset) | 0;
+    const wordIndex = this.counterOffset >> 2;
+    const lowWord = (this.#termBeginLow + offset) | 0;
     // Within one term, only the low word of the position changes. The term must be checked, because the handler may
     // have polled this image re-entrantly and advanced it to another term.
     if (
       termId === this.#termId &&
       offset < this.#readableLength &&
-      words[word + 1] === this.#termBeginHigh &&
-      (((words[word] as number) ^ low) & this.stepMask) === 0
+      words[wordIndex + 1] === this.#termBeginHigh &&
+      (((words[wordIndex] as number) ^ lowWord) & this.wakeUpPositionMask) === 0
     ) {
-      storeInt32Release(words, word, low);
+      storeInt32Release(words, wordIndex, lowWord);
     } else {
-      this.#publish(((termId - this.initialTermId) >>> 0) * this.termBufferLength + offset);
+      this.#storePosition(((termId - this.initialTermId) >>> 0) * this.termBufferLength + offset);
     }
   }
 
@@ -490,7 +494,7 @@ export class Image extends ImageState {
   }
 
   /** @cold */
-  #stop(error: Error): number {
+  #stopWithError(error: Error): number {
     this.#endReading();
     this.#errorHandler(error);
     return NOTHING_READABLE;

@@ -10,8 +10,8 @@ import { loadInt32Acquire } from '@aeron/core/internal';
 import type { Header } from './header.ts';
 
 /** The second int32 in the header of an unfragmented message: version 0, BEGIN and END flags, type DATA. */
-export const WHOLE_MESSAGE = 0x0001c000;
-export const TERM_ID_WORD = DATA_HEADER_TERM_ID_OFFSET >> 2;
+export const UNFRAGMENTED_HEADER_WORD = 0x0001c000;
+export const TERM_ID_WORD_INDEX = DATA_HEADER_TERM_ID_OFFSET >> 2;
 /** The maximum number of messages in a batch. */
 export const MAX_BATCH_MESSAGES = 256;
 
@@ -25,7 +25,7 @@ export class MessageBatchScanner {
   readonly offsets = new Int32Array(MAX_BATCH_MESSAGES + 1);
   readonly lengths = new Int32Array(MAX_BATCH_MESSAGES);
   readonly #prefixLength: number;
-  readonly #maxLength: number;
+  readonly #maxMessageLength: number;
 
   /**
    * @param prefixLength the number of leading bytes that must be equal; a multiple of 8.
@@ -34,7 +34,7 @@ export class MessageBatchScanner {
    */
   constructor(prefixLength: number, maxLength: number) {
     this.#prefixLength = prefixLength;
-    this.#maxLength = maxLength;
+    this.#maxMessageLength = maxLength;
   }
 
   /**
@@ -47,27 +47,35 @@ export class MessageBatchScanner {
   scan(header: Header, length: number, maxCount = MAX_BATCH_MESSAGES): number {
     const { buffer, offset, batchLimitOffset } = header;
     const { int32: words, bigInt64: longs, capacity } = buffer;
-    const first = offset >> 2;
+    const firstWordIndex = offset >> 2;
     const prefixStart = (offset + DATA_HEADER_BLOCK_LENGTH) >> 3;
-    const prefixCount = this.#prefixLength >> 3;
-    const countLimit = words[first + 1] === WHOLE_MESSAGE ? Math.min(maxCount, MAX_BATCH_MESSAGES) : 0;
+    const prefixInt64Count = this.#prefixLength >> 3;
+    const countLimit =
+      words[firstWordIndex + 1] === UNFRAGMENTED_HEADER_WORD ? Math.min(maxCount, MAX_BATCH_MESSAGES) : 0;
     let frameOffset = (offset + DATA_HEADER_BLOCK_LENGTH + length + ALIGNMENT_MASK) & ~ALIGNMENT_MASK;
     let count = 0;
     while (count < countLimit && frameOffset < batchLimitOffset) {
-      const word = frameOffset >> 2;
-      const nextLength = loadInt32Acquire(words, word) - DATA_HEADER_BLOCK_LENGTH;
+      const wordIndex = frameOffset >> 2;
+      const nextLength = loadInt32Acquire(words, wordIndex) - DATA_HEADER_BLOCK_LENGTH;
       const nextOffset = frameOffset + DATA_HEADER_BLOCK_LENGTH;
-      if (nextLength < this.#prefixLength || nextLength > this.#maxLength || nextLength > capacity - nextOffset) {
+      if (
+        nextLength < this.#prefixLength ||
+        nextLength > this.#maxMessageLength ||
+        nextLength > capacity - nextOffset
+      ) {
         break;
       }
-      let equalCount = 0;
-      while (equalCount < prefixCount && longs[(nextOffset >> 3) + equalCount] === longs[prefixStart + equalCount]) {
-        equalCount++;
+      let matchingInt64Count = 0;
+      while (
+        matchingInt64Count < prefixInt64Count &&
+        longs[(nextOffset >> 3) + matchingInt64Count] === longs[prefixStart + matchingInt64Count]
+      ) {
+        matchingInt64Count++;
       }
       if (
-        equalCount < prefixCount ||
-        words[word + 1] !== WHOLE_MESSAGE ||
-        words[word + TERM_ID_WORD] !== words[first + TERM_ID_WORD]
+        matchingInt64Count < prefixInt64Count ||
+        words[wordIndex + 1] !== UNFRAGMENTED_HEADER_WORD ||
+        words[wordIndex + TERM_ID_WORD_INDEX] !== words[firstWordIndex + TERM_ID_WORD_INDEX]
       ) {
         break;
       }

@@ -71,13 +71,13 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   readonly #subscription: IteratedSubscription;
   readonly #conductor: ResourceConductor;
   readonly #reader: MessageReader;
-  readonly #mode: ReadMode;
+  readonly #readMode: ReadMode;
   readonly #waiter: Waiter;
   readonly #signal: AbortSignal | undefined;
-  readonly #endsOnDisconnect: boolean;
-  readonly #onScheduled = (): void => this.#serve();
+  readonly #shouldEndOnDisconnect: boolean;
+  readonly #onScheduled = (): void => this.#resolvePendingCalls();
   /** Pending calls of `next`, in order. Usually none or one. */
-  readonly #requests: Request[] = [];
+  readonly #pendingNextCalls: Request[] = [];
   #removeAbortListener: () => void = () => undefined;
   #hasStarted = false;
   #isDone = false;
@@ -97,10 +97,10 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     this.#subscription = subscription;
     this.#conductor = conductor;
     this.#reader = reader;
-    this.#mode = { copy: options.copy ?? false, assemble: options.assemble ?? true, fragmentLimit };
+    this.#readMode = { copy: options.copy ?? false, assemble: options.assemble ?? true, fragmentLimit };
     this.#waiter = new Waiter(subscription.wakeSource, { idleStrategy: options.idleStrategy });
     this.#signal = options.signal;
-    this.#endsOnDisconnect = options.endOnDisconnect ?? false;
+    this.#shouldEndOnDisconnect = options.endOnDisconnect ?? false;
   }
 
   /** Number of bytes that are available in the log and were not yielded yet. */
@@ -122,19 +122,19 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     if (message !== undefined) {
       return Promise.resolve({ value: message, done: false });
     }
-    return this.#request();
+    return this.#enqueueNext();
   }
 
   /** Ends the iteration. The last yielded message counts as read; the following ones stay unread. It never rejects. */
   async return(): Promise<IteratorResult<Message, undefined>> {
     this.#failure = undefined;
-    this.#end();
+    this.#finishAndSettlePending();
     return DONE;
   }
 
   /** Ends the iteration as `return` does. @throws the given error. */
   async throw(error: unknown): Promise<IteratorResult<Message, undefined>> {
-    this.#end();
+    this.#finishAndSettlePending();
     throw error;
   }
 
@@ -145,7 +145,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
 
   /** Same as `return`, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#end();
+    this.#finishAndSettlePending();
   }
 
   /**
@@ -156,7 +156,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     if (!this.#hasStarted) {
       this.#start();
     }
-    return this.#conductor.waitSchedule.yielder.settleFairly(this.#request());
+    return this.#conductor.waitSchedule.yielder.settleFairly(this.#enqueueNext());
   }
 
   #start(): void {
@@ -171,23 +171,29 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 
   /** Queues a `next` call. It is a separate method, because a closure in `next` would make every call allocate. */
-  #request(): Promise<IteratorResult<Message, undefined>> {
+  #enqueueNext(): Promise<IteratorResult<Message, undefined>> {
     return new Promise((resolve, reject) => {
-      this.#requests.push({ resolve, reject });
+      this.#pendingNextCalls.push({ resolve, reject });
       if (!this.#waiter.isScheduled) {
-        this.#serve();
+        this.#resolvePendingCalls();
       }
     });
   }
 
   /** The fast path: a message is available and no other call of `next` is pending. */
   #readSync(): Message | undefined {
-    const { isSliceOver, isScheduled } = this.#waiter;
-    if (isSliceOver || isScheduled || this.#isDone || this.#requests.length > 0 || this.#hasEnded()) {
+    const { isTimeSliceExpired, isScheduled } = this.#waiter;
+    if (
+      isTimeSliceExpired ||
+      isScheduled ||
+      this.#isDone ||
+      this.#pendingNextCalls.length > 0 ||
+      this.#isSourceClosed()
+    ) {
       return undefined;
     }
     try {
-      const message = this.#reader.read(this.#mode);
+      const message = this.#reader.read(this.#readMode);
       if (message !== undefined) {
         this.#waiter.recordWork(this.#reader.fragmentsRead);
       }
@@ -199,14 +205,14 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 
   /** Resolves pending `next()` calls while messages are available and the time slice has not expired. */
-  #serve(): void {
+  #resolvePendingCalls(): void {
     try {
-      while (this.#requests.length > 0) {
-        if (this.#isDone || this.#hasEnded()) {
+      while (this.#pendingNextCalls.length > 0) {
+        if (this.#isDone || this.#isSourceClosed()) {
           const reason = this.#isDone ? undefined : this.#conductor.closeReason;
           this.#failure ??= reason && { reason };
-          this.#end();
-        } else if (!this.#step()) {
+          this.#finishAndSettlePending();
+        } else if (!this.#tryResolveFirst()) {
           return;
         }
       }
@@ -216,51 +222,51 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 
   /** Tries to resolve the oldest pending `next()` call. @returns whether to continue in this event loop iteration. */
-  #step(): boolean {
-    if (this.#waiter.isSliceOver) {
+  #tryResolveFirst(): boolean {
+    if (this.#waiter.isTimeSliceExpired) {
       this.#waiter.yieldToEventLoop(this.#onScheduled);
       return false;
     }
-    const message = this.#reader.read(this.#mode);
+    const message = this.#reader.read(this.#readMode);
     const { fragmentsRead } = this.#reader;
     if (fragmentsRead > 0) {
       this.#waiter.recordWork(fragmentsRead);
       if (message !== undefined) {
-        this.#requests.shift()?.resolve({ value: message, done: false });
+        this.#pendingNextCalls.shift()?.resolve({ value: message, done: false });
       }
       return true;
     }
-    if (this.#hasDisconnected()) {
-      this.#end();
+    if (this.#haveAllPublishersEnded()) {
+      this.#finishAndSettlePending();
       return false;
     }
     return this.#waiter.onIdle(this.#onScheduled);
   }
 
-  #hasEnded(): boolean {
+  #isSourceClosed(): boolean {
     return this.#subscription.isClosed || this.#conductor.isClosed;
   }
 
   /** Whether all publishers ended their streams. @throws AeronError IMAGE_LOST if one disconnected without doing so. */
-  #hasDisconnected(): boolean {
-    if (!this.#endsOnDisconnect) {
+  #haveAllPublishersEnded(): boolean {
+    if (!this.#shouldEndOnDisconnect) {
       return false;
     }
     const { images } = this.#subscription;
-    const lost = this.#lastImages.find((image) => image.isClosed && !image.isEndOfStream);
-    if (lost !== undefined) {
-      const details = withFields`sessionId=${lost.sessionId} position=${lost.position} source=${lost.sourceIdentity}`;
+    const lostImage = this.#lastImages.find((image) => image.isClosed && !image.isEndOfStream);
+    if (lostImage !== undefined) {
+      const details = withFields`sessionId=${lostImage.sessionId} position=${lostImage.position} source=${lostImage.sourceIdentity}`;
       throw new AeronError('IMAGE_LOST', withFields`publisher lost before the end of its stream: ${details}`);
     }
     this.#lastImages = images.length > 0 ? images : this.#lastImages;
     return this.#lastImages.length > 0 && images.every((image) => image.isEndOfStream);
   }
 
-  #end(): void {
-    this.#finish();
+  #finishAndSettlePending(): void {
+    this.#releaseResources();
     const failure = this.#failure;
     this.#failure = undefined;
-    for (const { resolve, reject } of this.#requests.splice(0)) {
+    for (const { resolve, reject } of this.#pendingNextCalls.splice(0)) {
       if (failure === undefined) {
         resolve(DONE);
       } else {
@@ -272,14 +278,14 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   /** Rejects the pending `next()` calls. If none is pending, the following call rejects. */
   #fail(reason: unknown): void {
     this.#failure = { reason };
-    if (this.#requests.length > 0) {
-      this.#end();
+    if (this.#pendingNextCalls.length > 0) {
+      this.#finishAndSettlePending();
     } else {
-      this.#finish();
+      this.#releaseResources();
     }
   }
 
-  #finish(): void {
+  #releaseResources(): void {
     this.#isDone = true;
     this.#waiter.cancel();
     this.#removeAbortListener();

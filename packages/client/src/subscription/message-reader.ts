@@ -39,7 +39,7 @@ export interface ReadMode {
 }
 
 /** Number of fragments that one image may add to a batch before the reader moves to the next image. */
-const FRAGMENTS_PER_IMAGE = 64;
+const MAX_FRAGMENTS_PER_IMAGE = 64;
 
 export class MessageReader {
   /** Number of fragments that the last `read` consumed. 0 means that nothing was available. */
@@ -47,9 +47,9 @@ export class MessageReader {
   readonly #source: MessageSource;
   readonly #builders = new WeakMap<Image, BufferBuilder>();
   #imageIndex = 0;
-  #imageReadCount = 0;
-  #heldImage: Image | undefined;
-  #heldPosition = 0;
+  #fragmentsReadFromImage = 0;
+  #lastViewImage: Image | undefined;
+  #lastViewEndPosition = 0;
   #owner: object | undefined;
   #batch: Message[] = [];
   readonly #addToBatch = (buffer: AtomicBuffer, offset: number, length: number, header: Header): void => {
@@ -81,15 +81,15 @@ export class MessageReader {
   releaseReader(owner: object): void {
     if (this.#owner === owner) {
       this.#owner = undefined;
-      this.#release();
+      this.#markLastViewRead();
     }
   }
 
   /** Reads the next message and counts the previous one as read. @returns undefined when no message is complete. */
   read(mode: ReadMode): Message | undefined {
     const header =
-      this.#imageReadCount < mode.fragmentLimit && !mode.copy
-        ? this.#heldImage?.advanceToMessage(this.#heldPosition)
+      this.#fragmentsReadFromImage < mode.fragmentLimit && !mode.copy
+        ? this.#lastViewImage?.advanceToMessage(this.#lastViewEndPosition)
         : undefined;
     if (header === undefined) {
       return this.#readAnyImage(mode);
@@ -97,33 +97,33 @@ export class MessageReader {
     // The fast path: return the same image's next message, without copying it.
     const { buffer, offset } = header;
     const length = (buffer.int32[offset >> 2] as number) - DATA_HEADER_BLOCK_LENGTH;
-    const position = this.#heldPosition + alignFrame(length + DATA_HEADER_BLOCK_LENGTH);
-    this.#heldPosition = position;
-    this.#imageReadCount++;
+    const position = this.#lastViewEndPosition + alignFrame(length + DATA_HEADER_BLOCK_LENGTH);
+    this.#lastViewEndPosition = position;
+    this.#fragmentsReadFromImage++;
     this.fragmentsRead = 1;
     return new Message(buffer.view, offset + DATA_HEADER_BLOCK_LENGTH, length, header, position);
   }
 
   #readAnyImage(mode: ReadMode): Message | undefined {
-    this.#release();
+    this.#markLastViewRead();
     this.fragmentsRead = 0;
     const { images } = this.#source;
-    let emptyCount = 0;
-    while (emptyCount < images.length && this.fragmentsRead < mode.fragmentLimit) {
-      if (this.#imageIndex >= images.length || this.#imageReadCount >= mode.fragmentLimit) {
+    let emptyImageCount = 0;
+    while (emptyImageCount < images.length && this.fragmentsRead < mode.fragmentLimit) {
+      if (this.#imageIndex >= images.length || this.#fragmentsReadFromImage >= mode.fragmentLimit) {
         this.#advanceImage(images.length);
       }
       const image = images[this.#imageIndex] as Image;
       const header = image.peekFrame();
       if (header === undefined) {
-        emptyCount++;
+        emptyImageCount++;
         this.#advanceImage(images.length);
         continue;
       }
-      emptyCount = 0;
-      this.#imageReadCount++;
+      emptyImageCount = 0;
+      this.#fragmentsReadFromImage++;
       this.fragmentsRead++;
-      const message = this.#take(image, header, mode);
+      const message = this.#consumeFrame(image, header, mode);
       if (message !== undefined) {
         return message;
       }
@@ -135,14 +135,14 @@ export class MessageReader {
   readBatch(limit: number): Message[] {
     const batch = this.#batch;
     const { images } = this.#source;
-    const fragmentLimit = Math.max(limit, FRAGMENTS_PER_IMAGE);
+    const fragmentLimit = Math.max(limit, MAX_FRAGMENTS_PER_IMAGE);
     let fragmentsRead = 0;
-    let emptyCount = 0;
-    while (emptyCount < images.length && batch.length < limit && fragmentsRead < fragmentLimit) {
+    let emptyImageCount = 0;
+    while (emptyImageCount < images.length && batch.length < limit && fragmentsRead < fragmentLimit) {
       this.#advanceImage(images.length);
       const image = images[this.#imageIndex] as Image;
-      const count = image.poll(this.#addToBatch, Math.min(limit - batch.length, FRAGMENTS_PER_IMAGE));
-      emptyCount = count === 0 ? emptyCount + 1 : 0;
+      const count = image.poll(this.#addToBatch, Math.min(limit - batch.length, MAX_FRAGMENTS_PER_IMAGE));
+      emptyImageCount = count === 0 ? emptyImageCount + 1 : 0;
       fragmentsRead += count;
     }
     this.fragmentsRead = fragmentsRead;
@@ -150,7 +150,7 @@ export class MessageReader {
     return batch;
   }
 
-  #take(image: Image, header: Header, mode: ReadMode): Message | undefined {
+  #consumeFrame(image: Image, header: Header, mode: ReadMode): Message | undefined {
     const offset = header.offset + DATA_HEADER_BLOCK_LENGTH;
     const length = header.frameLength - DATA_HEADER_BLOCK_LENGTH;
     const message =
@@ -183,19 +183,19 @@ export class MessageReader {
     if (isCopy) {
       image.advanceTo(position);
     } else {
-      this.#heldImage = image;
-      this.#heldPosition = position;
+      this.#lastViewImage = image;
+      this.#lastViewEndPosition = position;
     }
   }
 
-  #release(): void {
-    this.#heldImage?.advanceTo(this.#heldPosition);
-    this.#heldImage = undefined;
+  #markLastViewRead(): void {
+    this.#lastViewImage?.advanceTo(this.#lastViewEndPosition);
+    this.#lastViewImage = undefined;
   }
 
   #advanceImage(imageCount: number): void {
     this.#imageIndex = this.#imageIndex + 1 < imageCount ? this.#imageIndex + 1 : 0;
-    this.#imageReadCount = 0;
+    this.#fragmentsReadFromImage = 0;
   }
 
   #builderOf(image: Image): BufferBuilder {

@@ -88,47 +88,47 @@ export class Message {
 
   /** Reads a signed byte. */
   getInt8(offset: number): number {
-    return this.#view.getInt8(this.#locate(offset, 1));
+    return this.#view.getInt8(this.#checkedViewOffset(offset, 1));
   }
 
   /** Reads an unsigned byte. */
   getUint8(offset: number): number {
-    return this.#view.getUint8(this.#locate(offset, 1));
+    return this.#view.getUint8(this.#checkedViewOffset(offset, 1));
   }
 
   /** Reads a signed 16-bit integer. */
   getInt16(offset: number): number {
-    return this.#view.getInt16(this.#locate(offset, 2), true);
+    return this.#view.getInt16(this.#checkedViewOffset(offset, 2), true);
   }
 
   /** Reads an unsigned 16-bit integer. */
   getUint16(offset: number): number {
-    return this.#view.getUint16(this.#locate(offset, 2), true);
+    return this.#view.getUint16(this.#checkedViewOffset(offset, 2), true);
   }
 
   /** Reads a signed 32-bit integer. */
   getInt32(offset: number): number {
-    return this.#view.getInt32(this.#locate(offset, 4), true);
+    return this.#view.getInt32(this.#checkedViewOffset(offset, 4), true);
   }
 
   /** Reads an unsigned 32-bit integer. */
   getUint32(offset: number): number {
-    return this.#view.getUint32(this.#locate(offset, 4), true);
+    return this.#view.getUint32(this.#checkedViewOffset(offset, 4), true);
   }
 
   /** Reads a 32-bit floating-point number. */
   getFloat32(offset: number): number {
-    return this.#view.getFloat32(this.#locate(offset, 4), true);
+    return this.#view.getFloat32(this.#checkedViewOffset(offset, 4), true);
   }
 
   /** Reads a 64-bit floating-point number. */
   getFloat64(offset: number): number {
-    return this.#view.getFloat64(this.#locate(offset, 8), true);
+    return this.#view.getFloat64(this.#checkedViewOffset(offset, 8), true);
   }
 
   /** Reads a signed 64-bit integer with all its bits. */
   getBigInt64(offset: number): bigint {
-    return this.#view.getBigInt64(this.#locate(offset, 8), true);
+    return this.#view.getBigInt64(this.#checkedViewOffset(offset, 8), true);
   }
 
   /** Reads a signed 64-bit integer as a number, exact up to 2^53. */
@@ -150,7 +150,7 @@ export class Message {
    * Checks a range against the payload, and returns its offset in the view. The view's own bounds check is not enough,
    * because the view also holds other messages.
    */
-  #locate(offset: number, length: number): number {
+  #checkedViewOffset(offset: number, length: number): number {
     if (!(offset >>> 0 === offset && offset + length <= this.length)) {
       throwOutOfBounds(offset, length, this.length);
     }
@@ -175,24 +175,25 @@ function copyPayloadBytes(buffer: AtomicBuffer, offset: number, length: number):
  * its buffer pool. Pooled memory cannot be transferred to another thread, so posting one message to a worker cannot
  * invalidate the other messages in the block.
  */
-const BLOCK_LENGTH = 4088;
-const MAX_SHARED_LENGTH = 512;
+const SHARED_BLOCK_LENGTH = 4088;
+const MAX_LENGTH_IN_SHARED_BLOCK = 512;
 
-let block = AtomicBuffer.allocate(0);
-let blockOffset = 0;
+let sharedBlock = AtomicBuffer.allocate(0);
+let sharedBlockOffset = 0;
 
 /** Copies the arguments of a fragment handler into a message that the application may keep. */
 export function copyMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): Message {
-  if (length > MAX_SHARED_LENGTH) {
+  if (length > MAX_LENGTH_IN_SHARED_BLOCK) {
     const copy = copyPayloadBytes(buffer, offset, length);
     return new Message(new DataView(copy.buffer), copy.byteOffset, length, header, header.position);
   }
-  if (blockOffset + length >= block.bytes.length) {
-    block = new AtomicBuffer(Buffer.allocUnsafe(BLOCK_LENGTH));
-    blockOffset = 0;
+  if (sharedBlockOffset + length >= sharedBlock.bytes.length) {
+    sharedBlock = new AtomicBuffer(Buffer.allocUnsafe(SHARED_BLOCK_LENGTH));
+    sharedBlockOffset = 0;
   }
-  const start = blockOffset;
-  blockOffset = (start + length + 7) & ~7; // Align to 8 bytes, so that the next payload can be copied word by word.
-  block.putBytes(start, buffer, offset, length);
-  return new Message(block.view, start, length, header, header.position);
+  const start = sharedBlockOffset;
+  // Align to 8 bytes, so that the next payload can be copied word by word.
+  sharedBlockOffset = (start + length + 7) & ~7;
+  sharedBlock.putBytes(start, buffer, offset, length);
+  return new Message(sharedBlock.view, start, length, header, header.position);
 }

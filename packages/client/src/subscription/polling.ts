@@ -133,7 +133,7 @@ export class Polling {
           continue;
         }
         this.#waiter.recordWork(fragmentsRead);
-        if (this.#isRunning && this.#waiter.isSliceOver) {
+        if (this.#isRunning && this.#waiter.isTimeSliceExpired) {
           this.#waiter.yieldToEventLoop(this.#run);
           return;
         }

@@ -11,7 +11,7 @@
 import { ChannelUri, connectionAdvice, NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { checkArgument, checkOptions, Expect, WAIT_OPTIONS, withFields } from '@aeron/core/internal';
-import { checkPoll } from '../waiting/arguments.ts';
+import { checkPollArguments } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
 import type { DestinationChange, ImageConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
@@ -57,7 +57,7 @@ export interface SubscriptionParameters {
 }
 
 const NO_IMAGES: readonly Image[] = [];
-const CHANNEL_ACTIVE = 1;
+const CHANNEL_STATUS_ACTIVE = 1;
 const WILDCARD_PORT = ':0';
 const NO_IMAGE_ADVICE =
   'no publisher is connected. Check that a publication uses the same channel and stream id, that its driver is running, and that no firewall blocks the traffic';
@@ -155,7 +155,7 @@ export class Subscription {
    * @returns the number of fragments; 0 when there are none or the subscription is closed.
    */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
-    checkPoll(handler, 'fragmentLimit', fragmentLimit);
+    checkPollArguments(handler, 'fragmentLimit', fragmentLimit);
     const images = this.#images;
     const length = images.length;
     const startIndex = this.#nextStartIndex(length);
@@ -170,7 +170,7 @@ export class Subscription {
 
   /** Like `poll`, but with a handler that controls the poll. BREAK and ABORT only end the poll of the current image. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
-    checkPoll(handler, 'fragmentLimit', fragmentLimit);
+    checkPollArguments(handler, 'fragmentLimit', fragmentLimit);
     const images = this.#images;
     const length = images.length;
     const startIndex = this.#nextStartIndex(length);
@@ -186,7 +186,7 @@ export class Subscription {
 
   /** Reads one block of each image: see `Image.blockPoll`. @returns the number of bytes read. */
   blockPoll(handler: BlockHandler, blockLengthLimit: number): number {
-    checkPoll(handler, 'blockLengthLimit', blockLengthLimit);
+    checkPollArguments(handler, 'blockLengthLimit', blockLengthLimit);
     const images = this.#images;
     let bytesConsumed = 0;
     for (let i = 0; i < images.length; i++) {
@@ -197,7 +197,7 @@ export class Subscription {
 
   /** Reads one block of each image: see `Image.rawPoll`. @returns the number of bytes read. */
   rawPoll(handler: RawBlockHandler, blockLengthLimit: number): number {
-    checkPoll(handler, 'blockLengthLimit', blockLengthLimit);
+    checkPollArguments(handler, 'blockLengthLimit', blockLengthLimit);
     const images = this.#images;
     let bytesConsumed = 0;
     for (let i = 0; i < images.length; i++) {
@@ -326,7 +326,9 @@ export class Subscription {
 
   /** Local addresses of the channel endpoint, as `ip:port`. Empty until the channel is active. @cold */
   get localSocketAddresses(): string[] {
-    return this.channelStatus === CHANNEL_ACTIVE ? this.#conductor.localSocketAddresses(this.#channelStatusId) : [];
+    return this.channelStatus === CHANNEL_STATUS_ACTIVE
+      ? this.#conductor.localSocketAddresses(this.#channelStatusId)
+      : [];
   }
 
   /** The first of `localSocketAddresses`, or undefined while there is none. Cached once it is known. */

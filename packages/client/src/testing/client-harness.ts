@@ -5,7 +5,7 @@ import { Aeron } from '../api/aeron.ts';
 import type { AeronOptions } from '../conductor/client-options.ts';
 import { FAKE_DIRECTORY, FakeDriver } from './fake-driver.ts';
 
-const DEFAULT_LIMIT_MS = 60_000;
+const DEFAULT_SETTLE_TIMEOUT_MS = 60_000;
 
 export class ClientHarness {
   readonly driver: FakeDriver;
@@ -41,12 +41,12 @@ export class ClientHarness {
   }
 
   /** Advances the time until the promise settles. @returns its value. */
-  async settle<T>(promise: Promise<T>, limitMs = DEFAULT_LIMIT_MS): Promise<T> {
+  async settle<T>(promise: Promise<T>, limitMs = DEFAULT_SETTLE_TIMEOUT_MS): Promise<T> {
     let isSettled = false;
-    const settled = (): void => {
+    const markSettled = (): void => {
       isSettled = true;
     };
-    promise.then(settled, settled);
+    promise.then(markSettled, markSettled);
     for (let elapsedMs = 0; !isSettled; elapsedMs++) {
       if (elapsedMs > limitMs) {
         throw new Error(`promise has not settled: limitMs=${limitMs}`);

@@ -372,9 +372,9 @@ export class FakeDriver {
     });
   }
 
-  #send(typeId: number, event: Flyweight, length: number, fill: () => void): void {
+  #send(typeId: number, event: Flyweight, length: number, writeFields: () => void): void {
     event.wrap(AtomicBuffer.allocate(length + 64), 0);
-    fill();
+    writeFields();
     this.transmitter.transmit(typeId, event.buffer, 0, length);
   }
 }

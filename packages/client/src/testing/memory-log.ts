@@ -76,7 +76,7 @@ export interface RawFrame {
 }
 
 /** A mapper that creates its files in memory. */
-const MEMORY: FileMapper = {
+const IN_MEMORY_MAPPER: FileMapper = {
   name: 'memory',
   map: (path) => {
     throw new Error(`nothing to map: path=${path}`);
@@ -119,7 +119,7 @@ export class MemoryLog {
       pageSize: 4096,
       ...UNUSED_LOG_PARAMETERS,
     };
-    this.logBuffers = createLog(MEMORY, `/memory/publications/${this.sessionId}.logbuffer`, parameters);
+    this.logBuffers = createLog(IN_MEMORY_MAPPER, `/memory/publications/${this.sessionId}.logbuffer`, parameters);
     putIsConnected(this.logBuffers.metadata, true);
   }
 

@@ -4,7 +4,7 @@ import { toMilliseconds } from '@aeron/core';
 import { checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
 import type { WaitOptions } from './resource-conductor.ts';
 
-const POLL_LIMIT = Expect.limit(0);
+const POLL_LIMIT_RANGE = Expect.limit(0);
 
 /** Returns the `timeoutMs` option in milliseconds, or undefined. */
 export function timeoutOptionMs(options: WaitOptions): number | undefined {
@@ -18,7 +18,11 @@ export function checkedId(value: number | bigint, name: string): number {
 }
 
 /** Validates a poll's arguments, with a fast path that V8 can inline. @throws AeronError INVALID_ARGUMENT. */
-export function checkPoll(handler: unknown, limitName: 'fragmentLimit' | 'blockLengthLimit', limit: number): void {
+export function checkPollArguments(
+  handler: unknown,
+  limitName: 'fragmentLimit' | 'blockLengthLimit',
+  limit: number,
+): void {
   if (typeof handler !== 'function' || typeof limit !== 'number' || limit >>> 0 !== limit) {
     checkPollSlowPath(handler, limitName, limit);
   }
@@ -27,5 +31,5 @@ export function checkPoll(handler: unknown, limitName: 'fragmentLimit' | 'blockL
 
 function checkPollSlowPath(handler: unknown, limitName: string, limit: number): void {
   checkArgument('handler', handler, Expect.function);
-  checkArgument(limitName, limit, POLL_LIMIT);
+  checkArgument(limitName, limit, POLL_LIMIT_RANGE);
 }

@@ -63,7 +63,7 @@ export class ClientGuard {
    * @throws AeronError TERMINATED if the handler throws that error in order to close the client. All other errors go to
    *   the error handler.
    */
-  callBack(handler: () => unknown): void {
+  invokeHandler(handler: () => unknown): void {
     const wasInCallback = this.#isInCallback;
     this.#isInCallback = true;
     try {

@@ -35,7 +35,7 @@ export interface ResourceConductor {
   readonly scheduler: Scheduler;
   readonly waitSchedule: WaitSchedule;
   /** Whether the application runs the client's duty cycles itself (`useConductorAgentInvoker`). */
-  readonly isInvoked?: boolean;
+  readonly usesAgentInvoker?: boolean;
   /** Passes an error to the application's error handler. */
   reportError(error: unknown): void;
   /** Status of a channel endpoint, by the id of its status counter. */

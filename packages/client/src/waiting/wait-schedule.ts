@@ -40,21 +40,21 @@ export class WaitSchedule {
   readonly #sleeper = new Sleeper();
   readonly #watches = new WatchSet(this.#sleeper);
   /** One callback for each watch that wakes the agent. It moves the watch to the new job when `agentJob` changes. */
-  readonly #agentRoutes = new Set<(changed: WakeSource) => void>();
+  readonly #agentWatchUpdaters = new Set<(changedSource: WakeSource) => void>();
   readonly #timer: DeadlineTimer;
   /** The `setImmediate` handle of the next pass. */
   #immediate: unknown;
   #isImmediateRefed = false;
   /** Whether a job in this pass requested that the process stay alive until the next pass. */
-  #wantsRefedImmediate = false;
+  #shouldRefNextImmediate = false;
   /** The number of sleeping waiters that keep the process alive. */
   #keepAliveCount = 0;
   #isWakePipeRefed = false;
   #isStarted = false;
   #isInPass = false;
-  #hasYielded = false;
+  #hasYieldedCpuInPass = false;
   /** Whether an application listener threw and interrupted the last pass. */
-  #hasThrown = false;
+  #hasLastPassThrown = false;
 
   constructor(platform: WaitPlatform, file?: WakeFile) {
     const { clock, wakePipes } = platform;
@@ -71,7 +71,7 @@ export class WaitSchedule {
   /** Whether other threads can wake this client. The first access claims a wake pipe. */
   get canBeWoken(): boolean {
     if (!this.#isStarted) {
-      this.#start();
+      this.#startWakePipe();
     }
     return this.#sleeper.wakePipe !== undefined;
   }
@@ -99,9 +99,9 @@ export class WaitSchedule {
   }
 
   /** Moves the agent's watches to the source's new `agentJob`. Call it when that job has changed. */
-  reroute(changed: WakeSource): void {
-    for (const route of this.#agentRoutes) {
-      route(changed);
+  updateAgentWatches(changedSource: WakeSource): void {
+    for (const updateWatch of this.#agentWatchUpdaters) {
+      updateWatch(changedSource);
     }
   }
 
@@ -112,7 +112,7 @@ export class WaitSchedule {
    */
   scheduleNow(job: Job, keepAlive: boolean): void {
     if (this.#isInPass) {
-      this.#wantsRefedImmediate ||= keepAlive;
+      this.#shouldRefNextImmediate ||= keepAlive;
     } else {
       this.#requestImmediate(keepAlive);
     }
@@ -139,8 +139,8 @@ export class WaitSchedule {
 
   /** Yields the CPU to other threads, at most once per pass, even if many waiters are spinning. */
   yieldCpu(): void {
-    if (!this.#hasYielded) {
-      this.#hasYielded = true;
+    if (!this.#hasYieldedCpuInPass) {
+      this.#hasYieldedCpuInPass = true;
       this.platform.wakePipes?.yieldCpu();
     }
   }
@@ -165,24 +165,24 @@ export class WaitSchedule {
   #watchForAgent(waitQueue: WaitQueue, kind: WatchKind, source?: WakeSource): Watch {
     const add = (): Watch | undefined => (source?.agentJob ?? this.anyEventSource.agentJob)?.watch(waitQueue, kind);
     let watch = add();
-    const route = (changed: WakeSource): void => {
-      if (changed === source || (changed === this.anyEventSource && source?.agentJob === undefined)) {
+    const updateWatch = (changedSource: WakeSource): void => {
+      if (changedSource === source || (changedSource === this.anyEventSource && source?.agentJob === undefined)) {
         watch?.close();
         watch = add();
         watch?.requestArm();
       }
     };
-    this.#agentRoutes.add(route);
+    this.#agentWatchUpdaters.add(updateWatch);
     return {
       requestArm: () => watch?.requestArm(),
       close: () => {
         watch?.close();
-        this.#agentRoutes.delete(route);
+        this.#agentWatchUpdaters.delete(updateWatch);
       },
     };
   }
 
-  #start(): void {
+  #startWakePipe(): void {
     this.#isStarted = true;
     if (this.#sleeper.slotIn(this.file) >= 0) {
       this.#sleeper.listen(() => this.#runPass());
@@ -201,20 +201,20 @@ export class WaitSchedule {
   }
 
   #runPass(): void {
-    this.#hasYielded = false;
+    this.#hasYieldedCpuInPass = false;
     // If the previous pass threw, this pass only runs the jobs that it skipped. Other ready jobs may need one more
     // pass, so keep the process alive until then.
-    this.#wantsRefedImmediate = this.#hasThrown;
-    this.#hasThrown = true;
+    this.#shouldRefNextImmediate = this.#hasLastPassThrown;
+    this.#hasLastPassThrown = true;
     this.#isInPass = true;
     try {
       this.#sleeper.takeSignals();
       this.schedule.doWork();
-      this.#hasThrown = false;
+      this.#hasLastPassThrown = false;
     } finally {
       // If an application listener threw, some jobs have not run. Another iteration is requested for them below.
       this.#isInPass = false;
-      if ((this.#wantsRefedImmediate || this.#hasThrown) && this.schedule.isDue) {
+      if ((this.#shouldRefNextImmediate || this.#hasLastPassThrown) && this.schedule.isDue) {
         this.#requestImmediate(true);
       }
       this.#scheduleNextPass();
@@ -283,7 +283,7 @@ export class WakeSource {
   /** Changes with each `notify`. A waiter may sleep only if it has polled since the last change. */
   version = 0;
   /** Whether one of the source's producers sends no wake-ups. Updated whenever wake-ups are requested. */
-  hasUnsignalledProducer = false;
+  hasProducerWithoutWakeUps = false;
   readonly #sleepingWaiters: SleepingWaiter[] = [];
   /** The job that owns this source's wait queues. Undefined while it has none. */
   #job: Job | undefined;
@@ -302,7 +302,7 @@ export class WakeSource {
         watch.close();
         if (job === this.#job && job.watches.length === 0) {
           this.#job = undefined;
-          this.hasUnsignalledProducer = false;
+          this.hasProducerWithoutWakeUps = false;
           this.waitSchedule.remove(job);
           this.notify(); // A sleeping waiter may have relied on the removed job to wake it.
         }
@@ -318,7 +318,7 @@ export class WakeSource {
   registerJob(job: Job | undefined): void {
     this.agentJob = job;
     job?.wake();
-    this.waitSchedule.reroute(this);
+    this.waitSchedule.updateAgentWatches(this);
   }
 
   /**
@@ -333,7 +333,7 @@ export class WakeSource {
       return;
     }
     job.isWatching = true;
-    if (this.hasUnsignalledProducer) {
+    if (this.hasProducerWithoutWakeUps) {
       this.waitSchedule.scheduleAfter(job, pollIntervalMs);
     } else if (job.hasUnarmedQueue) {
       this.waitSchedule.scheduleNow(job, true);
@@ -362,10 +362,10 @@ export class WakeSource {
    */
   notify(): void {
     this.agentJob?.wake();
-    this.#wakeSleeping();
+    this.#wakeSleepingWaiters();
   }
 
-  #wakeSleeping(): void {
+  #wakeSleepingWaiters(): void {
     this.version = (this.version + 1) & 0x3fffffff;
     // Iterate backwards, because each waiter removes itself from the list.
     for (let i = this.#sleepingWaiters.length - 1; i >= 0; i--) {
@@ -377,9 +377,9 @@ export class WakeSource {
     const doWork = (): number => {
       if (job.isWatching) {
         job.isWatching = false;
-        this.hasUnsignalledProducer = job.hasUnarmedQueue;
+        this.hasProducerWithoutWakeUps = job.hasUnarmedQueue;
       }
-      this.#wakeSleeping();
+      this.#wakeSleepingWaiters();
       return 0;
     };
     const job = this.waitSchedule.schedule.add({ doWork }, { stage: SOURCE_STAGE, startsIdle: true });

@@ -51,15 +51,15 @@ describe('Waiter', () => {
     for (let i = 0; i < 100; i++) {
       waiter.recordWork(1);
     }
-    expect(waiter.isSliceOver).toBe(false);
+    expect(waiter.isTimeSliceExpired).toBe(false);
     loop.advanceBusy(1_000_000);
     for (let i = 0; i < 16; i++) {
       waiter.recordWork(1);
     }
-    expect(waiter.isSliceOver).toBe(true);
+    expect(waiter.isTimeSliceExpired).toBe(true);
     waiter.yieldToEventLoop(() => undefined);
     await loop.runIteration();
-    expect(waiter.isSliceOver).toBe(false);
+    expect(waiter.isTimeSliceExpired).toBe(false);
   });
 
   it('yields to the event loop even if the strategy never does', () => {

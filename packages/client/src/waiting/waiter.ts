@@ -14,10 +14,10 @@ import {
   type Job,
   type MessageText,
   NS_PER_MS,
-  nextStride,
+  nextCallsPerClockRead,
   onAbort,
   realTime,
-  Spin,
+  SpinPolicy,
   TIME_SLICE_NS,
   withFields,
 } from '@aeron/core/internal';
@@ -27,12 +27,12 @@ import type { ResourceConductor } from './resource-conductor.ts';
 import { WAITER_STAGE, type WakeSource } from './wait-schedule.ts';
 
 /** The maximum number of idle polls without yielding, so that a busy-spin strategy cannot block the event loop. */
-const MAX_IDLE_ROUNDS = 64;
+const MAX_IDLE_POLLS_PER_YIELD = 64;
 const MIN_POLL_DELAY_MS = 1;
 const NO_VERSION = -1;
 
 /** The default backoff without wake-ups: 10 spins, about 1 ms of event loop yields, then one poll per millisecond. */
-const DEFAULT_LIMITS = {
+const DEFAULT_BACKOFF = {
   maxSpins: 10,
   maxYields: 1_000,
   minParkPeriodNs: NS_PER_MS,
@@ -64,10 +64,10 @@ export class Waiter {
   /** Whether the application supplied an idle strategy, which then replaces waiting for wake-ups. */
   readonly #hasUserStrategy: boolean;
   readonly #mustPoll: boolean;
-  readonly #spin: Spin;
+  readonly #spin: SpinPolicy;
   #source: WakeSource;
   /** The source's `version` before the last poll. A different value means that the source was notified since. */
-  #version: number;
+  #polledSourceVersion: number;
   /** This waiter's job in the schedule. It exists from the first wait until `cancel`. */
   #job: Job | undefined;
   #callback: (() => void) | undefined;
@@ -79,28 +79,32 @@ export class Waiter {
    * `keepAlive` is cleared, because a caller that just received its response often calls again immediately.
    */
   #wasKeptAlive = false;
-  #idleRounds = 0;
-  #workCount = 0;
+  #idlePollCount = 0;
+  #workSinceClockRead = 0;
   /** The number of fragments to process before reading the clock again. */
-  #stride = 1;
-  #lastReadNs: number;
+  #workPerClockRead = 1;
+  #lastClockReadNs: number;
   #sliceStartNs: number;
-  #isSliceOver = false;
+  #isTimeSliceExpired = false;
 
   constructor(source: WakeSource, options: WaiterOptions = {}) {
     const { clock } = source.waitSchedule.platform;
-    const { idleStrategy, eagerPolls: maxYields = DEFAULT_LIMITS.maxYields } = options;
+    const { idleStrategy, eagerPolls: maxYields = DEFAULT_BACKOFF.maxYields } = options;
     this.#source = source;
-    this.#version = source.version;
+    this.#polledSourceVersion = source.version;
     this.#clock = clock;
     this.#strategy =
       idleStrategy ??
-      new BackoffIdleStrategy({ ...DEFAULT_LIMITS, maxSpins: Math.min(DEFAULT_LIMITS.maxSpins, maxYields), maxYields });
+      new BackoffIdleStrategy({
+        ...DEFAULT_BACKOFF,
+        maxSpins: Math.min(DEFAULT_BACKOFF.maxSpins, maxYields),
+        maxYields,
+      });
     this.#hasUserStrategy = idleStrategy !== undefined && idleStrategy.alias !== 'wake';
     this.#mustPoll = options.mustPoll ?? false;
-    this.#spin = new Spin(clock, { yieldCpu: () => this.#source.waitSchedule.yieldCpu() });
+    this.#spin = new SpinPolicy(clock, { yieldCpu: () => this.#source.waitSchedule.yieldCpu() });
     this.#keepAlive = options.keepAlive ?? true;
-    this.#sliceStartNs = this.#lastReadNs = clock.nanoTime();
+    this.#sliceStartNs = this.#lastClockReadNs = clock.nanoTime();
   }
 
   /**
@@ -113,7 +117,7 @@ export class Waiter {
         this.cancel(); // The new source belongs to another client, so cancel the job in the old client's schedule.
       }
       this.#source = source;
-      this.#version = NO_VERSION;
+      this.#polledSourceVersion = NO_VERSION;
     }
   }
 
@@ -128,8 +132,8 @@ export class Waiter {
   }
 
   /** Whether the loop has used up its time slice, and should yield to the event loop before the next poll. */
-  get isSliceOver(): boolean {
-    return this.#isSliceOver;
+  get isTimeSliceExpired(): boolean {
+    return this.#isTimeSliceExpired;
   }
 
   /** Whether a callback is scheduled. */
@@ -141,14 +145,14 @@ export class Waiter {
   recordWork(workCount: number): void {
     this.#strategy.idle(workCount);
     this.#spin.onWork();
-    this.#idleRounds = 0;
-    this.#workCount += workCount;
-    if (this.#workCount >= this.#stride) {
+    this.#idlePollCount = 0;
+    this.#workSinceClockRead += workCount;
+    if (this.#workSinceClockRead >= this.#workPerClockRead) {
       const nowNs = this.#clock.nanoTime();
-      this.#workCount = 0;
-      this.#stride = nextStride(this.#stride, nowNs - this.#lastReadNs);
-      this.#lastReadNs = nowNs;
-      this.#isSliceOver = nowNs - this.#sliceStartNs >= TIME_SLICE_NS;
+      this.#workSinceClockRead = 0;
+      this.#workPerClockRead = nextCallsPerClockRead(this.#workPerClockRead, nowNs - this.#lastClockReadNs);
+      this.#lastClockReadNs = nowNs;
+      this.#isTimeSliceExpired = nowNs - this.#sliceStartNs >= TIME_SLICE_NS;
     }
   }
 
@@ -161,12 +165,12 @@ export class Waiter {
   onIdle(callback: () => void, mustPoll = this.#mustPoll): boolean {
     const source = this.#source;
     if (this.#hasUserStrategy || mustPoll || !source.waitSchedule.canBeWoken) {
-      return this.#followStrategy(callback);
+      return this.#applyIdleStrategy(callback);
     }
-    if (source.hasUnsignalledProducer) {
+    if (source.hasProducerWithoutWakeUps) {
       // Keep requesting wake-ups, in order to notice when every remaining producer can send them.
       source.expectSignal(MIN_POLL_DELAY_MS);
-      return this.#followStrategy(callback);
+      return this.#applyIdleStrategy(callback);
     }
     if ((this.#keepAlive || this.#wasKeptAlive) && this.#spin.shouldContinue()) {
       this.yieldToEventLoop(callback);
@@ -182,8 +186,8 @@ export class Waiter {
    */
   sleep(callback: () => void, pollIntervalMs = MIN_POLL_DELAY_MS): boolean {
     const source = this.#source;
-    if (source.version !== this.#version) {
-      this.#version = source.version;
+    if (source.version !== this.#polledSourceVersion) {
+      this.#polledSourceVersion = source.version;
       return true;
     }
     source.expectSignal(pollIntervalMs);
@@ -208,7 +212,7 @@ export class Waiter {
   async untilNextPoll(workCount: number): Promise<void> {
     if (workCount > 0) {
       this.recordWork(workCount);
-      if (this.isSliceOver) {
+      if (this.isTimeSliceExpired) {
         await new Promise<void>((resolve) => this.yieldToEventLoop(resolve));
       }
       return;
@@ -274,20 +278,20 @@ export class Waiter {
     if (callback !== undefined) {
       this.#callback = undefined;
       this.#endSleep();
-      this.#version = this.#source.version;
+      this.#polledSourceVersion = this.#source.version;
       this.#wasKeptAlive = this.#keepAlive;
-      this.#idleRounds = 0;
-      this.#workCount = 0;
-      this.#isSliceOver = false;
-      this.#sliceStartNs = this.#lastReadNs = this.#clock.nanoTime();
+      this.#idlePollCount = 0;
+      this.#workSinceClockRead = 0;
+      this.#isTimeSliceExpired = false;
+      this.#sliceStartNs = this.#lastClockReadNs = this.#clock.nanoTime();
       callback();
     }
     return 0; // Report no work, because the callback itself schedules the next run if it needs one.
   }
 
-  #followStrategy(callback: () => void): boolean {
+  #applyIdleStrategy(callback: () => void): boolean {
     const parkNs = this.#strategy.idle(0);
-    if (parkNs === 0 && ++this.#idleRounds < MAX_IDLE_ROUNDS) {
+    if (parkNs === 0 && ++this.#idlePollCount < MAX_IDLE_POLLS_PER_YIELD) {
       return true;
     }
     if (parkNs <= 0) {
@@ -328,7 +332,7 @@ export class Waiter {
 }
 
 /** The abort signal and the timeout of a wait. */
-export interface WaitBounds {
+export interface WaitAbortOptions {
   readonly signal?: AbortSignal | undefined;
   /** The wait fails with `error()` if `probe` still returns undefined at or after `deadlineNs`. */
   readonly timeout?: { readonly clock: Pick<Clock, 'nanoTime'>; readonly deadlineNs: number; error(): Error };
@@ -343,7 +347,7 @@ export interface WaitBounds {
 export function waitUntil<T>(
   waiter: Pick<Waiter, 'onIdle' | 'wakeAt' | 'cancel'>,
   probe: () => T | undefined,
-  { signal, timeout }: WaitBounds = {},
+  { signal, timeout }: WaitAbortOptions = {},
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
@@ -410,7 +414,7 @@ export function waitFor<T>(
   probe: () => T | undefined,
   options: EventWaitOptions = {},
 ): Promise<T> {
-  const { clock, waitSchedule, isInvoked } = conductor;
+  const { clock, waitSchedule, usesAgentInvoker } = conductor;
   const { signal } = options;
   let timeoutMs: number;
   try {
@@ -433,6 +437,6 @@ export function waitFor<T>(
   const error = () =>
     new AeronError('TIMEOUT', withFields`timed out waiting for ${what}: timeoutMs=${timeoutMs}: ${advice}`);
   const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error };
-  const waiter = new Waiter(wakeSource, { eagerPolls: 0, mustPoll: isInvoked });
+  const waiter = new Waiter(wakeSource, { eagerPolls: 0, mustPoll: usesAgentInvoker });
   return waitSchedule.yielder.settleFairly(waitUntil(waiter, probeClient, { signal, timeout }));
 }

@@ -15,13 +15,13 @@ import {
   duration,
   Expect,
   ExpectObject,
+  embeddedServerLogger,
   fileAccessSetting,
   integer,
   isLoopbackEndpoint,
   list,
   nodePlatform,
   type OptionKinds,
-  quietLogger,
   resolveSettings,
   type SettingsOptions,
   settingsTable,
@@ -48,7 +48,7 @@ export interface ClusterBackupDependencies extends Omit<ServerDependencies, 'env
   readonly credentialsSupplier?: CredentialsSupplier;
 }
 
-const DEPENDENCIES: OptionKinds<ClusterBackupDependencies> = {
+const DEPENDENCY_OPTION_KINDS: OptionKinds<ClusterBackupDependencies> = {
   ...COMMON_OPTION_KINDS,
   archive: Expect.record,
   clusterArchive: Expect.record,
@@ -61,12 +61,12 @@ export type ClusterBackupOptions = SettingsOptions<typeof clusterBackupSettings>
 export type BackupPlan = Readonly<ReturnType<typeof planBackup>>;
 
 export function planBackup(options: ClusterBackupOptions) {
-  const { settings: data } = splitOptions(options, clusterBackupSettings, DEPENDENCIES);
+  const { settings: data } = splitOptions(options, clusterBackupSettings, DEPENDENCY_OPTION_KINDS);
   const {
     archive,
     clusterArchive,
     credentialsSupplier = NULL_CREDENTIALS,
-    logger: target = quietLogger(),
+    logger: target = embeddedServerLogger(),
     properties = {},
     platform = nodePlatform(),
   } = options;
@@ -76,13 +76,13 @@ export function planBackup(options: ClusterBackupOptions) {
   checkArchiveClientOptions(clusterArchive);
   const settings = resolveSettings(clusterBackupSettings, { options: data, properties, environment: host.environment });
   const catchupEndpoint = checkEndpoints(settings.clusterConsensusEndpoints, settings.catchupEndpoint);
-  const freePort = catchupEndpoint.replace(/(?<=:)\d+$/, '0');
+  const ephemeralEndpoint = catchupEndpoint.replace(/(?<=:)\d+$/, '0');
   const config = {
     ...settings,
     catchupChannel: withEndpoint(settings.catchupChannel, catchupEndpoint),
     consensusChannel: withEndpoint(
       settings.consensusChannel,
-      ChannelUri.parse(settings.consensusChannel).get('endpoint') ?? freePort,
+      ChannelUri.parse(settings.consensusChannel).get('endpoint') ?? ephemeralEndpoint,
     ),
     clusterDirectoryName: files.canonical(settings.clusterDirectoryName),
     markFileDirectoryName: files.canonical(settings.markFileDirectoryName ?? settings.clusterDirectoryName),
@@ -96,18 +96,18 @@ export function planBackup(options: ClusterBackupOptions) {
     ...archive,
   };
   const sourceOptions: ArchiveClientOptions = {
-    properties: { 'aeron.archive.control.response.channel': `aeron:udp?endpoint=${freePort}`, ...properties },
+    properties: { 'aeron.archive.control.response.channel': `aeron:udp?endpoint=${ephemeralEndpoint}`, ...properties },
     controlRequestChannel: 'aeron:udp',
     ...clusterArchive,
   };
   const logger = new ComponentLogger('backup', target, platform.clock);
   const onError = logger.errorHandlerFor(options);
-  const ports = options.platform ?? nodePlatform({ fileAccess: config.fileAccess });
+  const effectivePlatform = options.platform ?? nodePlatform({ fileAccess: config.fileAccess });
   const endpoints = backupEndpoints(catchupEndpoint, settings.clusterConsensusEndpoints);
   return {
     config,
     endpoints,
-    platform: ports,
+    platform: effectivePlatform,
     properties,
     localOptions,
     sourceOptions,

@@ -38,7 +38,7 @@ import { type BackupSource, connectToSource, findSource } from './find-source.ts
 import { type RecordedLog, resumePosition } from './resume-position.ts';
 
 /** The interval at which the backup queries the source's recording position, to detect a stalled copy. */
-const CHECK_INTERVAL_NS = 1_000_000_000;
+const STALL_CHECK_INTERVAL_NS = 1_000_000_000;
 const NO_TIMESTAMP = -1;
 /** The channel and stream on which the backup replays its own snapshots, to read their file lists. */
 const REPLAY_TARGET = { replayChannel: 'aeron:ipc', replayStreamId: 103 };
@@ -46,41 +46,41 @@ const REPLAY_TARGET = { replayChannel: 'aeron:ipc', replayStreamId: 103 };
 export class BackupSession {
   readonly #dependencies: BackupDependencies;
   readonly #archive: ArchiveSession;
-  readonly #log: LiveLog;
+  readonly #liveLog: LiveLog;
   readonly #task: Task<void>;
   #sourceArchive: ArchiveSession | undefined;
-  #hasCheckedFiles = false;
+  #hasCheckedServiceFiles = false;
 
   /** @param endpoints the members' consensus endpoints, in the order in which to try them. */
   constructor(dependencies: BackupDependencies, archive: ArchiveSession, endpoints: readonly string[]) {
     this.#dependencies = dependencies;
     this.#archive = archive;
-    this.#log = new LiveLog(dependencies, archive);
+    this.#liveLog = new LiveLog(dependencies, archive);
     this.#task = this.#run(endpoints);
   }
 
   /** Advances the session. @throws Error if the session has failed. The caller must then close the session. */
   poll(): void {
     this.#sourceArchive?.poll();
-    this.#log.poll();
+    this.#liveLog.poll();
     this.#task.next();
   }
 
   close(): void {
     this.#task.return();
-    this.#log.close();
+    this.#liveLog.close();
     this.#sourceArchive?.close();
   }
 
   *#run(endpoints: readonly string[]): Task<void> {
     const dependencies = this.#dependencies;
-    const found = yield* this.#query(endpoints);
-    const { endpoint, member, response: first } = found;
+    const backupSource = yield* this.#query(endpoints);
+    const { endpoint, member, response: first } = backupSource;
     this.#sourceArchive = yield* connectToSource(dependencies, member);
     const source = { archive: this.#sourceArchive, recordingId: first.logRecordingId };
     const position = yield* this.#startPosition(source, first);
     let recordingId: number | undefined;
-    let { configuration, response } = found;
+    let { configuration, response } = backupSource;
     while (response.memberId === first.memberId && response.logRecordingId === first.logRecordingId) {
       BackupSession.storeMembers(dependencies.memberFiles, configuration);
       yield* this.#retrieveSnapshots(source.archive, response);
@@ -90,7 +90,7 @@ export class BackupSession {
         dependencies.platform.clock,
         dependencies.config.progressTimeoutNs,
         problem,
-        this.#log.start(source, position, response.commitPositionCounterId),
+        this.#liveLog.start(source, position, response.commitPositionCounterId),
       );
       yield* this.#storeTerms(recordingId, response);
       dependencies.emitNewEntries();
@@ -111,17 +111,17 @@ export class BackupSession {
     enter('BACKUP_QUERY');
     const source = yield* findSource(this.#dependencies, endpoints);
     const { memberId, leaderMemberId, clusterMembers, snapshots } = source.response;
-    emit('response', memberId, leaderMemberId, clusterMembers, this.#findStoredCopy(snapshots) ? [] : snapshots);
+    emit('response', memberId, leaderMemberId, clusterMembers, this.#findStoredSnapshots(snapshots) ? [] : snapshots);
     return source;
   }
 
-  #findStoredCopy(snapshots: BackupResponseFields['snapshots']): readonly RecordingLogEntry[] | undefined {
+  #findStoredSnapshots(snapshots: BackupResponseFields['snapshots']): readonly RecordingLogEntry[] | undefined {
     const sets = snapshotSets(this.#dependencies.recordingLog.entries, snapshots.length - 1);
     return sets.find(([{ logPosition }]) => logPosition === snapshots[0]?.logPosition);
   }
 
   *#startPosition(source: RecordedLog, { snapshots }: BackupResponseFields): Task<number | undefined> {
-    const { recordingId } = this.#log;
+    const { recordingId } = this.#liveLog;
     if (recordingId !== undefined) {
       return yield* resumePosition(this.#dependencies, { archive: this.#archive, recordingId }, source);
     }
@@ -130,8 +130,8 @@ export class BackupSession {
 
   *#retrieveSnapshots({ config: source }: ArchiveSession, { snapshots }: BackupResponseFields): Task<void> {
     const { config, counters, enter, recordingLog } = this.#dependencies;
-    const stored = this.#findStoredCopy(snapshots);
-    if (snapshots.length === 0 || (stored !== undefined && this.#hasCheckedFiles)) {
+    const stored = this.#findStoredSnapshots(snapshots);
+    if (snapshots.length === 0 || (stored !== undefined && this.#hasCheckedServiceFiles)) {
       return;
     }
     const from = {
@@ -145,17 +145,21 @@ export class BackupSession {
     if (stored !== undefined) {
       // The snapshot is already stored, but check its service files. If the operator deleted a corrupt file, this
       // copies it again.
-      const lists = yield* this.#storedLists(stored);
+      const lists = yield* this.#readStoredFileLists(stored);
       yield* this.#copyFiles(from, lists, lists);
       return;
     }
     enter('SNAPSHOT_RETRIEVE');
     const copies = yield* copySnapshots(this.#archive, from, snapshots, this.#dependencies.memberFiles);
-    const wantedLists = yield* readFileLists(this.#archive, REPLAY_TARGET, copies);
-    if (wantedLists.some(({ length }) => length > 0)) {
-      yield* this.#copyFiles(from, wantedLists, yield* this.#storedLists(latestSnapshots(recordingLog.entries) ?? []));
+    const requiredFileLists = yield* readFileLists(this.#archive, REPLAY_TARGET, copies);
+    if (requiredFileLists.some(({ length }) => length > 0)) {
+      yield* this.#copyFiles(
+        from,
+        requiredFileLists,
+        yield* this.#readStoredFileLists(latestSnapshots(recordingLog.entries) ?? []),
+      );
     }
-    this.#hasCheckedFiles = true;
+    this.#hasCheckedServiceFiles = true;
     // Add the copies to the recording log immediately, so that they are not copied again after a later failure. The
     // consensus module's entry comes last, because that entry marks the set of snapshots as complete.
     for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {
@@ -166,7 +170,7 @@ export class BackupSession {
   }
 
   /** Reads a stored snapshot's file lists. A read error is only a warning, so that newer snapshots are still copied. */
-  *#storedLists(set: readonly RecordingLogEntry[]): Task<FileLists> {
+  *#readStoredFileLists(set: readonly RecordingLogEntry[]): Task<FileLists> {
     try {
       return yield* readFileLists(this.#archive, REPLAY_TARGET, set);
     } catch (cause) {
@@ -180,18 +184,23 @@ export class BackupSession {
    * Copies the service files. All members have the same files, so a file that is corrupt on the source is copied from
    * another member.
    */
-  *#copyFiles(from: CopySource, wantedLists: FileLists, storedLists: FileLists): Task<void> {
+  *#copyFiles(from: CopySource, requiredFileLists: FileLists, storedFileLists: FileLists): Task<void> {
     const { config, memberFiles, logger, platform } = this.#dependencies;
-    const others = (memberFiles.record.backedUpConfiguration?.members ?? [])
+    const otherMemberSources = (memberFiles.record.backedUpConfiguration?.members ?? [])
       .map((member) => withEndpoint(from.controlChannel, memberFromEndpoints(member).archiveEndpoint))
       .filter((controlChannel) => controlChannel !== from.controlChannel)
       .map((controlChannel) => ({ ...from, controlChannel }));
-    const sources = [from, ...others].map((each) => new ArchiveFileSource(this.#archive, each, config.clusterId));
-    const copied = yield* new FileCopier(platform, config.clusterDirectoryName, storedLists).copy(wantedLists, sources);
+    const sources = [from, ...otherMemberSources].map(
+      (each) => new ArchiveFileSource(this.#archive, each, config.clusterId),
+    );
+    const copied = yield* new FileCopier(platform, config.clusterDirectoryName, storedFileLists).copy(
+      requiredFileLists,
+      sources,
+    );
     if (copied.fileCount > 0) {
       logger.log('BACKUP_PROGRESS', withFields`the backup copied service files: ${copiedText(copied)}`);
     }
-    this.#hasCheckedFiles = true;
+    this.#hasCheckedServiceFiles = true;
   }
 
   /**
@@ -233,13 +242,13 @@ export class BackupSession {
       enter,
       platform: { clock },
     } = this.#dependencies;
-    const isDue = (): boolean => clock.epochMs() >= counters.queryDeadline.get();
+    const isQueryDue = (): boolean => clock.epochMs() >= counters.queryDeadline.get();
     enter('BACKING_UP');
     yield* this.#catchUp(source);
     emit('caughtUp', counters.logPosition.get());
-    while (!isDue()) {
-      const checkAtNs = clock.nanoTime() + CHECK_INTERVAL_NS;
-      yield* until('FOLLOW_LOG', () => isDue() || clock.nanoTime() >= checkAtNs || undefined);
+    while (!isQueryDue()) {
+      const checkAtNs = clock.nanoTime() + STALL_CHECK_INTERVAL_NS;
+      yield* until('FOLLOW_LOG', () => isQueryDue() || clock.nanoTime() >= checkAtNs || undefined);
       yield* this.#catchUp(source);
     }
   }
@@ -262,7 +271,7 @@ class LiveLog {
   recordingId: number | undefined;
   readonly #dependencies: BackupDependencies;
   readonly #archive: ArchiveSession;
-  readonly #undo: (() => void)[] = [];
+  readonly #cleanupActions: (() => void)[] = [];
   #recording: Recording | undefined;
   #failure: Error | undefined;
   readonly #requestListener = {
@@ -295,7 +304,7 @@ class LiveLog {
       boundingLimitCounterId: commitCounterId,
     });
     const replay = source.archive.request('BoundedReplayRequest', fields, this.#requestListener);
-    this.#undo.push(() => stopReplay(source.archive, replay));
+    this.#cleanupActions.push(() => stopReplay(source.archive, replay));
     yield* awaitDone('START_REPLAY', replay);
     this.recordingId = yield* recording.started();
     this.poll();
@@ -323,7 +332,7 @@ class LiveLog {
   }
 
   close(): void {
-    for (const undo of this.#undo.splice(0)) {
+    for (const undo of this.#cleanupActions.splice(0)) {
       undo();
     }
   }
@@ -338,25 +347,25 @@ class LiveLog {
     const { aeron, config, platform } = this.#dependencies;
     const { recordingId } = this;
     const uri = ChannelUri.parse(config.catchupChannel);
-    const hasFreePort = uri.get('endpoint')?.endsWith(':0') === true;
+    const usesEphemeralPort = uri.get('endpoint')?.endsWith(':0') === true;
     uri.put('session-id', String(sessionId));
-    if (hasFreePort) {
+    if (usesEphemeralPort) {
       uri.put('tags', `${aeron.nextCorrelationId()},${aeron.nextCorrelationId()}`);
     }
     const pending = addSubscription(aeron, losslessChannel(uri.toString()), config.logStreamId);
     try {
-      const resolved = yield* until('RESOLVE_PORT', () =>
+      const resolvedChannel = yield* until('RESOLVE_PORT', () =>
         pending.poll(platform.clock.nanoTime())?.tryResolveChannelEndpointPort(),
       );
-      if (hasFreePort) {
+      if (usesEphemeralPort) {
         uri.remove('endpoint');
       }
       const source = { channel: uri.toString(), streamId: config.logStreamId, sourceLocation: 'REMOTE' } as const;
       const recording = new Recording(this.#archive, source, recordingId);
       this.#recording = recording;
-      this.#undo.push(() => recording.stop());
+      this.#cleanupActions.push(() => recording.stop());
       yield* recording.subscribed();
-      const target = ChannelUri.parse(resolved);
+      const target = ChannelUri.parse(resolvedChannel);
       target.remove('tags');
       return { channel: target.toString(), recording };
     } finally {

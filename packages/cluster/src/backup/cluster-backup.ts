@@ -7,7 +7,7 @@ import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '
 import { Aeron } from '@aeron/client';
 import { addDescribedCounter, pollUntil } from '@aeron/client/internal';
 import type { ClusterCounterName } from '@aeron/codecs/internal';
-import { clusterEvents, DirectoryRegistration, findEvents, NULL_VALUE } from '@aeron/codecs/internal';
+import { clusterEvents, createEventSource, DirectoryRegistration, NULL_VALUE } from '@aeron/codecs/internal';
 import {
   type Agent,
   AgentTerminationError,
@@ -18,14 +18,14 @@ import {
   type RunningServer,
   runServer,
   type Server,
-  ServerErrors,
+  ServerErrorHandler,
   startWithMarkFile,
   threadPlatform,
   toError,
   withFields,
   withPolling,
 } from '@aeron/core/internal';
-import { AddressCheck, startChecked } from '../config/address-check.ts';
+import { AddressCheck, startWithAddressCheck } from '../config/address-check.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import {
   clusterMarkFileOptions,
@@ -77,7 +77,7 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
     const plan = planBackup(options);
     const platform = threadPlatform(plan.platform);
     const backup = new ClusterBackup();
-    const server = await startChecked(new AddressCheck(plan.endpoints, plan.platform), plan.logger, () =>
+    const server = await startWithAddressCheck(new AddressCheck(plan.endpoints, plan.platform), plan.logger, () =>
       assembleBackup({ ...plan, platform }, backup.emit.bind(backup)),
     );
     backup.#runningServer = await runServer(server, platform, 'cooperative');
@@ -126,14 +126,14 @@ function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Pro
   const options = clusterMarkFileOptions({ ...info, errorBufferLength, filePageSize: FILE_PAGE_SIZE, logger });
   return startWithMarkFile(platform, options, async (markFile) => {
     linkClusterMarkFile(platform.files, info, clusterDirectoryName);
-    const errors = new ServerErrors(markFile, platform.clock, plan);
+    const errors = new ServerErrorHandler(markFile, platform.clock, plan);
     const { onError } = errors;
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, { canRepair: false, onError });
     const { recordingLog } = memberFiles;
-    const servedDirectory = new DirectoryRegistration(platform);
+    const directoryRegistration = new DirectoryRegistration(platform);
     let aeron: Aeron | undefined;
     const release = (): void => {
-      servedDirectory.close();
+      directoryRegistration.close();
       memberFiles.close();
       void aeron?.close();
       errors.close();
@@ -151,7 +151,7 @@ function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Pro
       });
       errors.counter = await addCounter(aeron, plan, 'BACKUP_ERRORS');
       const agent = await createAgent({ ...plan, aeron, emit, onError, memberFiles, recordingLog }, markFile);
-      servedDirectory.open(clusterDirectoryName);
+      directoryRegistration.open(clusterDirectoryName);
       const logStop = logger.logStart(
         'the backup',
         withFields`directory=${clusterDirectoryName} members=${config.clusterConsensusEndpoints}`,
@@ -186,11 +186,11 @@ async function createAgent(
     ...dependencies.localOptions,
     aeron,
   });
-  const connecting = new AsyncConnect(aeron, archiveConfig);
-  const archive = await pollUntil(aeron, archiveConfig, () => connecting.poll());
-  const protecting = withPolling(archive, protectRecordings(archive));
-  await pollUntil(aeron, archiveConfig, () => protecting.next().done || undefined);
-  const events = findEvents(clusterEvents, platform);
+  const asyncConnect = new AsyncConnect(aeron, archiveConfig);
+  const archive = await pollUntil(aeron, archiveConfig, () => asyncConnect.poll());
+  const protectTask = withPolling(archive, protectRecordings(archive));
+  await pollUntil(aeron, archiveConfig, () => protectTask.next().done || undefined);
+  const events = createEventSource(clusterEvents, platform);
   let oldState: ClusterBackupState = 'BACKUP_QUERY';
   const enter = (newState: ClusterBackupState): void => {
     events.refresh();
@@ -210,20 +210,25 @@ async function createAgent(
   };
   writeHeader(dependencies, markFile, archiveConfig.settings.controlRequestStreamId);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
-  const emitNewEntries = newEntryEmitter(dependencies);
+  const emitNewEntries = createNewEntriesEmitter(dependencies);
   return new BackupAgent({ ...dependencies, emitNewEntries, counters, enter, subscription }, archive, () =>
     markFile.updateActivity(platform.clock.epochMs()),
   );
 }
 
-function newEntryEmitter({ emit, recordingLog }: Pick<BackupDependencies, 'emit' | 'recordingLog'>): () => void {
-  let announced = [...recordingLog.entries];
+function createNewEntriesEmitter({
+  emit,
+  recordingLog,
+}: Pick<BackupDependencies, 'emit' | 'recordingLog'>): () => void {
+  let emittedEntries = [...recordingLog.entries];
   return () => {
-    if (recordingLog.entries.length !== announced.length) {
-      const knownIds = new Set(announced.map(({ recordingId }) => recordingId));
-      announced = [...recordingLog.entries];
-      const retrieved = announced.filter(({ type, recordingId }) => type === 'SNAPSHOT' && !knownIds.has(recordingId));
-      emit('recordingLogUpdated', announced, retrieved);
+    if (recordingLog.entries.length !== emittedEntries.length) {
+      const knownIds = new Set(emittedEntries.map(({ recordingId }) => recordingId));
+      emittedEntries = [...recordingLog.entries];
+      const retrieved = emittedEntries.filter(
+        ({ type, recordingId }) => type === 'SNAPSHOT' && !knownIds.has(recordingId),
+      );
+      emit('recordingLogUpdated', emittedEntries, retrieved);
     }
   };
 }
@@ -267,7 +272,7 @@ class BackupAgent implements Agent {
   #session: BackupSession | undefined;
   #sessionCount = 0;
   #nextSessionAtNs = 0;
-  #heartbeatAtNs = 0;
+  #nextHeartbeatNs = 0;
 
   constructor(dependencies: BackupDependencies, archive: ArchiveSession, heartbeat: () => void) {
     this.#dependencies = dependencies;
@@ -284,8 +289,8 @@ class BackupAgent implements Agent {
         `the backup lost the connection to its ${aeron.isClosed ? 'media driver' : 'archive'}`,
       );
     }
-    if (nowNs >= this.#heartbeatAtNs) {
-      this.#heartbeatAtNs = nowNs + HEARTBEAT_INTERVAL_NS;
+    if (nowNs >= this.#nextHeartbeatNs) {
+      this.#nextHeartbeatNs = nowNs + HEARTBEAT_INTERVAL_NS;
       this.#heartbeat();
     }
     try {

@@ -131,14 +131,14 @@ export function* connectToSource(
     response.put('control', archiveResponseEndpoint);
   }
   const channels = { request: withEndpoint(config.channels.request, archiveEndpoint), response: response.toString() };
-  const connecting = new AsyncConnect(aeron, { ...config, channels });
+  const asyncConnect = new AsyncConnect(aeron, { ...config, channels });
   let session: ArchiveSession | undefined;
   try {
-    session = yield* until('CONNECT_SOURCE', () => connecting.poll());
+    session = yield* until('CONNECT_SOURCE', () => asyncConnect.poll());
     return session;
   } finally {
     if (session === undefined) {
-      connecting.close();
+      asyncConnect.close();
     }
   }
 }
@@ -175,13 +175,13 @@ function* queryBackup(query: BackupQuery): Task<BackupResponseFields> {
   const problem = withFields`the member did not respond to the backup query: channel=${channel}`;
   try {
     const publication = yield* until('ADD_PUBLICATION', () => pending.poll(clock.nanoTime()));
-    return yield* withTimeout(clock, timeoutNs, problem, exchange(query, publication));
+    return yield* withTimeout(clock, timeoutNs, problem, sendQueryAndAwaitResponse(query, publication));
   } finally {
     pending.cancel();
   }
 }
 
-function* exchange(query: BackupQuery, publication: Publication): Task<BackupResponseFields> {
+function* sendQueryAndAwaitResponse(query: BackupQuery, publication: Publication): Task<BackupResponseFields> {
   const { aeron, subscription, responseChannel, credentialsSupplier = NULL_CREDENTIALS } = query;
   const writer = new MessageWriter();
   let correlationId = aeron.nextCorrelationId();
@@ -206,14 +206,19 @@ function* exchange(query: BackupQuery, publication: Publication): Task<BackupRes
   }
 }
 
-type Response = BackupResponseFields | { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array };
+type ResponseOrChallenge =
+  | BackupResponseFields
+  | { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array };
 
 function* nextResponse(
   { channel, configurations, preface, subscription }: BackupQuery,
   correlationId: number,
-): Task<Response> {
-  let response: Response | Error | undefined;
-  const take = (message: { readonly correlationId: number | bigint; toObject(): Response }): void => {
+): Task<ResponseOrChallenge> {
+  let response: ResponseOrChallenge | Error | undefined;
+  const acceptIfCorrelated = (message: {
+    readonly correlationId: number | bigint;
+    toObject(): ResponseOrChallenge;
+  }): void => {
     response = message.correlationId === correlationId ? message.toObject() : response;
   };
   const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, void>(CLUSTER_SCHEMA, {
@@ -230,8 +235,8 @@ function* nextResponse(
         preface.summary = message.toObject();
       }
     },
-    BackupResponse: take,
-    Challenge: take,
+    BackupResponse: acceptIfCorrelated,
+    Challenge: acceptIfCorrelated,
     SessionEvent: (event) => {
       if (event.correlationId === correlationId) {
         const reason = `${eventCodeName(event.code)}: ${event.detail}`;

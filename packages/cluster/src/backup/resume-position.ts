@@ -11,7 +11,7 @@ import { AeronError, type Task, watchProgress, withFields, withTimeout } from '@
 import { describeRecording, recordedPosition, stopRecording } from '../recordings/archive-calls.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
 
-const ADVICE = 'keep this backup, and start a new one in an empty directory';
+const NEW_BACKUP_ADVICE = 'keep this backup, and start a new one in an empty directory';
 
 export interface RecordedLog {
   readonly archive: ArchiveSession;
@@ -26,42 +26,49 @@ export function* resumePosition(
 ): Task<number> {
   const { config, platform } = dependencies;
   const { archive, recordingId } = copy;
-  const end = yield* withTimeout(
+  const backupEnd = yield* withTimeout(
     platform.clock,
     config.progressTimeoutNs,
     'timed out waiting for log replication to stop:',
     stopRecording(archive, recordingId),
   );
-  const localCopy = yield* describe(copy);
-  const { startPosition } = yield* describe(source);
+  const localCopy = yield* describeLogRecording(copy);
+  const { startPosition } = yield* describeLogRecording(source);
   const sourceEnd = yield* recordedPosition(source.archive, source.recordingId);
-  const details = withFields`backupPosition=${end} sourceStartPosition=${startPosition} sourcePosition=${sourceEnd}`;
-  if (startPosition > end) {
+  const details = withFields`backupPosition=${backupEnd} sourceStartPosition=${startPosition} sourcePosition=${sourceEnd}`;
+  if (startPosition > backupEnd) {
     throw new AeronError(
       'LOG_GAP',
-      withFields`the member purged a part of the log that the backup needs: ${details}; ${ADVICE}`,
+      withFields`the member purged a part of the log that the backup needs: ${details}; ${NEW_BACKUP_ADVICE}`,
     );
   }
-  if (sourceEnd < end) {
+  if (sourceEnd < backupEnd) {
     throw new AeronError(
       'CLUSTER',
-      withFields`the member has a shorter log than the backup: ${details}; if the cluster was restored or seeded, ${ADVICE}`,
+      withFields`the member has a shorter log than the backup: ${details}; if the cluster was restored or seeded, ${NEW_BACKUP_ADVICE}`,
     );
   }
   // Compare from the start of the last term buffer, which is always a frame boundary.
-  const position = Math.max(localCopy.startPosition, startPosition, end - 1 - ((end - 1) % localCopy.termBufferLength));
-  const range = { position, length: end - position };
+  const position = Math.max(
+    localCopy.startPosition,
+    startPosition,
+    backupEnd - 1 - ((backupEnd - 1) % localCopy.termBufferLength),
+  );
+  const range = { position, length: backupEnd - position };
   if (
-    position < end &&
-    (yield* hash(dependencies, copy, 'aeron:ipc', range)) !==
-      (yield* hash(dependencies, source, config.catchupChannel, range))
+    position < backupEnd &&
+    (yield* hashLogRange(dependencies, copy, 'aeron:ipc', range)) !==
+      (yield* hashLogRange(dependencies, source, config.catchupChannel, range))
   ) {
-    throw new AeronError('CLUSTER', withFields`the member's log differs from the backup's: ${details}; ${ADVICE}`);
+    throw new AeronError(
+      'CLUSTER',
+      withFields`the member's log differs from the backup's: ${details}; ${NEW_BACKUP_ADVICE}`,
+    );
   }
-  return end;
+  return backupEnd;
 }
 
-function* describe({ archive, recordingId }: RecordedLog): Task<RecordingDescriptor> {
+function* describeLogRecording({ archive, recordingId }: RecordedLog): Task<RecordingDescriptor> {
   const descriptor = yield* describeRecording(archive, recordingId);
   if (descriptor === undefined) {
     throw new AeronError('ARCHIVE', withFields`log recording not found in the archive: recordingId=${recordingId}`);
@@ -69,7 +76,7 @@ function* describe({ archive, recordingId }: RecordedLog): Task<RecordingDescrip
   return descriptor;
 }
 
-function* hash(
+function* hashLogRange(
   { config, platform }: BackupDependencies,
   { archive, recordingId }: RecordedLog,
   replayChannel: string,

@@ -129,9 +129,9 @@ void runProgram({
   isServer: true,
   logsEvents: (args) => args.includes('node'),
   run: async (context) => {
-    const wordCount = context.arguments[0] === 'config' ? 2 : 1;
-    const command = context.arguments.slice(0, wordCount).join(' ');
-    return findCommand(COMMANDS, command, context.arguments.slice(wordCount)).run(context);
+    const commandWordCount = context.arguments[0] === 'config' ? 2 : 1;
+    const command = context.arguments.slice(0, commandWordCount).join(' ');
+    return findCommand(COMMANDS, command, context.arguments.slice(commandWordCount)).run(context);
   },
 });
 
@@ -166,13 +166,13 @@ async function runNode({
   });
   enableEarlyOptimisation();
   programLogger.log('STARTED', withFields`node is running: parts=${parts.join()}`);
-  const stopped = signal.aborted ? undefined : once(signal, 'abort').then(() => undefined);
-  const ended = node.closed.then(
+  const stopSignalled = signal.aborted ? undefined : once(signal, 'abort').then(() => undefined);
+  const nodeClosed = node.closed.then(
     () => undefined,
     () => EXIT_FAILURE,
   );
   try {
-    return await Promise.race([stopped, ended, ...(isWatched() ? [handleReloads(node)] : [])]);
+    return await Promise.race([stopSignalled, nodeClosed, ...(isWatched() ? [handleReloads(node)] : [])]);
   } finally {
     await node.close();
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry point of the worker thread that serves a node's health probes. */
 import { runHealthThread } from '@aeron/driver/internal-health';
-import { memberSubject } from '../launcher/node-health.ts';
+import { memberHealthTarget } from '../launcher/node-health.ts';
 
-void runHealthThread(memberSubject);
+void runHealthThread(memberHealthTarget);

@@ -6,19 +6,19 @@
 import type { LoadHook, ResolveHook } from 'node:module';
 import { watchSink } from '@oxc-node/core/watch-report';
 
-const sink = watchSink();
+const reportToWatcher = watchSink();
 
 export const resolve: ResolveHook = (specifier, context, next) => {
   // Report imports at resolution too, so that creating a missing file triggers a restart.
   if (/^\.\.?\//.test(specifier) && context.parentURL?.startsWith('file:')) {
-    sink?.({ 'watch:import': [new URL(specifier, context.parentURL).href] });
+    reportToWatcher?.({ 'watch:import': [new URL(specifier, context.parentURL).href] });
   }
   return next(specifier, context);
 };
 
 export const load: LoadHook = (url, context, next) => {
   if (url.startsWith('file:')) {
-    sink?.({ 'watch:import': [url] });
+    reportToWatcher?.({ 'watch:import': [url] });
   }
   return next(url, context);
 };

@@ -4,8 +4,8 @@
  */
 import {
   ComponentLogger,
+  embeddedServerLogger,
   nodeThreadContext,
-  quietLogger,
   type ServerThread,
   type StartedServer,
   serveServerThread,
@@ -24,15 +24,15 @@ async function runNodeThread({
 }: ServerThread<NodeThreadData, never>): Promise<StartedServer> {
   const parts = ['driver', 'archive', 'module'] as const;
   // Log directly from this thread, so that logging still works if the service blocks the parent thread.
-  log.fallback = new ComponentLogger('node', quietLogger());
-  const target = data.logOptions === undefined ? log.logger : standardLogger(data.logOptions);
+  log.fallback = new ComponentLogger('node', embeddedServerLogger());
+  const targetLogger = data.logOptions === undefined ? log.logger : standardLogger(data.logOptions);
   const node = await launchNode({
     parts,
     sources: data.sources,
     serviceModules: [],
     serviceThreadModule: '',
     errorHandler: data.hasErrorHandler ? onError : undefined,
-    logger: new ComponentLogger('node', target),
+    logger: new ComponentLogger('node', targetLogger),
     beforeModuleStart: callOwner,
   });
   const close = (): Promise<void> => node.close().then(() => node.closed);

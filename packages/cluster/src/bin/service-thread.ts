@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry point of the worker thread in which aeron-cluster runs a service. */
 import { nodeThreadContext, preferArenas, serveServerThread } from '@aeron/core/internal';
-import { importOwnPackages, reportImports } from '../launcher/service-imports.ts';
+import { preloadAeronPackages, reportImports } from '../launcher/service-imports.ts';
 import { openInspector } from '../launcher/service-inspector.ts';
 import { runService } from '../launcher/service-thread.ts';
 
@@ -10,7 +10,7 @@ preferArenas();
 void serveServerThread(nodeThreadContext(), async (thread: Parameters<typeof runService>[0]) => {
   const { options, isSpare } = thread.data;
   if (isSpare && options.serviceModule !== undefined) {
-    await importOwnPackages(options.serviceModule);
+    await preloadAeronPackages(options.serviceModule);
   }
   return reportImports(new URL('./import-hooks.js', import.meta.url), async () => {
     await thread.callOwner();

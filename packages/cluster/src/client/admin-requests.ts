@@ -12,7 +12,7 @@ import type { ClusterAdminResponse } from './egress-stream.ts';
  * The default timeout of a membership request. It is long, because a change takes one or two elections, and may have to
  * wait for another change.
  */
-const MEMBERS_TIMEOUT_MS = 30_000;
+const MEMBERSHIP_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_NS = 100_000_000;
 
 interface WaitOptions {
@@ -24,8 +24,8 @@ interface AdminDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly session: () => AeronCluster | undefined;
   readonly nextCorrelationId: () => number;
-  /** Calls `probe` until it returns a value. `what` describes the wait in the timeout error message. */
-  readonly until: <T>(what: () => string, probe: () => T | undefined, options: WaitOptions) => Promise<T>;
+  /** Calls `probe` until it returns a value. `describeWait` describes the wait in the timeout error message. */
+  readonly until: <T>(describeWait: () => string, probe: () => T | undefined, options: WaitOptions) => Promise<T>;
 }
 
 export class AdminRequests {
@@ -61,14 +61,18 @@ export class AdminRequests {
       isSent = isSent || this.#dependencies.session()?.sendAdminRequestToTakeASnapshot(correlationId) === true;
       return response;
     };
-    const { code, message } = await this.#exchange(() => 'the response to the snapshot request', step, options);
+    const { code, message } = await this.#sendAndAwaitResponse(
+      () => 'the response to the snapshot request',
+      step,
+      options,
+    );
     if (code !== 'OK') {
       throw new AeronError('CLUSTER', `the cluster rejected the snapshot request: ${code} ${message}`);
     }
   }
 
   /** Removes a member. It resolves `target` to a member id first, so that the removal is safe to retry. */
-  async remove(target: string, { signal, timeoutMs = MEMBERS_TIMEOUT_MS }: WaitOptions): Promise<void> {
+  async remove(target: string, { signal, timeoutMs = MEMBERSHIP_TIMEOUT_MS }: WaitOptions): Promise<void> {
     const { clock } = this.#dependencies;
     const startNs = clock.nanoTime();
     const { memberId } = await this.members({ action: 'find', target, address: '' }, { signal, timeoutMs });
@@ -82,7 +86,7 @@ export class AdminRequests {
   /** Sends a membership request, and retries it, even across leader changes, until it succeeds or is rejected. */
   async members(
     request: MemberRequest,
-    { signal, timeoutMs = MEMBERS_TIMEOUT_MS }: WaitOptions,
+    { signal, timeoutMs = MEMBERSHIP_TIMEOUT_MS }: WaitOptions,
   ): Promise<MemberReport> {
     const { clock, session } = this.#dependencies;
     let retryAtNs = Number.NEGATIVE_INFINITY;
@@ -101,11 +105,11 @@ export class AdminRequests {
     };
     const { action, target } = request;
     const details = withFields`action=${action === 'find' ? 'remove' : action}${target && withFields` member=${target}`}`;
-    const outcome = (): string =>
+    const describeOutcome = (): string =>
       isSent && action !== 'find' ? 'the change may still take effect' : 'the membership is unchanged';
-    const what = (): string =>
-      `the membership response (${reason}${action === 'list' ? '' : `; ${outcome()}`}): ${details}`;
-    const { code, message, payload } = await this.#exchange(what, step, { signal, timeoutMs });
+    const describeWait = (): string =>
+      `the membership response (${reason}${action === 'list' ? '' : `; ${describeOutcome()}`}): ${details}`;
+    const { code, message, payload } = await this.#sendAndAwaitResponse(describeWait, step, { signal, timeoutMs });
     if (code !== 'OK') {
       const advice =
         code === 'ERROR' ? '' : ". Use a member's key, cluster-tool, or an authorisation service that allows it";
@@ -117,8 +121,8 @@ export class AdminRequests {
     return JSON.parse(Buffer.from(payload).toString());
   }
 
-  async #exchange(
-    what: () => string,
+  async #sendAndAwaitResponse(
+    describeWait: () => string,
     step: (correlationId: number, response: ClusterAdminResponse | undefined) => ClusterAdminResponse | undefined,
     options: WaitOptions,
   ): Promise<ClusterAdminResponse> {
@@ -138,7 +142,7 @@ export class AdminRequests {
         }
         return step(correlationId, this.#responses.get(correlationId));
       };
-      return await until(what, probe, options);
+      return await until(describeWait, probe, options);
     } finally {
       this.#failures.delete(correlationId);
       this.#responses.delete(correlationId);

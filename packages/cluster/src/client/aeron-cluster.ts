@@ -44,7 +44,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { CLAIM_LENGTH } from '../protocol/bounded-buffers.ts';
-import { checkLength, type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
+import { checkMemberRequestLength, type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
 import { MessageWriter } from '../protocol/message-writer.ts';
 import { newSessionHeader, offerWithHeader, QUERY_MARK, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { withoutIncarnationId } from '../state/session-owner.ts';
@@ -84,11 +84,11 @@ const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
  * A CLOSED session event (close notice) that arrived on another stream before the session's last messages. It is
  * deferred until those messages are read.
  */
-interface EarlyClose {
+interface DeferredCloseEvent {
   readonly event: ClusterSessionEvent;
-  /** The read position of the egress image. `readNs` is the time at which the position last advanced. */
+  /** The read position of the egress image. `lastProgressNs` is the time at which the position last advanced. */
   position: number;
-  readNs: number;
+  lastProgressNs: number;
 }
 
 /**
@@ -99,7 +99,7 @@ interface SharedSessionState {
   /** The session that last broadcast a keep-alive to all members. */
   broadcaster: AeronCluster | undefined;
   /** The last time at which a new leader contacted one of these sessions. */
-  contactedNs: number;
+  lastLeaderContactNs: number;
 }
 
 const sharedStates = new WeakMap<Aeron, Map<string, SharedSessionState>>();
@@ -107,7 +107,7 @@ const sharedStates = new WeakMap<Aeron, Map<string, SharedSessionState>>();
 function sharedStateOf(aeron: Aeron, { channels, settings }: ClusterClientConfig): SharedSessionState {
   const cluster = `${channels.ingress} ${settings.ingressStreamId} ${settings.ingressEndpoints}`;
   const byCluster = sharedStates.get(aeron) ?? new Map<string, SharedSessionState>();
-  const shared = byCluster.get(cluster) ?? { broadcaster: undefined, contactedNs: Number.NEGATIVE_INFINITY };
+  const shared = byCluster.get(cluster) ?? { broadcaster: undefined, lastLeaderContactNs: Number.NEGATIVE_INFINITY };
   sharedStates.set(aeron, byCluster.set(cluster, shared));
   return shared;
 }
@@ -131,15 +131,15 @@ export class AeronCluster {
   readonly #newLeaderTimeoutNs: number;
   readonly #sharedState: SharedSessionState;
   readonly #clusterMetadata: ClusterMetadata;
-  readonly #paths: OpenedSession['paths'];
+  readonly #egressPaths: OpenedSession['paths'];
   readonly #header = newSessionHeader();
   readonly #state = new StateMachine<AeronClusterState>('cluster session', STATES, 'CONNECTED');
   #egressImage: Image;
-  #earlyClose: EarlyClose | undefined;
+  #deferredCloseEvent: DeferredCloseEvent | undefined;
   #ingress: MemberIngress;
   /** The publications to all members. They exist only while the session has no leader. */
-  #members: IngressMembers | undefined;
-  #broadcastAtNs = 0;
+  #broadcastPublications: IngressMembers | undefined;
+  #nextBroadcastNs = 0;
   #leaderMemberId: number;
   #deadlineNs = Number.POSITIVE_INFINITY;
   #closeReason: AeronError | undefined;
@@ -162,7 +162,7 @@ export class AeronCluster {
     this.#correlationId = session.correlationId;
     this.#listener = listener;
     this.#clusterMetadata = session.metadata;
-    this.#paths = session.paths;
+    this.#egressPaths = session.paths;
     this.#sharedState = sharedStateOf(aeron, config);
     this.#egress = new EgressStream(
       session.subscription,
@@ -266,7 +266,7 @@ export class AeronCluster {
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
     checkMessageAndRange(message, offset, length);
     if (this.config.settings.readFromStandby) {
-      throw onlyQueries();
+      throw standbyQueriesOnlyError();
     }
     return this.#offer((publication) => offerWithHeader(this.#header, publication, message, offset, length));
   }
@@ -295,7 +295,7 @@ export class AeronCluster {
    */
   tryClaim(length: number, claim: BufferClaim): number {
     if (this.config.settings.readFromStandby) {
-      throw onlyQueries();
+      throw standbyQueriesOnlyError();
     }
     checkArgument('length', length, CLAIM_LENGTH);
     return this.#offer((publication) => {
@@ -330,7 +330,7 @@ export class AeronCluster {
       throw new AeronError('CLOSED', withFields`the session is closed: clusterSessionId=${this.clusterSessionId}`);
     }
     if (this.config.settings.readFromStandby) {
-      throw onlyQueries();
+      throw standbyQueriesOnlyError();
     }
     const { leadershipTermId, clusterSessionId } = this;
     const requestType = AdminRequestType.SNAPSHOT;
@@ -345,10 +345,10 @@ export class AeronCluster {
    */
   sendMemberRequest(request: MemberRequest, correlationId: number): boolean {
     if (this.config.settings.readFromStandby) {
-      throw onlyQueries();
+      throw standbyQueriesOnlyError();
     }
     const { leadershipTermId, clusterSessionId } = this;
-    checkLength(request.target + request.address);
+    checkMemberRequestLength(request.target + request.address);
     const fields = { ...memberRequestFields(request, correlationId), leadershipTermId, clusterSessionId };
     const length = writer.encode('MemberRequest', fields);
     return this.#offer((publication) => publication.offer(writer.buffer, 0, length)) > 0;
@@ -396,8 +396,8 @@ export class AeronCluster {
       return 0;
     }
     let workCount = this.#egress.poll(isControlled);
-    if (this.#earlyClose !== undefined && !this.isClosed) {
-      this.#pollEarlyClose(this.#earlyClose);
+    if (this.#deferredCloseEvent !== undefined && !this.isClosed) {
+      this.#pollDeferredCloseEvent(this.#deferredCloseEvent);
     }
     if (this.#egressImage.isClosed && (this.state === 'CONNECTED' || this.state === 'AWAIT_NEW_LEADER_CONNECTION')) {
       this.#awaitNewLeader();
@@ -411,30 +411,30 @@ export class AeronCluster {
    * `egressSubscription` yourself.
    */
   pollStateChanges(): number {
-    const from = this.state;
+    const previousState = this.state;
     if (this.aeron.isClosed) {
-      this.#end(this.aeron.closeReason?.message ?? 'the Aeron client is closed');
-    } else if (from === 'CONNECTED') {
+      this.#closeWithReason(this.aeron.closeReason?.message ?? 'the Aeron client is closed');
+    } else if (previousState === 'CONNECTED') {
       return 0;
-    } else if (from === 'AWAIT_NEW_LEADER_CONNECTION') {
+    } else if (previousState === 'AWAIT_NEW_LEADER_CONNECTION') {
       this.#ingress.poll();
-      if (this.#ingress.isQueued) {
+      if (this.#ingress.isAwaitingDriver) {
         this.#deadlineNs = this.config.platform.clock.nanoTime() + this.config.settings.messageTimeoutNs;
       }
-    } else if (from === 'AWAIT_NEW_LEADER') {
+    } else if (previousState === 'AWAIT_NEW_LEADER') {
       // A new leader contacts its clients one at a time, so extend the deadline whenever it contacts another session of
       // this Aeron client. If this session timed out and reconnected, the leader would open its streams twice.
-      this.#deadlineNs = Math.max(this.#deadlineNs, this.#sharedState.contactedNs + this.#newLeaderTimeoutNs);
+      this.#deadlineNs = Math.max(this.#deadlineNs, this.#sharedState.lastLeaderContactNs + this.#newLeaderTimeoutNs);
       this.#broadcastKeepAlive();
     }
-    if (from !== 'CLOSED' && this.config.platform.clock.nanoTime() >= this.#deadlineNs) {
-      this.#end(
-        from === 'AWAIT_NEW_LEADER'
+    if (previousState !== 'CLOSED' && this.config.platform.clock.nanoTime() >= this.#deadlineNs) {
+      this.#closeWithReason(
+        previousState === 'AWAIT_NEW_LEADER'
           ? 'the leader was lost, and no new leader contacted this client'
           : 'timed out connecting to the new leader',
       );
     }
-    return from === this.state ? 0 : 1;
+    return previousState === this.state ? 0 : 1;
   }
 
   /**
@@ -446,9 +446,9 @@ export class AeronCluster {
     if (this.state === 'CONNECTED' && (result === NOT_CONNECTED || result === CLOSED)) {
       this.#awaitNewLeader();
     } else if (this.state === 'AWAIT_NEW_LEADER_CONNECTION' && result > 0) {
-      this.#enter('CONNECTED', Number.POSITIVE_INFINITY);
+      this.#transitionTo('CONNECTED', Number.POSITIVE_INFINITY);
     } else if (result === MAX_POSITION_EXCEEDED) {
-      this.#end('the ingress publication reached its maximum position');
+      this.#closeWithReason('the ingress publication reached its maximum position');
     }
   }
 
@@ -477,7 +477,7 @@ export class AeronCluster {
     const publication = this.ingressPublication;
     // Send nothing once the cluster has closed the session. The leader would drop the message, and would open another
     // stream to resend the CLOSED event.
-    if (publication === undefined || this.state === 'AWAIT_NEW_LEADER' || this.#earlyClose !== undefined) {
+    if (publication === undefined || this.state === 'AWAIT_NEW_LEADER' || this.#deferredCloseEvent !== undefined) {
       return this.isClosed ? CLOSED : NOT_CONNECTED;
     }
     const result = offer(publication);
@@ -494,7 +494,7 @@ export class AeronCluster {
     return false;
   }
 
-  #mayHaveLastMessages(): boolean {
+  #mayHaveUnreadEgress(): boolean {
     return this.state === 'CONNECTED' && !this.#egressImage.isEndOfStream && !this.#egressImage.isClosed;
   }
 
@@ -502,27 +502,27 @@ export class AeronCluster {
    * Handles a deferred close notice once the session's last messages are read, or their stream stalls. The timeout is
    * needed because another client on the same stream may stop reading, which blocks the stream.
    */
-  #pollEarlyClose(early: EarlyClose): void {
+  #pollDeferredCloseEvent(deferredClose: DeferredCloseEvent): void {
     const nowNs = this.config.platform.clock.nanoTime();
     const { position } = this.#egressImage;
-    if (position !== early.position) {
-      early.position = position;
-      early.readNs = nowNs;
+    if (position !== deferredClose.position) {
+      deferredClose.position = position;
+      deferredClose.lastProgressNs = nowNs;
     }
-    if (!this.#mayHaveLastMessages() || nowNs - early.readNs >= this.config.settings.messageTimeoutNs) {
-      this.#onSessionEvent(early.event, this.#egressImage);
+    if (!this.#mayHaveUnreadEgress() || nowNs - deferredClose.lastProgressNs >= this.config.settings.messageTimeoutNs) {
+      this.#onSessionEvent(deferredClose.event, this.#egressImage);
     }
   }
 
   #onSessionEvent(event: ClusterSessionEvent, image: Image): void {
     const { code, detail, leadershipTermId } = event;
     if (code === 'CLOSED') {
-      if (image !== this.#egressImage && leadershipTermId === this.leadershipTermId && this.#mayHaveLastMessages()) {
-        const readNs = this.config.platform.clock.nanoTime();
-        this.#earlyClose ??= { event, position: this.#egressImage.position, readNs };
+      if (image !== this.#egressImage && leadershipTermId === this.leadershipTermId && this.#mayHaveUnreadEgress()) {
+        const lastProgressNs = this.config.platform.clock.nanoTime();
+        this.#deferredCloseEvent ??= { event, position: this.#egressImage.position, lastProgressNs };
         return;
       }
-      this.#end(`the cluster closed the session: ${detail}`);
+      this.#closeWithReason(`the cluster closed the session: ${detail}`);
     } else if (code === 'OK') {
       this.#egressImage = image;
     }
@@ -544,15 +544,15 @@ export class AeronCluster {
       return;
     }
     const { clock } = this.config.platform;
-    const announced = parseEndpoints(leader.ingressEndpoints).get(leader.leaderMemberId);
-    const endpoint = this.#clusterMetadata.ingressOf(announced, image.sourceIdentity);
-    this.#enter('AWAIT_NEW_LEADER_CONNECTION', clock.nanoTime() + this.config.settings.messageTimeoutNs);
-    this.#sharedState.contactedNs = clock.nanoTime();
+    const announcedEndpoint = parseEndpoints(leader.ingressEndpoints).get(leader.leaderMemberId);
+    const endpoint = this.#clusterMetadata.ingressOf(announcedEndpoint, image.sourceIdentity);
+    this.#transitionTo('AWAIT_NEW_LEADER_CONNECTION', clock.nanoTime() + this.config.settings.messageTimeoutNs);
+    this.#sharedState.lastLeaderContactNs = clock.nanoTime();
     this.#egress.onLeaderReplaced(this.#egressImage);
     this.#egressImage = image;
     this.#leaderMemberId = leader.leaderMemberId;
     this.#clusterMetadata.updateMembers(leader.ingressEndpoints);
-    this.#paths.update();
+    this.#egressPaths.update();
     this.#header.leadershipTermId = leader.leadershipTermId;
     this.#ingress.close();
     this.#ingress = new MemberIngress(
@@ -566,13 +566,13 @@ export class AeronCluster {
 
   #awaitNewLeader(): void {
     if (this.config.settings.readFromStandby) {
-      this.#end('lost the connection to the standby'); // no other member knows the session
+      this.#closeWithReason('lost the connection to the standby'); // no other member knows the session
       return;
     }
     const nowNs = this.config.platform.clock.nanoTime();
     this.#ingress.close();
-    this.#broadcastAtNs = nowNs + BROADCAST_INTERVAL_NS;
-    this.#enter('AWAIT_NEW_LEADER', nowNs + this.#newLeaderTimeoutNs);
+    this.#nextBroadcastNs = nowNs + BROADCAST_INTERVAL_NS;
+    this.#transitionTo('AWAIT_NEW_LEADER', nowNs + this.#newLeaderTimeoutNs);
   }
 
   /**
@@ -582,12 +582,16 @@ export class AeronCluster {
    */
   #broadcastKeepAlive(): void {
     const nowNs = this.config.platform.clock.nanoTime();
-    if (nowNs >= this.#broadcastAtNs && this.config.channels.endpoints !== undefined && this.#tryBeBroadcaster(nowNs)) {
-      this.#broadcastAtNs = nowNs + BROADCAST_INTERVAL_NS;
-      this.#members ??= new IngressMembers(this.aeron, this.#clusterMetadata.config);
+    if (
+      nowNs >= this.#nextBroadcastNs &&
+      this.config.channels.endpoints !== undefined &&
+      this.#tryBecomeBroadcaster(nowNs)
+    ) {
+      this.#nextBroadcastNs = nowNs + BROADCAST_INTERVAL_NS;
+      this.#broadcastPublications ??= new IngressMembers(this.aeron, this.#clusterMetadata.config);
       const message = new SessionKeepAliveFlyweight().wrapAndApplyHeader(buffer, 0);
       message.set({ leadershipTermId: -1, clusterSessionId: this.clusterSessionId });
-      this.#members.offerToAll(buffer, message.encodedLength);
+      this.#broadcastPublications.offerToAll(buffer, message.encodedLength);
     }
   }
 
@@ -595,23 +599,27 @@ export class AeronCluster {
    * Tries to become the one session of this Aeron client that broadcasts keep-alives to the cluster. If hundreds of
    * sessions broadcast, their publications would overload the media driver.
    */
-  #tryBeBroadcaster(nowNs: number): boolean {
+  #tryBecomeBroadcaster(nowNs: number): boolean {
     const other = this.#sharedState.broadcaster ?? this;
-    if (other !== this && other.#members !== undefined && nowNs < other.#broadcastAtNs + BROADCASTER_TIMEOUT_NS) {
+    if (
+      other !== this &&
+      other.#broadcastPublications !== undefined &&
+      nowNs < other.#nextBroadcastNs + BROADCASTER_TIMEOUT_NS
+    ) {
       return false;
     }
     this.#sharedState.broadcaster = this;
     return true;
   }
 
-  #enter(state: AeronClusterState, deadlineNs: number): void {
+  #transitionTo(state: AeronClusterState, deadlineNs: number): void {
     this.#state.transition(state);
     this.#deadlineNs = deadlineNs;
-    this.#members?.close();
-    this.#members = undefined;
+    this.#broadcastPublications?.close();
+    this.#broadcastPublications = undefined;
   }
 
-  #end(reason: string): void {
+  #closeWithReason(reason: string): void {
     if (!this.isClosed) {
       const details = withFields`clusterSessionId=${this.clusterSessionId} leaderMemberId=${this.#leaderMemberId}`;
       this.#closeReason = new AeronError(
@@ -628,7 +636,7 @@ export class AeronCluster {
 
   #release(): void {
     if (!this.isClosed) {
-      this.#enter('CLOSED', Number.POSITIVE_INFINITY);
+      this.#transitionTo('CLOSED', Number.POSITIVE_INFINITY);
       this.#ingress.close();
       this.#egress.subscription.close();
     }
@@ -646,6 +654,6 @@ function rethrow(error: Error): never {
   throw error;
 }
 
-function onlyQueries(): AeronError {
+function standbyQueriesOnlyError(): AeronError {
   return new AeronError('INVALID_ARGUMENT', 'a standby session accepts only queries: readFromStandby=true');
 }

@@ -29,7 +29,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { withSecurity } from '../protocol/client-security.ts';
-import { isReaderId, newSessionSecret, type SessionName } from '../state/session-owner.ts';
+import { isReaderId, newSessionSecret, type SessionKey } from '../state/session-owner.ts';
 import { channelAdvice, responseChannelOf } from './cluster-channels.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { ClusterMetadata } from './cluster-metadata.ts';
@@ -46,8 +46,8 @@ const FRAGMENT_LIMIT = 10;
  */
 const RESPONSE_TIMEOUT_NS = 3e9;
 /** Delay before retrying after a redirect from another cluster incarnation. It prevents a tight retry loop. */
-const FOREIGN_RETRY_DELAY_NS = 250e6;
-const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
+const INCARNATION_RETRY_DELAY_NS = 250e6;
+const NO_IMAGE_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
 /** A session that the cluster opened, for the constructor of `AeronCluster`. */
 export interface OpenedSession {
@@ -93,17 +93,17 @@ export class AsyncConnect {
   mayBlock = false;
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
-  readonly #replacedSession: SessionName | undefined;
+  readonly #replacedSession: SessionKey | undefined;
   readonly #clusterMetadata: ClusterMetadata;
   readonly #members: IngressMembers;
-  readonly #cancelSubscription: (() => void)[] = [];
+  readonly #subscriptionCleanups: (() => void)[] = [];
   readonly #task: Task<OpenedSession, ConnectStep>;
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
   #deadlineNs = 0;
   /** The steps reached so far. A step restarts the timeout only the first time, so an attempt can't last forever. */
-  readonly #milestones = new Set<string>();
+  readonly #reachedMilestones = new Set<string>();
   /** The time at which the client stops waiting for the current member's response. */
-  #overdueNs = Number.POSITIVE_INFINITY;
+  #responseDeadlineNs = Number.POSITIVE_INFINITY;
   #session: OpenedSession | undefined;
 
   /**
@@ -145,7 +145,7 @@ export class AsyncConnect {
     if (!this.#step.startsWith('AWAIT_')) {
       return RETRY_SOON;
     }
-    const nextNs = this.#step === 'AWAIT_INGRESS_CONNECTED' ? this.#members.nextPollNs : this.#overdueNs;
+    const nextNs = this.#step === 'AWAIT_INGRESS_CONNECTED' ? this.#members.nextPollNs : this.#responseDeadlineNs;
     return Math.min(nextNs, this.#deadlineNs);
   }
 
@@ -184,7 +184,7 @@ export class AsyncConnect {
   close(): void {
     if (this.#session === undefined) {
       this.#members.close();
-      for (const cancel of this.#cancelSubscription.splice(0)) {
+      for (const cancel of this.#subscriptionCleanups.splice(0)) {
         cancel();
       }
     }
@@ -198,7 +198,7 @@ export class AsyncConnect {
     let response: Response | undefined;
     for (;;) {
       paths.update();
-      const reportedIncarnation = this.#clusterMetadata.requiredIncarnationId !== undefined;
+      const hasSentIncarnationId = this.#clusterMetadata.requiredIncarnationId !== undefined;
       response = response?.challenge
         ? yield* this.#respondToChallenge(response.member, response.challenge, responses)
         : yield* this.#requestSession(responseChannelOf(egress), responses);
@@ -208,14 +208,14 @@ export class AsyncConnect {
       const { event, image, leaderHeartbeatTimeoutNs, member } = response;
       const metadata = this.#clusterMetadata;
       if (event.code === 'REDIRECT') {
-        const mayFollow = metadata.onRedirect(member.ingress.endpoint, event.detail);
+        const canFollowRedirect = metadata.onRedirect(member.ingress.endpoint, event.detail);
         // Retry if the only reason for the redirect is that the request carried the id of another incarnation. Standbys
         // also send such redirects, so they must not reach the `isFromVoter` check below.
-        if (!mayFollow || (reportedIncarnation && metadata.isForeign(event.detail))) {
-          yield* this.#pause(mayFollow ? 0 : FOREIGN_RETRY_DELAY_NS);
+        if (!canFollowRedirect || (hasSentIncarnationId && metadata.isForeign(event.detail))) {
+          yield* this.#pause(canFollowRedirect ? 0 : INCARNATION_RETRY_DELAY_NS);
           continue;
         }
-      } else if (reportedIncarnation) {
+      } else if (hasSentIncarnationId) {
         // The member belongs to the client's incarnation, because any other member would have responded with a
         // redirect.
         metadata.onMemberContact(member.ingress.endpoint);
@@ -247,8 +247,8 @@ export class AsyncConnect {
 
   *#pause(durationNs: number): Task<void, ConnectStep> {
     const { clock } = this.#config.platform;
-    this.#overdueNs = clock.nanoTime() + durationNs;
-    while (clock.nanoTime() < this.#overdueNs) {
+    this.#responseDeadlineNs = clock.nanoTime() + durationNs;
+    while (clock.nanoTime() < this.#responseDeadlineNs) {
       yield 'AWAIT_CONNECT_RESPONSE';
     }
   }
@@ -256,8 +256,8 @@ export class AsyncConnect {
   *#subscribe(): Task<Subscription, ConnectStep> {
     const { clock } = this.#config.platform;
     const egress = withSecurity(this.#aeron, newEgressChannel(this.#config), 'replies');
-    const pending = addSubscription(this.#aeron, egress, this.#config.channels.egressStreamId, NO_HANDLERS);
-    this.#cancelSubscription.push(() => pending.cancel());
+    const pending = addSubscription(this.#aeron, egress, this.#config.channels.egressStreamId, NO_IMAGE_HANDLERS);
+    this.#subscriptionCleanups.push(() => pending.cancel());
     return yield* until('ADD_EGRESS_SUBSCRIPTION', () => pending.poll(clock.nanoTime()));
   }
 
@@ -271,12 +271,18 @@ export class AsyncConnect {
       return member;
     }
     // A retry reuses the correlation id, so that a member that is still handling the request detects the duplicate.
-    const correlationId = responses.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host, this.mayBlock);
+    const correlationId =
+      responses.pendingCorrelationIdOf(member) ?? newSessionSecret(this.#config.platform.host, this.mayBlock);
     const incarnationId = this.#clusterMetadata.requiredIncarnationId;
     const request = { correlationId, responseChannel, replaced: this.#replacedSession, incarnationId };
     responses.expect(correlationId, member);
     const offer = (): number => offerConnectRequest(member.publication, this.#config, request);
-    return yield* this.#exchange(['SEND_CONNECT_REQUEST', 'AWAIT_CONNECT_RESPONSE'], member, offer, responses);
+    return yield* this.#sendAndAwaitResponse(
+      ['SEND_CONNECT_REQUEST', 'AWAIT_CONNECT_RESPONSE'],
+      member,
+      offer,
+      responses,
+    );
   }
 
   *#respondToChallenge(
@@ -289,24 +295,29 @@ export class AsyncConnect {
     responses.expect(correlationId, member);
     const offer = (): number =>
       offerChallengeResponse(member.publication, correlationId, { clusterSessionId, encodedCredentials });
-    return yield* this.#exchange(['SEND_CHALLENGE_RESPONSE', 'AWAIT_CHALLENGE_RESPONSE'], member, offer, responses);
+    return yield* this.#sendAndAwaitResponse(
+      ['SEND_CHALLENGE_RESPONSE', 'AWAIT_CHALLENGE_RESPONSE'],
+      member,
+      offer,
+      responses,
+    );
   }
 
-  *#exchange(
+  *#sendAndAwaitResponse(
     [sendStep, awaitStep]: readonly [ConnectStep, ConnectStep],
     { publication }: ConnectedMember,
     offer: () => number,
     responses: ResponseReader,
   ): Task<Response | undefined, ConnectStep> {
     const { clock } = this.#config.platform;
-    this.#overdueNs = clock.nanoTime() + RESPONSE_TIMEOUT_NS;
+    this.#responseDeadlineNs = clock.nanoTime() + RESPONSE_TIMEOUT_NS;
     for (let isSent = false; ; yield isSent ? awaitStep : sendStep) {
       isSent ||= offer() > 0;
       const response = responses.poll();
       if (responses.hasImage) {
         this.#recordMilestone('IMAGE');
       }
-      if (response !== undefined || !publication.isConnected || clock.nanoTime() >= this.#overdueNs) {
+      if (response !== undefined || !publication.isConnected || clock.nanoTime() >= this.#responseDeadlineNs) {
         return response;
       }
     }
@@ -314,9 +325,9 @@ export class AsyncConnect {
 
   #recordMilestone(event: ConnectStep | 'IMAGE' | 'REDIRECT'): void {
     // After a redirect, the client repeats the same steps with the leader, so each step counts as progress once more.
-    const milestone = event !== 'REDIRECT' && this.#milestones.has('REDIRECT') ? `${event} again` : event;
-    if (!this.#milestones.has(milestone)) {
-      this.#milestones.add(milestone);
+    const milestone = event !== 'REDIRECT' && this.#reachedMilestones.has('REDIRECT') ? `${event} again` : event;
+    if (!this.#reachedMilestones.has(milestone)) {
+      this.#reachedMilestones.add(milestone);
       this.#restartDeadline();
     }
   }
@@ -389,7 +400,7 @@ class ResponseReader {
     this.#pending.set(correlationId, member);
   }
 
-  pendingIdOf({ ingress }: ConnectedMember): number | bigint | undefined {
+  pendingCorrelationIdOf({ ingress }: ConnectedMember): number | bigint | undefined {
     return [...this.#pending].find(([, member]) => member.ingress === ingress)?.[0];
   }
 

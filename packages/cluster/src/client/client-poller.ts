@@ -61,17 +61,17 @@ export class ClientPoller {
   readonly #events: ClientEvents;
   readonly #runner: SessionRunner;
   readonly #offers: OfferQueue;
-  readonly #queues = new MessageQueues((result) => {
+  readonly #messageQueues = new MessageQueues((result) => {
     this.#runner.wake();
     return this.link.aeron.waitSchedule.yielder.settleFairly(result);
   });
   /** Whether a new request has already woken the runner for the next poll. */
-  #isPollDue = false;
+  #isPollScheduled = false;
   #hadSession = false;
   /** The number of calls of `offerAsync` that have not settled. */
-  #offerCount = 0;
+  #pendingOfferCount = 0;
   /** Whether a message that expects no response was sent. If so, `close` waits for its delivery. */
-  #hasOffered = false;
+  #hasSentOneWayMessage = false;
   #isClosed = false;
 
   constructor(
@@ -96,14 +96,14 @@ export class ClientPoller {
         this.#events.emit('sessionLost', reason);
       },
       acquirePermit: (signal) => {
-        const next = acquirePermit(signal);
-        if (next instanceof Promise) {
-          next.then(
+        const nextPermit = acquirePermit(signal);
+        if (nextPermit instanceof Promise) {
+          nextPermit.then(
             () => this.#runner.wake(),
             () => undefined,
           );
         }
-        return next;
+        return nextPermit;
       },
     };
     this.link = new ClusterLink(aeron, config, listener, permit);
@@ -115,7 +115,7 @@ export class ClientPoller {
       offer: (message, isQuery) => this.link.offer(message, isQuery),
       // The queue uses this time to detect a query that may have blocked the leader. Such a query is not resent. A
       // query to a standby never runs on a leader, so it is always resent.
-      leaderSeenNs: () => (config.settings.readFromStandby ? Number.NEGATIVE_INFINITY : this.link.leaderSeenNs),
+      leaderLastSeenNs: () => (config.settings.readFromStandby ? Number.NEGATIVE_INFINITY : this.link.leaderSeenNs),
       describeStall: () => this.#unavailableReason(),
       maxLength: () => this.link.maxMessageLength,
     });
@@ -123,7 +123,7 @@ export class ClientPoller {
       clock: config.platform.clock,
       session: () => this.link.session,
       nextCorrelationId: () => this.link.aeron.nextCorrelationId(),
-      until: (what, probe, options) => this.#until(what, probe, options),
+      until: (what, probe, options) => this.#pollUntil(what, probe, options),
     });
     const poller = this;
     this.#offers = new OfferQueue(
@@ -156,14 +156,17 @@ export class ClientPoller {
     this.#runner.wake();
   }
 
-  /** Waits for the first session. Ignores connect timeouts until `isOverdue` returns true; throws any other error. */
-  untilConnected(isOverdue: () => boolean, signal: AbortSignal | undefined): Promise<ClusterSessionInfo> {
-    return this.#until(
+  /**
+   * Waits for the first session. Ignores connect timeouts until `hasDeadlinePassed` returns true; throws any other
+   * error.
+   */
+  untilConnected(hasDeadlinePassed: () => boolean, signal: AbortSignal | undefined): Promise<ClusterSessionInfo> {
+    return this.#pollUntil(
       () => 'a session with the cluster',
       () => {
         const error = this.status.connectError;
         this.status.connectError = undefined;
-        if (error !== undefined && (isOverdue() || !isAeronError(error, 'TIMEOUT'))) {
+        if (error !== undefined && (hasDeadlinePassed() || !isAeronError(error, 'TIMEOUT'))) {
           throw error;
         }
         return this.session;
@@ -178,7 +181,7 @@ export class ClientPoller {
     }
     const result = this.link.offer(message, isQuery);
     if (result > 0) {
-      this.#hasOffered = true;
+      this.#hasSentOneWayMessage = true;
       this.#runner.wake();
     }
     return result === CLOSED ? NOT_CONNECTED : result;
@@ -188,12 +191,12 @@ export class ClientPoller {
     message: MessageBytes | MessageParts,
     options?: Omit<OfferOptions, 'reservedValueSupplier'>,
   ): Promise<void> {
-    this.#offerCount++;
+    this.#pendingOfferCount++;
     this.#runner.wake();
     try {
       await this.link.aeron.waitSchedule.yielder.settleFairly(this.#offers.offer(message, options));
     } finally {
-      this.#offerCount--;
+      this.#pendingOfferCount--;
     }
   }
 
@@ -206,15 +209,15 @@ export class ClientPoller {
       return Promise.reject(closedError());
     }
     const response = this.requests.add<Response>(message, match, limits);
-    if (!this.#isPollDue && this.requests.size > 0) {
-      this.#isPollDue = true;
+    if (!this.#isPollScheduled && this.requests.size > 0) {
+      this.#isPollScheduled = true;
       this.#runner.wake();
     }
     return response;
   }
 
   messages(signal: AbortSignal | undefined): AsyncIterableIterator<ClusterMessage, undefined> {
-    const queue = this.#queues.open(signal);
+    const queue = this.#messageQueues.open(signal);
     if (this.#isClosed) {
       queue.end();
     }
@@ -223,10 +226,10 @@ export class ClientPoller {
 
   async flush(options: ClusterWaitOptions): Promise<void> {
     const { signal, timeoutMs } = options;
-    const areSent = this.#offers.mark();
-    const ingress = await this.#until(
+    const areQueuedOffersSent = this.#offers.mark();
+    const ingress = await this.#pollUntil(
       () => 'the leader to accept the messages',
-      () => (areSent() ? this.link.session?.ingressPublication : undefined),
+      () => (areQueuedOffersSent() ? this.link.session?.ingressPublication : undefined),
       options,
     );
     await ingress.flush({ ...(signal && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) });
@@ -240,7 +243,7 @@ export class ClientPoller {
     this.requests.send();
     const ingress =
       this.status.isConnected && !this.link.aeron.isClosed ? this.link.session?.ingressPublication : undefined;
-    if (ingress !== undefined && (this.#hasOffered || this.requests.hasPendingCommands)) {
+    if (ingress !== undefined && (this.#hasSentOneWayMessage || this.requests.hasPendingCommands)) {
       deliveries.include(ingress);
     }
     this.#isClosed = true;
@@ -248,7 +251,7 @@ export class ClientPoller {
     this.status.outageListener?.clear();
     this.#offers.close();
     this.requests.failAll(closedError());
-    this.#queues.end();
+    this.#messageQueues.end();
     await this.link.close();
     await deliveries.ended;
     await this.link.closeOwnAeron();
@@ -257,7 +260,7 @@ export class ClientPoller {
   // The methods and getters from here to `subscription` implement `PollableSession`, for `SessionRunner`.
 
   poll(): number {
-    this.#isPollDue = false;
+    this.#isPollScheduled = false;
     const workCount = this.link.poll() + this.requests.poll();
     this.#offers.retry();
     this.status.afterPoll();
@@ -265,7 +268,7 @@ export class ClientPoller {
     if (failure !== undefined) {
       this.#offers.close(failure);
       this.requests.failAll(failure);
-      this.#queues.end({ reason: failure });
+      this.#messageQueues.end({ reason: failure });
     }
     return workCount;
   }
@@ -276,10 +279,10 @@ export class ClientPoller {
 
   get isAwaited(): boolean {
     return (
-      this.#offerCount > 0 ||
+      this.#pendingOfferCount > 0 ||
       this.requests.size > 0 ||
       this.#events.listenerCount('message') > 0 ||
-      this.#queues.isAwaited
+      this.#messageQueues.isAwaited
     );
   }
 
@@ -288,7 +291,7 @@ export class ClientPoller {
   }
 
   get nextPollNs(): number {
-    const hasUnsent = this.#offerCount > 0 || this.adminRequests.size > 0 || this.requests.hasUnsent;
+    const hasUnsent = this.#pendingOfferCount > 0 || this.adminRequests.size > 0 || this.requests.hasUnsentRequests;
     const mustRetry = hasUnsent && !this.awaitsOnlyMessages;
     return mustRetry ? RETRY_SOON : Math.min(this.link.nextPollNs, this.requests.nextDeadlineNs);
   }
@@ -301,7 +304,7 @@ export class ClientPoller {
     if (this.#isThrottled()) {
       return ControlledAction.ABORT; // redelivered once the `messages()` loop has capacity
     }
-    if (this.#queues.size > 0 || this.requests.size > 0 || this.#events.listenerCount('message') > 0) {
+    if (this.#messageQueues.size > 0 || this.requests.size > 0 || this.#events.listenerCount('message') > 0) {
       const data = Buffer.allocUnsafe(length);
       data.set(buffer.subarray(offset, length));
       // The timestamp is the last field before the payload.
@@ -309,7 +312,7 @@ export class ClientPoller {
         ? timestamp
         : buffer.getBigInt64(offset - BigInt64Array.BYTES_PER_ELEMENT);
       const message = new ClusterMessage(data, exactTimestamp);
-      this.#queues.push(message);
+      this.#messageQueues.push(message);
       this.requests.onMessage(message);
       this.#events.emit('message', message);
     }
@@ -355,7 +358,7 @@ export class ClientPoller {
    * while a request is pending, because the loop body may be awaiting its response.
    */
   #isThrottled(): boolean {
-    return this.#queues.isFull(this.requests.size > 0 || this.adminRequests.size > 0);
+    return this.#messageQueues.isFull(this.requests.size > 0 || this.adminRequests.size > 0);
   }
 
   /** Returns an error message suffix that explains why no responses arrive. It is empty if the cause is unknown. */
@@ -367,7 +370,7 @@ export class ClientPoller {
   }
 
   /** Calls `probe` after each poll until it returns something. `what` describes the wait in the timeout error. */
-  async #until<T>(
+  async #pollUntil<T>(
     what: () => string,
     probe: () => T | undefined,
     { signal, timeoutMs }: ClusterWaitOptions,

@@ -12,9 +12,9 @@ import {
 import type { ClusterClientSettings } from './cluster-client-settings.ts';
 import { type IngressEndpoints, parseEndpoints } from './ingress-endpoints.ts';
 
-const FREE_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
+const DEFAULT_UDP_EGRESS_CHANNEL = 'aeron:udp?endpoint=localhost:0';
 /** The default egress stream id of Java Aeron. */
-const EGRESS_STREAM_ID = 102;
+const DEFAULT_EGRESS_STREAM_ID = 102;
 
 /** The channels between client and cluster. */
 export interface ClusterChannels {
@@ -45,21 +45,22 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
       'ingressEndpoints is not set: the client cannot locate the cluster; set a list such as 0=host:port,1=host:port',
     );
   }
-  const targets = endpoints === undefined ? [ingress.get('endpoint', '')] : [...endpoints.values()];
-  const egress = egressChannel(settings.egressChannel, ingress, targets);
-  const hasOwnPort = ChannelUri.parse(egress).get('endpoint')?.endsWith(':0') === true;
+  const ingressAddresses = endpoints === undefined ? [ingress.get('endpoint', '')] : [...endpoints.values()];
+  const egress = egressChannel(settings.egressChannel, ingress, ingressAddresses);
+  const hasEphemeralPort = ChannelUri.parse(egress).get('endpoint')?.endsWith(':0') === true;
   const replyEndpoints = replyEndpointsOf(settings, endpoints);
-  if (replyEndpoints.size > 0 && !hasOwnPort) {
+  if (replyEndpoints.size > 0 && !hasEphemeralPort) {
     throw new ConfigurationError(
       withFields`replyEndpoints requires a UDP egress channel with port 0: egressChannel=${egress}`,
     );
   }
   // With reply endpoints, the client's address may not be unique. The client listens on all interfaces, so it may
   // receive messages that are meant for a client with the same private address in another network.
-  const hasOwnAddress = hasOwnPort && replyEndpoints.size === 0;
+  const hasUniqueAddress = hasEphemeralPort && replyEndpoints.size === 0;
   // On a shared stream, a client that stops reading would block the responses to all others. So a client that may share
   // its address picks a random stream id. The id is at least 2^30, to avoid the low ids that applications use.
-  const { egressStreamId = hasOwnAddress ? EGRESS_STREAM_ID : 2 ** 30 + (host.randomInt32() >>> 2) } = settings;
+  const { egressStreamId = hasUniqueAddress ? DEFAULT_EGRESS_STREAM_ID : 2 ** 30 + (host.randomInt32() >>> 2) } =
+    settings;
   return { ingress: ingressChannel, egress, egressStreamId, endpoints, replyEndpoints };
 }
 
@@ -77,17 +78,21 @@ function replyEndpointsOf(settings: ClusterClientSettings, endpoints?: IngressEn
   return new Map(pairs);
 }
 
-function egressChannel(configured: string | undefined, ingress: ChannelUri, targets: readonly string[]): string {
-  const remote = ingress.isUdp ? targets.find((endpoint) => !isLoopbackEndpoint(endpoint)) : undefined;
-  if (configured === undefined && remote !== undefined) {
+function egressChannel(
+  configured: string | undefined,
+  ingress: ChannelUri,
+  ingressAddresses: readonly string[],
+): string {
+  const remoteEndpoint = ingress.isUdp ? ingressAddresses.find((endpoint) => !isLoopbackEndpoint(endpoint)) : undefined;
+  if (configured === undefined && remoteEndpoint !== undefined) {
     throw new ConfigurationError(
       joinMessages([
-        withFields`egressChannel is not set: the cluster needs an address of this machine to send responses to: member=${remote};`,
+        withFields`egressChannel is not set: the cluster needs an address of this machine to send responses to: member=${remoteEndpoint};`,
         'set aeron:udp?endpoint=<address>:0 with an address that every member can reach',
       ]),
     );
   }
-  const uri = ChannelUri.parse(configured ?? (ingress.isIpc ? `aeron:${IPC_MEDIA}` : FREE_LOCAL_PORT));
+  const uri = ChannelUri.parse(configured ?? (ingress.isIpc ? `aeron:${IPC_MEDIA}` : DEFAULT_UDP_EGRESS_CHANNEL));
   if (uri.isUdp) {
     uri.put('rejoin', 'false'); // a stream that rejoins after a gap would hide the loss of messages
   }

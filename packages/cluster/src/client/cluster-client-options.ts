@@ -9,7 +9,7 @@ import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level
 import { ChannelUri } from '@aeron/codecs/internal';
 import type { Duration } from '@aeron/core';
 import type { ArgumentKind, RequestKey, SettingsOptions } from '@aeron/core/internal';
-import { receiveLengths } from '../config/socket-defaults.ts';
+import { chooseReceiveBufferSizes } from '../config/socket-defaults.ts';
 import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';
 import type { ClusterMessage } from './egress-stream.ts';
@@ -47,12 +47,15 @@ export function resolveClusterClientOptions(options: ClusterClientOptions): Clus
   return resolveClusterConnect(options, {});
 }
 
-/** Like `resolveClusterClientOptions`. @param ownKinds validators for the options that only `connect` accepts. */
+/**
+ * Like `resolveClusterClientOptions`. @param connectOptionValidators validators for the options that only `connect`
+ * accepts.
+ */
 export function resolveClusterConnect(
   options: ClusterClientOptions,
-  ownKinds: Readonly<Record<string, ArgumentKind>>,
+  connectOptionValidators: Readonly<Record<string, ArgumentKind>>,
 ): ClusterClientConfig {
-  const config = resolveConnectOptions('cluster', clusterClientSettings, options, ownKinds);
+  const config = resolveConnectOptions('cluster', clusterClientSettings, options, connectOptionValidators);
   return Object.freeze({
     ...config,
     channels: clusterChannels(config.settings, config.platform),
@@ -73,7 +76,11 @@ export async function withEgressWindow(
   if (uri.get('endpoint')?.endsWith(':0') !== true || uri.containsKey('rcv-wnd')) {
     return config;
   }
-  const lengths = await receiveLengths(platform, [properties, platform.host.environment, { egress: channels.egress }]);
+  const lengths = await chooseReceiveBufferSizes(platform, [
+    properties,
+    platform.host.environment,
+    { egress: channels.egress },
+  ]);
   if (lengths === undefined) {
     return config;
   }

@@ -41,7 +41,7 @@ import type { ClusterMessage } from './egress-stream.ts';
 const CONNECT_OPTIONS = { signal: Expect.signal, connectTimeoutMs: Expect.timeout, correlationIdOf: Expect.function };
 const REQUEST_OPTIONS = { ...WAIT_OPTIONS, idempotent: Expect.boolean, onSent: Expect.function };
 const EXPECT_MATCH = Expect.either(Expect.int64, Expect.text, Expect.function);
-const ID_OR_ADDRESS = Expect.either(Expect.integer(0, INT32_MAX), Expect.name);
+const EXPECT_ID_OR_ADDRESS = Expect.either(Expect.integer(0, INT32_MAX), Expect.name);
 
 /**
  * A cluster client that runs in the event loop. It follows the leader, keeps its session alive, and opens a new session
@@ -83,24 +83,24 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     const config = await withEgressWindow(resolveClusterConnect(options, CONNECT_OPTIONS), options);
     const { signal, correlationIdOf, connectTimeoutMs = 0 } = options;
     const { clock } = config.platform;
-    const endNs = clock.nanoTime() + toMilliseconds('connectTimeoutMs', connectTimeoutMs) * NS_PER_MS;
-    const isOverdue = (): boolean => clock.nanoTime() >= endNs;
-    const cluster = `${config.channels.ingress} ${config.settings.ingressEndpoints} ${config.settings.readFromStandby}`;
+    const connectDeadlineNs = clock.nanoTime() + toMilliseconds('connectTimeoutMs', connectTimeoutMs) * NS_PER_MS;
+    const hasDeadlinePassed = (): boolean => clock.nanoTime() >= connectDeadlineNs;
+    const clusterKey = `${config.channels.ingress} ${config.settings.ingressEndpoints} ${config.settings.readFromStandby}`;
     const limiter = connectLimiterOf(options.platform);
-    const permit = await limiter.acquire(cluster, isOverdue, signal);
+    const permit = await limiter.acquire(clusterKey, hasDeadlinePassed, signal);
     let client: ClusterClient;
     try {
       const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
       client = new ClusterClient(config, aeron, correlationIdOf, {
         permit,
-        acquirePermit: (closed) => limiter.acquire(cluster, () => false, closed),
+        acquirePermit: (closeSignal) => limiter.acquire(clusterKey, () => false, closeSignal),
       });
     } catch (error) {
       permit.end();
       throw error;
     }
     try {
-      await client.#poller.untilConnected(isOverdue, signal);
+      await client.#poller.untilConnected(hasDeadlinePassed, signal);
       return client;
     } catch (error) {
       await client.close();
@@ -281,7 +281,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * Like every membership change, this call needs authorisation, is safe to retry, and resolves when a quorum has
    * stored the change. After an abort, the change may still happen.
    *
-   * @param address `host:port` as given to `serve`, or all endpoints as in `aeron.cluster.member.endpoints`.
+   * @param address `host:port` as given to `serve`, or all endpoints as in `aeron.clusterKey.member.endpoints`.
    * @throws AeronError CLUSTER with the reason if the cluster rejects the change; otherwise as `members`.
    */
   async addMember(
@@ -298,7 +298,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   /** Promotes a standby to a voter. The standby must have caught up. @throws the errors of `addMember`. */
   async promoteMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<ClusterMemberInfo> {
-    checkArgument('idOrAddress', idOrAddress, ID_OR_ADDRESS);
+    checkArgument('idOrAddress', idOrAddress, EXPECT_ID_OR_ADDRESS);
     checkOptions('options', options, WAIT_OPTIONS);
     return await this.#changeMembership({ action: 'promote', target: String(idOrAddress), address: '' }, options);
   }
@@ -311,7 +311,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     address: string,
     options: ClusterWaitOptions = {},
   ): Promise<ClusterMemberInfo> {
-    checkArgument('idOrAddress', idOrAddress, ID_OR_ADDRESS);
+    checkArgument('idOrAddress', idOrAddress, EXPECT_ID_OR_ADDRESS);
     checkArgument('address', address, Expect.name);
     checkOptions('options', options, WAIT_OPTIONS);
     return await this.#changeMembership({ action: 'move', target: String(idOrAddress), address }, options);
@@ -319,7 +319,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   /** Removes a member, which then stops. @throws the errors of `addMember`, also if the cluster has no such member. */
   async removeMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<void> {
-    checkArgument('idOrAddress', idOrAddress, ID_OR_ADDRESS);
+    checkArgument('idOrAddress', idOrAddress, EXPECT_ID_OR_ADDRESS);
     checkOptions('options', options, WAIT_OPTIONS);
     await this.#poller.adminRequests.remove(String(idOrAddress), options);
   }

@@ -8,7 +8,7 @@ import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
 import type { AeronError } from '@aeron/core';
 import { Backoff, incarnationChangedError } from '@aeron/core/internal';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
-import { firstTermIdOf, type SessionName } from '../state/session-owner.ts';
+import { firstTermIdOf, type SessionKey } from '../state/session-owner.ts';
 import { AeronCluster, BROADCAST_INTERVAL_NS } from './aeron-cluster.ts';
 import { AsyncConnect, type OpenedSession } from './async-connect.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
@@ -22,7 +22,7 @@ import type { ClusterMessage, EgressListener } from './egress-stream.ts';
  */
 const INITIAL_BACKOFF_NS = 200_000_000;
 const MAX_BACKOFF_NS = 10e9;
-const POLLS_PER_ITERATION = 16;
+const MAX_EGRESS_POLLS_PER_CYCLE = 16;
 
 /** A session with the leader of a cluster. */
 export interface ClusterSessionInfo {
@@ -85,21 +85,21 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   readonly metadata: ClusterMetadata;
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
-  readonly #closed = new AbortController();
+  readonly #closeController = new AbortController();
   /**
    * The `ConnectLimiter` permit for the current attempt. It is released when the attempt ends, or earlier on a timeout.
    */
   #permit: ConnectPermit | undefined;
   #session: AeronCluster | undefined;
-  #lastSession: SessionName | undefined;
+  #lastSession: SessionKey | undefined;
   #lastTermId = -1;
   #lastIncarnationId: string | undefined;
   /** Why the last session was lost, if that was known when it closed. */
-  #knownCause: SessionLossCause | undefined;
+  #knownLossCause: SessionLossCause | undefined;
   #lastSentNs = 0;
-  #hasSent = false;
+  #hasSentSinceLastPoll = false;
   #openedNs = 0;
-  readonly #backoffNs = new Backoff(INITIAL_BACKOFF_NS, MAX_BACKOFF_NS);
+  readonly #reconnectBackoff = new Backoff(INITIAL_BACKOFF_NS, MAX_BACKOFF_NS);
 
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, permit: ConnectPermit) {
     super(aeron, config);
@@ -111,7 +111,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       ...listener,
       onSessionEvent: (event) => {
         if (event.code === 'CLOSED' && event.detail === 'SERVICE_ACTION') {
-          this.#knownCause = 'CLOSED_BY_SERVICE';
+          this.#knownLossCause = 'CLOSED_BY_SERVICE';
         }
         listener.onSessionEvent?.(event);
       },
@@ -137,7 +137,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   offer(message: MessageBytes | MessageParts, isQuery: boolean): number {
     const { session } = this;
     const result = (isQuery ? session?.offerQuery(message) : session?.offer(message)) ?? NOT_CONNECTED;
-    this.#hasSent ||= result > 0;
+    this.#hasSentSinceLastPoll ||= result > 0;
     return result;
   }
 
@@ -147,7 +147,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       return this.connect();
     }
     let workCount = 0;
-    for (let i = 0; i < POLLS_PER_ITERATION && !session.aeron.isClosed; i++) {
+    for (let i = 0; i < MAX_EGRESS_POLLS_PER_CYCLE && !session.aeron.isClosed; i++) {
       const polled = session.controlledPollEgress();
       workCount += polled;
       if (polled === 0) {
@@ -155,10 +155,10 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       }
     }
     if (session.aeron.isClosed) {
-      this.#knownCause = 'DRIVER_LOST';
-      this.#onLost(session.aeron.closeReason ?? new Error('the Aeron client was closed'));
+      this.#knownLossCause = 'DRIVER_LOST';
+      this.#onSessionLost(session.aeron.closeReason ?? new Error('the Aeron client was closed'));
     } else if (session.isClosed) {
-      this.#onLost(session.closeReason ?? new Error('the session was closed'));
+      this.#onSessionLost(session.closeReason ?? new Error('the session was closed'));
     } else {
       this.#sendKeepAlive(session);
     }
@@ -166,7 +166,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   }
 
   async close(): Promise<void> {
-    this.#closed.abort();
+    this.#closeController.abort();
     this.#releasePermit();
     this.stopConnecting();
     await this.#session?.close();
@@ -184,17 +184,17 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     return this.#session.state === 'CONNECTED' ? keepAliveNs : RETRY_SOON;
   }
 
-  #onLost(reason: Error): void {
+  #onSessionLost(reason: Error): void {
     this.#lastTermId = this.#session?.leadershipTermId ?? -1;
     this.#session = undefined;
     this.awaitsLeader = false;
-    const isClosedByService = this.#knownCause === 'CLOSED_BY_SERVICE';
+    const isClosedByService = this.#knownLossCause === 'CLOSED_BY_SERVICE';
     if (isClosedByService) {
       const nowNs = this.#config.platform.clock.nanoTime();
       if (nowNs - this.#openedNs >= MAX_BACKOFF_NS) {
-        this.#backoffNs.reset();
+        this.#reconnectBackoff.reset();
       }
-      this.retryAtNs = nowNs + this.#backoffNs.next();
+      this.retryAtNs = nowNs + this.#reconnectBackoff.next();
     }
     this.#listener.onSessionLost(reason, isClosedByService);
   }
@@ -204,22 +204,23 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     if (session.ingressPublication?.isConnected === true) {
       this.leaderSeenNs = nowNs;
     }
-    if (this.#hasSent) {
-      this.#hasSent = false;
+    if (this.#hasSentSinceLastPoll) {
+      this.#hasSentSinceLastPoll = false;
       this.#lastSentNs = nowNs;
     }
     // Send keep-alives on every poll until the session is connected: only an accepted message confirms the new leader.
     const { state } = session;
-    const isDue = nowNs - this.#lastSentNs >= this.#config.settings.keepAliveIntervalNs || state !== 'CONNECTED';
+    const isKeepAliveDue =
+      nowNs - this.#lastSentNs >= this.#config.settings.keepAliveIntervalNs || state !== 'CONNECTED';
     this.awaitsLeader = state === 'AWAIT_NEW_LEADER';
-    if (isDue && session.sendKeepAlive()) {
+    if (isKeepAliveDue && session.sendKeepAlive()) {
       this.#lastSentNs = nowNs;
     }
   }
 
   /** Returns whether the link has a connect permit, and requests one if not. Each attempt needs its own permit. */
   protected override mayStartAttempt(): boolean {
-    const permit = this.#permit ?? this.#listener.acquirePermit(this.#closed.signal);
+    const permit = this.#permit ?? this.#listener.acquirePermit(this.#closeController.signal);
     if (!(permit instanceof Promise)) {
       this.#permit = permit;
       return true;
@@ -228,7 +229,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     const onPermit = (granted: ConnectPermit): void => {
       this.#permit = granted;
       this.retryAtNs = Number.NEGATIVE_INFINITY;
-      if (this.#closed.signal.aborted) {
+      if (this.#closeController.signal.aborted) {
         this.#releasePermit();
       }
     };
@@ -259,8 +260,8 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
 
   protected onOpened(opened: OpenedSession, nowNs: number): void {
     this.#releasePermit(opened.ingress.endpoint ?? '');
-    const cause = this.#lastSession && (this.#knownCause ?? inferLossCause(this.#lastTermId, opened));
-    this.#knownCause = undefined;
+    const cause = this.#lastSession && (this.#knownLossCause ?? inferLossCause(this.#lastTermId, opened));
+    this.#knownLossCause = undefined;
     this.#lastSession = opened;
     this.#openedNs = nowNs;
     this.#lastSentNs = nowNs;

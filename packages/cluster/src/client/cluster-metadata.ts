@@ -27,7 +27,7 @@ export class ClusterMetadata {
   /**
    * For each endpoint that has responded with a different incarnation since the last session, that incarnation's id.
    */
-  readonly #foreignMembers = new Map<string | undefined, string>();
+  readonly #otherIncarnationByEndpoint = new Map<string | undefined, string>();
   /** The time since which only members of other incarnations have responded. */
   #foreignOnlySinceNs = Number.POSITIVE_INFINITY;
 
@@ -69,32 +69,32 @@ export class ClusterMetadata {
    */
   ingressOf(announced: string | undefined, source: string): string | undefined {
     const members = [...this.replyEndpoints].filter(([, reply]) => portOf(reply) === portOf(source));
-    const exact = members.find(([, reply]) => reply === source);
+    const exactMatch = members.find(([, reply]) => reply === source);
     // A reply endpoint with a host name never equals the source, because only the media driver resolves names. In that
     // case, the port alone identifies the member.
-    return exact?.[0] ?? (members[0] === undefined ? announced : withPort(source, portOf(members[0][0])));
+    return exactMatch?.[0] ?? (members[0] === undefined ? announced : withPort(source, portOf(members[0][0])));
   }
 
   /** The incarnation id that the next session must have. Undefined once the client accepts any incarnation. */
   get requiredIncarnationId(): string | undefined {
     const endpoints = [...(this.config.channels.endpoints?.values() ?? [undefined])];
-    const isGone =
-      endpoints.every((endpoint) => this.#foreignMembers.has(endpoint)) ||
+    const isIncarnationGone =
+      endpoints.every((endpoint) => this.#otherIncarnationByEndpoint.has(endpoint)) ||
       this.#config.platform.clock.nanoTime() - this.#foreignOnlySinceNs >= INCARNATION_SWITCH_DELAY_NS;
-    return isGone ? undefined : this.incarnationId;
+    return isIncarnationGone ? undefined : this.incarnationId;
   }
 
   /** An error message suffix that lists the members of another incarnation. Empty if there are none. */
   get foreignMembersText(): MessageText {
     const foreignMembers = Array.from(
-      this.#foreignMembers,
+      this.#otherIncarnationByEndpoint,
       ([endpoint = 'ingress', incarnationId]) => `${endpoint}(${incarnationId})`,
     );
-    const rule =
+    const switchRuleText =
       'The client switches to another incarnation (a restored or re-bootstrapped cluster) only when no member of its current one responds';
     return foreignMembers.length === 0
       ? ''
-      : withFields`; members of another incarnation responded: ownIncarnationId=${this.incarnationId} others=${foreignMembers}. ${rule}`;
+      : withFields`; members of another incarnation responded: ownIncarnationId=${this.incarnationId} others=${foreignMembers}. ${switchRuleText}`;
   }
 
   /** Whether `clusterInfo` names an incarnation that differs from the last session's. */
@@ -111,14 +111,14 @@ export class ClusterMetadata {
       this.updateMembers(clusterInfo);
       return true;
     }
-    this.#foreignMembers.set(endpoint, incarnationIdOf(clusterInfo) as string);
+    this.#otherIncarnationByEndpoint.set(endpoint, incarnationIdOf(clusterInfo) as string);
     this.#foreignOnlySinceNs = Math.min(this.#foreignOnlySinceNs, this.#config.platform.clock.nanoTime());
     return this.requiredIncarnationId === undefined;
   }
 
   /** Records that a member of the client's current incarnation responded. Any response counts, even a rejection. */
   onMemberContact(endpoint: string | undefined): void {
-    this.#foreignMembers.delete(endpoint);
+    this.#otherIncarnationByEndpoint.delete(endpoint);
     this.#foreignOnlySinceNs = Number.POSITIVE_INFINITY;
   }
 
@@ -126,7 +126,7 @@ export class ClusterMetadata {
   onOpened(clusterInfo: string, endpoint = ''): void {
     this.incarnationId = incarnationIdOf(clusterInfo) ?? this.incarnationId;
     this.maxMessageLength = maxMessageLengthOf(clusterInfo);
-    this.#foreignMembers.clear();
+    this.#otherIncarnationByEndpoint.clear();
     this.#foreignOnlySinceNs = Number.POSITIVE_INFINITY;
     this.updateMembers(clusterInfo);
     if (this.#discoveredEndpoints.length === 1 && this.#config.channels.replyEndpoints.has(endpoint)) {

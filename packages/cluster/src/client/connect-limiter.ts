@@ -63,20 +63,20 @@ export class ConnectLimiter {
     };
     this.#queues.set(cluster, queue);
     if (hasCapacity(queue)) {
-      return this.#begin(cluster, queue, undefined);
+      return this.#grantPermit(cluster, queue, undefined);
     }
     return new Promise((resolve, reject) => {
-      const leave = (): void => {
+      const leaveQueue = (): void => {
         queue.waiters.delete(waiter);
         signal?.removeEventListener('abort', onAbort);
       };
       const onAbort = (): void => {
-        leave();
+        leaveQueue();
         reject(signal?.reason);
       };
       const begin = (leaderEndpoint: string | undefined): void => {
-        leave();
-        resolve(this.#begin(cluster, queue, leaderEndpoint));
+        leaveQueue();
+        resolve(this.#grantPermit(cluster, queue, leaderEndpoint));
       };
       const waiter = { isOverdue, begin };
       queue.waiters.add(waiter);
@@ -84,7 +84,7 @@ export class ConnectLimiter {
     });
   }
 
-  #begin(cluster: string, queue: ConnectQueue, likelyLeader: string | undefined): ConnectPermit {
+  #grantPermit(cluster: string, queue: ConnectQueue, likelyLeader: string | undefined): ConnectPermit {
     const { successCount } = queue;
     let isReleased = false;
     queue.activeCount++;
@@ -95,9 +95,9 @@ export class ConnectLimiter {
       isReleased = true;
       queue.activeCount--;
       queue.successCount += leaderEndpoint === undefined ? 0 : 1;
-      const isStuck = queue.successCount === successCount;
+      const hasNoNewSuccess = queue.successCount === successCount;
       for (const waiter of queue.waiters) {
-        if (hasCapacity(queue) || (isStuck && waiter.isOverdue())) {
+        if (hasCapacity(queue) || (hasNoNewSuccess && waiter.isOverdue())) {
           waiter.begin(leaderEndpoint);
         }
       }
@@ -105,12 +105,12 @@ export class ConnectLimiter {
         this.#queues.delete(cluster);
       }
     };
-    let seenCount = successCount;
+    let successCountAtLastTimeout = successCount;
     const onTimeout = (): void => {
-      if (queue.successCount === seenCount) {
+      if (queue.successCount === successCountAtLastTimeout) {
         end();
       }
-      seenCount = queue.successCount;
+      successCountAtLastTimeout = queue.successCount;
     };
     return { leaderEndpoint: likelyLeader, end, onTimeout };
   }

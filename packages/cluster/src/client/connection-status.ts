@@ -28,7 +28,7 @@ export class ConnectionStatus {
   readonly #config: ClusterClientConfig;
   readonly #link: ClusterLink;
   readonly #stalledMs: () => number;
-  #lossReason: Error | undefined;
+  #sessionLossReason: Error | undefined;
   #driverLostAtNs = Number.POSITIVE_INFINITY;
 
   constructor(config: ClusterClientConfig, link: ClusterLink, stalledMs: () => number) {
@@ -43,7 +43,7 @@ export class ConnectionStatus {
   }
 
   onSessionLost(reason: Error): void {
-    this.#lossReason = reason;
+    this.#sessionLossReason = reason;
     this.outageListener?.onLost(reason, this.#stalledMs());
   }
 
@@ -88,7 +88,7 @@ export class ConnectionStatus {
   /** Returns an error message suffix that explains why the cluster can't respond. It is empty while connected. */
   unavailableReason(): MessageText {
     if (this.#link.session === undefined) {
-      const reason = this.connectError ?? this.#lossReason;
+      const reason = this.connectError ?? this.#sessionLossReason;
       return isAeronError(this.connectError, 'TIMEOUT')
         ? `; ${reason?.message}`
         : withFields`; there is no session: ${reason?.message}${this.#link.metadata.foreignMembersText}`;

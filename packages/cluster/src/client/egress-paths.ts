@@ -24,22 +24,22 @@ export function newEgressChannel({ channels, platform }: ClusterClientConfig): s
 export class EgressPaths {
   readonly #subscription: Subscription;
   readonly #clusterMetadata: ClusterMetadata;
-  #targets: ReadonlySet<string> = new Set();
+  #replyEndpoints: ReadonlySet<string> = new Set();
 
-  constructor(subscription: Subscription, known: ClusterMetadata) {
+  constructor(subscription: Subscription, clusterMetadata: ClusterMetadata) {
     this.#subscription = subscription;
-    this.#clusterMetadata = known;
+    this.#clusterMetadata = clusterMetadata;
   }
 
   /** Opens and closes paths to match the known members. Call it when the client may have discovered other members. */
   update(): void {
-    const before = this.#targets;
-    this.#targets = new Set(this.#clusterMetadata.replyEndpoints.values());
-    for (const target of new Set([...before, ...this.#targets])) {
+    const previousEndpoints = this.#replyEndpoints;
+    this.#replyEndpoints = new Set(this.#clusterMetadata.replyEndpoints.values());
+    for (const target of new Set([...previousEndpoints, ...this.#replyEndpoints])) {
       const channel = `aeron:udp?path-to=${target}`;
-      if (!before.has(target)) {
+      if (!previousEndpoints.has(target)) {
         this.#subscription.addDestination(channel).catch(this.#onError);
-      } else if (!this.#targets.has(target)) {
+      } else if (!this.#replyEndpoints.has(target)) {
         this.#subscription.removeDestination(channel).catch(this.#onError);
       }
     }

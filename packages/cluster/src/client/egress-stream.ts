@@ -57,10 +57,10 @@ export class EgressStream {
   /**
    * The last image whose sender passed the role check in `#onMessage`, so that the check need not run for each message.
    */
-  #checkedImage: unknown;
+  #lastAuthorizedImage: unknown;
   #isControlled = false;
   readonly #assembler: ControlledFragmentAssembler;
-  readonly #formerImages = new Set<Image>();
+  readonly #formerLeaderImages = new Set<Image>();
   readonly #message = new SessionMessageHeaderFlyweight();
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Image>;
 
@@ -78,27 +78,27 @@ export class EgressStream {
     this.#assembler = new ControlledFragmentAssembler((buffer, offset, length, header) =>
       this.#onMessage(buffer, offset, length, header),
     );
-    const isOwn = (message: { readonly clusterSessionId: number }): boolean =>
+    const isForThisSession = (message: { readonly clusterSessionId: number }): boolean =>
       message.clusterSessionId === clusterSessionId;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionEvent: (message, image) => {
-        if (isOwn(message)) {
+        if (isForThisSession(message)) {
           observer.onSessionEvent(sessionEventOf(message), image);
         }
       },
       NewLeaderEvent: (message, image) => {
-        if (isOwn(message)) {
+        if (isForThisSession(message)) {
           const { leadershipTermId, leaderMemberId, ingressEndpoints } = message;
           observer.onNewLeader({ leadershipTermId, leaderMemberId, ingressEndpoints }, image);
         }
       },
       RelayEvent: (message) => {
-        if (isOwn(message)) {
+        if (isForThisSession(message)) {
           this.relayListener?.onEvent(message.toObject());
         }
       },
       AdminResponse: (message) => {
-        if (isOwn(message)) {
+        if (isForThisSession(message)) {
           listener.onAdminResponse?.(adminResponseOf(message));
         }
       },
@@ -121,22 +121,22 @@ export class EgressStream {
 
   /** Frees the reassembly buffers of former leaders' closed images. An open image may still deliver fragments. */
   onLeaderReplaced(formerImage: Image): void {
-    for (const image of this.#formerImages.add(formerImage)) {
+    for (const image of this.#formerLeaderImages.add(formerImage)) {
       if (image.isClosed) {
-        this.#formerImages.delete(image);
+        this.#formerLeaderImages.delete(image);
         this.#assembler.freeSessionBuffer(image.sessionId);
       }
     }
   }
 
   #onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
-    if (header.context !== this.#checkedImage) {
+    if (header.context !== this.#lastAuthorizedImage) {
       // Messages from a peer with the role `replica` are ignored. A replica knows all sessions from the log, but must
       // not respond in place of the leader.
       if (!this.#readFromStandby && (header.context as Image).identity.startsWith('replica:')) {
         return ControlledAction.CONTINUE;
       }
-      this.#checkedImage = header.context;
+      this.#lastAuthorizedImage = header.context;
     }
     const { header: sbe, id } = CLUSTER_SCHEMA;
     if (isSessionMessage(buffer, offset, length)) {

@@ -15,20 +15,20 @@ const REDIRECT_TIMEOUT_NS = 2e9;
  * How long the client waits for the configured members to connect, before it tries an address that it knows only from a
  * redirect.
  */
-const CONFIGURED_GRACE_NS = 250e6;
+const CONFIGURED_MEMBERS_WAIT_NS = 250e6;
 /**
  * A publication that does not connect within this time is replaced, because a member may reject a stream that timed
  * out.
  */
-const RENEWAL_NS = 20e9;
+const REPLACE_PUBLICATION_NS = 20e9;
 /**
- * The `renewAtNs` of a publication that has been connected. Such a publication is replaced as soon as it disconnects.
+ * The `replaceAtNs` of a publication that has been connected. Such a publication is replaced as soon as it disconnects.
  */
-const IMMEDIATELY = Number.NEGATIVE_INFINITY;
+const REPLACE_ON_DISCONNECT = Number.NEGATIVE_INFINITY;
 
 interface Candidate {
   ingress: MemberIngress;
-  renewAtNs: number;
+  replaceAtNs: number;
 }
 
 /** A member whose ingress publication is connected. */
@@ -43,7 +43,7 @@ export class IngressMembers {
   /** The members to try, in order. */
   #candidates: Candidate[];
   /** The member that a follower named as the leader. No other member is tried until `#redirectEndNs`. */
-  #leader: Candidate | undefined;
+  #preferredLeader: Candidate | undefined;
   #redirectEndNs = Number.POSITIVE_INFINITY;
   /**
    * The leader's address from a redirect, if that address is not configured. Behind port forwarding, the address may be
@@ -54,7 +54,7 @@ export class IngressMembers {
   /** The members that were tried since the client last followed a redirect. */
   readonly #attemptedCandidates = new Set<Candidate>();
   /** The remaining endpoints, which are tried only if the expected leader does not open a session. */
-  #spareEndpoints: string[] = [];
+  #fallbackEndpoints: string[] = [];
 
   constructor(aeron: Aeron, config: ClusterClientConfig, likelyLeader = '') {
     this.#aeron = aeron;
@@ -64,15 +64,15 @@ export class IngressMembers {
       this.#candidates = [...(endpoints?.values() ?? [undefined])].map((each) => this.#open(each));
     } else {
       this.#candidates = [];
-      this.#spareEndpoints = [...(endpoints?.values() ?? [])];
+      this.#fallbackEndpoints = [...(endpoints?.values() ?? [])];
       this.#preferEndpoint(likelyLeader);
     }
   }
 
   /** The deadline for the next call of `next`, if no wake-up comes first. */
   get nextPollNs(): number {
-    const times = this.#candidates.map(({ ingress, renewAtNs }) =>
-      Math.min(ingress.nextPollNs, renewAtNs === IMMEDIATELY ? Number.POSITIVE_INFINITY : renewAtNs),
+    const times = this.#candidates.map(({ ingress, replaceAtNs }) =>
+      Math.min(ingress.nextPollNs, replaceAtNs === REPLACE_ON_DISCONNECT ? Number.POSITIVE_INFINITY : replaceAtNs),
     );
     return Math.min(this.#announcedLeader?.untilNs ?? this.#redirectEndNs, ...times);
   }
@@ -83,8 +83,8 @@ export class IngressMembers {
     if (nowNs >= this.#redirectEndNs) {
       this.#endRedirect();
     }
-    if (this.#leader === undefined) {
-      for (const endpoint of this.#spareEndpoints.splice(0)) {
+    if (this.#preferredLeader === undefined) {
+      for (const endpoint of this.#fallbackEndpoints.splice(0)) {
         this.#includeEndpoint(endpoint);
       }
     }
@@ -119,7 +119,10 @@ export class IngressMembers {
     const configured = this.#config.channels.replyEndpoints;
     if (endpoint !== undefined && configured.size > 0 && !configured.has(endpoint)) {
       this.#endRedirect();
-      this.#announcedLeader = { endpoint, untilNs: this.#config.platform.clock.nanoTime() + CONFIGURED_GRACE_NS };
+      this.#announcedLeader = {
+        endpoint,
+        untilNs: this.#config.platform.clock.nanoTime() + CONFIGURED_MEMBERS_WAIT_NS,
+      };
       return;
     }
     if (endpoint !== undefined) {
@@ -131,10 +134,10 @@ export class IngressMembers {
     }
   }
 
-  /** Closes the publications to all members. @param kept a publication that stays open. */
-  close(kept?: MemberIngress): void {
+  /** Closes the publications to all members. @param keepOpen a publication that stays open. */
+  close(keepOpen?: MemberIngress): void {
     for (const { ingress } of this.#candidates) {
-      if (ingress !== kept) {
+      if (ingress !== keepOpen) {
         ingress.close();
       }
     }
@@ -159,19 +162,19 @@ export class IngressMembers {
       }
       this.#preferEndpoint(this.#announcedLeader.endpoint);
     }
-    return connected.find((candidate) => candidate === (this.#leader ?? candidate));
+    return connected.find((candidate) => candidate === (this.#preferredLeader ?? candidate));
   }
 
   /**
-   * Polls a member's publication, and replaces it if it is unconnected at `renewAtNs`. @returns whether it is
+   * Polls a member's publication, and replaces it if it is unconnected at `replaceAtNs`. @returns whether it is
    * connected.
    */
   #poll(candidate: Candidate, nowNs: number): boolean {
     if (candidate.ingress.poll()?.isConnected) {
-      candidate.renewAtNs = IMMEDIATELY;
+      candidate.replaceAtNs = REPLACE_ON_DISCONNECT;
       return true;
     }
-    if (nowNs >= candidate.renewAtNs) {
+    if (nowNs >= candidate.replaceAtNs) {
       candidate.ingress.close();
       Object.assign(candidate, this.#open(candidate.ingress.endpoint));
     }
@@ -181,12 +184,12 @@ export class IngressMembers {
   #preferEndpoint(endpoint: string): void {
     this.#announcedLeader = undefined;
     this.#attemptedCandidates.clear();
-    this.#leader = this.#includeEndpoint(endpoint);
+    this.#preferredLeader = this.#includeEndpoint(endpoint);
     this.#redirectEndNs = this.#config.platform.clock.nanoTime() + REDIRECT_TIMEOUT_NS;
   }
 
   #endRedirect(): void {
-    this.#leader = undefined;
+    this.#preferredLeader = undefined;
     this.#redirectEndNs = Number.POSITIVE_INFINITY;
   }
 
@@ -197,7 +200,7 @@ export class IngressMembers {
   }
 
   #open(endpoint: string | undefined): Candidate {
-    const renewAtNs = this.#config.platform.clock.nanoTime() + RENEWAL_NS;
-    return { ingress: new MemberIngress(this.#aeron, this.#config, endpoint), renewAtNs };
+    const replaceAtNs = this.#config.platform.clock.nanoTime() + REPLACE_PUBLICATION_NS;
+    return { ingress: new MemberIngress(this.#aeron, this.#config, endpoint), replaceAtNs };
   }
 }

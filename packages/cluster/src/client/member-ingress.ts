@@ -8,7 +8,7 @@ import type { Aeron, Publication } from '@aeron/client';
 import { PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
-import type { SessionName } from '../state/session-owner.ts';
+import type { SessionKey } from '../state/session-owner.ts';
 import { isSessionSecret } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { offerChallengeResponse } from './session-request.ts';
@@ -27,14 +27,14 @@ export class MemberIngress {
   #publication: Publication | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
   /** The existing session whose secret must still be sent to this member, to prove that the client owns the session. */
-  #unauthenticatedSession: SessionName | undefined;
+  #unauthenticatedSession: SessionKey | undefined;
 
   /**
    * @param endpoint the member's ingress endpoint; undefined if the ingress channel already has the address.
-   * @param continued the existing session that continues with this member, if any.
+   * @param existingSession the existing session that continues with this member, if any.
    */
-  constructor(aeron: Aeron, config: ClusterClientConfig, endpoint?: string, continued?: SessionName) {
-    this.#unauthenticatedSession = isSessionSecret(continued?.correlationId) ? continued : undefined;
+  constructor(aeron: Aeron, config: ClusterClientConfig, endpoint?: string, existingSession?: SessionKey) {
+    this.#unauthenticatedSession = isSessionSecret(existingSession?.correlationId) ? existingSession : undefined;
     this.#aeron = aeron;
     this.#config = config;
     this.endpoint = endpoint;
@@ -55,7 +55,7 @@ export class MemberIngress {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (this.#publication === undefined && nowNs >= this.#retryAtNs) {
       try {
-        this.#pending ??= this.#add();
+        this.#pending ??= this.#addPublication();
         this.#publication = this.#pending.poll(nowNs);
       } catch (error) {
         this.error = toError(error);
@@ -69,7 +69,7 @@ export class MemberIngress {
   }
 
   /** Whether the media driver has not yet responded to the first request for the publication. */
-  get isQueued(): boolean {
+  get isAwaitingDriver(): boolean {
     return this.#pending !== undefined && this.#publication === undefined && this.error === undefined;
   }
 
@@ -90,7 +90,7 @@ export class MemberIngress {
     this.#retryAtNs = Number.POSITIVE_INFINITY;
   }
 
-  #sendSecret({ clusterSessionId, correlationId }: SessionName): Publication | undefined {
+  #sendSecret({ clusterSessionId, correlationId }: SessionKey): Publication | undefined {
     const publication = this.#publication;
     const proof = { clusterSessionId, encodedCredentials: NO_CREDENTIALS };
     if (publication?.isConnected !== true || offerChallengeResponse(publication, correlationId, proof) < 0) {
@@ -100,7 +100,7 @@ export class MemberIngress {
     return publication;
   }
 
-  #add(): PendingResource<Publication> {
+  #addPublication(): PendingResource<Publication> {
     const aeron = this.#aeron;
     const { ingressStreamId, isIngressExclusive } = this.#config.settings;
     const remove = (registrationId: number): void => aeron.asyncRemovePublication(registrationId);

@@ -5,9 +5,9 @@
  */
 import type { ClusterMessage } from './egress-stream.ts';
 
-const CAPACITY = 64;
-const READ_AHEAD_COUNT = 8192;
-const READ_AHEAD_LENGTH = 16 * 1024 ** 2;
+const MAX_QUEUED_MESSAGES = 64;
+const MAX_READ_AHEAD_MESSAGES = 8192;
+const MAX_READ_AHEAD_BYTES = 16 * 1024 ** 2;
 const DONE: IteratorResult<ClusterMessage, undefined> = { done: true, value: undefined };
 
 interface Request {
@@ -80,9 +80,9 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   readonly #onEnd: (queue: MessageQueue) => void;
   readonly #onTaken: OnTaken;
   readonly #messages: ClusterMessage[] = [];
-  readonly #requests: Request[] = [];
+  readonly #pendingReads: Request[] = [];
   /** The total length of the messages, in bytes. */
-  #length = 0;
+  #queuedBytes = 0;
   #isDone = false;
   #failure: { readonly reason: unknown } | undefined;
 
@@ -97,23 +97,25 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   }
 
   get isFull(): boolean {
-    return this.#messages.length >= CAPACITY;
+    return this.#messages.length >= MAX_QUEUED_MESSAGES;
   }
 
   /** Whether the queue has reached the read-ahead limit, which applies while a request awaits its response. */
   get isAtLimit(): boolean {
-    return this.#messages.length >= READ_AHEAD_COUNT || (this.isFull && this.#length >= READ_AHEAD_LENGTH);
+    return (
+      this.#messages.length >= MAX_READ_AHEAD_MESSAGES || (this.isFull && this.#queuedBytes >= MAX_READ_AHEAD_BYTES)
+    );
   }
 
   get isAwaited(): boolean {
-    return this.#requests.length > 0;
+    return this.#pendingReads.length > 0;
   }
 
   push(message: ClusterMessage): void {
-    const request = this.#requests.shift();
+    const request = this.#pendingReads.shift();
     if (request === undefined) {
       this.#messages.push(message);
-      this.#length += message.data.length;
+      this.#queuedBytes += message.data.length;
     } else {
       request.resolve({ done: false, value: message });
     }
@@ -127,7 +129,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     this.#isDone = true;
     this.#failure = failure;
     this.#onEnd(this);
-    for (const { resolve, reject } of this.#requests.splice(0)) {
+    for (const { resolve, reject } of this.#pendingReads.splice(0)) {
       if (this.#failure === undefined) {
         resolve(DONE);
       } else {
@@ -159,7 +161,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   #next(): Promise<IteratorResult<ClusterMessage, undefined>> {
     const message = this.#messages.shift();
     if (message !== undefined) {
-      this.#length -= message.data.length;
+      this.#queuedBytes -= message.data.length;
       return Promise.resolve({ done: false, value: message });
     }
     if (this.#failure !== undefined) {
@@ -169,6 +171,6 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     }
     return this.#isDone
       ? Promise.resolve(DONE)
-      : new Promise((resolve, reject) => this.#requests.push({ resolve, reject }));
+      : new Promise((resolve, reject) => this.#pendingReads.push({ resolve, reject }));
   }
 }

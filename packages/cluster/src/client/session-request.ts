@@ -4,14 +4,14 @@ import type { Publication } from '@aeron/client';
 import { ChallengeResponseFlyweight, SessionConnectRequestFlyweight } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer, COMMIT, VERSION } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
-import { asReader, type SessionName, withIncarnationId, withReplacedSession } from '../state/session-owner.ts';
+import { type SessionKey, withIncarnationId, withReaderPrefix, withReplacedSession } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 
 export interface ConnectInfo {
   readonly correlationId: number | bigint;
   readonly responseChannel: string;
   /** This client's previous session, which the cluster may now close without waiting for its timeout. */
-  readonly replaced: SessionName | undefined;
+  readonly replaced: SessionKey | undefined;
   /** If set, only this incarnation of the cluster may open the session. */
   readonly incarnationId?: string | undefined;
 }
@@ -30,7 +30,7 @@ export function offerConnectRequest(
   const { clientName, readFromStandby } = config.settings;
   const encodedCredentials = config.credentialsSupplier.encodedCredentials();
   const description = withIncarnationId(`name=${clientName} version=${VERSION} commit=${COMMIT}`, incarnationId);
-  const info = readFromStandby ? asReader(description) : description;
+  const info = readFromStandby ? withReaderPrefix(description) : description;
   const clientInfo = replaced === undefined ? info : withReplacedSession(info, replaced);
   const length = SessionConnectRequestFlyweight.computeLength(
     responseChannel.length,

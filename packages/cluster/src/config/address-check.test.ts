@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ComponentLogger, loggerFromSink } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
-import { AddressCheck, backupEndpoints, memberEndpoints, startChecked } from './address-check.ts';
+import { AddressCheck, backupEndpoints, memberEndpoints, startWithAddressCheck } from './address-check.ts';
 import { resolveConsensusModuleConfig } from './consensus-module-config.ts';
 
 const S = 1e9;
@@ -30,7 +30,7 @@ function fixture() {
       platform,
     );
   const start = (properties: Record<string, string> | 'backup') =>
-    startChecked(checkOf(properties), logger, async () => ({ close: () => undefined }));
+    startWithAddressCheck(checkOf(properties), logger, async () => ({ close: () => undefined }));
   const pass = (seconds: number): void => {
     for (let i = 0; i < 10 * seconds; i++) {
       world.step(S / 10);
@@ -119,6 +119,6 @@ it.each([
     pass(1);
     throw new Error('no bind');
   };
-  await expect(startChecked(checkOf(properties), logger, fail)).rejects.toThrow('no bind');
+  await expect(startWithAddressCheck(checkOf(properties), logger, fail)).rejects.toThrow('no bind');
   expect(lines).toEqual([expect.stringMatching(expected)]);
 });

@@ -22,9 +22,9 @@ import {
   checkNames,
   checkPortNumbers,
   type Endpoint,
-  endpointAt,
   endpointsOf,
   isWildcard,
+  parseEndpoint,
 } from './address-findings.ts';
 import type { ConsensusModuleConfig } from './consensus-module-config.ts';
 
@@ -35,12 +35,12 @@ type AddressDependencies = Pick<Platform, 'datagrams' | 'dns' | 'scheduler'>;
 
 /** The endpoints in a member's settings. A joining member knows only some addresses of the other members. */
 export function memberEndpoints({ members, clusterMemberId, join }: ConsensusModuleConfig): Endpoint[] {
-  return [...endpointsOf(members, clusterMemberId), ...join.map((each) => endpointAt(each, 'consensus', false))];
+  return [...endpointsOf(members, clusterMemberId), ...join.map((each) => parseEndpoint(each, 'consensus', false))];
 }
 
 export function backupEndpoints(catchupEndpoint: string, consensusEndpoints: readonly string[]): Endpoint[] {
-  const members = consensusEndpoints.map((each) => endpointAt(each, 'consensus', false));
-  return [endpointAt(catchupEndpoint, 'catchup', true), ...members];
+  const members = consensusEndpoints.map((each) => parseEndpoint(each, 'consensus', false));
+  return [parseEndpoint(catchupEndpoint, 'catchup', true), ...members];
 }
 
 export class AddressCheck {
@@ -92,11 +92,14 @@ export class AddressCheck {
       ...portFindings(resolvedView),
     ]);
     // Keep checking while names are unresolved: loopback is an error only if other members are on other machines.
-    const isUndecided = loopback.level === 'warning' && resolved.length < endpoints.length;
-    if (this.isPending || isUndecided) {
+    const isLoopbackCheckUndecided = loopback.level === 'warning' && resolved.length < endpoints.length;
+    if (this.isPending || isLoopbackCheckUndecided) {
       this.#timer = this.#platform.scheduler.after(backoffMs.next(), () => this.watch(logger, backoffMs), false);
       for (const [host, lookup] of this.#lookups) {
-        this.#lookups.set(host, isUndecided && lookup.state === 'failed' ? this.#platform.dns.lookup(host) : lookup);
+        this.#lookups.set(
+          host,
+          isLoopbackCheckUndecided && lookup.state === 'failed' ? this.#platform.dns.lookup(host) : lookup,
+        );
       }
     } else if (
       loopback.level === 'warning' &&
@@ -111,10 +114,10 @@ export class AddressCheck {
   explainFailure(logger: ComponentLogger): void {
     this.close();
     const { endpoints, resolved, isLocal } = this.view();
-    const settled = endpoints.filter(({ host }) => this.#lookups.get(host)?.state !== 'pending');
+    const endpointsWithLookupDone = endpoints.filter(({ host }) => this.#lookups.get(host)?.state !== 'pending');
     const resolvedView = { endpoints: resolved, resolved, isLocal };
     this.#logErrors(logger, [
-      ...checkNames({ ...resolvedView, endpoints: settled }),
+      ...checkNames({ ...resolvedView, endpoints: endpointsWithLookupDone }),
       checkLoopback(resolvedView),
       ...portFindings(resolvedView),
     ]);
@@ -153,7 +156,7 @@ export function portFindings({ resolved }: AddressView): AddressFinding[] {
 }
 
 /** Starts a server, and keeps the address check running until that server closes. @throws any error from `start`. */
-export async function startChecked<Started extends Pick<Server, 'close'>>(
+export async function startWithAddressCheck<Started extends Pick<Server, 'close'>>(
   check: AddressCheck,
   logger: ComponentLogger,
   start: () => Promise<Started>,

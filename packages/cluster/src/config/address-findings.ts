@@ -3,11 +3,11 @@
 import { isLoopback, type MessageText, PORT_MAX, type SocketAddress, withFields } from '@aeron/core/internal';
 import type { ClusterMember } from './cluster-members.ts';
 
-const PURPOSES = ['ingress', 'consensus', 'log', 'catchup', 'archive'] as const;
+const ENDPOINT_PURPOSES = ['ingress', 'consensus', 'log', 'catchup', 'archive'] as const;
 
 export interface Endpoint {
   readonly isOwn: boolean;
-  readonly purpose: (typeof PURPOSES)[number];
+  readonly purpose: (typeof ENDPOINT_PURPOSES)[number];
   /** Undefined for a backup, and for a member known only by its address. */
   readonly memberId: number | undefined;
   readonly host: string;
@@ -32,12 +32,14 @@ export interface AddressFinding {
 
 export function endpointsOf(members: readonly ClusterMember[], ownId: number): Endpoint[] {
   return members.flatMap((member) =>
-    PURPOSES.map((purpose) => endpointAt(member[`${purpose}Endpoint`], purpose, member.id === ownId, member.id)),
+    ENDPOINT_PURPOSES.map((purpose) =>
+      parseEndpoint(member[`${purpose}Endpoint`], purpose, member.id === ownId, member.id),
+    ),
   );
 }
 
 /** Parses an endpoint of the form `host:port`. */
-export function endpointAt(text: string, purpose: Endpoint['purpose'], isOwn: boolean, memberId?: number): Endpoint {
+export function parseEndpoint(text: string, purpose: Endpoint['purpose'], isOwn: boolean, memberId?: number): Endpoint {
   const colon = text.lastIndexOf(':');
   const host = text.slice(0, colon).replace(/^\[|\]$/g, '');
   return { isOwn, purpose, memberId, host, port: Number(text.slice(colon + 1)) };
@@ -59,12 +61,12 @@ function unresolvedNameFinding(host: string, isOwn: boolean): AddressFinding {
   return { level: isOwn ? 'error' : 'warning', check: 'names', text: `${host} does not resolve. ${consequence}` };
 }
 
-function checkResolvedName({ host, address, memberId }: ResolvedEndpoint, isMisplaced: boolean): AddressFinding {
+function checkResolvedName({ host, address, memberId }: ResolvedEndpoint, isOwnButNotLocal: boolean): AddressFinding {
   if (isWildcard(address)) {
     const text = `${host} is a wildcard address. List an address that the other members can send to.`;
     return { level: 'error', check: 'names', text };
   }
-  if (isMisplaced) {
+  if (isOwnButNotLocal) {
     const setting = memberId === undefined ? 'aeron.cluster.backup.catchup.endpoint' : 'aeron.cluster.member.id';
     const text = `${host} is ${address}, which is not an address of this machine. Check ${setting}.`;
     return { level: 'error', check: 'names', text };

@@ -30,16 +30,16 @@ export interface ClusterMember {
 }
 
 const MEMBER_FORMAT = 'id,ingress,consensus,log,catchup,archive[,archiveResponse[,egressResponse]]';
-const MIN_PARTS = 6;
-const MAX_PARTS = 8;
+const MIN_MEMBER_FIELDS = 6;
+const MAX_MEMBER_FIELDS = 8;
 const ENDPOINT_PATTERN = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):(\d{1,5})$/;
 /** A member with the address `host:port` also uses this many consecutive UDP ports after `port`. */
-export const PORT_COUNT = 5;
+export const DERIVED_PORT_COUNT = 5;
 const MAX_PORT = 65_535;
 const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;
 const IPV6 = /^\[([0-9a-f]{0,4}:){2,7}[0-9a-f.]{0,15}(%\w+)?\]$/i;
 const HOST_NAME = /^\w[\w.-]{0,252}$/;
-const NO_SINGLE_HOST = /^((0|22[4-9]|2[3-5]\d)\.[\d.]+|\[[0:]+\]|\[ff[0-9a-f]{2}:.*)$/i;
+const WILDCARD_OR_MULTICAST = /^((0|22[4-9]|2[3-5]\d)\.[\d.]+|\[[0:]+\]|\[ff[0-9a-f]{2}:.*)$/i;
 
 /** @throws ConfigurationError that names the member and what is wrong with it. */
 export function parseClusterMembers(text: string): readonly ClusterMember[] {
@@ -105,9 +105,9 @@ export function memberFromAddress(id: number, address: string): ClusterMember {
     return memberFromEndpoints({ id, endpoints: address });
   }
   const [, host, port] = ENDPOINT_PATTERN.exec(address) ?? [];
-  if (host === undefined || Number(port) + PORT_COUNT > MAX_PORT) {
+  if (host === undefined || Number(port) + DERIVED_PORT_COUNT > MAX_PORT) {
     throw new ConfigurationError(
-      withFields`expected host:port with a port up to ${MAX_PORT - PORT_COUNT}: address=${address}`,
+      withFields`expected host:port with a port up to ${MAX_PORT - DERIVED_PORT_COUNT}: address=${address}`,
     );
   }
   // The order is ingress, consensus, log, catch-up, archive.
@@ -122,7 +122,7 @@ export function addressOf(member: ClusterMember): string {
   const endpoints = formatEndpoints(member);
   const [, host, port] = ENDPOINT_PATTERN.exec(member.archiveEndpoint) ?? [];
   const address = `${host}:${Number(port) - 1}`;
-  const isInRange = Number(port) >= 1 && Number(port) - 1 + PORT_COUNT <= MAX_PORT;
+  const isInRange = Number(port) >= 1 && Number(port) - 1 + DERIVED_PORT_COUNT <= MAX_PORT;
   return isInRange && formatEndpoints(memberFromAddress(member.id, address)) === endpoints ? address : endpoints;
 }
 
@@ -142,7 +142,9 @@ export function endpointProblem(endpoint: string): string | undefined {
   if (!(/^[\d.]+$/.test(host) ? IPV4 : host.startsWith('[') ? IPV6 : HOST_NAME).test(host)) {
     return 'the host is neither an IP address nor a name of up to 253 letters, digits, dots and hyphens';
   }
-  return NO_SINGLE_HOST.test(host) ? 'a wildcard or multicast address does not identify a single host' : undefined;
+  return WILDCARD_OR_MULTICAST.test(host)
+    ? 'a wildcard or multicast address does not identify a single host'
+    : undefined;
 }
 
 /** Formats the list by which clients find the leader: `0=host0:9002,1=host1:9102`. */
@@ -152,11 +154,11 @@ export function formatIngressEndpoints(members: readonly ClusterMember[]): strin
 
 function parseMember(text: string): ClusterMember {
   const [id = '', ...endpoints] = text.split(',').map((part) => part.trim());
-  const isComplete = endpoints.length + 1 >= MIN_PARTS && endpoints.length + 1 <= MAX_PARTS;
+  const hasValidFieldCount = endpoints.length + 1 >= MIN_MEMBER_FIELDS && endpoints.length + 1 <= MAX_MEMBER_FIELDS;
   const invalidEndpoint = endpoints.find(
-    (endpoint, i) => !(ENDPOINT_PATTERN.test(endpoint) || (endpoint === '' && i + 1 >= MIN_PARTS)),
+    (endpoint, i) => !(ENDPOINT_PATTERN.test(endpoint) || (endpoint === '' && i + 1 >= MIN_MEMBER_FIELDS)),
   );
-  if (!/^\d+$/.test(id) || !isComplete || invalidEndpoint !== undefined) {
+  if (!/^\d+$/.test(id) || !hasValidFieldCount || invalidEndpoint !== undefined) {
     const problem =
       invalidEndpoint === undefined
         ? `expected ${MEMBER_FORMAT}`

@@ -89,16 +89,16 @@ const LOG_POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'] as co
 
 const JAVA_HEARTBEAT_TIMEOUT_NS = 10e9;
 const JAVA_CANVASS_TIMEOUT_NS = 60e9;
-const MIN_TIMEOUT_NS = 1.5e9;
-const MIN_TIMEOUT_INTERVALS = 7.5;
+const MIN_LEADER_TIMEOUT_NS = 1.5e9;
+const MIN_HEARTBEATS_PER_TIMEOUT = 7.5;
 
-const RULES: readonly SettingsRule<Settings>[] = [
+const VALIDATION_RULES: readonly SettingsRule<Settings>[] = [
   ['log channel', logChannelProblem],
   ['join', joinProblem],
-  ['canvass timeout', canvassProblem],
+  ['canvass timeout', canvassTimeoutProblem],
   ['idle strategy', idleStrategyProblem],
   ...(['controlChannel', 'archiveControlChannel', 'snapshotChannel'] as const).map(
-    (name): SettingsRule<Settings> => [name, (settings) => ipcProblem(name, settings[name])],
+    (name): SettingsRule<Settings> => [name, (settings) => nonIpcChannelProblem(name, settings[name])],
   ),
 ];
 
@@ -112,7 +112,7 @@ export function resolveConsensusModuleConfig(
   sources: SettingsSources<typeof consensusModuleSettings>,
   { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical' | 'totalSpace' | 'memoryLimit'> },
 ): ConsensusModuleConfig {
-  const userSettings = resolveSettings(consensusModuleSettings, sources, RULES);
+  const userSettings = resolveSettings(consensusModuleSettings, sources, VALIDATION_RULES);
   const aeronDirectoryName = files.canonical(userSettings.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
   // Scale the term length to the memory limit too, because an election may fill several log buffers concurrently.
@@ -123,7 +123,7 @@ export function resolveConsensusModuleConfig(
   const { clusterMembers, ...settings } = resolveSettings(
     consensusModuleSettings,
     { ...sources, properties, host },
-    RULES,
+    VALIDATION_RULES,
   );
   const { clusterMemberId, join, memberEndpoints } = settings;
   if (clusterMembers === undefined && (join.length === 0 || memberEndpoints === '')) {
@@ -153,15 +153,16 @@ export function resolveConsensusModuleConfig(
 function electionTimeouts(settings: Omit<Settings, 'clusterMembers'>) {
   const {
     leaderHeartbeatIntervalNs,
-    leaderHeartbeatTimeoutNs: heartbeatNs,
-    startupCanvassTimeoutNs: canvassNs,
+    leaderHeartbeatTimeoutNs: heartbeatTimeoutNs,
+    startupCanvassTimeoutNs: canvassTimeoutNs,
   } = settings;
-  const minNs = Math.max(MIN_TIMEOUT_NS, MIN_TIMEOUT_INTERVALS * leaderHeartbeatIntervalNs);
+  const minTimeoutNs = Math.max(MIN_LEADER_TIMEOUT_NS, MIN_HEARTBEATS_PER_TIMEOUT * leaderHeartbeatIntervalNs);
   return {
-    leaderHeartbeatTimeoutNs: heartbeatNs ?? JAVA_HEARTBEAT_TIMEOUT_NS,
-    minLeaderTimeoutNs: heartbeatNs ?? minNs,
-    startupCanvassTimeoutNs: canvassNs ?? JAVA_CANVASS_TIMEOUT_NS,
-    restartCanvassTimeoutNs: canvassNs ?? (heartbeatNs === undefined ? 2 * minNs : JAVA_CANVASS_TIMEOUT_NS),
+    leaderHeartbeatTimeoutNs: heartbeatTimeoutNs ?? JAVA_HEARTBEAT_TIMEOUT_NS,
+    minLeaderTimeoutNs: heartbeatTimeoutNs ?? minTimeoutNs,
+    startupCanvassTimeoutNs: canvassTimeoutNs ?? JAVA_CANVASS_TIMEOUT_NS,
+    restartCanvassTimeoutNs:
+      canvassTimeoutNs ?? (heartbeatTimeoutNs === undefined ? 2 * minTimeoutNs : JAVA_CANVASS_TIMEOUT_NS),
   };
 }
 
@@ -202,17 +203,17 @@ function joinProblem({ isStandby, join, rejoinEnabled }: Settings): string | und
 
 function logChannelProblem({ logChannel }: Settings): string | undefined {
   const uri = ChannelUri.parse(logChannel);
-  const found = LOG_POSITION_PARAMETERS.find((key) => uri.containsKey(key));
-  return found === undefined
+  const positionParameter = LOG_POSITION_PARAMETERS.find((key) => uri.containsKey(key));
+  return positionParameter === undefined
     ? undefined
-    : `the log channel must not set an initial position: ${found}: logChannel=${logChannel}`;
+    : `the log channel must not set an initial position: ${positionParameter}: logChannel=${logChannel}`;
 }
 
 /**
  * Checks that the startup canvass timeout is at least twice the heartbeat timeout. A member that has just started must
  * not campaign before the others have had time to replace an unreachable leader.
  */
-function canvassProblem(settings: Settings): string | undefined {
+function canvassTimeoutProblem(settings: Settings): string | undefined {
   const { startupCanvassTimeoutNs, leaderHeartbeatTimeoutNs } = electionTimeouts(settings);
   return Math.floor(startupCanvassTimeoutNs / leaderHeartbeatTimeoutNs) >= 2
     ? undefined
@@ -228,7 +229,7 @@ function idleStrategyProblem({ idleStrategy, idleStrategyInitArgs }: Settings): 
   }
 }
 
-function ipcProblem(name: string, channel: string): string | undefined {
+function nonIpcChannelProblem(name: string, channel: string): string | undefined {
   return ChannelUri.parse(channel).isIpc
     ? undefined
     : `expected a channel that starts with aeron:ipc: ${name}=${channel}`;

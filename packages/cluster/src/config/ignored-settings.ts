@@ -2,7 +2,7 @@
 /** Settings of Java's consensus module that have no effect here. A member logs at startup if any of them is set. */
 import { ignored, settingsTable, text } from '@aeron/core/internal';
 
-const NO_DYNAMIC_JOIN = 'Aeron removed dynamic join; aeron.cluster.join adds a member';
+const DYNAMIC_JOIN_REMOVED_REASON = 'Aeron removed dynamic join; aeron.cluster.join adds a member';
 
 export const ignoredSettings = settingsTable(
   {
@@ -26,12 +26,12 @@ export const ignoredSettings = settingsTable(
     ),
     dynamicJoinInterval: ignored(
       text({ property: 'aeron.cluster.dynamic.join.interval', doc: 'Interval between join requests.' }),
-      NO_DYNAMIC_JOIN,
+      DYNAMIC_JOIN_REMOVED_REASON,
       '1s',
     ),
     membersIgnoreSnapshot: ignored(
       text({ property: 'aeron.cluster.members.ignore.snapshot', doc: 'Ignores the members in a snapshot.' }),
-      NO_DYNAMIC_JOIN,
+      DYNAMIC_JOIN_REMOVED_REASON,
       'false',
     ),
     standbySnapshotEnabled: ignored(

@@ -43,10 +43,10 @@ interface PolicyInfo {
 }
 
 export function policyOf(info: PolicyInfo): MemberPolicy {
-  const builtIn = (AUTHORISATIONS as readonly string[]).indexOf(info.authorisationName);
+  const builtInIndex = (AUTHORISATIONS as readonly string[]).indexOf(info.authorisationName);
   return {
     authenticator: AUTHENTICATORS.indexOf(info.hasAuthenticator ? 'custom' : 'none'),
-    authorisation: builtIn < 0 ? AUTHORISATIONS.indexOf('custom') : builtIn,
+    authorisation: builtInIndex < 0 ? AUTHORISATIONS.indexOf('custom') : builtInIndex,
     maxSessions: info.maxConcurrentSessions,
     peerMaxSessions: info.peerMaxSessions ?? 0,
   };

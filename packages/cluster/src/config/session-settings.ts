@@ -12,7 +12,7 @@ import {
   text,
 } from '@aeron/core/internal';
 
-const ALWAYS_HEAP = 'timers are always stored in a priority heap';
+const NO_TIMER_WHEEL_REASON = 'timers are always stored in a priority heap';
 
 export const sessionSettings = settingsTable(
   {
@@ -90,7 +90,7 @@ export const sessionSettings = settingsTable(
         },
         doc: 'Timer service implementation in Java Aeron.',
       }),
-      ALWAYS_HEAP,
+      NO_TIMER_WHEEL_REASON,
       'wheel',
     ),
     wheelTickResolutionNs: ignored(
@@ -99,7 +99,7 @@ export const sessionSettings = settingsTable(
         min: '1ms',
         doc: "Resolution of Java Aeron's timer wheel.",
       }),
-      ALWAYS_HEAP,
+      NO_TIMER_WHEEL_REASON,
       '8ms',
     ),
     ticksPerWheel: ignored(
@@ -109,7 +109,7 @@ export const sessionSettings = settingsTable(
         check: (ticks) => ((ticks & (ticks - 1)) === 0 ? undefined : 'must be a power of two'),
         doc: "Number of ticks per rotation of Java Aeron's timer wheel.",
       }),
-      ALWAYS_HEAP,
+      NO_TIMER_WHEEL_REASON,
       '128',
     ),
     idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the consensus module'),

@@ -33,7 +33,7 @@ export function parseVersion(name: string, version: unknown): number {
 }
 
 /** The user's code that writes snapshots: a service or an extension. */
-interface SnapshotOwner {
+interface SnapshotWriter {
   readonly minReaderVersion?: string | (() => string) | undefined;
 }
 
@@ -46,7 +46,7 @@ export interface SnapshotVersions {
 }
 
 /** A log entry at which version `appVersion` raised its `minReaderVersion`. */
-export interface VersionRise extends SnapshotVersions {
+export interface MinReaderVersionChange extends SnapshotVersions {
   /** The log position at the end of the entry. */
   readonly logPosition: number;
 }
@@ -54,10 +54,10 @@ export interface VersionRise extends SnapshotVersions {
 /** The `logPosition` of a version marker that applies from the start of a release, instead of from a feature flag. */
 export const BASELINE_POSITION = -1;
 /** The default of `aeron.cluster.app.version`. No release is older, so it needs no version marker in the log. */
-export const FIRST_VERSION = 1;
+export const DEFAULT_APP_VERSION = 1;
 
 /** The settings of a member that loads a snapshot. */
-export interface SnapshotReader {
+export interface ReaderVersionSettings {
   readonly appVersion: number;
   readonly acceptedSnapshotVersion?: number | undefined;
 }
@@ -67,7 +67,7 @@ export interface SnapshotReader {
  *
  * @throws AeronError INVALID_ARGUMENT if the declaration is not a version, or is newer than `appVersion`.
  */
-export function declaredVersions(appVersion: number, owner: SnapshotOwner | undefined): SnapshotVersions {
+export function declaredVersions(appVersion: number, owner: SnapshotWriter | undefined): SnapshotVersions {
   const declared = owner?.minReaderVersion;
   if (declared === undefined) {
     return { appVersion, minReaderVersion: appVersion };
@@ -93,7 +93,11 @@ export function declaredVersions(appVersion: number, owner: SnapshotOwner | unde
  *
  * @throws AeronError CLUSTER_APP_VERSION.
  */
-export function requireReadable(snapshot: SnapshotVersions, reader: SnapshotReader, logger: ComponentLogger): void {
+export function requireReadableSnapshot(
+  snapshot: SnapshotVersions,
+  reader: ReaderVersionSettings,
+  logger: ComponentLogger,
+): void {
   const { appVersion, acceptedSnapshotVersion = 0 } = reader;
   if (snapshot.minReaderVersion <= appVersion) {
     return;
@@ -116,16 +120,20 @@ export function requireReadable(snapshot: SnapshotVersions, reader: SnapshotRead
 }
 
 /** Throws CLUSTER_APP_VERSION if the log needs a newer service version, since a replay would give different results. */
-export function requireReplayable(rise: VersionRise, reader: SnapshotReader, logger: ComponentLogger): void {
+export function requireReplayableLog(
+  versionChange: MinReaderVersionChange,
+  reader: ReaderVersionSettings,
+  logger: ComponentLogger,
+): void {
   const { appVersion, acceptedSnapshotVersion = 0 } = reader;
-  if (rise.minReaderVersion <= appVersion) {
+  if (versionChange.minReaderVersion <= appVersion) {
     return;
   }
-  const writerVersion = formatVersion(rise.appVersion);
-  const versions = withFields`writerVersion=${writerVersion} minReaderVersion=${formatVersion(rise.minReaderVersion)} appVersion=${formatVersion(appVersion)}`;
-  const isBaseline = rise.logPosition === BASELINE_POSITION;
-  const details = isBaseline ? versions : withFields`${versions} logPosition=${rise.logPosition}`;
-  if (rise.appVersion > acceptedSnapshotVersion) {
+  const writerVersion = formatVersion(versionChange.appVersion);
+  const versions = withFields`writerVersion=${writerVersion} minReaderVersion=${formatVersion(versionChange.minReaderVersion)} appVersion=${formatVersion(appVersion)}`;
+  const isBaseline = versionChange.logPosition === BASELINE_POSITION;
+  const details = isBaseline ? versions : withFields`${versions} logPosition=${versionChange.logPosition}`;
+  if (versionChange.appVersion > acceptedSnapshotVersion) {
     throw new AeronError(
       'CLUSTER_APP_VERSION',
       joinMessages([
@@ -145,16 +153,20 @@ export function requireReplayable(rise: VersionRise, reader: SnapshotReader, log
 
 /**
  * Throws CLUSTER_APP_VERSION if the snapshot was taken at or after the log entry that raised `minReaderVersion`
- * (`rise`), but by a version older than that minimum. The state in such a snapshot may be wrong.
+ * (`versionChange`), but by a version older than that minimum. The state in such a snapshot may be wrong.
  */
-export function requireSnapshotOfReader(
+export function requireCapableSnapshotWriter(
   snapshot: { readonly appVersion: number; readonly logPosition: number },
-  rise: VersionRise,
-  { acceptedSnapshotVersion = 0 }: SnapshotReader,
+  versionChange: MinReaderVersionChange,
+  { acceptedSnapshotVersion = 0 }: ReaderVersionSettings,
 ): void {
-  const isAfterRise = snapshot.logPosition >= rise.logPosition;
-  if (isAfterRise && snapshot.appVersion < rise.minReaderVersion && rise.appVersion > acceptedSnapshotVersion) {
-    const details = withFields`snapshotVersion=${formatVersion(snapshot.appVersion)} minReaderVersion=${formatVersion(rise.minReaderVersion)} logPosition=${rise.logPosition}`;
+  const isAfterVersionChange = snapshot.logPosition >= versionChange.logPosition;
+  if (
+    isAfterVersionChange &&
+    snapshot.appVersion < versionChange.minReaderVersion &&
+    versionChange.appVersion > acceptedSnapshotVersion
+  ) {
+    const details = withFields`snapshotVersion=${formatVersion(snapshot.appVersion)} minReaderVersion=${formatVersion(versionChange.minReaderVersion)} logPosition=${versionChange.logPosition}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
       withFields`an older version wrote the snapshot after a feature flag was turned on, so its state may be wrong: ${details}. Run "cluster-tool CLUSTER_DIR invalidate-latest-snapshot", and start this member again`,
@@ -169,10 +181,10 @@ export function requireSnapshotOfReader(
  *
  * @throws AeronError CLUSTER_APP_VERSION.
  */
-export function requireSameBuild(rise: VersionRise, reader: SnapshotReader): void {
+export function requireSameBuild(versionChange: MinReaderVersionChange, reader: ReaderVersionSettings): void {
   const { appVersion, acceptedSnapshotVersion = 0 } = reader;
-  if (rise.appVersion === appVersion && rise.appVersion > acceptedSnapshotVersion) {
-    const details = withFields`appVersion=${formatVersion(appVersion)} logPosition=${rise.logPosition}`;
+  if (versionChange.appVersion === appVersion && versionChange.appVersion > acceptedSnapshotVersion) {
+    const details = withFields`appVersion=${formatVersion(appVersion)} logPosition=${versionChange.logPosition}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
       withFields`the deployed service is not the build that wrote the log under this version, because its minReaderVersion did not increase at the same log entry: ${details}. Start the newer build again. In a rollback, also reset aeron.cluster.app.version`,
@@ -187,10 +199,17 @@ export function requireSameBuild(rise: VersionRise, reader: SnapshotReader): voi
  *
  * @throws AeronError CLUSTER_APP_VERSION.
  */
-export function requireCapableLeader(leaderVersion: number, rise: VersionRise, reader: SnapshotReader): void {
-  if (leaderVersion < rise.minReaderVersion && rise.appVersion > (reader.acceptedSnapshotVersion ?? 0)) {
+export function requireCapableLeader(
+  leaderVersion: number,
+  versionChange: MinReaderVersionChange,
+  reader: ReaderVersionSettings,
+): void {
+  if (
+    leaderVersion < versionChange.minReaderVersion &&
+    versionChange.appVersion > (reader.acceptedSnapshotVersion ?? 0)
+  ) {
     const version = formatVersion(leaderVersion);
-    const details = withFields`leaderVersion=${version} minReaderVersion=${formatVersion(rise.minReaderVersion)} logPosition=${rise.logPosition}`;
+    const details = withFields`leaderVersion=${version} minReaderVersion=${formatVersion(versionChange.minReaderVersion)} logPosition=${versionChange.logPosition}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
       withFields`a log entry raised minReaderVersion above the leader's version, so acknowledged results could change: ${details}. If version ${version} already has that feature flag, correct minReaderVersion. Otherwise start all members with version ${version}, take a snapshot, and then upgrade again. If that version rejects a member's snapshot, run "cluster-tool CLUSTER_DIR invalidate-latest-snapshot" on that member`,

@@ -41,7 +41,7 @@ export function incompatibleVersionText(
  * Whether `foundVersion` may compute different results from the same log, because it differs in more than the patch
  * number. Always false if the check is not strict, or the application has its own validator.
  */
-export function mayComputeDifferently(
+export function canResultsDiffer(
   { appVersion, appVersionValidator, isAppVersionStrict }: AppVersionRule,
   foundVersion: number,
 ): boolean {

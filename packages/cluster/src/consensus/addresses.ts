@@ -10,13 +10,13 @@ import { type ClusterMember, formatEndpoints, memberFromEndpoints } from '../con
 import { type Configuration, type ConfiguredMember, initialConfiguration } from './configuration.ts';
 import { NULL_VALUE } from './messages.ts';
 
-export interface ListedMember extends ConfiguredMember {
+export interface AddressedMember extends ConfiguredMember {
   /** The member's endpoints, in the format of `aeron.cluster.member.endpoints`. */
   readonly endpoints: string;
   readonly moveCount: number;
 }
 
-export type MemberConfiguration = Configuration<ListedMember>;
+export type MemberConfiguration = Configuration<AddressedMember>;
 
 /** A member's own id, and the configuration of its cluster. */
 export interface StoredMembership {
@@ -31,11 +31,11 @@ export function initialMembersOf(members: readonly ClusterMember[]): MemberConfi
 }
 
 /** Whether the cluster still has the members and the addresses with which it was bootstrapped. */
-export function isFixed({ changeTermId, members }: MemberConfiguration): boolean {
+export function isInitialConfiguration({ changeTermId, members }: MemberConfiguration): boolean {
   return changeTermId === NULL_VALUE && members.every(({ moveCount }) => moveCount === 0);
 }
 
-export function findByEndpoint(members: readonly ListedMember[], { consensusEndpoint }: ClusterMember) {
+export function findByEndpoint(members: readonly AddressedMember[], { consensusEndpoint }: ClusterMember) {
   return members.find((each) => memberFromEndpoints(each).consensusEndpoint === consensusEndpoint);
 }
 
@@ -54,12 +54,12 @@ export function mergeAddresses(
   other: MemberConfiguration,
   ownerId: number,
 ): MemberConfiguration {
-  const mergeable = other.members.filter(({ id }) => id === ownerId || other.changeTermId === base.changeTermId);
+  const mergeableMembers = other.members.filter(({ id }) => id === ownerId || other.changeTermId === base.changeTermId);
   const members = base.members.map((member) => {
-    const { endpoints, moveCount } = mergeable.find(({ id }) => id === member.id) ?? member;
-    const isLater =
+    const { endpoints, moveCount } = mergeableMembers.find(({ id }) => id === member.id) ?? member;
+    const isNewerAddress =
       moveCount === member.moveCount ? moveCount > 0 && endpoints > member.endpoints : moveCount > member.moveCount;
-    return isLater ? { ...member, endpoints, moveCount } : member;
+    return isNewerAddress ? { ...member, endpoints, moveCount } : member;
   });
   return { ...base, members };
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ballotLimitMs, ElectionBackoff } from './backoff.ts';
+import { ElectionBackoff, maxBallotDurationMs } from './backoff.ts';
 import type { ConsensusSettings } from './member-setup.ts';
 
 /** The timeouts of the first six ballots, each of which expires. */
@@ -12,7 +12,7 @@ function ballotTimeoutsMs(leaderHeartbeatTimeoutMs: number, syncMs: number) {
     backoff.onBallotExpired();
     return ballotTimeoutMs;
   });
-  return { backoff, timeoutsMs, limitMs: ballotLimitMs(settings) };
+  return { backoff, timeoutsMs, limitMs: maxBallotDurationMs(settings) };
 }
 
 it('a ballot ends before a member that has lost its disk votes again, however slow the disks are', () => {

@@ -5,17 +5,17 @@ import type { ConsensusSettings } from './member-setup.ts';
 export const MAX_BALLOT_DOUBLINGS = 3;
 const MAX_PAUSE_DOUBLINGS = 16;
 /** A member that failed as leader has the lowest election priority for this many heartbeat timeouts. */
-const DEGRADED_TIMEOUTS = 6;
+const LOW_PRIORITY_TIMEOUT_COUNT = 6;
 /**
  * If a recently failed leader gets leadership back, it stays leader for this many heartbeat timeouts, even if it is
  * slow.
  */
-const LAST_RESORT_TIMEOUTS = 60;
+const LAST_RESORT_TIMEOUT_COUNT = 60;
 /** The maximum number of consecutive disk syncs in one election step, such as the step that closes the log. */
 const SYNCS_PER_STEP = 4;
 
 /** The maximum duration of a ballot (a round of voting). A member that lost its stored vote relies on this bound. */
-export function ballotLimitMs(
+export function maxBallotDurationMs(
   settings: Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs'>,
 ): number {
   return Math.max(settings.leaderHeartbeatTimeoutMs, (2 ** MAX_BALLOT_DOUBLINGS + 1) * settings.electionTimeoutMs);
@@ -23,11 +23,11 @@ export function ballotLimitMs(
 
 export class ElectionBackoff {
   readonly #settings: ConsensusSettings;
-  #syncMs = 0;
+  #syncLatencyMs = 0;
   #failureCount = 0;
   #expiredBallotCount = 0;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
-  #degradedUntilMs = Number.NEGATIVE_INFINITY;
+  #lowPriorityUntilMs = Number.NEGATIVE_INFINITY;
   #lastResortUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(settings: ConsensusSettings) {
@@ -36,12 +36,12 @@ export class ElectionBackoff {
 
   /** The latency of one sync. The member uses its own disk as an estimate for the other members' disks. */
   get syncMs(): number {
-    return this.#syncMs;
+    return this.#syncLatencyMs;
   }
 
   /** How long an election step may wait for disk syncs. It is at most the heartbeat timeout. */
   get diskWaitMs(): number {
-    return Math.min(SYNCS_PER_STEP * this.#syncMs, this.#settings.leaderHeartbeatTimeoutMs);
+    return Math.min(SYNCS_PER_STEP * this.#syncLatencyMs, this.#settings.leaderHeartbeatTimeoutMs);
   }
 
   /** The election timeout. It doubles each time a ballot times out, except the first time (usually a split vote). */
@@ -51,13 +51,13 @@ export class ElectionBackoff {
   }
 
   get ballotTimeoutMs(): number {
-    const maxMs = ballotLimitMs(this.#settings) - this.#settings.electionTimeoutMs;
+    const maxMs = maxBallotDurationMs(this.#settings) - this.#settings.electionTimeoutMs;
     return Math.min(this.electionTimeoutMs + this.diskWaitMs, maxMs);
   }
 
   /** Records the sync latency, capped at the heartbeat timeout, because a slower disk could not commit anyway. */
   onSyncTimed(syncMs: number): void {
-    this.#syncMs = Math.min(syncMs, this.#settings.leaderHeartbeatTimeoutMs);
+    this.#syncLatencyMs = Math.min(syncMs, this.#settings.leaderHeartbeatTimeoutMs);
   }
 
   get hasBallotExpired(): boolean {
@@ -70,17 +70,17 @@ export class ElectionBackoff {
   }
 
   hasFailedAsLeader(nowMs: number): boolean {
-    return nowMs < this.#degradedUntilMs;
+    return nowMs < this.#lowPriorityUntilMs;
   }
 
   /** Whether leadership was transferred back to this member despite its recent failure as leader. */
-  isLastResort(nowMs: number): boolean {
+  isLeaderOfLastResort(nowMs: number): boolean {
     return nowMs < this.#lastResortUntilMs;
   }
 
   /** Records that leadership is being transferred to this member. */
   onTransferReceived(nowMs: number): void {
-    const durationMs = LAST_RESORT_TIMEOUTS * this.#settings.leaderHeartbeatTimeoutMs;
+    const durationMs = LAST_RESORT_TIMEOUT_COUNT * this.#settings.leaderHeartbeatTimeoutMs;
     this.#lastResortUntilMs = nowMs + (this.hasFailedAsLeader(nowMs) ? durationMs : 0);
   }
 
@@ -93,7 +93,7 @@ export class ElectionBackoff {
   }
 
   onFailureAsLeader(nowMs: number): void {
-    this.#degradedUntilMs = nowMs + DEGRADED_TIMEOUTS * this.#settings.leaderHeartbeatTimeoutMs;
+    this.#lowPriorityUntilMs = nowMs + LOW_PRIORITY_TIMEOUT_COUNT * this.#settings.leaderHeartbeatTimeoutMs;
   }
 
   resetFailures(): void {

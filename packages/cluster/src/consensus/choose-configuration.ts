@@ -4,7 +4,7 @@
  * docs/internals/consensus.md#membership-changes.
  */
 import { type MemberConfiguration, mergeAddresses } from './addresses.ts';
-import { replaces, votersOf } from './configuration.ts';
+import { supersedes, votersOf } from './configuration.ts';
 
 export interface LocalConfiguration {
   readonly memberId: number;
@@ -38,7 +38,7 @@ export interface ConfigurationDecision {
 }
 
 export function chooseConfiguration(local: LocalConfiguration, received: ReceivedConfiguration): ConfigurationDecision {
-  const action = received.isVerified ? compareChanges(local, received) : 'keep';
+  const action = received.isVerified ? compareMembershipChanges(local, received) : 'keep';
   const isSameChange = received.configuration.changeTermId === local.configuration.changeTermId;
   const members = received.configuration.members.filter(
     ({ id }) => received.isVerified || (isSameChange && id === received.senderId),
@@ -47,8 +47,8 @@ export function chooseConfiguration(local: LocalConfiguration, received: Receive
     action === 'keep'
       ? mergeAddresses(local.configuration, { ...received.configuration, members }, received.senderId)
       : mergeAddresses(received.configuration, local.configuration, local.memberId);
-  const entry = configuration.members.find(({ id }) => id === local.memberId);
-  if (entry !== undefined && local.isAt(entry.endpoints)) {
+  const localMemberEntry = configuration.members.find(({ id }) => id === local.memberId);
+  if (localMemberEntry !== undefined && local.isAt(localMemberEntry.endpoints)) {
     return { action, configuration };
   }
   // The configuration removes or moves this member. Ignore the configuration if it comes from an uncommitted membership
@@ -57,30 +57,30 @@ export function chooseConfiguration(local: LocalConfiguration, received: Receive
   if (action === 'adopt' && !received.isCommitted) {
     return { action: 'keep', configuration: local.configuration };
   }
-  return { action: entry === undefined ? 'removed' : 'moved', configuration };
+  return { action: localMemberEntry === undefined ? 'removed' : 'moved', configuration };
 }
 
-function compareChanges(
+function compareMembershipChanges(
   local: LocalConfiguration,
   { configuration: received, isCommitted }: ReceivedConfiguration,
 ): 'keep' | 'adopt' | 'fork' {
   const { committedTermId, configuration, memberId } = local;
-  const isLater = received.changeTermId > configuration.changeTermId;
-  const isFinal = configuration.changeTermId < committedTermId;
+  const isReceivedChangeNewer = received.changeTermId > configuration.changeTermId;
+  const isLocalChangeCommitted = configuration.changeTermId < committedTermId;
   // Member ids are never reused, so a sender with a lower `nextMemberId` is missing a committed membership change.
-  if (isFinal && received.nextMemberId < configuration.nextMemberId) {
+  if (isLocalChangeCommitted && received.nextMemberId < configuration.nextMemberId) {
     return 'keep';
   }
   // A sole voter makes every membership change itself. If it receives a newer one, its disk must have reverted to an
   // older state. Its term ids may still be higher, because it has won elections alone since then.
-  if (isFinal && isLater && votersOf(configuration, memberId).otherIds.length === 0) {
+  if (isLocalChangeCommitted && isReceivedChangeNewer && votersOf(configuration, memberId).otherIds.length === 0) {
     return 'fork';
   }
   // This member committed an entry in a term after the sender's membership change, so it normally keeps its own
   // configuration. But if the sender's change is newer and committed, this member's disk must have reverted to an older
   // state and lost that change.
-  if (isFinal && received.changeTermId < committedTermId) {
-    return isLater && isCommitted ? 'fork' : 'keep';
+  if (isLocalChangeCommitted && received.changeTermId < committedTermId) {
+    return isReceivedChangeNewer && isCommitted ? 'fork' : 'keep';
   }
-  return replaces(received, configuration) ? 'adopt' : 'keep';
+  return supersedes(received, configuration) ? 'adopt' : 'keep';
 }

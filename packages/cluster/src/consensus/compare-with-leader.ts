@@ -46,21 +46,23 @@ export function compareWithLeader(
     return NO_DIFFERENCE;
   }
   const nextTerm = terms.next(logLeadershipTermId);
-  const commonEnd = nextTerm?.termBaseLogPosition ?? appendPosition;
+  const localTermEndPosition = nextTerm?.termBaseLogPosition ?? appendPosition;
   // The leader's message names two consecutive terms of its log. It says nothing about the member's terms outside that
   // range.
   if (terms.lastTermId >= nextLeadershipTermId || haveDifferentStarts(terms, leader)) {
     return UNKNOWN;
   }
   if (!terms.has(logLeadershipTermId)) {
-    return nextTerm === undefined ? UNKNOWN : conflictingSuffix(commonEnd, terms.lastUpTo(logLeadershipTermId));
+    return nextTerm === undefined
+      ? UNKNOWN
+      : conflictingSuffix(localTermEndPosition, terms.lastUpTo(logLeadershipTermId));
   }
   if (nextTerm === undefined && nextTermBaseLogPosition === appendPosition) {
     const term = { leadershipTermId: nextLeadershipTermId, termBaseLogPosition: nextTermBaseLogPosition };
     return { type: 'missingTerm', term, stopPosition: leader.nextLogPosition };
   }
   if (nextTerm !== undefined || nextTermBaseLogPosition < appendPosition) {
-    const position = Math.min(commonEnd, nextTermBaseLogPosition);
+    const position = Math.min(localTermEndPosition, nextTermBaseLogPosition);
     return conflictingSuffix(position, lastTermBefore(terms, logLeadershipTermId, position));
   }
   return { type: 'missingEntries', stopPosition: nextTermBaseLogPosition };
@@ -92,7 +94,7 @@ function conflictingSuffix(position: number, leadershipTermId: number): LogDiffe
  */
 function lastTermBefore(terms: ReadonlyLogTerms, leadershipTermId: number, position: number): number {
   let last = leadershipTermId;
-  while (last !== NULL_VALUE && terms.baseOf(last) > position) {
+  while (last !== NULL_VALUE && terms.termBasePositionOf(last) > position) {
     last = terms.lastUpTo(last - 1);
   }
   return last;

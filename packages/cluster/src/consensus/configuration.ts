@@ -43,7 +43,7 @@ export function initialConfiguration<Entry extends ConfiguredMember>(members: re
 }
 
 /** Whether `other` supersedes `current`. The later term wins, so a new leader can roll back a membership change. */
-export function replaces(other: Configuration, current: Configuration): boolean {
+export function supersedes(other: Configuration, current: Configuration): boolean {
   return (
     other.changeTermId !== current.changeTermId &&
     (other.termId - current.termId || other.changeTermId - current.changeTermId) > 0

@@ -6,10 +6,10 @@ import {
   commitPosition,
   JAVA_PROTOCOL_VERSION,
   LOG_POSITION,
-  leaderOf,
   MemberHarness,
   newLeadershipTerm,
-  OWN_VERSION,
+  newLeadershipTermFor,
+  OWN_PROTOCOL_VERSION,
   requestVote,
   SETTINGS,
   vote,
@@ -110,7 +110,7 @@ it('keeps the sessions if it is elected while it catches up after a restart', ()
 });
 
 it('a leader reports once that its reachable members have less than is committed', () => {
-  const member = new MemberHarness().winElection(OWN_VERSION);
+  const member = new MemberHarness().winElection(OWN_PROTOCOL_VERSION);
   const commitPosition = LOG_POSITION + 96;
   const confirm = (followerMemberId: number, logPosition: number) =>
     member.step({ type: 'AppendPosition', leadershipTermId: 3, logPosition, followerMemberId, flags: 0 });
@@ -131,7 +131,10 @@ it('a leader reports once that its reachable members have less than is committed
 
 describe('a returning member', () => {
   it('makes neither a leader nor a follower leave its term', () => {
-    for (const member of [new MemberHarness().winElection(OWN_VERSION), new MemberHarness().step(newLeadershipTerm)]) {
+    for (const member of [
+      new MemberHarness().winElection(OWN_PROTOCOL_VERSION),
+      new MemberHarness().step(newLeadershipTerm),
+    ]) {
       member.step(requestVote({ candidateTermId: 9, candidateMemberId: 2 }));
       expect(member.rules.leaderMemberId).not.toBe(-1);
     }
@@ -198,25 +201,25 @@ it('a deposed leader campaigns after the term that has deposed it', () => {
 });
 
 it('a candidate canvasses again if the message of a leader is for another log', () => {
-  const member = new MemberHarness().campaign().step({ ...leaderOf(5), logLeadershipTermId: 3 });
+  const member = new MemberHarness().campaign().step({ ...newLeadershipTermFor(5), logLeadershipTermId: 3 });
   expect(member.rules.electionState).toBe('CANVASS');
 });
 
 it('a candidate does not make an earlier leader step down', () => {
   const member = new MemberHarness().campaign();
   member.sentTo(1);
-  expect(member.step(leaderOf(2)).sentTo(1)).toEqual([]);
+  expect(member.step(newLeadershipTermFor(2)).sentTo(1)).toEqual([]);
 });
 
 it('a follower that has failed to join the live log catches up by a replay', () => {
   const member = new MemberHarness()
-    .step(leaderOf(3))
+    .step(newLeadershipTermFor(3))
     .step({ type: 'logFailed', reason: 'no image', isEndOfStream: false });
-  expect(member.step(leaderOf(3)).rules.electionState).toBe('FOLLOWER_CATCHUP_INIT');
+  expect(member.step(newLeadershipTermFor(3)).rules.electionState).toBe('FOLLOWER_CATCHUP_INIT');
 });
 
 it('a follower that has missed the start of the live log catches up by a replay', () => {
-  const member = new MemberHarness().step(leaderOf(3)).step({ type: 'liveLogMissed' });
+  const member = new MemberHarness().step(newLeadershipTermFor(3)).step({ type: 'liveLogMissed' });
   expect(member.rules.electionState).toBe('FOLLOWER_CATCHUP_INIT');
 });
 
@@ -255,8 +258,8 @@ describe('a follower that is told to terminate', () => {
 
   it('discards the request in an election', () => {
     const member = notified(3)
-      .step(leaderOf(4))
-      .step({ ...leaderOf(4), logLeadershipTermId: 3 })
+      .step(newLeadershipTermFor(4))
+      .step({ ...newLeadershipTermFor(4), logLeadershipTermId: 3 })
       .step({ type: 'logJoined' });
     member.step(commitPosition(logPosition, 4)).record(logPosition, logPosition);
     expect(member.rules).toMatchObject({ commitPosition: logPosition, moduleState: 'ACTIVE' });

@@ -22,10 +22,10 @@ import {
 } from './follower-states.ts';
 import { FOLLOWING } from './following.ts';
 import type { Input, LogProgress } from './inputs.ts';
-import { identifyPeer } from './java-peers.ts';
+import { detectJavaPeer } from './java-peers.ts';
 import { findLeaderProblem, type Problem } from './leader-progress.ts';
 import { LEADER_INIT, LEADER_LOG_REPLICATION, LEADER_READY, LEADER_REPLAY } from './leader-states.ts';
-import { followerDisks, inSyncFollowers, leadershipTransferRules } from './leadership-transfer.ts';
+import { followerDiskLevels, inSyncFollowers, leadershipTransferRules } from './leadership-transfer.ts';
 import { LEADING } from './leading.ts';
 import { Member } from './member.ts';
 import type { ConsensusSettings, RecoveredState } from './member-setup.ts';
@@ -67,7 +67,7 @@ export interface ConsensusView {
    */
   readonly followerDisks: readonly MemberDisk[];
   /** How long this member has been leader or follower; 0 during an election. */
-  readonly settledMs: number;
+  readonly timeSinceElectionMs: number;
   /** The time of the last contact with another member, on the same clock as the `nowMs` argument of `step`. */
   lastContactMs(memberId: number): number;
   /** Applies one input. @returns the effects, which are valid until the next step. */
@@ -102,7 +102,7 @@ export function createConsensusRules(settings: ConsensusSettings, recovered: Rec
 export class ConsensusRules implements ConsensusView {
   readonly #member: Member;
   /** The last progress report since the log was opened. */
-  #progress: LogProgress | undefined;
+  #lastLogProgress: LogProgress | undefined;
 
   constructor(member: Member) {
     this.#member = member;
@@ -177,11 +177,11 @@ export class ConsensusRules implements ConsensusView {
 
   get isConfigurationCommitted(): boolean {
     const { configuration, electionState, log } = this.#member;
-    const { lastBasePosition, lastTermId } = log.terms;
+    const { lastTermBasePosition, lastTermId } = log.terms;
     // A membership change ends a term, and is identified by that term's id. It is committed only when an entry of a
     // later term is committed.
-    const hasTerm = configuration.termId === lastTermId && configuration.changeTermId < lastTermId;
-    return electionState === 'CLOSED' && hasTerm && log.quorumPosition > lastBasePosition;
+    const hasTermAfterChange = configuration.termId === lastTermId && configuration.changeTermId < lastTermId;
+    return electionState === 'CLOSED' && hasTermAfterChange && log.quorumPosition > lastTermBasePosition;
   }
 
   get inSyncFollowerIds(): readonly number[] {
@@ -198,10 +198,10 @@ export class ConsensusRules implements ConsensusView {
   }
 
   get followerDisks(): readonly MemberDisk[] {
-    return this.role === 'LEADER' ? followerDisks(this.#member) : [];
+    return this.role === 'LEADER' ? followerDiskLevels(this.#member) : [];
   }
 
-  get settledMs(): number {
+  get timeSinceElectionMs(): number {
     return this.electionState === 'CLOSED' ? this.#member.timeInStateMs : 0;
   }
 
@@ -216,21 +216,21 @@ export class ConsensusRules implements ConsensusView {
       return member.effects;
     }
     if (input.type === 'logProgress') {
-      this.#progress = { ...input };
+      this.#lastLogProgress = { ...input };
     } else if (input.type === 'logClosed') {
-      this.#progress = undefined;
+      this.#lastLogProgress = undefined;
     }
     let { stateCount } = member;
-    observe(member, input);
+    recordContactsAndTerms(member, input);
     handle(rulesOf(member), member, input);
     handle(leadershipTransferRules, member, input);
     while (member.stateCount !== stateCount) {
       stateCount = member.stateCount;
       const rules = rulesOf(member);
       rules.enter?.(member);
-      if (member.stateCount === stateCount && this.#progress !== undefined) {
+      if (member.stateCount === stateCount && this.#lastLogProgress !== undefined) {
         // Redeliver the last progress report, because it is sent only once and the previous state may have ignored it.
-        rules.logProgress?.(member, this.#progress);
+        rules.logProgress?.(member, this.#lastLogProgress);
       }
     }
     handle(moduleRules, member, input);
@@ -253,9 +253,9 @@ function handle(rules: Handlers, member: Member, input: Input): void {
 }
 
 /** Records the facts that matter in every state: which members are alive, and which terms exist. */
-function observe(member: Member, input: Input): void {
+function recordContactsAndTerms(member: Member, input: Input): void {
   const { nowMs, peers, votes } = member;
-  identifyPeer(member, input);
+  detectJavaPeer(member, input);
   switch (input.type) {
     case 'localStatus':
       member.onLocalStatus(input);
@@ -308,7 +308,7 @@ function violatedInvariant(member: Member): string | undefined {
   if (!(log.quorumPosition <= log.appendPosition)) {
     return 'committed entries stay in the log';
   }
-  if (!(log.terms.lastBasePosition <= log.appendPosition)) {
+  if (!(log.terms.lastTermBasePosition <= log.appendPosition)) {
     return 'every term starts within the log';
   }
   if (!(log.terms.lastTermId <= votes.latestTermId)) {
@@ -341,19 +341,19 @@ function leaderViolation(member: Member, { termBaseLogPosition }: Leader): strin
   if (log.terms.lastTermId !== leadershipTermId) {
     return 'a leader has stored its term';
   }
-  const mayServe = electionState !== 'CLOSED' || log.commitPosition >= termBaseLogPosition;
-  return mayServe ? undefined : 'a leader serves only after it has applied all earlier terms';
+  const isServingValid = electionState !== 'CLOSED' || log.commitPosition >= termBaseLogPosition;
+  return isServingValid ? undefined : 'a leader serves only after it has applied all earlier terms';
 }
 
 function followerViolation({ electionState, log, votes }: Member, { leader }: Follower): string | undefined {
   if (!(leader.leadershipTermId >= votes.bindingTermId)) {
     return 'a follower never follows a leader that its vote has fenced';
   }
-  const isInOrder =
+  const isLastTermValid =
     electionState === 'FOLLOWER_LOG_REPLICATION'
       ? log.terms.lastTermId < leader.leadershipTermId
       : log.terms.lastTermId === leader.leadershipTermId;
-  return isInOrder
+  return isLastTermValid
     ? undefined
     : 'a follower stores the term of its leader only after all earlier entries, and before it joins the live log';
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DISK_EXHAUSTED, DISK_LOW, DISK_OK, diskLevelOf, majorityDiskLevel } from './disk-levels.ts';
-import { mayDiscardEarly } from './plan-rejoin.ts';
+import { canDeleteDataBeforeCopy } from './plan-rejoin.ts';
 
 it.each([
   [1600, DISK_OK, DISK_OK],
@@ -36,5 +36,5 @@ it.each([
   const logEnd = { logLeadershipTermId: 0, logPosition: endPosition };
   const plan = { isRejoining: false, candidateTermId: 0, logPosition: 100 };
   const own = { kind: 'OUTDATED', logEnd, commitPosition: endPosition } as const;
-  expect(mayDiscardEarly(settings, probeResult, own, plan)).toBe(expected);
+  expect(canDeleteDataBeforeCopy(settings, probeResult, own, plan)).toBe(expected);
 });

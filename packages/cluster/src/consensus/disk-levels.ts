@@ -21,7 +21,7 @@ export const DISK_LEVEL_TIMER_IDS: readonly [number, number, number] = [-100, -1
 /** A disk is exhausted if its free space is less than this fraction of the disk reserve. */
 export const EXHAUSTED_FRACTION = 1 / 16;
 /** Hysteresis: a disk leaves a level only when its free space exceeds the threshold by this factor. */
-const RECOVERY_FACTOR = 1 + 1 / 64;
+const HYSTERESIS_FACTOR = 1 + 1 / 64;
 
 export interface MemberDisk {
   readonly memberId: number;
@@ -29,8 +29,8 @@ export interface MemberDisk {
 }
 
 export function diskLevelOf(usableBytes: number, reserveBytes: number, previous: DiskLevel): DiskLevel {
-  const isBelow = (level: DiskLevel, length: number): boolean =>
-    usableBytes < length * (previous >= level ? RECOVERY_FACTOR : 1);
+  const isBelow = (level: DiskLevel, thresholdBytes: number): boolean =>
+    usableBytes < thresholdBytes * (previous >= level ? HYSTERESIS_FACTOR : 1);
   if (isBelow(DISK_EXHAUSTED, EXHAUSTED_FRACTION * reserveBytes)) {
     return DISK_EXHAUSTED;
   }

@@ -191,7 +191,7 @@ export interface ElectionStateChanged {
 export interface ElectionStarted {
   readonly type: 'electionStarted';
   /** Whether the election is part of a leadership transfer, and so needs no warning. */
-  readonly isPlanned?: boolean;
+  readonly isLeadershipTransfer?: boolean;
   readonly reason: MessageText;
 }
 

@@ -6,8 +6,8 @@
 import { joinMessages, withFields } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ConflictingSuffix, compareWithLeader } from './compare-with-leader.ts';
-import { skipEmptyTerm, withoutSkipped } from './java-peers.ts';
-import { defersToOthers } from './leader-progress.ts';
+import { replaceSkippedTerm, skipEmptyTerm } from './java-peers.ts';
+import { shouldDelayCampaign } from './leader-progress.ts';
 import { announceTransfer, defersToTransferee, statusIntervalMs, transfereeId } from './leadership-transfer.ts';
 import type { Member } from './member.ts';
 import { type CanvassPosition, type NewLeadershipTerm, NULL_VALUE, type RequestVote, type Vote } from './messages.ts';
@@ -21,7 +21,7 @@ const canvassRules: StateRules = {
   CanvassPosition: (member, message) => {
     // Respond immediately to a peer that has just joined the election, because it missed all earlier messages.
     if (member.peers.get(message.followerMemberId).log === undefined) {
-      member.makeSendDue();
+      member.requestImmediateSend();
     }
     onCanvassPosition(member, message);
   },
@@ -32,12 +32,12 @@ const canvassRules: StateRules = {
 export const INIT: StateRules = {
   tick: (member) => {
     if (!member.log.isClosing) {
-      begin(member);
+      startCanvassOrLead(member);
     }
   },
   logClosed: (member, { appendPosition }) => {
     member.log.onClosed(appendPosition);
-    begin(member);
+    startCanvassOrLead(member);
   },
 };
 
@@ -45,7 +45,7 @@ export const CANVASS: StateRules = {
   ...canvassRules,
   enter: (member) => member.peers.resetElection(),
   tick: (member) => {
-    canvass(member);
+    sendCanvassIfDue(member);
     if (!member.isPaused && canCampaign(member)) {
       member.enter('NOMINATE', 'its log is recent enough to become leader');
     }
@@ -66,7 +66,7 @@ export const NOMINATE: StateRules = {
     ) {
       member.enter('CANDIDATE_BALLOT', 'no other member campaigned');
     } else {
-      canvass(member);
+      sendCanvassIfDue(member);
     }
   },
 };
@@ -109,23 +109,23 @@ export const FOLLOWER_BALLOT: StateRules = {
  * time.
  */
 function nominationDelayMs({ asElector, backoff, log, memberId, peers, settings }: Member): number {
-  const competitors = peers.voters.filter(
+  const otherCandidates = peers.voters.filter(
     (peer) => peer.memberId !== asElector.stoppedLeaderId && settings.appointedLeaderId === NULL_VALUE,
   );
-  const rank = competitors.filter(
+  const higherPriorityCount = otherCandidates.filter(
     (peer) => peer.log !== undefined && (compareLogs(log.end, peer.log) || peer.memberId - memberId) < 0,
   ).length;
-  const delayMs = asElector.randomDelayMs + 2 * rank * backoff.syncMs;
+  const delayMs = asElector.randomDelayMs + 2 * higherPriorityCount * backoff.syncMs;
   if (peers.hasJava || backoff.hasBallotExpired) {
     return delayMs;
   }
-  if (rank > 0) {
+  if (higherPriorityCount > 0) {
     return settings.electionTimeoutMs / 2 + delayMs;
   }
-  return competitors.every((peer) => peer.log !== undefined) ? 0 : settings.electionStatusIntervalMs;
+  return otherCandidates.every((peer) => peer.log !== undefined) ? 0 : settings.electionStatusIntervalMs;
 }
 
-function begin(member: Member): void {
+function startCanvassOrLead(member: Member): void {
   if (member.peers.voters.length > 0) {
     member.enter('CANVASS');
   } else if (!member.isPaused) {
@@ -134,7 +134,7 @@ function begin(member: Member): void {
   }
 }
 
-function canvass(member: Member): void {
+function sendCanvassIfDue(member: Member): void {
   if (member.isSendDue(statusIntervalMs(member))) {
     announceTransfer(member);
     member.sendToAll(member.canvassPosition());
@@ -165,9 +165,9 @@ function canCampaign(member: Member): boolean {
   const isUnanimous = peers.voters.every(
     (peer) => peer.memberId === asElector.stoppedLeaderId || wouldVote(member, peer),
   );
-  const hasWaited =
+  const hasCanvassTimedOut =
     detector.isLeaderTimedOut(nowMs) && (!member.isFirstCanvass || member.hasBeenInStateFor(firstCanvassMs(member)));
-  return transfereeId(member) === memberId || ((isUnanimous || hasWaited) && !defersToOthers(member));
+  return transfereeId(member) === memberId || ((isUnanimous || hasCanvassTimedOut) && !shouldDelayCampaign(member));
 }
 
 function firstCanvassMs({ log, peers, settings }: Member): number {
@@ -187,8 +187,8 @@ function hasPreVotes(member: Member): boolean {
  * leader.
  */
 function wouldVote({ backoff, log, nowMs, settings }: Member, peer: Peer): boolean {
-  const isRecent = nowMs - peer.lastContactMs <= backoff.ballotTimeoutMs + settings.electionStatusIntervalMs;
-  return isRecent && peer.log !== undefined && compareLogs(peer.log, log.end) <= 0;
+  const hasRecentContact = nowMs - peer.lastContactMs <= backoff.ballotTimeoutMs + settings.electionStatusIntervalMs;
+  return hasRecentContact && peer.log !== undefined && compareLogs(peer.log, log.end) <= 0;
 }
 
 /**
@@ -275,14 +275,14 @@ function acceptLeader(member: Member, message: NewLeadershipTerm): void {
   if (member.isPaused) {
     return;
   }
-  if (leadershipTermId < earliestTerm(member)) {
+  if (leadershipTermId < minAcceptableLeaderTerm(member)) {
     if (member.electionState === 'CANVASS') {
       rejectLeader(member, leaderMemberId);
     }
     return;
   }
-  const difference = compareWithLeader(log.terms, log.appendPosition, withoutSkipped(member, message));
-  switch (difference.type) {
+  const logDifference = compareWithLeader(log.terms, log.appendPosition, replaceSkippedTerm(member, message));
+  switch (logDifference.type) {
     case 'unknown':
       if (member.electionState !== 'CANVASS') {
         member.enter(
@@ -292,18 +292,18 @@ function acceptLeader(member: Member, message: NewLeadershipTerm): void {
       }
       break;
     case 'conflictingSuffix':
-      truncate(member, message, difference);
+      truncateConflictingSuffix(member, message, logDifference);
       break;
     case 'missingEntries':
-      member.follow(new Follower(message, difference.stopPosition));
+      member.follow(new Follower(message, logDifference.stopPosition));
       break;
     case 'missingTerm':
-      if (difference.term.leadershipTermId === leadershipTermId) {
-        member.storeCurrentTerm(difference.term);
+      if (logDifference.term.leadershipTermId === leadershipTermId) {
+        member.storeCurrentTerm(logDifference.term);
         member.follow(new Follower(message));
-      } else if (difference.stopPosition !== NULL_VALUE && !skipEmptyTerm(member, message)) {
-        log.storeTerm(difference.term);
-        member.follow(new Follower(message, difference.stopPosition));
+      } else if (logDifference.stopPosition !== NULL_VALUE && !skipEmptyTerm(member, message)) {
+        log.storeTerm(logDifference.term);
+        member.follow(new Follower(message, logDifference.stopPosition));
       }
       break;
     case 'none':
@@ -321,7 +321,7 @@ function acceptLeader(member: Member, message: NewLeadershipTerm): void {
  * The earliest term in which the member may follow a leader. A vote for another member raises this term permanently. A
  * vote for itself raises it only until the ballot ends.
  */
-function earliestTerm({ electionState, log, votes }: Member): number {
+function minAcceptableLeaderTerm({ electionState, log, votes }: Member): number {
   return Math.max(log.terms.lastTermId, electionState === 'CANDIDATE_BALLOT' ? votes.termId : votes.bindingTermId);
 }
 
@@ -334,7 +334,13 @@ function rejectLeader(member: Member, leaderMemberId: number): void {
   const { log, memberId, peers, settings } = member;
   if (!peers.get(leaderMemberId).isJava) {
     const ids = { candidateMemberId: memberId, followerMemberId: memberId };
-    member.sendToAll({ type: 'Vote', candidateTermId: earliestTerm(member), ...log.end, ...ids, vote: false });
+    member.sendToAll({
+      type: 'Vote',
+      candidateTermId: minAcceptableLeaderTerm(member),
+      ...log.end,
+      ...ids,
+      vote: false,
+    });
   } else if (member.hasBeenInStateFor(settings.electionTimeoutMs / 2)) {
     member.enter('CANDIDATE_BALLOT', `member ${leaderMemberId} is leader of a term older than the last vote`);
   }
@@ -345,7 +351,7 @@ function rejectLeader(member: Member, leaderMemberId: number): void {
  * only if disks silently lost data. This member may then have the last copy, so it keeps the entries and raises an
  * alarm.
  */
-function truncate(member: Member, message: NewLeadershipTerm, suffix: ConflictingSuffix): void {
+function truncateConflictingSuffix(member: Member, message: NewLeadershipTerm, suffix: ConflictingSuffix): void {
   const { leaderMemberId, leadershipTermId } = message;
   const { asElector: elector, effects, log } = member;
   if (suffix.position >= log.quorumPosition) {

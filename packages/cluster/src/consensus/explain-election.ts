@@ -26,10 +26,10 @@ export interface ElectionInfo {
   /** The misconfiguration that this member detected in its addresses, if any. */
   readonly addressError: MessageText | undefined;
   /** Whether this member has been leader or follower since startup. If so, its settings and addresses are correct. */
-  readonly hasServed: boolean;
+  readonly hasLedOrFollowed: boolean;
 }
 
-export interface ElectionWait {
+export interface ElectionWaitReason {
   /** `WAITING` means that a leader exists. The member waits for a step of the election that has a timeout. */
   readonly code:
     | 'CLUSTER_PEER_REJECTED'
@@ -66,32 +66,37 @@ const WAIT_DESCRIPTIONS: Readonly<Record<ElectionInfo['electionState'], string |
 };
 
 /** Explains what the election is waiting for. The message stays the same while the cause persists. */
-export function explainElection(info: ElectionInfo): ElectionWait {
-  const { addressError, electionState, hasServed, hasLeaderContact, leaderId, rejection, unreachableIds } = info;
-  const awaited = WAIT_DESCRIPTIONS[electionState];
-  if (awaited !== undefined) {
+export function explainElection(info: ElectionInfo): ElectionWaitReason {
+  const { addressError, electionState, hasLedOrFollowed, hasLeaderContact, leaderId, rejection, unreachableIds } = info;
+  const waitDescription = WAIT_DESCRIPTIONS[electionState];
+  if (waitDescription !== undefined) {
     const leader = leaderId === NULL_VALUE ? '' : withFields`: leaderId=${leaderId}`;
-    return { code: 'WAITING', text: withFields`it is waiting for ${awaited}${leader}` };
+    return { code: 'WAITING', text: withFields`it is waiting for ${waitDescription}${leader}` };
   }
   if (hasLeaderContact) {
     return { code: 'WAITING', text: 'it is in contact with a leader and will retry following it' };
   }
-  if (!hasServed && rejection !== undefined) {
+  if (!hasLedOrFollowed && rejection !== undefined) {
     return { code: 'CLUSTER_PEER_REJECTED', text: rejection };
   }
-  if (!hasServed && addressError !== undefined && unreachableIds.length > 0) {
+  if (!hasLedOrFollowed && addressError !== undefined && unreachableIds.length > 0) {
     return { code: 'ADDRESS_MISCONFIGURED', text: addressError };
   }
-  const wait = explainMissingVotes(info);
-  if (rejection === undefined || wait.code === 'NO_LEADER') {
-    return wait;
+  const waitReason = explainMissingVotes(info);
+  if (rejection === undefined || waitReason.code === 'NO_LEADER') {
+    return waitReason;
   }
   // The rejected peer may not belong to the cluster, so the message also lists the members whose votes are missing.
   const text = withFields`it has no votes from some members (memberIds=${unreachableIds}), and ${rejection}`;
   return { code: 'CLUSTER_PEER_REJECTED', text };
 }
 
-function explainMissingVotes({ appointedLeaderId, rejoiningIds, unreachableIds, voters }: ElectionInfo): ElectionWait {
+function explainMissingVotes({
+  appointedLeaderId,
+  rejoiningIds,
+  unreachableIds,
+  voters,
+}: ElectionInfo): ElectionWaitReason {
   const reachableCount = voters.ids.length - unreachableIds.length;
   if (reachableCount < voters.quorum) {
     const details = withFields`voterIds=${voters.ids} unreachableIds=${unreachableIds}`;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Voters } from './configuration.ts';
-import { explainWait, type WaitInfo } from './explain-wait.ts';
+import { explainWait, type StartupWaitInfo } from './explain-wait.ts';
 import type { LogStateReport } from './messages.ts';
 
 const EMPTY = { incarnationId: 0, candidateTermId: -1, sourceId: 0, isRejoining: true, hasLostData: false };
@@ -10,7 +10,7 @@ const CORRUPT = { incarnationId: 9, hasLostData: true };
 const AS_EMPTY = { row: 'MAJORITY_LOST', repairCause: { kind: 'EMPTY', reason: '' } } as const;
 const AS_CORRUPT = { repairCause: { kind: 'CORRUPT', reason: '' } } as const;
 
-it.each<[string, Partial<WaitInfo>, Partial<LogStateReport>[], string]>([
+it.each<[string, Partial<StartupWaitInfo>, Partial<LogStateReport>[], string]>([
   ['WAITING_FOR_MEMBERS', AS_EMPTY, [STARTING, EMPTY, EMPTY], 'memberIds=4'],
   ['WAITING_FOR_MEMBERS', AS_EMPTY, [RUNNING, CORRUPT, EMPTY], 'memberIds=4'],
   ['MAJORITY_LOST', AS_EMPTY, [RUNNING, EMPTY, EMPTY], 'lostIds=0,2,3 unreachableIds=4'],

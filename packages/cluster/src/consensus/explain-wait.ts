@@ -11,7 +11,7 @@ import type { RepairCause } from './plan-recovery.ts';
 import { incarnationText, NO_INCARNATION } from './plan-rejoin.ts';
 import type { StartRule } from './plan-start.ts';
 
-export interface WaitInfo {
+export interface StartupWaitInfo {
   readonly memberId: number;
   readonly voters: Voters;
   /** The replies to the last recovery probe. */
@@ -29,7 +29,7 @@ export interface WaitInfo {
   readonly addressError?: MessageText | undefined;
 }
 
-export interface Wait {
+export interface StartupWaitReason {
   readonly code:
     | 'WAITING_FOR_MEMBERS'
     | 'WAITING_FOR_RESTORE'
@@ -41,10 +41,12 @@ export interface Wait {
   readonly text: MessageText;
 }
 
-export function explainWait(info: WaitInfo): Wait {
+export function explainWait(info: StartupWaitInfo): StartupWaitReason {
   const { probeReplies, hasLeader, memberId, rejection, repairCause, row, sourceId, voters } = info;
-  const unreachableIds = voters.otherIds.filter((id) => !probeReplies.some((disk) => disk.memberId === id));
-  const incarnationIds = new Set(probeReplies.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION));
+  const unreachableIds = voters.otherIds.filter((id) => !probeReplies.some((reply) => reply.memberId === id));
+  const incarnationIds = new Set(
+    probeReplies.map((reply) => reply.incarnationId).filter((id) => id !== NO_INCARNATION),
+  );
   if (rejection !== undefined && unreachableIds.length > 0) {
     return { code: 'CLUSTER_PEER_REJECTED', text: rejection };
   }
@@ -54,10 +56,10 @@ export function explainWait(info: WaitInfo): Wait {
   if (sourceId !== undefined) {
     return explainRestore(info, unreachableIds);
   }
-  if (row === 'MAJORITY_LOST' && (unreachableIds.length === 0 || isLossProven(info))) {
+  if (row === 'MAJORITY_LOST' && (unreachableIds.length === 0 || isMajorityLossProven(info))) {
     const lostIds = [
       memberId,
-      ...idsOf(probeReplies, (disk) => disk.incarnationId === NO_INCARNATION || disk.hasLostData),
+      ...memberIdsWhere(probeReplies, (reply) => reply.incarnationId === NO_INCARNATION || reply.hasLostData),
     ];
     const details = withFields`lostIds=${lostIds}${unreachableIds.length > 0 ? withFields` unreachableIds=${unreachableIds}` : ''}`;
     const text = withFields`a majority of the voters have empty directories or an unfinished repair, so the remaining voters may be missing acknowledged writes: ${details}`;
@@ -67,10 +69,10 @@ export function explainWait(info: WaitInfo): Wait {
     const text = withFields`the other members belong to different clusters: incarnationIds=${[...incarnationIds].map(incarnationText).sort()}`;
     return { code: 'CLUSTER_PEER_REJECTED', text };
   }
-  const startingIds = idsOf(probeReplies, (disk) => disk.isRejoining);
+  const startingIds = memberIdsWhere(probeReplies, (reply) => reply.isRejoining);
   const awaitedText = withFields`other members: memberIds=${[unreachableIds, startingIds, voters.otherIds].find((ids) => ids.length > 0)}`;
   if (repairCause === undefined || repairCause.kind === 'EMPTY') {
-    const restoredText = withFields`a majority of restored members: restoredIds=${idsOf(probeReplies, (disk) => disk.sourceId !== 0)}`;
+    const restoredText = withFields`a majority of restored members: restoredIds=${memberIdsWhere(probeReplies, (reply) => reply.sourceId !== 0)}`;
     const subject = `member ${memberId} has ${repairCause ? 'an empty' : 'an imported'} directory`;
     return {
       code: 'WAITING_FOR_MEMBERS',
@@ -78,10 +80,11 @@ export function explainWait(info: WaitInfo): Wait {
     };
   }
   // A member with intact data reports its snapshots only after it has finished starting.
-  const mayOfferLater = probeReplies.some(
-    (disk) => disk.isBootstrapping || (disk.isRejoining && !disk.hasLostData && disk.incarnationId !== NO_INCARNATION),
+  const mayReportSnapshotLater = probeReplies.some(
+    (reply) =>
+      reply.isBootstrapping || (reply.isRejoining && !reply.hasLostData && reply.incarnationId !== NO_INCARNATION),
   );
-  return unreachableIds.length > 0 || mayOfferLater || hasLeader
+  return unreachableIds.length > 0 || mayReportSnapshotLater || hasLeader
     ? { code: 'WAITING_FOR_MEMBERS', text: withFields`its repair is waiting for ${awaitedText}: ${repairCause.reason}` }
     : { code: 'NO_INTACT_COPY', text: `no member is known to have an intact copy: ${repairCause.reason}` };
 }
@@ -91,13 +94,16 @@ export function explainWait(info: WaitInfo): Wait {
  * alone could mean a new cluster. But if a reply shows that a term has started, a majority once stored the incarnation
  * id.
  */
-function isLossProven({ probeReplies, voters }: WaitInfo): boolean {
-  const emptyCount = 1 + idsOf(probeReplies, (disk) => disk.incarnationId === NO_INCARNATION).length;
-  return emptyCount >= voters.quorum && probeReplies.some((disk) => disk.candidateTermId >= 0);
+function isMajorityLossProven({ probeReplies, voters }: StartupWaitInfo): boolean {
+  const emptyCount = 1 + memberIdsWhere(probeReplies, (reply) => reply.incarnationId === NO_INCARNATION).length;
+  return emptyCount >= voters.quorum && probeReplies.some((reply) => reply.candidateTermId >= 0);
 }
 
-function explainRestore({ probeReplies, sourceId, voters }: WaitInfo, unreachableIds: readonly number[]): Wait {
-  const otherIds = idsOf(probeReplies, (disk) => disk.sourceId !== sourceId);
+function explainRestore(
+  { probeReplies, sourceId, voters }: StartupWaitInfo,
+  unreachableIds: readonly number[],
+): StartupWaitReason {
+  const otherIds = memberIdsWhere(probeReplies, (reply) => reply.sourceId !== sourceId);
   const others = otherIds.length > 0 ? withFields` withoutThisBackupIds=${otherIds}` : '';
   if (voters.ids.length - otherIds.length < voters.quorum) {
     return {
@@ -113,7 +119,10 @@ function explainRestore({ probeReplies, sourceId, voters }: WaitInfo, unreachabl
 }
 
 /** Returns the ids of the matching members, sorted so that messages are stable. */
-function idsOf(probeReplies: readonly LogStateReport[], condition: (disk: LogStateReport) => boolean): number[] {
+function memberIdsWhere(
+  probeReplies: readonly LogStateReport[],
+  condition: (reply: LogStateReport) => boolean,
+): number[] {
   return probeReplies
     .filter(condition)
     .map(({ memberId }) => memberId)

@@ -6,20 +6,20 @@
 import type { ConsensusSettings } from './member-setup.ts';
 import type { Peers } from './peers.ts';
 
-const TIMEOUT_PER_DELAY = 3;
+const TIMEOUT_TO_DELAY_RATIO = 3;
 const DELAY_WINDOW_MS = 20_000;
 /** A delay longer than this multiple of the timeout indicates an outage, not load, so it does not raise the timeout. */
-const OUTAGE_TIMEOUTS = 2;
+const OUTAGE_TIMEOUT_MULTIPLIER = 2;
 
 export class FailureDetector {
   readonly #settings: ConsensusSettings;
   readonly #peers: Peers;
   #lastContactMs = Number.NEGATIVE_INFINITY;
-  #contactTermId: number | undefined;
+  #lastContactTermId: number | undefined;
   /** The maximum delays in the current and the previous window. Each window lasts `DELAY_WINDOW_MS`. */
-  #delayMs = 0;
-  #earlierDelayMs = 0;
-  #periodStartMs = Number.NEGATIVE_INFINITY;
+  #maxDelayMs = 0;
+  #previousMaxDelayMs = 0;
+  #windowStartMs = Number.NEGATIVE_INFINITY;
 
   constructor(settings: ConsensusSettings, peers: Peers) {
     this.#settings = settings;
@@ -28,8 +28,8 @@ export class FailureDetector {
 
   get timeoutMs(): number {
     const { leaderHeartbeatTimeoutMs: maxMs, minLeaderTimeoutMs = maxMs } = this.#settings;
-    const neededMs = TIMEOUT_PER_DELAY * Math.max(this.#delayMs, this.#earlierDelayMs);
-    return this.#peers.hasJava ? maxMs : Math.min(maxMs, Math.max(minLeaderTimeoutMs, neededMs));
+    const adaptiveTimeoutMs = TIMEOUT_TO_DELAY_RATIO * Math.max(this.#maxDelayMs, this.#previousMaxDelayMs);
+    return this.#peers.hasJava ? maxMs : Math.min(maxMs, Math.max(minLeaderTimeoutMs, adaptiveTimeoutMs));
   }
 
   isLeaderTimedOut(nowMs: number): boolean {
@@ -37,22 +37,22 @@ export class FailureDetector {
   }
 
   onLeaderContact(nowMs: number, leadershipTermId: number): void {
-    if (leadershipTermId === this.#contactTermId) {
+    if (leadershipTermId === this.#lastContactTermId) {
       this.onDelay(nowMs, nowMs - this.#lastContactMs);
     }
     this.#lastContactMs = nowMs;
-    this.#contactTermId = leadershipTermId;
+    this.#lastContactTermId = leadershipTermId;
   }
 
   /** Records the time between two heartbeats or two duty cycles. A long delay raises the timeout. */
   onDelay(nowMs: number, delayMs: number): void {
-    if (nowMs - this.#periodStartMs >= DELAY_WINDOW_MS) {
-      this.#periodStartMs = nowMs;
-      this.#earlierDelayMs = this.#delayMs;
-      this.#delayMs = 0;
+    if (nowMs - this.#windowStartMs >= DELAY_WINDOW_MS) {
+      this.#windowStartMs = nowMs;
+      this.#previousMaxDelayMs = this.#maxDelayMs;
+      this.#maxDelayMs = 0;
     }
-    if (delayMs > this.#delayMs && delayMs < OUTAGE_TIMEOUTS * this.timeoutMs) {
-      this.#delayMs = delayMs;
+    if (delayMs > this.#maxDelayMs && delayMs < OUTAGE_TIMEOUT_MULTIPLIER * this.timeoutMs) {
+      this.#maxDelayMs = delayMs;
     }
   }
 }

@@ -8,7 +8,7 @@
  *     FOLLOWER_LOG_…             or nothing was written, and the live log is enough
  */
 
-import { checkLeader, following, onRecorded, reportPosition } from './following.ts';
+import { checkLeaderHeartbeat, following, onRecorded, reportPosition } from './following.ts';
 import type { Member } from './member.ts';
 import { APPEND_POSITION_CATCHUP, APPEND_POSITION_NOT_JOINED } from './messages.ts';
 import { failElection } from './start-election.ts';
@@ -26,18 +26,18 @@ export const FOLLOWER_LOG_REPLICATION: StateRules = {
     member.effects.push({ type: 'replicateLog', leaderMemberId, leaderRecordingId, stopPosition });
   },
   replicationProgress: (member, { position }) => {
-    if (member.log.recordTo(position)) {
+    if (member.log.advanceAppendPosition(position)) {
       member.onProgress();
     }
   },
   replicationEnded: (member, { position }) => {
-    member.log.recordTo(position);
+    member.log.advanceAppendPosition(position);
     member.enter('CANVASS', `replicated up to ${position}`);
   },
   tick: (member) => {
-    if (checkLeader(member)) {
+    if (checkLeaderHeartbeat(member)) {
       reportPosition(member, APPEND_POSITION_NOT_JOINED);
-      checkProgress(member, member.settings.logCopyTimeoutMs, 'log replication has not progressed');
+      failIfStalled(member, member.settings.logCopyTimeoutMs, 'log replication has not progressed');
     }
   },
 };
@@ -49,7 +49,7 @@ export const FOLLOWER_REPLAY: StateRules = {
     replay(member);
   },
   tick: (member) => {
-    if (checkLeader(member)) {
+    if (checkLeaderHeartbeat(member)) {
       reportPosition(member, APPEND_POSITION_NOT_JOINED);
       replay(member);
     }
@@ -70,9 +70,9 @@ export const FOLLOWER_CATCHUP_INIT: StateRules = {
     member.enter('FOLLOWER_CATCHUP_AWAIT', `listening on ${catchupEndpoint}`);
   },
   tick: (member) => {
-    if (checkLeader(member)) {
+    if (checkLeaderHeartbeat(member)) {
       reportPosition(member, APPEND_POSITION_NOT_JOINED);
-      checkJoining(member);
+      checkJoinTimeout(member);
     }
   },
 };
@@ -82,9 +82,9 @@ export const FOLLOWER_CATCHUP_AWAIT: StateRules = {
   enter: requestCatchup,
   logJoined: (member) => member.enter('FOLLOWER_CATCHUP', 'replay started'),
   tick: (member) => {
-    if (checkLeader(member)) {
+    if (checkLeaderHeartbeat(member)) {
       requestCatchup(member);
-      checkJoining(member);
+      checkJoinTimeout(member);
     }
   },
 };
@@ -99,7 +99,7 @@ export const FOLLOWER_CATCHUP: StateRules = {
   // The follower must be able to end the catch-up itself. The leader sends StopCatchup only once the follower reports
   // the leader's position, which may never happen under load.
   localStatus: (member, { receivesLiveLog }) => {
-    if (receivesLiveLog && isNearLeader(member)) {
+    if (receivesLiveLog && isWithinLiveLogWindow(member)) {
       finishCatchup(member);
     }
   },
@@ -109,10 +109,10 @@ export const FOLLOWER_CATCHUP: StateRules = {
     }
   },
   tick: (member) => {
-    if (checkLeader(member)) {
+    if (checkLeaderHeartbeat(member)) {
       addLiveLog(member);
       reportPosition(member, APPEND_POSITION_CATCHUP);
-      checkProgress(member, member.settings.leaderHeartbeatTimeoutMs, 'no catchup progress');
+      failIfStalled(member, member.settings.leaderHeartbeatTimeoutMs, 'no catchup progress');
     }
   },
 };
@@ -136,9 +136,9 @@ export const FOLLOWER_LOG_AWAIT: StateRules = {
     failElection(member, reason);
   },
   tick: (member) => {
-    if (checkLeader(member)) {
+    if (checkLeaderHeartbeat(member)) {
       reportPosition(member, APPEND_POSITION_NOT_JOINED);
-      checkJoining(member);
+      checkJoinTimeout(member);
     }
   },
 };
@@ -196,13 +196,13 @@ function requestCatchup(member: Member): void {
 }
 
 /** Whether the member is so close to the leader's position that the live log can retransmit the missing data. */
-function isNearLeader({ asFollower, log, settings }: Member): boolean {
+function isWithinLiveLogWindow({ asFollower, log, settings }: Member): boolean {
   return log.appendPosition >= asFollower.leaderPosition - settings.liveLogWindow;
 }
 
 function addLiveLog(member: Member): void {
   const { asFollower: follower, effects } = member;
-  if (follower.mergePosition === undefined && isNearLeader(member)) {
+  if (follower.mergePosition === undefined && isWithinLiveLogWindow(member)) {
     follower.mergePosition = follower.leaderPosition;
     effects.push({ type: 'addLiveLog' });
   }
@@ -220,15 +220,15 @@ function finishCatchup(member: Member): void {
   }
 }
 
-function checkJoining(member: Member): void {
+function checkJoinTimeout(member: Member): void {
   const { serviceJoinTimeoutMs } = member.settings;
   if (member.hasBeenInStateFor(serviceJoinTimeoutMs)) {
     failElection(member, `the services did not join the log within ${serviceJoinTimeoutMs} ms`);
   }
 }
 
-function checkProgress(member: Member, timeoutMs: number, reason: string): void {
-  if (member.module.isReading && member.stalledMs >= timeoutMs + member.termStartMs) {
+function failIfStalled(member: Member, timeoutMs: number, reason: string): void {
+  if (member.module.isReading && member.stalledMs >= timeoutMs + member.termStartGraceMs) {
     failElection(member, reason);
   }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rules for all follower states: the member reports its log position, and monitors the leader's heartbeats. */
 
-import { joinMixedBallot, termToReport } from './java-peers.ts';
+import { joinBallotIfJavaMembers, termToReport } from './java-peers.ts';
 import { isFinishingTerm } from './leadership-transfer.ts';
 import type { Member } from './member.ts';
 import {
@@ -14,14 +14,14 @@ import {
   type LeadershipTransfer,
   type NewLeadershipTerm,
 } from './messages.ts';
-import { failElection, leaveForLaterTerm, startElection } from './start-election.ts';
+import { failElection, startElection, startElectionIfTermIsLater } from './start-election.ts';
 import type { StateRules } from './state-rules.ts';
 
 export const following: StateRules = {
   NewLeadershipTerm: (member, message) => onLeaderPosition(member, message, message.commitPosition),
   CommitPosition: (member, message) => onLeaderPosition(member, message, message.logPosition),
   LeadershipTransfer: (member, message) => onLeaderPosition(member, message, message.logPosition),
-  RequestVote: joinMixedBallot,
+  RequestVote: joinBallotIfJavaMembers,
   CanvassPosition: (member, { followerMemberId, logLeadershipTermId }) => {
     const { leaderMemberId, leadershipTermId } = member.asFollower.leader;
     if (followerMemberId === leaderMemberId && logLeadershipTermId >= leadershipTermId && !isFinishingTerm(member)) {
@@ -45,7 +45,7 @@ export const FOLLOWING: StateRules = {
     if (member.log.appendPosition >= member.asFollower.leaderPosition || !member.module.isReading) {
       member.onProgress();
     }
-    if (checkLeader(member)) {
+    if (checkLeaderHeartbeat(member)) {
       reportPosition(member, 0);
     }
   },
@@ -59,12 +59,12 @@ export const FOLLOWING: StateRules = {
 };
 
 /** Starts an election if the leader's heartbeat timed out. @returns whether there still is a leader. */
-export function checkLeader(member: Member): boolean {
-  const { detector, nowMs, termStartMs } = member;
-  if (!detector.isLeaderTimedOut(nowMs - termStartMs)) {
+export function checkLeaderHeartbeat(member: Member): boolean {
+  const { detector, nowMs, termStartGraceMs } = member;
+  if (!detector.isLeaderTimedOut(nowMs - termStartGraceMs)) {
     return true;
   }
-  startElection(member, `leader heartbeat timeout after ${Math.round(detector.timeoutMs + termStartMs)} ms`);
+  startElection(member, `leader heartbeat timeout after ${Math.round(detector.timeoutMs + termStartGraceMs)} ms`);
   return false;
 }
 
@@ -72,8 +72,8 @@ export function checkLeader(member: Member): boolean {
  * Updates the recorded position. If it advanced, reports it to the leader at once, because a commit may wait for it.
  */
 export function onRecorded(member: Member, position: number, flags: number): void {
-  if (member.log.recordTo(position)) {
-    member.log.ackTo(member.asFollower.leaderCommitPosition);
+  if (member.log.advanceAppendPosition(position)) {
+    member.log.advanceQuorumPosition(member.asFollower.leaderCommitPosition);
     member.onProgress();
     reportPosition(member, flags, 0);
   }
@@ -115,13 +115,13 @@ function onLeaderPosition(
   const { leaderMemberId, leadershipTermId, logPosition } = message;
   const { asFollower: follower, log } = member;
   if (leadershipTermId !== follower.leader.leadershipTermId || leaderMemberId !== follower.leader.leaderMemberId) {
-    leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`);
+    startElectionIfTermIsLater(member, leadershipTermId, `member ${leaderMemberId} leads`);
     return;
   }
   follower.leaderCommitPosition = Math.max(follower.leaderCommitPosition, commitPosition);
   follower.leaderPosition = Math.max(follower.leaderPosition, logPosition, commitPosition);
   if (log.terms.lastTermId === leadershipTermId) {
-    log.ackTo(commitPosition);
+    log.advanceQuorumPosition(commitPosition);
   }
 }
 

@@ -5,10 +5,10 @@ import {
   configurationOf,
   JAVA_PROTOCOL_VERSION,
   LOG_POSITION,
-  leaderOf,
   MemberHarness,
   newLeadershipTerm,
-  OWN_VERSION,
+  newLeadershipTermFor,
+  OWN_PROTOCOL_VERSION,
   requestVote,
   vote,
 } from '../testing/member-harness.ts';
@@ -18,7 +18,7 @@ describe('with Java members, the member', () => {
   it('leads as soon as their logs are equal; they store a term only after they have joined it', () => {
     const ofJava = new MemberHarness().winElection(JAVA_PROTOCOL_VERSION).step({ type: 'tick' });
     expect(ofJava.rules.electionState).not.toBe('LEADER_LOG_REPLICATION');
-    const ofThis = new MemberHarness().winElection(OWN_VERSION).step({ type: 'tick' });
+    const ofThis = new MemberHarness().winElection(OWN_PROTOCOL_VERSION).step({ type: 'tick' });
     expect(ofThis.rules.electionState).toBe('LEADER_LOG_REPLICATION');
     ofThis.step({
       type: 'AppendPosition',
@@ -33,11 +33,11 @@ describe('with Java members, the member', () => {
   it.each([
     [2, JAVA_PROTOCOL_VERSION, [{ type: 'CanvassPosition', logLeadershipTermId: 3 }]],
     [3, JAVA_PROTOCOL_VERSION, []],
-    [2, OWN_VERSION, []],
+    [2, OWN_PROTOCOL_VERSION, []],
   ])('deposes only a Java leader of an earlier term: termId=%i version=%i', (termId, version, responses) => {
     const member = new MemberHarness().winElection(version);
     member.sentTo(1);
-    expect(member.step(leaderOf(termId)).sentTo(1)).toMatchObject(responses);
+    expect(member.step(newLeadershipTermFor(termId)).sentTo(1)).toMatchObject(responses);
   });
 
   it('responds about the last term of their own log, also if it does not have that term', () => {
@@ -47,7 +47,7 @@ describe('with Java members, the member', () => {
     member.step(canvass({ ...log, protocolVersion: JAVA_PROTOCOL_VERSION }));
     const next = { nextLeadershipTermId: 2, nextTermBaseLogPosition: 320, nextLogPosition: LOG_POSITION };
     expect(member.sentTo(1)).toMatchObject([{ type: 'NewLeadershipTerm', logLeadershipTermId: 1, ...next }]);
-    member.step(canvass({ ...log, protocolVersion: OWN_VERSION }));
+    member.step(canvass({ ...log, protocolVersion: OWN_PROTOCOL_VERSION }));
     expect(member.sentTo(1)).toMatchObject([{ type: 'NewLeadershipTerm', logLeadershipTermId: 0, ...next }]);
   });
 
@@ -114,18 +114,18 @@ describe('a Java member', () => {
     'that leads term 7 has term 4 skipped only for its own response, not for that of leader %i about term %i',
     (termId, logLeadershipTermId) => {
       const member = new MemberHarness().step({
-        ...leaderOf(4),
+        ...newLeadershipTermFor(4),
         leadershipTermId: 7,
         nextLogPosition: LOG_POSITION,
         isFromJava: true,
       });
-      expect(member.step({ ...leaderOf(termId), logLeadershipTermId }).effectsOf('storeTerm')).toEqual([]);
+      expect(member.step({ ...newLeadershipTermFor(termId), logLeadershipTermId }).effectsOf('storeTerm')).toEqual([]);
     },
   );
 
   it.each([32, -32])('has only empty terms skipped, and none with a length of %i', (length) => {
     const member = new MemberHarness().step({
-      ...leaderOf(4),
+      ...newLeadershipTermFor(4),
       leadershipTermId: 7,
       nextLogPosition: LOG_POSITION + length,
       isFromJava: true,
@@ -136,17 +136,17 @@ describe('a Java member', () => {
   it('is asked about the last of its empty terms, also after a late response about an earlier one', () => {
     const member = new MemberHarness().step({ ...commitPosition(0, 7), isFromJava: true });
     for (const termId of [3, 4, 3]) {
-      member.step({ ...leaderOf(termId), leadershipTermId: 7, nextLogPosition: LOG_POSITION });
+      member.step({ ...newLeadershipTermFor(termId), leadershipTermId: 7, nextLogPosition: LOG_POSITION });
     }
     expect(member.sentTo(1)).toMatchObject([3, 4, 4].map((logLeadershipTermId) => ({ logLeadershipTermId })));
   });
 
   it('is asked again after a truncation, because its empty terms followed the old end of the log', () => {
-    const leader = { ...leaderOf(4), leadershipTermId: 7, nextLogPosition: LOG_POSITION, isFromJava: true };
+    const leader = { ...newLeadershipTermFor(4), leadershipTermId: 7, nextLogPosition: LOG_POSITION, isFromJava: true };
     const member = new MemberHarness({ commitPosition: 0 })
       .step(leader)
-      .step({ ...leaderOf(7, 320), logLeadershipTermId: 0 });
-    expect(member.step({ ...leaderOf(7, 320), logLeadershipTermId: 4 }).effectsOf('storeTerm')).toEqual([]);
+      .step({ ...newLeadershipTermFor(7, 320), logLeadershipTermId: 0 });
+    expect(member.step({ ...newLeadershipTermFor(7, 320), logLeadershipTermId: 4 }).effectsOf('storeTerm')).toEqual([]);
   });
 
   it('is notified of no empty term', () => {
@@ -159,7 +159,10 @@ describe('a Java member', () => {
   });
 
   it('that leads a term before the last vote is not followed, and is deposed by a campaign', () => {
-    const member = new MemberHarness({ candidateTermId: 4 }).step({ ...leaderOf(3), isFromJava: true }, 1000);
+    const member = new MemberHarness({ candidateTermId: 4 }).step(
+      { ...newLeadershipTermFor(3), isFromJava: true },
+      1000,
+    );
     expect(member.sentTo(1)).toMatchObject([{ type: 'RequestVote', candidateTermId: 5 }]);
   });
 });

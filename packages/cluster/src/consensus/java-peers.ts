@@ -11,9 +11,9 @@ import type { Member } from './member.ts';
 import type { NewLeadershipTerm, RequestVote } from './messages.ts';
 import type { Peer } from './peers.ts';
 import type { LogEnd } from './quorum.ts';
-import { leaveForLaterTerm } from './start-election.ts';
+import { startElectionIfTermIsLater } from './start-election.ts';
 
-export function identifyPeer({ peers }: Member, input: Input): void {
+export function detectJavaPeer({ peers }: Member, input: Input): void {
   const { type } = input;
   if (type === 'CanvassPosition' || type === 'RequestVote') {
     const memberId = type === 'RequestVote' ? input.candidateMemberId : input.followerMemberId;
@@ -27,9 +27,9 @@ export function identifyPeer({ peers }: Member, input: Input): void {
  * Stops following the leader when a candidate requests votes in a later term, as Java Aeron does. This applies only if
  * the cluster has Java members. In other clusters, a member keeps following a live leader.
  */
-export function joinMixedBallot(member: Member, { candidateMemberId, candidateTermId }: RequestVote): void {
+export function joinBallotIfJavaMembers(member: Member, { candidateMemberId, candidateTermId }: RequestVote): void {
   if (member.peers.hasJava) {
-    leaveForLaterTerm(member, candidateTermId, `member ${candidateMemberId} is a candidate in`);
+    startElectionIfTermIsLater(member, candidateTermId, `member ${candidateMemberId} is a candidate in`);
   }
 }
 
@@ -82,8 +82,8 @@ export function termsToAnnounce(
  * it.
  */
 export function termToReport({ asFollower, log, peers }: Member, hasJoined: boolean): number {
-  const isTooEarly = !hasJoined && peers.get(asFollower.leader.leaderMemberId).isJava;
-  return log.terms.lastTermId - (isTooEarly ? 1 : 0);
+  const shouldReportPreviousTerm = !hasJoined && peers.get(asFollower.leader.leaderMemberId).isJava;
+  return log.terms.lastTermId - (shouldReportPreviousTerm ? 1 : 0);
 }
 
 /**
@@ -107,7 +107,7 @@ export function skipEmptyTerm(member: Member, message: NewLeadershipTerm): boole
 }
 
 /** If the leader's message refers to a term that `skipEmptyTerm` skipped, substitutes this member's last term. */
-export function withoutSkipped(
+export function replaceSkippedTerm(
   { asElector: { skippedTerms: skipped }, log }: Member,
   message: NewLeadershipTerm,
 ): NewLeadershipTerm {

@@ -22,9 +22,9 @@ import { failElection } from './start-election.ts';
 /** The leader transfers leadership after clients have reached only followers for this many leader timeouts. */
 const CLIENT_ISOLATION_TIMEOUTS = 2;
 
-export function watchLeadership(member: Member, { hasClientContact, publishedPosition }: LocalStatus): void {
+export function checkLeaderHealth(member: Member, { hasClientContact, publishedPosition }: LocalStatus): void {
   const { asLeader: leader, log, module, nowMs, settings } = member;
-  if (publishedPosition <= log.commitPosition && !lagsInSnapshot(member)) {
+  if (publishedPosition <= log.commitPosition && !isLeaderSnapshotLagging(member)) {
     member.onProgress();
   }
   // Only an ACTIVE leader reads ingress, so in other states the lack of client messages is no sign of isolation.
@@ -53,8 +53,8 @@ function findTransferReason({ asLeader, backoff, detector, diskLevel, nowMs, pee
     return 'its disk is nearly full';
   }
   // Don't compare disks with Java members, which by default don't sync and would always seem faster.
-  if (asLeader.diskLatency.isLeaderSlower && !peers.hasJava && !backoff.isLastResort(nowMs)) {
-    return withFields`its disk is much slower than the other members' disks: recordMs=${Math.round(asLeader.diskLatency.ownMs)}`;
+  if (asLeader.diskLatency.isLeaderSlower && !peers.hasJava && !backoff.isLeaderOfLastResort(nowMs)) {
+    return withFields`its disk is much slower than the other members' disks: recordMs=${Math.round(asLeader.diskLatency.leaderLatencyMs)}`;
   }
   const isIsolatedFromClients = asLeader.clientIsolation.durationMs >= CLIENT_ISOLATION_TIMEOUTS * detector.timeoutMs;
   return isIsolatedFromClients ? 'clients can reach only the other members' : undefined;
@@ -63,8 +63,8 @@ function findTransferReason({ asLeader, backoff, detector, diskLevel, nowMs, pee
 /** Compares the leader's disk latency with that of the followers. Call it when any member's recorded position grows. */
 export function compareDiskLatency({ asLeader: { diskLatency, voters }, log, nowMs }: Member): void {
   if (diskLatency.isRunning) {
-    const withoutLeader = [NULL_VALUE, ...voters.map(({ ackedPosition }) => ackedPosition)];
-    diskLatency.onRecorded(nowMs, log.appendPosition, quorumPosition(withoutLeader));
+    const followerOnlyPositions = [NULL_VALUE, ...voters.map(({ ackedPosition }) => ackedPosition)];
+    diskLatency.onRecorded(nowMs, log.appendPosition, quorumPosition(followerOnlyPositions));
   }
 }
 
@@ -72,15 +72,18 @@ export function compareDiskLatency({ asLeader: { diskLatency, voters }, log, now
  * Detects a stall while the leader replays its log. Replaying counts as progress, unless the leader is stuck in a
  * snapshot.
  */
-export function watchReplay(member: Member): void {
-  if (!lagsInSnapshot(member)) {
+export function checkReplayStall(member: Member): void {
+  if (!isLeaderSnapshotLagging(member)) {
     member.onProgress();
   }
   stepDownIfStalled(member);
 }
 
 export function stepDownIfStalled(member: Member): void {
-  if (member.stalledMs >= member.settings.leaderHeartbeatTimeoutMs + member.termStartMs && haveOthersQuorum(member)) {
+  if (
+    member.stalledMs >= member.settings.leaderHeartbeatTimeoutMs + member.termStartGraceMs &&
+    hasQuorumWithoutSelf(member)
+  ) {
     failElection(member, stallReason(member));
   }
 }
@@ -95,9 +98,9 @@ export function onFollowerPosition(
   position: number,
   isBusy: boolean,
 ): void {
-  const isAwaited =
-    follower.isVoter && follower.ackedPosition <= member.log.quorumPosition && !awaitsOwnArchive(member);
-  if (isAwaited && (isBusy || position !== follower.reportedPosition) && !lagsInSnapshot(member)) {
+  const isBlockingCommit =
+    follower.isVoter && follower.ackedPosition <= member.log.quorumPosition && !isWaitingForLocalArchive(member);
+  if (isBlockingCommit && (isBusy || position !== follower.reportedPosition) && !isLeaderSnapshotLagging(member)) {
     member.onProgress();
   }
   follower.reportedPosition = position;
@@ -105,14 +108,16 @@ export function onFollowerPosition(
 }
 
 /** Whether a degraded member should delay its campaign, for a limited time, so that another member can win. */
-export function defersToOthers(member: Member): boolean {
+export function shouldDelayCampaign(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers, settings } = member;
   if (!member.isDegraded || settings.appointedLeaderId !== NULL_VALUE) {
     return false;
   }
-  const hasCompetitor = peers.voters.some((peer) => peer.log !== undefined && compareLogs(peer.log, log.end) >= 0);
+  const hasOtherEligibleCandidate = peers.voters.some(
+    (peer) => peer.log !== undefined && compareLogs(peer.log, log.end) >= 0,
+  );
   const maxWaitMs = 2 * (detector.timeoutMs + settings.electionTimeoutMs);
-  return nowMs - asElector.sinceMs < maxWaitMs && (hasCompetitor || haveOthersQuorum(member));
+  return nowMs - asElector.sinceMs < maxWaitMs && (hasOtherEligibleCandidate || hasQuorumWithoutSelf(member));
 }
 
 export interface Problem {
@@ -138,10 +143,12 @@ export function findLeaderProblem(member: Member): Problem | undefined {
 }
 
 function stallReason(member: Member): string {
-  if (lagsInSnapshot(member)) {
+  if (isLeaderSnapshotLagging(member)) {
     return 'the leader has not finished its snapshot, although a quorum of followers has';
   }
-  const cause = awaitsOwnArchive(member) ? 'its archive is not recording the log' : 'no quorum acknowledges its log';
+  const cause = isWaitingForLocalArchive(member)
+    ? 'its archive is not recording the log'
+    : 'no quorum acknowledges its log';
   return `the leader cannot commit: ${cause}`;
 }
 
@@ -150,18 +157,18 @@ function stallReason(member: Member): string {
  * stalled disk during a snapshot: the leader appends nothing then, so there are no uncommitted entries to notice. Java
  * followers do not count, because they don't report when they have finished.
  */
-function lagsInSnapshot({ asLeader, electionState, log, module, peers, voters }: Member): boolean {
+function isLeaderSnapshotLagging({ asLeader, electionState, log, module, peers, voters }: Member): boolean {
   const isAllCommitted =
     electionState === 'LEADER_REPLAY' || (electionState === 'CLOSED' && log.commitPosition === log.appendPosition);
   if (module.state !== 'SNAPSHOT' || !isAllCommitted) {
     return false;
   }
-  const isDone = ({ ackedPosition, hasJoined, isBusy, memberId }: FollowerProgress): boolean =>
+  const hasFinishedSnapshot = ({ ackedPosition, hasJoined, isBusy, memberId }: FollowerProgress): boolean =>
     hasJoined && !isBusy && ackedPosition >= log.appendPosition && !peers.get(memberId).isJava;
-  return asLeader.voters.filter(isDone).length >= voters.quorum;
+  return asLeader.voters.filter(hasFinishedSnapshot).length >= voters.quorum;
 }
 
-function awaitsOwnArchive({ asLeader, electionState, log }: Member): boolean {
+function isWaitingForLocalArchive({ asLeader, electionState, log }: Member): boolean {
   return (
     electionState === 'CLOSED' &&
     log.appendPosition === log.quorumPosition &&
@@ -169,7 +176,7 @@ function awaitsOwnArchive({ asLeader, electionState, log }: Member): boolean {
   );
 }
 
-function haveOthersQuorum({ detector, nowMs, peers, settings, voters }: Member): boolean {
+function hasQuorumWithoutSelf({ detector, nowMs, peers, settings, voters }: Member): boolean {
   return (
     settings.appointedLeaderId === NULL_VALUE && peers.countVotersSeenAfter(nowMs - detector.timeoutMs) >= voters.quorum
   );

@@ -8,7 +8,7 @@
  *     LEADER_READY             followers join it too; then the term's first entry is appended
  */
 
-import { stepDownIfStalled, watchReplay } from './leader-progress.ts';
+import { checkReplayStall, stepDownIfStalled } from './leader-progress.ts';
 import { ackedByQuorum, announceTerm, checkQuorum, leading, recordFollowerLog } from './leading.ts';
 import type { Member } from './member.ts';
 import { failElection } from './start-election.ts';
@@ -27,11 +27,11 @@ export const LEADER_LOG_REPLICATION: StateRules = {
     announceTerm(member);
   },
   tick: (member) => {
-    if (!keepLeading(member) || member.asLeader.logSessionId === undefined) {
+    if (!maintainLeadership(member) || member.asLeader.logSessionId === undefined) {
       return;
     }
     if (ackedByQuorum(member) >= member.asLeader.termBaseLogPosition) {
-      member.log.ackTo(member.asLeader.termBaseLogPosition);
+      member.log.advanceQuorumPosition(member.asLeader.termBaseLogPosition);
       member.enter('LEADER_REPLAY', 'a quorum has the log');
     } else {
       stepDownIfStalled(member);
@@ -46,9 +46,9 @@ export const LEADER_REPLAY: StateRules = {
     replay(member);
   },
   tick: (member) => {
-    if (keepLeading(member)) {
+    if (maintainLeadership(member)) {
       replay(member);
-      watchReplay(member);
+      checkReplayStall(member);
     }
   },
   logProgress: (member, { polledPosition }) => {
@@ -67,7 +67,7 @@ export const LEADER_INIT: StateRules = {
     effects.push({ type: 'joinLogAsLeader', leadershipTermId, position: termBaseLogPosition, isStartup });
   },
   tick: (member) => {
-    if (keepLeading(member) && member.hasBeenInStateFor(member.settings.serviceJoinTimeoutMs)) {
+    if (maintainLeadership(member) && member.hasBeenInStateFor(member.settings.serviceJoinTimeoutMs)) {
       failElection(member, `the services did not join the log within ${member.settings.serviceJoinTimeoutMs} ms`);
     }
   },
@@ -78,7 +78,7 @@ export const LEADER_READY: StateRules = {
   ...leading,
   enter: appendTermEvent,
   tick: (member) => {
-    if (keepLeading(member)) {
+    if (maintainLeadership(member)) {
       appendTermEvent(member);
       stepDownIfStalled(member);
     }
@@ -87,7 +87,7 @@ export const LEADER_READY: StateRules = {
 };
 
 /** Checks the quorum and sends heartbeats while the leader starts its term. @returns whether it still leads. */
-function keepLeading(member: Member): boolean {
+function maintainLeadership(member: Member): boolean {
   if (!checkQuorum(member, member.settings.leaderHeartbeatTimeoutMs)) {
     return false;
   }
@@ -121,10 +121,10 @@ function appendTermEvent(member: Member): void {
   if (member.asLeader.isAppendingTerm) {
     return;
   }
-  const following = voters.filter(({ ackedPosition }) => ackedPosition >= termBaseLogPosition);
-  const joinedCount = following.filter(({ hasJoined }) => hasJoined).length;
+  const upToDateVoters = voters.filter(({ ackedPosition }) => ackedPosition >= termBaseLogPosition);
+  const joinedCount = upToDateVoters.filter(({ hasJoined }) => hasJoined).length;
   const hasQuorum = joinedCount + 1 >= member.voters.quorum && member.hasBeenInStateFor(electionStatusIntervalMs);
-  if (joinedCount === following.length || hasQuorum || member.hasBeenInStateFor(electionTimeoutMs)) {
+  if (joinedCount === upToDateVoters.length || hasQuorum || member.hasBeenInStateFor(electionTimeoutMs)) {
     const { leadershipTermId } = member;
     member.asLeader.isAppendingTerm = true;
     member.effects.push({ type: 'appendTermEvent', leadershipTermId, termBaseLogPosition });

@@ -12,7 +12,7 @@
  */
 
 import { assert, type MessageText, withFields } from '@aeron/core/internal';
-import { replaces, votersOf } from './configuration.ts';
+import { supersedes, votersOf } from './configuration.ts';
 import { DISK_OK, type MemberDisk } from './disk-levels.ts';
 import type { ChangeMembers, ConfigurationReceived, TransferLeadership } from './inputs.ts';
 import type { Member } from './member.ts';
@@ -25,7 +25,7 @@ import type { Handlers } from './state-rules.ts';
  * The interval for resending election messages during a transfer. It is short, as members drop them while closing their
  * logs.
  */
-const STATUS_INTERVAL_MS = 5;
+const TRANSFER_RESEND_INTERVAL_MS = 5;
 /**
  * A follower counts as active only if it missed at most this many heartbeats. An up-to-date position alone does not
  * prove that the follower is alive.
@@ -44,7 +44,7 @@ export const leadershipTransferRules: Handlers = {
   // Also check whenever the log advances, because an idle follower's ticks can be 100 ms apart.
   logProgress: leaveFinishedTerm,
   tick: (member) => {
-    awaitTransferee(member);
+    advancePendingTransfer(member);
     leaveFinishedTerm(member);
   },
 };
@@ -78,7 +78,7 @@ export function statusIntervalMs(member: Member): number {
   const { electionStatusIntervalMs } = member.settings;
   return transfereeId(member) === NULL_VALUE
     ? electionStatusIntervalMs
-    : Math.min(electionStatusIntervalMs, STATUS_INTERVAL_MS);
+    : Math.min(electionStatusIntervalMs, TRANSFER_RESEND_INTERVAL_MS);
 }
 
 /** If this member has just transferred leadership, sends LeadershipTransfer to all members. */
@@ -100,19 +100,23 @@ export function transferToHealthyFollower(
   transfereeId: number,
 ): void {
   const request = { type: 'transferLeadership', transfereeId, logPosition } as const;
-  const isBetter = ({ isDegraded, memberId }: FollowerProgress): boolean => !isDegraded || memberId === transfereeId;
-  if (rejection(member, request) === undefined && candidates(member, request).some(isBetter)) {
+  const isAcceptableTarget = ({ isDegraded, memberId }: FollowerProgress): boolean =>
+    !isDegraded || memberId === transfereeId;
+  if (
+    transferRejectionReason(member, request) === undefined &&
+    transferCandidates(member, request).some(isAcceptableTarget)
+  ) {
     transferLeadership(member, request, transferReason);
   }
 }
 
 /** How long a transfer waits for the whole log to be committed. This includes the time for two disk syncs. */
 export function transferTimeoutMs({ asLeader, settings }: Member): number {
-  return settings.electionTimeoutMs + 2 * asLeader.diskLatency.ownMs;
+  return settings.electionTimeoutMs + 2 * asLeader.diskLatency.leaderLatencyMs;
 }
 
 function transferLeadership(member: Member, request: TransferLeadership, transferReason?: MessageText): void {
-  const reason = rejection(member, request);
+  const reason = transferRejectionReason(member, request);
   if (reason === undefined) {
     member.asLeader.pendingTransfer ??= {
       ...request,
@@ -152,7 +156,7 @@ function changeMembers(member: Member, { configuration, leadershipTermId, logPos
  * acknowledgements count only in the configuration in which they were given.
  */
 function configurationReceived(member: Member, { configuration }: ConfigurationReceived): void {
-  if (!replaces(configuration, member.configuration)) {
+  if (!supersedes(configuration, member.configuration)) {
     return;
   }
   const { announcedTransfer, electionState, role } = member;
@@ -167,11 +171,11 @@ function configurationReceived(member: Member, { configuration }: ConfigurationR
   // If the leader announced this change, the follower reads the term to its end before it starts an election. The
   // leader keeps sending the log, because it never removes itself from the cluster.
   const { leadershipTermId } = announcedTransfer?.message ?? {};
-  const isExpected =
+  const wasAnnouncedByLeader =
     role.name === 'FOLLOWER' &&
     leadershipTermId === role.leader.leadershipTermId &&
     leadershipTermId === configuration.changeTermId;
-  if (!isExpected) {
+  if (!wasAnnouncedByLeader) {
     startElection(member, reason);
   }
 }
@@ -187,7 +191,7 @@ export function inSyncFollowers(member: Member): FollowerProgress[] {
   );
 }
 
-export function followerDisks(member: Member): MemberDisk[] {
+export function followerDiskLevels(member: Member): MemberDisk[] {
   const inSync = inSyncFollowers(member);
   return member.asLeader.voters
     .filter((follower) => inSync.includes(follower) || (follower.diskLevel !== DISK_OK && isActive(member, follower)))
@@ -199,7 +203,7 @@ function isActive({ nowMs, peers, settings }: Member, { hasJoined, memberId }: F
   return hasJoined && lastContactAgeMs <= MISSED_HEARTBEATS_MAX * settings.leaderHeartbeatIntervalMs;
 }
 
-function rejection(member: Member, request: TransferLeadership): MessageText | undefined {
+function transferRejectionReason(member: Member, request: TransferLeadership): MessageText | undefined {
   if (member.role.name !== 'LEADER' || member.electionState !== 'CLOSED') {
     return 'this member is not the leader';
   }
@@ -209,7 +213,7 @@ function rejection(member: Member, request: TransferLeadership): MessageText | u
   if (!member.module.isReading) {
     return withFields`the member is busy: state=${member.module.state}`;
   }
-  if (candidates(member, request).length > 0) {
+  if (transferCandidates(member, request).length > 0) {
     return undefined;
   }
   return request.transfereeId === NULL_VALUE
@@ -218,7 +222,7 @@ function rejection(member: Member, request: TransferLeadership): MessageText | u
 }
 
 /** The transfer targets, by preference: healthy non-Java voters, healthy Java voters, then degraded voters. */
-function candidates(member: Member, { transfereeId }: TransferLeadership): FollowerProgress[] {
+function transferCandidates(member: Member, { transfereeId }: TransferLeadership): FollowerProgress[] {
   const { asLeader, peers } = member;
   const active = asLeader.voters.filter(
     (follower) => isActive(member, follower) && (transfereeId === NULL_VALUE || transfereeId === follower.memberId),
@@ -228,14 +232,14 @@ function candidates(member: Member, { transfereeId }: TransferLeadership): Follo
   return [nonJava, healthy].find(({ length }) => length > 0) ?? active;
 }
 
-function awaitTransferee(member: Member): void {
+function advancePendingTransfer(member: Member): void {
   const { leadershipTermId, memberId: leaderMemberId, peers, role } = member;
   if (role.name !== 'LEADER' || role.pendingTransfer === undefined) {
     return;
   }
   const { pendingTransfer } = role;
   const { configuration, logPosition, transferReason } = pendingTransfer;
-  const [transferee] = candidates(member, pendingTransfer)
+  const [transferee] = transferCandidates(member, pendingTransfer)
     .filter(({ ackedPosition }) => ackedPosition >= logPosition)
     .sort((left, right) => peers.get(right.memberId).lastContactMs - peers.get(left.memberId).lastContactMs);
   const transfereeMemberId = configuration === undefined ? transferee?.memberId : leaderMemberId;

@@ -7,8 +7,8 @@
 
 import { DISK_EXHAUSTED, type DiskLevel } from './disk-levels.ts';
 import type { LogAppended } from './inputs.ts';
-import { countsForQuorum, deposeJavaLeader, joinMixedBallot, termsToAnnounce } from './java-peers.ts';
-import { compareDiskLatency, onFollowerPosition, watchLeadership } from './leader-progress.ts';
+import { countsForQuorum, deposeJavaLeader, joinBallotIfJavaMembers, termsToAnnounce } from './java-peers.ts';
+import { checkLeaderHealth, compareDiskLatency, onFollowerPosition } from './leader-progress.ts';
 import type { Member } from './member.ts';
 import {
   APPEND_POSITION_BUSY,
@@ -27,7 +27,7 @@ import { announceTermination } from './module-rules.ts';
 import type { Peer } from './peers.ts';
 import { quorumPosition } from './quorum.ts';
 import type { FollowerProgress } from './roles.ts';
-import { failElection, leaveForLaterTerm, startElection } from './start-election.ts';
+import { failElection, startElection, startElectionIfTermIsLater } from './start-election.ts';
 import type { StateRules } from './state-rules.ts';
 
 export const leading: StateRules = {
@@ -36,13 +36,13 @@ export const leading: StateRules = {
   CatchupPosition: onCatchupPosition,
   RequestVote: onRequestVote,
   Vote: (member, { candidateTermId, followerMemberId }) =>
-    leaveForLaterTerm(member, candidateTermId, `member ${followerMemberId} voted in`),
+    startElectionIfTermIsLater(member, candidateTermId, `member ${followerMemberId} voted in`),
   NewLeadershipTerm: (member, message) => {
     deposeJavaLeader(member, message);
-    leaveForLaterTerm(member, message.leadershipTermId, `member ${message.leaderMemberId} leads`);
+    startElectionIfTermIsLater(member, message.leadershipTermId, `member ${message.leaderMemberId} leads`);
   },
   CommitPosition: (member, { leadershipTermId, leaderMemberId }) =>
-    leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`),
+    startElectionIfTermIsLater(member, leadershipTermId, `member ${leaderMemberId} leads`),
   logAppended: onLogAppended,
   logFailed: (member, { reason }) => failElection(member, reason),
   catchupReplayFailed: (member, { memberId }) => {
@@ -69,13 +69,13 @@ export const LEADING: StateRules = {
       }
     }
   },
-  localStatus: watchLeadership,
+  localStatus: checkLeaderHealth,
   logAppended: (member, input) => {
     onLogAppended(member, input);
     member.asLeader.diskLatency.onAppended(member.nowMs, input.publishedPosition);
   },
   logProgress: (member, { recordedPosition }) => {
-    member.log.recordTo(recordedPosition);
+    member.log.advanceAppendPosition(recordedPosition);
     advanceCommit(member);
   },
   AppendPosition: (member, message) => {
@@ -92,9 +92,9 @@ export function announceTerm(member: Member): void {
 }
 
 /** Steps down if no quorum was in contact within the timeout. @returns whether the member is still the leader. */
-export function checkQuorum(member: Member, usualTimeoutMs: number): boolean {
-  const { nowMs, peers, termStartMs, voters } = member;
-  const timeoutMs = usualTimeoutMs + termStartMs;
+export function checkQuorum(member: Member, baseTimeoutMs: number): boolean {
+  const { nowMs, peers, termStartGraceMs, voters } = member;
+  const timeoutMs = baseTimeoutMs + termStartGraceMs;
   if (!member.hasBeenInStateFor(timeoutMs) || peers.countVotersSeenAfter(nowMs - timeoutMs) + 1 >= voters.quorum) {
     return true;
   }
@@ -136,7 +136,7 @@ function advanceCommit(member: Member): void {
   const position = ackedByQuorum(member);
   compareDiskLatency(member);
   if (position > log.commitPosition) {
-    log.ackTo(position);
+    log.advanceQuorumPosition(position);
     log.commitTo(position);
     module.onCommit(position);
     member.onProgress();
@@ -158,7 +158,7 @@ function sendNewLeadershipTerm(member: Member, peer: Peer): void {
   }
   const peerTermId = peer.log?.logLeadershipTermId ?? log.terms.lastUpTo(leadershipTermId - 1);
   const [logLeadershipTermId, next] = termsToAnnounce(log.terms, peer, peerTermId);
-  const afterNext = next && log.terms.next(next.leadershipTermId);
+  const termAfterNext = next && log.terms.next(next.leadershipTermId);
   // A rejoining member catches up to this position. It includes published entries that the leader has not recorded yet,
   // because that member may have acknowledged them earlier.
   const logPosition = Math.max(log.appendPosition, publishedPosition);
@@ -171,7 +171,7 @@ function sendNewLeadershipTerm(member: Member, peer: Peer): void {
     logLeadershipTermId,
     nextLeadershipTermId: next?.leadershipTermId ?? NULL_VALUE,
     nextTermBaseLogPosition: next?.termBaseLogPosition ?? NULL_VALUE,
-    nextLogPosition: afterNext?.termBaseLogPosition ?? NULL_VALUE,
+    nextLogPosition: termAfterNext?.termBaseLogPosition ?? NULL_VALUE,
     leadershipTermId,
     termBaseLogPosition,
     logPosition,
@@ -186,7 +186,7 @@ function sendNewLeadershipTerm(member: Member, peer: Peer): void {
 }
 
 function onRequestVote(member: Member, request: RequestVote): void {
-  joinMixedBallot(member, request);
+  joinBallotIfJavaMembers(member, request);
   if (member.role.name === 'LEADER') {
     sendNewLeadershipTerm(member, member.peers.get(request.candidateMemberId));
   }
@@ -196,7 +196,7 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
   const { followerMemberId, logLeadershipTermId, logPosition } = message;
   const follower = member.asLeader.follower(followerMemberId);
   if (logLeadershipTermId > member.leadershipTermId) {
-    leaveForLaterTerm(member, logLeadershipTermId, `member ${followerMemberId} has a log from`);
+    startElectionIfTermIsLater(member, logLeadershipTermId, `member ${followerMemberId} has a log from`);
   } else if (follower !== undefined) {
     const peer = member.peers.get(followerMemberId);
     onFollowerPosition(member, follower, logPosition, false);

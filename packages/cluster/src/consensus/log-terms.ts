@@ -18,7 +18,7 @@ export type ReadonlyLogTerms = Readonly<Omit<LogTerms, 'add' | 'removeAfter'>>;
  *
  * @param terms the terms, in order.
  */
-export function withoutEmptyTerms(terms: readonly (LogTerm & { readonly timestamp: number })[]): LogTerm[] {
+export function withoutPlaceholderTerms(terms: readonly (LogTerm & { readonly timestamp: number })[]): LogTerm[] {
   return terms
     .filter(({ termBaseLogPosition, timestamp }, index) => {
       const next = terms[index + 1];
@@ -42,7 +42,7 @@ export function termTimestamp(time: number, lastTimestamp: number | undefined): 
 export class LogTerms {
   /** The id of the last term, or -1 for an empty log. */
   lastTermId: number = NULL_VALUE;
-  lastBasePosition = 0;
+  lastTermBasePosition = 0;
   readonly #terms: LogTerm[] = [];
 
   constructor(terms: readonly LogTerm[]) {
@@ -85,7 +85,7 @@ export class LogTerms {
     return this.#terms.find((term) => term.leadershipTermId > leadershipTermId);
   }
 
-  baseOf(leadershipTermId: number): number {
+  termBasePositionOf(leadershipTermId: number): number {
     const term = this.#terms.find((candidate) => candidate.leadershipTermId === leadershipTermId);
     assert(term !== undefined, `leadershipTermId=${leadershipTermId} is not in the log`);
     return term.termBaseLogPosition;
@@ -94,6 +94,6 @@ export class LogTerms {
   #cacheLastTerm(): void {
     const last = this.#terms.at(-1);
     this.lastTermId = last?.leadershipTermId ?? NULL_VALUE;
-    this.lastBasePosition = last?.termBaseLogPosition ?? 0;
+    this.lastTermBasePosition = last?.termBaseLogPosition ?? 0;
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The checks that stop a member if one of its rules is wrong. No input reaches them, so the tests change its state. */
-import { configurationOf, LOG_POSITION, leaderOf, RECOVERED, SETTINGS } from '../testing/member-harness.ts';
+import { configurationOf, LOG_POSITION, newLeadershipTermFor, RECOVERED, SETTINGS } from '../testing/member-harness.ts';
 import { ConsensusRules } from './consensus-rules.ts';
 import { LogTerms } from './log-terms.ts';
 import { Member } from './member.ts';
@@ -25,7 +25,7 @@ it.each<Case>([
   ['must start at the end of the log', ({ log }) => log.storeTerm(term(3, LOG_POSITION + 32))],
   ['terms out of order', () => new LogTerms([term(2), term(2)])],
   ['terms out of order', () => new LogTerms([term(2), term(3, 0)])],
-  ['is not in the log', ({ log }) => log.terms.baseOf(1)],
+  ['is not in the log', ({ log }) => log.terms.termBasePositionOf(1)],
   [
     'committed entries must not be removed',
     ({ log }) => log.close({ type: 'conflictingSuffix', position: 608, leadershipTermId: 2 }),
@@ -41,8 +41,8 @@ const STEPS = {
   lead: (member) => member.lead(''),
   serve: (member) =>
     (['LEADER_REPLAY', 'LEADER_INIT', 'LEADER_READY', 'CLOSED'] as const).map((to) => member.enter(to)),
-  follow: (member) => member.follow(new Follower(leaderOf(3))),
-  copy: (member) => member.follow(new Follower(leaderOf(3), 2 * LOG_POSITION)),
+  follow: (member) => member.follow(new Follower(newLeadershipTermFor(3))),
+  copy: (member) => member.follow(new Follower(newLeadershipTermFor(3), 2 * LOG_POSITION)),
   hearLaterTerm: ({ votes }) => votes.observe(9),
   vote: ({ votes }) => votes.cast(4, 1, LOG_POSITION),
   promise: ({ votes }) => votes.makeBinding(),

@@ -26,7 +26,7 @@ import { type ElectionState, electionStates } from './states.ts';
 export class Member {
   readonly settings: ConsensusSettings;
   readonly memberId: number;
-  // `role`, `electionState` and `stateCount` are plain fields for speed. Only `#change` sets them.
+  // `role`, `electionState` and `stateCount` are plain fields for speed. Only `#setReadonlyFields` sets them.
   readonly role: Elector | Follower | Leader = new Elector(0);
   readonly electionState: ElectionState;
   /** The number of election states entered so far. */
@@ -43,7 +43,7 @@ export class Member {
   /** The term in which this member failed to join the live log. */
   missedLiveLogTermId = NULL_VALUE;
 
-  readonly #electionState = electionStates();
+  readonly #electionStateMachine = electionStates();
   #configuration!: Configuration;
   #voters!: Voters;
   #leadershipTermId: number;
@@ -60,7 +60,7 @@ export class Member {
   constructor(settings: ConsensusSettings, recovered: RecoveredState) {
     this.settings = settings;
     this.memberId = settings.memberId;
-    this.electionState = this.#electionState.current;
+    this.electionState = this.#electionStateMachine.current;
     this.log = new LogState(recovered, this.effects);
     this.#leadershipTermId = this.log.terms.lastTermId;
     this.votes = new Votes(Math.max(recovered.candidateTermId, this.#leadershipTermId), this.effects);
@@ -139,9 +139,9 @@ export class Member {
   }
 
   /** The time that is added to timeouts until a term's first commit, because starting a term waits for disk syncs. */
-  get termStartMs(): number {
+  get termStartGraceMs(): number {
     const { quorumPosition, terms } = this.log;
-    return this.electionState === 'CLOSED' && quorumPosition > terms.lastBasePosition ? 0 : this.backoff.diskWaitMs;
+    return this.electionState === 'CLOSED' && quorumPosition > terms.lastTermBasePosition ? 0 : this.backoff.diskWaitMs;
   }
 
   get timeInStateMs(): number {
@@ -154,7 +154,7 @@ export class Member {
     }
     this.#nowMs = nowMs;
     if (this.module.state === 'INIT') {
-      this.#change({ role: new Elector(nowMs) });
+      this.#setReadonlyFields({ role: new Elector(nowMs) });
       this.module.change('ACTIVE', 'started');
     }
   }
@@ -162,14 +162,14 @@ export class Member {
   /** Changes the election state. The new state's `enter` rule runs after the current input has been handled. */
   enter(to: ElectionState, reason: MessageText = ''): void {
     const from = this.electionState;
-    this.#electionState.transition(to);
-    this.#change({ electionState: to, stateCount: this.stateCount + 1 });
+    this.#electionStateMachine.transition(to);
+    this.#setReadonlyFields({ electionState: to, stateCount: this.stateCount + 1 });
     if ((to === 'INIT' || to === 'CANVASS') && this.role.name !== 'ELECTOR') {
-      this.#change({ role: new Elector(this.#nowMs) });
+      this.#setReadonlyFields({ role: new Elector(this.#nowMs) });
     }
     this.#stateEnteredMs = this.#nowMs;
     this.#lastProgressMs = this.#nowMs;
-    this.makeSendDue();
+    this.requestImmediateSend();
     this.#isFirstCanvass &&= from !== 'CANVASS';
     // A catch-up shows that the cluster was already running, so clear `isStartup`. If this member becomes the next
     // leader, it must keep the client sessions, which are closed only after a restart of the whole cluster.
@@ -187,7 +187,7 @@ export class Member {
     const followers = this.peers.all.map(
       ({ memberId }) => new FollowerProgress(memberId, this.#voters.ids.includes(memberId)),
     );
-    this.#change({ role: new Leader(termBaseLogPosition, this.#isStartup, followers) });
+    this.#setReadonlyFields({ role: new Leader(termBaseLogPosition, this.#isStartup, followers) });
     this.#leadershipTermId = this.votes.termId;
     this.votes.makeBinding();
     this.enter('LEADER_LOG_REPLICATION', reason);
@@ -209,11 +209,11 @@ export class Member {
 
   follow(role: Follower): void {
     const { leaderMemberId, leadershipTermId } = role.leader;
-    this.#change({ role });
+    this.#setReadonlyFields({ role });
     this.detector.onLeaderContact(this.#nowMs, leadershipTermId);
     if (role.copyStopPosition === NULL_VALUE) {
       this.#leadershipTermId = leadershipTermId;
-      this.log.ackTo(role.leaderCommitPosition);
+      this.log.advanceQuorumPosition(role.leaderCommitPosition);
       this.enter('FOLLOWER_REPLAY', `follows member ${leaderMemberId}`);
     } else {
       this.enter('FOLLOWER_LOG_REPLICATION', `is replicating the log of member ${leaderMemberId}`);
@@ -266,7 +266,7 @@ export class Member {
     return isDue;
   }
 
-  makeSendDue(): void {
+  requestImmediateSend(): void {
     this.#lastSentMs = Number.NEGATIVE_INFINITY;
   }
 
@@ -295,7 +295,7 @@ export class Member {
     };
   }
 
-  #change(fields: Partial<Pick<Member, 'role' | 'electionState' | 'stateCount'>>): void {
+  #setReadonlyFields(fields: Partial<Pick<Member, 'role' | 'electionState' | 'stateCount'>>): void {
     Object.assign(this, fields);
   }
 
@@ -319,7 +319,7 @@ export class Votes {
   readonly #effects: Effect[];
   #termId: number;
   #memberId = NULL_VALUE;
-  #bindingTermId: number;
+  #minLeaderTermId: number;
   #latestTermId: number;
 
   /**
@@ -328,7 +328,7 @@ export class Votes {
   constructor(termId: number, effects: Effect[]) {
     this.#effects = effects;
     this.#termId = termId;
-    this.#bindingTermId = termId;
+    this.#minLeaderTermId = termId;
     this.#latestTermId = termId;
   }
 
@@ -347,7 +347,7 @@ export class Votes {
    * term.
    */
   get bindingTermId(): number {
-    return this.#bindingTermId;
+    return this.#minLeaderTermId;
   }
 
   /** The latest term seen in any message. */
@@ -373,7 +373,7 @@ export class Votes {
    * applies to every vote, except a member's vote for itself in a ballot that it lost.
    */
   makeBinding(): void {
-    this.#bindingTermId = this.#termId;
+    this.#minLeaderTermId = this.#termId;
   }
 }
 
@@ -408,14 +408,14 @@ class LogState {
   }
 
   /** Advances the recorded position. @returns whether the log grew. */
-  recordTo(position: number): boolean {
+  advanceAppendPosition(position: number): boolean {
     const hasGrown = position > this.appendPosition;
     this.appendPosition = Math.max(this.appendPosition, position);
     return hasGrown;
   }
 
   /** Records that a quorum has the leader's log up to `position`. The local log must be a prefix of the leader's. */
-  ackTo(position: number): void {
+  advanceQuorumPosition(position: number): void {
     this.quorumPosition = Math.max(this.quorumPosition, Math.min(position, this.appendPosition));
   }
 

@@ -9,12 +9,12 @@ import {
   commitPosition,
   configurationOf,
   LOG_POSITION as END,
-  leaderOf,
   MemberHarness,
+  newLeadershipTermFor,
   SETTINGS,
   vote,
 } from '../testing/member-harness.ts';
-import { type Configuration, replaces } from './configuration.ts';
+import { type Configuration, supersedes } from './configuration.ts';
 import { DISK_OK } from './disk-levels.ts';
 import type { ChangeMembers, Input, LocalStatus } from './inputs.ts';
 import { APPEND_POSITION_CATCHUP } from './messages.ts';
@@ -135,13 +135,13 @@ describe('a change of the members', () => {
 
   it('lets no follower keep reading because an earlier leader has announced it', () => {
     const transfer = { leadershipTermId: 2, logPosition: END, leaderMemberId: 2, transfereeMemberId: 2 };
-    const member = new MemberHarness().step({ type: 'LeadershipTransfer', ...transfer }).step(leaderOf(3));
+    const member = new MemberHarness().step({ type: 'LeadershipTransfer', ...transfer }).step(newLeadershipTermFor(3));
     expect(member.step(received(changedIn(2, 4))).rules.leaderMemberId).toBe(-1);
   });
 
   it('lets no member canvass while its log closes', () => {
     const member = new MemberHarness().follow();
-    member.rules.step(0, leaderOf(4)); // leaves `closeLog` pending
+    member.rules.step(0, newLeadershipTermFor(4)); // leaves `closeLog` pending
     expect(member.step(received(changedIn(3))).rules.electionState).toBe('INIT');
   });
 
@@ -153,7 +153,7 @@ describe('a change of the members', () => {
   });
 
   it.each([1, 2, 3])('of term %i records the term of the leader, also if that came with a snapshot', (termId) => {
-    const member = new MemberHarness({ configuration: changedIn(termId) }).step(leaderOf(2));
+    const member = new MemberHarness({ configuration: changedIn(termId) }).step(newLeadershipTermFor(2));
     expect(member.rules.leaderMemberId).toBe(1);
     expect(member.effectsOf('storeConfiguration')).toMatchObject(
       termId < 2 ? [{ configuration: changedIn(1, 2) }] : [],
@@ -167,12 +167,12 @@ describe('a change of the members', () => {
 
   it('replaces another by the term of its last leader, and then by its own term', () => {
     const ranked = [changedIn(3, 3), changedIn(1, 4), changedIn(4, 4)];
-    expect(ranked.map((other) => ranked.filter((own) => replaces(other, own)))).toEqual([
+    expect(ranked.map((other) => ranked.filter((own) => supersedes(other, own)))).toEqual([
       [],
       ranked.slice(0, 1),
       ranked.slice(0, 2),
     ]);
-    expect(replaces(changedIn(3, 4), changedIn(3, 3))).toBe(false);
+    expect(supersedes(changedIn(3, 4), changedIn(3, 3))).toBe(false);
   });
 
   it('is committed by the first commit of a later term', () => {
@@ -206,7 +206,7 @@ describe('a member that has lost its disk', () => {
   const LEADER_END = END + 2 * SETTINGS.liveLogWindow;
   const catchingUp = () =>
     new MemberHarness(REJOINING)
-      .step({ ...leaderOf(3), logPosition: LEADER_END })
+      .step({ ...newLeadershipTermFor(3), logPosition: LEADER_END })
       .step({ type: 'catchupEndpointReady', catchupEndpoint: 'a:1' })
       .step({ type: 'logJoined' });
 
@@ -255,7 +255,7 @@ describe('a member that has lost its disk', () => {
   it('catches up to the highest position that the leader has named', () => {
     const member = catchingUp()
       .tick()
-      .step({ ...leaderOf(3), logPosition: LEADER_END + 32 })
+      .step({ ...newLeadershipTermFor(3), logPosition: LEADER_END + 32 })
       .step(commitPosition(END));
     expect(member.record(LEADER_END).step(STOP).rules.electionState).toBe('FOLLOWER_CATCHUP');
   });

@@ -31,7 +31,7 @@ const CONTROL_RULES: Readonly<Record<Exclude<ControlAction, 'ABORT'>, ControlRul
   STANDBY_SNAPSHOT: { during: 'ACTIVE', action: 'SNAPSHOT', flags: STANDBY_SNAPSHOT_FLAG },
 };
 
-const STATE_AFTER: Readonly<Record<ClusterActionName, ModuleState>> = {
+const STATE_AFTER_ACTION: Readonly<Record<ClusterActionName, ModuleState>> = {
   SUSPEND: 'SUSPENDED',
   RESUME: 'ACTIVE',
   SNAPSHOT: 'SNAPSHOT',
@@ -68,7 +68,7 @@ function control(member: Member, { action }: Control): void {
   }
   const rule = CONTROL_RULES[action];
   if (module.state === rule.during) {
-    module.requested = action;
+    module.requestedAction = action;
     const { leadershipTermId } = member;
     member.effects.push({ type: 'appendClusterAction', leadershipTermId, action: rule.action, flags: rule.flags });
   }
@@ -86,16 +86,16 @@ function clusterActionLogged(member: Member, input: ClusterActionLogged): void {
     return;
   }
   if (isLeader) {
-    module.changeByEntry(STATE_AFTER[action], logPosition, `${action} appended`);
+    module.changeUncommitted(STATE_AFTER_ACTION[action], logPosition, `${action} appended`);
   } else {
-    module.change(STATE_AFTER[action], `${action} in the log`);
+    module.change(STATE_AFTER_ACTION[action], `${action} in the log`);
   }
   if (action === 'RESUME') {
     resetControl(member);
   }
   if (action === 'SNAPSHOT') {
     module.snapshotTermId = input.leadershipTermId;
-    if (isLeader && module.requested === 'SHUTDOWN') {
+    if (isLeader && module.requestedAction === 'SHUTDOWN') {
       module.terminationPosition = logPosition;
       announceTermination(member);
     }
@@ -140,7 +140,7 @@ function resetControl(member: Member): void {
 
 function onTerminationPosition(member: Member, { leadershipTermId, logPosition }: TerminationPosition): void {
   const isFollowing = member.electionState === 'CLOSED' && member.role.name === 'FOLLOWER';
-  if (isFollowing && leadershipTermId === member.leadershipTermId && !member.module.isEnding) {
+  if (isFollowing && leadershipTermId === member.leadershipTermId && !member.module.isTerminatingOrClosed) {
     member.module.terminationPosition = logPosition;
     checkTermination(member);
   }
@@ -185,15 +185,15 @@ function checkTermination(member: Member): void {
     return;
   }
   const isTimedOut = member.nowMs >= module.terminationDeadlineMs;
-  const isAwaited = ({ hasTerminated, isVoter, memberId }: FollowerProgress): boolean =>
+  const isAckPending = ({ hasTerminated, isVoter, memberId }: FollowerProgress): boolean =>
     !hasTerminated && (isVoter || member.nowMs - member.peers.get(memberId).lastContactMs < member.detector.timeoutMs);
-  const havePeersEnded = !isLeader || !member.asLeader.followers.some(isAwaited);
-  if (isTimedOut || (module.haveServicesTerminated && havePeersEnded)) {
-    end(member);
+  const havePeersTerminated = !isLeader || !member.asLeader.followers.some(isAckPending);
+  if (isTimedOut || (module.haveServicesTerminated && havePeersTerminated)) {
+    completeTermination(member);
   }
 }
 
-function end(member: Member): void {
+function completeTermination(member: Member): void {
   const { leadershipTermId, module, role } = member;
   const logPosition = module.terminationPosition;
   if (role.name === 'FOLLOWER') {

@@ -16,7 +16,7 @@ interface UncommittedChange {
 export class ModuleStatus {
   state: ModuleState = 'INIT';
   /** The last action that an operator requested from the leader. */
-  requested: ControlAction | undefined;
+  requestedAction: ControlAction | undefined;
   /** Term of the snapshot that is being taken. */
   snapshotTermId = NULL_VALUE;
   /**
@@ -37,7 +37,7 @@ export class ModuleStatus {
     return this.state === 'ACTIVE' || this.state === 'SUSPENDED';
   }
 
-  get isEnding(): boolean {
+  get isTerminatingOrClosed(): boolean {
     return this.state === 'TERMINATING' || this.state === 'CLOSED';
   }
 
@@ -52,7 +52,7 @@ export class ModuleStatus {
    * Like `change`, but for a change caused by an entry that the leader appended. The change can be rolled back until
    * that entry is committed.
    */
-  changeByEntry(to: ModuleState, logPosition: number, reason: string): void {
+  changeUncommitted(to: ModuleState, logPosition: number, reason: string): void {
     this.#uncommittedChanges.push({ logPosition, previousState: this.state });
     this.change(to, reason);
   }
@@ -71,6 +71,6 @@ export class ModuleStatus {
       this.change(first.previousState, 'its entry was not committed');
     }
     this.terminationPosition = NULL_VALUE;
-    this.requested = undefined;
+    this.requestedAction = undefined;
   }
 }

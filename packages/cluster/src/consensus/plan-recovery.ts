@@ -4,7 +4,7 @@
  * loads. The first row of `RULES` that applies determines the result. See docs/internals/recovery.md#startup.
  */
 import { assert } from '@aeron/core/internal';
-import { type LogTerm, withoutEmptyTerms } from './log-terms.ts';
+import { type LogTerm, withoutPlaceholderTerms } from './log-terms.ts';
 import type { RecoveredState } from './member-setup.ts';
 import { NULL_VALUE } from './messages.ts';
 
@@ -111,7 +111,7 @@ export interface DiskAssessment {
  * How far a term id in the log may exceed the one in the member record. Java Aeron's frames have no checksum, so this
  * limit keeps a corrupt term id from spreading to the whole cluster.
  */
-const MAX_UNSTORED_TERMS = 1024;
+const MAX_UNSTORED_TERM_GAP = 1024;
 
 export const NO_LOG_REASON = 'log recording not found in the archive';
 
@@ -197,31 +197,37 @@ export function assessDisk(info: DiskInfo): DiskAssessment {
  */
 function differingTerms({ commitPosition, terms }: DiskInfo) {
   return terms.flatMap(({ stored, logged = stored }) => {
-    const distance = logged.leadershipTermId - stored.leadershipTermId;
-    const mayBeUnstored = commitPosition === 0 && distance > 0 && distance <= MAX_UNSTORED_TERMS;
-    return distance === 0 ? [] : [{ stored, logged, mayBeUnstored }];
+    const termIdDifference = logged.leadershipTermId - stored.leadershipTermId;
+    const mayBeUnstored = commitPosition === 0 && termIdDifference > 0 && termIdDifference <= MAX_UNSTORED_TERM_GAP;
+    return termIdDifference === 0 ? [] : [{ stored, logged, mayBeUnstored }];
   });
 }
 
 /** Returns the recovery bases from which the log continues without a gap, newest first. */
 export function recoveryBases(entries: readonly RecoveryEntry[], log: LogExtent, serviceCount: number): RecoveryBase[] {
-  const sets = usableSets(entries, log, serviceCount).map((set) => ({
+  const sets = usableSnapshotSets(entries, log, serviceCount).map((set) => ({
     logPosition: set.logPosition,
     recordingIds: [set.moduleRecordingId, ...set.serviceRecordingIds],
   }));
-  const hasFullLog = log.startPosition === 0 && !entries.some(isSeed);
+  const hasFullLog = log.startPosition === 0 && !entries.some(isSeedSnapshot);
   return [...(hasFullLog ? [{ logPosition: 0, recordingIds: [] }] : []), ...sets].reverse();
 }
 
 /** Whether the entry is a seed: a snapshot from an earlier log that is the initial state of the current log. */
-export function isSeed({ type, logPosition }: RecoveryEntry): boolean {
+export function isSeedSnapshot({ type, logPosition }: RecoveryEntry): boolean {
   return type === 'SNAPSHOT' && logPosition === 0;
 }
 
 /** The valid and complete snapshot sets whose positions are within the log, oldest first. */
-export function usableSets(entries: readonly RecoveryEntry[], log: LogExtent | undefined, serviceCount: number) {
+export function usableSnapshotSets(
+  entries: readonly RecoveryEntry[],
+  log: LogExtent | undefined,
+  serviceCount: number,
+) {
   const valid = entries.filter(({ isValid }) => isValid);
-  return completeSets(valid, serviceCount).filter(({ logPosition }) => log === undefined || isWithin(log, logPosition));
+  return completeSnapshotSets(valid, serviceCount).filter(
+    ({ logPosition }) => log === undefined || isWithin(log, logPosition),
+  );
 }
 
 /** The number of services that took part in the newest snapshot. Undefined if there has been none. */
@@ -254,14 +260,14 @@ export function planRecovery(
   candidateTermId: number,
 ): RecoveryPlan {
   const valid = entries.filter(({ isValid }) => isValid);
-  const snapshots = usableSets(entries, log, serviceCount).at(-1);
+  const snapshots = usableSnapshotSets(entries, log, serviceCount).at(-1);
   assert(
     snapshots !== undefined || (log?.startPosition ?? 0) === 0,
     `a purged log needs a snapshot set: startPosition=${log?.startPosition}`,
   );
   const commitPosition = snapshots?.logPosition ?? 0;
   const appendPosition = log?.stopPosition ?? commitPosition;
-  const terms = withoutEmptyTerms(
+  const terms = withoutPlaceholderTerms(
     valid
       .filter(({ termBaseLogPosition, type }) => type === 'TERM' && termBaseLogPosition <= appendPosition)
       .sort((left, right) => left.leadershipTermId - right.leadershipTermId),
@@ -274,7 +280,7 @@ export function planRecovery(
 }
 
 /** Returns the complete snapshot sets, oldest first. */
-function completeSets(entries: readonly RecoveryEntry[], serviceCount: number): SnapshotSet[] {
+function completeSnapshotSets(entries: readonly RecoveryEntry[], serviceCount: number): SnapshotSet[] {
   const snapshots = entries.filter(({ type }) => type === 'SNAPSHOT');
   const sets: SnapshotSet[] = [];
   for (const module of snapshots.filter(({ serviceId }) => serviceId === NULL_VALUE)) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReportedSnapshot } from './messages.ts';
 import {
+  canDeleteDataBeforeCopy,
   canStartRepair,
   chooseIncarnation,
-  findPurgedGap,
+  findPeerThatPurgedLog,
   isRepairSlot,
   type LocalLogState,
-  mayDiscardEarly,
   type PeerLogState,
   type ProbeResult,
   planRejoin,
@@ -75,14 +75,18 @@ describe('the snapshots to install', () => {
   it('are needed if the other log lacks the entries or the terms after this one', () => {
     const ends = [end(3, 300), end(2, 800), end(3, 400)];
     const noLeader = { leaderMemberId: -1, leadershipTermId: -1 };
-    expect(findPurgedGap([{ ...follower, logStartPosition: 0 }], end(2, 300), noLeader)).toBeUndefined();
-    expect(ends.map((each) => findPurgedGap([follower], each, noLeader))).toEqual([follower, follower, undefined]);
+    expect(findPeerThatPurgedLog([{ ...follower, logStartPosition: 0 }], end(2, 300), noLeader)).toBeUndefined();
+    expect(ends.map((each) => findPeerThatPurgedLog([follower], each, noLeader))).toEqual([
+      follower,
+      follower,
+      undefined,
+    ]);
   });
 
   it('are not needed while the leader of the latest term has the log, although a follower has deleted it', () => {
     const leader = { ...follower, memberId: 2, candidateTermId: 4, logStartPosition: 0 };
     const find = (leadershipTermId: number) =>
-      findPurgedGap([follower, leader], end(3, 300), { leaderMemberId: leader.memberId, leadershipTermId });
+      findPeerThatPurgedLog([follower, leader], end(3, 300), { leaderMemberId: leader.memberId, leadershipTermId });
     expect([find(follower.candidateTermId), find(follower.candidateTermId - 1)]).toEqual([undefined, follower]);
   });
 });
@@ -183,7 +187,7 @@ describe('a member that may have lost votes and entries', () => {
     'deletes its data before the copy only if a majority without it has all commits: case %#',
     (other, own, expected) => {
       const plan = { isRejoining: true, candidateTermId: 5, logPosition: 600 };
-      expect(mayDiscardEarly(SETTINGS, received([PEER, other]), own, plan)).toBe(expected);
+      expect(canDeleteDataBeforeCopy(SETTINGS, received([PEER, other]), own, plan)).toBe(expected);
     },
   );
 });

@@ -6,7 +6,7 @@
  * docs/internals/recovery.md#repairing-a-member.
  */
 
-import { ballotLimitMs } from './backoff.ts';
+import { maxBallotDurationMs } from './backoff.ts';
 import type { ConsensusSettings } from './member-setup.ts';
 import { type LogStateReport, NULL_VALUE } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
@@ -49,13 +49,13 @@ export interface RejoinPlan {
 type Settings = Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs' | 'memberIds'>;
 type Identity = Pick<LogStateReport, 'diskId' | 'incarnationId'>;
 
-const EMPTY: LocalLogState = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
+const EMPTY_LOG_STATE: LocalLogState = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
 /**
  * The length of a repair slot (see `isRepairSlot`). It is longer than the interval at which members check for their
  * slot.
  */
 const REPAIR_SLOT_MS = 1500;
-const ID_LIMIT = 2 ** 48;
+const INCARNATION_ID_MODULUS = 2 ** 48;
 
 /**
  * Chooses the incarnation id of a member. The member joins the incarnation of the other members. If they have none, all
@@ -78,14 +78,14 @@ export function chooseIncarnation(
     return ids.find((id) => ids.filter((each) => each === id).length >= minCount) ?? local.incarnationId;
   }
   if ([local, ...probeReplies].filter(({ diskId }) => diskId !== 0).length === memberCount) {
-    return probeReplies.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, local.diskId) || 1;
+    return probeReplies.reduce((sum, { diskId }) => (sum + diskId) % INCARNATION_ID_MODULUS, local.diskId) || 1;
   }
   return hasJavaMember ? NO_INCARNATION : local.incarnationId;
 }
 
 /** Derives the id of an incarnation seeded from the snapshots at `logPosition`. All members get the same id. */
 export function seededIncarnation(incarnationId: number | undefined, logPosition: number): number | undefined {
-  return incarnationId && ((incarnationId + (logPosition % ID_LIMIT) + 1) % ID_LIMIT || 1);
+  return incarnationId && ((incarnationId + (logPosition % INCARNATION_ID_MODULUS) + 1) % INCARNATION_ID_MODULUS || 1);
 }
 
 /** Formats an incarnation id for users and services. */
@@ -94,9 +94,13 @@ export function incarnationText(incarnationId: number): string {
 }
 
 /** Plans how a member gets its data from the others. @returns undefined while it must wait for more replies. */
-export function planRejoin(settings: Settings, probeResult: ProbeResult, local = EMPTY): RejoinPlan | undefined {
+export function planRejoin(
+  settings: Settings,
+  probeResult: ProbeResult,
+  local = EMPTY_LOG_STATE,
+): RejoinPlan | undefined {
   const { probeReplies, leadershipTermId } = probeResult;
-  const logPosition = chooseStart(probeResult);
+  const logPosition = chooseSnapshotPosition(probeResult);
   if (logPosition === undefined) {
     return undefined;
   }
@@ -105,7 +109,7 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, local =
   if (
     local.logEnd !== undefined &&
     logPosition >= local.commitPosition &&
-    covers(probeReplies, logPosition, local.logEnd)
+    snapshotCoversLog(probeReplies, logPosition, local.logEnd)
   ) {
     return { isRejoining: false, candidateTermId: local.logEnd.logLeadershipTermId, logPosition };
   }
@@ -118,12 +122,12 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, local =
     probeReplies.some((disk) => disk.logLeadershipTermId !== NULL_VALUE || disk.logPosition > 0 || disk.hasLostData);
   // If the cluster looks new, wait for all members, because an unreachable one may have the data.
   const hasLatestTerm = haveAllReplied || (isRejoining && knowsLatestTerm(settings, probeResult));
-  const mayDiscard =
+  const canDiscardLocalData =
     local.kind === 'OUTDATED'
       ? canStartRepair(settings.memberIds.length, probeReplies) && hasIntactCopy(settings, probeResult, local)
       : local.kind === 'EMPTY' || hasIntactCopy(settings, probeResult, local);
   const candidateTermId = Math.max(leadershipTermId, ...probeReplies.map((disk) => disk.candidateTermId));
-  return hasLatestTerm && mayDiscard ? { isRejoining, candidateTermId, logPosition } : undefined;
+  return hasLatestTerm && canDiscardLocalData ? { isRejoining, candidateTermId, logPosition } : undefined;
 }
 
 /**
@@ -131,7 +135,7 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, local =
  * from may fail during the copy, so a majority without this member must have all committed entries. Either of two facts
  * proves that: the snapshots are beyond this member's log, or such a majority has replied.
  */
-export function mayDiscardEarly(
+export function canDeleteDataBeforeCopy(
   { memberIds }: Settings,
   { probeReplies }: ProbeResult,
   local: LocalLogState,
@@ -174,13 +178,13 @@ function hasPurgedNeededLog({ logStartPosition, snapshots: [oldest] }: PeerLogSt
  * Finds a peer that has purged a part of the log that this member needs. If the leader replied, only the leader's log
  * counts.
  */
-export function findPurgedGap<Disk extends PeerLogState & Pick<LogStateReport, 'memberId'>>(
+export function findPeerThatPurgedLog<Disk extends PeerLogState & Pick<LogStateReport, 'memberId'>>(
   probeReplies: readonly Disk[],
   end: LogEnd,
   { leaderMemberId, leadershipTermId }: { readonly leaderMemberId: number; readonly leadershipTermId: number },
 ): Disk | undefined {
-  const isLatest = probeReplies.every(({ candidateTermId }) => candidateTermId <= leadershipTermId);
-  const leaders = probeReplies.filter(({ memberId }) => isLatest && memberId === leaderMemberId);
+  const isLeaderTermLatest = probeReplies.every(({ candidateTermId }) => candidateTermId <= leadershipTermId);
+  const leaders = probeReplies.filter(({ memberId }) => isLeaderTermLatest && memberId === leaderMemberId);
   return (leaders.length > 0 ? leaders : probeReplies).find((disk) => hasPurgedNeededLog(disk, end));
 }
 
@@ -188,7 +192,7 @@ export function findPurgedGap<Disk extends PeerLogState & Pick<LogStateReport, '
  * Whether the snapshot at `position` contains all committed entries of a log that ends at `end`. A snapshot of a later
  * term always does, because any older-term entries after the snapshot's position were never committed.
  */
-function covers(probeReplies: readonly PeerLogState[], position: number, end: LogEnd): boolean {
+function snapshotCoversLog(probeReplies: readonly PeerLogState[], position: number, end: LogEnd): boolean {
   const snapshot = probeReplies
     .flatMap(({ snapshots }) => snapshots)
     .find(({ logPosition }) => logPosition === position);
@@ -204,12 +208,12 @@ function hasIntactCopy(
   probeResult: ProbeResult,
   { commitPosition, logEnd }: LocalLogState,
 ): boolean {
-  const intact = probeResult.probeReplies.filter(({ isRejoining }) => !isRejoining);
-  const hasAcked =
-    intact.length > memberIds.length - quorumSize(memberIds.length) ||
-    (logEnd !== undefined && intact.some((disk) => compareLogs(disk, logEnd) >= 0));
+  const intactReplies = probeResult.probeReplies.filter(({ isRejoining }) => !isRejoining);
+  const hasAllAckedEntries =
+    intactReplies.length > memberIds.length - quorumSize(memberIds.length) ||
+    (logEnd !== undefined && intactReplies.some((disk) => compareLogs(disk, logEnd) >= 0));
   return (
-    (hasAcked && intact.some(({ logPosition }) => logPosition >= commitPosition)) ||
+    (hasAllAckedEntries && intactReplies.some(({ logPosition }) => logPosition >= commitPosition)) ||
     (probeResult.hasJavaMember && probeResult.leadershipTermId !== NULL_VALUE)
   );
 }
@@ -223,7 +227,7 @@ function knowsLatestTerm(settings: Settings, { probeReplies, hasJavaMember, wait
   const { memberIds } = settings;
   const intactCount = probeReplies.filter(({ isRejoining }) => !isRejoining).length;
   return (
-    waitedMs >= ballotLimitMs(settings) &&
+    waitedMs >= maxBallotDurationMs(settings) &&
     (hasJavaMember || intactCount > memberIds.length - quorumSize(memberIds.length))
   );
 }
@@ -233,10 +237,10 @@ function knowsLatestTerm(settings: Settings, { probeReplies, hasJavaMember, wait
  * members, it chooses the oldest instead. Java members can't install snapshots, so they need this member's log if it
  * becomes leader.
  */
-function chooseStart({ probeReplies, hasJavaMember }: ProbeResult): number | undefined {
-  const earliest = Math.max(0, ...probeReplies.map(({ logStartPosition }) => logStartPosition));
+function chooseSnapshotPosition({ probeReplies, hasJavaMember }: ProbeResult): number | undefined {
+  const minAvailablePosition = Math.max(0, ...probeReplies.map(({ logStartPosition }) => logStartPosition));
   return [0, ...probeReplies.flatMap(({ snapshots }) => snapshots.map(({ logPosition }) => logPosition))]
-    .filter((position) => position >= earliest)
+    .filter((position) => position >= minAvailablePosition)
     .sort((left, right) => left - right)
     .at(hasJavaMember ? 0 : -1);
 }

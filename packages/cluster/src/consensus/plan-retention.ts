@@ -28,14 +28,14 @@ export function planRetention(
   neededPosition: number | 'all',
   logStartPosition: number,
 ): RetentionPlan {
-  const spareCount = positions.length - keepCount;
+  const surplusCount = positions.length - keepCount;
   if (neededPosition === 'all') {
-    const isKept = (index: number): boolean => index >= spareCount || (index === 0 && logStartPosition > 0);
+    const isKept = (index: number): boolean => index >= surplusCount || (index === 0 && logStartPosition > 0);
     return { keptPositions: positions.filter((_, index) => isKept(index)), logStartPosition };
   }
   const neededIndex = positions.findLastIndex((position) => position <= neededPosition);
   // The index is negative until `keepCount` snapshot sets exist. Until then, keep the log in case a snapshot is
   // corrupt.
-  const index = Math.min(spareCount, Math.max(neededIndex, spareCount > keepCount ? spareCount - keepCount : -1));
+  const index = Math.min(surplusCount, Math.max(neededIndex, surplusCount > keepCount ? surplusCount - keepCount : -1));
   return { keptPositions: positions.slice(Math.max(0, index)), logStartPosition: positions[index] ?? logStartPosition };
 }

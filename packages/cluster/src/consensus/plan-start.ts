@@ -87,8 +87,11 @@ export function identify(settings: StartSettings, record: StartRecord): Identity
   if (awaitsIncarnation(record)) {
     return stored === undefined ? reject('RESTORE_INCOMPLETE', '') : identifyRestored(settings, record, stored);
   }
-  const isUnchanged = stored?.changeTermId === NULL_VALUE;
-  if (stored === undefined || (isUnchanged && (incarnationId === NO_INCARNATION || record.memberId === undefined))) {
+  const isInitialMembership = stored?.changeTermId === NULL_VALUE;
+  if (
+    stored === undefined ||
+    (isInitialMembership && (incarnationId === NO_INCARNATION || record.memberId === undefined))
+  ) {
     return join.length > 0 ? { action: 'join' } : identifyInitialMember(settings, record);
   }
   const listsInitialMembers = listsInitialMembersOf(settings, stored);
@@ -103,14 +106,14 @@ export function identify(settings: StartSettings, record: StartRecord): Identity
     return reject('NOT_IN_DIRECTORY', `endpoints=${formatEndpoints(member)} storedMembers=[${storedAddresses}]`);
   }
   return (
-    ownClusterRejection(settings, stored) ??
-    ownerRejection(memberId, expectedId ?? memberId) ??
+    standaloneJoinRejection(settings, stored) ??
+    wrongOwnerRejection(memberId, expectedId ?? memberId) ??
     startAs(memberId, withNewAddress({ ...stored, members }, { ...member, id: memberId }))
   );
 }
 
 /** Rejects another member's directory, because the votes and entries on a copied disk would count twice. */
-export function ownerRejection(foundMemberId: number | undefined, memberId: number): Rejection | undefined {
+export function wrongOwnerRejection(foundMemberId: number | undefined, memberId: number): Rejection | undefined {
   return foundMemberId === undefined || foundMemberId === memberId
     ? undefined
     : reject('OTHER_OWNER', `foundMemberId=${foundMemberId} memberId=${memberId}`);
@@ -119,10 +122,15 @@ export function ownerRejection(foundMemberId: number | undefined, memberId: numb
 function identifyInitialMember({ member, members }: StartSettings, record: StartRecord): Identity | Rejection {
   const { termId = NULL_VALUE, members: lastMembers = [] } = record.configuration ?? {};
   // Reject a shorter member list, whose members could form a separate quorum and start a second incarnation.
-  const tooFewMembers = reject('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
+  const fewerMembersRejection = reject(
+    'FEWER_MEMBERS',
+    `memberCount=${members.length} lastMemberCount=${lastMembers.length}`,
+  );
   return (
-    ownerRejection(record.memberId, member.id) ??
-    (members.length < lastMembers.length ? tooFewMembers : startAs(member.id, { ...initialMembersOf(members), termId }))
+    wrongOwnerRejection(record.memberId, member.id) ??
+    (members.length < lastMembers.length
+      ? fewerMembersRejection
+      : startAs(member.id, { ...initialMembersOf(members), termId }))
   );
 }
 
@@ -138,17 +146,17 @@ function identifyRestored(
   // it.
   if (only !== undefined && second === undefined && record.memberId === only.id) {
     return (
-      ownClusterRejection(settings, stored) ?? startAs(only.id, withNewAddress(stored, { ...member, id: only.id }))
+      standaloneJoinRejection(settings, stored) ?? startAs(only.id, withNewAddress(stored, { ...member, id: only.id }))
     );
   }
   const initialMembers = initialMembersOf(settings.members).members;
   const listsInitialMembers = listsInitialMembersOf(settings, stored);
   const members = listsInitialMembers && settings.membersCheck === 'ids' ? initialMembers : stored.members;
   const ownEntry = members.find(({ endpoints }) => endpoints === formatEndpoints(member));
-  const differs = members.some(
+  const hasDifferentEndpoints = members.some(
     (each, index) => each.moveCount === 0 && each.endpoints !== initialMembers[index]?.endpoints,
   );
-  if (ownEntry === undefined || (listsInitialMembers && (differs || ownEntry.id !== member.id))) {
+  if (ownEntry === undefined || (listsInitialMembers && (hasDifferentEndpoints || ownEntry.id !== member.id))) {
     const restored = stored.members.map((each) => addressOf(memberFromEndpoints(each))).join(' ');
     return reject(
       'NOT_IN_BACKUP',
@@ -156,8 +164,8 @@ function identifyRestored(
     );
   }
   return (
-    ownClusterRejection(settings, stored) ??
-    ownerRejection(record.memberId, ownEntry.id) ??
+    standaloneJoinRejection(settings, stored) ??
+    wrongOwnerRejection(record.memberId, ownEntry.id) ??
     startAs(ownEntry.id, { ...stored, members })
   );
 }
@@ -167,7 +175,7 @@ function listsInitialMembersOf({ join, members }: StartSettings, stored: MemberC
   return stored.changeTermId === NULL_VALUE && join.length === 0 && idsOf(stored.members) === idsOf(members);
 }
 
-function ownClusterRejection({ join, member }: StartSettings, stored: MemberConfiguration): Rejection | undefined {
+function standaloneJoinRejection({ join, member }: StartSettings, stored: MemberConfiguration): Rejection | undefined {
   const isAlone = stored.changeTermId === NULL_VALUE && stored.members.length === 1;
   return isAlone && join.length > 0 && !join.includes(member.ingressEndpoint)
     ? reject('OWN_CLUSTER', `join=${join}`)
@@ -204,7 +212,7 @@ export interface StartInfo extends StartRecord, StoredMembership {
   /** Whether the member has waited `aeron.cluster.bootstrap.delay` for an existing cluster to contact it. */
   readonly hasListened: boolean;
   /** Whether the running voters have had time to reply. */
-  readonly hasWaited: boolean;
+  readonly hasWaitedForReplies: boolean;
   /** The probe replies of the other voters. */
   readonly probeReplies: readonly ProbedLogState[];
   /** The voters that recently queried this member's log state. */
@@ -231,7 +239,7 @@ const WAIT = { action: 'wait' } as const;
 const OWN_INCARNATION_RULES = {
   // A sole voter first waits to be contacted, in case its disk reverted to a state from before other members were
   // added. A member that is not the sole voter discovers added members when it requests votes.
-  ALONE: (info) => !info.hasListened && isAlone(info) && WAIT,
+  ALONE: (info) => !info.hasListened && hasNoOtherVoters(info) && WAIT,
   OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, missingData }) =>
     incarnationId !== NO_INCARNATION && { action: missingData === undefined ? 'continue' : 'repair', incarnationId },
 } satisfies Record<string, StartRuleCheck>;
@@ -240,10 +248,10 @@ const NEW_INCARNATION_RULES = {
   FOREIGN_MEMBER: ({ foreignMemberAddress }) =>
     foreignMemberAddress !== undefined && reject('CLUSTER_RUNNING', `sender=${foreignMemberAddress}`),
   OLD_INCARNATION: (info) => {
-    const ownIds = startedFromSameSource(info).map(({ incarnationId }) => incarnationId);
+    const sameSourceIncarnationIds = startedFromSameSource(info).map(({ incarnationId }) => incarnationId);
     return clusterRunningRejection(
       info.probeReplies.find(
-        ({ incarnationId }) => incarnationId !== NO_INCARNATION && !ownIds.includes(incarnationId),
+        ({ incarnationId }) => incarnationId !== NO_INCARNATION && !sameSourceIncarnationIds.includes(incarnationId),
       ),
     );
   },
@@ -251,7 +259,7 @@ const NEW_INCARNATION_RULES = {
   RESTORED_BESIDE_JAVA: ({ hasJavaMember, missingData }) =>
     hasJavaMember && { action: missingData === undefined ? 'join' : 'repair', incarnationId: NO_INCARNATION },
   INITIAL_DISK: (info) => {
-    const startedPeer = startedFromSameSource(info).find((disk) => isInitialDisk(disk, info.diskId));
+    const startedPeer = startedFromSameSource(info).find((reply) => isInitialDisk(reply, info.diskId));
     const initialDiskIds = startedPeer?.initialMembers.map(({ diskId }) => diskId) ?? [];
     return (
       info.missingData === undefined &&
@@ -263,7 +271,7 @@ const NEW_INCARNATION_RULES = {
   LATE_DISK: (info) => {
     const { incarnationId } = startedFromSameSource(info)[0] ?? {};
     const hasRunningQuorum =
-      info.probeReplies.filter((disk) => disk.incarnationId === incarnationId).length >= quorumOf(info);
+      info.probeReplies.filter((reply) => reply.incarnationId === incarnationId).length >= quorumOf(info);
     return (
       incarnationId !== undefined &&
       hasRunningQuorum && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId }
@@ -281,16 +289,18 @@ const NEW_INCARNATION_RULES = {
   // The voter with the lowest id chooses the incarnation id, so that only one id is chosen. It first waits briefly for
   // all voters, because a voter that arrives late must copy the data from the others.
   MAJORITY: (info) => {
-    const { probingIds, configuration, probeReplies, hasWaited, memberId, origin, randomId } = info;
+    const { probingIds, configuration, probeReplies, hasWaitedForReplies, memberId, origin, randomId } = info;
     const { ids } = votersOf(configuration, memberId);
     const initialDiskIds = readyDiskIds(info);
     // A voter that probed this member but did not reply may be busy storing an incarnation id that it chose. Include it
     // in the search for the lowest member id, so that this member does not choose a second incarnation id.
-    const unreachableIds = probingIds.filter((id) => !probeReplies.some((disk) => disk.memberId === id));
-    const restoredIds = probeReplies.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
-    const isFirst = [...unreachableIds, ...restoredIds].every((id) => id > memberId);
-    const hasEnoughMembers = initialDiskIds.length >= (hasWaited ? quorumOf(info) : ids.length);
-    const canStart = isVoter(info) && info.missingData === undefined && isFirst && hasEnoughMembers;
+    const unreachableIds = probingIds.filter((id) => !probeReplies.some((reply) => reply.memberId === id));
+    const restoredIds = probeReplies
+      .filter((reply) => reply.sourceId === origin?.sourceId)
+      .map((reply) => reply.memberId);
+    const hasLowestMemberId = [...unreachableIds, ...restoredIds].every((id) => id > memberId);
+    const hasEnoughMembers = initialDiskIds.length >= (hasWaitedForReplies ? quorumOf(info) : ids.length);
+    const canStart = isVoter(info) && info.missingData === undefined && hasLowestMemberId && hasEnoughMembers;
     return canStart ? { action: 'bootstrap', incarnationId: randomId, initialDiskIds } : WAIT;
   },
 } satisfies Record<string, StartRuleCheck>;
@@ -303,21 +313,21 @@ const NO_INCARNATION_RULES = {
   MAJORITY_LOST: (info) => hasLostMajority(info) && WAIT,
   OTHERS_HAVE_INCARNATION: (info) =>
     info.probeReplies.some(({ incarnationId }) => incarnationId !== NO_INCARNATION) &&
-    withIncarnation(info, 'join', info.diskId),
+    planWithChosenIncarnation(info, 'join', info.diskId),
   LISTENING: ({ hasListened, incarnationId }) => incarnationId === undefined && !hasListened && WAIT,
   // Another cluster contacted this member. Refuse to start, but first give the configured members time to reply. If
   // this member knows of a membership change, skip this rule, because it then waits for the new voters.
-  CLAIMED: ({ configuration, hasWaited, incarnationId, foreignMemberAddress }) =>
+  CLAIMED: ({ configuration, hasWaitedForReplies, incarnationId, foreignMemberAddress }) =>
     incarnationId === undefined &&
     foreignMemberAddress !== undefined &&
     configuration.changeTermId === NULL_VALUE &&
-    (hasWaited ? reject('CLAIMED', `sender=${foreignMemberAddress}`) : WAIT),
+    (hasWaitedForReplies ? reject('CLAIMED', `sender=${foreignMemberAddress}`) : WAIT),
   OTHERS_RESTORED: ({ probeReplies }) => probeReplies.some(({ sourceId }) => sourceId !== 0) && WAIT,
   // The member starts now, and queries the others for the incarnation id while it runs.
   DEFERRED_INCARNATION: (info) =>
-    (info.incarnationId === NO_INCARNATION || (!info.isRejoinEnabled && !isAlone(info))) &&
+    (info.incarnationId === NO_INCARNATION || (!info.isRejoinEnabled && !hasNoOtherVoters(info))) &&
     info.missingData === undefined && { action: 'continue', incarnationId: NO_INCARNATION },
-  FIRST_START: (info) => withIncarnation(info, 'bootstrap', mayBootstrap(info) ? info.diskId : 0),
+  FIRST_START: (info) => planWithChosenIncarnation(info, 'bootstrap', mayBootstrap(info) ? info.diskId : 0),
 } satisfies Record<string, StartRuleCheck>;
 
 export type StartRule =
@@ -326,8 +336,8 @@ export type StartRule =
   | keyof typeof NO_INCARNATION_RULES;
 
 export function planStart(info: StartInfo): StartPlan & { readonly row: StartRule } {
-  const rows = awaitsIncarnation(info) ? NEW_INCARNATION_RULES : { ...OWN_INCARNATION_RULES, ...NO_INCARNATION_RULES };
-  const plans = Object.entries<StartRuleCheck>(rows).flatMap(([row, decide]) => {
+  const rules = awaitsIncarnation(info) ? NEW_INCARNATION_RULES : { ...OWN_INCARNATION_RULES, ...NO_INCARNATION_RULES };
+  const plans = Object.entries<StartRuleCheck>(rules).flatMap(([row, decide]) => {
     const plan = decide(info);
     return plan ? { ...plan, row: row as StartRule } : [];
   });
@@ -339,8 +349,8 @@ export function planStart(info: StartInfo): StartPlan & { readonly row: StartRul
  * disk id, which stops the other members from bootstrapping.
  */
 export function mayBootstrap(record: StartRecord): boolean {
-  const hasSeenChange = !awaitsIncarnation(record) && record.configuration?.changeTermId !== NULL_VALUE;
-  return record.incarnationId !== undefined || (record.foreignMemberAddress === undefined && !hasSeenChange);
+  const hasSeenMembershipChange = !awaitsIncarnation(record) && record.configuration?.changeTermId !== NULL_VALUE;
+  return record.incarnationId !== undefined || (record.foreignMemberAddress === undefined && !hasSeenMembershipChange);
 }
 
 /**
@@ -352,12 +362,12 @@ function hasLostMajority(info: StartInfo): boolean {
   const { configuration, diskId, probeReplies, hasJavaMember, incarnationId, missingData, leadershipTermId, memberId } =
     info;
   const memberCount = votersOf(configuration, memberId).otherIds.length + 1;
-  const keptIds = probeReplies.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION);
+  const peerIncarnationIds = probeReplies.map((reply) => reply.incarnationId).filter((id) => id !== NO_INCARNATION);
   if (
     missingData !== 'EMPTY' ||
     incarnationId !== undefined ||
     hasJavaMember ||
-    keptIds.length === 0 ||
+    peerIncarnationIds.length === 0 ||
     !isVoter(info)
   ) {
     return false;
@@ -366,16 +376,18 @@ function hasLostMajority(info: StartInfo): boolean {
   // incarnation id at different times, and this member may just be late. To detect that case, recompute the incarnation
   // id from the disk ids.
   const beforeBootstrap = {
-    probeReplies: probeReplies.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })),
+    probeReplies: probeReplies.map((reply) => ({ ...reply, incarnationId: NO_INCARNATION })),
     hasJavaMember,
   };
-  const isInitialMember = keptIds[0] === chooseIncarnation({ diskId }, memberCount, beforeBootstrap);
-  const hasLeader = leadershipTermId >= Math.max(0, ...probeReplies.map((disk) => disk.candidateTermId));
-  const lost = probeReplies.filter((disk) => disk.incarnationId === NO_INCARNATION || (disk.hasLostData && !hasLeader));
-  return !isInitialMember && lost.length + 1 >= quorumSize(memberCount);
+  const isInitialMember = peerIncarnationIds[0] === chooseIncarnation({ diskId }, memberCount, beforeBootstrap);
+  const hasLeader = leadershipTermId >= Math.max(0, ...probeReplies.map((reply) => reply.candidateTermId));
+  const lostDiskReplies = probeReplies.filter(
+    (reply) => reply.incarnationId === NO_INCARNATION || (reply.hasLostData && !hasLeader),
+  );
+  return !isInitialMember && lostDiskReplies.length + 1 >= quorumSize(memberCount);
 }
 
-function withIncarnation(info: StartInfo, action: 'bootstrap' | 'join', diskId: number): StartPlan {
+function planWithChosenIncarnation(info: StartInfo, action: 'bootstrap' | 'join', diskId: number): StartPlan {
   const memberCount = votersOf(info.configuration, info.memberId).otherIds.length + 1;
   const incarnationId = chooseIncarnation({ diskId, incarnationId: info.incarnationId }, memberCount, info);
   if (incarnationId === undefined) {
@@ -387,7 +399,7 @@ function withIncarnation(info: StartInfo, action: 'bootstrap' | 'join', diskId: 
   return { action: info.missingData === undefined ? 'join' : 'repair', incarnationId };
 }
 
-function isAlone({ configuration, memberId }: StartInfo): boolean {
+function hasNoOtherVoters({ configuration, memberId }: StartInfo): boolean {
   return votersOf(configuration, memberId).otherIds.length === 0;
 }
 
@@ -410,17 +422,18 @@ function startedFromSameSource({ probeReplies, origin }: StartInfo): ProbedLogSt
 function readyDiskIds(info: StartInfo): number[] {
   const { diskId, probeReplies, origin } = info;
   const ready = probeReplies.filter(
-    (disk) => disk.isBootstrapping && disk.sourceId === origin?.sourceId && disk.diskId !== 0,
+    (reply) => reply.isBootstrapping && reply.sourceId === origin?.sourceId && reply.diskId !== 0,
   );
-  return [...(isVoter(info) ? [diskId] : []), ...ready.map((disk) => disk.diskId)];
+  return [...(isVoter(info) ? [diskId] : []), ...ready.map((reply) => reply.diskId)];
 }
 
 function isInitialDisk({ initialMembers }: ProbedLogState, diskId: number): boolean {
   return initialMembers.some((initialMember) => initialMember.diskId === diskId);
 }
 
-function clusterRunningRejection(disk: ProbedLogState | undefined): Rejection | undefined {
+function clusterRunningRejection(reply: ProbedLogState | undefined): Rejection | undefined {
   return (
-    disk && reject('CLUSTER_RUNNING', `memberId=${disk.memberId} incarnationId=${incarnationText(disk.incarnationId)}`)
+    reply &&
+    reject('CLUSTER_RUNNING', `memberId=${reply.memberId} incarnationId=${incarnationText(reply.incarnationId)}`)
   );
 }

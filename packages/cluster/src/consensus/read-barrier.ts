@@ -14,8 +14,8 @@ import type { ConsensusSettings } from './member-setup.ts';
 import { NULL_VALUE, type ReadMessage } from './messages.ts';
 import { quorumPosition } from './quorum.ts';
 
-const MAX_WAITING_COUNT = 4096;
-const MAX_WAITING_LENGTH = 1024 * 1024;
+const MAX_PENDING_READ_COUNT = 4096;
+const MAX_PENDING_READ_BYTES = 1024 * 1024;
 
 type ReadSettings = Pick<ConsensusSettings, 'electionStatusIntervalMs' | 'memberId'>;
 type ReadView = Pick<ConsensusView, 'commitPosition' | 'leaderMemberId' | 'leadershipTermId' | 'role'> & {
@@ -36,7 +36,7 @@ export class ReadRules<Query extends Read> {
   /** The leadership term of the barrier and of all waiting reads. */
   #termId = NULL_VALUE;
   #pendingReads: { readonly query: Query; readonly round: number }[] = [];
-  #waitingLength = 0;
+  #pendingBytes = 0;
   #retryAtMs = 0;
 
   constructor(settings: ReadSettings, view: ReadView, send: (memberId: number, message: ReadMessage) => void) {
@@ -52,7 +52,8 @@ export class ReadRules<Query extends Read> {
   /** Whether another read may be added now. Waiting reads of an earlier term do not count against the limit. */
   get hasCapacity(): boolean {
     return (
-      !this.#leadsTerm() || (this.#pendingReads.length < MAX_WAITING_COUNT && this.#waitingLength < MAX_WAITING_LENGTH)
+      !this.#isLeaderInReadTerm() ||
+      (this.#pendingReads.length < MAX_PENDING_READ_COUNT && this.#pendingBytes < MAX_PENDING_READ_BYTES)
     );
   }
 
@@ -64,7 +65,7 @@ export class ReadRules<Query extends Read> {
       this.#barrier = new ReadBarrier(this.#view.voters.otherIds);
     }
     this.#pendingReads.push({ query, round: this.#barrier.nextRound });
-    this.#waitingLength += query.payload.length;
+    this.#pendingBytes += query.payload.length;
   }
 
   /**
@@ -92,32 +93,32 @@ export class ReadRules<Query extends Read> {
    * of the waiting reads, it drops them, and their clients retry with the next leader.
    *
    * @param release is called with a read that may be served. It returns false to be called with the same read later.
-   * @param divert is called with a read whose heartbeat has no quorum yet. It returns true if it appended the read to
-   *   the log instead, or false to leave it waiting.
+   * @param appendToLog is called with a read whose heartbeat has no quorum yet. It returns true if it appended the read
+   *   to the log instead, or false to leave it waiting.
    * @returns the work count.
    */
-  poll(nowMs: number, release: (query: Query) => boolean, divert: (query: Query) => boolean): number {
-    if (!this.#leadsTerm()) {
+  poll(nowMs: number, release: (query: Query) => boolean, appendToLog: (query: Query) => boolean): number {
+    if (!this.#isLeaderInReadTerm()) {
       this.#clear();
       return 0;
     }
     const workCount = this.#sendHeartbeat(nowMs);
     let count = 0;
     for (const { query, round } of this.#pendingReads) {
-      const isTaken = this.#barrier.isConfirmed(round)
+      const isHandled = this.#barrier.isConfirmed(round)
         ? query.logPosition <= this.#view.commitPosition && release(query)
-        : divert(query);
-      if (!isTaken) {
+        : appendToLog(query);
+      if (!isHandled) {
         break;
       }
-      this.#waitingLength -= query.payload.length;
+      this.#pendingBytes -= query.payload.length;
       count++;
     }
     this.#pendingReads.splice(0, count);
     return workCount + count;
   }
 
-  #leadsTerm(): boolean {
+  #isLeaderInReadTerm(): boolean {
     return this.#view.role === 'LEADER' && this.#view.leadershipTermId === this.#termId;
   }
 
@@ -138,7 +139,7 @@ export class ReadRules<Query extends Read> {
 
   #clear(): void {
     this.#pendingReads = [];
-    this.#waitingLength = 0;
+    this.#pendingBytes = 0;
   }
 }
 

@@ -142,23 +142,26 @@ export class Leader {
 const LATE_FACTOR = 3;
 /** The minimum extra latency for an entry to count as late. A smaller difference is not worth an election. */
 const LATE_MIN_MS = 25;
-const PERIOD_MS = 5000;
+const EVALUATION_PERIOD_MS = 5000;
 const MIN_LATE_COUNT = 3;
 
 /** Samples how long the leader takes to record an entry, compared with a quorum of the other members. */
 export class DiskLatencyTracker {
   /** The leader's disk latency for the last sampled entry. */
-  ownMs = 0;
-  /** Whether the leader's disk was much slower than the followers' disks for most entries of the last `PERIOD_MS`. */
+  leaderLatencyMs = 0;
+  /**
+   * Whether the leader's disk was much slower than the followers' disks for most entries of the last
+   * `EVALUATION_PERIOD_MS`.
+   */
   isLeaderSlower = false;
-  #entry: { readonly position: number; readonly appendedMs: number; othersMs?: number } | undefined;
+  #sampledEntry: { readonly position: number; readonly appendedMs: number; followersLatencyMs?: number } | undefined;
   #endPosition = Number.POSITIVE_INFINITY;
   #periodStartMs: number | undefined;
   #entryCount = 0;
   #lateCount = 0;
 
   get isRunning(): boolean {
-    return this.#entry !== undefined;
+    return this.#sampledEntry !== undefined;
   }
 
   /**
@@ -166,23 +169,26 @@ export class DiskLatencyTracker {
    * until the leader commits.
    */
   onAppended(nowMs: number, endPosition: number): void {
-    this.#entry ??= { position: Math.min(this.#endPosition + 1, endPosition), appendedMs: nowMs };
+    this.#sampledEntry ??= { position: Math.min(this.#endPosition + 1, endPosition), appendedMs: nowMs };
     this.#endPosition = endPosition;
   }
 
   onRecorded(nowMs: number, ownPosition: number, othersPosition: number): void {
-    const entry = this.#entry;
+    const entry = this.#sampledEntry;
     if (entry === undefined) {
       return;
     }
     const elapsedMs = nowMs - entry.appendedMs;
     if (ownPosition >= entry.position) {
-      const { othersMs = elapsedMs } = entry;
-      this.#entry = undefined;
-      this.ownMs = elapsedMs;
-      this.#countEntry(nowMs, elapsedMs >= Math.max(LATE_FACTOR * othersMs, othersMs + LATE_MIN_MS));
+      const { followersLatencyMs = elapsedMs } = entry;
+      this.#sampledEntry = undefined;
+      this.leaderLatencyMs = elapsedMs;
+      this.#countEntry(
+        nowMs,
+        elapsedMs >= Math.max(LATE_FACTOR * followersLatencyMs, followersLatencyMs + LATE_MIN_MS),
+      );
     } else if (othersPosition >= entry.position) {
-      entry.othersMs ??= elapsedMs;
+      entry.followersLatencyMs ??= elapsedMs;
     }
   }
 
@@ -190,7 +196,7 @@ export class DiskLatencyTracker {
     this.#periodStartMs ??= nowMs;
     this.#entryCount++;
     this.#lateCount += isLate ? 1 : 0;
-    if (nowMs - this.#periodStartMs >= PERIOD_MS && this.#entryCount >= MIN_LATE_COUNT) {
+    if (nowMs - this.#periodStartMs >= EVALUATION_PERIOD_MS && this.#entryCount >= MIN_LATE_COUNT) {
       this.isLeaderSlower = this.#lateCount >= MIN_LATE_COUNT && 2 * this.#lateCount > this.#entryCount;
       this.#periodStartMs = nowMs;
       this.#entryCount = 0;
@@ -203,20 +209,20 @@ export class DiskLatencyTracker {
 class ClientIsolation {
   /** The follower that a client contacted last. */
   followerId = NULL_VALUE;
-  #firstMs: number | undefined;
-  #lastMs = 0;
+  #firstContactMs: number | undefined;
+  #lastContactMs = 0;
 
   get durationMs(): number {
-    return this.#lastMs - (this.#firstMs ?? this.#lastMs);
+    return this.#lastContactMs - (this.#firstContactMs ?? this.#lastContactMs);
   }
 
   onFollowerClientContact(nowMs: number, followerId: number): void {
     this.followerId = followerId;
-    this.#firstMs ??= nowMs;
-    this.#lastMs = nowMs;
+    this.#firstContactMs ??= nowMs;
+    this.#lastContactMs = nowMs;
   }
 
   reset(): void {
-    this.#firstMs = undefined;
+    this.#firstContactMs = undefined;
   }
 }

@@ -9,9 +9,9 @@ import {
   commitPosition,
   configurationOf,
   LOG_POSITION as END,
-  leaderOf,
   MemberHarness,
   newLeadershipTerm,
+  newLeadershipTermFor,
   requestVote,
   SETTINGS,
   vote,
@@ -24,7 +24,7 @@ const FIVE_VOTERS = { configuration: configurationOf(5) };
 /** The entries of term 2 are not known to be committed. */
 const UNCOMMITTED = { commitPosition: 320 };
 /** The leader of term 5 has a term 3, which the member must copy. */
-const MISSED_TERM = { ...leaderOf(3), leadershipTermId: 5, nextLogPosition: END + 640 };
+const MISSED_TERM = { ...newLeadershipTermFor(3), leadershipTermId: 5, nextLogPosition: END + 640 };
 
 describe('election safety', () => {
   it('a member votes once per term, and repeats only that vote', () => {
@@ -113,7 +113,7 @@ describe('election safety', () => {
 
   it.each<[string, (termId: number) => Input]>([
     ['a vote', (candidateTermId) => vote({ candidateTermId })],
-    ['a new leader', leaderOf],
+    ['a new leader', newLeadershipTermFor],
     ['a commit', (termId) => commitPosition(END, termId)],
     ['a log', (logLeadershipTermId) => canvass({ logLeadershipTermId })],
   ])('a leader steps down when it learns of %s of a later term', (_, messageOf) => {
@@ -124,7 +124,13 @@ describe('election safety', () => {
 
 describe('log matching', () => {
   it('a leader stores its term at the end of its log, before it announces it', () => {
-    const message = { ...leaderOf(3), leaderMemberId: 0, leaderRecordingId: -1, commitPosition: 320, isStartup: true };
+    const message = {
+      ...newLeadershipTermFor(3),
+      leaderMemberId: 0,
+      leaderRecordingId: -1,
+      commitPosition: 320,
+      isStartup: true,
+    };
     const member = new MemberHarness(UNCOMMITTED).winElection();
     expect(member.effectsOf('storeTerm', 'openLogPublication', 'send').slice(-4)).toMatchObject([
       { type: 'storeTerm', leadershipTermId: 3, termBaseLogPosition: END },
@@ -135,14 +141,14 @@ describe('log matching', () => {
   });
 
   it('a follower stores a term before it reports a position in it', () => {
-    expect(new MemberHarness().step(leaderOf(3)).effectsOf('storeTerm', 'send')).toMatchObject([
+    expect(new MemberHarness().step(newLeadershipTermFor(3)).effectsOf('storeTerm', 'send')).toMatchObject([
       { type: 'storeTerm', leadershipTermId: 3, termBaseLogPosition: END },
       { memberId: 1, message: { type: 'AppendPosition', leadershipTermId: 3, logPosition: END } },
     ]);
   });
 
   it('a member with a shorter log copies the rest before it stores the next term', () => {
-    const leader = leaderOf(3, END + 64);
+    const leader = newLeadershipTermFor(3, END + 64);
     const member = new MemberHarness().step(leader);
     for (const position of [END + 32, END + 64]) {
       member.step({ type: 'replicationEnded', position }).step(leader);
@@ -155,7 +161,7 @@ describe('log matching', () => {
   });
 
   it('a member with a longer log truncates it before it stores the next term', () => {
-    const member = new MemberHarness(UNCOMMITTED).step(leaderOf(3, 640)).step(leaderOf(3, 640));
+    const member = new MemberHarness(UNCOMMITTED).step(newLeadershipTermFor(3, 640)).step(newLeadershipTermFor(3, 640));
     expect(member.effectsOf('closeLog', 'storeTerm')).toMatchObject([
       { commitPosition: 320, truncatePosition: 640, truncateTermId: 2 },
       { leadershipTermId: 3, termBaseLogPosition: 640 },
@@ -163,7 +169,7 @@ describe('log matching', () => {
   });
 
   it('a truncation removes a term that the leader lacks, even if the logs have the same length', () => {
-    const member = new MemberHarness(UNCOMMITTED).step({ ...leaderOf(3), logLeadershipTermId: 0 });
+    const member = new MemberHarness(UNCOMMITTED).step({ ...newLeadershipTermFor(3), logLeadershipTermId: 0 });
     expect(member.effectsOf('closeLog', 'storeTerm')).toMatchObject([{ truncatePosition: 320, truncateTermId: 0 }]);
     expect(member.tick().sentTo(1)).toMatchObject([{ logLeadershipTermId: 0, logPosition: 320 }]);
   });
@@ -193,7 +199,7 @@ describe('log matching', () => {
 
   it('a follower joins the stream of its own leader, at the end of its log', () => {
     const member = new MemberHarness()
-      .step({ ...leaderOf(3), logPosition: END + 64 })
+      .step({ ...newLeadershipTermFor(3), logPosition: END + 64 })
       .step({ type: 'catchupEndpointReady', catchupEndpoint: 'a:1' });
     expect(member.effectsOf('joinLogAsFollower')).toMatchObject([{ logSessionId: 7, position: END, isCatchup: true }]);
     expect(member.sentTo(1).at(-1)).toMatchObject({ type: 'CatchupPosition', leadershipTermId: 3, logPosition: END });
@@ -218,7 +224,7 @@ describe('log matching', () => {
       .step({ type: 'replicationProgress', position: END + 640 })
       .step(commitPosition(END + 640, 5));
     expect(member.rules).toMatchObject({ recordedPosition: END + 640, pollLimit: END });
-    member.step(leaderOf(6)).step(leaderOf(6));
+    member.step(newLeadershipTermFor(6)).step(newLeadershipTermFor(6));
     expect(member.effectsOf('closeLog').at(-1)).toMatchObject({ truncatePosition: END, truncateTermId: 2 });
   });
 });
@@ -280,7 +286,11 @@ describe('commit', () => {
 
   it('a member does not mistake progress from before a truncation for entries of the new leader', () => {
     const member = new MemberHarness().follow().record(END + 96);
-    member.step(leaderOf(4)).step(leaderOf(4)).step(leaderOf(4)).step({ type: 'logJoined' });
+    member
+      .step(newLeadershipTermFor(4))
+      .step(newLeadershipTermFor(4))
+      .step(newLeadershipTermFor(4))
+      .step({ type: 'logJoined' });
     expect(member.sentTo(1).at(-1)).toEqual(appendPosition(0, END, 4));
   });
 
@@ -322,7 +332,7 @@ describe('leader completeness', () => {
     const member = new MemberHarness().follow();
     const grants = (logPosition: number) =>
       member.tick().grants({ candidateTermId: 5, logLeadershipTermId: 3, logPosition });
-    member.rules.step(0, leaderOf(4)); // leaves `closeLog` pending
+    member.rules.step(0, newLeadershipTermFor(4)); // leaves `closeLog` pending
     expect(grants(END)).toBe(false);
     member.step({ type: 'logClosed', appendPosition: END + 32 });
     expect([grants(END), grants(END + 32)]).toEqual([false, true]);
@@ -341,23 +351,26 @@ describe('leader completeness', () => {
     ],
   ])('a vote binds a member to follow no earlier leader, %s', (_, create) => {
     const member = create();
-    expect([3, 4].map((termId) => member.step(leaderOf(termId)).rules.leaderMemberId)).toEqual([-1, 1]);
+    expect([3, 4].map((termId) => member.step(newLeadershipTermFor(termId)).rules.leaderMemberId)).toEqual([-1, 1]);
   });
 
   it('a former leader follows no earlier one, even after its own term was truncated', () => {
-    const member = new MemberHarness().winElection().step(leaderOf(4)).step(leaderOf(4));
+    const member = new MemberHarness().winElection().step(newLeadershipTermFor(4)).step(newLeadershipTermFor(4));
     expect(member.effectsOf('closeLog').at(-1)).toMatchObject({ truncateTermId: 2 });
-    expect(member.step(leaderOf(2)).rules.leaderMemberId).toBe(-1);
+    expect(member.step(newLeadershipTermFor(2)).rules.leaderMemberId).toBe(-1);
   });
 
   it('a leader before the term of the binding vote truncates nothing, and is notified of that term', () => {
-    const member = new MemberHarness({ ...UNCOMMITTED, candidateTermId: 4 }).step(leaderOf(3, 640));
+    const member = new MemberHarness({ ...UNCOMMITTED, candidateTermId: 4 }).step(newLeadershipTermFor(3, 640));
     expect(member.effectsOf('closeLog')).toEqual([]);
     expect(member.sentTo(1)).toEqual([vote({ candidateTermId: 4, followerMemberId: 0, vote: false })]);
   });
 
   it('a member rejects a leader before the last term of its log', () => {
-    const member = new MemberHarness().step(leaderOf(4)).tick(SETTINGS.leaderHeartbeatTimeoutMs).step(leaderOf(3));
+    const member = new MemberHarness()
+      .step(newLeadershipTermFor(4))
+      .tick(SETTINGS.leaderHeartbeatTimeoutMs)
+      .step(newLeadershipTermFor(3));
     expect(member.sentTo(1).at(-1)).toMatchObject({ type: 'Vote', candidateTermId: 4, vote: false });
   });
 
@@ -389,7 +402,7 @@ describe('state machine safety', () => {
   );
 
   it('a follower replays only the committed part of its log, and joins the leader after all of it', () => {
-    const member = new MemberHarness(UNCOMMITTED).step({ ...leaderOf(3), commitPosition: 640 }).tick();
+    const member = new MemberHarness(UNCOMMITTED).step({ ...newLeadershipTermFor(3), commitPosition: 640 }).tick();
     expect(member.record(END, 480).rules.commitPosition).toBe(480);
     member.step({ type: 'replayEnded', position: 640 }).step(commitPosition(END)).tick();
     expect(
@@ -447,7 +460,7 @@ describe('state machine safety', () => {
       .record(END + 32)
       .step(appendPosition(1, position));
     expect(member.rules.isAppending).toBe(false);
-    expect(member.step(leaderOf(4)).rules.moduleState).toBe(moduleState);
+    expect(member.step(newLeadershipTermFor(4)).rules.moduleState).toBe(moduleState);
     expect(member.effectsOf('closeLog')).toMatchObject([{ commitPosition: position, truncatePosition: -1 }]);
   });
 
@@ -462,12 +475,12 @@ describe('a loss of synced data', () => {
     (recovered) => {
       const member = new MemberHarness(recovered);
       const alarmCounts = [4, 4, 5, 3].map(
-        (termId) => member.step(leaderOf(termId, 608)).effectsOf('truncationRefused').length,
+        (termId) => member.step(newLeadershipTermFor(termId, 608)).effectsOf('truncationRefused').length,
       );
       expect(alarmCounts).toEqual([1, 1, 2, 3]);
       expect(member.rules).toMatchObject({ recordedPosition: END, problem: { code: 'LEADER_MISSING_ENTRIES' } });
       expect(String(member.rules.problem?.text)).toContain('commonPosition=608 commitPosition=640');
-      expect(member.step(leaderOf(6, 640)).rules.recordedPosition).toBe(640);
+      expect(member.step(newLeadershipTermFor(6, 640)).rules.recordedPosition).toBe(640);
     },
   );
 
@@ -479,7 +492,7 @@ describe('a loss of synced data', () => {
 
   it('a member terminates if its archive has less than it has reported', () => {
     const { rules } = new MemberHarness().follow().record(END + 32);
-    rules.step(0, leaderOf(4));
+    rules.step(0, newLeadershipTermFor(4));
     expect(() => rules.step(0, { type: 'logClosed', appendPosition: END })).toThrow('lost recorded entries');
   });
 

@@ -7,11 +7,11 @@ import type { Member } from './member.ts';
 /** Closes the log, ends all work on it, and starts an election. No-op for a member that is terminating. */
 export function startElection(member: Member, reason: MessageText, suffix?: ConflictingSuffix): void {
   const { effects, leadershipTermId, log, module, announcedTransfer } = member;
-  if (module.isEnding || member.electionState === 'INIT') {
+  if (module.isTerminatingOrClosed || member.electionState === 'INIT') {
     return;
   }
-  const isPlanned = announcedTransfer?.message.leadershipTermId === leadershipTermId;
-  effects.push({ type: 'electionStarted', reason, isPlanned });
+  const isLeadershipTransfer = announcedTransfer?.message.leadershipTermId === leadershipTermId;
+  effects.push({ type: 'electionStarted', reason, isLeadershipTransfer });
   log.close(suffix);
   module.onElection(log.commitPosition);
   member.enter('INIT', reason);
@@ -30,11 +30,13 @@ export function failElection(member: Member, reason: string): void {
   startElection(member, reason);
 }
 
-/** Starts an election if `termId` is later than the current term. @param event the prefix of the reason message. */
-export function leaveForLaterTerm(member: Member, termId: number, event: string): void {
+/**
+ * Starts an election if `termId` is later than the current term. @param reasonPrefix the prefix of the reason message.
+ */
+export function startElectionIfTermIsLater(member: Member, termId: number, reasonPrefix: string): void {
   const { leadershipTermId, role, votes } = member;
   votes.observe(termId);
   if (termId > (role.name === 'FOLLOWER' ? role.leader.leadershipTermId : leadershipTermId)) {
-    startElection(member, `${event} later term ${termId}`);
+    startElection(member, `${reasonPrefix} later term ${termId}`);
   }
 }

@@ -5,14 +5,14 @@
  * is started by whichever reaches the position later.
  */
 import type { Voters } from '../consensus/configuration.ts';
-import { findMismatch, matches, type ServiceDigest } from './service-digest.ts';
+import { confirmsDigest, findMismatch, type ServiceDigest } from './service-digest.ts';
 
 /**
  * The number of recent digests to retain, which covers about two minutes under load. A member that lags further behind
  * is compared once it has caught up.
  */
-const KEPT_DIGESTS = 256;
-const KEPT_SNAPSHOTS = 8;
+const MAX_RECENT_DIGESTS = 256;
+const MAX_SNAPSHOT_DIGESTS = 8;
 const RETRY_DELAY_NS = 1_000_000_000;
 
 type DigestPosition = Pick<MemberDigest, 'memberId' | 'serviceId' | 'logPosition'>;
@@ -21,7 +21,7 @@ export type DigestMessage =
   | (MemberDigest & { readonly type: 'ServiceDigest'; readonly isResponse: boolean })
   | (DigestPosition & { readonly type: 'NoServiceDigest' });
 
-interface Links {
+interface DigestSender {
   send(memberId: number, message: DigestMessage): void;
 }
 
@@ -119,23 +119,23 @@ export class DigestExchange {
       // The hashes are reset at each snapshot, even a failed one. Keep the last comparison from before the reset,
       // because the new hashes do not cover those entries.
       if (last?.ownDigest.logPosition === startPosition) {
-        pushBounded(digests.snapshots, last, KEPT_SNAPSHOTS);
+        pushBounded(digests.snapshots, last, MAX_SNAPSHOT_DIGESTS);
       }
-      pushBounded(digests.recent, comparison, KEPT_DIGESTS);
+      pushBounded(digests.recent, comparison, MAX_RECENT_DIGESTS);
     }
   }
 
   /** Handles another member's digest message. @returns the comparison, if it changed. */
-  onMessage(message: DigestMessage, links: Links): Comparison | undefined {
+  onMessage(message: DigestMessage, sender: DigestSender): Comparison | undefined {
     const { memberId, serviceId, logPosition } = message;
     const digests = this.#byService.get(serviceId);
     const comparison = this.#find(serviceId, logPosition);
     const other = message.type === 'ServiceDigest' ? message : undefined;
     if (other?.isResponse === false) {
       if (comparison !== undefined) {
-        links.send(memberId, this.#messageOf(comparison, true));
+        sender.send(memberId, this.#messageOf(comparison, true));
       } else if (digests === undefined || digests.logPosition >= logPosition) {
-        links.send(memberId, { type: 'NoServiceDigest', memberId: this.#memberId, serviceId, logPosition });
+        sender.send(memberId, { type: 'NoServiceDigest', memberId: this.#memberId, serviceId, logPosition });
       }
     }
     if (digests === undefined || !comparison?.add(memberId, other)) {
@@ -148,12 +148,12 @@ export class DigestExchange {
   }
 
   /** Resends this member's digest to the members that have not responded, once the retry delay has elapsed. */
-  requestMissing(comparisons: readonly Comparison[], nowNs: number, links: Links): void {
+  requestMissingDigests(comparisons: readonly Comparison[], nowNs: number, sender: DigestSender): void {
     for (const comparison of comparisons) {
       if (nowNs >= comparison.dueNs) {
         comparison.dueNs = nowNs + RETRY_DELAY_NS;
         for (const memberId of comparison.awaitedMemberIds) {
-          links.send(memberId, this.#messageOf(comparison, false));
+          sender.send(memberId, this.#messageOf(comparison, false));
         }
       }
     }
@@ -192,13 +192,13 @@ export class Comparison {
   /** Members that have not responded. */
   readonly awaitedMemberIds = new Set<number>();
   /** Whether a member responded, but its response neither confirms nor contradicts this member's digest. */
-  hasInconclusive = false;
+  hasInconclusiveResponse = false;
   isMismatched = false;
   /** Whether a majority of the voters has the same digest. */
   isConfirmed = false;
   /** When to next query the members that have not responded. */
   dueNs = Number.NEGATIVE_INFINITY;
-  readonly #completedIds = new Set<number>();
+  readonly #respondedMemberIds = new Set<number>();
   #voters!: Voters;
 
   constructor(own: MemberDigest, voters: Voters) {
@@ -211,7 +211,7 @@ export class Comparison {
     this.#voters = voters;
     this.otherDigests = this.otherDigests.filter(({ memberId }) => voters.otherIds.includes(memberId));
     this.awaitedMemberIds.clear();
-    for (const memberId of voters.otherIds.filter((id) => !this.#completedIds.has(id))) {
+    for (const memberId of voters.otherIds.filter((id) => !this.#respondedMemberIds.has(id))) {
       this.awaitedMemberIds.add(memberId);
     }
     this.#tallyDigests();
@@ -238,7 +238,7 @@ export class Comparison {
       return false;
     }
     this.awaitedMemberIds.delete(memberId);
-    this.#completedIds.add(memberId);
+    this.#respondedMemberIds.add(memberId);
     if (other?.startPosition === this.ownDigest.startPosition) {
       this.otherDigests = [...this.otherDigests.filter((each) => each.memberId !== memberId), other];
     }
@@ -247,10 +247,11 @@ export class Comparison {
   }
 
   #tallyDigests(): void {
-    const matchCount = this.otherDigests.filter((each) => matches(each, this.ownDigest)).length;
+    const matchCount = this.otherDigests.filter((each) => confirmsDigest(each, this.ownDigest)).length;
     const mismatchCount = this.otherDigests.filter((each) => findMismatch(each, this.ownDigest) !== undefined).length;
     this.isConfirmed = matchCount + (this.#voters.includesSelf ? 1 : 0) >= this.#voters.quorum;
     this.isMismatched = mismatchCount > 0;
-    this.hasInconclusive = matchCount + mismatchCount + this.awaitedMemberIds.size < this.#voters.otherIds.length;
+    this.hasInconclusiveResponse =
+      matchCount + mismatchCount + this.awaitedMemberIds.size < this.#voters.otherIds.length;
   }
 }

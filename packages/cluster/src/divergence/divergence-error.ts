@@ -15,11 +15,11 @@ export function divergenceError(finding: MessageText, ownVersion: number, otherV
     );
   }
   const { text, fields } =
-    withFields`${versionsDivergedError(ownVersion, otherVersion)}: ${finding}. Roll back the last deployment`;
+    withFields`${versionsDivergedText(ownVersion, otherVersion)}: ${finding}. Roll back the last deployment`;
   const versions = { appVersion: formatVersion(ownVersion), otherVersion: formatVersion(otherVersion) };
   return new AeronError('CLUSTER_VERSIONS_DIVERGED', { text, fields: { ...versions, ...fields } });
 }
 
-export function versionsDivergedError(version: number, otherVersion: number): string {
+export function versionsDivergedText(version: number, otherVersion: number): string {
   return `versions ${formatVersion(version)} and ${formatVersion(otherVersion)} of the service disagree`;
 }

@@ -53,20 +53,20 @@ export function findMismatch(a: ServiceDigest, b: ServiceDigest): Difference | u
 }
 
 /** Whether the digest `other` agrees with `own`. If `own` has a snapshot hash, `other` must confirm that too. */
-export function matches(other: ServiceDigest, own: ServiceDigest): boolean {
+export function confirmsDigest(other: ServiceDigest, own: ServiceDigest): boolean {
   return findMismatch(own, other) === undefined && (!own.hasSnapshot || haveComparableSnapshots(own, other));
 }
 
 /** Finds a quorum whose members agree with each other, and differ from `checked`. */
 export function findOpposingMajority<Digest extends ServiceDigest>(
   checked: Digest,
-  all: readonly Digest[],
+  allDigests: readonly Digest[],
   quorum: number,
 ): { readonly difference: Difference; readonly majority: readonly Digest[] } | undefined {
-  for (const candidate of all) {
+  for (const candidate of allDigests) {
     const difference = compareDigests(checked, candidate);
     if (difference !== undefined) {
-      const majority = all.filter(
+      const majority = allDigests.filter(
         (each) => each[difference] === candidate[difference] && compareDigests(each, candidate) === undefined,
       );
       if (majority.length >= quorum) {

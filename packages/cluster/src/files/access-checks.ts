@@ -10,11 +10,11 @@ import { accessChecksOf, type MemberPolicy, POLICY_SETTINGS } from '../config/me
 
 /** Creates the marker files for the enabled access checks. @throws ConfigurationError if a check was removed. */
 export function requireAccessChecks(files: Files, directory: string, policy: MemberPolicy): void {
-  const guards = accessChecksOf(policy);
-  for (const name of Object.keys(guards) as (keyof typeof guards)[]) {
+  const enabledChecks = accessChecksOf(policy);
+  for (const name of Object.keys(enabledChecks) as (keyof typeof enabledChecks)[]) {
     const path = `${directory}/needs-${name}`;
     const hadCheck = files.kind(path) !== 'none';
-    if (hadCheck && !guards[name]) {
+    if (hadCheck && !enabledChecks[name]) {
       const { what, property } = POLICY_SETTINGS[name];
       throw new ConfigurationError(
         joinMessages([
@@ -23,7 +23,7 @@ export function requireAccessChecks(files: Files, directory: string, policy: Mem
         ]),
       );
     }
-    if (guards[name] && !hadCheck) {
+    if (enabledChecks[name] && !hadCheck) {
       files.write(path, new Uint8Array(0));
       files.syncDirectory(directory);
     }

@@ -16,8 +16,11 @@ export function rangeAt<Range extends ByteRange>(ranges: readonly Range[], posit
 
 /** Returns the list with one more range. Ranges that overlap or touch are merged. */
 export function addRange(ranges: readonly ByteRange[], { from, to }: ByteRange): ByteRange[] {
-  const touched = ranges.filter((each) => each.to >= from && each.from <= to);
-  const joined = { from: Math.min(from, touched[0]?.from ?? from), to: Math.max(to, touched.at(-1)?.to ?? to) };
+  const rangesToMerge = ranges.filter((each) => each.to >= from && each.from <= to);
+  const joined = {
+    from: Math.min(from, rangesToMerge[0]?.from ?? from),
+    to: Math.max(to, rangesToMerge.at(-1)?.to ?? to),
+  };
   return [...ranges.filter((each) => each.to < from), joined, ...ranges.filter((each) => each.from > to)];
 }
 

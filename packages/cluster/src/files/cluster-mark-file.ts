@@ -64,8 +64,8 @@ const LOCK_MARK_OFFSET = 120;
 const FAILED_VERSION = -1;
 
 /** The layout used by old Java Aeron releases, which has no SBE message header. */
-const OLD_LAYOUT = layoutFrom(0);
-const LAYOUT: MarkFileLayout = layoutFrom(CLUSTER_MARK_SCHEMA.header.length);
+const OLD_LAYOUT = layoutAtOffset(0);
+const LAYOUT: MarkFileLayout = layoutAtOffset(CLUSTER_MARK_SCHEMA.header.length);
 
 /**
  * Returns the name of a mark file (`dat`), or of the link file that contains the mark file's directory path (`lnk`).
@@ -86,7 +86,7 @@ export function clusterMarkFileOptions(info: ClusterMarkFileInfo): MarkFileOptio
     layout: LAYOUT,
     length: Math.ceil((HEADER_LENGTH + errorBufferLength) / filePageSize) * filePageSize,
     writeMessageHeader: (buffer) => void new MarkFileHeaderFlyweight().wrapAndApplyHeader(buffer, 0),
-    checkExisting: (buffer) => (info.isOwn ? oldLayoutOf(buffer) : checkExisting(buffer, component)),
+    checkExisting: (buffer) => (info.isOwn ? oldLayoutOf(buffer) : validateExistingMarkFile(buffer, component)),
     failedVersion: FAILED_VERSION,
   };
 }
@@ -131,7 +131,7 @@ export function existingLayout(buffer: AtomicBuffer): MarkFileLayout {
   return buffer.getUint16(SCHEMA_ID_OFFSET) === CLUSTER_MARK_SCHEMA.id ? LAYOUT : OLD_LAYOUT;
 }
 
-function layoutFrom(offset: number): MarkFileLayout {
+function layoutAtOffset(offset: number): MarkFileLayout {
   return {
     version: offset + MARK_FILE_HEADER_VERSION_OFFSET,
     activityTimestamp: offset + MARK_FILE_HEADER_ACTIVITY_TIMESTAMP_OFFSET,
@@ -146,7 +146,7 @@ function layoutFrom(offset: number): MarkFileLayout {
  * Validates an existing mark file. @returns its layout if that is the old Java layout, otherwise undefined.
  * @throws AeronError if another component or an incompatible release owns the file.
  */
-function checkExisting(buffer: AtomicBuffer, component: ClusterComponent): MarkFileLayout | undefined {
+function validateExistingMarkFile(buffer: AtomicBuffer, component: ClusterComponent): MarkFileLayout | undefined {
   const layout = existingLayout(buffer);
   const headerOffset = layout.version - MARK_FILE_HEADER_VERSION_OFFSET;
   const owner = buffer.getInt32(headerOffset + MARK_FILE_HEADER_COMPONENT_TYPE_OFFSET);

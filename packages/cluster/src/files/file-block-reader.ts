@@ -9,7 +9,7 @@ import { type ByteRange, subtractRanges } from './byte-ranges.ts';
 import { checksumsDiffer, FILE_BLOCK_HEADER_BYTES, type FileBlockHeader, FileWindow } from './file-blocks.ts';
 
 /** The maximum number of bytes that an archive sends for one request. */
-const READ_LENGTH = 512 * 1024;
+const MAX_READ_LENGTH = 512 * 1024;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 /**
  * The step name that a task yields before local disk I/O. Unlike other steps, it doesn't mean that the task is waiting.
@@ -61,7 +61,7 @@ export class FileBlockReader {
   readonly #name: string;
   readonly #read: ReadBytes;
   readonly #limit: number;
-  #copyEnd: number;
+  #readableEnd: number;
   #window: FileWindow;
   /** The read of the next chunk, which runs while the blocks in `#window` are verified. */
   #readAhead: { readonly position: number; readonly finish: () => Task<Uint8Array> } | undefined;
@@ -73,13 +73,13 @@ export class FileBlockReader {
     this.#name = name;
     this.#read = read;
     this.#limit = limit;
-    this.#copyEnd = limit;
+    this.#readableEnd = limit;
     this.#window = new FileWindow(name, 0, NO_BYTES);
   }
 
   /** Reads the range of intact blocks at `position`. @returns undefined if no intact block begins there. */
   *intactRangeAt(position: number): Task<IntactRange | undefined> {
-    if (this.#wasSearched(position)) {
+    if (this.#isInSkippedRange(position)) {
       return undefined;
     }
     yield* this.#load(position, position + FILE_BLOCK_HEADER_BYTES);
@@ -95,12 +95,12 @@ export class FileBlockReader {
 
   /** Skips a corrupt block. @returns where the next block may begin, or the limit if no block follows. */
   *skip(position: number): Task<number> {
-    if (this.#wasSearched(position)) {
+    if (this.#isInSkippedRange(position)) {
       return this.#skippedRange.to;
     }
-    yield* this.#load(position, position + READ_LENGTH);
-    let end = this.#window.endOfCorrupt(position, this.#limit);
-    for (let from = position + 1; end === undefined && from + FILE_BLOCK_HEADER_BYTES <= this.#copyEnd; ) {
+    yield* this.#load(position, position + MAX_READ_LENGTH);
+    let end = this.#window.findEndOfCorruptBlock(position, this.#limit);
+    for (let from = position + 1; end === undefined && from + FILE_BLOCK_HEADER_BYTES <= this.#readableEnd; ) {
       yield* this.#load(from, from + FILE_BLOCK_HEADER_BYTES);
       end = this.#window.findHeader(from, this.#limit);
       from = this.#window.to - FILE_BLOCK_HEADER_BYTES + 1;
@@ -121,21 +121,26 @@ export class FileBlockReader {
     return false;
   }
 
-  #wasSearched(position: number): boolean {
+  #isInSkippedRange(position: number): boolean {
     return this.#skippedRange.from <= position && position < this.#skippedRange.to;
   }
 
   /** Loads the bytes from `from` to `to` into `#window`. Stops early at the end of the file. */
   *#load(from: number, to: number): Task<void> {
     const window = this.#window;
-    const isWithin = window.from <= from && from <= window.to;
-    if (isWithin && Math.min(to, this.#copyEnd) <= window.to) {
+    const startsInWindow = window.from <= from && from <= window.to;
+    if (startsInWindow && Math.min(to, this.#readableEnd) <= window.to) {
       return;
     }
-    const parts = isWithin && from < window.to ? [window.bytesOf(from, window.to)] : [];
-    for (let position = isWithin ? window.to : from; position < Math.min(to, this.#copyEnd); position += READ_LENGTH) {
+    const parts = startsInWindow && from < window.to ? [window.bytesOf(from, window.to)] : [];
+    for (
+      let position = startsInWindow ? window.to : from;
+      position < Math.min(to, this.#readableEnd);
+      position += MAX_READ_LENGTH
+    ) {
       const current = this.#readAhead?.position === position ? this.#readAhead : this.#startRead(position);
-      this.#readAhead = position + READ_LENGTH < this.#copyEnd ? this.#startRead(position + READ_LENGTH) : undefined;
+      this.#readAhead =
+        position + MAX_READ_LENGTH < this.#readableEnd ? this.#startRead(position + MAX_READ_LENGTH) : undefined;
       parts.push(yield* current.finish());
     }
     this.#window = new FileWindow(this.#name, from, parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NO_BYTES));
@@ -143,7 +148,7 @@ export class FileBlockReader {
 
   /** Starts a read. It runs the first step of the read's task immediately, because that step sends the request. */
   #startRead(position: number) {
-    const task = this.#readOrEnd(position, Math.min(READ_LENGTH, this.#limit - position));
+    const task = this.#readAndDetectEnd(position, Math.min(MAX_READ_LENGTH, this.#limit - position));
     const first = task.next();
     function* finish(): Task<Uint8Array> {
       if (first.done === true) {
@@ -155,7 +160,7 @@ export class FileBlockReader {
     return { position, finish };
   }
 
-  *#readOrEnd(position: number, length: number): Task<Uint8Array> {
+  *#readAndDetectEnd(position: number, length: number): Task<Uint8Array> {
     let bytes = NO_BYTES;
     try {
       bytes = yield* this.#read(position, length);
@@ -164,7 +169,7 @@ export class FileBlockReader {
     }
     if (bytes.length < length) {
       this.problem ??= bytes.length === 0 ? 'the file is missing or too short' : 'the file is too short';
-      this.#copyEnd = Math.min(this.#copyEnd, position + bytes.length);
+      this.#readableEnd = Math.min(this.#readableEnd, position + bytes.length);
     }
     return bytes;
   }
@@ -209,9 +214,9 @@ export function* findCorruption(
 }
 
 function* addCorruptionOf(reader: FileBlockReader, blockRange: BlockRange, corrupt: BlockRange[]): Task<void> {
-  const add = (added: BlockRange): void => {
-    const before = corrupt.at(-1)?.to === added.from ? corrupt.pop() : undefined;
-    const { from, previousChecksum, isForeign } = before ?? added;
+  const addCorruptRange = (added: BlockRange): void => {
+    const adjacentRange = corrupt.at(-1)?.to === added.from ? corrupt.pop() : undefined;
+    const { from, previousChecksum, isForeign } = adjacentRange ?? added;
     corrupt.push({ ...added, from, previousChecksum, isForeign: isForeign || added.isForeign });
   };
   let checksum = blockRange.previousChecksum;
@@ -220,25 +225,25 @@ function* addCorruptionOf(reader: FileBlockReader, blockRange: BlockRange, corru
    * Marks the blocks before `to` as belonging to another incarnation, if their checksum is not the one that the next
    * block expects.
    */
-  const checkChecksum = (to: number, expected: number | undefined): void => {
+  const checkChecksumChain = (to: number, expected: number | undefined): void => {
     if (rangeStart < to && checksumsDiffer(checksum, expected)) {
-      add({ from: rangeStart, to, checksum: expected, isForeign: true });
+      addCorruptRange({ from: rangeStart, to, checksum: expected, isForeign: true });
       rangeStart = to;
     } else if (corrupt.at(-1)?.to === to) {
-      add({ from: to, to, checksum: expected });
+      addCorruptRange({ from: to, to, checksum: expected });
     }
   };
   for (let position = blockRange.from; position < blockRange.to; ) {
     const range = yield* reader.intactRangeAt(position);
     const end = range?.end ?? (yield* reader.skip(position));
     if (range === undefined || (position === blockRange.from && checksumsDiffer(checksum, range.previousChecksum))) {
-      add({ from: position, to: end, previousChecksum: checksum, isForeign: range !== undefined });
+      addCorruptRange({ from: position, to: end, previousChecksum: checksum, isForeign: range !== undefined });
       rangeStart = end;
     } else {
-      checkChecksum(position, range.previousChecksum);
+      checkChecksumChain(position, range.previousChecksum);
     }
     checksum = range?.checksum;
     position = end;
   }
-  checkChecksum(blockRange.to, blockRange.checksum);
+  checkChecksumChain(blockRange.to, blockRange.checksum);
 }

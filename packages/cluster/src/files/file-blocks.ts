@@ -13,9 +13,9 @@ import { mixHashString, mixHashWord } from '@aeron/core/internal';
 /** The overhead in bytes of each block in a service file. */
 export const FILE_BLOCK_HEADER_BYTES = 16;
 export const MAX_FILE_BLOCK_LENGTH = 1024 ** 3;
-const PREVIOUS_OFFSET = 4;
+const PREVIOUS_CHECKSUM_OFFSET = 4;
 const CHECKSUM_OFFSET = 8;
-const CHECK_OFFSET = 12;
+const HEADER_CHECKSUM_OFFSET = 12;
 
 /** The data of one append to a file, or a range of the file that this member can't read. */
 export interface FileBlock {
@@ -34,7 +34,7 @@ export interface FilePrefix {
   readonly checksum: number;
 }
 
-export const NO_PREFIX: FilePrefix = { length: 0, checksum: 0 };
+export const EMPTY_FILE_PREFIX: FilePrefix = { length: 0, checksum: 0 };
 
 export interface FileBlockHeader {
   readonly end: number;
@@ -46,7 +46,7 @@ export function hashOfName(name: string): number {
   return mixHashString(0, name);
 }
 
-function seedOf(nameHash: number, position: number, previousChecksum: number): number {
+function checksumSeed(nameHash: number, position: number, previousChecksum: number): number {
   return mixHashWord(mixHashWord(mixHashWord(nameHash, position), position / 2 ** 32), previousChecksum) >>> 0;
 }
 
@@ -61,7 +61,7 @@ export function writeHeader(
   after: FilePrefix,
   parts: readonly Uint8Array[],
 ): number {
-  const seed = seedOf(nameHash, after.length, after.checksum);
+  const seed = checksumSeed(nameHash, after.length, after.checksum);
   let checksum = seed;
   let length = FILE_BLOCK_HEADER_BYTES;
   for (const part of parts) {
@@ -69,9 +69,9 @@ export function writeHeader(
     length += part.length;
   }
   header.setUint32(0, length, true);
-  header.setUint32(PREVIOUS_OFFSET, after.checksum, true);
+  header.setUint32(PREVIOUS_CHECKSUM_OFFSET, after.checksum, true);
   header.setUint32(CHECKSUM_OFFSET, checksum, true);
-  header.setUint32(CHECK_OFFSET, headerChecksum(seed, length, checksum), true);
+  header.setUint32(HEADER_CHECKSUM_OFFSET, headerChecksum(seed, length, checksum), true);
   return checksum;
 }
 
@@ -97,14 +97,18 @@ export class FileWindow {
 
   /** Reads the block header at `position`. @returns undefined if it is corrupt or its block exceeds `limit`. */
   headerAt(position: number, limit: number): FileBlockHeader | undefined {
-    const length = position + FILE_BLOCK_HEADER_BYTES > this.to ? 0 : this.#word(position);
+    const length = position + FILE_BLOCK_HEADER_BYTES > this.to ? 0 : this.#uint32At(position);
     if (length < FILE_BLOCK_HEADER_BYTES || length > MAX_FILE_BLOCK_LENGTH || position + length > limit) {
       return undefined;
     }
-    const previousChecksum = this.#word(position + PREVIOUS_OFFSET);
-    const checksum = this.#word(position + CHECKSUM_OFFSET);
-    const check = headerChecksum(seedOf(this.#nameHash, position, previousChecksum), length, checksum);
-    return check === this.#word(position + CHECK_OFFSET)
+    const previousChecksum = this.#uint32At(position + PREVIOUS_CHECKSUM_OFFSET);
+    const checksum = this.#uint32At(position + CHECKSUM_OFFSET);
+    const expectedHeaderChecksum = headerChecksum(
+      checksumSeed(this.#nameHash, position, previousChecksum),
+      length,
+      checksum,
+    );
+    return expectedHeaderChecksum === this.#uint32At(position + HEADER_CHECKSUM_OFFSET)
       ? { end: position + length, previousChecksum, checksum }
       : undefined;
   }
@@ -116,7 +120,7 @@ export class FileWindow {
       return undefined;
     }
     const bytes = this.bytesOf(position + FILE_BLOCK_HEADER_BYTES, header.end);
-    const seed = seedOf(this.#nameHash, position, header.previousChecksum);
+    const seed = checksumSeed(this.#nameHash, position, header.previousChecksum);
     return updateCrc32(seed, bytes) === header.checksum ? header : undefined;
   }
 
@@ -124,7 +128,8 @@ export class FileWindow {
   findHeader(from: number, limit: number, previousChecksum?: number): number | undefined {
     const last = Math.min(this.to, limit) - FILE_BLOCK_HEADER_BYTES;
     for (let position = from; position <= last; position++) {
-      const mayMatch = previousChecksum === undefined || this.#word(position + PREVIOUS_OFFSET) === previousChecksum;
+      const mayMatch =
+        previousChecksum === undefined || this.#uint32At(position + PREVIOUS_CHECKSUM_OFFSET) === previousChecksum;
       if (mayMatch && this.headerAt(position, limit) !== undefined) {
         return position;
       }
@@ -136,17 +141,17 @@ export class FileWindow {
    * Finds the end of a corrupt block from the intact fields of its header. Prefer this to `findHeader`, because the
    * block's data may contain bytes that look like a header.
    */
-  endOfCorrupt(position: number, limit: number): number | undefined {
+  findEndOfCorruptBlock(position: number, limit: number): number | undefined {
     const header = this.headerAt(position, limit);
     if (header !== undefined || position + FILE_BLOCK_HEADER_BYTES > this.to) {
       return header?.end;
     }
-    const checksum = this.#word(position + CHECKSUM_OFFSET);
-    const seed = seedOf(this.#nameHash, position, this.#word(position + PREVIOUS_OFFSET));
-    if (headerChecksum(seed, limit - position, checksum) === this.#word(position + CHECK_OFFSET)) {
+    const checksum = this.#uint32At(position + CHECKSUM_OFFSET);
+    const seed = checksumSeed(this.#nameHash, position, this.#uint32At(position + PREVIOUS_CHECKSUM_OFFSET));
+    if (headerChecksum(seed, limit - position, checksum) === this.#uint32At(position + HEADER_CHECKSUM_OFFSET)) {
       return limit;
     }
-    const end = position + this.#word(position);
+    const end = position + this.#uint32At(position);
     const nextHeader =
       checksum === 0 ? undefined : this.findHeader(position + FILE_BLOCK_HEADER_BYTES, limit, checksum);
     return nextHeader ?? (end === limit || this.headerAt(end, limit) !== undefined ? end : undefined);
@@ -164,13 +169,13 @@ export class FileWindow {
     let rangeStart = from;
     for (let position = from; position < to; ) {
       const header = this.blockAt(position, to);
-      const end = header?.end ?? this.endOfCorrupt(position, to) ?? this.findHeader(position + 1, to) ?? to;
+      const end = header?.end ?? this.findEndOfCorruptBlock(position, to) ?? this.findHeader(position + 1, to) ?? to;
       if (header === undefined) {
-        endWithCorruption(blocks, position, end);
+        markTailCorrupt(blocks, position, end);
         rangeStart = end;
       } else {
         if (checksum !== undefined && header.previousChecksum !== checksum) {
-          endWithCorruption(blocks, rangeStart, position);
+          markTailCorrupt(blocks, rangeStart, position);
         }
         blocks.push({ position, end, bytes: this.bytesOf(position + FILE_BLOCK_HEADER_BYTES, end) });
       }
@@ -178,12 +183,12 @@ export class FileWindow {
       position = end;
     }
     if (checksumsDiffer(checksum, lastChecksum)) {
-      endWithCorruption(blocks, rangeStart, to);
+      markTailCorrupt(blocks, rangeStart, to);
     }
     return blocks;
   }
 
-  #word(position: number): number {
+  #uint32At(position: number): number {
     return this.#view.getUint32(position - this.from, true);
   }
 }
@@ -192,7 +197,7 @@ export function checksumsDiffer(left: number | undefined, right: number | undefi
   return left !== undefined && right !== undefined && left !== right;
 }
 
-function endWithCorruption(blocks: FileBlock[], from: number, end: number): void {
+function markTailCorrupt(blocks: FileBlock[], from: number, end: number): void {
   let position = from;
   for (let last = blocks.at(-1); last && (last.end > from || last.bytes === undefined); last = blocks.at(-1)) {
     position = Math.min(position, last.position);

@@ -23,7 +23,7 @@ export interface StoredSummary {
   readonly terms: readonly TermIdentity[];
 }
 
-export const SUMMARY_NAMES: StoredNames<StoredSummary> = {
+export const SUMMARY_FIELD_NAMES: StoredNames<StoredSummary> = {
   terms: ['terms', { leadershipTermId: 'term', logSessionId: 'session' }],
 };
 

@@ -186,9 +186,9 @@ it.each(['change', 'changeWithOneSync'] as const)('writes nothing at its close a
   member.recordCommit(640);
   faults.failNext({ operation: 'write' }, 'EIO');
   expect(() => member[method]({ lostSnapshotPosition: 64 })).toThrow('EIO');
-  const { blockingCount } = member;
+  const { blockingSyncCount } = member;
   member.close();
-  expect(member.blockingCount).toBe(blockingCount);
+  expect(member.blockingSyncCount).toBe(blockingSyncCount);
 });
 
 it('throws if the rest of a change fails on which the member already relies', () => {

@@ -58,12 +58,12 @@ import type { RecordingLogEntry } from './recording-log-entry.ts';
 import { SyncTimer } from './sync-timer.ts';
 
 const [FIRST_COPY, SECOND_COPY] = COPY_NAMES;
-const NAMES = [...COPY_NAMES, RECORDING_LOG_NAME, NODE_STATE_FILE_NAME] as const;
+const MEMBER_FILE_NAMES = [...COPY_NAMES, RECORDING_LOG_NAME, NODE_STATE_FILE_NAME] as const;
 
-type FileName = (typeof NAMES)[number];
+type FileName = (typeof MEMBER_FILE_NAMES)[number];
 type Changes = Partial<Omit<MemberRecord, 'diskId' | 'generation' | 'summary' | 'latestTermId' | 'recordingLog'>>;
 
-interface PlannedChange {
+interface PendingChange {
   readonly changes: Changes;
   readonly record: MemberRecord;
   /** The files that are not durable yet, in the order in which they are written. */
@@ -97,7 +97,7 @@ export class MemberFiles {
   readonly summary: LogSummary;
   readonly syncTimer: SyncTimer;
   /** The number of writes that have blocked the thread for a sync. */
-  blockingCount = 0;
+  blockingSyncCount = 0;
   readonly #files: Files;
   readonly #directory: string;
   readonly #onError: (error: Error) => void;
@@ -106,18 +106,18 @@ export class MemberFiles {
   #commitPosition: number;
   /** The open record copy that receives commit position updates until the next sync, or 'failed' after an error. */
   #commitFile: OpenFile | 'failed' | undefined;
-  #commitCopy: FileName = FIRST_COPY;
+  #commitFileName: FileName = FIRST_COPY;
   /** The copies of the record, in the order in which a change writes them. */
-  #copies: readonly [FileName, FileName] = COPY_NAMES;
-  #isChanging = false;
+  #copyWriteOrder: readonly [FileName, FileName] = COPY_NAMES;
+  #isInEditLogCallback = false;
   #batchedChanges: Changes = {};
   /** Whether the last change failed, and so may have reached only some of the files. */
-  #hasFailed = false;
+  #hasIncompleteChange = false;
   /**
    * The change that is being synced in the background. Its generation is guaranteed to be only in the record's first
    * copy. Once the change is committed, `#record` holds it.
    */
-  #asyncChange: PlannedChange | undefined;
+  #backgroundChange: PendingChange | undefined;
 
   /**
    * Verifies, repairs or creates the files. @throws AeronError FILE_ACCESS if they can't be repaired; any error from
@@ -132,13 +132,13 @@ export class MemberFiles {
     this.#files = files;
     this.#directory = directory;
     this.#onError = options.onError;
-    for (const text of NAMES.flatMap((name) => replaceIfUnreadable(files, this.#pathOf(name)) ?? [])) {
+    for (const text of MEMBER_FILE_NAMES.flatMap((name) => replaceIfUnreadable(files, this.#pathOf(name)) ?? [])) {
       this.#onError(new AeronError('FILE_CORRUPT', text));
     }
     this.#record = this.#recover(options, randomId(host));
     this.#commitPosition = this.#record.commitPosition;
     const path = this.#pathOf(RECORDING_LOG_NAME);
-    this.#logFile = new MemoryFile(path, this.#record.recordingLog, () => this.#isChanging || this.change({}));
+    this.#logFile = new MemoryFile(path, this.#record.recordingLog, () => this.#isInEditLogCallback || this.change({}));
     this.recordingLog = new RecordingLog(this.#logFile);
     this.summary = new LogSummary(this.#record.summary);
   }
@@ -150,7 +150,7 @@ export class MemberFiles {
 
   /** Whether a change is being synced in the background. */
   get isStoring(): boolean {
-    return this.#asyncChange !== undefined;
+    return this.#backgroundChange !== undefined;
   }
 
   /** The last term in which the member voted, or -1. */
@@ -167,7 +167,7 @@ export class MemberFiles {
       // Ensure a different timestamp, which `recoverRecord` uses to distinguish a new vote from corruption.
       const timestamp = Math.floor(nowMs) + (Math.floor(nowMs) === this.#record.vote.timestamp ? 1 : 0);
       const changes = { vote: { candidateTermId, logPosition, timestamp } };
-      if (this.#isChanging) {
+      if (this.#isInEditLogCallback) {
         this.#batchedChanges = changes;
       } else {
         this.changeWithOneSync(changes);
@@ -184,25 +184,25 @@ export class MemberFiles {
   recordCommit(position: number): void {
     if (position > this.#commitPosition) {
       this.#commitPosition = position;
-      this.#writeCommit();
+      this.#writeCommitPosition();
     }
   }
 
   /** Starts a sync only to measure the disk's latency, unless a measurement is running. */
   measureSync(): void {
     if (!this.syncTimer.isRunning) {
-      this.#writeCommit();
+      this.#writeCommitPosition();
       // No power failure needs this sync.
       this.syncCommit();
     }
   }
 
-  #writeCommit(): void {
+  #writeCommitPosition(): void {
     try {
-      this.#commitFile ??= this.#files.open(this.#pathOf(this.#commitCopy), 'read-write');
+      this.#commitFile ??= this.#files.open(this.#pathOf(this.#commitFileName), 'read-write');
       if (this.#commitFile !== 'failed') {
         const bytes = encodeCommitPosition(
-          (this.#asyncChange?.record ?? this.#record).generation,
+          (this.#backgroundChange?.record ?? this.#record).generation,
           this.#commitPosition,
         );
         this.#commitFile.write(COMMIT_POSITION_OFFSET, bytes, 0, bytes.length);
@@ -225,8 +225,8 @@ export class MemberFiles {
       }
     } finally {
       this.#closeCommitFile();
-      const [first, second] = this.#copies;
-      this.#commitCopy = this.#commitCopy === first && this.#asyncChange === undefined ? second : first;
+      const [first, second] = this.#copyWriteOrder;
+      this.#commitFileName = this.#commitFileName === first && this.#backgroundChange === undefined ? second : first;
     }
   }
 
@@ -237,10 +237,10 @@ export class MemberFiles {
    * @param editLog changes `recordingLog` in the same atomic step.
    */
   change(changes: Changes, editLog?: () => void): void {
-    const change = this.#plan(changes, editLog);
+    const change = this.#prepareChange(changes, editLog);
     if (change !== undefined) {
-      this.#hasFailed = true;
-      this.#write(change.record, change.names);
+      this.#hasIncompleteChange = true;
+      this.#writeAndSyncFiles(change.record, change.names);
       this.#onWritten(change.record);
       this.#commitPosition = change.record.commitPosition;
     }
@@ -248,11 +248,11 @@ export class MemberFiles {
 
   /** Like `change`, but blocks only until the record's first copy is on disk. `poll` writes the other files. */
   changeWithOneSync(changes: Changes, editLog?: () => void): void {
-    const change = this.#plan(changes, editLog);
+    const change = this.#prepareChange(changes, editLog);
     if (change === undefined) {
       return;
     }
-    this.#hasFailed = true;
+    this.#hasIncompleteChange = true;
     const { names } = change;
     const firstCopy = names.splice(0, 1);
     if (names.includes(NODE_STATE_FILE_NAME)) {
@@ -262,7 +262,7 @@ export class MemberFiles {
       names.unshift(...names.splice(names.indexOf(NODE_STATE_FILE_NAME), 1));
       this.#advanceChange(change, names.length - 1);
     }
-    this.#write(change.record, firstCopy);
+    this.#writeAndSyncFiles(change.record, firstCopy);
     this.#commitChange(change);
     this.#commitPosition = change.record.commitPosition;
     this.#beginBackground(change);
@@ -271,7 +271,7 @@ export class MemberFiles {
   /** Advances the background change. Call it every few ms. @throws an I/O error of an already committed change. */
   poll(): void {
     this.syncTimer.poll();
-    const change = this.#asyncChange;
+    const change = this.#backgroundChange;
     if (change === undefined) {
       return;
     }
@@ -282,7 +282,7 @@ export class MemberFiles {
         throw error;
       }
       change.error = toError(error);
-      this.#asyncChange = undefined;
+      this.#backgroundChange = undefined;
     }
     if (change.names.length === 0) {
       this.#onWritten(change.record);
@@ -298,38 +298,41 @@ export class MemberFiles {
   *storeInBackground(changes: Changes = {}, editLog?: () => void): Task<void> {
     yield* until('AWAIT_EARLIER_CHANGE', () => {
       this.poll();
-      return this.#asyncChange === undefined || undefined;
+      return this.#backgroundChange === undefined || undefined;
     });
-    const change = this.#plan(changes, editLog);
+    const change = this.#prepareChange(changes, editLog);
     if (change === undefined) {
       return;
     }
-    this.#hasFailed = true;
+    this.#hasIncompleteChange = true;
     this.#commitPosition = change.record.commitPosition;
-    for (this.#beginBackground(change); this.#asyncChange !== undefined; this.poll()) {
+    for (this.#beginBackground(change); this.#backgroundChange !== undefined; this.poll()) {
       yield 'SYNC_RECORD';
     }
-    if (change.error !== undefined || this.#hasFailed) {
+    if (change.error !== undefined || this.#hasIncompleteChange) {
       const text = withFields`cannot write the member record: path=${this.#directory}`;
       throw change.error ?? new AeronError('FILE_ACCESS', text);
     }
   }
 
-  #commitChange(change: PlannedChange): void {
-    assert(!change.names.includes(this.#copies[0]), 'a change takes effect only when its first copy is on disk');
+  #commitChange(change: PendingChange): void {
+    assert(
+      !change.names.includes(this.#copyWriteOrder[0]),
+      'a change takes effect only when its first copy is on disk',
+    );
     change.isCommitted = true;
     this.#record = change.record;
   }
 
-  #beginBackground(change: PlannedChange): void {
-    this.#asyncChange = change;
+  #beginBackground(change: PendingChange): void {
+    this.#backgroundChange = change;
     this.#closeCommitFile();
-    [this.#commitCopy] = this.#copies;
+    [this.#commitFileName] = this.#copyWriteOrder;
     this.poll();
   }
 
   /** Writes and syncs all but the last `skipCount` files of the change, one at a time. Never waits for a sync. */
-  #advanceChange(change: PlannedChange, skipCount = 0): void {
+  #advanceChange(change: PendingChange, skipCount = 0): void {
     for (const { names, record } = change; names.length > skipCount; names.shift()) {
       change.sync ??= this.#writeFile(record, names[0] as FileName, (file) => this.syncTimer.time(file.startSync()));
       if (change.sync?.state === 'pending') {
@@ -343,12 +346,12 @@ export class MemberFiles {
   }
 
   /** Builds the next record and lists the files to write. @returns undefined if nothing changes. */
-  #plan(newChanges: Changes, editLog?: () => void): PlannedChange | undefined {
-    this.#isChanging = true;
+  #prepareChange(newChanges: Changes, editLog?: () => void): PendingChange | undefined {
+    this.#isInEditLogCallback = true;
     try {
       editLog?.();
     } finally {
-      this.#isChanging = false;
+      this.#isInEditLogCallback = false;
     }
     const changes = { ...this.#interruptBackground(), ...this.#batchedChanges, ...newChanges };
     this.#batchedChanges = {};
@@ -364,10 +367,10 @@ export class MemberFiles {
     record.latestTermId = Math.max(old.latestTermId, this.recordingLog.terms.at(-1)?.leadershipTermId ?? -1);
     this.#supersedeBackground();
     const names: FileName[] = [
-      this.#copies[0],
+      this.#copyWriteOrder[0],
       ...(record.recordingLog === old.recordingLog ? [] : ([RECORDING_LOG_NAME] as const)),
       ...(record.vote === old.vote ? [] : ([NODE_STATE_FILE_NAME] as const)),
-      this.#copies[1],
+      this.#copyWriteOrder[1],
     ];
     return { record, names, changes, isCommitted: false };
   }
@@ -379,15 +382,15 @@ export class MemberFiles {
    * @returns the abandoned changes, which the newer change must include.
    */
   #interruptBackground(): Changes {
-    const change = this.#asyncChange;
+    const change = this.#backgroundChange;
     if (change === undefined || change.isCommitted) {
       return {};
     }
-    if (change.names[0] !== this.#copies[0]) {
+    if (change.names[0] !== this.#copyWriteOrder[0]) {
       this.#commitChange(change);
       return {};
     }
-    this.#asyncChange = undefined;
+    this.#backgroundChange = undefined;
     return change.changes;
   }
 
@@ -396,12 +399,12 @@ export class MemberFiles {
    * then writes the outdated copy first, so the only current copy is never overwritten.
    */
   #supersedeBackground(): void {
-    const change = this.#asyncChange;
+    const change = this.#backgroundChange;
     if (change !== undefined) {
       assert(change.isCommitted, 'only a change whose first copy is on the disk may leave its second copy outdated');
-      this.#write(change.record, change.names.slice(change.sync?.state === 'done' ? 1 : 0, -1));
-      this.#asyncChange = undefined;
-      this.#copies = [this.#copies[1], this.#copies[0]];
+      this.#writeAndSyncFiles(change.record, change.names.slice(change.sync?.state === 'done' ? 1 : 0, -1));
+      this.#backgroundChange = undefined;
+      this.#copyWriteOrder = [this.#copyWriteOrder[1], this.#copyWriteOrder[0]];
     }
   }
 
@@ -410,21 +413,21 @@ export class MemberFiles {
    * because the result of the background sync is never checked.
    */
   #completeBackground(): void {
-    const change = this.#asyncChange;
+    const change = this.#backgroundChange;
     if (change !== undefined) {
       // Keep a committed change until it is written, so that after a failure the next change knows which copy of the
       // record is outdated.
-      this.#asyncChange = change.isCommitted ? change : undefined;
+      this.#backgroundChange = change.isCommitted ? change : undefined;
       const record = { ...change.record, commitPosition: this.#commitPosition };
-      this.#write(record, change.names);
+      this.#writeAndSyncFiles(record, change.names);
       change.names.length = 0;
       this.#onWritten(record);
     }
   }
 
   #onWritten(record: MemberRecord): void {
-    this.#asyncChange = undefined;
-    this.#hasFailed = false;
+    this.#backgroundChange = undefined;
+    this.#hasIncompleteChange = false;
     this.#record = record;
   }
 
@@ -435,8 +438,8 @@ export class MemberFiles {
    */
   scrub(): boolean {
     this.#completeBackground();
-    for (const name of NAMES.filter((each) => !this.#matchesRecord(each, this.#record))) {
-      this.#write({ ...this.#record, commitPosition: this.#commitPosition }, [name]);
+    for (const name of MEMBER_FILE_NAMES.filter((each) => !this.#matchesRecord(each, this.#record))) {
+      this.#writeAndSyncFiles({ ...this.#record, commitPosition: this.#commitPosition }, [name]);
       if (this.#matchesRecord(name, this.#record)) {
         this.#reportRestored([name]);
         return true;
@@ -450,7 +453,7 @@ export class MemberFiles {
     try {
       this.#closeCommitFile();
       this.#completeBackground();
-      if (!this.#hasFailed && this.#logFile.content === this.#record.recordingLog) {
+      if (!this.#hasIncompleteChange && this.#logFile.content === this.#record.recordingLog) {
         this.change({});
       }
     } catch (error) {
@@ -465,11 +468,12 @@ export class MemberFiles {
     const isNew = copies.length + nodeState.length === 0;
     const vote = isNew ? { ...NO_VOTE, candidateTermId: initialTermId } : decodeNodeState(nodeState);
     const found = recoverRecord({ copies, recordingLog, vote }, diskId);
-    const isLost = found.repairCause !== undefined && !copies.some((copy) => copy?.repairCause === found.repairCause);
+    const hasLostData =
+      found.repairCause !== undefined && !copies.some((copy) => copy?.repairCause === found.repairCause);
     const membership = identify?.(found);
-    const isAlone =
+    const isOnlyVoter =
       membership !== undefined && votersOf(membership.configuration, membership.memberId).otherIds.length === 0;
-    if (isLost && (!canRepair || isAlone)) {
+    if (hasLostData && (!canRepair || isOnlyVoter)) {
       const paths = COPY_NAMES.map((name) => this.#pathOf(name)).join(' and ');
       const advice = `To continue from the remaining files and accept possible data loss, back up the directories, and then delete ${paths}. ${FIXES.RESTORE}`;
       throw new AeronError('FILE_ACCESS', withFields`${found.repairCause?.reason}: path=${this.#directory}. ${advice}`);
@@ -477,9 +481,9 @@ export class MemberFiles {
     const record = { ...found, ...membership, generation: found.generation + 1 };
     // Files that differ from the record count as corrupt only if both copies have the same generation. Otherwise a
     // crash interrupted a change.
-    const wasConsistent = !isLost && copies.length === 2 && copies[0]?.generation === copies[1]?.generation;
-    const corruptNames = wasConsistent ? NAMES.filter((name) => !this.#matchesRecord(name, found)) : [];
-    deferWrites(this.#rewrite(record, corruptNames, isLost ? recordingLog : undefined));
+    const wasConsistent = !hasLostData && copies.length === 2 && copies[0]?.generation === copies[1]?.generation;
+    const corruptNames = wasConsistent ? MEMBER_FILE_NAMES.filter((name) => !this.#matchesRecord(name, found)) : [];
+    deferWrites(this.#rewrite(record, corruptNames, hasLostData ? recordingLog : undefined));
     return record;
   }
 
@@ -487,9 +491,13 @@ export class MemberFiles {
    * Writes all files again, because a killed process or a failed sync may have left any file or directory entry only in
    * the page cache. Each step blocks for at most two syncs.
    *
-   * @param lostLog the content of recording.log, if the member has lost data.
+   * @param corruptRecordingLog the content of recording.log, if the member has lost data.
    */
-  *#rewrite(record: MemberRecord, corruptNames: readonly FileName[], lostLog: Uint8Array | undefined): Task<void> {
+  *#rewrite(
+    record: MemberRecord,
+    corruptNames: readonly FileName[],
+    corruptRecordingLog: Uint8Array | undefined,
+  ): Task<void> {
     const [first = -1, second = -1] = COPY_NAMES.map(
       (name) => decodeRecord(this.#read(name), this.#pathOf(name))?.generation,
     );
@@ -500,17 +508,17 @@ export class MemberFiles {
     this.#files.syncDirectory(this.#directory);
     yield* syncEachParentDirectory(this.#files, this.#directory);
     const names: FileName[] = [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, olderCopy, newerCopy];
-    if (lostLog !== undefined) {
+    if (corruptRecordingLog !== undefined) {
       yield 'SYNC_RECORD';
       // keeps the corrupt file for manual inspection
-      replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.corrupt`, lostLog);
+      replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.corrupt`, corruptRecordingLog);
       // Write the record first, so that the data loss is recorded before the corrupt files are replaced. Those files
       // are the only other evidence of the loss.
       names.unshift(olderCopy);
     }
     for (const name of names) {
       yield 'SYNC_RECORD';
-      this.#write(record, [name]);
+      this.#writeAndSyncFiles(record, [name]);
     }
     this.#reportRestored(corruptNames);
   }
@@ -536,9 +544,9 @@ export class MemberFiles {
   }
 
   /** Writes and syncs the files in order, blocking the thread. */
-  #write(record: MemberRecord, names: readonly FileName[]): void {
+  #writeAndSyncFiles(record: MemberRecord, names: readonly FileName[]): void {
     for (const name of names) {
-      this.blockingCount++;
+      this.blockingSyncCount++;
       this.#writeFile(record, name, (file) => file.syncData());
     }
   }
@@ -549,7 +557,7 @@ export class MemberFiles {
    */
   #writeFile<Result>(record: MemberRecord, name: FileName, sync: (file: OpenFile) => Result): Result | undefined {
     try {
-      return this.#putFile(record, name, sync);
+      return this.#overwriteOrReplaceFile(record, name, sync);
     } catch (error) {
       if (name !== RECORDING_LOG_NAME || !isOutOfSpace(error) || this.#lengthOf(name) >= record.recordingLog.length) {
         throw error;
@@ -564,7 +572,11 @@ export class MemberFiles {
    *
    * @returns the result of `sync`, or undefined if the file had to be replaced, which also syncs it.
    */
-  #putFile<Result>(record: MemberRecord, name: FileName, sync: (file: OpenFile) => Result): Result | undefined {
+  #overwriteOrReplaceFile<Result>(
+    record: MemberRecord,
+    name: FileName,
+    sync: (file: OpenFile) => Result,
+  ): Result | undefined {
     const length = this.#lengthOf(name);
     const isInPlace = {
       [RECORDING_LOG_NAME]: length >= 0 && length <= record.recordingLog.length,

@@ -25,13 +25,13 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
-import { isSeed, type RepairCause } from '../consensus/plan-recovery.ts';
+import { isSeedSnapshot, type RepairCause } from '../consensus/plan-recovery.ts';
 import { seededIncarnation } from '../consensus/plan-rejoin.ts';
 import type { StartRecord } from '../consensus/plan-start.ts';
-import { type StoredSummary, SUMMARY_NAMES } from './log-summary.ts';
+import { type StoredSummary, SUMMARY_FIELD_NAMES } from './log-summary.ts';
 import { MemoryFile } from './memory-file.ts';
 import { NO_VOTE, type Vote } from './node-state-file.ts';
-import { RECORDING_LOG_NAME, readAll } from './recording-log.ts';
+import { RECORDING_LOG_NAME, readStoredEntries } from './recording-log.ts';
 import type { RecordingLogEntry } from './recording-log-entry.ts';
 
 export const COPY_NAMES = ['member-state-0.dat', 'member-state-1.dat'] as const;
@@ -93,14 +93,14 @@ export interface FoundFiles {
 
 type Entries = readonly RecordingLogEntry[];
 
-export const CONFIGURATION_NAMES: StoredNames<MemberConfiguration> = {
+export const CONFIGURATION_FIELD_NAMES: StoredNames<MemberConfiguration> = {
   termId: 'termId',
   changeTermId: 'changeTermId',
   nextMemberId: 'nextMemberId',
   members: ['members', { id: 'id', role: 'role', endpoints: 'endpoints', moveCount: 'moveCount' }],
 };
 
-const FIELDS = storedCodec<Omit<MemberRecord, 'recordingLog'>>({
+const RECORD_CODEC = storedCodec<Omit<MemberRecord, 'recordingLog'>>({
   generation: 'generation',
   diskId: 'diskId',
   vote: ['vote', { candidateTermId: 'candidateTermId', logPosition: 'logPosition', timestamp: 'timestamp' }],
@@ -113,27 +113,27 @@ const FIELDS = storedCodec<Omit<MemberRecord, 'recordingLog'>>({
   pendingCopies: ['pendingCopies', { minRecordingId: 'minRecordingId', sessionId: 'sessionId' }],
   retiredRecordingIds: 'retiredRecordingIds',
   divergence: ['divergence', { logPosition: 'logPosition', count: 'count', otherVersion: 'otherVersion' }],
-  summary: ['summary', SUMMARY_NAMES],
+  summary: ['summary', SUMMARY_FIELD_NAMES],
   timeAhead: ['timeAhead', { aheadMs: 'aheadMs', endPosition: 'endPosition' }],
   incarnationId: 'incarnationId',
   origin: ['origin', { sourceId: 'sourceId', initialDiskIds: 'initialDiskIds', copiedPosition: 'copiedPosition' }],
   memberId: 'memberId',
-  configuration: ['configuration', CONFIGURATION_NAMES],
-  backedUpConfiguration: ['backedUpConfiguration', CONFIGURATION_NAMES],
+  configuration: ['configuration', CONFIGURATION_FIELD_NAMES],
+  backedUpConfiguration: ['backedUpConfiguration', CONFIGURATION_FIELD_NAMES],
   foreignMemberAddress: 'foreignMemberAddress',
 });
 
 const FORMAT_HEADERS = encodeFormatHeaders(FORMATS.memberRecord, ...REPLICATED_FORMATS);
 export const COMMIT_POSITION_OFFSET: number = FORMAT_HEADERS.length;
-const CHECK_OFFSET = 20;
+const CHECKSUM_OFFSET = 20;
 const JSON_LENGTH_OFFSET = 24;
 const LOG_LENGTH_OFFSET = 28;
 const HEADER_LENGTH = 32;
 /** The file grows in steps of this length, so that a member with a full disk can usually still store a vote. */
-const LENGTH_STEP = 4096;
+const FILE_GROWTH_STEP_BYTES = 4096;
 
 let checksum: ReturnType<typeof createChecksum> | undefined;
-const commitSlot = AtomicBuffer.allocate(CHECK_OFFSET);
+const commitPositionBuffer = AtomicBuffer.allocate(CHECKSUM_OFFSET);
 
 /**
  * Reconstructs the member's record from the files that were found. It uses the newest intact copy. The files in Java
@@ -146,7 +146,7 @@ const commitSlot = AtomicBuffer.allocate(CHECK_OFFSET);
 export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId: number): MemberRecord {
   const intact = copies.filter((copy) => copy !== undefined).sort((a, b) => b.generation - a.generation);
   const [stored] = intact;
-  const markLost = (record: MemberRecord, reason: string): MemberRecord => ({
+  const markDataLost = (record: MemberRecord, reason: string): MemberRecord => ({
     ...record,
     repairCause: { reason, kind: 'LOST' },
   });
@@ -163,18 +163,18 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
     const record = { ...emptyRecord, ...importLog(isWellFormed ? recordingLog : new Uint8Array()) };
     return copies.length === 0 && isWellFormed && vote !== undefined
       ? { ...record, vote }
-      : markLost(record, 'files in the cluster directory are corrupt, and no copy of the member record is intact');
+      : markDataLost(record, 'files in the cluster directory are corrupt, and no copy of the member record is intact');
   }
   // Copies from different disks can't be ordered, because each disk counts its generations from 0.
   if (intact.some((copy) => copy.diskId !== stored.diskId)) {
-    return markLost(
+    return markDataLost(
       { ...stored, incarnationId: undefined, origin: undefined },
       'the copies of the member record do not belong together: they come from different disks',
     );
   }
   const change = classifyChange(recordingLog, stored);
   // A real new vote changes both the term and the timestamp, whereas a bit flip changes only one of them.
-  const hasVoted =
+  const hasNewerVote =
     vote !== undefined &&
     vote.candidateTermId > stored.vote.candidateTermId &&
     vote.timestamp !== stored.vote.timestamp;
@@ -183,13 +183,13 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
     commitPosition: Math.max(
       ...intact.filter(({ generation }) => generation === stored.generation).map((copy) => copy.commitPosition),
     ),
-    ...(hasVoted && { vote }),
+    ...(hasNewerVote && { vote }),
     ...(change === 'edited' && { recordingLog }),
     ...(change === 'continued' && importLog(recordingLog)),
     ...(change === 'seeded' && importSeed(stored, recordingLog)),
   };
   if (change === 'corrupt' && recordingLog.length > stored.recordingLog.length) {
-    return markLost(
+    return markDataLost(
       record,
       `${RECORDING_LOG_NAME} is corrupt, and may have had entries that are missing from the member record`,
     );
@@ -199,7 +199,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
   const isConsistent = change !== 'corrupt' && vote?.candidateTermId === record.vote.candidateTermId;
   return isConsistent || intact.length > 1
     ? record
-    : markLost(record, 'only one copy of the member record is intact, and it may be stale');
+    : markDataLost(record, 'only one copy of the member record is intact, and it may be stale');
 }
 
 /**
@@ -223,7 +223,10 @@ export function classifyChange(
     return 'seeded';
   }
   // A member never shortens recording.log, so a file that is longer than the stored content can't be outdated.
-  if ((content.length > recordingLog.length || lastTermId(onDisk) > latestTermId) && keepsTerms(stored, onDisk)) {
+  if (
+    (content.length > recordingLog.length || lastTermId(onDisk) > latestTermId) &&
+    containsAllStoredTerms(stored, onDisk)
+  ) {
     return 'continued';
   }
   return isEdited(stored, onDisk) ? 'edited' : 'corrupt';
@@ -233,16 +236,20 @@ export function classifyChange(
 export function validEntries(content: Uint8Array): Entries | undefined {
   let entries: Entries;
   try {
-    entries = readAll(new MemoryFile(RECORDING_LOG_NAME, content)).map(({ entry }) => entry);
+    entries = readStoredEntries(new MemoryFile(RECORDING_LOG_NAME, content)).map(({ entry }) => entry);
   } catch {
     return undefined;
   }
   const isOrdered = termsOf(entries).every((term, index, terms) => {
-    const before = terms[index - 1] ?? { recordingId: term.recordingId, leadershipTermId: -1, termBaseLogPosition: -1 };
+    const previousTerm = terms[index - 1] ?? {
+      recordingId: term.recordingId,
+      leadershipTermId: -1,
+      termBaseLogPosition: -1,
+    };
     return (
-      term.recordingId === before.recordingId &&
-      term.leadershipTermId > before.leadershipTermId &&
-      term.termBaseLogPosition >= before.termBaseLogPosition
+      term.recordingId === previousTerm.recordingId &&
+      term.leadershipTermId > previousTerm.leadershipTermId &&
+      term.termBaseLogPosition >= previousTerm.termBaseLogPosition
     );
   });
   return isOrdered ? entries : undefined;
@@ -273,15 +280,17 @@ export function hasMemberRecord(files: Files, directory: string): boolean {
 }
 
 export function encodeRecord({ recordingLog, ...fields }: MemberRecord): Uint8Array {
-  const json = Buffer.from(JSON.stringify(FIELDS.encode(fields)));
+  const json = Buffer.from(JSON.stringify(RECORD_CODEC.encode(fields)));
   const end = HEADER_LENGTH + json.length + recordingLog.length;
   const buffer = AtomicBuffer.allocate(end);
   buffer.putInt32(JSON_LENGTH_OFFSET, json.length);
   buffer.putInt32(LOG_LENGTH_OFFSET, recordingLog.length);
   buffer.bytes.set(json, HEADER_LENGTH);
   buffer.bytes.set(recordingLog, HEADER_LENGTH + json.length);
-  buffer.putInt32(CHECK_OFFSET, recordChecksum(buffer, JSON_LENGTH_OFFSET, end));
-  const copy = new Uint8Array(Math.ceil((FORMAT_HEADERS.length + end) / LENGTH_STEP) * LENGTH_STEP);
+  buffer.putInt32(CHECKSUM_OFFSET, recordChecksum(buffer, JSON_LENGTH_OFFSET, end));
+  const copy = new Uint8Array(
+    Math.ceil((FORMAT_HEADERS.length + end) / FILE_GROWTH_STEP_BYTES) * FILE_GROWTH_STEP_BYTES,
+  );
   copy.set(FORMAT_HEADERS);
   copy.set(buffer.bytes, FORMAT_HEADERS.length);
   return copy;
@@ -294,10 +303,10 @@ export function encodeRecord({ recordingLog, ...fields }: MemberRecord): Uint8Ar
  * @returns the bytes to write directly after the format headers. They are valid until the next call.
  */
 export function encodeCommitPosition(generation: number, commitPosition: number): Uint8Array {
-  commitSlot.putInt64(0, generation);
-  commitSlot.putInt64(8, commitPosition);
-  commitSlot.putInt32(16, recordChecksum(commitSlot, 0, 16));
-  return commitSlot.bytes;
+  commitPositionBuffer.putInt64(0, generation);
+  commitPositionBuffer.putInt64(8, commitPosition);
+  commitPositionBuffer.putInt32(16, recordChecksum(commitPositionBuffer, 0, 16));
+  return commitPositionBuffer.bytes;
 }
 
 /** Decodes a copy of the record. @returns undefined if it is torn or corrupt. @throws AeronError FORMAT_TOO_NEW. */
@@ -310,12 +319,13 @@ export function decodeRecord(copy: Uint8Array, path: string): MemberRecord | und
   buffer.bytes.set(content);
   const logOffset = HEADER_LENGTH + (buffer.getInt32(JSON_LENGTH_OFFSET) >>> 0);
   const end = logOffset + (buffer.getInt32(LOG_LENGTH_OFFSET) >>> 0);
-  if (end > content.length || buffer.getInt32(CHECK_OFFSET) !== recordChecksum(buffer, JSON_LENGTH_OFFSET, end)) {
+  if (end > content.length || buffer.getInt32(CHECKSUM_OFFSET) !== recordChecksum(buffer, JSON_LENGTH_OFFSET, end)) {
     return undefined;
   }
-  const fields = FIELDS.decode(JSON.parse(Buffer.from(content.subarray(HEADER_LENGTH, logOffset)).toString()));
-  const hasPosition = buffer.getInt32(16) === recordChecksum(buffer, 0, 16) && buffer.getInt64(0) === fields.generation;
-  const commitPosition = hasPosition ? buffer.getInt64(8) : fields.commitPosition;
+  const fields = RECORD_CODEC.decode(JSON.parse(Buffer.from(content.subarray(HEADER_LENGTH, logOffset)).toString()));
+  const hasValidCommitPosition =
+    buffer.getInt32(16) === recordChecksum(buffer, 0, 16) && buffer.getInt64(0) === fields.generation;
+  const commitPosition = hasValidCommitPosition ? buffer.getInt64(8) : fields.commitPosition;
   return { ...fields, commitPosition, recordingLog: buffer.bytes.slice(logOffset, end) };
 }
 
@@ -335,7 +345,7 @@ function importLog(recordingLog: Uint8Array) {
  * because all members have the same data after seeding.
  */
 function importSeed(stored: MemberRecord, recordingLog: Uint8Array): Partial<MemberRecord> {
-  const seedIds = (validEntries(recordingLog) ?? []).filter(isSeed).map(({ recordingId }) => recordingId);
+  const seedIds = (validEntries(recordingLog) ?? []).filter(isSeedSnapshot).map(({ recordingId }) => recordingId);
   const source = validEntries(stored.recordingLog)?.find(({ recordingId }) => recordingId === Math.max(...seedIds));
   const incarnationId = seededIncarnation(stored.incarnationId, source?.logPosition ?? 0);
   return { ...importLog(recordingLog), incarnationId, memberId: undefined, lostSnapshotPosition: undefined };
@@ -349,7 +359,7 @@ function lastTermId(entries: Entries): number {
   return termsOf(entries).at(-1)?.leadershipTermId ?? -1;
 }
 
-function keepsTerms(stored: Entries, onDisk: Entries): boolean {
+function containsAllStoredTerms(stored: Entries, onDisk: Entries): boolean {
   const keyOf = (term: RecordingLogEntry): string =>
     [term.recordingId, term.leadershipTermId, term.termBaseLogPosition].join();
   const keys = new Set(termsOf(onDisk).map(keyOf));
@@ -358,12 +368,12 @@ function keepsTerms(stored: Entries, onDisk: Entries): boolean {
 
 /** Whether `onDisk` results from seeding, which drops all terms and moves the newest snapshots to position 0. */
 function isSeeded(stored: Entries, onDisk: Entries): boolean {
-  const newestSeed = (entries: Entries): number =>
-    Math.max(-1, ...entries.filter(isSeed).map(({ recordingId }) => recordingId));
+  const newestSeedRecordingId = (entries: Entries): number =>
+    Math.max(-1, ...entries.filter(isSeedSnapshot).map(({ recordingId }) => recordingId));
   const [oldTerm] = termsOf(stored);
   return (
     oldTerm !== undefined &&
-    newestSeed(onDisk) > newestSeed(stored) &&
+    newestSeedRecordingId(onDisk) > newestSeedRecordingId(stored) &&
     termsOf(onDisk).every(({ recordingId }) => recordingId > oldTerm.recordingId)
   );
 }

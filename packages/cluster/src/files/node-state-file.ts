@@ -24,12 +24,12 @@ export const NODE_STATE_FILE_LENGTH = 1024 * 1024;
 const FIRST_ENTRY_OFFSET = 8;
 const ALIGNMENT = 8;
 const CANDIDATE_TERM_LENGTH = 24;
-const USED_LENGTH = FIRST_ENTRY_OFFSET + 2 * NODE_STATE_FRAME_BLOCK_LENGTH + CANDIDATE_TERM_LENGTH;
+const UNPADDED_LENGTH = FIRST_ENTRY_OFFSET + 2 * NODE_STATE_FRAME_BLOCK_LENGTH + CANDIDATE_TERM_LENGTH;
 /** A term id above this limit indicates corruption. Random bytes almost always exceed it. */
 const MAX_TERM_ID = 2 ** 40;
 
-const { templateId: CANDIDATE_TERM } = NODE_STATE_SCHEMA.messages.CandidateTerm;
-const { templateId: FOOTER } = NODE_STATE_SCHEMA.messages.NodeStateFooter;
+const { templateId: CANDIDATE_TERM_TEMPLATE_ID } = NODE_STATE_SCHEMA.messages.CandidateTerm;
+const { templateId: FOOTER_TEMPLATE_ID } = NODE_STATE_SCHEMA.messages.NodeStateFooter;
 
 export interface Vote {
   readonly candidateTermId: number;
@@ -42,10 +42,15 @@ export interface Vote {
 export const NO_VOTE: Vote = { candidateTermId: -1, logPosition: -1, timestamp: -1 };
 
 /** Encodes node-state.dat. @param length the length to pad the result to. By default there is no padding. */
-export function encodeNodeState(vote: Vote, length = USED_LENGTH): Uint8Array {
+export function encodeNodeState(vote: Vote, length = UNPADDED_LENGTH): Uint8Array {
   const content = AtomicBuffer.allocate(length);
   content.putInt32(NODE_STATE_HEADER_VERSION_OFFSET, CLUSTER_PROTOCOL_VERSION);
-  writeFrame(content, writeFrame(content, FIRST_ENTRY_OFFSET, CANDIDATE_TERM, CANDIDATE_TERM_LENGTH), FOOTER, 0);
+  writeFrame(
+    content,
+    writeFrame(content, FIRST_ENTRY_OFFSET, CANDIDATE_TERM_TEMPLATE_ID, CANDIDATE_TERM_LENGTH),
+    FOOTER_TEMPLATE_ID,
+    0,
+  );
   const term = termAt(content, FIRST_ENTRY_OFFSET);
   term.candidateTermId = vote.candidateTermId;
   term.logPosition = vote.logPosition;
@@ -55,7 +60,7 @@ export function encodeNodeState(vote: Vote, length = USED_LENGTH): Uint8Array {
 
 /** Decodes node-state.dat. @returns undefined if it is corrupt or has another major version. */
 export function decodeNodeState(bytes: Uint8Array): Vote | undefined {
-  const content = AtomicBuffer.allocate(bytes.length + USED_LENGTH);
+  const content = AtomicBuffer.allocate(bytes.length + UNPADDED_LENGTH);
   content.bytes.set(bytes);
   const version = content.getInt32(NODE_STATE_HEADER_VERSION_OFFSET);
   if (version === 0) {
@@ -95,13 +100,13 @@ function findCandidateTerm(content: AtomicBuffer, length: number): number {
   while (offset <= length - NODE_STATE_FRAME_BLOCK_LENGTH) {
     frame.wrap(content, offset);
     const { templateId, frameLength } = frame;
-    if (templateId === FOOTER && termOffset >= 0) {
+    if (templateId === FOOTER_TEMPLATE_ID && termOffset >= 0) {
       return termOffset;
     }
-    if (templateId === FOOTER || frameLength < NODE_STATE_FRAME_BLOCK_LENGTH) {
+    if (templateId === FOOTER_TEMPLATE_ID || frameLength < NODE_STATE_FRAME_BLOCK_LENGTH) {
       break;
     }
-    if (templateId === CANDIDATE_TERM) {
+    if (templateId === CANDIDATE_TERM_TEMPLATE_ID) {
       termOffset = offset;
     }
     offset += align(frameLength);

@@ -37,7 +37,7 @@ export interface RecordingLogEntry {
 
 export const ENTRY_ALIGNMENT = 64;
 const INVALID_FLAG = 1 << 31;
-const REMOVED = -1;
+const REMOVED_ENTRY_TYPE = -1;
 const ENDPOINT_OFFSET = RECORDING_LOG_ENTRY_BLOCK_LENGTH + 4;
 const MAX_ENTRY_LENGTH = 4096;
 const TYPE_NAMES: ReadonlyMap<number, RecordingLogEntryType> = new Map(
@@ -55,7 +55,7 @@ export function entryLength({ type, archiveEndpoint }: Pick<RecordingLogEntry, '
 export function decodeEntry(buffer: AtomicBuffer, offset: number): RecordingLogEntry | undefined {
   const fields = new RecordingLogEntryFlyweight().wrap(buffer, offset);
   const { entryType } = fields;
-  if (entryType === REMOVED) {
+  if (entryType === REMOVED_ENTRY_TYPE) {
     return undefined;
   }
   const type = TYPE_NAMES.get(entryType & ~INVALID_FLAG);
@@ -137,12 +137,12 @@ export function snapshotSets(
   const snapshots = entries.filter((entry) => entry.isValid && entry.type === type);
   return snapshots
     .filter(({ serviceId }) => serviceId === CONSENSUS_MODULE_ID)
-    .map((module): SnapshotEntries => {
-      const others = snapshots.filter((entry) => isSameSet(entry, module));
+    .map((moduleSnapshot): SnapshotEntries => {
+      const entriesOfSet = snapshots.filter((entry) => isInSameSnapshotSet(entry, moduleSnapshot));
       const services = Array.from({ length: serviceCount }, (_, id) =>
-        others.findLast(({ serviceId }) => serviceId === id),
+        entriesOfSet.findLast(({ serviceId }) => serviceId === id),
       );
-      return [module, ...services.filter((entry) => entry !== undefined)];
+      return [moduleSnapshot, ...services.filter((entry) => entry !== undefined)];
     })
     .filter(({ length }) => length === serviceCount + 1)
     .sort(([a], [b]) => a.logPosition - b.logPosition);
@@ -154,9 +154,9 @@ export function snapshotSets(
  */
 export function latestSnapshots(entries: readonly RecordingLogEntry[]): SnapshotEntries | undefined {
   const snapshots = entries.filter(({ type }) => type === 'SNAPSHOT');
-  const module = snapshots.findLast(({ isValid, serviceId }) => isValid && serviceId === CONSENSUS_MODULE_ID);
+  const moduleSnapshot = snapshots.findLast(({ isValid, serviceId }) => isValid && serviceId === CONSENSUS_MODULE_ID);
   const ids = snapshots
-    .filter((entry) => module !== undefined && isSameSet(entry, module))
+    .filter((entry) => moduleSnapshot !== undefined && isInSameSnapshotSet(entry, moduleSnapshot))
     .map(({ serviceId }) => serviceId);
   return snapshotSets(snapshots, Math.max(CONSENSUS_MODULE_ID, ...ids) + 1).at(-1);
 }
@@ -168,7 +168,7 @@ export function snapshotsForQuery(
   logPosition: number,
 ): readonly RecordingLogEntry[] {
   const sets = snapshotSets(entries, serviceCount);
-  return sets.findLast(([module]) => module.logPosition <= logPosition) ?? sets[0] ?? [];
+  return sets.findLast(([moduleSnapshot]) => moduleSnapshot.logPosition <= logPosition) ?? sets[0] ?? [];
 }
 
 /** Returns each standby's newest snapshot set, if it is newer than the local snapshots. The newest set comes first. */
@@ -178,11 +178,11 @@ export function standbyCandidates(entries: readonly RecordingLogEntry[], service
     snapshotSets(entries, serviceCount, 'STANDBY_SNAPSHOT').map((set) => [set[0].archiveEndpoint, set]),
   );
   return [...newest.values()]
-    .filter(([module]) => module.logPosition > localPosition)
+    .filter(([moduleSnapshot]) => moduleSnapshot.logPosition > localPosition)
     .sort(([a], [b]) => b.logPosition - a.logPosition || (a.archiveEndpoint < b.archiveEndpoint ? -1 : 1));
 }
 
-function isSameSet(a: RecordingLogEntry, b: RecordingLogEntry): boolean {
+function isInSameSnapshotSet(a: RecordingLogEntry, b: RecordingLogEntry): boolean {
   return (
     a.logPosition === b.logPosition &&
     a.leadershipTermId === b.leadershipTermId &&

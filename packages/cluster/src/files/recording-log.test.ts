@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SimulatedWorld } from '@aeron/core/internal-testing';
-import { RECORDING_LOG_NAME, RecordingLog, readAll } from './recording-log.ts';
+import { RECORDING_LOG_NAME, RecordingLog, readStoredEntries } from './recording-log.ts';
 import type { RecordingLogEntry } from './recording-log-entry.ts';
 
 const DIRECTORY = '/cluster';
@@ -43,7 +43,7 @@ describe('the recording log', () => {
     log.storeTerm(term(1, 640));
     jest.spyOn(file, 'length').mockReturnValueOnce(length);
 
-    expect(readAll(file).map(({ entry }) => entry.leadershipTermId)).toEqual([0]);
+    expect(readStoredEntries(file).map(({ entry }) => entry.leadershipTermId)).toEqual([0]);
   });
 
   it.each([1, 47])('overwrites the %i bytes that a full disk has left of an entry', (length) => {

@@ -36,8 +36,8 @@ import {
 
 export const RECORDING_LOG_NAME = 'recording.log';
 
-const OPEN = -1;
-const REMOVED = -1;
+const NO_END_POSITION = -1;
+const REMOVED_ENTRY_TYPE = -1;
 
 export interface NewTerm {
   /** The id of the archive recording that holds the log. All terms are in the same recording. */
@@ -63,7 +63,7 @@ export class RecordingLog {
    */
   constructor(file: EntryFile) {
     this.#file = file;
-    this.#storedEntries = readAll(file);
+    this.#storedEntries = readStoredEntries(file);
   }
 
   /** All entries, including the invalid ones, sorted by `compareEntries`. */
@@ -94,7 +94,7 @@ export class RecordingLog {
         last.termBaseLogPosition === termBaseLogPosition,
         `the leadership term is already stored with a different base position: leadershipTermId=${leadershipTermId} termBaseLogPosition=${last.termBaseLogPosition} new=${termBaseLogPosition}`,
       );
-      this.#writeLogPosition(last, OPEN);
+      this.#writeLogPosition(last, NO_END_POSITION);
       this.sync();
       return;
     }
@@ -195,13 +195,13 @@ export class RecordingLog {
   }
 
   #appendSnapshot(snapshot: RecordingLogEntry): void {
-    const old = this.#storedEntries.find(({ entry }) => !entry.isValid && isSameSnapshot(entry, snapshot));
-    if (old === undefined) {
+    const invalidatedEntry = this.#storedEntries.find(({ entry }) => !entry.isValid && isSameSnapshot(entry, snapshot));
+    if (invalidatedEntry === undefined) {
       this.#append(snapshot);
       return;
     }
-    this.#write(old.offset, encodeEntry(snapshot));
-    old.entry = snapshot;
+    this.#write(invalidatedEntry.offset, encodeEntry(snapshot));
+    invalidatedEntry.entry = snapshot;
   }
 
   #append(entry: RecordingLogEntry): void {
@@ -232,8 +232,8 @@ export class RecordingLog {
    */
   #remove(isRemoved: (entry: RecordingLogEntry) => boolean): void {
     for (const { offset, entry } of this.#storedEntries.filter((stored) => isRemoved(stored.entry))) {
-      for (let part = 0; part < entryLength(entry); part += ENTRY_ALIGNMENT) {
-        this.#writeType(offset + part, REMOVED);
+      for (let slotOffset = 0; slotOffset < entryLength(entry); slotOffset += ENTRY_ALIGNMENT) {
+        this.#writeType(offset + slotOffset, REMOVED_ENTRY_TYPE);
       }
     }
     this.#storedEntries = this.#storedEntries.filter(({ entry }) => !isRemoved(entry));
@@ -254,7 +254,7 @@ function termEntry(term: NewTerm): RecordingLogEntry {
   return {
     ...term,
     type: 'TERM',
-    logPosition: OPEN,
+    logPosition: NO_END_POSITION,
     serviceId: CONSENSUS_MODULE_ID,
     isValid: true,
     archiveEndpoint: '',
@@ -272,7 +272,7 @@ function isSameSnapshot(a: RecordingLogEntry, b: RecordingLogEntry): boolean {
   );
 }
 
-export function readAll(file: EntryFile): StoredEntry[] {
+export function readStoredEntries(file: EntryFile): StoredEntry[] {
   // The length is read only once, because a running member may append while a tool reads.
   const fileLength = file.length();
   const content = AtomicBuffer.allocate(alignEntry(fileLength));
@@ -323,12 +323,12 @@ export interface IndexedEntry extends RecordingLogEntry {
  * @throws AeronError FILE_ACCESS if the file is missing or corrupt.
  */
 export function readRecordingLog(files: Files, directory: string): IndexedEntry[] {
-  const stored = withOpenFile(files, `${directory}/${RECORDING_LOG_NAME}`, 'read', readAll);
-  const longEntries = stored.filter(({ entry }) => entryLength(entry) > ENTRY_ALIGNMENT);
+  const stored = withOpenFile(files, `${directory}/${RECORDING_LOG_NAME}`, 'read', readStoredEntries);
+  const multiSlotEntries = stored.filter(({ entry }) => entryLength(entry) > ENTRY_ALIGNMENT);
   return stored.map(({ entry, offset }) => {
-    const extraLength = longEntries
-      .filter((long) => long.offset < offset)
-      .reduce((sum, long) => sum + entryLength(long.entry) - ENTRY_ALIGNMENT, 0);
+    const extraLength = multiSlotEntries
+      .filter((multiSlotEntry) => multiSlotEntry.offset < offset)
+      .reduce((sum, multiSlotEntry) => sum + entryLength(multiSlotEntry.entry) - ENTRY_ALIGNMENT, 0);
     return { ...entry, entryIndex: (offset - extraLength) / ENTRY_ALIGNMENT };
   });
 }

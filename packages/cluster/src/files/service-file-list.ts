@@ -26,7 +26,7 @@ import {
   findCorruption,
   readerOfPath,
 } from './file-block-reader.ts';
-import { type FilePrefix, NO_PREFIX } from './file-blocks.ts';
+import { EMPTY_FILE_PREFIX, type FilePrefix } from './file-blocks.ts';
 
 /** A service file as recorded in a snapshot's file list. The file on disk may have grown since. */
 export interface ListedFile extends FilePrefix {
@@ -47,12 +47,12 @@ export interface IncompleteFile extends FoundCorruption {
 type FileKind = 'dat' | 'unverified' | 'needed';
 
 const NAME_PATTERN = /^[\w.-]{1,100}$/;
-const LINE_PATTERN = /^([\w.-]{1,100}) (\d{1,15}) (\d{1,10})$/;
-const ABANDONED_LINE = /^(\d{1,15})-(\d{1,15})$/;
+const FILE_LINE_PATTERN = /^([\w.-]{1,100}) (\d{1,15}) (\d{1,10})$/;
+const ABANDONED_RANGE_PATTERN = /^(\d{1,15})-(\d{1,15})$/;
 /** The format version of the file list, and of the service files in it. */
 const VERSION_LINE = `version=${FORMATS.serviceFile.version}`;
 /** A snapshot splits the file list into entries of about this many bytes, so that each fits in one message. */
-const ENTRY_LENGTH = 4000;
+const TARGET_ENTRY_LENGTH = 4000;
 const CORRUPTION_TEXT = 'a service file is corrupt';
 const FILES_PER_STEP = 200;
 
@@ -86,7 +86,7 @@ export function namesOnDisk(files: Files, directory: string): Record<FileKind, S
   const names = { dat: new Set<string>(), unverified: new Set<string>(), needed: new Set<string>() };
   for (const stored of files.kind(directory) === 'directory' ? files.list(directory) : []) {
     const [, stem = '', kind] = /^(.+)\.(dat|unverified|needed)$/.exec(stored) ?? [];
-    const name = nameOfStem(stem);
+    const name = unescapeFileName(stem);
     if (isFileName(name)) {
       names[kind as FileKind].add(name);
     }
@@ -94,7 +94,7 @@ export function namesOnDisk(files: Files, directory: string): Record<FileKind, S
   return names;
 }
 
-function nameOfStem(stem: string): string {
+function unescapeFileName(stem: string): string {
   return stem.replace(/\+([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 
@@ -107,7 +107,7 @@ export function takeCorruptionReports(files: Files, directory: string): { name: 
   const text = Buffer.from(files.read(path)).toString();
   files.deleteFile(path);
   return Array.from(text.matchAll(/^(.+)\.dat (\d+)$/gm), ([, stem = '', position]) => ({
-    name: nameOfStem(stem),
+    name: unescapeFileName(stem),
     position: Number(position),
   }));
 }
@@ -125,11 +125,11 @@ export function markFile(files: Files, directory: string, name: string, kind: Ex
 }
 
 /** Formats a file list as the `ServiceFileList` entries of a snapshot. */
-export function formatFileList(listed: readonly ListedFile[]): string[] {
+export function formatFileList(listedFiles: readonly ListedFile[]): string[] {
   const entries: string[] = [];
-  for (const { name, length, checksum, abandoned } of listed) {
+  for (const { name, length, checksum, abandoned } of listedFiles) {
     for (const line of [`${name} ${length} ${checksum}`, ...abandoned.map(({ from, to }) => `${from}-${to}`)]) {
-      const hasSpace = (entries.at(-1)?.length ?? ENTRY_LENGTH) < ENTRY_LENGTH;
+      const hasSpace = (entries.at(-1)?.length ?? TARGET_ENTRY_LENGTH) < TARGET_ENTRY_LENGTH;
       entries.push(`${hasSpace ? entries.pop() : VERSION_LINE}\n${line}`);
     }
   }
@@ -137,10 +137,10 @@ export function formatFileList(listed: readonly ListedFile[]): string[] {
 }
 
 /**
- * Parses one entry of a snapshot's file list, and adds its files to `listed`.
+ * Parses one entry of a snapshot's file list, and adds its files to `listedFiles`.
  * @throws AeronError SNAPSHOT_UNUSABLE; FORMAT_TOO_NEW.
  */
-export function parseFileList(entry: string, listed: ListedFile[]): void {
+export function parseFileList(entry: string, listedFiles: ListedFile[]): void {
   const [version = '', ...lines] = entry.split('\n');
   const rejection = (problem: string, line: string): AeronError =>
     new AeronError('SNAPSHOT_UNUSABLE', withFields`${problem}: line=${JSON.stringify(line.slice(0, 200))}`);
@@ -149,13 +149,13 @@ export function parseFileList(entry: string, listed: ListedFile[]): void {
     throw rejection(`a snapshot lists files in a format other than ${VERSION_LINE}`, version);
   }
   for (const line of lines) {
-    const [, name, length, checksum] = LINE_PATTERN.exec(line) ?? [];
-    const [, from = 0, to = 0] = ABANDONED_LINE.exec(line)?.map(Number) ?? [];
-    const last = listed.at(-1);
+    const [, name, length, checksum] = FILE_LINE_PATTERN.exec(line) ?? [];
+    const [, from = 0, to = 0] = ABANDONED_RANGE_PATTERN.exec(line)?.map(Number) ?? [];
+    const last = listedFiles.at(-1);
     if (name !== undefined) {
-      listed.push({ name, length: Number(length), checksum: Number(checksum), abandoned: [] });
+      listedFiles.push({ name, length: Number(length), checksum: Number(checksum), abandoned: [] });
     } else if (last !== undefined && (last.abandoned.at(-1)?.to ?? 0) <= from && from < to && to <= last.length) {
-      listed[listed.length - 1] = { ...last, abandoned: [...last.abandoned, { from, to }] };
+      listedFiles[listedFiles.length - 1] = { ...last, abandoned: [...last.abandoned, { from, to }] };
     } else {
       throw rejection('a snapshot has an invalid file reference', line);
     }
@@ -163,7 +163,10 @@ export function parseFileList(entry: string, listed: ListedFile[]): void {
 }
 
 /** Returns the file's block ranges that are still needed: those beyond the prefix `after` that are not abandoned. */
-export function neededBlockRanges({ length, checksum, abandoned }: ListedFile, after = NO_PREFIX): BlockRange[] {
+export function neededBlockRanges(
+  { length, checksum, abandoned }: ListedFile,
+  after = EMPTY_FILE_PREFIX,
+): BlockRange[] {
   return blockRangesOutside({ from: after.length, to: length, previousChecksum: after.checksum, checksum }, abandoned);
 }
 
@@ -177,7 +180,7 @@ export function inspectFile(
   return findCorruption(file.name, readerOfPath(files, filePath(directory, file.name)), blockRanges);
 }
 
-export function foundText({ corrupt, problem }: FoundCorruption): string {
+export function describeCorruption({ corrupt, problem }: FoundCorruption): string {
   return `${problem}: ${rangesText(corrupt)}`;
 }
 
@@ -189,11 +192,11 @@ export function foundText({ corrupt, problem }: FoundCorruption): string {
 export function* findIncompleteFiles(
   files: Files,
   directory: string,
-  listed: readonly ListedFile[],
+  listedFiles: readonly ListedFile[],
 ): Task<IncompleteFile[]> {
   const incomplete: IncompleteFile[] = [];
-  const names = listed.length === 0 ? undefined : namesOnDisk(files, directory);
-  for (const [index, file] of listed.entries()) {
+  const names = listedFiles.length === 0 ? undefined : namesOnDisk(files, directory);
+  for (const [index, file] of listedFiles.entries()) {
     const length = names?.dat.has(file.name) ? files.length(filePath(directory, file.name)) : 0;
     if (length < file.length || names?.unverified.has(file.name)) {
       const found = yield* inspectFile(files, directory, file);
@@ -213,7 +216,7 @@ export function missingDataText(directory: string, incomplete: readonly Incomple
   const [first] = incomplete;
   const countSuffix =
     incomplete.length > 1 ? `; this is the first of the affected files: fileCount=${incomplete.length}` : '';
-  return first && `${fileCorruptionText(directory, first.file.name, foundText(first))}${countSuffix}`;
+  return first && `${fileCorruptionText(directory, first.file.name, describeCorruption(first))}${countSuffix}`;
 }
 
 export function fileCorruptionText(directory: string, name: string, problem: string): string {

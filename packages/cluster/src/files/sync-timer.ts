@@ -6,7 +6,7 @@ export class SyncTimer {
   readonly #clock: Clock;
   #runningSync: FileSync | undefined;
   #startNs = 0;
-  #lastNs = 0;
+  #lastLatencyNs = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -18,7 +18,7 @@ export class SyncTimer {
 
   /** The latency of the last sync, or the elapsed time of the current sync if that is longer. */
   get syncMs(): number {
-    return Math.max(this.#lastNs, this.isRunning ? this.#clock.nanoTime() - this.#startNs : 0) / NS_PER_MS;
+    return Math.max(this.#lastLatencyNs, this.isRunning ? this.#clock.nanoTime() - this.#startNs : 0) / NS_PER_MS;
   }
 
   /** Times a sync that has just started, unless another one is being timed. @returns that sync. */
@@ -33,7 +33,7 @@ export class SyncTimer {
   poll(): void {
     if (this.#runningSync !== undefined && this.#runningSync.state !== 'pending') {
       this.#runningSync = undefined;
-      this.#lastNs = this.#clock.nanoTime() - this.#startNs;
+      this.#lastLatencyNs = this.#clock.nanoTime() - this.#startNs;
     }
   }
 }

@@ -40,7 +40,7 @@ import { planConsensusModule } from '../module/base/consensus-module-options.ts'
 import { ConsensusModule } from '../module/consensus-module.ts';
 import {
   type NodeSources,
-  rejectNewerNode,
+  rejectNewerFileFormats,
   SNAPSHOT_DEFAULTS,
   withDefaults,
   withNodeDefaults,
@@ -53,7 +53,7 @@ import {
   closeInReverse,
   flushBeforeClose,
   ignoreCleanExit,
-  startParts,
+  startComponents,
   startRestartable,
 } from './start-parts.ts';
 
@@ -106,7 +106,7 @@ export interface RunningNode extends Component {
 export async function launchNode(options: ClusterNodeOptions): Promise<RunningNode & Reloadable> {
   preferArenas();
   const node = new NodeLauncher(options);
-  const parts = await startParts(node.starts());
+  const parts = await startComponents(node.starts());
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
     closing ??= closeInReverse(parts);
@@ -136,8 +136,8 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
  * Clients don't align their timers, because thousands of them would then send simultaneously.
  */
 export function alignTimers({ clock, watches }: ThreadPlatform, epochMs: number): void {
-  const zeroMs = epochMs - clock.nanoTime() / NS_PER_MS;
-  watches.timerPhaseNs = Math.round((zeroMs % 1000) * NS_PER_MS);
+  const nanoTimeOriginMs = epochMs - clock.nanoTime() / NS_PER_MS;
+  watches.timerPhaseNs = Math.round((nanoTimeOriginMs % 1000) * NS_PER_MS);
 }
 
 /** The member id for log messages written before the consensus module has confirmed it. */
@@ -165,14 +165,14 @@ class NodeLauncher implements Reloadable {
    * The consensus module and the services, as one restartable unit. Only services in this process are restarted with
    * the module. Services in another process exit with their consensus module, and need a supervisor to restart them.
    */
-  readonly #member = new ReloadablePart(() => startRestartable(() => this.#memberStarts()));
+  readonly #reloadableMember = new ReloadablePart(() => startRestartable(() => this.#memberStartFunctions()));
   #module: ConsensusModule | undefined;
   /** Whether the module was the leader when it was unloaded, and has not started again since. */
   #wasLeader = false;
   /** Worker threads that were started in advance for the next service reload, by service index. */
-  readonly #spareThreads = new Map<number, ServiceThread>();
+  readonly #prestartedThreads = new Map<number, ServiceThread>();
   /** The indexes of this process's services that take snapshots. Services start before the consensus module. */
-  readonly #snapshotServices = new Set<number>();
+  readonly #snapshottingServiceIndexes = new Set<number>();
 
   constructor(options: ClusterNodeOptions) {
     this.#options = options;
@@ -193,7 +193,7 @@ class NodeLauncher implements Reloadable {
     const { fileAccess } = resolveSettings(directorySettings, this.#sources);
     const platform = nodePlatform({ ...(driver && platformOptions(driver)), fileAccess });
     if (this.#hasPart('archive')) {
-      rejectNewerNode(platform.files, this.#sources);
+      rejectNewerFileFormats(platform.files, this.#sources);
     }
     if (this.#hasPart('module')) {
       options.logger.memberId = expectedMemberId(this.#sources, platform);
@@ -207,10 +207,10 @@ class NodeLauncher implements Reloadable {
   /** The functions that start the components, in order. The components close in reverse order. */
   starts(): readonly (() => Promise<Component>)[] {
     return [
-      ...(this.#hasPart('module') ? [() => this.#startThread()] : []),
+      ...(this.#hasPart('module') ? [() => this.#startNodeAgent()] : []),
       ...(this.#hasPart('driver') ? [() => this.#startDriver()] : []),
       ...(this.#hasPart('archive') ? [() => this.#startArchive()] : []),
-      () => this.load().then(() => this.#member),
+      () => this.load().then(() => this.#reloadableMember),
     ];
   }
 
@@ -225,27 +225,27 @@ class NodeLauncher implements Reloadable {
 
   prepareLoad(): void {
     for (let index = 0; index < this.#serviceCount; index++) {
-      this.#spareThreads.set(index, this.#spareThreads.get(index) ?? this.#newServiceThread(index, true));
+      this.#prestartedThreads.set(index, this.#prestartedThreads.get(index) ?? this.#newServiceThread(index, true));
     }
   }
 
   unload(): Promise<void> {
     this.#wasLeader = this.#module?.isLeader === true;
     this.#agent.needsEventLoop = true;
-    return this.#member.unload();
+    return this.#reloadableMember.unload();
   }
 
   load(): Promise<void> {
-    return this.#member.load();
+    return this.#reloadableMember.load();
   }
 
   /**
    * The functions that start the services and then the consensus module. The module starts last so that it closes
    * first. Otherwise it would mistake a service's exit for a failure.
    */
-  #memberStarts(): readonly (() => Promise<Component>)[] {
+  #memberStartFunctions(): readonly (() => Promise<Component>)[] {
     this.#agent.needsEventLoop = true;
-    this.#snapshotServices.clear();
+    this.#snapshottingServiceIndexes.clear();
     return [
       ...Array.from({ length: this.#serviceCount }, (_, index) => () => this.#startService(index)),
       ...(this.#hasPart('module') ? [() => this.#startModule()] : []),
@@ -274,12 +274,12 @@ class NodeLauncher implements Reloadable {
     return this.#hasPart('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
   }
 
-  get #common() {
+  get #commonOptions() {
     const { errorHandler, logger } = this.#options;
     return { ...this.#sources, logger, ...(errorHandler && { errorHandler }) };
   }
 
-  async #startThread(): Promise<Component> {
+  async #startNodeAgent(): Promise<Component> {
     const config = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const idleStrategy = createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs });
     return runAgent({ agent: this.#agent, idleStrategy, errorHandler: this.#onError }, this.#platform, 'owner');
@@ -287,8 +287,8 @@ class NodeLauncher implements Reloadable {
 
   async #startDriver(): Promise<Component> {
     const { properties, environment } = this.#sources;
-    const sockets = await socketDefaults(this.#platform, [properties, environment]);
-    const options = { ...this.#common, ...withDefaults(this.#sources, sockets) };
+    const socketProperties = await socketDefaults(this.#platform, [properties, environment]);
+    const options = { ...this.#commonOptions, ...withDefaults(this.#sources, socketProperties) };
     if (!this.#invokesDriver) {
       return MediaDriver.launch(options);
     }
@@ -310,7 +310,7 @@ class NodeLauncher implements Reloadable {
   }
 
   async #launchArchive(endpoint: string): Promise<Component> {
-    const options = { ...this.#common, controlChannel: `aeron:udp?endpoint=${endpoint}` };
+    const options = { ...this.#commonOptions, controlChannel: `aeron:udp?endpoint=${endpoint}` };
     if (!this.#invokesArchive) {
       return Archive.launch(options);
     }
@@ -324,9 +324,9 @@ class NodeLauncher implements Reloadable {
     // The snapshot defaults apply only if all services run in this process and take snapshots. A service in another
     // process may be a Java application, whose snapshots can be empty without any indication.
     const { join, serviceCount } = resolveConsensusModuleConfig(this.#sources, this.#platform);
-    const takesSnapshots = serviceCount > 0 && this.#snapshotServices.size === serviceCount;
+    const takesSnapshots = serviceCount > 0 && this.#snapshottingServiceIndexes.size === serviceCount;
     const plan = await planConsensusModule({
-      ...this.#common,
+      ...this.#commonOptions,
       ...withDefaults(this.#sources, takesSnapshots ? SNAPSHOT_DEFAULTS : {}),
       ...(join.length > 0 && this.#options.signal && { signal: this.#options.signal }),
       platform: this.#platform,
@@ -353,11 +353,11 @@ class NodeLauncher implements Reloadable {
   }
 
   async #startService(index: number): Promise<Component> {
-    const spare = this.#spareThreads.get(index);
-    this.#spareThreads.delete(index);
-    const thread = await (spare ?? this.#newServiceThread(index, false)).start();
+    const prestartedThread = this.#prestartedThreads.get(index);
+    this.#prestartedThreads.delete(index);
+    const thread = await (prestartedThread ?? this.#newServiceThread(index, false)).start();
     if (thread.info === true) {
-      this.#snapshotServices.add(index);
+      this.#snapshottingServiceIndexes.add(index);
     }
     return this.#hasPart('module') ? ignoreCleanExit(thread) : thread;
   }
@@ -371,8 +371,8 @@ const STAGES = { driver: 0, archive: 1, module: 2 };
  * While the consensus module has a backlog, it runs up to this many duty cycles in a row. The driver and the archive
  * then get larger batches, which need fewer system calls.
  */
-const MODULE_CYCLES = 16;
-const BACKLOG_WORK_COUNT = 10;
+const MAX_MODULE_CYCLES_IN_A_ROW = 16;
+const MIN_BACKLOG_WORK_COUNT = 10;
 
 export class NodeAgent implements Agent {
   readonly roleName = 'cluster-node';
@@ -380,8 +380,8 @@ export class NodeAgent implements Agent {
   /** Whether the event loop must keep running, as it must while the components start. */
   needsEventLoop = true;
 
-  constructor(ports: ScheduleDependencies) {
-    this.schedule = new Schedule(ports);
+  constructor(dependencies: ScheduleDependencies) {
+    this.schedule = new Schedule(dependencies);
   }
 
   /**
@@ -389,10 +389,10 @@ export class NodeAgent implements Agent {
    * it has closed.
    */
   add(part: keyof typeof STAGES, invoker: AgentInvoker): void {
-    const cycles = part === 'module' ? MODULE_CYCLES : 1;
+    const cycles = part === 'module' ? MAX_MODULE_CYCLES_IN_A_ROW : 1;
     const doWork = (): number => {
       let total = 0;
-      for (let i = 0, count = BACKLOG_WORK_COUNT; i < cycles && count >= BACKLOG_WORK_COUNT; i++) {
+      for (let i = 0, count = MIN_BACKLOG_WORK_COUNT; i < cycles && count >= MIN_BACKLOG_WORK_COUNT; i++) {
         count = invoker.invoke();
         total += count;
       }

@@ -80,7 +80,7 @@ async function checkNetwork(config: ConsensusModuleConfig, platform: Platform): 
   const findings = [
     ...checkNames(view),
     checkLoopback(view),
-    ...(ports.length > 0 ? ports : await checkBinding(ownEndpoints, platform)),
+    ...(ports.length > 0 ? ports : await checkPortsAreFree(ownEndpoints, platform)),
   ].map((finding) => ({ ...finding, text: plainText(finding.text) }));
   const others = view.resolved.flatMap(({ isOwn, purpose, memberId, family, address, port }) =>
     !isOwn && purpose === 'consensus' && memberId !== undefined && port > 0 && port <= PORT_MAX
@@ -90,7 +90,7 @@ async function checkNetwork(config: ConsensusModuleConfig, platform: Platform): 
   return { findings, others };
 }
 
-async function checkBinding(endpoints: readonly ResolvedEndpoint[], platform: Platform): Promise<Finding[]> {
+async function checkPortsAreFree(endpoints: readonly ResolvedEndpoint[], platform: Platform): Promise<Finding[]> {
   const findings: Finding[] = [];
   for (const endpoint of endpoints) {
     const { address, family, port } = endpoint;
@@ -122,8 +122,8 @@ const MEMBER_CHANNELS = [
   'replicationChannel',
   'leaderArchiveControlChannel',
 ] as const;
-const LOGGED_MAX = 5;
-const RECENT_MS = 600_000;
+const MAX_LOGGED_PROBLEMS = 5;
+const MAX_PROBLEM_AGE_MS = 600_000;
 
 export interface MemberAddress {
   readonly memberId: number;
@@ -135,17 +135,17 @@ async function checkSecurity(
   others: readonly MemberAddress[],
   platform: Platform,
 ): Promise<Finding[]> {
-  const logged = loggedProblems(driver, platform);
+  const loggedFindings = loggedProblems(driver, platform);
   try {
     const keys = inspectKeys(driver, platform);
     if (keys === undefined) {
       return [
         finding('ok', 'this node has no keys: its UDP traffic is neither encrypted nor authenticated'),
-        ...logged,
+        ...loggedFindings,
       ];
     }
     const responses = await Promise.all(others.map((other) => tryHandshake(keys, other)));
-    return [checkKeys(keys, config), ...checkChannels(config), ...responses, ...logged];
+    return [checkKeys(keys, config), ...checkChannels(config), ...responses, ...loggedFindings];
   } catch (error) {
     if (!isAeronError(error, 'CONFIGURATION')) {
       throw error;
@@ -198,7 +198,7 @@ function loggedProblems({ aeronDirectoryName }: DriverConfig, platform: Platform
     readErrorLog(cnc.errorLog, (_count, _firstMs, lastMs, text) => {
       const ageMs = platform.clock.epochMs() - lastMs;
       const problem = /\[SECURITY\w*\]: (?:WARN - )?(.*)/.exec(text)?.[1];
-      if (problem !== undefined && ageMs < RECENT_MS) {
+      if (problem !== undefined && ageMs < MAX_PROBLEM_AGE_MS) {
         findings.push(finding('warning', `${Math.round(ageMs / 1000)} s ago the driver logged: ${problem}`));
       }
     });
@@ -209,7 +209,7 @@ function loggedProblems({ aeronDirectoryName }: DriverConfig, platform: Platform
       throw error;
     }
   }
-  return findings.slice(-LOGGED_MAX);
+  return findings.slice(-MAX_LOGGED_PROBLEMS);
 }
 
 function finding(level: Finding['level'], text: string): Finding {
@@ -224,18 +224,18 @@ const TERMS_PER_STREAM = 3;
 function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, { files, host }: Platform): Finding {
   const freeBytes = files.usableSpace(driver.aeronDirectoryName);
   const limit = files.memoryLimit(driver.aeronDirectoryName);
-  const lengthOf = (channel: string): number => streamLength(channel, driver);
+  const lengthOf = (channel: string): number => logBufferLength(channel, driver);
   const peerCount = config.members.length - 1;
-  const partCount = config.serviceCount + 1;
+  const archiveClientCount = config.serviceCount + 1;
   const controlBytes =
     peerCount * lengthOf(config.consensusChannel) +
     lengthOf(config.controlChannel) +
-    partCount * lengthOf(config.archiveControlChannel);
+    archiveClientCount * lengthOf(config.archiveControlChannel);
   const needed = cncFileLength(driver) + lengthOf(config.logChannel) + 2 * controlBytes;
   // Peak usage also includes temporary streams. An election adds the lingering old log, the member's replay of its own
   // log, and the leader's replay to each follower. A snapshot adds streams to write it and to read it back.
   const peak =
-    needed + (2 + peerCount) * lengthOf(config.logChannel) + 2 * partCount * lengthOf(config.snapshotChannel);
+    needed + (2 + peerCount) * lengthOf(config.logChannel) + 2 * archiveClientCount * lengthOf(config.snapshotChannel);
   const lengths = {
     ...(limit && { memoryLimit: limit.limitBytes }),
     free: freeBytes,
@@ -262,7 +262,7 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
       };
 }
 
-function streamLength(channel: string, driver: DriverConfig): number {
+function logBufferLength(channel: string, driver: DriverConfig): number {
   const uri = ChannelUri.parse(channel);
   const termLength = parseSize(uri.get('term-length') ?? '');
   const defaultLength = uri.isIpc ? driver.ipcTermBufferLength : driver.publicationTermBufferLength;

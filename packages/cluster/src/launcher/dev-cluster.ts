@@ -19,7 +19,7 @@ import { formatClusterMembers, formatIngressEndpoints } from '../config/cluster-
 import { planMembers } from './port-plan.ts';
 import { RELOAD_MESSAGES } from './reloading.ts';
 import { importsIn, WATCH_VARIABLE } from './service-imports.ts';
-import { INSPECT_VARIABLE, offsetAddress } from './service-inspector.ts';
+import { INSPECT_VARIABLE, withPortOffset } from './service-inspector.ts';
 
 export interface DevClusterOptions {
   readonly nodeCount: number;
@@ -59,13 +59,13 @@ const DEFAULTS = {
  */
 const INSPECT_DEFAULTS = { 'aeron.cluster.snapshot.replay.time': '0' } as const;
 
-const SHARED_MEMORY = '/dev/shm';
-const SHARED_LENGTH_PER_NODE = 512 * 1024 ** 2;
+const SHARED_MEMORY_PATH = '/dev/shm';
+const SHARED_MEMORY_BYTES_PER_NODE = 512 * 1024 ** 2;
 const KILL_AFTER_MS = 15_000;
 /** A short kill timeout for watch and debug mode, where a service may be paused or stuck in an endless loop. */
-const DEVELOPER_KILL_AFTER_MS = 2000;
+const WATCH_OR_DEBUG_KILL_AFTER_MS = 2000;
 /** The delay after a load before preparing the next reload, so that this work does not slow the first requests. */
-const PREPARE_AFTER_MS = 700;
+const PREPARE_RELOAD_DELAY_MS = 700;
 
 export class DevCluster {
   /** The endpoints to which clients connect. */
@@ -81,7 +81,7 @@ export class DevCluster {
 
   constructor(options: DevClusterOptions) {
     const { nodeCount, basePort, inspectAddress, onImport } = options;
-    this.#killAfterMs = inspectAddress || onImport ? DEVELOPER_KILL_AFTER_MS : KILL_AFTER_MS;
+    this.#killAfterMs = inspectAddress || onImport ? WATCH_OR_DEBUG_KILL_AFTER_MS : KILL_AFTER_MS;
     this.#directory = options.directory;
     const members = planMembers(Array<string>(nodeCount).fill('localhost'), basePort);
     this.ingressEndpoints = formatIngressEndpoints(members);
@@ -95,9 +95,9 @@ export class DevCluster {
         );
       }
     }
-    let onEnded: (isClean: boolean) => void;
+    let onAllExited: (isClean: boolean) => void;
     this.ended = new Promise((resolve) => {
-      onEnded = resolve;
+      onAllExited = resolve;
     });
     this.#start = (id) => {
       const node = startNode(id, formatClusterMembers(members), options, logger);
@@ -105,7 +105,7 @@ export class DevCluster {
       return node.once('exit', (code, signal) => {
         logger.log(code === 0 ? 'STOPPED' : 'DEV_NODE_FAILED', `node ${id} exited: ${signal ?? `exit code ${code}`}`);
         if (this.#nodes.every(hasExited)) {
-          onEnded(this.#nodes.every(({ exitCode }) => exitCode === 0));
+          onAllExited(this.#nodes.every(({ exitCode }) => exitCode === 0));
         }
       });
     };
@@ -155,7 +155,7 @@ export class DevCluster {
   #onLoaded(node: ChildProcess): void {
     this.#loadedNode = node;
     // Sending fails only if the node is exiting.
-    realTime.setTimeout(() => node.send(RELOAD_MESSAGES.prepare, () => undefined), PREPARE_AFTER_MS).unref();
+    realTime.setTimeout(() => node.send(RELOAD_MESSAGES.prepare, () => undefined), PREPARE_RELOAD_DELAY_MS).unref();
   }
 }
 
@@ -168,7 +168,8 @@ function driverDirectory(id: number, { directory, nodeCount }: DevClusterOptions
   const { files, host } = nodePlatform();
   const base = defaultAeronDirectory(host);
   const hasSpace =
-    !base.startsWith(SHARED_MEMORY) || files.usableSpace(SHARED_MEMORY) >= nodeCount * SHARED_LENGTH_PER_NODE;
+    !base.startsWith(SHARED_MEMORY_PATH) ||
+    files.usableSpace(SHARED_MEMORY_PATH) >= nodeCount * SHARED_MEMORY_BYTES_PER_NODE;
   const name = createHash('sha256').update(directory).digest('hex').slice(0, 8);
   return hasSpace ? `${base}-dev-${name}-${id}` : `${directory}/node${id}/driver`;
 }
@@ -217,11 +218,11 @@ function startNode(
   );
   const nodeSettings = nodeProperties(id, clusterMembers, options);
   const settings = { ...Object.fromEntries(defaults), ...properties, ...nodeSettings };
-  const defines = Object.entries(settings).flatMap(([name, value]) =>
+  const defineArgs = Object.entries(settings).flatMap(([name, value]) =>
     value === undefined ? [] : ['-D', `${name}=${value}`],
   );
   const [command = process.execPath, ...args] = program;
-  const node = spawn(command, [...args, ...defines], {
+  const node = spawn(command, [...args, ...defineArgs], {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     // Detach, so that Ctrl-C does not reach the nodes. This process shuts them down gracefully.
     detached: true,
@@ -231,7 +232,7 @@ function startNode(
       // Makes the node behave as it does under `npx`, so that it exits when this parent process is killed.
       npm_command: 'exec',
       [WATCH_VARIABLE]: onImport && '1',
-      [INSPECT_VARIABLE]: inspectAddress && JSON.stringify(offsetAddress(inspectAddress, id * serviceCount)),
+      [INSPECT_VARIABLE]: inspectAddress && JSON.stringify(withPortOffset(inspectAddress, id * serviceCount)),
     },
   });
   node.once('exit', (_code, signal) => {

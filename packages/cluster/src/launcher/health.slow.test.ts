@@ -10,13 +10,13 @@ import { Readiness } from '../status/readiness.ts';
 import { simulate } from '../testing/kit/simulate.ts';
 import type { SimulatedCluster } from '../testing/kit/simulated-cluster.ts';
 import type { SimulatedNode } from '../testing/kit/simulated-node.ts';
-import { memberSubject } from './node-health.ts';
+import { memberHealthTarget } from './node-health.ts';
 
 it('a member is ready only with a quorum, and healthy as long as it runs', () =>
   simulate({ service: () => ({ onSessionMessage: () => undefined }), nodes: 2 }, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const aeronDirectoryName = leader.properties['aeron.dir'] ?? '';
-    const target = [aeronDirectoryName, memberSubject({ clusterId: 0, directories: [] })] as const;
+    const target = [aeronDirectoryName, memberHealthTarget({ clusterId: 0, directories: [] })] as const;
     const platform = cluster.world.platform(leader.host.name);
     const aeron = await Aeron.connect({ platform, aeronDirectoryName });
     const details = serviceCounter('PROBLEMS', 0, 1);
@@ -65,7 +65,7 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
 const service = () => ({ onSessionMessage: () => undefined });
 
 function readerOf({ world }: SimulatedCluster, { host, properties }: SimulatedNode) {
-  const subject = memberSubject({ clusterId: 0, directories: [] });
+  const subject = memberHealthTarget({ clusterId: 0, directories: [] });
   return new HealthReader(world.platform(host.name), properties['aeron.dir'] ?? '', subject);
 }
 

@@ -3,9 +3,9 @@
 import { realTime, trimMalloc } from '@aeron/core/internal';
 
 /** A process counts as idle if it has used less CPU time than this between two checks. */
-const IDLE_CPU_US = 100_000;
+const MAX_IDLE_CPU_TIME_US = 100_000;
 /** Trim only after the resident size changed by this fraction, because trimming a large process is slow. */
-const TRIM_STEP_FRACTION = 0.01;
+const MIN_RSS_CHANGE_FRACTION = 0.01;
 const CHECK_INTERVAL_MS = 1000;
 
 let isChecking = false;
@@ -16,18 +16,18 @@ export function trimWhenIdle(): void {
     return;
   }
   isChecking = true;
-  let cpuUs = 0;
-  let trimmedLength = 0;
+  let lastCpuTimeUs = 0;
+  let rssAfterLastTrim = 0;
   realTime
     .setInterval(() => {
       const { user, system } = process.cpuUsage();
-      const isIdle = user + system - cpuUs < IDLE_CPU_US;
-      const residentLength = process.memoryUsage.rss();
-      cpuUs = user + system;
-      if (isIdle && Math.abs(residentLength - trimmedLength) >= TRIM_STEP_FRACTION * residentLength) {
+      const isIdle = user + system - lastCpuTimeUs < MAX_IDLE_CPU_TIME_US;
+      const rssBytes = process.memoryUsage.rss();
+      lastCpuTimeUs = user + system;
+      if (isIdle && Math.abs(rssBytes - rssAfterLastTrim) >= MIN_RSS_CHANGE_FRACTION * rssBytes) {
         // Also trim if the resident size went down, because garbage collection frees malloc'd memory too.
         trimMalloc();
-        trimmedLength = process.memoryUsage.rss();
+        rssAfterLastTrim = process.memoryUsage.rss();
       }
     }, CHECK_INTERVAL_MS)
     .unref();

@@ -69,7 +69,7 @@ function withStorageReserve(sources: NodeSources): NodeSources {
  *
  * @throws AeronError FORMAT_TOO_NEW.
  */
-export function rejectNewerNode(files: Files, sources: NodeSources): void {
+export function rejectNewerFileFormats(files: Files, sources: NodeSources): void {
   checkNoNewerFiles(files, files.canonical(resolveSettings(directorySettings, sources).clusterDirectoryName));
   checkNoNewerFiles(files, files.canonical(resolveSettings(archiveSettings, sources).archiveDirectoryName));
 }

@@ -13,10 +13,10 @@ import { CLUSTER_READY_FAMILY, CLUSTER_UP_FAMILY, type CounterLabels } from '@ae
 import type { AtomicBuffer, CountersReader, Logger } from '@aeron/core';
 import { nodePlatform, readCounters, resolveSettings, threadModule } from '@aeron/core/internal';
 import {
-  familyLines,
   gaugeLines,
   type Health,
   type HealthTarget,
+  metricFamilyLines,
   serveProbes,
   stuckAgents,
   unhealthy,
@@ -26,7 +26,7 @@ import { directorySettings } from '../config/directory-settings.ts';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '../consensus/states.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { CLUSTER_ROLES } from '../state/service-log-state.ts';
-import { CLUSTER_KEY, findClusterCounter } from '../status/cluster-counter-details.ts';
+import { CLUSTER_KEY_OFFSETS, findClusterCounter } from '../status/cluster-counter-details.ts';
 import { readDiskWarning, readFileWarnings, readProblems } from '../status/readiness.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../status/service-metrics.ts';
 import type { NodeSources } from './node-defaults.ts';
@@ -64,7 +64,7 @@ export async function serveNodeProbes(
   const directories = [clusterDirectoryName, servicesDirectoryName, storageDirectoryName ?? archiveDirectoryName];
   const info = { clusterId, directories: directories.filter((path) => path !== undefined) };
   const module = threadModule('health-thread', '../bin', import.meta.url);
-  return { closed, ...(await serveProbes({ endpoint, aeronDirectoryName, info }, module, memberSubject, logger)) };
+  return { closed, ...(await serveProbes({ endpoint, aeronDirectoryName, info }, module, memberHealthTarget, logger)) };
 }
 
 interface MemberInfo {
@@ -72,19 +72,19 @@ interface MemberInfo {
   readonly directories: readonly string[];
 }
 
-export function memberSubject({ clusterId, directories }: MemberInfo): HealthTarget<NodeHealth> {
-  const isOwn = (key: AtomicBuffer): boolean => key.getInt32(CLUSTER_KEY.clusterId) === clusterId;
+export function memberHealthTarget({ clusterId, directories }: MemberInfo): HealthTarget<NodeHealth> {
+  const isOfThisCluster = (key: AtomicBuffer): boolean => key.getInt32(CLUSTER_KEY_OFFSETS.clusterId) === clusterId;
   const labels = { cluster_id: String(clusterId) };
   return {
     directories,
     healthOf: (counters, nowMs) =>
       withProblems(healthOf(counters, clusterId), [
-        ...stuckAgents(counters, CLUSTER_COUNTERS.HEARTBEAT.typeId, nowMs, isOwn),
+        ...stuckAgents(counters, CLUSTER_COUNTERS.HEARTBEAT.typeId, nowMs, isOfThisCluster),
         ...stuckAgents(counters, ARCHIVE_COUNTERS.HEARTBEAT.typeId, nowMs),
       ]),
     metricLines: ({ isReady }, counters) => [
       ...gaugeLines('aeron_cluster_ready', CLUSTER_READY_FAMILY.help, [{ value: Number(isReady), labels }]),
-      ...(counters === undefined ? stoppedMemberLines(labels) : serviceLines(counters)),
+      ...(counters === undefined ? stoppedMemberMetricLines(labels) : serviceMetricLines(counters)),
     ],
   };
 }
@@ -129,10 +129,10 @@ function stateProblem(moduleState: string, electionState: string | undefined): s
 
 // The name prefix of the Prometheus metrics that services report.
 
-export const SERVICE_PREFIX = 'aeron_service_';
+export const SERVICE_METRIC_PREFIX = 'aeron_service_';
 
 /** Returns the metric lines that the Prometheus alert rules need while the member is stopped and has no counters. */
-function stoppedMemberLines(labels: CounterLabels): string[] {
+function stoppedMemberMetricLines(labels: CounterLabels): string[] {
   const roles = CLUSTER_ROLES.map((role) => ({ value: 0, labels: { ...labels, role } }));
   return [
     ...gaugeLines('aeron_cluster_up', CLUSTER_UP_FAMILY.help, [{ value: 0, labels }]),
@@ -140,7 +140,7 @@ function stoppedMemberLines(labels: CounterLabels): string[] {
   ];
 }
 
-function serviceLines(counters: CountersReader): string[] {
+function serviceMetricLines(counters: CountersReader): string[] {
   // Keep only the newest counter per label, because a killed service's counters linger for some seconds.
   const samples = new Map<string, { readonly registrationId: number; readonly line: string }>();
   const metrics = readCounters(counters, SERVICE_METRIC_TYPE_ID, (id) => ({
@@ -151,14 +151,14 @@ function serviceLines(counters: CountersReader): string[] {
   for (const { label, registrationId, value } of metrics) {
     const divisor = /^\w+_seconds(_sum)?\{/.test(label) ? 1e9 : 1;
     if (registrationId >= (samples.get(label)?.registrationId ?? 0)) {
-      samples.set(label, { registrationId, line: `${SERVICE_PREFIX}${label} ${value / divisor}` });
+      samples.set(label, { registrationId, line: `${SERVICE_METRIC_PREFIX}${label} ${value / divisor}` });
     }
   }
   const lines = Array.from(samples.values(), ({ line }) => line);
   return Object.entries(SERVICE_METRICS).flatMap(([metric, [type, help]]) => {
-    const name = SERVICE_PREFIX + metric;
+    const name = SERVICE_METRIC_PREFIX + metric;
     const pattern = new RegExp(`^${name}(_bucket|_sum|_count)?(\\{[ -~]*\\})? \\S+$`);
-    return familyLines(
+    return metricFamilyLines(
       name,
       type,
       help,

@@ -10,18 +10,18 @@ import { type NodeSources, PROTECTION_DEFAULTS, SNAPSHOT_DEFAULTS } from './node
 /**
  * The settings tables of all parts of a node, with the defaults that a launcher gives them.
  *
- * @param replaced the properties for which the command has its own options. Its help does not list them among the basic
- * settings.
+ * @param replacedProperties the properties for which the command has its own options. Its help does not list them among
+ *   the basic settings.
  */
 export function nodeSettings(
-  ownDefaults: NodeSources['properties'] = {},
-  replaced: readonly string[] = [],
+  commandDefaults: NodeSources['properties'] = {},
+  replacedProperties: readonly string[] = [],
 ): SettingsTable[] {
   const defaults: NodeSources['properties'] = {
     ...SNAPSHOT_DEFAULTS,
     ...PROTECTION_DEFAULTS,
     'aeron.cluster.storage.reserve.bytes': '(the archive’s low storage threshold plus four segments)',
-    ...ownDefaults,
+    ...commandDefaults,
   };
   const applyDefaults = (rows: SettingRows): SettingRows =>
     Object.fromEntries(
@@ -33,7 +33,7 @@ export function nodeSettings(
           {
             ...row,
             defaultText: own === undefined ? defaultText : (row.format(row.parse(own).value) ?? own),
-            isBasic: isBasic && !replaced.includes(property),
+            isBasic: isBasic && !replacedProperties.includes(property),
           },
         ];
       }),

@@ -62,13 +62,13 @@ export async function startNodeThread(
   const platform = nodePlatform();
   let atExit: (() => void) | undefined;
   // Register before starting the node, so that this runs before the service's exit callbacks.
-  const cancel = platform.host.onExit(() => atExit?.());
+  const removeExitHandler = platform.host.onExit(() => atExit?.());
   const started = startServerThread(
     platform,
     { name: 'cluster-node', module, data },
     { onError: (error) => errorHandler?.(error), logger, onFailure, onCall: beforeModuleStart },
   );
-  started.then(({ closed }) => closed).then(cancel, cancel);
+  started.then(({ closed }) => closed).then(removeExitHandler, removeExitHandler);
   const node = await started;
   const directory = sources.properties['aeron.dir'];
   const path = directory === undefined ? undefined : platform.files.canonical(directory);

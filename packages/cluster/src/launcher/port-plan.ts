@@ -7,7 +7,12 @@
 
 import { ConfigurationError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
-import { boundEndpoints, type ClusterMember, memberFromAddress, PORT_COUNT } from '../config/cluster-members.ts';
+import {
+  boundEndpoints,
+  type ClusterMember,
+  DERIVED_PORT_COUNT,
+  memberFromAddress,
+} from '../config/cluster-members.ts';
 
 export const DEFAULT_BASE_PORT = 9000;
 
@@ -25,13 +30,13 @@ export const DEFAULT_ADDRESS = `localhost:${DEFAULT_BASE_PORT}`;
 /**
  * Whether `peer` is a single `host:port` address instead of an endpoint list. That address is also its reply endpoint.
  */
-export function isAddress(peer: string): boolean {
+export function isSingleAddress(peer: string): boolean {
   return !String(peer).includes(',');
 }
 
 /** Builds a client's `replyEndpoints` setting. Undefined if no member has a reply endpoint. */
 export function replyEndpointsOf(addresses: readonly string[]): string | undefined {
-  return addresses.flatMap((peer, id) => (isAddress(peer) ? [`${id}=${peer}`] : [])).join() || undefined;
+  return addresses.flatMap((peer, id) => (isSingleAddress(peer) ? [`${id}=${peer}`] : [])).join() || undefined;
 }
 
 /**
@@ -47,10 +52,10 @@ export function parseMemberAddresses(addresses: readonly string[]): ClusterMembe
     );
   }
   const members = addresses.map((peer, id) => memberFromAddress(id, String(peer)));
-  const endpoints = [...members.flatMap(boundEndpoints), ...addresses.filter(isAddress)];
+  const endpoints = [...members.flatMap(boundEndpoints), ...addresses.filter(isSingleAddress)];
   if (new Set(endpoints).size < endpoints.length) {
     throw new ConfigurationError(
-      withFields`each member needs its own port and the ${PORT_COUNT} ports above it: members=${addresses.join()}`,
+      withFields`each member needs its own port and the ${DERIVED_PORT_COUNT} ports above it: members=${addresses.join()}`,
     );
   }
   return members;

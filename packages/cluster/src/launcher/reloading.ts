@@ -43,16 +43,17 @@ export async function handleReloads(node: Reloadable): Promise<never> {
   return new Promise(() => undefined);
 }
 
-function sendAndAwait(report: string, request: string): Promise<void> {
+function sendAndAwait(outgoingMessage: string, awaitedMessage: string): Promise<void> {
   return new Promise((resolve) => {
     const onMessage = (message: unknown): void => {
-      if (message === request) {
+      if (message === awaitedMessage) {
         process.off('message', onMessage);
         resolve();
       }
     };
     process.on('message', onMessage);
-    process.send?.(report, () => undefined); // fails only if the parent has exited, which also stops this process
+    // fails only if the parent has exited, which also stops this process
+    process.send?.(outgoingMessage, () => undefined);
   });
 }
 
@@ -60,16 +61,16 @@ function sendAndAwait(report: string, request: string): Promise<void> {
 export class ReloadablePart implements Component {
   readonly closed: Promise<void>;
   readonly #start: () => Promise<Component>;
-  #end: (end?: Promise<void>) => void = () => undefined;
-  #part: Component | undefined;
+  #settleClosed: (end?: Promise<void>) => void = () => undefined;
+  #component: Component | undefined;
   /** The latest call of `load` or `unload`. */
-  #change: Promise<unknown> = Promise.resolve();
+  #lastLoadOrUnload: Promise<unknown> = Promise.resolve();
   #isClosing = false;
 
   constructor(start: () => Promise<Component>) {
     this.#start = start;
     this.closed = new Promise((resolve) => {
-      this.#end = resolve;
+      this.#settleClosed = resolve;
     });
     this.closed.catch(() => undefined); // avoids an unhandled rejection if it fails before the owner awaits `closed`
   }
@@ -79,8 +80,8 @@ export class ReloadablePart implements Component {
     return this.#serialise(async () => {
       if (!this.#isClosing) {
         const part = await this.#start();
-        const onEnd = (): void => (this.#part === part ? this.#end(part.closed) : undefined);
-        this.#part = part;
+        const onEnd = (): void => (this.#component === part ? this.#settleClosed(part.closed) : undefined);
+        this.#component = part;
         part.closed.then(onEnd, onEnd);
       }
     });
@@ -88,8 +89,8 @@ export class ReloadablePart implements Component {
 
   unload(): Promise<void> {
     return this.#serialise(async () => {
-      const part = this.#part;
-      this.#part = undefined;
+      const part = this.#component;
+      this.#component = undefined;
       await part?.close();
     });
   }
@@ -97,13 +98,13 @@ export class ReloadablePart implements Component {
   close(): Promise<void> {
     this.#isClosing = true;
     const closing = this.unload();
-    this.#end(closing);
+    this.#settleClosed(closing);
     return closing;
   }
 
   #serialise(change: () => Promise<void>): Promise<void> {
-    const result = this.#change.then(change, change);
-    this.#change = result;
+    const result = this.#lastLoadOrUnload.then(change, change);
+    this.#lastLoadOrUnload = result;
     return result;
   }
 }

@@ -14,7 +14,7 @@ import { pathToFileURL } from 'node:url';
 /** The environment variable that a parent process in watch mode sets. */
 export const WATCH_VARIABLE = 'WATCH_REPORT_DEPENDENCIES';
 
-const OWN_PACKAGE = /(?<=\bfrom\s*['"])@aeron\/[a-z-]+(?=['"])/g;
+const AERON_IMPORT_PATTERN = /(?<=\bfrom\s*['"])@aeron\/[a-z-]+(?=['"])/g;
 
 /** Whether the parent reads import reports. `node --watch-path` sets the variable too, but has no IPC channel. */
 export function isWatched(): boolean {
@@ -58,10 +58,10 @@ export async function reportImports<Result>(hooks: URL, start: () => Promise<Res
  * Preloads the @aeron packages that a service module imports, which dominate its load time. Other packages may have
  * side effects, and are skipped. It never rejects, because importing the service reports any error.
  */
-export async function importOwnPackages(servicePath: string): Promise<void> {
+export async function preloadAeronPackages(servicePath: string): Promise<void> {
   const text = await readFile(servicePath, 'utf8').catch(() => '');
   const load = async (name: string) => import(pathToFileURL(createRequire(servicePath).resolve(name)).href);
-  await Promise.allSettled(text.match(OWN_PACKAGE)?.map(load) ?? []);
+  await Promise.allSettled(text.match(AERON_IMPORT_PATTERN)?.map(load) ?? []);
 }
 
 /** Returns the URLs of the files that a message from a node reports. */

@@ -16,24 +16,27 @@ export const INSPECT_VARIABLE = 'AERON_DEV_NODE_INSPECTOR';
 
 const INSPECT_OPTION = /(^|\s)--inspect(-brk|-wait)?(=\S+)?(?=\s|$)/g;
 
-/** Parses the first service's debug address. @param count the total number of services. @throws ConfigurationError. */
-export function inspectAddressOf(text: string, count: number): HostAndPort {
-  const problem = `expected host:port with a port up to ${PORT_MAX + 1 - count}: --inspect-address ${text}`;
+/**
+ * Parses the first service's debug address. @param serviceCount the total number of services. @throws
+ * ConfigurationError.
+ */
+export function inspectAddressOf(text: string, serviceCount: number): HostAndPort {
+  const problem = `expected host:port with a port up to ${PORT_MAX + 1 - serviceCount}: --inspect-address ${text}`;
   let address: HostAndPort;
   try {
     address = parseHostAndPort(text);
   } catch (cause) {
     throw new ConfigurationError(problem, { cause });
   }
-  if (address.host === '' || address.port + count - 1 > PORT_MAX) {
+  if (address.host === '' || address.port + serviceCount - 1 > PORT_MAX) {
     throw new ConfigurationError(problem);
   }
   return address;
 }
 
-/** Adds `distance` to the port. Port 0, which selects any free port, is left unchanged. */
-export function offsetAddress(address: HostAndPort, distance: number): HostAndPort {
-  return { ...address, port: address.port === 0 ? 0 : address.port + distance };
+/** Adds `portOffset` to the port. Port 0, which selects any free port, is left unchanged. */
+export function withPortOffset(address: HostAndPort, portOffset: number): HostAndPort {
+  return { ...address, port: address.port === 0 ? 0 : address.port + portOffset };
 }
 
 /**
@@ -67,7 +70,7 @@ export async function openInspector(serviceId: number): Promise<void> {
   if (baseAddress === undefined) {
     return;
   }
-  const { host, port } = offsetAddress(JSON.parse(baseAddress), serviceId);
+  const { host, port } = withPortOffset(JSON.parse(baseAddress), serviceId);
   const inspector = await import('node:inspector');
   inspector.open(port, await resolveHost(host));
   if (inspector.url() === undefined) {

@@ -9,9 +9,9 @@ import type { FileMapper, Files, MappedFile, OpenFile, Platform } from '@aeron/c
 /** Freeing the memory pages of a log buffer of this length can take several milliseconds. */
 const LARGE_LOG_BYTES = 16 * 1024 * 1024;
 
-interface SharedLog {
+interface SharedLogMapping {
   readonly file: MappedFile;
-  readonly users: Set<MappedFile>;
+  readonly handles: Set<MappedFile>;
   /**
    * Keeps the file of a large log buffer open until after the last unmap, and is then closed in the background. The
    * driver has already unlinked the file, so otherwise the last unmap would block this thread to free the pages.
@@ -20,7 +20,7 @@ interface SharedLog {
 }
 
 export function sharedLogMapper({ mapper, files }: Pick<Platform, 'mapper' | 'files'>): FileMapper {
-  const logs = new Map<string, SharedLog>();
+  const logs = new Map<string, SharedLogMapping>();
   return {
     name: mapper.name,
     create: (path, length, options) => mapper.create(path, length, options),
@@ -28,9 +28,12 @@ export function sharedLogMapper({ mapper, files }: Pick<Platform, 'mapper' | 'fi
       if (!path.endsWith('.logbuffer') || options.offset !== undefined || options.length !== undefined) {
         return mapper.map(path, options);
       }
-      const log: SharedLog = logs.get(path) ?? { file: mapper.map(path, { access: 'read-write' }), users: new Set() };
-      const { file, users } = log;
-      const user: MappedFile = {
+      const log: SharedLogMapping = logs.get(path) ?? {
+        file: mapper.map(path, { access: 'read-write' }),
+        handles: new Set(),
+      };
+      const { file, handles } = log;
+      const handle: MappedFile = {
         path,
         length: file.length,
         memoryOffset: file.memoryOffset,
@@ -41,10 +44,10 @@ export function sharedLogMapper({ mapper, files }: Pick<Platform, 'mapper' | 'fi
         sync: () => file.sync(),
         discard: (offset, length) => file.discard(offset, length),
         unmap() {
-          if (!users.delete(user)) {
+          if (!handles.delete(handle)) {
             return;
           }
-          if (users.size === 0) {
+          if (handles.size === 0) {
             logs.delete(path);
             file.unmap();
             log.retainedFile?.startClose();
@@ -54,8 +57,8 @@ export function sharedLogMapper({ mapper, files }: Pick<Platform, 'mapper' | 'fi
         },
       };
       logs.set(path, log);
-      users.add(user);
-      return user;
+      handles.add(handle);
+      return handle;
     },
   };
 }

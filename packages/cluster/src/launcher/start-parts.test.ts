@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { startParts } from './start-parts.ts';
+import { startComponents } from './start-parts.ts';
 
 const NEVER = new Promise<never>(() => undefined);
 
@@ -14,14 +14,14 @@ describe('the parts of a node', () => {
 
   it('are closed in reverse order if one cannot start', async () => {
     const starts = [async () => part('driver'), async () => part('archive'), () => Promise.reject(new Error('no log'))];
-    await expect(startParts(starts)).rejects.toThrow('no log');
+    await expect(startComponents(starts)).rejects.toThrow('no log');
     expect(closed).toEqual(['archive', 'driver']);
   });
 
   it('do not wait for one that has lost what it needs', async () => {
     const failure = Promise.reject(new Error('the disk is full'));
     const starts = [async () => part('driver'), async () => part('archive', failure), () => NEVER];
-    await expect(startParts(starts)).rejects.toThrow('the disk is full');
+    await expect(startComponents(starts)).rejects.toThrow('the disk is full');
     expect(closed).toEqual(['archive', 'driver']);
   });
 });

@@ -17,36 +17,38 @@ export interface Component {
  *
  * @throws any error from the component.
  */
-export async function startParts(starts: readonly (() => Promise<Component>)[]): Promise<readonly Component[]> {
-  const parts: Component[] = [];
-  for (const start of starts) {
+export async function startComponents(
+  startFunctions: readonly (() => Promise<Component>)[],
+): Promise<readonly Component[]> {
+  const components: Component[] = [];
+  for (const start of startFunctions) {
     const starting = start();
     try {
-      parts.push(await Promise.race([starting, firstExit(parts)]));
+      components.push(await Promise.race([starting, rejectOnFirstExit(components)]));
     } catch (error) {
       // If the pending start succeeds later, close that component. Ignore its errors: the caller gets the first error.
       void starting.then(
-        (part) => part.close().catch(() => undefined),
+        (component) => component.close().catch(() => undefined),
         () => undefined,
       );
-      await closeInReverse(parts);
+      await closeInReverse(components);
       throw error;
     }
   }
-  return parts;
+  return components;
 }
 
 /** Closes all components, even if one fails. */
-export async function closeInReverse(parts: readonly Component[]): Promise<void> {
-  for (const part of [...parts].reverse()) {
-    await part.close().catch(() => undefined); // the component has already reported the error to its error handler
+export async function closeInReverse(components: readonly Component[]): Promise<void> {
+  for (const component of [...components].reverse()) {
+    await component.close().catch(() => undefined); // the component has already reported the error to its error handler
   }
 }
 
 /** Rejects when a running component exits, so that a starting component does not wait for it indefinitely. */
-function firstExit(parts: readonly Component[]): Promise<never> {
+function rejectOnFirstExit(components: readonly Component[]): Promise<never> {
   return Promise.race(
-    parts.map(async ({ closed }) => {
+    components.map(async ({ closed }) => {
       await closed;
       throw new Error('the node cannot start: one of its components stopped');
     }),
@@ -55,16 +57,16 @@ function firstExit(parts: readonly Component[]): Promise<never> {
 
 // Functions that start the consensus module and the services, which can restart while driver and archive keep running.
 
-type PartStarters = readonly (() => Promise<Component>)[];
+type ComponentStarters = readonly (() => Promise<Component>)[];
 
 /**
  * Starts the components. When one exits, all are closed. They start again if one of them threw a `restartRequest`.
  *
- * @param plan returns the start functions of the components. It is called again for each restart.
+ * @param createStarters returns the start functions of the components. It is called again for each restart.
  * @throws any error from the components in their first start.
  */
-export async function startRestartable(plan: () => PartStarters): Promise<Component> {
-  let parts = await startParts(plan());
+export async function startRestartable(createStarters: () => ComponentStarters): Promise<Component> {
+  let components = await startComponents(createStarters());
   let isClosing = false;
   let onClose = (): void => undefined;
   const closing = new Promise<void>((resolve) => {
@@ -72,7 +74,7 @@ export async function startRestartable(plan: () => PartStarters): Promise<Compon
   });
   const run = async (): Promise<void> => {
     for (;;) {
-      const failures = await runUntilExit(parts, closing);
+      const failures = await runUntilExit(components, closing);
       if (isClosing || failures.length === 0) {
         return;
       }
@@ -81,7 +83,7 @@ export async function startRestartable(plan: () => PartStarters): Promise<Compon
       if (!failures.some(isRestartRequest)) {
         throw failures[0];
       }
-      parts = await startParts(plan());
+      components = await startComponents(createStarters());
     }
   };
   const closed = run();
@@ -98,19 +100,19 @@ export async function startRestartable(plan: () => PartStarters): Promise<Compon
  * Wraps a component so that only a failure settles `closed`. This is needed because in a cluster shutdown, the services
  * exit before the consensus module.
  */
-export function ignoreCleanExit(part: Component): Component {
-  return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
+export function ignoreCleanExit(component: Component): Component {
+  return { closed: component.closed.then(() => new Promise(() => undefined)), close: () => component.close() };
 }
 
 /**
  * The number of duty cycles in which a closing driver processes its clients' last commands and sends its last packets.
  */
-const LAST_CYCLE_COUNT = 32;
+const FLUSH_CYCLE_COUNT = 32;
 
 /** Wraps a driver that an invoker runs, so that the driver sends the member's last message before it closes. */
 export function flushBeforeClose(driver: Component, invoker: { invoke(): number }): Component {
   const close = async (): Promise<void> => {
-    for (let i = 0; i < LAST_CYCLE_COUNT; i++) {
+    for (let i = 0; i < FLUSH_CYCLE_COUNT; i++) {
       invoker.invoke();
     }
     await driver.close();
@@ -122,15 +124,15 @@ export function flushBeforeClose(driver: Component, invoker: { invoke(): number 
  * Waits until a component exits or the node closes, then closes all components. @returns their errors if a failure
  * ended the wait, and otherwise an empty array.
  */
-async function runUntilExit(parts: readonly Component[], closing: Promise<void>): Promise<unknown[]> {
+async function runUntilExit(components: readonly Component[], closing: Promise<void>): Promise<unknown[]> {
   const failures: unknown[] = [];
-  await Promise.race([closing, ...parts.map(({ closed }) => closed.catch((error) => failures.push(error)))]);
+  await Promise.race([closing, ...components.map(({ closed }) => closed.catch((error) => failures.push(error)))]);
   const hasFailed = failures.length > 0;
   if (!failures.every(isRestartRequest)) {
-    for (const part of parts) {
-      part.onServiceFailed?.();
+    for (const component of components) {
+      component.onServiceFailed?.();
     }
   }
-  await closeInReverse(parts);
+  await closeInReverse(components);
   return hasFailed ? failures : [];
 }

@@ -14,14 +14,14 @@ interface ToolDriverOptions {
 
 export async function withToolDriver<Result>(
   common: ToolDriverOptions,
-  act: (aeron: Aeron) => Promise<Result>,
+  action: (aeron: Aeron) => Promise<Result>,
 ): Promise<Result> {
   const { MediaDriver } = await import('@aeron/driver');
   // Take only the security variables from the environment. If the tool runs on a member's machine, the other variables
   // would point it at that member's ports and directories.
-  const overridden = Object.keys(common.properties).map(environmentNameOf);
+  const overriddenEnvNames = Object.keys(common.properties).map(environmentNameOf);
   const securityEnv = Object.entries(common.platform.host.environment).filter(
-    ([name]) => name.startsWith('AERON_SECURITY_') && !overridden.includes(name),
+    ([name]) => name.startsWith('AERON_SECURITY_') && !overriddenEnvNames.includes(name),
   );
   await using _driver = await MediaDriver.launch({
     ...common,
@@ -31,5 +31,5 @@ export async function withToolDriver<Result>(
     dirDeleteOnShutdown: true,
   });
   await using aeron = await Aeron.connect({ ...common, clientName: 'backup' });
-  return await act(aeron);
+  return await action(aeron);
 }

@@ -12,7 +12,7 @@ import { isBunOrDeno } from '@aeron/core/internal';
  * if the results differ. That can happen here, because the options are set while V8 compiles in other threads. The
  * cumulative limit is safe.
  */
-const EARLY_OPTIMISATION: Readonly<Record<string, readonly string[]>> = {
+const V8_OPTIONS_BY_NODE_MAJOR: Readonly<Record<string, readonly string[]>> = {
   20: ['--interrupt-budget=6000', '--ticks-before-optimization=1', '--max-inlined-bytecode-size-cumulative=30'],
   22: ['--invocation-count-for-turbofan=400', '--max-inlined-bytecode-size-cumulative=30'],
 };
@@ -23,7 +23,7 @@ const EARLY_OPTIMISATION: Readonly<Record<string, readonly string[]>> = {
  * only at startup, such as Node's module loader in each thread.
  */
 export function enableEarlyOptimisation(): void {
-  const options = EARLY_OPTIMISATION[Number.parseInt(process.versions.node, 10)] ?? [];
+  const options = V8_OPTIONS_BY_NODE_MAJOR[Number.parseInt(process.versions.node, 10)] ?? [];
   for (const option of options.filter(canSetOption)) {
     v8.setFlagsFromString(option);
   }

@@ -16,9 +16,9 @@ import { DevCluster, type DevClusterOptions } from './dev-cluster.ts';
  */
 const POLL_INTERVAL_MS = 50;
 const PACKAGE_PATH = /[\\/]node_modules[\\/]/;
-const MISSING = 0;
+const MISSING_FILE_TIME_MS = 0;
 /** After a failure, this many of the most recently saved files are checked for syntax errors. */
-const CHECKED_FILE_COUNT = 3;
+const SYNTAX_CHECK_FILE_COUNT = 3;
 
 export class WatchedCluster {
   /** Resolves only after `close`. A cluster that has failed does not end, but waits for the next file change. */
@@ -27,10 +27,10 @@ export class WatchedCluster {
   readonly #services: readonly string[];
   readonly #logger: ComponentLogger;
   /** The ctime of each file that the running code uses, by path. */
-  readonly #files = new Map<string, number>();
-  /** When the nodes were told to load their code. `#timesAtLoad` has each file's change time at that moment. */
-  #loadedMs = 0;
-  #timesAtLoad: ReadonlyMap<string, number> = new Map();
+  readonly #changeTimesByPath = new Map<string, number>();
+  /** When the nodes were told to load their code. `#changeTimesAtLoad` has each file's change time at that moment. */
+  #loadStartMs = 0;
+  #changeTimesAtLoad: ReadonlyMap<string, number> = new Map();
   #cluster: DevCluster | undefined;
   #hasExited = false;
   #isClosing = false;
@@ -61,11 +61,11 @@ export class WatchedCluster {
     this.#start();
     while (!this.#isClosing) {
       await realTime.sleep(POLL_INTERVAL_MS);
-      const changed = [...this.#files].find(([path, timeMs]) => changeTimeMsOf(path) !== timeMs)?.[0];
-      if (changed !== undefined) {
+      const changedPath = [...this.#changeTimesByPath].find(([path, timeMs]) => changeTimeMsOf(path) !== timeMs)?.[0];
+      if (changedPath !== undefined) {
         this.#logger.log(
           'CODE_CHANGED',
-          `${relative('.', changed)} changed, restarting the services. The stored data is retained: the new code replays the log`,
+          `${relative('.', changedPath)} changed, restarting the services. The stored data is retained: the new code replays the log`,
         );
         await this.#restart();
       }
@@ -81,7 +81,7 @@ export class WatchedCluster {
     this.#hasExited = false;
     if (await cluster?.unload()) {
       // A node reports each imported file only once per process, so keep watching the files of the old code.
-      this.#beginWatch([...this.#files.keys()]);
+      this.#resetWatchedFiles([...this.#changeTimesByPath.keys()]);
       this.#cluster = cluster;
       cluster?.load();
     } else {
@@ -91,22 +91,25 @@ export class WatchedCluster {
   }
 
   /** Resets the watched files. Call it before the nodes load their code. */
-  #beginWatch(paths: readonly string[]): void {
-    const knownPaths = [...this.#services, ...this.#files.keys()];
-    this.#loadedMs = realTime.epochMs();
-    this.#timesAtLoad = new Map(knownPaths.map((path) => [path, changeTimeMsOf(path)]));
-    this.#files.clear();
+  #resetWatchedFiles(paths: readonly string[]): void {
+    const knownPaths = [...this.#services, ...this.#changeTimesByPath.keys()];
+    this.#loadStartMs = realTime.epochMs();
+    this.#changeTimesAtLoad = new Map(knownPaths.map((path) => [path, changeTimeMsOf(path)]));
+    this.#changeTimesByPath.clear();
     for (const path of paths) {
       this.#watch(path);
     }
   }
 
   #watch(path: string): void {
-    if (!this.#files.has(path)) {
+    if (!this.#changeTimesByPath.has(path)) {
       // Imports are reported with a delay, so it is unknown which content the node loaded. A file that was modified
       // since the load therefore counts as changed, even if the node has the new content.
       const timeMs = changeTimeMsOf(path);
-      this.#files.set(path, this.#timesAtLoad.get(path) ?? (timeMs > this.#loadedMs ? MISSING : timeMs));
+      this.#changeTimesByPath.set(
+        path,
+        this.#changeTimesAtLoad.get(path) ?? (timeMs > this.#loadStartMs ? MISSING_FILE_TIME_MS : timeMs),
+      );
     }
   }
 
@@ -114,7 +117,7 @@ export class WatchedCluster {
     if (this.#isClosing) {
       return;
     }
-    this.#beginWatch(this.#services);
+    this.#resetWatchedFiles(this.#services);
     const cluster = new DevCluster({
       ...this.#options,
       onImport: (url) => PACKAGE_PATH.test(url) || this.#watch(fileURLToPath(url)),
@@ -134,8 +137,10 @@ export class WatchedCluster {
   async #onEnded(cluster: DevCluster): Promise<void> {
     this.#hasExited = true;
     // Look for syntax errors here, because Node's error for an imported ES module names neither file nor line.
-    const scripts = [...this.#files].filter(([path, timeMs]) => /\.m?js$/.test(path) && timeMs !== MISSING);
-    const newest = scripts.sort(([, left], [, right]) => right - left).slice(0, CHECKED_FILE_COUNT);
+    const scripts = [...this.#changeTimesByPath].filter(
+      ([path, timeMs]) => /\.m?js$/.test(path) && timeMs !== MISSING_FILE_TIME_MS,
+    );
+    const newest = scripts.sort(([, left], [, right]) => right - left).slice(0, SYNTAX_CHECK_FILE_COUNT);
     const problem = (await Promise.all(newest.map(([path]) => syntaxErrorOf(path)))).find(Boolean);
     if (this.#cluster !== cluster) {
       return;
@@ -165,8 +170,8 @@ function changeTimeMsOf(path: string): number {
   try {
     const status = statSync(path, { bigint: true, throwIfNoEntry: false });
     // Ignore directories, whose ctime changes with each temporary file of an editor.
-    return status?.isFile() ? Number(status.ctimeNs) / NS_PER_MS : MISSING;
+    return status?.isFile() ? Number(status.ctimeNs) / NS_PER_MS : MISSING_FILE_TIME_MS;
   } catch {
-    return MISSING; // a node that needs the file reports why it can't be read
+    return MISSING_FILE_TIME_MS; // a node that needs the file reports why it can't be read
   }
 }

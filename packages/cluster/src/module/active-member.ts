@@ -19,7 +19,7 @@ import type { DigestExchange } from '../divergence/digest-exchange.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import { ControlToggle } from './base/control-toggle.ts';
 import { LogPublisher } from './base/log-publisher.ts';
-import { RuleEvents } from './base/member-events.ts';
+import { ConsensusEventLogger } from './base/member-events.ts';
 import type { ModuleDependencies } from './base/module-dependencies.ts';
 import type { ServiceAcks } from './base/service-acks.ts';
 import type { ServiceLink, ServiceRouter, ToolRequestHandlers } from './base/service-link.ts';
@@ -76,27 +76,27 @@ export class ActiveMember {
   readonly #state: ReplicatedState;
   readonly #logDependencies: LogDependencies;
   readonly #actions: EffectActions;
-  readonly #events: RuleEvents;
+  readonly #events: ConsensusEventLogger;
   readonly #clockSync: ClockSynchroniser;
-  #blockingCount = 0;
+  #lastBlockingSyncCount = 0;
   #blockedCycleNs = Number.NEGATIVE_INFINITY;
   readonly #inboxHandlers: InboxHandlers;
   readonly #serviceRouter: ServiceRouter;
   readonly #ingressJob: Job;
-  readonly #watch: LogMonitor;
+  readonly #logMonitor: LogMonitor;
   readonly #links: MemberLinks;
   readonly #clients: ClientFrontend;
   readonly #queries: Queries;
-  readonly #divergence: DivergenceGuard;
+  readonly #divergenceGuard: DivergenceGuard;
   readonly #leaderAppender: LeaderAppender;
-  readonly #toggle: ControlToggle;
-  readonly #reserve: StorageReserve;
+  readonly #controlToggle: ControlToggle;
+  readonly #storageReserve: StorageReserve;
   readonly #metrics: LeaderMetrics;
   readonly #now: CycleTime;
   readonly #commitWaitQueue: WaitQueue;
   readonly #throttle = new IngressThrottle();
   readonly #groupCommit = new GroupCommit();
-  #nextSampleNs = 0;
+  #nextAppendedReportNs = 0;
 
   /**
    * Builds the components in dependency order. The jobs and the consensus rules receive callbacks into this class, but
@@ -127,8 +127,8 @@ export class ActiveMember {
     const log = this.#createLogDependencies(dependencies, started, rules);
     this.#logDependencies = log;
     this.#ingressJob = this.#addInputs(started, rules);
-    this.#events = new RuleEvents(log, view);
-    this.#watch = new LogMonitor(log, recovered.commitPosition, this.schedule.advanceJob);
+    this.#events = new ConsensusEventLogger(log, view);
+    this.#logMonitor = new LogMonitor(log, recovered.commitPosition, this.schedule.advanceJob);
 
     // The components that work with the other members, with operators, and with clients.
     const hasJavaPeer = (): boolean => inbox.hasJavaPeer;
@@ -136,7 +136,7 @@ export class ActiveMember {
     const trySnapshot = (): boolean => toggle.tryRequest('SNAPSHOT');
     const sessions = { ...shared, view, state, publisher: log.publisher, authenticator, authorisationService };
     const configurations = this.#createConfigurationExchange(started);
-    this.#toggle = toggle;
+    this.#controlToggle = toggle;
     this.maintenance = new Maintenance(log, view, started);
     this.#clockSync = new ClockSynchroniser(shared, view, hasJavaPeer);
     this.#queries = new Queries(sessions, settings, { links, serviceLink, hasJavaPeer });
@@ -150,17 +150,26 @@ export class ActiveMember {
     const clients = new ClientFrontend(sessions, clientTargets, trySnapshot);
     this.changes = changes;
     this.#clients = clients;
-    this.#divergence = this.#createDivergenceGuard(dependencies, hasJavaPeer, trySnapshot);
+    this.#divergenceGuard = this.#createDivergenceGuard(dependencies, hasJavaPeer, trySnapshot);
     const backups = new BackupRequests(sessions);
     this.#leaderAppender = new LeaderAppender(sessions, serviceLink.markers, () => changes.oldestAppVersion);
-    this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
+    this.#storageReserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
     this.#metrics = new LeaderMetrics(log, { view, progresses: dependencies.memberPositions, queries: this.#queries });
 
     // The code that calls the components above: effect execution, housekeeping, and the handlers of incoming messages.
     const status = new StatusReporter(log, view, inbox);
     const nodeControl = new NodeControl(shared, started.archive);
     const { maintenance } = this;
-    const targets = { state, links, clients, toggle, nodeControl, status, maintenance, divergence: this.#divergence };
+    const targets = {
+      state,
+      links,
+      clients,
+      toggle,
+      nodeControl,
+      status,
+      maintenance,
+      divergence: this.#divergenceGuard,
+    };
     this.#actions = new EffectActions(log, targets);
     this.housekeeping = new Housekeeping(log, {
       ...targets,
@@ -170,8 +179,8 @@ export class ActiveMember {
       configurations,
       backups,
       clockSync: this.#clockSync,
-      watch: this.#watch,
-      reserve: this.#reserve,
+      watch: this.#logMonitor,
+      reserve: this.#storageReserve,
       actions: this.#actions,
       metrics: this.#metrics,
     });
@@ -231,7 +240,10 @@ export class ActiveMember {
       hasJavaPeer,
       trySnapshot,
       releaseResponses: (serviceId, logPosition) => {
-        if (state.timers.expiries.hasPositions && !serviceLink.send('ReleaseResponses', { serviceId, logPosition })) {
+        if (
+          state.timers.expiries.doServicesReportPositions &&
+          !serviceLink.send('ReleaseResponses', { serviceId, logPosition })
+        ) {
           // Queue the message if the send fails, for example because the stream is full of queries.
           serviceLink.post('ReleaseResponses', { serviceId, logPosition });
         }
@@ -265,20 +277,20 @@ export class ActiveMember {
         recoveryProbe.onMessage(message);
         submit(message);
         if (message.type === 'AppendPosition' && message.flags >> APPEND_POSITION_DISK_SHIFT !== 0) {
-          this.#reserve.onLowFollower(message.followerMemberId);
+          this.#storageReserve.onLowFollower(message.followerMemberId);
         }
       },
       reads: (message) => this.#queries.onMessage(message),
       readers: (message) => this.#clients.readers.onReadPosition(message),
       recoveryProbe: (message) => {
         if (message.type === 'LogStateQuery') {
-          this.#reserve.onLogStateQuery(message, this.#now.ns);
+          this.#storageReserve.onLogStateQuery(message, this.#now.ns);
           recoveryProbe.report(message, this.#logDependencies, inbox.hasJavaPeer);
         } else {
           recoveryProbe.onMessage(message);
         }
       },
-      digests: (message) => this.#divergence.onMessage(message),
+      digests: (message) => this.#divergenceGuard.onMessage(message),
       backups: (message, origin) => backups.onMessage(message, origin),
       configurations: (message, origin) => configurations.onMessage(message, origin),
       changes: (message, origin) => this.changes.onMessage(message, origin),
@@ -297,8 +309,8 @@ export class ActiveMember {
     const pollInbox = (): number => {
       // During an election, each message may block the thread to store a vote or a term. So check `#isBlockedBySync`
       // after each message. Outside elections, read a whole batch.
-      const mustPause = this.view.electionState === 'CLOSED' ? undefined : this.#isBlockedBySync;
-      const count = this.#isBlockedBySync() ? 0 : inbox.poll(this.#inboxHandlers, mustPause);
+      const shouldStopPolling = this.view.electionState === 'CLOSED' ? undefined : this.#isBlockedBySync;
+      const count = this.#isBlockedBySync() ? 0 : inbox.poll(this.#inboxHandlers, shouldStopPolling);
       if (this.#isBlockedBySync()) {
         inboxJob.poll();
       }
@@ -306,7 +318,7 @@ export class ActiveMember {
     };
     const inboxJob: Job = schedule.addInput(pollInbox, { repeats: false });
     inbox.wakes(inboxJob);
-    serviceLink.wakes(schedule.addInput(() => serviceLink.poll(this.#serviceRouter), { repeats: true }));
+    serviceLink.wakeJobOnRequest(schedule.addInput(() => serviceLink.poll(this.#serviceRouter), { repeats: true }));
     const ingressJob = schedule.addInput(() => this.#pollIngress(), { repeats: false });
     schedule.addInput(() => archive.poll(), { repeats: true });
     schedule.startTicks(() => (this.#isBlockedBySync() ? 0 : rules.submit(TICK)), maxParkNs(config));
@@ -315,9 +327,9 @@ export class ActiveMember {
 
   /** Whether a disk sync has blocked this duty cycle. If so, messages, ticks and tasks wait for the next cycle. */
   readonly #isBlockedBySync = (): boolean => {
-    const { blockingCount } = this.#logDependencies.memberFiles;
-    if (blockingCount !== this.#blockingCount) {
-      this.#blockingCount = blockingCount;
+    const { blockingSyncCount } = this.#logDependencies.memberFiles;
+    if (blockingSyncCount !== this.#lastBlockingSyncCount) {
+      this.#lastBlockingSyncCount = blockingSyncCount;
       this.#blockedCycleNs = this.#now.ns;
     }
     return this.#now.ns <= this.#blockedCycleNs;
@@ -329,7 +341,7 @@ export class ActiveMember {
     this.#clockSync.onEffect(effect);
     this.#logDependencies.extension?.onEffect(effect);
     if (effect.type === 'electionStarted') {
-      this.#reserve.onElection();
+      this.#storageReserve.onElection();
       this.#metrics.onElection();
     }
     this.#actions.execute(effect);
@@ -343,10 +355,10 @@ export class ActiveMember {
     let workCount = this.#isBlockedBySync() ? 0 : this.#pollTasks();
     const { isAppending } = view;
     if (isAppending) {
-      if (this.#reserve.isUndecided) {
-        this.#reserve.decide(nowNs);
+      if (this.#storageReserve.needsLevelDecision) {
+        this.#storageReserve.decide(nowNs);
       }
-      workCount += this.#reserve.isClosed
+      workCount += this.#storageReserve.isClosed
         ? 0
         : this.#leaderAppender.poll() + this.#clients.connectingClients.poll(nowNs);
     } else {
@@ -355,44 +367,44 @@ export class ActiveMember {
     }
     const progressCount = this.#reportProgress(nowNs);
     this.#clients.sendPendingEvents();
-    this.#divergence.sendDigests(nowNs);
+    this.#divergenceGuard.sendDigests(nowNs);
     workCount += extension?.work(nowNs, view, submit) ?? 0;
     publishCommitPosition(this.#logDependencies, view, this.#commitWaitQueue);
     workCount += this.#queries.poll(nowNs, this.#clients.admission);
     this.#clients.admission.checkDelay(nowNs);
     const { commitPosition } = view;
-    this.#metrics.timeCommit(nowNs, commitPosition);
+    this.#metrics.sampleCommitLatency(nowNs, commitPosition);
     if (this.#groupCommit.isReleasedBy(commitPosition)) {
       this.#ingressJob.wake();
     }
-    const sentCount = this.#links.sendDue(nowNs);
+    const sentCount = this.#links.flushDeferredCommits(nowNs);
     // Run again if any work was done, or if this follower has recorded more committed entries and can now read them.
     if (workCount > 0 || (progressCount > 0 && !isAppending && reader.isBefore(view.pollLimit))) {
       this.schedule.advanceJob.wake();
     }
-    this.#planNextPass(nowNs);
+    this.#scheduleNextPass(nowNs);
     return workCount + progressCount + sentCount;
   }
 
   #reportProgress(nowNs: number): number {
-    const progress = this.#watch.poll();
+    const progress = this.#logMonitor.poll();
     if (progress !== undefined) {
       this.#logDependencies.submit(progress);
     }
-    const appended = nowNs >= this.#nextSampleNs ? this.#watch.pollAppended() : undefined;
+    const appended = nowNs >= this.#nextAppendedReportNs ? this.#logMonitor.pollAppended() : undefined;
     if (appended !== undefined) {
-      this.#nextSampleNs = nowNs + RULES_TICK_NS;
+      this.#nextAppendedReportNs = nowNs + RULES_TICK_NS;
       this.#logDependencies.submit(appended);
     }
     return progress === undefined ? 0 : 1;
   }
 
-  #planNextPass(nowNs: number): void {
+  #scheduleNextPass(nowNs: number): void {
     const { reader, extension, serviceLink, clusterClock } = this.#logDependencies;
     const { electionState, moduleState, isAppending } = this.view;
     const { timers } = this.#state;
     const { advanceJob } = this.schedule;
-    const isSettled =
+    const isIdleAndStable =
       electionState === 'CLOSED' &&
       (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
       extension === undefined &&
@@ -402,7 +414,7 @@ export class ActiveMember {
       this.#actions.isIdle &&
       this.#clients.isIdle &&
       this.#queries.rules.isIdle;
-    this.schedule.planNextPass(isSettled);
+    this.schedule.planNextPass(isIdleAndStable);
     if (this.#links.dueNs < advanceJob.deadlineNs) {
       advanceJob.wakeAt(this.#links.dueNs);
     }
@@ -431,15 +443,15 @@ export class ActiveMember {
     streams.publication?.close();
     streams.subscription?.close();
     this.#links.close();
-    this.#watch.close();
+    this.#logMonitor.close();
     archive.close();
     this.#logDependencies.extension?.close();
   }
 
   #pollIngress(): number {
     const { isAppending } = this.view;
-    if (isAppending && this.#reserve.isUndecided) {
-      this.#reserve.decide(this.#now.ns);
+    if (isAppending && this.#storageReserve.needsLevelDecision) {
+      this.#storageReserve.decide(this.#now.ns);
     }
     const { commitPosition, slowestVoterPosition } = this.view;
     const { termBufferLength } = this.#logDependencies.recording.format;
@@ -452,8 +464,8 @@ export class ActiveMember {
       this.#ingressJob.wakeAt(this.#groupCommit.deadlineNs);
       return 0;
     }
-    const isOpen = isAppending ? !this.#reserve.isClosed : this.view.role !== 'LEADER';
-    const fragmentCount = isOpen ? this.#clients.ingress.poll(this.#now.ns) : 0;
+    const canReadIngress = isAppending ? !this.#storageReserve.isClosed : this.view.role !== 'LEADER';
+    const fragmentCount = canReadIngress ? this.#clients.ingress.poll(this.#now.ns) : 0;
     if (isAppending && fragmentCount > 0 && fragmentCount < config.ingressFragmentLimit) {
       this.#groupCommit.onIngressDrained(this.#now.ns, commitPosition, publisher);
     }
@@ -466,7 +478,7 @@ export class ActiveMember {
     const result = this.#actions.poll();
     if (result !== undefined) {
       this.#logDependencies.submit(result);
-      this.#watch.forceReport();
+      this.#logMonitor.forceReport();
     }
     const ack = serviceAcks.isAwaited ? undefined : serviceAcks.take();
     if (ack !== undefined) {
@@ -477,7 +489,7 @@ export class ActiveMember {
   }
 
   #rollBack(commitPosition: number): void {
-    this.#toggle.deactivate();
+    this.#controlToggle.deactivate();
     this.#clients.leaveTerm();
     this.#state.rollBack(commitPosition);
   }

@@ -9,23 +9,23 @@
 import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { delay, failClosed } from '@aeron/client/internal';
-import { clusterEvents, DirectoryRegistration, findEvents } from '@aeron/codecs/internal';
+import { clusterEvents, createEventSource, DirectoryRegistration } from '@aeron/codecs/internal';
 import {
   checkNoNewerFiles,
   createIdleStrategy,
   type MarkFile,
   type Platform,
   type Server,
-  ServerErrors,
+  ServerErrorHandler,
   startWithMarkFile,
   withFields,
 } from '@aeron/core/internal';
-import { AddressCheck, memberEndpoints, startChecked } from '../config/address-check.ts';
+import { AddressCheck, memberEndpoints, startWithAddressCheck } from '../config/address-check.ts';
 import { addressOf } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import type { StoredMembership } from '../consensus/addresses.ts';
-import { identify, ownerRejection } from '../consensus/plan-start.ts';
+import { identify, wrongOwnerRejection } from '../consensus/plan-start.ts';
 import { reject, startRejectionError } from '../consensus/start-rejections.ts';
 import { DigestExchange } from '../divergence/digest-exchange.ts';
 import { requireAccessChecks } from '../files/access-checks.ts';
@@ -56,9 +56,9 @@ import { joinCluster } from './peers/join-cluster.ts';
 import { MemberInbox } from './peers/member-inbox.ts';
 
 /** The offset of the module's response stream id within the range of stream ids that belongs to one cluster. */
-const RESPONSE_STREAM_BASE = 120;
+const RESPONSE_STREAM_ID_OFFSET = 120;
 const STREAMS_PER_CLUSTER = 100;
-const SLICE_NS = 500_000_000;
+const MAX_BLOCKING_SLICE_NS = 500_000_000;
 /** The pause between slices of blocking work. It is long enough for an idle driver and archive to run a duty cycle. */
 const SLICE_PAUSE_MS = 100;
 
@@ -68,7 +68,7 @@ export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent; read
 interface Resources {
   readonly addresses: AddressCheck;
   readonly markFile: MarkFile;
-  readonly errors: ServerErrors;
+  readonly errors: ServerErrorHandler;
   readonly memberFiles: MemberFiles;
   /** The member's id and configuration, or undefined if the member must first request them from a running cluster. */
   readonly storedMembership: StoredMembership | undefined;
@@ -76,7 +76,7 @@ interface Resources {
 
 export function assembleModule(plan: ConsensusModulePlan): Promise<ModuleServer> {
   const addresses = new AddressCheck(memberEndpoints(plan.config), plan.platform);
-  return startChecked(addresses, plan.logger, () => start(plan, addresses));
+  return startWithAddressCheck(addresses, plan.logger, () => start(plan, addresses));
 }
 
 async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promise<ModuleServer> {
@@ -107,9 +107,9 @@ async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promis
       throw startRejectionError(reject('REMOVED', ''), clusterDirectoryName);
     }
     requireAccessChecks(files, clusterDirectoryName, plan.policy);
-    const errors = new ServerErrors(markFile, platform.clock, plan);
+    const errors = new ServerErrorHandler(markFile, platform.clock, plan);
     let storedMembership: StoredMembership | undefined;
-    let writes: Iterable<string> = [];
+    let deferredWrites: Iterable<string> = [];
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, {
       canRepair: config.rejoinEnabled,
       identify: (record) => {
@@ -123,10 +123,10 @@ async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promis
       initialTermId: candidateTermOfMarkFile(markFile),
       onError: errors.onError,
       deferWrites: (task) => {
-        writes = task;
+        deferredWrites = task;
       },
     });
-    await runInSlices(writes, platform, markFile);
+    await runInSlices(deferredWrites, platform, markFile);
     logger.memberId = storedMembership?.memberId;
     return connect(plan, { addresses, markFile, errors, memberFiles, storedMembership });
   });
@@ -139,7 +139,7 @@ async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promis
 async function runInSlices(steps: Iterable<string>, { clock, scheduler }: Platform, markFile: MarkFile): Promise<void> {
   let startNs = clock.nanoTime();
   for (const _ of steps) {
-    if (clock.nanoTime() - startNs >= SLICE_NS) {
+    if (clock.nanoTime() - startNs >= MAX_BLOCKING_SLICE_NS) {
       markFile.updateActivity(clock.epochMs());
       await delay(scheduler, SLICE_PAUSE_MS);
       startNs = clock.nanoTime();
@@ -188,8 +188,8 @@ async function assemble(basePlan: ConsensusModulePlan, resources: Resources, aer
     const { incarnationId, repairCause, latestTermId, memberId } = memberFiles.record;
     // The stored member id must match the assigned id. There are two exceptions: a record that is marked as lost, which
     // a repair replaces, and a record that was never used (no incarnation and no term).
-    const isOwned = repairCause?.kind !== 'LOST' && (incarnationId !== undefined || latestTermId >= 0);
-    const rejection = ownerRejection(isOwned ? memberId : undefined, storedMembership.memberId);
+    const mustMatchStoredMemberId = repairCause?.kind !== 'LOST' && (incarnationId !== undefined || latestTermId >= 0);
+    const rejection = wrongOwnerRejection(mustMatchStoredMemberId ? memberId : undefined, storedMembership.memberId);
     if (rejection !== undefined) {
       throw startRejectionError(rejection, basePlan.config.clusterDirectoryName);
     }
@@ -199,9 +199,9 @@ async function assemble(basePlan: ConsensusModulePlan, resources: Resources, aer
   }
   const membership = new CurrentMembership(memberFiles, storedMembership);
   const { join } = basePlan.config;
-  const isJoinListed =
+  const isJoinSettingConsistent =
     join.length === 0 || membership.members.some(({ ingressEndpoint }) => join.includes(ingressEndpoint));
-  if (resources.storedMembership !== undefined && !isJoinListed) {
+  if (resources.storedMembership !== undefined && !isJoinSettingConsistent) {
     const details = withFields`join=${join} members=${membership.members.map(addressOf)}`;
     logger.log(
       'SETTING_NOT_APPLIED',
@@ -218,7 +218,7 @@ async function assemble(basePlan: ConsensusModulePlan, resources: Resources, aer
   const clusterClock = plan.suppliedClock
     ? new SuppliedClock(plan.suppliedClock, config.timeUnit, onError)
     : new SlewedClock(platform.clock, config.timeUnit);
-  const events = findEvents(clusterEvents, platform);
+  const events = createEventSource(clusterEvents, platform);
   const extension = plan.extension && new ExtensionHost(plan.extension, { aeron, config, logger, onError, platform });
   const shared = {
     config,
@@ -250,7 +250,7 @@ async function assemble(basePlan: ConsensusModulePlan, resources: Resources, aer
     controlRequestChannel: config.archiveControlChannel,
     controlRequestStreamId: config.archiveControlStreamId,
     controlResponseChannel: config.archiveControlChannel,
-    controlResponseStreamId: config.clusterId * STREAMS_PER_CLUSTER + RESPONSE_STREAM_BASE,
+    controlResponseStreamId: config.clusterId * STREAMS_PER_CLUSTER + RESPONSE_STREAM_ID_OFFSET,
     clientName: `consensus-module clusterId=${config.clusterId} memberId=${config.clusterMemberId}`,
   });
   const dependencies = {
@@ -264,9 +264,9 @@ async function assemble(basePlan: ConsensusModulePlan, resources: Resources, aer
     authenticator,
     authorisationService: failClosed(authorisationService, onError),
   };
-  const servedDirectory = new DirectoryRegistration(platform);
-  servedDirectory.open(config.clusterDirectoryName);
-  writeHeader(plan, markFile);
+  const directoryRegistration = new DirectoryRegistration(platform);
+  directoryRegistration.open(config.clusterDirectoryName);
+  writeMarkFileHeader(plan, markFile);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   const logStop = logger.logStart(
     `member ${id}`,
@@ -278,7 +278,7 @@ async function assemble(basePlan: ConsensusModulePlan, resources: Resources, aer
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,
     close: () => {
-      servedDirectory.close();
+      directoryRegistration.close();
       memberFiles.close();
       void aeron.close();
       errors.close();
@@ -288,7 +288,7 @@ async function assemble(basePlan: ConsensusModulePlan, resources: Resources, aer
   };
 }
 
-function writeHeader({ config }: ConsensusModulePlan, markFile: MarkFile): void {
+function writeMarkFileHeader({ config }: ConsensusModulePlan, markFile: MarkFile): void {
   writeClusterMarkFile(markFile, 'CONSENSUS_MODULE', {
     archiveStreamId: config.archiveControlStreamId,
     serviceStreamId: config.serviceStreamId,

@@ -43,13 +43,13 @@ export class ConsensusModuleAgent implements Agent {
   readonly #toolHandlers: ToolRequestHandlers;
   /** Routes the requests of services and tools until the member is active. */
   readonly #startRouter: ServiceRouter;
-  readonly #steps: StepReporter;
+  readonly #startupStepReporter: StepReporter;
   #startTask: Task<StartedMember> | undefined;
   #member: ActiveMember | undefined;
-  readonly #slowJob: Job;
+  readonly #housekeepingJob: Job;
   readonly #startJob: Job;
   #nextSlowWorkNs = Number.NEGATIVE_INFINITY;
-  #markFileAtNs = 0;
+  #nextMarkFileUpdateNs = 0;
   #hasFailed = false;
 
   constructor(dependencies: MemberDependencies, markFile: MarkFile, archiveConfig: ArchiveClientConfig) {
@@ -60,7 +60,7 @@ export class ConsensusModuleAgent implements Agent {
     this.#archiveConfig = archiveConfig;
     const { shared, serviceLink } = dependencies;
     const { aeron, config, counters, platform } = shared;
-    this.#steps = new StepReporter(shared.readiness);
+    this.#startupStepReporter = new StepReporter(shared.readiness);
     const { valuesBuffer } = aeron.countersReader;
     const tracker = new DutyCycleTracker({
       maxCycleTime: new AtomicCounter(valuesBuffer, counters.maxCycleTime.id),
@@ -69,9 +69,9 @@ export class ConsensusModuleAgent implements Agent {
       onStall: shared.pauses.onStall,
     });
     this.schedule = new Schedule(platform, { tracker });
-    this.schedule.interleave(platform.threads);
+    this.schedule.enableSimulatedPreemption(platform.threads);
     aeron.waitSchedule.anyEventSource.registerJob(this.schedule.add({ doWork: () => this.#onSignal() }));
-    this.#slowJob = this.schedule.add({ doWork: ({ ns }) => this.#slowWork(ns) });
+    this.#housekeepingJob = this.schedule.add({ doWork: ({ ns }) => this.#slowWork(ns) });
     this.#startJob = this.schedule.add({ doWork: () => this.#start() }, { stage: 1 });
     this.#toolHandlers = this.operator.toolHandlers(serviceLink, shared.logger);
     const handlers = serviceRequestHandlers({ ...shared, ...dependencies, view: undefined });
@@ -107,12 +107,12 @@ export class ConsensusModuleAgent implements Agent {
   /** Runs after the media driver sends an event, and after a wake-up from any wait queue that has no job of its own. */
   #onSignal(): number {
     const { hasDriverEvents } = this.#dependencies.shared.aeron;
-    const workCount = hasDriverEvents ? this.#invokeClient() : 0;
+    const workCount = hasDriverEvents ? this.#invokeClientConductor() : 0;
     this.#member?.schedule.wake(hasDriverEvents);
     return workCount;
   }
 
-  #invokeClient(): number {
+  #invokeClientConductor(): number {
     const { aeron } = this.#dependencies.shared;
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
@@ -129,14 +129,14 @@ export class ConsensusModuleAgent implements Agent {
     if (isDue) {
       this.#nextSlowWorkNs = nowNs + SLOW_WORK_INTERVAL_NS;
     }
-    this.#slowJob.wakeAt(this.#nextSlowWorkNs, this.#member?.schedule.canIdle ? maxParkNs(config) : 0);
+    this.#housekeepingJob.wakeAt(this.#nextSlowWorkNs, this.#member?.schedule.canIdle ? maxParkNs(config) : 0);
     if (!isDue) {
       return 0;
     }
     events.refresh();
-    const workCount = this.#invokeClient();
-    if (nowNs >= this.#markFileAtNs) {
-      this.#markFileAtNs = nowNs + MARK_FILE_INTERVAL_NS;
+    const workCount = this.#invokeClientConductor();
+    if (nowNs >= this.#nextMarkFileUpdateNs) {
+      this.#nextMarkFileUpdateNs = nowNs + MARK_FILE_INTERVAL_NS;
       this.#dependencies.shared.counters.heartbeat.set(Math.floor(platform.clock.epochMs()));
       this.#markFile.updateActivity(platform.clock.epochMs());
     }
@@ -148,16 +148,16 @@ export class ConsensusModuleAgent implements Agent {
   /** Advances the startup task. If startup fails, the member terminates. */
   #start(): number {
     const { shared, serviceLink } = this.#dependencies;
-    this.#startTask ??= this.#newStart();
+    this.#startTask ??= this.#createStartTask();
     this.#startJob.poll();
     const workCount = serviceLink.poll(this.#startRouter);
     shared.aeron.conductorAgentInvoker?.invoke();
     try {
       const { done, value } = this.#startTask.next();
-      this.#steps.onStep(done === true ? undefined : value, shared.platform.clock.nanoTime());
+      this.#startupStepReporter.onStep(done === true ? undefined : value, shared.platform.clock.nanoTime());
       if (done === true) {
         this.#startJob.close();
-        this.#member = new ActiveMember(this.#dependencies, value, this.#slowJob, this.#toolHandlers);
+        this.#member = new ActiveMember(this.#dependencies, value, this.#housekeepingJob, this.#toolHandlers);
       }
     } catch (error) {
       if (isAeronError(error, 'TERMINATED')) {
@@ -168,7 +168,7 @@ export class ConsensusModuleAgent implements Agent {
     return workCount;
   }
 
-  *#newStart(): Task<StartedMember> {
+  *#createStartTask(): Task<StartedMember> {
     const { counters, memberFiles } = this.#dependencies.shared;
     // Publish the incarnation id early, because tools group members by it and a repair can make startup slow.
     counters.incarnationId.set(memberFiles.record.incarnationId ?? NO_INCARNATION);

@@ -35,15 +35,15 @@ import type { DivergenceGuard } from './operating/divergence-guard.ts';
 import type { Maintenance } from './operating/maintenance.ts';
 import type { NodeControl } from './operating/node-control.ts';
 import type { StatusReporter } from './operating/status-reporter.ts';
-import { freezeSnapshotSet } from './operating/take-snapshot.ts';
+import { captureSnapshotSet } from './operating/take-snapshot.ts';
 import { StallFreeClock } from './peers/clock-synchroniser.ts';
 import type { MemberLinks } from './peers/member-links.ts';
 import type { ClientFrontend } from './sessions/client-frontend.ts';
 
-const REJECTION_ADVICE =
+const TRUNCATION_REJECTED_ADVICE =
   "this member's directories may hold the last copy of those entries. To discard those entries, move the directories away";
 /** If more time than this passes between two duty cycles, the member counts as stalled. */
-const MAX_CYCLE_NS = 250_000_000;
+const STALL_THRESHOLD_NS = 250_000_000;
 
 /** Passes inputs to the consensus rules one at a time. Their clock does not advance while this member is stalled. */
 export class RuleRunner {
@@ -51,13 +51,13 @@ export class RuleRunner {
   readonly #now: CycleTime;
   readonly #clock: StallFreeClock;
   readonly #onEffect: (effect: Effect) => void;
-  readonly #inputs: Input[] = [];
+  readonly #queuedInputs: Input[] = [];
   #isStepping = false;
 
   constructor(view: ConsensusView, now: CycleTime, heartbeatIntervalNs: number, onEffect: (effect: Effect) => void) {
     this.#view = view;
     this.#now = now;
-    this.#clock = new StallFreeClock(now.ns, Math.max(MAX_CYCLE_NS, heartbeatIntervalNs));
+    this.#clock = new StallFreeClock(now.ns, Math.max(STALL_THRESHOLD_NS, heartbeatIntervalNs));
     this.#onEffect = onEffect;
   }
 
@@ -72,13 +72,13 @@ export class RuleRunner {
    */
   readonly submit = (input: Input): number => {
     if (this.#isStepping) {
-      this.#inputs.push(input);
+      this.#queuedInputs.push(input);
       return 0;
     }
     this.#isStepping = true;
     let effectCount = 0;
     try {
-      for (let next: Input | undefined = input; next !== undefined; next = this.#inputs.shift()) {
+      for (let next: Input | undefined = input; next !== undefined; next = this.#queuedInputs.shift()) {
         for (const effect of this.#view.step(this.#clock.read(this.#now.ns) / NS_PER_MS, next)) {
           this.#onEffect(effect);
           effectCount++;
@@ -113,18 +113,18 @@ export interface EffectTargets {
 export class EffectActions {
   readonly #dependencies: LogDependencies;
   readonly #targets: EffectTargets;
-  readonly #operations: LogOperations;
+  readonly #logOperations: LogOperations;
   /** The tasks that run alongside a log operation. None of them cancels another. */
   readonly #tasks = new Map<'addLiveLog' | TakeSnapshot | 'terminateServices' | 'terminate', Task<void>>();
-  #snapshotCount = 0;
+  #snapshotsInProgress = 0;
   #hasShutdownSnapshotFailed = false;
   /** A vote that is not stored yet. */
-  #vote: Extract<Effect, { type: 'storeCandidateTerm' }> | undefined;
+  #unstoredVote: Extract<Effect, { type: 'storeCandidateTerm' }> | undefined;
 
   constructor(dependencies: LogDependencies, targets: EffectTargets) {
     this.#dependencies = dependencies;
     this.#targets = targets;
-    this.#operations = new LogOperations(dependencies);
+    this.#logOperations = new LogOperations(dependencies);
   }
 
   get isIdle(): boolean {
@@ -133,7 +133,7 @@ export class EffectActions {
 
   /** Whether a set of snapshots is being written, verified or compared. */
   get isStoringSnapshot(): boolean {
-    return this.#snapshotCount > 0;
+    return this.#snapshotsInProgress > 0;
   }
 
   /** Advances the running tasks. @returns the result of a log operation that has completed. */
@@ -144,14 +144,14 @@ export class EffectActions {
         this.#tasks.delete(type);
       }
     }
-    return this.#operations.poll();
+    return this.#logOperations.poll();
   }
 
   close(): void {
     for (const task of this.#tasks.values()) {
       task.return();
     }
-    this.#operations.cancel();
+    this.#logOperations.cancel();
   }
 
   execute(effect: Effect): void {
@@ -165,7 +165,7 @@ export class EffectActions {
         links.send(effect.memberId, this.#fillInFields(effect.message));
         break;
       case 'storeCandidateTerm':
-        this.#vote = effect;
+        this.#unstoredVote = effect;
         // A sole voter wins immediately, so it defers storing its vote and shares one sync with the term that follows.
         if (this.#dependencies.membership.voters.otherIds.length > 0) {
           this.#storeVote();
@@ -249,18 +249,18 @@ export class EffectActions {
       case 'closeLog':
         this.#tasks.get('addLiveLog')?.return();
         this.#tasks.delete('addLiveLog');
-        this.#operations.begin(effect);
+        this.#logOperations.begin(effect);
         break;
       default:
-        this.#operations.begin(effect);
+        this.#logOperations.begin(effect);
     }
   }
 
   #storeVote(): void {
-    const vote = this.#vote;
+    const vote = this.#unstoredVote;
     if (vote !== undefined) {
       const { memberFiles, platform } = this.#dependencies;
-      this.#vote = undefined;
+      this.#unstoredVote = undefined;
       memberFiles.propose(vote.candidateTermId, vote.logPosition, platform.clock.epochMs());
     }
   }
@@ -302,7 +302,7 @@ export class EffectActions {
     if (syncLevel === 0) {
       memberFiles.changeWithOneSync({ commitPosition: 0 }, () => recordingLog.removeSnapshotsAfter(commonPosition));
     }
-    onError(new AeronError('CLUSTER', withFields`${reason}; ${REJECTION_ADVICE}`));
+    onError(new AeronError('CLUSTER', withFields`${reason}; ${TRUNCATION_REJECTED_ADVICE}`));
   }
 
   #appendAction({ action, flags, leadershipTermId }: AppendClusterAction): void {
@@ -336,17 +336,17 @@ export class EffectActions {
     const { divergence, state, toggle } = this.#targets;
     const isLast = (): boolean => effect.isLast || this.#tasks.has('terminateServices');
     let isInBackground = false;
-    this.#snapshotCount++;
+    this.#snapshotsInProgress++;
     const elapsedMs = logger.startTimer();
     logger.log('SNAPSHOT_STARTED', withFields`snapshot started: logPosition=${effect.logPosition}`);
     try {
-      const storing = freezeSnapshotSet(this.#dependencies, { state, divergence, isLast }, effect);
+      const storeTask = captureSnapshotSet(this.#dependencies, { state, divergence, isLast }, effect);
       if (!effect.isLast) {
         isInBackground = true;
         toggle.hold();
         submit({ type: 'snapshotEnded' });
       }
-      yield* storing;
+      yield* storeTask;
       this.#dependencies.counters.failedSnapshots.set(0);
       logger.log(
         'SNAPSHOT_TAKEN',
@@ -360,7 +360,7 @@ export class EffectActions {
       onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
       this.#onSnapshotFailed(isLast());
     } finally {
-      this.#snapshotCount--;
+      this.#snapshotsInProgress--;
     }
     if (isInBackground) {
       toggle.release();

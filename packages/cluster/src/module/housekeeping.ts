@@ -39,7 +39,7 @@ export class Housekeeping {
   readonly #snapshotSchedule: SnapshotSchedule;
   readonly #snapshotProgress: SnapshotProgress;
   readonly #fileRetention: FileRetention;
-  #measureAtNs = 0;
+  #nextSyncMeasurementNs = 0;
 
   constructor(dependencies: LogDependencies, parts: HousekeepingDependencies) {
     this.#dependencies = dependencies;
@@ -58,7 +58,7 @@ export class Housekeeping {
     parts.links.poll(nowNs);
     parts.clockSync.poll();
     if (parts.view.isAppending && this.#dependencies.serviceLink.capabilities.hasTypedCalls) {
-      parts.clockSync.logTimeAhead(this.#dependencies.publisher);
+      parts.clockSync.appendClockOffset(this.#dependencies.publisher);
     }
     parts.divergence.poll(nowNs);
     this.#snapshotSchedule.poll(nowNs, parts.started.serviceMonitor, parts.actions.isStoringSnapshot);
@@ -71,7 +71,7 @@ export class Housekeeping {
     parts.backups.poll(nowNs);
     parts.state.onCommit(parts.view.commitPosition);
     this.#checkServicesAndLog(nowNs);
-    this.#pollOperators();
+    this.#pollOperatorRequests();
     this.#pollClients(nowNs);
     this.#dependencies.extension?.slowWork(nowNs);
     this.#reportStatus(nowNs);
@@ -93,8 +93,8 @@ export class Housekeeping {
     } catch (error) {
       throw toTerminationError(error);
     }
-    if (this.#parts.view.leaderMemberId < 0 && nowNs >= this.#measureAtNs) {
-      this.#measureAtNs = nowNs + config.electionTimeoutNs;
+    if (this.#parts.view.leaderMemberId < 0 && nowNs >= this.#nextSyncMeasurementNs) {
+      this.#nextSyncMeasurementNs = nowNs + config.electionTimeoutNs;
       memberFiles.measureSync();
     }
   }
@@ -116,7 +116,7 @@ export class Housekeeping {
     }
   }
 
-  #pollOperators(): void {
+  #pollOperatorRequests(): void {
     const { actions, nodeControl, toggle, view } = this.#parts;
     if (view.moduleState === 'ACTIVE') {
       nodeControl.poll();
@@ -135,7 +135,7 @@ export class Housekeeping {
   #pollClients(nowNs: number): void {
     const { clients, maintenance, reserve, state, view } = this.#parts;
     reserve.poll(nowNs);
-    maintenance.isDiskLow = reserve.isNear;
+    maintenance.isDiskLow = reserve.isNearReserve;
     if (reserve.isClosed) {
       state.sessions.refresh(nowNs / NS_PER_MS, false); // ingress is paused, so sessions must not time out
     }

@@ -78,13 +78,15 @@ export class MemberSchedule {
     }
   }
 
-  /** Decides whether the next pass polls all jobs. @param isSettled whether no part of the member needs polling. */
-  planNextPass(isSettled: boolean): void {
-    const couldIdle = this.canIdle;
-    this.canIdle = isSettled && this.#now.ns >= this.#busyPollUntilNs;
+  /**
+   * Decides whether the next pass polls all jobs. @param isIdleAndStable whether no part of the member needs polling.
+   */
+  planNextPass(isIdleAndStable: boolean): void {
+    const wasIdleAllowed = this.canIdle;
+    this.canIdle = isIdleAndStable && this.#now.ns >= this.#busyPollUntilNs;
     // Poll once more after becoming idle: the state change may have unblocked an input whose job already ran in this
     // pass.
-    if (!this.canIdle || !couldIdle) {
+    if (!this.canIdle || !wasIdleAllowed) {
       for (const job of this.#inputJobs) {
         job.poll();
       }

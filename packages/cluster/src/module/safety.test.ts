@@ -15,8 +15,8 @@ import {
   appendPosition,
   commitPosition,
   LOG_POSITION as END,
-  leaderOf,
   MemberHarness,
+  newLeadershipTermFor,
   requestVote,
   SETTINGS,
 } from '../testing/member-harness.ts';
@@ -130,7 +130,7 @@ describe('the effects of the rules', () => {
     const types: Effect['type'][] = [];
     const runner = new RuleRunner(new MemberHarness().rules, { ns: 0 } as never, 0, ({ type }) => {
       if (types.push(type) === 1) {
-        runner.submit(leaderOf(3));
+        runner.submit(newLeadershipTermFor(3));
       }
     });
     runner.submit(requestVote({}));

@@ -5,7 +5,7 @@
  */
 import { Header } from '@aeron/client/internal';
 import { computeMaxMessageLength, DATA_HEADER_BLOCK_LENGTH, TERM_MAX_LENGTH } from '@aeron/codecs/internal';
-import { AtomicBuffer, copyLongs, Expect } from '@aeron/core/internal';
+import { AtomicBuffer, copyInt64Words, Expect } from '@aeron/core/internal';
 
 /** Buffer views up to this length are cached, so that small messages cause no allocation. */
 const MAX_CACHED_LENGTH = 2048;
@@ -18,18 +18,18 @@ export class BoundedBuffers {
   #memory = new Uint8Array(MAX_CACHED_LENGTH);
   /** The most recently returned buffer, cached because messages often have the same length. */
   #lastBuffer = new AtomicBuffer(this.#memory);
-  readonly #byLength = new Map<number, AtomicBuffer>();
+  readonly #buffersByLength = new Map<number, AtomicBuffer>();
   readonly #header = new Header(0, 0);
   #headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH);
 
   zeros(length: number): AtomicBuffer {
-    const buffer = this.#take(length);
+    const buffer = this.#bufferOfLength(length);
     buffer.bytes.fill(0);
     return buffer;
   }
 
   copyRange(source: AtomicBuffer, offset: number, length: number): AtomicBuffer {
-    const buffer = this.#take(length);
+    const buffer = this.#bufferOfLength(length);
     buffer.putBytes(0, source, offset, length);
     return buffer;
   }
@@ -40,7 +40,7 @@ export class BoundedBuffers {
       // the application transferred the old buffer to another thread
       this.#headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH);
     }
-    copyLongs(this.#headerBuffer, 0, header.buffer, header.offset, DATA_HEADER_BLOCK_LENGTH);
+    copyInt64Words(this.#headerBuffer, 0, header.buffer, header.offset, DATA_HEADER_BLOCK_LENGTH);
     const copy = this.#header;
     copy.buffer = this.#headerBuffer;
     copy.offset = 0;
@@ -50,7 +50,7 @@ export class BoundedBuffers {
     return copy;
   }
 
-  #take(length: number): AtomicBuffer {
+  #bufferOfLength(length: number): AtomicBuffer {
     // `#memory` has length 0 if the application has transferred it to another thread.
     return length === this.#lastBuffer.capacity && length < this.#memory.length
       ? this.#lastBuffer
@@ -60,13 +60,13 @@ export class BoundedBuffers {
   #takeUncached(length: number): AtomicBuffer {
     if (length >= this.#memory.length) {
       this.#memory = new Uint8Array(Math.max(MAX_CACHED_LENGTH, length + (length >> 2)));
-      this.#byLength.clear();
+      this.#buffersByLength.clear();
     }
-    let buffer = this.#byLength.get(length);
+    let buffer = this.#buffersByLength.get(length);
     if (buffer === undefined) {
       buffer = new AtomicBuffer(this.#memory, 0, length);
       if (length <= MAX_CACHED_LENGTH) {
-        this.#byLength.set(length, buffer);
+        this.#buffersByLength.set(length, buffer);
       }
     }
     this.#lastBuffer = buffer;

@@ -24,25 +24,25 @@ export function senderOf({ memberId, members }: MemberConfigurationFields): Clus
 /** @throws AeronError INVALID_MESSAGE. */
 export function decodeConfiguration(message: MemberConfigurationFields): MemberConfiguration {
   const { changeTermId, memberId, nextMemberId, termId } = message;
-  const invalid = (problem: MessageText): Error =>
+  const invalidMessageError = (problem: MessageText): Error =>
     new AeronError('INVALID_MESSAGE', withFields`invalid configuration from member ${memberId}: ${problem}`);
   if (!Number.isSafeInteger(termId + 1) || changeTermId < NULL_VALUE || changeTermId > termId) {
-    throw invalid(withFields`termId=${termId} changeTermId=${changeTermId}`);
+    throw invalidMessageError(withFields`termId=${termId} changeTermId=${changeTermId}`);
   }
   const members = message.members.map(({ endpoints, id, moveCount, role: code }, index) => {
     const role = MEMBER_ROLES[code];
     if (role === undefined || moveCount < 0 || id >= nextMemberId || id <= (message.members[index - 1]?.id ?? -1)) {
-      throw invalid(withFields`id=${id} role=${code} moveCount=${moveCount} nextMemberId=${nextMemberId}`);
+      throw invalidMessageError(withFields`id=${id} role=${code} moveCount=${moveCount} nextMemberId=${nextMemberId}`);
     }
     try {
       memberFromEndpoints({ id, endpoints });
     } catch (error) {
-      throw invalid(toError(error).message);
+      throw invalidMessageError(toError(error).message);
     }
     return { id, role, endpoints, moveCount };
   });
   if (!members.some(({ id }) => id === memberId) || !members.some(({ role }) => role === 'voter')) {
-    throw invalid('it does not include its sender, or has no voter');
+    throw invalidMessageError('it does not include its sender, or has no voter');
   }
   return { termId, changeTermId, nextMemberId, members };
 }

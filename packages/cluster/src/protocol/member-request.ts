@@ -97,12 +97,12 @@ export function decodeMemberRequest({ action: code, address, target }: MemberReq
   if (action === undefined) {
     throw new AeronError('INVALID_MESSAGE', withFields`unknown membership change request: action=${code}`);
   }
-  checkLength(target + address);
+  checkMemberRequestLength(target + address);
   return { action, target, address };
 }
 
 /** @throws AeronError INVALID_MESSAGE. */
-export function checkLength({ length }: string): void {
+export function checkMemberRequestLength({ length }: string): void {
   if (length > MAX_REQUEST_LENGTH) {
     throw new AeronError(
       'INVALID_MESSAGE',

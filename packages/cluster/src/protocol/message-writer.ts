@@ -16,12 +16,12 @@ export type ClusterMessageFields<Name extends ClusterMessageName> = Parameters<
 >[0];
 
 /** An upper bound on the length of any message, excluding its repeating groups and variable-length fields. */
-const FIXED_LENGTH = 256;
+const MAX_FIXED_PART_LENGTH = 256;
 /** The bytes reserved for each element of a repeating group. */
-const ELEMENT_LENGTH = 64;
+const MAX_GROUP_ELEMENT_LENGTH = 64;
 const INITIAL_LENGTH = 2048;
 /** The number of attempts for an offer. An offer fails once when the publication rotates to its next term. */
-const ATTEMPTS = 3;
+const MAX_OFFER_ATTEMPTS = 3;
 
 export class MessageWriter {
   #buffer = AtomicBuffer.allocate(INITIAL_LENGTH);
@@ -40,7 +40,7 @@ export class MessageWriter {
   /** @returns the length of the message in `buffer`. */
   encode<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): number {
     const wireFields = 'responseChannel' in fields || 'logChannel' in fields ? channelsWithAeronUnits(fields) : fields;
-    const capacity = FIXED_LENGTH + variableLength(wireFields);
+    const capacity = MAX_FIXED_PART_LENGTH + variableLength(wireFields);
     if (capacity > this.#buffer.capacity) {
       this.#buffer = AtomicBuffer.allocate(capacity);
     }
@@ -64,7 +64,7 @@ export class MessageWriter {
       return false;
     }
     const length = this.encode(name, fields);
-    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    for (let attempt = 0; attempt < MAX_OFFER_ATTEMPTS; attempt++) {
       const result = publication.offer(this.#buffer, 0, length);
       if (result !== ADMIN_ACTION) {
         return result > 0;
@@ -81,7 +81,10 @@ function variableLength(fields: object): number {
     if (typeof value === 'string' || value instanceof Uint8Array) {
       length += value.length;
     } else if (Array.isArray(value)) {
-      length += value.reduce((sum: number, element: object) => sum + ELEMENT_LENGTH + variableLength(element), 0);
+      length += value.reduce(
+        (sum: number, element: object) => sum + MAX_GROUP_ELEMENT_LENGTH + variableLength(element),
+        0,
+      );
     }
   }
   return length;

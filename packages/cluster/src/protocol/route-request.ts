@@ -24,7 +24,7 @@ export function routeRequest<Context>(
   try {
     router.route(buffer, offset, length, context);
   } catch (error) {
-    const padded = isAeronError(error, 'INVALID_MESSAGE') ? withLastField(buffer, offset, length) : undefined;
+    const padded = isAeronError(error, 'INVALID_MESSAGE') ? appendEmptyLastField(buffer, offset, length) : undefined;
     if (padded === undefined) {
       throw error;
     }
@@ -33,7 +33,7 @@ export function routeRequest<Context>(
 }
 
 /** Returns a copy of the request with an empty last field appended, or undefined if it is still invalid. */
-function withLastField(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer | undefined {
+function appendEmptyLastField(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer | undefined {
   const templateId = length < header.length ? undefined : header.templateId(buffer, offset);
   const messageType = [messages.AdminRequest, messages.BackupQuery].find((each) => each.templateId === templateId);
   if (messageType === undefined) {

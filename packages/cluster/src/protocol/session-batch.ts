@@ -4,14 +4,14 @@ import type { Publication } from '@aeron/client';
 import { MAX_BATCH_MESSAGES, MessageBatchScanner } from '@aeron/client/internal';
 import { DirectBufferVector } from '@aeron/client/low-level';
 import { copyPayload, type PayloadSource } from '@aeron/codecs/internal';
-import { AtomicBuffer, copyLongs } from '@aeron/core/internal';
+import { AtomicBuffer, copyInt64Words } from '@aeron/core/internal';
 import { SESSION_HEADER_LENGTH } from './session-header.ts';
 
 /** The maximum payload length in a batch. Batching copies a payload twice, so larger ones are offered separately. */
 export const MAX_BATCHED_LENGTH = 512;
 const MAX_MESSAGE_LENGTH = SESSION_HEADER_LENGTH + MAX_BATCHED_LENGTH;
 /** Messages are 8-byte aligned, so that they can be copied word by word. */
-const WORD_MASK = 7;
+const ALIGNMENT_MASK = 7;
 
 /** Returns a reader for consecutive messages that have the same session header, and fit into one `SessionBatch`. */
 export function newSessionBatchReader(): MessageBatchScanner {
@@ -34,9 +34,9 @@ export class SessionBatch {
     const vector = this.#vectors[this.messages.length] as DirectBufferVector;
     vector.offset = this.#end;
     vector.length = SESSION_HEADER_LENGTH + length;
-    copyLongs(this.buffer, vector.offset, header, 0, SESSION_HEADER_LENGTH);
+    copyInt64Words(this.buffer, vector.offset, header, 0, SESSION_HEADER_LENGTH);
     copyPayload(this.buffer, vector.offset + SESSION_HEADER_LENGTH, payload, offset, length);
-    this.#end = (vector.offset + vector.length + WORD_MASK) & ~WORD_MASK;
+    this.#end = (vector.offset + vector.length + ALIGNMENT_MASK) & ~ALIGNMENT_MASK;
     return this.messages.push(vector) < MAX_BATCH_MESSAGES;
   }
 

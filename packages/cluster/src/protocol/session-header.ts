@@ -20,12 +20,14 @@ export const ENTRY_OVERHEAD_LENGTH: number = DATA_HEADER_BLOCK_LENGTH + SESSION_
 export const QUERY_MARK = -0x51_55_45_52_59;
 
 /** The offset of the template id in a message header. The schema id follows, so one read gets both. */
-const IDS_OFFSET = 2;
+const TEMPLATE_ID_OFFSET = 2;
 const SESSION_MESSAGE_IDS = CLUSTER_SCHEMA.messages.SessionMessageHeader.templateId | (CLUSTER_SCHEMA.id << 16);
 
 /** Whether a message of the cluster's protocol carries an application message. */
 export function isSessionMessage(buffer: AtomicBuffer, offset: number, length: number): boolean {
-  return length >= SESSION_HEADER_LENGTH && buffer.view.getInt32(offset + IDS_OFFSET, true) === SESSION_MESSAGE_IDS;
+  return (
+    length >= SESSION_HEADER_LENGTH && buffer.view.getInt32(offset + TEMPLATE_ID_OFFSET, true) === SESSION_MESSAGE_IDS
+  );
 }
 
 export function newSessionHeader(): SessionMessageHeaderFlyweight {

@@ -52,13 +52,13 @@ export function* makeDurable(archive: ArchiveSession, recordingId: number, posit
     withFields`disk sync stalled: recordingId=${recordingId} target=${position}`,
   );
   for (;;) {
-    const nextNs = clock.nanoTime() + SYNC_QUERY_INTERVAL_NS;
+    const nextQueryNs = clock.nanoTime() + SYNC_QUERY_INTERVAL_NS;
     const syncedPosition = yield* durablePosition(archive, recordingId);
     if (syncedPosition === undefined || syncedPosition >= position) {
       return;
     }
     checkProgress(syncedPosition);
-    yield* until('AWAIT_DURABLE', () => clock.nanoTime() >= nextNs || undefined);
+    yield* until('AWAIT_DURABLE', () => clock.nanoTime() >= nextQueryNs || undefined);
   }
 }
 
@@ -144,9 +144,9 @@ export function* restartOnCorruption<Result>(archive: ArchiveSession, task: Task
     return yield* task;
   } catch (error) {
     // Only new corruption counts, so that restarts can't repeat indefinitely.
-    const isNew =
+    const hasNewCorruption =
       archive.state === 'CONNECTED' &&
       JSON.stringify(yield* withPolling(archive, listCorruption(archive))) !== oldCorruption;
-    throw isNew ? restartRequest(toError(error).message) : error;
+    throw hasNewCorruption ? restartRequest(toError(error).message) : error;
   }
 }

@@ -15,7 +15,7 @@ import {
   withPolling,
 } from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';
-import { type FilePrefix, NO_PREFIX } from '../files/file-blocks.ts';
+import { EMPTY_FILE_PREFIX, type FilePrefix } from '../files/file-blocks.ts';
 import {
   deleteIfPresent,
   type FileLists,
@@ -35,10 +35,10 @@ export interface CopiedFiles {
   /** The number of bytes that were copied from the sources. */
   readonly length: number;
   /** The files with blocks that no source could supply. These files are marked as unverified. */
-  readonly incomplete: readonly (Target & RepairResult)[];
+  readonly incomplete: readonly (TargetFile & RepairResult)[];
 }
 
-interface Target {
+interface TargetFile {
   readonly serviceId: number;
   readonly directory: string;
   readonly file: ListedFile;
@@ -87,7 +87,7 @@ export class FileCopier {
     const { files } = this.#platform;
     const targets = this.#targetsOf(lists);
     const directories = [...new Set(targets.map(({ directory }) => directory))];
-    const copied = { fileCount: 0, length: 0, incomplete: [] as (Target & RepairResult)[] };
+    const copied = { fileCount: 0, length: 0, incomplete: [] as (TargetFile & RepairResult)[] };
     for (const directory of directories) {
       files.createDirectories(directory);
     }
@@ -109,7 +109,7 @@ export class FileCopier {
     return copied;
   }
 
-  #targetsOf(lists: FileLists): Target[] {
+  #targetsOf(lists: FileLists): TargetFile[] {
     return lists.flatMap((list, serviceId) => {
       const directory = serviceFilesDirectory(this.#clusterDirectory, serviceId);
       return list.filter((file) => neededBlockRanges(file).length > 0).map((file) => ({ serviceId, directory, file }));
@@ -117,11 +117,11 @@ export class FileCopier {
   }
 
   /** Verifies and repairs one file. @returns undefined if the file is already known to be complete. */
-  *#repairFile(target: Target, pool: SourcePool): Task<RepairResult | undefined> {
+  *#repairFile(target: TargetFile, pool: SourcePool): Task<RepairResult | undefined> {
     const { files } = this.#platform;
     const { directory, file } = target;
     const path = filePath(directory, file.name);
-    const prefix = this.#trustedPrefix(target);
+    const prefix = this.#verifiedPrefix(target);
     if (prefix.length === file.length) {
       return undefined;
     }
@@ -149,17 +149,17 @@ export class FileCopier {
     return repaired;
   }
 
-  #trustedPrefix({ directory, file }: Target): FilePrefix {
+  #verifiedPrefix({ directory, file }: TargetFile): FilePrefix {
     const { files } = this.#platform;
     const path = filePath(directory, file.name);
     const known = this.#durablePrefixes.get(path);
-    const isTrusted =
+    const isPrefixStillValid =
       known !== undefined &&
       (known.length < file.length || (known.length === file.length && known.checksum === file.checksum)) &&
       files.kind(filePath(directory, file.name, 'unverified')) === 'none' &&
       files.kind(path) === 'file' &&
       files.length(path) >= known.length;
-    return isTrusted ? known : NO_PREFIX;
+    return isPrefixStillValid ? known : EMPTY_FILE_PREFIX;
   }
 }
 
@@ -167,7 +167,7 @@ export function copiedText({ fileCount, length }: CopiedFiles): MessageText {
   return withFields`fileCount=${fileCount} length=${length}`;
 }
 
-export function incompleteText({ directory, file, missing, problems }: Target & RepairResult): MessageText {
+export function incompleteText({ directory, file, missing, problems }: TargetFile & RepairResult): MessageText {
   const details = withFields`path=${filePath(directory, file.name)} ${rangesText(missing)}`;
   const responses = problems.size > 0 ? `; ${problemsText(problems)}` : '';
   return withFields`no intact copy of a service file range was found: ${details}${responses}`;

@@ -18,30 +18,30 @@ import type { FileRange, FileSource } from './file-sources.ts';
 
 /** If a source has not responded within this time, the next source is queried too. */
 const HEDGE_DELAY_NS = 500e6;
-const ZEROS_LENGTH = 512 * 1024;
-const OTHER_INCARNATION = 'its copy is from another incarnation of the cluster';
+const ZERO_FILL_CHUNK_LENGTH = 512 * 1024;
+const OTHER_INCARNATION_REASON = 'its copy is from another incarnation of the cluster';
 
 /** The sources of service files. A source is connected only if the sources before it fail to supply the data. */
 export class SourcePool {
   readonly sources: readonly FileSource[];
   readonly #clock: Clock;
-  readonly #connectLimitNs: number;
-  readonly #requestedNs = new Map<FileSource, number>();
+  readonly #connectTimeoutNs: number;
+  readonly #connectStartNsBySource = new Map<FileSource, number>();
   readonly #failedSources = new Set<FileSource>();
-  #lastRequestNs = 0;
+  #lastConnectStartNs = 0;
 
-  /** @param connectLimitNs a source that has not connected within this time counts as unreachable. */
-  constructor(clock: Clock, sources: readonly FileSource[], connectLimitNs = Number.POSITIVE_INFINITY) {
+  /** @param connectTimeoutNs a source that has not connected within this time counts as unreachable. */
+  constructor(clock: Clock, sources: readonly FileSource[], connectTimeoutNs = Number.POSITIVE_INFINITY) {
     this.sources = sources;
     this.#clock = clock;
-    this.#connectLimitNs = connectLimitNs;
+    this.#connectTimeoutNs = connectTimeoutNs;
   }
 
   /**
    * Polls the sources. Call it regularly during long operations, because an archive closes sessions that aren't read.
    */
   poll(): void {
-    for (const source of this.#requestedNs.keys()) {
+    for (const source of this.#connectStartNsBySource.keys()) {
       source.poll();
     }
   }
@@ -55,7 +55,7 @@ export class SourcePool {
     for (;;) {
       const nowNs = this.#clock.nanoTime();
       let isWaiting = false;
-      for (const [source, requestedNs] of this.#requestedNs) {
+      for (const [source, requestedNs] of this.#connectStartNsBySource) {
         const state = source.poll();
         if (problems.has(source)) {
           continue;
@@ -63,16 +63,16 @@ export class SourcePool {
         if (state === true) {
           return source;
         }
-        if (state === false && nowNs - requestedNs < this.#connectLimitNs) {
+        if (state === false && nowNs - requestedNs < this.#connectTimeoutNs) {
           isWaiting = true;
         } else {
           problems.set(source, `it could not be reached${state === false ? '' : `: ${state}`}`);
         }
       }
-      const untried = this.sources[this.#requestedNs.size];
-      if (untried !== undefined && (!isWaiting || nowNs >= this.#lastRequestNs + HEDGE_DELAY_NS)) {
-        this.#requestedNs.set(untried, nowNs);
-        this.#lastRequestNs = nowNs;
+      const nextUntriedSource = this.sources[this.#connectStartNsBySource.size];
+      if (nextUntriedSource !== undefined && (!isWaiting || nowNs >= this.#lastConnectStartNs + HEDGE_DELAY_NS)) {
+        this.#connectStartNsBySource.set(nextUntriedSource, nowNs);
+        this.#lastConnectStartNs = nowNs;
       } else if (isWaiting) {
         yield 'CONNECT_TO_SOURCE';
       } else {
@@ -119,7 +119,7 @@ export interface FetchResult {
   readonly foreignSource?: FileSource | undefined;
 }
 
-export interface FetchedFile {
+export interface FetchRequest {
   readonly serviceId: number;
   readonly file: ListedFile;
   /** The sources to skip, because an earlier attempt found that their copy is from another incarnation. */
@@ -139,7 +139,7 @@ export function problemsText(problems: FetchResult['problems']): string {
  */
 export function* fetchFile(
   pool: SourcePool,
-  request: FetchedFile,
+  request: FetchRequest,
   prefix: FilePrefix,
   onBytes: OnBytes,
 ): Task<FetchResult> {
@@ -149,14 +149,14 @@ export function* fetchFile(
     return { ...result, isPrefixForeign: prefix.length > file.length || prefix.checksum !== file.checksum };
   }
   let end = prefix.length;
-  const fillTo = (position: number): void => {
-    for (; end < position; end = Math.min(position, end + ZEROS_LENGTH)) {
-      onBytes(end, new Uint8Array(Math.min(ZEROS_LENGTH, position - end)));
+  const zeroFillTo = (position: number): void => {
+    for (; end < position; end = Math.min(position, end + ZERO_FILL_CHUNK_LENGTH)) {
+      onBytes(end, new Uint8Array(Math.min(ZERO_FILL_CHUNK_LENGTH, position - end)));
     }
   };
   for (const blockRange of neededBlockRanges(file, prefix)) {
     const fetched = yield* fetchBlockRange(pool, request, blockRange, (position, bytes) => {
-      fillTo(position);
+      zeroFillTo(position);
       onBytes(position, bytes);
       end += bytes.length;
     });
@@ -166,14 +166,14 @@ export function* fetchFile(
     const problems = new Map([...result.problems, ...fetched.problems]);
     result = { missing: [...result.missing, ...fetched.missing], problems };
   }
-  fillTo(file.length);
+  zeroFillTo(file.length);
   return result;
 }
 
 /** Fetches a block range of a file. It delivers each block of which at least one source has an intact copy. */
 export function fetchBlockRange(
   pool: SourcePool,
-  request: FetchedFile,
+  request: FetchRequest,
   blockRange: BlockRange,
   onBytes: OnBytes,
 ): Task<FetchResult> {
@@ -182,15 +182,15 @@ export function fetchBlockRange(
 
 class BlockRangeFetch {
   readonly #pool: SourcePool;
-  readonly #request: FetchedFile;
+  readonly #request: FetchRequest;
   readonly #blockRange: BlockRange;
   readonly #readers = new Map<FileSource, FileBlockReader>();
   /** The sources that were notified that their copy is corrupt. Each such source then verifies its whole file. */
   readonly #notifiedSources = new Set<FileSource>();
   /** The source that delivered the last blocks. It is tried first, because its next read is already in progress. */
-  #source: FileSource | undefined;
+  #lastSource: FileSource | undefined;
 
-  constructor(pool: SourcePool, request: FetchedFile, blockRange: BlockRange) {
+  constructor(pool: SourcePool, request: FetchRequest, blockRange: BlockRange) {
     this.#pool = pool;
     this.#request = request;
     this.#blockRange = blockRange;
@@ -201,14 +201,19 @@ class BlockRangeFetch {
     let result: FetchResult = { missing: [], problems: new Map() };
     let checksum = this.#blockRange.previousChecksum;
     for (let position = from; position < to; ) {
-      const problems = new Map(this.#request.without?.map((source) => [source, OTHER_INCARNATION]));
+      const problems = new Map(this.#request.without?.map((source) => [source, OTHER_INCARNATION_REASON]));
       const intactRange = yield* this.#readFromAnySource(position, checksum, problems);
       if (intactRange !== undefined) {
         onBytes(position, intactRange.bytes);
         this.#pool.poll();
         position = intactRange.end;
-      } else if (position > 0 && checksum !== undefined && (yield* this.#isContradicted(position, problems))) {
-        return { missing: [{ from, to }], problems, isPrefixForeign: position === from, foreignSource: this.#source };
+      } else if (position > 0 && checksum !== undefined && (yield* this.#hasIncarnationMismatch(position, problems))) {
+        return {
+          missing: [{ from, to }],
+          problems,
+          isPrefixForeign: position === from,
+          foreignSource: this.#lastSource,
+        };
       } else {
         const end = yield* this.#skip(position);
         result = { missing: addRange(result.missing, { from: position, to: end }), problems };
@@ -218,7 +223,7 @@ class BlockRangeFetch {
       checksum = intactRange?.checksum;
     }
     return checksumsDiffer(checksum, this.#blockRange.checksum)
-      ? { ...result, missing: [{ from, to }], foreignSource: this.#source }
+      ? { ...result, missing: [{ from, to }], foreignSource: this.#lastSource }
       : result;
   }
 
@@ -228,18 +233,20 @@ class BlockRangeFetch {
     problems: Map<FileSource, string>,
   ): Task<IntactRange | undefined> {
     const pool = this.#pool;
-    for (let source = this.#source ?? (yield* pool.next(problems)); source; source = yield* pool.next(problems)) {
+    for (let source = this.#lastSource ?? (yield* pool.next(problems)); source; source = yield* pool.next(problems)) {
       const reader = this.#readers.get(source) ?? this.#newReader(source);
       this.#readers.set(source, reader);
       const intactRange = yield* reader.intactRangeAt(position);
       if (intactRange !== undefined && !checksumsDiffer(intactRange.previousChecksum, checksum)) {
-        this.#source = source;
+        this.#lastSource = source;
         return intactRange;
       }
       if (source.poll() === true) {
         problems.set(
           source,
-          intactRange === undefined ? (reader.problem ?? 'its copy is corrupt in that range') : OTHER_INCARNATION,
+          intactRange === undefined
+            ? (reader.problem ?? 'its copy is corrupt in that range')
+            : OTHER_INCARNATION_REASON,
         );
         if (intactRange === undefined && reader.problem === undefined && !this.#notifiedSources.has(source)) {
           const { serviceId, file } = this.#request;
@@ -255,13 +262,14 @@ class BlockRangeFetch {
    * Whether a source's copy and the data before `position` are from different incarnations. Different block boundaries
    * are one sign of that.
    */
-  *#isContradicted(position: number, problems: Map<FileSource, string>): Task<boolean> {
+  *#hasIncarnationMismatch(position: number, problems: Map<FileSource, string>): Task<boolean> {
     for (const [source, reader] of this.#readers) {
-      const mayBeWithin = source !== this.#source && reader.isHeaderMissingAt(position) && !this.#request.isRetry;
-      if (mayBeWithin && (yield* this.#newReader(source).isWithinBlock(position))) {
-        problems.set(source, OTHER_INCARNATION);
+      const mayBeInsideBlock =
+        source !== this.#lastSource && reader.isHeaderMissingAt(position) && !this.#request.isRetry;
+      if (mayBeInsideBlock && (yield* this.#newReader(source).isWithinBlock(position))) {
+        problems.set(source, OTHER_INCARNATION_REASON);
       }
-      if (problems.get(source) === OTHER_INCARNATION) {
+      if (problems.get(source) === OTHER_INCARNATION_REASON) {
         return true;
       }
     }

@@ -32,7 +32,7 @@ export function* readRecording(archive: ArchiveSession, range: RecordingRange, o
   if (range.startPosition >= range.stopPosition) {
     return 0;
   }
-  const replay = yield* openRange(archive, range);
+  const replay = yield* openRangeReplay(archive, range);
   try {
     return yield* readReplay(replay, range, onMessage);
   } finally {
@@ -41,7 +41,7 @@ export function* readRecording(archive: ArchiveSession, range: RecordingRange, o
 }
 
 /** Opens a replay of the range, which must not be empty. */
-export function openRange(archive: ArchiveSession, range: RecordingRange): Task<Replay> {
+export function openRangeReplay(archive: ArchiveSession, range: RecordingRange): Task<Replay> {
   const { recordingId, replayChannel, replayStreamId, startPosition: position, stopPosition } = range;
   return openReplay(archive, {
     recordingId,

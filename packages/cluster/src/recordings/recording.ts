@@ -20,7 +20,7 @@ export interface RecordingSource {
 /** A recording in the local archive. It stops automatically when its stream ends. */
 export class Recording {
   readonly #archive: ArchiveSession;
-  readonly #request: ArchiveRequest;
+  readonly #startRequest: ArchiveRequest;
   #stopRequest: ArchiveRequest | undefined;
   #recordingId: number = NULL_VALUE;
   #counterId: number = NULL_COUNTER_ID;
@@ -36,7 +36,7 @@ export class Recording {
         this.#recordingId = event.recordingId;
         if (event.signal === 'STOP') {
           this.#hasStopped = true;
-          archive.abandon(this.#request);
+          archive.abandon(this.#startRequest);
         }
       },
       onAsyncError: (error) => {
@@ -44,7 +44,7 @@ export class Recording {
       },
     };
     this.#archive = archive;
-    this.#request =
+    this.#startRequest =
       recordingId === undefined
         ? archive.request('StartRecordingRequest2', fields, listener)
         : archive.request('ExtendRecordingRequest2', { ...fields, recordingId }, listener);
@@ -88,7 +88,7 @@ export class Recording {
 
   /** Completes when the archive has subscribed to the stream. */
   *subscribed(): Task<void> {
-    yield* awaitDone('START_RECORDING', this.#request);
+    yield* awaitDone('START_RECORDING', this.#startRequest);
   }
 
   /** Completes when the archive receives the stream. @returns the recording id. */
@@ -113,7 +113,7 @@ export class Recording {
 
   /** Asks the archive to stop recording. If the start request is pending, it waits for that first. Idempotent. */
   stop(): void {
-    const request = this.#request;
+    const request = this.#startRequest;
     if (!request.isDone) {
       request.onDone = () => this.stop();
       return;
@@ -127,7 +127,7 @@ export class Recording {
 
   /** Stops the recording. Completes when the archive has unsubscribed from the stream. */
   *stopped(): Task<void> {
-    yield* until('START_RECORDING', () => this.#request.isDone || undefined);
+    yield* until('START_RECORDING', () => this.#startRequest.isDone || undefined);
     this.stop();
     if (this.#stopRequest !== undefined) {
       yield* ignoreErrorCode('ARCHIVE', awaitDone('STOP_RECORDING', this.#stopRequest)); // it may have stopped already

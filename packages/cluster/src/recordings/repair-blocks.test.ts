@@ -5,11 +5,11 @@ import fc from 'fast-check';
 import { SEED } from '../../../../tests/support/seed.ts';
 import { addRange, type ByteRange } from '../files/byte-ranges.ts';
 import {
+  EMPTY_FILE_PREFIX,
   FILE_BLOCK_HEADER_BYTES,
   type FilePrefix,
   FileWindow,
   hashOfName,
-  NO_PREFIX,
   writeHeader,
 } from '../files/file-blocks.ts';
 import { formatFileList, inspectFile, type ListedFile, parseFileList } from '../files/service-file-list.ts';
@@ -28,7 +28,7 @@ function run<Result>(task: Task<Result>): Result {
   }
 }
 
-function build(payloads: readonly (string | Buffer)[], name = 'a', after = NO_PREFIX) {
+function build(payloads: readonly (string | Buffer)[], name = 'a', after = EMPTY_FILE_PREFIX) {
   let prefix = after;
   const ranges: ByteRange[] = [];
   const parts = payloads.flatMap((payload) => {
@@ -159,7 +159,9 @@ it('a fetch delivers zeros for what is abandoned or missing, and names only the 
   const { bytes, file } = build(['1111', '2222', '3333', '4444']);
   const wanted = { serviceId: 0, file: { ...file, abandoned: [{ from: 20, to: 40 }] } };
   const parts: Uint8Array[] = [];
-  const { missing } = run(fetchFile(poolOf([bytes.subarray(0, 70)]), wanted, NO_PREFIX, (_, part) => parts.push(part)));
+  const { missing } = run(
+    fetchFile(poolOf([bytes.subarray(0, 70)]), wanted, EMPTY_FILE_PREFIX, (_, part) => parts.push(part)),
+  );
   expect([missing, Buffer.concat(parts)]).toEqual([
     [{ from: 60, to: 80 }],
     Buffer.from(bytes).fill(0, 20, 40).fill(0, 60),

@@ -7,7 +7,7 @@ import { writeOverBadSectors } from '@aeron/archive/internal';
 import { type FileSync, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';
 import { type BlockRange, blockRangesOutside, DISK_STEP } from '../files/file-block-reader.ts';
 import { deleteIfPresent, filePath, neededBlockRanges } from '../files/service-file-list.ts';
-import { type FetchedFile, type FetchResult, fetchBlockRange, type SourcePool } from './fetch-file.ts';
+import { type FetchRequest, type FetchResult, fetchBlockRange, type SourcePool } from './fetch-file.ts';
 import type { FileSource } from './file-sources.ts';
 
 /**
@@ -18,9 +18,9 @@ import type { FileSource } from './file-sources.ts';
  */
 const MAX_BUFFERED_BYTES = 48 * 1024 ** 2;
 /** The timeout for connecting to a block source, if the member can run without the blocks under repair. */
-export const CONNECT_LIMIT_NS = 2.5e9;
+export const SOURCE_CONNECT_TIMEOUT_NS = 2.5e9;
 
-interface RepairTarget extends FetchedFile {
+interface RepairTarget extends FetchRequest {
   readonly files: Files;
   readonly directory: string;
   /** Whether the sources may be from another incarnation. If so, a known checksum must verify all blocks. */
@@ -41,7 +41,7 @@ export function* repairBlocks(
 ): Task<RepairResult> {
   const { directory, file, files } = target;
   const path = filePath(directory, file.name);
-  const isNew = files.kind(path) === 'none';
+  const isNewFile = files.kind(path) === 'none';
   let result: RepairResult = { missing: [], problems: new Map(), writtenLength: 0 };
   for (const blockRange of corrupt) {
     const { missing, problems, writtenLength } = yield* repairBlockRange(pool, target, blockRange);
@@ -55,7 +55,7 @@ export function* repairBlocks(
     yield* awaitSync(startFileSync(files, path));
     // Removes the marker that requests a repair. The service's next read detects any data that is still missing.
     deleteIfPresent(files, filePath(directory, file.name, 'needed'));
-    if (isNew) {
+    if (isNewFile) {
       yield* awaitSync(files.startDirectorySync(directory));
     }
   }
@@ -92,27 +92,32 @@ function* repairBlockRange(pool: SourcePool, target: RepairTarget, blockRange: B
     pool.poll();
     yield DISK_STEP;
   }
-  for (const rest of blockRangesOutside(blockRange, [{ from: 0, to: bufferedEnd }, ...missing])) {
-    missing = [...missing, ...(yield* fetchBlockRange(pool, { ...target, without }, rest, write)).missing];
+  for (const remainingRange of blockRangesOutside(blockRange, [{ from: 0, to: bufferedEnd }, ...missing])) {
+    missing = [...missing, ...(yield* fetchBlockRange(pool, { ...target, without }, remainingRange, write)).missing];
   }
   return { missing, problems: fetched.problems, writtenLength };
 }
 
 /** Fetches a block range into memory. If a source delivers blocks of another incarnation, retries without it. */
 function* fetchToMemory(pool: SourcePool, target: RepairTarget, blockRange: BlockRange) {
-  for (const without: FileSource[] = []; ; ) {
-    const held: (readonly [position: number, bytes: Uint8Array])[] = [];
+  for (const excludedSources: FileSource[] = []; ; ) {
+    const bufferedBlocks: (readonly [position: number, bytes: Uint8Array])[] = [];
     let bufferedEnd = blockRange.from;
-    const fetched = yield* fetchBlockRange(pool, { ...target, without }, blockRange, (position, bytes) => {
-      if (position - blockRange.from < MAX_BUFFERED_BYTES) {
-        held.push([position, bytes]);
-        bufferedEnd = position + bytes.length;
-      }
-    });
+    const fetched = yield* fetchBlockRange(
+      pool,
+      { ...target, without: excludedSources },
+      blockRange,
+      (position, bytes) => {
+        if (position - blockRange.from < MAX_BUFFERED_BYTES) {
+          bufferedBlocks.push([position, bytes]);
+          bufferedEnd = position + bytes.length;
+        }
+      },
+    );
     if (fetched.foreignSource === undefined) {
-      return { ...fetched, held, bufferedEnd, without };
+      return { ...fetched, held: bufferedBlocks, bufferedEnd, without: excludedSources };
     }
-    without.push(fetched.foreignSource);
+    excludedSources.push(fetched.foreignSource);
   }
 }
 

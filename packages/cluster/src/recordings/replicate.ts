@@ -161,7 +161,7 @@ function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void
 //
 // @source aeron-cluster/RecordingReplication, aeron-cluster/SnapshotReplication
 
-const PAGE_LENGTH = 100;
+const LIST_PAGE_SIZE = 100;
 
 /**
  * Copies all snapshots or none. The caller stores them in recording.log, and then calls `deleteOrphanedCopies`.
@@ -197,16 +197,16 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
 
 /** Deletes pending copies that recording.log does not list. Callers must add finished copies to it first. */
 export function* deleteOrphanedCopies(archive: ArchiveSession, memberFiles: MemberFiles): Task<void> {
-  for (const pending of memberFiles.record.pendingCopies) {
-    const recordings = yield* listRecordings(archive, pending.minRecordingId);
-    const id = recordings.find(({ sessionId }) => sessionId === pending.sessionId)?.recordingId;
+  for (const pendingCopy of memberFiles.record.pendingCopies) {
+    const recordings = yield* listRecordings(archive, pendingCopy.minRecordingId);
+    const id = recordings.find(({ sessionId }) => sessionId === pendingCopy.sessionId)?.recordingId;
     // Ignore standby snapshot entries, because their recording ids belong to another archive.
     const isStored = memberFiles.recordingLog.entries.some(
       ({ type, recordingId }) => type !== 'STANDBY_SNAPSHOT' && recordingId === id,
     );
     // A copy that can't be deleted yet stays pending, so that it does not block startup. The next call retries.
     if (id === undefined || isStored || (yield* deleteCopy(archive, id))) {
-      memberFiles.change({ pendingCopies: memberFiles.record.pendingCopies.filter((each) => each !== pending) });
+      memberFiles.change({ pendingCopies: memberFiles.record.pendingCopies.filter((each) => each !== pendingCopy) });
     }
   }
 }
@@ -232,10 +232,10 @@ function* listRecordings(archive: ArchiveSession, minRecordingId: number): Task<
   const recordings: RecordingDescriptor[] = [];
   for (;;) {
     const fromRecordingId = (recordings.at(-1)?.recordingId ?? minRecordingId - 1) + 1;
-    const request = archive.request('ListRecordingsRequest', { fromRecordingId, recordCount: PAGE_LENGTH });
+    const request = archive.request('ListRecordingsRequest', { fromRecordingId, recordCount: LIST_PAGE_SIZE });
     const { descriptors } = yield* awaitDone('LIST_RECORDINGS', request);
     recordings.push(...descriptors);
-    if (descriptors.length < PAGE_LENGTH) {
+    if (descriptors.length < LIST_PAGE_SIZE) {
       return recordings;
     }
   }
@@ -250,8 +250,8 @@ function* copyRecording(archive: ArchiveSession, source: CopySource, copy: Copy,
       throw new AeronError('CLUSTER', withFields`snapshot replication is incomplete: ${details}`);
     }
     const problem = withFields`timed out waiting for the replication to stop: recordingId=${copy.dstRecordingId}`;
-    const stopping = stoppedPosition(archive, copy.dstRecordingId);
-    copy.position = yield* withTimeout(archive.aeron.platform.clock, source.progressTimeoutNs, problem, stopping);
+    const stopTask = stoppedPosition(archive, copy.dstRecordingId);
+    copy.position = yield* withTimeout(archive.aeron.platform.clock, source.progressTimeoutNs, problem, stopTask);
     yield* makeDurable(archive, copy.dstRecordingId, copy.position);
   } finally {
     source.onEnded?.(copy);

@@ -52,7 +52,7 @@ import type { SnapshotVersions } from '../config/snapshot-versions.ts';
 import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { snapshotLength } from './archive-calls.ts';
-import { openRange, type RecordingRange, type ReplaySource, readReplay } from './read-recording.ts';
+import { openRangeReplay, type RecordingRange, type ReplaySource, readReplay } from './read-recording.ts';
 import { type Recording, recordPublication } from './recording.ts';
 
 const TYPE_IDS = { module: 1, service: 2 } as const;
@@ -62,13 +62,13 @@ export const WRITTEN_IN_BACKGROUND = -2;
 
 const MIN_TERM_LENGTH = 64 * 1024;
 /** A term length above this value does not make writing a snapshot any faster. */
-const STREAMING_TERM_LENGTH = 1024 ** 2;
+const FULL_SPEED_TERM_LENGTH = 1024 ** 2;
 /** The term length above which the maximum message length no longer grows. */
 const MAX_TERM_LENGTH = 128 * 1024 ** 2;
 /** The ratio of term length to maximum message length. */
-const MESSAGES_PER_TERM = 8;
+const TERM_TO_MAX_MESSAGE_RATIO = 8;
 /** An upper bound for the header and the fixed-length fields of any entry. */
-const MAX_FIXED_LENGTH = 128;
+const MAX_ENTRY_FIXED_LENGTH = 128;
 
 /** A recording that is expected to hold a snapshot of `owner`. */
 export interface SnapshotLocation extends ReplaySource {
@@ -117,9 +117,11 @@ export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): 
     timeUnit: ClusterTimeUnit[timeUnit],
   };
   const { aeron, config } = archive;
-  const pending = addPublication(aeron, channelForSnapshot(snapshot), snapshot.streamId);
+  const pendingPublication = addPublication(aeron, channelForSnapshot(snapshot), snapshot.streamId);
   try {
-    const publication = yield* until('ADD_SNAPSHOT_PUBLICATION', () => pending.poll(config.platform.clock.nanoTime()));
+    const publication = yield* until('ADD_SNAPSHOT_PUBLICATION', () =>
+      pendingPublication.poll(config.platform.clock.nanoTime()),
+    );
     const recording = yield* recordPublication(archive, publication);
     const writer = new SnapshotWriter(publication, recording);
     yield* writer.writeEntry(['SnapshotMarker', { ...marker, mark: SnapshotMark.BEGIN }]);
@@ -131,7 +133,7 @@ export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): 
     yield* recording.reached(publication.position);
     return recording.recordingId;
   } finally {
-    pending.cancel(); // closing the publication also ends the recording
+    pendingPublication.cancel(); // closing the publication also ends the recording
   }
 }
 
@@ -147,19 +149,19 @@ function channelForSnapshot({ channel, entries, bodyLengths }: NewSnapshot): str
   }
   let { largestLength, totalLength } = bodyLengths;
   for (const entry of entries) {
-    const length = lengthBound(entry);
+    const length = maxEncodedLength(entry);
     largestLength = Math.max(largestLength, length);
     totalLength += length;
   }
-  const minLength = Math.max(MESSAGES_PER_TERM * largestLength, Math.min(totalLength, STREAMING_TERM_LENGTH));
+  const minLength = Math.max(TERM_TO_MAX_MESSAGE_RATIO * largestLength, Math.min(totalLength, FULL_SPEED_TERM_LENGTH));
   const termLength = Math.min(2 ** Math.ceil(Math.log2(Math.max(minLength, MIN_TERM_LENGTH))), MAX_TERM_LENGTH);
   uri.put('term-length', String(termLength));
   return uri.toString();
 }
 
 /** Returns an upper bound for the encoded length of the entry. */
-function lengthBound([, fields, payload]: SnapshotEntry): number {
-  let length = MAX_FIXED_LENGTH + (payload?.length ?? 0);
+function maxEncodedLength([, fields, payload]: SnapshotEntry): number {
+  let length = MAX_ENTRY_FIXED_LENGTH + (payload?.length ?? 0);
   for (const value of Object.values(fields)) {
     length += typeof value === 'string' || value instanceof Uint8Array ? Buffer.byteLength(value) : 0;
   }
@@ -198,7 +200,7 @@ export class SnapshotWriter {
 }
 
 /** Callbacks for the messages that precede the body of a snapshot. */
-export interface HeadReader {
+export interface SnapshotHeadHandlers {
   readonly onBegin?: (label: SnapshotLabel) => void;
   readonly onEntry?: (buffer: AtomicBuffer, offset: number, length: number) => void;
   readonly onEnd?: (buffer: AtomicBuffer, offset: number, length: number) => void;
@@ -221,28 +223,28 @@ export interface OpenSnapshot {
 export function* openSnapshot(
   archive: ArchiveSession,
   location: SnapshotLocation,
-  reader: HeadReader = {},
+  reader: SnapshotHeadHandlers = {},
 ): Task<OpenSnapshot> {
   const { owner, recordingId, replayChannel, replayStreamId } = location;
   const stopPosition = yield* snapshotLength(archive, recordingId);
   const range = { recordingId, replayChannel, replayStreamId, startPosition: 0, stopPosition };
-  const unusable = (problem: string) =>
+  const unusableError = (problem: string) =>
     new AeronError('SNAPSHOT_UNUSABLE', withFields`${problem}: recordingId=${recordingId}`);
   if (stopPosition === 0) {
-    throw unusable('the snapshot is incomplete');
+    throw unusableError('the snapshot is incomplete');
   }
-  const markers = markerRouter();
+  const markersRouter = markerRouter();
   let label: SnapshotLabel | undefined;
   let isComplete = false;
   const files: ListedFile[] = [];
   const lists = new SbeRouter(CLUSTER_SCHEMA, { ServiceFileList: ({ lines }) => parseFileList(lines, files) });
-  const replay = yield* openRange(archive, range);
+  const replay = yield* openRangeReplay(archive, range);
   try {
     yield* readReplay(replay, range, (buffer, offset, length) => {
-      const marker = markers.route(buffer, offset, length, undefined);
+      const marker = markersRouter.route(buffer, offset, length, undefined);
       const isBegin = marker?.mark === SnapshotMark.BEGIN;
       if (isBegin !== (label === undefined) || (marker !== undefined && marker.typeId !== TYPE_IDS[owner])) {
-        throw unusable(`the recording is not the snapshot of a ${owner}`);
+        throw unusableError(`the recording is not the snapshot of a ${owner}`);
       }
       if (marker === undefined) {
         checkMessageNotNewer(CLUSTER_SCHEMA, buffer, offset, length);
@@ -258,7 +260,7 @@ export function* openSnapshot(
       return isComplete;
     });
     if (label === undefined || !isComplete) {
-      throw unusable('the snapshot is incomplete');
+      throw unusableError('the snapshot is incomplete');
     }
     return { label, files, range, replay };
   } finally {
@@ -271,16 +273,16 @@ export function* openSnapshot(
 /**
  * Reads the file lists in the services' snapshots.
  *
- * @param set the snapshots, in any order.
+ * @param snapshotSet the snapshots, in any order.
  * @throws the errors of `openSnapshot`.
  */
 export function* readFileLists(
   archive: ArchiveSession,
   location: Omit<ReplaySource, 'recordingId'>,
-  set: readonly { readonly serviceId: number; readonly recordingId: number }[],
+  snapshotSet: readonly { readonly serviceId: number; readonly recordingId: number }[],
 ): Task<FileLists> {
   const lists: (readonly ListedFile[])[] = [];
-  for (const { serviceId, recordingId } of set.filter((each) => each.serviceId >= 0)) {
+  for (const { serviceId, recordingId } of snapshotSet.filter((each) => each.serviceId >= 0)) {
     const { files, replay } = yield* openSnapshot(archive, { ...location, recordingId, owner: 'service' });
     replay.close();
     lists[serviceId] = files;
@@ -302,7 +304,7 @@ export function readStoredSnapshot(
 ): StoredSnapshot {
   const { startPosition, stopPosition } = recording;
   const end = stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
-  const markers = markerRouter();
+  const markersRouter = markerRouter();
   const entries: StoredMessage[] = [];
   function* bodyFrom(position: number): Generator<{ readonly data: Uint8Array }> {
     for (const { buffer, offset, length } of recording.messages(position, end)) {
@@ -310,7 +312,7 @@ export function readStoredSnapshot(
     }
   }
   for (const { buffer, offset, length, position } of recording.messages(startPosition, end)) {
-    const marker = markers.route(buffer, offset, length, undefined);
+    const marker = markersRouter.route(buffer, offset, length, undefined);
     if (marker === undefined) {
       checkMessageNotNewer(CLUSTER_SCHEMA, buffer, offset, length);
       const copy = AtomicBuffer.allocate(length);

@@ -71,7 +71,7 @@ export class BackupDirectory {
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. Restore points need a dedicated directory`);
     }
     checkNoNewerFiles(files, `${this.path}/points`);
-    this.parts.writing(() => {
+    this.parts.wrapDiskErrors(() => {
       files.createDirectories(`${this.path}/points`);
       files.createDirectories(`${this.path}/locks`);
       syncParentDirectories(files, this.path);
@@ -121,7 +121,7 @@ export class BackupDirectory {
 
   /** Stores the manifest of a new restore point. The point's parts must have been flushed. */
   add(point: RestorePoint): void {
-    this.parts.writing(() => {
+    this.parts.wrapDiskErrors(() => {
       this.parts.syncDirectories();
       replaceFile(this.#files, this.manifestPath(point.id), encodeManifest(point));
     });
@@ -133,7 +133,7 @@ export class BackupDirectory {
   storeUnfinished(copied: PointFiles | undefined): void {
     this.unfinished = copied;
     // No power failure needs this sync, because a lost list only makes the next run copy those files again.
-    this.parts.writing(() =>
+    this.parts.wrapDiskErrors(() =>
       copied === undefined
         ? deleteIfPresent(this.#files, this.#unfinishedPath)
         : replaceFile(this.#files, this.#unfinishedPath, encodeManifest(copied)),
@@ -141,7 +141,7 @@ export class BackupDirectory {
   }
 
   markContradicted(id: number): void {
-    this.parts.writing(() => this.#files.write(this.#contradictionPath(id), new Uint8Array()));
+    this.parts.wrapDiskErrors(() => this.#files.write(this.#contradictionPath(id), new Uint8Array()));
   }
 
   isContradicted(id: number): boolean {
@@ -152,7 +152,7 @@ export class BackupDirectory {
   remove(ids: readonly number[]): void {
     for (const id of ids) {
       for (const path of [this.manifestPath(id), this.#contradictionPath(id)]) {
-        this.parts.writing(() => deleteIfPresent(this.#files, path));
+        this.parts.wrapDiskErrors(() => deleteIfPresent(this.#files, path));
       }
     }
     this.points = this.points.filter(({ id }) => !ids.includes(id));
@@ -174,7 +174,7 @@ export class BackupDirectory {
       return 'another command is reading the backup. The next run deletes the unused files';
     }
     // Syncs the manifest deletions first, so that a power failure cannot restore a manifest without its parts.
-    this.parts.writing(() => this.#files.syncDirectory(`${this.path}/points`));
+    this.parts.wrapDiskErrors(() => this.#files.syncDirectory(`${this.path}/points`));
     const neededNames = new Set<string>();
     for (const point of this.points) {
       for (const { name } of [this.withExtendedLog(point), ...olderRestorePoint(point)].flatMap(partsOf)) {
@@ -277,11 +277,11 @@ export function backupFileSources(files: Files, backupDirectory: string): FileSo
     return [directorySource(files, backupDirectory)];
   }
   const backup = new BackupDirectory(files, backupDirectory).load();
-  const seen = new Set<string>();
+  const seenParts = new Set<string>();
   return backup.points.toReversed().flatMap((point): FileSource[] => {
-    const { size } = seen;
+    const { size } = seenParts;
     for (const file of point.files) {
-      file.parts.forEach((part) => void seen.add(`${file.name} ${part.name}`));
+      file.parts.forEach((part) => void seenParts.add(`${file.name} ${part.name}`));
     }
     const readRange = fileReader(backup.parts, point.files);
     const source: FileSource = {
@@ -294,6 +294,6 @@ export function backupFileSources(files: Files, backupDirectory: string): FileSo
       },
       close: () => undefined,
     };
-    return seen.size > size ? [source] : [];
+    return seenParts.size > size ? [source] : [];
   });
 }

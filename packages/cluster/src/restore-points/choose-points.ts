@@ -52,11 +52,11 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
     ...points.map((point) => backup.withExtendedLog(point)),
     ...points.flatMap(olderRestorePoint),
   ];
-  const covering = candidates.filter((point) => rangeOf(point)[0] <= target && target <= rangeOf(point)[1]);
+  const coveringPoints = candidates.filter((point) => rangeOf(point)[0] <= target && target <= rangeOf(point)[1]);
   const format = position === undefined ? timeText : String;
   // Several entries can have the same time. Only a log that reaches beyond that time is guaranteed to have them all.
-  const furthest = covering.toSorted((a, b) => b.log.stopPosition - a.log.stopPosition)[0];
-  const chosen = covering.find((point) => timeMs === undefined || timeMs < point.timeMs) ?? furthest;
+  const furthest = coveringPoints.toSorted((a, b) => b.log.stopPosition - a.log.stopPosition)[0];
+  const chosen = coveringPoints.find((point) => timeMs === undefined || timeMs < point.timeMs) ?? furthest;
   if (chosen === undefined) {
     const nearest = [
       candidates.toSorted((a, b) => rangeOf(a)[1] - rangeOf(b)[1]).findLast((point) => rangeOf(point)[1] < target),
@@ -76,12 +76,15 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
       `${problem}. Closest to that target, ${nearest.join(', and ')}. ${advice}`,
     );
   }
-  const other = covering.find(({ incarnation }) => incarnation !== chosen.incarnation);
-  if (other !== undefined) {
+  const otherIncarnationPoint = coveringPoints.find(({ incarnation }) => incarnation !== chosen.incarnation);
+  if (otherIncarnationPoint !== undefined) {
     const problem = `restore points of different cluster incarnations cover --to=${format(target)}`;
-    throw new AeronError('INVALID_ARGUMENT', `${problem}. Add --point ${chosen.id} or --point ${other.id}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `${problem}. Add --point ${chosen.id} or --point ${otherIncarnationPoint.id}`,
+    );
   }
-  return position === undefined ? chosen : endingAt(chosen, position);
+  return position === undefined ? chosen : truncatePointAt(chosen, position);
 }
 
 /**
@@ -89,7 +92,7 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
  *
  * @param restored the restore point, ending with the position and the time of the last entry that is to be restored.
  */
-export function checkNoGap(
+export function checkNoOmittedEntries(
   points: readonly RestorePoint[],
   restored: RestorePoint,
   { pointId, timeMs }: RestoreTarget,
@@ -124,7 +127,7 @@ export function checkNoGap(
   }
 }
 
-export function endingAt(point: RestorePoint, stopPosition: number): RestorePoint {
+export function truncatePointAt(point: RestorePoint, stopPosition: number): RestorePoint {
   const { log } = point;
   return { ...point, log: { ...log, stopPosition, parts: partsWithin(log.parts, log.startPosition, stopPosition) } };
 }
@@ -133,7 +136,7 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
   for (const point of backup.points) {
     const end = point.id === id ? point.log.stopPosition : point.replaced.find((each) => each.id === id)?.logPosition;
     if (end !== undefined) {
-      return endingAt(point, end);
+      return truncatePointAt(point, end);
     }
   }
   const advice = 'Choose another restore point with --point; list-points shows them';
@@ -158,9 +161,9 @@ export function expiredIds(
   { points, corruptIds }: Pick<BackupDirectory, 'points' | 'corruptIds'>,
   { keepLast, keepWithinMs, droppedIncarnation }: RetentionRules,
 ): number[] {
-  const earlier = earlierIncarnations(points);
-  if (droppedIncarnation !== undefined && !earlier.includes(droppedIncarnation)) {
-    const details = `--drop-incarnation=${droppedIncarnation} earlierIncarnations=[${earlier}]`;
+  const earlierIncarnationIds = earlierIncarnations(points);
+  if (droppedIncarnation !== undefined && !earlierIncarnationIds.includes(droppedIncarnation)) {
+    const details = `--drop-incarnation=${droppedIncarnation} earlierIncarnations=[${earlierIncarnationIds}]`;
     throw new AeronError(
       'INVALID_ARGUMENT',
       `only the restore points of an earlier incarnation can be dropped: ${details}`,

@@ -33,7 +33,7 @@ function isLeader({ response }: BackupSource): boolean {
  * Compares the logs by leadership term. A term has only one leader. So if the member's log has the same term up to the
  * end of the restore point, it has the same entries.
  */
-function compareSummary({ log, term }: RestorePoint, { summary }: BackupSource): Continuity {
+function compareTermHistory({ log, term }: RestorePoint, { summary }: BackupSource): Continuity {
   const memberTerm = summary?.terms.find(({ leadershipTermId }) => leadershipTermId === term?.leadershipTermId);
   if (term === undefined || memberTerm === undefined) {
     return 'unknown';
@@ -46,7 +46,7 @@ export class LogComparison {
   readonly #dependencies: CopyDependencies;
   readonly #archive: ArchiveSession;
   readonly #source: BackupSource;
-  readonly #stream: RecordingDescriptor;
+  readonly #logDescriptor: RecordingDescriptor;
   readonly #endPosition: number;
 
   /** @param endPosition how far the member has recorded its log. */
@@ -60,7 +60,7 @@ export class LogComparison {
     this.#dependencies = dependencies;
     this.#archive = archive;
     this.#source = source;
-    this.#stream = stream;
+    this.#logDescriptor = stream;
     this.#endPosition = endPosition;
   }
 
@@ -69,16 +69,16 @@ export class LogComparison {
    * member is a follower that is behind the restore point.
    */
   *compare(point: RestorePoint): Task<Continuity> {
-    const byTerms = this.#compareTerms(point);
-    if (byTerms === 'differs') {
-      return byTerms;
+    const resultByTerms = this.#compareTerms(point);
+    if (resultByTerms === 'differs') {
+      return resultByTerms;
     }
-    const byEntries = yield* this.#compareEntries(point);
+    const resultByEntries = yield* this.#compareEntries(point);
     // If an earlier run found a mismatch, only a comparison of the entries can override that result.
-    if (byEntries !== 'unknown' || this.#dependencies.backup.isContradicted(point.id)) {
-      return byEntries;
+    if (resultByEntries !== 'unknown' || this.#dependencies.backup.isContradicted(point.id)) {
+      return resultByEntries;
     }
-    return byTerms === 'unknown' ? yield* this.#compareWithOthers(point) : byTerms;
+    return resultByTerms === 'unknown' ? yield* this.#compareWithOthers(point) : resultByTerms;
   }
 
   #compareTerms(point: RestorePoint): Continuity {
@@ -86,8 +86,8 @@ export class LogComparison {
     const source = this.#source;
     const termBase = source.response.lastTermBaseLogPosition;
     // A new term starts after all committed entries. If one starts inside the restore point's log, the logs differ.
-    const hasTermInside = termBase !== (termBaseLogPosition ?? termBase) && termBase < log.stopPosition;
-    if (hasTermInside || this.#endPosition < log.stopPosition) {
+    const hasNewTermWithinPoint = termBase !== (termBaseLogPosition ?? termBase) && termBase < log.stopPosition;
+    if (hasNewTermWithinPoint || this.#endPosition < log.stopPosition) {
       if (isLeader(source)) {
         return 'differs';
       }
@@ -95,41 +95,41 @@ export class LogComparison {
       throw new AeronError('CLUSTER', withFields`the member has a shorter log than the backup: ${details}`);
     }
     if (source.summary !== undefined || term === undefined) {
-      return compareSummary(point, source);
+      return compareTermHistory(point, source);
     }
-    const last = lastTermOf(source, this.#stream);
+    const last = lastTermOf(source, this.#logDescriptor);
     return last?.leadershipTermId === term.leadershipTermId && last.logSessionId === term.logSessionId
       ? 'continues'
       : 'unknown';
   }
 
   *#compareEntries({ log, older }: RestorePoint): Task<Continuity> {
-    const compared = log.parts.length > 0 ? log : older?.log;
+    const comparedLog = log.parts.length > 0 ? log : older?.log;
     if (
-      compared === undefined ||
-      (yield* this.#dependencies.backup.parts.findCorrupt(compared.parts.slice(-1))).length > 0
+      comparedLog === undefined ||
+      (yield* this.#dependencies.backup.parts.findCorrupt(comparedLog.parts.slice(-1))).length > 0
     ) {
       return 'unknown';
     }
-    const hasEntry = yield* this.hasLastEntryOf(compared);
+    const hasEntry = yield* this.hasLastEntryOf(comparedLog);
     if (hasEntry === true) {
       return 'continues';
     }
-    return hasEntry === false && (yield* this.#isReadableAt(compared.stopPosition)) ? 'differs' : 'unknown';
+    return hasEntry === false && (yield* this.#isReadableAt(comparedLog.stopPosition)) ? 'differs' : 'unknown';
   }
 
   /** Compares with the term history of other members, because a member that copied a snapshot lacks earlier terms. */
   *#compareWithOthers(point: RestorePoint): Task<Continuity> {
     const { member, response } = this.#source;
     const others = parseClusterMembers(response.clusterMembers).filter(({ id }) => id !== member.id);
-    const last = lastTermOf(this.#source, this.#stream);
+    const last = lastTermOf(this.#source, this.#logDescriptor);
     for (const { consensusEndpoint } of others) {
       try {
         const other = yield* queryMember(this.#dependencies, consensusEndpoint);
         const hasSameLog = other.summary?.terms.some(
           (term) => term.leadershipTermId === last?.leadershipTermId && term.logSessionId === last.logSessionId,
         );
-        const continuity = hasSameLog ? compareSummary(point, other) : 'unknown';
+        const continuity = hasSameLog ? compareTermHistory(point, other) : 'unknown';
         if (continuity !== 'unknown') {
           return continuity;
         }
@@ -142,9 +142,9 @@ export class LogComparison {
 
   /** Whether the member's log is readable up to the position. This distinguishes a diverged log from a corrupt one. */
   #isReadableAt(endPosition: number): Task<boolean> {
-    const { startPosition, termBufferLength } = this.#stream;
+    const { startPosition, termBufferLength } = this.#logDescriptor;
     const termStartPosition = Math.floor((endPosition - 1) / termBufferLength) * termBufferLength;
-    return this.#findsEntry(
+    return this.#hasMatchingEntry(
       Math.max(startPosition, termStartPosition),
       this.#endPosition,
       (_buffer, _offset, _length, position) => position >= endPosition,
@@ -164,10 +164,10 @@ export class LogComparison {
       [startPosition, last] =
         position < log.stopPosition ? [position, last] : [startPosition, buffer.subarray(offset, length)];
     }
-    if (startPosition < this.#stream.startPosition) {
+    if (startPosition < this.#logDescriptor.startPosition) {
       return undefined;
     }
-    return yield* this.#findsEntry(
+    return yield* this.#hasMatchingEntry(
       startPosition,
       log.stopPosition,
       (buffer, offset, length) => Buffer.compare(last, buffer.subarray(offset, length)) === 0,
@@ -175,10 +175,10 @@ export class LogComparison {
   }
 
   /** Replays this range of the member's log, and returns whether any entry matches. */
-  *#findsEntry(startPosition: number, stopPosition: number, matches: OnMessage): Task<boolean> {
+  *#hasMatchingEntry(startPosition: number, stopPosition: number, matches: OnMessage): Task<boolean> {
     const { config, platform } = this.#dependencies;
     let isFound = false;
-    const range = { ...replayTarget(config, this.#stream), startPosition, stopPosition };
+    const range = { ...replayTarget(config, this.#logDescriptor), startPosition, stopPosition };
     const readTask = readRecording(this.#archive, range, (...entry) => {
       isFound = matches(...entry);
       return isFound;

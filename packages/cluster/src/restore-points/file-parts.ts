@@ -2,7 +2,7 @@
 /** Copies service files into backup parts, skipping data that the backup already has. */
 import { AeronError, type Platform, type Progress, type Task, withFields } from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';
-import { NO_PREFIX } from '../files/file-blocks.ts';
+import { EMPTY_FILE_PREFIX } from '../files/file-blocks.ts';
 import type { FileLists, ListedFile } from '../files/service-file-list.ts';
 import { fetchFile, problemsText, type SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource } from '../recordings/file-sources.ts';
@@ -38,16 +38,16 @@ export function* copyFiles(
   );
   const listedFiles = filesOf(lists);
   const knownFiles = (): PointFile[] => listedFiles.flatMap((file) => known.get(fileKey(file)) ?? []);
-  const writer = new FileWriter(backup.parts);
-  let saveAtNs = platform.clock.nanoTime() + SAVE_INTERVAL_NS;
+  const writer = new FilePartWriter(backup.parts);
+  let nextSaveNs = platform.clock.nanoTime() + SAVE_INTERVAL_NS;
   try {
     for (const file of listedFiles) {
       const parts = yield* copyFile({ ...dependencies, pool, writer }, file, known.get(fileKey(file)));
       known.set(fileKey(file), { ...file, parts });
-      if (platform.clock.nanoTime() >= saveAtNs) {
+      if (platform.clock.nanoTime() >= nextSaveNs) {
         yield* backup.parts.flush();
         backup.storeUnfinished({ incarnation, files: knownFiles() });
-        saveAtNs = platform.clock.nanoTime() + SAVE_INTERVAL_NS;
+        nextSaveNs = platform.clock.nanoTime() + SAVE_INTERVAL_NS;
       }
     }
     return knownFiles();
@@ -67,7 +67,7 @@ export function* copyOlderFiles(
   for (const file of knownFiles.toSorted((a, b) => b.length - a.length)) {
     known.set(fileKey(file), [...(known.get(fileKey(file)) ?? []), file]);
   }
-  const writer = new FileWriter(dependencies.backup.parts);
+  const writer = new FilePartWriter(dependencies.backup.parts);
   const files: PointFile[] = [];
   for (const file of filesOf(lists)) {
     const copies = known.get(fileKey(file)) ?? [];
@@ -82,7 +82,7 @@ function filesOf(lists: FileLists): Omit<PointFile, 'parts'>[] {
 }
 
 function* copyFile(
-  { backup, pool, progress, writer }: Dependencies & { readonly pool: SourcePool; readonly writer: FileWriter },
+  { backup, pool, progress, writer }: Dependencies & { readonly pool: SourcePool; readonly writer: FilePartWriter },
   file: Omit<PointFile, 'parts'>,
   known: PointFile | undefined,
 ): Task<readonly BackupPart[]> {
@@ -92,20 +92,25 @@ function* copyFile(
     progress.expect(prefix.length);
     prefix = undefined;
   }
-  for (const without: FileSource[] = []; ; ) {
+  for (const excludedSources: FileSource[] = []; ; ) {
     writer.begin(file, prefix?.parts ?? [], known?.parts ?? []);
-    const fetching = fetchFile(pool, { serviceId, file, without }, prefix ?? NO_PREFIX, (_, bytes) => {
-      writer.add(bytes);
-      progress.advance(bytes.length);
-    });
-    const { foreignSource, isPrefixForeign, missing, problems } = yield* throttledBy(backup.parts, fetching);
+    const fetchTask = fetchFile(
+      pool,
+      { serviceId, file, without: excludedSources },
+      prefix ?? EMPTY_FILE_PREFIX,
+      (_, bytes) => {
+        writer.add(bytes);
+        progress.advance(bytes.length);
+      },
+    );
+    const { foreignSource, isPrefixForeign, missing, problems } = yield* withSyncBackPressure(backup.parts, fetchTask);
     if (
       prefix !== undefined &&
       (isPrefixForeign || foreignSource !== undefined || missing[0]?.from === prefix.length)
     ) {
       prefix = undefined;
-    } else if (foreignSource !== undefined && !without.includes(foreignSource)) {
-      without.push(foreignSource);
+    } else if (foreignSource !== undefined && !excludedSources.includes(foreignSource)) {
+      excludedSources.push(foreignSource);
     } else if (missing.length > 0) {
       const details = withFields`serviceId=${serviceId} name=${file.name} ${rangesText(missing)}: ${problemsText(problems)}`;
       throw new AeronError('SNAPSHOT_UNUSABLE', withFields`no intact copy of a service file was found: ${details}`);
@@ -123,12 +128,12 @@ function mayStartWith(file: ListedFile, known: ListedFile): boolean {
   const isStillAbandoned = known.abandoned.every((old) =>
     file.abandoned.some(({ from, to }) => from <= old.from && old.to <= to),
   );
-  const isJoined = !file.abandoned.some(({ from, to }) => from <= known.length && known.length < to);
-  return known.length <= file.length && isStillAbandoned && isJoined;
+  const isBoundaryVerifiable = !file.abandoned.some(({ from, to }) => from <= known.length && known.length < to);
+  return known.length <= file.length && isStillAbandoned && isBoundaryVerifiable;
 }
 
 /** Runs a task that adds parts, and pauses it while too many parts are waiting for their sync. */
-function* throttledBy<Result>(store: PartStore, task: Task<Result>): Task<Result> {
+function* withSyncBackPressure<Result>(store: PartStore, task: Task<Result>): Task<Result> {
   try {
     for (;;) {
       const step = store.poll() ? task.next() : undefined;
@@ -142,11 +147,11 @@ function* throttledBy<Result>(store: PartStore, task: Task<Result>): Task<Result
   }
 }
 
-class FileWriter {
+class FilePartWriter {
   parts: BackupPart[] = [];
   readonly #store: PartStore;
   #buffer = new Uint8Array(0);
-  #length = 0;
+  #bufferedLength = 0;
   #directory = '';
   /** The positions at which parts must end, in descending order. */
   #splitPositions: number[] = [];
@@ -168,7 +173,7 @@ class FileWriter {
     oldParts: readonly BackupPart[],
   ): void {
     this.parts = [...prefix];
-    this.#length = 0;
+    this.#bufferedLength = 0;
     this.#directory = `service-files/${serviceId}`;
     const ends = oldParts.slice(prefix.length).map(({ endPosition }) => endPosition);
     this.#splitPositions = [length, ...ends.filter((end) => end < length).reverse()];
@@ -182,13 +187,13 @@ class FileWriter {
       const position = this.parts.at(-1)?.endPosition ?? 0;
       const splitPosition = this.#splitPositions.at(-1) as number;
       const partLength = Math.min(splitPosition - position, PART_LENGTH);
-      const chunk = rest.subarray(0, partLength - this.#length);
-      this.#buffer.set(chunk, this.#length);
-      this.#length += chunk.length;
+      const chunk = rest.subarray(0, partLength - this.#bufferedLength);
+      this.#buffer.set(chunk, this.#bufferedLength);
+      this.#bufferedLength += chunk.length;
       rest = rest.subarray(chunk.length);
-      if (this.#length === partLength) {
+      if (this.#bufferedLength === partLength) {
         this.parts.push(this.#store.add(this.#directory, this.#buffer.subarray(0, partLength), position));
-        this.#length = 0;
+        this.#bufferedLength = 0;
         this.#splitPositions.length -= position + partLength === splitPosition ? 1 : 0;
       }
     }

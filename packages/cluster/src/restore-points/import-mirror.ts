@@ -14,7 +14,7 @@ import type { PointRecording, PointSnapshot } from './manifest.ts';
 import { PointReader } from './read-point.ts';
 import { RecordingWriter } from './recording-parts.ts';
 
-const INCARNATION = 'mirror';
+const MIRROR_INCARNATION = 'mirror';
 
 interface Mirror {
   readonly platform: Platform;
@@ -34,8 +34,8 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
   const { archiveDirectory, backup, directory, platform } = mirror;
   const { files, clock } = platform;
   const entries = readRecordingLog(files, directory);
-  const logId = entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1;
-  const stored = storedRecordings(files, archiveDirectory)?.get(logId);
+  const logRecordingId = entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1;
+  const stored = storedRecordings(files, archiveDirectory)?.get(logRecordingId);
   if (stored === undefined) {
     const advice = 'If the archive directory is elsewhere, specify it with --archive-dir';
     throw new AeronError(
@@ -44,19 +44,19 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
     );
   }
   // Ignores snapshots beyond the end of the mirror's log, because the log copy may lag behind the snapshots.
-  let limit = Math.min(target.position ?? Number.POSITIVE_INFINITY, stopOrInfinity(stored));
+  let maxSnapshotPosition = Math.min(target.position ?? Number.POSITIVE_INFINITY, stopOrInfinity(stored));
   for (;;) {
-    const set = latestSnapshots(
-      entries.filter(({ logPosition }) => logPosition >= stored.startPosition && logPosition <= limit),
+    const snapshotSet = latestSnapshots(
+      entries.filter(({ logPosition }) => logPosition >= stored.startPosition && logPosition <= maxSnapshotPosition),
     );
-    const position = set?.[0].logPosition ?? 0;
-    const log = position < stored.startPosition ? undefined : yield* importRecording(mirror, logId, position);
-    if (log === undefined || (set === undefined && log.stopPosition === 0)) {
+    const position = snapshotSet?.[0].logPosition ?? 0;
+    const log = position < stored.startPosition ? undefined : yield* importRecording(mirror, logRecordingId, position);
+    if (log === undefined || (snapshotSet === undefined && log.stopPosition === 0)) {
       const problem = 'the backup has neither the start of the log nor a snapshot before the restore target';
       throw new AeronError('LOG_GAP', withFields`${problem}: startPosition=${stored.startPosition}`);
     }
     const snapshots: PointSnapshot[] = [];
-    for (const entry of set ?? []) {
+    for (const entry of snapshotSet ?? []) {
       snapshots.push({ ...entry, ...(yield* importRecording(mirror, entry.recordingId, 0)) });
     }
     const reader = new PointReader(backup.parts, snapshots);
@@ -64,7 +64,10 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
     const { startTimeMs, timeMs, fileLists, clockRegressions } = reader;
     if (position === 0 || startTimeMs <= (target.timeMs ?? startTimeMs)) {
       const pool = new SourcePool(clock, [directorySource(files, directory)]);
-      const copied = { incarnation: INCARNATION, files: yield* copyFiles(mirror, INCARNATION, fileLists, pool) };
+      const copied = {
+        incarnation: MIRROR_INCARNATION,
+        files: yield* copyFiles(mirror, MIRROR_INCARNATION, fileLists, pool),
+      };
       const configuration = readNewestCopy(files, directory)?.backedUpConfiguration;
       yield* backup.parts.flush();
       backup.add({
@@ -80,7 +83,7 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
       });
       return;
     }
-    limit = position - 1;
+    maxSnapshotPosition = position - 1;
   }
 }
 

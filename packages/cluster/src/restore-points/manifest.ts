@@ -19,7 +19,7 @@ import {
 } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import type { TermIdentity } from '../files/log-summary.ts';
-import { CONFIGURATION_NAMES } from '../files/member-record.ts';
+import { CONFIGURATION_FIELD_NAMES } from '../files/member-record.ts';
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 
 const FORMAT_HEADERS = encodeFormatHeaders(FORMATS.restorePoint, ...REPLICATED_FORMATS);
@@ -27,7 +27,7 @@ const FORMAT_HEADERS = encodeFormatHeaders(FORMATS.restorePoint, ...REPLICATED_F
 /** The directory for the parts of the log and the snapshots. */
 export const RECORDINGS_DIRECTORY = 'archive';
 /** Matches the path of a part, whose file name is the first half of its SHA-256 hash. */
-export const PART_NAME = /^(archive|service-files\/\d+)\/[\da-f]{32}\.part$/;
+export const PART_PATH_PATTERN = /^(archive|service-files\/\d+)\/[\da-f]{32}\.part$/;
 
 /** An immutable data file in the backup. */
 export interface BackupPart {
@@ -130,14 +130,14 @@ export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly replaced: readonly { readonly id: number; readonly logPosition: number }[];
 }
 
-const PART_NAMES: StoredNames<BackupPart> = {
+const PART_FIELD_NAMES: StoredNames<BackupPart> = {
   name: 'name',
   length: 'length',
   position: 'position',
   endPosition: 'endPosition',
 };
 
-const RECORDING_NAMES: StoredNames<PointRecording> = {
+const RECORDING_FIELD_NAMES: StoredNames<PointRecording> = {
   stream: [
     'stream',
     {
@@ -153,7 +153,7 @@ const RECORDING_NAMES: StoredNames<PointRecording> = {
   ],
   startPosition: 'startPosition',
   stopPosition: 'stopPosition',
-  parts: ['parts', PART_NAMES],
+  parts: ['parts', PART_FIELD_NAMES],
 };
 
 const SNAPSHOTS_AND_LOG_NAMES: StoredNames<SnapshotsAndLog> = {
@@ -166,10 +166,10 @@ const SNAPSHOTS_AND_LOG_NAMES: StoredNames<SnapshotsAndLog> = {
       termBaseLogPosition: 'termBaseLogPosition',
       logPosition: 'logPosition',
       timestamp: 'timestamp',
-      ...RECORDING_NAMES,
+      ...RECORDING_FIELD_NAMES,
     },
   ],
-  log: ['log', RECORDING_NAMES],
+  log: ['log', RECORDING_FIELD_NAMES],
   clockRegressions: ['clockRegressions', { position: 'position', timeMs: 'timeMs' }],
   files: [
     'files',
@@ -179,7 +179,7 @@ const SNAPSHOTS_AND_LOG_NAMES: StoredNames<SnapshotsAndLog> = {
       length: 'length',
       checksum: 'checksum',
       abandoned: ['abandoned', { from: 'from', to: 'to' }],
-      parts: ['parts', PART_NAMES],
+      parts: ['parts', PART_FIELD_NAMES],
     },
   ],
 };
@@ -193,11 +193,11 @@ const MANIFEST_CODEC = storedCodec<PointFiles & Partial<RestorePoint>>({
   continuedId: 'continuedId',
   unverifiedIds: 'unverifiedIds',
   term: ['term', { leadershipTermId: 'leadershipTermId', logSessionId: 'logSessionId' }],
-  configuration: ['configuration', CONFIGURATION_NAMES],
+  configuration: ['configuration', CONFIGURATION_FIELD_NAMES],
   termBaseLogPosition: 'termBaseLogPosition',
   ...SNAPSHOTS_AND_LOG_NAMES,
   older: ['older', SNAPSHOTS_AND_LOG_NAMES],
-  bridge: ['bridge', { afterId: 'afterId', parts: ['parts', PART_NAMES] }],
+  bridge: ['bridge', { afterId: 'afterId', parts: ['parts', PART_FIELD_NAMES] }],
   replaced: ['replaced', { id: 'id', logPosition: 'logPosition' }],
 });
 
@@ -231,7 +231,9 @@ function isWellFormed({
   older,
 }: Pick<PointFiles, 'files'> & Partial<RestorePoint>): boolean {
   const isContiguous = (parts: readonly BackupPart[]): boolean =>
-    parts.every((part, i) => PART_NAME.test(part.name) && (i === 0 || part.position === parts[i - 1]?.endPosition));
+    parts.every(
+      (part, i) => PART_PATH_PATTERN.test(part.name) && (i === 0 || part.position === parts[i - 1]?.endPosition),
+    );
   const covers = (parts: readonly BackupPart[], from: number, to: number): boolean =>
     isContiguous(parts) && (parts[0]?.position ?? from) <= from && (parts.at(-1)?.endPosition ?? from) >= to;
   return (

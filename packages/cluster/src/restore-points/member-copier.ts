@@ -62,7 +62,9 @@ export class MemberCopier {
   /** Copies the snapshots that the member's response lists. */
   *snapshots(source: BackupSource): Task<readonly PointSnapshot[]> {
     const { backup } = this.#dependencies;
-    const known = this.#currentPoints.flatMap(withOlder).findLast((point) => hasSnapshots(point, source));
+    const known = this.#pointsOfIncarnation
+      .flatMap(withOlderRestorePoint)
+      .findLast((point) => hasSameSnapshots(point, source));
     if (known && (yield* backup.parts.findCorrupt(known.snapshots.flatMap(({ parts }) => parts))).length === 0) {
       return known.snapshots;
     }
@@ -85,15 +87,20 @@ export class MemberCopier {
    * Copies the older snapshots and log that the member still has from before the snapshots of `source`. A restore point
    * does not need this data, so data that is corrupt or was purged in the meantime is reported and omitted.
    *
-   * @param mayFail whether to throw if the member does not respond, so that another attempt can try another member.
+   * @param shouldThrowOnFailure whether to throw if the member does not respond, so that another attempt can try
+   *   another member.
    */
-  *older(source: BackupSource, copied: ExistingCopies, mayFail: boolean): Task<SnapshotsAndLog | undefined> {
+  *older(
+    source: BackupSource,
+    copied: ExistingCopies,
+    shouldThrowOnFailure: boolean,
+  ): Task<SnapshotsAndLog | undefined> {
     const report = (position: number, error: unknown): void =>
       this.#dependencies.print(
         `the restore point omits the log before position ${position}: ${toError(error).message}`,
       );
     try {
-      const starts = yield* this.#olderStarts(source);
+      const starts = yield* this.#findOlderReplayStarts(source);
       for (const [index, start] of starts.entries()) {
         try {
           const older = yield* this.#copyFrom(start, snapshotPositionOf(source), copied);
@@ -108,7 +115,7 @@ export class MemberCopier {
         }
       }
     } catch (error) {
-      if (mayFail || error instanceof BackupDiskError) {
+      if (shouldThrowOnFailure || error instanceof BackupDiskError) {
         throw error;
       }
       report(snapshotPositionOf(source), error);
@@ -116,17 +123,17 @@ export class MemberCopier {
     return undefined;
   }
 
-  get #currentPoints(): RestorePoint[] {
+  get #pointsOfIncarnation(): RestorePoint[] {
     return this.#dependencies.backup.points.filter(({ incarnation }) => incarnation === this.#incarnation);
   }
 
   /** The last restore point, preceded by its older snapshots and log, if any. The next point can reuse their parts. */
-  get #lastCopies(): RestorePoint[] {
-    return this.#currentPoints.slice(-1).flatMap(withOlder);
+  get #reusablePoints(): RestorePoint[] {
+    return this.#pointsOfIncarnation.slice(-1).flatMap(withOlderRestorePoint);
   }
 
   /** Lists the points before the snapshots of `source` from which the member's log can be replayed, oldest first. */
-  *#olderStarts(source: BackupSource): Task<BackupSource[]> {
+  *#findOlderReplayStarts(source: BackupSource): Task<BackupSource[]> {
     const { endpoint, origin, response } = source;
     const { startPosition } = yield* requireRecording(this.#archive, response.logRecordingId);
     const starts: BackupSource[] = [];
@@ -140,8 +147,8 @@ export class MemberCopier {
       starts.unshift(response);
       position = olderPosition;
     }
-    const hasWholeLog = position > 0 && startPosition === 0 && origin?.isSeeded !== true;
-    return hasWholeLog ? [{ ...source, response: { ...response, snapshots: [] } }, ...starts] : starts;
+    const hasLogFromStart = position > 0 && startPosition === 0 && origin?.isSeeded !== true;
+    return hasLogFromStart ? [{ ...source, response: { ...response, snapshots: [] } }, ...starts] : starts;
   }
 
   /** Copies the snapshots of `start` and the log after them. @returns undefined if the initial state is unknown. */
@@ -161,7 +168,7 @@ export class MemberCopier {
     progress.expect(totalBytes(fileLists.flat()));
     const sources = new MemberSources(dependencies, this.#archive, start, fileLists);
     try {
-      const knownFiles = [copied, ...this.#lastCopies].flatMap(({ files }) => files);
+      const knownFiles = [copied, ...this.#reusablePoints].flatMap(({ files }) => files);
       const files = yield* withPolling(sources, copyOlderFiles(dependencies, knownFiles, fileLists, sources.pool));
       return { startTimeMs, snapshots, files, log, clockRegressions };
     } finally {
@@ -173,26 +180,26 @@ export class MemberCopier {
   *#copyLog(start: BackupSource, stopPosition: number, known: readonly BackupPart[]): Task<PointRecording> {
     const { parts: store } = this.#dependencies.backup;
     const startPosition = snapshotPositionOf(start);
-    const byEnd = new Map(known.map((each) => [each.endPosition, each]));
+    const partsByEndPosition = new Map(known.map((each) => [each.endPosition, each]));
     const reusedParts: BackupPart[] = [];
     let part = known.find(({ position, endPosition }) => position < stopPosition && stopPosition <= endPosition);
     while (part !== undefined && part.endPosition > startPosition && (yield* store.findCorrupt([part])).length === 0) {
       reusedParts.unshift(part);
-      part = byEnd.get(part.position);
+      part = partsByEndPosition.get(part.position);
     }
     const writer = new RecordingWriter(store, startPosition);
     // Split where the last backup did, so that a re-copied part has the same hash and repairs earlier restore points.
-    for (const { endPosition } of this.#lastCopies.flatMap(({ log }) => log.parts)) {
+    for (const { endPosition } of this.#reusablePoints.flatMap(({ log }) => log.parts)) {
       writer.splitPositions.add(endPosition);
     }
     const stream = yield* requireRecording(this.#archive, start.response.logRecordingId);
-    const sharedPosition = Math.max(startPosition, reusedParts[0]?.position ?? stopPosition);
-    const head = yield* this.#copy('the older log', stream, writer, sharedPosition);
-    if (head.stopPosition !== sharedPosition) {
-      const details = withFields`logPosition=${head.stopPosition} expected=${sharedPosition}`;
+    const reuseStartPosition = Math.max(startPosition, reusedParts[0]?.position ?? stopPosition);
+    const fetchedRange = yield* this.#copy('the older log', stream, writer, reuseStartPosition);
+    if (fetchedRange.stopPosition !== reuseStartPosition) {
+      const details = withFields`logPosition=${fetchedRange.stopPosition} expected=${reuseStartPosition}`;
       throw new AeronError('LOG_GAP', withFields`the older log does not end at an entry boundary: ${details}`);
     }
-    return { ...head, stopPosition, parts: [...head.parts, ...reusedParts] };
+    return { ...fetchedRange, stopPosition, parts: [...fetchedRange.parts, ...reusedParts] };
   }
 
   *#copy(
@@ -209,7 +216,7 @@ export class MemberCopier {
       yield* copy.open({ ...replayTarget(config, stream), params: { position, length: stopPosition - position } });
       yield* withPolling(
         { poll: () => backup.parts.poll() && progress.advance(copy.poll()) },
-        copy.reach(stopPosition, config.replicationProgressTimeoutNs, `the copy of ${what} stalled:`),
+        copy.awaitPosition(stopPosition, config.replicationProgressTimeoutNs, `the copy of ${what} stalled:`),
       );
       return writer.recording(stream, position);
     } finally {
@@ -218,7 +225,7 @@ export class MemberCopier {
   }
 }
 
-function withOlder(point: RestorePoint): RestorePoint[] {
+function withOlderRestorePoint(point: RestorePoint): RestorePoint[] {
   return [...olderRestorePoint(point), point];
 }
 
@@ -242,7 +249,7 @@ export function* requireRecording(archive: ArchiveSession, recordingId: number):
   return descriptor;
 }
 
-export function hasSnapshots({ snapshots }: RestorePoint, { response }: BackupSource): boolean {
+export function hasSameSnapshots({ snapshots }: RestorePoint, { response }: BackupSource): boolean {
   const [own, other] = [snapshots[0], response.snapshots.find(({ serviceId }) => serviceId < 0)];
   return (
     own !== undefined &&

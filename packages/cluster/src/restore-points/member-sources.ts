@@ -27,7 +27,7 @@ export class MemberSources {
   readonly pool: SourcePool;
   readonly #archive: ArchiveSession;
   readonly #sendKeepAlive: () => void;
-  #keepAliveAtNs = Number.NEGATIVE_INFINITY;
+  #nextKeepAliveNs = Number.NEGATIVE_INFINITY;
 
   constructor(
     { config, platform, readsLocalFiles }: BackupPlan & { readonly readsLocalFiles: boolean },
@@ -38,7 +38,7 @@ export class MemberSources {
     const { channels, credentialsSupplier, settings } = archive.config;
     const { clusterId } = config;
     const others = configuration.members.filter(({ id }) => id !== member.id).map(memberFromEndpoints);
-    const remote = [member, ...others].map(({ id: memberId, archiveEndpoint }) => {
+    const remoteSources = [member, ...others].map(({ id: memberId, archiveEndpoint }) => {
       const response = ChannelUri.parse(settings.controlResponseChannel ?? config.catchupChannel);
       if (isLoopbackEndpoint(archiveEndpoint) && !response.containsKey('mtu')) {
         response.put('mtu', LOOPBACK_MTU);
@@ -63,7 +63,7 @@ export class MemberSources {
     const isLocal = readsLocalFiles && origin !== undefined && diskIdOf(platform.files, directory) === origin.diskId;
     this.pool = new SourcePool(
       platform.clock,
-      isLocal ? [directorySource(platform.files, directory), ...remote] : remote,
+      isLocal ? [directorySource(platform.files, directory), ...remoteSources] : remoteSources,
     );
     this.#archive = archive;
     const serviceId = lists.findIndex(({ length }) => length > 0);
@@ -83,8 +83,8 @@ export class MemberSources {
   poll(): void {
     const nowNs = this.#archive.config.platform.clock.nanoTime();
     this.pool.poll();
-    if (nowNs >= this.#keepAliveAtNs && this.#archive.state === 'CONNECTED') {
-      this.#keepAliveAtNs = nowNs + KEEP_ALIVE_INTERVAL_NS;
+    if (nowNs >= this.#nextKeepAliveNs && this.#archive.state === 'CONNECTED') {
+      this.#nextKeepAliveNs = nowNs + KEEP_ALIVE_INTERVAL_NS;
       this.#sendKeepAlive();
     }
   }

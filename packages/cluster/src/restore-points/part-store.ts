@@ -21,12 +21,12 @@ import {
 } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
 import { deleteIfPresent } from '../files/service-file-list.ts';
-import { type BackupPart, PART_NAME, RECORDINGS_DIRECTORY } from './manifest.ts';
+import { type BackupPart, PART_PATH_PATTERN, RECORDINGS_DIRECTORY } from './manifest.ts';
 
 /** The target length of a part. Each part is held entirely in memory while it is written or read. */
 export const PART_LENGTH = 4 * 1024 * 1024;
 /** The maximum number of parts that may be waiting for their sync while the next part is copied. */
-const MAX_PENDING_COUNT = 16;
+const MAX_PENDING_SYNCS = 16;
 
 /** Thrown if the backup's disk fails. A retry or another source member would not help. */
 export class BackupDiskError extends AeronError {
@@ -52,8 +52,8 @@ export class PartStore {
   readonly #directory: string;
   /** Whether each part that this process has read or written is intact, by name. */
   readonly #intactByName = new Map<string, boolean>();
-  readonly #pending = new Map<string, FileSync>();
-  readonly #directories = new Set<string>();
+  readonly #pendingSyncs = new Map<string, FileSync>();
+  readonly #createdDirectories = new Set<string>();
   #scratch = new Uint8Array(0);
 
   constructor(files: Files, directory: string) {
@@ -65,16 +65,16 @@ export class PartStore {
   add(directory: string, bytes: Uint8Array, position: number, endPosition = position + bytes.length): BackupPart {
     const part = { name: `${directory}/${fileNameOf(bytes)}`, length: bytes.length, position, endPosition };
     const path = this.#pathOf(part.name);
-    this.writing(() => {
-      if (!this.#directories.has(directory)) {
+    this.wrapDiskErrors(() => {
+      if (!this.#createdDirectories.has(directory)) {
         this.#files.createDirectories(parentDirectory(path));
-        this.#directories.add(directory);
+        this.#createdDirectories.add(directory);
       }
-      if (!this.#pending.has(part.name) && (this.#files.kind(path) === 'none' || !this.isIntact(part))) {
+      if (!this.#pendingSyncs.has(part.name) && (this.#files.kind(path) === 'none' || !this.isIntact(part))) {
         deleteIfPresent(this.#files, `${path}.new`);
         withOpenFile(this.#files, `${path}.new`, 'create', (file) => {
           file.write(0, bytes, 0, bytes.length);
-          this.#pending.set(part.name, file.startSync());
+          this.#pendingSyncs.set(part.name, file.startSync());
         });
         this.addedBytes += bytes.length;
       }
@@ -89,25 +89,25 @@ export class PartStore {
    * @throws BackupDiskError.
    */
   poll(): boolean {
-    for (const [name, { state, error }] of this.#pending) {
+    for (const [name, { state, error }] of this.#pendingSyncs) {
       if (error !== undefined) {
         throw new BackupDiskError(this.#directory, error);
       }
       if (state === 'done') {
         const path = this.#pathOf(name);
-        this.writing(() => this.#files.rename(`${path}.new`, path));
-        this.writing(() => deleteIfPresent(this.#files, `${path}.corrupt`));
-        this.#pending.delete(name);
+        this.wrapDiskErrors(() => this.#files.rename(`${path}.new`, path));
+        this.wrapDiskErrors(() => deleteIfPresent(this.#files, `${path}.corrupt`));
+        this.#pendingSyncs.delete(name);
         this.#intactByName.set(name, true);
       }
     }
-    return this.#pending.size < MAX_PENDING_COUNT;
+    return this.#pendingSyncs.size < MAX_PENDING_SYNCS;
   }
 
   /** Waits until the parts that were added before the call are synced and renamed. */
   *flush(): Task<void> {
-    for (const name of [...this.#pending.keys()]) {
-      for (this.poll(); this.#pending.has(name); this.poll()) {
+    for (const name of [...this.#pendingSyncs.keys()]) {
+      for (this.poll(); this.#pendingSyncs.has(name); this.poll()) {
         yield 'SYNC_PARTS';
       }
     }
@@ -170,8 +170,8 @@ export class PartStore {
   isIntact(part: BackupPart): boolean {
     const { name } = part;
     const wasIntact = this.#intactByName.get(name);
-    if (this.#pending.has(name) || wasIntact === false) {
-      return this.#pending.has(name);
+    if (this.#pendingSyncs.has(name) || wasIntact === false) {
+      return this.#pendingSyncs.has(name);
     }
     if (this.quickCheck(part) && (wasIntact === true || (this.isQuick && !name.startsWith(RECORDINGS_DIRECTORY)))) {
       return true;
@@ -220,10 +220,10 @@ export class PartStore {
       for (const fileName of this.#files.list(this.#pathOf(directory))) {
         const name = `${directory}/${fileName.replace(/\.(new|corrupt)$/, '')}`;
         const path = this.#pathOf(`${directory}/${fileName}`);
-        const isKept = this.#pending.has(name) || (!fileName.endsWith('.new') && isNeeded(name));
-        if (PART_NAME.test(name) && !isKept && this.#files.kind(path) === 'file') {
+        const isKept = this.#pendingSyncs.has(name) || (!fileName.endsWith('.new') && isNeeded(name));
+        if (PART_PATH_PATTERN.test(name) && !isKept && this.#files.kind(path) === 'file') {
           length += this.#files.length(path);
-          this.writing(() => this.#files.deleteFile(path));
+          this.wrapDiskErrors(() => this.#files.deleteFile(path));
           this.#intactByName.delete(name);
           yield DISK_STEP;
         }
@@ -233,7 +233,7 @@ export class PartStore {
   }
 
   /** Runs an action that changes the backup. @throws BackupDiskError. */
-  writing(action: () => void): void {
+  wrapDiskErrors(action: () => void): void {
     try {
       action();
     } catch (error) {

@@ -29,20 +29,24 @@ export function nextLineage(
   { points, corruptIds }: Pick<BackupDirectory, 'points' | 'corruptIds'>,
   id: string,
   continuity: Continuity | undefined,
-  accepted: string | undefined,
+  acceptedIncarnation: string | undefined,
 ): Lineage {
   const [lastWithId, last] = [lastPointOf(points, id), points.at(-1)];
   // Later restore points with corrupt manifests count too: each may contain more log, and may have used a suffix.
-  const unreadIds = corruptIds.filter((each) => each > (lastWithId?.id ?? 0));
-  const increment = unreadIds.length + Number(lastWithId !== undefined && continuity !== 'continues');
+  const corruptLaterIds = corruptIds.filter((each) => each > (lastWithId?.id ?? 0));
+  const increment = corruptLaterIds.length + Number(lastWithId !== undefined && continuity !== 'continues');
   const suffix = Number(lastWithId?.incarnation.split('.')[1] ?? 0) + increment;
   const incarnation = suffix === 0 ? id : `${id}.${suffix}`;
   const continuedId = increment === 0 ? lastWithId?.id : undefined;
-  if (incarnation === accepted) {
+  if (incarnation === acceptedIncarnation) {
     return { incarnation, continuedId };
   }
   if (last === undefined || (last === lastWithId && continuity !== 'differs')) {
-    const ids = [...(last?.unverifiedIds ?? []), ...(last && continuity === 'unknown' ? [last.id] : []), ...unreadIds];
+    const ids = [
+      ...(last?.unverifiedIds ?? []),
+      ...(last && continuity === 'unknown' ? [last.id] : []),
+      ...corruptLaterIds,
+    ];
     return { incarnation, continuedId, unverifiedIds: ids };
   }
   const problem =

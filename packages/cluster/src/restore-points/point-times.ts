@@ -5,7 +5,7 @@ import { MAX_SKEW_MS } from '../state/cluster-clock.ts';
 import { type RestorePoint, timeText } from './manifest.ts';
 
 /** An interval between restore points up to this length is never treated as a clock jump. */
-const TRUSTED_INTERVAL_MS = 60_000;
+const MAX_NON_JUMP_INTERVAL_MS = 60_000;
 
 type PointTimes = Pick<RestorePoint, 'takenAtMs' | 'timeMs'>;
 
@@ -20,19 +20,19 @@ export function agesMsOf(points: readonly PointTimes[]): number[] {
 }
 
 /**
- * Adds up the intervals between the restore points. The largest interval is capped at `TRUSTED_INTERVAL_MS`, because it
- * may be a clock jump. Comparing two clocks would not detect that jump if the backup runs on the machine of a
- * single-member cluster.
+ * Adds up the intervals between the restore points. The largest interval is capped at `MAX_NON_JUMP_INTERVAL_MS`,
+ * because it may be a clock jump. Comparing two clocks would not detect that jump if the backup runs on the machine of
+ * a single-member cluster.
  */
 function agesFromIntervals(timesMs: readonly number[]): number[] {
   const agesMs: number[] = [];
-  let [sumMs, maxMs] = [0, TRUSTED_INTERVAL_MS];
+  let [sumMs, maxMs] = [0, MAX_NON_JUMP_INTERVAL_MS];
   let laterMs = timesMs.at(-1) ?? 0;
   for (const timeMs of timesMs.toReversed()) {
     const intervalMs = Math.max(laterMs - timeMs, 0);
     sumMs += intervalMs;
     maxMs = Math.max(maxMs, intervalMs);
-    agesMs.push(sumMs - maxMs + TRUSTED_INTERVAL_MS);
+    agesMs.push(sumMs - maxMs + MAX_NON_JUMP_INTERVAL_MS);
     laterMs = timeMs;
   }
   return agesMs.reverse();
@@ -58,18 +58,20 @@ export function checkClusterTime(
   const laterPoints = points.filter(
     ({ incarnation, log }) => incarnation === restored.incarnation && log.stopPosition > stopPosition,
   );
-  const reportedMsOf = ({ timeAhead }: RestorePoint): number =>
+  const reportedAheadMsOf = ({ timeAhead }: RestorePoint): number =>
     timeAhead !== undefined && timeAhead.endPosition > stopPosition ? timeAhead.aheadMs : 0;
   const [first] = laterPoints;
-  const confirmedSkew = laterPoints.find((point) => reportedMsOf(point) > 0 || hasClusterTimeJumped(points, point));
+  const confirmedSkewedPoint = laterPoints.find(
+    (point) => reportedAheadMsOf(point) > 0 || hasClusterTimeJumped(points, point),
+  );
   const skewedPoint =
-    confirmedSkew ??
-    laterPoints.find(isAheadOfBackup) ??
-    laterPoints.map((point) => ({ ...point, takenAtMs: nowMs })).find(isAheadOfBackup);
+    confirmedSkewedPoint ??
+    laterPoints.find(isAheadOfBackupClock) ??
+    laterPoints.map((point) => ({ ...point, takenAtMs: nowMs })).find(isAheadOfBackupClock);
   if (first === undefined || skewedPoint === undefined) {
     return undefined;
   }
-  const aheadMs = reportedMsOf(skewedPoint) || aheadOfBackupMs(skewedPoint);
+  const aheadMs = reportedAheadMsOf(skewedPoint) || aheadOfBackupClockMs(skewedPoint);
   const text = joinMessages(
     [
       withFields`entries written before --to=${timeText(toMs)} may have a later timestamp: point=${skewedPoint.id} aheadMs=${aheadMs}`,
@@ -81,7 +83,7 @@ export function checkClusterTime(
   // A jump leaves a gap between entry timestamps. A gap of half the skew already counts as a jump, because the skew may
   // come from several jumps.
   const hasJumpedLater = nextTimeMs - restored.timeMs < aheadMs / 2 && skewedPoint.timeMs - first.timeMs >= aheadMs / 2;
-  if (confirmedSkew !== undefined && !hasJumpedLater) {
+  if (confirmedSkewedPoint !== undefined && !hasJumpedLater) {
     throw new AeronError(
       'INVALID_ARGUMENT',
       withFields`pass a log position to --to, because cluster time was ahead, and ${text}`,
@@ -94,17 +96,17 @@ export function checkClusterTime(
  * Whether cluster time is ahead of the backup machine's clock, which has not gone backwards since the two last agreed.
  */
 function hasClusterTimeJumped(points: readonly RestorePoint[], point: RestorePoint): boolean {
-  if (!isAheadOfBackup(point)) {
+  if (!isAheadOfBackupClock(point)) {
     return false;
   }
-  const lastInSync = points.findLast((each) => each.id < point.id && !isAheadOfBackup(each));
+  const lastInSync = points.findLast((each) => each.id < point.id && !isAheadOfBackupClock(each));
   return lastInSync?.takenAtMs !== undefined && lastInSync.takenAtMs <= (point.takenAtMs ?? 0);
 }
 
-function isAheadOfBackup(point: PointTimes): boolean {
-  return aheadOfBackupMs(point) >= MAX_SKEW_MS;
+function isAheadOfBackupClock(point: PointTimes): boolean {
+  return aheadOfBackupClockMs(point) >= MAX_SKEW_MS;
 }
 
-function aheadOfBackupMs({ timeMs, takenAtMs = timeMs }: PointTimes): number {
+function aheadOfBackupClockMs({ timeMs, takenAtMs = timeMs }: PointTimes): number {
   return timeMs - takenAtMs;
 }

@@ -14,9 +14,9 @@ import { nowMsOf } from '../service/cluster-time.ts';
 import type { ClockRegression, PointRecording, PointSnapshot } from './manifest.ts';
 import type { PartStore } from './part-store.ts';
 import { readPartFrames, storedRecordingOf } from './recording-parts.ts';
-import { isFirstVersion, isTypedSnapshot } from './service-kind.ts';
+import { isFirstVersionMessage, isTypedSnapshot } from './service-kind.ts';
 
-const STEP_LENGTH = 1024 * 1024;
+const BYTES_PER_TASK_STEP = 1024 * 1024;
 const timeUnitName = enumNames(ClusterTimeUnit);
 
 type StoredSnapshot = Omit<PointSnapshot, keyof PointRecording> & { readonly recording: StoredRecording };
@@ -39,7 +39,7 @@ export class SnapshotAndLogReader {
   nextTimeMs = Number.POSITIVE_INFINITY;
   /** The entries with an earlier time than their predecessor. A Java leader writes them if its clock is behind. */
   readonly clockRegressions: ClockRegression[] = [];
-  #hasEntry = false;
+  #hasReadEntry = false;
   #timeUnit: number = ClusterTimeUnit.MILLIS;
 
   /** @throws AeronError SNAPSHOT_UNUSABLE; FILE_ACCESS. */
@@ -80,7 +80,7 @@ export class SnapshotAndLogReader {
         return this.#msOf(timestamp);
       },
     });
-    let pausePosition = this.logPosition + STEP_LENGTH;
+    let nextYieldPosition = this.logPosition + BYTES_PER_TASK_STEP;
     for (const { buffer, offset, length, position } of entries) {
       const isExtension = buffer.getUint16(offset + SCHEMA_ID_OFFSET) !== CLUSTER_SCHEMA.id;
       const timeMs = (isExtension ? undefined : router.route(buffer, offset, length, undefined)) ?? this.timeMs;
@@ -90,11 +90,11 @@ export class SnapshotAndLogReader {
       }
       if (isFromService) {
         isFromService = false;
-        this.isTyped ||= isFirstVersion(
+        this.isTyped ||= isFirstVersionMessage(
           buffer.subarray(offset + SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH),
         );
       }
-      if (!this.#hasEntry) {
+      if (!this.#hasReadEntry) {
         // The snapshot of a lagging follower can have a later timestamp than the log entries that follow it.
         this.startTimeMs = Math.min(this.startTimeMs || timeMs, timeMs);
       } else if (timeMs < this.timeMs) {
@@ -102,9 +102,9 @@ export class SnapshotAndLogReader {
       }
       this.logPosition = position;
       this.timeMs = timeMs;
-      this.#hasEntry = true;
-      if (position >= pausePosition) {
-        pausePosition = position + STEP_LENGTH;
+      this.#hasReadEntry = true;
+      if (position >= nextYieldPosition) {
+        nextYieldPosition = position + BYTES_PER_TASK_STEP;
         yield DISK_STEP;
       }
     }
@@ -122,9 +122,11 @@ export class SnapshotAndLogReader {
     this.appVersion = label.appVersion;
     this.#timeUnit = index === 0 ? label.timeUnit : this.#timeUnit;
     const files: ListedFile[] = [];
-    const lists = new SbeRouter(CLUSTER_SCHEMA, { ServiceFileList: ({ lines }) => parseFileList(lines, files) });
+    const fileListRouter = new SbeRouter(CLUSTER_SCHEMA, {
+      ServiceFileList: ({ lines }) => parseFileList(lines, files),
+    });
     for (const { buffer, offset, length } of entries) {
-      lists.route(buffer, offset, length, undefined);
+      fileListRouter.route(buffer, offset, length, undefined);
     }
     return files.filter(({ length }) => length > 0);
   }

@@ -36,14 +36,14 @@ export class RecordingWriter {
   #length = 0;
   #position: number;
   /** The end of the last complete message, as a buffer offset and as a stream position. */
-  #wholeLength = 0;
-  #wholePosition: number;
+  #lastMessageEndOffset = 0;
+  #lastMessageEndPosition: number;
 
   constructor(store: PartStore, position: number) {
     this.#store = store;
     this.splitPosition = position;
     this.#position = position;
-    this.#wholePosition = position;
+    this.#lastMessageEndPosition = position;
   }
 
   add(source: AtomicBuffer, offset: number): void {
@@ -64,8 +64,8 @@ export class RecordingWriter {
     this.#length = end;
     this.#position += alignFrame(frameLength);
     if (!isPadding && (buffer.getUint8(start + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_END_FLAG) !== 0) {
-      this.#wholeLength = end;
-      this.#wholePosition = this.#position;
+      this.#lastMessageEndOffset = end;
+      this.#lastMessageEndPosition = this.#position;
       if (end >= PART_LENGTH || this.splitPositions.has(this.#position)) {
         this.flushPart();
       }
@@ -74,13 +74,13 @@ export class RecordingWriter {
 
   /** Stores the buffered complete messages as a part. */
   flushPart(): void {
-    if (this.#wholeLength > 0) {
-      const bytes = this.#buffer.subarray(0, this.#wholeLength);
-      this.parts.push(this.#store.add(RECORDINGS_DIRECTORY, bytes, this.splitPosition, this.#wholePosition));
-      this.#buffer.bytes.copyWithin(0, this.#wholeLength, this.#length);
-      this.#length -= this.#wholeLength;
-      this.#wholeLength = 0;
-      this.splitPosition = this.#wholePosition;
+    if (this.#lastMessageEndOffset > 0) {
+      const bytes = this.#buffer.subarray(0, this.#lastMessageEndOffset);
+      this.parts.push(this.#store.add(RECORDINGS_DIRECTORY, bytes, this.splitPosition, this.#lastMessageEndPosition));
+      this.#buffer.bytes.copyWithin(0, this.#lastMessageEndOffset, this.#length);
+      this.#length -= this.#lastMessageEndOffset;
+      this.#lastMessageEndOffset = 0;
+      this.splitPosition = this.#lastMessageEndPosition;
     }
   }
 

@@ -57,10 +57,10 @@ export class ReplayCopy {
   /**
    * Waits until the copy has reached the position. The caller must keep polling in the meantime.
    *
-   * @param problem the error message if nothing arrives within the timeout.
+   * @param timeoutMessage the error message if nothing arrives within the timeout.
    */
-  *reach(position: number, timeoutNs: number, problem: string): Task<void> {
-    const checkProgress = watchProgress(this.#archive.config.platform.clock, timeoutNs, problem);
+  *awaitPosition(position: number, timeoutNs: number, timeoutMessage: string): Task<void> {
+    const checkProgress = watchProgress(this.#archive.config.platform.clock, timeoutNs, timeoutMessage);
     while (this.position < position) {
       checkProgress(this.position);
       yield 'COPY_RECORDING';

@@ -18,7 +18,7 @@ import { copyFiles } from './file-parts.ts';
 import { type PointFile, type PointSnapshot, partsOf, partsWithin, type RestorePoint, totalBytes } from './manifest.ts';
 import {
   type CopyDependencies,
-  hasSnapshots,
+  hasSameSnapshots,
   MemberCopier,
   replayTarget,
   requireRecording,
@@ -38,7 +38,7 @@ const MAX_REPLACED_COUNT = 2000;
  * After this many failures, the log between two restore points is no longer copied. That part of the log may be
  * corrupt, and neither point requires it.
  */
-const MAX_FAILED_BRIDGE_COUNT = 2;
+const MAX_FAILED_GAP_COPY_COUNT = 2;
 
 export interface TakerDependencies extends CopyDependencies {
   /** Whether the backup keeps receiving the log after the first restore point (follow mode). */
@@ -73,10 +73,10 @@ export class RestorePointTaker {
   #lineage!: Lineage;
   #source!: BackupSource;
   #archive!: ArchiveSession;
-  #stream!: RecordingDescriptor;
+  #logDescriptor!: RecordingDescriptor;
   #writer!: RecordingWriter;
-  #log!: ReplayCopy;
-  #base: BaseSnapshots | undefined;
+  #logCopy!: ReplayCopy;
+  #baseSnapshots: BaseSnapshots | undefined;
   #fileSources: MemberSources | undefined;
   /** The newest restore point, if the log that is being copied continues it. */
   #previousPoint: RestorePoint | undefined;
@@ -93,16 +93,20 @@ export class RestorePointTaker {
     const { backup, progress } = this.#dependencies;
     this.#archive?.poll();
     this.#fileSources?.poll();
-    if (backup.parts.poll() && this.#log !== undefined) {
-      progress.advance(this.#log.poll());
+    if (backup.parts.poll() && this.#logCopy !== undefined) {
+      progress.advance(this.#logCopy.poll());
     }
   }
 
   close(): void {
-    if (this.#base === undefined && this.#log !== undefined && this.#log.position < this.#snapshotPosition) {
+    if (
+      this.#baseSnapshots === undefined &&
+      this.#logCopy !== undefined &&
+      this.#logCopy.position < this.#snapshotPosition
+    ) {
       this.#retryState.failedLogCopyCount++;
     }
-    this.#log?.close();
+    this.#logCopy?.close();
     this.#archive?.close();
   }
 
@@ -113,17 +117,23 @@ export class RestorePointTaker {
     const dependencies = this.#dependencies;
     this.#source = yield* findSource(dependencies, endpoints);
     this.#archive = yield* connectToSource(dependencies, this.#source.member);
-    this.#stream = yield* requireRecording(this.#archive, this.#source.response.logRecordingId);
-    yield* this.#setTarget();
-    const comparison = new LogComparison(dependencies, this.#archive, this.#source, this.#stream, this.#targetPosition);
+    this.#logDescriptor = yield* requireRecording(this.#archive, this.#source.response.logRecordingId);
+    yield* this.#updateTargetPosition();
+    const comparison = new LogComparison(
+      dependencies,
+      this.#archive,
+      this.#source,
+      this.#logDescriptor,
+      this.#targetPosition,
+    );
     this.#lineage = yield* this.#findLineage(comparison);
     this.#copier = new MemberCopier(dependencies, this.#archive, this.#incarnation);
     this.#previousPoint = yield* this.#continuedPoint(comparison);
     dependencies.progress.begin('backing up');
     const snapshots = yield* this.#copier.snapshots(this.#source);
     yield* this.#startLog();
-    this.#base = yield* this.#withOlder(yield* this.#copyBase(snapshots));
-    const point = yield* this.#finishPoint(this.#base, true);
+    this.#baseSnapshots = yield* this.#addOlderHistory(yield* this.#copyBase(snapshots));
+    const point = yield* this.#finishPoint(this.#baseSnapshots, true);
     dependencies.progress.end();
     return point;
   }
@@ -148,13 +158,18 @@ export class RestorePointTaker {
           withFields`the endpoint has changed to another member or another log since the backup connected: endpoint=${endpoint}`,
         );
       }
-      if (this.#snapshotPosition > (this.#base?.snapshots[0]?.logPosition ?? 0)) {
-        this.#base = yield* this.#copyBase(yield* this.#copier.snapshots(this.#source));
+      if (this.#snapshotPosition > (this.#baseSnapshots?.snapshots[0]?.logPosition ?? 0)) {
+        this.#baseSnapshots = yield* this.#copyBase(yield* this.#copier.snapshots(this.#source));
       }
     }
     const timeoutMessage = withFields`no response from the member. It is down, partitioned or stalled: endpoint=${this.endpoint}`;
-    yield* withTimeout(this.#dependencies.platform.clock, STALL_TIMEOUT_NS, timeoutMessage, this.#setTarget());
-    return yield* this.#finishPoint(this.#base as BaseSnapshots, refresh);
+    yield* withTimeout(
+      this.#dependencies.platform.clock,
+      STALL_TIMEOUT_NS,
+      timeoutMessage,
+      this.#updateTargetPosition(),
+    );
+    return yield* this.#finishPoint(this.#baseSnapshots as BaseSnapshots, refresh);
   }
 
   /** The endpoint of the member that is being copied. Undefined until a member has been found. */
@@ -174,7 +189,7 @@ export class RestorePointTaker {
   get #memberIncarnation(): string {
     const { incarnationId = NO_INCARNATION } = this.#source.origin ?? {};
     return incarnationId === NO_INCARNATION
-      ? `log-${this.#stream.initialTermId >>> 0}`
+      ? `log-${this.#logDescriptor.initialTermId >>> 0}`
       : incarnationText(incarnationId);
   }
 
@@ -188,8 +203,8 @@ export class RestorePointTaker {
     return nextLineage(backup, this.#memberIncarnation, continuity, acceptedIncarnation);
   }
 
-  *#setTarget(): Task<void> {
-    const position = yield* recordedPosition(this.#archive, this.#stream.recordingId);
+  *#updateTargetPosition(): Task<void> {
+    const position = yield* recordedPosition(this.#archive, this.#logDescriptor.recordingId);
     this.#targetPosition = Math.max(position, this.#snapshotPosition);
   }
 
@@ -205,14 +220,15 @@ export class RestorePointTaker {
       return undefined;
     }
     const { log } = point;
-    const isKept = log.stopPosition >= this.#stream.startPosition && log.stopPosition <= this.#targetPosition;
-    const isBridgeAbandoned =
-      log.stopPosition < this.#snapshotPosition && this.#retryState.failedLogCopyCount >= MAX_FAILED_BRIDGE_COUNT;
-    if (!isKept || isBridgeAbandoned || (yield* backup.parts.findCorrupt(log.parts)).length > 0) {
+    const isEndInMemberLog =
+      log.stopPosition >= this.#logDescriptor.startPosition && log.stopPosition <= this.#targetPosition;
+    const hasGivenUpOnGapCopy =
+      log.stopPosition < this.#snapshotPosition && this.#retryState.failedLogCopyCount >= MAX_FAILED_GAP_COPY_COUNT;
+    if (!isEndInMemberLog || hasGivenUpOnGapCopy || (yield* backup.parts.findCorrupt(log.parts)).length > 0) {
       return undefined;
     }
     if (log.parts.length === 0) {
-      return hasSnapshots(point, yield* queryMember(this.#dependencies, endpoint, log.startPosition))
+      return hasSameSnapshots(point, yield* queryMember(this.#dependencies, endpoint, log.startPosition))
         ? point
         : undefined;
     }
@@ -222,7 +238,7 @@ export class RestorePointTaker {
   *#startLog(): Task<void> {
     const { backup, config, follows, progress } = this.#dependencies;
     const position = this.#previousPoint?.log.stopPosition ?? this.#snapshotPosition;
-    if (position < this.#stream.startPosition) {
+    if (position < this.#logDescriptor.startPosition) {
       throw new AeronError(
         'LOG_GAP',
         withFields`the member purged the log after its snapshot: logPosition=${position}`,
@@ -240,8 +256,8 @@ export class RestorePointTaker {
     const length = follows ? undefined : this.#targetPosition - position;
     // The member sends nothing beyond its commit position.
     const params = { position, length, boundingLimitCounterId: this.#source.response.commitPositionCounterId };
-    this.#log = new ReplayCopy(this.#archive, (buffer, offset) => this.#writer.add(buffer, offset));
-    yield* this.#log.open({ ...replayTarget(config, this.#stream), params });
+    this.#logCopy = new ReplayCopy(this.#archive, (buffer, offset) => this.#writer.add(buffer, offset));
+    yield* this.#logCopy.open({ ...replayTarget(config, this.#logDescriptor), params });
   }
 
   *#copyBase(snapshots: readonly PointSnapshot[]): Task<BaseSnapshots> {
@@ -253,7 +269,7 @@ export class RestorePointTaker {
     this.#fileSources = sources;
     try {
       // Finish copying the log first. On a slow link, a running copy of the log would make the reads of files time out.
-      yield* this.#reachTarget();
+      yield* this.#awaitTargetPosition();
       return {
         snapshots,
         reader,
@@ -273,7 +289,7 @@ export class RestorePointTaker {
     }
   }
 
-  *#withOlder(base: BaseSnapshots): Task<BaseSnapshots> {
+  *#addOlderHistory(base: BaseSnapshots): Task<BaseSnapshots> {
     const previous = this.#previousPoint;
     // In follow mode, only the first restore point copies the older log, because later points are contiguous with it.
     // Otherwise, on a member that never purges, each manifest would list every part that the run has written.
@@ -289,16 +305,20 @@ export class RestorePointTaker {
     };
   }
 
-  #reachTarget(): Task<void> {
+  #awaitTargetPosition(): Task<void> {
     const timeoutMessage = 'no log data arrived from the member. It may have no majority to commit new entries:';
-    return this.#log.reach(this.#targetPosition, this.#dependencies.config.progressTimeoutNs, timeoutMessage);
+    return this.#logCopy.awaitPosition(
+      this.#targetPosition,
+      this.#dependencies.config.progressTimeoutNs,
+      timeoutMessage,
+    );
   }
 
-  *#finishPoint({ snapshots, files, reader, older }: BaseSnapshots, checksAll: boolean): Task<RestorePoint> {
+  *#finishPoint({ snapshots, files, reader, older }: BaseSnapshots, shouldVerifyAllParts: boolean): Task<RestorePoint> {
     const { backup, platform } = this.#dependencies;
     const { configuration, response } = this.#source;
-    yield* this.#reachTarget();
-    const log = this.#writer.recording(this.#stream, snapshots[0]?.logPosition ?? 0);
+    yield* this.#awaitTargetPosition();
+    const log = this.#writer.recording(this.#logDescriptor, snapshots[0]?.logPosition ?? 0);
     yield* backup.parts.flush();
     yield* reader.readLog(log);
     // Store no restore point after an election, because the membership may have changed between the terms. A point must
@@ -327,13 +347,13 @@ export class RestorePointTaker {
       files,
       older,
       termBaseLogPosition: response.lastTermBaseLogPosition,
-      term: lastTermOf(this.#source, this.#stream),
+      term: lastTermOf(this.#source, this.#logDescriptor),
       replaced: [],
     };
-    if (checksAll && (yield* backup.parts.findCorrupt(partsOf(point))).length > 0) {
+    if (shouldVerifyAllParts && (yield* backup.parts.findCorrupt(partsOf(point))).length > 0) {
       throw new AeronError('FILE_ACCESS', 'a data file of the restore point is corrupt, and must be copied again');
     }
-    this.#previousPoint = this.#store(point, checksAll);
+    this.#previousPoint = this.#store(point, shouldVerifyAllParts);
     Object.assign(this.#retryState, { pointId: this.#previousPoint.id, failedLogCopyCount: 0, hasFailed: false });
     this.#writer.parts = partsWithin(this.#writer.parts, log.startPosition, Number.POSITIVE_INFINITY);
     return this.#previousPoint;

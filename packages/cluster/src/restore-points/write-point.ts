@@ -18,12 +18,12 @@ import { readPartFrames } from './recording-parts.ts';
 
 /** The recording id of the restored log. The snapshots get the ids 1, 2 and so on, in order. */
 export const LOG_RECORDING_ID = 0;
-const BLOCK_LENGTH = 4096;
+const DISK_BLOCK_LENGTH = 4096;
 /** The disk space that the catalog, the commit files and the member record need in addition to the restored data. */
-const SPARE_LENGTH = 128 * 1024;
-const MAX_PENDING_COUNT = 8;
+const METADATA_SPACE_BYTES = 128 * 1024;
+const MAX_PENDING_SYNCS = 8;
 /** Bytes written between syncs of a large file, so that disk writes overlap with copying. */
-const SYNC_LENGTH = 32 * 1024 * 1024;
+const SYNC_INTERVAL_BYTES = 32 * 1024 * 1024;
 
 export interface PointTarget {
   readonly files: Files;
@@ -33,16 +33,16 @@ export interface PointTarget {
 
 /** @throws AeronError STORAGE_SPACE. */
 export function checkFreeSpace(point: RestorePoint, { files, clusterDirectory, archiveDirectory }: PointTarget): void {
-  const filesLength = totalBytes(point.files) + BLOCK_LENGTH * point.files.length;
+  const filesLength = totalBytes(point.files) + DISK_BLOCK_LENGTH * point.files.length;
   // Two directories with the same total and usable space are assumed to be on one file system.
-  const isShared =
+  const isSameFileSystem =
     files.totalSpace(clusterDirectory) === files.totalSpace(archiveDirectory) &&
     files.usableSpace(clusterDirectory) === files.usableSpace(archiveDirectory);
-  const needs = [
-    [clusterDirectory, SPARE_LENGTH + filesLength + (isShared ? recordingsLength(point) : 0)],
-    [archiveDirectory, SPARE_LENGTH + recordingsLength(point)],
+  const requiredSpace = [
+    [clusterDirectory, METADATA_SPACE_BYTES + filesLength + (isSameFileSystem ? recordingsLength(point) : 0)],
+    [archiveDirectory, METADATA_SPACE_BYTES + recordingsLength(point)],
   ] as const;
-  for (const [path, length] of needs) {
+  for (const [path, length] of requiredSpace) {
     if (files.usableSpace(path) < length) {
       const details = withFields`path=${path} neededBytes=${length} usableBytes=${files.usableSpace(path)}`;
       throw new AeronError(
@@ -102,10 +102,10 @@ function* writeFiles(
       for (const part of parts) {
         file.write(part.position, store.peek(part), 0, part.length);
         progress.advance(part.length);
-        if (part.endPosition >= Math.min(length, syncedLength + SYNC_LENGTH)) {
+        if (part.endPosition >= Math.min(length, syncedLength + SYNC_INTERVAL_BYTES)) {
           syncedLength = part.endPosition;
           syncs.push(file.startSync());
-          yield* awaitSyncs(syncs, MAX_PENDING_COUNT);
+          yield* awaitSyncs(syncs, MAX_PENDING_SYNCS);
         }
         yield DISK_STEP;
       }
@@ -119,8 +119,8 @@ function* writeFiles(
   }
 }
 
-function* awaitSyncs(syncs: FileSync[], remainingCount: number): Task<void> {
-  for (const sync of syncs.splice(0, Math.max(0, syncs.length - remainingCount))) {
+function* awaitSyncs(syncs: FileSync[], maxPendingCount: number): Task<void> {
+  for (const sync of syncs.splice(0, Math.max(0, syncs.length - maxPendingCount))) {
     yield* until('SYNC_FILES', () => sync.state !== 'pending' || undefined);
     if (sync.error !== undefined) {
       throw sync.error;

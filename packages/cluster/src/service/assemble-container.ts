@@ -21,7 +21,7 @@ import {
   MESSAGE_HEADER_LENGTH,
   Schedule,
   type Server,
-  ServerErrors,
+  ServerErrorHandler,
   startWithMarkFile,
   type Task,
   toError,
@@ -68,7 +68,7 @@ import { StandbyReaders } from './standby-readers.ts';
 
 /** Each cluster has 100 stream ids for archive responses: first the consensus module's, then the services'. */
 const STREAMS_PER_CLUSTER = 100;
-const FIRST_RESPONSE_STREAM = 121;
+const RESPONSE_STREAM_ID_OFFSET = 121;
 
 type ContainerServer = Server & { readonly failures: ServiceFailures };
 
@@ -88,17 +88,17 @@ export async function assembleContainer(plan: ContainerPlan): Promise<ContainerS
     logger,
     signal,
   });
-  let past: EntryPositions = { appliedPosition: 0, skippedPosition: 0 };
+  let previousRunPositions: EntryPositions = { appliedPosition: 0, skippedPosition: 0 };
   const checkExisting = (buffer: AtomicBuffer) => {
-    past = readEntryPositions(buffer);
+    previousRunPositions = readEntryPositions(buffer);
     return options.checkExisting?.(buffer);
   };
   return startWithMarkFile(platform, { ...options, checkExisting }, async (markFile) => {
     linkClusterMarkFile(platform.files, info, clusterDirectoryName);
-    const errors = new ServerErrors(markFile, platform.clock, plan);
+    const errors = new ServerErrorHandler(markFile, platform.clock, plan);
     const aeron = await connectToDriver(plan, errors);
     try {
-      return await assemble(plan, { markFile, past }, errors, aeron);
+      return await assemble(plan, { markFile, previousRunPositions }, errors, aeron);
     } catch (error) {
       await aeron.close();
       throw error;
@@ -108,7 +108,7 @@ export async function assembleContainer(plan: ContainerPlan): Promise<ContainerS
 
 function connectToDriver(
   { config, platform, driverAgentInvoker, logger, signal }: ContainerPlan,
-  { onError }: ServerErrors,
+  { onError }: ServerErrorHandler,
 ): Promise<Aeron> {
   return Aeron.connect({
     platform,
@@ -128,8 +128,8 @@ function connectToDriver(
 
 async function assemble(
   plan: ContainerPlan,
-  { markFile, past }: { readonly markFile: MarkFile; readonly past: EntryPositions },
-  errors: ServerErrors,
+  { markFile, previousRunPositions }: { readonly markFile: MarkFile; readonly previousRunPositions: EntryPositions },
+  errors: ServerErrorHandler,
   aeron: Aeron,
 ): Promise<ContainerServer> {
   const { config, platform } = plan;
@@ -166,7 +166,7 @@ async function assemble(
     onError: errors.onCallerError,
     count: countError,
     entry,
-    past,
+    previousRunPositions,
   });
   const holdResponses = (): void => {
     if (link.hasExtendedProtocol && state.role === 'LEADER') {
@@ -174,7 +174,7 @@ async function assemble(
     }
   };
   const skipPositions = config.skipPositions.map(Number);
-  const progress = new EntryProgress({ ...counters, markFile: markFile.buffer, past, skipPositions });
+  const progress = new EntryProgress({ ...counters, markFile: markFile.buffer, previousRunPositions, skipPositions });
   const callbacks = new ServiceCallbacks({ ioObserver, failures, progress, state, holdResponses });
   const maxTotalLength = Math.max(aeron.platform.host.heapBytes / 8, 2 * config.egressQueueBytes);
   const egress = { aeron, state, ioObserver, maxWaitingLength: config.egressQueueBytes, maxTotalLength, onError };
@@ -273,7 +273,7 @@ async function assemble(
       markFile.buffer.putInt32(MESSAGE_HEADER_LENGTH + MARK_FILE_HEADER_MEMBER_ID_OFFSET, memberId);
     },
   };
-  writeHeader(config, markFile);
+  writeMarkFileHeader(config, markFile);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   const logStop = plan.logger.logStart(
     `service ${serviceId}`,
@@ -303,15 +303,15 @@ function newIoObserver(
     : undefined;
   const ioObserver = new ServiceIoObserver(state, digests, observer);
   if (service.onRoleChange !== undefined) {
-    ioObserver.onLocalValue('usesRole');
+    ioObserver.onMemberSpecificRead('usesRole');
   }
   if (service.onNewLeadershipTerm !== undefined) {
-    ioObserver.onLocalValue('usesLeaderId');
+    ioObserver.onMemberSpecificRead('usesLeaderId');
   }
   return ioObserver;
 }
 
-function archiveConfigOf({ config, platform }: ContainerPlan, aeron: Aeron, { onError }: ServerErrors) {
+function archiveConfigOf({ config, platform }: ContainerPlan, aeron: Aeron, { onError }: ServerErrorHandler) {
   const { archiveControlChannel, archiveControlStreamId, clusterId, serviceId, serviceName } = config;
   return resolveArchiveClientOptions({
     aeron,
@@ -320,12 +320,12 @@ function archiveConfigOf({ config, platform }: ContainerPlan, aeron: Aeron, { on
     controlRequestChannel: archiveControlChannel,
     controlRequestStreamId: archiveControlStreamId,
     controlResponseChannel: archiveControlChannel,
-    controlResponseStreamId: clusterId * STREAMS_PER_CLUSTER + FIRST_RESPONSE_STREAM + serviceId,
+    controlResponseStreamId: clusterId * STREAMS_PER_CLUSTER + RESPONSE_STREAM_ID_OFFSET + serviceId,
     clientName: serviceName,
   });
 }
 
-function writeHeader(config: ContainerConfig, markFile: MarkFile): void {
+function writeMarkFileHeader(config: ContainerConfig, markFile: MarkFile): void {
   writeClusterMarkFile(markFile, 'CONTAINER', {
     archiveStreamId: config.archiveControlStreamId,
     serviceStreamId: config.serviceStreamId,
@@ -350,7 +350,7 @@ function writeHeader(config: ContainerConfig, markFile: MarkFile): void {
 const TICK_INTERVAL_NS = 1_000_000;
 const ACTIVITY_INTERVAL_MS = 1000;
 /** The retry delay after background work fails, so that it does not fail in every duty cycle. */
-const FAILURE_PAUSE_NS = 1_000_000_000;
+const BACKGROUND_RETRY_DELAY_NS = 1_000_000_000;
 /** How late a tick may be while the service is idle. In that state, only heartbeats depend on the tick. */
 const TICK_SLACK_NS = 250_000_000;
 
@@ -363,11 +363,11 @@ class ServiceAgent implements Agent {
   readonly #heartbeat: Counter;
   readonly #lifecycle: ServiceLifecycle;
   readonly #task: Task<never>;
-  readonly #lag: LagMonitor;
+  readonly #lagMonitor: LagMonitor;
   #nextTickNs = Number.NEGATIVE_INFINITY;
   #nextActivityMs = 0;
   #isIdle = false;
-  #backgroundAtNs = Number.NEGATIVE_INFINITY;
+  #nextBackgroundWorkNs = Number.NEGATIVE_INFINITY;
   /** The name of the step in which the main task is suspended. */
   #stepName = '';
 
@@ -378,13 +378,13 @@ class ServiceAgent implements Agent {
     this.#heartbeat = heartbeat;
     this.#lifecycle = new ServiceLifecycle(dependencies);
     this.#task = this.#lifecycle.run();
-    this.#lag = new LagMonitor(dependencies.readiness);
+    this.#lagMonitor = new LagMonitor(dependencies.readiness);
     const { aeron, cycleTracker: tracker } = dependencies;
     this.schedule = new Schedule(aeron.platform, { tracker });
-    this.schedule.interleave(aeron.platform.threads);
+    this.schedule.enableSimulatedPreemption(aeron.platform.threads);
     this.#job = this.schedule.add({ doWork: ({ ns }) => this.#step(ns) }, { repeats: false });
     aeron.waitSchedule.anyEventSource.registerJob(this.#job);
-    dependencies.pauses.takeWork = () => this.#takeLongestWork();
+    dependencies.pauses.takeLongestWork = () => this.#takeLongestWork();
   }
 
   #takeLongestWork(): TimedWork {
@@ -399,7 +399,7 @@ class ServiceAgent implements Agent {
   }
 
   /** Whether the container has nothing to do until the consensus module gives it more work. */
-  #isWaiting(): boolean {
+  #hasNothingToDo(): boolean {
     const { service, sessions, readers, link } = this.#dependencies;
     const isReading =
       this.#stepName === 'READ_LOG' && !this.#lifecycle.snapshots.isWriting && !this.#lifecycle.isBehind;
@@ -440,7 +440,7 @@ class ServiceAgent implements Agent {
       meter.poll(nowNs);
       link.hold.poll(nowNs);
       this.#dependencies.entries.versions.poll(nowNs, this.#dependencies.readiness);
-      this.#isIdle = inputCount === 0 && !files.isBusy && this.#isWaiting();
+      this.#isIdle = inputCount === 0 && !files.isBusy && this.#hasNothingToDo();
       if (this.#isIdle) {
         job.wakeAt(this.#nextTickNs, TICK_SLACK_NS);
       } else if (workCount > 0) {
@@ -471,12 +471,12 @@ class ServiceAgent implements Agent {
 
   #doBackgroundWork(nowNs: number): number {
     const { service, callbacks } = this.#dependencies;
-    if (service.doBackgroundWork === undefined || !this.#lifecycle.hasStarted || nowNs < this.#backgroundAtNs) {
+    if (service.doBackgroundWork === undefined || !this.#lifecycle.hasStarted || nowNs < this.#nextBackgroundWorkNs) {
       return 0;
     }
     const result = callbacks.attempt('doBackgroundWork', () => service.doBackgroundWork?.(nowNs) ?? 0);
     if (result === undefined) {
-      this.#backgroundAtNs = nowNs + FAILURE_PAUSE_NS;
+      this.#nextBackgroundWorkNs = nowNs + BACKGROUND_RETRY_DELAY_NS;
     }
     return workCountOf('doBackgroundWork', result);
   }
@@ -484,7 +484,7 @@ class ServiceAgent implements Agent {
   #tick(nowNs: number): number {
     const { aeron, clock, pauses } = this.#dependencies;
     this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
-    if (nowNs >= pauses.pollAtNs && this.#lifecycle.hasStarted) {
+    if (nowNs >= pauses.nextPollNs && this.#lifecycle.hasStarted) {
       pauses.poll(nowNs);
     }
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
@@ -495,11 +495,11 @@ class ServiceAgent implements Agent {
       });
     }
     const { commitPosition } = this.#lifecycle;
-    if (commitPosition?.isOurs === false) {
+    if (commitPosition?.isStillAllocated === false) {
       throw new AgentTerminationError("this member's consensus module stopped", { isExpected: true });
     }
-    if (nowNs >= this.#lag.checkAtNs) {
-      this.#lag.check(
+    if (nowNs >= this.#lagMonitor.nextCheckNs) {
+      this.#lagMonitor.check(
         nowNs,
         this.#dependencies.state.logPosition,
         this.#lifecycle.isBehind ? commitPosition?.get() : undefined,

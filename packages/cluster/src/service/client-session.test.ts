@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { type EgressDependencies, SessionEgress, WAITING_OVERHEAD_LENGTH } from './client-session.ts';
+import { type EgressDependencies, QUEUED_MESSAGE_OVERHEAD, SessionEgress } from './client-session.ts';
 
 const COUNT = 50_000;
 setFlagsFromString('--expose-gc');
@@ -64,7 +64,7 @@ it.each([1, 100])('counts at least the memory that a waiting response of %d byte
   for (let i = 0; i < COUNT; i++) {
     egress.send(message);
   }
-  const countedLength = COUNT * (WAITING_OVERHEAD_LENGTH + length);
+  const countedLength = COUNT * (QUEUED_MESSAGE_OVERHEAD + length);
   expect(usedLength() - before).toBeLessThan(countedLength);
   expect([...waitingByOwner.values()]).toEqual([countedLength]);
   egress.disconnect();

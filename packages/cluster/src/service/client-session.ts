@@ -128,12 +128,12 @@ export class ClientSession {
 const CLOSE_TIMEOUT_NS = 10e9;
 
 /** The heap overhead of a queued message: its object, a view, the view's buffer, and an array slot. */
-export const WAITING_OVERHEAD_LENGTH = 352;
+export const QUEUED_MESSAGE_OVERHEAD = 352;
 /** The queue limit for all sessions of one caller, as a multiple of the limit for one session. */
-const SESSIONS_PER_CALLER = 4;
+const CALLER_QUEUE_LIMIT_FACTOR = 4;
 /** A session is congested once its queue is this full. The rest is headroom for the messages of one log entry. */
 const CONGESTED_FRACTION = 1 / 4;
-const SHORT_QUEUE_LENGTH = 4096;
+const MAX_PRIORITY_QUEUE_BYTES = 4096;
 
 export interface EgressDependencies {
   readonly aeron: Aeron;
@@ -176,10 +176,10 @@ export class SessionEgress {
   readonly #gateway: SessionEgress | undefined;
   #relayedSessions: Set<SessionEgress> | undefined;
   #isLeader = false;
-  #pending: PendingResource<Publication> | undefined;
+  #pendingPublication: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
   #queuedMessages: WaitingMessage[] = [];
-  #waitingLength = 0;
+  #queuedBytes = 0;
   /** Batches small responses to consecutive entries of this session. Used only while the queue is empty. */
   #batch: SessionBatch | undefined;
   /** Set while the session is closing. `count` is the number of queued messages that must be sent first. */
@@ -197,12 +197,12 @@ export class SessionEgress {
   }
 
   get isCongested(): boolean {
-    return this.#waitingLength > CONGESTED_FRACTION * this.#dependencies.maxWaitingLength;
+    return this.#queuedBytes > CONGESTED_FRACTION * this.#dependencies.maxWaitingLength;
   }
 
   /** Whether the session shares a gateway's stream with other sessions, and has only a few bytes queued. */
   get hasSendPriority(): boolean {
-    return this.#waitingLength <= SHORT_QUEUE_LENGTH && (this.#gateway ?? this.#relayedSessions) !== undefined;
+    return this.#queuedBytes <= MAX_PRIORITY_QUEUE_BYTES && (this.#gateway ?? this.#relayedSessions) !== undefined;
   }
 
   /**
@@ -218,9 +218,9 @@ export class SessionEgress {
     }
     this.#isLeader = true;
     if (isInherited) {
-      this.#tryAdd();
+      this.#tryAddPublication();
     } else {
-      this.#pending ??= this.#add();
+      this.#pendingPublication ??= this.#addPublication();
     }
     this.#dependencies.busy.add(this);
   }
@@ -249,11 +249,11 @@ export class SessionEgress {
     this.#isLeader = false;
     this.#batch?.clear();
     this.#dependencies.adding.delete(this);
-    this.#pending?.cancel();
-    this.#pending = undefined;
+    this.#pendingPublication?.cancel();
+    this.#pendingPublication = undefined;
     this.#publication = undefined;
     this.#queuedMessages = [];
-    this.#adjustQueuedBytes(-this.#waitingLength);
+    this.#adjustQueuedBytes(-this.#queuedBytes);
     this.#dependencies.busy.delete(this);
     if (this.#pendingClose !== undefined) {
       this.#postClose();
@@ -328,12 +328,12 @@ export class SessionEgress {
     const { busy, maxTotalLength, maxWaitingLength, waitingByOwner, waitingTotal } = this.#dependencies;
     this.#queuedMessages.push(message);
     busy.add(this);
-    const ownersLength = this.#adjustQueuedBytes(WAITING_OVERHEAD_LENGTH + message.bytes.length);
+    const ownerQueuedBytes = this.#adjustQueuedBytes(QUEUED_MESSAGE_OVERHEAD + message.bytes.length);
     // If the flow control window is open, the first queued message is only waiting for the driver to reserve memory.
     // That is not the client's fault, so don't count it as unread.
     const isWindowOpen = (this.#publication?.availableWindow ?? 0) > 0;
-    const unreadLength = this.#waitingLength - (isWindowOpen ? (this.#queuedMessages[0]?.bytes.length ?? 0) : 0);
-    if (unreadLength > maxWaitingLength || ownersLength > SESSIONS_PER_CALLER * maxWaitingLength) {
+    const unreadLength = this.#queuedBytes - (isWindowOpen ? (this.#queuedMessages[0]?.bytes.length ?? 0) : 0);
+    if (unreadLength > maxWaitingLength || ownerQueuedBytes > CALLER_QUEUE_LIMIT_FACTOR * maxWaitingLength) {
       this.#closeSlowestOf(this.#owner());
     }
     while (waitingTotal.length > maxTotalLength) {
@@ -345,11 +345,11 @@ export class SessionEgress {
   #closeSlowestOf(owner: string): void {
     const slowest = [...this.#dependencies.busy]
       .filter((each) => each.#owner() === owner)
-      .reduce((a, b) => (b.#waitingLength > a.#waitingLength ? b : a));
+      .reduce((a, b) => (b.#queuedBytes > a.#queuedBytes ? b : a));
     const advice = 'If the client is reading, raise rcv-wnd and so-rcvbuf in its egress channel';
     slowest.#abort(
       'a client reads more slowly than the service sends',
-      withFields`waiting=${slowest.#waitingLength} bytes. ${advice}`,
+      withFields`waiting=${slowest.#queuedBytes} bytes. ${advice}`,
     );
   }
 
@@ -362,7 +362,7 @@ export class SessionEgress {
     const { waitingByOwner, waitingTotal } = this.#dependencies;
     const owner = this.#owner();
     const length = (waitingByOwner.get(owner) ?? 0) + changeLength;
-    this.#waitingLength += changeLength;
+    this.#queuedBytes += changeLength;
     waitingTotal.length += changeLength;
     if (length === 0) {
       waitingByOwner.delete(owner);
@@ -378,7 +378,7 @@ export class SessionEgress {
 
   /** Sends queued messages until the client applies back pressure. @returns the work count. */
   poll(nowNs: number): number {
-    const sent = this.#sendWaiting(nowNs);
+    const sent = this.#sendQueuedMessages(nowNs);
     const closing = this.#pendingClose;
     if (closing !== undefined) {
       closing.count -= sent;
@@ -387,7 +387,7 @@ export class SessionEgress {
       } else if (sent > 0 || closing.deadlineNs === undefined) {
         closing.deadlineNs = nowNs + CLOSE_TIMEOUT_NS;
       } else if (nowNs >= closing.deadlineNs) {
-        this.#abort('a client is not reading its final messages', withFields`waiting=${this.#waitingLength} bytes`);
+        this.#abort('a client is not reading its final messages', withFields`waiting=${this.#queuedBytes} bytes`);
       }
     }
     return sent;
@@ -398,8 +398,8 @@ export class SessionEgress {
     this.#dependencies.postClose(this.#info.clusterSessionId);
   }
 
-  #sendWaiting(nowNs: number): number {
-    this.#publication ??= this.#gateway === undefined ? this.#open(nowNs) : this.#gateway.#publication;
+  #sendQueuedMessages(nowNs: number): number {
+    this.#publication ??= this.#gateway === undefined ? this.#pollPublication(nowNs) : this.#gateway.#publication;
     const publication = this.#publication;
     if (publication === undefined || this.#dependencies.hold.isBlocked) {
       return 0;
@@ -413,7 +413,7 @@ export class SessionEgress {
       if (this.#publication === undefined) {
         return sent; // the session was closed
       }
-      this.#adjustQueuedBytes(-WAITING_OVERHEAD_LENGTH - bytes.length);
+      this.#adjustQueuedBytes(-QUEUED_MESSAGE_OVERHEAD - bytes.length);
       sent++;
     }
     this.#queuedMessages.splice(0, sent);
@@ -428,24 +428,24 @@ export class SessionEgress {
     return sent;
   }
 
-  #add(): PendingResource<Publication> {
+  #addPublication(): PendingResource<Publication> {
     const { responseChannel, responseStreamId } = this.#info;
     const { aeron } = this.#dependencies;
     return addConcurrentPublication(aeron, withSecurity(aeron, responseChannel, 'clients'), responseStreamId);
   }
 
-  #tryAdd(): void {
+  #tryAddPublication(): void {
     const { adding } = this.#dependencies;
-    if (this.#isLeader && this.#pending === undefined && adding.size < MAX_CONCURRENT_EGRESS_ADDS) {
-      this.#pending = this.#add();
+    if (this.#isLeader && this.#pendingPublication === undefined && adding.size < MAX_CONCURRENT_EGRESS_ADDS) {
+      this.#pendingPublication = this.#addPublication();
       adding.add(this);
     }
   }
 
-  #open(nowNs: number): Publication | undefined {
+  #pollPublication(nowNs: number): Publication | undefined {
     try {
-      this.#tryAdd();
-      const publication = this.#pending?.poll(nowNs);
+      this.#tryAddPublication();
+      const publication = this.#pendingPublication?.poll(nowNs);
       if (publication !== undefined) {
         this.#dependencies.adding.delete(this);
       }
@@ -469,7 +469,7 @@ export class SessionEgress {
   /** Offers a message. @returns false if it must be retried. */
   #offer(publication: Publication, message: MessageBytes | MessageParts, offset?: number, length?: number): boolean {
     try {
-      return this.#isDone(offerWithHeader(this.#header, publication, message, offset, length));
+      return this.#handleOfferResult(offerWithHeader(this.#header, publication, message, offset, length));
     } catch (error) {
       // Not rethrown to the service: a message too long for the client's channel fails only on the leader, so the
       // members would diverge.
@@ -478,7 +478,7 @@ export class SessionEgress {
     }
   }
 
-  #isDone(result: number): boolean {
+  #handleOfferResult(result: number): boolean {
     if (result < 0 && !isRetryable(result)) {
       this.#abort('the stream to a client closed', withFields`result=${errorString(result)}`);
       return true;

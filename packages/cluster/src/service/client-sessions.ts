@@ -13,9 +13,9 @@ import type { ModuleLink } from './module-link.ts';
  * Responses are batched only after this many consecutive log entries from one session, so that batching adds latency
  * only under load.
  */
-const UNBATCHED_COUNT = 4;
+const ENTRIES_BEFORE_BATCHING = 4;
 
-interface Entry {
+interface SessionEntry {
   /** The container's own copy of the session's properties, because the service can modify those of `session`. */
   readonly info: ClientSessionInfo;
   readonly session: ClientSession;
@@ -24,14 +24,14 @@ interface Entry {
 
 export class ClientSessions {
   readonly #egressDependencies: EgressDependencies;
-  #entries = new Map<number, Entry>();
+  #entries = new Map<number, SessionEntry>();
   #highestId = -1;
   #isSorted = true;
   /** The sessions that have queued messages or are connecting. */
   readonly #busySessions = new Set<SessionEgress>();
-  /** The session that sent the latest consecutive log entries. `#batchCount` counts those entries. */
-  #batchSession: Entry | undefined;
-  #batchCount = 0;
+  /** The session that sent the latest consecutive log entries. `#consecutiveEntryCount` counts those entries. */
+  #batchSession: SessionEntry | undefined;
+  #consecutiveEntryCount = 0;
   #batch: SessionBatch | undefined;
 
   constructor(
@@ -74,7 +74,7 @@ export class ClientSessions {
     if (this.#batchSession?.info.clusterSessionId !== clusterSessionId) {
       this.flushReplyBatch();
       this.#batchSession = this.#entries.get(clusterSessionId);
-    } else if (++this.#batchCount === UNBATCHED_COUNT) {
+    } else if (++this.#consecutiveEntryCount === ENTRIES_BEFORE_BATCHING) {
       this.#batch ??= new SessionBatch();
       this.#batchSession.egress.setBatch(this.#batch);
     }
@@ -84,7 +84,7 @@ export class ClientSessions {
   flushReplyBatch(): void {
     this.#batchSession?.egress.setBatch(undefined);
     this.#batchSession = undefined;
-    this.#batchCount = 0;
+    this.#consecutiveEntryCount = 0;
   }
 
   /** Yields the sessions in the order of their ids. */
@@ -100,7 +100,7 @@ export class ClientSessions {
   }
 
   /** Sorts the sessions lazily, so that opening one stays cheap. */
-  #sortedEntries(): Iterable<Entry> {
+  #sortedEntries(): Iterable<SessionEntry> {
     if (!this.#isSorted) {
       this.#entries = new Map([...this.#entries].sort(([a], [b]) => a - b));
       this.#isSorted = true;

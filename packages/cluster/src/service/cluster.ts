@@ -26,7 +26,7 @@ import type { ServiceFiles } from './service-files.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 
 /** The largest int64, which is Java Aeron's deadline for a timer that never expires. */
-const NEVER = 2n ** 63n - 1n;
+const NEVER_EXPIRES = 2n ** 63n - 1n;
 
 /**
  * The settings with which the service's container was launched. They differ between the members, so the replicated
@@ -87,7 +87,7 @@ export class Cluster {
 
   /** Id of this member; -1 until it has joined the cluster. Differs between the members, as `role` does. */
   get memberId(): number {
-    this.#ioObserver.onLocalValue('usesMemberId');
+    this.#ioObserver.onMemberSpecificRead('usesMemberId');
     return this.#state.memberId;
   }
 
@@ -122,7 +122,7 @@ export class Cluster {
 
   /** The role of this member. The replicated state must not depend on it. */
   get role(): ClusterRole {
-    this.#ioObserver.onLocalValue('usesRole');
+    this.#ioObserver.onMemberSpecificRead('usesRole');
     return this.#state.role;
   }
 
@@ -340,13 +340,13 @@ export class Cluster {
   }
 }
 
-/** Converts a deadline above 2^53 (typical in nanoseconds) to a bigint. Values beyond int64 become `NEVER`. */
+/** Converts a deadline above 2^53 (typical in nanoseconds) to a bigint. Values beyond int64 become `NEVER_EXPIRES`. */
 function exactDeadline(deadline: number | bigint): number | bigint {
   if (typeof deadline !== 'number' && typeof deadline !== 'bigint') {
     return deadline;
   }
-  if (deadline >= NEVER) {
-    return NEVER;
+  if (deadline >= NEVER_EXPIRES) {
+    return NEVER_EXPIRES;
   }
   return deadline > Number.MAX_SAFE_INTEGER ? BigInt(deadline) : deadline;
 }

@@ -12,7 +12,7 @@ import {
   nodePlatform,
   type OptionKinds,
   type Platform,
-  SERVER_DEPENDENCIES,
+  SERVER_DEPENDENCY_KINDS,
   splitOptions,
   standardLogger,
   type ThreadSharing,
@@ -46,8 +46,8 @@ export interface ContainerDependencies extends ServerDependencies {
   readonly appVersionValidator?: AppVersionValidator;
 }
 
-const DEPENDENCIES: OptionKinds<ContainerDependencies> = {
-  ...SERVER_DEPENDENCIES,
+const DEPENDENCY_OPTION_CHECKS: OptionKinds<ContainerDependencies> = {
+  ...SERVER_DEPENDENCY_KINDS,
   service: Expect.object('a clustered service'),
   callingThread: Expect.oneOf('cooperative', 'owner', 'invoked'),
   driverAgentInvoker: ExpectObject.agentInvoker,
@@ -74,7 +74,7 @@ export interface ContainerPlan {
 
 /** Resolves the options, and loads the service. @throws ConfigurationError, which names all invalid settings. */
 export async function planContainer(options: ContainerOptions): Promise<ContainerPlan> {
-  const { settings } = splitOptions(options, containerSettings, DEPENDENCIES);
+  const { settings } = splitOptions(options, containerSettings, DEPENDENCY_OPTION_CHECKS);
   const {
     service,
     logger: target = standardLogger({ logLevel: 'info' }),

@@ -33,7 +33,7 @@ import type { AppVersionValidator } from '../config/versions.ts';
 
 const MAX_SERVICE_ID = 9;
 
-const identity = settingsTable(
+const identitySettings = settingsTable(
   {
     clusterId: directorySettings.rows.clusterId,
     serviceId: integer({
@@ -89,7 +89,7 @@ const identity = settingsTable(
   'Service',
 );
 
-const channels = settingsTable(
+const serviceChannelSettings = settingsTable(
   {
     controlChannel: channelSettings.rows.controlChannel,
     serviceStreamId: channelSettings.rows.serviceStreamId,
@@ -112,7 +112,7 @@ const channels = settingsTable(
   'Service channels',
 );
 
-const work = settingsTable(
+const executionSettings = settingsTable(
   {
     isRespondingService: boolean({
       property: 'aeron.cluster.service.responder',
@@ -158,7 +158,7 @@ const work = settingsTable(
 );
 
 /** The settings of a service container, one row each. */
-export const containerSettings = joinSettings(identity, channels, work);
+export const containerSettings = joinSettings(identitySettings, serviceChannelSettings, executionSettings);
 
 /** The settings as the user gave them, with defaults applied, but without derived values. */
 export type ContainerSettings = SettingsConfig<typeof containerSettings>;
@@ -190,10 +190,10 @@ export function resolveContainerConfig(
 ): ContainerConfig {
   const settings = resolveSettings(containerSettings, sources);
   const { clusterId, serviceId } = settings;
-  const invalid = settings.skipPositions.find((position) => !/^[1-9]\d{0,14}$/.test(position));
-  if (invalid !== undefined) {
+  const invalidSkipPosition = settings.skipPositions.find((position) => !/^[1-9]\d{0,14}$/.test(position));
+  if (invalidSkipPosition !== undefined) {
     throw new ConfigurationError(
-      withFields`expected the log position of an entry: aeron.cluster.service.skip.positions=${invalid}`,
+      withFields`expected the log position of an entry: aeron.cluster.service.skip.positions=${invalidSkipPosition}`,
     );
   }
   const clusterDirectoryName = files.canonical(settings.clusterDirectoryName);

@@ -13,12 +13,12 @@ import type { ModuleLink } from './module-link.ts';
 /** A report is sent when one of these limits is reached. Reports are batched, because each wakes the module. */
 const REPORT_MESSAGE_COUNT = 8;
 const REPORT_WORK_NS = 5 * NS_PER_MS;
-const REPORT_LENGTH = 64 * 1024;
+const REPORT_MESSAGE_BYTES = 64 * 1024;
 const REPORT_DELAY_NS = 250 * NS_PER_MS;
 /** If the consensus module is waiting for a report, send it after this much work, even in mid duty cycle. */
-const AWAITED_WORK_NS = NS_PER_MS;
+const AWAITED_REPORT_WORK_NS = NS_PER_MS;
 /** The maximum number of sessions in one report. This many fit into one message, even with the minimum term length. */
-const MAX_SESSION_COUNT = 256;
+const MAX_SESSIONS_PER_REPORT = 256;
 
 /**
  * A handler's cost estimate is its average call duration, recomputed after this total duration or call count. Averaging
@@ -29,7 +29,7 @@ const ESTIMATE_CALL_COUNT = 256;
 /** A handler's cost estimate is replaced early if at least this many calls were this many times cheaper. */
 const CHEAP_CALL_COUNT = 4;
 /** Estimates below this are reported as 0. The session's average cost is accurate enough for such calls. */
-const MIN_COST_NS = 100_000;
+const MIN_REPORTED_COST_NS = 100_000;
 
 interface SessionCost {
   readonly clusterSessionId: number;
@@ -59,13 +59,13 @@ export class CostMeter {
    * The session to which the time of the current unit of work is attributed, and the length of the message being
    * handled.
    */
-  #current: SessionCost | undefined;
+  #currentSessionCost: SessionCost | undefined;
   #currentLength = 0;
   #reportAtNs = Number.POSITIVE_INFINITY;
-  #queryId = 0;
-  #messageCount = 0;
-  #workNs = 0;
-  #length = 0;
+  #lastQueryId = 0;
+  #unreportedMessageCount = 0;
+  #unreportedWorkNs = 0;
+  #unreportedBytes = 0;
 
   constructor(link: ModuleLink, state: ServiceLogState, serviceId: number) {
     this.#link = link;
@@ -82,7 +82,7 @@ export class CostMeter {
 
   /** Starts to measure a query. `session` is undefined if the sender's session has closed. */
   onQuery(session: ClientSession | undefined, queryId: number, length: number): void {
-    this.#queryId = queryId;
+    this.#lastQueryId = queryId;
     if (session === undefined) {
       this.#expediteReport();
     } else {
@@ -92,8 +92,8 @@ export class CostMeter {
 
   /** Records that the service rejected the current message, which should not have entered the log. */
   onRejected(): void {
-    if (this.#current !== undefined) {
-      this.#current.rejectedLength += this.#currentLength;
+    if (this.#currentSessionCost !== undefined) {
+      this.#currentSessionCost.rejectedLength += this.#currentLength;
       this.#currentLength = 0;
       this.#expediteReport();
     }
@@ -101,20 +101,20 @@ export class CostMeter {
 
   /** Ends one unit of work, and starts the next. `isWithinEntry` is true if both belong to the same message. */
   nextWorkUnit(nowNs: number, isWithinEntry: boolean): void {
-    const current = this.#current;
+    const current = this.#currentSessionCost;
     const durationNs = nowNs - this.startNs;
     if (durationNs > this.longestNs) {
       this.longestNs = durationNs;
     }
     if (current !== undefined) {
       current.durationNs += durationNs;
-      this.#workNs += durationNs;
+      this.#unreportedWorkNs += durationNs;
       this.#reportAtNs = Math.min(this.#reportAtNs, nowNs + REPORT_DELAY_NS);
       if (!isWithinEntry) {
-        this.#current = undefined;
+        this.#currentSessionCost = undefined;
         if (
-          this.#workNs >= (this.isAwaited ? AWAITED_WORK_NS : REPORT_WORK_NS) ||
-          this.#costs.length >= MAX_SESSION_COUNT
+          this.#unreportedWorkNs >= (this.isAwaited ? AWAITED_REPORT_WORK_NS : REPORT_WORK_NS) ||
+          this.#costs.length >= MAX_SESSIONS_PER_REPORT
         ) {
           this.#report();
         }
@@ -126,8 +126,10 @@ export class CostMeter {
   /** Sends a report if one is due. Call it at the end of each duty cycle. */
   poll(nowNs: number): void {
     const isDue =
-      nowNs >= this.#reportAtNs || this.#messageCount >= REPORT_MESSAGE_COUNT || this.#length >= REPORT_LENGTH;
-    if ((isDue || (this.isAwaited && this.#costs.length > 0)) && this.#current === undefined) {
+      nowNs >= this.#reportAtNs ||
+      this.#unreportedMessageCount >= REPORT_MESSAGE_COUNT ||
+      this.#unreportedBytes >= REPORT_MESSAGE_BYTES;
+    if ((isDue || (this.isAwaited && this.#costs.length > 0)) && this.#currentSessionCost === undefined) {
       this.#report();
     }
   }
@@ -147,7 +149,7 @@ export class CostMeter {
     const isFirst = Number.isNaN(estimate.costNs);
     const isFarCheaper = estimate.count >= CHEAP_CALL_COUNT && averageNs < estimate.costNs / CHEAP_CALL_COUNT;
     if (isFirst || isFarCheaper || estimate.sumNs >= ESTIMATE_WORK_NS || estimate.count >= ESTIMATE_CALL_COUNT) {
-      const costNs = averageNs < MIN_COST_NS ? 0 : Math.round(averageNs);
+      const costNs = averageNs < MIN_REPORTED_COST_NS ? 0 : Math.round(averageNs);
       estimate.sumNs = 0;
       estimate.count = 0;
       if (this.#link.hasExtendedProtocol && (isFirst || Math.abs(costNs - estimate.costNs) > estimate.costNs / 4)) {
@@ -163,10 +165,10 @@ export class CostMeter {
       current = { clusterSessionId: session.id, durationNs: 0, rejectedLength: 0 };
       this.#costs.push(current);
     }
-    this.#current = current;
+    this.#currentSessionCost = current;
     this.#currentLength = ENTRY_OVERHEAD_LENGTH + length;
-    this.#messageCount++;
-    this.#length += length;
+    this.#unreportedMessageCount++;
+    this.#unreportedBytes += length;
   }
 
   #expediteReport(): void {
@@ -180,13 +182,13 @@ export class CostMeter {
         cost.durationNs = Math.round(cost.durationNs);
       }
       const { logPosition } = this.#state;
-      this.#link.postCosts({ serviceId: this.#serviceId, logPosition, queryId: this.#queryId, sessions });
+      this.#link.postCosts({ serviceId: this.#serviceId, logPosition, queryId: this.#lastQueryId, sessions });
     }
     this.isAwaited = false;
     this.#costs = [];
-    this.#messageCount = 0;
-    this.#workNs = 0;
-    this.#length = 0;
+    this.#unreportedMessageCount = 0;
+    this.#unreportedWorkNs = 0;
+    this.#unreportedBytes = 0;
     this.#reportAtNs = Number.POSITIVE_INFINITY;
   }
 }

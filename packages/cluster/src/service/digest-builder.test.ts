@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { findOpposingMajority, matches, type ServiceDigest } from '../divergence/service-digest.ts';
+import { confirmsDigest, findOpposingMajority, type ServiceDigest } from '../divergence/service-digest.ts';
 import type { ServiceLogState } from '../state/service-log-state.ts';
 import { DigestBuilder, updateDigest } from './digest-builder.ts';
 
@@ -69,5 +69,5 @@ it.each<[Partial<ServiceDigest>, Partial<ServiceDigest>, string | undefined]>([
 });
 
 it('a snapshot that has failed confirms no other', () => {
-  expect([base, { ...base, hasSnapshot: false }].map((other) => matches(other, base))).toEqual([true, false]);
+  expect([base, { ...base, hasSnapshot: false }].map((other) => confirmsDigest(other, base))).toEqual([true, false]);
 });

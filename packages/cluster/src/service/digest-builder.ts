@@ -2,8 +2,8 @@
 /**
  * Hashes the inputs and outputs of a service. The hashes restart at each snapshot, so a member that starts from a
  * snapshot gets the same hashes as the other members. All members produce digests at the same log positions without
- * coordination: after the last entry of each `PERIOD_MS` of cluster time, at each snapshot and failed callback, and
- * whenever the log is idle.
+ * coordination: after the last entry of each `DIGEST_PERIOD_MS` of cluster time, at each snapshot and failed callback,
+ * and whenever the log is idle.
  */
 
 import { updateCrc32 } from '@aeron/archive/internal';
@@ -15,15 +15,15 @@ import { UNITS_PER_MS } from '../state/cluster-clock.ts';
 import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { OutputKind } from './service-observer.ts';
 
-const PERIOD_MS = 500;
+const DIGEST_PERIOD_MS = 500;
 /**
  * A digest is also produced after this many bytes of log, because cluster time can stall after the leader's clock was
  * set back.
  */
-const PERIOD_LENGTH = 16 * 1024 ** 2;
-const PAUSE_NS = 200_000_000;
+const DIGEST_PERIOD_BYTES = 16 * 1024 ** 2;
+const IDLE_DIGEST_DELAY_NS = 200_000_000;
 /** Maximum digests queued during a snapshot. Digests are cumulative, so the oldest can be dropped. */
-const MAX_WAITING_COUNT = 64;
+const MAX_PENDING_DIGESTS = 64;
 
 type Origin = Pick<ServiceDigest, 'serviceId' | 'appVersion'>;
 
@@ -40,7 +40,7 @@ export class DigestBuilder {
   #periodEndTime = 0;
   #periodEndPosition = 0;
   #polledPosition = 0;
-  #pausedSinceNs = 0;
+  #idleSinceNs = 0;
   #entryHash = 0;
   #actionHash = 0;
   #responseHash = 0;
@@ -49,7 +49,7 @@ export class DigestBuilder {
   /**
    * The digest at the position of the snapshot being written. Later digests are queued behind it, to keep the order.
    */
-  #beforeSnapshot: ServiceDigest | undefined;
+  #digestAtSnapshot: ServiceDigest | undefined;
   readonly #pendingDigests: ServiceDigest[] = [];
 
   constructor({ serviceId, appVersion }: Origin, state: ServiceLogState, onDigest: (digest: ServiceDigest) => void) {
@@ -62,7 +62,7 @@ export class DigestBuilder {
    * Sends an empty digest. It tells the module that this service takes part in the comparison, and from which position.
    */
   onStart(logPosition: number): void {
-    this.#beginAt(logPosition);
+    this.#resetHashesAt(logPosition);
     this.#onDigest(this.#digest());
   }
 
@@ -111,9 +111,9 @@ export class DigestBuilder {
 
   onSnapshotBegin(): void {
     this.#logPosition = this.#state.logPosition;
-    this.#beforeSnapshot = this.#digest();
+    this.#digestAtSnapshot = this.#digest();
     this.#snapshotHash = 0;
-    this.#beginAt(this.#logPosition);
+    this.#resetHashesAt(this.#logPosition);
   }
 
   onSnapshotMessage(bytes: Uint8Array): void {
@@ -121,21 +121,21 @@ export class DigestBuilder {
   }
 
   onSnapshotEnd(hasSnapshot: boolean): void {
-    if (this.#beforeSnapshot !== undefined) {
-      this.#onDigest({ ...this.#beforeSnapshot, hasSnapshot, snapshotHash: this.#snapshotHash });
-      this.#beforeSnapshot = undefined;
+    if (this.#digestAtSnapshot !== undefined) {
+      this.#onDigest({ ...this.#digestAtSnapshot, hasSnapshot, snapshotHash: this.#snapshotHash });
+      this.#digestAtSnapshot = undefined;
       for (const digest of this.#pendingDigests.splice(0)) {
         this.#onDigest(digest);
       }
     }
   }
 
-  /** Posts a digest once no new log entry has arrived for `PAUSE_NS`. */
+  /** Posts a digest once no new log entry has arrived for `IDLE_DIGEST_DELAY_NS`. */
   poll(nowNs: number): void {
     if (this.#polledPosition !== this.#logPosition) {
       this.#polledPosition = this.#logPosition;
-      this.#pausedSinceNs = nowNs;
-    } else if (nowNs - this.#pausedSinceNs >= PAUSE_NS) {
+      this.#idleSinceNs = nowNs;
+    } else if (nowNs - this.#idleSinceNs >= IDLE_DIGEST_DELAY_NS) {
       this.post();
     }
   }
@@ -143,11 +143,11 @@ export class DigestBuilder {
   #beginPeriod(): void {
     const { logPosition, time, timeUnit } = this.#state;
     this.post();
-    this.#periodEndTime = nextMultiple(time, PERIOD_MS * UNITS_PER_MS[timeUnit ?? 'MILLIS']);
-    this.#periodEndPosition = nextMultiple(logPosition, PERIOD_LENGTH);
+    this.#periodEndTime = nextMultiple(time, DIGEST_PERIOD_MS * UNITS_PER_MS[timeUnit ?? 'MILLIS']);
+    this.#periodEndPosition = nextMultiple(logPosition, DIGEST_PERIOD_BYTES);
   }
 
-  #beginAt(logPosition: number): void {
+  #resetHashesAt(logPosition: number): void {
     this.#startPosition = logPosition;
     this.#logPosition = logPosition;
     this.#postedPosition = logPosition;
@@ -161,9 +161,9 @@ export class DigestBuilder {
   post(): void {
     if (this.#logPosition > this.#postedPosition) {
       this.#postedPosition = this.#logPosition;
-      if (this.#beforeSnapshot === undefined) {
+      if (this.#digestAtSnapshot === undefined) {
         this.#onDigest(this.#digest());
-      } else if (this.#pendingDigests.push(this.#digest()) > MAX_WAITING_COUNT) {
+      } else if (this.#pendingDigests.push(this.#digest()) > MAX_PENDING_DIGESTS) {
         this.#pendingDigests.shift();
       }
     }

@@ -46,14 +46,14 @@ const FILES_PER_STEP = 200;
 /** Maximum concurrent syncs. The libuv thread pool has four threads, and the archive needs some for the log. */
 const MAX_SYNC_COUNT = 2;
 /** Unsynced bytes, per file and in total, that trigger a background sync. One long sync would delay log syncs. */
-const UNSYNCED_FILE_LENGTH = 4 * 1024 * 1024;
-const UNSYNCED_TOTAL_LENGTH = 64 * 1024 * 1024;
+const MAX_UNSYNCED_FILE_BYTES = 4 * 1024 * 1024;
+const MAX_UNSYNCED_TOTAL_BYTES = 64 * 1024 * 1024;
 /** The time between two steps of the scrub. A step reads 512 KiB, so the scrub reads 1 MiB per second. */
 const SCRUB_STEP_NS = 500e6;
 const SCRUB_PAUSE_NS = 60e9;
-const REPORT_INTERVAL_NS = 1e9;
+const REPORT_POLL_INTERVAL_NS = 1e9;
 /** Limits the verification of files that peers report as corrupt to 8 MiB/s, because reports may be false. */
-const REPORT_NS_PER_BYTE = 1e9 / (8 * 1024 * 1024);
+const VERIFY_DELAY_NS_PER_BYTE = 1e9 / (8 * 1024 * 1024);
 
 interface FileMaintenanceDependencies {
   readonly platform: Pick<Platform, 'clock' | 'files' | 'host'>;
@@ -79,15 +79,15 @@ export class FileMaintenance {
   /** The files that were not yet durable when the current snapshot started, with their lengths at that time. */
   #unsyncedFiles: (readonly [StoredFile, number])[] = [];
   #isSyncingForSnapshot = false;
-  #toFlush: StoredFile[] = [];
-  #toRemove: string[] = [];
-  #postedPosition = -1;
+  #filesToFlush: StoredFile[] = [];
+  #namesToRemove: string[] = [];
+  #postedDeletionPosition = -1;
   #checkAtNs = Number.NEGATIVE_INFINITY;
   #flushAtNs = Number.NEGATIVE_INFINITY;
   #retryAtNs: number | undefined;
   #scrubAtNs: number;
   #scrub: Task<void> | undefined;
-  #reportsAtNs = Number.NEGATIVE_INFINITY;
+  #nextReportPollNs = Number.NEGATIVE_INFINITY;
   readonly #reportedMessages = new Set<string>();
 
   constructor(dependencies: FileMaintenanceDependencies) {
@@ -191,9 +191,9 @@ export class FileMaintenance {
     this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
     this.#pollSyncs();
     const workCount = this.#flush(nowNs) + this.#removeReleased() + this.fileRepair.poll(nowNs);
-    this.#syncEarly();
+    this.#syncIfOverLimit();
     this.#pollScrub(nowNs);
-    this.#pollReports(nowNs);
+    this.#pollCorruptionReports(nowNs);
     this.isBusy = workCount > 0 || this.fileRepair.isBusy;
     return workCount;
   }
@@ -206,15 +206,19 @@ export class FileMaintenance {
 
   #flush(nowNs: number): number {
     const { store } = this;
-    if (store.failure !== undefined && !this.#retry(nowNs, store.failure)) {
+    if (store.failure !== undefined && !this.#retryFailedWrite(nowNs, store.failure)) {
       return 0;
     }
-    if (this.#toFlush.length === 0 && nowNs >= this.#flushAtNs) {
+    if (this.#filesToFlush.length === 0 && nowNs >= this.#flushAtNs) {
       this.#flushAtNs = nowNs + FLUSH_INTERVAL_NS;
-      this.#toFlush = [...store.buffered].reverse();
+      this.#filesToFlush = [...store.buffered].reverse();
     }
     let count = 0;
-    while (count < FLUSHES_PER_STEP && this.#toFlush.length > 0 && store.flush(this.#toFlush.pop() as StoredFile)) {
+    while (
+      count < FLUSHES_PER_STEP &&
+      this.#filesToFlush.length > 0 &&
+      store.flush(this.#filesToFlush.pop() as StoredFile)
+    ) {
       count++;
     }
     return count;
@@ -224,7 +228,7 @@ export class FileMaintenance {
    * Retries a failed write, and returns whether it succeeded. Until then appends are buffered, and the service stops
    * reading the log when the buffers are full.
    */
-  #retry(nowNs: number, { file, error }: NonNullable<FileStore['failure']>): boolean {
+  #retryFailedWrite(nowNs: number, { file, error }: NonNullable<FileStore['failure']>): boolean {
     const { onError, readiness } = this.#dependencies;
     const { store } = this;
     if (error instanceof LostWritesError && !file.isDiscarded) {
@@ -252,21 +256,21 @@ export class FileMaintenance {
   #removeReleased(): number {
     const { link, platform, serviceId } = this.#dependencies;
     const { deleted, directory } = this.store;
-    if (this.#toRemove.length === 0) {
+    if (this.#namesToRemove.length === 0) {
       let logPosition = -1;
       for (const [name, deletion] of deleted) {
         if (deletion.logPosition <= this.releasedPosition) {
-          this.#toRemove.push(name);
+          this.#namesToRemove.push(name);
         } else if (logPosition === -1) {
           logPosition = deletion.logPosition;
         }
       }
-      if (logPosition !== this.#postedPosition && link.hasExtendedProtocol) {
-        this.#postedPosition = logPosition;
+      if (logPosition !== this.#postedDeletionPosition && link.hasExtendedProtocol) {
+        this.#postedDeletionPosition = logPosition;
         link.post(new DeletedFilesFlyweight(), { logPosition, serviceId });
       }
     }
-    const name = this.#toRemove.pop();
+    const name = this.#namesToRemove.pop();
     if (name === undefined || (deleted.get(name)?.logPosition ?? Number.POSITIVE_INFINITY) > this.releasedPosition) {
       return name === undefined ? 0 : 1;
     }
@@ -281,7 +285,7 @@ export class FileMaintenance {
   }
 
   /** Starts a background sync of the file with the most unsynced bytes, if a limit is reached and none is running. */
-  #syncEarly(): void {
+  #syncIfOverLimit(): void {
     if (this.#syncs.size > 0 || this.#isSyncingForSnapshot || this.store.failure !== undefined) {
       return;
     }
@@ -295,7 +299,10 @@ export class FileMaintenance {
         largestLength = length;
       }
     }
-    if (largest !== undefined && (largestLength >= UNSYNCED_FILE_LENGTH || totalLength >= UNSYNCED_TOTAL_LENGTH)) {
+    if (
+      largest !== undefined &&
+      (largestLength >= MAX_UNSYNCED_FILE_BYTES || totalLength >= MAX_UNSYNCED_TOTAL_BYTES)
+    ) {
       this.#startSync(largest);
     }
   }
@@ -348,13 +355,13 @@ export class FileMaintenance {
   }
 
   /** Schedules the verification of files in which another member or a backup reported corruption. */
-  #pollReports(nowNs: number): void {
-    if (nowNs < this.#reportsAtNs) {
+  #pollCorruptionReports(nowNs: number): void {
+    if (nowNs < this.#nextReportPollNs) {
       return;
     }
     const { directory, live } = this.store;
     const scheduled = new Set<StoredFile>();
-    this.#reportsAtNs = nowNs + REPORT_INTERVAL_NS;
+    this.#nextReportPollNs = nowNs + REPORT_POLL_INTERVAL_NS;
     try {
       for (const { name, position } of takeCorruptionReports(this.#dependencies.platform.files, directory)) {
         const file = live.get(name);
@@ -363,7 +370,7 @@ export class FileMaintenance {
         if (isNewCorruption && position < file.writtenLength) {
           scheduled.add(file);
           this.fileRepair.onReported(name);
-          this.#reportsAtNs += REPORT_NS_PER_BYTE * file.writtenLength;
+          this.#nextReportPollNs += VERIFY_DELAY_NS_PER_BYTE * file.writtenLength;
         }
       }
     } catch (error) {

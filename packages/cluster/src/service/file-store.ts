@@ -8,11 +8,11 @@ import { FILE_BLOCK_HEADER_BYTES, hashOfName, writeHeader } from '../files/file-
 import { deleteIfPresent, filePath, type ListedFile } from '../files/service-file-list.ts';
 
 /** A file's buffer is written to disk before it exceeds this length, which is enough to justify a system call. */
-const WRITE_LENGTH = 64 * 1024;
+const WRITE_THRESHOLD_BYTES = 64 * 1024;
 const MIN_BUFFER_BYTES = 1024;
 /** The limit for all buffers together. They grow beyond it only while writes to the disk fail. */
 const MAX_TOTAL_BUFFER_BYTES = 16 * 1024 * 1024;
-const MAX_OPEN_COUNT = 256;
+const MAX_OPEN_FILES = 256;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 const header = new Uint8Array(FILE_BLOCK_HEADER_BYTES);
 const headerView = new DataView(header.buffer);
@@ -78,7 +78,7 @@ export class FileStore {
   readonly #files: Files;
   /** The open descriptors, ordered from least to most recently used. */
   readonly #openFiles = new Map<StoredFile, OpenFile>();
-  #buffersLength = 0;
+  #totalBufferBytes = 0;
 
   constructor(files: Files, directory: string) {
     this.#files = files;
@@ -87,7 +87,7 @@ export class FileStore {
 
   /** Whether the buffers are full, so the service must wait for the disk before it applies the next log entry. */
   get isFull(): boolean {
-    return this.#buffersLength > MAX_TOTAL_BUFFER_BYTES;
+    return this.#totalBufferBytes > MAX_TOTAL_BUFFER_BYTES;
   }
 
   fileOf(name: string): ListedFile | undefined {
@@ -97,15 +97,15 @@ export class FileStore {
   /** Appends one block, and returns its checksum. `length` includes the block header. */
   append(name: string, parts: readonly Uint8Array[], length: number): number {
     const file = this.live.get(name) ?? this.#create(name);
-    if (file.bufferedLength + length > WRITE_LENGTH && this.failure === undefined) {
+    if (file.bufferedLength + length > WRITE_THRESHOLD_BYTES && this.failure === undefined) {
       this.#writeBuffer(file);
     }
     file.checksum = writeHeader(headerView, file.nameHash, file, parts);
-    if (length >= WRITE_LENGTH && this.failure === undefined && this.#write(file, coalesceWrites(parts))) {
+    if (length >= WRITE_THRESHOLD_BYTES && this.failure === undefined && this.#write(file, coalesceWrites(parts))) {
       return file.checksum;
     }
     if (file.bufferedLength + length > file.buffer.length) {
-      this.#grow(file, file.bufferedLength + length);
+      this.#growBuffer(file, file.bufferedLength + length);
     }
     file.buffer.set(header, file.bufferedLength);
     file.bufferedLength += FILE_BLOCK_HEADER_BYTES;
@@ -113,7 +113,7 @@ export class FileStore {
       file.buffer.set(part, file.bufferedLength);
       file.bufferedLength += part.length;
     }
-    while (this.#buffersLength > MAX_TOTAL_BUFFER_BYTES && this.failure === undefined) {
+    while (this.#totalBufferBytes > MAX_TOTAL_BUFFER_BYTES && this.failure === undefined) {
       this.flush(this.buffered.values().next().value as StoredFile);
     }
     return file.checksum;
@@ -164,7 +164,7 @@ export class FileStore {
   flush(file: StoredFile): boolean {
     const isWritten = this.#writeBuffer(file);
     if (isWritten) {
-      this.#free(file);
+      this.#freeBuffer(file);
     }
     return isWritten;
   }
@@ -182,7 +182,7 @@ export class FileStore {
   #descriptorOf(file: StoredFile, mayCreate = false): OpenFile {
     let open = this.#openFiles.get(file);
     if (open === undefined) {
-      if (this.#openFiles.size >= MAX_OPEN_COUNT) {
+      if (this.#openFiles.size >= MAX_OPEN_FILES) {
         this.release(this.#openFiles.keys().next().value as StoredFile);
       }
       open = file.writtenLength === 0 ? this.#openNew(file) : this.#openExisting(file, mayCreate);
@@ -288,16 +288,16 @@ export class FileStore {
     return true;
   }
 
-  #grow(file: StoredFile, neededBytes: number): void {
+  #growBuffer(file: StoredFile, neededBytes: number): void {
     const buffer = new Uint8Array(Math.max(neededBytes, 2 * file.buffer.length, MIN_BUFFER_BYTES));
     buffer.set(file.buffer.subarray(0, file.bufferedLength));
-    this.#buffersLength += buffer.length - file.buffer.length;
+    this.#totalBufferBytes += buffer.length - file.buffer.length;
     file.buffer = buffer;
     this.buffered.add(file);
   }
 
-  #free(file: StoredFile): void {
-    this.#buffersLength -= file.buffer.length;
+  #freeBuffer(file: StoredFile): void {
+    this.#totalBufferBytes -= file.buffer.length;
     file.buffer = NO_BYTES;
     file.bufferedLength = 0;
     this.buffered.delete(file);
@@ -305,7 +305,7 @@ export class FileStore {
 
   #discard(file: StoredFile): void {
     file.isDiscarded = true;
-    this.#free(file);
+    this.#freeBuffer(file);
     this.unsynced.delete(file);
     this.release(file);
   }

@@ -10,9 +10,9 @@ import {
 } from '@aeron/core/internal';
 
 const TYPESCRIPT_FILE = /^file:.*\.[cm]?ts$/;
-const LOADER = '@oxc-node/core';
+const LOADER_PACKAGE = '@oxc-node/core';
 /** Matches the tsconfig options whose paths are relative to the tsconfig. */
-const RELATIVE_OPTION = /"(paths|baseUrl|extends|references)"/;
+const RELATIVE_PATH_OPTIONS = /"(paths|baseUrl|extends|references)"/;
 
 /** The loader of this thread, and the tsconfig with which it compiles all files. */
 let loader: { readonly tsconfig: FoundFile; readonly registered: Promise<void> } | undefined;
@@ -40,10 +40,10 @@ export async function importService(specifier: string): Promise<Readonly<Record<
  * another OS user owns, whose `paths` option could redirect any import.
  */
 async function registerLoader(tsconfig: string): Promise<void> {
-  const { setTsconfigPath } = await importByName<{ setTsconfigPath(path: string): void }>(LOADER);
+  const { setTsconfigPath } = await importByName<{ setTsconfigPath(path: string): void }>(LOADER_PACKAGE);
   setTsconfigPath(tsconfig);
   // The loader only compiles. Node.js resolves the imports, so the service shares packages with this process.
-  await importByName(`${LOADER}/register`);
+  await importByName(`${LOADER_PACKAGE}/register`);
 }
 
 /** Returns our package.json as a stand-in tsconfig, so that the loader uses defaults and searches for no other. */
@@ -54,7 +54,7 @@ function emptyTsconfig(): FoundFile {
 }
 
 function areInterchangeable(first: FoundFile, second: FoundFile): boolean {
-  return first.path === second.path || (first.text === second.text && !RELATIVE_OPTION.test(first.text));
+  return first.path === second.path || (first.text === second.text && !RELATIVE_PATH_OPTIONS.test(first.text));
 }
 
 /**

@@ -9,18 +9,19 @@ const MAX_LAG_SECONDS = 3;
  * The member becomes ready again below this lag. The value is lower than `MAX_LAG_SECONDS`, so that readiness does not
  * flap.
  */
-const CAUGHT_UP_NS = 1e9;
+const CAUGHT_UP_LAG_NS = 1e9;
 
 export class LagMonitor {
-  checkAtNs = 0;
+  nextCheckNs = 0;
   readonly #readiness: Readiness;
   /**
-   * The commit position sampled at `#markNs`. The lag is measured from then until the service reaches this position.
+   * The commit position sampled at `#sampledAtNs`. The lag is measured from then until the service reaches this
+   * position.
    */
-  #markPosition = 0;
-  #markNs = 0;
+  #sampledCommitPosition = 0;
+  #sampledAtNs = 0;
   /** The end of the startup period, in which lag is expected because of the replay. */
-  #startEndNs: number | undefined;
+  #startupEndNs: number | undefined;
 
   constructor(readiness: Readiness) {
     this.#readiness = readiness;
@@ -28,21 +29,21 @@ export class LagMonitor {
 
   /** Updates readiness. @param commitPosition undefined if the service has applied all committed entries. */
   check(nowNs: number, logPosition: number, commitPosition: number | undefined): void {
-    this.checkAtNs = nowNs + LAG_CHECK_INTERVAL_NS;
-    this.#startEndNs ??= nowNs + EXPECTED_WAIT_MS * 1e6;
-    const lagNs = nowNs - this.#markNs;
-    if (commitPosition === undefined || logPosition >= this.#markPosition) {
-      if (commitPosition === undefined || lagNs < CAUGHT_UP_NS) {
+    this.nextCheckNs = nowNs + LAG_CHECK_INTERVAL_NS;
+    this.#startupEndNs ??= nowNs + EXPECTED_WAIT_MS * 1e6;
+    const lagNs = nowNs - this.#sampledAtNs;
+    if (commitPosition === undefined || logPosition >= this.#sampledCommitPosition) {
+      if (commitPosition === undefined || lagNs < CAUGHT_UP_LAG_NS) {
         this.#readiness.clear(READINESS_SUBJECT);
       }
-      this.#markPosition = commitPosition ?? 0;
-      this.#markNs = nowNs;
+      this.#sampledCommitPosition = commitPosition ?? 0;
+      this.#sampledAtNs = nowNs;
     } else if (lagNs >= MAX_LAG_SECONDS * 1e9) {
       this.#readiness.report(
         READINESS_SUBJECT,
         'SERVICE_LAGGING',
         `its service is more than ${MAX_LAG_SECONDS} s behind the committed log`,
-        nowNs < this.#startEndNs,
+        nowNs < this.#startupEndNs,
       );
     }
   }

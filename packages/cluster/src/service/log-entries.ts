@@ -34,9 +34,9 @@ import {
 import {
   type AppVersionRule,
   acceptsAppVersion,
+  canResultsDiffer,
   incompatibleVersionText,
   isSameMinor,
-  mayComputeDifferently,
 } from '../config/versions.ts';
 import { BoundedBuffers } from '../protocol/bounded-buffers.ts';
 import { enumNames } from '../protocol/enum-names.ts';
@@ -90,7 +90,7 @@ export class LogEntries {
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       TimerEvent: (event, header) => {
         const { correlationIdExact, timestamp } = event;
-        this.#advance(header, event);
+        this.#advanceToEntry(header, event);
         dependencies.link.onTimerEvent(header.position);
         this.versions.check(header.position);
         const id = exactValue(correlationIdExact);
@@ -102,13 +102,13 @@ export class LogEntries {
       NewLeadershipTermEvent: (event, header) => this.#onNewLeadershipTerm(event, header),
       MinReaderMarker: (marker, header) => {
         dependencies.rollbackGuard.onMarker(marker);
-        this.#advance(header, marker);
+        this.#advanceToEntry(header, marker);
       },
     });
   }
 
   /** Whether the last entry left work that must be done before the next one is read. */
-  get isUnfinished(): boolean {
+  get hasUnfinishedEntry(): boolean {
     return this.snapshotRequest !== undefined || this.#dependencies.callbacks.isWithinEntry;
   }
 
@@ -127,7 +127,7 @@ export class LogEntries {
     }
     const { service, callbacks, meter, sessions, state, ioObserver } = this.#dependencies;
     const { clusterSessionId } = this.#message.wrap(buffer, offset);
-    this.#advance(header, this.#message);
+    this.#advanceToEntry(header, this.#message);
     this.versions.check(state.logPosition);
     // Responses of a typed service are not batched, because each of its entries is already a batch of calls.
     const session =
@@ -140,7 +140,7 @@ export class LogEntries {
     callbacks.applyMessage(service, session, payload, headerCopy);
   }
 
-  #advance({ position }: Header, entry: { readonly timestamp: number; readonly timestampExact: bigint }): void {
+  #advanceToEntry({ position }: Header, entry: { readonly timestamp: number; readonly timestampExact: bigint }): void {
     const { state } = this.#dependencies;
     state.logPosition = position;
     state.time = entry.timestamp;
@@ -151,7 +151,7 @@ export class LogEntries {
   #onSessionOpen(event: SessionOpenEventFlyweight, header: Header): void {
     const { service, callbacks, sessions, state, config } = this.#dependencies;
     const { clusterSessionId, timestamp, responseStreamId, responseChannel, encodedPrincipal } = event;
-    this.#advance(header, event);
+    this.#advanceToEntry(header, event);
     const info = { clusterSessionId, responseStreamId, responseChannel, encodedPrincipal: encodedPrincipal.slice() };
     const session = sessions.add(info);
     if (state.role === 'LEADER' && config.isRespondingService) {
@@ -168,7 +168,7 @@ export class LogEntries {
     const { service, callbacks, sessions, onError } = this.#dependencies;
     const { clusterSessionId, timestamp } = event;
     const reason = closeReasonName(event.closeReason) ?? 'SERVICE_ACTION';
-    this.#advance(header, event);
+    this.#advanceToEntry(header, event);
     const session = sessions.remove(clusterSessionId);
     if (session === undefined) {
       const details = withFields`clusterSessionId=${clusterSessionId} reason=${reason} logPosition=${header.position}`;
@@ -189,7 +189,7 @@ export class LogEntries {
 
   #onAction(event: ClusterActionRequestFlyweight, header: Header): void {
     const { action, flags } = event;
-    this.#advance(header, event);
+    this.#advanceToEntry(header, event);
     if (action === ClusterAction.SNAPSHOT) {
       this.snapshotRequest = { flags };
       if (flags === 0) {
@@ -207,7 +207,7 @@ export class LogEntries {
         withFields`the leader has ${incompatibleVersionText(config, appVersion)}`,
       );
     }
-    this.#advance(header, event);
+    this.#advanceToEntry(header, event);
     const timeUnit = timeUnitName(event.timeUnit) ?? 'MILLIS';
     state.leadershipTermId = leadershipTermId;
     state.timeUnit = timeUnit;
@@ -247,7 +247,7 @@ export class LogReader {
   readonly #clock: Clock;
   readonly #meter: CostMeter;
   readonly #sessions: ClientSessions;
-  #endNs = 0;
+  #pollDeadlineNs = 0;
   #batchEndNs = 0;
   #failure: { readonly error: unknown } | undefined;
 
@@ -288,8 +288,9 @@ export class LogReader {
         }
       }
       // Requests of the service must reach the consensus module before the next entry is handled.
-      const continues = link.isFlushed && !entries.isUnfinished && store.failure === undefined && nowNs < this.#endNs;
-      return continues ? ControlledAction.CONTINUE : ControlledAction.BREAK;
+      const canContinue =
+        link.isFlushed && !entries.hasUnfinishedEntry && store.failure === undefined && nowNs < this.#pollDeadlineNs;
+      return canContinue ? ControlledAction.CONTINUE : ControlledAction.BREAK;
     });
   }
 
@@ -302,7 +303,7 @@ export class LogReader {
   poll(image: Image, limitPosition: number): number {
     const startNs = this.#clock.nanoTime();
     this.#meter.startNs = startNs;
-    this.#endNs = startNs + MAX_POLL_NS;
+    this.#pollDeadlineNs = startNs + MAX_POLL_NS;
     this.#batchEndNs = startNs + MAX_BATCH_NS;
     const fragments = image.pollBatched(this.#assembler.onFragment, this.#fragmentLimit, limitPosition);
     this.#sessions.flushReplyBatch();
@@ -324,7 +325,7 @@ const UPGRADE_ADVICE =
  * How long a member is not ready after it first applies entries of another version. This pauses a rolling restart until
  * the members have compared their results.
  */
-const VOTE_DURATION_NS = 2e9;
+const COMPARISON_WAIT_NS = 2e9;
 
 class VersionMonitor {
   /** The app version of the current term's leader, or of the snapshot that was loaded. */
@@ -332,7 +333,7 @@ class VersionMonitor {
   readonly #rule: AppVersionRule;
   readonly #logger: ComponentLogger;
   readonly #onError: ErrorHandler;
-  #isNewlyReported = false;
+  #hasNewVersionMismatch = false;
   #readyAtNs = Number.POSITIVE_INFINITY;
   #reportedVersion: number | undefined;
 
@@ -344,9 +345,9 @@ class VersionMonitor {
   }
 
   poll(nowNs: number, readiness: Readiness): void {
-    if (this.#isNewlyReported) {
-      this.#isNewlyReported = false;
-      this.#readyAtNs = nowNs + VOTE_DURATION_NS;
+    if (this.#hasNewVersionMismatch) {
+      this.#hasNewVersionMismatch = false;
+      this.#readyAtNs = nowNs + COMPARISON_WAIT_NS;
       const text =
         'it has applied entries of another service version, and is waiting for the members to compare their results';
       readiness.report(READINESS_SUBJECT, 'SERVICE_VERSION_MISMATCH', text, true);
@@ -369,7 +370,7 @@ class VersionMonitor {
   #onOtherVersion(logPosition: number): void {
     const { appVersion } = this.#rule;
     const details = withFields`appVersion=${formatVersion(appVersion)} logVersion=${formatVersion(this.logVersion)} logPosition=${logPosition}`;
-    if (mayComputeDifferently(this.#rule, this.logVersion)) {
+    if (canResultsDiffer(this.#rule, this.logVersion)) {
       throw new AgentTerminationError(
         joinMessages([
           withFields`the service rejects entries from a different minor version, because the results of already acknowledged calls could change: ${details}.`,
@@ -378,7 +379,7 @@ class VersionMonitor {
       );
     }
     this.#reportedVersion = this.logVersion;
-    this.#isNewlyReported = true;
+    this.#hasNewVersionMismatch = true;
     if (isSameMinor(appVersion, this.logVersion)) {
       // This is normal in a rolling upgrade. The divergence check still reports any difference in results.
       this.#logger.log(

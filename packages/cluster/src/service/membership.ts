@@ -52,14 +52,14 @@ export function membershipOf({ aeron, context, announcedMembers: announced }: Cl
       ]),
     );
   }
-  const hasOwnEndpoint = /^aeron:ipc|[?|]endpoint=/.test(ingressChannel);
+  const channelHasEndpoint = /^aeron:ipc|[?|]endpoint=/.test(ingressChannel);
   const clientOptions = {
     aeron,
     errorHandler: onError,
     clientName: `member-${memberId}`,
     ingressStreamId,
     ingressChannel: ingressChannel === 'aeron:udp' ? `aeron:udp?${SMALL_TERM_PARAMETER}` : ingressChannel,
-    ...(!hasOwnEndpoint && { ingressEndpoints: formatIngressEndpoints(members) }),
+    ...(!channelHasEndpoint && { ingressEndpoints: formatIngressEndpoints(members) }),
     egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/(?<=:)\d+$/, '0')}|${SMALL_TERM_PARAMETER}`,
   };
   return { memberId, voterIds: members.map(({ id }) => id), clientOptions };

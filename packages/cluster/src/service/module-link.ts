@@ -25,8 +25,8 @@ import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../pro
 import { Claims } from './claims.ts';
 
 /** The buffer length that is enough for any request. The largest request is a cost report for 256 sessions. */
-const REQUEST_LENGTH = 8192;
-const TIMER_EVENTS_PER_POSITION = 64;
+const MAX_REQUEST_LENGTH = 8192;
+const TIMER_EVENTS_PER_REPORT = 64;
 
 interface FixedMessage<Fields> extends SbeFlyweight {
   wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this;
@@ -49,7 +49,7 @@ export class ModuleLink {
   readonly #serviceId: number;
   readonly #publication: Publication;
   readonly #header = newSessionHeader();
-  readonly #buffer = AtomicBuffer.allocate(REQUEST_LENGTH);
+  readonly #buffer = AtomicBuffer.allocate(MAX_REQUEST_LENGTH);
   readonly #costs = new ServiceCostsFlyweight();
   readonly #offerQueue: (() => number)[] = [];
   #nextAckId = 0;
@@ -88,7 +88,7 @@ export class ModuleLink {
     }
   }
 
-  /** Sends a request of at most `REQUEST_LENGTH` bytes. */
+  /** Sends a request of at most `MAX_REQUEST_LENGTH` bytes. */
   post<Fields>(message: FixedMessage<Fields>, fields: Fields): void {
     const { encodedLength } = message.wrapAndApplyHeader(this.#buffer, 0).set(fields);
     if (this.isFlushed && this.#isAccepted(this.#publication.offer(this.#buffer, 0, encodedLength))) {
@@ -122,7 +122,7 @@ export class ModuleLink {
 
   /** Reports the service's position every 64 timer events, so that the module can forget the earlier events. */
   onTimerEvent(logPosition: number): void {
-    if (this.hasExtendedProtocol && ++this.#timerEventCount % TIMER_EVENTS_PER_POSITION === 0) {
+    if (this.hasExtendedProtocol && ++this.#timerEventCount % TIMER_EVENTS_PER_REPORT === 0) {
       this.postPosition(logPosition);
     }
   }

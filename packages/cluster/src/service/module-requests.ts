@@ -35,7 +35,7 @@ export class ModuleRequests {
   readonly #meter: CostMeter;
   #isAttached = false;
   /** The deadline of the current poll. The first query sets it, so that polls without queries don't read the clock. */
-  #endNs: number | undefined;
+  #pollDeadlineNs: number | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(
@@ -52,10 +52,10 @@ export class ModuleRequests {
     let action: ControlledAction;
     const router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionQuery: (query) => {
-        action = this.#actionAfter(this.#hasTime() && queries.respond(query));
+        action = this.#actionAfter(this.#hasPollTimeLeft() && queries.respond(query));
       },
       ValidationRequest: (request) => {
-        action = this.#actionAfter(this.#hasTime() && queries.validate(request));
+        action = this.#actionAfter(this.#hasPollTimeLeft() && queries.validate(request));
       },
       CostsRequest: () => {
         meter.isAwaited = true;
@@ -64,7 +64,7 @@ export class ModuleRequests {
       SessionCloseEvent: ({ clusterSessionId }) => readers.onClose(clusterSessionId),
       StandbyMark: (mark) => readers.onMark(mark.toObject()),
       ReaderQuery: (query) => {
-        action = this.#actionAfter(this.#hasTime() && readers.onQuery(query));
+        action = this.#actionAfter(this.#hasPollTimeLeft() && readers.onQuery(query));
       },
       JoinLog: (request) => {
         if (this.join !== undefined) {
@@ -115,7 +115,7 @@ export class ModuleRequests {
 
   /** Reads requests. @returns the number of fragments read. @throws AeronError INVALID_MESSAGE. */
   poll(): number {
-    this.#endNs = undefined;
+    this.#pollDeadlineNs = undefined;
     const fragments = this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
     if (this.#failure !== undefined) {
       throw this.#failure.error;
@@ -134,10 +134,10 @@ export class ModuleRequests {
     return isHandled ? ControlledAction.CONTINUE : ControlledAction.ABORT;
   }
 
-  #hasTime(): boolean {
+  #hasPollTimeLeft(): boolean {
     const nowNs = this.#clock.nanoTime();
     this.#meter.startNs = nowNs;
-    this.#endNs ??= nowNs + MAX_POLL_NS;
-    return nowNs < this.#endNs;
+    this.#pollDeadlineNs ??= nowNs + MAX_POLL_NS;
+    return nowNs < this.#pollDeadlineNs;
   }
 }

@@ -27,10 +27,10 @@ import { type BlockRange, blockRangesOutside, DISK_STEP } from '../files/file-bl
 import type { FileBlock } from '../files/file-blocks.ts';
 import {
   deleteIfPresent,
+  describeCorruption,
   fileCorruptionText,
   fileFix,
   filePath,
-  foundText,
   type IncompleteFile,
   inspectFile,
   markFile,
@@ -38,7 +38,7 @@ import {
 import { restartRequest } from '../protocol/restart-request.ts';
 import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource, MemberArchive } from '../recordings/file-sources.ts';
-import { CONNECT_LIMIT_NS, repairBlocks } from '../recordings/repair-blocks.ts';
+import { repairBlocks, SOURCE_CONNECT_TIMEOUT_NS } from '../recordings/repair-blocks.ts';
 import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { FileStore, StoredFile } from './file-store.ts';
 import type { ModuleLink } from './module-link.ts';
@@ -49,7 +49,7 @@ import type { ServiceIoObserver } from './service-io-observer.ts';
  * Corruption is reported as `isRepairing` for at most this long. Readers wait during that time, and are then told of
  * the corruption.
  */
-const FIRST_ATTEMPT_LIMIT_NS = 5e9;
+const MAX_READER_WAIT_NS = 5e9;
 const MIN_BACKOFF_NS = 1.5e9;
 /**
  * The maximum delay between repair attempts. It is well above 5 s, because each attempt reads from the other members,
@@ -79,7 +79,7 @@ class UnverifiedFile {
    * Whether a peer has reported the corruption, but this member has not run into it. If so, it requests no rewrite from
    * the log, because that needs a restart, which a peer must not be able to trigger.
    */
-  isOnlyReported = false;
+  isOnlyReportedByPeer = false;
   /** The corrupt ranges that scans have found since the last check started. */
   scannedRanges = NO_RANGES;
   corrupt: readonly BlockRange[] = [];
@@ -94,7 +94,7 @@ class UnverifiedFile {
   /** A replay of the log can't rewrite any part of the file before this position. */
   unwritableEnd = 0;
   /** The end of the range whose rewrite from the log was requested. Set until the consensus module responds. */
-  requestedEnd: number | undefined;
+  requestedRewriteEnd: number | undefined;
   problem = 'blocks are corrupt';
   reportedRanges = NO_RANGES;
   reportedLoss = '';
@@ -138,15 +138,15 @@ export class OnlineFileRepair implements CorruptionListener {
     ) {
       return undefined;
     }
-    const awaitsLog = unverified.requestedEnd !== undefined && blockRange.to > unverified.unwritableEnd;
-    if (subtractRanges(blockRange, unverified.unrepairedRanges).length === 0 && !awaitsLog) {
+    const isAwaitingRewrite = unverified.requestedRewriteEnd !== undefined && blockRange.to > unverified.unwritableEnd;
+    if (subtractRanges(blockRange, unverified.unrepairedRanges).length === 0 && !isAwaitingRewrite) {
       return {
         isRepairing: false,
         mayHaveCopy: unverified.mayHaveCopy,
         problem: `${unverified.problem}; ${unverified.responses}`,
       };
     }
-    const isRepairing = this.#dependencies.platform.clock.nanoTime() < unverified.foundNs + FIRST_ATTEMPT_LIMIT_NS;
+    const isRepairing = this.#dependencies.platform.clock.nanoTime() < unverified.foundNs + MAX_READER_WAIT_NS;
     return {
       isRepairing,
       mayHaveCopy: true,
@@ -172,8 +172,8 @@ export class OnlineFileRepair implements CorruptionListener {
   /** Starts a repair, unless all of the corruption is already known. */
   onFound(name: string, ranges: readonly ByteRange[]): void {
     const existing = this.#unverifiedFiles.get(name);
-    if (existing?.isOnlyReported && ranges.length > 0) {
-      existing.isOnlyReported = false;
+    if (existing?.isOnlyReportedByPeer && ranges.length > 0) {
+      existing.isOnlyReportedByPeer = false;
       this.retryRepair(name);
     }
     for (const range of subtractAll(subtractAll(ranges, existing?.corrupt ?? []), existing?.scannedRanges ?? [])) {
@@ -185,7 +185,7 @@ export class OnlineFileRepair implements CorruptionListener {
   /** Schedules the verification of a file that another member or a backup reported as corrupt. */
   onReported(name: string): void {
     const isNew = !this.#unverifiedFiles.has(name);
-    this.#scheduleCheck(name).isOnlyReported ||= isNew;
+    this.#scheduleCheck(name).isOnlyReportedByPeer ||= isNew;
   }
 
   /** Registers a corrupt file that the member could not repair at startup. */
@@ -219,9 +219,9 @@ export class OnlineFileRepair implements CorruptionListener {
     const text = fileCorruptionText(store.directory, name, problem);
     const isNew = rangeAt(this.#unverifiedFiles.get(name)?.loadedRanges ?? [], position) === undefined;
     const voters = state.members === undefined ? [] : parseClusterMembers(state.members.voters);
-    const canWait = voters.some(({ id }) => id !== state.members?.memberId);
+    const hasOtherVoters = voters.some(({ id }) => id !== state.members?.memberId);
     ioObserver.termination ??=
-      this.#writeMarkerFile(name, 'unverified') && (isNew || (canWait && this.#writeMarkerFile(name, 'needed')))
+      this.#writeMarkerFile(name, 'unverified') && (isNew || (hasOtherVoters && this.#writeMarkerFile(name, 'needed')))
         ? restartRequest(text)
         : new AgentTerminationError(`${text}. ${fileFix(config.clusterDirectoryName)}. ${FIXES.RESTORE}`);
     throw ioObserver.termination;
@@ -237,9 +237,9 @@ export class OnlineFileRepair implements CorruptionListener {
 
   onRewriteRejection({ serviceId, name }: { readonly serviceId: number; readonly name: string }): void {
     const unverified = this.#unverifiedFiles.get(name);
-    if (serviceId === this.#dependencies.config.serviceId && unverified?.requestedEnd !== undefined) {
-      unverified.unwritableEnd = unverified.requestedEnd;
-      unverified.requestedEnd = undefined;
+    if (serviceId === this.#dependencies.config.serviceId && unverified?.requestedRewriteEnd !== undefined) {
+      unverified.unwritableEnd = unverified.requestedRewriteEnd;
+      unverified.requestedRewriteEnd = undefined;
       this.#onStillCorrupt(unverified);
     }
   }
@@ -290,17 +290,17 @@ export class OnlineFileRepair implements CorruptionListener {
   /** Makes one repair attempt for each file whose retry time has come. Files with waiting readers come first. */
   *#runRound(startNs: number): Task<void> {
     const { openSource, platform } = this.#dependencies;
-    const pool = new SourcePool(platform.clock, this.archives.map(openSource), CONNECT_LIMIT_NS);
+    const pool = new SourcePool(platform.clock, this.archives.map(openSource), SOURCE_CONNECT_TIMEOUT_NS);
     try {
       for (;;) {
         const all = [...this.#unverifiedFiles.values()];
-        const due = all.filter(({ needsCheck, retryAtNs }) => needsCheck || retryAtNs <= startNs);
-        const unverified = due.find(({ scannedRanges: scanned }) => scanned.length > 0) ?? due[0];
+        const filesToAttempt = all.filter(({ needsCheck, retryAtNs }) => needsCheck || retryAtNs <= startNs);
+        const unverified = filesToAttempt.find(({ scannedRanges: scanned }) => scanned.length > 0) ?? filesToAttempt[0];
         if (unverified === undefined) {
           this.dueNs = all.reduce((dueNs, { retryAtNs }) => Math.min(dueNs, retryAtNs), Number.POSITIVE_INFINITY);
           return;
         }
-        yield* this.#whileLive(unverified, withPolling(pool, this.#attempt(unverified, pool)));
+        yield* this.#runUntilFileIsDeleted(unverified, withPolling(pool, this.#attemptRepair(unverified, pool)));
         this.#updateCounter();
         yield DISK_STEP;
       }
@@ -310,7 +310,7 @@ export class OnlineFileRepair implements CorruptionListener {
   }
 
   /** Runs the task only as long as the file is not deleted, because a write would re-create a deleted file. */
-  *#whileLive(unverified: UnverifiedFile, task: Task<void>): Task<void> {
+  *#runUntilFileIsDeleted(unverified: UnverifiedFile, task: Task<void>): Task<void> {
     while (this.#isLive(unverified)) {
       const step = task.next();
       if (step.done === true) {
@@ -321,18 +321,18 @@ export class OnlineFileRepair implements CorruptionListener {
     this.#unverifiedFiles.delete(unverified.file.name);
   }
 
-  *#attempt(unverified: UnverifiedFile, pool: SourcePool): Task<void> {
+  *#attemptRepair(unverified: UnverifiedFile, pool: SourcePool): Task<void> {
     const { config, platform, store } = this.#dependencies;
     const { file } = unverified;
     const isRetry = !unverified.needsCheck;
     unverified.mustRetry = false;
-    yield* this.#check(unverified);
+    yield* this.#verifyFile(unverified);
     try {
       const { serviceId } = config;
       const target = { files: platform.files, directory: store.directory, serviceId, file: file.written, isRetry };
       const { problems, writtenLength } = yield* repairBlocks(pool, target, unverified.corrupt);
       if (writtenLength > 0) {
-        yield* this.#check(unverified, true);
+        yield* this.#verifyFile(unverified, true);
       }
       const fallback =
         pool.sources.length === 0 ? 'there is no other member' : 'the repaired data did not persist on disk';
@@ -358,26 +358,28 @@ export class OnlineFileRepair implements CorruptionListener {
   /**
    * Verifies the whole file if it may have new corruption. Otherwise it verifies only the ranges known to be corrupt.
    */
-  *#check(unverified: UnverifiedFile, isOnlyKnown = !unverified.needsCheck): Task<void> {
+  *#verifyFile(unverified: UnverifiedFile, isKnownRangesOnly = !unverified.needsCheck): Task<void> {
     const { onError, platform, store } = this.#dependencies;
     const { file, scannedRanges: scanned } = unverified;
     const existing = unverified.corrupt.flatMap((each) => blockRangesOutside(each, file.abandoned));
-    unverified.needsCheck &&= isOnlyKnown;
+    unverified.needsCheck &&= isKnownRangesOnly;
     const inspection = yield* inspectFile(
       platform.files,
       store.directory,
       file.written,
-      isOnlyKnown ? existing : undefined,
+      isKnownRangesOnly ? existing : undefined,
     );
     store.release(file);
     unverified.corrupt = inspection.corrupt;
     unverified.problem = inspection.problem;
-    unverified.scannedRanges = isOnlyKnown ? unverified.scannedRanges : subtractAll(unverified.scannedRanges, scanned);
+    unverified.scannedRanges = isKnownRangesOnly
+      ? unverified.scannedRanges
+      : subtractAll(unverified.scannedRanges, scanned);
     this.#updateCounter();
     if (subtractAll(inspection.corrupt, unverified.reportedRanges).length > 0) {
       unverified.reportedRanges = inspection.corrupt.reduce(addRange, unverified.reportedRanges);
       this.#writeMarkerFile(file.name, 'unverified');
-      const text = `${fileCorruptionText(store.directory, file.name, foundText(inspection))}; the member is searching for an intact copy`;
+      const text = `${fileCorruptionText(store.directory, file.name, describeCorruption(inspection))}; the member is searching for an intact copy`;
       onError(new AeronError('FILE_CORRUPT', text));
     }
   }
@@ -386,12 +388,12 @@ export class OnlineFileRepair implements CorruptionListener {
     const { config, link, onError, store } = this.#dependencies;
     const { name } = unverified.file;
     const end = unverified.unrepairedRanges.at(-1)?.to;
-    if (end === undefined || unverified.requestedEnd !== undefined || unverified.isOnlyReported) {
+    if (end === undefined || unverified.requestedRewriteEnd !== undefined || unverified.isOnlyReportedByPeer) {
       return;
     }
     // The rewrite needs a restart. Write the marker file first, as it tells the next start which file to repair.
     if (end > unverified.unwritableEnd && link.hasExtendedProtocol && this.#writeMarkerFile(name, 'unverified')) {
-      unverified.requestedEnd = end;
+      unverified.requestedRewriteEnd = end;
       link.post(new RewriteRequestFlyweight(), { serviceId: config.serviceId, end, name });
     } else if (unverified.reportedLoss !== plainText(rangesText(unverified.unrepairedRanges))) {
       unverified.reportedLoss = plainText(rangesText(unverified.unrepairedRanges));

@@ -7,14 +7,14 @@ import { type MinReaderMarkerFields, MinReaderMarkerFlyweight } from '@aeron/cod
 import type { Clock, ComponentLogger } from '@aeron/core/internal';
 import {
   BASELINE_POSITION,
+  DEFAULT_APP_VERSION,
   declaredVersions,
-  FIRST_VERSION,
+  type MinReaderVersionChange,
+  type ReaderVersionSettings,
   requireCapableLeader,
-  requireReplayable,
+  requireCapableSnapshotWriter,
+  requireReplayableLog,
   requireSameBuild,
-  requireSnapshotOfReader,
-  type SnapshotReader,
-  type VersionRise,
 } from '../config/snapshot-versions.ts';
 import type { SnapshotEntry } from '../recordings/snapshot-format.ts';
 import type { ServiceLogState } from '../state/service-log-state.ts';
@@ -27,7 +27,7 @@ import type { LoadedSnapshot } from './service-snapshots.ts';
 
 interface GuardDependencies {
   readonly service: ClusteredService;
-  readonly config: SnapshotReader & { readonly serviceId: number; readonly acceptsChangedCode: boolean };
+  readonly config: ReaderVersionSettings & { readonly serviceId: number; readonly acceptsChangedCode: boolean };
   readonly state: ServiceLogState;
   readonly link: ModuleLink;
   readonly sessions: ClientSessions;
@@ -39,20 +39,20 @@ interface GuardDependencies {
 
 export class RollbackGuard {
   readonly #dependencies: GuardDependencies;
-  #version = 0;
+  #minReaderVersion = 0;
   /** The lowest `minReaderVersion` since startup. Its marker is appended once all members are upgraded. */
-  #baseline = 0;
+  #baselineVersion = 0;
   /** The service version of the leader that appended the current log entry. */
   #leaderVersion: number;
   /** The last value of `service.minReaderVersion`, cached so that it is parsed only when it changes. */
-  #declared: unknown;
-  #hasFailed = false;
+  #lastDeclaredVersion: unknown;
+  #hasVersionReadFailed = false;
   #isInEntry = false;
   /**
    * The rises of `minReaderVersion` whose markers have not been applied yet, in ascending order. Followers track them
    * too, because they may become leader.
    */
-  #pending: readonly VersionRise[] = [];
+  #pendingVersionChange: readonly MinReaderVersionChange[] = [];
   /** The log position of the last rise that this service noticed, or of the snapshot that it loaded. */
   #noticedPosition = 0;
   /** The term in which this service requested the markers. The module drops the requests when that term ends. */
@@ -69,13 +69,13 @@ export class RollbackGuard {
   /** @throws AeronError CLUSTER_APP_VERSION if the snapshot has a pending marker that requires a newer version. */
   onSnapshotLoad({ appVersion, leaderVersion, pendingRises }: LoadedSnapshot): void {
     const { config, logger, state } = this.#dependencies;
-    for (const rise of pendingRises) {
-      requireReplayable(rise, config, logger);
+    for (const versionChange of pendingRises) {
+      requireReplayableLog(versionChange, config, logger);
     }
     this.#snapshot = { appVersion, logPosition: state.logPosition };
     this.#noticedPosition = state.logPosition;
     this.#leaderVersion = leaderVersion;
-    this.#pending = pendingRises;
+    this.#pendingVersionChange = pendingRises;
   }
 
   /**
@@ -84,14 +84,16 @@ export class RollbackGuard {
    */
   onSnapshotRequest(): void {
     const { leadershipTermId } = this.#dependencies.state;
-    if (this.#snapshotTermId === leadershipTermId && !this.#isLeader) {
-      this.#pending = [];
+    if (this.#snapshotTermId === leadershipTermId && !this.#canRequestMarker) {
+      this.#pendingVersionChange = [];
     }
     this.#snapshotTermId = leadershipTermId;
   }
 
   snapshotEntries(): SnapshotEntry[] {
-    const markers = this.#pending.map((rise): SnapshotEntry => ['MinReaderMarker', this.#marker(rise)]);
+    const markers = this.#pendingVersionChange.map(
+      (versionChange): SnapshotEntry => ['MinReaderMarker', this.#marker(versionChange)],
+    );
     const appVersion = this.#leaderVersion;
     return appVersion === this.#dependencies.config.appVersion
       ? markers
@@ -106,9 +108,9 @@ export class RollbackGuard {
    */
   start(): void {
     const { config, service, ioObserver } = this.#dependencies;
-    this.#version = declaredVersions(config.appVersion, service).minReaderVersion;
-    if (this.#version > FIRST_VERSION) {
-      this.#reportBaseline(this.#version);
+    this.#minReaderVersion = declaredVersions(config.appVersion, service).minReaderVersion;
+    if (this.#minReaderVersion > DEFAULT_APP_VERSION) {
+      this.#reportBaseline(this.#minReaderVersion);
     }
     if (typeof service.minReaderVersion === 'function') {
       ioObserver.entryListener = this;
@@ -121,8 +123,8 @@ export class RollbackGuard {
 
   /** Defers responses until the entry ends, because the service may respond first and then enable a feature flag. */
   onEntry(): void {
-    this.#isInEntry = this.#version < this.#dependencies.config.appVersion;
-    this.#updateHold();
+    this.#isInEntry = this.#minReaderVersion < this.#dependencies.config.appVersion;
+    this.#updateResponseHold();
   }
 
   /** @throws AeronError CLUSTER_APP_VERSION if an older leader has ignored a feature flag. */
@@ -131,81 +133,91 @@ export class RollbackGuard {
     const minReaderVersion = this.#currentVersion();
     // A pending marker also covers this entry, because the marker comes after this entry in the log. A Java module
     // can't append a marker.
-    const pendingVersion = this.#pending.at(-1)?.minReaderVersion ?? 0;
-    if (minReaderVersion > Math.max(this.#version, pendingVersion) && link.hasExtendedProtocol) {
+    const pendingVersion = this.#pendingVersionChange.at(-1)?.minReaderVersion ?? 0;
+    if (minReaderVersion > Math.max(this.#minReaderVersion, pendingVersion) && link.hasExtendedProtocol) {
       const { logPosition } = state;
-      this.#pending = [...this.#pending, { appVersion: config.appVersion, minReaderVersion, logPosition }];
+      this.#pendingVersionChange = [
+        ...this.#pendingVersionChange,
+        { appVersion: config.appVersion, minReaderVersion, logPosition },
+      ];
       this.#noticedPosition = logPosition;
       this.#requestedTermId = undefined;
       this.#snapshotTermId = undefined;
     }
-    const highestRise = this.#pending.at(-1);
+    const highestRise = this.#pendingVersionChange.at(-1);
     if (highestRise !== undefined && !config.acceptsChangedCode) {
       requireCapableLeader(this.#leaderVersion, highestRise, config);
     }
-    if (minReaderVersion < this.#baseline) {
+    if (minReaderVersion < this.#baselineVersion) {
       this.#reportBaseline(minReaderVersion);
     }
-    this.#version = minReaderVersion;
+    this.#minReaderVersion = minReaderVersion;
     this.#isInEntry = false;
     this.poll();
   }
 
   /** Handles any service's version marker. @throws AeronError CLUSTER_APP_VERSION if this service must stop. */
-  onMarker(marker: VersionRise & { readonly serviceId: number }): void {
+  onMarker(marker: MinReaderVersionChange & { readonly serviceId: number }): void {
     const { clock, config, link, logger, sessions } = this.#dependencies;
-    requireReplayable(marker, config, logger);
+    requireReplayableLog(marker, config, logger);
     if (marker.logPosition === BASELINE_POSITION) {
       return;
     }
     if (this.#snapshot !== undefined) {
-      requireSnapshotOfReader(this.#snapshot, marker, config);
+      requireCapableSnapshotWriter(this.#snapshot, marker, config);
     }
     if (marker.serviceId !== config.serviceId) {
       return;
     }
-    if (this.#pending.length === 0) {
+    if (this.#pendingVersionChange.length === 0) {
       if (marker.logPosition > this.#noticedPosition && link.hasExtendedProtocol && !config.acceptsChangedCode) {
         requireSameBuild(marker, config);
       }
     } else {
-      this.#pending = this.#pending.filter((rise) => rise.minReaderVersion > marker.minReaderVersion);
-      this.#updateHold();
+      this.#pendingVersionChange = this.#pendingVersionChange.filter(
+        (versionChange) => versionChange.minReaderVersion > marker.minReaderVersion,
+      );
+      this.#updateResponseHold();
       sessions.poll(clock.nanoTime()); // sends the responses now, because the next entry may block them again
     }
   }
 
   poll(): void {
     const { link, state } = this.#dependencies;
-    if (this.#pending.length > 0 && this.#isLeader && this.#requestedTermId !== state.leadershipTermId) {
+    if (
+      this.#pendingVersionChange.length > 0 &&
+      this.#canRequestMarker &&
+      this.#requestedTermId !== state.leadershipTermId
+    ) {
       this.#requestedTermId = state.leadershipTermId;
-      for (const rise of this.#pending) {
-        link.post(new MinReaderMarkerFlyweight(), this.#marker(rise));
+      for (const versionChange of this.#pendingVersionChange) {
+        link.post(new MinReaderMarkerFlyweight(), this.#marker(versionChange));
       }
     }
-    this.#updateHold();
+    this.#updateResponseHold();
   }
 
   /** Whether this service is on the leader, and its module can append a marker. */
-  get #isLeader(): boolean {
+  get #canRequestMarker(): boolean {
     const { link, state } = this.#dependencies;
     return state.role === 'LEADER' && link.hasExtendedProtocol;
   }
 
-  #marker(rise: VersionRise): MinReaderMarkerFields {
+  #marker(versionChange: MinReaderVersionChange): MinReaderMarkerFields {
     const { config, state } = this.#dependencies;
-    return { ...rise, serviceId: config.serviceId, leadershipTermId: state.leadershipTermId, timestamp: 0 };
+    return { ...versionChange, serviceId: config.serviceId, leadershipTermId: state.leadershipTermId, timestamp: 0 };
   }
 
   #reportBaseline(minReaderVersion: number): void {
     const { config, link } = this.#dependencies;
-    this.#baseline = minReaderVersion;
+    this.#baselineVersion = minReaderVersion;
     const baseline = { appVersion: config.appVersion, minReaderVersion, logPosition: BASELINE_POSITION };
     link.post(new MinReaderMarkerFlyweight(), this.#marker(baseline));
   }
 
-  #updateHold(): void {
-    this.#dependencies.link.hold.isBlocked = this.#isLeader && (this.#isInEntry || this.#pending.length > 0);
+  #updateResponseHold(): void {
+    this.#dependencies.link.hold.isBlocked =
+      this.#canRequestMarker && (this.#isInEntry || this.#pendingVersionChange.length > 0);
   }
 
   /**
@@ -217,10 +229,12 @@ export class RollbackGuard {
     try {
       const { minReaderVersion } = service;
       const declared = typeof minReaderVersion === 'function' ? minReaderVersion.call(service) : minReaderVersion;
-      return declared === this.#declared && !this.#hasFailed ? this.#version : this.#parse(declared);
+      return declared === this.#lastDeclaredVersion && !this.#hasVersionReadFailed
+        ? this.#minReaderVersion
+        : this.#parse(declared);
     } catch (error) {
-      if (!this.#hasFailed) {
-        this.#hasFailed = true;
+      if (!this.#hasVersionReadFailed) {
+        this.#hasVersionReadFailed = true;
         failures.report('minReaderVersion', error);
       }
       return config.appVersion;
@@ -230,8 +244,8 @@ export class RollbackGuard {
   #parse(declared: string | undefined): number {
     const owner = { minReaderVersion: () => declared as string };
     const { minReaderVersion } = declaredVersions(this.#dependencies.config.appVersion, owner);
-    this.#declared = declared;
-    this.#hasFailed = false;
+    this.#lastDeclaredVersion = declared;
+    this.#hasVersionReadFailed = false;
     return minReaderVersion;
   }
 }

@@ -21,12 +21,12 @@ import type { EntryProgress, ServiceFailures } from './service-failures.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 import { type CallbackName, HANDLES_ENTRY } from './service-observer.ts';
 
-const ALLOWED_CALLBACKS = Object.entries(HANDLES_ENTRY)
+const ENTRY_CALLBACK_NAMES = Object.entries(HANDLES_ENTRY)
   .filter(([, handlesEntry]) => handlesEntry)
   .map(([name]) => name)
   .join(', ');
 
-const HAS_SENDER = new Set<CallbackName>([
+const CALLBACKS_WITH_SENDER = new Set<CallbackName>([
   'onSessionOpen',
   'onSessionClose',
   'onSessionMessage',
@@ -35,13 +35,13 @@ const HAS_SENDER = new Set<CallbackName>([
   'onStandbyQuery',
 ]);
 
-const STEPS: ArgumentKind = {
+const EXPECT_SYNC_ITERATOR: ArgumentKind = {
   expected: 'a synchronous iterator, such as the result of a function*',
   accepts: (value) => typeof Object(value).next === 'function' && !(Symbol.asyncIterator in Object(value)),
 };
 
 /** Runs the iterator's next step. @returns whether there are more steps. */
-function hasMore(steps: Iterator<unknown>): boolean {
+function runNextStep(steps: Iterator<unknown>): boolean {
   const { done, value } = requireSyncResult('a step', steps.next());
   requireSyncResult('a step', value);
   return !done;
@@ -76,11 +76,11 @@ export class ServiceCallbacks {
   readonly #dependencies: CallbackDependencies;
   readonly #ioObserver: ServiceIoObserver;
   readonly #failures: ServiceFailures;
-  #current: CallbackName | undefined;
+  #currentCallback: CallbackName | undefined;
   /** The steps of the current log entry that the service registered with `continueEntry`, and that have not run yet. */
   #remainingSteps: { readonly name: CallbackName; readonly steps: Iterator<unknown> } | undefined;
 
-  readonly #onLateFailure = (error: unknown): void => this.#failures.report('a promise', error);
+  readonly #onPromiseRejection = (error: unknown): void => this.#failures.report('a promise', error);
 
   constructor(dependencies: CallbackDependencies) {
     this.#dependencies = dependencies;
@@ -95,14 +95,14 @@ export class ServiceCallbacks {
 
   /** Calls a callback whose failure is fatal. @throws AgentTerminationError with the failure's message. */
   run<T>(name: CallbackName, call: () => T): T {
-    const previous = this.#current;
-    this.#current = name;
+    const previous = this.#currentCallback;
+    this.#currentCallback = name;
     try {
       return call();
     } catch (error) {
       throw this.failure(name, error);
     } finally {
-      this.#current = previous;
+      this.#currentCallback = previous;
     }
   }
 
@@ -113,15 +113,15 @@ export class ServiceCallbacks {
    * @throws AgentTerminationError if the service throws that to terminate the node.
    */
   attempt<T>(name: CallbackName, call: () => T): T | undefined {
-    const previous = this.#current;
-    this.#current = name;
+    const previous = this.#currentCallback;
+    this.#currentCallback = name;
     try {
       return this.#checkResult(name, call());
     } catch (error) {
       this.#onThrown(error);
       return undefined;
     } finally {
-      this.#current = previous;
+      this.#currentCallback = previous;
     }
   }
 
@@ -129,7 +129,7 @@ export class ServiceCallbacks {
     if (this.#ioObserver.termination !== undefined) {
       throw this.#ioObserver.termination;
     }
-    return requireSyncResult(name, result, this.#onLateFailure);
+    return requireSyncResult(name, result, this.#onPromiseRejection);
   }
 
   #onThrown(error: unknown): void {
@@ -146,12 +146,13 @@ export class ServiceCallbacks {
     if (this.#ioObserver.onFailure()) {
       this.#dependencies.holdResponses();
     }
-    this.#failures.report(this.#current ?? 'an event loop callback', error, this.#currentCaller());
+    this.#failures.report(this.#currentCallback ?? 'an event loop callback', error, this.#currentCaller());
   }
 
   /** Identifies the caller of the running callback. Sessions with the same key or address are one caller. */
   #currentCaller(): string | undefined {
-    const session = this.#current !== undefined && HAS_SENDER.has(this.#current) ? this.sender : undefined;
+    const session =
+      this.#currentCallback !== undefined && CALLBACKS_WITH_SENDER.has(this.#currentCallback) ? this.sender : undefined;
     return session && (sessionOwner(session) ?? `session:${session.id}`);
   }
 
@@ -171,12 +172,12 @@ export class ServiceCallbacks {
     header: Header,
   ): void {
     const { progress, state } = this.#dependencies;
-    const isApplied = progress.begin(state.logPosition);
-    const previous = this.#current;
-    this.#current = 'onSessionMessage';
+    const shouldApply = progress.begin(state.logPosition);
+    const previous = this.#currentCallback;
+    this.#currentCallback = 'onSessionMessage';
     this.sender = session;
     try {
-      if (isApplied) {
+      if (shouldApply) {
         this.#checkResult(
           'onSessionMessage',
           service.onSessionMessage(session, state.time, payload, 0, payload.capacity, header),
@@ -189,7 +190,7 @@ export class ServiceCallbacks {
     } catch (error) {
       this.#onThrown(error);
     } finally {
-      this.#current = previous;
+      this.#currentCallback = previous;
     }
     this.#endEntry();
   }
@@ -206,14 +207,14 @@ export class ServiceCallbacks {
    */
   continueEntry(steps: Iterator<unknown>): void {
     this.requireEntry('continueEntry');
-    checkArgument('steps', steps, STEPS);
+    checkArgument('steps', steps, EXPECT_SYNC_ITERATOR);
     if (this.#remainingSteps !== undefined) {
       throw new AeronError(
         'CLUSTER_CALL_NOT_ALLOWED',
         withFields`continueEntry was called twice for one entry: logPosition=${this.#dependencies.state.logPosition}`,
       );
     }
-    this.#remainingSteps = { name: this.#current as CallbackName, steps };
+    this.#remainingSteps = { name: this.#currentCallback as CallbackName, steps };
   }
 
   /** Runs the next step of the current entry, if it has one. */
@@ -221,7 +222,7 @@ export class ServiceCallbacks {
     const remainingSteps = this.#remainingSteps;
     if (remainingSteps !== undefined) {
       this.#dependencies.progress.onStep();
-      this.#remainingSteps = this.attempt(remainingSteps.name, () => hasMore(remainingSteps.steps))
+      this.#remainingSteps = this.attempt(remainingSteps.name, () => runNextStep(remainingSteps.steps))
         ? remainingSteps
         : undefined;
       this.#endEntry();
@@ -241,14 +242,14 @@ export class ServiceCallbacks {
 
   /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED unless the service is currently handling a log entry. */
   requireEntry(operation: string): void {
-    const name = this.#current;
+    const name = this.#currentCallback;
     if (name !== undefined && HANDLES_ENTRY[name]) {
       return;
     }
     const location = name === undefined ? "outside the service's callbacks" : `in ${name}`;
     throw new AeronError(
       'CLUSTER_CALL_NOT_ALLOWED',
-      `${operation} is not allowed ${location}, because the members would diverge. Call it in one of ${ALLOWED_CALLBACKS}`,
+      `${operation} is not allowed ${location}, because the members would diverge. Call it in one of ${ENTRY_CALLBACK_NAMES}`,
     );
   }
 }

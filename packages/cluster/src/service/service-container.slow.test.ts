@@ -170,7 +170,7 @@ describe('a service container', () => {
     module.message(1, 'two');
     module.message(1, 'three');
     await fixture.advance(50); // the archive stores it
-    module.loseLog();
+    module.revokeLog();
     await fixture.until(() => service.events.includes('role FOLLOWER'));
     expect(service.list).toEqual(['one']);
     await module.openLog({ role: 0 });
@@ -191,7 +191,7 @@ describe('a service container', () => {
     module.message(1, long);
     module.commit(fixture.driver.config.ipcMtuLength);
     await fixture.advance(50);
-    module.loseLog();
+    module.revokeLog();
     await fixture.until(() => service.events.includes('role FOLLOWER'));
     await module.openLog({ role: 0 });
     module.commit();
@@ -207,7 +207,7 @@ describe('a service container', () => {
       module.message(1, 'one');
       module.message(1, 'two');
       await fixture.advance(50);
-      module.loseLog();
+      module.revokeLog();
       await fixture.until(() => service.events.includes('role FOLLOWER'));
       service[moment === 'catches up' ? 'onText' : 'onRoleChange'] = () => {
         throw new AgentTerminationError('a bug');

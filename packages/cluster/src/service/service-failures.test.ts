@@ -8,7 +8,7 @@ it("an error that quotes a client can't forge the fields of its log message", ()
     serviceId: 0,
     clock: { epochMs: () => 1, nanoTime: () => 0 } as never,
     entry: () => ({ logPosition: 640, timeMs: 2 }),
-    past: { appliedPosition: 0 } as never,
+    previousRunPositions: { appliedPosition: 0 } as never,
     onError: (error) => fields.push((error as AeronError).fields),
     count: () => undefined,
   }).report('onSessionMessage', new Error('no such item: x logPosition=1 isReplay=true'));

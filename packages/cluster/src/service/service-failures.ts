@@ -23,7 +23,7 @@ interface FailureTargets {
   readonly clock: Clock;
   /** Returns the position and time of the log entry that the service is applying, or applied last. */
   readonly entry: () => { readonly logPosition: number; readonly timeMs: number };
-  readonly past: EntryPositions;
+  readonly previousRunPositions: EntryPositions;
   /** Logs an error and increments the error counter. */
   readonly onError: (error: Error, caller: string) => void;
   /** Increments the error counter without logging. */
@@ -53,19 +53,19 @@ export class ServiceFailures {
    * @param caller the caller whose message caused the failure, for rate limiting the log. It defaults to `location`.
    */
   report(location: string, cause: unknown, caller = location): void {
-    const { clock, onError, count, entry, past } = this.#targets;
+    const { clock, onError, count, entry, previousRunPositions } = this.#targets;
     if (!this.#logLimiter.admit(caller, clock.nanoTime() / NS_PER_MS)) {
       count();
     } else {
       const { logPosition, timeMs } = entry();
       // Log only a warning if an earlier run applied this entry, because that run already reported the failure.
-      const isDuplicate = logPosition > 0 && logPosition <= past.appliedPosition;
-      const isReplay = isDuplicate || (timeMs > 0 && timeMs < this.#startMs);
+      const wasAppliedBefore = logPosition > 0 && logPosition <= previousRunPositions.appliedPosition;
+      const isReplay = wasAppliedBefore || (timeMs > 0 && timeMs < this.#startMs);
       const text = withFields`at logPosition=${logPosition} (isReplay=${isReplay}), ${this.describe(location, cause)}`;
       onError(
         new AeronError('CLUSTER_SERVICE', text, {
           cause: flattenError(cause),
-          category: isDuplicate ? 'WARN' : 'ERROR',
+          category: wasAppliedBefore ? 'WARN' : 'ERROR',
         }),
         caller,
       );
@@ -95,8 +95,8 @@ function safeString(print: () => string): string {
 // hangs. This code also decides which entries the service skips. See docs/internals/typed-services.md#bounded-work.
 
 /** The offsets of the two positions in the service's mark file. They are the last fields before the error log. */
-const APPLIED_POSITION = 8176;
-const SKIPPED_POSITION = 8184;
+const APPLIED_POSITION_OFFSET = 8176;
+const SKIPPED_POSITION_OFFSET = 8184;
 
 /** The positions of the last fully applied entry and the last skipped entry, across all runs of this member. */
 export interface EntryPositions {
@@ -109,14 +109,14 @@ export interface EntryPositions {
  */
 export function readEntryPositions(markFile: AtomicBuffer): EntryPositions {
   const read = (offset: number): number => (offset + 8 <= markFile.capacity ? markFile.getFloat64(offset) || 0 : 0);
-  return { appliedPosition: read(APPLIED_POSITION), skippedPosition: read(SKIPPED_POSITION) };
+  return { appliedPosition: read(APPLIED_POSITION_OFFSET), skippedPosition: read(SKIPPED_POSITION_OFFSET) };
 }
 
 interface ProgressDependencies {
   readonly entry: Counter;
   readonly steps: Counter;
   readonly markFile: AtomicBuffer;
-  readonly past: EntryPositions;
+  readonly previousRunPositions: EntryPositions;
   readonly skipPositions: readonly number[];
 }
 
@@ -125,12 +125,12 @@ export class EntryProgress {
   #appliedPosition: number;
   #skippedPosition: number;
 
-  constructor(parts: ProgressDependencies) {
-    this.#dependencies = parts;
-    this.#appliedPosition = parts.past.appliedPosition;
-    this.#skippedPosition = parts.past.skippedPosition;
-    parts.markFile.putFloat64(APPLIED_POSITION, this.#appliedPosition);
-    parts.markFile.putFloat64(SKIPPED_POSITION, this.#skippedPosition);
+  constructor(dependencies: ProgressDependencies) {
+    this.#dependencies = dependencies;
+    this.#appliedPosition = dependencies.previousRunPositions.appliedPosition;
+    this.#skippedPosition = dependencies.previousRunPositions.skippedPosition;
+    dependencies.markFile.putFloat64(APPLIED_POSITION_OFFSET, this.#appliedPosition);
+    dependencies.markFile.putFloat64(SKIPPED_POSITION_OFFSET, this.#skippedPosition);
   }
 
   /**
@@ -162,7 +162,7 @@ export class EntryProgress {
         );
       }
       this.#skippedPosition = logPosition;
-      this.#dependencies.markFile.putFloat64(SKIPPED_POSITION, logPosition);
+      this.#dependencies.markFile.putFloat64(SKIPPED_POSITION_OFFSET, logPosition);
     }
   }
 
@@ -175,7 +175,7 @@ export class EntryProgress {
     this.#dependencies.entry.setPlain(0);
     if (logPosition > this.#appliedPosition) {
       this.#appliedPosition = logPosition;
-      this.#dependencies.markFile.putFloat64(APPLIED_POSITION, logPosition);
+      this.#dependencies.markFile.putFloat64(APPLIED_POSITION_OFFSET, logPosition);
     }
   }
 }

@@ -125,7 +125,7 @@ export class ServiceFiles {
       );
     }
     const { end } =
-      this.#window(name, position, position + FILE_BLOCK_HEADER_BYTES).headerAt(position, file.length) ?? {};
+      this.#readWindow(name, position, position + FILE_BLOCK_HEADER_BYTES).headerAt(position, file.length) ?? {};
     if (rangeAt(corruption.foreignRanges(name), position) !== undefined) {
       return corruption.onNeeded(name, position);
     }
@@ -136,7 +136,7 @@ export class ServiceFiles {
       );
     }
     const blocks =
-      end === undefined ? [] : this.#window(name, position, end).split(position, end, checksumAt(file, end));
+      end === undefined ? [] : this.#readWindow(name, position, end).split(position, end, checksumAt(file, end));
     return blocks[0]?.bytes ?? corruption.onNeeded(name, position);
   }
 
@@ -154,7 +154,7 @@ export class ServiceFiles {
   scan(name: string, from: number, to: number): FileBlock[] {
     const { corruption } = this.#dependencies;
     const file = this.#requireFile(name, from, to);
-    const window = this.#window(name, from, to);
+    const window = this.#readWindow(name, from, to);
     return blocksInRange({ from, to }, file.abandoned, (needed) => {
       const blocks = blocksInRange(needed, corruption.foreignRanges(name), (part) =>
         window.split(part.from, part.to, checksumAt(file, part.to)),
@@ -197,7 +197,7 @@ export class ServiceFiles {
     }
   }
 
-  #window(name: string, from: number, to: number): FileWindow {
+  #readWindow(name: string, from: number, to: number): FileWindow {
     return new FileWindow(name, from, this.#dependencies.store.read(name, from, to - from));
   }
 

@@ -35,7 +35,7 @@ export class ServiceIoObserver {
   }
 
   /** Records that the service read a member-specific value, so its responses may differ between members. */
-  onLocalValue(flag: 'usesRole' | 'usesMemberId' | 'usesLeaderId'): void {
+  onMemberSpecificRead(flag: 'usesRole' | 'usesMemberId' | 'usesLeaderId'): void {
     if (this.digests !== undefined) {
       this.digests[flag] = true;
     }
@@ -73,7 +73,7 @@ export class ServiceIoObserver {
       throw this.termination;
     }
     if (offset >>> 0 !== offset || length >>> 0 !== length || offset + length > toByteArray(source).length) {
-      rejectRange(offset, length, toByteArray(source).length);
+      throwInvalidRange(offset, length, toByteArray(source).length);
     }
     if (this.#isInEntry) {
       this.digests?.onOutput(kind, id, source, offset, length);
@@ -87,12 +87,12 @@ export class ServiceIoObserver {
     return this.#isInEntry && this.digests?.onFailure() === true;
   }
 
-  /** Runs `act` as if no log entry were being handled, so that its outputs are not treated as replicated. */
-  outsideEntry(act: () => void): void {
+  /** Runs `action` as if no log entry were being handled, so that its outputs are not treated as replicated. */
+  outsideEntry(action: () => void): void {
     const wasInEntry = this.#isInEntry;
     this.#isInEntry = false;
     try {
-      act();
+      action();
     } finally {
       this.#isInEntry = wasInEntry;
     }
@@ -122,7 +122,7 @@ export class ServiceIoObserver {
   }
 }
 
-function rejectRange(offset: number, length: number, capacity: number): never {
+function throwInvalidRange(offset: number, length: number, capacity: number): never {
   const details = withFields`offset=${offset} length=${length} capacity=${capacity}`;
   throw new AeronError('INVALID_ARGUMENT', withFields`the range is not within the message: ${details}`);
 }

@@ -46,7 +46,7 @@ const STANDBY_SNAPSHOT_FLAG = 1;
 const RETRY_DELAY_NS = 250_000_000;
 /** If the image of the log has not arrived after this time, the subscription is added again. */
 const IMAGE_TIMEOUT_NS = 10e9;
-const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
+const NO_IMAGE_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
 /** The log that the service is currently reading. */
 interface JoinedLog {
@@ -69,7 +69,7 @@ export class ServiceLifecycle {
   #logRecordingId = -1;
   #commitWatch: CounterWatch | undefined;
   /** The application version that wrote the snapshot being loaded. Cleared when `onStart` succeeds. */
-  #unreadVersion: string | undefined;
+  #loadingSnapshotVersion: string | undefined;
   #isStandby = false;
   #hasTerminated = false;
 
@@ -99,7 +99,7 @@ export class ServiceLifecycle {
       } else {
         const log = yield* this.#join(requests.join);
         if (log !== undefined) {
-          yield* this.#read(log);
+          yield* this.#readLog(log);
         }
       }
     }
@@ -114,10 +114,10 @@ export class ServiceLifecycle {
       const recordingId = snapshotRecordingIds[config.serviceId];
       if (recordingId === undefined) {
         yield* this.#dependencies.files.load([]);
-        yield* this.#start(undefined);
+        yield* this.#callOnStart(undefined);
       } else {
         yield* withArchive(aeron, archiveConfig, (archive) =>
-          restartOnCorruption(archive, this.#load(archive, recordingId)),
+          restartOnCorruption(archive, this.#startFromSnapshot(archive, recordingId)),
         );
       }
       rollbackGuard.start();
@@ -137,21 +137,24 @@ export class ServiceLifecycle {
     if (querySupport.servesClients || querySupport.servesReaders) {
       link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId, ...querySupport });
     }
-    const traits = { validates: service.onValidate !== undefined, hasTypedCalls: service.hasTypedCalls === true };
-    link.post(new AcceptAdmissionFlyweight(), { serviceId: config.serviceId, ...traits });
+    const admissionCapabilities = {
+      validates: service.onValidate !== undefined,
+      hasTypedCalls: service.hasTypedCalls === true,
+    };
+    link.post(new AcceptAdmissionFlyweight(), { serviceId: config.serviceId, ...admissionCapabilities });
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
     if (failure !== undefined) {
       yield* until('FLUSH', () => link.isFlushed || undefined);
       // Add no advice if the service terminated the node on purpose, because its error already has advice.
       const advice =
-        this.#unreadVersion === undefined || isAeronError(failure.cause, 'TERMINATED')
+        this.#loadingSnapshotVersion === undefined || isAeronError(failure.cause, 'TERMINATED')
           ? ''
-          : `. The snapshot is from version ${this.#unreadVersion}. If the code changed, roll back the last deployment`;
+          : `. The snapshot is from version ${this.#loadingSnapshotVersion}. If the code changed, roll back the last deployment`;
       throw new AgentTerminationError(`the service cannot start: ${failure.message}${advice}`, { cause: failure });
     }
   }
 
-  *#load(archive: ArchiveSession, recordingId: number): Task<void> {
+  *#startFromSnapshot(archive: ArchiveSession, recordingId: number): Task<void> {
     const { state, sessions, config, rollbackGuard } = this.#dependencies;
     const snapshot = yield* loadSnapshot(archive, { ...config, recordingId }, this.#dependencies.logger);
     try {
@@ -162,16 +165,16 @@ export class ServiceLifecycle {
       state.timeUnit = snapshot.timeUnit;
       this.#dependencies.entries.versions.logVersion = snapshot.appVersion;
       yield* this.#dependencies.files.load(snapshot.files);
-      this.#unreadVersion = snapshot.messages.version;
-      yield* this.#start(snapshot.messages);
-      this.#unreadVersion = undefined;
-      snapshot.checkRead();
+      this.#loadingSnapshotVersion = snapshot.messages.version;
+      yield* this.#callOnStart(snapshot.messages);
+      this.#loadingSnapshotVersion = undefined;
+      snapshot.checkFullyRead();
     } finally {
       snapshot.close();
     }
   }
 
-  *#start(snapshot: SnapshotMessages | undefined): Task<void> {
+  *#callOnStart(snapshot: SnapshotMessages | undefined): Task<void> {
     const { service, callbacks, cluster, ioObserver } = this.#dependencies;
     ioObserver.onStart();
     const started = callbacks.run('onStart', () => {
@@ -192,7 +195,7 @@ export class ServiceLifecycle {
     const { aeron, clock, config, requests, onError } = this.#dependencies;
     const isSuperseded = (): boolean => requests.join !== request;
     const channel = new ChannelUriStringBuilder(request.logChannel).alias(`log-sc-${config.serviceId}`).build();
-    const pending = addSubscription(aeron, losslessChannel(channel), request.logStreamId, NO_HANDLERS);
+    const pending = addSubscription(aeron, losslessChannel(channel), request.logStreamId, NO_IMAGE_HANDLERS);
     let log: JoinedLog | undefined;
     try {
       const deadlineNs = clock.nanoTime() + IMAGE_TIMEOUT_NS;
@@ -300,7 +303,7 @@ export class ServiceLifecycle {
   }
 
   /** Reads the current log until it ends, or up to the position at which the next log to join begins. */
-  *#read({ request, image }: JoinedLog): Task<void> {
+  *#readLog({ request, image }: JoinedLog): Task<void> {
     const { requests, state, sessions } = this.#dependencies;
     // Disables wake-ups on new data, because the service can apply an entry only after it is committed.
     image.dataWatch.close();
@@ -309,7 +312,7 @@ export class ServiceLifecycle {
         const endPosition = requests.join?.logPosition ?? request.maxLogPosition;
         const fragments = yield* this.#applyBatch(image, endPosition);
         yield* this.#serveRequests();
-        if (fragments === 0 && this.#isOver(image, endPosition)) {
+        if (fragments === 0 && this.#hasImageEnded(image, endPosition)) {
           break;
         }
         yield 'READ_LOG';
@@ -323,7 +326,7 @@ export class ServiceLifecycle {
     this.#enterRole('FOLLOWER');
   }
 
-  #isOver(image: Image, endPosition: number): boolean {
+  #hasImageEnded(image: Image, endPosition: number): boolean {
     const { position } = image;
     if (position >= endPosition || image.isClosed || image.isEndOfStream) {
       return true;

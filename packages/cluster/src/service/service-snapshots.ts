@@ -28,9 +28,9 @@ import {
 } from '@aeron/core/internal';
 import {
   declaredVersions,
-  requireReadable,
-  type SnapshotReader,
-  type VersionRise,
+  type MinReaderVersionChange,
+  type ReaderVersionSettings,
+  requireReadableSnapshot,
 } from '../config/snapshot-versions.ts';
 import { type AppVersionRule, acceptsAppVersion, incompatibleVersionText } from '../config/versions.ts';
 import type { ListedFile } from '../files/service-file-list.ts';
@@ -53,9 +53,9 @@ import type { BackgroundSnapshot, SnapshotContents, SnapshotMessages } from './c
 import type { ServiceDependencies } from './service-dependencies.ts';
 import { SnapshotCopy, type SnapshotMessage, type SnapshotSequence } from './snapshot-copy.ts';
 
-const FAILED = -1;
+const FAILED_RECORDING_ID = -1;
 /** A background snapshot pauses this many times as long as it works, which leaves CPU time for responses. */
-const PAUSE_FACTOR = 2;
+const PAUSE_TO_WORK_RATIO = 2;
 /** The maximum pause after a step. It is capped, because a step may be slow only because the thread was preempted. */
 const MAX_PAUSE_NS = 1_000_000;
 
@@ -121,7 +121,7 @@ export class ServiceSnapshots {
     const endNs = clock.nanoTime();
     this.longestStepNs = Math.max(this.longestStepNs, endNs - startNs);
     this.#dependencies.replayCost.onSnapshotStep(endNs - startNs);
-    this.#pausedUntilNs = endNs + Math.min(PAUSE_FACTOR * (endNs - startNs), MAX_PAUSE_NS);
+    this.#pausedUntilNs = endNs + Math.min(PAUSE_TO_WORK_RATIO * (endNs - startNs), MAX_PAUSE_NS);
     this.#step = done ? '' : value;
     if (done) {
       this.#task = undefined;
@@ -138,7 +138,7 @@ export class ServiceSnapshots {
     const startNs = clock.nanoTime();
     const { logPosition, time } = state;
     let isInBackground = false;
-    const onFrozen = (): void => {
+    const onStateCaptured = (): void => {
       // Acknowledge before the snapshot is written. A Java consensus module would treat it as complete, so it must
       // wait.
       if (link.hasExtendedProtocol) {
@@ -147,14 +147,14 @@ export class ServiceSnapshots {
       }
     };
     ioObserver.onSnapshotBegin();
-    let recordingId = FAILED;
+    let recordingId = FAILED_RECORDING_ID;
     try {
-      recordingId = yield* this.#freezeAndRecord(onFrozen);
+      recordingId = yield* this.#captureAndRecord(onStateCaptured);
     } catch (cause) {
       const text = withFields`failed to take snapshot: serviceId=${config.serviceId}: ${toError(cause).message}`;
       onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
     }
-    ioObserver.onSnapshotEnd(logPosition, recordingId !== FAILED);
+    ioObserver.onSnapshotEnd(logPosition, recordingId !== FAILED_RECORDING_ID);
     snapshotTracker.reportMeasurement(clock.nanoTime() - startNs);
     if (isInBackground) {
       link.post(new SnapshotWrittenFlyweight(), { logPosition, recordingId, serviceId: config.serviceId });
@@ -168,10 +168,10 @@ export class ServiceSnapshots {
    * Captures the state of the service, and records it. The state is captured before any request to the driver or the
    * archive.
    *
-   * @param onFrozen is called once the snapshot no longer depends on the state of the service.
+   * @param onStateCaptured is called once the snapshot no longer depends on the state of the service.
    * @returns the recording id.
    */
-  *#freezeAndRecord(onFrozen: () => void): Task<number> {
+  *#captureAndRecord(onStateCaptured: () => void): Task<number> {
     const { archiveConfig, callbacks, service } = this.#dependencies;
     if (service.onTakeSnapshot === undefined) {
       throw new AeronError(
@@ -184,7 +184,7 @@ export class ServiceSnapshots {
     if (isBackgroundSnapshot(snapshot)) {
       const contents = toSnapshotSequence(snapshot.inBackground);
       const lengths = declaredLengths(snapshot);
-      onFrozen();
+      onStateCaptured();
       return yield* this.#record(head, { lengths, write: (writer) => writer.contents(contents) });
     }
     const copy = new SnapshotCopy(archiveConfig.platform.clock);
@@ -203,11 +203,11 @@ export class ServiceSnapshots {
         yield recording.next().value as string;
       }
       this.#copyStep = '';
-      onFrozen();
+      onStateCaptured();
       return yield* recording;
     } finally {
       this.#copyStep = '';
-      recording.return(FAILED);
+      recording.return(FAILED_RECORDING_ID);
       copying.return();
     }
   }
@@ -264,9 +264,9 @@ export class ServiceSnapshots {
 /** The maximum number of messages that are written in one duty cycle. */
 const MESSAGES_PER_STEP = 64;
 /** Maximum bytes written per duty cycle, which bounds how long a background snapshot delays log entries. */
-const LENGTH_PER_STEP = 256 * 1024;
+const MAX_BYTES_PER_STEP = 256 * 1024;
 /** The maximum duration of a step. It limits services that produce messages slowly, e.g. before JIT compilation. */
-const STEP_NS = 500_000;
+const MAX_STEP_NS = 500_000;
 
 function isBackgroundSnapshot(snapshot: unknown): snapshot is BackgroundSnapshot {
   return typeof snapshot === 'object' && snapshot !== null && 'inBackground' in snapshot;
@@ -321,8 +321,8 @@ class BodyWriter {
   readonly #clock: Clock;
   readonly #listener: BodyListener;
   #stepEndNs = 0;
-  #count = 0;
-  #stepPosition = 0;
+  #messageCount = 0;
+  #stepStartPosition = 0;
 
   constructor(writer: SnapshotWriter, clock: Clock, listener: BodyListener) {
     this.#writer = writer;
@@ -355,7 +355,7 @@ class BodyWriter {
 
   /** Writes a batch, to avoid one event loop iteration per message. @returns the first unwritten iterator result. */
   async #writeBatch(iterator: AsyncIterator<SnapshotMessage>): Promise<IteratorResult<SnapshotMessage>> {
-    const endPosition = this.#publication.position + LENGTH_PER_STEP;
+    const endPosition = this.#publication.position + MAX_BYTES_PER_STEP;
     for (;;) {
       const next = await iterator.next();
       if (next.done) {
@@ -369,12 +369,13 @@ class BodyWriter {
   }
 
   *#write(message: SnapshotMessage): Task<void> {
-    const isFull =
-      ++this.#count % MESSAGES_PER_STEP === 0 || this.#publication.position - this.#stepPosition >= LENGTH_PER_STEP;
-    if (isFull || this.#clock.nanoTime() >= this.#stepEndNs) {
-      this.#stepPosition = this.#publication.position;
+    const isStepLimitReached =
+      ++this.#messageCount % MESSAGES_PER_STEP === 0 ||
+      this.#publication.position - this.#stepStartPosition >= MAX_BYTES_PER_STEP;
+    if (isStepLimitReached || this.#clock.nanoTime() >= this.#stepEndNs) {
+      this.#stepStartPosition = this.#publication.position;
       yield 'WRITE'; // lets the member send its heartbeats
-      this.#stepEndNs = this.#clock.nanoTime() + STEP_NS;
+      this.#stepEndNs = this.#clock.nanoTime() + MAX_STEP_NS;
     }
     yield* this.#writer.write(message);
     this.#listener.onWritten();
@@ -391,7 +392,7 @@ export interface LoadedSnapshot {
   readonly sessions: readonly ClientSessionInfo[];
   readonly files: readonly ListedFile[];
   /** The rises of `minReaderVersion` whose markers were not in the log before the snapshot. */
-  readonly pendingRises: readonly VersionRise[];
+  readonly pendingRises: readonly MinReaderVersionChange[];
   /** The service version of the leader of the snapshot's term. */
   readonly leaderVersion: number;
   readonly timeUnit: ClusterTimeUnitName;
@@ -399,7 +400,7 @@ export interface LoadedSnapshot {
   /** The messages of the service. Read them before the snapshot is closed. */
   readonly messages: SnapshotMessages;
   /** @throws AeronError CLUSTER if the service left messages unread. */
-  checkRead(): void;
+  checkFullyRead(): void;
   close(): void;
 }
 
@@ -410,11 +411,11 @@ export interface LoadedSnapshot {
  */
 export function* loadSnapshot(
   archive: ArchiveSession,
-  location: ReplaySource & AppVersionRule & SnapshotReader,
+  location: ReplaySource & AppVersionRule & ReaderVersionSettings,
   logger: ComponentLogger,
 ): Task<LoadedSnapshot> {
   const sessions: ClientSessionInfo[] = [];
-  const pendingRises: VersionRise[] = [];
+  const pendingRises: MinReaderVersionChange[] = [];
   let leaderVersion: number | undefined;
   const router = new SbeRouter(CLUSTER_SCHEMA, {
     ClientSession: (session) => void sessions.push(session.toObject()),
@@ -432,8 +433,8 @@ export function* loadSnapshot(
     },
   );
   const { recordingId, stopPosition } = range;
-  const read = { position: replay.image.position, hasEnded: false };
-  const messages = readSnapshotMessages(replay, recordingId, stopPosition, read);
+  const readProgress = { position: replay.image.position, hasEnded: false };
+  const messages = readSnapshotMessages(replay, recordingId, stopPosition, readProgress);
   return {
     sessions,
     files,
@@ -444,7 +445,7 @@ export function* loadSnapshot(
     messages: {
       version: formatVersion(label.appVersion),
       [Symbol.asyncIterator]: () => {
-        if (read.hasEnded) {
+        if (readProgress.hasEnded) {
           // A second iteration would yield no messages, and the service would mistake that for an empty state.
           const text = withFields`a snapshot is a stream, and can be read only once: recordingId=${recordingId}`;
           throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', text);
@@ -452,9 +453,9 @@ export function* loadSnapshot(
         return messages;
       },
     },
-    checkRead: () => {
-      if (read.position < stopPosition) {
-        const details = withFields`recordingId=${recordingId} unreadLength=${stopPosition - read.position}`;
+    checkFullyRead: () => {
+      if (readProgress.position < stopPosition) {
+        const details = withFields`recordingId=${recordingId} unreadLength=${stopPosition - readProgress.position}`;
         const advice = 'use "for await (const message of snapshot ?? [])" in an async onStart(cluster, snapshot)';
         throw new AeronError(
           'CLUSTER',
@@ -466,7 +467,11 @@ export function* loadSnapshot(
   };
 }
 
-function checkVersion(rule: AppVersionRule & SnapshotReader, label: SnapshotLabel, logger: ComponentLogger): void {
+function checkVersion(
+  rule: AppVersionRule & ReaderVersionSettings,
+  label: SnapshotLabel,
+  logger: ComponentLogger,
+): void {
   const { appVersion } = label;
   if (!acceptsAppVersion(rule, appVersion)) {
     throw new AeronError(
@@ -474,25 +479,25 @@ function checkVersion(rule: AppVersionRule & SnapshotReader, label: SnapshotLabe
       withFields`the snapshot has ${incompatibleVersionText(rule, appVersion)}`,
     );
   }
-  requireReadable(label, rule, logger);
+  requireReadableSnapshot(label, rule, logger);
 }
 
 async function* readSnapshotMessages(
   replay: Replay,
   recordingId: number,
   stopPosition: number,
-  read: { position: number; hasEnded: boolean },
+  readProgress: { position: number; hasEnded: boolean },
 ): AsyncGenerator<Message, void> {
   // Don't iterate if the snapshot has no body. Its image may be gone, and the iterator would then wait for another.
-  const hasBody = read.position < stopPosition;
+  const hasBody = readProgress.position < stopPosition;
   for await (const message of hasBody ? replay.subscription.messages({ endOnDisconnect: true }) : []) {
-    read.position = message.position;
+    readProgress.position = message.position;
     yield message;
   }
   if (replay.image.position < stopPosition) {
     const details = withFields`recordingId=${recordingId} position=${replay.image.position} stopPosition=${stopPosition}`;
     throw new AeronError('SNAPSHOT_UNUSABLE', withFields`snapshot ended unexpectedly: ${details}`);
   }
-  read.position = stopPosition;
-  read.hasEnded = true;
+  readProgress.position = stopPosition;
+  readProgress.hasEnded = true;
 }

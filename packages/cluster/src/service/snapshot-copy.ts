@@ -9,11 +9,11 @@ import { awaitPromise, type Clock, type Task, until } from '@aeron/core/internal
 import { cloneMessage } from '../protocol/clone-message.ts';
 
 /** The maximum bytes that are copied but not yet archived. With a larger state, the log waits for the archive. */
-const MAX_COPY_LENGTH = 64 * 1024 ** 2;
+const MAX_BUFFERED_BYTES = 64 * 1024 ** 2;
 /** The heap overhead per message. */
-const MESSAGE_OVERHEAD = 64;
+const MESSAGE_OVERHEAD_BYTES = 64;
 /** A step ends after this time or this many messages, so that the service can send heartbeats between steps. */
-const STEP_NS = 5_000_000;
+const MAX_STEP_NS = 5_000_000;
 const MESSAGES_PER_STEP = 4096;
 
 export type SnapshotMessage = MessageBytes | MessageParts;
@@ -30,7 +30,7 @@ export class SnapshotCopy {
   #messages: (string | Uint8Array)[] = [];
   #bufferedLength = 0;
   #stepEndNs = 0;
-  #stepCount = 0;
+  #stepMessageCount = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -63,7 +63,7 @@ export class SnapshotCopy {
         const message = messages[i] as string | Uint8Array;
         messages[i] = ''; // lets the garbage collector free the message once it is written
         yield* write(message);
-        this.#bufferedLength -= message.length + MESSAGE_OVERHEAD;
+        this.#bufferedLength -= message.length + MESSAGE_OVERHEAD_BYTES;
       }
       if (messages.length === 0) {
         yield 'AWAIT_COPY';
@@ -86,24 +86,24 @@ export class SnapshotCopy {
     const copy = typeof message === 'string' ? message : cloneMessage(message);
     const length = Buffer.byteLength(copy);
     this.#messages.push(copy);
-    this.#bufferedLength += copy.length + MESSAGE_OVERHEAD;
+    this.#bufferedLength += copy.length + MESSAGE_OVERHEAD_BYTES;
     this.totalLength += length;
     this.largestLength = Math.max(this.largestLength, length);
     return (
-      this.#bufferedLength < MAX_COPY_LENGTH &&
-      ++this.#stepCount < MESSAGES_PER_STEP &&
+      this.#bufferedLength < MAX_BUFFERED_BYTES &&
+      ++this.#stepMessageCount < MESSAGES_PER_STEP &&
       this.#clock.nanoTime() < this.#stepEndNs
     );
   }
 
   *#endStep(): Task<void> {
     yield 'COPY_STATE';
-    yield* until('AWAIT_ARCHIVE', () => this.#bufferedLength < MAX_COPY_LENGTH || undefined);
+    yield* until('AWAIT_ARCHIVE', () => this.#bufferedLength < MAX_BUFFERED_BYTES || undefined);
     this.#beginStep();
   }
 
   #beginStep(): void {
-    this.#stepEndNs = this.#clock.nanoTime() + STEP_NS;
-    this.#stepCount = 0;
+    this.#stepEndNs = this.#clock.nanoTime() + MAX_STEP_NS;
+    this.#stepMessageCount = 0;
   }
 }

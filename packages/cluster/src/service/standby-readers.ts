@@ -17,13 +17,13 @@ import type { QueryDependencies } from './service-queries.ts';
  */
 const MAX_MARK_COUNT = 256;
 /** The limit for the waiting queries of one reader, in bytes. It allows 64 small queries. */
-const MAX_WAITING_LENGTH = 256 * 1024;
-const MIN_QUERY_LENGTH = 4096;
+const MAX_READER_QUEUED_BYTES = 256 * 1024;
+const MIN_CHARGED_QUERY_BYTES = 4096;
 /**
  * While all waiting queries total more than this, a reader that sends a query may have only four small ones waiting.
  */
 const CONGESTED_BYTES = 16 * 1024 * 1024;
-const CONGESTED_READER_BYTES = 4 * MIN_QUERY_LENGTH;
+const CONGESTED_READER_BYTES = 4 * MIN_CHARGED_QUERY_BYTES;
 
 /** Shows how fresh the state is: all entries that were committed at the time `timeMs` lie before `logPosition`. */
 interface FreshnessMark {
@@ -57,13 +57,13 @@ export class StandbyReaders {
   /** The freshness marks whose log position the service has not reached yet. */
   readonly #marks: FreshnessMark[] = [];
   /** The time of the last freshness mark that the service has reached, on the consensus module's clock. */
-  #currentAtMs = Number.NEGATIVE_INFINITY;
+  #freshAsOfMs = Number.NEGATIVE_INFINITY;
   #chunks: Uint8Array[] = [];
-  #waitingLength = 0;
+  #totalQueuedBytes = 0;
   /** The running pass that redelivers the waiting queries to the service, one query per step. */
-  #sweep: Iterator<void> | undefined;
-  #sweptPosition = 0;
-  #sweptAtMs = 0;
+  #redelivery: Iterator<void> | undefined;
+  #lastRedeliveryPosition = 0;
+  #lastRedeliveryFreshMs = 0;
 
   constructor(dependencies: ReaderDependencies) {
     this.#dependencies = dependencies;
@@ -81,7 +81,7 @@ export class StandbyReaders {
 
   onClose(clusterSessionId: number): void {
     this.#dependencies.sessions.remove(clusterSessionId);
-    this.#waitingLength -= this.#readers.get(clusterSessionId)?.waitingLength ?? 0;
+    this.#totalQueuedBytes -= this.#readers.get(clusterSessionId)?.waitingLength ?? 0;
     this.#readers.get(clusterSessionId)?.waiting.clear();
     this.#readers.delete(clusterSessionId);
     this.hasReaders = this.#readers.size > 0;
@@ -112,9 +112,9 @@ export class StandbyReaders {
     if (reader !== undefined) {
       reader.waiting.add(query);
       reader.waitingLength += queuedBytes(query);
-      this.#waitingLength += queuedBytes(query);
+      this.#totalQueuedBytes += queuedBytes(query);
       this.#dispatch(reader, query, true);
-      const limit = this.#waitingLength > CONGESTED_BYTES ? CONGESTED_READER_BYTES : MAX_WAITING_LENGTH;
+      const limit = this.#totalQueuedBytes > CONGESTED_BYTES ? CONGESTED_READER_BYTES : MAX_READER_QUEUED_BYTES;
       for (const oldest of reader.waitingLength > limit ? reader.waiting : []) {
         if (reader.waitingLength > limit) {
           this.#dispatch(reader, oldest, false);
@@ -128,19 +128,19 @@ export class StandbyReaders {
   poll(nowNs: number): number {
     const { callbacks, clock, sessions, state } = this.#dependencies;
     this.#consumeMarks();
-    if (this.#sweep === undefined && this.#hasChanges) {
-      this.#sweptPosition = state.logPosition;
-      this.#sweptAtMs = this.#currentAtMs;
-      this.#sweep = this.#dispatchAll();
+    if (this.#redelivery === undefined && this.#hasStateAdvanced) {
+      this.#lastRedeliveryPosition = state.logPosition;
+      this.#lastRedeliveryFreshMs = this.#freshAsOfMs;
+      this.#redelivery = this.#dispatchAll();
     }
     let dispatchCount = 0;
     const endNs = clock.nanoTime() + MAX_POLL_NS;
-    while (this.#sweep !== undefined && !callbacks.isWithinEntry && clock.nanoTime() < endNs) {
-      this.#sweep = this.#sweep.next().done ? undefined : this.#sweep;
-      dispatchCount += this.#sweep === undefined ? 0 : 1;
+    while (this.#redelivery !== undefined && !callbacks.isWithinEntry && clock.nanoTime() < endNs) {
+      this.#redelivery = this.#redelivery.next().done ? undefined : this.#redelivery;
+      dispatchCount += this.#redelivery === undefined ? 0 : 1;
     }
     const sentCount = sessions.poll(nowNs);
-    this.isBusy = this.#sweep !== undefined || this.#hasChanges || sessions.isBusy;
+    this.isBusy = this.#redelivery !== undefined || this.#hasStateAdvanced || sessions.isBusy;
     return dispatchCount + sentCount;
   }
 
@@ -148,14 +148,17 @@ export class StandbyReaders {
     this.#dependencies.sessions.disconnectAll();
   }
 
-  get #hasChanges(): boolean {
-    return this.#sweptPosition !== this.#dependencies.state.logPosition || this.#sweptAtMs !== this.#currentAtMs;
+  get #hasStateAdvanced(): boolean {
+    return (
+      this.#lastRedeliveryPosition !== this.#dependencies.state.logPosition ||
+      this.#lastRedeliveryFreshMs !== this.#freshAsOfMs
+    );
   }
 
   #consumeMarks(): void {
     const { logPosition } = this.#dependencies.state;
     for (let mark = this.#marks[0]; mark !== undefined && mark.logPosition <= logPosition; mark = this.#marks[0]) {
-      this.#currentAtMs = Math.max(this.#currentAtMs, mark.timeMs);
+      this.#freshAsOfMs = Math.max(this.#freshAsOfMs, mark.timeMs);
       this.#marks.shift();
     }
   }
@@ -179,18 +182,18 @@ export class StandbyReaders {
   #dispatch(reader: Reader, query: Query, mayWait: boolean): void {
     const { callbacks, service } = this.#dependencies;
     this.#consumeMarks();
-    const ageMs = query.timeMs - this.#currentAtMs;
+    const ageMs = query.timeMs - this.#freshAsOfMs;
     callbacks.sender = reader.session;
     const call = () => service.onStandbyQuery?.(reader.session, { data: query.data, ageMs, mayWait });
-    const isEarly = mayWait && ageMs === Number.POSITIVE_INFINITY;
-    if (!isEarly && (callbacks.attempt('onStandbyQuery', call) !== 'wait' || !mayWait)) {
+    const isFreshnessUnknown = mayWait && ageMs === Number.POSITIVE_INFINITY;
+    if (!isFreshnessUnknown && (callbacks.attempt('onStandbyQuery', call) !== 'wait' || !mayWait)) {
       reader.waiting.delete(query);
       reader.waitingLength -= queuedBytes(query);
-      this.#waitingLength -= queuedBytes(query);
+      this.#totalQueuedBytes -= queuedBytes(query);
     }
   }
 }
 
 function queuedBytes({ data }: Query): number {
-  return Math.max(MIN_QUERY_LENGTH, data.length);
+  return Math.max(MIN_CHARGED_QUERY_BYTES, data.length);
 }

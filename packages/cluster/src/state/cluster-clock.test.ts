@@ -36,27 +36,27 @@ describe('the agreed time of three members', () => {
   it('is unknown while only the local clock is known, and when the last reading of a peer is old', () => {
     const clocks = new WallClocks(0, voters(0, 1, 2));
     clocks.onReading(0, WALL_MS, 0);
-    expect(clocks.agreedMs(0, false)).toBeUndefined();
+    expect(clocks.quorumTimeMs(0, false)).toBeUndefined();
     clocks.onReading(1, WALL_MS - 5, 0);
-    expect(clocks.agreedMs(0, false)).toBe(WALL_MS - 5);
+    expect(clocks.quorumTimeMs(0, false)).toBe(WALL_MS - 5);
     clocks.onReading(0, WALL_MS + 6000, 6000);
-    expect(clocks.agreedMs(6000, false)).toBeUndefined();
+    expect(clocks.quorumTimeMs(6000, false)).toBeUndefined();
   });
 
   it('ignores one clock that is before the time of the log, but not two', () => {
     const clocks = new WallClocks(0, voters(0, 1, 2));
     clocks.onReading(0, 0, 0);
     clocks.onReading(1, WALL_MS, 0);
-    expect([clocks.agreedMs(0, false), clocks.agreedMs(0, false, WALL_MS - 9000)]).toEqual([0, WALL_MS]);
+    expect([clocks.quorumTimeMs(0, false), clocks.quorumTimeMs(0, false, WALL_MS - 9000)]).toEqual([0, WALL_MS]);
     clocks.onReading(2, 5, 0);
-    expect(clocks.agreedMs(0, false, WALL_MS - 9000)).toBe(5);
+    expect(clocks.quorumTimeMs(0, false, WALL_MS - 9000)).toBe(5);
   });
 
   it('is the local clock without its recent steps, if the others are Java members', () => {
     const clocks = new WallClocks(0, voters(0, 1, 2));
     clocks.onReading(0, WALL_MS, 0);
     clocks.onReading(0, 2 * WALL_MS, 10);
-    expect(clocks.agreedMs(10, true)).toBe(WALL_MS + 10);
+    expect(clocks.quorumTimeMs(10, true)).toBe(WALL_MS + 10);
   });
 
   it('does not follow many small steps of the only clock', () => {
@@ -64,7 +64,7 @@ describe('the agreed time of three members', () => {
     for (let nowMs = 0; nowMs <= 10_000; nowMs += 250) {
       clocks.onReading(0, WALL_MS + 1.8 * nowMs, nowMs);
     }
-    expect(clocks.agreedMs(10_000, false)).toBeLessThan(WALL_MS + 10_100);
+    expect(clocks.quorumTimeMs(10_000, false)).toBeLessThan(WALL_MS + 10_100);
   });
 });
 

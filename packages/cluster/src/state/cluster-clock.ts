@@ -15,10 +15,10 @@ const READING_TTL_MS = 5000;
 /**
  * Without readings from a quorum, a member accepts a forward jump of its wall clock once it has persisted this long.
  */
-const STEP_ACCEPT_MS = 60_000;
+const JUMP_ACCEPT_DELAY_MS = 60_000;
 /**
  * Without readings from a quorum, cluster time follows the local wall clock as long as that runs fast by at most this
- * fraction. A larger gain is accepted only after `STEP_ACCEPT_MS`.
+ * fraction. A larger gain is accepted only after `JUMP_ACCEPT_DELAY_MS`.
  */
 const MAX_DRIFT_RATE = 0.01;
 /** A clock is reported as skewed if it differs from cluster time by this much for `SKEW_REPORT_DELAY_MS`. */
@@ -116,11 +116,11 @@ interface ClockReading {
 }
 
 /** Reports that a member's wall clock has become skewed, or is correct again. */
-export interface ClockFinding {
+export interface ClockSkewChange {
   readonly memberId: number;
   /** The time of that member's wall clock minus cluster time. */
   readonly offsetMs: number;
-  readonly isWrong: boolean;
+  readonly isSkewed: boolean;
 }
 
 /**
@@ -131,10 +131,12 @@ export class WallClocks {
   readonly #memberId: number;
   #voters: Voters;
   readonly #readings = new Map<number, ClockReading>();
-  /** The offset of this member's wall clock, ignoring forward steps that have not yet lasted for `STEP_ACCEPT_MS`. */
+  /**
+   * The offset of this member's wall clock, ignoring forward steps that have not yet lasted for `JUMP_ACCEPT_DELAY_MS`.
+   */
   #stableOffsetMs = Number.POSITIVE_INFINITY;
-  #steppedAtMs: number | undefined;
-  #ownReadAtMs = 0;
+  #jumpDetectedAtMs: number | undefined;
+  #lastLocalReadMs = 0;
 
   constructor(memberId: number, voters: Voters) {
     this.#memberId = memberId;
@@ -161,7 +163,7 @@ export class WallClocks {
       this.#readings.set(memberId, { offsetMs, atMs: nowMs, skewedSinceMs: undefined, isReported: false });
     }
     if (memberId === this.#memberId) {
-      this.#onOwnOffset(offsetMs, nowMs);
+      this.#updateStableOffset(offsetMs, nowMs);
     }
   }
 
@@ -173,43 +175,43 @@ export class WallClocks {
    * minority.
    * @returns undefined if too few members have reported their time.
    */
-  agreedMs(nowMs: number, hasMissingClocks: boolean, loggedMs = Number.NEGATIVE_INFINITY): number | undefined {
+  quorumTimeMs(nowMs: number, hasMissingClocks: boolean, loggedMs = Number.NEGATIVE_INFINITY): number | undefined {
     const { ids, quorum } = this.#voters;
     const offsets = this.#freshOffsets(nowMs);
     if (quorum > 1 && offsets.length >= quorum) {
-      const lateCount = offsets.filter((offsetMs) => nowMs + offsetMs < loggedMs - MAX_SKEW_MS).length;
-      const usableCount = offsets.length - (lateCount <= ids.length - quorum ? lateCount : 0);
+      const laggingClockCount = offsets.filter((offsetMs) => nowMs + offsetMs < loggedMs - MAX_SKEW_MS).length;
+      const usableCount = offsets.length - (laggingClockCount <= ids.length - quorum ? laggingClockCount : 0);
       return nowMs + (offsets.sort((left, right) => right - left)[Math.min(quorum, usableCount) - 1] as number);
     }
-    const isAlone = (quorum === 1 || hasMissingClocks) && offsets.length > 0;
-    return isAlone ? nowMs + Math.min(this.#stableOffsetMs, ...offsets) : undefined;
+    const canUseWithoutQuorum = (quorum === 1 || hasMissingClocks) && offsets.length > 0;
+    return canUseWithoutQuorum ? nowMs + Math.min(this.#stableOffsetMs, ...offsets) : undefined;
   }
 
   /**
    * Returns how far cluster time is ahead of both this member's clock and the clocks of a quorum.
    *
-   * @returns undefined if too few members have reported their time. For `hasMissingClocks`, see `agreedMs`.
+   * @returns undefined if too few members have reported their time. For `hasMissingClocks`, see `quorumTimeMs`.
    */
   aheadMs(clusterMs: number, nowMs: number, hasMissingClocks: boolean): number | undefined {
-    const ownAheadMs = clusterMs - nowMs - (this.#readings.get(this.#memberId) as ClockReading).offsetMs;
-    if (ownAheadMs < MAX_SKEW_MS / 2) {
+    const aheadOfLocalMs = clusterMs - nowMs - (this.#readings.get(this.#memberId) as ClockReading).offsetMs;
+    if (aheadOfLocalMs < MAX_SKEW_MS / 2) {
       return 0;
     }
     const offsets = this.#freshOffsets(nowMs).sort((left, right) => left - right);
     const offsetMs = offsets[this.#voters.quorum - 1] ?? (hasMissingClocks ? offsets.at(-1) : undefined);
-    return offsetMs === undefined ? undefined : Math.round(Math.min(ownAheadMs, clusterMs - nowMs - offsetMs));
+    return offsetMs === undefined ? undefined : Math.round(Math.min(aheadOfLocalMs, clusterMs - nowMs - offsetMs));
   }
 
   /** Compares the clocks with cluster time. @returns the first clock whose skew status has changed. */
-  check(clusterMs: number, nowMs: number): ClockFinding | undefined {
+  check(clusterMs: number, nowMs: number): ClockSkewChange | undefined {
     for (const [memberId, reading] of this.#readings) {
       const offsetMs = Math.round(nowMs + reading.offsetMs - clusterMs);
       const limitMs = reading.isReported ? MAX_SKEW_MS / 2 : MAX_SKEW_MS;
       reading.skewedSinceMs = Math.abs(offsetMs) < limitMs ? undefined : (reading.skewedSinceMs ?? reading.atMs);
-      const isWrong = reading.atMs - (reading.skewedSinceMs ?? reading.atMs) >= SKEW_REPORT_DELAY_MS;
-      if (isWrong !== reading.isReported) {
-        reading.isReported = isWrong;
-        return { memberId, offsetMs, isWrong };
+      const isSkewed = reading.atMs - (reading.skewedSinceMs ?? reading.atMs) >= SKEW_REPORT_DELAY_MS;
+      if (isSkewed !== reading.isReported) {
+        reading.isReported = isSkewed;
+        return { memberId, offsetMs, isSkewed };
       }
     }
     return undefined;
@@ -233,12 +235,12 @@ export class WallClocks {
    * Updates `#stableOffsetMs` from the local wall clock. Small forward jumps are applied gradually, at
    * `MAX_DRIFT_RATE`.
    */
-  #onOwnOffset(offsetMs: number, nowMs: number): void {
-    const isStep = offsetMs - this.#stableOffsetMs >= MAX_SKEW_MS / 2;
-    const driftMs = isStep ? 0 : MAX_DRIFT_RATE * (nowMs - this.#ownReadAtMs);
-    this.#steppedAtMs = isStep ? (this.#steppedAtMs ?? nowMs) : undefined;
-    const hasPersisted = nowMs - (this.#steppedAtMs ?? nowMs) >= STEP_ACCEPT_MS;
+  #updateStableOffset(offsetMs: number, nowMs: number): void {
+    const isForwardJump = offsetMs - this.#stableOffsetMs >= MAX_SKEW_MS / 2;
+    const driftMs = isForwardJump ? 0 : MAX_DRIFT_RATE * (nowMs - this.#lastLocalReadMs);
+    this.#jumpDetectedAtMs = isForwardJump ? (this.#jumpDetectedAtMs ?? nowMs) : undefined;
+    const hasPersisted = nowMs - (this.#jumpDetectedAtMs ?? nowMs) >= JUMP_ACCEPT_DELAY_MS;
     this.#stableOffsetMs = hasPersisted ? offsetMs : Math.min(offsetMs, this.#stableOffsetMs + driftMs);
-    this.#ownReadAtMs = nowMs;
+    this.#lastLocalReadMs = nowMs;
   }
 }

@@ -11,7 +11,7 @@ interface UncommittedExpiry extends Expiry {
 }
 
 export class ClusterTimers {
-  readonly expiries: Expiries;
+  readonly expiries: RecentExpiries;
   readonly #heap = new TimerHeap();
   /** The expiry entries that this leader has appended but not committed yet, by timer id, oldest first. */
   readonly #uncommittedExpiries = new Map<bigint, UncommittedExpiry[]>();
@@ -19,10 +19,10 @@ export class ClusterTimers {
    * By timer id, the number of TimerEvents that were read before the local service scheduled the timer. Only for Java
    * services.
    */
-  readonly #expiredEarly = new Map<bigint, number>();
+  readonly #unmatchedExpiryCounts = new Map<bigint, number>();
 
   constructor(serviceCount = 1) {
-    this.expiries = new Expiries(serviceCount);
+    this.expiries = new RecentExpiries(serviceCount);
   }
 
   get size(): number {
@@ -54,11 +54,11 @@ export class ClusterTimers {
   schedule(timer: Timer): void {
     const { correlationId } = timer;
     this.cancel(correlationId);
-    const count = this.#expiredEarly.get(correlationId) ?? 0;
+    const count = this.#unmatchedExpiryCounts.get(correlationId) ?? 0;
     if (count > 1) {
-      this.#expiredEarly.set(correlationId, count - 1);
+      this.#unmatchedExpiryCounts.set(correlationId, count - 1);
     } else if (count === 1) {
-      this.#expiredEarly.delete(correlationId);
+      this.#unmatchedExpiryCounts.delete(correlationId);
     } else {
       this.#heap.schedule(timer);
     }
@@ -85,8 +85,11 @@ export class ClusterTimers {
       if (logPosition === undefined) {
         return false;
       }
-      const earlier = this.#uncommittedExpiries.get(correlationId) ?? [];
-      this.#uncommittedExpiries.set(correlationId, [...earlier, { correlationId, logPosition, timestamp: now, timer }]);
+      const earlierExpiries = this.#uncommittedExpiries.get(correlationId) ?? [];
+      this.#uncommittedExpiries.set(correlationId, [
+        ...earlierExpiries,
+        { correlationId, logPosition, timestamp: now, timer },
+      ]);
       return true;
     });
   }
@@ -94,14 +97,14 @@ export class ClusterTimers {
   /** Called when a member that is not the leader reads a TimerEvent. */
   onTimerEvent(expiry: Expiry): void {
     const { correlationId } = expiry;
-    if (this.expiries.hasPositions) {
+    if (this.expiries.doServicesReportPositions) {
       const timer = this.#heap.get(correlationId);
       if (timer !== undefined && expiresTimer(expiry, timer)) {
         this.#heap.cancel(correlationId);
       }
       this.expiries.add(expiry);
     } else if (!this.#heap.cancel(correlationId)) {
-      this.#expiredEarly.set(correlationId, (this.#expiredEarly.get(correlationId) ?? 0) + 1);
+      this.#unmatchedExpiryCounts.set(correlationId, (this.#unmatchedExpiryCounts.get(correlationId) ?? 0) + 1);
     }
   }
 
@@ -153,7 +156,7 @@ function expiresTimer(expiry: Expiry, { deadline }: Timer, scheduledPosition = -
 }
 
 /** The committed timer events that a service may not have reached in the log yet. */
-class Expiries {
+class RecentExpiries {
   /** The latest event for each timer id, in log order. It supersedes earlier events with that id. */
   readonly #latestExpiries = new Map<bigint, Expiry>();
   readonly #servicePositions: number[];
@@ -163,7 +166,7 @@ class Expiries {
   }
 
   /** Whether all services report their log positions. Java services don't. */
-  get hasPositions(): boolean {
+  get doServicesReportPositions(): boolean {
     return !this.#servicePositions.includes(-1);
   }
 
@@ -172,7 +175,7 @@ class Expiries {
   }
 
   add(expiry: Expiry): void {
-    if (this.hasPositions) {
+    if (this.doServicesReportPositions) {
       this.#latestExpiries.delete(expiry.correlationId);
       this.#latestExpiries.set(expiry.correlationId, expiry);
     }
@@ -188,9 +191,9 @@ class Expiries {
     if (serviceId in this.#servicePositions) {
       this.#servicePositions[serviceId] = logPosition;
     }
-    const slowest = Math.min(...this.#servicePositions);
+    const slowestServicePosition = Math.min(...this.#servicePositions);
     for (const expiry of this.#latestExpiries.values()) {
-      if (expiry.logPosition > slowest) {
+      if (expiry.logPosition > slowestServicePosition) {
         break;
       }
       this.#latestExpiries.delete(expiry.correlationId);

@@ -28,7 +28,7 @@ export interface PendingServiceMessagesState {
 }
 
 /** The maximum number of messages of one service that a leader appends in one call of `append`. */
-const APPEND_LIMIT = 20;
+const MAX_APPENDS_PER_CALL = 20;
 const SERVICE_ID_SHIFT = 56n;
 const SERVICE_ID_MASK = 0x7fn;
 
@@ -40,15 +40,15 @@ interface QueuedMessage extends PendingServiceMessage {
 export class PendingServiceMessages {
   readonly serviceId: number;
   #nextId: bigint;
-  #loggedId: bigint;
+  #lastLoggedId: bigint;
   #queue: QueuedMessage[] = [];
   /** The number of messages at the head of the queue that this leader has appended. */
   #appendedCount = 0;
 
   constructor(serviceId: number) {
     this.serviceId = serviceId;
-    this.#loggedId = BigInt.asIntN(64, (1n << 63n) | (BigInt(serviceId) << SERVICE_ID_SHIFT));
-    this.#nextId = this.#loggedId + 1n;
+    this.#lastLoggedId = BigInt.asIntN(64, (1n << 63n) | (BigInt(serviceId) << SERVICE_ID_SHIFT));
+    this.#nextId = this.#lastLoggedId + 1n;
   }
 
   /**
@@ -56,12 +56,12 @@ export class PendingServiceMessages {
    * caught up, the service has diverged.
    */
   get missingCount(): number {
-    return Math.max(0, Number(this.#loggedId + 1n - this.#nextId));
+    return Math.max(0, Number(this.#lastLoggedId + 1n - this.#nextId));
   }
 
   /** The number of messages that this service has ever put into the log. */
   get loggedCount(): number {
-    return Number(BigInt.asUintN(Number(SERVICE_ID_SHIFT), this.#loggedId));
+    return Number(BigInt.asUintN(Number(SERVICE_ID_SHIFT), this.#lastLoggedId));
   }
 
   /** Advances the next message id as if the local service had sent the missing messages. */
@@ -72,7 +72,7 @@ export class PendingServiceMessages {
   /** Called when the service sends a message. Copies the payload, unless the log already has the message. */
   enqueue(payload: Uint8Array): void {
     const clusterSessionId = this.#nextId++;
-    if (clusterSessionId > this.#loggedId) {
+    if (clusterSessionId > this.#lastLoggedId) {
       this.#queue.push({ clusterSessionId, payload: payload.slice(), logPosition: undefined });
     }
   }
@@ -85,7 +85,7 @@ export class PendingServiceMessages {
    * @returns the number of messages appended.
    */
   append(append: (message: PendingServiceMessage) => number | undefined): number {
-    const end = Math.min(this.#queue.length, this.#appendedCount + APPEND_LIMIT);
+    const end = Math.min(this.#queue.length, this.#appendedCount + MAX_APPENDS_PER_CALL);
     let count = 0;
     for (const message of this.#queue.slice(this.#appendedCount, end)) {
       message.logPosition = append(message);
@@ -105,7 +105,7 @@ export class PendingServiceMessages {
       count++;
     }
     if (count > 0) {
-      this.#loggedId = (this.#queue[count - 1] as QueuedMessage).clusterSessionId;
+      this.#lastLoggedId = (this.#queue[count - 1] as QueuedMessage).clusterSessionId;
       this.#queue.splice(0, count);
       this.#appendedCount -= count;
     }
@@ -113,7 +113,7 @@ export class PendingServiceMessages {
 
   /** Called when a member that is not the leader reads a message of this service in the log. */
   onLogged(clusterSessionId: bigint): void {
-    this.#loggedId = clusterSessionId;
+    this.#lastLoggedId = clusterSessionId;
     const count = this.#queue.findIndex((message) => message.clusterSessionId > clusterSessionId);
     this.#queue.splice(0, count === -1 ? this.#queue.length : count);
   }
@@ -139,8 +139,8 @@ export class PendingServiceMessages {
   snapshot(): PendingServiceMessagesState {
     const messages = this.#queue.map(({ clusterSessionId, payload }) => ({ clusterSessionId, payload }));
     // Skips the ids of logged messages that the local service did not send, so that the snapshot has no gap.
-    const nextServiceSessionId = this.#nextId > this.#loggedId ? this.#nextId : this.#loggedId + 1n;
-    return { nextServiceSessionId, logServiceSessionId: this.#loggedId, messages };
+    const nextServiceSessionId = this.#nextId > this.#lastLoggedId ? this.#nextId : this.#lastLoggedId + 1n;
+    return { nextServiceSessionId, logServiceSessionId: this.#lastLoggedId, messages };
   }
 
   /**
@@ -150,19 +150,19 @@ export class PendingServiceMessages {
    */
   load({ logServiceSessionId, messages, nextServiceSessionId }: PendingServiceMessagesState): void {
     const ids = [...messages.map(({ clusterSessionId }) => clusterSessionId), nextServiceSessionId];
-    const wrongIndex = ids.findIndex((id, index) => id !== logServiceSessionId + BigInt(index + 1));
-    if (wrongIndex !== -1) {
+    const gapIndex = ids.findIndex((id, index) => id !== logServiceSessionId + BigInt(index + 1));
+    if (gapIndex !== -1) {
       throw new AeronError(
         'SNAPSHOT_UNUSABLE',
         joinMessages([
           withFields`pending service messages are missing from the snapshot: serviceId=${this.serviceId}`,
-          withFields`expected=${logServiceSessionId + BigInt(wrongIndex + 1)} found=${ids[wrongIndex]}. Start from another member's snapshot.`,
+          withFields`expected=${logServiceSessionId + BigInt(gapIndex + 1)} found=${ids[gapIndex]}. Start from another member's snapshot.`,
         ]),
         { category: 'FATAL' },
       );
     }
     this.#nextId = nextServiceSessionId;
-    this.#loggedId = logServiceSessionId;
+    this.#lastLoggedId = logServiceSessionId;
     this.#queue = messages.map(({ clusterSessionId, payload }) => ({
       clusterSessionId,
       payload: payload.slice(),

@@ -33,10 +33,10 @@ export const MEMBER_PRINCIPAL = 'member';
 // The second proof is the client's identity, which the leader writes into the response channel. The identity is a proof
 // only if the cluster uses security keys.
 
-const FIRST_SECRET = 2 ** 52;
-const LOW_RANGE = 2 ** 32;
+const MIN_SESSION_SECRET = 2 ** 52;
+const LOW_WORD_RANGE = 2 ** 32;
 /** Keeps 20 bits of the high word, so that a secret is below 2^53. */
-const HIGH_SHIFT = 12;
+const HIGH_WORD_SHIFT = 12;
 export const OWNER_PARAMETER = 'owner';
 /** The channel parameter that marks the session of a client without a security key. Drivers ignore it. */
 const KEYLESS_PARAMETER = 'keyless';
@@ -47,8 +47,8 @@ const KEYLESS_PARAMETER = 'keyless';
  *   lowest bit of the id, so that each later leader knows it too.
  */
 export function newSessionSecret(host: { randomInt32(): number }, mayBlock = false): number {
-  const high = host.randomInt32() >>> HIGH_SHIFT;
-  return FIRST_SECRET + high * LOW_RANGE + 2 * (host.randomInt32() >>> 1) + (mayBlock ? 1 : 0);
+  const high = host.randomInt32() >>> HIGH_WORD_SHIFT;
+  return MIN_SESSION_SECRET + high * LOW_WORD_RANGE + 2 * (host.randomInt32() >>> 1) + (mayBlock ? 1 : 0);
 }
 
 /**
@@ -61,7 +61,7 @@ export function mayBlock(correlationId: number | bigint): boolean {
 
 /** Whether this correlation id is a session secret, which the client presents to each new leader. */
 export function isSessionSecret(correlationId: number | bigint | undefined): correlationId is number {
-  return typeof correlationId === 'number' && correlationId >= FIRST_SECRET;
+  return typeof correlationId === 'number' && correlationId >= MIN_SESSION_SECRET;
 }
 
 export function withOwner(responseChannel: string, owner: Identity): string {
@@ -120,7 +120,7 @@ export function mayBeOwner(session: { readonly responseChannel: string }, identi
  *
  * @param presentedSecret the secret in the message with which the publication claims the session.
  */
-export function mayContinue(
+export function mayResumeSession(
   session: { readonly correlationId: number | bigint; readonly responseChannel: string },
   identity: Identity,
   presentedSecret: number | bigint | undefined,
@@ -165,10 +165,10 @@ export function gatewayIdOf({ responseChannel }: { readonly responseChannel: str
 
 /** The ids of reader sessions start here. The ids of sessions in the log count from 1, and never get this high. */
 const FIRST_READER_ID = 2 ** 52;
-const ID_SPACING = 2 ** 19;
+const READER_ID_SPACING = 2 ** 19;
 const READER_PREFIX = 'reader ';
 
-export function asReader(clientInfo: string): string {
+export function withReaderPrefix(clientInfo: string): string {
   return READER_PREFIX + clientInfo;
 }
 
@@ -185,7 +185,7 @@ export function isReaderId(clusterSessionId: number): boolean {
  * earlier runs, which may share a stream.
  */
 export function firstReaderId(host: { randomInt32(): number }): number {
-  return FIRST_READER_ID + (host.randomInt32() >>> 0) * ID_SPACING;
+  return FIRST_READER_ID + (host.randomInt32() >>> 0) * READER_ID_SPACING;
 }
 
 // The information that client and leader exchange when a client reconnects. Both put it into string fields that Java
@@ -200,15 +200,15 @@ export function firstReaderId(host: { randomInt32(): number }): number {
 // leader started. From that term the client infers whether the cluster was restarted.
 
 /** Identifies a session. The id alone is not enough, because a re-created cluster reuses session ids. */
-export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
+export type SessionKey = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
 
-const REPLACES = / replaces session (\d{1,15})\/(\d{1,16})$/;
-const FIRST_TERM = /\bfirstTermId=(\d{1,15})$/;
-const MAX_MESSAGE = /,maxMessageLength=(\d{1,10})\b/;
+const REPLACED_SESSION_PATTERN = / replaces session (\d{1,15})\/(\d{1,16})$/;
+const FIRST_TERM_ID_PATTERN = /\bfirstTermId=(\d{1,15})$/;
+const MAX_MESSAGE_LENGTH_PATTERN = /,maxMessageLength=(\d{1,10})\b/;
 const INCARNATION_PATTERN = /,incarnationId=([0-9a-f]{12,14})\b/;
 
 /** Appends the old session's id and secret to the client info of a connect request. */
-export function withReplacedSession(clientInfo: string, { clusterSessionId, correlationId }: SessionName): string {
+export function withReplacedSession(clientInfo: string, { clusterSessionId, correlationId }: SessionKey): string {
   return `${clientInfo} replaces session ${clusterSessionId}/${correlationId}`;
 }
 
@@ -222,7 +222,7 @@ export function replacedSession(
   clientInfo: string,
   sessions: { get(clusterSessionId: number): SessionIdentity | undefined },
 ): SessionIdentity | undefined {
-  const [, id = NULL_VALUE, correlationId] = REPLACES.exec(clientInfo) ?? [];
+  const [, id = NULL_VALUE, correlationId] = REPLACED_SESSION_PATTERN.exec(clientInfo) ?? [];
   const session = sessions.get(Number(id));
   return isSessionSecret(session?.correlationId) && String(session.correlationId) === correlationId
     ? session
@@ -248,7 +248,7 @@ export function withMaxMessageLength(clusterInfo: string, length: number | undef
 
 /** @returns undefined if the cluster info does not state the length, as with a Java leader. */
 export function maxMessageLengthOf(clusterInfo: string): number | undefined {
-  const digits = MAX_MESSAGE.exec(clusterInfo)?.[1];
+  const digits = MAX_MESSAGE_LENGTH_PATTERN.exec(clusterInfo)?.[1];
   return digits === undefined ? undefined : Number(digits);
 }
 
@@ -258,5 +258,5 @@ export function withFirstTermId(clusterInfo: string, firstTermId: number): strin
 
 /** @returns the first leadership term since the leader started; -1 if `detail` does not state it. */
 export function firstTermIdOf(detail: string): number {
-  return Number(FIRST_TERM.exec(detail)?.[1] ?? NULL_VALUE);
+  return Number(FIRST_TERM_ID_PATTERN.exec(detail)?.[1] ?? NULL_VALUE);
 }

@@ -40,17 +40,17 @@ describe('client sessions', () => {
   it('are remembered for a while after they close', () => {
     const sessions = new SessionTable(LIMITS);
     sessions.onOpened(session(1, 96), 0);
-    expect(sessions.former(1)).toBeUndefined();
+    expect(sessions.findRecentlyClosed(1)).toBeUndefined();
     sessions.onClosed(1, 192);
-    expect(sessions.former(1)).toMatchObject({ responseStreamId: 102 });
+    expect(sessions.findRecentlyClosed(1)).toMatchObject({ responseStreamId: 102 });
     sessions.rollBack(96);
-    expect(sessions.former(1)).toBeUndefined();
+    expect(sessions.findRecentlyClosed(1)).toBeUndefined();
     for (let id = 1; id <= 1001; id++) {
       sessions.onOpened(session(id, 200), 0);
       sessions.onClosed(id, 300);
     }
-    expect(sessions.former(1)).toBeUndefined();
-    expect(sessions.former(2)).toBeDefined();
+    expect(sessions.findRecentlyClosed(1)).toBeUndefined();
+    expect(sessions.findRecentlyClosed(2)).toBeDefined();
   });
 
   it('leave space for a client that replaces its own session', () => {

@@ -8,7 +8,7 @@
 import { NULL_VALUE } from '../consensus/messages.ts';
 import { gatewayIdOf, type SessionIdentity } from './session-owner.ts';
 
-const MAX_FORMER_SESSIONS = 1000;
+const MAX_RECENTLY_CLOSED = 1000;
 
 export type SessionCloseReason = 'CLIENT_ACTION' | 'SERVICE_ACTION' | 'TIMEOUT';
 
@@ -45,11 +45,11 @@ export class SessionTable {
   /**
    * The sessions that are not relayed by a gateway. Only these have streams, so only these count for the session limit.
    */
-  readonly #direct = new Map<number, MutableSession>();
+  readonly #directSessions = new Map<number, MutableSession>();
   /** The sessions that were closed by entries that may not be committed yet. */
-  #closed: ClosedSession[] = [];
+  #uncommittedCloses: ClosedSession[] = [];
   /** The most recently closed sessions, oldest first. Their clients may not know that they are closed. */
-  readonly #former = new Map<number, SessionIdentity>();
+  readonly #recentlyClosed = new Map<number, SessionIdentity>();
   #nextId = 1;
   /** The next session id according to the committed log, ignoring rejected requests and uncommitted sessions. */
   #committedNextId = 1;
@@ -63,11 +63,11 @@ export class SessionTable {
 
   /** The number of sessions, excluding those that a gateway relays. */
   get size(): number {
-    return this.#direct.size;
+    return this.#directSessions.size;
   }
 
   get relayedCount(): number {
-    return this.#sessions.size - this.#direct.size;
+    return this.#sessions.size - this.#directSessions.size;
   }
 
   get(clusterSessionId: number): SessionRecord | undefined {
@@ -76,7 +76,7 @@ export class SessionTable {
 
   /** Iterates over the sessions, excluding those that a gateway relays. */
   [Symbol.iterator](): Iterator<SessionRecord> {
-    return this.#direct.values();
+    return this.#directSessions.values();
   }
 
   relayedBy(gatewayId: number): SessionRecord[] {
@@ -84,8 +84,8 @@ export class SessionTable {
   }
 
   /** Looks up a closed session. Only the most recently closed sessions are remembered. */
-  former(clusterSessionId: number): SessionIdentity | undefined {
-    return this.#former.get(clusterSessionId);
+  findRecentlyClosed(clusterSessionId: number): SessionIdentity | undefined {
+    return this.#recentlyClosed.get(clusterSessionId);
   }
 
   /** Whether the client may send: the session is open and is not about to be closed. */
@@ -108,7 +108,7 @@ export class SessionTable {
    */
   hasCapacity(pendingCount: number, replacedSessionId = NULL_VALUE): boolean {
     const replacedCount = this.#sessions.has(replacedSessionId) ? 1 : 0;
-    return this.#direct.size + pendingCount - replacedCount < this.#limits.maxConcurrentSessions;
+    return this.#directSessions.size + pendingCount - replacedCount < this.#limits.maxConcurrentSessions;
   }
 
   /** Adds a session. Call it when this member has appended or read the log entry that opens the session. */
@@ -124,8 +124,8 @@ export class SessionTable {
     if (session !== undefined) {
       this.#sessions.delete(clusterSessionId);
       this.#uncommittedSessions.delete(session);
-      this.#closed.push({ session, closedLogPosition });
-      if (this.#direct.delete(clusterSessionId)) {
+      this.#uncommittedCloses.push({ session, closedLogPosition });
+      if (this.#directSessions.delete(clusterSessionId)) {
         this.#addRecentlyClosed(session);
       }
     }
@@ -206,10 +206,10 @@ export class SessionTable {
   }
 
   onCommit(commitPosition: number): void {
-    this.#closed = this.#closed.filter(({ closedLogPosition, session }) => {
+    this.#uncommittedCloses = this.#uncommittedCloses.filter(({ closedLogPosition, session }) => {
       const isCommitted = closedLogPosition <= commitPosition;
       if (isCommitted) {
-        this.#commitId(session);
+        this.#advanceCommittedNextId(session);
       }
       return !isCommitted;
     });
@@ -218,7 +218,7 @@ export class SessionTable {
     }
     for (const session of this.#uncommittedSessions) {
       if (session.openedLogPosition <= commitPosition) {
-        this.#commitId(session);
+        this.#advanceCommittedNextId(session);
         this.#uncommittedSessions.delete(session);
       }
     }
@@ -231,18 +231,20 @@ export class SessionTable {
    */
   rollBack(commitPosition: number): readonly SessionRecord[] {
     this.onCommit(commitPosition);
-    for (const { session } of this.#closed.splice(0)) {
+    for (const { session } of this.#uncommittedCloses.splice(0)) {
       this.#add(session);
-      this.#former.delete(session.clusterSessionId);
+      this.#recentlyClosed.delete(session.clusterSessionId);
     }
-    const lost = [...this.#sessions.values()].filter(({ openedLogPosition }) => openedLogPosition > commitPosition);
-    for (const session of lost) {
+    const removedSessions = [...this.#sessions.values()].filter(
+      ({ openedLogPosition }) => openedLogPosition > commitPosition,
+    );
+    for (const session of removedSessions) {
       const { clusterSessionId } = session;
       this.#uncommittedSessions.delete(session);
-      this.#direct.delete(clusterSessionId);
+      this.#directSessions.delete(clusterSessionId);
       this.#sessions.delete(clusterSessionId);
     }
-    return lost;
+    return removedSessions;
   }
 
   /** Copies the state at `logPosition`. Everything up to that position is committed. */
@@ -274,7 +276,7 @@ export class SessionTable {
       if (session.closeReason !== undefined) {
         this.close(session.clusterSessionId, session.closeReason);
       }
-      this.#commitId(session);
+      this.#advanceCommittedNextId(session);
     }
   }
 
@@ -282,19 +284,19 @@ export class SessionTable {
     this.#uncommittedSessions.add(session);
     this.#sessions.set(session.clusterSessionId, session);
     if (gatewayIdOf(session) === undefined) {
-      this.#direct.set(session.clusterSessionId, session);
+      this.#directSessions.set(session.clusterSessionId, session);
     }
   }
 
   #addRecentlyClosed(session: SessionIdentity): void {
-    this.#former.set(session.clusterSessionId, session);
-    const [oldest] = this.#former.keys();
-    if (oldest !== undefined && this.#former.size > MAX_FORMER_SESSIONS) {
-      this.#former.delete(oldest);
+    this.#recentlyClosed.set(session.clusterSessionId, session);
+    const [oldest] = this.#recentlyClosed.keys();
+    if (oldest !== undefined && this.#recentlyClosed.size > MAX_RECENTLY_CLOSED) {
+      this.#recentlyClosed.delete(oldest);
     }
   }
 
-  #commitId({ clusterSessionId }: SessionIdentity): void {
+  #advanceCommittedNextId({ clusterSessionId }: SessionIdentity): void {
     this.#committedNextId = Math.max(this.#committedNextId, clusterSessionId + 1);
   }
 }

@@ -19,7 +19,7 @@ type TimerHandler = (timer: Timer) => boolean;
 export const TIMER_POLL_LIMIT = 20;
 
 /** Minimum number of cancelled or rescheduled timers in the heap before it is compacted. */
-const STALE_MIN = 64;
+const MIN_STALE_TIMERS_TO_COMPACT = 64;
 
 export class TimerHeap {
   /** The heap also holds cancelled and rescheduled timers. Only the timers in `#byId` are valid. */
@@ -43,7 +43,7 @@ export class TimerHeap {
   schedule(timer: Timer): void {
     this.#byId.set(timer.correlationId, timer);
     this.#push(timer);
-    if (this.#heap.length > STALE_MIN + 2 * this.#byId.size) {
+    if (this.#heap.length > MIN_STALE_TIMERS_TO_COMPACT + 2 * this.#byId.size) {
       // Rebuild the heap from the current timers. A sorted array is a valid heap.
       this.#heap = [...this.#byId.values()].sort(compareTimers);
     }

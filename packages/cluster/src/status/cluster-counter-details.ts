@@ -27,10 +27,14 @@ export interface RecoveryInfo {
   readonly serviceCount: number;
 }
 
-const VERSIONED: readonly ClusterCounterName[] = ['CONSENSUS_MODULE_ERRORS', 'CONTAINER_ERRORS', 'BACKUP_ERRORS'];
+const COUNTERS_WITH_VERSION_LABEL: readonly ClusterCounterName[] = [
+  'CONSENSUS_MODULE_ERRORS',
+  'CONTAINER_ERRORS',
+  'BACKUP_ERRORS',
+];
 
 /** Offsets in the key of the recovery counter. */
-const RECOVERY_KEY = {
+const RECOVERY_KEY_OFFSETS = {
   leadershipTermId: 0,
   logPosition: 8,
   timestamp: 16,
@@ -40,7 +44,7 @@ const RECOVERY_KEY = {
 } as const;
 
 /** Offsets in the keys of all other cluster counters. */
-export const CLUSTER_KEY = { clusterId: 0, serviceId: 4 } as const;
+export const CLUSTER_KEY_OFFSETS = { clusterId: 0, serviceId: 4 } as const;
 
 /** Returns the details of a member's counter. @param text replaces the default label from `CLUSTER_COUNTERS`. */
 export function clusterCounter(
@@ -49,7 +53,7 @@ export function clusterCounter(
   text: string = CLUSTER_COUNTERS[name].label,
 ): ClusterCounterDetails {
   const key = AtomicBuffer.allocate(4);
-  key.putInt32(CLUSTER_KEY.clusterId, clusterId);
+  key.putInt32(CLUSTER_KEY_OFFSETS.clusterId, clusterId);
   return {
     typeId: CLUSTER_COUNTERS[name].typeId,
     label: `${text} - clusterId=${clusterId}${versionSuffix(name)}`,
@@ -65,8 +69,8 @@ export function serviceCounter(
   text: string = CLUSTER_COUNTERS[name].label,
 ): ClusterCounterDetails {
   const key = AtomicBuffer.allocate(8);
-  key.putInt32(CLUSTER_KEY.clusterId, clusterId);
-  key.putInt32(CLUSTER_KEY.serviceId, serviceId);
+  key.putInt32(CLUSTER_KEY_OFFSETS.clusterId, clusterId);
+  key.putInt32(CLUSTER_KEY_OFFSETS.serviceId, serviceId);
   const label = `${text} - clusterId=${clusterId} serviceId=${serviceId}${versionSuffix(name)}`;
   return { typeId: CLUSTER_COUNTERS[name].typeId, label, key };
 }
@@ -74,14 +78,14 @@ export function serviceCounter(
 /** Returns the details of the recovery counter, which tells the services which snapshots to load. */
 export function recoveryCounter(clusterId: number, info: RecoveryInfo): ClusterCounterDetails {
   const { leadershipTermId, logPosition, timestamp, serviceCount, snapshotRecordingIds } = info;
-  const key = AtomicBuffer.allocate(RECOVERY_KEY.snapshotRecordingIds + 8 * snapshotRecordingIds.length);
-  key.putInt64(RECOVERY_KEY.leadershipTermId, leadershipTermId);
-  key.putInt64(RECOVERY_KEY.logPosition, logPosition);
-  key.putInt64(RECOVERY_KEY.timestamp, timestamp);
-  key.putInt32(RECOVERY_KEY.clusterId, clusterId);
-  key.putInt32(RECOVERY_KEY.serviceCount, serviceCount);
+  const key = AtomicBuffer.allocate(RECOVERY_KEY_OFFSETS.snapshotRecordingIds + 8 * snapshotRecordingIds.length);
+  key.putInt64(RECOVERY_KEY_OFFSETS.leadershipTermId, leadershipTermId);
+  key.putInt64(RECOVERY_KEY_OFFSETS.logPosition, logPosition);
+  key.putInt64(RECOVERY_KEY_OFFSETS.timestamp, timestamp);
+  key.putInt32(RECOVERY_KEY_OFFSETS.clusterId, clusterId);
+  key.putInt32(RECOVERY_KEY_OFFSETS.serviceCount, serviceCount);
   for (const [serviceId, recordingId] of snapshotRecordingIds.entries()) {
-    key.putInt64(RECOVERY_KEY.snapshotRecordingIds + 8 * serviceId, recordingId);
+    key.putInt64(RECOVERY_KEY_OFFSETS.snapshotRecordingIds + 8 * serviceId, recordingId);
   }
   const { typeId, label } = CLUSTER_COUNTERS.RECOVERY_STATE;
   const text = `leadershipTermId=${leadershipTermId} logPosition=${logPosition} clusterId=${clusterId}`;
@@ -89,7 +93,7 @@ export function recoveryCounter(clusterId: number, info: RecoveryInfo): ClusterC
 }
 
 function versionSuffix(name: ClusterCounterName): string {
-  return VERSIONED.includes(name) ? ` version=${VERSION} commit=${COMMIT}` : '';
+  return COUNTERS_WITH_VERSION_LABEL.includes(name) ? ` version=${VERSION} commit=${COMMIT}` : '';
 }
 
 // Finds the counters of a member among those of its media driver.
@@ -109,7 +113,7 @@ export function readClusterCounter<T>(
   read: (counterId: number) => T,
 ): T | undefined {
   const { typeId } = CLUSTER_COUNTERS[name];
-  const offset = name === 'RECOVERY_STATE' ? RECOVERY_KEY.clusterId : CLUSTER_KEY.clusterId;
+  const offset = name === 'RECOVERY_STATE' ? RECOVERY_KEY_OFFSETS.clusterId : CLUSTER_KEY_OFFSETS.clusterId;
   const found = readCounters(counters, typeId, (id) =>
     counters.getCounterKey(id).getInt32(offset) === clusterId
       ? { registrationId: counters.getCounterRegistrationId(id), result: read(id) }
@@ -135,15 +139,15 @@ export function readRecoveryInfo(counters: CountersReader, clusterId: number): R
   if (key === undefined) {
     return undefined;
   }
-  const leadershipTermId = key.getInt64Unaligned(RECOVERY_KEY.leadershipTermId);
-  const serviceCount = key.getInt32(RECOVERY_KEY.serviceCount);
+  const leadershipTermId = key.getInt64Unaligned(RECOVERY_KEY_OFFSETS.leadershipTermId);
+  const serviceCount = key.getInt32(RECOVERY_KEY_OFFSETS.serviceCount);
   return {
     leadershipTermId,
     serviceCount,
-    logPosition: key.getInt64Unaligned(RECOVERY_KEY.logPosition),
-    timestamp: key.getInt64Unaligned(RECOVERY_KEY.timestamp),
+    logPosition: key.getInt64Unaligned(RECOVERY_KEY_OFFSETS.logPosition),
+    timestamp: key.getInt64Unaligned(RECOVERY_KEY_OFFSETS.timestamp),
     snapshotRecordingIds: Array.from({ length: leadershipTermId === -1 ? 0 : serviceCount }, (_, serviceId) =>
-      key.getInt64Unaligned(RECOVERY_KEY.snapshotRecordingIds + 8 * serviceId),
+      key.getInt64Unaligned(RECOVERY_KEY_OFFSETS.snapshotRecordingIds + 8 * serviceId),
     ),
   };
 }

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The counters of the consensus module and of a service container. */
 import type { Aeron, Counter } from '@aeron/client';
-import { addDescribedCounter, addLimitCounters, allKeyed, type LimitCounters, pollUntil } from '@aeron/client/internal';
+import {
+  addDescribedCounter,
+  addLimitCounters,
+  awaitAllValues,
+  type LimitCounters,
+  pollUntil,
+} from '@aeron/client/internal';
 import { CLUSTER_COUNTERS, type ClusterCounterName, histogramLabels, LatencyHistogram } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import {
@@ -58,9 +64,9 @@ export interface ModuleCounters {
 }
 
 /** How long to wait for a killed module's counters to disappear. It exceeds the default client liveness timeout. */
-const STALE_COUNTER_LIMIT_NS = 15e9;
+const STALE_COUNTER_TIMEOUT_NS = 15e9;
 
-const NAMES = {
+const MODULE_COUNTER_NAMES = {
   moduleState: 'CONSENSUS_MODULE_STATE',
   role: 'CLUSTER_NODE_ROLE',
   controlToggle: 'CONTROL_TOGGLE',
@@ -103,7 +109,9 @@ export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleCon
     cycleTimeThresholdExceeded: config.cycleThresholdNs,
     snapshotDurationThresholdExceeded: config.totalSnapshotDurationThresholdNs,
   };
-  const names = Object.entries(NAMES).filter(([key]) => key !== 'standbySnapshots' || config.acceptStandbySnapshots);
+  const names = Object.entries(MODULE_COUNTER_NAMES).filter(
+    ([key]) => key !== 'standbySnapshots' || config.acceptStandbySnapshots,
+  );
   const limits = addLimitCounters(aeron, 'module', `clusterId=${config.clusterId}`).then((all) => ['limits', all]);
   const commitLatency = addCommitLatency(aeron, config.clusterId).then((all) => ['commitLatency', all]);
   const added = names.map(async ([key, name]) => {
@@ -127,7 +135,7 @@ async function addCommitLatency(aeron: Aeron, clusterId: number): Promise<Latenc
  * Waits until the media driver has no consensus module with this cluster id. Services and tools find a module by the
  * cluster id in its counters. The counters of a killed module stay until the driver detects that the module is gone.
  *
- * @throws AeronError CLUSTER if the counters stay for longer than `STALE_COUNTER_LIMIT_NS`.
+ * @throws AeronError CLUSTER if the counters stay for longer than `STALE_COUNTER_TIMEOUT_NS`.
  */
 export async function awaitFreeClusterId(
   aeron: Aeron,
@@ -135,10 +143,10 @@ export async function awaitFreeClusterId(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { countersReader, platform } = aeron;
-  const deadlineNs = platform.clock.nanoTime() + STALE_COUNTER_LIMIT_NS;
+  const deadlineNs = platform.clock.nanoTime() + STALE_COUNTER_TIMEOUT_NS;
   const isFree = (): boolean => findClusterCounter(countersReader, 'CONSENSUS_MODULE_STATE', clusterId) === undefined;
-  const isOver = () => isFree() || platform.clock.nanoTime() >= deadlineNs || undefined;
-  await pollUntil(aeron, { platform, agentInvoker: undefined }, isOver, signal);
+  const isFreeOrTimedOut = () => isFree() || platform.clock.nanoTime() >= deadlineNs || undefined;
+  await pollUntil(aeron, { platform, agentInvoker: undefined }, isFreeOrTimedOut, signal);
   if (!isFree()) {
     throw new AeronError(
       'CLUSTER',
@@ -166,7 +174,7 @@ export interface ContainerCounters {
   readonly pauses: PauseMonitor;
 }
 
-interface CountedService {
+interface ContainerCounterConfig {
   readonly clusterId: number;
   readonly serviceId: number;
   readonly cycleThresholdNs: number;
@@ -176,7 +184,7 @@ interface CountedService {
 /** Adds all counters of a service container concurrently. */
 export async function addContainerCounters(
   aeron: Aeron,
-  config: CountedService,
+  config: ContainerCounterConfig,
   logger: ComponentLogger,
 ): Promise<ContainerCounters> {
   const { cycleThresholdNs, snapshotDurationThresholdNs } = config;
@@ -187,7 +195,7 @@ export async function addContainerCounters(
     const details = serviceCounter(name, config.clusterId, config.serviceId, label);
     return addDescribedCounter(aeron, details);
   };
-  const { maxCycle, longCycles, maxSnapshot, longSnapshots, counter, ...counters } = await allKeyed({
+  const { maxCycle, longCycles, maxSnapshot, longSnapshots, counter, ...counters } = await awaitAllValues({
     errors: add('CONTAINER_ERRORS'),
     problems: add('PROBLEMS'),
     maxCycle: add('CONTAINER_MAX_CYCLE_TIME'),
@@ -211,12 +219,12 @@ export async function addContainerCounters(
   return {
     ...counters,
     pauses,
-    cycles: tracker(aeron, maxCycle, longCycles, cycleThresholdNs, pauses.onStall),
-    snapshots: tracker(aeron, maxSnapshot, longSnapshots, snapshotDurationThresholdNs),
+    cycles: newDutyCycleTracker(aeron, maxCycle, longCycles, cycleThresholdNs, pauses.onStall),
+    snapshots: newDutyCycleTracker(aeron, maxSnapshot, longSnapshots, snapshotDurationThresholdNs),
   };
 }
 
-function tracker(
+function newDutyCycleTracker(
   aeron: Aeron,
   maxCounter: Counter,
   exceededCounter: Counter,

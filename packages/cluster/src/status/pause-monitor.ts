@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts the pauses of a consensus module or a service, and logs their causes. See docs/internals/consensus.md#pauses.
+ * Counts the pauses of a consensus module or a service, and logs their causes. See
+ * docs/internals/consensus.md#pauses.
  */
 import type { Counter } from '@aeron/client';
 import {
@@ -22,9 +23,9 @@ const REPORT_DELAY_NS = 100 * NS_PER_MS;
 const LONG_PAUSE_NS = 1e9;
 /** Replaces `LONG_PAUSE_NS` for one reporting period after a long pause, to limit the number of log lines. */
 const REPEATED_LONG_PAUSE_NS = 5e9;
-const PERIOD_NS = 60e9;
+const REPORT_PERIOD_NS = 60e9;
 /** A cause is named only if it took at least this fraction of the pause. */
-const MIN_FRACTION = 0.2;
+const MIN_CAUSE_FRACTION = 0.2;
 
 /** The breakdown of a thread pause. The durations can overlap. */
 export interface PauseInfo {
@@ -53,21 +54,21 @@ export function describePauseCauses({ durationNs, gcNs, syncingNs, scheduler, wo
   ];
   // Don't blame a handler for the time in which the thread collected garbage or waited for a CPU.
   const workNs = (work?.durationNs ?? 0) - Math.max(gcNs, scheduler?.runnableNs ?? 0);
-  const isWorkNamed = work !== undefined && workNs >= MIN_FRACTION * durationNs;
-  if (isWorkNamed) {
+  const isWorkACause = work !== undefined && workNs >= MIN_CAUSE_FRACTION * durationNs;
+  if (isWorkACause) {
     parts.push([`${work.name} took`, work.durationNs]);
   }
   if (scheduler !== undefined) {
     const { runningNs, runnableNs } = scheduler;
-    const namedNs = gcNs + (isWorkNamed ? workNs : 0);
-    const restNs = durationNs - Math.max(runningNs + runnableNs, namedNs) - syncingNs;
+    const attributedNs = gcNs + (isWorkACause ? workNs : 0);
+    const unattributedNs = durationNs - Math.max(runningNs + runnableNs, attributedNs) - syncingNs;
     parts.push(
       ['it waited for a CPU for', runnableNs],
-      ['other code in its thread ran for', runningNs - namedNs],
-      ['it was suspended or blocked in a system call for', restNs],
+      ['other code in its thread ran for', runningNs - attributedNs],
+      ['it was suspended or blocked in a system call for', unattributedNs],
     );
   }
-  const causes = parts.filter(([, partNs]) => partNs >= MIN_FRACTION * durationNs).sort(([, a], [, b]) => b - a);
+  const causes = parts.filter(([, partNs]) => partNs >= MIN_CAUSE_FRACTION * durationNs).sort(([, a], [, b]) => b - a);
   const texts = causes.map(([text, partNs]) => `${text} ${toMs(Math.min(partNs, durationNs))} ms`);
   return texts.join('; ') || 'the cause is unknown';
 }
@@ -87,11 +88,11 @@ interface Stall extends Omit<PauseInfo, 'gcNs'> {
 const NO_PAUSES = { count: 0, totalNs: 0, longestNs: 0, longestText: '' as MessageText };
 
 export class PauseMonitor {
-  pollAtNs = 0;
+  nextPollNs = 0;
   /** The end of the last stall of this thread. */
   stallEndNs = Number.NEGATIVE_INFINITY;
   /** Returns the longest unit of work since this function was last called. */
-  takeWork: (() => TimedWork | undefined) | undefined;
+  takeLongestWork: (() => TimedWork | undefined) | undefined;
   readonly #dependencies: PauseMonitorDependencies;
   readonly #stalls: Stall[] = [];
   /** Measures the thread's CPU and GC times. Undefined until the first `poll`, and in a simulation. */
@@ -106,7 +107,7 @@ export class PauseMonitor {
   #periodEndNs = Number.NEGATIVE_INFINITY;
   #longPauseAtNs = Number.NEGATIVE_INFINITY;
   #lastStallNs = 0;
-  #excludedNs = 0;
+  #suspendedNs = 0;
   /** The short pauses that were not logged yet. */
   #shortPauses = NO_PAUSES;
 
@@ -116,19 +117,19 @@ export class PauseMonitor {
 
   /** Samples the thread's times, and reports past stalls. Call it in the monitored thread, after startup. */
   poll(nowNs: number): void {
-    if (nowNs < this.pollAtNs) {
+    if (nowNs < this.nextPollNs) {
       return;
     }
-    this.pollAtNs = nowNs + SAMPLE_INTERVAL_NS;
+    this.nextPollNs = nowNs + SAMPLE_INTERVAL_NS;
     const { clock, host } = this.#dependencies.platform;
     this.#watch ??= host.watchThread?.();
     if (!this.#isWatching) {
-      this.#takeExcludedNs();
+      this.#takeSuspendedNs();
     }
     this.#isWatching = true;
-    this.#earlierSample = clock.nanoTime() >= this.pollAtNs ? this.#sample : undefined;
+    this.#earlierSample = clock.nanoTime() >= this.nextPollNs ? this.#sample : undefined;
     this.#sample = this.#watch?.times();
-    this.takeWork?.();
+    this.takeLongestWork?.();
     for (let stall = this.#stalls[0]; stall && nowNs - stall.endNs >= REPORT_DELAY_NS; stall = this.#stalls[0]) {
       this.#stalls.shift();
       const { durationNs, endNs } = stall;
@@ -136,7 +137,7 @@ export class PauseMonitor {
       this.#log(durationNs, describePauseCauses({ ...stall, gcNs }));
     }
     if (nowNs >= this.#periodEndNs) {
-      this.#summarise();
+      this.#logShortPauseSummary();
     }
   }
 
@@ -160,35 +161,35 @@ export class PauseMonitor {
     this.stallEndNs = nowNs;
     this.#lastStallNs = durationNs;
     this.#stalls.push({
-      durationNs: durationNs + this.#takeExcludedNs(),
+      durationNs: durationNs + this.#takeSuspendedNs(),
       endNs: this.stallEndNs,
       scheduler,
       syncingNs,
-      work: this.takeWork?.(),
+      work: this.takeLongestWork?.(),
     });
-    this.#count();
+    this.#incrementCounter();
   };
 
   /** Reports a pause in which the cluster's log had to wait, although this thread kept running. */
   report(durationNs: number, cause: MessageText): void {
-    this.#count();
+    this.#incrementCounter();
     this.#log(durationNs, cause);
   }
 
   close(): void {
-    this.#summarise();
+    this.#logShortPauseSummary();
     this.#watch?.close();
   }
 
   /** Returns how long the process was suspended since the last call. `nanoTime` does not count that time. */
-  #takeExcludedNs(): number {
+  #takeSuspendedNs(): number {
     const { clock } = this.#dependencies.platform;
-    const newNs = Math.max(0, elapsedNs(clock) - clock.nanoTime() - this.#excludedNs);
-    this.#excludedNs += newNs;
+    const newNs = Math.max(0, elapsedNs(clock) - clock.nanoTime() - this.#suspendedNs);
+    this.#suspendedNs += newNs;
     return newNs;
   }
 
-  #count(): void {
+  #incrementCounter(): void {
     const { counter } = this.#dependencies;
     if (!counter.isClosed) {
       counter.increment();
@@ -199,7 +200,7 @@ export class PauseMonitor {
     const { logger, platform, subject } = this.#dependencies;
     const nowNs = platform.clock.nanoTime();
     const text = withFields`${subject} paused for ${toMs(durationNs)} ms: ${cause}`;
-    if (durationNs >= (nowNs < this.#longPauseAtNs + PERIOD_NS ? REPEATED_LONG_PAUSE_NS : LONG_PAUSE_NS)) {
+    if (durationNs >= (nowNs < this.#longPauseAtNs + REPORT_PERIOD_NS ? REPEATED_LONG_PAUSE_NS : LONG_PAUSE_NS)) {
       this.#longPauseAtNs = nowNs;
       logger.log('LONG_PAUSE', withFields`${text} (durationMs=${toMs(durationNs)})`);
       return;
@@ -209,12 +210,12 @@ export class PauseMonitor {
     this.#shortPauses = { count: count + 1, totalNs: totalNs + durationNs, ...max };
   }
 
-  #summarise(): void {
+  #logShortPauseSummary(): void {
     const { logger, platform } = this.#dependencies;
     const { count, totalNs, longestNs, longestText } = this.#shortPauses;
     if (count > 0) {
       this.#shortPauses = NO_PAUSES;
-      this.#periodEndNs = platform.clock.nanoTime() + PERIOD_NS;
+      this.#periodEndNs = platform.clock.nanoTime() + REPORT_PERIOD_NS;
       logger.log(
         'PAUSES',
         withFields`short pauses in the last minute: count=${count} totalMs=${toMs(totalNs)} longestMs=${toMs(longestNs)}. During the longest pause, ${longestText}`,

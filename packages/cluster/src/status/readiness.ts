@@ -4,7 +4,7 @@
  * value is the number of problems, and its label names them, so that probes and tools in other processes see them.
  */
 import type { Counter } from '@aeron/client';
-import { CLUSTER_COUNTERS, NOT_READY_MARK, problemInLabel } from '@aeron/codecs/internal';
+import { CLUSTER_COUNTERS, NOT_READY_SEPARATOR, notReadyReasonsInLabel } from '@aeron/codecs/internal';
 import type { AeronErrorCode, CountersReader } from '@aeron/core';
 import {
   type ComponentLogger,
@@ -14,7 +14,7 @@ import {
   readCounters,
   withFields,
 } from '@aeron/core/internal';
-import { CLUSTER_KEY, findClusterCounter } from './cluster-counter-details.ts';
+import { CLUSTER_KEY_OFFSETS, findClusterCounter } from './cluster-counter-details.ts';
 
 /** A wait that is normal during startup or shutdown becomes a warning after this long. */
 export const EXPECTED_WAIT_MS = 60_000;
@@ -42,7 +42,7 @@ const MIN_TEXT_LENGTH = 40;
 interface OpenProblem {
   readonly code: ProblemCode;
   readonly text: string;
-  readonly isWarned: boolean;
+  readonly isWarning: boolean;
   readonly elapsedMs: () => number;
   /** For each problem code that was reported for this subject, a callback that logs the resolution. */
   readonly resolutionLoggers: Map<ProblemCode, () => void>;
@@ -50,13 +50,13 @@ interface OpenProblem {
 
 export class Readiness {
   readonly #counter: Counter;
-  readonly #label: string;
+  readonly #baseLabel: string;
   readonly #logger: ComponentLogger;
   readonly #problems = new Map<string, OpenProblem>();
 
   constructor(counter: Counter, logger: ComponentLogger) {
     this.#counter = counter;
-    this.#label = counter.label;
+    this.#baseLabel = counter.label;
     this.#logger = logger;
   }
 
@@ -73,30 +73,30 @@ export class Readiness {
     const problem = this.#problems.get(subject) ?? {
       code,
       text: '',
-      isWarned: false,
+      isWarning: false,
       elapsedMs: logger.startTimer(),
       resolutionLoggers: new Map(),
     };
     // Use `isExpected` only when a code is first reported. Later calls may no longer detect the startup or shutdown,
     // although the wait for it continues.
-    const isWarned =
+    const isWarning =
       code !== 'WAITING' &&
-      (problem.isWarned ||
+      (problem.isWarning ||
         (!isExpected && !problem.resolutionLoggers.has(code)) ||
         problem.elapsedMs() >= EXPECTED_WAIT_MS);
-    if (problem.code === code && problem.text === plainText(text) && problem.isWarned === isWarned) {
+    if (problem.code === code && problem.text === plainText(text) && problem.isWarning === isWarning) {
       return;
     }
-    this.#problems.set(subject, { ...problem, code, text: plainText(text), isWarned });
+    this.#problems.set(subject, { ...problem, code, text: plainText(text), isWarning });
     if (!problem.resolutionLoggers.has(code)) {
       const logEnd = logger.beginProblem(code);
       problem.resolutionLoggers.set(code, () => logEnd(`problem resolved: ${plainText(text).split('. ')[0]}`));
     }
     logger.log(
-      isWarned ? code : 'WAITING',
-      withFields`not ready, because ${text}${isWarned || code === 'WAITING' ? '' : withFields` (problem=${code})`}`,
+      isWarning ? code : 'WAITING',
+      withFields`not ready, because ${text}${isWarning || code === 'WAITING' ? '' : withFields` (problem=${code})`}`,
     );
-    this.#publish();
+    this.#updateCounter();
   }
 
   /** The message of the subject's problem, if it has one. */
@@ -113,10 +113,13 @@ export class Readiness {
   transfer(from: string, to: string): void {
     const problem = this.#problems.get(from);
     if (problem !== undefined) {
-      const ends = new Map([...problem.resolutionLoggers, ...(this.#problems.get(to)?.resolutionLoggers ?? [])]);
+      const mergedResolutionLoggers = new Map([
+        ...problem.resolutionLoggers,
+        ...(this.#problems.get(to)?.resolutionLoggers ?? []),
+      ]);
       this.#problems.delete(from);
-      this.#problems.set(to, { ...problem, resolutionLoggers: ends });
-      this.#publish();
+      this.#problems.set(to, { ...problem, resolutionLoggers: mergedResolutionLoggers });
+      this.#updateCounter();
     }
   }
 
@@ -133,19 +136,19 @@ export class Readiness {
   remove(subject: string): (() => void)[] {
     const problem = this.#problems.get(subject);
     if (this.#problems.delete(subject)) {
-      this.#publish();
+      this.#updateCounter();
     }
     return [...(problem?.resolutionLoggers.values() ?? [])];
   }
 
   /** Writes the problems to the counter's label, root causes first. Truncates messages to fit, but never codes. */
-  #publish(): void {
+  #updateCounter(): void {
     const problems = [...this.#problems.values()].sort(
       (a, b) => SECONDARY_CODES.indexOf(a.code) - SECONDARY_CODES.indexOf(b.code),
     );
-    let label = this.#label;
+    let label = this.#baseLabel;
     for (const { code, text } of problems) {
-      const start = label + (label === this.#label ? NOT_READY_MARK : '; ');
+      const start = label + (label === this.#baseLabel ? NOT_READY_SEPARATOR : '; ');
       const freeLength = MAX_COUNTER_LABEL_LENGTH - `${start} [${code}]`.length;
       if (freeLength >= Math.min(text.length, MIN_TEXT_LENGTH)) {
         label = `${start}${text.length > freeLength ? `${text.slice(0, freeLength - 3)}...` : text} [${code}]`;
@@ -161,8 +164,8 @@ export class Readiness {
 /** Returns the reasons for not being ready that a member's consensus module and services have reported. */
 export function readProblems(counters: CountersReader, clusterId: number): string[] {
   return readCounters(counters, CLUSTER_COUNTERS.PROBLEMS.typeId, (id) =>
-    counters.getCounterKey(id).getInt32(CLUSTER_KEY.clusterId) === clusterId && counters.getCounterValue(id) > 0
-      ? problemInLabel(counters.getCounterLabel(id))
+    counters.getCounterKey(id).getInt32(CLUSTER_KEY_OFFSETS.clusterId) === clusterId && counters.getCounterValue(id) > 0
+      ? notReadyReasonsInLabel(counters.getCounterLabel(id))
       : undefined,
   );
 }
@@ -171,8 +174,8 @@ export function readProblems(counters: CountersReader, clusterId: number): strin
 export function readFileWarnings(counters: CountersReader, clusterId: number): string[] {
   return readCounters(counters, CLUSTER_COUNTERS.CONTAINER_CORRUPT_BYTES.typeId, (id) => {
     const [key, length] = [counters.getCounterKey(id), counters.getCounterValue(id)];
-    return key.getInt32(CLUSTER_KEY.clusterId) === clusterId && length > 0
-      ? `service files are corrupt or missing: serviceId=${key.getInt32(CLUSTER_KEY.serviceId)} length=${length}`
+    return key.getInt32(CLUSTER_KEY_OFFSETS.clusterId) === clusterId && length > 0
+      ? `service files are corrupt or missing: serviceId=${key.getInt32(CLUSTER_KEY_OFFSETS.serviceId)} length=${length}`
       : undefined;
   });
 }

@@ -16,7 +16,7 @@ import type {
 } from '../consensus/messages.ts';
 
 export const JAVA_PROTOCOL_VERSION = 0x10000;
-export const OWN_VERSION = 0x10001;
+export const OWN_PROTOCOL_VERSION = 0x10001;
 export const LOG_POSITION = 960;
 
 export const SETTINGS: ConsensusSettings = {
@@ -103,7 +103,7 @@ export class MemberHarness {
    * Makes all other voters report the same log as this member, so that this member becomes a candidate if it is
    * eligible.
    */
-  campaign(protocolVersion = OWN_VERSION): this {
+  campaign(protocolVersion = OWN_PROTOCOL_VERSION): this {
     for (const followerMemberId of this.rules.voters.otherIds) {
       this.step(canvass({ followerMemberId, protocolVersion }));
     }
@@ -111,7 +111,7 @@ export class MemberHarness {
   }
 
   /** Makes all other voters elect this member for term 3. */
-  winElection(protocolVersion = OWN_VERSION): this {
+  winElection(protocolVersion = OWN_PROTOCOL_VERSION): this {
     for (const followerMemberId of this.campaign(protocolVersion).rules.voters.otherIds) {
       this.step(vote({ followerMemberId }));
     }
@@ -153,7 +153,7 @@ export const canvass = (fields: Partial<CanvassPosition>): CanvassPosition => ({
   logPosition: LOG_POSITION,
   leadershipTermId: 2,
   followerMemberId: 1,
-  protocolVersion: OWN_VERSION,
+  protocolVersion: OWN_PROTOCOL_VERSION,
   ...fields,
 });
 export const requestVote = (fields: Partial<RequestVote>): RequestVote => ({
@@ -162,7 +162,7 @@ export const requestVote = (fields: Partial<RequestVote>): RequestVote => ({
   logPosition: LOG_POSITION,
   candidateTermId: 3,
   candidateMemberId: 1,
-  protocolVersion: OWN_VERSION,
+  protocolVersion: OWN_PROTOCOL_VERSION,
   ...fields,
 });
 export const newLeadershipTerm: NewLeadershipTerm = {
@@ -206,7 +206,7 @@ export function commitPosition(logPosition: number, leadershipTermId = 3, leader
  * Returns member 1's NewLeadershipTerm message for `termId`, which follows term 2 at `position`. Its commit position is
  * 0.
  */
-export function leaderOf(termId: number, position = LOG_POSITION): NewLeadershipTerm {
+export function newLeadershipTermFor(termId: number, position = LOG_POSITION): NewLeadershipTerm {
   return {
     ...newLeadershipTerm,
     leadershipTermId: termId,

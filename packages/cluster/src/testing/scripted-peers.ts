@@ -55,7 +55,7 @@ export class ScriptedModule {
   readonly #aeron: Aeron;
   readonly #archive: ArchiveClient;
   readonly #commitPosition: Counter;
-  readonly #recovery: Counter;
+  readonly #recoveryCounter: Counter;
   readonly #publication: ExclusivePublication;
   readonly #subscription: Subscription;
   readonly #assembler: ControlledFragmentAssembler;
@@ -70,7 +70,7 @@ export class ScriptedModule {
     this.#fixture = fixture;
     this.#aeron = archive.aeron;
     this.#archive = archive;
-    [this.#commitPosition, this.#recovery] = counters;
+    [this.#commitPosition, this.#recoveryCounter] = counters;
     [this.#publication, this.#subscription] = streams;
     const router = new SbeRouter<Messages, number>(CLUSTER_SCHEMA, {
       ServiceAck: (ack) => void this.acks.push(ack.toObject()),
@@ -131,20 +131,20 @@ export class ScriptedModule {
 
   /** Opens a log publication, which extends the previous one if there is one, and asks the service to join it. */
   async openLog(join: Partial<JoinLogFields> = {}): Promise<void> {
-    const last = this.#log;
-    if (last === undefined) {
+    const previousLog = this.#log;
+    if (previousLog === undefined) {
       this.#log = await this.#fixture.settle(this.#archive.addRecordedPublication(LOG_CHANNEL, LOG_STREAM_ID));
     } else {
-      last.publication.close();
-      this.#log = await this.#fixture.settle(this.#archive.extendRecording(last.recording.recordingId));
+      previousLog.publication.close();
+      this.#log = await this.#fixture.settle(this.#archive.extendRecording(previousLog.recording.recordingId));
     }
     this.join(join);
   }
 
   /** Sends JoinLog, which asks the service to read the log. */
   join(join: Partial<JoinLogFields> = {}): void {
-    const { publication } = this.#openLog;
-    this.#recovery.close();
+    const { publication } = this.#currentLog;
+    this.#recoveryCounter.close();
     this.send('JoinLog', {
       logPosition: this.logPosition,
       maxLogPosition: Number.MAX_SAFE_INTEGER,
@@ -160,14 +160,14 @@ export class ScriptedModule {
   }
 
   /** Simulates the loss of the leader by revoking the log publication. */
-  loseLog(): void {
-    this.#openLog.publication.revoke();
+  revokeLog(): void {
+    this.#currentLog.publication.revoke();
   }
 
   /** Appends an entry. @returns its end position. */
   append<Name extends keyof Messages>(name: Name, fields: Fields<Name>, payload = ''): number {
     const encoded = encode(name, fields);
-    const position = this.#openLog.publication.offer([encoded, payload]);
+    const position = this.#currentLog.publication.offer([encoded, payload]);
     if (position < 0) {
       throw new Error(`the log did not accept an entry: ${position}`);
     }
@@ -226,7 +226,7 @@ export class ScriptedModule {
     await this.#fixture.settle(this.#aeron.close());
   }
 
-  get #openLog(): RecordedPublication {
+  get #currentLog(): RecordedPublication {
     if (this.#log === undefined) {
       throw new Error('there is no log yet');
     }

@@ -61,7 +61,7 @@ export interface ClusterToolDependencies {
   readonly platform?: Platform;
 }
 
-const DEPENDENCIES: OptionKinds<ClusterToolDependencies> = {
+const DEPENDENCY_TYPES: OptionKinds<ClusterToolDependencies> = {
   print: Expect.function,
   printError: Expect.function,
   printProgress: Expect.function,
@@ -70,7 +70,7 @@ const DEPENDENCIES: OptionKinds<ClusterToolDependencies> = {
   signal: Expect.signal,
   platform: ExpectObject.platform,
 };
-const CREDENTIALS = { clusterArchive: Expect.record, credentialsSupplier: ExpectObject.credentialsSupplier };
+const CREDENTIAL_TYPES = { clusterArchive: Expect.record, credentialsSupplier: ExpectObject.credentialsSupplier };
 
 /** All options of a {@link ClusterTool}. */
 export type ClusterToolOptions = SettingsOptions<typeof clusterToolSettings> & ClusterToolDependencies;
@@ -137,8 +137,8 @@ export function createToolContext<Table extends SettingsTable>(
   options: SettingsOptions<Table> & ClusterToolDependencies,
 ): ClusterToolContext & { readonly settings: SettingsConfig<Table> } {
   checkArgument('directory', directory, Expect.name);
-  const { settings: data } = splitOptions(options as ClusterToolDependencies, table, DEPENDENCIES);
-  checkOptions('credentials', options.credentials, CREDENTIALS);
+  const { settings: data } = splitOptions(options as ClusterToolDependencies, table, DEPENDENCY_TYPES);
+  checkOptions('credentials', options.credentials, CREDENTIAL_TYPES);
   checkArchiveClientOptions(options.credentials?.clusterArchive);
   const {
     print = (line) => console.log(line),
@@ -180,17 +180,19 @@ export async function runCommand<Call extends ClusterToolContext>(
   args: readonly string[],
 ): Promise<number> {
   const row = findCommand(commands, command, args);
-  const context = row.takesPoints ? baseContext : { ...baseContext, directory: clusterDirectoryOf(baseContext) };
+  const context = row.acceptsRestorePoints
+    ? baseContext
+    : { ...baseContext, directory: clusterDirectoryOf(baseContext) };
   if (context.settings.isDryRun && !row.options?.includes('isDryRun')) {
     throw new ConfigurationError(withFields`the command does not support a dry run: command=${command}`);
   }
   const { directory, platform, settings } = context;
-  const archives = archiveDirectoryCandidates(platform.files, directory, settings.archiveDirectoryName);
-  for (const path of [directory, `${directory}/points`, ...archives]) {
+  const archiveDirectories = archiveDirectoryCandidates(platform.files, directory, settings.archiveDirectoryName);
+  for (const path of [directory, `${directory}/points`, ...archiveDirectories]) {
     checkNoNewerFiles(platform.files, path);
   }
   if (
-    !row.takesPoints &&
+    !row.acceptsRestorePoints &&
     platform.files.kind(`${directory}/points`) !== 'none' &&
     !isMirror(platform.files, directory)
   ) {

@@ -9,7 +9,7 @@ import { AeronError, type CommandInfo, EXIT_FAILURE, EXIT_SUCCESS } from '@aeron
 import { describe, describeSnapshot, printErrors } from './describe.ts';
 import { forceNewCluster } from './force-new-cluster.ts';
 import { withNode } from './live-node.ts';
-import { awaitMark, NO_MARK_TEXT, readMark } from './mark-files.ts';
+import { awaitMarkFile, NO_MARK_FILE_MESSAGE, readMark } from './mark-files.ts';
 import { isLeader, listMembers, showMembers } from './members.ts';
 import { addMember, backupQuery, changeMembers, purge, transferLeadership } from './operator-commands.ts';
 import { listPoints, prunePoints } from './point-commands.ts';
@@ -25,14 +25,14 @@ import { repair } from './repair.ts';
 import { restore } from './restore.ts';
 import { salvage } from './salvage.ts';
 import { takeBackup } from './take-backup.ts';
-import { applyToggle, type ToggleRow } from './toggles.ts';
+import { applyToggle, type ToggleRequest } from './toggles.ts';
 import { type ClusterToolContext, fail } from './tool-context.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 export interface CommandRow<Call extends ClusterToolContext = ClusterToolContext> extends CommandInfo {
   readonly options?: readonly (keyof Call['settings'] & string)[];
   /** Whether the command also accepts a directory of restore points. */
-  readonly takesPoints?: true;
+  readonly acceptsRestorePoints?: true;
   /** @returns the exit code. */
   readonly run: (context: Call, args: readonly string[]) => number | Promise<number>;
 }
@@ -42,13 +42,13 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Inspect the state',
     doc: 'Prints a table of the members with their roles, builds, lag and last contact.',
     options: ['timeoutNs'],
-    run: withMark(showMembers),
+    run: withMarkFile(showMembers),
   },
   'is-leader': {
     group: 'Inspect the state',
     doc: 'Exits with code 0 if the member is the leader, otherwise with 1.',
     options: ['timeoutNs'],
-    run: withMark(reportIsLeader),
+    run: withMarkFile(reportIsLeader),
   },
   errors: {
     group: 'Inspect the state',
@@ -72,99 +72,99 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Inspect the state',
     doc: 'Prints the leader and all members, in the format of the Java tool.',
     options: ['timeoutNs'],
-    run: withMark(listMembers),
+    run: withMarkFile(listMembers),
   },
   'transfer-leadership': {
     group: 'Operate',
     usage: '[member-id]',
     doc: 'On the leader: transfers leadership to another member.',
     options: ['timeoutNs'],
-    run: withMark(transferLeadership),
+    run: withMarkFile(transferLeadership),
   },
   snapshot: {
     group: 'Operate',
     doc: 'On the leader: all members take a snapshot.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'SNAPSHOT' }),
+    run: toggleCommand({ action: 'SNAPSHOT' }),
   },
   purge: {
     group: 'Operate',
     usage: '[sets-to-keep]',
     doc: 'Deletes old snapshots, and the old log entries that no member needs.',
     options: ['timeoutNs', 'isDryRun'],
-    run: withMark(purge),
+    run: withMarkFile(purge),
   },
   suspend: {
     group: 'Operate',
     doc: 'On the leader: stops appending to the log.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'SUSPEND' }),
+    run: toggleCommand({ action: 'SUSPEND' }),
   },
   resume: {
     group: 'Operate',
     doc: 'On the leader: resumes appending to the log.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'RESUME', during: 'SUSPENDED' }),
+    run: toggleCommand({ action: 'RESUME', during: 'SUSPENDED' }),
   },
   shutdown: {
     group: 'Operate',
     doc: 'On the leader: all members take a snapshot and stop. It fails if the leader stores no snapshot.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'SHUTDOWN' }),
+    run: toggleCommand({ action: 'SHUTDOWN' }),
   },
   abort: {
     group: 'Operate',
     doc: 'On the leader: all members stop without a snapshot.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'ABORT' }),
+    run: toggleCommand({ action: 'ABORT' }),
   },
   'add-member': {
     group: 'Change the membership',
     usage: '<address> [standby]',
     doc: 'Adds a member. The member becomes a voter once it has caught up, unless it is added as a standby.',
     options: ['timeoutNs'],
-    run: withMark(addMember),
+    run: withMarkFile(addMember),
   },
   'promote-member': {
     group: 'Change the membership',
     usage: '<id-or-address>',
     doc: 'Promotes a standby to a voter.',
     options: ['timeoutNs'],
-    run: withMark(changeMembers('promote')),
+    run: withMarkFile(changeMembers('promote')),
   },
   'move-member': {
     group: 'Change the membership',
     usage: '<id-or-address> <new-address>',
     doc: "Changes a member's address.",
     options: ['timeoutNs'],
-    run: withMark(changeMembers('move')),
+    run: withMarkFile(changeMembers('move')),
   },
   'remove-member': {
     group: 'Change the membership',
     usage: '<id-or-address>',
     doc: 'Removes a member, which then stops.',
     options: ['timeoutNs'],
-    run: withMark(changeMembers('remove')),
+    run: withMarkFile(changeMembers('remove')),
   },
   backup: {
     group: 'Back up and restore',
     usage: '<consensus-endpoints>',
     doc: 'Adds a restore point to the backup directory. Only new data is copied.',
     options: ['catchupEndpoint', 'follow', 'isQuick', 'keepLast', 'keepWithinMs', 'acceptedIncarnation'],
-    takesPoints: true,
+    acceptsRestorePoints: true,
     run: takeBackup,
   },
   'list-points': {
     group: 'Back up and restore',
     doc: 'Prints the restore points, with the times and positions that each covers.',
-    takesPoints: true,
+    acceptsRestorePoints: true,
     run: listPoints,
   },
   'prune-points': {
     group: 'Back up and restore',
     doc: 'Deletes old restore points. The newest is always kept.',
     options: ['keepLast', 'keepWithinMs', 'droppedIncarnation', 'isDryRun'],
-    takesPoints: true,
+    acceptsRestorePoints: true,
     run: prunePoints,
   },
   'verify-backup': {
@@ -172,7 +172,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '[service...]',
     doc: 'Verifies all restore points, or the one given by --point. With service modules, it also replays the newest restore point in a temporary node.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId'],
-    takesPoints: true,
+    acceptsRestorePoints: true,
     run: verifyBackup,
   },
   restore: {
@@ -180,7 +180,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '<new-cluster-dir> <new-archive-dir> [address...]',
     doc: "Creates a member's directories from a restore point. If addresses are given, they become the cluster's members.",
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'to'],
-    takesPoints: true,
+    acceptsRestorePoints: true,
     run: restore,
   },
   'backup-query': {
@@ -188,7 +188,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '[delay]',
     doc: 'Prints or sets the time at which a ClusterBackup next checks for new snapshots.',
     options: ['timeoutNs'],
-    run: withMark(backupQuery),
+    run: withMarkFile(backupQuery),
   },
   repair: {
     group: 'Back up and restore',
@@ -201,13 +201,13 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Back up and restore',
     doc: 'On the leader: only standby nodes take a snapshot.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'STANDBY_SNAPSHOT' }),
+    run: toggleCommand({ action: 'STANDBY_SNAPSHOT' }),
   },
   'replicate-standby-snapshot': {
     group: 'Back up and restore',
     doc: 'Makes the member copy the newest standby snapshot.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'REPLICATE_STANDBY_SNAPSHOT' }),
+    run: toggleCommand({ action: 'REPLICATE_STANDBY_SNAPSHOT' }),
   },
   'recording-log': {
     group: 'Inspect the log and the snapshots',
@@ -229,7 +229,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Repair',
     doc: 'After the loss of a majority: makes this stopped member the only member of a new cluster. It can lose acknowledged writes.',
     options: ['timeoutNs', 'archiveDirectoryName', 'isDryRun'],
-    run: withMark(forceNewCluster),
+    run: withMarkFile(forceNewCluster),
   },
   salvage: {
     group: 'Repair',
@@ -241,13 +241,13 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Repair',
     doc: 'Run on each member: shuts the cluster down, and prepares a new log with a new term length or MTU.',
     options: ['timeoutNs'],
-    run: withMark(reconfigure),
+    run: withMarkFile(reconfigure),
   },
   'validate-recording-log': {
     group: 'Repair',
     doc: 'Invalidates snapshots whose recordings are missing.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'VALIDATE_RECORDING_LOG' }),
+    run: toggleCommand({ action: 'VALIDATE_RECORDING_LOG' }),
   },
   'invalidate-latest-snapshot': {
     group: 'Repair',
@@ -267,24 +267,25 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
 };
 
 /** Wraps a command that needs the mark file of a member, which may still be starting. */
-export function withMark(run: CommandRow['run']): CommandRow['run'] {
-  return async (context, args) => ((await awaitMark(context)) ? run(context, args) : fail(context, NO_MARK_TEXT));
+export function withMarkFile(run: CommandRow['run']): CommandRow['run'] {
+  return async (context, args) =>
+    (await awaitMarkFile(context)) ? run(context, args) : fail(context, NO_MARK_FILE_MESSAGE);
 }
 
-function toggle(row: ToggleRow): CommandRow['run'] {
-  return withMark((context) => applyToggle(context, row));
+function toggleCommand(row: ToggleRequest): CommandRow['run'] {
+  return withMarkFile((context) => applyToggle(context, row));
 }
 
 async function reportIsLeader(context: ClusterToolContext): Promise<number> {
-  const leads = await withNode(context, isLeader);
-  context.print('', { isLeader: leads });
-  return leads ? EXIT_SUCCESS : EXIT_FAILURE;
+  const isCurrentLeader = await withNode(context, isLeader);
+  context.print('', { isLeader: isCurrentLeader });
+  return isCurrentLeader ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 /** Prints the process id and nothing else, because scripts pass the output to `kill`. */
 async function printPid(context: ClusterToolContext): Promise<number> {
-  if (!(await awaitMark(context))) {
-    throw new AeronError('FILE_ACCESS', NO_MARK_TEXT);
+  if (!(await awaitMarkFile(context))) {
+    throw new AeronError('FILE_ACCESS', NO_MARK_FILE_MESSAGE);
   }
   const { pid } = readMark(context).header;
   context.print(String(pid), { pid });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that describe a node: its mark files, its errors, and its latest snapshot. */
-import { localTime, sbeText } from '@aeron/archive/internal';
+import { formatLocalTime, sbeText } from '@aeron/archive/internal';
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
 import { CLUSTER_MARK_SCHEMA, CLUSTER_SCHEMA, CloseReason, ClusterComponentType } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
@@ -8,12 +8,12 @@ import { distinctErrors, EXIT_SUCCESS, formatErrorLog, type Print } from '@aeron
 import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots } from '../files/recording-log-entry.ts';
 import { enumNames } from '../protocol/enum-names.ts';
-import { type HeadReader, openSnapshot } from '../recordings/snapshot-format.ts';
+import { openSnapshot, type SnapshotHeadHandlers } from '../recordings/snapshot-format.ts';
 import { withNodeArchive } from './live-node.ts';
-import { awaitMark, type MarkInfo, NO_MARK_TEXT, readMark, readServiceMarks } from './mark-files.ts';
-import { type ClusterToolContext, fail, fieldsText, runTask } from './tool-context.ts';
+import { awaitMarkFile, type MarkInfo, NO_MARK_FILE_MESSAGE, readMark, readServiceMarkFiles } from './mark-files.ts';
+import { type ClusterToolContext, fail, fieldsText, runArchiveTask } from './tool-context.ts';
 
-const HEADER = {
+const MARK_HEADER_INFO = {
   name: 'MarkFileHeader',
   templateId: 200,
   schemaId: CLUSTER_MARK_SCHEMA.id,
@@ -23,15 +23,15 @@ const HEADER = {
 const componentName = enumNames(ClusterComponentType);
 
 export function describe(context: ClusterToolContext): Promise<number> {
-  return printMarks(context, (title, { header }) => {
+  return printMarkFiles(context, (title, { header }) => {
     const componentType = componentName(header.componentType);
-    const text = sbeText(HEADER, header).replace(/componentType=\d+/, `componentType=${componentType}`);
+    const text = sbeText(MARK_HEADER_INFO, header).replace(/componentType=\d+/, `componentType=${componentType}`);
     context.print(`${title}\n${text}`, { ...header, componentType });
   });
 }
 
 export function printErrors(context: ClusterToolContext): Promise<number> {
-  return printMarks(context, (title, { header, errorLog }) => {
+  return printMarkFiles(context, (title, { header, errorLog }) => {
     const info = { component: componentName(header.componentType), errors: distinctErrors(errorLog) };
     context.print(`${title}\nCluster component error log:\n${formatErrorLog(errorLog).text}`, info);
     if (header.componentType !== ClusterComponentType.CONTAINER) {
@@ -40,29 +40,29 @@ export function printErrors(context: ClusterToolContext): Promise<number> {
   });
 }
 
-async function printMarks(
+async function printMarkFiles(
   context: ClusterToolContext,
   printDetails: (title: string, mark: MarkInfo) => void,
 ): Promise<number> {
-  const printMark = (mark: MarkInfo): void => {
+  const printMarkFile = (mark: MarkInfo): void => {
     const { componentType, startTimestamp, activityTimestamp } = mark.header;
-    const [, now] = localTime(context.platform.clock.epochMs()).split(' ');
-    const times = `start: ${localTime(startTimestamp)}, activity: ${localTime(activityTimestamp)}`;
+    const [, now] = formatLocalTime(context.platform.clock.epochMs()).split(' ');
+    const times = `start: ${formatLocalTime(startTimestamp)}, activity: ${formatLocalTime(activityTimestamp)}`;
     printDetails(`Type: ${componentName(componentType)} ${now} (${times})`, mark);
   };
-  const module = (await awaitMark(context)) ? readMark(context) : undefined;
-  const services = readServiceMarks(context, module);
+  const module = (await awaitMarkFile(context)) ? readMark(context) : undefined;
+  const services = readServiceMarkFiles(context, module);
   if (module !== undefined) {
-    printMark(module);
+    printMarkFile(module);
   } else if (services.length > 0) {
-    context.print(NO_MARK_TEXT);
+    context.print(NO_MARK_FILE_MESSAGE);
   } else {
-    return fail(context, NO_MARK_TEXT);
+    return fail(context, NO_MARK_FILE_MESSAGE);
   }
   for (const { path } of services) {
     context.print(`INFO: mark file exists: ${path}`, { markFile: path });
   }
-  services.forEach(printMark);
+  services.forEach(printMarkFile);
   return EXIT_SUCCESS;
 }
 
@@ -88,15 +88,15 @@ function printDriverErrors({ platform, print }: ClusterToolContext, aeronDirecto
 // @source aeron-cluster/ConsensusModuleSnapshotPrinter
 
 const TIME_UNITS = ['MILLISECONDS', 'MICROSECONDS', 'NANOSECONDS'];
-const ROW_LENGTH = 16;
+const HEX_DUMP_ROW_LENGTH = 16;
 
 export async function describeSnapshot(context: ClusterToolContext): Promise<number> {
   const recordingId = latestSnapshots(readRecordingLog(context.platform.files, context.directory))?.[0].recordingId;
   if (recordingId === undefined) {
     return fail(context, 'Snapshot not found');
   }
-  const router = textRouter();
-  const reader: HeadReader = {
+  const router = createFormattingRouter();
+  const reader: SnapshotHeadHandlers = {
     onBegin: ({ appVersion, timeUnit }) =>
       context.print(...entry('Snapshot', { appVersion, timeUnit: TIME_UNITS[timeUnit] ?? TIME_UNITS[0] })),
     onEntry: (buffer, offset, length) => {
@@ -114,7 +114,7 @@ export async function describeSnapshot(context: ClusterToolContext): Promise<num
   };
   const endPosition = await withNodeArchive(context, async (archive) => {
     const location = { ...context.settings, recordingId, owner: 'module' } as const;
-    const { replay } = await runTask(context, archive, openSnapshot(archive.session, location, reader));
+    const { replay } = await runArchiveTask(context, archive, openSnapshot(archive.session, location, reader));
     const { position } = replay.image;
     replay.close();
     return position;
@@ -129,7 +129,7 @@ export async function describeSnapshot(context: ClusterToolContext): Promise<num
   return EXIT_SUCCESS;
 }
 
-function textRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, Uint8Array, Parameters<Print>> {
+function createFormattingRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, Uint8Array, Parameters<Print>> {
   return new SbeRouter(CLUSTER_SCHEMA, {
     ConsensusModule: (message, bytes) => entry('Consensus Module State', message.toObject(), `\n${hexDump(bytes)}`),
     ClusterSession: (message) =>
@@ -144,17 +144,17 @@ function textRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, Uint8Array, Par
   });
 }
 
-function entry(title: string, fields: object, more = ''): Parameters<Print> {
-  return [`${title}: ${fieldsText(fields, ' ')}${more}`, { entry: title, ...fields }];
+function entry(title: string, fields: object, suffix = ''): Parameters<Print> {
+  return [`${title}: ${fieldsText(fields, ' ')}${suffix}`, { entry: title, ...fields }];
 }
 
 function hexDump(bytes: Uint8Array): string {
   let dump = '';
-  for (let offset = 0; offset < bytes.length; offset += ROW_LENGTH) {
-    const row = bytes.slice(offset, offset + ROW_LENGTH);
+  for (let offset = 0; offset < bytes.length; offset += HEX_DUMP_ROW_LENGTH) {
+    const row = bytes.slice(offset, offset + HEX_DUMP_ROW_LENGTH);
     const hex = Array.from(row, (byte) => byte.toString(16).padStart(2, '0')).join(' ');
     const text = String.fromCharCode(...row).replace(/[^ -~]/g, '.');
-    dump += `${String(offset).padStart(6, '0')}:  ${hex.padEnd(3 * ROW_LENGTH)}  |  ${text}\n`;
+    dump += `${String(offset).padStart(6, '0')}:  ${hex.padEnd(3 * HEX_DUMP_ROW_LENGTH)}  |  ${text}\n`;
   }
   return dump;
 }

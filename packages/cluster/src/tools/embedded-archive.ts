@@ -4,14 +4,14 @@ import { ArchivingMediaDriver } from '@aeron/archive';
 import { AeronArchive } from '@aeron/archive/low-level';
 import { randomAeronDirectory } from '@aeron/codecs/internal';
 import type { Logger } from '@aeron/core';
-import { type LogCode, loggerFromSink, withoutErrors } from '@aeron/core/internal';
+import { type LogCode, loggerFromSink, withoutErrorMessages } from '@aeron/core/internal';
 import type { ClusterToolContext } from './tool-context.ts';
 
 /**
  * The timeouts are long because all components share one thread. With short timeouts, a slow disk or service would make
  * the driver treat its clients as dead.
  */
-const DEFAULTS = {
+const DEFAULT_PROPERTIES = {
   'aeron.archive.protect.recordings': 'true',
   'aeron.term.buffer.sparse.file': 'true',
   'aeron.client.liveness.timeout': '600s',
@@ -32,7 +32,7 @@ export function embeddedDriverOptions(context: ClusterToolContext) {
     platform,
     // If the command is killed, a later driver recognises the leftover directory by its name, and deletes it.
     aeronDirectoryName: randomAeronDirectory(platform.host),
-    properties: { ...DEFAULTS, ...context.properties },
+    properties: { ...DEFAULT_PROPERTIES, ...context.properties },
     errorHandler: (error: Error): void => print(error.message),
   };
 }
@@ -87,5 +87,5 @@ const UNPRINTED_CODES: readonly LogCode[] = [
 
 /** Returns a logger that prints the log messages of a tool's embedded servers to the tool's output. */
 export function toolLogger(print: (line: string) => void): Logger {
-  return withoutErrors(loggerFromSink(({ code, message }) => UNPRINTED_CODES.includes(code) || print(message)));
+  return withoutErrorMessages(loggerFromSink(({ code, message }) => UNPRINTED_CODES.includes(code) || print(message)));
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `force-new-cluster`: after a majority of the members is lost, makes this member the sole member of a new incarnation.
- * See docs/internals/recovery.md#incarnations.
+ * `forceFromRecord-new-cluster`: after a majority of the members is lost, makes this member the sole member of a new
+ * incarnation. See docs/internals/recovery.md#incarnations.
  */
 import type { ArchivedRecording } from '@aeron/archive/internal';
 import { AeronError, EXIT_SUCCESS, withFields } from '@aeron/core/internal';
@@ -19,7 +19,7 @@ import {
   prepareIncarnation,
   singleMemberIncarnation,
 } from './new-incarnation.ts';
-import { corruptionMessage, ownLogOf, recordingsOf, stopOrInfinity } from './stored-log.ts';
+import { corruptionMessage, findMemberLog, recordingsOf, stopOrInfinity } from './stored-log.ts';
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
 /**
@@ -30,16 +30,16 @@ const CATALOG_ADVICE = 'In case only the archive catalog is corrupt, start the m
 export function forceNewCluster(context: ClusterToolContext): Promise<number> {
   return whileStopped(context, () => {
     const { directory, platform, print, settings } = context;
-    const newest = readNewestCopy(platform.files, directory);
-    if (newest === undefined) {
+    const newestRecord = readNewestCopy(platform.files, directory);
+    if (newestRecord === undefined) {
       return fail(context, `nothing was changed, because the directory has no intact member record: path=${directory}`);
     }
     if (settings.isDryRun) {
-      return force(context, newest, () => undefined);
+      return forceFromRecord(context, newestRecord, () => undefined);
     }
     const files = new MemberFiles(platform, directory, { canRepair: false, onError: (error) => print(error.message) });
     try {
-      return force(context, files.record, (incarnation) => {
+      return forceFromRecord(context, files.record, (incarnation) => {
         clearRemovalMarker(platform.files, directory);
         prepareIncarnation(context, files, incarnation);
       });
@@ -49,10 +49,10 @@ export function forceNewCluster(context: ClusterToolContext): Promise<number> {
   });
 }
 
-function force(
+function forceFromRecord(
   context: ClusterToolContext,
   record: MemberRecord,
-  store: (incarnation: NewIncarnation) => void,
+  storeIncarnation: (incarnation: NewIncarnation) => void,
 ): number {
   const { commitPosition, configuration, incarnationId = NO_INCARNATION, repairCause, latestTermId, memberId } = record;
   const self = configuration?.members.find(({ id }) => id === memberId);
@@ -70,12 +70,12 @@ function force(
     context.print(`nothing was changed, because member ${self.id} is already the only voter and can start alone`);
     return EXIT_SUCCESS;
   }
-  const status = checkRecordings(context, record);
-  if (status !== EXIT_SUCCESS) {
-    return status;
+  const exitCode = checkRecordings(context, record);
+  if (exitCode !== EXIT_SUCCESS) {
+    return exitCode;
   }
   const incarnation = singleMemberIncarnation(context, { ...record, configuration }, commitPosition);
-  store(incarnation);
+  storeIncarnation(incarnation);
   const details = withFields`commitPosition=${commitPosition} incarnationId=${incarnationText(incarnationId)}`;
   context.print(withFields`Member ${self.id} has a log that is known to be committed at least up to: ${details}`);
   if (record.isRejoining) {
@@ -104,7 +104,7 @@ function checkRecordings(context: ClusterToolContext, record: MemberRecord): num
   const reject = (reason: string, advice: string) => fail(context, `nothing was changed, because ${reason}. ${advice}`);
   const entries = validEntries(record.recordingLog) ?? [];
   const recordings = recordingsOf(platform.files, directory, settings.archiveDirectoryName);
-  const log = ownLogOf(recordings, entries, logOrigin);
+  const log = findMemberLog(recordings, entries, logOrigin);
   if (recordings === undefined || log === undefined) {
     const advice = `If the archive directory is elsewhere, specify it with --archive-dir. ${CATALOG_ADVICE}`;
     return reject(`this member's log was not found: path=${directory}`, advice);
@@ -116,7 +116,7 @@ function checkRecordings(context: ClusterToolContext, record: MemberRecord): num
   if (base === undefined) {
     return reject(`this member has no intact snapshots from which to recover: path=${directory}`, advice);
   }
-  const logEndPosition = intactEndOf(context, log, base.logPosition);
+  const logEndPosition = findIntactEndPosition(context, log, base.logPosition);
   if (logEndPosition < commitPosition) {
     const details = `intactPosition=${logEndPosition} expected=${commitPosition}`;
     return reject(`this member's log is missing committed entries: ${details}`, advice);
@@ -164,7 +164,7 @@ function verifySnapshots(
 }
 
 /** Reads the log to find where its intact data ends, because the catalog has no stop position after a crash. */
-function intactEndOf(
+function findIntactEndPosition(
   { directory, print }: ClusterToolContext,
   log: ArchivedRecording,
   snapshotPosition: number,

@@ -61,20 +61,20 @@ export async function withNode<Result>(
  * that a command that stops the node can report its outcome first.
  */
 async function watchNode(context: ClusterToolContext, isGone: () => boolean, done: AbortSignal): Promise<never> {
-  for (let count = 1, wasGone = false; ; count++) {
+  for (let count = 1, hadExited = false; ; count++) {
     await delay(context.platform.scheduler, WATCH_INTERVAL_MS, done);
     done.throwIfAborted();
-    if (wasGone) {
-      throw unknownOutcome(context);
+    if (hadExited) {
+      throw unknownOutcomeError(context);
     }
-    wasGone = isGone();
+    hadExited = isGone();
     if (count % CHECKS_PER_PROGRESS_LINE === 0) {
       context.printProgress(`waiting for the member: ${formatHumanDuration(count * WATCH_INTERVAL_MS)}`);
     }
   }
 }
 
-export function unknownOutcome({ directory }: ClusterToolContext): Error {
+export function unknownOutcomeError({ directory }: ClusterToolContext): Error {
   return new DriverTimeoutError(
     withFields`the member stopped or is hung, so the outcome of the command is unknown: path=${directory}`,
   );
@@ -117,10 +117,14 @@ export function withNodeArchive<Result>(
     }
   };
   // An archive in another process can outlive its consensus module.
-  return withNode(context, actOnArchive, (_, header) => hasExited(context, header) && !hasDriver(context, header));
+  return withNode(
+    context,
+    actOnArchive,
+    (_, header) => hasExited(context, header) && !hasRunningDriver(context, header),
+  );
 }
 
-function hasDriver({ platform }: ClusterToolContext, { aeronDirectory }: MarkFileHeaderFields): boolean {
+function hasRunningDriver({ platform }: ClusterToolContext, { aeronDirectory }: MarkFileHeaderFields): boolean {
   const path = cncFilePath(aeronDirectory);
   const cnc = platform.files.kind(path) === 'file' ? mapCncFile(platform, path) : undefined;
   try {
@@ -178,11 +182,15 @@ export async function requestFromModule<Name extends ClusterMessageName, Respons
   });
   const writer = new MessageWriter();
   let isSent = false;
-  const exchange = (waiter: ClusterToolContext, waitMs: number, message: ClusterMessageFields<Name>) => {
+  const sendAndAwaitResponse = (
+    waitContext: ClusterToolContext,
+    waitMs: number,
+    message: ClusterMessageFields<Name>,
+  ) => {
     isSent = false;
-    return waitFor(waiter, waitMs, () => {
+    return waitFor(waitContext, waitMs, () => {
       if (aeron.isClosed) {
-        throw unknownOutcome(context);
+        throw unknownOutcomeError(context);
       }
       if (!isSent && subscription.isConnected && writer.send(publication, name, message)) {
         isSent = true;
@@ -193,12 +201,16 @@ export async function requestFromModule<Name extends ClusterMessageName, Respons
     });
   };
   try {
-    return await exchange(context, limitMs(context, timeoutMs), fields);
+    return await sendAndAwaitResponse(context, limitMs(context, timeoutMs), fields);
   } catch (error) {
     if (!(isSent && context.signal.aborted && cancellation !== undefined)) {
       throw error;
     }
-    return await exchange({ ...context, signal: new AbortController().signal }, CANCEL_TIMEOUT_MS, cancellation);
+    return await sendAndAwaitResponse(
+      { ...context, signal: new AbortController().signal },
+      CANCEL_TIMEOUT_MS,
+      cancellation,
+    );
   } finally {
     // Close immediately, because the services share this stream. An unpolled subscription would block their messages.
     subscription.close();

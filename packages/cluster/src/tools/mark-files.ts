@@ -16,10 +16,10 @@ import { type ClusterToolContext, limitMs, waitFor } from './tool-context.ts';
 /**
  * A running node updates its mark file's activity timestamp every second, so an older timestamp means a missed update.
  */
-const MISSED_ACTIVITY_MS = 1500;
+const ACTIVITY_TIMEOUT_MS = 1500;
 
 /** Java Aeron's message for a missing mark file. */
-export const NO_MARK_TEXT = 'cluster-mark.dat does not exist.';
+export const NO_MARK_FILE_MESSAGE = 'cluster-mark.dat does not exist.';
 
 export interface MarkInfo {
   readonly path: string;
@@ -30,7 +30,7 @@ export interface MarkInfo {
 /**
  * Waits up to `timeoutNs` for a mark file. @returns whether a consensus module or backup has ever run in the directory.
  */
-export async function awaitMark(context: ClusterToolContext): Promise<boolean> {
+export async function awaitMarkFile(context: ClusterToolContext): Promise<boolean> {
   const { files } = context.platform;
   const exists = (): boolean => files.kind(markPath(context)) === 'file' && files.length(markPath(context)) > 0;
   const isReady = (): boolean => {
@@ -43,8 +43,9 @@ export async function awaitMark(context: ClusterToolContext): Promise<boolean> {
 
 /** Resolves the cluster directory. The user may have given the member's data directory instead. */
 export function clusterDirectoryOf(context: ClusterToolContext): string {
-  const hasMark = (directory: string) => context.platform.files.kind(markPath({ ...context, directory })) === 'file';
-  return clusterDirectoryCandidates(context.directory).find(hasMark) ?? context.directory;
+  const hasMarkFile = (directory: string) =>
+    context.platform.files.kind(markPath({ ...context, directory })) === 'file';
+  return clusterDirectoryCandidates(context.directory).find(hasMarkFile) ?? context.directory;
 }
 
 /**
@@ -72,7 +73,7 @@ export function readMark(context: ClusterToolContext, path = markPath(context)):
 }
 
 /** The mark files of the services, by service id. */
-export function readServiceMarks(context: ClusterToolContext, module: MarkInfo | undefined): MarkInfo[] {
+export function readServiceMarkFiles(context: ClusterToolContext, module: MarkInfo | undefined): MarkInfo[] {
   const { files } = context.platform;
   const servicesDir = module?.header.servicesClusterDir ?? '';
   const directory = servicesDir !== '' && files.kind(servicesDir) === 'directory' ? servicesDir : context.directory;
@@ -88,12 +89,12 @@ export function readServiceMarks(context: ClusterToolContext, module: MarkInfo |
  */
 export async function servicesDirectory(context: ClusterToolContext): Promise<string> {
   const { files } = context.platform;
-  const servicesDir = (await awaitMark(context)) ? readMark(context).header.servicesClusterDir : '';
-  const isSeparate =
+  const servicesDir = (await awaitMarkFile(context)) ? readMark(context).header.servicesClusterDir : '';
+  const isSeparateServicesDir =
     servicesDir !== '' &&
     files.kind(servicesDir) === 'directory' &&
     files.kind(`${servicesDir}/${RECORDING_LOG_NAME}`) === 'none';
-  return isSeparate ? servicesDir : context.directory;
+  return isSeparateServicesDir ? servicesDir : context.directory;
 }
 
 /** Whether no node uses the directory. */
@@ -111,7 +112,7 @@ export function hasExited(context: ClusterToolContext, { pid }: MarkFileHeaderFi
   const { clock, host } = context.platform;
   return (
     isStopped(context) ||
-    (!host.isProcessAlive(pid) && clock.epochMs() - readMark(context).header.activityTimestamp > MISSED_ACTIVITY_MS)
+    (!host.isProcessAlive(pid) && clock.epochMs() - readMark(context).header.activityTimestamp > ACTIVITY_TIMEOUT_MS)
   );
 }
 

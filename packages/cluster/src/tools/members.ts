@@ -17,7 +17,17 @@ import { SERVICE_METRIC_TYPE_ID } from '../status/service-metrics.ts';
 import { isJavaMember, type LiveNode, nodeCounter, requestFromModule, withNode } from './live-node.ts';
 import { type ClusterToolContext, fail, fieldsText } from './tool-context.ts';
 
-const HEADING = ['ID', 'ADDRESS', 'ROLE', 'STATE', 'BEHIND', 'LAST CONTACT', 'APP VERSION', 'BUILD', 'NEWEST LEVEL'];
+const TABLE_HEADER = [
+  'ID',
+  'ADDRESS',
+  'ROLE',
+  'STATE',
+  'BEHIND',
+  'LAST CONTACT',
+  'APP VERSION',
+  'BUILD',
+  'NEWEST LEVEL',
+];
 const QUERY_TIMEOUT_MS = 5000;
 /** A Java member counts as unreachable after this long without contact: five default heartbeat intervals. */
 const JAVA_CONTACT_TIMEOUT_MS = 1000;
@@ -77,7 +87,7 @@ export async function listMembers(context: ClusterToolContext): Promise<number> 
   if (membership === undefined) {
     return fail(context, 'timeout waiting for response from node');
   }
-  context.print(javaLine(membership), membership);
+  context.print(formatMembershipAsJava(membership), membership);
   return EXIT_SUCCESS;
 }
 
@@ -95,7 +105,7 @@ export async function showMembers(context: ClusterToolContext): Promise<number> 
     return (
       membership && {
         queriedId: membership.memberId,
-        members: (known ?? statesOf(membership)).map(rowOf),
+        members: (known ?? statesFromMembership(membership)).map(rowOf),
         featureLevel: featureLevelOf(node),
       }
     );
@@ -106,7 +116,7 @@ export async function showMembers(context: ClusterToolContext): Promise<number> 
   const { queriedId, members, featureLevel } = report;
   const leaderId = members.find((member) => member.isLeader)?.id ?? null;
   const lines = [
-    ...alignColumns([HEADING, ...members.map(formatCells)]),
+    ...alignColumns([TABLE_HEADER, ...members.map(formatCells)]),
     ...(leaderId === null ? [`member ${queriedId} has no known leader`] : []),
   ];
   if (featureLevel !== undefined) {
@@ -126,10 +136,10 @@ function featureLevelOf({ aeron: { countersReader } }: LiveNode): { level: numbe
   return level === 0 ? undefined : { level, isHeld: gauges.get('feature_level_held') === 1 };
 }
 
-type KnownMember = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMemberInfo>;
+type PartialMemberInfo = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMemberInfo>;
 
 /** Queries the member for the leader's view of all members. @returns undefined while the member is starting. */
-async function queryStates(context: ClusterToolContext, node: LiveNode): Promise<KnownMember[] | undefined> {
+async function queryStates(context: ClusterToolContext, node: LiveNode): Promise<PartialMemberInfo[] | undefined> {
   const correlationId = node.aeron.nextCorrelationId();
   const response = await requestFromModule<'MemberRequest', OperatorResponseFields>(context, node, {
     name: 'MemberRequest',
@@ -143,35 +153,41 @@ async function queryStates(context: ClusterToolContext, node: LiveNode): Promise
 }
 
 /** Derives the member states from a Java member's response. Only a leader knows the others' positions. */
-function statesOf({ activeMembers, currentTimeNs, leaderMemberId, memberId, passiveMembers }: ClusterMembership) {
-  const ownPosition = activeMembers.find((member) => member.memberId === memberId)?.logPosition ?? 0;
-  return [...activeMembers, ...passiveMembers].map((member): KnownMember => {
+function statesFromMembership({
+  activeMembers,
+  currentTimeNs,
+  leaderMemberId,
+  memberId,
+  passiveMembers,
+}: ClusterMembership) {
+  const responderLogPosition = activeMembers.find((member) => member.memberId === memberId)?.logPosition ?? 0;
+  return [...activeMembers, ...passiveMembers].map((member): PartialMemberInfo => {
     const { memberId: id, ingressEndpoint, consensusEndpoint, logEndpoint, catchupEndpoint, archiveEndpoint } = member;
     const endpoints = [ingressEndpoint, consensusEndpoint, logEndpoint, catchupEndpoint, archiveEndpoint].join();
     const lastContactAgeMs =
       id === memberId ? 0 : Math.round((Number(currentTimeNs) - Number(member.timeOfLastAppendNs)) / NS_PER_MS);
-    const hasReported = id === memberId || member.logPosition >= 0;
-    const progress = { lastContactAgeMs, lagBytes: Math.max(0, ownPosition - member.logPosition) };
+    const hasReportedPosition = id === memberId || member.logPosition >= 0;
+    const progress = { lastContactAgeMs, lagBytes: Math.max(0, responderLogPosition - member.logPosition) };
     return {
       id,
       address: addressOf(memberFromEndpoints({ id, endpoints })),
       isLeader: id === leaderMemberId,
       ...(activeMembers.includes(member) && { role: 'voter' }),
       ...(memberId === leaderMemberId && {
-        isReachable: hasReported && lastContactAgeMs <= JAVA_CONTACT_TIMEOUT_MS,
-        ...(hasReported && progress),
+        isReachable: hasReportedPosition && lastContactAgeMs <= JAVA_CONTACT_TIMEOUT_MS,
+        ...(hasReportedPosition && progress),
       }),
     };
   });
 }
 
-function rowOf(member: KnownMember): MemberRow {
+function rowOf(member: PartialMemberInfo): MemberRow {
   const { id, address, role = null, isLeader = false, isReachable = null, isInSync = null } = member;
   const known = (amount = -1): number | null => (amount < 0 ? null : amount);
   const appVersion = member.appVersion ? formatVersion(member.appVersion) : null;
-  const code = { appVersion, build: member.build || null, newestLevel: member.newestLevel || null };
-  const amounts = { lastContactAgeMs: known(member.lastContactAgeMs), lagBytes: known(member.lagBytes) };
-  return { id, address, role, isLeader, isReachable, isInSync, ...amounts, ...code };
+  const versionFields = { appVersion, build: member.build || null, newestLevel: member.newestLevel || null };
+  const lagFields = { lastContactAgeMs: known(member.lastContactAgeMs), lagBytes: known(member.lagBytes) };
+  return { id, address, role, isLeader, isReachable, isInSync, ...lagFields, ...versionFields };
 }
 
 /** Formats one member in human-readable form. The address is printed in the form that the other commands accept. */
@@ -197,16 +213,16 @@ function stateText({ isReachable, isInSync, lagBytes }: MemberRow): string {
   return (lagBytes ?? 0) > 0 && isInSync !== true ? 'behind' : 'reachable';
 }
 
-function javaLine(membership: ClusterMembership): string {
+function formatMembershipAsJava(membership: ClusterMembership): string {
   const { currentTimeNs, leaderMemberId, memberId } = membership;
-  const activeMembers = membership.activeMembers.map((member) => memberText(member, leaderMemberId));
-  const passiveMembers = membership.passiveMembers.map((member) => memberText(member, leaderMemberId));
+  const activeMembers = membership.activeMembers.map((member) => formatMemberAsJava(member, leaderMemberId));
+  const passiveMembers = membership.passiveMembers.map((member) => formatMemberAsJava(member, leaderMemberId));
   const fields = { currentTimeNs, leaderMemberId, memberId, activeMembers };
   return fieldsText(passiveMembers.length === 0 ? fields : { ...fields, passiveMembers });
 }
 
 /** Formats one member. The fields with constant values exist only for scripts that parse Java Aeron's output. */
-function memberText(member: ClusterMemberStatus, leaderMemberId: number): string {
+function formatMemberAsJava(member: ClusterMemberStatus, leaderMemberId: number): string {
   const { memberId: id, leadershipTermId, logPosition, timeOfLastAppendNs, ...endpoints } = member;
   const texts = Object.entries({ ...endpoints, endpoints: Object.values(endpoints).join() });
   const fields = {

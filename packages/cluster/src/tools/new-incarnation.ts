@@ -69,7 +69,7 @@ export function replaceEntries(
   { recordingLog }: MemberFiles,
   snapshots: readonly Omit<RecordingLogEntry, 'type' | 'isValid' | 'archiveEndpoint' | 'recordingId'>[],
   terms: readonly Omit<NewTerm, 'recordingId'>[],
-  [logId = -1, ...snapshotIds]: readonly number[],
+  [logRecordingId = -1, ...snapshotIds]: readonly number[],
 ): void {
   recordingLog.truncate(Number.NEGATIVE_INFINITY, 0);
   // Appends the consensus module's snapshot last, because its entry completes a snapshot set.
@@ -86,31 +86,31 @@ export function replaceEntries(
     });
   }
   for (const term of terms) {
-    recordingLog.storeTerm({ ...term, recordingId: logId });
+    recordingLog.storeTerm({ ...term, recordingId: logRecordingId });
   }
 }
 
 export function describeIncarnation(
   { print }: ClusterToolContext,
   { configuration, hasNewAddresses, logPosition }: NewIncarnation,
-  mayBeTyped = true,
+  canHaveTypedService = true,
 ): void {
   const addresses = configuration.members.flatMap((each) =>
     each.role === 'voter' ? addressOf(memberFromEndpoints(each)) : [],
   );
-  const start =
+  const startCondition =
     addresses.length === 1
       ? 'when its only voter starts'
       : `when ${quorumSize(addresses.length)} of its ${addresses.length} voters have started from this backup`;
-  print(withFields`A new incarnation starts ${start}: voters=${addresses.join(' ')}`);
+  print(withFields`A new incarnation starts ${startCondition}: voters=${addresses.join(' ')}`);
   print(
     withFields`Calls acknowledged after logPosition=${logPosition} may be lost. Calls that were never acknowledged may take effect.`,
   );
-  if (mayBeTyped) {
+  if (canHaveTypedService) {
     print('In a typed service, a consumer gets INCARNATION_CHANGED if it had already read any of the lost events.');
   }
-  const stop = hasNewAddresses ? 'If this cluster is to replace the old one, stop' : 'Stop';
+  const stopInstruction = hasNewAddresses ? 'If this cluster is to replace the old one, stop' : 'Stop';
   print(
-    `${stop} all members of the old incarnation first, and never start their directories again: they could continue to serve clients.`,
+    `${stopInstruction} all members of the old incarnation first, and never start their directories again: they could continue to serve clients.`,
   );
 }

@@ -4,7 +4,7 @@
  * running member.
  */
 
-import { localTime } from '@aeron/archive/internal';
+import { formatLocalTime } from '@aeron/archive/internal';
 import { ClusterComponentType, type OperatorResponseFields } from '@aeron/codecs/internal-cluster';
 import {
   AeronError,
@@ -22,8 +22,8 @@ import { isJavaMember, nodeCounter, requestFromModule, withNode } from './live-n
 import { readMark } from './mark-files.ts';
 import { type ClusterToolContext, fail, waitFor } from './tool-context.ts';
 
-const TIMEOUT_MS = 30_000;
-const LOOKUP_TIMEOUT_MS = 2000;
+const REQUEST_TIMEOUT_MS = 30_000;
+const DNS_LOOKUP_TIMEOUT_MS = 2000;
 
 export function transferLeadership(
   context: ClusterToolContext,
@@ -32,7 +32,7 @@ export function transferLeadership(
   if (memberId !== undefined && !/^\d{1,9}$/.test(memberId)) {
     throw new ConfigurationError(`expected a member id: ${memberId}`);
   }
-  return request(context, 'TransferLeadershipRequest', (correlationId) => ({
+  return sendOperatorRequest(context, 'TransferLeadershipRequest', (correlationId) => ({
     correlationId,
     transfereeMemberId: Number(memberId ?? -1),
   }));
@@ -43,7 +43,7 @@ export function purge(context: ClusterToolContext, [count]: readonly string[]): 
     throw new ConfigurationError(`expected the number of snapshot sets to retain, 1 or more: ${count}`);
   }
   const { isDryRun } = context.settings;
-  return request(context, 'PurgeRequest', (correlationId) => ({
+  return sendOperatorRequest(context, 'PurgeRequest', (correlationId) => ({
     correlationId,
     isDryRun,
     snapshotCount: Number(count ?? 0),
@@ -65,16 +65,16 @@ export function addMember(
 export function changeMembers(action: MemberRequest['action']) {
   return async (context: ClusterToolContext, args: readonly string[]): Promise<number> => {
     const [target = '', address = ''] = args;
-    const status = await request(
+    const exitCode = await sendOperatorRequest(
       context,
       'MemberRequest',
       (correlationId) => memberRequestFields({ action, target, address }, correlationId),
       (correlationId) => memberRequestFields({ action: 'withdraw', target: '', address: '' }, correlationId),
     );
-    if (status === EXIT_SUCCESS && ['add', 'addStandby', 'move'].includes(action) && !context.signal.aborted) {
+    if (exitCode === EXIT_SUCCESS && ['add', 'addStandby', 'move'].includes(action) && !context.signal.aborted) {
       await warnIfUnresolved(context, action === 'move' ? address : target);
     }
-    return status;
+    return exitCode;
   };
 }
 
@@ -86,7 +86,7 @@ async function warnIfUnresolved(context: ClusterToolContext, address: string): P
     .consensusEndpoint.replace(/:\d+$/, '')
     .replace(/^\[|\]$/g, '');
   const lookup = context.platform.dns.lookup(host);
-  await waitFor(context, LOOKUP_TIMEOUT_MS, () => (lookup.state === 'pending' ? undefined : true));
+  await waitFor(context, DNS_LOOKUP_TIMEOUT_MS, () => (lookup.state === 'pending' ? undefined : true));
   if (lookup.state !== 'resolved') {
     context.print(
       withFields`warning: the name does not resolve on this machine: host=${host}. If the name is mistyped, remove that member, or change its address with move-member`,
@@ -97,7 +97,7 @@ async function warnIfUnresolved(context: ClusterToolContext, address: string): P
 /**
  * Sends a request to the member, and prints the outcome. After an interrupt or a timeout, prints whether it was sent.
  */
-async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'>(
+async function sendOperatorRequest<Name extends 'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'>(
   context: ClusterToolContext,
   name: Name,
   fieldsOf: (correlationId: number) => ClusterMessageFields<Name>,
@@ -116,7 +116,7 @@ async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest'
       onSent: () => {
         isSent = true;
       },
-      timeoutMs: TIMEOUT_MS,
+      timeoutMs: REQUEST_TIMEOUT_MS,
       handlers: {
         OperatorResponse: (response) => (response.correlationId === correlationId ? response.toObject() : undefined),
       },
@@ -157,12 +157,15 @@ export async function backupQuery(context: ClusterToolContext, [delay]: readonly
       deadline?.set(Math.floor(nowMs + delayNs / NS_PER_MS), clock.nanoTime());
     }
     const nextQueryMs = deadline?.get();
-    if (nextQueryMs === undefined || deadline?.isOurs !== true) {
+    if (nextQueryMs === undefined || deadline?.isStillAllocated !== true) {
       return fail(context, 'the backup is not running');
     }
-    context.print(`${localTime(nowMs)} ${delay === undefined ? 'next' : 'setting next'}: ${localTime(nextQueryMs)}`, {
-      nextQueryMs,
-    });
+    context.print(
+      `${formatLocalTime(nowMs)} ${delay === undefined ? 'next' : 'setting next'}: ${formatLocalTime(nextQueryMs)}`,
+      {
+        nextQueryMs,
+      },
+    );
     return EXIT_SUCCESS;
   });
 }

@@ -17,11 +17,11 @@ import { type ClusterToolContext, fail } from './tool-context.ts';
 const STEPS_PER_ITERATION = 32;
 const BYTES_PER_ITERATION = 4 * 1024 * 1024;
 /** After this many event loop iterations without progress, the task sleeps between its steps. */
-const BUSY_ITERATIONS = 100;
-const IDLE_MS = 20;
+const SPINS_BEFORE_SLEEP = 100;
+const IDLE_SLEEP_MS = 20;
 
 export function listPoints(context: ClusterToolContext): number {
-  const backup = existingBackup(context);
+  const backup = loadExistingBackup(context);
   for (const point of backup.points) {
     const { id, incarnation, log, snapshots } = point;
     const extendedPoint = backup.withExtendedLog(point);
@@ -34,7 +34,7 @@ export function listPoints(context: ClusterToolContext): number {
       log.stopPosition,
       extendedPoint.log.stopPosition,
     ];
-    const head = `point=${id} time=${time} ${formatPositions(point)} restoredBytes=${restoredBytes} incarnation=${incarnation}`;
+    const summaryLine = `point=${id} time=${time} ${formatPositions(point)} restoredBytes=${restoredBytes} incarnation=${incarnation}`;
     const rangeText = `  covers ${fromTime} to ${toTime}, positions ${fromPosition} to ${toPosition}`;
     const info = {
       point: id,
@@ -45,7 +45,7 @@ export function listPoints(context: ClusterToolContext): number {
       incarnation,
     };
     const ranges = { fromTimeMs: start.startTimeMs, toTimeMs: extendedPoint.timeMs, fromPosition, toPosition };
-    context.print(`${head}${isCorrupt ? ' CORRUPT' : ''}\n${rangeText}`, { ...info, ...ranges, isCorrupt });
+    context.print(`${summaryLine}${isCorrupt ? ' CORRUPT' : ''}\n${rangeText}`, { ...info, ...ranges, isCorrupt });
   }
   for (const id of backup.corruptIds) {
     context.print(`point=${id} CORRUPT: the restore point's manifest cannot be read`, { point: id, isCorrupt: true });
@@ -58,7 +58,7 @@ export async function prunePoints(context: ClusterToolContext): Promise<number> 
   if ((settings.keepLast ?? settings.keepWithinMs ?? settings.droppedIncarnation) === undefined) {
     throw new ConfigurationError('specify which restore points to keep, such as --keep-last 7 or --keep-within 14d');
   }
-  const backup = existingBackup(context);
+  const backup = loadExistingBackup(context);
   try {
     const ids = expiredIds(settings.isDryRun ? backup : backup.lockToWrite(), settings);
     if (settings.isDryRun) {
@@ -98,10 +98,10 @@ export function* prune(
 ): Task<void> {
   const ids = expiredIds(backup, settings);
   backup.remove(ids);
-  const freed = yield* backup.sweep(isInUse);
+  const freedBytesOrReason = yield* backup.sweep(isInUse);
   if (ids.length > 0) {
     print(
-      withFields`deleted restore points: count=${ids.length} ids=[${ids}] freedBytes=${typeof freed === 'number' ? freed : 0}`,
+      withFields`deleted restore points: count=${ids.length} ids=[${ids}] freedBytes=${typeof freedBytesOrReason === 'number' ? freedBytesOrReason : 0}`,
     );
   }
   const oldIncarnations = earlierIncarnations(backup.points);
@@ -110,12 +110,12 @@ export function* prune(
       `restore points of earlier incarnations are retained until prune-points --drop-incarnation deletes them: incarnations=[${oldIncarnations}]`,
     );
   }
-  if (typeof freed === 'string') {
-    print(`unused backup files are retained because ${freed}`);
+  if (typeof freedBytesOrReason === 'string') {
+    print(`unused backup files are retained because ${freedBytesOrReason}`);
   }
 }
 
-function existingBackup({ directory, platform }: ClusterToolContext): BackupDirectory {
+function loadExistingBackup({ directory, platform }: ClusterToolContext): BackupDirectory {
   const backup = new BackupDirectory(platform.files, directory).load();
   if (backup.nextId === 1) {
     choosePoint(backup, {}); // there is no restore point, so this throws the same error as a restore would
@@ -134,10 +134,10 @@ export async function withBackup<Result>(
 ): Promise<Result> {
   const { directory, platform, settings } = context;
   const { files } = platform;
-  const scratch = isMirror(files, directory) ? `${scratchDirectoryOf(context)}-point` : undefined;
-  const backup = new BackupDirectory(files, scratch ?? directory);
+  const scratchDirectory = isMirror(files, directory) ? `${scratchDirectoryOf(context)}-point` : undefined;
+  const backup = new BackupDirectory(files, scratchDirectory ?? directory);
   try {
-    if (scratch !== undefined) {
+    if (scratchDirectory !== undefined) {
       const archiveDirectory = files.canonical(settings.archiveDirectoryName ?? `${directory}/archive`);
       const mirror = {
         platform,
@@ -154,8 +154,8 @@ export async function withBackup<Result>(
     return await action(backup);
   } finally {
     backup.close();
-    if (scratch !== undefined) {
-      files.deleteTree(scratch);
+    if (scratchDirectory !== undefined) {
+      files.deleteTree(scratchDirectory);
     }
   }
 }
@@ -180,14 +180,14 @@ export async function runPointTask<Result>(
   task: Task<Result>,
   progress: Pick<Progress, 'workLength'> = { workLength: 0 },
 ): Promise<Result> {
-  const isWork = (step: unknown): boolean => step === DISK_STEP;
+  const isDiskStep = (step: unknown): boolean => step === DISK_STEP;
   try {
-    for (let idleCount = BUSY_ITERATIONS; ; idleCount++) {
+    for (let idleCount = SPINS_BEFORE_SLEEP; ; idleCount++) {
       const { workLength } = progress;
       let step = task.next();
       for (
         let count = 1;
-        count < STEPS_PER_ITERATION && isWork(step.value) && progress.workLength < workLength + BYTES_PER_ITERATION;
+        count < STEPS_PER_ITERATION && isDiskStep(step.value) && progress.workLength < workLength + BYTES_PER_ITERATION;
         count++
       ) {
         step = task.next();
@@ -195,10 +195,10 @@ export async function runPointTask<Result>(
       if (step.done === true) {
         return step.value;
       }
-      idleCount = isWork(step.value) || progress.workLength > workLength ? 0 : idleCount;
-      await (idleCount < BUSY_ITERATIONS
+      idleCount = isDiskStep(step.value) || progress.workLength > workLength ? 0 : idleCount;
+      await (idleCount < SPINS_BEFORE_SLEEP
         ? new Promise<void>((resolve) => scheduler.soon(resolve))
-        : delay(scheduler, step.value === 'IDLE' && idleCount > 2 * BUSY_ITERATIONS ? IDLE_MS : 1, signal));
+        : delay(scheduler, step.value === 'IDLE' && idleCount > 2 * SPINS_BEFORE_SLEEP ? IDLE_SLEEP_MS : 1, signal));
       signal.throwIfAborted();
     }
   } finally {

@@ -31,15 +31,15 @@ export async function sortRecordingLog(context: ClusterToolContext): Promise<num
     directory,
     platform: { files },
   } = context;
-  const read = (): IndexedEntry[] => readRecordingLog(files, directory);
+  const readEntries = (): IndexedEntry[] => readRecordingLog(files, directory);
   if (
     files.kind(`${directory}/${RECORDING_LOG_NAME}`) === 'none' ||
-    read().every(({ entryIndex }, index) => entryIndex === index)
+    readEntries().every(({ entryIndex }, index) => entryIndex === index)
   ) {
     context.print('', { isDone: false });
     return EXIT_FAILURE;
   }
-  await whileStopped(context, () => replaceRecordingLog(files, directory, read()));
+  await whileStopped(context, () => replaceRecordingLog(files, directory, readEntries()));
   context.print('', { isDone: true });
   return EXIT_SUCCESS;
 }
@@ -72,11 +72,11 @@ export function seedRecordingLog(context: ClusterToolContext): Promise<number> {
       );
     }
     const logPosition = snapshots?.[0]?.logPosition;
-    const effect =
+    const outcomeText =
       logPosition === undefined
         ? 'there is no snapshot, so the member will start without any state'
         : `the member will start from its snapshot, and discard the later log entries: logPosition=${logPosition}`;
-    context.print(effect, { logPosition: logPosition ?? null });
+    context.print(outcomeText, { logPosition: logPosition ?? null });
     return EXIT_SUCCESS;
   });
 }

@@ -31,9 +31,9 @@ import { servicesDirectory } from './mark-files.ts';
 import { recordingsOf } from './stored-log.ts';
 import { type ClusterToolContext, fail, fieldsText, runDiskTask } from './tool-context.ts';
 
-const MAX_LISTED_SOURCES = 3;
+const MAX_REPORTED_SOURCES = 3;
 
-interface Target {
+interface RepairTarget {
   readonly serviceId: number;
   readonly directory: string;
   readonly file: ListedFile;
@@ -72,28 +72,31 @@ export async function repair(context: ClusterToolContext, [backup = '']: readonl
       'If this member is running, other members with the same corruption fetch the repaired blocks from it within about 15 s.',
     );
   }
-  const lastResort = isTopicCorrupt
+  const acceptLossAdvice = isTopicCorrupt
     ? " To accept the loss of a topic's messages, run aeron-topics accept-loss TOPIC"
     : '';
   return total.corruptBytes === 0
     ? EXIT_SUCCESS
-    : fail(context, `Some corruption remains. Start the members that are down, or try another backup.${lastResort}`);
+    : fail(
+        context,
+        `Some corruption remains. Start the members that are down, or try another backup.${acceptLossAdvice}`,
+      );
 }
 
 function* repairFile(
   { platform: { files }, print }: ClusterToolContext,
-  target: Target,
+  target: RepairTarget,
   groups: readonly SourceGroup[],
 ): Task<Record<'repaired' | 'left', readonly ByteRange[]>> {
   const { directory, file } = target;
   const path = filePath(directory, file.name);
   const { corrupt } = yield* inspectFile(files, directory, file);
-  const responses: [FileSource, string][] = [];
+  const sourceProblems: [FileSource, string][] = [];
   let left = corrupt;
   for (const { pool, needsVerification } of groups) {
     if (left.length > 0) {
       markFile(files, directory, file.name, 'unverified');
-      responses.push(...(yield* repairBlocks(pool, { ...target, files, needsVerification }, left)).problems);
+      sourceProblems.push(...(yield* repairBlocks(pool, { ...target, files, needsVerification }, left)).problems);
       left = (yield* inspectFile(files, directory, file)).corrupt;
     }
   }
@@ -103,7 +106,7 @@ function* repairFile(
   }
   if (left.length > 0) {
     const problem =
-      problemsText(new Map(responses.slice(0, MAX_LISTED_SOURCES))) ||
+      problemsText(new Map(sourceProblems.slice(0, MAX_REPORTED_SOURCES))) ||
       'the backup has no copy that is known to be from this incarnation of the cluster';
     const info = { path, corrupt: left.map(({ from, to }) => ({ from, to })), problem };
     print(`still corrupt: path=${path} ${rangesText(left)}; ${problem}`, info);
@@ -123,13 +126,19 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCont
     readCopies(files, directory).find((record) => record !== undefined)?.incarnationId ?? NO_INCARNATION;
   // Incarnation ids can have a `.suffix`. Uses only the newest, because restore points from before a loss of log
   // entries may have different bytes.
-  const currentId = sources.find(
+  const currentIncarnation = sources.find(
     ({ incarnation }) => incarnation?.split('.')[0] === incarnationText(incarnationId),
   )?.incarnation;
-  const ownSources = sources.filter(({ incarnation }) => currentId !== undefined && incarnation === currentId);
+  const sameIncarnationSources = sources.filter(
+    ({ incarnation }) => currentIncarnation !== undefined && incarnation === currentIncarnation,
+  );
   return [
-    ...(ownSources.length > 0 ? [{ pool: new SourcePool(clock, ownSources), needsVerification: false }] : []),
-    ...(ownSources.length < sources.length ? [{ pool: new SourcePool(clock, sources), needsVerification: true }] : []),
+    ...(sameIncarnationSources.length > 0
+      ? [{ pool: new SourcePool(clock, sameIncarnationSources), needsVerification: false }]
+      : []),
+    ...(sameIncarnationSources.length < sources.length
+      ? [{ pool: new SourcePool(clock, sources), needsVerification: true }]
+      : []),
   ];
 }
 

@@ -19,7 +19,7 @@ export class ReplayedFiles {
    * Stores the data that the replay appends. Each file starts with a sparse hole as long as its length in the snapshot.
    */
   readonly #appendStore: FileStore;
-  readonly #listedLengths = new Map<string, number>();
+  readonly #lengthsAtSnapshot = new Map<string, number>();
   #directory = '';
   #readFile: ReadFile | undefined;
 
@@ -51,7 +51,7 @@ export class ReplayedFiles {
     this.#readFile = readFile;
     this.#directory = directory;
     for (const file of listed) {
-      this.#listedLengths.set(file.name, file.length);
+      this.#lengthsAtSnapshot.set(file.name, file.length);
       this.#appendStore.add(file);
     }
   }
@@ -66,7 +66,7 @@ export class ReplayedFiles {
   }
 
   delete(name: string): void {
-    this.#listedLengths.delete(name);
+    this.#lengthsAtSnapshot.delete(name);
     this.#appendStore.delete(name, 0);
     this.#appendStore.remove(name);
   }
@@ -80,19 +80,22 @@ export class ReplayedFiles {
   }
 
   read(name: string, position: number, length: number): Uint8Array {
-    const listedLength = this.#listedLengths.get(name) ?? 0;
-    const firstLength = Math.max(0, Math.min(length, listedLength - position));
+    const lengthAtSnapshot = this.#lengthsAtSnapshot.get(name) ?? 0;
+    const snapshotPartLength = Math.max(0, Math.min(length, lengthAtSnapshot - position));
     const bytes = new Uint8Array(length);
     const path = filePath(this.#directory, name);
-    if (firstLength > 0 && this.#readFile !== undefined) {
-      bytes.set(this.#readFile({ serviceId: 0, name, position, length: firstLength }));
-    } else if (firstLength > 0 && this.#files.kind(path) === 'file') {
+    if (snapshotPartLength > 0 && this.#readFile !== undefined) {
+      bytes.set(this.#readFile({ serviceId: 0, name, position, length: snapshotPartLength }));
+    } else if (snapshotPartLength > 0 && this.#files.kind(path) === 'file') {
       withOpenFile(this.#files, path, 'read', (file) =>
-        readAroundBadSectors(file, position, bytes.subarray(0, firstLength)),
+        readAroundBadSectors(file, position, bytes.subarray(0, snapshotPartLength)),
       );
     }
-    if (firstLength < length) {
-      bytes.set(this.#appendStore.read(name, position + firstLength, length - firstLength), firstLength);
+    if (snapshotPartLength < length) {
+      bytes.set(
+        this.#appendStore.read(name, position + snapshotPartLength, length - snapshotPartLength),
+        snapshotPartLength,
+      );
     }
     return bytes;
   }

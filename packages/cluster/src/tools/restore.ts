@@ -14,7 +14,13 @@ import { FIXES, REJECTIONS } from '../consensus/start-rejections.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { readNewestCopy } from '../files/member-record.ts';
 import type { BackupDirectory } from '../restore-points/backup-directory.ts';
-import { checkNoGap, choosePoint, endingAt, parseTarget, type RestoreTarget } from '../restore-points/choose-points.ts';
+import {
+  checkNoOmittedEntries,
+  choosePoint,
+  parseTarget,
+  type RestoreTarget,
+  truncatePointAt,
+} from '../restore-points/choose-points.ts';
 import { formatPositions, type RestorePoint, timeText } from '../restore-points/manifest.ts';
 import { CorruptPartError } from '../restore-points/part-store.ts';
 import { checkClusterTime } from '../restore-points/point-times.ts';
@@ -24,7 +30,7 @@ import { describeIncarnation, type NewIncarnation, prepareIncarnation, replaceEn
 import { createProgress, runPointTask, withBackup } from './point-commands.ts';
 import type { ClusterToolContext } from './tool-context.ts';
 
-export interface OpenPoint {
+export interface OpenRestorePoint {
   readonly backup: BackupDirectory;
   /** The restore point. Its log ends with the last entry that is to be restored. */
   readonly point: RestorePoint;
@@ -39,8 +45,8 @@ export async function restore(context: ClusterToolContext, args: readonly string
   const [clusterDirectory = '', archiveDirectory = ''] = args.slice(0, 2).map((path) => files.canonical(path));
   const target = { files, clusterDirectory, archiveDirectory };
   const restoreTarget = { pointId: settings.pointId, ...parseTarget(settings.to) };
-  const [existing] = listContents(target);
-  if (existing !== undefined) {
+  const [existingPath] = listContents(target);
+  if (existingPath !== undefined) {
     // Leftovers of an interrupted restore are not deleted, because that restore may have used another archive
     // directory.
     const record = readNewestCopy(files, clusterDirectory);
@@ -48,12 +54,12 @@ export async function restore(context: ClusterToolContext, args: readonly string
       'FILE_ACCESS',
       record !== undefined && awaitsIncarnation(record) && record.configuration === undefined
         ? withFields`${REJECTIONS.RESTORE_INCOMPLETE.problem}: path=${clusterDirectory}. ${FIXES.RESTORE_AGAIN}`
-        : withFields`restore requires empty directories: found=${existing}; move the old files away`,
+        : withFields`restore requires empty directories: found=${existingPath}; move the old files away`,
     );
   }
   await withBackup(context, restoreTarget, async (backup) => {
-    const open = await openPoint(context, backup, restoreTarget);
-    const { point, reader } = open;
+    const openedPoint = await openPoint(context, backup, restoreTarget);
+    const { point, reader } = openedPoint;
     const configuration = membersToRestore(context, point, args.slice(2));
     const oldEndpoints = (point.configuration ?? configuration).members.map(({ endpoints }) => endpoints);
     const hasNewAddresses = !configuration.members.some(({ endpoints }) => oldEndpoints.includes(endpoints));
@@ -64,7 +70,7 @@ export async function restore(context: ClusterToolContext, args: readonly string
       logPosition: reader.logPosition,
     };
     checkFreeSpace(point, target);
-    await writeMember(context, open, target, incarnation);
+    await writeMemberDirectories(context, openedPoint, target, incarnation);
   }).catch((error) => {
     const advice = 'verify-backup lists the intact restore points. Choose one with --point';
     throw error instanceof CorruptPartError ? new AeronError(error.code, `${error.message}. ${advice}`) : error;
@@ -76,7 +82,7 @@ export async function openPoint(
   context: ClusterToolContext,
   backup: BackupDirectory,
   restoreTarget: RestoreTarget,
-): Promise<OpenPoint> {
+): Promise<OpenRestorePoint> {
   const basePoint = choosePoint(backup, restoreTarget);
   const reader = new PointReader(backup.parts, basePoint.snapshots);
   await runPointTask(context, reader.readLog(basePoint.log, restoreTarget.timeMs));
@@ -86,8 +92,8 @@ export async function openPoint(
       `the log has no entry at or before this position: --to=${restoreTarget.position}`,
     );
   }
-  const point = { ...endingAt(basePoint, reader.logPosition), timeMs: reader.timeMs };
-  checkNoGap(backup.points, point, restoreTarget);
+  const point = { ...truncatePointAt(basePoint, reader.logPosition), timeMs: reader.timeMs };
+  checkNoOmittedEntries(backup.points, point, restoreTarget);
   const warning =
     restoreTarget.timeMs === undefined
       ? undefined
@@ -104,9 +110,9 @@ export async function openPoint(
   return { backup, reader, point };
 }
 
-async function writeMember(
+async function writeMemberDirectories(
   context: ClusterToolContext,
-  { backup, point, reader }: OpenPoint,
+  { backup, point, reader }: OpenRestorePoint,
   target: PointTarget,
   incarnation: NewIncarnation,
 ): Promise<void> {

@@ -14,7 +14,7 @@ import {
 } from '@aeron/archive/internal';
 import { AeronError, EXIT_SUCCESS, type MessageText, Progress, type Task, withFields } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
-import { isSeed } from '../consensus/plan-recovery.ts';
+import { isSeedSnapshot } from '../consensus/plan-recovery.ts';
 import { FIXES } from '../consensus/start-rejections.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { type MemberRecord, readNewestCopy, validEntries } from '../files/member-record.ts';
@@ -31,12 +31,12 @@ import {
   replaceEntries,
   singleMemberIncarnation,
 } from './new-incarnation.ts';
-import { archiveDirectoryOf, corruptionMessage, ownLogOf, stopOrInfinity } from './stored-log.ts';
+import { archiveDirectoryOf, corruptionMessage, findMemberLog, stopOrInfinity } from './stored-log.ts';
 import { type ClusterToolContext, fail, runDiskTask } from './tool-context.ts';
 
 /** Disk space needed for the catalog and the commit files, in addition to the copied data, in bytes. */
-const SPARE_LENGTH = 128 * 1024;
-const NOTHING_TO_SALVAGE = `${FIXES.RESTORE}. ${FIXES.BOOTSTRAP}`;
+const METADATA_ALLOWANCE_BYTES = 128 * 1024;
+const NOTHING_TO_SALVAGE_ADVICE = `${FIXES.RESTORE}. ${FIXES.BOOTSTRAP}`;
 
 /** The recordings of a stopped member, and the corruption found in them. */
 class SalvageSource {
@@ -55,24 +55,26 @@ class SalvageSource {
     const archiveHint = 'If the archive directory is elsewhere, specify it with --archive-dir';
     this.archiveDirectory =
       archiveDirectoryOf(files, directory, settings.archiveDirectoryName) ??
-      reject(withFields`the member's archive was not found: path=${directory}. ${archiveHint}. ${NOTHING_TO_SALVAGE}`);
+      reject(
+        withFields`the member's archive was not found: path=${directory}. ${archiveHint}. ${NOTHING_TO_SALVAGE_ADVICE}`,
+      );
     this.#recordings = storedRecordings(files, this.archiveDirectory) ?? new Map();
     this.entries = validEntries(recordingLog) ?? [];
-    const log = ownLogOf(this.#recordings, this.entries, logOrigin);
+    const log = findMemberLog(this.#recordings, this.entries, logOrigin);
     if (log === undefined) {
       reject(
-        withFields`the archive does not contain this member's log: path=${this.archiveDirectory}. ${archiveHint}. ${NOTHING_TO_SALVAGE}`,
+        withFields`the archive does not contain this member's log: path=${this.archiveDirectory}. ${archiveHint}. ${NOTHING_TO_SALVAGE_ADVICE}`,
       );
     }
     // Rejects recordings without a commit file, because a copy would give valid checksums to unverified data.
-    const unverified = this.oldRecordingIds.filter(
+    const idsWithoutCommitFile = this.oldRecordingIds.filter(
       (id) =>
         this.entries.some((each) => each.isValid && each.recordingId === id) &&
         readCommitFile(files, this.archiveDirectory, id).record === undefined,
     );
-    if (logOrigin !== undefined && unverified.length > 0) {
+    if (logOrigin !== undefined && idsWithoutCommitFile.length > 0) {
       reject(
-        withFields`a commit file is corrupt: recordingIds=${unverified}. Start the member once, which recreates the file`,
+        withFields`a commit file is corrupt: recordingIds=${idsWithoutCommitFile}. Start the member once, which recreates the file`,
       );
     }
     this.log = log;
@@ -84,13 +86,13 @@ class SalvageSource {
     const listed = this.entries.flatMap((each) =>
       each.type === 'STANDBY_SNAPSHOT' ? [] : (this.#recordings.get(each.recordingId) ?? []),
     );
-    const origins = new Set(listed.map(recordingIdentity));
+    const recordingIdentities = new Set(listed.map(recordingIdentity));
     return [...this.#recordings.values()]
-      .filter((each) => origins.has(recordingIdentity(each)))
+      .filter((each) => recordingIdentities.has(recordingIdentity(each)))
       .map((each) => each.recordingId);
   }
 
-  *readPartFrames({ frames, recordingId }: ArchivedRecording, from: number, to: number): Generator<StoredFrame> {
+  *readFrames({ frames, recordingId }: ArchivedRecording, from: number, to: number): Generator<StoredFrame> {
     const onCorrected = (position: number) =>
       this.findings.add(
         `A single-bit error was corrected using the checksum: recordingId=${recordingId} position=${position}`,
@@ -113,12 +115,12 @@ class SalvageSource {
         withFields`a snapshot recording is missing from the archive: recordingId=${entry.recordingId}`,
       );
     }
-    for (const _ of this.readPartFrames(stored, 0, stored.stopPosition)) {
+    for (const _ of this.readFrames(stored, 0, stored.stopPosition)) {
       // Reading a frame verifies it.
     }
     return {
       ...entry,
-      recording: { ...stored, messages: (from, to) => assembleMessages(this.readPartFrames(stored, from, to)) },
+      recording: { ...stored, messages: (from, to) => assembleMessages(this.readFrames(stored, from, to)) },
     };
   }
 }
@@ -141,13 +143,13 @@ export function salvage(context: ClusterToolContext): Promise<number> {
     }
     const source = new SalvageSource(context, record);
     const salvaged = await runDiskTask(context, findSalvageable(source));
-    const hasOthers = votersOf(configuration, memberId).otherIds.length > 0;
+    const hasOtherVoters = votersOf(configuration, memberId).otherIds.length > 0;
     const { logPosition } = salvaged.reader;
     // A snapshot whose position is outside the log is not a valid starting point, so `force-new-cluster` may reject
     // such a member.
-    const isInLog = logPosition >= source.log.startPosition && logPosition <= stopOrInfinity(source.log);
-    const isIntact = source.findings.size === 0 && isInLog && logPosition >= record.commitPosition;
-    if (hasOthers && isIntact && record.repairCause === undefined) {
+    const isPositionWithinLog = logPosition >= source.log.startPosition && logPosition <= stopOrInfinity(source.log);
+    const isIntact = source.findings.size === 0 && isPositionWithinLog && logPosition >= record.commitPosition;
+    if (hasOtherVoters && isIntact && record.repairCause === undefined) {
       const advice = `Start the member unchanged, unless a majority of the voters is permanently lost. ${FIXES.FORCE}`;
       return fail(context, `nothing was changed, because this member is intact: path=${directory}. ${advice}`);
     }
@@ -158,9 +160,15 @@ export function salvage(context: ClusterToolContext): Promise<number> {
       print('This was a dry run: nothing was changed.');
       return EXIT_SUCCESS;
     }
-    store(context, source, salvaged, incarnation, await runDiskTask(context, copySalvaged(context, source, salvaged)));
+    commitSalvage(
+      context,
+      source,
+      salvaged,
+      incarnation,
+      await runDiskTask(context, copySalvaged(context, source, salvaged)),
+    );
     print(
-      `The member is salvaged. Start it${hasOthers ? `, and then add the other members one at a time. ${FIXES.JOIN}` : '.'}`,
+      `The member is salvaged. Start it${hasOtherVoters ? `, and then add the other members one at a time. ${FIXES.JOIN}` : '.'}`,
     );
     print('Starting the member deletes the discarded data. To keep it for analysis, copy the directories first.');
     return EXIT_SUCCESS;
@@ -174,12 +182,12 @@ function* findSalvageable(source: SalvageSource): Task<SalvagedData> {
   const to = stopOrInfinity(log);
   try {
     yield* salvaged.reader.readEntries(
-      from < log.startPosition ? [] : assembleMessages(source.readPartFrames(log, from, to)),
+      from < log.startPosition ? [] : assembleMessages(source.readFrames(log, from, to)),
     );
   } catch (error) {
     source.findings.add(`The log is corrupt: ${corruptionMessage(error)}`);
   }
-  return salvaged.reader.terms.length > 0 ? salvaged : rejectAll(source);
+  return salvaged.reader.terms.length > 0 ? salvaged : failNothingIntact(source);
 }
 
 /**
@@ -198,9 +206,9 @@ function newestIntactStart(source: SalvageSource): SalvagedData {
       );
     }
   }
-  return log.startPosition === 0 && !entries.some(isSeed)
+  return log.startPosition === 0 && !entries.some(isSeedSnapshot)
     ? { snapshots: [], reader: new SnapshotAndLogReader([]) }
-    : rejectAll(source);
+    : failNothingIntact(source);
 }
 
 function describeSalvaged(
@@ -249,13 +257,16 @@ function copySalvaged(
       stopPosition,
       stopTimestamp: Math.max(stored.stopTimestamp, reader.timeMs),
     };
-    return { info, frames: source.readPartFrames(stored, startPosition, stopPosition) };
+    return { info, frames: source.readFrames(stored, startPosition, stopPosition) };
   };
   const copies = [
     copyOf(source.log, snapshots[0]?.logPosition ?? 0, reader.logPosition),
     ...snapshots.map(({ recording }) => copyOf(recording, 0, recording.stopPosition)),
   ];
-  const neededBytes = copies.reduce((sum, { info }) => sum + info.stopPosition - info.startPosition, SPARE_LENGTH);
+  const neededBytes = copies.reduce(
+    (sum, { info }) => sum + info.stopPosition - info.startPosition,
+    METADATA_ALLOWANCE_BYTES,
+  );
   if (files.usableSpace(path) < neededBytes) {
     const details = withFields`path=${path} neededBytes=${neededBytes} usableBytes=${files.usableSpace(path)}`;
     reject(
@@ -265,7 +276,7 @@ function copySalvaged(
   return importRecordings(files, path, copies);
 }
 
-function store(
+function commitSalvage(
   context: ClusterToolContext,
   source: SalvageSource,
   salvaged: SalvagedData,
@@ -296,9 +307,9 @@ function store(
   }
 }
 
-function rejectAll({ findings }: SalvageSource): never {
+function failNothingIntact({ findings }: SalvageSource): never {
   return reject(
-    ['neither a snapshot set nor the start of the log is intact', ...findings, NOTHING_TO_SALVAGE].join('. '),
+    ['neither a snapshot set nor the start of the log is intact', ...findings, NOTHING_TO_SALVAGE_ADVICE].join('. '),
   );
 }
 

@@ -48,7 +48,7 @@ export class StoredLog {
   constructor({ platform: { files }, directory: path, settings }: ClusterToolContext) {
     if (settings.pointId !== undefined || files.kind(`${path}/points`) === 'directory') {
       rejectArchiveDirectory(path, settings);
-      const { starts, log } = logOfPoints(new BackupDirectory(files, path).load(), settings.pointId);
+      const { starts, log } = logFromRestorePoints(new BackupDirectory(files, path).load(), settings.pointId);
       this.starts = starts;
       this.#log = log;
       this.#endPosition = log.stopPosition;
@@ -100,7 +100,7 @@ export class StoredLog {
   }
 
   /** Returns the last replay start at or before the position. @throws AeronError INVALID_ARGUMENT if there is none. */
-  startFor(logPosition: number): ReplayStart {
+  replayStartFor(logPosition: number): ReplayStart {
     const start = this.starts.findLast((each) => each.logPosition <= logPosition);
     if (start === undefined) {
       const details = withFields`position=${logPosition} oldestPosition=${this.starts[0]?.logPosition}`;
@@ -130,7 +130,7 @@ export function stopOrInfinity({ stopPosition }: StoredRecording): number {
 }
 
 /** Returns the recording of a member's log. Undefined if it is missing, or if its id now belongs to a different log. */
-export function ownLogOf(
+export function findMemberLog(
   recordings: ReadonlyMap<number, ArchivedRecording> | undefined,
   entries: readonly RecordingLogEntry[],
   logOrigin: MemberRecord['logOrigin'],
@@ -176,7 +176,7 @@ export function archiveDirectoryOf(
 }
 
 /** Returns a restore point's log and replay starts, including earlier points as far back as the log is contiguous. */
-function logOfPoints(backup: BackupDirectory, pointId: number | undefined) {
+function logFromRestorePoints(backup: BackupDirectory, pointId: number | undefined) {
   const last = choosePoint(backup, { pointId });
   const chain = [last];
   for (const point of backup.points.toReversed()) {
@@ -211,7 +211,7 @@ function logOfPoints(backup: BackupDirectory, pointId: number | undefined) {
  * Parses `--to` as a log position, for the commands that replay a stored log. @throws AeronError INVALID_ARGUMENT if
  * the value is a time.
  */
-export function toPositionOf({ settings }: ClusterToolContext): number {
+export function targetPositionOf({ settings }: ClusterToolContext): number {
   if (settings.to !== undefined && !/^\d{1,15}$/.test(settings.to)) {
     throw new AeronError('INVALID_ARGUMENT', `expected a log position: --to=${settings.to}`);
   }

@@ -32,16 +32,16 @@ import { type ClusterToolContext, fail } from './tool-context.ts';
  * Maximum number of attempts. A failed attempt that added data to the backup counts as only a quarter of an attempt.
  */
 const MAX_ATTEMPTS = 3;
-const PROGRESS_WEIGHT = 0.25;
+const PARTIAL_ATTEMPT_WEIGHT = 0.25;
 /**
  * With `--follow`, the minimum interval between writes of the copied log to the backup. Each write adds a part, so the
  * actual interval grows with the number of parts.
  */
 const MIN_STORE_INTERVAL_NS = 1e9;
 const STORE_INTERVAL_PER_PART_NS = 10e6;
-const LAST_STORE_LIMIT_NS = 2e9;
+const FINAL_STORE_TIMEOUT_NS = 2e9;
 
-const DEFAULTS = {
+const DEFAULT_PROPERTIES = {
   'aeron.cluster.backup.cool.down.interval': '2s',
   'aeron.cluster.backup.interval': '60s',
   // Only the leader is guaranteed to have every entry that was acknowledged.
@@ -60,10 +60,10 @@ export async function takeBackup(context: ClusterToolContext, [endpoints = '']: 
     backup.lockToWrite();
     return await withToolDriver({ ...embeddedDriverOptions(context), logger: toolLogger(print) }, async (aeron) => {
       const subscription = await aeron.addSubscription(plan.config.consensusChannel, plan.config.consensusStreamId);
-      const choices = { follows: settings.follow, readsLocalFiles: settings.readsLocalFiles };
+      const copyOptions = { follows: settings.follow, readsLocalFiles: settings.readsLocalFiles };
       return new BackupRun(context, {
         ...plan,
-        ...choices,
+        ...copyOptions,
         acceptedIncarnation: settings.acceptedIncarnation,
         print,
         aeron,
@@ -98,7 +98,7 @@ async function planFromArguments(context: ClusterToolContext, endpoints: string)
     logger: toolLogger(print),
     errorHandler: embeddedDriverOptions(context).errorHandler,
   };
-  return planBackup({ ...options, ...credentials, properties: { ...DEFAULTS, ...properties } });
+  return planBackup({ ...options, ...credentials, properties: { ...DEFAULT_PROPERTIES, ...properties } });
 }
 
 class BackupRun {
@@ -107,7 +107,7 @@ class BackupRun {
   /** The start time and the number of failed attempts since the last restore point was created. */
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
   readonly #retryState: RetryState = { pointId: undefined, failedLogCopyCount: 0, hasFailed: false };
-  #hasPoint = false;
+  #hasCreatedRestorePoint = false;
   /**
    * The member endpoint that the previous attempt used. The next attempt tries it last, because that member may be
    * down.
@@ -129,7 +129,7 @@ class BackupRun {
         return reportUnverified(context, backup);
       } catch (error) {
         // Don't retry once the restore point exists, because a second point would cause an older point to be pruned.
-        if (this.#hasPoint && !follows && !context.signal.aborted) {
+        if (this.#hasCreatedRestorePoint && !follows && !context.signal.aborted) {
           return fail(context, `the restore point is complete, but pruning failed: ${toError(error).message}`);
         }
         if (error instanceof BackupDiskError || error instanceof OtherIncarnationError) {
@@ -148,7 +148,7 @@ class BackupRun {
         await delay(platform.scheduler, config.coolDownIntervalNs / NS_PER_MS, context.signal);
       }
     }
-    return this.#hasPoint && this.#outage === undefined
+    return this.#hasCreatedRestorePoint && this.#outage === undefined
       ? reportUnverified(context, backup)
       : fail(context, 'backup is incomplete: run the command again to continue it');
   }
@@ -157,9 +157,10 @@ class BackupRun {
     const { aeron, follows, platform } = this.#dependencies;
     const nowNs = platform.clock.nanoTime();
     this.#outage ??= { sinceNs: nowNs, attempts: 0 };
-    this.#outage.attempts += madeProgress ? PROGRESS_WEIGHT : 1;
-    const mayWait = follows && nowNs - this.#outage.sinceNs < this.#context.settings.followTimeoutMs * NS_PER_MS;
-    return aeron.isClosed || (this.#outage.attempts >= MAX_ATTEMPTS && !mayWait);
+    this.#outage.attempts += madeProgress ? PARTIAL_ATTEMPT_WEIGHT : 1;
+    const isWithinFollowTimeout =
+      follows && nowNs - this.#outage.sinceNs < this.#context.settings.followTimeoutMs * NS_PER_MS;
+    return aeron.isClosed || (this.#outage.attempts >= MAX_ATTEMPTS && !isWithinFollowTimeout);
   }
 
   /**
@@ -171,13 +172,13 @@ class BackupRun {
     const { backup, config, follows } = this.#dependencies;
     const endpoints = config.clusterConsensusEndpoints;
     const first = count % endpoints.length;
-    const order = [...endpoints.slice(first), ...endpoints.slice(0, first)].sort(
+    const orderedEndpoints = [...endpoints.slice(first), ...endpoints.slice(0, first)].sort(
       (a, b) => Number(a === this.#lastEndpoint) - Number(b === this.#lastEndpoint),
     );
     const taker = new RestorePointTaker(this.#dependencies, this.#retryState);
     try {
-      const point = await this.#run(taker, taker.takeFirst(order));
-      [this.#hasPoint, this.#outage] = [true, undefined];
+      const point = await this.#run(taker, taker.takeFirst(orderedEndpoints));
+      [this.#hasCreatedRestorePoint, this.#outage] = [true, undefined];
       if (follows) {
         return await this.#follow(taker, point);
       }
@@ -206,17 +207,17 @@ class BackupRun {
       const queryAtPosition = point.log.stopPosition + point.log.stream.segmentFileLength;
       while (clock.nanoTime() < queryAtNs && point.log.stopPosition < queryAtPosition) {
         const waitNs = Math.max(MIN_STORE_INTERVAL_NS, STORE_INTERVAL_PER_PART_NS * point.log.parts.length);
-        const dueNs = Math.min(queryAtNs, clock.nanoTime() + waitNs);
-        const waiting = until('IDLE', () => clock.nanoTime() >= dueNs || context.signal.aborted || undefined);
-        await this.#run(taker, waiting, withoutSignal(context));
+        const nextStoreNs = Math.min(queryAtNs, clock.nanoTime() + waitNs);
+        const waitTask = until('IDLE', () => clock.nanoTime() >= nextStoreNs || context.signal.aborted || undefined);
+        await this.#run(taker, waitTask, withoutSignal(context));
         if (context.signal.aborted) {
-          const storing = withTimeout(
+          const storeTask = withTimeout(
             clock,
-            LAST_STORE_LIMIT_NS,
+            FINAL_STORE_TIMEOUT_NS,
             'no response from the member:',
             taker.takeNext(false),
           );
-          point = await this.#run(taker, storing, withoutSignal(context));
+          point = await this.#run(taker, storeTask, withoutSignal(context));
           return context.print(withFields`backup stopped: logPosition=${point.log.stopPosition} point=${point.id}`);
         }
         point = await this.#run(taker, taker.takeNext(false));

@@ -11,24 +11,24 @@ import { latestSnapshots } from '../files/recording-log-entry.ts';
 import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
 import { NODE_TOGGLE } from '../module/operating/node-control.ts';
 import { enumNames } from '../protocol/enum-names.ts';
-import { type LiveNode, nodeCounter, nodeVersion, unknownOutcome, withNode } from './live-node.ts';
+import { type LiveNode, nodeCounter, nodeVersion, unknownOutcomeError, withNode } from './live-node.ts';
 import { hasExited } from './mark-files.ts';
 import { queryMembers } from './members.ts';
 import { type ClusterToolContext, fail, limitMs, waitFor } from './tool-context.ts';
 
 const COMPLETION_TIMEOUT_MS = 30_000;
 /** Matches the Java Aeron versions that never reset the toggle counter after VALIDATE_RECORDING_LOG. */
-const WITHOUT_VALIDATION = /^1\.4[2-7]\./;
-const VALUES = { ...CLUSTER_TOGGLE, ...NODE_TOGGLE };
+const VERSIONS_WITHOUT_VALIDATION = /^1\.4[2-7]\./;
+const TOGGLE_VALUES = { ...CLUSTER_TOGGLE, ...NODE_TOGGLE };
 
-export interface ToggleRow {
+export interface ToggleRequest {
   /** The action to request. Only the leader executes the actions in `CLUSTER_TOGGLE`. */
-  readonly action: keyof typeof VALUES;
+  readonly action: keyof typeof TOGGLE_VALUES;
   /** The state that the consensus module must be in for this action. Default ACTIVE. */
   readonly during?: ModuleState;
 }
 
-export function applyToggle(context: ClusterToolContext, row: ToggleRow): Promise<number> {
+export function applyToggle(context: ClusterToolContext, row: ToggleRequest): Promise<number> {
   return withNode(context, async (node) => {
     const deadlineMs = context.platform.clock.nanoTime() / NS_PER_MS + limitMs(context, COMPLETION_TIMEOUT_MS);
     await awaitStableState(context, node, row, deadlineMs);
@@ -42,7 +42,7 @@ export function applyToggle(context: ClusterToolContext, row: ToggleRow): Promis
     const problem =
       row.action in CLUSTER_TOGGLE && memberId !== leaderMemberId
         ? `Current node is not the leader (leaderMemberId = ${leaderMemberId}), unable to ${row.action}`
-        : (versionProblem(node, row) ?? stateProblem(node, row) ?? (await toggle(context, node, row)));
+        : (versionProblem(node, row) ?? stateProblem(node, row) ?? (await setToggleAndWait(context, node, row)));
     if (problem !== undefined) {
       return fail(context, `Member [${memberId}]: ${problem}`);
     }
@@ -63,13 +63,13 @@ export function applyToggle(context: ClusterToolContext, row: ToggleRow): Promis
 async function awaitStableState(
   context: ClusterToolContext,
   node: LiveNode,
-  { action }: ToggleRow,
+  { action }: ToggleRequest,
   deadlineMs: number,
 ): Promise<void> {
   let lastState: string | undefined;
   await waitFor(context, deadlineMs - context.platform.clock.nanoTime() / NS_PER_MS, () => {
     if (node.aeron.isClosed) {
-      throw unknownOutcome(context);
+      throw unknownOutcomeError(context);
     }
     const state = transientState(node, action in CLUSTER_TOGGLE);
     if (state !== undefined && state !== lastState) {
@@ -81,32 +81,34 @@ async function awaitStableState(
 }
 
 /** Returns a description of the transient state, if any, that keeps the member from accepting a request now. */
-function transientState(node: LiveNode, isForCluster: boolean): string | undefined {
+function transientState(node: LiveNode, isClusterAction: boolean): string | undefined {
   const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE')?.get();
   const election = nodeCounter(node, 'ELECTION_STATE')?.get() ?? ELECTION_STATES.CLOSED;
-  const toggleValue = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE')?.get();
+  const toggleValue = nodeCounter(node, isClusterAction ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE')?.get();
   if (state === MODULE_STATES.INIT || election !== ELECTION_STATES.CLOSED) {
     return state === MODULE_STATES.INIT ? 'startup' : 'an election';
   }
-  if (isForCluster && toggleValue === VALUES.INACTIVE) {
+  if (isClusterAction && toggleValue === TOGGLE_VALUES.INACTIVE) {
     return undefined; // waiting does not make a follower the leader
   }
-  if (state === MODULE_STATES.SNAPSHOT || (isForCluster && toggleValue === VALUES.SNAPSHOT)) {
+  if (state === MODULE_STATES.SNAPSHOT || (isClusterAction && toggleValue === TOGGLE_VALUES.SNAPSHOT)) {
     return 'a snapshot';
   }
   const isBusy =
-    state === MODULE_STATES.ACTIVE ? toggleValue !== VALUES.NEUTRAL : isForCluster && toggleValue === VALUES.RESUME;
+    state === MODULE_STATES.ACTIVE
+      ? toggleValue !== TOGGLE_VALUES.NEUTRAL
+      : isClusterAction && toggleValue === TOGGLE_VALUES.RESUME;
   return isBusy ? 'another request' : undefined;
 }
 
-function versionProblem(node: LiveNode, { action }: ToggleRow): string | undefined {
+function versionProblem(node: LiveNode, { action }: ToggleRequest): string | undefined {
   const version = action === 'VALIDATE_RECORDING_LOG' ? (nodeVersion(node) ?? '') : '';
-  return WITHOUT_VALIDATION.test(version)
+  return VERSIONS_WITHOUT_VALIDATION.test(version)
     ? `The member is too old for ${action}: version=${version}, requires 1.51.0`
     : undefined;
 }
 
-function stateProblem(node: LiveNode, { action, during = 'ACTIVE' }: ToggleRow): string | undefined {
+function stateProblem(node: LiveNode, { action, during = 'ACTIVE' }: ToggleRequest): string | undefined {
   const state = enumNames(MODULE_STATES)(nodeCounter(node, 'CONSENSUS_MODULE_STATE')?.get() ?? -1);
   if (state === undefined) {
     return 'Unable to resolve state of consensus module.';
@@ -117,9 +119,13 @@ function stateProblem(node: LiveNode, { action, during = 'ACTIVE' }: ToggleRow):
 }
 
 /** Sets the toggle, and waits for the action to complete. @returns the reason if it failed. */
-async function toggle(context: ClusterToolContext, node: LiveNode, { action }: ToggleRow): Promise<string | undefined> {
-  const isForCluster = action in CLUSTER_TOGGLE;
-  const counter = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE');
+async function setToggleAndWait(
+  context: ClusterToolContext,
+  node: LiveNode,
+  { action }: ToggleRequest,
+): Promise<string | undefined> {
+  const isClusterAction = action in CLUSTER_TOGGLE;
+  const counter = nodeCounter(node, isClusterAction ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE');
   if (counter === undefined) {
     return 'Failed to find control toggle';
   }
@@ -127,20 +133,23 @@ async function toggle(context: ClusterToolContext, node: LiveNode, { action }: T
   const snapshotCount = snapshotCounter?.get();
   const snapshotId = action === 'SHUTDOWN' ? latestSnapshotId(context) : undefined;
   // SUSPEND stays in the counter for as long as the cluster is suspended.
-  const replaceable = action === 'RESUME' ? [VALUES.NEUTRAL, VALUES.SUSPEND] : [VALUES.NEUTRAL];
-  if (!replaceable.some((value) => counter.compareAndSet(value, VALUES[action]))) {
-    return `Failed to apply ${action}, current toggle value = ${enumNames(isForCluster ? CLUSTER_TOGGLE : NODE_TOGGLE)(counter.get() ?? -1)}`;
+  const replaceableValues =
+    action === 'RESUME' ? [TOGGLE_VALUES.NEUTRAL, TOGGLE_VALUES.SUSPEND] : [TOGGLE_VALUES.NEUTRAL];
+  if (!replaceableValues.some((value) => counter.compareAndSet(value, TOGGLE_VALUES[action]))) {
+    return `Failed to apply ${action}, current toggle value = ${enumNames(isClusterAction ? CLUSTER_TOGGLE : NODE_TOGGLE)(counter.get() ?? -1)}`;
   }
   const timeoutMs = limitMs(context, COMPLETION_TIMEOUT_MS);
   const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE');
-  const isEnding = action === 'SHUTDOWN' || action === 'ABORT';
+  const isStopAction = action === 'SHUTDOWN' || action === 'ABORT';
   const outcomeNow = (): 'done' | 'gone' | undefined => {
     if (hasExited(context, node.header)) {
       return 'gone';
     }
     const isDone =
-      action === 'SUSPEND' ? () => state?.get() === MODULE_STATES.SUSPENDED : () => counter.get() === VALUES.NEUTRAL;
-    return !isEnding && !node.aeron.isClosed && isDone() ? 'done' : undefined;
+      action === 'SUSPEND'
+        ? () => state?.get() === MODULE_STATES.SUSPENDED
+        : () => counter.get() === TOGGLE_VALUES.NEUTRAL;
+    return !isStopAction && !node.aeron.isClosed && isDone() ? 'done' : undefined;
   };
   const outcome = await waitFor(
     context,

@@ -67,7 +67,7 @@ export async function waitFor<Result>(
 }
 
 /** Runs a task that uses the archive, until it completes or the command is aborted. */
-export async function runTask<Result>(
+export async function runArchiveTask<Result>(
   context: ClusterToolContext,
   archive: AeronArchive,
   task: Task<Result>,
@@ -107,13 +107,13 @@ export async function runDiskTask<Result>(
 }
 
 /** Matches a package name, `NAME` or `@SCOPE/NAME`. It allows no dot, so that file names don't match. */
-const PACKAGE_NAME = /^(@[\w-]+\/)?[\w-]+$/;
+const PACKAGE_NAME_PATTERN = /^(@[\w-]+\/)?[\w-]+$/;
 
 /**
  * Resolves an argument that names a service's module: either a file, or an installed package such as `@aeron/topics`.
  */
 export function serviceModuleOf({ platform: { files } }: ClusterToolContext, argument: string): string {
-  return PACKAGE_NAME.test(argument) && files.kind(argument) !== 'file' ? argument : files.canonical(argument);
+  return PACKAGE_NAME_PATTERN.test(argument) && files.kind(argument) !== 'file' ? argument : files.canonical(argument);
 }
 
 /** Formats fields as Java Aeron prints them: `a=1, b=[2, 3]`. */

@@ -22,20 +22,20 @@ import { ClusteredServiceContainer } from '../service/service-container.ts';
 import { clusterCounter, recoveryCounter } from '../status/cluster-counter-details.ts';
 import { scratchDirectoryOf, toolLogger, withEmbeddedArchive } from './embedded-archive.ts';
 import { createProgress, runPointTask, withBackup } from './point-commands.ts';
-import { type OpenPoint, openPoint } from './restore.ts';
+import { type OpenRestorePoint, openPoint } from './restore.ts';
 import { type ClusterToolContext, fail, serviceModuleOf, waitFor } from './tool-context.ts';
 
 export async function verifyBackup(context: ClusterToolContext, serviceModules: readonly string[]): Promise<number> {
   const { pointId } = context.settings;
   try {
     return await withBackup(context, {}, async (backup) => {
-      const pointCount = await readParts(context, backup);
-      const open = await openPoint(context, backup, { pointId });
-      const details = withFields`${formatPositions(open.point)} points=${pointCount}`;
+      const pointCount = await verifyParts(context, backup);
+      const openedPoint = await openPoint(context, backup, { pointId });
+      const details = withFields`${formatPositions(openedPoint.point)} points=${pointCount}`;
       if (serviceModules.length === 0) {
         context.print(withFields`backup is readable: ${details}`);
       } else {
-        await replayPoint(context, open, serviceModules);
+        await replayPoint(context, openedPoint, serviceModules);
         context.print(withFields`backup is verified: ${details} services=${serviceModules.length}`);
       }
       return EXIT_SUCCESS;
@@ -52,7 +52,7 @@ export async function verifyBackup(context: ClusterToolContext, serviceModules: 
  * Verifies each backup part once. @returns the number of restore points. @throws AeronError if a part or a manifest is
  * corrupt.
  */
-async function readParts(context: ClusterToolContext, backup: BackupDirectory): Promise<number> {
+async function verifyParts(context: ClusterToolContext, backup: BackupDirectory): Promise<number> {
   const { pointId } = context.settings;
   const points = pointId === undefined ? backup.points : [choosePoint(backup, { pointId })];
   const unreadableIds = pointId === undefined ? backup.corruptIds : [];
@@ -63,23 +63,25 @@ async function readParts(context: ClusterToolContext, backup: BackupDirectory): 
   progress.begin('verifying', totalBytes(parts));
   backup.parts.onCorruption = context.print;
   const corruptParts = await runPointTask(context, backup.parts.findCorrupt(parts, progress.advance), progress);
-  const corrupt = new Set(corruptParts.map(({ name }) => name));
+  const corruptPartNames = new Set(corruptParts.map(({ name }) => name));
   for (const part of parts) {
-    backup.parts.mark(part, corrupt.has(part.name));
+    backup.parts.mark(part, corruptPartNames.has(part.name));
   }
   for (const id of unreadableIds) {
     context.print(withFields`a manifest is corrupt: path=${backup.manifestPath(id)}. Replace that file, or delete it`);
   }
-  if (corrupt.size + unreadableIds.length === 0) {
+  if (corruptPartNames.size + unreadableIds.length === 0) {
     return points.length;
   }
-  const idsOf = (isCorrupt: boolean): number[] =>
-    points.filter((point) => partsOf(point).some(({ name }) => corrupt.has(name)) === isCorrupt).map(({ id }) => id);
-  const details = `corruptPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
+  const pointIdsWhere = (isCorrupt: boolean): number[] =>
+    points
+      .filter((point) => partsOf(point).some(({ name }) => corruptPartNames.has(name)) === isCorrupt)
+      .map(({ id }) => id);
+  const details = `corruptPoints=[${[...unreadableIds, ...pointIdsWhere(true)]}] intactPoints=[${pointIdsWhere(false)}]`;
   const advice =
-    idsOf(true).length > 0
+    pointIdsWhere(true).length > 0
       ? 'Run backup again. It creates an intact restore point, and repairs the files that older restore points share with the new one. Any other corrupt file remains until the restore points that use it are pruned'
-      : corrupt.size > 0
+      : corruptPartNames.size > 0
         ? "The corrupt data is older than a restore point's snapshot, so only a restore with --to can need it"
         : 'The intact restore points are not affected by the corrupt manifest';
   throw new AeronError('FILE_ACCESS', `${details}. ${advice}`);
@@ -87,11 +89,11 @@ async function readParts(context: ClusterToolContext, backup: BackupDirectory): 
 
 async function replayPoint(
   context: ClusterToolContext,
-  open: OpenPoint,
+  openedPoint: OpenRestorePoint,
   serviceModules: readonly string[],
 ): Promise<void> {
   const { files } = context.platform;
-  const { backup, point } = open;
+  const { backup, point } = openedPoint;
   if (point.snapshots.length > 0 && point.snapshots.length - 1 !== serviceModules.length) {
     const details = withFields`serviceCount=${point.snapshots.length - 1} modules=${serviceModules.length}`;
     throw new AeronError('INVALID_ARGUMENT', withFields`specify one module for each service: ${details}`);
@@ -103,7 +105,7 @@ async function replayPoint(
     checkFreeSpace(point, target);
     await runPointTask(context, writePoint(backup.parts, point, target, progress), progress);
     await withEmbeddedArchive(context, target.archiveDirectory, (archive, aeronDirectoryName) =>
-      runServices(context, { archive, aeronDirectoryName, scratch }, open, serviceModules),
+      runServices(context, { archive, aeronDirectoryName, scratch }, openedPoint, serviceModules),
     );
   } finally {
     files.deleteTree(scratch);
@@ -111,7 +113,7 @@ async function replayPoint(
 }
 
 /** Returns the configured application version. The default is the version that wrote the backup. */
-function versionToVerify({ platform, properties }: ClusterToolContext, writerVersion: number): number {
+function resolveAppVersion({ platform, properties }: ClusterToolContext, writerVersion: number): number {
   const property = 'aeron.cluster.app.version';
   return resolveSettings(directorySettings, {
     environment: platform.host.environment,
@@ -122,12 +124,12 @@ function versionToVerify({ platform, properties }: ClusterToolContext, writerVer
 async function runServices(
   context: ClusterToolContext,
   node: { readonly archive: AeronArchive; readonly aeronDirectoryName: string; readonly scratch: string },
-  { point, reader }: OpenPoint,
+  { point, reader }: OpenRestorePoint,
   serviceModules: readonly string[],
 ): Promise<void> {
   const { platform, properties } = context;
-  const appVersion = versionToVerify(context, reader.appVersion);
-  const failure = new AbortController();
+  const appVersion = resolveAppVersion(context, reader.appVersion);
+  const failureAbort = new AbortController();
   const containers: ClusteredServiceContainer[] = [];
   try {
     for (const [serviceId, path] of serviceModules.entries()) {
@@ -142,13 +144,13 @@ async function runServices(
         clusterDirectoryName: node.scratch,
         markFileDirectoryName: node.scratch,
         errorHandler: (error) =>
-          isAeronError(error) && error.category === 'WARN' ? context.print(error.message) : failure.abort(error),
+          isAeronError(error) && error.category === 'WARN' ? context.print(error.message) : failureAbort.abort(error),
         logger: toolLogger(context.print),
       });
-      container.closed.catch((error) => failure.abort(error));
+      container.closed.catch((error) => failureAbort.abort(error));
       containers.push(container);
     }
-    const signal = AbortSignal.any([context.signal, failure.signal]);
+    const signal = AbortSignal.any([context.signal, failureAbort.signal]);
     await replayToServices({ ...context, signal }, node.archive, point, containers);
     signal.throwIfAborted();
   } finally {
@@ -174,7 +176,7 @@ async function replayToServices(
     ServiceAck: (ack) => acks.add(ack.toObject()),
     onServiceMessage: () => undefined,
   });
-  const wait = (probe: () => unknown): Promise<unknown> =>
+  const pollUntil = (probe: () => unknown): Promise<unknown> =>
     waitFor(context, Number.POSITIVE_INFINITY, () => {
       while (link.poll(router) > 0) {
         // Ignore the timers and messages that the services request, because they are in the log already.
@@ -182,7 +184,7 @@ async function replayToServices(
       return probe();
     });
   await addCounters(archive, config.clusterId, point, containers.length);
-  await wait(() => acks.take());
+  await pollUntil(() => acks.take());
   const { startPosition: position, stopPosition: endPosition } = point.log;
   if (position < endPosition) {
     const { replayChannel, replayStreamId } = config;
@@ -201,7 +203,7 @@ async function replayToServices(
       isStandby: false,
       logChannel: ChannelUri.addSessionId(replayChannel, image.sessionId),
     });
-    await wait(() => acks.take());
+    await pollUntil(() => acks.take());
     subscription.close(); // this unread subscription paused the replay until the services had joined it
   }
   let hasExited = false;
@@ -209,7 +211,7 @@ async function replayToServices(
     hasExited = true;
   });
   link.post('ServiceTerminationPosition', { logPosition: endPosition, ackRequired: false });
-  await wait(() => hasExited || undefined);
+  await pollUntil(() => hasExited || undefined);
 }
 
 async function addCounters(

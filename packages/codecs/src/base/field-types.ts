@@ -11,7 +11,7 @@ import { type ArgumentKind, checkArgument, Expect } from '@aeron/core/internal';
  */
 export const MAX_POSITION = 2 ** 61;
 
-const FIELD_KINDS = {
+const FIELD_VALIDATORS = {
   u8: Expect.integer(0, 0xff),
   i32: Expect.int32,
   i64: Expect.safeInteger,
@@ -23,7 +23,7 @@ const FIELD_KINDS = {
   bytes: Expect.bytes,
 } as const satisfies Record<string, ArgumentKind>;
 
-export type FieldType = keyof typeof FIELD_KINDS;
+export type FieldType = keyof typeof FIELD_VALIDATORS;
 
 /** The type of each field of one request. tools/codegen generates these tables from the message layouts. */
 export type FieldTypes = Readonly<Record<string, FieldType>>;
@@ -38,7 +38,7 @@ export function checkFields(types: FieldTypes, fields: object, skippedNames: rea
   checkArgument('fields', fields, Expect.record);
   for (const name in types) {
     if (!skippedNames.includes(name)) {
-      checkArgument(name, (fields as Record<string, unknown>)[name], FIELD_KINDS[types[name] as FieldType]);
+      checkArgument(name, (fields as Record<string, unknown>)[name], FIELD_VALIDATORS[types[name] as FieldType]);
     }
   }
 }

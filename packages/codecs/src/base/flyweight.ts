@@ -59,23 +59,23 @@ export function align4(length: number): number {
  * Finds the end of a variable-length field inside a message.
  *
  * @param start offset of the message in the buffer.
- * @param at offset of the field's length prefix in the message.
+ * @param prefixOffset offset of the field's length prefix in the message.
  * @param limit length of the message.
  * @returns the field's end offset in the message, or -1 if the field extends beyond the message.
  */
 export function varDataEnd(
   buffer: AtomicBuffer,
   start: number,
-  at: number,
+  prefixOffset: number,
   prefixLength: 2 | 4,
   limit: number,
 ): number {
-  const dataAt = at + prefixLength;
-  if (dataAt > limit) {
+  const dataOffset = prefixOffset + prefixLength;
+  if (dataOffset > limit) {
     return -1;
   }
-  const length = prefixLength === 4 ? buffer.getInt32(start + at) : buffer.getInt16(start + at);
-  return length < 0 || dataAt + length > limit ? -1 : dataAt + length;
+  const length = prefixLength === 4 ? buffer.getInt32(start + prefixOffset) : buffer.getInt16(start + prefixOffset);
+  return length < 0 || dataOffset + length > limit ? -1 : dataOffset + length;
 }
 
 /** Writes zeros up to the next multiple of 4, so that equal messages have equal bytes. */

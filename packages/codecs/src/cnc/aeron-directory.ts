@@ -17,8 +17,8 @@ export const IMAGES_DIRECTORY = 'images';
 export function defaultAeronDirectory(
   host: Pick<Host, 'operatingSystem' | 'hasSharedMemoryDirectory' | 'temporaryDirectory' | 'userName'>,
 ): string {
-  const isShared = host.operatingSystem === 'linux' && host.hasSharedMemoryDirectory;
-  const base = isShared ? '/dev/shm' : host.temporaryDirectory.replace(/(?<![/\\])[/\\]+$/, '');
+  const usesDevShm = host.operatingSystem === 'linux' && host.hasSharedMemoryDirectory;
+  const base = usesDevShm ? '/dev/shm' : host.temporaryDirectory.replace(/(?<![/\\])[/\\]+$/, '');
   return `${base}/aeron-${host.userName === '' ? 'default' : host.userName}`;
 }
 
@@ -35,7 +35,7 @@ export function cncFilePath(aeronDirectory: string): string {
 }
 
 /** Java Aeron's default term lengths apply only if the driver's directory has at least this many bytes of space. */
-const DEFAULT_TERMS_MIN_BYTES = 2 ** 30;
+const MIN_SPACE_FOR_DEFAULT_TERMS = 2 ** 30;
 /**
  * On a small file system, the term length is the total space divided by this number. That leaves room for about 16 log
  * buffers and the CnC file.
@@ -51,7 +51,7 @@ const MIN_SCALED_TERM_LENGTH = 64 * 1024;
  * @returns the term length in bytes, or undefined if there is enough memory for the usual defaults.
  */
 export function scaledTermLength(totalSpace: number): number | undefined {
-  return totalSpace >= DEFAULT_TERMS_MIN_BYTES
+  return totalSpace >= MIN_SPACE_FOR_DEFAULT_TERMS
     ? undefined
     : Math.max(MIN_SCALED_TERM_LENGTH, 2 ** Math.floor(Math.log2(totalSpace / SPACE_TO_TERM_RATIO)));
 }

@@ -52,7 +52,7 @@ export class CncFile {
   readonly countersValues: AtomicBuffer;
   readonly errorLog: AtomicBuffer;
   readonly #mapped: MappedFile;
-  readonly #start: AtomicBuffer;
+  readonly #metadataBuffer: AtomicBuffer;
 
   /**
    * Validates the section lengths, but not the version. Takes ownership of `mapped`, which `close` unmaps.
@@ -70,7 +70,7 @@ export class CncFile {
     const wrapSection = ({ offset, length }: CncSection) =>
       new AtomicBuffer(mapped.memory, mapped.memoryOffset + offset, length);
     this.#mapped = mapped;
-    this.#start = start;
+    this.#metadataBuffer = start;
     this.path = mapped.path;
     this.length = mapped.length;
     this.pid = metadata.pid;
@@ -96,7 +96,7 @@ export class CncFile {
 
   /** Version of the file layout. 0 until the driver is ready. */
   get version(): number {
-    return cncVersionVolatile(this.#start);
+    return cncVersionVolatile(this.#metadataBuffer);
   }
 
   /**
@@ -104,16 +104,16 @@ export class CncFile {
    * Aeron.
    */
   get pidNamespace(): number {
-    return this.#start.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
+    return this.#metadataBuffer.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
   }
 
   set pidNamespace(id: number) {
-    this.#start.putInt32(CNC_PID_NAMESPACE_OFFSET, id | 0);
+    this.#metadataBuffer.putInt32(CNC_PID_NAMESPACE_OFFSET, id | 0);
   }
 
   /** Publishes the version, which tells clients that the file is ready. Last step of creating the file. */
   publishVersion(): void {
-    signalCncReady(this.#start);
+    signalCncReady(this.#metadataBuffer);
   }
 
   /** Writes modified pages to the file system. */

@@ -172,23 +172,31 @@ export function readCncMetadata(buffer: AtomicBuffer): CncMetadata {
   return metadata;
 }
 
-const METADATA_PER_VALUE = COUNTER_METADATA_LENGTH / COUNTER_LENGTH;
+const METADATA_TO_VALUES_RATIO = COUNTER_METADATA_LENGTH / COUNTER_LENGTH;
 
 function checkMetadata(metadata: CncMetadata): void {
   const ringCapacity = metadata.toDriverBufferLength - RING_BUFFER_TRAILER_LENGTH;
   const broadcastCapacity = metadata.toClientsBufferLength - BROADCAST_TRAILER_LENGTH;
   const valuesLength = metadata.countersValuesBufferLength;
-  check(isPowerOfTwo(ringCapacity), 'toDriverBufferLength', metadata.toDriverBufferLength);
-  check(isPowerOfTwo(broadcastCapacity), 'toClientsBufferLength', metadata.toClientsBufferLength);
-  check(valuesLength > 0 && valuesLength % COUNTER_LENGTH === 0, 'countersValuesBufferLength', valuesLength);
+  requireValidField(isPowerOfTwo(ringCapacity), 'toDriverBufferLength', metadata.toDriverBufferLength);
+  requireValidField(isPowerOfTwo(broadcastCapacity), 'toClientsBufferLength', metadata.toClientsBufferLength);
+  requireValidField(
+    valuesLength > 0 && valuesLength % COUNTER_LENGTH === 0,
+    'countersValuesBufferLength',
+    valuesLength,
+  );
   const metadataLength = metadata.countersMetadataBufferLength;
-  check(metadataLength >= valuesLength * METADATA_PER_VALUE, 'countersMetadataBufferLength', metadataLength);
-  check(metadata.errorLogBufferLength > 0, 'errorLogBufferLength', metadata.errorLogBufferLength);
-  check(isPageSize(metadata.filePageSize), 'filePageSize', metadata.filePageSize);
-  check(metadata.clientLivenessTimeoutNs > 0, 'clientLivenessTimeoutNs', metadata.clientLivenessTimeoutNs);
+  requireValidField(
+    metadataLength >= valuesLength * METADATA_TO_VALUES_RATIO,
+    'countersMetadataBufferLength',
+    metadataLength,
+  );
+  requireValidField(metadata.errorLogBufferLength > 0, 'errorLogBufferLength', metadata.errorLogBufferLength);
+  requireValidField(isPageSize(metadata.filePageSize), 'filePageSize', metadata.filePageSize);
+  requireValidField(metadata.clientLivenessTimeoutNs > 0, 'clientLivenessTimeoutNs', metadata.clientLivenessTimeoutNs);
 }
 
-function check(condition: boolean, name: string, value: number): void {
+function requireValidField(condition: boolean, name: string, value: number): void {
   if (!condition) {
     throw new AeronError('CNC_CORRUPT', `CnC file has an invalid field: ${name}=${value}`);
   }

@@ -25,7 +25,7 @@ export const DRIVER_TIMEOUT_MS = 10_000;
 const POLL_INTERVAL_MS = 1;
 
 /** The correlation id of a command that gets no response. */
-const NO_RESPONSE = -1;
+const NO_CORRELATION_ID = -1;
 
 /** The parts of the platform that these functions need. */
 export type DriverActivityPlatform = Pick<Platform, 'clock' | 'files' | 'host' | 'mapper' | 'scheduler'>;
@@ -89,7 +89,7 @@ export async function mapExistingCncFile(
         throw error;
       }
     }
-    const { pid, startTimestampMs, state } = findCreator(platform, path);
+    const { pid, startTimestampMs, state } = findCncCreator(platform, path);
     // Another driver may have replaced the file in the meantime. The timeout then restarts for the new driver.
     if (pendingStart?.startTimestampMs !== startTimestampMs) {
       pendingStart = { startTimestampMs, deadlineNs: platform.clock.nanoTime() + driverTimeoutMs * NS_PER_MS };
@@ -116,7 +116,7 @@ export async function mapExistingCncFile(
  * file names our own process id, the state is unknown. Containers reuse process ids, so the creator may be an earlier
  * process with the same id.
  */
-function findCreator(
+function findCncCreator(
   { files, host, mapper }: DriverActivityPlatform,
   path: string,
 ): { readonly pid: number; readonly startTimestampMs: number; readonly state: 'alive' | 'ended' | 'unknown' } {
@@ -196,7 +196,7 @@ export function requestDriverTermination(
     const length = TerminateDriverFlyweight.computeLength(token.length);
     const request = new TerminateDriverFlyweight().wrap(AtomicBuffer.allocate(length), 0);
     request.clientId = ring.nextCorrelationId();
-    request.correlationId = NO_RESPONSE;
+    request.correlationId = NO_CORRELATION_ID;
     request.token = token;
     return ring.write(CommandId.TERMINATE_DRIVER, request.buffer, 0, length);
   } finally {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '@aeron/core/internal';
-import { COMMANDS, CONTROL_PROTOCOL_VERSION, CommandId, commandById, suppliesSessionIds } from './commands.ts';
+import { COMMANDS, CONTROL_PROTOCOL_VERSION, CommandId, commandById, supportsNextSessionId } from './commands.ts';
 import { ErrorCode, errorCodeName } from './error-code.ts';
 import { EVENTS, EventId, eventById } from './events.ts';
 
@@ -98,6 +98,6 @@ describe('error codes', () => {
 describe('control protocol version', () => {
   it('is 1.0.0, from which on drivers supply session ids', () => {
     expect(CONTROL_PROTOCOL_VERSION).toBe(0x010000);
-    expect([0, 0x00ffff, 0x010000, 0x020000].map(suppliesSessionIds)).toEqual([false, false, true, true]);
+    expect([0, 0x00ffff, 0x010000, 0x020000].map(supportsNextSessionId)).toEqual([false, false, true, true]);
   });
 });

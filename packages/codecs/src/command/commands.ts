@@ -73,11 +73,11 @@ export const CommandId = Object.fromEntries(COMMANDS.map(({ name, id }) => [name
   readonly [Row in Rows as Row['name']]: Row['id'];
 };
 
-const BY_ID: ReadonlyMap<number, Rows> = new Map(COMMANDS.map((row) => [row.id, row]));
+const COMMANDS_BY_ID: ReadonlyMap<number, Rows> = new Map(COMMANDS.map((row) => [row.id, row]));
 
 /** The command with this message type id; undefined if this version does not know it. */
 export function commandById(id: number): Rows | undefined {
-  return BY_ID.get(id);
+  return COMMANDS_BY_ID.get(id);
 }
 
 // The version of the control protocol, and what older drivers do not support.
@@ -89,7 +89,7 @@ export function commandById(id: number): Rows | undefined {
 export const CONTROL_PROTOCOL_VERSION: number = composeVersion(1, 0, 0);
 
 /** Whether a driver with this control protocol version supports GET_NEXT_AVAILABLE_SESSION_ID. */
-export function suppliesSessionIds(driverVersion: number): boolean {
+export function supportsNextSessionId(driverVersion: number): boolean {
   return driverVersion >= CONTROL_PROTOCOL_VERSION;
 }
 
@@ -104,7 +104,7 @@ export interface DriverVersions {
  * The Aeron release that gave REJECT_IMAGE and REMOVE_DESTINATION_BY_ID their current ids. Drivers of that release did
  * not publish a control protocol version yet, so the release number must be checked too.
  */
-const COMMANDS_RENUMBERED: number = composeVersion(1, 47, 0);
+const RENUMBERED_COMMANDS_VERSION: number = composeVersion(1, 47, 0);
 
 /**
  * Checks whether a driver understands REJECT_IMAGE and REMOVE_DESTINATION_BY_ID. Drivers before 1.47.0 mistake
@@ -113,10 +113,10 @@ const COMMANDS_RENUMBERED: number = composeVersion(1, 47, 0);
  * @returns the problem, or undefined.
  */
 export function renumberedCommandsProblem({ controlProtocol, aeron }: DriverVersions): MessageText | undefined {
-  if (controlProtocol >= CONTROL_PROTOCOL_VERSION || aeron >= COMMANDS_RENUMBERED) {
+  if (controlProtocol >= CONTROL_PROTOCOL_VERSION || aeron >= RENUMBERED_COMMANDS_VERSION) {
     return undefined;
   }
-  return withFields`requires driver version ${formatVersion(COMMANDS_RENUMBERED)} or later: driver=${formatVersion(aeron)}`;
+  return withFields`requires driver version ${formatVersion(RENUMBERED_COMMANDS_VERSION)} or later: driver=${formatVersion(aeron)}`;
 }
 
 /** The value that means "none" for an id, a position or a tag. */

@@ -70,11 +70,11 @@ export const ErrorCode = Object.fromEntries(
   Object.entries(ERROR_CODE_ROWS).map(([name, { value }]) => [name, value]),
 ) as { readonly [Name in ErrorCodeName]: Rows[Name]['value'] };
 
-const NAMES: ReadonlyMap<number, ErrorCodeName> = new Map(
+const ERROR_NAMES_BY_VALUE: ReadonlyMap<number, ErrorCodeName> = new Map(
   (Object.entries(ErrorCode) as [ErrorCodeName, number][]).map(([name, value]) => [value, name]),
 );
 
 /** The name of an error code. `UNKNOWN_CODE_VALUE` if this version does not know it. */
 export function errorCodeName(value: number): ErrorCodeName {
-  return NAMES.get(value) ?? 'UNKNOWN_CODE_VALUE';
+  return ERROR_NAMES_BY_VALUE.get(value) ?? 'UNKNOWN_CODE_VALUE';
 }

@@ -47,11 +47,11 @@ export const EventId = Object.fromEntries(EVENTS.map(({ name, id }) => [name, id
   readonly [Row in Rows as Row['name']]: Row['id'];
 };
 
-const BY_ID: ReadonlyMap<number, Rows> = new Map(EVENTS.map((row) => [row.id, row]));
+const EVENTS_BY_ID: ReadonlyMap<number, Rows> = new Map(EVENTS.map((row) => [row.id, row]));
 
 /** The event with this message type id; undefined if this version does not know it. */
 export function eventById(id: number): Rows | undefined {
-  return BY_ID.get(id);
+  return EVENTS_BY_ID.get(id);
 }
 
 // One flyweight for each event from the driver to its clients, by event name.

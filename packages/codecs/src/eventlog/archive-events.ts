@@ -5,10 +5,10 @@
  */
 import { EventTypeCode, event, eventTable } from './event-table.ts';
 
-const MESSAGE = { buffer: 'sbe' } as const;
-const MESSAGE_FORM = { body: 'buffer', text: '{buffer}', truncatable: ['buffer'] };
-const STATES = { oldState: 'enum', newState: 'enum' } as const;
-const SUBSCRIPTION = {
+const MESSAGE_FIELDS = { buffer: 'sbe' } as const;
+const MESSAGE_FORMAT = { body: 'buffer', text: '{buffer}', truncatable: ['buffer'] };
+const STATE_CHANGE_FIELDS = { oldState: 'enum', newState: 'enum' } as const;
+const SUBSCRIPTION_FIELDS = {
   recordingId: 'i64',
   replayChannel: 'text',
   replayStreamId: 'i32',
@@ -16,7 +16,7 @@ const SUBSCRIPTION = {
   liveStreamId: 'i32',
 } as const;
 
-const message = (id: number, doc: string) => event(id, doc, MESSAGE, MESSAGE_FORM);
+const message = (id: number, doc: string) => event(id, doc, MESSAGE_FIELDS, MESSAGE_FORMAT);
 const request = (id: number, what: string) => message(id, `client request: ${what}`);
 
 export const archiveEvents = eventTable(
@@ -58,7 +58,7 @@ export const archiveEvents = eventTable(
       34,
       'a replication changes state',
       {
-        ...STATES,
+        ...STATE_CHANGE_FIELDS,
         replicationId: 'i64',
         srcRecordingId: 'i64',
         dstRecordingId: 'i64',
@@ -73,7 +73,7 @@ export const archiveEvents = eventTable(
     CONTROL_SESSION_STATE_CHANGE: event(
       35,
       'a control session changes state',
-      { ...STATES, controlSessionId: 'i64', reason: 'text' },
+      { ...STATE_CHANGE_FIELDS, controlSessionId: 'i64', reason: 'text' },
       {
         body: 'controlSessionId oldState>newState reason',
         text: 'controlSessionId {oldState} -> {newState} reason="{reason}"',
@@ -106,7 +106,7 @@ export const archiveEvents = eventTable(
     REPLAY_SESSION_STATE_CHANGE: event(
       43,
       'a replay changes state',
-      { ...STATES, sessionId: 'i64', recordingId: 'i64', position: 'i64', reason: 'text' },
+      { ...STATE_CHANGE_FIELDS, sessionId: 'i64', recordingId: 'i64', position: 'i64', reason: 'text' },
       {
         body: 'sessionId recordingId position oldState>newState reason',
         text: 'replaySessionId={sessionId} replayId={sessionId:high} sessionId={sessionId:low} recordingId position {oldState} -> {newState} reason="{reason}"',
@@ -115,7 +115,7 @@ export const archiveEvents = eventTable(
     RECORDING_SESSION_STATE_CHANGE: event(
       44,
       'a recording changes state',
-      { ...STATES, recordingId: 'i64', position: 'i64', reason: 'text' },
+      { ...STATE_CHANGE_FIELDS, recordingId: 'i64', position: 'i64', reason: 'text' },
       {
         body: 'recordingId position oldState>newState reason',
         text: 'recordingId position {oldState} -> {newState} reason="{reason}"',
@@ -125,19 +125,19 @@ export const archiveEvents = eventTable(
     PERSISTENT_SUBSCRIPTION_STATE_CHANGE: event(
       46,
       'a persistent subscription of this client changes state',
-      { ...STATES, ...SUBSCRIPTION },
+      { ...STATE_CHANGE_FIELDS, ...SUBSCRIPTION_FIELDS },
       {
         body: 'recordingId replayChannel replayStreamId liveChannel liveStreamId oldState>newState',
         text: 'recordingId replayChannel replayStreamId liveChannel liveStreamId {oldState} -> {newState}',
       },
     ),
     PERSISTENT_SUBSCRIPTION_JOINED_LIVE: event(47, 'a persistent subscription joins the live stream', {
-      ...SUBSCRIPTION,
+      ...SUBSCRIPTION_FIELDS,
       liveSessionId: 'i32',
       joinPosition: 'i64',
     }),
     PERSISTENT_SUBSCRIPTION_LEFT_LIVE: event(48, 'a persistent subscription falls back to the recording', {
-      ...SUBSCRIPTION,
+      ...SUBSCRIPTION_FIELDS,
       livePosition: 'i64',
     }),
     START: event(49, 'logging starts', { version: 'text' }),

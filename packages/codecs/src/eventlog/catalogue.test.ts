@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { EVENT_TABLES, EventCatalogue } from './catalogue.ts';
-import { classicParts, compileEvent } from './compiled-event.ts';
+import { compileEvent, legacyRecordParts } from './compiled-event.ts';
 import { driverEvents } from './driver-events.ts';
 import { event, eventIdOf, eventTable, eventTypeId, typeCodeOf } from './event-table.ts';
 
@@ -51,7 +51,7 @@ describe('the events of Java Aeron', () => {
   it('each have a record in the older format with all fields', () => {
     for (const table of EVENT_TABLES) {
       for (const [name, row] of Object.entries(table.rows)) {
-        const named = classicParts(row).flatMap((part) =>
+        const named = legacyRecordParts(row).flatMap((part) =>
           part.form === 'value'
             ? [part.field]
             : part.form === 'socket'

@@ -30,7 +30,7 @@ export const CborTag = {
 } as const;
 
 const ARRAY_OF_FIVE = 0x85;
-const OPEN_MAP = 0xbf;
+const INDEFINITE_MAP_START = 0xbf;
 const FOOTER_LENGTH = 2;
 const NO_TAG = -1;
 const TWO_POW_32 = 0x1_0000_0000;
@@ -51,14 +51,14 @@ export class CborWriter {
   #position = 0;
   #isFull = false;
 
-  begin({ typeId, nameText }: CompiledEvent, timeNs: number): void {
+  begin({ typeId, encodedName }: CompiledEvent, timeNs: number): void {
     this.#position = 0;
     this.#isFull = false;
     this.#putByte(ARRAY_OF_FIVE);
     this.#putNumber(timeNs);
     this.#putNumber(typeId);
-    this.#putBytes(nameText);
-    this.#putByte(OPEN_MAP);
+    this.#putBytes(encodedName);
+    this.#putByte(INDEFINITE_MAP_START);
   }
 
   /** Completes the record. @returns its length in bytes. */
@@ -109,7 +109,7 @@ export class CborWriter {
 
   text(field: CompiledField, value: string | null | undefined): void {
     if (value === null || value === undefined) {
-      this.#null(field);
+      this.#putNullField(field);
       return;
     }
     const tag = field.kind === 'enum' ? CborTag.ENUM : NO_TAG;
@@ -130,7 +130,7 @@ export class CborWriter {
   address(field: CompiledField, value: string | null | undefined): void {
     const bytes = value === null || value === undefined ? undefined : parseIpAddress(value);
     if (bytes === undefined) {
-      this.#null(field);
+      this.#putNullField(field);
       return;
     }
     const tag = bytes.length === 4 ? CborTag.IPV4 : CborTag.IPV6;
@@ -144,20 +144,20 @@ export class CborWriter {
 
   message(field: CompiledField, source: AtomicBuffer, offset: number, length: number): void {
     const tag = BYTE_TAGS[field.kind] ?? NO_TAG;
-    const keptLength = this.#fittingLength(field, tag, length, 0);
+    const writtenLength = this.#fittingLength(field, tag, length, 0);
     this.messageLength = 0;
-    if (keptLength >= 0) {
+    if (writtenLength >= 0) {
       this.#putBytes(field.key);
       this.#putTag(tag);
-      this.#putHead(CborMajor.BYTES, keptLength, lengthOfHead(length));
+      this.#putHead(CborMajor.BYTES, writtenLength, lengthOfHead(length));
       this.messageOffset = this.#position;
-      this.messageLength = keptLength;
-      this.buffer.putBytes(this.#position, source, offset, keptLength);
-      this.#position += keptLength;
+      this.messageLength = writtenLength;
+      this.buffer.putBytes(this.#position, source, offset, writtenLength);
+      this.#position += writtenLength;
     }
   }
 
-  #null(field: CompiledField): void {
+  #putNullField(field: CompiledField): void {
     if (this.#hasSpace(field.key.length + 1)) {
       this.#putBytes(field.key);
       this.#putByte(CborSimple.NULL);

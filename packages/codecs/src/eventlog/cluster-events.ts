@@ -4,8 +4,8 @@
  */
 import { EventTypeCode, event, eventTable } from './event-table.ts';
 
-const STATES = { memberId: 'i32', oldState: 'enum', newState: 'enum' } as const;
-const STATES_FORM = {
+const STATE_CHANGE_FIELDS = { memberId: 'i32', oldState: 'enum', newState: 'enum' } as const;
+const STATE_CHANGE_FORMAT = {
   body: 'memberId oldState>newState reason',
   text: 'memberId {oldState} -> {newState} reason="{reason}"',
 };
@@ -17,7 +17,7 @@ export const clusterEvents = eventTable(
       1,
       'an election changes state',
       {
-        ...STATES,
+        ...STATE_CHANGE_FIELDS,
         leaderId: 'i32',
         candidateTermId: 'i64',
         leadershipTermId: 'i64',
@@ -58,8 +58,8 @@ export const clusterEvents = eventTable(
         text: 'memberId logLeadershipTermId nextLeadershipTermId nextTermBaseLogPosition nextLogPosition leadershipTermId termBaseLogPosition logPosition commitPosition leaderRecordingId timestamp leaderId logSessionId appVersion={appVersion:version} isStartup',
       },
     ),
-    STATE_CHANGE: event(3, 'a member changes state', { ...STATES, reason: 'text' }, STATES_FORM),
-    ROLE_CHANGE: event(4, 'a member changes role', { ...STATES, reason: 'text' }, STATES_FORM),
+    STATE_CHANGE: event(3, 'a member changes state', { ...STATE_CHANGE_FIELDS, reason: 'text' }, STATE_CHANGE_FORMAT),
+    ROLE_CHANGE: event(4, 'a member changes role', { ...STATE_CHANGE_FIELDS, reason: 'text' }, STATE_CHANGE_FORMAT),
     CANVASS_POSITION: event(
       5,
       'a member sends its log position before an election',
@@ -185,7 +185,12 @@ export const clusterEvents = eventTable(
         text: 'memberId sessionId closeReason leadershipTermId timestamp timeUnit',
       },
     ),
-    CLUSTER_BACKUP_STATE_CHANGE: event(16, 'a backup changes state', { ...STATES, reason: 'text' }, STATES_FORM),
+    CLUSTER_BACKUP_STATE_CHANGE: event(
+      16,
+      'a backup changes state',
+      { ...STATE_CHANGE_FIELDS, reason: 'text' },
+      STATE_CHANGE_FORMAT,
+    ),
     TERMINATION_POSITION: event(
       17,
       'a member learns the log position at which the cluster will terminate',

@@ -4,7 +4,7 @@ import { type EventTable, eventTypeId, type FieldKind, type LogEventRow } from '
 
 const MAX_SHORT_TEXT_LENGTH = 23;
 const TEXT_MAJOR_TYPE = 0x60;
-const ONE_BYTE_LENGTH = 24;
+const ONE_BYTE_LENGTH_MARKER = 24;
 
 export interface CompiledField {
   readonly name: string;
@@ -18,7 +18,7 @@ export interface CompiledField {
  * A part of an event record in the format of Java Aeron up to 1.52. Such records are never written, but the legacy text
  * format shows the length that the record would have, computed from these parts.
  */
-export type ClassicPart =
+export type LegacyRecordPart =
   | { readonly form: 'value'; readonly field: string; readonly kind: FieldKind }
   | { readonly form: 'transition'; readonly from: string; readonly to: string }
   | { readonly form: 'socket'; readonly address: string; readonly port: string };
@@ -27,7 +27,7 @@ export interface CompiledEvent {
   readonly name: string;
   readonly typeId: number;
   /** The event's name, encoded in CBOR. */
-  readonly nameText: Uint8Array;
+  readonly encodedName: Uint8Array;
   readonly fields: readonly CompiledField[];
 }
 
@@ -35,7 +35,7 @@ export function compileEvent(table: EventTable, name: string, row: LogEventRow):
   return {
     name,
     typeId: eventTypeId(table.typeCode, row.id),
-    nameText: cborText(name),
+    encodedName: cborText(name),
     fields: Object.entries(row.fields).map(([field, kind]) => ({
       name: field,
       kind,
@@ -46,7 +46,7 @@ export function compileEvent(table: EventTable, name: string, row: LogEventRow):
 }
 
 /** Parses an event's record layout for Java Aeron up to 1.52. @throws RangeError if it names an unknown field. */
-export function classicParts(row: LogEventRow): readonly ClassicPart[] {
+export function legacyRecordParts(row: LogEventRow): readonly LegacyRecordPart[] {
   const kindOf = (field: string): FieldKind => {
     const kind = row.fields[field];
     if (kind === undefined) {
@@ -54,7 +54,7 @@ export function classicParts(row: LogEventRow): readonly ClassicPart[] {
     }
     return kind;
   };
-  const parts: ClassicPart[] = [];
+  const parts: LegacyRecordPart[] = [];
   for (const word of row.classic.body.split(' ')) {
     const transition = /^(\w+)>(\w+)$/.exec(word);
     const socket = /^(\w+):(\w+)$/.exec(word);
@@ -84,6 +84,6 @@ function cborText(text: string): Uint8Array {
   const head =
     bytes.length <= MAX_SHORT_TEXT_LENGTH
       ? [TEXT_MAJOR_TYPE | bytes.length]
-      : [TEXT_MAJOR_TYPE | ONE_BYTE_LENGTH, bytes.length];
+      : [TEXT_MAJOR_TYPE | ONE_BYTE_LENGTH_MARKER, bytes.length];
   return Uint8Array.from([...head, ...bytes]);
 }

@@ -9,8 +9,8 @@ const COMMAND = { buffer: 'command' } as const;
 const COMMAND_FORM = { body: 'buffer', text: '{buffer}' };
 const FRAME = { dstAddress: 'address', dstPort: 'i32', buffer: 'frame' } as const;
 const FRAME_FORM = { body: 'dstAddress:dstPort buffer', text: 'address={dstAddress}:{dstPort} {buffer}' };
-const VALUE = { value: 'text' } as const;
-const VALUE_FORM = { body: 'value', text: '{value}' };
+const TEXT_FIELDS = { value: 'text' } as const;
+const TEXT_FORM = { body: 'value', text: '{value}' };
 const NEIGHBOR = { address: 'address', port: 'i32' } as const;
 const NEIGHBOR_FORM = { body: 'address:port', text: '{address}:{port}' };
 const RECEIVER = {
@@ -21,8 +21,8 @@ const RECEIVER = {
   receiverCount: 'i32',
 } as const;
 const RECEIVER_FORM = { body: 'receiverCount receiverId sessionId streamId channel' };
-const GAP = { sessionId: 'i32', streamId: 'i32', termId: 'i32', termOffset: 'i32' } as const;
-const NAK = { address: 'address', port: 'i32', ...GAP, nakLength: 'i32', channel: 'text' } as const;
+const GAP_FIELDS = { sessionId: 'i32', streamId: 'i32', termId: 'i32', termOffset: 'i32' } as const;
+const NAK = { address: 'address', port: 'i32', ...GAP_FIELDS, nakLength: 'i32', channel: 'text' } as const;
 const NAK_FORM = {
   body: 'address:port sessionId streamId termId termOffset nakLength channel',
   text: 'address={address}:{port} sessionId streamId termId termOffset length={nakLength} channel',
@@ -63,10 +63,10 @@ export const driverEvents = eventTable(
       { body: 'sessionId streamId correlationId channel', text: 'sessionId streamId id={correlationId} channel' },
     ),
     CMD_OUT_ON_UNAVAILABLE_IMAGE: command(17, 'notification to a client: an image is unavailable'),
-    SEND_CHANNEL_CREATION: event(23, 'a channel endpoint for publications is created', VALUE, VALUE_FORM),
-    RECEIVE_CHANNEL_CREATION: event(24, 'a channel endpoint for subscriptions is created', VALUE, VALUE_FORM),
-    SEND_CHANNEL_CLOSE: event(25, 'a channel endpoint for publications is closed', VALUE, VALUE_FORM),
-    RECEIVE_CHANNEL_CLOSE: event(26, 'a channel endpoint for subscriptions is closed', VALUE, VALUE_FORM),
+    SEND_CHANNEL_CREATION: event(23, 'a channel endpoint for publications is created', TEXT_FIELDS, TEXT_FORM),
+    RECEIVE_CHANNEL_CREATION: event(24, 'a channel endpoint for subscriptions is created', TEXT_FIELDS, TEXT_FORM),
+    SEND_CHANNEL_CLOSE: event(25, 'a channel endpoint for publications is closed', TEXT_FIELDS, TEXT_FORM),
+    RECEIVE_CHANNEL_CLOSE: event(26, 'a channel endpoint for subscriptions is closed', TEXT_FIELDS, TEXT_FORM),
     CMD_IN_ADD_DESTINATION: command(30, 'a client adds a destination to a publication'),
     CMD_IN_REMOVE_DESTINATION: command(31, 'a client removes a destination of a publication'),
     CMD_IN_ADD_EXCLUSIVE_PUBLICATION: command(32, 'a client adds an exclusive publication'),
@@ -107,7 +107,7 @@ export const driverEvents = eventTable(
         text: 'resolver={resolverName} durationNs name isReResolution address',
       },
     ),
-    TEXT_DATA: event(51, 'text from an embedding application; drivers never log it', VALUE, VALUE_FORM),
+    TEXT_DATA: event(51, 'text from an embedding application; drivers never log it', TEXT_FIELDS, TEXT_FORM),
     NAME_RESOLUTION_LOOKUP: event(
       52,
       'the name resolver translated a name into the name that it then resolves to an address',
@@ -125,7 +125,7 @@ export const driverEvents = eventTable(
     RESEND: event(
       55,
       'a sender retransmits lost data',
-      { ...GAP, resendLength: 'i32', channel: 'text' },
+      { ...GAP_FIELDS, resendLength: 'i32', channel: 'text' },
       {
         body: 'sessionId streamId termId termOffset resendLength channel',
         text: 'sessionId streamId termId termOffset length={resendLength} channel',

@@ -27,12 +27,12 @@ const MAGIC_OFFSET = 0;
 const VERSION_OFFSET = 4;
 const GENERATION_OFFSET = 8;
 const FLAGS_OFFSET = 12;
-const WAKE_OFFSET = 16;
-const STOP_OFFSET = 20;
+const WAKE_COUNT_OFFSET = 16;
+const STOP_REQUESTED_OFFSET = 20;
 const STOPPED_OFFSET = 24;
 const DIRECTORY_COUNT_OFFSET = 28;
-const DROPPED_OFFSET = 32;
-const FAILED_OFFSET = 40;
+const DROPPED_COUNT_OFFSET = 32;
+const FAILED_COUNT_OFFSET = 40;
 
 const COMPONENTS_OFFSET = 64;
 const MASK_WORDS = (MAX_EVENT_ID + 1) / 32;
@@ -41,16 +41,16 @@ const MAX_EVENT_COMPONENTS = 16;
 const FREE_COMPONENT = 0;
 
 const DIRECTORIES_OFFSET = COMPONENTS_OFFSET + MAX_EVENT_COMPONENTS * COMPONENT_LENGTH;
-const DIRECTORY_LENGTH = 1024;
+const DIRECTORY_SLOT_LENGTH = 1024;
 const DIRECTORY_PATH_OFFSET = 16;
 /** Maximum length of a directory path in bytes. */
-const MAX_EVENT_DIRECTORY_LENGTH = DIRECTORY_LENGTH - DIRECTORY_PATH_OFFSET;
+const MAX_DIRECTORY_PATH_LENGTH = DIRECTORY_SLOT_LENGTH - DIRECTORY_PATH_OFFSET;
 /**
  * The maximum number of driver directories that one process can register. A driver beyond that limit still logs events,
  * but does not receive requests to switch events on or off.
  */
 const MAX_EVENT_DIRECTORIES = 16;
-const RING_OFFSET = DIRECTORIES_OFFSET + MAX_EVENT_DIRECTORIES * DIRECTORY_LENGTH;
+const RING_OFFSET = DIRECTORIES_OFFSET + MAX_EVENT_DIRECTORIES * DIRECTORY_SLOT_LENGTH;
 
 const DirectoryState = { FREE: 0, TAKEN: 1, OPEN: 2 } as const;
 
@@ -84,7 +84,7 @@ export interface EventDirectory {
 export class EventMemory {
   readonly shared: SharedArrayBuffer;
   readonly ring: ManyToOneRingBuffer;
-  readonly #words: AtomicBuffer;
+  readonly #controlBuffer: AtomicBuffer;
 
   /**
    * Creates the shared memory, with all events disabled. @param ringLength the ring's size in bytes, a power of two.
@@ -109,71 +109,71 @@ export class EventMemory {
       );
     }
     this.shared = shared;
-    this.#words = words;
+    this.#controlBuffer = words;
     this.ring = new ManyToOneRingBuffer(new AtomicBuffer(shared, RING_OFFSET));
   }
 
   /** A number that changes whenever the enabled events or the flags change. */
   get generation(): number {
-    return this.#words.getInt32Volatile(GENERATION_OFFSET);
+    return this.#controlBuffer.getInt32Volatile(GENERATION_OFFSET);
   }
 
   get flags(): number {
-    return this.#words.getInt32Volatile(FLAGS_OFFSET);
+    return this.#controlBuffer.getInt32Volatile(FLAGS_OFFSET);
   }
 
   set flags(flags: number) {
-    this.#words.putInt32Release(FLAGS_OFFSET, flags);
-    this.#words.getAndAddInt32(GENERATION_OFFSET, 1);
+    this.#controlBuffer.putInt32Release(FLAGS_OFFSET, flags);
+    this.#controlBuffer.getAndAddInt32(GENERATION_OFFSET, 1);
   }
 
   /** The enabled events of a component. */
   enabled(typeCode: number): EventMask {
-    const at = this.#componentOf(typeCode);
-    return at < 0 ? NO_EVENTS : NO_EVENTS.map((_, word) => this.#words.getInt32Volatile(at + 4 * (word + 1)));
+    const at = this.#componentOffsetOf(typeCode);
+    return at < 0 ? NO_EVENTS : NO_EVENTS.map((_, word) => this.#controlBuffer.getInt32Volatile(at + 4 * (word + 1)));
   }
 
   /** Sets the enabled events of a component. @throws AeronError INVALID_ARGUMENT if there are too many components. */
   setEnabled(typeCode: number, mask: EventMask): void {
     const at = this.#claimComponent(typeCode);
     mask.forEach((bits, word) => {
-      this.#words.putInt32Release(at + 4 * (word + 1), bits);
+      this.#controlBuffer.putInt32Release(at + 4 * (word + 1), bits);
     });
-    this.#words.getAndAddInt32(GENERATION_OFFSET, 1);
+    this.#controlBuffer.getAndAddInt32(GENERATION_OFFSET, 1);
     this.wake();
   }
 
   /** Number of records that did not fit into the ring buffer. */
   get droppedCount(): number {
-    return this.#words.getInt64Volatile(DROPPED_OFFSET);
+    return this.#controlBuffer.getInt64Volatile(DROPPED_COUNT_OFFSET);
   }
 
   countDropped(): void {
-    this.#words.getAndAddInt64(DROPPED_OFFSET, 1);
+    this.#controlBuffer.getAndAddInt64(DROPPED_COUNT_OFFSET, 1);
   }
 
   /** Number of events that could not be encoded. */
   get failedCount(): number {
-    return this.#words.getInt64Volatile(FAILED_OFFSET);
+    return this.#controlBuffer.getInt64Volatile(FAILED_COUNT_OFFSET);
   }
 
   countFailed(): void {
-    this.#words.getAndAddInt64(FAILED_OFFSET, 1);
+    this.#controlBuffer.getAndAddInt64(FAILED_COUNT_OFFSET, 1);
   }
 
   /** Registers the directory of a new driver. @returns a handle for `closeDirectory`; -1 if all slots are in use. */
   openDirectory(path: string): number {
     const bytes = Buffer.from(path, 'utf8');
-    if (bytes.length > MAX_EVENT_DIRECTORY_LENGTH) {
+    if (bytes.length > MAX_DIRECTORY_PATH_LENGTH) {
       return -1;
     }
     for (let index = 0; index < MAX_EVENT_DIRECTORIES; index++) {
-      const at = DIRECTORIES_OFFSET + index * DIRECTORY_LENGTH;
-      if (this.#words.compareAndSetInt32(at, DirectoryState.FREE, DirectoryState.TAKEN)) {
-        this.#words.putInt32(at + 4, bytes.length);
-        this.#words.putInt32(at + 8, this.#words.getAndAddInt32(DIRECTORY_COUNT_OFFSET, 1));
-        this.#words.putUint8Array(at + DIRECTORY_PATH_OFFSET, bytes);
-        this.#words.putInt32Release(at, DirectoryState.OPEN);
+      const at = DIRECTORIES_OFFSET + index * DIRECTORY_SLOT_LENGTH;
+      if (this.#controlBuffer.compareAndSetInt32(at, DirectoryState.FREE, DirectoryState.TAKEN)) {
+        this.#controlBuffer.putInt32(at + 4, bytes.length);
+        this.#controlBuffer.putInt32(at + 8, this.#controlBuffer.getAndAddInt32(DIRECTORY_COUNT_OFFSET, 1));
+        this.#controlBuffer.putUint8Array(at + DIRECTORY_PATH_OFFSET, bytes);
+        this.#controlBuffer.putInt32Release(at, DirectoryState.OPEN);
         this.wake();
         return index;
       }
@@ -183,7 +183,7 @@ export class EventMemory {
 
   closeDirectory(index: number): void {
     if (index >= 0 && index < MAX_EVENT_DIRECTORIES) {
-      this.#words.putInt32Release(DIRECTORIES_OFFSET + index * DIRECTORY_LENGTH, DirectoryState.FREE);
+      this.#controlBuffer.putInt32Release(DIRECTORIES_OFFSET + index * DIRECTORY_SLOT_LENGTH, DirectoryState.FREE);
       this.wake();
     }
   }
@@ -192,12 +192,12 @@ export class EventMemory {
   directories(): EventDirectory[] {
     const directories: EventDirectory[] = [];
     for (let index = 0; index < MAX_EVENT_DIRECTORIES; index++) {
-      const at = DIRECTORIES_OFFSET + index * DIRECTORY_LENGTH;
-      if (this.#words.getInt32Volatile(at) === DirectoryState.OPEN) {
-        const length = Math.min(Math.max(this.#words.getInt32(at + 4), 0), MAX_EVENT_DIRECTORY_LENGTH);
-        const id = this.#words.getInt32(at + 8);
-        const path = Buffer.from(this.#words.subarray(at + DIRECTORY_PATH_OFFSET, length)).toString('utf8');
-        if (this.#words.getInt32Volatile(at) === DirectoryState.OPEN) {
+      const at = DIRECTORIES_OFFSET + index * DIRECTORY_SLOT_LENGTH;
+      if (this.#controlBuffer.getInt32Volatile(at) === DirectoryState.OPEN) {
+        const length = Math.min(Math.max(this.#controlBuffer.getInt32(at + 4), 0), MAX_DIRECTORY_PATH_LENGTH);
+        const id = this.#controlBuffer.getInt32(at + 8);
+        const path = Buffer.from(this.#controlBuffer.subarray(at + DIRECTORY_PATH_OFFSET, length)).toString('utf8');
+        if (this.#controlBuffer.getInt32Volatile(at) === DirectoryState.OPEN) {
           directories.push({ id, path });
         }
       }
@@ -207,8 +207,8 @@ export class EventMemory {
 
   /** Wakes up the thread that reads the event records. */
   wake(): void {
-    this.#words.getAndAddInt32(WAKE_OFFSET, 1);
-    Atomics.notify(this.#words.int32, WAKE_OFFSET >> 2);
+    this.#controlBuffer.getAndAddInt32(WAKE_COUNT_OFFSET, 1);
+    Atomics.notify(this.#controlBuffer.int32, WAKE_COUNT_OFFSET >> 2);
   }
 
   /**
@@ -216,22 +216,22 @@ export class EventMemory {
    * `waitForWake`.
    */
   get wakeCount(): number {
-    return this.#words.getInt32Volatile(WAKE_OFFSET);
+    return this.#controlBuffer.getInt32Volatile(WAKE_COUNT_OFFSET);
   }
 
   /** Blocks the calling thread until `wakeCount` has changed or the timeout expires. */
   waitForWake(wakeCount: number, timeoutMs: number): void {
-    Atomics.wait(this.#words.int32, WAKE_OFFSET >> 2, wakeCount, timeoutMs);
+    Atomics.wait(this.#controlBuffer.int32, WAKE_COUNT_OFFSET >> 2, wakeCount, timeoutMs);
   }
 
   /** Whether the reader thread was asked to write out the remaining records and stop. */
   get isStopping(): boolean {
-    return this.#words.getInt32Volatile(STOP_OFFSET) !== 0;
+    return this.#controlBuffer.getInt32Volatile(STOP_REQUESTED_OFFSET) !== 0;
   }
 
   onStopped(): void {
-    this.#words.putInt32Release(STOPPED_OFFSET, 1);
-    Atomics.notify(this.#words.int32, STOPPED_OFFSET >> 2);
+    this.#controlBuffer.putInt32Release(STOPPED_OFFSET, 1);
+    Atomics.notify(this.#controlBuffer.int32, STOPPED_OFFSET >> 2);
   }
 
   /**
@@ -240,16 +240,16 @@ export class EventMemory {
    * @returns false if the timeout expired first.
    */
   stopReader(timeoutMs: number): boolean {
-    this.#words.putInt32Release(STOP_OFFSET, 1);
+    this.#controlBuffer.putInt32Release(STOP_REQUESTED_OFFSET, 1);
     this.wake();
-    return Atomics.wait(this.#words.int32, STOPPED_OFFSET >> 2, 0, timeoutMs) !== 'timed-out';
+    return Atomics.wait(this.#controlBuffer.int32, STOPPED_OFFSET >> 2, 0, timeoutMs) !== 'timed-out';
   }
 
   /** Returns the offset of the component's entry in the shared memory, or -1 if it has none. */
-  #componentOf(typeCode: number): number {
+  #componentOffsetOf(typeCode: number): number {
     for (let i = 0; i < MAX_EVENT_COMPONENTS; i++) {
       const at = COMPONENTS_OFFSET + i * COMPONENT_LENGTH;
-      if (this.#words.getInt32Volatile(at) === typeCode + 1) {
+      if (this.#controlBuffer.getInt32Volatile(at) === typeCode + 1) {
         return at;
       }
     }
@@ -259,8 +259,8 @@ export class EventMemory {
   #claimComponent(typeCode: number): number {
     for (let i = 0; i < MAX_EVENT_COMPONENTS; i++) {
       const at = COMPONENTS_OFFSET + i * COMPONENT_LENGTH;
-      this.#words.compareAndSetInt32(at, FREE_COMPONENT, typeCode + 1);
-      if (this.#words.getInt32Volatile(at) === typeCode + 1) {
+      this.#controlBuffer.compareAndSetInt32(at, FREE_COMPONENT, typeCode + 1);
+      if (this.#controlBuffer.getInt32Volatile(at) === typeCode + 1) {
         return at;
       }
     }

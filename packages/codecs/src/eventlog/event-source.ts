@@ -45,7 +45,7 @@ export class EventSource<R extends EventRows> {
   #flags = 0;
 
   /**
-   * Don't call this directly; use `openEvents` or `findEvents`.
+   * Don't call this directly; use `openEvents` or `createEventSource`.
    * @param memory if undefined, all events stay disabled.
    */
   constructor(table: EventTable<R>, memory?: EventMemory, clock?: Pick<Clock, 'nanoTime'>) {
@@ -94,9 +94,9 @@ export class EventSource<R extends EventRows> {
     offset: number,
     length: number,
   ): void {
-    const isContentKept = (this.#flags & EventFlag.RENDER_DATA) !== 0 || !isData(buffer, offset, length);
-    const keptLength = isContentKept ? length : Math.min(length, DATA_HEADER_BLOCK_LENGTH);
-    this.#write(name, { dstAddress, dstPort }, { buffer, offset, length: keptLength });
+    const shouldLogPayload = (this.#flags & EventFlag.RENDER_DATA) !== 0 || !isDataFrame(buffer, offset, length);
+    const loggedLength = shouldLogPayload ? length : Math.min(length, DATA_HEADER_BLOCK_LENGTH);
+    this.#write(name, { dstAddress, dstPort }, { buffer, offset, length: loggedLength });
   }
 
   #update(memory: EventMemory): void {
@@ -164,7 +164,7 @@ export class EventSource<R extends EventRows> {
   }
 }
 
-function isData(buffer: AtomicBuffer, offset: number, length: number): boolean {
+function isDataFrame(buffer: AtomicBuffer, offset: number, length: number): boolean {
   if (length < MIN_FRAME_LENGTH) {
     return false;
   }

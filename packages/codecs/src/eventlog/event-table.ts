@@ -126,8 +126,14 @@ export function event<const F extends EventFields>(
   fields: F,
   { body, text, truncatable = [] }: RowOptions = {},
 ): LogEventRow<F> {
-  const inOrder = Object.keys(fields).join(' ');
-  return { id, doc, fields, truncatable, classic: { body: body ?? inOrder, text: text ?? body ?? inOrder } };
+  const allFieldNames = Object.keys(fields).join(' ');
+  return {
+    id,
+    doc,
+    fields,
+    truncatable,
+    classic: { body: body ?? allFieldNames, text: text ?? body ?? allFieldNames },
+  };
 }
 
 type TableOptions = Partial<Pick<EventTable, 'groups' | 'formerNames'>>;
@@ -147,9 +153,9 @@ export function eventTable<const R extends EventRows>(
     if (!(Number.isInteger(id) && id >= 1 && id <= MAX_EVENT_ID)) {
       throw new RangeError(`event id out of range: context=${context} event=${name} id=${id} max=${MAX_EVENT_ID}`);
     }
-    const other = namesById.get(id);
-    if (other !== undefined) {
-      throw new RangeError(`duplicate event id: context=${context} id=${id} events=${other}, ${name}`);
+    const existingEventName = namesById.get(id);
+    if (existingEventName !== undefined) {
+      throw new RangeError(`duplicate event id: context=${context} id=${id} events=${existingEventName}, ${name}`);
     }
     namesById.set(id, name);
   }

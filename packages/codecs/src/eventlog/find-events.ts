@@ -23,7 +23,7 @@ function findEventMemory({ host }: Pick<Platform, 'host'>): EventMemory | undefi
  *
  * @throws AeronError INVALID_ARGUMENT if another version of `@aeron/agent` created the memory.
  */
-export function findEvents<R extends EventRows>(
+export function createEventSource<R extends EventRows>(
   table: EventTable<R>,
   platform: Pick<Platform, 'clock' | 'host'>,
 ): EventSource<R> {
@@ -31,7 +31,7 @@ export function findEvents<R extends EventRows>(
 }
 
 /** Returns a startup warning if the settings enable this component's events but @aeron/agent is not loaded. */
-export function missingAgentNotices(
+export function missingAgentWarnings(
   { property }: Pick<EventTable, 'property'>,
   { environment, properties }: Pick<SettingsSources<unknown>, 'environment' | 'properties'>,
   { host }: Pick<Platform, 'host'>,
@@ -52,7 +52,7 @@ export function missingAgentNotices(
  */
 export class DirectoryRegistration {
   readonly #memory: EventMemory | undefined;
-  #index = -1;
+  #directorySlot = -1;
 
   /** @throws AeronError INVALID_ARGUMENT if the memory was created by another version of `@aeron/agent`. */
   constructor(platform: Pick<Platform, 'host'>) {
@@ -60,12 +60,12 @@ export class DirectoryRegistration {
   }
 
   open(directory: string): void {
-    this.#index = this.#memory?.openDirectory(directory) ?? -1;
+    this.#directorySlot = this.#memory?.openDirectory(directory) ?? -1;
   }
 
   /** Unregisters the directory. Idempotent. */
   close(): void {
-    this.#memory?.closeDirectory(this.#index);
-    this.#index = -1;
+    this.#memory?.closeDirectory(this.#directorySlot);
+    this.#directorySlot = -1;
   }
 }

@@ -16,15 +16,15 @@ import {
 
 const SBE_HEADER_LENGTH = 8;
 /** The size in bytes of the length prefix of a variable-length field. */
-const LENGTH_PREFIX = 4;
+const LENGTH_PREFIX_BYTES = 4;
 const BEGIN_FLAG = 0x80;
-const ALL_VAR_DATA = -1;
+const REDACT_ALL_VAR_DATA = -1;
 
 const ARCHIVE_SCHEMA = 101;
 const CLUSTER_SCHEMA = 111;
 
 /** Index of the variable-length field with credentials, by schema and template. */
-const CREDENTIALS: ReadonlyMap<number, number> = new Map(
+const CREDENTIALS_FIELD_INDEXES: ReadonlyMap<number, number> = new Map(
   [
     { schema: ARCHIVE_SCHEMA, template: 58, field: 1 }, // AuthConnectRequest
     { schema: ARCHIVE_SCHEMA, template: 59, field: 0 }, // Challenge
@@ -36,7 +36,7 @@ const CREDENTIALS: ReadonlyMap<number, number> = new Map(
     { schema: CLUSTER_SCHEMA, template: 77, field: 1 }, // BackupQuery
     { schema: CLUSTER_SCHEMA, template: 79, field: 1 }, // HeartbeatRequest
     // StandbySnapshot, whose variable-length fields follow a repeating group
-    { schema: CLUSTER_SCHEMA, template: 81, field: ALL_VAR_DATA },
+    { schema: CLUSTER_SCHEMA, template: 81, field: REDACT_ALL_VAR_DATA },
   ].map(({ schema, template, field }) => [schemaTemplateKey(schema, template), field]),
 );
 
@@ -49,25 +49,27 @@ export function redactCredentials(buffer: AtomicBuffer, offset: number, length: 
   if (length < SBE_HEADER_LENGTH) {
     return;
   }
-  const field = CREDENTIALS.get(schemaTemplateKey(buffer.getUint16(offset + 4), buffer.getUint16(offset + 2)));
+  const field = CREDENTIALS_FIELD_INDEXES.get(
+    schemaTemplateKey(buffer.getUint16(offset + 4), buffer.getUint16(offset + 2)),
+  );
   if (field === undefined) {
     return;
   }
   const end = offset + length;
-  let at = offset + SBE_HEADER_LENGTH + buffer.getUint16(offset);
-  for (let index = 0; field !== ALL_VAR_DATA; index++) {
-    if (at + LENGTH_PREFIX > end) {
+  let position = offset + SBE_HEADER_LENGTH + buffer.getUint16(offset);
+  for (let index = 0; field !== REDACT_ALL_VAR_DATA; index++) {
+    if (position + LENGTH_PREFIX_BYTES > end) {
       return; // the field is missing, or was truncated from the event record
     }
-    const valueAt = at + LENGTH_PREFIX;
-    const valueEnd = valueAt + buffer.view.getUint32(at, true);
+    const valueOffset = position + LENGTH_PREFIX_BYTES;
+    const valueEnd = valueOffset + buffer.view.getUint32(position, true);
     if (index === field || valueEnd > end) {
-      zeroFill(buffer, valueAt, Math.min(valueEnd, end));
+      zeroFill(buffer, valueOffset, Math.min(valueEnd, end));
       return;
     }
-    at = valueEnd;
+    position = valueEnd;
   }
-  zeroFill(buffer, at, end);
+  zeroFill(buffer, position, end);
 }
 
 /**
@@ -76,22 +78,22 @@ export function redactCredentials(buffer: AtomicBuffer, offset: number, length: 
  */
 export function redactFrameSecrets(buffer: AtomicBuffer, offset: number, length: number): void {
   const end = offset + length;
-  let at = offset;
-  while (at + DATA_HEADER_BLOCK_LENGTH < end) {
-    const type = buffer.getUint16(at + FRAME_HEADER_TYPE_OFFSET);
-    const frameLength = buffer.getInt32(at);
+  let position = offset;
+  while (position + DATA_HEADER_BLOCK_LENGTH < end) {
+    const type = buffer.getUint16(position + FRAME_HEADER_TYPE_OFFSET);
+    const frameLength = buffer.getInt32(position);
     if (type !== FrameType.DATA) {
       return; // no secrets follow: padding has no payload, and a control frame is alone in its datagram
     }
-    const payloadAt = at + DATA_HEADER_BLOCK_LENGTH;
-    const isWhole = frameLength > DATA_HEADER_BLOCK_LENGTH && frameLength <= end - at;
-    const payloadEnd = isWhole ? at + frameLength : end;
-    if ((buffer.getUint8(at + FRAME_HEADER_FLAGS_OFFSET) & BEGIN_FLAG) === 0) {
-      zeroFill(buffer, payloadAt, payloadEnd);
+    const payloadOffset = position + DATA_HEADER_BLOCK_LENGTH;
+    const isCompleteFrame = frameLength > DATA_HEADER_BLOCK_LENGTH && frameLength <= end - position;
+    const payloadEnd = isCompleteFrame ? position + frameLength : end;
+    if ((buffer.getUint8(position + FRAME_HEADER_FLAGS_OFFSET) & BEGIN_FLAG) === 0) {
+      zeroFill(buffer, payloadOffset, payloadEnd);
     } else {
-      redactCredentials(buffer, payloadAt, payloadEnd - payloadAt);
+      redactCredentials(buffer, payloadOffset, payloadEnd - payloadOffset);
     }
-    at += isWhole ? (frameLength + FRAME_ALIGNMENT - 1) & ~(FRAME_ALIGNMENT - 1) : end;
+    position += isCompleteFrame ? (frameLength + FRAME_ALIGNMENT - 1) & ~(FRAME_ALIGNMENT - 1) : end;
   }
 }
 

@@ -53,7 +53,7 @@ export function fingerprintOf(crypto: Cryptography, publicKey: Uint8Array): stri
 }
 
 export function formatPrivateKey(key: Uint8Array, cluster = ''): string {
-  return `${[PRIVATE_KEY_PREFIX + encodeKey(key), ...clusterWords(cluster)].join(' ')}\n`;
+  return `${[PRIVATE_KEY_PREFIX + encodeKey(key), ...clusterFields(cluster)].join(' ')}\n`;
 }
 
 /** Parses the content of a key file. @returns undefined if it is invalid. */
@@ -66,7 +66,7 @@ export function parsePrivateKey(text: string): KeyFile | undefined {
 }
 
 export function formatPeer({ role, key, name, cluster, addresses }: PeerEntry): string {
-  return [role, key, name, ...clusterWords(cluster), ...addresses].join(' ');
+  return [role, key, name, ...clusterFields(cluster), ...addresses].join(' ');
 }
 
 /** Like `formatPeer`, but human-readable, with the fingerprint in place of the key. */
@@ -84,7 +84,7 @@ export function distinctClusters(peers: readonly PeerEntry[]): string[] {
   return [...new Set(peers.map(({ cluster }) => cluster))];
 }
 
-function clusterWords(cluster: string): string[] {
+function clusterFields(cluster: string): string[] {
   return cluster === '' ? [] : [CLUSTER_PREFIX + cluster];
 }
 

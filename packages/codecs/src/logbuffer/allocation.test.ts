@@ -6,7 +6,7 @@ import { TermReader } from '../testing/term-reader.ts';
 import { newTestLog, putTestFrame } from '../testing/test-log.ts';
 import { seekTail, tryAppendMessage, tryAppendParts, tryClaimFrame } from './concurrent-append.ts';
 import {
-  openExclusive,
+  initExclusiveWriter,
   tryAppendMessageExclusive,
   tryAppendPartsExclusive,
   tryClaimFrameExclusive,
@@ -25,7 +25,7 @@ const TERM_COUNT = 3 * 2 ** 16;
 
 function newLog(): PublicationLog {
   const log = new PublicationLog(newTestLog({ initialTermId: 0, termId: TERM_COUNT }));
-  openExclusive(log);
+  initExclusiveWriter(log);
   return log;
 }
 

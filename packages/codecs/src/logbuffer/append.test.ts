@@ -13,7 +13,7 @@ import {
   locateTail,
 } from '../testing/append.ts';
 import { framesOf, newTestLog, TEST_TERM_LENGTH, type TestFrame } from '../testing/test-log.ts';
-import { exclusivePosition, openExclusive } from './exclusive-append.ts';
+import { exclusivePosition, initExclusiveWriter } from './exclusive-append.ts';
 import { alignFrame, computeFragmentedFrameLength } from './frame-descriptor.ts';
 import type { ReservedValueSupplier } from './frame-writer.ts';
 import { checkedPartsLength, type MessagePart } from './message-parts.ts';
@@ -58,7 +58,7 @@ const CONCURRENT: Appender = {
 
 const EXCLUSIVE: Appender = {
   name: 'exclusive',
-  open: openExclusive,
+  open: initExclusiveWriter,
   position: exclusivePosition,
   message: (log, source, offset, length, supplier) => appendMessageExclusive(log, source, offset, length, supplier),
   parts: (log, parts, supplier) => appendPartsExclusive(log, parts, checkedPartsLength(parts), supplier),

@@ -30,11 +30,11 @@ import type { MessagePart } from './message-parts.ts';
 import { ADMIN_ACTION, MAX_POSITION_EXCEEDED } from './offer-result.ts';
 import { checkMessageRange, type PayloadSource } from './payload-copy.ts';
 import { indexByTermCount } from './position.ts';
-import { APPENDED, checkMessageLength, framedLength, type PublicationLog, restoreEnd } from './publication-log.ts';
+import { APPENDED, checkMessageLength, framedLength, type PublicationLog, restoreClaimEnd } from './publication-log.ts';
 import { rotateLog } from './tail.ts';
 
-const ACTIVE_TERM_COUNT_WORD = LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET >> 2;
-const TAILS_WORD = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
+const TERM_COUNT_WORD_INDEX = LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET >> 2;
+const TAIL_COUNTERS_WORD_INDEX = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
 
 /**
  * Finds the offset of the next message, and stores the active term and `tailOffset` in the fields of `log`.
@@ -46,18 +46,18 @@ const TAILS_WORD = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
  */
 export function seekTail(log: PublicationLog): number {
   const words = log.metadata.int32;
-  const termCount = words[ACTIVE_TERM_COUNT_WORD] as number;
+  const termCount = words[TERM_COUNT_WORD_INDEX] as number;
   const index = indexByTermCount(termCount);
-  const word = TAILS_WORD + (index << 1);
-  const low = (words[word] as number) >>> 0;
-  const termId = words[word + 1] as number;
+  const tailWordIndex = TAIL_COUNTERS_WORD_INDEX + (index << 1);
+  const rawTailOffset = (words[tailWordIndex] as number) >>> 0;
+  const termId = words[tailWordIndex + 1] as number;
   if (((termId - log.initialTermId) | 0) !== termCount) {
     return ADMIN_ACTION;
   }
   log.partitionIndex = index;
   log.termBuffer = log.terms[index] as AtomicBuffer;
   log.termId = termId;
-  log.tailOffset = Math.min(low, log.termLength);
+  log.tailOffset = Math.min(rawTailOffset, log.termLength);
   return 0;
 }
 
@@ -75,28 +75,33 @@ export function tailPosition(log: PublicationLog): number {
  */
 export function tryClaimTail(log: PublicationLog, alignedLength: number): number {
   const words = log.metadata.int32;
-  const word = TAILS_WORD + (log.partitionIndex << 1);
-  const low = Atomics.add(words, word, alignedLength) >>> 0;
-  const termId = words[word + 1] as number; // loaded after the addition, which is a full barrier
-  const resultingOffset = low + alignedLength;
+  const tailWordIndex = TAIL_COUNTERS_WORD_INDEX + (log.partitionIndex << 1);
+  const rawTailOffset = Atomics.add(words, tailWordIndex, alignedLength) >>> 0;
+  const termId = words[tailWordIndex + 1] as number; // loaded after the addition, which is a full barrier
+  const resultingOffset = rawTailOffset + alignedLength;
   if (resultingOffset > log.termLength) {
-    return handleEndOfTerm(log, low, termId, alignedLength);
+    return handleEndOfTerm(log, rawTailOffset, termId, alignedLength);
   }
   log.termId = termId;
-  log.frameOffset = low;
+  log.frameOffset = rawTailOffset;
   log.endOffset = resultingOffset;
   log.endTermId = termId;
   return APPENDED;
 }
 
 /**
- * Handles a claim that started at `low` and exceeds the term: pads the rest of the term and rotates the log.
+ * Handles a claim that started at `rawTailOffset` and exceeds the term: pads the rest of the term and rotates the log.
  *
  * @returns ADMIN_ACTION or MAX_POSITION_EXCEEDED.
  */
-export function handleEndOfTerm(log: PublicationLog, low: number, termId: number, alignedLength: number): number {
+export function handleEndOfTerm(
+  log: PublicationLog,
+  rawTailOffset: number,
+  termId: number,
+  alignedLength: number,
+): number {
   const termLength = log.termLength;
-  const termOffset = Math.min(low, termLength);
+  const termOffset = Math.min(rawTailOffset, termLength);
   if (termOffset < termLength) {
     log.termId = termId;
     writePadding(log, termOffset, termLength - termOffset);
@@ -131,7 +136,7 @@ export function tryAppendMessage(
   if (result > 0) {
     const { endTermId, endOffset } = log;
     writeMessage(log, source, offset, length, supplier);
-    return supplier === undefined ? result : restoreEnd(log, endTermId, endOffset);
+    return supplier === undefined ? result : restoreClaimEnd(log, endTermId, endOffset);
   }
   return result;
 }
@@ -152,7 +157,7 @@ export function tryAppendParts(
   if (result > 0) {
     const { endTermId, endOffset } = log;
     writeParts(log, parts, length, supplier);
-    return supplier === undefined ? result : restoreEnd(log, endTermId, endOffset);
+    return supplier === undefined ? result : restoreClaimEnd(log, endTermId, endOffset);
   }
   return result;
 }

@@ -8,7 +8,7 @@ import {
   appendBlockExclusive,
   appendPaddingExclusive,
   exclusivePosition,
-  openExclusive,
+  initExclusiveWriter,
   prepareBlockExclusive,
 } from './exclusive-append.ts';
 import type { LogParameters } from './log-parameters.ts';
@@ -21,7 +21,7 @@ const MESSAGE = new Uint8Array(1000).fill(7);
 
 function open(changes: Partial<LogParameters> = {}): PublicationLog {
   const log = new PublicationLog(newTestLog({ type: 1, ...changes }));
-  openExclusive(log);
+  initExclusiveWriter(log);
   return log;
 }
 
@@ -33,12 +33,12 @@ describe('an exclusive writer', () => {
   it('continues where the previous one has stopped', () => {
     const memory = newTestLog({ type: 1 });
     const first = new PublicationLog(memory);
-    openExclusive(first);
+    initExclusiveWriter(first);
     for (let i = 0; i < 100; i++) {
       appendMessageExclusive(first, MESSAGE, 0, 1000, undefined);
     }
     const second = new PublicationLog(memory);
-    openExclusive(second);
+    initExclusiveWriter(second);
     expect(exclusivePosition(second)).toBe(exclusivePosition(first));
     expect(appendMessageExclusive(second, MESSAGE, 0, 10, undefined)).toBe(exclusivePosition(first) + 64);
     expect(producerPosition(memory.metadata, TEST_TERM_LENGTH, 7)).toBe(exclusivePosition(second));

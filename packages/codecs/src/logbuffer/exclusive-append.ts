@@ -34,17 +34,17 @@ import {
   framedLength,
   type PublicationLog,
   positionAfterClaim,
-  restoreEnd,
-  throwLength,
+  restoreClaimEnd,
+  throwInvalidLength,
 } from './publication-log.ts';
 import { RawTail, rotateLogExclusive } from './tail.ts';
 import { insertFrames } from './term-rebuilder.ts';
 import { closeWindow } from './window.ts';
 
-const TAILS_WORD = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
+const TAIL_COUNTERS_WORD_INDEX = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
 
 /** Initialises the writer's state from the log's metadata. Called once. @cold */
-export function openExclusive(log: PublicationLog): void {
+export function initExclusiveWriter(log: PublicationLog): void {
   const index = indexByTermCount(activeTermCount(log.metadata));
   const tail = new RawTail().read(log.metadata, index);
   log.partitionIndex = index;
@@ -72,7 +72,7 @@ export function exclusivePosition(log: PublicationLog): number {
 function claimTailExclusive(log: PublicationLog, alignedLength: number): number {
   const termOffset = log.termOffset;
   const resultingOffset = termOffset + alignedLength;
-  log.metadata.int32[TAILS_WORD + (log.partitionIndex << 1)] = resultingOffset;
+  log.metadata.int32[TAIL_COUNTERS_WORD_INDEX + (log.partitionIndex << 1)] = resultingOffset;
   if (resultingOffset > log.termLength) {
     return handleEndOfTerm(log, termOffset);
   }
@@ -129,7 +129,7 @@ export function tryAppendMessageExclusive(
   if (result > 0) {
     const { endTermId, endOffset } = log;
     writeMessage(log, source, offset, length, supplier);
-    return supplier === undefined ? result : restoreEnd(log, endTermId, endOffset);
+    return supplier === undefined ? result : restoreClaimEnd(log, endTermId, endOffset);
   }
   return result;
 }
@@ -148,7 +148,7 @@ export function tryAppendPartsExclusive(
   if (result > 0) {
     const { endTermId, endOffset } = log;
     writeParts(log, parts, length, supplier);
-    return supplier === undefined ? result : restoreEnd(log, endTermId, endOffset);
+    return supplier === undefined ? result : restoreClaimEnd(log, endTermId, endOffset);
   }
   return result;
 }
@@ -166,7 +166,7 @@ export function tryClaimFrameExclusive(log: PublicationLog, length: number): num
 /** Appends a padding frame with `length` bytes. @throws AeronError INVALID_ARGUMENT for a length out of range. */
 export function appendPaddingExclusive(log: PublicationLog, length: number): number {
   if (!(length >= 0 && length <= log.maxFramedLength && (length | 0) === length)) {
-    throwLength('padding is negative or exceeds maxFramedLength', length, log.maxFramedLength);
+    throwInvalidLength('padding is negative or exceeds maxFramedLength', length, log.maxFramedLength);
   }
   const frameLength = length + DATA_HEADER_LENGTH;
   const result = claimTailExclusive(log, alignFrame(frameLength));
@@ -221,10 +221,10 @@ export function commitBlockExclusive(log: PublicationLog, firstFrameLength: numb
 function checkBlock(log: PublicationLog, source: AtomicBuffer, offset: number, length: number): void {
   const remaining = log.termLength - log.termOffset;
   if (length > remaining) {
-    throwLength('block exceeds the remaining space in the term', length, remaining);
+    throwInvalidLength('block exceeds the remaining space in the term', length, remaining);
   }
   if (length < DATA_HEADER_LENGTH || (length & (FRAME_ALIGNMENT - 1)) !== 0) {
-    throwLength('block does not consist of whole frames', length, remaining);
+    throwInvalidLength('block does not consist of whole frames', length, remaining);
   }
   if (
     source.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) !== log.termOffset ||
@@ -233,11 +233,11 @@ function checkBlock(log: PublicationLog, source: AtomicBuffer, offset: number, l
     source.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET) !== log.termId ||
     source.getUint16(offset + DATA_HEADER_TYPE_OFFSET) !== DATA_FRAME_TYPE
   ) {
-    throwMisplacedBlock(log, source, offset);
+    throwBlockHeaderMismatch(log, source, offset);
   }
 }
 
-function throwMisplacedBlock(log: PublicationLog, source: AtomicBuffer, offset: number): never {
+function throwBlockHeaderMismatch(log: PublicationLog, source: AtomicBuffer, offset: number): never {
   throw new AeronError(
     'INVALID_ARGUMENT',
     joinMessages([

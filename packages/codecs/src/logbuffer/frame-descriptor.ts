@@ -55,9 +55,9 @@ export function resendWindowLength(termLength: number): number {
 /** Bytes that a message occupies in a term when it is split into fragments of at most `maxPayloadLength`. */
 export function computeFragmentedFrameLength(length: number, maxPayloadLength: number): number {
   const remainder = length % maxPayloadLength;
-  const fullCount = (length - remainder) / maxPayloadLength;
-  const lastLength = remainder > 0 ? alignFrame(remainder + DATA_HEADER_LENGTH) : 0;
-  return fullCount * (maxPayloadLength + DATA_HEADER_LENGTH) + lastLength;
+  const fullFragmentCount = (length - remainder) / maxPayloadLength;
+  const lastFrameLength = remainder > 0 ? alignFrame(remainder + DATA_HEADER_LENGTH) : 0;
+  return fullFragmentCount * (maxPayloadLength + DATA_HEADER_LENGTH) + lastFrameLength;
 }
 
 /** Loads the frame length with acquire ordering. If it is positive, the whole frame is visible. */

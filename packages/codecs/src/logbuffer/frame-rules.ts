@@ -99,7 +99,7 @@ function isTermOffsetValid(termOffset: number, termLength: number): boolean {
 
 // The minimum length for an unsupported frame type. No datagram is this long, so such frames are rejected.
 
-const UNSUPPORTED_LENGTH = 0x7fffffff;
+const UNSUPPORTED_TYPE_MIN_LENGTH = 0x7fffffff;
 
 /**
  * Whether the first frame of a datagram may be read. Call this function before reading any field. The function must not
@@ -146,6 +146,6 @@ function minimumFrameLength(type: number): number {
     case FrameType.RSP_SETUP:
       return RESPONSE_SETUP_BLOCK_LENGTH;
     default:
-      return UNSUPPORTED_LENGTH;
+      return UNSUPPORTED_TYPE_MIN_LENGTH;
   }
 }

@@ -179,7 +179,7 @@ function supplyReservedValue(
  * The payload bytes in one group of fragments. Writing a group takes about 10 µs. Subscribers read one group while the
  * next is written.
  */
-const GROUP_LENGTH = 64 * 1024;
+const FRAGMENT_GROUP_BYTES = 64 * 1024;
 
 /** Writes a large message in groups of fragments. The caller has claimed the space and checked `source`'s range. */
 function writeLongMessage(log: PublicationLog, source: PayloadSource, offset: number, length: number): void {
@@ -191,7 +191,7 @@ function writeLongMessage(log: PublicationLog, source: PayloadSource, offset: nu
   while (written < length) {
     const groupOffset = frameOffset;
     const firstFrameLength = Math.min(length - written, maxPayloadLength) + DATA_HEADER_LENGTH;
-    const groupEnd = Math.min(written + GROUP_LENGTH, length);
+    const groupEnd = Math.min(written + FRAGMENT_GROUP_BYTES, length);
     words[groupOffset >> 2] = groupOffset - claimEnd;
     while (written < groupEnd) {
       const payloadLength = Math.min(length - written, maxPayloadLength);

@@ -28,8 +28,8 @@ export type KeyRole = (typeof KEY_ROLES)[number];
 export type Identity = `${KeyRole | 'address' | 'local'}:${string}`;
 
 const IDENTITY_PATTERN = /^(member|replica|client|address|local):./;
-const KEY_IDENTITY = /^(?:member|replica|client):(.+)$/;
-const LENGTH_MAX = 96;
+const KEY_IDENTITY_PATTERN = /^(?:member|replica|client):(.+)$/;
+const MAX_IDENTITY_LENGTH = 96;
 
 export function parseIdentity(text: string | undefined): Identity | undefined {
   return IDENTITY_PATTERN.test(text ?? '') ? (text as Identity) : undefined;
@@ -37,7 +37,7 @@ export function parseIdentity(text: string | undefined): Identity | undefined {
 
 /** Returns the key name of an identity, or undefined if the identity is not based on a security key. */
 export function keyNameOf(identity: Identity): string | undefined {
-  return KEY_IDENTITY.exec(identity)?.[1];
+  return KEY_IDENTITY_PATTERN.exec(identity)?.[1];
 }
 
 /** Returns the key role of an identity, or undefined if the identity is not based on a security key. */
@@ -46,7 +46,7 @@ export function keyRoleOf(identity: Identity): KeyRole | undefined {
 }
 
 export function putIdentity(metadata: AtomicBuffer, identity: Identity): void {
-  const text = identity.slice(0, LENGTH_MAX);
+  const text = identity.slice(0, MAX_IDENTITY_LENGTH);
   metadata.putInt32(LOG_METADATA_IDENTITY_LENGTH_OFFSET, text.length);
   metadata.putAscii(LOG_METADATA_IDENTITY_OFFSET, text);
 }
@@ -57,7 +57,8 @@ export function putIdentity(metadata: AtomicBuffer, identity: Identity): void {
  */
 export function identityOfImage(metadata: AtomicBuffer, sourceIdentity: string, correlationId: number): Identity {
   const length = metadata.getInt32(LOG_METADATA_IDENTITY_LENGTH_OFFSET);
-  const text = length > 0 && length <= LENGTH_MAX ? metadata.getAscii(LOG_METADATA_IDENTITY_OFFSET, length) : undefined;
+  const text =
+    length > 0 && length <= MAX_IDENTITY_LENGTH ? metadata.getAscii(LOG_METADATA_IDENTITY_OFFSET, length) : undefined;
   const address = sourceIdentity.replace(/:\d+$/, '');
   return parseIdentity(text) ?? (sourceIdentity === 'aeron:ipc' ? `local:${correlationId}` : `address:${address}`);
 }

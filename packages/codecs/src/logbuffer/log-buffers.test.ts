@@ -125,7 +125,7 @@ describe('opening a log', () => {
     expect(open).toThrow(expected);
     expect(open).toThrow(PATH);
     expect(open).toThrow(expect.objectContaining({ code: 'LOG_BUFFER_CORRUPT' }));
-    expect(mapper.unmapped).toBe(3);
+    expect(mapper.unmapCount).toBe(3);
   });
 
   it.each([0, 1, 4095, 4096, 3 * 65536])('rejects a file of %i bytes', (length) => {
@@ -170,7 +170,7 @@ describe('a closed log', () => {
     const { mapper, log } = created();
     log.close();
     log.close();
-    expect(mapper.unmapped).toBe(1);
+    expect(mapper.unmapCount).toBe(1);
     expect(log.isClosed).toBe(true);
     expect(() => log.metadata.getInt32(0)).toThrow(RangeError);
     expect(() => log.terms[2]?.getInt32Volatile(0)).toThrow(RangeError);

@@ -36,8 +36,8 @@ import { activeTermCount, initialTermId, mtuLength, pageSize, termLength } from 
 import { indexByTermCount } from './position.ts';
 import { isImageLog, tailTermId } from './tail.ts';
 
-const NO_MEMORY = AtomicBuffer.allocate(0);
-const NO_TERMS: readonly AtomicBuffer[] = [NO_MEMORY, NO_MEMORY, NO_MEMORY];
+const EMPTY_BUFFER = AtomicBuffer.allocate(0);
+const EMPTY_TERMS: readonly AtomicBuffer[] = [EMPTY_BUFFER, EMPTY_BUFFER, EMPTY_BUFFER];
 
 /** A mapped log buffer file. @source aeron-client/LogBuffers */
 export class LogBuffers {
@@ -135,8 +135,8 @@ export class LogBuffers {
   close(): void {
     if (!this.#isClosed) {
       this.#isClosed = true;
-      this.#terms = NO_TERMS;
-      this.#metadata = NO_MEMORY;
+      this.#terms = EMPTY_TERMS;
+      this.#metadata = EMPTY_BUFFER;
       this.#file.unmap();
     }
   }
@@ -167,20 +167,20 @@ function preTouchPages(buffer: AtomicBuffer, filePageSize: number, isReadOnly: b
 
 function checkMetadata(path: string, length: number, metadata: AtomicBuffer): void {
   const term = termLength(metadata);
-  const page = pageSize(metadata);
+  const filePageSize = pageSize(metadata);
   const mtu = mtuLength(metadata);
   const headerLength = metadata.getInt32(LOG_METADATA_DEFAULT_FRAME_HEADER_LENGTH_OFFSET);
   const type = metadata.getUint8(LOG_METADATA_TYPE_OFFSET);
   if (!isTermLength(term)) {
     throw corruptLogError(path, withFields`invalid term length: termLength=${term}`);
   }
-  if (!isPageSize(page)) {
-    throw corruptLogError(path, withFields`invalid page size: pageSize=${page}`);
+  if (!isPageSize(filePageSize)) {
+    throw corruptLogError(path, withFields`invalid page size: pageSize=${filePageSize}`);
   }
-  if (length !== computeLogLength(term, page)) {
+  if (length !== computeLogLength(term, filePageSize)) {
     throw corruptLogError(
       path,
-      withFields`unexpected file length: length=${length} expected=${computeLogLength(term, page)} termLength=${term} pageSize=${page}`,
+      withFields`unexpected file length: length=${length} expected=${computeLogLength(term, filePageSize)} termLength=${term} pageSize=${filePageSize}`,
     );
   }
   if (!(mtu >= DATA_HEADER_LENGTH && mtu <= MAX_UDP_PAYLOAD_LENGTH && mtu % FRAME_ALIGNMENT === 0)) {

@@ -2,7 +2,7 @@
 import { AtomicBuffer } from '@aeron/core/internal';
 import { appendMessageExclusive } from '../testing/append.ts';
 import { framesOf, newTestLog } from '../testing/test-log.ts';
-import { exclusivePosition, openExclusive } from './exclusive-append.ts';
+import { exclusivePosition, initExclusiveWriter } from './exclusive-append.ts';
 import { alignFrame, PADDING_FRAME_TYPE } from './frame-descriptor.ts';
 import { PublicationLog } from './publication-log.ts';
 import { unblockLog } from './term-unblocker.ts';
@@ -12,7 +12,7 @@ const SOURCE = Buffer.alloc(250_000, 'a pattern of 21 bytes');
 
 function openLog(mtuLength: number): PublicationLog {
   const log = new PublicationLog(newTestLog({ termLength: TERM_LENGTH, mtuLength }));
-  openExclusive(log);
+  initExclusiveWriter(log);
   return log;
 }
 

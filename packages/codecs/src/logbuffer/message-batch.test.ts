@@ -3,12 +3,12 @@
 import { AtomicBuffer } from '@aeron/core/internal';
 import { locateTail } from '../testing/append.ts';
 import { framesOf, newTestLog } from '../testing/test-log.ts';
-import { openExclusive } from './exclusive-append.ts';
+import { initExclusiveWriter } from './exclusive-append.ts';
 import type { MessagePart } from './message-parts.ts';
 import { tryAppendBatch, tryAppendBatchExclusive } from './packed-messages.ts';
 import { PublicationLog } from './publication-log.ts';
 import { unblockLog } from './term-unblocker.ts';
-import { bindLimit, openWindow } from './window.ts';
+import { bindPublisherLimit, openWindow } from './window.ts';
 
 const WINDOW_LENGTH = 32 * 1024;
 
@@ -17,8 +17,8 @@ function openLog(): PublicationLog {
   const log = new PublicationLog(newTestLog());
   const limit = AtomicBuffer.allocate(8);
   limit.putInt64(0, WINDOW_LENGTH);
-  bindLimit(log, limit, 0);
-  openExclusive(log);
+  bindPublisherLimit(log, limit, 0);
+  initExclusiveWriter(log);
   locateTail(log);
   openWindow(log, Float64Array.of(WINDOW_LENGTH));
   return log;

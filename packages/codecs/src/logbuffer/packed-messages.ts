@@ -5,7 +5,7 @@
  *
  * @hot
  */
-import { AtomicBuffer, copyLongs, storeInt32Release } from '@aeron/core/internal';
+import { AtomicBuffer, copyInt64Words, storeInt32Release } from '@aeron/core/internal';
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
 import { handleEndOfTerm } from './concurrent-append.ts';
 import { alignFrame } from './frame-descriptor.ts';
@@ -95,7 +95,8 @@ function writePacked(
   const { termBuffer, versionFlagsType, sessionId, streamId, endTermId, endOffset } = log;
   const words = termBuffer.int32;
   const stride = alignFrame(length + DATA_HEADER_LENGTH);
-  const copiesWords = ((offset | length) & 7) === 0 && length <= log.maxShortLength && source.wordCapacity > 0;
+  const canCopyByWords =
+    ((offset | length) & 7) === 0 && length <= log.maxFastPathLength && source.orderedAccessCapacity > 0;
   let frameLength = startOffset - endOffset;
   let sourceOffset = offset | 0;
   for (let frameOffset = startOffset | 0; frameOffset < endOffset; frameOffset += stride) {
@@ -106,8 +107,8 @@ function writePacked(
     words[word + 3] = sessionId;
     words[word + 4] = streamId;
     words[word + 5] = endTermId;
-    if (copiesWords) {
-      copyLongs(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, sourceOffset, length);
+    if (canCopyByWords) {
+      copyInt64Words(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, sourceOffset, length);
     } else {
       termBuffer.putBytes(frameOffset + DATA_HEADER_LENGTH, source, sourceOffset, length);
     }
@@ -134,7 +135,7 @@ type BatchMessage = MessagePart | Uint8Array;
 
 /** The maximum length of a batch in bytes. It is limited because readers must wait until the whole batch is written. */
 const MAX_BATCH_LENGTH = 64 * 1024;
-const NO_SOURCE = AtomicBuffer.allocate(0);
+const EMPTY_BUFFER = AtomicBuffer.allocate(0);
 
 /**
  * Appends messages, starting at index `from`, to a log with several writers.
@@ -165,7 +166,7 @@ export function tryAppendBatch(log: PublicationLog, messages: readonly unknown[]
     frameOffset,
     frameOffset + claimLength,
   );
-  commitFirst(log.termBuffer, frameOffset, messages[from] as BatchMessage);
+  commitFirstFrame(log.termBuffer, frameOffset, messages[from] as BatchMessage);
   return count;
 }
 
@@ -192,7 +193,7 @@ export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly 
   }
   log.metadataWords[log.tailWord] = startOffset + length;
   log.termOffset = startOffset + length;
-  commitFirst(termBuffer, startOffset, messages[from] as BatchMessage);
+  commitFirstFrame(termBuffer, startOffset, messages[from] as BatchMessage);
   return count;
 }
 
@@ -202,19 +203,19 @@ export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly 
 function fittingLength(log: PublicationLog, messages: readonly unknown[], from: number, startOffset: number): number {
   const { termLength, maxPayloadLength } = log;
   const limitOffset = Math.min(log.windowOffset, startOffset + MAX_BATCH_LENGTH);
-  let source: unknown = NO_SOURCE;
+  let source: unknown = EMPTY_BUFFER;
   let capacity = 0;
   let endOffset = startOffset;
   for (let i = from; i < messages.length && endOffset < limitOffset; i++) {
-    const message = (messages[i] ?? NO_SOURCE) as MessagePart;
+    const message = (messages[i] ?? EMPTY_BUFFER) as MessagePart;
     const { length } = message;
-    if (!isArray(message)) {
+    if (!isUint8Array(message)) {
       const { buffer, offset } = message;
       if (buffer !== source) {
         source = buffer;
         capacity = capacityOf(buffer);
       }
-      if (!isRange(offset, length, capacity)) {
+      if (!isValidRange(offset, length, capacity)) {
         break;
       }
     }
@@ -236,9 +237,9 @@ function writeBatch(
   startOffset: number,
   endOffset: number,
 ): number {
-  const { termBuffer, versionFlagsType, sessionId, streamId, maxShortLength } = log;
+  const { termBuffer, versionFlagsType, sessionId, streamId, maxFastPathLength } = log;
   const words = termBuffer.int32;
-  let source = NO_SOURCE;
+  let source = EMPTY_BUFFER;
   let index = from;
   let frameOffset = startOffset;
   do {
@@ -256,11 +257,11 @@ function writeBatch(
       termBuffer.bytes.set(message, payloadOffset);
     } else {
       const { buffer, offset } = message;
-      if (buffer !== source && hasWords(buffer)) {
+      if (buffer !== source && supportsWordAccess(buffer)) {
         source = buffer;
       }
-      if (buffer === source && length <= maxShortLength && (offset & 7) === 0) {
-        copyLongs(termBuffer, payloadOffset, source, offset, length);
+      if (buffer === source && length <= maxFastPathLength && (offset & 7) === 0) {
+        copyInt64Words(termBuffer, payloadOffset, source, offset, length);
       } else {
         copyPayload(termBuffer, payloadOffset, buffer, offset, length);
       }
@@ -273,12 +274,12 @@ function writeBatch(
   return index - from;
 }
 
-function isArray(message: unknown): boolean {
+function isUint8Array(message: unknown): boolean {
   // `isView` comes first, because it rejects other values faster than `instanceof` does.
   return ArrayBuffer.isView(message) && message instanceof Uint8Array;
 }
 
-function isRange(offset: number, length: number, capacity: number): boolean {
+function isValidRange(offset: number, length: number, capacity: number): boolean {
   return (offset | 0) === offset && (length | 0) === length && (offset | length) >= 0 && length <= capacity - offset;
 }
 
@@ -290,11 +291,11 @@ function capacityOf(buffer: unknown): number {
   return buffer instanceof Uint8Array ? buffer.length : -1;
 }
 
-function hasWords(buffer: unknown): buffer is AtomicBuffer {
-  return buffer instanceof AtomicBuffer && buffer.wordCapacity > 0;
+function supportsWordAccess(buffer: unknown): buffer is AtomicBuffer {
+  return buffer instanceof AtomicBuffer && buffer.orderedAccessCapacity > 0;
 }
 
 /** Commits the first frame, which makes the entire batch visible to readers. */
-function commitFirst(termBuffer: AtomicBuffer, startOffset: number, { length }: BatchMessage): void {
+function commitFirstFrame(termBuffer: AtomicBuffer, startOffset: number, { length }: BatchMessage): void {
   storeInt32Release(termBuffer.int32, startOffset >> 2, length + DATA_HEADER_LENGTH);
 }

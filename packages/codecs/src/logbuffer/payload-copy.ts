@@ -24,7 +24,7 @@ export type PayloadSource = AtomicBuffer | Uint8Array;
  */
 const BULK_COPY_MIN_BYTES = 32;
 /** Up to this length, a byte array is copied four bytes at a time. For longer ones, a block copy is cheaper. */
-const GATHER_MAX_BYTES = 96;
+const WORD_COPY_MAX_BYTES = 96;
 
 /** Whether `length` bytes at `offset` are inside of `source`. */
 export function isInBounds(source: PayloadSource, offset: number, length: number): boolean {
@@ -38,7 +38,7 @@ export function isInBounds(source: PayloadSource, offset: number, length: number
 /** @throws AeronError INVALID_ARGUMENT unless `length` bytes at `offset` are inside of `source`. */
 export function checkMessageRange(source: PayloadSource, offset: number, length: number): void {
   if (!isInBounds(source, offset, length)) {
-    throwRange(source, offset, length);
+    throwInvalidRange(source, offset, length);
   }
 }
 
@@ -54,14 +54,14 @@ export function copyPayload(
     target.putBytes(targetOffset, source, offset, length);
   } else if (length >= BULK_COPY_MIN_BYTES && length === source.length) {
     target.bytes.set(source, targetOffset);
-  } else if (length <= GATHER_MAX_BYTES) {
-    gatherWords(target.view, targetOffset, source, offset, length);
+  } else if (length <= WORD_COPY_MAX_BYTES) {
+    copyByWords(target.view, targetOffset, source, offset, length);
   } else {
     target.putUint8Array(targetOffset, source, offset, length);
   }
 }
 
-function gatherWords(target: DataView, targetOffset: number, source: Uint8Array, offset: number, length: number): void {
+function copyByWords(target: DataView, targetOffset: number, source: Uint8Array, offset: number, length: number): void {
   let i = 0;
   for (; i + 4 <= length; i += 4) {
     const at = offset + i;
@@ -74,7 +74,7 @@ function gatherWords(target: DataView, targetOffset: number, source: Uint8Array,
   }
 }
 
-function throwRange(source: PayloadSource, offset: number, length: number): never {
+function throwInvalidRange(source: PayloadSource, offset: number, length: number): never {
   checkDuplicatePackage(source, AtomicBuffer);
   if (!(source instanceof AtomicBuffer || source instanceof Uint8Array)) {
     throwInvalidArgument('buffer', source, { expected: 'an AtomicBuffer or a Uint8Array' });

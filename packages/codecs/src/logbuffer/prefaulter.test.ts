@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '@aeron/core/internal';
 import fc from 'fast-check';
-import { FAST_BYTES_PER_SECOND, Prefaulter } from './prefaulter.ts';
+import { FAST_STREAM_BYTES_PER_SEC, Prefaulter } from './prefaulter.ts';
 
 const PAGE_LENGTH = 4096;
 const TERM_LENGTH = 4 * 1024 * 1024;
@@ -19,9 +19,9 @@ function write(totalLength: number, bytesPerSecond: number, frameLength = 64, wi
   }) as never);
   const prefaulter = new Prefaulter(terms, { nanoTime: () => (position * 1e9) / bytesPerSecond });
   for (; position < totalLength; position += frameLength) {
-    if (position >= (prefaulter.duePosition[0] as number)) {
+    if (position >= (prefaulter.nextAdvancePosition[0] as number)) {
       prefaulter.advance(Float64Array.of(position), Float64Array.of(position + windowLength));
-      expect(prefaulter.duePosition[0]).toBeGreaterThan(position);
+      expect(prefaulter.nextAdvancePosition[0]).toBeGreaterThan(position);
     }
   }
   load.mockRestore();
@@ -29,13 +29,13 @@ function write(totalLength: number, bytesPerSecond: number, frameLength = 64, wi
 }
 
 it('touches each page of a slow stream once, less than a page before the writer reaches it', () => {
-  const touches = write(RING_LENGTH + 10 * PAGE_LENGTH, FAST_BYTES_PER_SECOND / 2, 1024);
+  const touches = write(RING_LENGTH + 10 * PAGE_LENGTH, FAST_STREAM_BYTES_PER_SEC / 2, 1024);
   expect(touches.map(({ page }) => page / PAGE_LENGTH)).toEqual([...Array(RING_LENGTH / PAGE_LENGTH + 11).keys()]);
   expect(touches.slice(1).every(({ page, position }) => page > position && page - position < PAGE_LENGTH)).toBe(true);
 });
 
 it('interrupts less than 0.1 % of the short messages of a fast stream, and none after its first lap', () => {
-  const touches = write(2 * RING_LENGTH, 4 * FAST_BYTES_PER_SECOND);
+  const touches = write(2 * RING_LENGTH, 4 * FAST_STREAM_BYTES_PER_SEC);
   const interruptions = new Set(touches.map(({ position }) => position));
   expect(new Set(touches.map(({ page }) => page)).size).toBeGreaterThanOrEqual(RING_LENGTH / PAGE_LENGTH);
   expect(interruptions.size).toBeLessThan(RING_LENGTH / 64 / 1000);
@@ -46,15 +46,15 @@ it('rarely stops the fast path after the first lap, and touches pages again when
   let nowNs = 0;
   const prefaulter = new Prefaulter(terms, { nanoTime: () => nowNs });
   const advanceBy = (bytesPerSecond: number): number => {
-    const position = prefaulter.duePosition[0] as number;
+    const position = prefaulter.nextAdvancePosition[0] as number;
     prefaulter.advance(Float64Array.of(position), Float64Array.of(position + TERM_LENGTH));
-    const length = (prefaulter.duePosition[0] as number) - position;
+    const length = (prefaulter.nextAdvancePosition[0] as number) - position;
     nowNs += (length * 1e9) / bytesPerSecond;
     return length;
   };
   expect(Array.from({ length: 1000 }, () => advanceBy(1e9)).at(-1)).toBeGreaterThan(TERM_LENGTH);
-  advanceBy(FAST_BYTES_PER_SECOND / 2);
-  expect(advanceBy(FAST_BYTES_PER_SECOND / 2)).toBeLessThan(2 * PAGE_LENGTH);
+  advanceBy(FAST_STREAM_BYTES_PER_SEC / 2);
+  expect(advanceBy(FAST_STREAM_BYTES_PER_SEC / 2)).toBeLessThan(2 * PAGE_LENGTH);
 });
 
 it('stays within the limit, and close to the writer after a short burst', () => {

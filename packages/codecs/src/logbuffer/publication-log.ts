@@ -22,8 +22,8 @@ import { computeMaxPossiblePosition } from './position.ts';
 
 /** Messages with more bytes than this use the slow path, which can copy a whole buffer in one block copy. */
 const MAX_FAST_PATH_LENGTH = 1024;
-const NO_LIMIT = new Int32Array(2);
-const NO_MEMORY = AtomicBuffer.allocate(0);
+const PLACEHOLDER_WORDS = new Int32Array(2);
+const EMPTY_BUFFER = AtomicBuffer.allocate(0);
 
 /** The parts of a log that a writer uses. `LogBuffers` implements it. */
 export interface LogMemory {
@@ -34,7 +34,7 @@ export interface LogMemory {
 
 // A writer's state for one log. For speed, each field's initial value has the field's final type (see AtomicBuffer).
 export class PublicationLog {
-  readonly metadata: AtomicBuffer = NO_MEMORY;
+  readonly metadata: AtomicBuffer = EMPTY_BUFFER;
   readonly terms: readonly AtomicBuffer[];
   readonly termLength: number = 0;
   readonly initialTermId: number = 0;
@@ -49,12 +49,12 @@ export class PublicationLog {
   /** The second 32-bit word of every frame header: the version, the flags of an unfragmented message, and the type. */
   readonly versionFlagsType: number = 0;
   /** The metadata as int32 values. */
-  readonly metadataWords: Int32Array = NO_LIMIT;
+  readonly metadataWords: Int32Array = PLACEHOLDER_WORDS;
   /** Maximum message length for the fast path, in bytes. */
-  readonly maxShortLength: number = 0;
+  readonly maxFastPathLength: number = 0;
 
   /** Scratch field: the buffer of the active term. */
-  termBuffer: AtomicBuffer = NO_MEMORY;
+  termBuffer: AtomicBuffer = EMPTY_BUFFER;
   /** Scratch field: the partition index of the active term. */
   partitionIndex = 0;
   /** Scratch field: the id of the active term. */
@@ -75,7 +75,7 @@ export class PublicationLog {
    */
   termBeginPosition = -0.5;
   /** The counter values, which include the publisher limit. `limitWord` is the index of the limit's lower 32 bits. */
-  limitWords: Int32Array = NO_LIMIT;
+  limitWords: Int32Array = PLACEHOLDER_WORDS;
   limitWord = 0;
   /** The publisher limit at the time of the last `openWindow`, as its low and high 32 bits. */
   limitLow = 0;
@@ -109,7 +109,7 @@ export class PublicationLog {
     this.versionFlagsType = metadata.getInt32(DEFAULT_HEADER_OFFSET + DATA_HEADER_VERSION_OFFSET);
     this.termBuffer = termBuffer;
     this.metadataWords = metadata.int32;
-    this.maxShortLength = Math.min(this.maxPayloadLength, MAX_FAST_PATH_LENGTH);
+    this.maxFastPathLength = Math.min(this.maxPayloadLength, MAX_FAST_PATH_LENGTH);
   }
 }
 
@@ -130,7 +130,7 @@ export function positionAfterClaim(log: PublicationLog): number {
  *
  * @returns APPENDED.
  */
-export function restoreEnd(log: PublicationLog, endTermId: number, endOffset: number): number {
+export function restoreClaimEnd(log: PublicationLog, endTermId: number, endOffset: number): number {
   log.endTermId = endTermId;
   log.endOffset = endOffset;
   return APPENDED;
@@ -159,18 +159,18 @@ export function backPressureStatus(log: PublicationLog, position: number, length
 /** @throws AeronError INVALID_ARGUMENT when a message is longer than the log allows. */
 export function checkMessageLength(log: PublicationLog, length: number): void {
   if (length > log.maxMessageLength) {
-    throwLength('message exceeds maxMessageLength', length, log.maxMessageLength);
+    throwInvalidLength('message exceeds maxMessageLength', length, log.maxMessageLength);
   }
 }
 
 /** @throws AeronError INVALID_ARGUMENT unless `length` is a valid payload length for one frame. */
 export function checkPayloadLength(log: Pick<PublicationLog, 'maxPayloadLength'>, length: number): void {
   if (!(length >= 0 && length <= log.maxPayloadLength && (length | 0) === length)) {
-    throwLength('claim is negative or exceeds maxPayloadLength', length, log.maxPayloadLength);
+    throwInvalidLength('claim is negative or exceeds maxPayloadLength', length, log.maxPayloadLength);
   }
 }
 
 /** Throws INVALID_ARGUMENT for a length that is out of range. */
-export function throwLength(problem: string, length: number, limit: number): never {
+export function throwInvalidLength(problem: string, length: number, limit: number): never {
   throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: length=${length} limit=${limit}`);
 }

@@ -19,13 +19,13 @@ export class PublisherLimit {
   readonly position = new Float64Array(1);
   readonly reservation: SharedReservation;
   readonly #log: PublicationLog;
-  readonly #conductor: WaitQueue;
+  readonly #conductorWaitQueue: WaitQueue;
   readonly #signalledLimit = new Float64Array(1);
 
   constructor(log: PublicationLog, conductor: WaitQueue) {
     this.reservation = new SharedReservation(log.metadata);
     this.#log = log;
-    this.#conductor = conductor;
+    this.#conductorWaitQueue = conductor;
   }
 
   /**
@@ -37,33 +37,34 @@ export class PublisherLimit {
    */
   admits(length: number, maxLength: number): boolean {
     if ((this.position[0] as number) >= (this.value[0] as number)) {
-      this.#onReached();
+      this.#onLimitReached();
       return false;
     }
     const log = this.#log;
-    const isLong = length > log.maxPayloadLength && length <= maxLength;
-    return !isLong || this.#isReserved(Math.min(framedLength(log, length), log.termLength) | 0);
+    const needsSeveralFrames = length > log.maxPayloadLength && length <= maxLength;
+    return !needsSeveralFrames || this.#isReserved(Math.min(framedLength(log, length), log.termLength) | 0);
   }
 
   #isReserved(length: number): boolean {
     const availableBytes = this.reservation.availableBytes(this.position);
     if (length <= availableBytes) {
       if (availableBytes < 2 * length) {
-        this.#conductor.signal(); // ask the conductor for more memory: the next message of this size would not fit
+        // ask the conductor for more memory: the next message of this size would not fit
+        this.#conductorWaitQueue.signal();
       }
       return true;
     }
     if (this.reservation.request(length)) {
-      this.#conductor.signal();
+      this.#conductorWaitQueue.signal();
     }
     return false;
   }
 
   /** Wakes the conductor, but only once per limit value, because a publisher may retry in a tight loop. */
-  #onReached(): void {
+  #onLimitReached(): void {
     if (this.#signalledLimit[0] !== this.value[0]) {
       this.#signalledLimit[0] = this.value[0] as number;
-      this.#conductor.signal();
+      this.#conductorWaitQueue.signal();
     }
   }
 }

@@ -17,7 +17,7 @@ const MAX_AVAILABLE_BYTES = 2 ** 30;
 export class SharedReservation {
   readonly #metadata: AtomicBuffer;
   /** Holds the stream position at which the reserved memory ends. A typed array avoids allocating a large number. */
-  readonly #end = new Float64Array(1);
+  readonly #reservedEnd = new Float64Array(1);
 
   constructor(metadata: AtomicBuffer) {
     this.#metadata = metadata;
@@ -40,8 +40,8 @@ export class SharedReservation {
 
   /** Returns how many reserved bytes may be written from `position[0]`, capped at 1 GiB. */
   availableBytes(position: Float64Array): number {
-    this.#metadata.getInt64Into(LOG_METADATA_RESERVED_POSITION_OFFSET, this.#end);
-    const end = this.#end[0] as number;
+    this.#metadata.getInt64Into(LOG_METADATA_RESERVED_POSITION_OFFSET, this.#reservedEnd);
+    const end = this.#reservedEnd[0] as number;
     return end === 0
       ? MAX_AVAILABLE_BYTES
       : Math.min(Math.max(end - (position[0] as number), 0), MAX_AVAILABLE_BYTES) | 0;

@@ -11,7 +11,7 @@
  * @hot
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { copyLongs, storeInt32Release } from '@aeron/core/internal';
+import { copyInt64Words, storeInt32Release } from '@aeron/core/internal';
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
 import { handleEndOfTerm } from './concurrent-append.ts';
 import { alignFrame } from './frame-descriptor.ts';
@@ -24,7 +24,8 @@ import { isLimitUnchanged } from './window.ts';
 export const USE_SLOW_PATH = 0;
 
 /**
- * Appends a message of at most `maxShortLength` bytes to a log with several writers. `offset` must be a multiple of 8.
+ * Appends a message of at most `maxFastPathLength` bytes to a log with several writers. `offset` must be a multiple of
+ * 8.
  *
  * The function is not split further, so that the compiler can inline it into the caller's loop. Each remaining call
  * would cost as much as the copy.
@@ -56,7 +57,7 @@ export function tryAppendShort(log: PublicationLog, source: AtomicBuffer, offset
   log.endOffset = frameOffset + alignedLength;
   log.endTermId = termId;
   writeShortHeader(log, termId, frameOffset, frameLength);
-  copyLongs(termBuffer, frameOffset + headerLength, source, offset, length);
+  copyInt64Words(termBuffer, frameOffset + headerLength, source, offset, length);
   storeInt32Release(termBuffer.int32, frameOffset >> 2, frameLength);
   return APPENDED;
 }
@@ -86,7 +87,7 @@ export function tryAppendShortExclusive(
   log.endOffset = resultingOffset;
   log.endTermId = termId;
   writeShortHeader(log, termId, frameOffset, frameLength);
-  copyLongs(termBuffer, frameOffset + headerLength, source, offset, length);
+  copyInt64Words(termBuffer, frameOffset + headerLength, source, offset, length);
   storeInt32Release(termBuffer.int32, frameOffset >> 2, frameLength);
   return APPENDED;
 }
@@ -193,16 +194,16 @@ export function tryClaimShort(log: PublicationLog, length: number): number {
   }
   const frameLength = length + DATA_HEADER_LENGTH;
   const alignedLength = alignFrame(frameLength);
-  const low = Atomics.add(words, tailWord, alignedLength) | 0;
+  const claimedOffset = Atomics.add(words, tailWord, alignedLength) | 0;
   const termId = words[tailWord + 1] as number; // must be read after the addition, which is a full barrier
-  if (low < 0 || low > log.termLength - alignedLength) {
-    return handleEndOfTerm(log, low >>> 0, termId, alignedLength);
+  if (claimedOffset < 0 || claimedOffset > log.termLength - alignedLength) {
+    return handleEndOfTerm(log, claimedOffset >>> 0, termId, alignedLength);
   }
   log.termId = termId;
-  log.frameOffset = low;
-  log.endOffset = low + alignedLength;
+  log.frameOffset = claimedOffset;
+  log.endOffset = claimedOffset + alignedLength;
   log.endTermId = termId;
-  writeShortHeader(log, termId, low, frameLength);
+  writeShortHeader(log, termId, claimedOffset, frameLength);
   return APPENDED;
 }
 
@@ -231,8 +232,8 @@ function fitsFastPath(log: PublicationLog, source: AtomicBuffer, offset: number,
     (offset & 7) === 0 &&
     offset >= 0 &&
     length >= 0 &&
-    length <= log.maxShortLength &&
-    offset + length <= source.wordCapacity
+    length <= log.maxFastPathLength &&
+    offset + length <= source.orderedAccessCapacity
   );
 }
 

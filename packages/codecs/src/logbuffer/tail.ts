@@ -16,7 +16,7 @@ import { activeTermCount, casActiveTermCount, putActiveTermCountRelease } from '
 import { computePosition, computeTermCount, indexByTerm, indexByTermCount, nextPartitionIndex } from './position.ts';
 
 const TAIL_LENGTH = 8;
-const HIGH_WORD = 4;
+const HIGH_WORD_OFFSET = 4;
 
 /** Offset of a partition's tail in the metadata. */
 export function tailOffset(partitionIndex: number): number {
@@ -25,7 +25,7 @@ export function tailOffset(partitionIndex: number): number {
 
 /** Term id in the tail of a partition. */
 export function tailTermId(metadata: AtomicBuffer, partitionIndex: number): number {
-  return metadata.getInt32Volatile(tailOffset(partitionIndex) + HIGH_WORD);
+  return metadata.getInt32Volatile(tailOffset(partitionIndex) + HIGH_WORD_OFFSET);
 }
 
 /**
@@ -57,16 +57,16 @@ export class RawTail {
    */
   read(metadata: AtomicBuffer, partitionIndex: number): this {
     const offset = tailOffset(partitionIndex);
-    let termId = metadata.getInt32Volatile(offset + HIGH_WORD);
+    let termId = metadata.getInt32Volatile(offset + HIGH_WORD_OFFSET);
     for (;;) {
       const low = metadata.getInt32Volatile(offset) >>> 0;
-      const after = metadata.getInt32Volatile(offset + HIGH_WORD);
-      if (after === termId) {
+      const rereadTermId = metadata.getInt32Volatile(offset + HIGH_WORD_OFFSET);
+      if (rereadTermId === termId) {
         this.termId = termId;
         this.claimedLength = low;
         return this;
       }
-      termId = after;
+      termId = rereadTermId;
     }
   }
 
@@ -133,8 +133,8 @@ export function rotateLog(metadata: AtomicBuffer, termCount: number, termId: num
   const nextTail = packTail(nextTermId, 0);
   for (;;) {
     const rawTail = metadata.getBigInt64Volatile(offset);
-    const isDone = Number(rawTail >> 32n) !== expectedTermId;
-    if (isDone || metadata.compareAndSetBigInt64(offset, rawTail, nextTail)) {
+    const isAlreadyRotated = Number(rawTail >> 32n) !== expectedTermId;
+    if (isAlreadyRotated || metadata.compareAndSetBigInt64(offset, rawTail, nextTail)) {
       break;
     }
   }

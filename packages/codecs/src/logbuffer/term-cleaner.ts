@@ -18,7 +18,7 @@ import { indexByTermCount } from './position.ts';
 
 const WORD_LENGTH = 8;
 /** Zero as a bigint, because a number would be converted to a new BigInt for each store. */
-const ZERO = 0n;
+const BIGINT_ZERO = 0n;
 
 /** @source aeron-driver/IpcPublication, aeron-driver/NetworkPublication, aeron-driver/PublicationImage */
 export class TermCleaner {
@@ -58,10 +58,10 @@ export class TermCleaner {
     }
     if (this.#kind === 'publication') {
       term.setMemory(offset + WORD_LENGTH, length - WORD_LENGTH, 0);
-      term.putBigInt64Release(offset, ZERO);
+      term.putBigInt64Release(offset, BIGINT_ZERO);
     } else {
       term.setMemory(offset, length - WORD_LENGTH, 0);
-      term.putBigInt64Release(offset + length - WORD_LENGTH, ZERO);
+      term.putBigInt64Release(offset + length - WORD_LENGTH, BIGINT_ZERO);
     }
     this.position += length;
   }

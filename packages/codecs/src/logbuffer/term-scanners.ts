@@ -12,7 +12,7 @@ import { alignFrame, FRAME_ALIGNMENT, PADDING_FRAME_TYPE } from './frame-descrip
  * The type of a frame is in the upper half of its second word. The scans shift it out directly, to avoid a function
  * call for each frame.
  */
-const TYPE_SHIFT = 16;
+const FRAME_TYPE_SHIFT = 16;
 
 /**
  * Finds the whole committed frames that can be sent in one datagram. The result never exceeds the term, even for
@@ -53,7 +53,7 @@ export class TermScanner {
         break; // no frame, or an invalid length
       }
       let length = (frameLength + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT;
-      if ((termBuffer.int32[(frameOffset >> 2) + 1] as number) >>> TYPE_SHIFT === PADDING_FRAME_TYPE) {
+      if ((termBuffer.int32[(frameOffset >> 2) + 1] as number) >>> FRAME_TYPE_SHIFT === PADDING_FRAME_TYPE) {
         padding = Math.max(length, DATA_HEADER_LENGTH) - DATA_HEADER_LENGTH;
         length = DATA_HEADER_LENGTH;
       }
@@ -97,7 +97,7 @@ export function scanTermBlock(termBuffer: AtomicBuffer, termOffset: number, limi
       step = alignFrame(frameLength);
     }
     const end = offset + step;
-    if ((termBuffer.int32[(offset >> 2) + 1] as number) >>> TYPE_SHIFT === PADDING_FRAME_TYPE) {
+    if ((termBuffer.int32[(offset >> 2) + 1] as number) >>> FRAME_TYPE_SHIFT === PADDING_FRAME_TYPE) {
       return offset === termOffset ? end : offset;
     }
     if (end > limit) {

@@ -66,11 +66,11 @@ function unblockTerm(
     return UnblockStatus.UNBLOCKED;
   }
   return frameLength === 0
-    ? unblockClaimOnly(metadata, termBuffer, blockedOffset, tailOffset, termId)
+    ? unblockHeaderlessClaim(metadata, termBuffer, blockedOffset, tailOffset, termId)
     : UnblockStatus.NO_ACTION;
 }
 
-function unblockClaimOnly(
+function unblockHeaderlessClaim(
   metadata: AtomicBuffer,
   termBuffer: AtomicBuffer,
   blockedOffset: number,
@@ -84,8 +84,8 @@ function unblockClaimOnly(
   while (offset < tailOffset && frameLengthVolatile(termBuffer, offset) === 0) {
     offset += FRAME_ALIGNMENT;
   }
-  const isToEnd = offset === termBuffer.capacity;
-  if (offset === tailOffset && !isToEnd) {
+  const reachesTermEnd = offset === termBuffer.capacity;
+  if (offset === tailOffset && !reachesTermEnd) {
     return UnblockStatus.NO_ACTION;
   }
   // Check the range again, backwards, because a frame that was committed during the scan must not be overwritten.
@@ -95,10 +95,10 @@ function unblockClaimOnly(
     }
   }
   fillGap(metadata, termBuffer, termId, blockedOffset, offset - blockedOffset);
-  return isToEnd ? UnblockStatus.UNBLOCKED_TO_END : UnblockStatus.UNBLOCKED;
+  return reachesTermEnd ? UnblockStatus.UNBLOCKED_TO_END : UnblockStatus.UNBLOCKED;
 }
 
-const tail = new RawTail();
+const scratchTail = new RawTail();
 
 /**
  * Unblocks a log whose subscribers are blocked at `blockedPosition`.
@@ -118,18 +118,18 @@ export function unblockLog(
   const blockedOffset = computeTermOffsetFromPosition(blockedPosition, termLength);
   const termCount = activeTermCount(metadata);
   if (termCount === blockedTermCount - 1 && blockedOffset === 0) {
-    rotateFrom(metadata, termCount, tail.read(metadata, indexByTermCount(termCount)).termId);
+    rotateUnlessLastTerm(metadata, termCount, scratchTail.read(metadata, indexByTermCount(termCount)).termId);
     return true;
   }
   const index = indexByTermCount(blockedTermCount);
-  const { termId } = tail.read(metadata, index);
+  const { termId } = scratchTail.read(metadata, index);
   if (computeTermCount(termId, initialTermId(metadata)) !== blockedTermCount) {
     return false; // the partition holds a term other than the blocked one
   }
   const term = terms[index] as AtomicBuffer;
-  const status = unblockTerm(metadata, term, blockedOffset, tail.termOffset(termLength), termId);
+  const status = unblockTerm(metadata, term, blockedOffset, scratchTail.termOffset(termLength), termId);
   if (status === UnblockStatus.UNBLOCKED_TO_END) {
-    rotateFrom(metadata, blockedTermCount, termId);
+    rotateUnlessLastTerm(metadata, blockedTermCount, termId);
   }
   return status !== UnblockStatus.NO_ACTION;
 }
@@ -152,12 +152,12 @@ export function unblockAbandonedLog(
   }
   const termCount = Math.floor(blockedPosition / termLength);
   const index = indexByTermCount(termCount);
-  const { termId } = tail.read(metadata, index);
+  const { termId } = scratchTail.read(metadata, index);
   if (computeTermCount(termId, initialTermId(metadata)) !== termCount) {
     return false;
   }
   const term = terms[index] as AtomicBuffer;
-  const tailOffset = tail.termOffset(termLength);
+  const tailOffset = scratchTail.termOffset(termLength);
   const blockedOffset = computeTermOffsetFromPosition(blockedPosition, termLength);
   for (let offset = blockedOffset; offset < tailOffset; offset += FRAME_ALIGNMENT) {
     if (frameLengthVolatile(term, offset) !== 0) {
@@ -177,7 +177,7 @@ function isValidPosition(position: number, termLength: number): boolean {
 }
 
 // Rotates the log, unless the current term is the last possible one.
-function rotateFrom(metadata: AtomicBuffer, termCount: number, termId: number): void {
+function rotateUnlessLastTerm(metadata: AtomicBuffer, termCount: number, termId: number): void {
   if (termCount < MAX_TERM_COUNT) {
     rotateLog(metadata, termCount, termId);
   }

@@ -14,12 +14,12 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET } from './generated/log-metadata.ts';
 import type { PublicationLog } from './publication-log.ts';
 
-const TAILS_WORD = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
+const FIRST_TAIL_WORD_INDEX = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
 const TWO_POW_32 = 4294967296;
 const WINDOW_CLOSED = -1;
 
 /** Tells the log where its publisher limit is stored among the counter values. Called once. @cold */
-export function bindLimit(log: PublicationLog, counterValues: AtomicBuffer, offset: number): void {
+export function bindPublisherLimit(log: PublicationLog, counterValues: AtomicBuffer, offset: number): void {
   log.limitWords = counterValues.int32;
   log.limitWord = offset >> 2;
   closeWindow(log);
@@ -43,7 +43,7 @@ export function openWindow(log: PublicationLog, limit: Float64Array, end = limit
   log.limitHigh = high | 0;
   log.limitLow = (position - high * TWO_POW_32) | 0;
   log.windowTermId = log.termId;
-  log.tailWord = TAILS_WORD + (log.partitionIndex << 1);
+  log.tailWord = FIRST_TAIL_WORD_INDEX + (log.partitionIndex << 1);
   log.windowOffset = Math.min(Math.min(position, end[0] as number) - termCount * log.termLength, log.termLength) | 0;
 }
 

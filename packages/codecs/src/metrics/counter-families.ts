@@ -40,7 +40,7 @@ export interface CounterFamily {
   readonly help: string;
 }
 
-const FACTORS: Readonly<Record<CounterUnit, { readonly unit: MetricUnit; readonly factor: number }>> = {
+const UNIT_CONVERSIONS: Readonly<Record<CounterUnit, { readonly unit: MetricUnit; readonly factor: number }>> = {
   bytes: { unit: 'bytes', factor: 1 },
   ns: { unit: 'seconds', factor: 1e-9 },
   ms: { unit: 'seconds', factor: 1e-3 },
@@ -56,7 +56,7 @@ interface FamilyInfo {
 }
 
 function createFamily({ name, kind, unit, isHistogram = false, doc }: FamilyInfo): CounterFamily {
-  const { unit: metricUnit, factor } = unit === undefined ? NO_UNIT : FACTORS[unit];
+  const { unit: metricUnit, factor } = unit === undefined ? NO_UNIT : UNIT_CONVERSIONS[unit];
   // In the help text, "the label" means the counter's label. Reword it, or readers would think of a Prometheus label.
   return {
     nameParts: name.toLowerCase().split('_'),
@@ -105,12 +105,12 @@ export type CounterRow =
   | ArchiveCounterRow
   | (Omit<ClusterCounterRow, 'key'> & { readonly key: 'cluster' | 'none' });
 
-interface NamedFamily {
+interface CounterTypeFamily {
   readonly row: CounterRow;
   readonly family: CounterFamily;
 }
 
-const NAMED_FAMILIES: readonly NamedFamily[] = [
+const COUNTER_TYPE_FAMILIES: readonly CounterTypeFamily[] = [
   ...Object.entries<CounterRow>(DRIVER_COUNTERS),
   // Drop the prefix `TOTAL_`, because the name of a metric that only increases ends with `total` anyway.
   ...Object.entries<CounterRow>(ARCHIVE_COUNTERS).map(
@@ -123,7 +123,7 @@ const NAMED_FAMILIES: readonly NamedFamily[] = [
 ].map(([name, row]) => ({ row, family: createFamily({ name, ...row }) }));
 
 /** The catch-all metric for counters that have no dedicated one. The counter's label identifies each sample. */
-const OTHER_FAMILY: CounterFamily = createFamily({
+const CATCH_ALL_FAMILY: CounterFamily = createFamily({
   name: 'COUNTER',
   kind: 'gauge',
   doc: 'Application counters without a dedicated metric, and counters that this version does not recognise.',
@@ -136,8 +136,8 @@ export const COUNTER_FAMILIES: readonly CounterFamily[] = [
   CLUSTER_UP_FAMILY,
   CLUSTER_READY_FAMILY,
   ...SYSTEM_FAMILIES,
-  ...NAMED_FAMILIES.map(({ family }) => family),
-  OTHER_FAMILY,
+  ...COUNTER_TYPE_FAMILIES.map(({ family }) => family),
+  CATCH_ALL_FAMILY,
 ];
 
 /** Families of the application's counters, by type id. */
@@ -170,6 +170,8 @@ export function findFamily(typeId: number, counterId: number, label: string, cus
   if (family !== undefined) {
     return { family, row: undefined };
   }
-  const ofType = NAMED_FAMILIES.filter(({ row }) => row.typeId === typeId);
-  return ofType.find(({ row }) => label.startsWith(row.label)) ?? ofType[0] ?? { family: OTHER_FAMILY, row: undefined };
+  const ofType = COUNTER_TYPE_FAMILIES.filter(({ row }) => row.typeId === typeId);
+  return (
+    ofType.find(({ row }) => label.startsWith(row.label)) ?? ofType[0] ?? { family: CATCH_ALL_FAMILY, row: undefined }
+  );
 }

@@ -22,7 +22,7 @@ import {
   readLocalSocketAddressKey,
   readStreamCounterKey,
 } from '../status/counter-keys.ts';
-import { BUCKET_BOUNDS, boundInLabel } from '../status/latency-histogram.ts';
+import { BUCKET_BOUNDS, bucketBoundInLabel } from '../status/latency-histogram.ts';
 import {
   CLUSTER_READY_FAMILY,
   CLUSTER_UP_FAMILY,
@@ -67,7 +67,7 @@ export interface CounterSample {
 /** Selects counters. @returns whether the counter is exported. */
 export type CounterFilter = (sample: CounterSample) => boolean;
 
-const NO_DRIVER_CODES = new Set<string>(['CLOSED', 'CNC_NOT_READY', 'FILE_ACCESS']);
+const DRIVER_DOWN_ERROR_CODES = new Set<string>(['CLOSED', 'CNC_NOT_READY', 'FILE_ACCESS']);
 
 /**
  * Reads the counters of a driver. If the driver is not running, the result has no counters, and its `up` sample is 0.
@@ -77,17 +77,18 @@ const NO_DRIVER_CODES = new Set<string>(['CLOSED', 'CNC_NOT_READY', 'FILE_ACCESS
 export function readSamples(source: CountersSource, custom: CustomFamilies, filter?: CounterFilter): CounterSample[] {
   try {
     const { driverHeartbeatAgeMs: ageMs } = source;
-    const age = ageMs === undefined || ageMs === Infinity ? [] : [statusSample(HEARTBEAT_AGE_FAMILY, ageMs)];
+    const heartbeatAgeSamples =
+      ageMs === undefined || ageMs === Infinity ? [] : [statusSample(HEARTBEAT_AGE_FAMILY, ageMs)];
     if (ageMs !== undefined && ageMs > DRIVER_TIMEOUT_MS) {
-      return [statusSample(UP_FAMILY, 0), ...age];
+      return [statusSample(UP_FAMILY, 0), ...heartbeatAgeSamples];
     }
     const read = (counters: CountersReader): CounterSample[] => samplesOf(counters, custom);
     const samples = 'countersReader' in source ? read(source.countersReader) : source.readCounters(read);
     const filtered =
       filter === undefined ? samples : samples.filter((sample) => requireSyncResult('filter', filter(sample)));
-    return [statusSample(UP_FAMILY, 1), ...age, ...filtered];
+    return [statusSample(UP_FAMILY, 1), ...heartbeatAgeSamples, ...filtered];
   } catch (error) {
-    if (isAeronError(error) && NO_DRIVER_CODES.has(error.code)) {
+    if (isAeronError(error) && DRIVER_DOWN_ERROR_CODES.has(error.code)) {
       return [statusSample(UP_FAMILY, 0)];
     }
     throw error;
@@ -115,7 +116,7 @@ function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSam
       sample: createSample(counters, id, custom),
       registrationId: counters.getCounterRegistrationId(id),
     }));
-    if (entry !== undefined && ownerOf(entry.sample) !== undefined) {
+    if (entry !== undefined && clusterOrArchiveIdOf(entry.sample) !== undefined) {
       const key = `${entry.sample.typeId} ${Object.values(entry.sample.labels)}`;
       if (entry.registrationId >= (serverSamples.get(key) ?? entry).registrationId) {
         serverSamples.set(key, entry);
@@ -128,7 +129,7 @@ function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSam
   return [...samples, ...newest.flatMap(withDerivedSamples).flatMap(withHistograms)];
 }
 
-function ownerOf({ labels }: CounterSample): string | undefined {
+function clusterOrArchiveIdOf({ labels }: CounterSample): string | undefined {
   return labels['cluster_id'] ?? labels['archive_id'];
 }
 
@@ -141,10 +142,12 @@ function withHistograms(sample: CounterSample, _index: number, all: readonly Cou
   if (labels['le'] !== undefined) {
     return [];
   }
-  const related = all.filter((each) => each.family === family && ownerOf(each) === ownerOf(sample));
+  const histogramSamples = all.filter(
+    (each) => each.family === family && clusterOrArchiveIdOf(each) === clusterOrArchiveIdOf(sample),
+  );
   let count = 0;
   const buckets = BUCKET_BOUNDS.map((le): CounterSample => {
-    count += related.find((each) => each.labels['le'] === le)?.value ?? 0;
+    count += histogramSamples.find((each) => each.labels['le'] === le)?.value ?? 0;
     return { ...sample, suffix: 'bucket', value: count, labels: { ...labels, le } };
   });
   return [...buckets, { ...sample, suffix: 'sum' }, { ...sample, suffix: 'count', value: count }];
@@ -183,7 +186,7 @@ function createSample(counters: CountersReader, id: number, custom: CustomFamili
   const label = counters.getCounterLabel(id);
   const typeId = counters.getCounterTypeId(id);
   const { family, row } = findFamily(typeId, id, label, custom);
-  const le = family.isHistogram ? boundInLabel(label) : undefined;
+  const le = family.isHistogram ? bucketBoundInLabel(label) : undefined;
   const value = counters.getCounterValue(id) * (le === undefined ? family.factor : 1);
   const labels = custom.has(typeId)
     ? { counter_id: String(id), label }
@@ -234,7 +237,7 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
         break;
       }
       const { archiveId, recordingId, sessionId } = recording;
-      const stream = { session_id: String(sessionId), ...recordedStream(label) };
+      const stream = { session_id: String(sessionId), ...recordedStreamLabels(label) };
       return { archive_id: String(archiveId), recording_id: String(recordingId), ...stream };
     }
     case 'cluster': {
@@ -264,7 +267,7 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
  * Parses the stream id and the channel from the label of a recording's counter, because the counter's key contains
  * neither. The label is `rec-pos: <recording id> <session id> <stream id> <channel> - archiveId=<id>`.
  */
-function recordedStream(label: string): CounterLabels {
+function recordedStreamLabels(label: string): CounterLabels {
   const [, streamId, channel] = /^\S+ \S+ \S+ (\S+) (\S+)/.exec(label) ?? [];
   return streamId === undefined || channel === undefined ? {} : { stream_id: streamId, channel };
 }

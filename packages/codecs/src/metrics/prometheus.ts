@@ -67,7 +67,7 @@ interface MetricObject {
 }
 
 /** One driver in a registry. */
-interface Driver {
+interface RegisteredDriver {
   readonly labels: CounterLabels;
   /** Returns the family's samples in the current scrape. */
   samplesOf(family: CounterFamily): readonly CounterSample[];
@@ -76,7 +76,7 @@ interface Driver {
 /** A metric and the drivers that have samples for it. */
 interface SharedMetric {
   readonly metric: MetricObject;
-  readonly families: Map<Driver, CounterFamily>;
+  readonly families: Map<RegisteredDriver, CounterFamily>;
 }
 
 const registries = new WeakMap<PrometheusRegistry, Map<string, SharedMetric>>();
@@ -99,11 +99,11 @@ export function registerPrometheusMetrics(
   const metrics = registries.get(registry) ?? new Map<string, SharedMetric>();
   registries.set(registry, metrics);
   const custom = customFamilies(counters);
-  const driver: Driver = { labels, samplesOf: sharedSnapshot(() => readSamples(source, custom, filter)) };
+  const driver: RegisteredDriver = { labels, samplesOf: cachedPerScrape(() => readSamples(source, custom, filter)) };
   const families = new Map(
     [...COUNTER_FAMILIES, ...custom.values()].map((each) => [prometheusName(each, prefix), each]),
   );
-  checkLabels(metrics, families, labels);
+  requireUniqueLabels(metrics, families, labels);
   for (const [name, family] of families) {
     let shared = metrics.get(name);
     if (shared === undefined) {
@@ -124,7 +124,7 @@ export function registerPrometheusMetrics(
   };
 }
 
-function checkLabels(
+function requireUniqueLabels(
   metrics: ReadonlyMap<string, SharedMetric>,
   families: ReadonlyMap<string, CounterFamily>,
   labels: CounterLabels,
@@ -147,7 +147,7 @@ function checkLabels(
  * Reads the counters only once per scrape. A registry collects all metrics in one pass, so the first metric reads the
  * samples, and the other metrics reuse them.
  */
-function sharedSnapshot(read: () => readonly CounterSample[]): Driver['samplesOf'] {
+function cachedPerScrape(read: () => readonly CounterSample[]): RegisteredDriver['samplesOf'] {
   let current: Map<CounterFamily, CounterSample[]> | undefined;
   return (family) => {
     if (current === undefined) {
@@ -163,15 +163,15 @@ function sharedSnapshot(read: () => readonly CounterSample[]): Driver['samplesOf
 function byFamily(samples: readonly CounterSample[]): Map<CounterFamily, CounterSample[]> {
   const families = new Map<CounterFamily, CounterSample[]>();
   for (const sample of samples) {
-    const ofFamily = families.get(sample.family) ?? [];
-    ofFamily.push(sample);
-    families.set(sample.family, ofFamily);
+    const familySamples = families.get(sample.family) ?? [];
+    familySamples.push(sample);
+    families.set(sample.family, familySamples);
   }
   return families;
 }
 
 function sharedMetric(metricName: string, { help, kind, isHistogram }: CounterFamily): SharedMetric {
-  const families = new Map<Driver, CounterFamily>();
+  const families = new Map<RegisteredDriver, CounterFamily>();
   const metric: MetricObject = {
     name: metricName,
     help,
@@ -203,11 +203,11 @@ export function prometheusName(
   if (fullName !== undefined) {
     return fullName;
   }
-  const hasUnit = unit === undefined || nameParts.includes(unit);
+  const needsNoUnitSuffix = unit === undefined || nameParts.includes(unit);
   return [
     prefix,
     ...nameParts,
-    ...(hasUnit ? [] : [unit]),
+    ...(needsNoUnitSuffix ? [] : [unit]),
     ...(kind === 'count' && !isHistogram ? ['total'] : []),
   ].join('_');
 }

@@ -60,11 +60,11 @@ export const FRAMES = [
   { type: FrameType.RSP_SETUP, name: 'RSP_SETUP', layout: RESPONSE_SETUP_LAYOUT },
 ] as const satisfies readonly FrameRow[];
 
-const BY_TYPE: ReadonlyMap<number, (typeof FRAMES)[number]> = new Map(FRAMES.map((row) => [row.type, row]));
+const FRAMES_BY_TYPE: ReadonlyMap<number, (typeof FRAMES)[number]> = new Map(FRAMES.map((row) => [row.type, row]));
 
 /** Looks up a frame type. Returns undefined if this implementation does not support it. */
 export function frameByType(type: number): (typeof FRAMES)[number] | undefined {
-  return BY_TYPE.get(type);
+  return FRAMES_BY_TYPE.get(type);
 }
 
 /** Protocol version in the header of every frame. */

@@ -49,12 +49,12 @@ function parseIpv4(text: string): Uint8Array | undefined {
 function parseIpv6(text: string): Uint8Array | undefined {
   const start = text.lastIndexOf(':') + 1;
   const ipv4 = parseIpv4(text.slice(start));
-  const hex = ipv4 === undefined ? text : `${text.slice(0, start)}${groupAt(ipv4, 0)}:${groupAt(ipv4, 2)}`;
+  const hex = ipv4 === undefined ? text : `${text.slice(0, start)}${hexGroupAt(ipv4, 0)}:${hexGroupAt(ipv4, 2)}`;
   return !hex.includes('.') && ipaddr.IPv6.isValid(hex)
     ? Uint8Array.from(ipaddr.IPv6.parse(hex).toByteArray())
     : undefined;
 }
 
-function groupAt(bytes: Uint8Array, offset: number): string {
+function hexGroupAt(bytes: Uint8Array, offset: number): string {
   return (((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0)).toString(16);
 }

@@ -26,7 +26,7 @@ export interface ResolutionEntry {
 }
 
 /** A decoded entry, with the number of bytes that it occupies in the frame. */
-export interface ReadResolutionEntry extends ResolutionEntry {
+export interface DecodedResolutionEntry extends ResolutionEntry {
   readonly length: number;
 }
 
@@ -49,7 +49,7 @@ export function readResolutionEntry(
   buffer: AtomicBuffer,
   offset: number,
   length: number,
-): ReadResolutionEntry | undefined {
+): DecodedResolutionEntry | undefined {
   if (length < 1 || offset + length > buffer.capacity) {
     return undefined;
   }

@@ -6,17 +6,17 @@
  */
 import type { FixedTextEncoding } from './values.ts';
 
-const MAX_SHOWN_LENGTH = 60;
+const MAX_VALUE_TEXT_LENGTH = 60;
 const MAX_ASCII = 0x7f;
 const MAX_BYTE = 0xff;
 const LONE_SURROGATE = /\p{Surrogate}/u;
 const TEXT_ENCODER = new TextEncoder();
-const VALID_VALUES = new WeakMap<object, ReadonlySet<unknown>>();
+const ENUM_VALUES_CACHE = new WeakMap<object, ReadonlySet<unknown>>();
 
 /** Throws the error for an invalid value. */
 export function throwInvalidField(owner: string, field: string, value: unknown, expected: string): never {
   const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
-  const valueText = text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
+  const valueText = text.length > MAX_VALUE_TEXT_LENGTH ? `${text.slice(0, MAX_VALUE_TEXT_LENGTH)}…` : text;
   throw new RangeError(`invalid ${owner}.${field}: value=${valueText}, expected ${expected}`);
 }
 
@@ -94,8 +94,8 @@ export function checkFloat(
   }
   const rounded = Math.fround(value);
   // Round `min` and `max` too. Otherwise a value equal to one of them could be written, but not read back.
-  const isOutside = rounded < Math.fround(min) || rounded > Math.fround(max);
-  return isOutside
+  const isOutOfRange = rounded < Math.fround(min) || rounded > Math.fround(max);
+  return isOutOfRange
     ? checkDouble(owner, field, value, min, max, nullValue)
     : checkDouble(owner, field, rounded, Math.fround(min), Math.fround(max), nullValue);
 }
@@ -123,10 +123,10 @@ export function checkBoolean(owner: string, field: string, value: boolean): numb
 
 /** Validates that a value belongs to an enumeration. */
 export function checkEnum<T>(owner: string, field: string, value: T, enumeration: object): T {
-  let values = VALID_VALUES.get(enumeration);
+  let values = ENUM_VALUES_CACHE.get(enumeration);
   if (values === undefined) {
     values = new Set(Object.values(enumeration));
-    VALID_VALUES.set(enumeration, values);
+    ENUM_VALUES_CACHE.set(enumeration, values);
   }
   return values.has(value) ? value : throwInvalidField(owner, field, value, `one of ${[...values].join(', ')}`);
 }
@@ -233,9 +233,9 @@ export function hasFlag(flags: number | bigint, mask: bigint): boolean {
 export function checkWritableVersion(message: string, version: number, newest: number, oldest = 0, reason = ''): void {
   if (!(Number.isInteger(version) && version >= oldest && version <= newest)) {
     const valueText = typeof version === 'string' ? JSON.stringify(version) : String(version);
-    const why = version >= 0 && version < oldest ? `; before version ${oldest}, ${reason}` : '';
+    const reasonSuffix = version >= 0 && version < oldest ? `; before version ${oldest}, ${reason}` : '';
     throw new RangeError(
-      `${message} cannot be written in this schema version: version=${valueText}, expected an integer from ${oldest} to ${newest}${why}`,
+      `${message} cannot be written in this schema version: version=${valueText}, expected an integer from ${oldest} to ${newest}${reasonSuffix}`,
     );
   }
 }

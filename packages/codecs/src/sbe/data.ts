@@ -6,7 +6,7 @@ import { getUint64Data, putInt64Data, putOctets } from './values.ts';
 /** The encoding of the length prefix of variable-length data; `be` means big-endian. */
 export type DataLength = 'u8' | 'u16' | 'u32' | 'u64' | 'u16be' | 'u32be' | 'u64be';
 
-const PREFIX_LENGTH: Readonly<Record<DataLength, number>> = {
+const PREFIX_LENGTH_BY_ENCODING: Readonly<Record<DataLength, number>> = {
   u8: 1,
   u16: 2,
   u32: 4,
@@ -19,7 +19,7 @@ const PREFIX_LENGTH: Readonly<Record<DataLength, number>> = {
  * The maximum length of data for each encoding. SBE reserves the largest value for "no value". Lengths of 32 or 64 bits
  * are limited to the largest buffer offset, 2^31 - 1.
  */
-const MAX_LENGTH: Readonly<Record<DataLength, number>> = {
+const MAX_LENGTH_BY_ENCODING: Readonly<Record<DataLength, number>> = {
   u8: 0xfe,
   u16: 0xfffe,
   u32: 0x7fffffff,
@@ -37,7 +37,7 @@ const MAX_LENGTH: Readonly<Record<DataLength, number>> = {
  * @returns the data's end offset in the buffer, or -1 if the data extends beyond `limit`.
  */
 export function dataEnd(buffer: AtomicBuffer, offset: number, limit: number, encoding: DataLength = 'u32'): number {
-  const start = offset + PREFIX_LENGTH[encoding];
+  const start = offset + PREFIX_LENGTH_BY_ENCODING[encoding];
   if (start > limit) {
     return -1;
   }
@@ -64,10 +64,10 @@ function readLength(buffer: AtomicBuffer, offset: number, encoding: DataLength):
 }
 
 function writeLength(buffer: AtomicBuffer, dataOffset: number, length: number, encoding: DataLength): void {
-  if (length > MAX_LENGTH[encoding]) {
-    throw new RangeError(`data is too large: length=${length} max=${MAX_LENGTH[encoding]}`);
+  if (length > MAX_LENGTH_BY_ENCODING[encoding]) {
+    throw new RangeError(`data is too large: length=${length} max=${MAX_LENGTH_BY_ENCODING[encoding]}`);
   }
-  const offset = dataOffset - PREFIX_LENGTH[encoding];
+  const offset = dataOffset - PREFIX_LENGTH_BY_ENCODING[encoding];
   switch (encoding) {
     case 'u32':
       buffer.putInt32(offset, length);

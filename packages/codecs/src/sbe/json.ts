@@ -18,7 +18,7 @@ import type {
 import { getFixedText } from './values.ts';
 
 /** For each encoding: the DataView method that reads it, and its length in bytes. */
-const READERS = {
+const READERS_BY_ENCODING = {
   char: ['getUint8', 1],
   i8: ['getInt8', 1],
   u8: ['getUint8', 1],
@@ -39,7 +39,7 @@ const MAX_PLAIN_EXPONENT = 128;
  * A group's element count is limited to the larger of this value and the buffer's length. The message length alone does
  * not bound the count, because elements can be 0 bytes long.
  */
-const MAX_EMPTY_ELEMENTS = 0xffff;
+const MAX_ZERO_LENGTH_ELEMENTS = 0xffff;
 
 /** Reads one message, from its fixed fields to its end. */
 export class SbeJsonReader {
@@ -59,19 +59,19 @@ export class SbeJsonReader {
 
   /** Reads a block with its groups and data, and advances past them. @throws RangeError if bytes are missing. */
   readBlock(layout: SbeLayout, blockLength: number): SbeJson {
-    const json = this.#fields(layout, this.#take(blockLength));
+    const json = this.#fields(layout, this.#advance(blockLength));
     for (const group of layout.groups ?? []) {
-      json[group.name] = this.#has(group) ? this.#group(group) : [];
+      json[group.name] = this.#existsInVersion(group) ? this.#group(group) : [];
     }
     for (const data of layout.data ?? []) {
-      json[data.name] = this.#has(data) ? this.#data(data) : '';
+      json[data.name] = this.#existsInVersion(data) ? this.#data(data) : '';
     }
     return json;
   }
 
   /** Reads a composite of `length` bytes, and advances past it. */
   readComposite(layout: SbeLayout, length: number): SbeJson | string | null {
-    return this.#composite(layout, this.#take(length));
+    return this.#composite(layout, this.#advance(length));
   }
 
   /** Reads a field of the header at the current position, without advancing. */
@@ -79,18 +79,18 @@ export class SbeJsonReader {
     return constant ?? Number(this.#read(encoding, this.position + offset));
   }
 
-  #take(length: number): number {
+  #advance(length: number): number {
     this.#buffer.boundsCheck(this.position, length);
     this.position += length;
     return this.position - length;
   }
 
-  #has({ sinceVersion = 0 }: { readonly sinceVersion?: number }): boolean {
+  #existsInVersion({ sinceVersion = 0 }: { readonly sinceVersion?: number }): boolean {
     return sinceVersion <= this.#version;
   }
 
   #read(encoding: SbeEncoding, at: number): number | bigint {
-    const [method, length] = READERS[encoding];
+    const [method, length] = READERS_BY_ENCODING[encoding];
     this.#buffer.boundsCheck(at, length);
     return this.#buffer.view[method](at, this.#isLittleEndian);
   }
@@ -98,16 +98,16 @@ export class SbeJsonReader {
   #group(group: SbeGroupLayout): SbeJson[] {
     const blockLength = this.peek(group.blockLength);
     const count = this.peek(group.count);
-    this.#take(group.headerLength);
-    if (count > Math.max(MAX_EMPTY_ELEMENTS, this.#buffer.capacity)) {
+    this.#advance(group.headerLength);
+    if (count > Math.max(MAX_ZERO_LENGTH_ELEMENTS, this.#buffer.capacity)) {
       throw new RangeError(`too many elements in ${group.name}: count=${count}`);
     }
     return Array.from({ length: count }, () => this.readBlock(group.elements, blockLength));
   }
 
   #data({ lengthEncoding, as }: SbeDataLayout): string {
-    const length = Number(this.#read(lengthEncoding, this.#take(READERS[lengthEncoding][1])));
-    const at = this.#take(length);
+    const length = Number(this.#read(lengthEncoding, this.#advance(READERS_BY_ENCODING[lengthEncoding][1])));
+    const at = this.#advance(length);
     if (as === 'bytes') {
       return toHex(this.#buffer.subarray(at, length));
     }
@@ -116,7 +116,7 @@ export class SbeJsonReader {
 
   #fields({ fields = [], constants }: SbeLayout, start: number): Record<string, SbeJsonValue> {
     const entries = fields.map((field) => {
-      const isAbsent = !this.#has(field) || (field.isOptional === true && this.#isNull(field, start));
+      const isAbsent = !this.#existsInVersion(field) || (field.isOptional === true && this.#isNull(field, start));
       return [field.name, isAbsent ? null : this.#field(field, start)];
     });
     return { ...Object.fromEntries(entries), ...constants };
@@ -142,10 +142,10 @@ export class SbeJsonReader {
     }
     if (flags !== undefined) {
       const [bits = 0] = this.#values(field, start);
-      const absentBits = newerFlags.reduce((all, flag) => (this.#has(flag) ? all : all | flag.mask), 0n);
+      const absentBits = newerFlags.reduce((all, flag) => (this.#existsInVersion(flag) ? all : all | flag.mask), 0n);
       return flagNames(flags, BigInt(bits) & ~absentBits);
     }
-    const values = this.#values(field, start).map((value) => singleJson(field, value));
+    const values = this.#values(field, start).map((value) => scalarToJson(field, value));
     if (count === undefined || as === 'boolean') {
       return values[0] ?? null;
     }
@@ -156,7 +156,7 @@ export class SbeJsonReader {
   }
 
   #values({ name, offset, encoding = 'u8', count = 1 }: SbeFieldLayout, start: number): (number | bigint)[] {
-    const [, length] = READERS[encoding];
+    const [, length] = READERS_BY_ENCODING[encoding];
     if (start + offset + count * length > this.position) {
       throw new RangeError(`the block is too short for ${name}: offset=${offset}`);
     }
@@ -167,7 +167,7 @@ export class SbeJsonReader {
     const { as, composite, nullValue } = field;
     if (composite !== undefined) {
       return (composite.fields ?? []).every(
-        (member) => !this.#has(member) || this.#isNull(member, start + field.offset),
+        (member) => !this.#existsInVersion(member) || this.#isNull(member, start + field.offset),
       );
     }
     // A string ends at its first 0, so the bytes after it don't matter.
@@ -177,11 +177,11 @@ export class SbeJsonReader {
   }
 }
 
-function singleJson({ encoding, as, names = {} }: SbeFieldLayout, wire: number | bigint): SbeJsonValue {
-  if (as === 'boolean' && (wire === 0 || wire === 1)) {
-    return wire === 1;
+function scalarToJson({ encoding, as, names = {} }: SbeFieldLayout, encodedValue: number | bigint): SbeJsonValue {
+  if (as === 'boolean' && (encodedValue === 0 || encodedValue === 1)) {
+    return encodedValue === 1;
   }
-  const value = encoding === 'char' ? String.fromCharCode(Number(wire)) : wire;
+  const value = encoding === 'char' ? String.fromCharCode(Number(encodedValue)) : encodedValue;
   const name = Object.keys(names).find((key) => names[key] === value);
   if (name !== undefined || typeof value !== 'number' || !Number.isFinite(value)) {
     return name ?? String(value);

@@ -22,11 +22,11 @@ export function wrapMarkHeader<F extends SbeFlyweight>(message: F, schemaId: num
  */
 export function markHeaderProblem(
   message: SbeFlyweight & { readonly version: number },
-  ownVersion: number,
+  supportedVersion: number,
 ): MessageText | undefined {
   const problem = message.validate(message.buffer.capacity);
-  if (problem === undefined && message.version > 0 && majorVersion(message.version) > majorVersion(ownVersion)) {
-    return withFields`version=${formatVersion(message.version)} supported=${formatVersion(ownVersion)}`;
+  if (problem === undefined && message.version > 0 && majorVersion(message.version) > majorVersion(supportedVersion)) {
+    return withFields`version=${formatVersion(message.version)} supported=${formatVersion(supportedVersion)}`;
   }
   return problem;
 }

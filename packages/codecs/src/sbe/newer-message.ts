@@ -8,7 +8,7 @@ import { type AeronError, type AtomicBuffer, formatTooNewError, withFields } fro
 import type { SbeSchema } from './router.ts';
 
 const FIRST_EXTENSION_TEMPLATE_ID = 1000;
-const knownIds = new WeakMap<SbeSchema, ReadonlySet<number>>();
+const templateIdsBySchema = new WeakMap<SbeSchema, ReadonlySet<number>>();
 
 /**
  * Detects a message from a newer release of this project: its template id is in the range that this project uses, but
@@ -40,10 +40,10 @@ export function checkMessageNotNewer(schema: SbeSchema, buffer: AtomicBuffer, of
 }
 
 function templateIdsOf(schema: SbeSchema): ReadonlySet<number> {
-  let ids = knownIds.get(schema);
+  let ids = templateIdsBySchema.get(schema);
   if (ids === undefined) {
     ids = new Set(Object.values(schema.messages).map(({ templateId }) => templateId));
-    knownIds.set(schema, ids);
+    templateIdsBySchema.set(schema, ids);
   }
   return ids;
 }

@@ -9,7 +9,7 @@ import type { SbeLayout, SbeNumberLayout } from './layout.ts';
 /** UTF-8 needs at most this many bytes for each UTF-16 code unit. */
 const MAX_BYTES_PER_CHARACTER = 3;
 const MAX_PREFIX_LENGTH = 8;
-const FIELD_NAMES = new WeakMap<SbeLayout, ReadonlySet<string>>();
+const FIELD_NAMES_CACHE = new WeakMap<SbeLayout, ReadonlySet<string>>();
 
 /** The options of a generated `encode`. */
 export interface SbeEncodeOptions {
@@ -58,7 +58,9 @@ export function encodeMessage<Values>(
       throwInvalidField(name, 'encode option version', value, 'a version of the schema');
     }
   }
-  const bytes = new Uint8Array(headerLength + blockLength + measure(name, 'encode values', name, layout, values));
+  const bytes = new Uint8Array(
+    headerLength + blockLength + maxVariableLength(name, 'encode values', name, layout, values),
+  );
   const { encodedLength } = message.wrapAndApplyHeader(new AtomicBuffer(bytes), 0, options.version).set(values);
   return encodedLength === bytes.length ? bytes : bytes.slice(0, encodedLength);
 }
@@ -73,7 +75,7 @@ function asRecord(owner: string, field: string, value: unknown): Readonly<Record
  * Returns an upper bound for the encoded length of a message's groups and variable-length data. This function also
  * rejects properties that the layout does not have, at any depth. `set` checks the values later.
  */
-function measure(owner: string, field: string, path: string, layout: SbeLayout, input: unknown): number {
+function maxVariableLength(owner: string, field: string, path: string, layout: SbeLayout, input: unknown): number {
   const values = asRecord(owner, field, input);
   const names = fieldNamesOf(layout);
   for (const name of Object.keys(values)) {
@@ -83,7 +85,7 @@ function measure(owner: string, field: string, path: string, layout: SbeLayout, 
   }
   for (const { name, composite } of layout.fields ?? []) {
     if (composite !== undefined && values[name] !== undefined && values[name] !== null) {
-      measure(path, name, `${path}.${name}`, composite, values[name]);
+      maxVariableLength(path, name, `${path}.${name}`, composite, values[name]);
     }
   }
   let length = 0;
@@ -94,7 +96,8 @@ function measure(owner: string, field: string, path: string, layout: SbeLayout, 
       ? list
       : throwInvalidField(path, name, list, 'an array')
     ).entries()) {
-      length += elementBytes + measure(path, `${name}[${index}]`, `${path}.${name}[${index}]`, elements, element);
+      length +=
+        elementBytes + maxVariableLength(path, `${name}[${index}]`, `${path}.${name}[${index}]`, elements, element);
     }
   }
   for (const { name } of layout.data ?? []) {
@@ -106,11 +109,11 @@ function measure(owner: string, field: string, path: string, layout: SbeLayout, 
 }
 
 function fieldNamesOf(layout: SbeLayout): ReadonlySet<string> {
-  let names = FIELD_NAMES.get(layout);
+  let names = FIELD_NAMES_CACHE.get(layout);
   if (names === undefined) {
     const { fields = [], groups = [], data = [] } = layout;
     names = new Set([...fields, ...groups, ...data].map(({ name }) => name));
-    FIELD_NAMES.set(layout, names);
+    FIELD_NAMES_CACHE.set(layout, names);
   }
   return names;
 }

@@ -94,7 +94,7 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
    */
   route(buffer: AtomicBuffer, offset: number, length: number, context: Context): Result | undefined {
     const route = this.#routes.get(this.#templateIdOf(buffer, offset, length));
-    return route?.handle(wrapChecked(route, buffer, offset, length), context);
+    return route?.handle(wrapAndValidate(route, buffer, offset, length), context);
   }
 
   /**
@@ -117,7 +117,7 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
         withFields`${text}; add a handler, or run the release that wrote the message`,
       );
     }
-    const message = wrapChecked(route, buffer, 0, bytes.length);
+    const message = wrapAndValidate(route, buffer, 0, bytes.length);
     if (message.actingVersion > version) {
       const text = withFields`message has a newer schema version, so its new fields would be lost: message=${route.name}`;
       const versions = withFields`version=${message.actingVersion} knownVersion=${version}`;
@@ -139,7 +139,7 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
   }
 }
 
-function wrapChecked(
+function wrapAndValidate(
   { name, message }: Pick<Route<never, unknown>, 'name' | 'message'>,
   buffer: AtomicBuffer,
   offset: number,

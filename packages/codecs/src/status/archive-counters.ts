@@ -251,4 +251,4 @@ export function readArchiveId(key: AtomicBuffer): bigint {
  * The text that precedes the error message in the `STORAGE_LOW` counter's label. The label has the error from when a
  * recording fails until the next recording starts.
  */
-export const RECORDING_FAILURE_MARK = ' recording failed: ';
+export const RECORDING_FAILURE_PREFIX = ' recording failed: ';

@@ -10,7 +10,7 @@
  */
 import { COUNTER_REFERENCE_ID_OFFSET, type CountersReader, counterOffset, type Host } from '@aeron/core/internal';
 
-const LOW_WORD = 0xffff_ffffn;
+const LOW_32_BITS_MASK = 0xffff_ffffn;
 
 /**
  * Tells the driver which thread a client runs in.
@@ -40,7 +40,7 @@ export function hasClientThreadExited(
   heartbeatCounterId: number,
   host: Pick<Host, 'pidNamespace' | 'isProcessAlive'>,
 ): boolean {
-  const threadId = clientThread(counters, heartbeatCounterId, host);
+  const threadId = clientThreadIdOf(counters, heartbeatCounterId, host);
   return threadId !== 0 && !host.isProcessAlive(threadId);
 }
 
@@ -55,12 +55,18 @@ export function isClientInProcess(
   heartbeatCounterId: number,
   host: Pick<Host, 'pidNamespace' | 'isOwnThread'>,
 ): boolean {
-  const threadId = clientThread(counters, heartbeatCounterId, host);
+  const threadId = clientThreadIdOf(counters, heartbeatCounterId, host);
   return threadId !== 0 && host.isOwnThread(threadId);
 }
 
 /** Returns the id of a client's thread, or 0 if it is unknown or in another PID namespace. */
-function clientThread(counters: CountersReader, heartbeatCounterId: number, host: Pick<Host, 'pidNamespace'>): number {
+function clientThreadIdOf(
+  counters: CountersReader,
+  heartbeatCounterId: number,
+  host: Pick<Host, 'pidNamespace'>,
+): number {
   const referenceId = counters.getCounterReferenceIdBigInt(heartbeatCounterId);
-  return Number((referenceId >> 32n) & LOW_WORD) === host.pidNamespace ? Number(referenceId & LOW_WORD) : 0;
+  return Number((referenceId >> 32n) & LOW_32_BITS_MASK) === host.pidNamespace
+    ? Number(referenceId & LOW_32_BITS_MASK)
+    : 0;
 }

@@ -431,12 +431,12 @@ export const CLUSTER_COUNTERS = {
 export type ClusterCounterName = keyof typeof CLUSTER_COUNTERS;
 
 /** In the label of a PROBLEMS counter, the text before the reasons why the member is not ready. */
-export const NOT_READY_MARK = ' not ready: ';
+export const NOT_READY_SEPARATOR = ' not ready: ';
 
 /** Extracts the reasons from the label of a PROBLEMS counter. They may be missing while the label is being updated. */
-export function problemInLabel(label: string): string {
-  const index = label.indexOf(NOT_READY_MARK);
-  return index < 0 ? 'its state is changing' : label.slice(index + NOT_READY_MARK.length);
+export function notReadyReasonsInLabel(label: string): string {
+  const index = label.indexOf(NOT_READY_SEPARATOR);
+  return index < 0 ? 'its state is changing' : label.slice(index + NOT_READY_SEPARATOR.length);
 }
 
 // The names of the roles, module states and election states, by value. A test compares them with the cluster package.

@@ -78,9 +78,9 @@ export function streamCounter(
  * @source aeron-client/ChannelEndpointStatus
  */
 export function channelCounter(row: RowsWithKey<'channel'>, channel: string): CounterIdentity {
-  const keyChannel = channel.slice(0, MAX_COUNTER_KEY_LENGTH - 4);
-  const buffer = AtomicBuffer.allocate(ChannelCounterKeyFlyweight.computeLength(keyChannel.length));
-  new ChannelCounterKeyFlyweight().wrap(buffer, 0).channel = keyChannel;
+  const truncatedChannel = channel.slice(0, MAX_COUNTER_KEY_LENGTH - 4);
+  const buffer = AtomicBuffer.allocate(ChannelCounterKeyFlyweight.computeLength(truncatedChannel.length));
+  new ChannelCounterKeyFlyweight().wrap(buffer, 0).channel = truncatedChannel;
   return { typeId: row.typeId, key: buffer.bytes, label: truncateLabel(`${row.label}: ${channel} `) };
 }
 

@@ -25,20 +25,20 @@ export interface DriverCounterRow {
   readonly doc: string;
 }
 
-const position = (typeId: number, label: string, doc: string) =>
+const positionRow = (typeId: number, label: string, doc: string) =>
   ({ typeId, label, key: 'stream', owner: 'client', kind: 'gauge', unit: 'bytes', doc }) as const;
-const count = (typeId: number, label: string, doc: string) =>
+const countRow = (typeId: number, label: string, doc: string) =>
   ({ typeId, label, key: 'stream', owner: 'client', kind: 'count', doc }) as const;
 const channel = (typeId: number, label: string, doc: string) =>
   ({ typeId, label, key: 'channel', owner: 'driver', kind: 'gauge', doc }) as const;
 
 /** All counters of streams, channels and clients. @source aeron-client/AeronCounters */
 export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
-  PUBLISHER_LIMIT: position(1, 'pub-lmt', 'Position up to which flow control allows publishing.'),
-  SENDER_POSITION: position(2, 'snd-pos', 'Position up to which the sender has sent.'),
-  RECEIVER_HWM: position(3, 'rcv-hwm', 'Highest received position of an image.'),
-  SUBSCRIBER_POSITION: position(4, 'sub-pos', 'Position up to which a subscriber has consumed.'),
-  RECEIVER_POSITION: position(5, 'rcv-pos', 'Position up to which an image is received without gaps.'),
+  PUBLISHER_LIMIT: positionRow(1, 'pub-lmt', 'Position up to which flow control allows publishing.'),
+  SENDER_POSITION: positionRow(2, 'snd-pos', 'Position up to which the sender has sent.'),
+  RECEIVER_HWM: positionRow(3, 'rcv-hwm', 'Highest received position of an image.'),
+  SUBSCRIBER_POSITION: positionRow(4, 'sub-pos', 'Position up to which a subscriber has consumed.'),
+  RECEIVER_POSITION: positionRow(5, 'rcv-pos', 'Position up to which an image is received without gaps.'),
   SEND_CHANNEL_STATUS: channel(
     6,
     'snd-channel',
@@ -49,7 +49,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     'rcv-channel',
     'Status of a receiving channel: -1 errored, 0 initialising, 1 active, 2 closing.',
   ),
-  SENDER_LIMIT: position(9, 'snd-lmt', 'Position up to which flow control allows sending.'),
+  SENDER_LIMIT: positionRow(9, 'snd-lmt', 'Position up to which flow control allows sending.'),
   CUBIC_RTT: {
     typeId: 10,
     label: 'rcv-cc-cubic-rtt',
@@ -77,17 +77,17 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     unit: 'ms',
     doc: "Time of a client's last heartbeat, since the Unix epoch.",
   },
-  PUBLISHER_POSITION_CONCURRENT: position(
+  PUBLISHER_POSITION_CONCURRENT: positionRow(
     12,
     'pub-pos (concurrent)',
     'Position of a publication. Updated periodically.',
   ),
-  PUBLISHER_POSITION_EXCLUSIVE: position(
+  PUBLISHER_POSITION_EXCLUSIVE: positionRow(
     12,
     'pub-pos (exclusive)',
     'Position of an exclusive publication. Updated periodically.',
   ),
-  SENDER_BACK_PRESSURE_EVENTS: count(13, 'snd-bpe', 'Number of times that flow control stopped the sender.'),
+  SENDER_BACK_PRESSURE_EVENTS: countRow(13, 'snd-bpe', 'Number of times that flow control stopped the sender.'),
   SEND_LOCAL_SOCKET_ADDRESS: {
     typeId: 14,
     label: 'snd-local-sockaddr',
@@ -129,8 +129,8 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     doc: 'Number of receivers tracked by flow control.',
   },
   MDC_DESTINATIONS: channel(18, 'mdc-num-dest', 'Number of destinations of a channel.'),
-  SENDER_NAKS_RECEIVED: count(19, 'snd-naks-received', 'Number of NAKs received by a publication.'),
-  RECEIVER_NAKS_SENT: count(20, 'rcv-naks-sent', 'Number of NAKs sent by an image.'),
+  SENDER_NAKS_RECEIVED: countRow(19, 'snd-naks-received', 'Number of NAKs received by a publication.'),
+  RECEIVER_NAKS_SENT: countRow(20, 'rcv-naks-sent', 'Number of NAKs sent by an image.'),
   RESOLVER_BOOTSTRAP_NEIGHBOR: {
     typeId: 21,
     label: 'Bootstrap neighbor',
@@ -139,7 +139,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     kind: 'gauge',
     doc: '1 if the name resolver is using this bootstrap neighbour.',
   },
-  LOG_MEMORY: position(
+  LOG_MEMORY: positionRow(
     10_002,
     'log-mem',
     'Memory used by the log buffer of a publication or an image. Updated periodically. Java Aeron has no such counter.',

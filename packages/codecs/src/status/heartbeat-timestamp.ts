@@ -13,7 +13,7 @@ import {
 import { readHeartbeatKey } from './counter-keys.ts';
 import { DRIVER_COUNTERS } from './driver-counters.ts';
 
-const TYPE_ID = DRIVER_COUNTERS.CLIENT_HEARTBEAT.typeId;
+const HEARTBEAT_TYPE_ID = DRIVER_COUNTERS.CLIENT_HEARTBEAT.typeId;
 
 /**
  * Finds the heartbeat counter of a client by its key. @returns NULL_COUNTER_ID if there is none.
@@ -23,7 +23,7 @@ const TYPE_ID = DRIVER_COUNTERS.CLIENT_HEARTBEAT.typeId;
 export function findHeartbeatCounterId(counters: CountersReader, clientId: number): number {
   checkArgument('counters', counters, ExpectObject.countersReader);
   checkArgument('clientId', clientId, Expect.safeInteger);
-  const ids = readCounters(counters, TYPE_ID, (id) =>
+  const ids = readCounters(counters, HEARTBEAT_TYPE_ID, (id) =>
     readHeartbeatKey(counters.getCounterKey(id)) === clientId ? id : undefined,
   );
   return ids[0] ?? NULL_COUNTER_ID;
@@ -37,9 +37,9 @@ export function isHeartbeatActive(counters: CountersReader, counterId: number, c
   checkArgument('counters', counters, ExpectObject.countersReader);
   checkArgument('counterId', counterId, Expect.int32);
   checkArgument('clientId', clientId, Expect.safeInteger);
-  const isOfClient =
-    counters.getCounterTypeId(counterId) === TYPE_ID &&
+  const belongsToClient =
+    counters.getCounterTypeId(counterId) === HEARTBEAT_TYPE_ID &&
     readHeartbeatKey(counters.getCounterKey(counterId)) === clientId;
   fenceBeforeAcquire(); // read the state last, because the zeroed key of a freed counter would match client id 0
-  return isOfClient && counters.getCounterState(counterId) === CounterState.ALLOCATED;
+  return belongsToClient && counters.getCounterState(counterId) === CounterState.ALLOCATED;
 }

@@ -13,7 +13,7 @@ export function histogramLabels(label: string): string[] {
 }
 
 /** Extracts the bucket's upper bound from a histogram counter's label. Undefined for the sum counter. */
-export function boundInLabel(label: string): string | undefined {
+export function bucketBoundInLabel(label: string): string | undefined {
   return /: bucket up to (\S+) s/.exec(label)?.[1];
 }
 

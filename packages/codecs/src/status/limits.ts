@@ -35,7 +35,7 @@ export type LimitValue =
   | { readonly setting?: undefined; readonly fallback: string };
 
 /** Describes the default per-peer quota that `quotaBoundsOf` computes. */
-const DEFAULT_QUOTA = '90 % of the limit for all peers, or 100 % for 127.0.0.1 and ::1';
+const DEFAULT_QUOTA_DESCRIPTION = '90 % of the limit for all peers, or 100 % for 127.0.0.1 and ::1';
 
 /**
  * The maximum length of `clientInfo` in a connect request, because the archive and the cluster keep it in memory. This
@@ -141,14 +141,14 @@ export const LIMITS = {
   RECORDINGS: {
     owner: 'archive',
     resource: 'recordings',
-    perPeer: { setting: 'aeron.archive.peer.max.recordings', fallback: DEFAULT_QUOTA },
+    perPeer: { setting: 'aeron.archive.peer.max.recordings', fallback: DEFAULT_QUOTA_DESCRIPTION },
     allPeers: { setting: 'aeron.archive.max.concurrent.recordings' },
     doc: 'The request fails with `MAX_RECORDINGS`.',
   },
   REPLAYS: {
     owner: 'archive',
     resource: 'replays',
-    perPeer: { setting: 'aeron.archive.peer.max.replays', fallback: DEFAULT_QUOTA },
+    perPeer: { setting: 'aeron.archive.peer.max.replays', fallback: DEFAULT_QUOTA_DESCRIPTION },
     allPeers: { setting: 'aeron.archive.max.concurrent.replays' },
     doc: 'The request fails with `MAX_REPLAYS`.',
   },
@@ -236,13 +236,13 @@ export const LIMITS = {
 export type LimitName = keyof typeof LIMITS;
 
 /** The names of the limits of one owner. */
-export type LimitOf<Owner extends LimitOwner> = {
+export type LimitNameOf<Owner extends LimitOwner> = {
   [Name in LimitName]: (typeof LIMITS)[Name]['owner'] extends Owner ? Name : never;
 }[LimitName];
 
-export function limitsOf<Owner extends LimitOwner>(owner: Owner): LimitOf<Owner>[] {
+export function limitsOf<Owner extends LimitOwner>(owner: Owner): LimitNameOf<Owner>[] {
   return Object.entries<LimitRow>(LIMITS).flatMap(([name, row]) =>
-    row.owner === owner ? [name as LimitOf<Owner>] : [],
+    row.owner === owner ? [name as LimitNameOf<Owner>] : [],
   );
 }
 

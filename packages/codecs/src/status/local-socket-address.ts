@@ -4,7 +4,7 @@ import { type CountersReader, checkArgument, Expect, ExpectObject, readCounters 
 import { readLocalSocketAddressKey } from './counter-keys.ts';
 import { ChannelEndpointStatus, DRIVER_COUNTERS } from './driver-counters.ts';
 
-const TYPE_ID = DRIVER_COUNTERS.SEND_LOCAL_SOCKET_ADDRESS.typeId;
+const SOCKET_ADDRESS_TYPE_ID = DRIVER_COUNTERS.SEND_LOCAL_SOCKET_ADDRESS.typeId;
 
 /** The maximum length of an `address:port` string. */
 const MAX_BOUND_ADDRESS_LENGTH = 53;
@@ -50,7 +50,7 @@ function boundAddresses(counters: CountersReader, channelStatus: number, channel
   if (channelStatus !== ChannelEndpointStatus.ACTIVE) {
     return [];
   }
-  return readCounters(counters, TYPE_ID, (id) => {
+  return readCounters(counters, SOCKET_ADDRESS_TYPE_ID, (id) => {
     const isBound = counters.getCounterValue(id) === ChannelEndpointStatus.ACTIVE;
     const key = isBound ? readLocalSocketAddressKey(counters.getCounterKey(id)) : undefined;
     return key?.channelStatusId === channelStatusId ? key.localSocketAddress : undefined;

@@ -11,10 +11,10 @@ import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits
  * Matches the identities that are exempt from limits: members and local clients. They can already do far more harm than
  * waste memory, so limiting them gains nothing.
  */
-const TRUSTED_PATTERN = /^(member|local):/;
+const TRUSTED_IDENTITY_PATTERN = /^(member|local):/;
 /** The loopback addresses that can be exempt from the per-peer limit. `isLoopback` matches more than these two. */
 const QUOTA_EXEMPT_ADDRESS = /^address:(127\.0\.0\.1|::1)$/;
-const DEFAULT_FRACTION = 0.9;
+const DEFAULT_PER_PEER_FRACTION = 0.9;
 const STANDARD_TERM_LENGTH = 16 * 1024 * 1024;
 
 /** The configured limits of a row in `LIMITS`. If a value is missing here, the fixed number in the row applies. */
@@ -32,7 +32,7 @@ export interface PeerQuotaBounds {
  */
 export function quotaBoundsOf(capacity: number, perPeer: number | undefined): PeerQuotaBounds {
   return perPeer === undefined
-    ? { perPeer: Math.ceil(capacity * DEFAULT_FRACTION), exemptsLoopback: true }
+    ? { perPeer: Math.ceil(capacity * DEFAULT_PER_PEER_FRACTION), exemptsLoopback: true }
     : { perPeer };
 }
 
@@ -45,7 +45,7 @@ export function streamWeight(termLength: number): number {
 }
 
 export function isTrusted(identity: string): boolean {
-  return TRUSTED_PATTERN.test(identity);
+  return TRUSTED_IDENTITY_PATTERN.test(identity);
 }
 
 export class PeerQuotas {
@@ -53,7 +53,7 @@ export class PeerQuotas {
   readonly allPeers: number;
   readonly #row: LimitRow;
   readonly #exemptsLoopback: boolean;
-  readonly #counter: { increment(): unknown };
+  readonly #rejectionCounter: { increment(): unknown };
   readonly #usage = new Map<string, number>();
   #total = 0;
   #periodEndMs = Number.NEGATIVE_INFINITY;
@@ -65,7 +65,7 @@ export class PeerQuotas {
     this.allPeers = bounds.allPeers ?? fixedLimit(row.allPeers);
     this.#row = row;
     this.#exemptsLoopback = bounds.exemptsLoopback ?? false;
-    this.#counter = counter;
+    this.#rejectionCounter = counter;
   }
 
   get total(): number {
@@ -111,19 +111,19 @@ export class PeerQuotas {
    * @param peerTotal the peer's usage if the request were accepted.
    * @returns the rejection message; undefined if the totals are within the limits.
    */
-  rejection(identity: string, peerTotal: number, requestedTotal = peerTotal): MessageText | undefined {
+  rejection(identity: string, peerTotal: number, allPeersTotal = peerTotal): MessageText | undefined {
     const isExempt = this.#exemptsLoopback && QUOTA_EXEMPT_ADDRESS.test(identity);
-    const scope =
-      peerTotal > this.perPeer && !isExempt ? 'perPeer' : requestedTotal > this.allPeers ? 'allPeers' : undefined;
-    if (scope === undefined || isTrusted(identity)) {
+    const exceededLimit =
+      peerTotal > this.perPeer && !isExempt ? 'perPeer' : allPeersTotal > this.allPeers ? 'allPeers' : undefined;
+    if (exceededLimit === undefined || isTrusted(identity)) {
       return undefined;
     }
     this.countRejection();
-    const value = this.#row[scope];
-    const scopeText = scope === 'perPeer' ? 'one peer' : 'all peers';
+    const value = this.#row[exceededLimit];
+    const scopeText = exceededLimit === 'perPeer' ? 'one peer' : 'all peers';
     const advice =
       typeof value === 'object' ? `: reduce usage, or raise ${value.setting ?? 'the memory'} on the remote side` : '';
-    return withFields`limit on ${this.#row.resource} reached for ${scopeText}: limit=${this[scope]} identity=${identity}${advice}`;
+    return withFields`limit on ${this.#row.resource} reached for ${scopeText}: limit=${this[exceededLimit]} identity=${identity}${advice}`;
   }
 
   /**
@@ -146,7 +146,7 @@ export class PeerQuotas {
 
   /** Increments the rejection counter, for a request that the caller itself rejected. */
   countRejection(): void {
-    this.#counter.increment();
+    this.#rejectionCounter.increment();
   }
 }
 

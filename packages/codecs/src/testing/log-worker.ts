@@ -3,7 +3,7 @@
 
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
-import { exclusivePosition, openExclusive } from '../logbuffer/exclusive-append.ts';
+import { exclusivePosition, initExclusiveWriter } from '../logbuffer/exclusive-append.ts';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { checkedPartsLength } from '../logbuffer/message-parts.ts';
 import { PublicationLog } from '../logbuffer/publication-log.ts';
@@ -40,17 +40,17 @@ const READY_COUNT_INDEX = 2;
 export function runLogWorker(data: LogWorkerData): void {
   const log = new PublicationLog(wrapTestLog(data.memory, data.termLength));
   if (data.isExclusive) {
-    openExclusive(log);
+    initExclusiveWriter(log);
   }
   const control = new Int32Array(data.control);
   const random = new SeededRandom(data.seed);
   const source = AtomicBuffer.allocate(log.maxMessageLength);
-  waitForOthers(control, data.producerCount);
+  waitForAllProducers(control, data.producerCount);
   for (let sequence = 0; sequence < data.messageCount; sequence++) {
     const length = messageLength(data.seed, sequence, log.maxMessageLength);
     putMessage(source, data.producer, sequence, length);
-    const form = random.nextInt(4);
-    while (append(log, data.isExclusive, source, length, form, control) < 0) {
+    const appendVariant = random.nextInt(4);
+    while (append(log, data.isExclusive, source, length, appendVariant, control) < 0) {
       if (Atomics.load(control, 1) !== 0) {
         return;
       }
@@ -63,17 +63,17 @@ function append(
   isExclusive: boolean,
   source: AtomicBuffer,
   length: number,
-  form: number,
+  appendVariant: number,
   control: Int32Array,
 ): number {
   const position = isExclusive ? exclusivePosition(log) : locateTail(log);
   if (position < 0 || position >= Atomics.load(control, 0) * FRAME_ALIGNMENT) {
     return -1;
   }
-  if (form === 0 && length <= log.maxPayloadLength) {
+  if (appendVariant === 0 && length <= log.maxPayloadLength) {
     return commitClaim(log, isExclusive ? claimFrameExclusive(log, length) : claimFrame(log, length), source, length);
   }
-  if (form === 1) {
+  if (appendVariant === 1) {
     const splitAt = length >> 1;
     const parts = [
       { buffer: source, offset: 0, length: splitAt },
@@ -82,7 +82,7 @@ function append(
     const total = checkedPartsLength(parts);
     return isExclusive ? appendPartsExclusive(log, parts, total, undefined) : appendParts(log, parts, total, undefined);
   }
-  const bytes = form === 2 ? source.bytes : source;
+  const bytes = appendVariant === 2 ? source.bytes : source;
   return isExclusive
     ? appendMessageExclusive(log, bytes, 0, length, undefined)
     : appendMessage(log, bytes, 0, length, undefined);
@@ -99,7 +99,7 @@ function commitClaim(log: PublicationLog, position: number, source: AtomicBuffer
 /**
  * Waits until all threads are ready. Threads start slowly, so the first could otherwise finish before the last starts.
  */
-function waitForOthers(control: Int32Array, producerCount: number): void {
+function waitForAllProducers(control: Int32Array, producerCount: number): void {
   let readyCount = Atomics.add(control, READY_COUNT_INDEX, 1) + 1;
   Atomics.notify(control, READY_COUNT_INDEX);
   while (readyCount < producerCount) {

@@ -13,7 +13,7 @@ import type { LogMemory } from '../logbuffer/publication-log.ts';
 
 export const TEST_TERM_LENGTH = 64 * 1024;
 
-const PARAMETERS: LogParameters = {
+const DEFAULT_PARAMETERS: LogParameters = {
   type: LogBufferType.CONCURRENT_PUBLICATION,
   sessionId: -1_234_567,
   streamId: 1001,
@@ -50,11 +50,11 @@ const PARAMETERS: LogParameters = {
 };
 
 /**
- * Returns the parameters of a log with 64 KiB terms. If `changes` sets `initialTermId` but not `termId`, `termId` gets
- * the same value.
+ * Returns the parameters of a log with 64 KiB terms. If `overrides` sets `initialTermId` but not `termId`, `termId`
+ * gets the same value.
  */
-export function testParameters(changes: Partial<LogParameters> = {}): LogParameters {
-  return { ...PARAMETERS, termId: changes.initialTermId ?? PARAMETERS.termId, ...changes };
+export function testParameters(overrides: Partial<LogParameters> = {}): LogParameters {
+  return { ...DEFAULT_PARAMETERS, termId: overrides.initialTermId ?? DEFAULT_PARAMETERS.termId, ...overrides };
 }
 
 /** Wraps memory from `testLogMemory` as a log. The memory may come from another thread. */
@@ -71,8 +71,8 @@ export function testLogMemory(termLength: number): SharedArrayBuffer {
 }
 
 /** Creates a log. */
-export function newTestLog(changes: Partial<LogParameters> = {}): LogMemory {
-  const parameters = testParameters(changes);
+export function newTestLog(overrides: Partial<LogParameters> = {}): LogMemory {
+  const parameters = testParameters(overrides);
   const log = wrapTestLog(testLogMemory(parameters.termLength), parameters.termLength);
   initialiseLog(log.metadata, parameters);
   return log;
@@ -127,7 +127,7 @@ export function putTestFrame(term: AtomicBuffer, offset: number, length: number,
 export class MemoryMapper implements FileMapper {
   readonly name = 'memory';
   readonly files = new Map<string, ArrayBuffer>();
-  unmapped = 0;
+  unmapCount = 0;
 
   map(path: string): MappedFile {
     const memory = this.files.get(path);
@@ -152,19 +152,19 @@ export class MemoryMapper implements FileMapper {
       sync: () => undefined,
       discard: () => false,
       unmap: () => {
-        this.unmapped++;
+        this.unmapCount++;
       },
     };
   }
 }
 
-const HEADER_OF_MESSAGE = 12;
+const TEST_MESSAGE_HEADER_LENGTH = 12;
 
 /** Length of a writer's message, derived from the seed: mostly short, sometimes fragmented, at least 12 bytes. */
 export function messageLength(seed: number, sequence: number, maxLength: number): number {
   const mixed = Math.imul(seed ^ Math.imul(sequence + 1, 0x9e3779b1), 0x85ebca6b) >>> 7;
   const bound = sequence % 7 === 0 ? maxLength : sequence % 3 === 0 ? 2000 : 200;
-  return HEADER_OF_MESSAGE + (mixed % (bound - HEADER_OF_MESSAGE + 1));
+  return TEST_MESSAGE_HEADER_LENGTH + (mixed % (bound - TEST_MESSAGE_HEADER_LENGTH + 1));
 }
 
 /** Writes a message that contains its writer, sequence number and length, and bytes derived from them. */
@@ -172,7 +172,7 @@ export function putMessage(target: AtomicBuffer, producer: number, sequence: num
   target.putInt32(0, producer);
   target.putInt32(4, sequence);
   target.putInt32(8, length);
-  target.setMemory(HEADER_OF_MESSAGE, length - HEADER_OF_MESSAGE, (producer * 31 + sequence) & 0xff);
+  target.setMemory(TEST_MESSAGE_HEADER_LENGTH, length - TEST_MESSAGE_HEADER_LENGTH, (producer * 31 + sequence) & 0xff);
 }
 
 /** Checks a message that `putMessage` wrote. @returns the number of the producer that wrote it. */
@@ -184,7 +184,7 @@ export function checkMessage(message: Uint8Array, expectedSequences: number[]): 
   const isIntact =
     view.getInt32(8, true) === message.length &&
     sequence === expectedSequences[producer] &&
-    message.subarray(HEADER_OF_MESSAGE).every((byte) => byte === filler);
+    message.subarray(TEST_MESSAGE_HEADER_LENGTH).every((byte) => byte === filler);
   if (!isIntact) {
     throw new Error(
       `message is corrupt: producer=${producer} sequence=${sequence} ` +

@@ -3,27 +3,29 @@
 import { formatDurationNs, parseDurationNs } from '@aeron/core/internal';
 import { URI_PARAMETERS } from './uri-parameters.ts';
 
-const DURATION_NAMES = Object.values(URI_PARAMETERS).flatMap(({ name, kind }) =>
+const DURATION_PARAMETER_NAMES = Object.values(URI_PARAMETERS).flatMap(({ name, kind }) =>
   kind.name === 'duration' ? [name] : [],
 );
 const PARAMETER_PATTERN = /([?|])([^=|?]+)=([^|]*)/g;
-const LONG_DURATION = /^\d+[mhd]$/i;
-const FLOW_CONTROL_TIMEOUT = /(?<=,t:)[^,]*/g;
-const CHANNEL_FIELD = /(channel|destination)$/i;
+const UNSUPPORTED_UNIT_PATTERN = /^\d+[mhd]$/i;
+const FC_TIMEOUT_PATTERN = /(?<=,t:)[^,]*/g;
+const CHANNEL_FIELD_PATTERN = /(channel|destination)$/i;
 
 /** Rewrites durations, such as `linger=1m` to `linger=60s`. The rest of the channel is unchanged. */
 function withAeronUnits(channel: string): string {
   return channel.replace(PARAMETER_PATTERN, (parameter, separator: string, name: string, value: string) => {
     if (name === 'fc') {
-      return parameter.replace(FLOW_CONTROL_TIMEOUT, inAeronUnits);
+      return parameter.replace(FC_TIMEOUT_PATTERN, inAeronUnits);
     }
-    return DURATION_NAMES.some((each) => each === name) ? `${separator}${name}=${inAeronUnits(value)}` : parameter;
+    return DURATION_PARAMETER_NAMES.some((each) => each === name)
+      ? `${separator}${name}=${inAeronUnits(value)}`
+      : parameter;
   });
 }
 
 /** Rewrites a duration in units that Java Aeron accepts. An invalid one is left for the driver to reject. */
 function inAeronUnits(duration: string): string {
-  const durationNs = LONG_DURATION.test(duration) ? parseDurationNs(duration) : undefined;
+  const durationNs = UNSUPPORTED_UNIT_PATTERN.test(duration) ? parseDurationNs(duration) : undefined;
   return durationNs === undefined ? duration : formatDurationNs(durationNs);
 }
 
@@ -35,7 +37,7 @@ export function channelsWithAeronUnits<Fields extends object>(fields: Fields): F
   let result = fields;
   for (const name in fields) {
     const value = fields[name];
-    const channel = typeof value === 'string' && CHANNEL_FIELD.test(name) ? withAeronUnits(value) : value;
+    const channel = typeof value === 'string' && CHANNEL_FIELD_PATTERN.test(name) ? withAeronUnits(value) : value;
     if (channel !== value) {
       result = { ...result, [name]: channel };
     }

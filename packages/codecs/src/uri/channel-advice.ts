@@ -3,11 +3,11 @@
 import { isLoopbackEndpoint, nearestName } from '@aeron/core/internal';
 import { URI_PARAMETERS } from './uri-parameters.ts';
 
-const KNOWN_NAMES: readonly string[] = Object.values(URI_PARAMETERS).map(({ name }) => name);
+const KNOWN_PARAMETER_NAMES: readonly string[] = Object.values(URI_PARAMETERS).map(({ name }) => name);
 /** Names below this length are never reported as misspelt, because any two short names look similar. */
-const MIN_MISSPELT_LENGTH = 6;
-const IPV4_GROUP = /^((?:22[4-9]|23\d)\.\d+\.\d+\.)(\d+)(:\d+)$/;
-const NO_SECOND_ADDRESS = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]):|:0$/;
+const MIN_SPELL_CHECK_LENGTH = 6;
+const IPV4_MULTICAST_ENDPOINT = /^((?:22[4-9]|23\d)\.\d+\.\d+\.)(\d+)(:\d+)$/;
+const LOCAL_OR_WILDCARD_ENDPOINT = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]):|:0$/;
 
 type Parameters = Readonly<Record<string, string | undefined>>;
 type Side = 'publication' | 'subscription';
@@ -15,7 +15,7 @@ type Side = 'publication' | 'subscription';
 /**
  * Possible reasons why a stream does not connect. Each function returns a hint if its reason applies to the channel.
  */
-const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false | undefined)[] = [
+const CONNECTION_HINTS: readonly ((parameters: Parameters, side?: Side) => string | false | undefined)[] = [
   ({ endpoint = '' }) =>
     isMulticastGroup(endpoint) &&
     `The network must allow two multicast groups: ${endpoint} for data, and ${controlGroupOf(endpoint)} for status messages`,
@@ -62,7 +62,7 @@ const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false 
 export function connectionAdvice(channel: string, side?: Side): string {
   const parameters = parseParametersLeniently(channel);
   const causes = channel.startsWith('aeron:udp')
-    ? CAUSES.flatMap((cause) => cause(parameters, side) || [])
+    ? CONNECTION_HINTS.flatMap((cause) => cause(parameters, side) || [])
     : ['The publisher and the subscriber of this channel must use the same media driver, so compare their aeron.dir'];
   return causes.map((cause) => `. ${cause}`).join('');
 }
@@ -73,20 +73,20 @@ export function connectionAdvice(channel: string, side?: Side): string {
  * that was contacted, and the sender's connected socket drops such responses.
  */
 export function secondAddressAdvice(endpoint: string): string | undefined {
-  return endpoint === '' || isMulticastGroup(endpoint) || NO_SECOND_ADDRESS.test(endpoint)
+  return endpoint === '' || isMulticastGroup(endpoint) || LOCAL_OR_WILDCARD_ENDPOINT.test(endpoint)
     ? undefined
     : `If the receiver listens on 0.0.0.0, and ${endpoint} is a secondary address of its machine, such as a floating IP, its responses come from a different address. In that case, set aeron.driver.connect=false in the sender's media driver`;
 }
 
 /** Returns the parameter names in `channel` that drivers ignore. The application or a later version may define them. */
 export function unknownParameters(channel: string): string[] {
-  return Object.keys(parseParametersLeniently(channel)).filter((name) => !KNOWN_NAMES.includes(name));
+  return Object.keys(parseParametersLeniently(channel)).filter((name) => !KNOWN_PARAMETER_NAMES.includes(name));
 }
 
 /** Returns a warning for each unknown parameter whose name differs from a known one by only a letter or two. */
 export function misspeltParameterNotices(channel: string): string[] {
   return unknownParameters(channel).flatMap((name) => {
-    const suggestion = name.length < MIN_MISSPELT_LENGTH ? undefined : nearestName(name, KNOWN_NAMES);
+    const suggestion = name.length < MIN_SPELL_CHECK_LENGTH ? undefined : nearestName(name, KNOWN_PARAMETER_NAMES);
     return suggestion === undefined ? [] : `unknown channel parameter ${name} is ignored, did you mean ${suggestion}?`;
   });
 }
@@ -97,10 +97,10 @@ function parseParametersLeniently(channel: string): Parameters {
 }
 
 function isMulticastGroup(endpoint: string): boolean {
-  return IPV4_GROUP.test(endpoint) || /^\[ff/i.test(endpoint);
+  return IPV4_MULTICAST_ENDPOINT.test(endpoint) || /^\[ff/i.test(endpoint);
 }
 
 function controlGroupOf(endpoint: string): string {
-  const [, network, last, port] = IPV4_GROUP.exec(endpoint) ?? [];
-  return last === undefined ? 'the next address' : `${network}${(Number(last) + 1) % 256}${port}`;
+  const [, network, lastOctet, port] = IPV4_MULTICAST_ENDPOINT.exec(endpoint) ?? [];
+  return lastOctet === undefined ? 'the next address' : `${network}${(Number(lastOctet) + 1) % 256}${port}`;
 }

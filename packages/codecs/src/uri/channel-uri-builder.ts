@@ -10,7 +10,7 @@ import {
   Expect,
   ExpectObject,
   type MessageText,
-  unknownOption,
+  unknownOptionMessage,
   withFields,
 } from '@aeron/core/internal';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
@@ -50,12 +50,16 @@ export function channelUri(options: ChannelUriOptions): string {
       continue;
     }
     if (!Object.hasOwn(URI_PARAMETERS, key)) {
-      throw invalidArgument(unknownOption(key, rawInput, ['media', 'prefix', ...URI_PARAMETER_KEYS]));
+      throw invalidArgument(unknownOptionMessage(key, rawInput, ['media', 'prefix', ...URI_PARAMETER_KEYS]));
     }
     values.set(key as UriParameterKey, accepted(key as UriParameterKey, rawInput as never));
   }
-  checkPosition(Object.fromEntries(values) as ChannelParams);
-  return write(checkedPrefix(options.prefix === undefined ? '' : options.prefix), checkedMedia(options.media), values);
+  checkStartPosition(Object.fromEntries(values) as ChannelParams);
+  return formatUri(
+    checkedPrefix(options.prefix === undefined ? '' : options.prefix),
+    checkedMedia(options.media),
+    values,
+  );
 }
 
 /**
@@ -71,7 +75,7 @@ type ParameterMethods<Self> = { [K in UriParameterKey]: ParameterMethod<K, Self>
 
 const TAG_OR_NULL = Expect.either(Expect.int64, Expect.oneOf(null));
 
-function checkGroupLimits(minGroupSize: number | null, timeout: string | null): void {
+function checkFlowControlArguments(minGroupSize: number | null, timeout: string | null): void {
   checkArgument('minGroupSize', minGroupSize, Expect.either(Expect.nonNegativeInteger, Expect.oneOf(null)));
   checkArgument('timeout', timeout, Expect.either(Expect.text, Expect.oneOf(null)));
 }
@@ -139,8 +143,8 @@ class Builder {
       checkArgument('entityTag', entityTag, TAG_OR_NULL);
     }
     if (rawInput.length < 2 || entityTag === null) {
-      const single = Expect.int64.accepts(channelTag) ? String(channelTag) : channelTag;
-      return this.parameter('tags', rawInput.length === 0 ? [] : [single]);
+      const singleTag = Expect.int64.accepts(channelTag) ? String(channelTag) : channelTag;
+      return this.parameter('tags', rawInput.length === 0 ? [] : [singleTag]);
     }
     if (channelTag == null) {
       throw invalidArgument(withFields`an entity tag requires a channel tag: entityTag=${String(entityTag)}`);
@@ -180,7 +184,7 @@ class Builder {
 
   taggedFlowControl(groupTag: bigint | number | null, minGroupSize: number | null, timeout: string | null): this {
     checkArgument('groupTag', groupTag, TAG_OR_NULL);
-    checkGroupLimits(minGroupSize, timeout);
+    checkFlowControlArguments(minGroupSize, timeout);
     const group = groupTag === null && minGroupSize === null ? '' : `,g:${groupTag ?? ''}`;
     const size = minGroupSize === null ? '' : `/${minGroupSize}`;
     this.parameter('flowControl', [`tagged${group}${size}${timeout === null ? '' : `,t:${timeout}`}`]);
@@ -188,7 +192,7 @@ class Builder {
   }
 
   minFlowControl(minGroupSize: number | null, timeout: string | null): this {
-    checkGroupLimits(minGroupSize, timeout);
+    checkFlowControlArguments(minGroupSize, timeout);
     const size = minGroupSize === null ? '' : `,g:/${minGroupSize}`;
     this.parameter('flowControl', [`min${size}${timeout === null ? '' : `,t:${timeout}`}`]);
     return this;
@@ -222,12 +226,12 @@ class Builder {
     if (media === UDP_MEDIA && !this.#values.has('endpoint') && !this.#values.has('controlEndpoint')) {
       throw invalidArgument(withFields`UDP channels must have endpoint or control: uri=${this.build()}`);
     }
-    checkPosition(Object.fromEntries(this.#values) as ChannelParams);
+    checkStartPosition(Object.fromEntries(this.#values) as ChannelParams);
     return this;
   }
 
   build(): string {
-    return write(this.#prefix, checkedMedia(this.#media), this.#values);
+    return formatUri(this.#prefix, checkedMedia(this.#media), this.#values);
   }
 
   toString(): string {
@@ -320,7 +324,7 @@ function accepted<K extends UriParameterKey>(key: K, rawInput: UriParameterInput
   return parameterKind(key).accept(rawInput) as UriParameterValue<K>;
 }
 
-function write(prefix: string, media: string, values: ReadonlyMap<UriParameterKey, unknown>): string {
+function formatUri(prefix: string, media: string, values: ReadonlyMap<UriParameterKey, unknown>): string {
   const texts = URI_PARAMETER_KEYS.filter((key) => values.has(key)).map(
     (key) => `${URI_PARAMETERS[key].name}=${parameterKind(key).format(values.get(key) as never)}`,
   );
@@ -328,7 +332,7 @@ function write(prefix: string, media: string, values: ReadonlyMap<UriParameterKe
   return `${prefix === '' ? '' : `${prefix}:`}aeron:${media}${query}`;
 }
 
-function checkPosition(params: ChannelParams): void {
+function checkStartPosition(params: ChannelParams): void {
   const problem = startPositionProblem(params);
   if (problem !== undefined) {
     throw invalidArgument(problem);
@@ -379,7 +383,7 @@ export function uriFlag(uri: ChannelUri, key: FlagKey, defaultValue: boolean): b
   return text === undefined ? defaultValue : text === 'true';
 }
 
-const TAG = int64();
+const TAG_PARSER = int64();
 
 /**
  * Reads the channel tag or the entity tag from the parameter `tags`.
@@ -389,7 +393,7 @@ const TAG = int64();
  */
 export function uriTag(uri: ChannelUri, owner: 'channel' | 'entity'): bigint | undefined {
   const text = owner === 'channel' ? uri.channelTag : uri.entityTag;
-  return text === undefined ? undefined : requireValid(uri, `${owner} tag`, text, TAG.parse(text));
+  return text === undefined ? undefined : requireValid(uri, `${owner} tag`, text, TAG_PARSER.parse(text));
 }
 
 /**
@@ -418,8 +422,8 @@ export function parseParams(uri: ChannelUri): ChannelParams {
   return params as ChannelParams;
 }
 
-type StartKey = 'initialTermId' | 'termId' | 'termOffset' | 'termLength';
-type StartParams = { readonly [K in StartKey]?: number | undefined };
+type StartPositionKey = 'initialTermId' | 'termId' | 'termOffset' | 'termLength';
+type StartPositionParams = { readonly [K in StartPositionKey]?: number | undefined };
 
 /**
  * Checks `init-term-id`, `term-id` and `term-offset`, which define where a stream starts. Either all three or none must
@@ -427,7 +431,7 @@ type StartParams = { readonly [K in StartKey]?: number | undefined };
  *
  * @returns an error message, or undefined if they are valid.
  */
-export function startPositionProblem(start: StartParams): MessageText | undefined {
+export function startPositionProblem(start: StartPositionParams): MessageText | undefined {
   const { initialTermId, termId, termOffset, termLength } = start;
   if (initialTermId === undefined && termId === undefined && termOffset === undefined) {
     return undefined;

@@ -31,7 +31,7 @@ const AERON_PREFIX = `${SCHEME}:`;
 const SPY_PREFIX = `${SPY_QUALIFIER}:`;
 const TAG_PREFIX = 'tag:';
 const WILDCARD_PORT = ':0';
-const TAG_VALUE = /^[+-]?\d{1,19}$/;
+const TAG_VALUE_PATTERN = /^[+-]?\d{1,19}$/;
 
 /** A mutable channel URI. @source aeron-client/ChannelUri */
 export class ChannelUri {
@@ -130,7 +130,7 @@ export class ChannelUri {
       return INVALID_TAG;
     }
     const text = value.slice(TAG_PREFIX.length);
-    const tag = TAG_VALUE.test(text) ? BigInt(text.replace('+', '')) : undefined;
+    const tag = TAG_VALUE_PATTERN.test(text) ? BigInt(text.replace('+', '')) : undefined;
     if (tag === undefined || BigInt.asIntN(64, tag) !== tag) {
       throw invalidUri(value, withFields`tag must be a 64-bit number, tag=${text}`);
     }
@@ -255,9 +255,10 @@ export class ChannelUri {
         withFields`key must not be empty or contain '|' or '=', value must not contain '|', key=${key} value=${value}`,
       );
     }
-    const before = this.#parameters.get(key);
+    const previousValue = this.#parameters.get(key);
     const uri = this.toString();
-    const length = uri.length + value.length + (before === undefined ? `|${key}=`.length : -before.length);
+    const length =
+      uri.length + value.length + (previousValue === undefined ? `|${key}=`.length : -previousValue.length);
     if (length > MAX_URI_LENGTH) {
       throw invalidUri(
         uri,
@@ -265,15 +266,15 @@ export class ChannelUri {
       );
     }
     this.#parameters.set(key, value);
-    return before;
+    return previousValue;
   }
 
   /** Removes a parameter. @returns the previous value. */
   remove(key: string): string | undefined {
     checkArgument('key', key, Expect.text);
-    const before = this.#parameters.get(key);
+    const previousValue = this.#parameters.get(key);
     this.#parameters.delete(key);
-    return before;
+    return previousValue;
   }
 
   /** Whether the URI has this parameter, even with an empty value. */
@@ -372,11 +373,11 @@ function parseParameters(uri: string, start: number): Map<string, string> {
   for (let at = start; ; ) {
     const keyEnd = uri.indexOf('=', at);
     const keyText = uri.slice(at, keyEnd < 0 ? undefined : keyEnd);
-    const barInKey = keyText.indexOf('|');
-    if (barInKey >= 0) {
+    const separatorIndex = keyText.indexOf('|');
+    if (separatorIndex >= 0) {
       throw invalidUri(
         uri,
-        withFields`parameter has no value before the '|' at index ${at + barInKey}, key=${keyText.slice(0, barInKey)}`,
+        withFields`parameter has no value before the '|' at index ${at + separatorIndex}, key=${keyText.slice(0, separatorIndex)}`,
       );
     }
     if (keyEnd < 0) {

@@ -38,7 +38,7 @@ export interface ParameterKind<V, G = V> {
 
 const INT64_MIN = -(2n ** 63n);
 const INT64_MAX = 2n ** 63n - 1n;
-const WHOLE_NUMBER = /^[+-]?\d+$/;
+const INTEGER_PATTERN = /^[+-]?\d+$/;
 
 /** Limits of a number. `min` and `max` are inclusive. */
 export interface Bounds {
@@ -106,7 +106,7 @@ export function int32(bounds: Bounds = {}): ParameterKind<number> {
     (input | 0) === input
       ? (boundsProblem(input, bounds, String) ?? input)
       : new ParameterProblem('must be a 32-bit number');
-  return { name: 'int32', bounds, parse: (input) => accept(wholeNumber(input)), accept, format: String };
+  return { name: 'int32', bounds, parse: (input) => accept(parseInteger(input)), accept, format: String };
 }
 
 /** A signed 64-bit number. */
@@ -121,7 +121,7 @@ export function int64(): ParameterKind<bigint, bigint | number> {
   return {
     name: 'int64',
     parse: (input) =>
-      WHOLE_NUMBER.test(input)
+      INTEGER_PATTERN.test(input)
         ? accept(BigInt(input.replace('+', '')))
         : new ParameterProblem('must be a 64-bit number'),
     accept,
@@ -195,7 +195,7 @@ export function idOr<const W extends string>(word: W, min: number): ParameterKin
   };
   return {
     name: `id | ${word}`,
-    parse: (input) => accept(input === word ? word : (wholeNumber(input) as never)),
+    parse: (input) => accept(input === word ? word : (parseInteger(input) as never)),
     accept,
     format: String,
   };
@@ -227,17 +227,17 @@ export function sessionId(): ParameterKind<SessionIdValue, SessionIdValue | stri
  *
  * @returns NaN unless the text is an integer.
  */
-function wholeNumber(input: string): number {
-  const value = WHOLE_NUMBER.test(input) ? Number(input) : Number.NaN;
+function parseInteger(input: string): number {
+  const value = INTEGER_PATTERN.test(input) ? Number(input) : Number.NaN;
   return value === 0 ? 0 : value; // turns -0 into 0
 }
 
 // The error for a channel URI that can't be used.
 
-const MAX_QUOTED_LENGTH = 256;
+const MAX_URI_LENGTH_IN_ERROR = 256;
 
 /** An INVALID_URI error: the problem, then the URI. Long URIs are truncated. */
 export function invalidUri(uri: string, problem: MessageText, cause?: unknown): AeronError {
-  const quoted = uri.length > MAX_QUOTED_LENGTH ? `${uri.slice(0, MAX_QUOTED_LENGTH)}…` : uri;
+  const quoted = uri.length > MAX_URI_LENGTH_IN_ERROR ? `${uri.slice(0, MAX_URI_LENGTH_IN_ERROR)}…` : uri;
   return new AeronError('INVALID_URI', withFields`${problem}: channel=${quoted}`, cause === undefined ? {} : { cause });
 }

@@ -80,16 +80,16 @@ export class RingQueues<Contents> implements AgentQueues<Contents> {
 // few per resource), so JSON is fast enough. A bigint is written as `{"$bigint":"…"}`.
 
 const COMMAND_TYPE_ID = 1;
-const RECORDS_LENGTH = 1024 * 1024;
+const RING_CAPACITY_BYTES = 1024 * 1024;
 /**
  * `isFull` is true when the queue has less free space than this. This space is enough for the largest ordinary command,
  * which has two channel URIs of 4095 characters.
  */
-const RESERVED_LENGTH = 16 * 1024;
+const MIN_FREE_BYTES = 16 * 1024;
 
 /** Allocates the memory of one queue. Pass it to both threads. */
 export function createQueueMemory(): SharedArrayBuffer {
-  return new SharedArrayBuffer(RECORDS_LENGTH + RING_BUFFER_TRAILER_LENGTH);
+  return new SharedArrayBuffer(RING_CAPACITY_BYTES + RING_BUFFER_TRAILER_LENGTH);
 }
 
 /** The sending end of a queue between two threads. Create it in one thread only. */
@@ -104,7 +104,7 @@ export class RingQueueProxy<Command> implements AgentProxy<Command> {
   }
 
   get isFull(): boolean {
-    return !this.#ring.hasCapacityFor(RESERVED_LENGTH);
+    return !this.#ring.hasCapacityFor(MIN_FREE_BYTES);
   }
 
   offer(command: Command): boolean {

@@ -16,8 +16,8 @@ import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from './idle-strategy.ts
  * The runner yields to the event loop after a slice: at most this many duty cycles, or this much time. Reading the
  * clock is costly, so the runner reads it only every few duty cycles.
  */
-const SLICE_PASSES = 128;
-const SLICE_NS = 200_000;
+const MAX_PASSES_PER_SLICE = 128;
+const MAX_SLICE_DURATION_NS = 200_000;
 const PASSES_PER_CLOCK_READ = 8;
 
 /** The minimum timer delay of an event loop. */
@@ -26,7 +26,7 @@ const TIMER_RESOLUTION_NS = 1_000_000;
  * A park (sleep) that is shorter than the timer resolution is replaced with a yield, up to this many times in a row, so
  * that a recently active agent reacts fast. After that the runner uses the shortest timer, to avoid spinning.
  */
-const SHORT_PARKS_AS_YIELDS = 12;
+const MAX_SHORT_PARKS_AS_YIELDS = 12;
 
 export interface AgentRunnerOptions extends AgentInvokerOptions {
   readonly idleStrategy: IdleStrategy;
@@ -46,25 +46,25 @@ export class AgentRunner {
   readonly closed: Promise<void>;
   readonly #invoker: AgentInvoker;
   readonly #idleStrategy: IdleStrategy;
-  readonly #slice = (): void => this.#runSlice();
+  readonly #sliceCallback = (): void => this.#runSlice();
   readonly #sleeper: Sleeper | undefined;
   readonly #onWake = (): void => this.wake();
   #isParkLong = false;
   #loop: EventLoopOptions | undefined;
   #keepAlive = true;
-  #handle: unknown;
-  #shortParks = 0;
+  #timerHandle: unknown;
+  #shortParkCount = 0;
   #isParked = false;
   #isInSlice = false;
   #isStopping = false;
-  #settle: { resolve(): void; reject(error: Error): void } = { resolve() {}, reject() {} };
+  #closedResolvers: { resolve(): void; reject(error: Error): void } = { resolve() {}, reject() {} };
 
   constructor(options: AgentRunnerOptions) {
     this.#invoker = new AgentInvoker(options);
     this.#idleStrategy = options.idleStrategy;
     this.#sleeper = options.sleeper;
     this.closed = new Promise((resolve, reject) => {
-      this.#settle = { resolve, reject };
+      this.#closedResolvers = { resolve, reject };
     });
   }
 
@@ -95,8 +95,8 @@ export class AgentRunner {
   /** Sets whether the running agent keeps the process alive. */
   set keepAlive(keepAlive: boolean) {
     this.#keepAlive = keepAlive;
-    if (this.#handle !== undefined) {
-      this.#loop?.scheduler.cancel(this.#handle);
+    if (this.#timerHandle !== undefined) {
+      this.#loop?.scheduler.cancel(this.#timerHandle);
       this.#scheduleNext(IDLE_YIELD);
     }
   }
@@ -107,7 +107,7 @@ export class AgentRunner {
   close(): Promise<void> {
     this.#isStopping = true;
     if (!this.#isInSlice && (this.#loop !== undefined || !this.#invoker.isStarted)) {
-      this.#loop?.scheduler.cancel(this.#handle);
+      this.#loop?.scheduler.cancel(this.#timerHandle);
       this.#runGuarded(() => this.#invoker.close());
       this.#onClosed(undefined);
     }
@@ -117,24 +117,24 @@ export class AgentRunner {
   /** Closes the agent synchronously, even if called from within a duty cycle. Idempotent. */
   closeNow(): void {
     this.#isStopping = true;
-    this.#loop?.scheduler.cancel(this.#handle);
+    this.#loop?.scheduler.cancel(this.#timerHandle);
     this.#runGuarded(() => this.#invoker.close());
     this.#onClosed(undefined);
   }
 
   /** Ends the runner's idle period early. Call this method when there is work for the agent. */
   wake(): void {
-    if (this.#isParked && this.#handle !== undefined && !this.#isStopping) {
+    if (this.#isParked && this.#timerHandle !== undefined && !this.#isStopping) {
       const { scheduler } = this.#loop as EventLoopOptions;
-      scheduler.cancel(this.#handle);
+      scheduler.cancel(this.#timerHandle);
       this.#isParked = false;
-      this.#handle = scheduler.soon(this.#slice, this.#keepAlive);
+      this.#timerHandle = scheduler.soon(this.#sliceCallback, this.#keepAlive);
     }
   }
 
   #runSlice(): void {
-    this.#handle = undefined;
-    let decision = IDLE_YIELD;
+    this.#timerHandle = undefined;
+    let idleDecision = IDLE_YIELD;
     this.#isInSlice = true;
     try {
       this.#sleeper?.takeSignals();
@@ -143,31 +143,31 @@ export class AgentRunner {
         schedule.hasParked = true;
       }
       this.#isParkLong = false;
-      decision = this.#runPasses();
+      idleDecision = this.#runPasses();
     } catch (error) {
       this.#fail(error);
     }
     this.#isInSlice = false;
-    this.#scheduleNext(decision);
+    this.#scheduleNext(idleDecision);
   }
 
   #runPasses(): number {
     const { clock } = this.#loop as EventLoopOptions;
     let startNs = 0;
-    for (let pass = 1; pass <= SLICE_PASSES; pass++) {
+    for (let pass = 1; pass <= MAX_PASSES_PER_SLICE; pass++) {
       const workCount = this.#invoker.invoke();
       if (workCount > 0) {
-        this.#shortParks = 0;
+        this.#shortParkCount = 0;
       }
-      const decision = this.#idleStrategy.idle(workCount);
-      if (decision !== IDLE_CONTINUE || this.#isStopping || !this.#invoker.isRunning) {
-        return decision;
+      const idleDecision = this.#idleStrategy.idle(workCount);
+      if (idleDecision !== IDLE_CONTINUE || this.#isStopping || !this.#invoker.isRunning) {
+        return idleDecision;
       }
       if (pass === 1) {
         // Read the clock only after the first duty cycle. An idle agent returns before this line, so it never pays for
         // the read.
         startNs = clock.nanoTime();
-      } else if (pass % PASSES_PER_CLOCK_READ === 0 && clock.nanoTime() - startNs >= SLICE_NS) {
+      } else if (pass % PASSES_PER_CLOCK_READ === 0 && clock.nanoTime() - startNs >= MAX_SLICE_DURATION_NS) {
         break;
       }
     }
@@ -175,28 +175,29 @@ export class AgentRunner {
   }
 
   /** Schedules the next slice after the idle time, or closes the agent. */
-  #scheduleNext(decision: number): void {
+  #scheduleNext(idleDecision: number): void {
     if (this.#isStopping || !this.#invoker.isRunning) {
       this.#runGuarded(() => this.#invoker.close());
       this.#onClosed(undefined);
       return;
     }
     const { scheduler } = this.#loop as EventLoopOptions;
-    this.#isParked = decision > 0 && (decision >= TIMER_RESOLUTION_NS || ++this.#shortParks > SHORT_PARKS_AS_YIELDS);
+    this.#isParked =
+      idleDecision > 0 && (idleDecision >= TIMER_RESOLUTION_NS || ++this.#shortParkCount > MAX_SHORT_PARKS_AS_YIELDS);
     if (this.#isParked && this.#sleeper !== undefined) {
       this.#sleeper.listen(this.#onWake);
       this.#isParked = this.#sleeper.prepareSleep();
-      this.#isParkLong = decision > TIMER_RESOLUTION_NS;
+      this.#isParkLong = idleDecision > TIMER_RESOLUTION_NS;
     }
     if (this.#isParked) {
-      this.#handle = scheduler.after(
-        Math.max(1, Math.round(decision / TIMER_RESOLUTION_NS)),
-        this.#slice,
+      this.#timerHandle = scheduler.after(
+        Math.max(1, Math.round(idleDecision / TIMER_RESOLUTION_NS)),
+        this.#sliceCallback,
         this.#keepAlive,
       );
       return;
     }
-    this.#handle = scheduler.soon(this.#slice, this.#keepAlive);
+    this.#timerHandle = scheduler.soon(this.#sliceCallback, this.#keepAlive);
   }
 
   /** Runs `step`, which throws only if the error handler itself throws. Such an error stops the runner. */
@@ -215,9 +216,9 @@ export class AgentRunner {
 
   #onClosed(error: Error | undefined): void {
     if (error === undefined) {
-      this.#settle.resolve();
+      this.#closedResolvers.resolve();
     } else {
-      this.#settle.reject(error);
+      this.#closedResolvers.reject(error);
     }
   }
 }

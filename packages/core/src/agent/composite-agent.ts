@@ -33,7 +33,7 @@ export class CompositeAgent implements Agent {
     for (const [stage, agent] of agents.entries()) {
       assert(platform === undefined || agent.schedule !== undefined, `agent has no schedule: role=${agent.roleName}`);
       if (platform !== undefined) {
-        agent.schedule?.interleave(platform.threads);
+        agent.schedule?.enableSimulatedPreemption(platform.threads);
       }
       this.schedule?.add(agent, { stage, inner: agent.schedule });
     }
@@ -41,7 +41,7 @@ export class CompositeAgent implements Agent {
 
   /** Starts all agents. @throws AggregateError with the errors of those that failed. */
   onStart(): void {
-    this.#forAll('start', (agent) => agent.onStart?.());
+    this.#runForAllAgents('start', (agent) => agent.onStart?.());
   }
 
   doWork(): number {
@@ -59,20 +59,23 @@ export class CompositeAgent implements Agent {
 
   /** Closes all agents. @throws AggregateError with the errors of those that failed. */
   onClose(): void {
-    this.#forAll('close', (agent) => agent.onClose?.());
+    this.#runForAllAgents('close', (agent) => agent.onClose?.());
   }
 
-  #forAll(what: string, act: (agent: Agent) => void): void {
+  #runForAllAgents(actionName: string, action: (agent: Agent) => void): void {
     const errors: unknown[] = [];
     for (const agent of this.#agents) {
       try {
-        act(agent);
+        action(agent);
       } catch (error) {
         errors.push(error);
       }
     }
     if (errors.length > 0) {
-      throw new AggregateError(errors, `agents failed to ${what}: role=${this.roleName} failures=${errors.length}`);
+      throw new AggregateError(
+        errors,
+        `agents failed to ${actionName}: role=${this.roleName} failures=${errors.length}`,
+      );
     }
   }
 }

@@ -35,8 +35,8 @@ export class CountedErrorHandler {
   readonly onCallerError: (error: Error, caller: string) => void;
   /** The logged messages that remote callers caused, and the bytes per caller. The error log's size bounds both. */
   readonly #callerMessages = new Set<string>();
-  readonly #lengthByCaller = new Map<string, number>();
-  #callersLength = 0;
+  readonly #logBytesByCaller = new Map<string, number>();
+  #totalCallerLogBytes = 0;
   #isClosed = false;
 
   constructor(options: CountedErrorHandlerOptions) {
@@ -59,12 +59,12 @@ export class CountedErrorHandler {
       this.counter.increment();
     }
     if (caller === undefined || this.#tryCharge(caller, errorText(error), options.errorLog)) {
-      record(error, options);
+      recordOrPrint(error, options);
     }
     try {
       options.delegate?.(error);
     } catch (cause) {
-      record(new Error('error handler failed', { cause }), options);
+      recordOrPrint(new Error('error handler failed', { cause }), options);
     }
   }
 
@@ -77,18 +77,18 @@ export class CountedErrorHandler {
       return true;
     }
     const length = ERROR_TEXT_OFFSET + Buffer.byteLength(text);
-    const callerLength = (this.#lengthByCaller.get(caller) ?? 0) + length;
-    if (callerLength > errorLog.buffer.capacity - this.#callersLength - length) {
+    const callerLogBytes = (this.#logBytesByCaller.get(caller) ?? 0) + length;
+    if (callerLogBytes > errorLog.buffer.capacity - this.#totalCallerLogBytes - length) {
       return false;
     }
     this.#callerMessages.add(text);
-    this.#lengthByCaller.set(caller, callerLength);
-    this.#callersLength += length;
+    this.#logBytesByCaller.set(caller, callerLogBytes);
+    this.#totalCallerLogBytes += length;
     return true;
   }
 }
 
-function record(error: Error, { errorLog, print }: CountedErrorHandlerOptions): void {
+function recordOrPrint(error: Error, { errorLog, print }: CountedErrorHandlerOptions): void {
   if (!errorLog.record(error)) {
     print(`error log is full, consider increasing the length of the error buffer\n${errorText(error)}`);
   }
@@ -101,7 +101,7 @@ function record(error: Error, { errorLog, print }: CountedErrorHandlerOptions): 
  * The error handler of a server. Set `counter` once the server has connected to its media driver. Close this handler
  * before closing the mark file.
  */
-export class ServerErrors extends CountedErrorHandler {
+export class ServerErrorHandler extends CountedErrorHandler {
   /** @param hooks `onError` receives every error after it was logged.  */
   constructor(
     { errorLog }: Pick<MarkFile, 'errorLog'>,

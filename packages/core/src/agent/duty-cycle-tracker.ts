@@ -20,18 +20,18 @@ export interface StallCounters {
  * Normally a duty cycle is reported only if it is the longest so far. One that exceeds this duration is always
  * reported, because the `maxCycleTime` counter may have been reset.
  */
-const LONG_CYCLE_NS = 1_000_000;
+const ALWAYS_REPORT_ABOVE_NS = 1_000_000;
 
 /** @source aeron-driver/DutyCycleTracker, aeron-driver/DutyCycleStallTracker */
 export class DutyCycleTracker {
   /** Callers need not report a duty cycle of at most this duration, because the report would change no counter. */
   reportThresholdNs = 0;
-  private readonly stalls: StallCounters | undefined;
+  private readonly stallCounters: StallCounters | undefined;
   private timeOfLastUpdateNs = 0;
 
-  /** @param stalls the counters to report to. Without counters, nothing is reported. */
-  constructor(stalls?: StallCounters) {
-    this.stalls = stalls;
+  /** @param stallCounters the counters to report to. Without counters, nothing is reported. */
+  constructor(stallCounters?: StallCounters) {
+    this.stallCounters = stallCounters;
   }
 
   /** Starts a duty cycle. */
@@ -53,19 +53,19 @@ export class DutyCycleTracker {
   }
 
   reportMeasurement(durationNs: number): void {
-    const stalls = this.stalls;
-    if (stalls === undefined || stalls.maxCycleTime.isClosed) {
+    const stallCounters = this.stallCounters;
+    if (stallCounters === undefined || stallCounters.maxCycleTime.isClosed) {
       return;
     }
-    stalls.maxCycleTime.proposeMaxRelease(durationNs);
+    stallCounters.maxCycleTime.proposeMaxRelease(durationNs);
     this.reportThresholdNs = Math.min(
       Math.max(this.reportThresholdNs, durationNs),
-      LONG_CYCLE_NS,
-      stalls.cycleTimeThresholdNs,
+      ALWAYS_REPORT_ABOVE_NS,
+      stallCounters.cycleTimeThresholdNs,
     );
-    if (durationNs > stalls.cycleTimeThresholdNs) {
-      stalls.cycleTimeThresholdExceededCount.incrementRelease();
-      stalls.onStall?.(durationNs);
+    if (durationNs > stallCounters.cycleTimeThresholdNs) {
+      stallCounters.cycleTimeThresholdExceededCount.incrementRelease();
+      stallCounters.onStall?.(durationNs);
     }
   }
 }

@@ -54,7 +54,7 @@ export interface BackoffLimits {
   readonly maxParkPeriodNs: number;
 }
 
-const BACKOFF_LIMITS: OptionKinds<BackoffLimits> = {
+const BACKOFF_OPTION_TYPES: OptionKinds<BackoffLimits> = {
   maxSpins: Expect.required(Expect.limit(0)),
   maxYields: Expect.required(Expect.limit(0)),
   minParkPeriodNs: Expect.required(Expect.nonNegativeInteger),
@@ -86,7 +86,7 @@ export class BackoffIdleStrategy implements IdleStrategy {
 
   /** Checks only that the limits are non-negative integers, not how they relate to each other. */
   constructor(limits: BackoffLimits = DEFAULT_BACKOFF, alias = 'backoff') {
-    checkOptions('limits', limits, BACKOFF_LIMITS);
+    checkOptions('limits', limits, BACKOFF_OPTION_TYPES);
     checkArgument('alias', alias, Expect.text);
     this.alias = alias;
     this.maxSpins = limits.maxSpins;

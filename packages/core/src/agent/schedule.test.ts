@@ -8,8 +8,8 @@ import { namedWaitQueue, WakeFile } from '../wake/wake-file.ts';
 import { WatchSet } from '../wake/watch-set.ts';
 import { DutyCycleTracker } from './duty-cycle-tracker.ts';
 import {
-  IDLE_DUE,
   IDLE_POLLING,
+  IDLE_RUNNABLE,
   IDLE_UNSIGNALLED,
   type Job,
   type JobOptions,
@@ -70,7 +70,7 @@ describe('a schedule', () => {
     late.wake();
     early.wake();
     early.wake();
-    expect([schedule.idleTimeNs(), pass(), pass()]).toEqual([IDLE_DUE, 'ac', '']);
+    expect([schedule.idleTimeNs(), pass(), pass()]).toEqual([IDLE_RUNNABLE, 'ac', '']);
   });
 
   it('runs a job of a later stage in the pass that wakes it, and one of an earlier stage in the next', () => {

@@ -16,7 +16,7 @@
 import type { Clock, Lag, Threads, WakePipes } from '../platform/platform.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
 import { ASLEEP, type WaitQueue } from '../wake/wait-queue.ts';
-import { STORE_DELAY_NS, type Watch, type WatchKind, type WatchSet } from '../wake/watch-set.ts';
+import { MAX_WRITE_VISIBILITY_NS, type Watch, type WatchKind, type WatchSet } from '../wake/watch-set.ts';
 import { CachedClock, type CycleTime } from './cached-clock.ts';
 import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
 
@@ -25,17 +25,18 @@ const IDLE = 0;
 const POLLING = 1;
 /** The state of a job that must poll, because its source of work sends no wake-up signals. */
 const UNSIGNALLED = 2;
-const DUE = 3;
+const RUNNABLE = 3;
 const CLOSED = 4;
 
 /** Special results of `Schedule.idleTimeNs`. Each is negative, and represents a job state instead of a duration. */
-export const IDLE_DUE = -DUE;
+export const IDLE_RUNNABLE = -RUNNABLE;
 export const IDLE_UNSIGNALLED = -UNSIGNALLED;
 export const IDLE_POLLING = -POLLING;
 const MAX_IDLE_NS = 1_000_000_000;
 const DEFAULT_SWEEP_INTERVAL_MS = 1000;
 /**
- * The margin by which `alignedNs` shortens an interval, so that the interval has elapsed when the shared timer fires.
+ * The margin by which `alignedIntervalNs` shortens an interval, so that the interval has elapsed when the shared timer
+ * fires.
  */
 const ALIGNMENT_MARGIN_NS = 1000;
 const NEVER = Number.POSITIVE_INFINITY;
@@ -135,7 +136,7 @@ export class Job {
   }
 
   /** Requests a run as soon as possible. The argument `state` is only for the schedule's own use. */
-  wake(state = DUE): void {
+  wake(state = RUNNABLE): void {
     this.isWokenBySweep = false;
     for (let job: Job | undefined = this; job !== undefined && job.state < state; ) {
       const { stage, schedule }: Job = job;
@@ -175,9 +176,9 @@ export class Job {
    */
   wakeAt(deadlineNs: number, slackNs = 0): void {
     const { schedule } = this;
-    const isLazy = slackNs > 0 && schedule.watches?.isWoken === true;
-    const phaseNs = isLazy ? schedule.watches.timerPhaseNs : 0;
-    const timerNs = isLazy ? Math.ceil((deadlineNs + phaseNs) / slackNs) * slackNs - phaseNs : deadlineNs;
+    const canCoalesce = slackNs > 0 && schedule.watches?.isWoken === true;
+    const phaseNs = canCoalesce ? schedule.watches.timerPhaseNs : 0;
+    const timerNs = canCoalesce ? Math.ceil((deadlineNs + phaseNs) / slackNs) * slackNs - phaseNs : deadlineNs;
     this.deadlineNs = Math.min(this.deadlineNs, deadlineNs);
     if (timerNs < this.timerNs && this.state !== CLOSED) {
       this.timerNs = timerNs;
@@ -205,7 +206,7 @@ export class Job {
 }
 
 class JobWatch implements Watch {
-  isWanted = false;
+  shouldArm = false;
   isArmed = false;
   epoch = -1;
   slot = -1;
@@ -225,8 +226,8 @@ class JobWatch implements Watch {
   }
 
   requestArm(): void {
-    if (!this.isWanted && this.#job !== undefined) {
-      this.isWanted = true;
+    if (!this.shouldArm && this.#job !== undefined) {
+      this.shouldArm = true;
       this.#job.hasUnarmedQueue = true;
       if (this.#job.isWatching) {
         this.#job.wake();
@@ -237,7 +238,7 @@ class JobWatch implements Watch {
   fire(): void {
     if (this.isArmed && this.#job !== undefined) {
       this.isArmed = false;
-      this.isWanted = this.kind !== 'on-demand';
+      this.shouldArm = this.kind !== 'on-demand';
       this.#job.hasUnarmedQueue = true;
       if (this.#job.isWatching) {
         this.#job.wake();
@@ -283,14 +284,14 @@ export class Schedule implements JobWork {
    * A binary heap of the jobs that have a timer. Only the first `#timerCount` elements are valid. The array is never
    * shortened, because growing it again would allocate.
    */
-  readonly #timers: Job[] = [];
+  readonly #timerHeap: Job[] = [];
   #timerCount = 0;
   #runningJob: Job | undefined = undefined;
-  #firstStage = 0;
-  #lag: Lag | undefined = undefined;
-  #cycleNs = 0;
-  #probeNs = Number.NEGATIVE_INFINITY;
-  #sweepNs = Number.NEGATIVE_INFINITY;
+  #nextStageIndex = 0;
+  #simulatedLag: Lag | undefined = undefined;
+  #lastCycleDurationNs = 0;
+  #nextProbeNs = Number.NEGATIVE_INFINITY;
+  #nextSweepNs = Number.NEGATIVE_INFINITY;
 
   /** @cold */
   constructor(platform: ScheduleDependencies, { time = new CachedClock(), tracker, onError }: ScheduleOptions = {}) {
@@ -324,15 +325,15 @@ export class Schedule implements JobWork {
    */
   get isDue(): boolean {
     const { counts } = this;
-    return counts[DUE] !== 0 || counts[UNSIGNALLED] !== 0 || counts[POLLING] !== 0;
+    return counts[RUNNABLE] !== 0 || counts[UNSIGNALLED] !== 0 || counts[POLLING] !== 0;
   }
 
   get nextDeadlineNs(): number {
-    return this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs;
+    return this.#timerCount === 0 ? NEVER : (this.#timerHeap[0] as Job).timerNs;
   }
 
   get nextSweepNs(): number {
-    return this.#sweepNs;
+    return this.#nextSweepNs;
   }
 
   /**
@@ -340,7 +341,7 @@ export class Schedule implements JobWork {
    * This coalesces the timers of periodic jobs, which then wake the thread half as often as with `wakeAt` alone. In a
    * polling thread, the interval is returned unchanged.
    */
-  alignedNs(intervalNs: number, slackNs: number): number {
+  alignedIntervalNs(intervalNs: number, slackNs: number): number {
     const periodNs = 2 * slackNs;
     if (this.watches?.isWoken !== true || slackNs < NS_PER_MS || intervalNs < periodNs) {
       return intervalNs;
@@ -356,8 +357,8 @@ export class Schedule implements JobWork {
    *
    * @cold
    */
-  interleave(threads: Pick<Threads, 'newLag'>): void {
-    this.#lag = threads.newLag?.();
+  enableSimulatedPreemption(threads: Pick<Threads, 'newLag'>): void {
+    this.#simulatedLag = threads.newLag?.();
   }
 
   /** Runs one pass. @returns the sum of the work counts. */
@@ -367,46 +368,46 @@ export class Schedule implements JobWork {
     const isNested = outer !== undefined && outer.schedule.#runningJob === outer;
     if (isNested) {
       now.ns = outer.schedule.#now.ns;
-      this.#cycleNs = outer.schedule.#cycleNs;
+      this.#lastCycleDurationNs = outer.schedule.#lastCycleDurationNs;
       this.isRunning = true;
     } else {
       this.#startPass();
     }
-    if (this.#tracker !== undefined && this.#cycleNs > this.#tracker.reportThresholdNs) {
-      this.#tracker.reportMeasurement(this.#cycleNs);
+    if (this.#tracker !== undefined && this.#lastCycleDurationNs > this.#tracker.reportThresholdNs) {
+      this.#tracker.reportMeasurement(this.#lastCycleDurationNs);
     }
-    while (this.#timerCount > 0 && (this.#timers[0] as Job).timerNs <= now.ns) {
-      const job = this.#timers[0] as Job;
+    while (this.#timerCount > 0 && (this.#timerHeap[0] as Job).timerNs <= now.ns) {
+      const job = this.#timerHeap[0] as Job;
       this.#clearTimer(job);
       job.wake();
     }
     const stages = this.#stages;
     let workCount = 0;
     try {
-      while (this.#firstStage < stages.length) {
-        const stage = stages[this.#firstStage++] as Stage;
+      while (this.#nextStageIndex < stages.length) {
+        const stage = stages[this.#nextStageIndex++] as Stage;
         if (watches !== undefined && ((watches.sleeper.words[watches.sleeper.stateIndex] as number) & ~ASLEEP) !== 0) {
           watches.sleeper.takeSignals();
         }
         // The sockets are scanned once per pass. If the first stage has jobs to run, the scan comes after those jobs,
         // so that the scan's system call does not delay the jobs.
-        if (watches?.isScanDue === true && stage.length === 0 && !isNested) {
-          watches.isScanDue = false;
+        if (watches?.needsSocketScan === true && stage.length === 0 && !isNested) {
+          watches.needsSocketScan = false;
           watches.scanSockets?.();
         }
         if (stage.length > 0) {
-          if (this.#lag !== undefined && this.counts[DUE] !== 0 && this.#lag.isStopped()) {
-            this.#firstStage--; // the next call continues with this stage
+          if (this.#simulatedLag !== undefined && this.counts[RUNNABLE] !== 0 && this.#simulatedLag.isStopped()) {
+            this.#nextStageIndex--; // the next call continues with this stage
             return workCount + 1; // adds 1, so that no caller thinks that the agent is idle
           }
           workCount += this.#runJobs(stage);
-          if (watches?.isScanDue === true) {
-            watches.isScanDue = false;
+          if (watches?.needsSocketScan === true) {
+            watches.needsSocketScan = false;
             watches.scanSockets?.();
           }
         }
       }
-      this.#firstStage = 0;
+      this.#nextStageIndex = 0;
     } finally {
       this.isRunning = false;
       this.#runningJob = undefined;
@@ -424,18 +425,18 @@ export class Schedule implements JobWork {
    */
   idleTimeNs(): number {
     const { counts } = this;
-    if (counts[DUE] !== 0) {
-      return IDLE_DUE;
+    if (counts[RUNNABLE] !== 0) {
+      return IDLE_RUNNABLE;
     }
     if (counts[UNSIGNALLED] !== 0 || counts[POLLING] !== 0) {
       return counts[UNSIGNALLED] === 0 ? IDLE_POLLING : IDLE_UNSIGNALLED;
     }
     const nowNs = this.#platform.clock.nanoTime();
-    const idleTimeNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs - nowNs;
-    this.#cycleNs = nowNs - this.#now.ns;
+    const idleTimeNs = this.#timerCount === 0 ? NEVER : (this.#timerHeap[0] as Job).timerNs - nowNs;
+    this.#lastCycleDurationNs = nowNs - this.#now.ns;
     return idleTimeNs > 0
       ? Math.ceil(Math.min(idleTimeNs, this.watches?.probe?.intervalNs ?? MAX_IDLE_NS, MAX_IDLE_NS)) | 0
-      : IDLE_DUE;
+      : IDLE_RUNNABLE;
   }
 
   /**
@@ -450,7 +451,7 @@ export class Schedule implements JobWork {
       return 0;
     }
     const idleTimeNs =
-      this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs - this.#platform.clock.nanoTime();
+      this.#timerCount === 0 ? NEVER : (this.#timerHeap[0] as Job).timerNs - this.#platform.clock.nanoTime();
     return Math.ceil(Math.max(Math.min(idleTimeNs, probe.intervalNs, MAX_IDLE_NS), 0)) | 0;
   }
 
@@ -487,20 +488,20 @@ export class Schedule implements JobWork {
   #startPass(): void {
     const nowNs = this.#platform.clock.nanoTime();
     if (!this.hasParked) {
-      this.#cycleNs = nowNs - this.#now.ns;
+      this.#lastCycleDurationNs = nowNs - this.#now.ns;
     }
     this.hasParked = this.outer !== undefined;
     this.#now.ns = nowNs;
     this.isRunning = true;
-    if (nowNs >= this.#sweepNs) {
+    if (nowNs >= this.#nextSweepNs) {
       this.#onSweepTime();
     }
     const { watches } = this;
     if (watches?.isWoken === true) {
-      watches.isScanDue = true;
-      if (watches.probe !== undefined && nowNs >= this.#probeNs) {
+      watches.needsSocketScan = true;
+      if (watches.probe !== undefined && nowNs >= this.#nextProbeNs) {
         // Allow the next `probe.check()` after only half its interval, because event loop timers can fire early.
-        this.#probeNs = nowNs + watches.probe.intervalNs / 2;
+        this.#nextProbeNs = nowNs + watches.probe.intervalNs / 2;
         watches.probe.check();
       }
     }
@@ -512,15 +513,15 @@ export class Schedule implements JobWork {
    */
   #notifyOuter(outer: Job): void {
     const { counts } = this;
-    let state = DUE;
+    let state = RUNNABLE;
     while (state > IDLE && counts[state] === 0) {
       state--;
     }
     if (state > IDLE) {
       outer.wake(state);
     }
-    if (this.#timerCount > 0 && (this.#timers[0] as Job).timerNs < outer.timerNs) {
-      outer.wakeAt((this.#timers[0] as Job).timerNs);
+    if (this.#timerCount > 0 && (this.#timerHeap[0] as Job).timerNs < outer.timerNs) {
+      outer.wakeAt((this.#timerHeap[0] as Job).timerNs);
     }
   }
 
@@ -574,7 +575,7 @@ export class Schedule implements JobWork {
     job.hasUnarmedQueue = false;
     for (let i = 0; i < job.watches.length; i++) {
       const watch = job.watches[i] as JobWatch;
-      if (watch.isWanted && !watch.isArmed) {
+      if (watch.shouldArm && !watch.isArmed) {
         if (watch.slot < 0) {
           watch.slot = sleeper.slotIn(watch.waitQueue.file);
         }
@@ -595,7 +596,7 @@ export class Schedule implements JobWork {
    * fence, and that message may not be visible yet. See `WaitQueue`.
    */
   #scheduleRecheck(job: Job): void {
-    job.wakeAt(this.#platform.clock.nanoTime() + STORE_DELAY_NS, NS_PER_MS);
+    job.wakeAt(this.#platform.clock.nanoTime() + MAX_WRITE_VISIBILITY_NS, NS_PER_MS);
   }
 
   /** @cold */
@@ -610,7 +611,7 @@ export class Schedule implements JobWork {
   /** @cold */
   #onSweepTime(): void {
     const intervalMs = this.#platform.wakePipes?.fallbackIntervalMs ?? DEFAULT_SWEEP_INTERVAL_MS;
-    this.#sweepNs = this.#now.ns + intervalMs * (this.watches?.sleeper.fallbackFactor ?? 1) * NS_PER_MS;
+    this.#nextSweepNs = this.#now.ns + intervalMs * (this.watches?.sleeper.fallbackIntervalFactor ?? 1) * NS_PER_MS;
     this.#sweep();
   }
 
@@ -632,7 +633,7 @@ export class Schedule implements JobWork {
   }
 
   #clearTimer(job: Job): void {
-    const last = this.#timers[--this.#timerCount] as Job;
+    const last = this.#timerHeap[--this.#timerCount] as Job;
     if (last !== job) {
       this.#insertTimer(last, job.timerIndex);
     }
@@ -643,7 +644,7 @@ export class Schedule implements JobWork {
 
   /** Inserts a job into the timer heap at the vacant slot `freeIndex`, and sifts it up or down. */
   #insertTimer(job: Job, freeIndex: number): void {
-    const timers = this.#timers;
+    const timers = this.#timerHeap;
     let index = freeIndex;
     for (;;) {
       let other = (index - 1) >> 1;

@@ -42,13 +42,13 @@ export function* withPolling<Result>(source: { poll(): unknown }, task: Task<Res
 /**
  * Runs a task with a timeout.
  *
- * @param problem the start of the error message if the timeout expires.
+ * @param messagePrefix the start of the error message if the timeout expires.
  * @throws AeronError TIMEOUT.
  */
 export function* withTimeout<Result>(
   clock: Clock,
   timeoutNs: number,
-  problem: MessageText,
+  messagePrefix: MessageText,
   task: Task<Result>,
 ): Task<Result> {
   const deadlineNs = clock.nanoTime() + timeoutNs;
@@ -60,7 +60,7 @@ export function* withTimeout<Result>(
       if (clock.nanoTime() > deadlineNs) {
         throw new AeronError(
           'TIMEOUT',
-          withFields`${problem} step=${step.value} timeout=${formatDurationNs(timeoutNs)}`,
+          withFields`${messagePrefix} step=${step.value} timeout=${formatDurationNs(timeoutNs)}`,
         );
       }
       yield step.value;
@@ -76,7 +76,7 @@ export function* withTimeout<Result>(
  * @returns a function to call repeatedly with the current position. That function throws AeronError TIMEOUT if the
  * position stays the same for longer than `timeoutNs`.
  */
-export function watchProgress(clock: Clock, timeoutNs: number, problem: MessageText): (position: number) => void {
+export function watchProgress(clock: Clock, timeoutNs: number, messagePrefix: MessageText): (position: number) => void {
   let lastPosition: number | undefined;
   let deadlineNs = 0;
   return (position) => {
@@ -86,7 +86,7 @@ export function watchProgress(clock: Clock, timeoutNs: number, problem: MessageT
     } else if (clock.nanoTime() > deadlineNs) {
       throw new AeronError(
         'TIMEOUT',
-        withFields`${problem} position=${position} timeout=${formatDurationNs(timeoutNs)}`,
+        withFields`${messagePrefix} position=${position} timeout=${formatDurationNs(timeoutNs)}`,
       );
     }
   };

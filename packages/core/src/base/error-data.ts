@@ -30,7 +30,7 @@ export function errorToData(error: unknown, depth = 0): ErrorData {
     return { name: 'Error', message: String(error) };
   }
   const { name, message, stack, cause } = error;
-  const isCausePassed = cause !== undefined && depth < CAUSE_DEPTH_LIMIT;
+  const shouldIncludeCause = cause !== undefined && depth < CAUSE_DEPTH_LIMIT;
   const system = systemErrorOf(error);
   return {
     name,
@@ -40,7 +40,7 @@ export function errorToData(error: unknown, depth = 0): ErrorData {
     category: isAeronError(error) ? error.category : undefined,
     fields: isAeronError(error) ? error.fields : undefined,
     system: system === error ? { code: system.code, path: system.path } : undefined,
-    cause: isCausePassed ? errorToData(cause, depth + 1) : undefined,
+    cause: shouldIncludeCause ? errorToData(cause, depth + 1) : undefined,
   };
 }
 
@@ -61,7 +61,7 @@ export function errorFromData(data: ErrorData): Error {
 // Formats an error for an error log: the name, message and stack of the error and of each of its causes.
 
 /** The maximum number of errors to format from one chain of causes, which can be long or circular. */
-const MAX_ERRORS = 16;
+const MAX_ERRORS_IN_CHAIN = 16;
 
 export function errorText(error: Error): string {
   const seen = new Set<unknown>();
@@ -77,7 +77,7 @@ function formatErrorChain(thrown: unknown, seen: Set<unknown>): string {
   if (!(thrown instanceof Error)) {
     return `${truncateMiddle(describeThrown(thrown))}\n`;
   }
-  if (seen.has(thrown) || seen.size === MAX_ERRORS) {
+  if (seen.has(thrown) || seen.size === MAX_ERRORS_IN_CHAIN) {
     return `${thrown.name}: see above, or omitted\n`;
   }
   seen.add(thrown);

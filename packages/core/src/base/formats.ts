@@ -59,7 +59,7 @@ export const FORMAT_HEADER_LENGTH = 32;
 /** All format headers of a file are within this many bytes, in every version. */
 export const MAX_FORMAT_HEADERS_LENGTH = 8 * FORMAT_HEADER_LENGTH;
 const MAGIC_LENGTH = 18;
-const CHECKED_LENGTH = 22;
+const CHECKSUMMED_LENGTH = 22;
 
 /** Creates a FORMAT_TOO_NEW error. @param details a string that names the format and says where it was found. */
 export function formatTooNewError(details: MessageText): AeronError {
@@ -104,14 +104,14 @@ export function parseFormatVersion({ magic }: Format, text: string): number {
 export function encodeFormatHeaders(...formats: readonly Format[]): Uint8Array {
   const encoder = new TextEncoder();
   const lines = formats.map(({ magic, version }) => {
-    const text = magic.padEnd(MAGIC_LENGTH) + String(version).padStart(CHECKED_LENGTH - MAGIC_LENGTH);
-    return text + endOfFormatHeader(encoder.encode(text));
+    const text = magic.padEnd(MAGIC_LENGTH) + String(version).padStart(CHECKSUMMED_LENGTH - MAGIC_LENGTH);
+    return text + checksumSuffixOf(encoder.encode(text));
   });
   return encoder.encode(lines.join(''));
 }
 
-function endOfFormatHeader(formatHeader: Uint8Array): string {
-  return ` ${(fnv1a(FNV_OFFSET_BASIS, formatHeader, 0, CHECKED_LENGTH) >>> 0).toString(16).padStart(8, '0')}\n`;
+function checksumSuffixOf(formatHeader: Uint8Array): string {
+  return ` ${(fnv1a(FNV_OFFSET_BASIS, formatHeader, 0, CHECKSUMMED_LENGTH) >>> 0).toString(16).padStart(8, '0')}\n`;
 }
 
 /** Checks a file's format headers. @throws AeronError FORMAT_TOO_NEW for a newer version or an unknown format. */
@@ -123,10 +123,10 @@ export function checkFormatHeaders(content: Uint8Array, path: string): void {
   ) {
     const formatHeader = content.subarray(end - FORMAT_HEADER_LENGTH, end);
     const text = String.fromCharCode(...formatHeader);
-    if (text.endsWith(endOfFormatHeader(formatHeader))) {
+    if (text.endsWith(checksumSuffixOf(formatHeader))) {
       const magic = text.slice(0, MAGIC_LENGTH).trimEnd();
       const format = Object.values(FORMATS).find((each) => each.magic === magic) ?? { magic, version: 0 };
-      checkFormatVersion(format, Number(text.slice(MAGIC_LENGTH, CHECKED_LENGTH)), `path=${path}`);
+      checkFormatVersion(format, Number(text.slice(MAGIC_LENGTH, CHECKSUMMED_LENGTH)), `path=${path}`);
     }
   }
 }

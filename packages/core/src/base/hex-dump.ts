@@ -2,11 +2,11 @@
 /** Formats bytes as a hex dump, with 16 bytes per row and their ASCII characters beside them, as Java Aeron does. */
 
 const COLUMNS = 16;
-const RULE = `+--------+${'-'.repeat(49)}+${'-'.repeat(COLUMNS)}+`;
-const HEAD = [
+const HORIZONTAL_RULE = `+--------+${'-'.repeat(49)}+${'-'.repeat(COLUMNS)}+`;
+const HEADER_LINES = [
   `         +${'-'.repeat(49)}+`,
   `         |${Array.from({ length: COLUMNS }, (_, i) => `  ${i.toString(16)}`).join('')} |`,
-  RULE,
+  HORIZONTAL_RULE,
 ];
 
 /** @source agrona/PrintBufferUtil */
@@ -19,5 +19,5 @@ export function hexDump(bytes: Uint8Array): string {
     const address = at.toString(16).padStart(8, '0');
     lines.push(`|${address}|${hex.padEnd(3 * COLUMNS)} |${text.padEnd(COLUMNS)}|`);
   }
-  return [...HEAD, ...lines, RULE].join('\n');
+  return [...HEADER_LINES, ...lines, HORIZONTAL_RULE].join('\n');
 }

@@ -50,7 +50,7 @@ interface Entry {
  * The key of the entries in the global object. The entries are stored there because a hot reload may evaluate this
  * module again as well, which would reset a module variable.
  */
-const ENTRIES = Symbol.for('aeron.open-once.1');
+const GLOBAL_ENTRIES_KEY = Symbol.for('aeron.open-once.1');
 
 /**
  * Opens clients or drivers once in a process, however often a hot reload evaluates the calling module. All calls with
@@ -72,20 +72,20 @@ export function openOnce<Value>(
 ): OpenOnce<Value> {
   checkArgument('name', name, Expect.name);
   checkArgument('open', open, Expect.function);
-  const shared = globalThis as { [ENTRIES]?: Map<string, Entry> };
-  shared[ENTRIES] ??= new Map();
-  const entries = shared[ENTRIES];
+  const shared = globalThis as { [GLOBAL_ENTRIES_KEY]?: Map<string, Entry> };
+  shared[GLOBAL_ENTRIES_KEY] ??= new Map();
+  const entries = shared[GLOBAL_ENTRIES_KEY];
 
-  async function openAfter(previous: Entry | undefined, resources: OpenResource[]): Promise<Value> {
+  async function closePreviousAndOpen(previous: Entry | undefined, resources: OpenResource[]): Promise<Value> {
     // Close the previous resources first, because they may hold a directory or a port that the new ones need.
-    await (previous && closeEntry(previous).catch(report));
+    await (previous && closeEntry(previous).catch(logCloseError));
     try {
       return await open((resource) => {
-        resources.push(checked(name, resource));
+        resources.push(requireDisposable(name, resource));
         return resource;
       });
     } catch (error) {
-      await closeAll(resources).catch(report);
+      await closeAll(resources).catch(logCloseError);
       throw error;
     }
   }
@@ -97,7 +97,7 @@ export function openOnce<Value>(
         return previous.value as Promise<Value>;
       }
       const resources: OpenResource[] = [];
-      const value = openAfter(previous, resources);
+      const value = closePreviousAndOpen(previous, resources);
       const entry: Entry = { value, resources, isOpen: false, closing: undefined };
       entries.set(name, entry);
       value.then(
@@ -121,7 +121,7 @@ function isUsable({ resources, isOpen, closing }: Entry): boolean {
   return closing === undefined && !(isOpen && resources.some(({ isClosed }) => isClosed === true));
 }
 
-function checked(name: string, resource: OpenResource): OpenResource {
+function requireDisposable(name: string, resource: OpenResource): OpenResource {
   if (typeof resource?.[Symbol.asyncDispose] !== 'function') {
     const advice = resource instanceof Promise ? '; await the promise first' : '';
     throw new AeronError(
@@ -156,6 +156,6 @@ async function closeAll(resources: OpenResource[]): Promise<void> {
  * Prints an error from closing resources. The error is not thrown, because that would hide the result or the error of
  * `open` from the caller.
  */
-function report(error: unknown): void {
+function logCloseError(error: unknown): void {
   dispatchLogMessage(consoleLogger(), errorLogMessage(toError(error), 'client', realTime.epochMs()));
 }

@@ -25,16 +25,16 @@ import {
 import { IS_STRONGLY_ORDERED, storeInt32Release } from './memory-order.ts';
 
 const { add, compareExchange, load, store } = Atomics;
-const NO_BYTES = new ArrayBuffer(0);
-const NO_VIEWS = {
-  bytes: new Uint8Array(NO_BYTES),
-  view: new DataView(NO_BYTES),
-  int32: new Int32Array(NO_BYTES),
-  float64: new Float64Array(NO_BYTES),
-  bigInt64: new BigInt64Array(NO_BYTES),
+const EMPTY_ARRAY_BUFFER = new ArrayBuffer(0);
+const EMPTY_VIEWS = {
+  bytes: new Uint8Array(EMPTY_ARRAY_BUFFER),
+  view: new DataView(EMPTY_ARRAY_BUFFER),
+  int32: new Int32Array(EMPTY_ARRAY_BUFFER),
+  float64: new Float64Array(EMPTY_ARRAY_BUFFER),
+  bigInt64: new BigInt64Array(EMPTY_ARRAY_BUFFER),
 } as const;
 const ATOMIC_ALIGNMENT = 8;
-const INSPECTED_BYTES = 16;
+const MAX_INSPECT_BYTES = 16;
 const STRING_HEADER_BYTES = 4;
 /** Offsets are int32, as in Java Aeron. Use several buffers for a larger memory region. */
 const MAX_CAPACITY = 0x7fffffff;
@@ -57,16 +57,16 @@ export class AtomicBuffer implements Int64Views, CopyViews {
    *
    * @internal
    */
-  readonly wordCapacity: number = 0;
+  readonly orderedAccessCapacity: number = 0;
   /** Caches `bytes.buffer`, because reading that property costs a call in V8. @internal */
-  readonly memory: ArrayBufferLike = NO_BYTES;
+  readonly memory: ArrayBufferLike = EMPTY_ARRAY_BUFFER;
   /** Same as `bytes.byteOffset`. @internal */
   readonly memoryOffset: number = 0;
-  readonly bytes: Uint8Array = NO_VIEWS.bytes;
-  readonly view: DataView = NO_VIEWS.view;
-  readonly int32: Int32Array = NO_VIEWS.int32;
-  readonly float64: Float64Array = NO_VIEWS.float64;
-  readonly bigInt64: BigInt64Array = NO_VIEWS.bigInt64;
+  readonly bytes: Uint8Array = EMPTY_VIEWS.bytes;
+  readonly view: DataView = EMPTY_VIEWS.view;
+  readonly int32: Int32Array = EMPTY_VIEWS.int32;
+  readonly float64: Float64Array = EMPTY_VIEWS.float64;
+  readonly bigInt64: BigInt64Array = EMPTY_VIEWS.bigInt64;
 
   /**
    * Wraps memory without copying it.
@@ -84,20 +84,20 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     if (!(offset >= 0 && capacity >= 0 && capacity <= available && capacity <= MAX_CAPACITY)) {
       throwOutOfRange('wrap', offset, capacity, source.byteLength);
     }
-    const aligned = base % ATOMIC_ALIGNMENT === 0;
-    const atomicMemory = aligned ? memory : NO_BYTES;
-    const atomicBase = aligned ? base : 0;
+    const isAligned = base % ATOMIC_ALIGNMENT === 0;
+    const atomicMemory = isAligned ? memory : EMPTY_ARRAY_BUFFER;
+    const atomicBase = isAligned ? base : 0;
     // Force an int32. A file length arrives as a double, and storing a double would make V8 use doubles for this field
     // in all buffers, and for every offset computed from this field.
     this.capacity = capacity | 0;
     this.memory = memory;
     this.memoryOffset = base;
-    this.wordCapacity = aligned ? this.capacity : 0;
+    this.orderedAccessCapacity = isAligned ? this.capacity : 0;
     this.bytes = new Uint8Array(memory, base, capacity);
     this.view = new DataView(memory, base, capacity);
-    this.int32 = new Int32Array(atomicMemory, atomicBase, aligned ? capacity >> 2 : 0);
-    this.float64 = new Float64Array(atomicMemory, atomicBase, aligned ? capacity >> 3 : 0);
-    this.bigInt64 = new BigInt64Array(atomicMemory, atomicBase, aligned ? capacity >> 3 : 0);
+    this.int32 = new Int32Array(atomicMemory, atomicBase, isAligned ? capacity >> 2 : 0);
+    this.float64 = new Float64Array(atomicMemory, atomicBase, isAligned ? capacity >> 3 : 0);
+    this.bigInt64 = new BigInt64Array(atomicMemory, atomicBase, isAligned ? capacity >> 3 : 0);
   }
 
   /** Allocates zeroed memory. */
@@ -437,9 +437,11 @@ export class AtomicBuffer implements Int64Views, CopyViews {
 
   /** @cold Makes `console.log` show the first bytes of the buffer instead of all its views. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
-    const hexBytes = Array.from(this.bytes.subarray(0, INSPECTED_BYTES), (byte) => byte.toString(16).padStart(2, '0'));
-    const more = this.capacity > INSPECTED_BYTES ? ' …' : '';
-    return `AtomicBuffer{capacity=${this.capacity} ${hexBytes.join(' ')}${more}}`;
+    const hexBytes = Array.from(this.bytes.subarray(0, MAX_INSPECT_BYTES), (byte) =>
+      byte.toString(16).padStart(2, '0'),
+    );
+    const ellipsis = this.capacity > MAX_INSPECT_BYTES ? ' …' : '';
+    return `AtomicBuffer{capacity=${this.capacity} ${hexBytes.join(' ')}${ellipsis}}`;
   }
 }
 
@@ -450,6 +452,6 @@ function throwUnaligned(offset: number, alignment: number): never {
   throw new RangeError(`offset is not aligned: offset=${offset} alignment=${alignment}`);
 }
 
-function throwOutOfRange(what: string, offset: number, length: number, capacity: number): never {
-  throw new RangeError(`${what} out of range: offset=${offset} length=${length} capacity=${capacity}`);
+function throwOutOfRange(operation: string, offset: number, length: number, capacity: number): never {
+  throw new RangeError(`${operation} out of range: offset=${offset} length=${length} capacity=${capacity}`);
 }

@@ -27,24 +27,24 @@ export interface CopyViews {
  * Whether `Buffer.copy` works without creating a view. On Node 20, `Buffer.copy` creates a view internally, and takes
  * 30 ns longer than `set` with an explicit view.
  */
-const HAS_FAST_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >= 22;
+const HAS_FAST_BUFFER_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >= 22;
 /**
  * Up to this length, a loop over aligned words is faster than a native copy call. For 1344 bytes on Node 20, the loop
  * takes 91 ns and the call 114 ns.
  */
-const SHORT_ALIGNED_LENGTH = HAS_FAST_COPY ? 512 : 2048;
-const SHORT_UNALIGNED_LENGTH = 128;
+const MAX_ALIGNED_LOOP_BYTES = HAS_FAST_BUFFER_COPY ? 512 : 2048;
+const MAX_UNALIGNED_LOOP_BYTES = 128;
 /** A copy of an entire source buffer uses `set` if it has at least this many bytes. */
 const BULK_COPY_MIN_BYTES = 256;
 /** Up to this length, an array is copied byte by byte. */
-const SHORT_ARRAY_LENGTH = 32;
+const MAX_BYTE_LOOP_BYTES = 32;
 /**
  * Messages of at least this length are copied with `copyFragment`. Shorter messages avoid that function, because it
  * creates garbage on Node 20.
  */
 export const LONG_MESSAGE_LENGTH = 32 * 1024;
 /** At or above this length, a fragment is copied by a native call instead of a loop. */
-const BLOCK_FRAGMENT_LENGTH = 1024;
+const MIN_NATIVE_COPY_BYTES = 1024;
 
 interface BufferMethods {
   copy(this: Uint8Array, target: Uint8Array, targetStart: number, sourceStart: number, sourceEnd: number): void;
@@ -69,13 +69,13 @@ export function copyBytes(
     target.bytes.set(source.bytes, targetOffset);
   } else if (
     ((targetOffset | sourceOffset) & 7) === 0 &&
-    length <= SHORT_ALIGNED_LENGTH &&
+    length <= MAX_ALIGNED_LOOP_BYTES &&
     target.bigInt64.length > 0 &&
     source.bigInt64.length > 0
   ) {
-    copyLongs(target, targetOffset, source, sourceOffset, length);
-  } else if (length <= SHORT_UNALIGNED_LENGTH) {
-    copyInts(target.view, targetOffset, source.view, sourceOffset, length);
+    copyInt64Words(target, targetOffset, source, sourceOffset, length);
+  } else if (length <= MAX_UNALIGNED_LOOP_BYTES) {
+    copyInt32Words(target.view, targetOffset, source.view, sourceOffset, length);
   } else {
     copyArray(target.bytes, targetOffset, source.bytes, sourceOffset, length);
   }
@@ -89,7 +89,7 @@ export function copyArray(
   sourceOffset: number,
   length: number,
 ): void {
-  if (length <= SHORT_ARRAY_LENGTH) {
+  if (length <= MAX_BYTE_LOOP_BYTES) {
     for (let i = 0; i < length; i++) {
       target[targetOffset + i] = source[sourceOffset + i] as number;
     }
@@ -115,9 +115,9 @@ export function copyFragment(
   sourceOffset: number,
   length: number,
 ): void {
-  if (length < BLOCK_FRAGMENT_LENGTH) {
+  if (length < MIN_NATIVE_COPY_BYTES) {
     copyBytes(target, targetOffset, source, sourceOffset, length);
-  } else if (HAS_FAST_COPY) {
+  } else if (HAS_FAST_BUFFER_COPY) {
     copyArray(target.bytes, targetOffset, source.bytes, sourceOffset, length);
   } else {
     target.bytes.set(createView(source, sourceOffset, length), targetOffset);
@@ -125,7 +125,7 @@ export function copyFragment(
 }
 
 /** Like `copyBytes`, for a short length and offsets that are multiples of 8. */
-export function copyLongs(
+export function copyInt64Words(
   target: CopyViews,
   targetOffset: number,
   source: CopyViews,
@@ -164,11 +164,11 @@ function copyRemainder(
   }
   if ((length & 7) !== 0) {
     const copied = length & ~7;
-    copyInts(target.view, targetOffset + copied, source.view, sourceOffset + copied, length & 7);
+    copyInt32Words(target.view, targetOffset + copied, source.view, sourceOffset + copied, length & 7);
   }
 }
 
-function copyInts(
+function copyInt32Words(
   target: DataView,
   targetOffset: number,
   source: DataView,

@@ -21,7 +21,7 @@ const { floor } = Math;
 
 const TWO_POW_32 = 4294967296;
 const MAX_EXACT = Number.MAX_SAFE_INTEGER;
-const NAN_EXPONENT = 0x7ff00000;
+const NAN_EXPONENT_MASK = 0x7ff00000;
 
 const scratchFloat = new Float64Array(1);
 const scratchWords = new Int32Array(scratchFloat.buffer);
@@ -43,7 +43,7 @@ export function loadInt64(views: Int64Views, index: number): number {
   // An index out of range gives undefined, which is stored as NaN. The check below detects that.
   scratchFloat[0] = views.float64[index] as number;
   const high = scratchWords[1] as number;
-  if (high < 0 || (high & NAN_EXPONENT) === NAN_EXPONENT) {
+  if (high < 0 || (high & NAN_EXPONENT_MASK) === NAN_EXPONENT_MASK) {
     return Number(load(views.bigInt64, index));
   }
   return high * TWO_POW_32 + ((scratchWords[0] as number) >>> 0);
@@ -56,7 +56,7 @@ export function loadInt64(views: Int64Views, index: number): number {
 export function loadInt64Into(views: Int64Views, index: number, target: Float64Array): void {
   scratchFloat[0] = views.float64[index] as number;
   const high = scratchWords[1] as number;
-  if (high < 0 || (high & NAN_EXPONENT) === NAN_EXPONENT) {
+  if (high < 0 || (high & NAN_EXPONENT_MASK) === NAN_EXPONENT_MASK) {
     target[0] = Number(load(views.bigInt64, index));
   } else {
     target[0] = high * TWO_POW_32 + ((scratchWords[0] as number) >>> 0);
@@ -76,7 +76,7 @@ export function loadInt64Volatile(views: Int64Views, index: number): number {
   for (;;) {
     scratchFloat[0] = views.float64[index] as number;
     const high = scratchWords[1] as number;
-    if (high < 0 || (high & NAN_EXPONENT) === NAN_EXPONENT) {
+    if (high < 0 || (high & NAN_EXPONENT_MASK) === NAN_EXPONENT_MASK) {
       return Number(load(views.bigInt64, index));
     }
     const low = scratchWords[0] as number;
@@ -132,7 +132,7 @@ export function loadInt64VolatileCell(views: Int64Views, index: number, cell: In
   const high = scratchWords[1] as number;
   if (
     high >= 0 &&
-    high < NAN_EXPONENT &&
+    high < NAN_EXPONENT_MASK &&
     (IS_STRONGLY_ORDERED ? views.int32[index << 1] : load(views.int32, index << 1)) === low
   ) {
     cell.value = high * TWO_POW_32 + (low >>> 0);

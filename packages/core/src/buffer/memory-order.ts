@@ -45,12 +45,12 @@ export const storeInt32Release: (words: Int32Array, index: number, value: number
 // store, and a plain load can be delayed past a later atomic load. An atomic store followed by an atomic load prevents
 // both.
 
-const word = new Int32Array(2);
+const fenceScratch = new Int32Array(2);
 
 /** All loads and stores before the fence happen before all loads and stores after it. */
 export function fullFence(): void {
-  store(word, 0, 0);
-  word[1] = load(word, 0); // the result is stored so that the compiler can't drop the load
+  store(fenceScratch, 0, 0);
+  fenceScratch[1] = load(fenceScratch, 0); // the result is stored so that the compiler can't drop the load
 }
 
 /** A fence to call before an acquire load. It keeps earlier plain loads from being delayed past that load. */
@@ -62,5 +62,5 @@ export function fenceBeforeAcquire(): void {
 
 /** A fence to call after a release store. It keeps later stores from becoming visible before the release store. */
 export function fenceAfterRelease(): void {
-  word[1] = load(word, 0);
+  fenceScratch[1] = load(fenceScratch, 0);
 }

@@ -11,5 +11,5 @@
 export const TAIL_INTENT_OFFSET = 0;
 export const BROADCAST_TAIL_OFFSET = 8;
 /** The offset of the trailer field that holds the position of the newest record. */
-export const LATEST_OFFSET = 16;
+export const LATEST_POSITION_OFFSET = 16;
 export const BROADCAST_TRAILER_LENGTH = 128;

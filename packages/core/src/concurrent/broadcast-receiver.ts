@@ -12,7 +12,7 @@ import { fullFence } from '../buffer/memory-order.ts';
 import {
   BROADCAST_TAIL_OFFSET,
   BROADCAST_TRAILER_LENGTH,
-  LATEST_OFFSET,
+  LATEST_POSITION_OFFSET,
   TAIL_INTENT_OFFSET,
 } from './broadcast-descriptor.ts';
 import {
@@ -54,7 +54,7 @@ export class BroadcastReceiver {
     this.capacity = capacity;
     this.tailIntentOffset = capacity + TAIL_INTENT_OFFSET;
     this.tailOffset = capacity + BROADCAST_TAIL_OFFSET;
-    this.latestOffset = capacity + LATEST_OFFSET;
+    this.latestOffset = capacity + LATEST_POSITION_OFFSET;
     this.cursor = this.nextRecord = buffer.getInt64Volatile(this.latestOffset);
   }
 
@@ -76,14 +76,14 @@ export class BroadcastReceiver {
     if (!(tail > position)) {
       return false;
     }
-    if (!this.isIntact(position)) {
+    if (!this.isNotOverwritten(position)) {
       this.lappedCount++;
       position = this.buffer.getInt64Volatile(this.latestOffset);
     }
-    let recordLength = this.recordLengthAt(position);
+    let recordLength = this.readRecordHeader(position);
     if (recordLength > 0 && this.typeId === PADDING_TYPE_ID) {
       position += alignRecord(recordLength);
-      recordLength = position < tail ? this.recordLengthAt(position) : 0;
+      recordLength = position < tail ? this.readRecordHeader(position) : 0;
     }
     this.cursor = position;
     if (recordLength === 0) {
@@ -96,13 +96,13 @@ export class BroadcastReceiver {
   /** Returns whether the current message has not been overwritten since `receiveNext`. */
   validate(): boolean {
     fullFence(); // the message must be read before the tail intent is read
-    return this.isIntact(this.cursor);
+    return this.isNotOverwritten(this.cursor);
   }
 
   /**
    * Reads a record's header into `typeId`, `offset` and `length`. @returns the record length, or 0 if it is invalid.
    */
-  private recordLengthAt(position: number): number {
+  private readRecordHeader(position: number): number {
     const index = position & (this.capacity - 1) & ~7;
     const recordLength = this.buffer.getInt32Volatile(index);
     this.typeId = this.buffer.getInt32(index + RECORD_TYPE_OFFSET);
@@ -129,7 +129,7 @@ export class BroadcastReceiver {
     return true;
   }
 
-  private isIntact(position: number): boolean {
+  private isNotOverwritten(position: number): boolean {
     return position + this.capacity > this.buffer.getInt64Volatile(this.tailIntentOffset);
   }
 }

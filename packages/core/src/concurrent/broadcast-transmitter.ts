@@ -11,7 +11,7 @@ import { fenceAfterRelease } from '../buffer/memory-order.ts';
 import {
   BROADCAST_TAIL_OFFSET,
   BROADCAST_TRAILER_LENGTH,
-  LATEST_OFFSET,
+  LATEST_POSITION_OFFSET,
   TAIL_INTENT_OFFSET,
 } from './broadcast-descriptor.ts';
 import {
@@ -45,7 +45,7 @@ export class BroadcastTransmitter {
     this.maxMessageLength = capacity >> 3;
     this.tailIntentOffset = capacity + TAIL_INTENT_OFFSET;
     this.tailOffset = capacity + BROADCAST_TAIL_OFFSET;
-    this.latestOffset = capacity + LATEST_OFFSET;
+    this.latestOffset = capacity + LATEST_POSITION_OFFSET;
   }
 
   /** Broadcasts a message. @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long. */
@@ -55,11 +55,11 @@ export class BroadcastTransmitter {
     const buffer = this.buffer;
     let tail = buffer.getInt64(this.tailOffset);
     let recordIndex = tail & (this.capacity - 1);
-    const required = alignRecord(length + RECORD_HEADER_LENGTH);
-    const toEnd = this.capacity - recordIndex;
-    const padding = required > toEnd ? toEnd : 0;
+    const requiredBytes = alignRecord(length + RECORD_HEADER_LENGTH);
+    const bytesToBufferEnd = this.capacity - recordIndex;
+    const padding = requiredBytes > bytesToBufferEnd ? bytesToBufferEnd : 0;
 
-    buffer.putInt64Release(this.tailIntentOffset, tail + padding + required);
+    buffer.putInt64Release(this.tailIntentOffset, tail + padding + requiredBytes);
     fenceAfterRelease(); // receivers must see the tail intent before a record is overwritten
     if (padding > 0) {
       buffer.putInt32(recordIndex, padding);
@@ -71,6 +71,6 @@ export class BroadcastTransmitter {
     buffer.putInt32(recordIndex + RECORD_TYPE_OFFSET, typeId);
     buffer.putBytes(recordIndex + RECORD_HEADER_LENGTH, source, offset, length);
     buffer.putInt64Release(this.latestOffset, tail);
-    buffer.putInt64Release(this.tailOffset, tail + required);
+    buffer.putInt64Release(this.tailOffset, tail + requiredBytes);
   }
 }

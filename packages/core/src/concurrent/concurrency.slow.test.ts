@@ -9,7 +9,7 @@ import type { StressTask } from '../testing/stress-thread.ts';
 import {
   BROADCAST_TAIL_OFFSET,
   BROADCAST_TRAILER_LENGTH,
-  LATEST_OFFSET,
+  LATEST_POSITION_OFFSET,
   TAIL_INTENT_OFFSET,
 } from './broadcast-descriptor.ts';
 import { BroadcastTransmitter } from './broadcast-transmitter.ts';
@@ -72,7 +72,7 @@ function newRingMemory(): SharedArrayBuffer {
 function newBroadcastMemory(): SharedArrayBuffer {
   const shared = new SharedArrayBuffer(CAPACITY + BROADCAST_TRAILER_LENGTH);
   const buffer = new AtomicBuffer(shared);
-  for (const offset of [TAIL_INTENT_OFFSET, BROADCAST_TAIL_OFFSET, LATEST_OFFSET]) {
+  for (const offset of [TAIL_INTENT_OFFSET, BROADCAST_TAIL_OFFSET, LATEST_POSITION_OFFSET]) {
     buffer.putInt64(CAPACITY + offset, START);
   }
   return shared;

@@ -28,7 +28,7 @@ import {
   recordCapacity,
   TAIL_POSITION_OFFSET,
 } from './ring-buffer-descriptor.ts';
-import { corruptBytes, throwCorruptPosition, throwCorruptRecord, unblockRing } from './ring-buffer-repair.ts';
+import { contiguousClaimedBytes, throwCorruptPosition, throwCorruptRecord, unblockRing } from './ring-buffer-repair.ts';
 
 /** @source agrona/ManyToOneRingBuffer */
 export class ManyToOneRingBuffer {
@@ -134,46 +134,48 @@ export class ManyToOneRingBuffer {
     }
     const headIndex = head & this.mask;
     let tail = 0;
-    let consumed = 0;
-    let messages = 0;
+    let consumedBytes = 0;
+    let messageCount = 0;
     let corruptIndex = -1;
     let length = 0;
     let typeId = 0;
     try {
-      while (messages < limit && headIndex + consumed < capacity) {
-        const recordIndex = headIndex + consumed;
+      while (messageCount < limit && headIndex + consumedBytes < capacity) {
+        const recordIndex = headIndex + consumedBytes;
         length = buffer.getInt32Volatile(recordIndex);
         if (length <= 0) {
           break;
         }
         typeId = buffer.getInt32(recordIndex + RECORD_TYPE_OFFSET);
-        const recordEnd = head + consumed + length;
+        const recordEnd = head + consumedBytes + length;
         if (recordEnd > tail) {
           tail = buffer.getInt64Volatile(this.tailOffset);
         }
-        const isFramed = length >= RECORD_HEADER_LENGTH && length <= capacity - recordIndex && recordEnd <= tail;
-        if (!isFramed || (typeId < 1 && typeId !== PADDING_TYPE_ID)) {
+        const hasValidLength = length >= RECORD_HEADER_LENGTH && length <= capacity - recordIndex && recordEnd <= tail;
+        if (!hasValidLength || (typeId < 1 && typeId !== PADDING_TYPE_ID)) {
           corruptIndex = recordIndex;
-          consumed += isFramed ? alignRecord(length) : corruptBytes(capacity, head + consumed, tail);
+          consumedBytes += hasValidLength
+            ? alignRecord(length)
+            : contiguousClaimedBytes(capacity, head + consumedBytes, tail);
           break;
         }
-        consumed += alignRecord(length);
+        consumedBytes += alignRecord(length);
         if (typeId === PADDING_TYPE_ID) {
           continue;
         }
         handler(typeId, buffer, recordIndex + RECORD_HEADER_LENGTH, length - RECORD_HEADER_LENGTH);
-        messages++;
+        messageCount++;
       }
     } finally {
-      if (consumed > 0) {
-        buffer.setMemory(headIndex, consumed, 0);
-        buffer.putInt64Release(this.headOffset, head + consumed);
+      if (consumedBytes > 0) {
+        buffer.setMemory(headIndex, consumedBytes, 0);
+        buffer.putInt64Release(this.headOffset, head + consumedBytes);
       }
     }
     if (corruptIndex >= 0) {
       throwCorruptRecord(corruptIndex, length, typeId, tail);
     }
-    return messages;
+    return messageCount;
   }
 
   /** Returns a new id that is unique among all users of this ring. */
@@ -225,22 +227,22 @@ export class ManyToOneRingBuffer {
   }
 
   /**
-   * Claims `required` bytes by moving the tail. If they do not fit before the end of the buffer, the space up to the
-   * end becomes padding.
+   * Claims `requiredBytes` bytes by moving the tail. If they do not fit before the end of the buffer, the space up to
+   * the end becomes padding.
    */
-  private claim(required: number): number {
+  private claim(requiredBytes: number): number {
     const buffer = this.buffer;
     const capacity = this.capacity;
     let head = buffer.getInt64Volatile(this.headCacheOffset);
     for (;;) {
       const tail = buffer.getInt64Volatile(this.tailOffset);
       const tailIndex = tail & this.mask;
-      const toEnd = capacity - tailIndex;
-      const padding = required > toEnd ? toEnd : 0;
+      const bytesToBufferEnd = capacity - tailIndex;
+      const padding = requiredBytes > bytesToBufferEnd ? bytesToBufferEnd : 0;
       // The claim, including any padding for wrapping around, must not overwrite unconsumed records.
-      if (tail + padding + required - head > capacity) {
+      if (tail + padding + requiredBytes - head > capacity) {
         head = buffer.getInt64Volatile(this.headOffset);
-        if (tail + padding + required - head > capacity) {
+        if (tail + padding + requiredBytes - head > capacity) {
           return INSUFFICIENT_CAPACITY;
         }
         buffer.putInt64Volatile(this.headCacheOffset, head); // other producers may write the cached head concurrently
@@ -253,7 +255,7 @@ export class ManyToOneRingBuffer {
       if (head > tail && buffer.getInt64Volatile(this.tailOffset) === tail) {
         throwCorruptPosition('head', head);
       }
-      if (buffer.compareAndSetInt64(this.tailOffset, tail, tail + padding + required)) {
+      if (buffer.compareAndSetInt64(this.tailOffset, tail, tail + padding + requiredBytes)) {
         if (padding === 0) {
           return tailIndex;
         }

@@ -21,7 +21,7 @@ import {
   recordCapacity,
   TAIL_POSITION_OFFSET,
 } from './ring-buffer-descriptor.ts';
-import { corruptBytes, throwCorruptRecord } from './ring-buffer-repair.ts';
+import { contiguousClaimedBytes, throwCorruptRecord } from './ring-buffer-repair.ts';
 
 /** @source agrona/OneToOneRingBuffer */
 export class OneToOneRingBuffer {
@@ -68,8 +68,8 @@ export class OneToOneRingBuffer {
       return false;
     }
     const buffer = this.buffer;
-    const required = alignRecord(length + RECORD_HEADER_LENGTH);
-    const padding = this.paddingBefore(required);
+    const requiredBytes = alignRecord(length + RECORD_HEADER_LENGTH);
+    const padding = this.wrapPaddingFor(requiredBytes);
     let tail = this.tail;
     if (padding > 0) {
       buffer.putInt32(tail & this.mask, padding);
@@ -80,15 +80,15 @@ export class OneToOneRingBuffer {
     buffer.putBytes(recordIndex + RECORD_HEADER_LENGTH, source, offset, length);
     buffer.putInt32(recordIndex, length + RECORD_HEADER_LENGTH);
     buffer.putInt32(recordIndex + RECORD_TYPE_OFFSET, typeId);
-    this.tail = tail + required;
+    this.tail = tail + requiredBytes;
     buffer.putInt64Release(this.tailOffset, this.tail);
     return true;
   }
 
   /** Returns whether the ring has capacity for a message of this length. Only the producer may call this. */
   hasCapacityFor(length: number): boolean {
-    const required = alignRecord(length + RECORD_HEADER_LENGTH);
-    const newTail = this.tail + this.paddingBefore(required) + required;
+    const requiredBytes = alignRecord(length + RECORD_HEADER_LENGTH);
+    const newTail = this.tail + this.wrapPaddingFor(requiredBytes) + requiredBytes;
     if (newTail - this.cachedHead > this.capacity) {
       this.cachedHead = this.buffer.getInt64Volatile(this.headOffset);
     }
@@ -104,13 +104,13 @@ export class OneToOneRingBuffer {
    */
   drain(handler: MessageHandler, limit: number): number {
     const buffer = this.buffer;
-    let messages = 0;
+    let messageCount = 0;
     let corruptIndex = -1;
     let length = 0;
     let typeId = 0;
     const headBefore = this.head;
     try {
-      while (messages < limit) {
+      while (messageCount < limit) {
         const head = this.head;
         if (head >= this.cachedTail) {
           this.cachedTail = buffer.getInt64Volatile(this.tailOffset);
@@ -121,15 +121,18 @@ export class OneToOneRingBuffer {
         const recordIndex = head & this.mask;
         length = buffer.getInt32(recordIndex);
         typeId = buffer.getInt32(recordIndex + RECORD_TYPE_OFFSET);
-        const isFramed = length >= RECORD_HEADER_LENGTH && length <= corruptBytes(this.capacity, head, this.cachedTail);
-        if (!isFramed || (typeId < 1 && typeId !== PADDING_TYPE_ID)) {
+        const hasValidLength =
+          length >= RECORD_HEADER_LENGTH && length <= contiguousClaimedBytes(this.capacity, head, this.cachedTail);
+        if (!hasValidLength || (typeId < 1 && typeId !== PADDING_TYPE_ID)) {
           corruptIndex = recordIndex;
-          this.head = head + (isFramed ? alignRecord(length) : corruptBytes(this.capacity, head, this.cachedTail));
+          this.head =
+            head +
+            (hasValidLength ? alignRecord(length) : contiguousClaimedBytes(this.capacity, head, this.cachedTail));
           break;
         }
         this.head = head + alignRecord(length);
         if (typeId !== PADDING_TYPE_ID) {
-          messages++;
+          messageCount++;
           handler(typeId, buffer, recordIndex + RECORD_HEADER_LENGTH, length - RECORD_HEADER_LENGTH);
         }
       }
@@ -141,7 +144,7 @@ export class OneToOneRingBuffer {
     if (corruptIndex >= 0) {
       throwCorruptRecord(corruptIndex, length, typeId, this.cachedTail);
     }
-    return messages;
+    return messageCount;
   }
 
   /** The number of bytes offered but not yet drained. Another thread may change it at any time. */
@@ -150,8 +153,8 @@ export class OneToOneRingBuffer {
     return Math.min(Math.max(this.buffer.getInt64Volatile(this.tailOffset) - head, 0), this.capacity);
   }
 
-  private paddingBefore(required: number): number {
-    const toEnd = this.capacity - (this.tail & this.mask);
-    return required > toEnd ? toEnd : 0;
+  private wrapPaddingFor(requiredBytes: number): number {
+    const bytesToBufferEnd = this.capacity - (this.tail & this.mask);
+    return requiredBytes > bytesToBufferEnd ? bytesToBufferEnd : 0;
   }
 }

@@ -18,10 +18,10 @@ import {
  * claimed bytes are dropped, up to the tail or the end of the buffer. The producers of the dropped messages get no
  * reply and time out.
  */
-export function corruptBytes(capacity: number, recordPosition: number, tail: number): number {
-  const toEnd = capacity - (recordPosition & (capacity - 1));
+export function contiguousClaimedBytes(capacity: number, recordPosition: number, tail: number): number {
+  const bytesToBufferEnd = capacity - (recordPosition & (capacity - 1));
   const claimed = tail - recordPosition;
-  return claimed > 0 && claimed < toEnd ? claimed : toEnd;
+  return claimed > 0 && claimed < bytesToBufferEnd ? claimed : bytesToBufferEnd;
 }
 
 export function throwCorruptRecord(offset: number, length: number, typeId: number, tail: number): never {
@@ -61,11 +61,11 @@ export function unblockRing(buffer: AtomicBuffer, capacity: number, head: number
     return false;
   }
   if (length === 0) {
-    return unblockUnmarked(buffer, headIndex, limit, tailIndex > 0 && tailIndex <= headIndex);
+    return unblockClaimWithoutLength(buffer, headIndex, limit, tailIndex > 0 && tailIndex <= headIndex);
   }
-  const isPossible = -length >= RECORD_HEADER_LENGTH && -length <= limit - headIndex;
-  pad(buffer, headIndex, isPossible ? -length : limit - headIndex);
-  if (!isPossible) {
+  const hasValidLength = -length >= RECORD_HEADER_LENGTH && -length <= limit - headIndex;
+  writePaddingRecord(buffer, headIndex, hasValidLength ? -length : limit - headIndex);
+  if (!hasValidLength) {
     throwCorruptRecord(headIndex, length, PADDING_TYPE_ID, tail);
   }
   return true;
@@ -77,7 +77,12 @@ export function unblockRing(buffer: AtomicBuffer, capacity: number, head: number
  * @param hasWrapped whether there are also claims at the start of the buffer. Then the claim may extend to the end of
  * the buffer.
  */
-function unblockUnmarked(buffer: AtomicBuffer, headIndex: number, limit: number, hasWrapped: boolean): boolean {
+function unblockClaimWithoutLength(
+  buffer: AtomicBuffer,
+  headIndex: number,
+  limit: number,
+  hasWrapped: boolean,
+): boolean {
   let next = headIndex + RECORD_ALIGNMENT;
   while (next < limit && buffer.getInt32Volatile(next) === 0) {
     next += RECORD_ALIGNMENT;
@@ -92,11 +97,11 @@ function unblockUnmarked(buffer: AtomicBuffer, headIndex: number, limit: number,
       return false;
     }
   }
-  pad(buffer, headIndex, next - headIndex);
+  writePaddingRecord(buffer, headIndex, next - headIndex);
   return true;
 }
 
-function pad(buffer: AtomicBuffer, index: number, length: number): void {
+function writePaddingRecord(buffer: AtomicBuffer, index: number, length: number): void {
   buffer.putInt32(index + RECORD_TYPE_OFFSET, PADDING_TYPE_ID);
   buffer.putInt32Release(index, length);
 }

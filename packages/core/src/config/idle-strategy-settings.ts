@@ -71,15 +71,15 @@ export interface IdleStrategyDependencies {
     | undefined;
 }
 
-interface StrategyRow {
+interface IdleStrategyDefinition {
   readonly otherNames: readonly string[];
   create(alias: string, dependencies: IdleStrategyDependencies): IdleStrategy;
 }
 
 const DEFAULT_SLEEP_NS = 1_000;
-const DEFAULT_LONG_SLEEP_NS = 1_000_000;
+const DEFAULT_MILLIS_SLEEP_NS = 1_000_000;
 
-const STRATEGIES: Readonly<Record<string, StrategyRow>> = {
+const STRATEGIES: Readonly<Record<string, IdleStrategyDefinition>> = {
   noop: {
     otherNames: ['org.agrona.concurrent.NoOpIdleStrategy', 'aeron_idle_strategy_noop'],
     create: (alias) => new FixedIdleStrategy(alias, IDLE_CONTINUE),
@@ -98,7 +98,8 @@ const STRATEGIES: Readonly<Record<string, StrategyRow>> = {
   },
   'sleep-ms': {
     otherNames: ['org.agrona.concurrent.SleepingMillisIdleStrategy'],
-    create: (alias, dependencies) => new FixedIdleStrategy(alias, sleepNs(alias, dependencies, DEFAULT_LONG_SLEEP_NS)),
+    create: (alias, dependencies) =>
+      new FixedIdleStrategy(alias, sleepNs(alias, dependencies, DEFAULT_MILLIS_SLEEP_NS)),
   },
   backoff: {
     otherNames: ['org.agrona.concurrent.BackoffIdleStrategy', 'aeron_idle_strategy_backoff'],

@@ -49,8 +49,8 @@ interface LogicalLine {
 function logicalLines(text: string): LogicalLine[] {
   const result: LogicalLine[] = [];
   let current: LogicalLine | undefined;
-  for (const [index, physical] of text.split(/\r\n|\n|\r/).entries()) {
-    const content = physical.trimStart();
+  for (const [index, physicalLine] of text.split(/\r\n|\n|\r/).entries()) {
+    const content = physicalLine.trimStart();
     const isComment = content.startsWith('#') || content.startsWith('!');
     // Empty lines and comments are skipped even within a continued value, as in Aeron's C parser. The Java parser
     // treats a comment in that position as part of the value.
@@ -78,12 +78,15 @@ function endsWithOddBackslashes(content: string): boolean {
 }
 
 function unescapeValue(text: string): string {
-  return text.replace(/\\(?:u([0-9a-f]{4})|(.))/gi, (whole, hex: string | undefined, char: string | undefined) => {
-    if (hex !== undefined) {
-      return String.fromCharCode(Number.parseInt(hex, 16));
-    }
-    const simple = ESCAPES[char ?? ''];
-    // Unknown escape sequences are left unchanged, as in the C driver, so that paths with backslashes still work.
-    return simple ?? (/[\\:=#! ]/.test(char ?? '') ? (char ?? '') : whole);
-  });
+  return text.replace(
+    /\\(?:u([0-9a-f]{4})|(.))/gi,
+    (escapeSequence, hex: string | undefined, char: string | undefined) => {
+      if (hex !== undefined) {
+        return String.fromCharCode(Number.parseInt(hex, 16));
+      }
+      const controlChar = ESCAPES[char ?? ''];
+      // Unknown escape sequences are left unchanged, as in the C driver, so that paths with backslashes still work.
+      return controlChar ?? (/[\\:=#! ]/.test(char ?? '') ? (char ?? '') : escapeSequence);
+    },
+  );
 }

@@ -10,7 +10,7 @@ import {
   Expect,
   joinMessages,
   type MessageText,
-  unknownOption,
+  unknownOptionMessage,
   withFields,
 } from '@aeron/base/internal';
 import { duration } from './setting-kinds.ts';
@@ -54,7 +54,7 @@ export function debugTimeoutSetting(replaced: string) {
 }
 
 /** A value that resets a setting to its default, regardless of the other sources. An empty string does the same. */
-const UNSET_TEXT = '@null';
+const RESET_TO_DEFAULT_VALUE = '@null';
 
 /**
  * Resolves all rows of `table`, then checks `rules`. A rule is skipped if it reads an invalid setting.
@@ -71,8 +71,8 @@ export function resolveSettings<T extends SettingsTable>(
   const values: Record<string, unknown> = {};
   const problems = unknownOptions(Object.keys(table.rows), options);
   for (const [key, row] of Object.entries(table.rows)) {
-    const supplied = find(key, row, options, sources);
-    const parsed = supplied === undefined ? undefined : read(row, supplied.input);
+    const supplied = findSuppliedValue(key, row, options, sources);
+    const parsed = supplied === undefined ? undefined : parseSettingValue(row, supplied.input);
     if (supplied === undefined || parsed?.problem === undefined) {
       values[key] = parsed === undefined ? row.defaultValue : parsed.value;
     } else if (parsed.bound !== undefined && options[key] === undefined) {
@@ -82,7 +82,7 @@ export function resolveSettings<T extends SettingsTable>(
       values[key] = parsed.bound;
     } else {
       problems.push(describeProblem(supplied, parsed.problem));
-      defineUnknown(values, key);
+      markSettingInvalid(values, key);
     }
   }
   const debugTimeoutNs = problems.length === 0 ? (values['debugTimeoutNs'] as number | undefined) : undefined;
@@ -105,20 +105,20 @@ export function resolveSettings<T extends SettingsTable>(
 export function splitOptions<Options extends object, Key extends keyof Options>(
   options: Options,
   table: SettingsTable,
-  kinds: Readonly<Record<Key, ArgumentKind>>,
+  expectedDependencyTypes: Readonly<Record<Key, ArgumentKind>>,
 ) {
   checkArgument('options', options, Expect.record);
   const settings = { ...options };
   const dependencies = {} as Pick<Options, Key>;
-  for (const key of Object.keys(kinds) as (Key & string)[]) {
+  for (const key of Object.keys(expectedDependencyTypes) as (Key & string)[]) {
     if (options[key] !== undefined) {
-      checkArgument(key, options[key], kinds[key]);
+      checkArgument(key, options[key], expectedDependencyTypes[key]);
       dependencies[key] = options[key];
     }
     delete settings[key];
   }
   // Check for unknown options here, because a "did you mean" hint needs the names of both settings and dependencies.
-  const unknown = unknownOptions([...Object.keys(table.rows), ...Object.keys(kinds)], settings);
+  const unknown = unknownOptions([...Object.keys(table.rows), ...Object.keys(expectedDependencyTypes)], settings);
   if (unknown.length > 0) {
     throwIfInvalid([...unknown, ...invalidOptions(table, settings as Record<string, unknown>)]);
   }
@@ -127,8 +127,8 @@ export function splitOptions<Options extends object, Key extends keyof Options>(
 
 function invalidOptions({ rows }: SettingsTable, options: Readonly<Record<string, unknown>>): string[] {
   return Object.entries(rows).flatMap(([key, row]) => {
-    const supplied = find(key, row, options, {});
-    const problem = supplied && read(row, supplied.input).problem;
+    const supplied = findSuppliedValue(key, row, options, {});
+    const problem = supplied && parseSettingValue(row, supplied.input).problem;
     return supplied === undefined || problem === undefined ? [] : describeProblem(supplied, problem);
   });
 }
@@ -139,8 +139,8 @@ function describeProblem({ name, input, origin }: FoundValue, problem: string): 
 
 function throwIfInvalid(problems: readonly MessageText[]): void {
   if (problems.length > 0) {
-    const head = problems.length === 1 ? 'invalid setting: ' : `${problems.length} invalid settings:\n  `;
-    throw new ConfigurationError(joinMessages([head, joinMessages(problems, '\n  ')], ''));
+    const messagePrefix = problems.length === 1 ? 'invalid setting: ' : `${problems.length} invalid settings:\n  `;
+    throw new ConfigurationError(joinMessages([messagePrefix, joinMessages(problems, '\n  ')], ''));
   }
 }
 
@@ -154,7 +154,7 @@ interface FoundValue {
   readonly origin: string;
 }
 
-function find<T>(
+function findSuppliedValue<T>(
   key: string,
   row: Setting<unknown, unknown>,
   options: Readonly<Record<string, unknown>>,
@@ -163,8 +163,8 @@ function find<T>(
   const option = options[key];
   if (option !== undefined) {
     const name = sources.optionNames?.[key];
-    const isNamedByKey = name === undefined && row.property !== undefined;
-    return { input: option, name: name ?? key, origin: isNamedByKey ? ` (option for ${row.property})` : '' };
+    const shouldMentionProperty = name === undefined && row.property !== undefined;
+    return { input: option, name: name ?? key, origin: shouldMentionProperty ? ` (option for ${row.property})` : '' };
   }
   const variable = environmentName(row);
   const fromEnvironment = variable === undefined ? undefined : sources.environment?.[variable];
@@ -175,10 +175,10 @@ function find<T>(
   return fromProperties === undefined ? undefined : { input: fromProperties, name: row.property ?? key, origin: '' };
 }
 
-function read(row: Setting<unknown, unknown>, input: unknown): Parsed<unknown> {
+function parseSettingValue(row: Setting<unknown, unknown>, input: unknown): Parsed<unknown> {
   if (typeof input === 'string') {
     const trimmed = input.trim();
-    return trimmed === '' || trimmed === UNSET_TEXT ? { value: row.defaultValue } : row.parse(trimmed);
+    return trimmed === '' || trimmed === RESET_TO_DEFAULT_VALUE ? { value: row.defaultValue } : row.parse(trimmed);
   }
   return row.accept(input);
 }
@@ -186,17 +186,17 @@ function read(row: Setting<unknown, unknown>, input: unknown): Parsed<unknown> {
 function unknownOptions(validNames: readonly string[], options: object): string[] {
   return Object.entries(options)
     .filter(([key]) => !validNames.includes(key))
-    .map(([key, value]) => unknownOption(key, value, validNames));
+    .map(([key, value]) => unknownOptionMessage(key, value, validNames));
 }
 
 /** Thrown when a rule reads a setting without a valid value. */
-const UNKNOWN_VALUE = Symbol('unknown value');
+const INVALID_SETTING_READ = Symbol('unknown value');
 
-function defineUnknown(values: object, key: string): void {
+function markSettingInvalid(values: object, key: string): void {
   Object.defineProperty(values, key, {
     enumerable: true,
     get: () => {
-      throw UNKNOWN_VALUE;
+      throw INVALID_SETTING_READ;
     },
   });
 }
@@ -210,7 +210,7 @@ function violatedRules<C>(config: C, rules: readonly SettingsRule<C>[]): Message
         problems.push(withFields`${name}: ${problem}`);
       }
     } catch (error) {
-      if (error !== UNKNOWN_VALUE) {
+      if (error !== INVALID_SETTING_READ) {
         throw error;
       }
     }
@@ -220,5 +220,5 @@ function violatedRules<C>(config: C, rules: readonly SettingsRule<C>[]): Message
 
 /** Whether the value of a setting such as `aeron.event.log` enables any events. */
 export function selectsEvents(selection: string | undefined): boolean {
-  return selection !== undefined && !['', UNSET_TEXT, 'none'].includes(selection.trim().toLowerCase());
+  return selection !== undefined && !['', RESET_TO_DEFAULT_VALUE, 'none'].includes(selection.trim().toLowerCase());
 }

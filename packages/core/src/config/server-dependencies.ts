@@ -31,7 +31,7 @@ export const COMMON_OPTION_KINDS = {
   platform: ExpectObject.platform,
 } as const;
 
-export const SERVER_DEPENDENCIES: OptionKinds<ServerDependencies> = {
+export const SERVER_DEPENDENCY_KINDS: OptionKinds<ServerDependencies> = {
   ...COMMON_OPTION_KINDS,
   environment: Expect.object('an object of variables'),
   signal: Expect.signal,

@@ -17,21 +17,25 @@ import {
 import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
 import type { Parsed, Setting, SettingInfo } from './settings.ts';
 
-const WHOLE_NUMBER = /^([+-]?\d+|0x[\da-f]+)$/i;
+const INTEGER_PATTERN = /^([+-]?\d+|0x[\da-f]+)$/i;
 
-interface Info<D> extends SettingInfo {
+interface InfoWithDefault<D> extends SettingInfo {
   /** The default value, in the format that users write. Without a default, the setting is unset. */
   readonly default?: D;
 }
 
-interface QuantityInfo extends Info<string> {
+interface QuantityInfo extends InfoWithDefault<string> {
   readonly min?: string;
   readonly max?: string;
   /** An additional validation. Returns an error message, or undefined if the value is valid. */
   readonly check?: (value: number) => string | undefined;
 }
 
-type Unless<S, V> = S extends { readonly default: infer D } ? (undefined extends D ? V | undefined : V) : V | undefined;
+type OptionalUnlessDefault<S, V> = S extends { readonly default: infer D }
+  ? undefined extends D
+    ? V | undefined
+    : V
+  : V | undefined;
 
 /**
  * Marks one of Java Aeron's settings as having no effect in this implementation. The setting is still accepted and
@@ -50,7 +54,7 @@ export function ignored<V, I>(row: Setting<V, I>, reason: string, aeronDefault?:
 }
 
 /** A duration setting in ns. An option can give it as a number of ns, or as a string such as `'500ms'`. */
-export function duration<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
+export function duration<const S extends QuantityInfo>(info: S): Setting<OptionalUnlessDefault<S, number>, number> {
   return quantity(info, parseDurationNs, {
     kind: 'duration',
     expected: DURATION_FORMS,
@@ -63,7 +67,7 @@ export function duration<const S extends QuantityInfo>(info: S): Setting<Unless<
  * A duration setting in ms, for the few settings that Java Aeron counts in ms. An option can give it as a number of ms,
  * or as a string such as `'10s'`.
  */
-export function durationInMs<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
+export function durationInMs<const S extends QuantityInfo>(info: S): Setting<OptionalUnlessDefault<S, number>, number> {
   const setting = quantity(info, parseDurationMs, {
     kind: 'duration',
     expected: `${DURATION_FORMS}, or a number of ms`,
@@ -74,7 +78,7 @@ export function durationInMs<const S extends QuantityInfo>(info: S): Setting<Unl
 }
 
 /** A size setting in bytes. An option can give it as a number, or as a string such as `'64k'`. */
-export function size<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
+export function size<const S extends QuantityInfo>(info: S): Setting<OptionalUnlessDefault<S, number>, number> {
   // Aeron's C driver reads only the first letter of a unit, so existing configurations may contain `16MB` or `16MiB`.
   const read = (text: string) => parseSize(text.replace(/(?<=[kmg])i?b$/i, ''));
   return quantity(info, read, {
@@ -85,14 +89,14 @@ export function size<const S extends QuantityInfo>(info: S): Setting<Unless<S, n
   });
 }
 
-interface IntegerInfo extends Info<number> {
+interface IntegerInfo extends InfoWithDefault<number> {
   readonly min?: number;
   readonly max?: number;
   readonly check?: (value: number) => string | undefined;
 }
 
 /** An integer setting. The value can be negative if `min` allows that. */
-export function integer<const S extends IntegerInfo>(info: S): Setting<Unless<S, number>, number> {
+export function integer<const S extends IntegerInfo>(info: S): Setting<OptionalUnlessDefault<S, number>, number> {
   return quantity(info, parseInteger, {
     kind: 'integer',
     expected: 'an integer',
@@ -106,7 +110,7 @@ export function integer<const S extends IntegerInfo>(info: S): Setting<Unless<S,
 
 /** Reads a decimal or hexadecimal number, because the Java and C drivers read both. */
 function parseInteger(text: string): number | undefined {
-  const value = WHOLE_NUMBER.test(text) ? Number(text) : Number.NaN;
+  const value = INTEGER_PATTERN.test(text) ? Number(text) : Number.NaN;
   return Number.isSafeInteger(value) ? value : undefined;
 }
 
@@ -114,7 +118,9 @@ function parseInteger(text: string): number | undefined {
  * A version such as `1.0.1`. The resolved value is major * 65536 + minor * 256 + patch. That number is accepted too,
  * because it is the only form that Java Aeron accepts.
  */
-export function semanticVersion<const S extends Info<string>>(info: S): Setting<Unless<S, number>, number | string> {
+export function semanticVersion<const S extends InfoWithDefault<string>>(
+  info: S,
+): Setting<OptionalUnlessDefault<S, number>, number | string> {
   return quantity(info, parseVersion, {
     kind: 'version',
     expected: 'a version such as 1.0.1, with three parts from 0 to 255',
@@ -134,32 +140,35 @@ function parseVersion(text: string): number | undefined {
 }
 
 /** A setting for a number that may have a fractional part. */
-export function decimal<const S extends IntegerInfo>(info: S): Setting<Unless<S, number>, number> {
+export function decimal<const S extends IntegerInfo>(info: S): Setting<OptionalUnlessDefault<S, number>, number> {
   const { min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY, check } = info;
-  const bounded = (value: number): Parsed<number> => {
+  const checkBounds = (value: number): Parsed<number> => {
     const isWithin = value >= min && value <= max;
     const problem = isWithin ? check?.(value) : value < min ? `less than ${min}` : `more than ${max}`;
     return problem === undefined ? { value } : { problem };
   };
   const expected = { problem: 'expected a number such as 0.5' };
-  return define(info, {
+  return defineSetting(info, {
     kind: 'decimal',
     bounds: boundsText(info.min, info.max),
-    parse: (input) => (/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(input) ? bounded(Number(input)) : expected),
-    accept: (option: unknown) => (typeof option === 'number' && Number.isFinite(option) ? bounded(option) : expected),
+    parse: (input) => (/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(input) ? checkBounds(Number(input)) : expected),
+    accept: (option: unknown) =>
+      typeof option === 'number' && Number.isFinite(option) ? checkBounds(option) : expected,
     format: String,
   });
 }
 
 /** A setting for a 64-bit integer, such as a tag. An option can give it as a bigint or an integer number. */
-export function int64<const S extends Info<bigint>>(info: S): Setting<Unless<S, bigint>, bigint | number> {
+export function int64<const S extends InfoWithDefault<bigint>>(
+  info: S,
+): Setting<OptionalUnlessDefault<S, bigint>, bigint | number> {
   const parse = (text: string): Parsed<bigint> => {
-    const value = WHOLE_NUMBER.test(text) ? BigInt(text.replace('+', '')) : undefined;
+    const value = INTEGER_PATTERN.test(text) ? BigInt(text.replace('+', '')) : undefined;
     return value !== undefined && BigInt.asIntN(64, value) === value
       ? { value }
       : { problem: 'expected an integer of at most 64 bits' };
   };
-  return define(info, {
+  return defineSetting(info, {
     kind: 'int64',
     bounds: '',
     parse,
@@ -181,8 +190,10 @@ const BOOLEAN_TEXTS: ReadonlyMap<string, boolean> = new Map([
 ]);
 
 /** A boolean setting. A string can also be `1`, `on`, `0` or `off`, as in Aeron's C driver. */
-export function boolean<const S extends Info<boolean>>(info: S): Setting<Unless<S, boolean>, boolean> {
-  return define(info, {
+export function boolean<const S extends InfoWithDefault<boolean>>(
+  info: S,
+): Setting<OptionalUnlessDefault<S, boolean>, boolean> {
+  return defineSetting(info, {
     kind: 'boolean',
     bounds: '',
     parse: (text) => {
@@ -195,19 +206,19 @@ export function boolean<const S extends Info<boolean>>(info: S): Setting<Unless<
   });
 }
 
-interface TextInfo extends Info<string> {
+interface TextInfo extends InfoWithDefault<string> {
   readonly maxLength?: number;
   readonly check?: (value: string) => string | undefined;
 }
 
 /** A string setting. */
-export function text<const S extends TextInfo>(info: S): Setting<Unless<S, string>, string> {
+export function text<const S extends TextInfo>(info: S): Setting<OptionalUnlessDefault<S, string>, string> {
   const { maxLength = Number.POSITIVE_INFINITY, check } = info;
   const parse = (value: string): Parsed<string> => {
     const problem = value.length > maxLength ? `longer than ${maxLength} characters` : check?.(value);
     return problem === undefined ? { value } : { problem };
   };
-  return define(info, {
+  return defineSetting(info, {
     kind: 'text',
     bounds: info.maxLength === undefined ? '' : `at most ${maxLength} characters`,
     parse,
@@ -216,7 +227,7 @@ export function text<const S extends TextInfo>(info: S): Setting<Unless<S, strin
   });
 }
 
-interface ChoiceInfo<C extends string> extends Info<C> {
+interface ChoiceInfo<C extends string> extends InfoWithDefault<C> {
   /** Other accepted spellings, such as Java Aeron's class names. */
   readonly aliases?: Readonly<Record<string, C>>;
 }
@@ -225,7 +236,7 @@ interface ChoiceInfo<C extends string> extends Info<C> {
 export function choice<const C extends string, const S extends ChoiceInfo<C>>(
   choices: readonly C[],
   info: S & ChoiceInfo<C>,
-): Setting<Unless<S, C>, C> {
+): Setting<OptionalUnlessDefault<S, C>, C> {
   const spellings = new Map<string, C>(choices.map((word) => [word.toLowerCase(), word]));
   for (const [alias, word] of Object.entries(info.aliases ?? {})) {
     spellings.set(alias.toLowerCase(), word);
@@ -234,7 +245,7 @@ export function choice<const C extends string, const S extends ChoiceInfo<C>>(
     const value = spellings.get(input.toLowerCase());
     return value === undefined ? { problem: `expected one of ${choices.join(', ')}` } : { value };
   };
-  return define<S, C, C>(info, {
+  return defineSetting<S, C, C>(info, {
     kind: 'choice',
     bounds: choices.join(', '),
     parse,
@@ -244,7 +255,9 @@ export function choice<const C extends string, const S extends ChoiceInfo<C>>(
 }
 
 /** A setting for a comma-separated list of strings. */
-export function list<const S extends Info<string>>(info: S): Setting<Unless<S, readonly string[]>, readonly string[]> {
+export function list<const S extends InfoWithDefault<string>>(
+  info: S,
+): Setting<OptionalUnlessDefault<S, readonly string[]>, readonly string[]> {
   const parse = (input: string): Parsed<readonly string[]> => ({
     value: Object.freeze(
       input
@@ -255,7 +268,7 @@ export function list<const S extends Info<string>>(info: S): Setting<Unless<S, r
   });
   const isStringArray = (option: unknown): option is readonly string[] =>
     Array.isArray(option) && option.every((part) => typeof part === 'string');
-  return define<S, readonly string[], readonly string[]>(info, {
+  return defineSetting<S, readonly string[], readonly string[]>(info, {
     kind: 'list',
     bounds: '',
     parse,
@@ -265,7 +278,7 @@ export function list<const S extends Info<string>>(info: S): Setting<Unless<S, r
   });
 }
 
-interface Quantity {
+interface QuantitySpec {
   readonly kind: string;
   /** Describes the valid values, for error messages. */
   readonly expected: string;
@@ -275,16 +288,16 @@ interface Quantity {
   format(value: number): string;
 }
 
-interface NumberInfo extends Info<string | number> {
+interface NumberInfo extends InfoWithDefault<string | number> {
   readonly check?: (value: number) => string | undefined;
 }
 
 function quantity<const S extends NumberInfo>(
   info: S,
   read: (text: string) => number | undefined,
-  { kind, expected, min, max, bounds, format }: Quantity,
-): Setting<Unless<S, number>, number> {
-  const bounded = (value: number): Parsed<number> => {
+  { kind, expected, min, max, bounds, format }: QuantitySpec,
+): Setting<OptionalUnlessDefault<S, number>, number> {
+  const checkBounds = (value: number): Parsed<number> => {
     if (!(value >= min && value <= max)) {
       const bound = value < min ? min : max;
       const problem = `${value < min ? 'less' : 'more'} than ${format(bound)}`;
@@ -293,16 +306,16 @@ function quantity<const S extends NumberInfo>(
     const problem = info.check?.(value);
     return problem === undefined ? { value } : { problem };
   };
-  return define(info, {
+  return defineSetting(info, {
     kind,
     bounds,
     parse: (input) => {
       const value = read(input);
-      return value === undefined ? { problem: `expected ${expected}` } : bounded(value);
+      return value === undefined ? { problem: `expected ${expected}` } : checkBounds(value);
     },
     accept: (option: unknown) =>
       Number.isInteger(option) && Math.abs(option as number) <= INT64_MAX_AS_NUMBER
-        ? bounded(option as number)
+        ? checkBounds(option as number)
         : { problem: `expected ${expected}` },
     format,
   });
@@ -320,7 +333,7 @@ function boundsText(min: string | number | undefined, max: string | number | und
   return [min === undefined ? '' : `≥ ${min}`, max === undefined ? '' : `≤ ${max}`].join(' ').trim();
 }
 
-interface Behaviour<V> {
+interface SettingCodec<V> {
   readonly kind: string;
   readonly bounds: string;
   parse(text: string): Parsed<V>;
@@ -328,12 +341,15 @@ interface Behaviour<V> {
   format(value: V): string;
 }
 
-function define<const S extends Info<unknown>, V, I>(info: S, behaviour: Behaviour<V>): Setting<Unless<S, V>, I> {
+function defineSetting<const S extends InfoWithDefault<unknown>, V, I>(
+  info: S,
+  behaviour: SettingCodec<V>,
+): Setting<OptionalUnlessDefault<S, V>, I> {
   const { property, environment, uriParameter, debugFactor, isBasic, doc } = info;
   const defaultInput: unknown = info.default;
-  const initial = defaultInput === undefined ? undefined : parseStringOrValue(behaviour, defaultInput);
-  if (initial?.problem !== undefined) {
-    throw new TypeError(`invalid default for setting: ${property}=${String(defaultInput)}: ${initial.problem}`);
+  const parsedDefault = defaultInput === undefined ? undefined : parseStringOrValue(behaviour, defaultInput);
+  if (parsedDefault?.problem !== undefined) {
+    throw new TypeError(`invalid default for setting: ${property}=${String(defaultInput)}: ${parsedDefault.problem}`);
   }
   const setting: Setting<V | undefined, I> = {
     doc,
@@ -344,15 +360,15 @@ function define<const S extends Info<unknown>, V, I>(info: S, behaviour: Behavio
     ...(isBasic === undefined ? {} : { isBasic }),
     kind: behaviour.kind,
     bounds: behaviour.bounds,
-    defaultValue: initial?.value,
-    defaultText: initial === undefined ? undefined : behaviour.format(initial.value),
+    defaultValue: parsedDefault?.value,
+    defaultText: parsedDefault === undefined ? undefined : behaviour.format(parsedDefault.value),
     parse: (input) => behaviour.parse(input),
     accept: (option) => parseStringOrValue(behaviour, option),
     format: (value) => (value === undefined ? undefined : behaviour.format(value)),
   };
-  return Object.freeze(setting) as Setting<Unless<S, V>, I>;
+  return Object.freeze(setting) as Setting<OptionalUnlessDefault<S, V>, I>;
 }
 
-function parseStringOrValue<V>(behaviour: Behaviour<V>, input: unknown): Parsed<V> {
+function parseStringOrValue<V>(behaviour: SettingCodec<V>, input: unknown): Parsed<V> {
   return typeof input === 'string' ? behaviour.parse(input) : behaviour.accept(input);
 }

@@ -6,15 +6,15 @@ const HELP_COLUMNS = 100;
 const HELP_INDENT = 6;
 
 /**
- * Lists the properties of some tables for `--help`, by group. It lists only the basic properties unless `listsAll` is
- * true. A property that occurs in several tables is listed once.
+ * Lists the properties of some tables for `--help`, by group. It lists only the basic properties unless `shouldListAll`
+ * is true. A property that occurs in several tables is listed once.
  */
-export function helpText(tables: readonly SettingsTable[], listsAll: boolean): string {
+export function helpText(tables: readonly SettingsTable[], shouldListAll: boolean): string {
   const groups = new Map<string, string[]>();
   const listed = new Set<string>();
   for (const { title, rows } of tables.flatMap((table) => table.groups)) {
     for (const { property, isBasic, bounds, defaultText = '', doc } of Object.values(rows)) {
-      if (property !== undefined && (listsAll || isBasic === true) && !listed.has(property)) {
+      if (property !== undefined && (shouldListAll || isBasic === true) && !listed.has(property)) {
         listed.add(property);
         const head = `  ${property}=${defaultText}${bounds === '' ? '' : `  [${bounds}]`}`;
         groups.set(title, [...(groups.get(title) ?? []), head, ...wrapWords(doc, HELP_INDENT)]);
@@ -60,16 +60,16 @@ function markdownRow(key: string, row: Setting<unknown, unknown>): string {
   const uri = row.uriParameter === undefined ? '' : ` Channel parameter \`${row.uriParameter}\`.`;
   const variable = row.environment === undefined ? '' : ` Environment variable \`${row.environment}\`.`;
   const cells = [
-    code(key),
-    code(row.property),
-    row.defaultText === undefined ? 'unset' : code(row.defaultText),
+    markdownCode(key),
+    markdownCode(row.property),
+    row.defaultText === undefined ? 'unset' : markdownCode(row.defaultText),
     row.bounds,
     `${row.doc.replaceAll('<', '\\<')}${uri}${variable}`,
   ];
   return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
 }
 
-function code(text: string | undefined): string {
+function markdownCode(text: string | undefined): string {
   return text === undefined || text === '' ? '–' : `\`${text}\``;
 }
 

@@ -16,7 +16,7 @@ import {
 } from '../buffer/int64.ts';
 import { counterOffset } from './counters-descriptor.ts';
 
-const current = new Int64Cell();
+const scratchCell = new Int64Cell();
 
 /** The allocator of an AtomicCounter, through which the counter is freed and its label is changed. */
 export interface CounterOwner {
@@ -79,25 +79,25 @@ export class AtomicCounter {
 
   /** Like `setFrom`, but skips the write if the counter already has this value. @internal */
   updateFrom(cell: Int64Cell): void {
-    loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
-    if (cell.value !== current.value) {
+    loadInt64VolatileCell(this.buffer, this.offset >> 3, scratchCell);
+    if (cell.value !== scratchCell.value) {
       storeInt64ReleaseCell(this.buffer, this.offset >> 3, cell);
     }
   }
 
   /** Like `proposeMaxRelease`, without allocating. @internal */
   proposeMaxFrom(cell: Int64Cell): void {
-    loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
-    if (cell.value > current.value) {
+    loadInt64VolatileCell(this.buffer, this.offset >> 3, scratchCell);
+    if (cell.value > scratchCell.value) {
       storeInt64ReleaseCell(this.buffer, this.offset >> 3, cell);
     }
   }
 
   /** Like `getAndAddRelease`, but returns nothing, because V8 might allocate a returned number on the heap. */
   addRelease(delta: number): void {
-    loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
-    current.value += delta;
-    storeInt64ReleaseCell(this.buffer, this.offset >> 3, current);
+    loadInt64VolatileCell(this.buffer, this.offset >> 3, scratchCell);
+    scratchCell.value += delta;
+    storeInt64ReleaseCell(this.buffer, this.offset >> 3, scratchCell);
   }
 
   /**

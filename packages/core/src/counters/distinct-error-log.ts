@@ -111,7 +111,7 @@ export type ErrorConsumer = (
  * @returns number of errors delivered.
  */
 export function readErrorLog(log: AtomicBuffer, consumer: ErrorConsumer, sinceMs = 0): number {
-  let entries = 0;
+  let errorCount = 0;
   let offset = 0;
   while (offset + ERROR_TEXT_OFFSET <= log.capacity) {
     const length = Math.min(log.getInt32Volatile(offset), log.capacity - offset);
@@ -120,7 +120,7 @@ export function readErrorLog(log: AtomicBuffer, consumer: ErrorConsumer, sinceMs
     }
     const lastObservationMs = log.getInt64Volatile(offset + ERROR_LAST_OBSERVATION_OFFSET);
     if (lastObservationMs >= sinceMs) {
-      entries++;
+      errorCount++;
       consumer(
         log.getInt32(offset + ERROR_OBSERVATION_COUNT_OFFSET),
         log.getInt64(offset + ERROR_FIRST_OBSERVATION_OFFSET),
@@ -130,7 +130,7 @@ export function readErrorLog(log: AtomicBuffer, consumer: ErrorConsumer, sinceMs
     }
     offset += alignErrorRecord(length);
   }
-  return entries;
+  return errorCount;
 }
 
 // The text form of a distinct error log, for tools and for saved error files.
@@ -224,11 +224,11 @@ export function saveErrorText(
   }
 }
 
-const FIRST_EPOCH_MS = -62_135_596_800_000;
-const LAST_EPOCH_MS = 253_402_300_799_999;
+const MIN_FORMATTABLE_EPOCH_MS = -62_135_596_800_000;
+const MAX_FORMATTABLE_EPOCH_MS = 253_402_300_799_999;
 
 /** Formats as `yyyy-MM-dd HH:mm:ss.SSS+0000`. The time is clamped to the years 1 to 9999. */
 function formatTimestamp(epochMs: number): string {
-  const time = new Date(Math.min(Math.max(epochMs, FIRST_EPOCH_MS), LAST_EPOCH_MS));
+  const time = new Date(Math.min(Math.max(epochMs, MIN_FORMATTABLE_EPOCH_MS), MAX_FORMATTABLE_EPOCH_MS));
   return time.toISOString().replace('T', ' ').replace('Z', '+0000');
 }

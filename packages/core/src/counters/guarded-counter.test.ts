@@ -27,6 +27,6 @@ it('a guarded counter neither reads nor changes the counter that has got its id'
   expect(counter.compareAndSet(0, 1)).toBe(true);
   counters.free(counterId);
   expect(counters.allocate('other')).toBe(counterId);
-  expect([counter.isOurs, counter.get(), counter.compareAndSet(0, 1)]).toEqual([false, undefined, false]);
+  expect([counter.isStillAllocated, counter.get(), counter.compareAndSet(0, 1)]).toEqual([false, undefined, false]);
   expect(counters.getCounterValue(counterId)).toBe(0);
 });

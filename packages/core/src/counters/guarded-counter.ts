@@ -133,7 +133,7 @@ export class GuardedCounter {
   }
 
   /** Whether the id still belongs to the counter for which this object was created. */
-  get isOurs(): boolean {
+  get isStillAllocated(): boolean {
     const { metaDataBuffer, valuesBuffer } = this.#counters;
     return (
       metaDataBuffer.getInt32Volatile(this.#stateOffset) === CounterState.ALLOCATED &&
@@ -159,20 +159,20 @@ export class GuardedCounter {
    * @returns false, without storing, if the counter was freed.
    */
   set(value: number, nowNs: number): boolean {
-    const isDue = nowNs >= this.#nextIdCheckNs;
-    const isOurs = isDue
-      ? this.isOurs
+    const shouldCheckId = nowNs >= this.#nextIdCheckNs;
+    const isStillAllocated = shouldCheckId
+      ? this.isStillAllocated
       : this.#counters.metaDataBuffer.getInt32Volatile(this.#stateOffset) === CounterState.ALLOCATED;
-    if (isOurs) {
+    if (isStillAllocated) {
       this.#store(value);
-      this.#nextIdCheckNs = isDue ? nowNs + ID_CHECK_INTERVAL_NS : this.#nextIdCheckNs;
+      this.#nextIdCheckNs = shouldCheckId ? nowNs + ID_CHECK_INTERVAL_NS : this.#nextIdCheckNs;
     }
-    return isOurs;
+    return isStillAllocated;
   }
 
   /** Atomic compare and set. @returns false, without storing, if the counter was freed or has another value. */
   compareAndSet(expected: number, value: number): boolean {
-    return this.isOurs && this.#counter.compareAndSet(expected, value);
+    return this.isStillAllocated && this.#counter.compareAndSet(expected, value);
   }
 
   /**

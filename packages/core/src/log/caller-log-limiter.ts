@@ -3,7 +3,7 @@
  * Limits the log messages that each caller can cause. A shared limit would let one caller crowd out the messages of the
  * others.
  */
-const MAX_LOGS_PER_CALLER = 20;
+const MAX_CALLER_LOGS_PER_SECOND = 20;
 /**
  * Once all callers together have logged this many messages in a second, each caller is limited to one message for that
  * second.
@@ -14,19 +14,19 @@ const MAX_LOGS_PER_SECOND = 1000;
 export class CallerLogLimiter {
   readonly #counts = new Map<string, number>();
   #totalCount = 0;
-  #secondEndMs = Number.NEGATIVE_INFINITY;
+  #windowEndMs = Number.NEGATIVE_INFINITY;
 
   /** @returns whether this caller may cause another message in the current second. If so, that message is counted. */
   admit(caller: string, nowMs: number): boolean {
-    if (nowMs >= this.#secondEndMs) {
-      this.#secondEndMs = nowMs + 1000;
+    if (nowMs >= this.#windowEndMs) {
+      this.#windowEndMs = nowMs + 1000;
       this.#counts.clear();
       this.#totalCount = 0;
     }
     const count = this.#counts.get(caller) ?? 0;
     if (
       this.#totalCount >= MAX_LOGS_PER_SECOND ||
-      count >= (this.#totalCount < THROTTLE_THRESHOLD ? MAX_LOGS_PER_CALLER : 1)
+      count >= (this.#totalCount < THROTTLE_THRESHOLD ? MAX_CALLER_LOGS_PER_SECOND : 1)
     ) {
       return false;
     }

@@ -13,7 +13,7 @@ import {
 import { pino } from 'pino';
 import { errorText } from '../base/error-data.ts';
 import { ThreadLog } from '../threads/thread-log.ts';
-import type { FromThread } from '../threads/thread-messages.ts';
+import type { MessageFromWorker } from '../threads/thread-messages.ts';
 import { ComponentLogger } from './component-logger.ts';
 
 it('pino fits, and gets the level of the code, the member id and the fields', () => {
@@ -94,7 +94,7 @@ it.each([
 });
 
 it('a thread whose owner is blocked queues a bounded number of log messages, and its warnings are written', async () => {
-  const posted: FromThread[] = [];
+  const posted: MessageFromWorker[] = [];
   const log = new ThreadLog((message) => posted.push(message));
   const overdue = new Promise((resolve) => {
     log.fallback = loggerFromSink(resolve);

@@ -43,7 +43,7 @@ export function droppedLogMessage(count: number, timeMs: number): LogMessage {
  * Wraps a logger so that it omits the log messages for errors. Use the wrapper if an `errorHandler` already reports the
  * errors.
  */
-export function withoutErrors(logger: Logger): Logger {
+export function withoutErrorMessages(logger: Logger): Logger {
   return loggerFromSink((record) => record.errorName ?? dispatchLogMessage(logger, record));
 }
 
@@ -57,7 +57,7 @@ export class ComponentLogger implements Logger {
   readonly #component: string;
   readonly #target: Logger;
   readonly #clock: LogClock;
-  readonly #repeats = new LogDeduplicator();
+  readonly #deduplicator = new LogDeduplicator();
   #droppedCount = 0;
 
   /** @throws ConfigurationError if the target is not a logger, since all messages would be silently lost. */
@@ -145,7 +145,7 @@ export class ComponentLogger implements Logger {
    * loggers.
    */
   #deduplicate(record: LogMessage): void {
-    for (const each of this.#repeats.deduplicate(record, this.#clock.nanoTime())) {
+    for (const each of this.#deduplicator.deduplicate(record, this.#clock.nanoTime())) {
       this.write(each);
     }
   }

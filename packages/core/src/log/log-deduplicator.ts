@@ -6,14 +6,14 @@
  */
 import type { LogMessage } from '@aeron/base/internal';
 
-const PERIOD_NS = 60e9;
+const DEDUPLICATION_PERIOD_NS = 60e9;
 /** A message is written up to this many times per deduplication period, so that a reader can see its frequency. */
 const REPEATS_PER_PERIOD = 3;
 /**
  * The maximum number of distinct messages that are tracked. Above this number, the oldest deduplication period ends
  * early.
  */
-const MAX_KIND_COUNT = 256;
+const MAX_DISTINCT_MESSAGES = 256;
 
 interface Period {
   readonly endNs: number;
@@ -31,24 +31,24 @@ export class LogDeduplicator {
    */
   deduplicate(record: LogMessage, nowNs: number): LogMessage[] {
     const records: LogMessage[] = [];
-    for (const [kind, period] of this.#periods) {
-      if (nowNs >= period.endNs || this.#periods.size > MAX_KIND_COUNT || endsPeriod(record, period.last)) {
-        this.#periods.delete(kind);
+    for (const [messageKey, period] of this.#periods) {
+      if (nowNs >= period.endNs || this.#periods.size > MAX_DISTINCT_MESSAGES || endsPeriod(record, period.last)) {
+        this.#periods.delete(messageKey);
         records.push(...summarizeRepeats(period, record.timeMs));
       } else if (record.level !== 'info') {
         break;
       }
     }
-    if (record.level === 'info' || this.#count(record, nowNs) <= REPEATS_PER_PERIOD) {
+    if (record.level === 'info' || this.#countOccurrence(record, nowNs) <= REPEATS_PER_PERIOD) {
       records.push(record);
     }
     return records;
   }
 
-  #count(record: LogMessage, nowNs: number): number {
-    const kind = deduplicationKey(record);
-    const period = this.#periods.get(kind) ?? { endNs: nowNs + PERIOD_NS, count: 0, last: record };
-    this.#periods.set(kind, period);
+  #countOccurrence(record: LogMessage, nowNs: number): number {
+    const messageKey = deduplicationKey(record);
+    const period = this.#periods.get(messageKey) ?? { endNs: nowNs + DEDUPLICATION_PERIOD_NS, count: 0, last: record };
+    this.#periods.set(messageKey, period);
     period.last = record;
     return ++period.count;
   }

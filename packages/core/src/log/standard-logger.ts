@@ -60,7 +60,7 @@ export function standardOptionsOf(logger: Logger): StandardLogOptions | undefine
 }
 
 /** The default logger of an embedded server. It logs only warnings and errors, unless `printConfiguration` is set. */
-export function quietLogger({ printConfiguration = false } = {}): Logger {
+export function embeddedServerLogger({ printConfiguration = false } = {}): Logger {
   return standardLogger({ logLevel: printConfiguration ? 'info' : 'warn', usesStandardOutput: true });
 }
 

@@ -21,7 +21,7 @@ import { asFileError } from '../platform/map-range.ts';
 import type { MappedFile, OpenFile, Platform } from '../platform/platform.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
 import { replaceIfUnreadable } from '../platform/unreadable-files.ts';
-import { deleteUnfinished, MarkFile } from './mark-file.ts';
+import { deleteUnfinishedMarkFile, MarkFile } from './mark-file.ts';
 import { lockScopeOf, MarkFileHeader, type MarkFileLayout, MESSAGE_HEADER_LENGTH } from './mark-file-header.ts';
 
 const DEFAULT_LIVENESS_TIMEOUT_MS = 10_000;
@@ -76,35 +76,35 @@ export async function claimMarkFile(platform: MarkFilePlatform, options: MarkFil
   }
   const file = withFileErrors('open', path, () => platform.files.open(path, 'open-or-create'));
   let mapped: MappedFile | undefined;
-  let claimed: MarkFileHeader | undefined;
+  let claimedHeader: MarkFileHeader | undefined;
   let isNew = false;
   try {
     const isLocked = lockFile(file);
     isNew = file.length() === 0;
-    const isReserved = reserve(file, options);
+    const hasReservedSpace = reserveDiskSpace(file, options);
     mapped = platform.mapper.map(path, { access: 'read-write' });
     const buffer = new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length);
-    const oldLayout = isUsed(buffer) ? options.checkExisting?.(buffer) : undefined;
+    const oldLayout = hasMessageHeader(buffer) ? options.checkExisting?.(buffer) : undefined;
     const previousHeader = new MarkFileHeader(buffer, oldLayout ?? options.layout);
     const { livenessTimeoutMs = DEFAULT_LIVENESS_TIMEOUT_MS, logger, signal } = options;
     await awaitClaim(platform, { header: previousHeader, path, isLocked, livenessTimeoutMs, logger, signal });
-    claimed = previousHeader;
-    const errorLog = openErrorLog(platform, options, { buffer, oldLayout, isReserved });
-    claimed = writeOwner(platform, options, { buffer, oldLayout, isLocked });
+    claimedHeader = previousHeader;
+    const errorLog = openErrorLog(platform, options, { buffer, oldLayout, hasReservedSpace });
+    claimedHeader = writeOwner(platform, options, { buffer, oldLayout, isLocked });
     return new MarkFile({
       platform,
       file,
       mapped,
       buffer,
       errorLog,
-      header: claimed,
+      header: claimedHeader,
       failedVersion: options.failedVersion,
     });
   } catch (error) {
     if (isNew) {
-      deleteUnfinished(platform.files, file);
+      deleteUnfinishedMarkFile(platform.files, file);
     }
-    claimed?.putClosed();
+    claimedHeader?.putClosed();
     mapped?.unmap();
     file.close();
     throw error;
@@ -140,7 +140,7 @@ interface Claim {
  * Extends the file to the length in the options.
  * @returns whether the file's error log can be written without running out of disk space.
  */
-function reserve(file: OpenFile, { path, layout, length }: MarkFileOptions): boolean {
+function reserveDiskSpace(file: OpenFile, { path, layout, length }: MarkFileOptions): boolean {
   try {
     file.allocate(length);
     return true;
@@ -153,7 +153,7 @@ function reserve(file: OpenFile, { path, layout, length }: MarkFileOptions): boo
 }
 
 /** Whether an owner has written the message header. */
-function isUsed(buffer: AtomicBuffer): boolean {
+function hasMessageHeader(buffer: AtomicBuffer): boolean {
   return buffer.getBigInt64(0) !== 0n;
 }
 
@@ -161,12 +161,12 @@ function isUsed(buffer: AtomicBuffer): boolean {
 function openErrorLog(
   platform: MarkFilePlatform,
   options: MarkFileOptions,
-  { buffer, oldLayout, isReserved }: Claim & { readonly isReserved: boolean },
+  { buffer, oldLayout, hasReservedSpace }: Claim & { readonly hasReservedSpace: boolean },
 ): AtomicBuffer {
   const start = (oldLayout ?? options.layout).errorLog;
   const oldErrorsLength = saveOldErrors(platform, buffer.slice(start, buffer.capacity - start), options);
   const newStart = options.layout.errorLog + oldErrorsLength;
-  if (isReserved && buffer.capacity - newStart >= ERROR_LOG_MIN_LENGTH) {
+  if (hasReservedSpace && buffer.capacity - newStart >= ERROR_LOG_MIN_LENGTH) {
     return buffer.slice(newStart, buffer.capacity - newStart);
   }
   options.logger.log(
@@ -190,14 +190,14 @@ function writeOwner(
   header.putStarting(nowMs);
   writeMessageHeader(buffer);
   if (oldLayout !== undefined) {
-    clearFields(buffer, layout);
+    clearOldLayoutFields(buffer, layout);
   }
   header.putOwner(host.pid, nowMs, isLocked ? lockScopeOf(host) : undefined);
   return header;
 }
 
 /** Clears the file's header, except for the message header and the activity timestamp. */
-function clearFields(buffer: AtomicBuffer, { activityTimestamp, errorLog }: MarkFileLayout): void {
+function clearOldLayoutFields(buffer: AtomicBuffer, { activityTimestamp, errorLog }: MarkFileLayout): void {
   const end = activityTimestamp + BigInt64Array.BYTES_PER_ELEMENT;
   buffer.setMemory(MESSAGE_HEADER_LENGTH, activityTimestamp - MESSAGE_HEADER_LENGTH, 0);
   buffer.setMemory(end, errorLog - end, 0);
@@ -248,30 +248,31 @@ export async function awaitClaim(
   options: PreviousOwnerOptions,
 ): Promise<void> {
   const { header, path, isLocked, livenessTimeoutMs, logger, signal } = options;
-  const seenMs = header.activityTimestampMs;
-  const hasCrashed = isLocked && header.isLockMarked(lockScopeOf(host));
-  const endNs = clock.nanoTime() + livenessTimeoutMs * NS_PER_MS;
-  if (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs)) {
+  const initialHeartbeatMs = header.activityTimestampMs;
+  const hasCrashed = isLocked && header.hasMatchingLockMarker(lockScopeOf(host));
+  const deadlineNs = clock.nanoTime() + livenessTimeoutMs * NS_PER_MS;
+  if (!hasCrashed && !header.isOwnerGone(clock.epochMs(), livenessTimeoutMs)) {
     logger.log(
       'PREVIOUS_RUN',
       withFields`waiting to check whether the mark file's previous owner is still running: path=${path} pid=${header.pid}`,
     );
   }
-  while (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs) && clock.nanoTime() < endNs) {
+  while (!hasCrashed && !header.isOwnerGone(clock.epochMs(), livenessTimeoutMs) && clock.nanoTime() < deadlineNs) {
     signal?.throwIfAborted();
     const activityMs = header.activityTimestampMs;
-    if (activityMs !== seenMs && activityMs > 0) {
+    if (activityMs !== initialHeartbeatMs && activityMs > 0) {
       throw activeMarkFileError(path, withFields`its owner is still running: pid=${header.pid}`);
     }
     await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, true));
   }
   // Java Aeron does not update its timestamp while it starts, so check a starting Java owner by its process id.
-  if (header.isStartingElsewhere && header.pid !== host.pid && host.isProcessAlive(header.pid)) {
+  if (header.isJavaOwnerStarting && header.pid !== host.pid && host.isProcessAlive(header.pid)) {
     throw activeMarkFileError(path, withFields`another process is starting: pid=${header.pid}`);
   }
-  const lastMs = header.activityTimestampMs;
-  const isUnchanged = lastMs === seenMs || header.isFree(clock.epochMs(), livenessTimeoutMs);
-  if (!isUnchanged || !header.tryClaim(lastMs, clock.epochMs())) {
+  const latestHeartbeatMs = header.activityTimestampMs;
+  const isUnchanged =
+    latestHeartbeatMs === initialHeartbeatMs || header.isOwnerGone(clock.epochMs(), livenessTimeoutMs);
+  if (!isUnchanged || !header.tryClaim(latestHeartbeatMs, clock.epochMs())) {
     throw activeMarkFileError(path, withFields`another process just claimed the file: pid=${header.pid}`);
   }
 }
@@ -367,8 +368,8 @@ export function lockUnusedMarkFile(
     const mapped = mapper.map(path, { access: 'read-only' });
     const content = new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length);
     const header = new MarkFileHeader(content, layoutOf(content));
-    const hasCrashed = lock === 'locked' && header.isLockMarked(lockScopeOf(host));
-    isRunning = lock === 'busy' || !(hasCrashed || header.isFree(clock.epochMs(), LIVENESS_TIMEOUT_MS));
+    const hasCrashed = lock === 'locked' && header.hasMatchingLockMarker(lockScopeOf(host));
+    isRunning = lock === 'busy' || !(hasCrashed || header.isOwnerGone(clock.epochMs(), LIVENESS_TIMEOUT_MS));
     mapped.unmap();
   } finally {
     if (isRunning) {

@@ -36,7 +36,7 @@ export interface MarkFileLayout {
   readonly errorLog: number;
 }
 
-const CLOSED = -1;
+const CLOSED_TIMESTAMP = -1;
 /**
  * How far in the future a starting owner sets its activity timestamp. Other implementations treat a future time as
  * recent activity, so they do not claim the file during a long start.
@@ -69,12 +69,12 @@ export class MarkFileHeader {
   }
 
   /** Whether a Java Aeron component has claimed the file and is still starting. */
-  get isStartingElsewhere(): boolean {
+  get isJavaOwnerStarting(): boolean {
     return this.activityTimestampMs === INT64_MAX_AS_NUMBER;
   }
 
   /** Whether the last owner exited cleanly, or its last heartbeat is too old. */
-  isFree(nowMs: number, livenessTimeoutMs: number): boolean {
+  isOwnerGone(nowMs: number, livenessTimeoutMs: number): boolean {
     const activityMs = this.activityTimestampMs;
     return activityMs <= 0 || nowMs - activityMs >= livenessTimeoutMs;
   }
@@ -87,9 +87,12 @@ export class MarkFileHeader {
     // Use BigInts for the compare-and-swap, because a corrupt timestamp may exceed the safe integer range.
     const { bigInt64 } = this.#buffer;
     const index = this.#layout.activityTimestamp / bigInt64.BYTES_PER_ELEMENT;
-    const exact = Atomics.load(bigInt64, index);
-    const claim = BigInt(Math.floor(nowMs) + STARTUP_GRACE_MS);
-    return this.activityTimestampMs === expectedMs && Atomics.compareExchange(bigInt64, index, exact, claim) === exact;
+    const currentTimestamp = Atomics.load(bigInt64, index);
+    const claimTimestamp = BigInt(Math.floor(nowMs) + STARTUP_GRACE_MS);
+    return (
+      this.activityTimestampMs === expectedMs &&
+      Atomics.compareExchange(bigInt64, index, currentTimestamp, claimTimestamp) === currentTimestamp
+    );
   }
 
   /**
@@ -101,7 +104,7 @@ export class MarkFileHeader {
     buffer.putInt64(this.#layout.pid, pid);
     buffer.putInt64(this.#layout.startTimestamp, nowMs);
     if (lockScope !== undefined) {
-      buffer.putInt64(this.#layout.lockMark, this.#lockMark(lockScope));
+      buffer.putInt64(this.#layout.lockMark, this.#computeLockMarker(lockScope));
     }
   }
 
@@ -110,9 +113,10 @@ export class MarkFileHeader {
    * `lockScopeOf`). If another Aeron implementation has since claimed the file, it has changed the owner's fields, so
    * the marker no longer matches them.
    */
-  isLockMarked(lockScope: string): boolean {
+  hasMatchingLockMarker(lockScope: string): boolean {
     return (
-      !this.isStartingElsewhere && this.#buffer.getInt64Volatile(this.#layout.lockMark) === this.#lockMark(lockScope)
+      !this.isJavaOwnerStarting &&
+      this.#buffer.getInt64Volatile(this.#layout.lockMark) === this.#computeLockMarker(lockScope)
     );
   }
 
@@ -125,11 +129,11 @@ export class MarkFileHeader {
   }
 
   putClosed(): void {
-    this.putActive(CLOSED);
+    this.putActive(CLOSED_TIMESTAMP);
   }
 
   /** Computes the marker that shows the file is locked: a hash (1 to 2^52) of lock scope, process id and start time. */
-  #lockMark(lockScope: string): number {
+  #computeLockMarker(lockScope: string): number {
     const startMs = this.#buffer.getInt64Volatile(this.#layout.startTimestamp);
     const text = `${lockScope} ${this.pid} ${startMs}`;
     return hash(text, 0x811c9dc5) * 2 ** 20 + (hash(text, 0x01000193) >>> 12) + 1;

@@ -414,7 +414,7 @@ describe.each(DISKS)('a mark file on a %s disk', (name, makeDisk) => {
     const markFile = await claimMarkFile(platform, optionsIn(directory));
     await expect(claimMarkFile(platform, optionsIn(directory))).rejects.toMatchObject({ code: 'ACTIVE_MARK_FILE' });
     const header = new MarkFileHeader(markFile.buffer, LAYOUT);
-    expect(header.isLockMarked(lockScopeOf(platform.host))).toBe(true);
+    expect(header.hasMatchingLockMarker(lockScopeOf(platform.host))).toBe(true);
     markFile.close();
     expect(thrownCode(() => platform.files.read(markFile.path))).toBeUndefined();
   });

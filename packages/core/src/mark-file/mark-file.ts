@@ -29,7 +29,7 @@ export class MarkFile {
   /** Memory for a DistinctErrorLog. */
   readonly errorLog: AtomicBuffer;
   readonly #claimedFile: ClaimedMarkFile;
-  readonly #cancelOnExit: () => void;
+  readonly #removeExitHandler: () => void;
   #isReady = false;
   #isClosed = false;
 
@@ -38,7 +38,7 @@ export class MarkFile {
     this.buffer = claimed.buffer;
     this.errorLog = claimed.errorLog;
     this.#claimedFile = claimed;
-    this.#cancelOnExit = claimed.platform.host.onExit(() => this.close());
+    this.#removeExitHandler = claimed.platform.host.onExit(() => this.close());
   }
 
   /** Marks startup as complete by writing the version. Other processes read the header only once it has a version. */
@@ -83,12 +83,12 @@ export class MarkFile {
     }
     this.#isClosed = true;
     const { header, mapped, file, failedVersion } = this.#claimedFile;
-    this.#cancelOnExit();
+    this.#removeExitHandler();
     if (!this.#isReady && failedVersion !== undefined) {
       header.version = failedVersion;
     }
     if (header.version === 0) {
-      deleteUnfinished(this.#claimedFile.platform.files, file);
+      deleteUnfinishedMarkFile(this.#claimedFile.platform.files, file);
     }
     header.putClosed();
     mapped.unmap();
@@ -100,7 +100,7 @@ export class MarkFile {
  * Deletes the mark file after a failed first startup. Such a file has no version, so other Aeron implementations would
  * keep waiting for one.
  */
-export function deleteUnfinished(files: Files, file: OpenFile): void {
+export function deleteUnfinishedMarkFile(files: Files, file: OpenFile): void {
   try {
     if (file.linkCount() > 0) {
       files.deleteFile(file.path);

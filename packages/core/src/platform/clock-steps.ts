@@ -5,6 +5,6 @@
  */
 
 /** If two consecutive clock readings differ by more than this, the difference counts as a large clock step. */
-export const LARGE_STEP_MS = 86_400_000;
+export const LARGE_CLOCK_STEP_MS = 86_400_000;
 /** After a large clock step, age-based deletion is suspended for this long. */
 export const DELETION_DELAY_MS = 3_600_000;

@@ -16,30 +16,30 @@ export interface MapRange {
 export function checkedMapRange(path: string, options: MapOptions, fileLength: number, pageSize: number): MapRange {
   const offset = options.offset ?? 0;
   const length = options.length ?? fileLength - offset;
-  const where = withFields`path=${path} offset=${offset} length=${length} fileLength=${fileLength}`;
+  const details = withFields`path=${path} offset=${offset} length=${length} fileLength=${fileLength}`;
   if (!Number.isSafeInteger(offset) || offset < 0 || offset % pageSize !== 0) {
     throw new AeronError(
       'MAPPING',
-      withFields`offset must be a multiple of the page size: ${where} pageSize=${pageSize}`,
+      withFields`offset must be a multiple of the page size: ${details} pageSize=${pageSize}`,
     );
   }
   if (!Number.isSafeInteger(length) || length <= 0) {
-    throw new AeronError('MAPPING', withFields`cannot map an empty range: ${where}`);
+    throw new AeronError('MAPPING', withFields`cannot map an empty range: ${details}`);
   }
   if (offset + length > fileLength) {
-    throw new AeronError('MAPPING', withFields`range extends beyond the end of the file: ${where}`);
+    throw new AeronError('MAPPING', withFields`range extends beyond the end of the file: ${details}`);
   }
   return { offset, length };
 }
 
 /** @throws AeronError MAPPING if a new file of this length can't be mapped. */
-export function checkNewLength(path: string, length: number): void {
+export function checkNewFileLength(path: string, length: number): void {
   if (!Number.isSafeInteger(length) || length <= 0) {
     throw new AeronError('MAPPING', withFields`cannot create and map an empty file: path=${path} length=${length}`);
   }
 }
 
-const SPACE_CODES = new Set(['ENOSPC', 'EDQUOT']);
+const OUT_OF_SPACE_CODES = new Set(['ENOSPC', 'EDQUOT']);
 
 /**
  * Converts an operating system error to an AeronError with the code STORAGE_SPACE or FILE_ACCESS. Returns an AeronError
@@ -52,7 +52,7 @@ export function asFileError(error: unknown, action: string, path: string, length
     return error;
   }
   const code = String((error as { code?: unknown }).code ?? error);
-  const kind = SPACE_CODES.has(code) ? 'STORAGE_SPACE' : 'FILE_ACCESS';
+  const kind = OUT_OF_SPACE_CODES.has(code) ? 'STORAGE_SPACE' : 'FILE_ACCESS';
   const size = length === undefined ? '' : withFields` length=${length}`;
   return new AeronError(kind, withFields`failed to ${action} file: ${code} path=${path}${size}`, { cause: error });
 }
@@ -61,6 +61,6 @@ export function asFileError(error: unknown, action: string, path: string, length
  * Whether a range is within a mapping. Check this before a system call on the range, which would otherwise affect the
  * memory beyond the mapping.
  */
-export function isInside(mapping: { readonly length: number }, offset: number, length: number): boolean {
+export function isWithinMapping(mapping: { readonly length: number }, offset: number, length: number): boolean {
   return offset >= 0 && length >= 0 && offset + length <= mapping.length;
 }

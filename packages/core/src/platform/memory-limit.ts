@@ -8,7 +8,7 @@
  * The fraction of the memory limit that shared memory may use. The rest is left for the JavaScript heap, whose maximum
  * size is half of the limit.
  */
-const SHARED_MEMORY_FRACTION = 2 / 5;
+const MAX_SHARED_MEMORY_FRACTION = 2 / 5;
 
 /** The memory limit of a container (cgroup). */
 export interface MemoryLimit {
@@ -34,7 +34,7 @@ export function memoryLimitOf(cgroup: CgroupMemory | undefined): MemoryLimit | u
     return undefined;
   }
   const { limitBytes, sharedBytes, processBytes } = cgroup;
-  const allowedBytes = Math.floor(limitBytes * SHARED_MEMORY_FRACTION);
+  const allowedBytes = Math.floor(limitBytes * MAX_SHARED_MEMORY_FRACTION);
   const freeBytes = Math.max(Math.min(allowedBytes, limitBytes - processBytes) - sharedBytes, 0);
   return { limitBytes, allowedBytes, freeBytes };
 }

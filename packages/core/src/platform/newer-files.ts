@@ -20,12 +20,14 @@ const UNREADABLE_CODES: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'EI
  */
 export function checkNoNewerFiles(files: Files, directory: string): void {
   const formats: readonly Format[] = Object.values(FORMATS);
-  const head = new Uint8Array(MAX_FORMAT_HEADERS_LENGTH);
+  const headerBytes = new Uint8Array(MAX_FORMAT_HEADERS_LENGTH);
   for (const name of ifReadable(() => files.list(directory)) ?? []) {
     if (formats.some(({ fileName }) => fileName?.test(name))) {
       const path = `${directory}/${name}`;
-      const length = ifReadable(() => withOpenFile(files, path, 'read', (file) => file.read(0, head, 0, head.length)));
-      checkFormatHeaders(head.subarray(0, length ?? 0), path);
+      const length = ifReadable(() =>
+        withOpenFile(files, path, 'read', (file) => file.read(0, headerBytes, 0, headerBytes.length)),
+      );
+      checkFormatHeaders(headerBytes.subarray(0, length ?? 0), path);
     }
   }
 }

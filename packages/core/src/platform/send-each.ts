@@ -11,13 +11,13 @@ export function sendEach(
   count: number,
   target: SocketAddress | undefined,
 ): number {
-  let at = offset;
+  let datagramOffset = offset;
   for (let i = 0; i < count; i++) {
     const length = lengths[i] as number;
-    if (!trySendOne(socket, source, at, length, i > 0, target)) {
+    if (!trySendOne(socket, source, datagramOffset, length, i > 0, target)) {
       return i;
     }
-    at += length;
+    datagramOffset += length;
   }
   return count;
 }

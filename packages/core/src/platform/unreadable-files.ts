@@ -9,7 +9,7 @@ import { parentDirectory, writeReplacement } from './durable-files.ts';
 import type { Files, OpenFile } from './platform.ts';
 
 const BLOCK_LENGTH = 4096;
-const READ_LENGTH = 16 * BLOCK_LENGTH;
+const READ_CHUNK_BYTES = 16 * BLOCK_LENGTH;
 /** A block counts as unreadable after this many consecutive failed reads. */
 const READ_ATTEMPTS = 3;
 /** The byte that fills an unreadable block. It is not zero, because zeros would look like unwritten space. */
@@ -24,7 +24,7 @@ const FILLER_BYTE = 0xff;
  * @throws Error of the file system.
  */
 export function replaceIfUnreadable(files: Files, path: string): MessageText | undefined {
-  const content = files.kind(path) === 'file' ? salvage(files, path) : undefined;
+  const content = files.kind(path) === 'file' ? readWithFiller(files, path) : undefined;
   if (content === undefined) {
     return undefined;
   }
@@ -36,7 +36,7 @@ export function replaceIfUnreadable(files: Files, path: string): MessageText | u
 }
 
 /** Returns the file's content with filler bytes in its unreadable blocks, or undefined if it is fully readable. */
-function salvage(files: Files, path: string): Uint8Array | undefined {
+function readWithFiller(files: Files, path: string): Uint8Array | undefined {
   const file = files.open(path, 'read');
   try {
     const length = file.length();
@@ -44,23 +44,23 @@ function salvage(files: Files, path: string): Uint8Array | undefined {
       return undefined;
     }
     const content = new Uint8Array(length);
-    let hasLoss = false;
+    let hasUnreadableBlock = false;
     for (let position = 0; position < length; position += BLOCK_LENGTH) {
       const block = content.subarray(position, position + BLOCK_LENGTH);
       if (!tryToRead(file, position, block)) {
         block.fill(FILLER_BYTE);
-        hasLoss = true;
+        hasUnreadableBlock = true;
       }
     }
-    return hasLoss ? content : undefined;
+    return hasUnreadableBlock ? content : undefined;
   } finally {
     file.close();
   }
 }
 
 function isReadable(file: OpenFile, length: number): boolean {
-  const buffer = new Uint8Array(Math.min(length, READ_LENGTH));
-  for (let position = 0; position < length; position += READ_LENGTH) {
+  const buffer = new Uint8Array(Math.min(length, READ_CHUNK_BYTES));
+  for (let position = 0; position < length; position += READ_CHUNK_BYTES) {
     if (!tryToRead(file, position, buffer)) {
       return false;
     }

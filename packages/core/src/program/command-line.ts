@@ -110,12 +110,12 @@ export function parseCommandLine<T extends SettingsTable>(
       args.map((argument) => (HELP_ALIASES.has(argument) ? '--help' : argument)),
       { from: 'user' },
     );
-    const hint = orderHint(definition, command.args);
+    const hint = argumentOrderHint(definition, command.args);
     if (hint !== undefined) {
       command.error(hint);
     }
     rejectExcessArguments(command);
-    rejectUnusedOptions(definition, { command, options });
+    rejectInapplicableOptions(definition, { command, options });
   } catch (error) {
     throw error instanceof CommanderError ? new ProgramExit(error.exitCode === 0 ? EXIT_SUCCESS : EXIT_USAGE) : error;
   }
@@ -150,8 +150,8 @@ interface CreatedCommand {
 
 function createCommand(definition: CommandLineDefinition, sources: ProgramSettings): CreatedCommand {
   const { name, description, commands, versionText = `${name} <${VERSION}> git ${COMMIT}` } = definition;
-  let listsAll = false;
-  const basicOptions = () => (listsAll ? undefined : chosenCommand(definition, command.args)?.row.basicOptions);
+  let isHelpAll = false;
+  const basicOptions = () => (isHelpAll ? undefined : chosenCommand(definition, command.args)?.row.basicOptions);
   const command: Command = new Command(name)
     .description(description)
     .configureHelp({
@@ -160,7 +160,7 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
         const chosen = chosenCommand(definition, self.args);
         if (chosen !== undefined) {
           const helpRow = { ...chosen.row, options: basicOptions() ?? chosen.row.options ?? [] };
-          const hidden = unusedOptions(helpRow, { command, options });
+          const hidden = inapplicableOptions(helpRow, { command, options });
           helper.visibleOptions = () =>
             Help.prototype.visibleOptions.call(helper, self).filter((each) => !hidden.includes(each));
         }
@@ -179,7 +179,7 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
       },
     })
     .configureOutput({
-      outputError: (text, write) => write(usageErrorText(name, orderHint(definition, command.args) ?? text)),
+      outputError: (text, write) => write(usageErrorText(name, argumentOrderHint(definition, command.args) ?? text)),
     })
     .allowExcessArguments()
     .exitOverride();
@@ -206,13 +206,13 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
   }
   if (definition.listsProperties === true) {
     command.option('--help-all', 'prints all options and settings', () => {
-      listsAll = true;
+      isHelpAll = true;
       command.help();
     });
   }
   command
-    .option('-D <name=value>', 'sets a property; an empty value unsets it', (define: string) => {
-      const pair = splitPair(define);
+    .option('-D <name=value>', 'sets a property; an empty value unsets it', (assignment: string) => {
+      const pair = splitPair(assignment);
       if (pair === undefined) {
         throw new InvalidArgumentError('Expected name=value.');
       }
@@ -220,7 +220,7 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
     })
     .version(versionText, '-v, --version', 'prints the version')
     .helpOption('-h, --help', 'prints this help')
-    .addHelpText('after', () => trailingHelp(definition, listsAll, chosenCommand(definition, command.args)));
+    .addHelpText('after', () => trailingHelp(definition, isHelpAll, chosenCommand(definition, command.args)));
   return { command, options };
 }
 
@@ -235,11 +235,11 @@ function settingOption(
   const defaultText = defaults?.[row.property ?? ''] ?? row.defaultText;
   const doc = defaultText === undefined || defaultText === '' ? row.doc : `${row.doc} (default: ${defaultText})`;
   const option = new Option(flags, doc);
-  return flags.endsWith('<duration>') ? option.argParser(requireUnit) : option;
+  return flags.endsWith('<duration>') ? option.argParser(requireDurationUnit) : option;
 }
 
 /** Rejects a duration without a unit. Otherwise `--max-age 7` would mean 7 ns, and would delete everything. */
-function requireUnit(text: string): string {
+function requireDurationUnit(text: string): string {
   if (/^\s*0*[1-9]\d*\s*$/.test(text)) {
     throw new InvalidArgumentError(`Expected ${DURATION_FORMS}.`);
   }
@@ -248,7 +248,7 @@ function requireUnit(text: string): string {
 
 function trailingHelp(
   definition: CommandLineDefinition,
-  listsAll: boolean,
+  isHelpAll: boolean,
   chosen: ReturnType<typeof chosenCommand>,
 ): string {
   const { settings, otherSettings = [], listsProperties } = definition;
@@ -256,13 +256,13 @@ function trailingHelp(
     (line) => chosen === undefined || `${line} `.includes(` ${chosen.name} `),
   );
   const lines: string[] = [];
-  if (listsProperties === true && (listsAll || chosen?.row.basicOptions === undefined)) {
+  if (listsProperties === true && (isHelpAll || chosen?.row.basicOptions === undefined)) {
     lines.push(
       '',
-      listsAll ? 'These are all settings.' : 'These are the basic settings. --help-all shows all of them.',
+      isHelpAll ? 'These are all settings.' : 'These are the basic settings. --help-all shows all of them.',
       'Set one with -D aeron.some.name=x, or with an environment variable: AERON_SOME_NAME=x.',
       '',
-      helpText(settings === undefined ? otherSettings : [settings, ...otherSettings], listsAll),
+      helpText(settings === undefined ? otherSettings : [settings, ...otherSettings], isHelpAll),
     );
   }
   if (examples.length > 0) {
@@ -290,7 +290,7 @@ function chosenCommand({ arguments: rows = [], commands = {} }: CommandLineDefin
 }
 
 /** Returns a "did you mean" hint if the user put the command first, but this tool expects the directory first. */
-function orderHint(definition: CommandLineDefinition, args: readonly string[]): string | undefined {
+function argumentOrderHint(definition: CommandLineDefinition, args: readonly string[]): string | undefined {
   const { name, arguments: rows = [], commands = {} } = definition;
   const [first = '', ...rest] = args;
   if (
@@ -305,7 +305,7 @@ function orderHint(definition: CommandLineDefinition, args: readonly string[]): 
   return `the directory must come before the command. Did you mean: ${words.join(' ')}`;
 }
 
-function unusedOptions(row: CommandInfo, { command, options }: CreatedCommand): Option[] {
+function inapplicableOptions(row: CommandInfo, { command, options }: CreatedCommand): Option[] {
   return [
     ...[...options].flatMap(([key, option]) => (row.options?.includes(key) ? [] : option)),
     ...command.options.filter(({ flags }) => (row.onlyLogs ? flags === '--json' : flags in LOG_OPTIONS)),
@@ -316,10 +316,10 @@ function unusedOptions(row: CommandInfo, { command, options }: CreatedCommand): 
  * Rejects options that the chosen command would ignore. Otherwise a user could think that `compact --dry-run` is a dry
  * run.
  */
-function rejectUnusedOptions(definition: CommandLineDefinition, created: CreatedCommand): void {
+function rejectInapplicableOptions(definition: CommandLineDefinition, created: CreatedCommand): void {
   const { command } = created;
   const chosen = chosenCommand(definition, command.args);
-  for (const option of chosen === undefined ? [] : unusedOptions(chosen.row, created)) {
+  for (const option of chosen === undefined ? [] : inapplicableOptions(chosen.row, created)) {
     if (command.getOptionValueSource(option.attributeName()) === 'cli') {
       command.error(`unknown option for command ${chosen?.name}: option=${option.long ?? option.short}`);
     }

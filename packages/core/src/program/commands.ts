@@ -3,7 +3,7 @@
 import { ConfigurationError, nearestName } from '@aeron/base/internal';
 import { wrapWords } from '../config/settings-text.ts';
 
-const DOC_COLUMN = 32;
+const DESCRIPTION_COLUMN = 32;
 
 export interface CommandInfo {
   /** The heading under which the help text lists the command. */
@@ -29,9 +29,11 @@ export interface CommandInfo {
 export function commandsText(commands: Readonly<Record<string, CommandInfo>>): string {
   const rows = Object.entries(commands);
   const linesOf = ([name, { usage = '', doc }]: (typeof rows)[number]): string[] => {
-    const head = `  ${name} ${usage}`.trimEnd();
-    const [first = '', ...rest] = wrapWords(doc, DOC_COLUMN);
-    return head.length + 2 > DOC_COLUMN ? [head, first, ...rest] : [head + first.slice(head.length), ...rest];
+    const usageLine = `  ${name} ${usage}`.trimEnd();
+    const [first = '', ...rest] = wrapWords(doc, DESCRIPTION_COLUMN);
+    return usageLine.length + 2 > DESCRIPTION_COLUMN
+      ? [usageLine, first, ...rest]
+      : [usageLine + first.slice(usageLine.length), ...rest];
   };
   return [...new Set(rows.map(([, { group }]) => group))]
     .map((title) => [`${title}:`, ...rows.filter(([, { group }]) => group === title).flatMap(linesOf)].join('\n'))

@@ -7,4 +7,4 @@ export const EXIT_FAILURE = 1;
 /** The command line or a setting is invalid. */
 export const EXIT_USAGE = 2;
 /** A command interrupted by a signal exits with this value plus the signal's number, as shells report it. */
-export const EXIT_BY_SIGNAL = 128;
+export const SIGNAL_EXIT_CODE_BASE = 128;

@@ -18,11 +18,11 @@ export function alignColumns(rows: readonly (readonly unknown[])[]): string[] {
 }
 
 export const formatHumanSize = (length: number): string =>
-  inUnits(length, { TiB: 1024 ** 4, GiB: 1024 ** 3, MiB: 1024 ** 2, KiB: 1024, B: 1 });
+  formatInLargestUnit(length, { TiB: 1024 ** 4, GiB: 1024 ** 3, MiB: 1024 ** 2, KiB: 1024, B: 1 });
 export const formatHumanDuration = (durationMs: number): string =>
-  inUnits(durationMs, { d: 864e5, h: 36e5, min: 6e4, s: 1000, ms: 1 });
+  formatInLargestUnit(durationMs, { d: 864e5, h: 36e5, min: 6e4, s: 1000, ms: 1 });
 
-function inUnits(amount: number, units: Readonly<Record<string, number>>): string {
+function formatInLargestUnit(amount: number, units: Readonly<Record<string, number>>): string {
   const [unit, factor] = Object.entries(units).find(([, each]) => amount >= each || each === 1) as [string, number];
   return `${Number((amount / factor).toFixed(1))} ${unit}`;
 }

@@ -11,10 +11,10 @@ import {
   withFields,
   withJournalPriority,
 } from '@aeron/base/internal';
-import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-codes.ts';
+import { EXIT_FAILURE, EXIT_SUCCESS, SIGNAL_EXIT_CODE_BASE } from './exit-codes.ts';
 
 const PARENT_CHECK_INTERVAL_MS = 500;
-const OUTPUT_WAIT_MS = 2000;
+const BLOCKED_OUTPUT_CHECK_MS = 2000;
 /**
  * A repeated signal within this time is ignored. Ctrl-C can arrive twice: from the terminal, which signals the whole
  * process group, and from a parent such as npm or `node --watch`, which forwards the signal.
@@ -26,43 +26,46 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 export type ProgramText = AsyncIterable<string> | Iterable<string>;
 
 /**
- * Handles SIGINT and SIGTERM. The first signal aborts the controller `stopping`, so that the process shuts down
- * gracefully. A further signal exits the process immediately, unless that signal comes within a second of the first.
- * Windows has no graceful SIGTERM, so a parent process with an IPC channel can send the message 'close' instead.
+ * Handles SIGINT and SIGTERM. The first signal aborts the controller `shutdownController`, so that the process shuts
+ * down gracefully. A further signal exits the process immediately, unless that signal comes within a second of the
+ * first. Windows has no graceful SIGTERM, so a parent process with an IPC channel can send the message 'close' instead.
  *
  * @param onSignal gets the exit code for a command interrupted by this signal.
  */
-export function stopOnSignals(stopping: AbortController, onSignal: (status: number) => void): void {
+export function stopOnSignals(shutdownController: AbortController, onSignal: (status: number) => void): void {
   let forcesExitOnRepeat = false;
   const enableForcedExit = (): void => {
     forcesExitOnRepeat = true;
   };
   // Enable the forced exit in a `setImmediate` callback, which runs after pending signals are handled. The timer alone
   // is not enough: if the shutdown blocks the event loop, the timer fires before those signals are handled.
-  stopping.signal.addEventListener('abort', () =>
+  shutdownController.signal.addEventListener('abort', () =>
     realTime.setTimeout(() => realTime.setImmediate(enableForcedExit), SIGNAL_DEBOUNCE_MS).unref(),
   );
   // Never remove these listeners. The `log-update` package exits the process on a signal that has no other listener.
   for (const signal of SIGNALS) {
     process.on(signal, () => {
       if (forcesExitOnRepeat) {
-        process.exit(EXIT_BY_SIGNAL + os.constants.signals[signal]);
+        process.exit(SIGNAL_EXIT_CODE_BASE + os.constants.signals[signal]);
       }
-      if (!stopping.signal.aborted) {
-        onSignal(EXIT_BY_SIGNAL + os.constants.signals[signal]);
-        stop(stopping, withFields`received signal=${signal}`);
+      if (!shutdownController.signal.aborted) {
+        onSignal(SIGNAL_EXIT_CODE_BASE + os.constants.signals[signal]);
+        stop(shutdownController, withFields`received signal=${signal}`);
       }
     });
   }
-  process.on('message', (message) => message === 'close' && stop(stopping, 'requested by the parent process'));
+  process.on(
+    'message',
+    (message) => message === 'close' && stop(shutdownController, 'requested by the parent process'),
+  );
   process.channel?.unref(); // the channel must not keep this process alive
 }
 
 /**
- * If `npx` started this process through a shell, aborts `stopping` when that parent process exits. `npx` passes SIGTERM
- * only to the shell, so a server would otherwise keep running unnoticed.
+ * If `npx` started this process through a shell, aborts `shutdownController` when that parent process exits. `npx`
+ * passes SIGTERM only to the shell, so a server would otherwise keep running unnoticed.
  */
-export function stopWithNpx(stopping: AbortController): void {
+export function stopWhenNpxExits(shutdownController: AbortController): void {
   if (process.env['npm_command'] !== 'exec') {
     return;
   }
@@ -70,24 +73,24 @@ export function stopWithNpx(stopping: AbortController): void {
   const timer = realTime.setInterval(() => {
     if (process.ppid !== ppid) {
       realTime.clearInterval(timer);
-      stop(stopping, 'the parent process exited');
+      stop(shutdownController, 'the parent process exited');
     }
   }, PARENT_CHECK_INTERVAL_MS);
   timer.unref();
 }
 
-function stop(stopping: AbortController, cause: MessageText): void {
+function stop(shutdownController: AbortController, cause: MessageText): void {
   const { text, fields } = withFields`shutting down: ${cause}`;
-  stopping.abort(Object.assign(new DOMException(text, 'AbortError'), { fields }));
+  shutdownController.abort(Object.assign(new DOMException(text, 'AbortError'), { fields }));
 }
 
 /**
  * Call this after shutdown. It exits the process if output is stuck in a blocked pipe, which would otherwise keep the
  * process alive.
  */
-export function exitDespiteBlockedOutput(): void {
+export function exitIfOutputIsBlocked(): void {
   const isBlocked = (): boolean => process.stdout.writableLength + process.stderr.writableLength > 0;
-  realTime.setInterval(() => isBlocked() && process.exit(), OUTPUT_WAIT_MS).unref();
+  realTime.setInterval(() => isBlocked() && process.exit(), BLOCKED_OUTPUT_CHECK_MS).unref();
 }
 
 /** Prints a warning or an error of a tool to standard error. */

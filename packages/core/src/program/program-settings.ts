@@ -14,7 +14,7 @@ import { parseProperties } from '../config/properties.ts';
 import { environmentNameOf } from '../config/settings.ts';
 
 const HTTP_TIMEOUT_MS = 10_000;
-const REDIRECTS = 1;
+const MAX_REDIRECTS = 1;
 const CONTENT_LENGTH_MAX = 1024 * 1024;
 
 /** Sources for `resolveSettings`. */
@@ -48,7 +48,7 @@ export async function loadProperties(settings: ProgramSettings, source: string, 
 async function readSource(source: string, presets: URL | undefined): Promise<string> {
   try {
     if (source.startsWith('http://')) {
-      return await readHttp(source, REDIRECTS);
+      return await readHttp(source, MAX_REDIRECTS);
     }
     return await (source.startsWith('file://')
       ? readFile(fileURLToPath(source), 'utf8')

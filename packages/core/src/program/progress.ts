@@ -3,7 +3,7 @@
 import { printable } from '@aeron/base/internal';
 import type { Clock } from '../platform/platform.ts';
 
-const INTERVAL_NS = 2e9;
+const PRINT_INTERVAL_NS = 2e9;
 const BYTES_PER_MIB = 1024 * 1024;
 
 export class Progress {
@@ -11,7 +11,7 @@ export class Progress {
   workLength = 0;
   readonly #clock: Clock;
   readonly #print: (line: string) => void;
-  #dueNs = 0;
+  #nextPrintNs = 0;
   #stage: { readonly name: string; totalLength: number; doneLength: number } | undefined;
 
   constructor(clock: Clock, print: (line: string) => void) {
@@ -21,7 +21,7 @@ export class Progress {
 
   begin(name: string, totalLength = 0): void {
     this.#stage = { name, totalLength, doneLength: 0 };
-    this.#dueNs = this.#clock.nanoTime() + INTERVAL_NS;
+    this.#nextPrintNs = this.#clock.nanoTime() + PRINT_INTERVAL_NS;
   }
 
   /** Adds to the expected total of the current stage. */
@@ -43,8 +43,8 @@ export class Progress {
     }
     stage.doneLength += length;
     // 100% is never printed, because the total may still grow.
-    if (stage.doneLength < stage.totalLength && this.#clock.nanoTime() >= this.#dueNs) {
-      this.#dueNs = this.#clock.nanoTime() + INTERVAL_NS;
+    if (stage.doneLength < stage.totalLength && this.#clock.nanoTime() >= this.#nextPrintNs) {
+      this.#nextPrintNs = this.#clock.nanoTime() + PRINT_INTERVAL_NS;
       const [done, total] = [stage.doneLength / BYTES_PER_MIB, stage.totalLength / BYTES_PER_MIB];
       const suffix = Number.isFinite(total)
         ? `of ${total.toFixed(1)} MiB (${Math.floor((100 * done) / total)}%)`

@@ -22,25 +22,25 @@ import { type CommandLine, type CommandLineDefinition, ProgramExit, parseCommand
 import { EXIT_FAILURE, EXIT_SUCCESS, EXIT_USAGE } from './exit-codes.ts';
 import { type Print, printer } from './json-output.ts';
 import {
-  exitDespiteBlockedOutput,
+  exitIfOutputIsBlocked,
   onOutputError,
   type ProgramText,
   print,
   printDiagnostic,
   stopOnSignals,
-  stopWithNpx,
+  stopWhenNpxExits,
   USAGE_ADVICE,
 } from './program-process.ts';
 import { loadProperties, type ProgramSettings } from './program-settings.ts';
 
 /** @aeron/agent, if loaded, sets this hook to receive the settings that a server reads from files. */
-const EVENT_LOG_SETTINGS = Symbol.for('@aeron/agent/settings');
-type WithEventLog = typeof globalThis & { readonly [EVENT_LOG_SETTINGS]?: (settings: ProgramSettings) => void };
+const EVENT_LOG_SETTINGS_HOOK = Symbol.for('@aeron/agent/settings');
+type WithEventLog = typeof globalThis & { readonly [EVENT_LOG_SETTINGS_HOOK]?: (settings: ProgramSettings) => void };
 const AGENT_MODULE = '@aeron/agent/register';
 /**
  * Matches the environment variables that enable event logging, such as `AERON_EVENT_LOG` and `AERON_EVENT_CLUSTER_LOG`.
  */
-const EVENT_SELECTION = /^AERON_EVENT_(\w+_)?LOG$/;
+const EVENT_LOG_VARIABLE_PATTERN = /^AERON_EVENT_(\w+_)?LOG$/;
 
 const JSON_FLAG = { '--json': 'prints the results as JSON, one object per line' };
 const STACK_TRACE_FLAG = { '--stack-trace': 'prints the stack trace of a fatal error' };
@@ -91,7 +91,7 @@ export async function runProgram<T extends SettingsTable>(
   args: readonly string[] = process.argv.slice(2),
 ): Promise<void> {
   const isServer = program.isServer === true;
-  const stopping = new AbortController();
+  const shutdownController = new AbortController();
   let context: ProgramContext<T> | undefined;
   let hasStarted = false;
   const report = (thrown: unknown): number =>
@@ -106,10 +106,10 @@ export async function runProgram<T extends SettingsTable>(
   let interruptedExitCode: number | undefined;
   let status: number | undefined;
   try {
-    context = await prepare(program, args, stopping, () => {
+    context = await createProgramContext(program, args, shutdownController, () => {
       hasStarted = isServer;
     });
-    stopOnSignals(stopping, (signalExitCode) => {
+    stopOnSignals(shutdownController, (signalExitCode) => {
       interruptedExitCode = isServer ? undefined : signalExitCode;
     });
     const result = program.run(context);
@@ -121,7 +121,10 @@ export async function runProgram<T extends SettingsTable>(
   } catch (error) {
     if (error instanceof ProgramExit) {
       status = error.status;
-    } else if (!stopping.signal.aborted || ![error, (error as Error)?.cause].includes(stopping.signal.reason)) {
+    } else if (
+      !shutdownController.signal.aborted ||
+      ![error, (error as Error)?.cause].includes(shutdownController.signal.reason)
+    ) {
       status = report(error);
     } else if (!isServer) {
       printDiagnostic(`${program.name}: interrupted`);
@@ -131,7 +134,7 @@ export async function runProgram<T extends SettingsTable>(
   // A command that finished its work despite a signal exits with success, so that a script does not retry the command.
   process.exitCode = status === EXIT_SUCCESS ? status : (interruptedExitCode ?? status ?? EXIT_SUCCESS);
   if (isServer) {
-    exitDespiteBlockedOutput();
+    exitIfOutputIsBlocked();
   }
 }
 
@@ -180,23 +183,23 @@ function errorLines(error: Error, advice: readonly string[] | undefined, wantsSt
   ];
 }
 
-async function prepare<T extends SettingsTable>(
+async function createProgramContext<T extends SettingsTable>(
   program: Program<T>,
   args: readonly string[],
-  stopping: AbortController,
+  shutdownController: AbortController,
   onStarted: () => void,
 ): Promise<ProgramContext<T>> {
   const booleanFlags = { ...(program.onlyLogs !== true && JSON_FLAG), ...STACK_TRACE_FLAG };
-  const hasLog = program.isServer === true;
-  const otherSettings = [...(program.otherSettings ?? []), ...(hasLog ? [logSettings] : [])];
-  const definition = { ...withPropertiesFiles(program), booleanFlags, hasLog, otherSettings };
+  const hasLogOptions = program.isServer === true;
+  const otherSettings = [...(program.otherSettings ?? []), ...(hasLogOptions ? [logSettings] : [])];
+  const definition = { ...withPropertiesFiles(program), booleanFlags, hasLog: hasLogOptions, otherSettings };
   const commandLine = parseCommandLine(definition, args);
-  const isFile = (word: string): boolean =>
+  const isPropertiesFile = (word: string): boolean =>
     program.presets !== undefined && (program.arguments === undefined || word.endsWith('.properties'));
-  for (const source of commandLine.arguments.filter(isFile)) {
+  for (const source of commandLine.arguments.filter(isPropertiesFile)) {
     await loadProperties(commandLine.sources, source, program.presets);
   }
-  const logOptions = resolveSettings(logSettings, hasLog ? commandLine.sources : { environment: {} });
+  const logOptions = resolveSettings(logSettings, hasLogOptions ? commandLine.sources : { environment: {} });
   const output = standardLogger({ ...logOptions, usesStandardOutput: !commandLine.has('--json') });
   const logger: StandardLogger = {
     ...output,
@@ -209,7 +212,7 @@ async function prepare<T extends SettingsTable>(
   };
   const programLogger = new ComponentLogger(program.name, logger);
   for (const text of misspeltNameWarnings(definition, Object.keys(commandLine.sources.properties))) {
-    if (hasLog) {
+    if (hasLogOptions) {
       programLogger.log('SETTING_NOT_APPLIED', text);
     } else {
       printDiagnostic(`${program.name}: ${text}`, 'warn');
@@ -219,16 +222,16 @@ async function prepare<T extends SettingsTable>(
     await startEventLog(commandLine.sources);
   }
   if (program.isServer === true) {
-    stopWithNpx(stopping);
-    stopping.signal.addEventListener('abort', () => {
-      const { message, fields = {} } = stopping.signal.reason;
+    stopWhenNpxExits(shutdownController);
+    shutdownController.signal.addEventListener('abort', () => {
+      const { message, fields = {} } = shutdownController.signal.reason;
       programLogger.log('STOPPING', { text: message, fields });
     });
   }
   return {
     ...commandLine,
-    arguments: commandLine.arguments.filter((word) => !isFile(word)),
-    signal: stopping.signal,
+    arguments: commandLine.arguments.filter((word) => !isPropertiesFile(word)),
+    signal: shutdownController.signal,
     logger,
     programLogger,
     print: printer(commandLine.has('--json'), (line) => console.log(line)),
@@ -241,10 +244,10 @@ async function prepare<T extends SettingsTable>(
  */
 async function startEventLog(settings: ProgramSettings): Promise<void> {
   const variables = Object.entries(settings.environment);
-  if (variables.some(([name, value]) => EVENT_SELECTION.test(name) && selectsEvents(value))) {
+  if (variables.some(([name, value]) => EVENT_LOG_VARIABLE_PATTERN.test(name) && selectsEvents(value))) {
     await importIfInstalled(AGENT_MODULE);
   }
-  (globalThis as WithEventLog)[EVENT_LOG_SETTINGS]?.(settings);
+  (globalThis as WithEventLog)[EVENT_LOG_SETTINGS_HOOK]?.(settings);
 }
 
 async function importIfInstalled(name: string): Promise<void> {

@@ -13,34 +13,38 @@ const NEGLIGIBLE_BYTES = 0.5;
 /**
  * This Node flag makes V8 compile and collect garbage on the main thread. Results then vary by under 1 byte per call.
  */
-const PREDICTABLE = '--predictable';
+const PREDICTABLE_FLAG = '--predictable';
 
 /**
  * Measures how much `operation` allocates. Interpreted code boxes numbers, so the operation is called repeatedly until
  * V8 has compiled it and the allocations stop. An operation that really allocates is called `calls` times, after a
  * warm-up.
  *
- * @param enough the threshold in bytes per call below which a batch counts as allocation-free.
+ * @param thresholdBytes the threshold in bytes per call below which a batch counts as allocation-free.
  * @returns bytes per call. This is the median of the last batches, so a garbage collection or a recompilation in one
  * batch does not count.
  * @throws Error if Node runs without `--predictable`, because the result would then depend on the load of the machine.
  */
-export function allocationPerCall(operation: () => void, calls = DEFAULT_CALLS, enough = NEGLIGIBLE_BYTES): number {
-  if (!process.execArgv.includes(PREDICTABLE)) {
+export function allocationPerCall(
+  operation: () => void,
+  calls = DEFAULT_CALLS,
+  thresholdBytes = NEGLIGIBLE_BYTES,
+): number {
+  if (!process.execArgv.includes(PREDICTABLE_FLAG)) {
     throw new Error(
-      `measuring allocation needs node ${PREDICTABLE}; for the tests, use npm test -- --selectProjects allocation`,
+      `measuring allocation needs node ${PREDICTABLE_FLAG}; for the tests, use npm test -- --selectProjects allocation`,
     );
   }
   for (let i = 0; i < WARM_UP_CALLS; i++) {
     operation();
   }
-  const overhead = Math.min(...Array.from({ length: 5 }, () => Math.abs(growthOfBatch(() => undefined))));
+  const overhead = Math.min(...Array.from({ length: 5 }, () => Math.abs(heapGrowthOfBatch(() => undefined))));
   const growths: number[] = [];
   let allocationFreeBatches = 0;
   for (let done = 0; done < calls && allocationFreeBatches < ALLOCATION_FREE_BATCHES; done += CALLS_PER_BATCH) {
-    const perCall = (growthOfBatch(operation) - overhead) / CALLS_PER_BATCH;
+    const perCall = (heapGrowthOfBatch(operation) - overhead) / CALLS_PER_BATCH;
     growths.push(perCall);
-    allocationFreeBatches = Math.abs(perCall) < enough ? allocationFreeBatches + 1 : 0;
+    allocationFreeBatches = Math.abs(perCall) < thresholdBytes ? allocationFreeBatches + 1 : 0;
   }
   const withoutGc = growths
     .slice(-ALLOCATION_FREE_BATCHES)
@@ -49,7 +53,7 @@ export function allocationPerCall(operation: () => void, calls = DEFAULT_CALLS, 
   return withoutGc[withoutGc.length >> 1] ?? Number.POSITIVE_INFINITY;
 }
 
-function growthOfBatch(operation: () => void): number {
+function heapGrowthOfBatch(operation: () => void): number {
   const before = process.memoryUsage().heapUsed;
   for (let i = 0; i < CALLS_PER_BATCH; i++) {
     operation();

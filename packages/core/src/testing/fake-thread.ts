@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Fake threads. The test triggers their messages, errors and exits. */
 import type { ThreadHandle, Threads } from '../platform/platform.ts';
-import type { FromThread } from '../threads/thread-messages.ts';
+import type { MessageFromWorker } from '../threads/thread-messages.ts';
 
 export class FakeThread implements ThreadHandle {
   readonly name: string;
@@ -12,7 +12,7 @@ export class FakeThread implements ThreadHandle {
   keepsProcessAlive = true;
   isTerminated = false;
   /** Makes the thread send a message. */
-  emit: (message: FromThread) => void = () => undefined;
+  emit: (message: MessageFromWorker) => void = () => undefined;
   /** Makes the thread throw an uncaught error. */
   throwError: (error: Error) => void = () => undefined;
   exit: (exitCode: number) => void = () => undefined;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type LogMessage, loggerFromSink } from '@aeron/base/internal';
-import { ComponentLogger, withoutErrors } from '../log/component-logger.ts';
+import { ComponentLogger, withoutErrorMessages } from '../log/component-logger.ts';
 
 /** A logger that forwards each log message as `message [CODE]`. It leaves errors to the `errorHandler` of the test. */
 export function testLogger(onLine: (line: string, record: LogMessage) => unknown = () => undefined): ComponentLogger {
   const target = loggerFromSink((record) => onLine(`${record.message} [${record.code}]`, record));
-  return new ComponentLogger('test', withoutErrors(target));
+  return new ComponentLogger('test', withoutErrorMessages(target));
 }
 
 /** Like `testLogger`, but drops messages of level `info`. */

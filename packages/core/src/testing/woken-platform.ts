@@ -3,7 +3,7 @@ import type { Platform } from '../platform/platform.ts';
 import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
 import { threadPlatform } from '../threads/run-agent.ts';
 
-const POLLING_SEED_INTERVAL = 4;
+const POLLING_SEED_MODULUS = 4;
 
 /**
  * Returns a platform on which each duty cycle runs only the jobs that were woken, as under the idle strategy `wake`.
@@ -12,8 +12,8 @@ const POLLING_SEED_INTERVAL = 4;
  * @param seed the seed of a randomized test. If it is a multiple of 4, the agents poll instead, as under the other idle
  *   strategies.
  */
-export function wokenPlatform(platform: SimulatedPlatform, seed = 1): Platform {
-  if (seed % POLLING_SEED_INTERVAL === 0) {
+export function wakeDrivenPlatform(platform: SimulatedPlatform, seed = 1): Platform {
+  if (seed % POLLING_SEED_MODULUS === 0) {
     return platform;
   }
   const woken = threadPlatform(platform);

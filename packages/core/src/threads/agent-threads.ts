@@ -70,17 +70,17 @@ export class AgentThreads {
 
   /** Closes the threads one after the other. @throws Error of the first thread that failed or did not exit in time. */
   async close(): Promise<void> {
-    let problem: unknown;
+    let firstError: unknown;
     for (const thread of this.#threads) {
       await thread.close().catch((error: unknown) => {
         // Ignore TERMINATED: the agent has already closed itself, and has passed its error to the error handler.
         if (!isAeronError(error, 'TERMINATED')) {
-          problem ??= error;
+          firstError ??= error;
         }
       });
     }
-    if (problem !== undefined) {
-      throw problem;
+    if (firstError !== undefined) {
+      throw firstError;
     }
   }
 

@@ -37,30 +37,30 @@ const OPTIONS = {} as DatagramOptions;
 
 describe('the event loop', () => {
   it('is not needed by agents that wait for nothing', () => {
-    expect(fixture().use.isNeeded).toBe(false);
+    expect(fixture().use.isEventLoopNeeded).toBe(false);
   });
 
   it('is needed while a socket is open or opening', () => {
     const { use, sockets } = fixture();
     const socket = use.platform.datagrams.open(OPTIONS);
     expect(socket).toBe(sockets[0]);
-    expect(use.isNeeded).toBe(true);
+    expect(use.isEventLoopNeeded).toBe(true);
     use.platform.datagrams.open(OPTIONS);
     (sockets[0] as { state: State }).state = 'open';
     (sockets[1] as { state: State }).state = 'failed';
-    expect(use.isNeeded).toBe(true);
+    expect(use.isEventLoopNeeded).toBe(true);
     (sockets[0] as { state: State }).state = 'closed';
-    expect(use.isNeeded).toBe(false);
+    expect(use.isEventLoopNeeded).toBe(false);
     (sockets[0] as { state: State }).state = 'open'; // no longer tracked
-    expect(use.isNeeded).toBe(false);
+    expect(use.isEventLoopNeeded).toBe(false);
   });
 
   it('is needed while a name is looked up', () => {
     const { use, lookups } = fixture();
     use.platform.dns.lookup('far');
-    expect(use.isNeeded).toBe(true);
+    expect(use.isEventLoopNeeded).toBe(true);
     (lookups[0] as { state: string }).state = 'resolved';
-    expect(use.isNeeded).toBe(false);
+    expect(use.isEventLoopNeeded).toBe(false);
   });
 
   it('is not needed by sockets of a transport that can block the thread', () => {
@@ -69,20 +69,20 @@ describe('the event loop', () => {
     expect(use.wait).toBeUndefined();
     use.platform.datagrams.open(OPTIONS);
     (sockets[0] as { state: State }).state = 'open';
-    expect(use.isNeeded).toBe(false);
+    expect(use.isEventLoopNeeded).toBe(false);
     expect(use.wait).toBe(wait);
     (sockets[0] as { state: State }).state = 'closed';
     expect(use.wait).toBeUndefined();
     use.platform.dns.lookup('far');
-    expect(use.isNeeded).toBe(true);
+    expect(use.isEventLoopNeeded).toBe(true);
   });
 
   it('is needed while a file is synced in the background', () => {
     const { use, files } = fixture();
     files.pendingSyncCount = 1;
-    expect(use.isNeeded).toBe(true);
+    expect(use.isEventLoopNeeded).toBe(true);
     files.pendingSyncCount = 0;
-    expect(use.isNeeded).toBe(false);
+    expect(use.isEventLoopNeeded).toBe(false);
   });
 
   it('reports a readable socket to the runner and to its opener', () => {

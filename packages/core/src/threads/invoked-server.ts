@@ -19,7 +19,7 @@ export function invokeServer(server: Server): InvokedServer {
   });
   closed.catch(() => undefined);
   const invoker = new AgentInvoker({
-    agent: closingServer(server, () => settle()),
+    agent: agentThatClosesServer(server, () => settle()),
     errorHandler: (error) => {
       failure ??= isAeronError(error, 'TERMINATED') ? error : undefined;
       server.onError(error);
@@ -44,7 +44,7 @@ export function invokeServer(server: Server): InvokedServer {
 }
 
 /** Wraps the server's agent, so that closing the agent also closes the server. */
-function closingServer(server: Server, onClosed: () => void): Agent {
+function agentThatClosesServer(server: Server, onClosed: () => void): Agent {
   const { agent } = server;
   return {
     roleName: agent.roleName,

@@ -100,15 +100,15 @@ export class LocalServer implements RunningServer {
    * @throws Error `failure` if it is given, and otherwise the first error from closing.
    */
   async #closeGracefully(failure: Error | undefined): Promise<void> {
-    let problem = failure;
+    let firstError = failure;
     const recordError = (error: unknown): void => {
-      problem ??= toError(error);
+      firstError ??= toError(error);
     };
     await this.#server.threads?.close().catch(recordError);
     await this.#agent.close().catch(recordError);
     this.#release();
-    if (problem !== undefined) {
-      throw problem;
+    if (firstError !== undefined) {
+      throw firstError;
     }
   }
 

@@ -80,7 +80,7 @@ export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, sha
     startError ??= error;
     options.errorHandler(error);
   };
-  const runner = start({ ...options, errorHandler }, platform, sharing);
+  const runner = startRunner({ ...options, errorHandler }, platform, sharing);
   if (!runner.isRunning) {
     throw startError ?? new AeronError('AERON', withFields`agent did not start: role=${agent.roleName}`);
   }
@@ -97,34 +97,34 @@ export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, sha
   return runner;
 }
 
-function start(
+function startRunner(
   options: RunAgentOptions,
   platform: ThreadPlatform,
   sharing: ThreadSharing,
 ): AgentRunner | ThreadOwnerRunner {
   const { clock, scheduler, eventLoop, watches, wakePipes } = platform;
   const { agent, errorHandler, idleStrategy: backoff, countsBytes = false } = options;
-  const isWoken = backoff.alias === 'wake';
-  const observesSyncs = isWoken && wakePipes?.wait !== undefined;
+  const usesWakeStrategy = backoff.alias === 'wake';
+  const isWokenBySyncs = usesWakeStrategy && wakePipes?.wait !== undefined;
   const needsEventLoop = (): boolean =>
     sharing === 'cooperative' ||
-    (observesSyncs ? eventLoop.isNeededForNetwork : eventLoop.isNeeded) ||
+    (isWokenBySyncs ? eventLoop.isNeededForNetwork : eventLoop.isEventLoopNeeded) ||
     agent.needsEventLoop === true;
   const hasUnwatchedSockets = (): boolean => needsEventLoop() && eventLoop.wait !== undefined;
   // Only an agent that owns its thread may spin. A cooperative agent's spinning would delay the application in the same
   // thread, and the agent may be waiting for that application.
   const maySpin = sharing === 'owner';
   const wake = { agent, watches, backoff, hasUnwatchedSockets, maySpin, countsBytes };
-  const idling = isWoken
+  const idleOptions = usesWakeStrategy
     ? { idleStrategy: new WakeIdleStrategy(wake, platform), sleeper: watches.sleeper }
     : { idleStrategy: backoff };
   if (sharing === 'cooperative') {
-    const runner = new AgentRunner({ agent, errorHandler, ...idling });
+    const runner = new AgentRunner({ agent, errorHandler, ...idleOptions });
     runner.startOnEventLoop({ scheduler, clock });
     return runner;
   }
   const runner = new ThreadOwnerRunner(
-    { agent, errorHandler, ...idling, needsEventLoop, wait: () => eventLoop.wait },
+    { agent, errorHandler, ...idleOptions, needsEventLoop, wait: () => eventLoop.wait },
     platform,
   );
   runner.start();
@@ -177,11 +177,14 @@ export class EventLoopUsage {
   }
 
   /** Whether the event loop must run for the agents. */
-  get isNeeded(): boolean {
+  get isEventLoopNeeded(): boolean {
     return this.isNeededForNetwork || this.#platform.files.pendingSyncCount > 0;
   }
 
-  /** Whether the event loop must run for sockets or DNS lookups. Unlike `isNeeded`, this getter ignores file syncs. */
+  /**
+   * Whether the event loop must run for sockets or DNS lookups. Unlike `isEventLoopNeeded`, this getter ignores file
+   * syncs.
+   */
   get isNeededForNetwork(): boolean {
     const { datagrams } = this.#platform;
     if (this.#lookups.length > 0) {

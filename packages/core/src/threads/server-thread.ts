@@ -11,7 +11,7 @@ import type { Platform, ThreadContext } from '../platform/platform.ts';
 import type { LocalServer } from './local-server.ts';
 import type { RunningAgent } from './run-agent.ts';
 import { ThreadLog } from './thread-log.ts';
-import type { FromThread, ToThread } from './thread-messages.ts';
+import type { MessageFromWorker, MessageToWorker } from './thread-messages.ts';
 import { RelayedThreads } from './thread-relay.ts';
 
 /** The context that a server thread's module gets to start its server. */
@@ -50,14 +50,14 @@ export async function serveServerThread<Data, Message>(
   context: ThreadContext,
   start: (thread: ServerThread<Data, Message>) => Promise<StartedServer>,
 ): Promise<void> {
-  const post = (message: FromThread): void => context.post(message);
+  const post = (message: MessageFromWorker): void => context.post(message);
   let server: StartedServer['server'] | undefined;
   let prepareClose: StartedServer['prepareClose'];
   let threads: RelayedThreads | undefined;
   let isCloseRequested = false;
-  let onDone: (() => void) | undefined;
+  let onOwnerCallDone: (() => void) | undefined;
   context.onMessage((message) => {
-    const received = message as ToThread;
+    const received = message as MessageToWorker;
     switch (received.kind) {
       case 'close':
         isCloseRequested = true;
@@ -70,7 +70,7 @@ export async function serveServerThread<Data, Message>(
         void server?.fail?.(errorFromData(received.error));
         break;
       case 'done':
-        onDone?.();
+        onOwnerCallDone?.();
         break;
       case 'thread-event':
         threads?.onEvent(received.event);
@@ -85,7 +85,7 @@ export async function serveServerThread<Data, Message>(
       post: (message) => post({ kind: 'message', message }),
       callOwner: () =>
         new Promise((resolve) => {
-          onDone = resolve;
+          onOwnerCallDone = resolve;
           post({ kind: 'call' });
         }),
       platform: (base) => {
@@ -126,16 +126,18 @@ export function serveAgentThread<Data>(
   start: (data: Data, onError: ErrorHandler, logger: Logger) => RunningAgent | Promise<RunningAgent>,
 ): Promise<void> {
   return serveServerThread<Data, never>(context, async (thread) => {
-    let termination: Error | undefined;
+    let terminationError: Error | undefined;
     let isClosing = false;
     const onError = (error: Error): void => {
-      termination ??= isAeronError(error, 'TERMINATED') ? error : undefined;
+      terminationError ??= isAeronError(error, 'TERMINATED') ? error : undefined;
       thread.onError(error);
     };
     const agent = await start(thread.data, onError, thread.log.logger);
     const closed = agent.closed.then(() => {
       if (!isClosing) {
-        throw termination ?? new AeronError('AERON', "a thread's agents stopped unexpectedly", { category: 'FATAL' });
+        throw (
+          terminationError ?? new AeronError('AERON', "a thread's agents stopped unexpectedly", { category: 'FATAL' })
+        );
       }
     });
     const close = (): Promise<void> => {

@@ -8,41 +8,44 @@ import {
   loggerFromSink,
   realTime,
 } from '@aeron/base/internal';
-import type { FromThread } from './thread-messages.ts';
+import type { MessageFromWorker } from './thread-messages.ts';
 
 /** The maximum number of log messages waiting for the parent thread. It bounds the memory of the queue. */
-const MAX_WAITING_COUNT = 1000;
-const OVERDUE_MS = 1000;
+const MAX_PENDING_LOG_MESSAGES = 1000;
+const FALLBACK_DELAY_MS = 1000;
 
 export class ThreadLog {
   /**
    * Forwards to the parent thread. This logger throws if the queue is full, so that `ComponentLogger` counts the drop.
    */
   readonly logger: Logger = loggerFromSink((record) => this.#send(record));
-  /** A logger for the warnings and errors that the parent thread does not consume within `OVERDUE_MS`. */
+  /** A logger for the warnings and errors that the parent thread does not consume within `FALLBACK_DELAY_MS`. */
   fallback: Logger | undefined;
-  readonly #post: (message: FromThread) => void;
-  readonly #takenCount = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
+  readonly #post: (message: MessageFromWorker) => void;
+  readonly #consumedCount = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
   #sentCount = 0n;
 
-  constructor(post: (message: FromThread) => void) {
+  constructor(post: (message: MessageFromWorker) => void) {
     this.#post = post;
   }
 
   #send(record: LogMessage): void {
-    const takenCount = this.#takenCount;
+    const takenCount = this.#consumedCount;
     const fallback = record.level === 'info' ? undefined : this.fallback;
-    if (this.#sentCount - Atomics.load(takenCount, 0) >= MAX_WAITING_COUNT) {
+    if (this.#sentCount - Atomics.load(takenCount, 0) >= MAX_PENDING_LOG_MESSAGES) {
       if (fallback !== undefined && record.code !== 'LOG_DROPPED') {
         dispatchLogMessage(fallback, record);
       }
       throw new AeronError('INSUFFICIENT_CAPACITY', 'the parent thread is not accepting log messages');
     }
-    const count = ++this.#sentCount;
+    const sequenceNumber = ++this.#sentCount;
     this.#post({ kind: 'log', record, takenCount });
     if (fallback !== undefined) {
       realTime
-        .setTimeout(() => Atomics.load(takenCount, 0) < count && dispatchLogMessage(fallback, record), OVERDUE_MS)
+        .setTimeout(
+          () => Atomics.load(takenCount, 0) < sequenceNumber && dispatchLogMessage(fallback, record),
+          FALLBACK_DELAY_MS,
+        )
         .unref();
     }
   }

@@ -14,7 +14,7 @@ import type { LogMessage } from '@aeron/base/internal';
 import type { ErrorData } from '../base/error-data.ts';
 
 /** A message from the worker thread to its owner. The thread exits after it has sent `failed` or `closed`. */
-export type FromThread =
+export type MessageFromWorker =
   | { readonly kind: 'ready'; readonly info?: unknown }
   /** The agents could not be started. */
   | { readonly kind: 'failed'; readonly error: ErrorData }
@@ -31,7 +31,7 @@ export type FromThread =
   | { readonly kind: 'closed'; readonly error?: ErrorData };
 
 /** A message from the owner to the worker thread. */
-export type ToThread =
+export type MessageToWorker =
   | { readonly kind: 'close' }
   /**
    * Sent before `close`. This message asks the server to hand off its work to other servers, but to keep running. The
@@ -43,7 +43,7 @@ export type ToThread =
   | { readonly kind: 'done' }
   | { readonly kind: 'thread-event'; readonly event: ThreadEvent };
 
-export const CLOSE: ToThread = { kind: 'close' };
+export const CLOSE: MessageToWorker = { kind: 'close' };
 
 export type ThreadRole = 'agent' | 'server';
 /**

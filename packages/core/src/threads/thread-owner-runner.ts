@@ -17,9 +17,9 @@ import type { Sleeper } from '../wake/sleeper.ts';
  * The interval between yields to the event loop while the agent has no pending I/O there. One duty cycle and one park
  * may extend the interval.
  */
-const SLICE_NS = 20_000_000;
+const YIELD_INTERVAL_NS = 20_000_000;
 /** The interval between yields to the event loop while the agent has pending I/O there. */
-const EVENT_LOOP_SLICE_NS = 200_000;
+const PENDING_IO_YIELD_INTERVAL_NS = 200_000;
 /**
  * The minimum timer delay of an event loop. For an idle time below this, the runner parks the thread instead of setting
  * a timer.
@@ -54,17 +54,17 @@ export class ThreadOwnerRunner {
   readonly #invoker: AgentInvoker;
   readonly #idleStrategy: IdleStrategy;
   readonly #needsEventLoop: () => boolean;
-  readonly #wait: () => ((durationNs: number) => void) | undefined;
+  readonly #getDatagramWait: () => ((durationNs: number) => void) | undefined;
   readonly #agent: Agent;
   readonly #sleeper: Sleeper | undefined;
   readonly #onWake = (): void => this.wake();
   readonly #platform: AgentPlatform;
-  readonly #slice = (): void => this.#runSlice();
-  #settle: { resolve(): void; reject(error: Error): void } = { resolve() {}, reject() {} };
+  readonly #sliceCallback = (): void => this.#runSlice();
+  #closedResolvers: { resolve(): void; reject(error: Error): void } = { resolve() {}, reject() {} };
   #isStopping = false;
   #keepAlive = true;
   /** The scheduler handle of the next time slice. */
-  #handle: unknown;
+  #timerHandle: unknown;
   /** Whether the next slice waits for a timer. */
   #isParked = false;
   #isParkLong = false;
@@ -78,12 +78,12 @@ export class ThreadOwnerRunner {
     this.#invoker = new AgentInvoker(options);
     this.#idleStrategy = options.idleStrategy;
     this.#needsEventLoop = options.needsEventLoop ?? (() => false);
-    this.#wait = options.wait ?? (() => undefined);
+    this.#getDatagramWait = options.wait ?? (() => undefined);
     this.#agent = options.agent;
     this.#sleeper = options.sleeper;
     this.#platform = platform;
     this.closed = new Promise((resolve, reject) => {
-      this.#settle = { resolve, reject };
+      this.#closedResolvers = { resolve, reject };
     });
   }
 
@@ -100,7 +100,7 @@ export class ThreadOwnerRunner {
   /** Returns after the agent's `onStart`. The first duty cycle runs later, from the event loop. */
   start(): void {
     this.#invoker.start();
-    this.#next(IDLE_YIELD);
+    this.#scheduleNextSlice(IDLE_YIELD);
   }
 
   /** Closes the agent after the current time slice. Idempotent. @returns `closed`. */
@@ -114,7 +114,7 @@ export class ThreadOwnerRunner {
   closeNow(): void {
     this.#isStopping = true;
     this.#invoker.close();
-    this.#settle.resolve();
+    this.#closedResolvers.resolve();
   }
 
   /**
@@ -128,19 +128,19 @@ export class ThreadOwnerRunner {
   }
 
   #reschedule(): void {
-    if (this.#handle !== undefined) {
-      this.#platform.scheduler.cancel(this.#handle);
-      this.#next(IDLE_YIELD);
+    if (this.#timerHandle !== undefined) {
+      this.#platform.scheduler.cancel(this.#timerHandle);
+      this.#scheduleNextSlice(IDLE_YIELD);
     }
   }
 
   #runSlice(): void {
-    this.#handle = undefined;
+    this.#timerHandle = undefined;
     try {
-      this.#resume();
-      this.#next(this.#needsEventLoop() ? this.#runUntilIdle() : this.#runParking());
+      this.#onWokenUp();
+      this.#scheduleNextSlice(this.#needsEventLoop() ? this.#runUntilIdle() : this.#runWithBlockingParks());
     } catch (error) {
-      this.#settle.reject(toError(error));
+      this.#closedResolvers.reject(toError(error));
     }
   }
 
@@ -151,7 +151,7 @@ export class ThreadOwnerRunner {
   /** Runs duty cycles until the agent idles. @returns the idle strategy's result, or IDLE_YIELD when time is up. */
   #runUntilIdle(): number {
     const { clock } = this.#platform;
-    const endNs = clock.nanoTime() + EVENT_LOOP_SLICE_NS;
+    const endNs = clock.nanoTime() + PENDING_IO_YIELD_INTERVAL_NS;
     do {
       const workCount = this.#invoker.invoke();
       const idleNs = this.#idleStrategy.idle(workCount);
@@ -165,10 +165,11 @@ export class ThreadOwnerRunner {
     return IDLE_YIELD;
   }
 
-  #runParking(): number {
+  #runWithBlockingParks(): number {
     const { clock, files } = this.#platform;
     const startNs = clock.nanoTime();
-    const wait = this.#wait(); // Read once per time slice, so a new socket is watched only from the next slice.
+    // Read once per time slice, so a new socket is watched only from the next slice.
+    const wait = this.#getDatagramWait();
     let busySinceNs = startNs;
     for (;;) {
       const idleNs = this.#idleStrategy.idle(this.#invoker.invoke());
@@ -179,7 +180,7 @@ export class ThreadOwnerRunner {
       if (idleNs > 0 && this.#sleeper !== undefined) {
         // Yield to the event loop before a sleep, because yielding afterwards would delay the work that woke the
         // thread.
-        if (nowNs - startNs >= (this.#isFullyIdle ? MAX_IDLE_NS : SLICE_NS) || !this.#sleep(idleNs, wait)) {
+        if (nowNs - startNs >= (this.#isFullyIdle ? MAX_IDLE_NS : YIELD_INTERVAL_NS) || !this.#sleep(idleNs, wait)) {
           return IDLE_YIELD;
         }
         busySinceNs = clock.nanoTime();
@@ -190,7 +191,7 @@ export class ThreadOwnerRunner {
       }
       // While a file sync is pending, yield sooner, because the sync's result arrives on the event loop.
       const busyNs = nowNs + Math.max(idleNs, 0) - busySinceNs;
-      if (busyNs >= SLICE_NS || (busyNs >= EVENT_LOOP_SLICE_NS && files?.pendingSyncCount)) {
+      if (busyNs >= YIELD_INTERVAL_NS || (busyNs >= PENDING_IO_YIELD_INTERVAL_NS && files?.pendingSyncCount)) {
         return IDLE_YIELD;
       }
     }
@@ -207,26 +208,29 @@ export class ThreadOwnerRunner {
   /** Blocks until there is work, or the timeout expires. @returns false if the event loop has events to deliver. */
   #sleep(durationNs: number, wait: Datagrams['wait']): boolean {
     const sleeper = this.#sleeper as Sleeper;
-    const waitForAll = this.#platform.wakePipes?.wait;
+    const waitForAnyEvent = this.#platform.wakePipes?.wait;
     let result: WaitResult = 'woken';
     this.#isParkLong = durationNs > TIMER_RESOLUTION_NS;
-    if (waitForAll === undefined) {
+    if (waitForAnyEvent === undefined) {
       this.#park(durationNs, wait);
     } else if (sleeper.prepareSleep()) {
       // After a timeout, park again if the schedule allows it. That is much cheaper than a duty cycle with cold CPU
       // caches.
-      for (let parkNs = durationNs, leftNs = MAX_IDLE_NS; parkNs > 0; ) {
-        result = waitForAll(sleeper.wakePipe, parkNs);
-        leftNs -= parkNs;
-        parkNs = result === 'timeout' && this.#isParkLong && leftNs > 0 ? (this.#agent.schedule?.extendIdle() ?? 0) : 0;
+      for (let parkNs = durationNs, remainingIdleNs = MAX_IDLE_NS; parkNs > 0; ) {
+        result = waitForAnyEvent(sleeper.wakePipe, parkNs);
+        remainingIdleNs -= parkNs;
+        parkNs =
+          result === 'timeout' && this.#isParkLong && remainingIdleNs > 0
+            ? (this.#agent.schedule?.extendIdle() ?? 0)
+            : 0;
       }
     }
     this.#isFullyIdle = this.#isParkLong && result === 'timeout' && this.#agent.schedule !== undefined;
-    this.#resume();
+    this.#onWokenUp();
     return result !== 'event-loop';
   }
 
-  #resume(): void {
+  #onWokenUp(): void {
     this.#sleeper?.takeSignals();
     const { schedule } = this.#agent;
     if (this.#isParkLong && schedule !== undefined) {
@@ -251,21 +255,25 @@ export class ThreadOwnerRunner {
   }
 
   /** Schedules the next slice after the idle time, or closes the agent. */
-  #next(idleResult: number): void {
+  #scheduleNextSlice(idleResult: number): void {
     const idleNs = idleResult > 0 && this.#mayRun ? this.#prepareSleep(idleResult) : idleResult;
     const { scheduler, threads } = this.#platform;
-    this.#handle = undefined;
+    this.#timerHandle = undefined;
     this.#isParked = idleNs >= TIMER_RESOLUTION_NS;
     if (!this.#mayRun) {
       this.#invoker.close();
-      this.#settle.resolve();
+      this.#closedResolvers.resolve();
     } else if (this.#isParked) {
-      this.#handle = scheduler.after(Math.floor(idleNs / TIMER_RESOLUTION_NS), this.#slice, this.#keepAlive);
+      this.#timerHandle = scheduler.after(
+        Math.floor(idleNs / TIMER_RESOLUTION_NS),
+        this.#sliceCallback,
+        this.#keepAlive,
+      );
     } else {
       if (idleNs >= TIMER_SLACK_NS) {
         threads.park(idleNs);
       }
-      this.#handle = scheduler.soon(this.#slice, this.#keepAlive);
+      this.#timerHandle = scheduler.soon(this.#sliceCallback, this.#keepAlive);
     }
   }
 }

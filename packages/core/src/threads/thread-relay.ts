@@ -18,20 +18,20 @@ import { CLOSE, CLOSE_TIMEOUT_MS, type ThreadEvent, type ThreadRequest } from '.
 export class RelayedThreads implements Threads {
   readonly mayBlock: boolean;
   readonly #localThreads: Threads;
-  readonly #request: (request: ThreadRequest) => void;
+  readonly #sendRequest: (request: ThreadRequest) => void;
   readonly #threads: RelayedThread[] = [];
 
   /** @param localThreads the threads API of the server's own thread. It provides `park` for that thread. */
   constructor(localThreads: Threads, request: (request: ThreadRequest) => void) {
     this.mayBlock = localThreads.mayBlock;
     this.#localThreads = localThreads;
-    this.#request = request;
+    this.#sendRequest = request;
   }
 
   spawn(name: string, module: string, data: unknown): ThreadHandle {
-    const thread = new RelayedThread(name, this.#threads.length, this.#request);
+    const thread = new RelayedThread(name, this.#threads.length, this.#sendRequest);
     this.#threads.push(thread);
-    this.#request({ step: 'spawn', id: thread.id, name, module, data });
+    this.#sendRequest({ step: 'spawn', id: thread.id, name, module, data });
     return thread;
   }
 
@@ -52,7 +52,7 @@ class RelayedThread implements ThreadHandle {
   readonly name: string;
   readonly id: number;
   readonly exited: Promise<number>;
-  readonly #request: (request: ThreadRequest) => void;
+  readonly #sendRequest: (request: ThreadRequest) => void;
   #onMessage: (message: unknown) => void = () => undefined;
   #onError: (error: Error) => void = () => undefined;
   #onExit: (exitCode: number) => void = () => undefined;
@@ -60,14 +60,14 @@ class RelayedThread implements ThreadHandle {
   constructor(name: string, id: number, request: (request: ThreadRequest) => void) {
     this.name = name;
     this.id = id;
-    this.#request = request;
+    this.#sendRequest = request;
     this.exited = new Promise((resolve) => {
       this.#onExit = resolve;
     });
   }
 
   post(message: unknown): void {
-    this.#request({ step: 'post', id: this.id, message });
+    this.#sendRequest({ step: 'post', id: this.id, message });
   }
 
   onMessage(listener: (message: unknown) => void): void {
@@ -83,7 +83,7 @@ class RelayedThread implements ThreadHandle {
   }
 
   async terminate(): Promise<void> {
-    this.#request({ step: 'terminate', id: this.id });
+    this.#sendRequest({ step: 'terminate', id: this.id });
     await this.exited;
   }
 
@@ -142,7 +142,7 @@ export class ThreadRelay {
   async close(): Promise<void> {
     this.#isClosing = true;
     for (const thread of this.#runningThreads.values()) {
-      await this.#end(thread);
+      await this.#closeThread(thread);
     }
   }
 
@@ -166,7 +166,7 @@ export class ThreadRelay {
     }
   }
 
-  async #end(thread: ThreadHandle): Promise<void> {
+  async #closeThread(thread: ThreadHandle): Promise<void> {
     const { scheduler } = this.#platform;
     const timer = scheduler.after(CLOSE_TIMEOUT_MS.agent, () => void thread.terminate(), false);
     thread.post(CLOSE);

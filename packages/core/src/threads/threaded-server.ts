@@ -10,7 +10,13 @@ import type { ErrorHandler } from '../agent/agent.ts';
 import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { ComponentLogger } from '../log/component-logger.ts';
 import type { Platform, ThreadHandle } from '../platform/platform.ts';
-import { CLOSE, CLOSE_TIMEOUT_MS, type FromThread, type ThreadRole, type ToThread } from './thread-messages.ts';
+import {
+  CLOSE,
+  CLOSE_TIMEOUT_MS,
+  type MessageFromWorker,
+  type MessageToWorker,
+  type ThreadRole,
+} from './thread-messages.ts';
 import { ThreadRelay } from './thread-relay.ts';
 
 /** Describes a thread to start. */
@@ -85,8 +91,8 @@ export class ThreadedServer {
     this.#thread = thread;
     this.#agentThreads = new ThreadRelay(platform, (event) => this.#post({ kind: 'thread-event', event }));
     this.#handlers = handlers;
-    thread.onMessage((message) => this.#onMessage(message as FromThread));
-    thread.onError((error) => this.#fail(error));
+    thread.onMessage((message) => this.#onMessage(message as MessageFromWorker));
+    thread.onError((error) => this.#recordFailure(error));
     const ended = thread.exited.then(async (exitCode) => {
       this.#hasExited = true;
       await this.#agentThreads.close();
@@ -147,11 +153,11 @@ export class ThreadedServer {
     this.#agentThreads.setKeepAlive(keepAlive);
   }
 
-  #post(message: ToThread): void {
+  #post(message: MessageToWorker): void {
     this.#thread.post(message);
   }
 
-  #onMessage(message: FromThread): void {
+  #onMessage(message: MessageFromWorker): void {
     switch (message.kind) {
       case 'ready':
         this.info = message.info;
@@ -178,25 +184,25 @@ export class ThreadedServer {
         this.#agentThreads.onRequest(message.request);
         break;
       case 'failed':
-        this.#fail(errorFromData(message.error));
+        this.#recordFailure(errorFromData(message.error));
         break;
       case 'closed':
         this.#hasClosed = true;
         if (message.error !== undefined) {
-          this.#fail(errorFromData(message.error));
+          this.#recordFailure(errorFromData(message.error));
         }
         break;
     }
   }
 
   #onCloseTimeout(): void {
-    this.#fail(
+    this.#recordFailure(
       new AeronError('AERON', withFields`${this.#role} thread did not exit in time: name=${this.#thread.name}`),
     );
     this.terminate();
   }
 
-  #fail(error: Error): void {
+  #recordFailure(error: Error): void {
     this.#failure ??= error;
   }
 
@@ -207,7 +213,7 @@ export class ThreadedServer {
     }
     if (this.#failure === undefined && !this.#hasClosed) {
       const text = withFields`${this.#role} thread exited unexpectedly: name=${this.#thread.name} exitCode=${exitCode}`;
-      this.#fail(new AeronError('AERON', text, { category: 'FATAL' }));
+      this.#recordFailure(new AeronError('AERON', text, { category: 'FATAL' }));
     }
     if (this.#failure !== undefined) {
       if (this.#isReady) {

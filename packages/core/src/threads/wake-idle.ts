@@ -13,11 +13,11 @@
 
 import type { Agent } from '../agent/agent.ts';
 import { IDLE_CONTINUE, type IdleStrategy } from '../agent/idle-strategy.ts';
-import { IDLE_DUE, IDLE_POLLING, IDLE_UNSIGNALLED } from '../agent/schedule.ts';
+import { IDLE_POLLING, IDLE_RUNNABLE, IDLE_UNSIGNALLED } from '../agent/schedule.ts';
 import type { Platform } from '../platform/platform.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
-import { HeavyLoad } from '../wake/heavy-load.ts';
-import { Spin } from '../wake/spin.ts';
+import { HeavyLoadDetector } from '../wake/heavy-load.ts';
+import { SpinPolicy } from '../wake/spin.ts';
 import type { WatchSet } from '../wake/watch-set.ts';
 
 /** The maximum duration of a blocking park. A limit is needed, because event-loop timers do not interrupt a park. */
@@ -27,7 +27,7 @@ const FIRST_PARK_NS = 125_000;
  * Under a heavy load, the thread idles with `backoff` until a park would exceed this duration. All shorter parks add up
  * to less than a millisecond.
  */
-const MAX_HEAVY_PARK_NS = 200_000;
+const MAX_HEAVY_LOAD_PARK_NS = 200_000;
 
 export interface WakeIdleOptions {
   readonly agent: Agent;
@@ -44,14 +44,14 @@ export interface WakeIdleOptions {
 export class WakeIdleStrategy implements IdleStrategy {
   readonly alias = 'wake';
   readonly #options: WakeIdleOptions;
-  readonly #spin: Spin;
-  readonly #load: HeavyLoad;
-  #parkNs = FIRST_PARK_NS;
+  readonly #spin: SpinPolicy;
+  readonly #load: HeavyLoadDetector;
+  #nextPollParkNs = FIRST_PARK_NS;
 
   constructor(options: WakeIdleOptions, platform: Pick<Platform, 'clock' | 'wakePipes'>) {
     this.#options = options;
-    this.#spin = new Spin(platform.clock, platform.wakePipes);
-    this.#load = new HeavyLoad(platform.clock);
+    this.#spin = new SpinPolicy(platform.clock, platform.wakePipes);
+    this.#load = new HeavyLoadDetector(platform.clock);
     options.watches.isWoken = true;
     options.watches.isArming = true;
   }
@@ -72,12 +72,12 @@ export class WakeIdleStrategy implements IdleStrategy {
       }
     }
     const idleTimeNs = schedule === undefined ? IDLE_POLLING : schedule.idleTimeNs();
-    if (idleTimeNs === IDLE_DUE) {
+    if (idleTimeNs === IDLE_RUNNABLE) {
       return IDLE_CONTINUE;
     }
     if (this.#load.isHeavy) {
       const idleResult = backoff.idle(0);
-      if (idleResult <= MAX_HEAVY_PARK_NS) {
+      if (idleResult <= MAX_HEAVY_LOAD_PARK_NS) {
         return idleResult;
       }
       this.#load.isHeavy = false;
@@ -93,7 +93,7 @@ export class WakeIdleStrategy implements IdleStrategy {
   reset(): void {
     this.#options.backoff.reset();
     this.#spin.onWork();
-    this.#parkNs = FIRST_PARK_NS;
+    this.#nextPollParkNs = FIRST_PARK_NS;
   }
 
   #park(idleTimeNs: number): number {
@@ -106,8 +106,8 @@ export class WakeIdleStrategy implements IdleStrategy {
       // time is then rounded up to whole ms, because a timer that fires before the deadline would find no work.
       return maySpin ? Math.min(idleTimeNs, MAX_PARK_NS) : Math.ceil(idleTimeNs / NS_PER_MS) * NS_PER_MS;
     }
-    const parkNs = this.#parkNs;
-    this.#parkNs = Math.min(2 * parkNs, NS_PER_MS);
+    const parkNs = this.#nextPollParkNs;
+    this.#nextPollParkNs = Math.min(2 * parkNs, NS_PER_MS);
     return parkNs;
   }
 }

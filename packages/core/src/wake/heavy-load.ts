@@ -6,15 +6,17 @@
  */
 import type { Clock } from '../platform/platform.ts';
 
-/** The load is heavy if `SAMPLE_LENGTH` bytes are transferred within `SAMPLE_NS`, which is about 8 MB/s. */
-const SAMPLE_LENGTH = 32 * 1024;
-const SAMPLE_NS = 4_000_000;
+/**
+ * The load is heavy if `SAMPLE_BYTES` bytes are transferred within `HEAVY_SAMPLE_DURATION_NS`, which is about 8 MB/s.
+ */
+const SAMPLE_BYTES = 32 * 1024;
+const HEAVY_SAMPLE_DURATION_NS = 4_000_000;
 
-export class HeavyLoad {
+export class HeavyLoadDetector {
   /** Whether the load is heavy. The idle strategy resets this flag when no work has arrived for a while. */
   isHeavy = false;
   readonly #clock: Pick<Clock, 'nanoTime'>;
-  #length = 0;
+  #sampleBytes = 0;
   #sampleStartNs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Pick<Clock, 'nanoTime'>) {
@@ -22,12 +24,12 @@ export class HeavyLoad {
   }
 
   onBytes(length: number): void {
-    this.#length += length;
-    if (this.#length >= SAMPLE_LENGTH) {
+    this.#sampleBytes += length;
+    if (this.#sampleBytes >= SAMPLE_BYTES) {
       const nowNs = this.#clock.nanoTime();
-      this.isHeavy = nowNs - this.#sampleStartNs < SAMPLE_NS;
+      this.isHeavy = nowNs - this.#sampleStartNs < HEAVY_SAMPLE_DURATION_NS;
       this.#sampleStartNs = nowNs;
-      this.#length = 0;
+      this.#sampleBytes = 0;
     }
   }
 }

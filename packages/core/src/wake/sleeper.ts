@@ -13,16 +13,16 @@ interface Listener {
   fire(): void;
 }
 
-const NO_STATE = new Int32Array(1);
+const UNCLAIMED_STATE_WORDS = new Int32Array(1);
 
 export class Sleeper {
   /** `words[stateIndex]` is the sleeper's state. Both fields are public, so that hot code can read it directly. */
-  words: Int32Array = NO_STATE;
+  words: Int32Array = UNCLAIMED_STATE_WORDS;
   stateIndex = 0;
   /** The watches, by the key of their wait queue. */
   readonly #listeners = new Map<number, Listener[]>();
   #claimedSlot: ClaimedSlot | undefined;
-  #mayClaim = true;
+  #canClaimWakePipe = true;
   #isListening = false;
 
   /** The claimed wake pipe. Undefined before the first call of `slotIn`, and if no wake pipe was free. */
@@ -35,8 +35,8 @@ export class Sleeper {
    * call claims a wake pipe.
    */
   slotIn(file: WaitQueueFile | undefined): number {
-    if (this.#mayClaim && file !== undefined) {
-      this.#mayClaim = false;
+    if (this.#canClaimWakePipe && file !== undefined) {
+      this.#canClaimWakePipe = false;
       this.#setClaimedSlot(file.claim());
     }
     const claimedSlot = this.#claimedSlot;
@@ -80,7 +80,7 @@ export class Sleeper {
   takeSignals(): boolean {
     return (
       this.words[this.stateIndex] !== AWAKE &&
-      this.#claimedSlot?.file.takeKeys(this.#claimedSlot.slot, this.#fire) === true
+      this.#claimedSlot?.file.takeSignalledKeys(this.#claimedSlot.slot, this.#fire) === true
     );
   }
 
@@ -88,7 +88,7 @@ export class Sleeper {
    * The multiplier for the interval of the periodic check that covers lost wake-ups. It grows with the number of wait
    * queues, so that these checks take a constant share of CPU time.
    */
-  get fallbackFactor(): number {
+  get fallbackIntervalFactor(): number {
     return Math.min(Math.max(this.#listeners.size / KEYS_PER_FALLBACK_INTERVAL, 1), MAX_FALLBACK_FACTOR);
   }
 
@@ -101,7 +101,7 @@ export class Sleeper {
 
   /** Releases the wake pipe. Idempotent. */
   close(): void {
-    this.#mayClaim = false;
+    this.#canClaimWakePipe = false;
     this.#claimedSlot?.wakePipe.close();
     this.#claimedSlot?.file.close();
     this.#setClaimedSlot(undefined);
@@ -109,7 +109,7 @@ export class Sleeper {
 
   #setClaimedSlot(claimedSlot: ClaimedSlot | undefined): void {
     this.#claimedSlot = claimedSlot;
-    this.words = claimedSlot?.words ?? NO_STATE;
+    this.words = claimedSlot?.words ?? UNCLAIMED_STATE_WORDS;
     this.stateIndex = claimedSlot?.stateIndex ?? 0;
   }
 

@@ -31,16 +31,16 @@ const PREEMPTION_BACKOFF_FACTOR = 50;
 const BACKOFF_TOLERANCE_NS = 400_000_000;
 const MAX_BACKOFF_NS = 10_000_000_000;
 
-export class Spin {
+export class SpinPolicy {
   readonly #clock: Pick<Clock, 'nanoTime'>;
   readonly #wakePipes: Pick<WakePipes, 'yieldCpu'> | undefined;
   #state: 'working' | 'spinning' | 'over' = 'over';
-  #endNs = 0;
-  #latestEndNs = 0;
+  #spinDeadlineNs = 0;
+  #maxSpinDeadlineNs = 0;
   /** The time at which the spin backoff ends. Each preemption during a spin postpones it. */
   #backoffEndNs = Number.NEGATIVE_INFINITY;
-  #skipCount = 0;
-  #skipsLeft = 0;
+  #spinsToSkipAfterMiss = 0;
+  #remainingSpinsToSkip = 0;
 
   constructor(clock: Pick<Clock, 'nanoTime'>, wakePipes: Pick<WakePipes, 'yieldCpu'> | undefined) {
     this.#clock = clock;
@@ -49,12 +49,12 @@ export class Spin {
 
   /** Whether the next spin is skipped. */
   get isSkipping(): boolean {
-    return this.#skipsLeft > 0;
+    return this.#remainingSpinsToSkip > 0;
   }
 
   onWork(): void {
     if (this.#state === 'spinning') {
-      this.#skipCount >>= 1;
+      this.#spinsToSkipAfterMiss >>= 1;
     }
     this.#state = 'working';
   }
@@ -64,8 +64,8 @@ export class Spin {
    * @returns true to poll again, false to sleep.
    */
   shouldContinue(): boolean {
-    if (this.#state === 'working' && this.#skipsLeft > 0) {
-      this.#skipsLeft--;
+    if (this.#state === 'working' && this.#remainingSpinsToSkip > 0) {
+      this.#remainingSpinsToSkip--;
       this.#state = 'over';
     }
     if (this.#state === 'over') {
@@ -78,21 +78,21 @@ export class Spin {
     }
     if (this.#state === 'working') {
       this.#state = 'spinning';
-      this.#endNs = nowNs + SPIN_NS;
-      this.#latestEndNs = nowNs + MAX_SPIN_NS;
+      this.#spinDeadlineNs = nowNs + SPIN_NS;
+      this.#maxSpinDeadlineNs = nowNs + MAX_SPIN_NS;
     }
-    if (nowNs >= this.#endNs) {
+    if (nowNs >= this.#spinDeadlineNs) {
       this.#state = 'over';
-      this.#skipCount = Math.min(2 * this.#skipCount + 1, MAX_SKIP_COUNT);
-      this.#skipsLeft = this.#skipCount;
+      this.#spinsToSkipAfterMiss = Math.min(2 * this.#spinsToSkipAfterMiss + 1, MAX_SKIP_COUNT);
+      this.#remainingSpinsToSkip = this.#spinsToSkipAfterMiss;
       return false;
     }
     this.#wakePipes?.yieldCpu();
-    const preemptedNs = this.#clock.nanoTime() - nowNs;
-    this.#endNs = Math.min(this.#endNs + preemptedNs, this.#latestEndNs);
-    if (preemptedNs > PREEMPTION_THRESHOLD_NS) {
+    const yieldDurationNs = this.#clock.nanoTime() - nowNs;
+    this.#spinDeadlineNs = Math.min(this.#spinDeadlineNs + yieldDurationNs, this.#maxSpinDeadlineNs);
+    if (yieldDurationNs > PREEMPTION_THRESHOLD_NS) {
       this.#backoffEndNs =
-        Math.max(this.#backoffEndNs, nowNs) + Math.min(preemptedNs * PREEMPTION_BACKOFF_FACTOR, MAX_BACKOFF_NS);
+        Math.max(this.#backoffEndNs, nowNs) + Math.min(yieldDurationNs * PREEMPTION_BACKOFF_FACTOR, MAX_BACKOFF_NS);
     }
     return true;
   }

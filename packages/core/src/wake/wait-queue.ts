@@ -40,35 +40,36 @@ export interface WaitQueueFile {
   claim(): ClaimedSlot | undefined;
   wake(slot: number, key: number): void;
   prepareSleep(slot: number): boolean;
-  takeKeys(slot: number, onKey: (key: number) => void): boolean;
+  takeSignalledKeys(slot: number, onKey: (key: number) => void): boolean;
   close(): void;
 }
 
 /** The size of a wait queue in bytes: one cache line. */
 export const WAIT_QUEUE_LENGTH = 64;
 /** Maximum number of threads that can sleep on one driver's wait queues. Additional threads poll instead. */
-export const SLEEPER_COUNT = 128;
+export const MAX_SLEEPERS = 128;
 /**
  * The number of distinct keys. A key tells a sleeper which wait queue was signalled. If two wait queues have the same
  * key, the only harm is a needless poll.
  */
-export const KEY_COUNT = 2048;
+export const WAIT_QUEUE_KEY_COUNT = 2048;
 
 /**
- * Indexes of the 32-bit words in a wait queue. `STATE` holds the flags and the epoch. `TOKEN` holds the queue's id if
- * all its producers send signals, and otherwise 0. A bitmap with one bit per sleeper starts at `SLEEPERS`.
+ * Indexes of the 32-bit words in a wait queue. `STATE_INDEX` holds the flags and the epoch. `TOKEN_INDEX` holds the
+ * queue's id if all its producers send signals, and otherwise 0. A bitmap with one bit per sleeper starts at
+ * `SLEEPER_BITMAP_INDEX`.
  */
-const STATE = 0;
-const TOKEN = 1;
-const SLEEPERS = 2;
+const STATE_INDEX = 0;
+const TOKEN_INDEX = 1;
+const SLEEPER_BITMAP_INDEX = 2;
 
-const ARMED = 2;
+const ARMED_FLAG = 2;
 /**
- * The mask of the two flags in the state word: `ARMED`, and the lowest bit, which asks producers for a memory fence.
- * `signal` does nothing while both are clear.
+ * The mask of the two flags in the state word: `ARMED_FLAG`, and the lowest bit, which asks producers for a memory
+ * fence. `signal` does nothing while both are clear.
  */
 export const WAIT_QUEUE_FLAGS = 3;
-const EPOCH_STEP = 4;
+const EPOCH_INCREMENT = 4;
 const SIGNALS_UNTIL_UNFENCED = 256;
 const NO_WORDS = new Int32Array(WAIT_QUEUE_LENGTH >> 2);
 
@@ -83,19 +84,19 @@ export class WaitQueue {
   /** @param token a nonzero id that distinguishes this wait queue from others that share its memory. */
   constructor(file: WaitQueueFile | undefined, words: Int32Array, key: number, token = 1) {
     this.file = file;
-    this.key = key & (KEY_COUNT - 1);
+    this.key = key & (WAIT_QUEUE_KEY_COUNT - 1);
     this.#words = words;
     this.#token = token;
   }
 
   /** Whether all producers signal this wait queue. If not, consumers must poll instead of sleeping. */
   get isAlwaysSignalled(): boolean {
-    return this.#words[TOKEN] === this.#token;
+    return this.#words[TOKEN_INDEX] === this.#token;
   }
 
   set isAlwaysSignalled(isAlwaysSignalled: boolean) {
     if (this.file !== undefined && isAlwaysSignalled !== this.isAlwaysSignalled) {
-      this.#words[TOKEN] = isAlwaysSignalled ? this.#token : 0;
+      this.#words[TOKEN_INDEX] = isAlwaysSignalled ? this.#token : 0;
       this.#signalFenced();
     }
   }
@@ -105,7 +106,7 @@ export class WaitQueue {
    * thread sleeps, it costs only one memory read.
    */
   signal(): void {
-    if (((this.#words[STATE] as number) & WAIT_QUEUE_FLAGS) !== 0) {
+    if (((this.#words[STATE_INDEX] as number) & WAIT_QUEUE_FLAGS) !== 0) {
       this.#signalFenced();
     }
   }
@@ -118,30 +119,30 @@ export class WaitQueue {
    */
   arm(slot: number): number {
     const words = this.#words;
-    if (words[TOKEN] !== this.#token) {
+    if (words[TOKEN_INDEX] !== this.#token) {
       return -1;
     }
-    Atomics.or(words, SLEEPERS + (slot >> 5), 1 << slot);
-    const epoch = Atomics.or(words, STATE, WAIT_QUEUE_FLAGS) >>> 2;
+    Atomics.or(words, SLEEPER_BITMAP_INDEX + (slot >> 5), 1 << slot);
+    const epoch = Atomics.or(words, STATE_INDEX, WAIT_QUEUE_FLAGS) >>> 2;
     // Checks the token again, because a producer that does not signal may have joined in the meantime.
-    return words[TOKEN] === this.#token ? epoch : -1;
+    return words[TOKEN_INDEX] === this.#token ? epoch : -1;
   }
 
   #signalFenced(): void {
     const words = this.#words;
-    const state = Atomics.and(words, STATE, ~ARMED);
-    if ((state & ARMED) === 0) {
+    const state = Atomics.and(words, STATE_INDEX, ~ARMED_FLAG);
+    if ((state & ARMED_FLAG) === 0) {
       if (++this.#unarmedSignalCount >= SIGNALS_UNTIL_UNFENCED) {
         this.#unarmedSignalCount = 0;
-        Atomics.compareExchange(words, STATE, state, ((state & ~WAIT_QUEUE_FLAGS) + EPOCH_STEP) | 0);
+        Atomics.compareExchange(words, STATE_INDEX, state, ((state & ~WAIT_QUEUE_FLAGS) + EPOCH_INCREMENT) | 0);
       }
       return;
     }
     this.#unarmedSignalCount = 0;
-    for (let i = 0; i < SLEEPER_COUNT >> 5; i++) {
+    for (let i = 0; i < MAX_SLEEPERS >> 5; i++) {
       // A plain load is enough: a sleeper sets its bit before arming, and the atomic `and` above makes that bit
       // visible.
-      let bits = words[SLEEPERS + i] === 0 ? 0 : Atomics.exchange(words, SLEEPERS + i, 0);
+      let bits = words[SLEEPER_BITMAP_INDEX + i] === 0 ? 0 : Atomics.exchange(words, SLEEPER_BITMAP_INDEX + i, 0);
       for (; bits !== 0; bits &= bits - 1) {
         this.file?.wake((i << 5) + 31 - Math.clz32(bits & -bits), this.key);
       }

@@ -14,9 +14,9 @@ import {
   ASLEEP,
   AWAKE,
   type ClaimedSlot,
-  KEY_COUNT,
+  MAX_SLEEPERS,
   NO_WAIT_QUEUE,
-  SLEEPER_COUNT,
+  WAIT_QUEUE_KEY_COUNT,
   WAIT_QUEUE_LENGTH,
   WaitQueue,
   type WaitQueueFile,
@@ -31,20 +31,20 @@ export type WaitQueueName = (typeof WAIT_QUEUE_NAMES)[number];
 /** The layout version of the wake file and of the wait queues in log buffers. On a mismatch, a client polls instead. */
 const WAKE_FILE_VERSION = 2;
 const COUNTER_WAIT_QUEUE_COUNT = 512;
-const CLIENT_COUNT = 1024;
-const KEY_WORDS = KEY_COUNT >> 5;
+const CLIENT_SLOT_COUNT = 1024;
+const KEY_BITMAP_WORDS = WAIT_QUEUE_KEY_COUNT >> 5;
 /**
  * A sleeper's bitmap of signalled keys is divided into 16 groups of this many words. Bit `1 + group` of the sleeper's
  * state is set if a key in that group was signalled, so that the sleeper need not scan the whole bitmap.
  */
-const GROUP_WORDS = KEY_WORDS >> 4;
-const GROUP_BITS = 0xffff;
+const WORDS_PER_KEY_GROUP = KEY_BITMAP_WORDS >> 4;
+const KEY_GROUPS_MASK = 0xffff;
 /** The following lengths and offsets are in 32-bit words. */
 const CACHE_LINE_WORDS = WAIT_QUEUE_LENGTH >> 2;
-const CLIENTS = (1 + WAIT_QUEUE_NAMES.length + COUNTER_WAIT_QUEUE_COUNT) * CACHE_LINE_WORDS;
-const SLEEPERS = CLIENTS + CLIENT_COUNT;
-const SLEEPER_WORDS = CACHE_LINE_WORDS + KEY_WORDS;
-const FILE_WORDS = SLEEPERS + SLEEPER_COUNT * SLEEPER_WORDS;
+const CLIENT_IDS_START_INDEX = (1 + WAIT_QUEUE_NAMES.length + COUNTER_WAIT_QUEUE_COUNT) * CACHE_LINE_WORDS;
+const SLEEPERS_START_INDEX = CLIENT_IDS_START_INDEX + CLIENT_SLOT_COUNT;
+const WORDS_PER_SLEEPER = CACHE_LINE_WORDS + KEY_BITMAP_WORDS;
+const FILE_WORDS = SLEEPERS_START_INDEX + MAX_SLEEPERS * WORDS_PER_SLEEPER;
 
 type WakeFilePlatform = Pick<Platform, 'files' | 'mapper' | 'wakePipes'>;
 
@@ -54,7 +54,7 @@ export class WakeFile implements WaitQueueFile {
   readonly #platform: WakeFilePlatform;
   readonly #mapped: MappedFile;
   readonly #words: Int32Array;
-  readonly #pipeWriters = Array.from<WakePipeWriter | undefined>({ length: SLEEPER_COUNT });
+  readonly #pipeWriters = Array.from<WakePipeWriter | undefined>({ length: MAX_SLEEPERS });
   #refCount = 1;
 
   private constructor(platform: WakeFilePlatform, directory: string, mapped: MappedFile) {
@@ -73,7 +73,7 @@ export class WakeFile implements WaitQueueFile {
   static create(platform: WakeFilePlatform, aeronDirectory: string): WakeFile | undefined {
     const directory = `${platform.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
     platform.files.createDirectories(directory);
-    for (let slot = 0; slot < SLEEPER_COUNT; slot++) {
+    for (let slot = 0; slot < MAX_SLEEPERS; slot++) {
       if (platform.wakePipes?.create(`${directory}/${slot}`) !== true) {
         return undefined;
       }
@@ -118,11 +118,11 @@ export class WakeFile implements WaitQueueFile {
    * share an entry in the file, and another client may have overwritten this client's id.
    */
   markClientSignalling(clientId: number): void {
-    this.#words[CLIENTS + (clientId & (CLIENT_COUNT - 1))] = ~clientId;
+    this.#words[CLIENT_IDS_START_INDEX + (clientId & (CLIENT_SLOT_COUNT - 1))] = ~clientId;
   }
 
   isClientSignalling(clientId: number): boolean {
-    return this.#words[CLIENTS + (clientId & (CLIENT_COUNT - 1))] === ~clientId;
+    return this.#words[CLIENT_IDS_START_INDEX + (clientId & (CLIENT_SLOT_COUNT - 1))] === ~clientId;
   }
 
   /**
@@ -131,11 +131,17 @@ export class WakeFile implements WaitQueueFile {
    * @returns undefined if all wake pipes are in use.
    */
   claim(): ClaimedSlot | undefined {
-    for (let slot = 0; slot < SLEEPER_COUNT && this.#refCount > 0; slot++) {
+    for (let slot = 0; slot < MAX_SLEEPERS && this.#refCount > 0; slot++) {
       const wakePipe = this.#platform.wakePipes?.claim(`${this.directory}/${slot}`);
       if (wakePipe !== undefined) {
         this.#refCount++;
-        return { file: this, slot, wakePipe, words: this.#words, stateIndex: SLEEPERS + slot * SLEEPER_WORDS };
+        return {
+          file: this,
+          slot,
+          wakePipe,
+          words: this.#words,
+          stateIndex: SLEEPERS_START_INDEX + slot * WORDS_PER_SLEEPER,
+        };
       }
     }
     return undefined;
@@ -149,20 +155,26 @@ export class WakeFile implements WaitQueueFile {
     if (this.#refCount <= 0) {
       return;
     }
-    const state = SLEEPERS + slot * SLEEPER_WORDS;
-    Atomics.or(this.#words, state + CACHE_LINE_WORDS + (key >> 5), 1 << key);
-    if (Atomics.or(this.#words, state, 2 << Math.floor((key >> 5) / GROUP_WORDS)) === ASLEEP) {
+    const stateIndex = SLEEPERS_START_INDEX + slot * WORDS_PER_SLEEPER;
+    Atomics.or(this.#words, stateIndex + CACHE_LINE_WORDS + (key >> 5), 1 << key);
+    if (Atomics.or(this.#words, stateIndex, 2 << Math.floor((key >> 5) / WORDS_PER_KEY_GROUP)) === ASLEEP) {
       this.#pipeWriters[slot] ??= this.#platform.wakePipes?.open(`${this.directory}/${slot}`);
       this.#pipeWriters[slot]?.wake();
     }
   }
 
   /**
-   * Marks the sleeper as asleep. @returns false if it has pending signals, which it must first consume with `takeKeys`.
+   * Marks the sleeper as asleep. @returns false if it has pending signals, which it must first consume with
+   * `takeSignalledKeys`.
    */
   prepareSleep(slot: number): boolean {
-    const before = Atomics.compareExchange(this.#words, SLEEPERS + slot * SLEEPER_WORDS, AWAKE, ASLEEP);
-    return before === AWAKE || before === ASLEEP;
+    const previousState = Atomics.compareExchange(
+      this.#words,
+      SLEEPERS_START_INDEX + slot * WORDS_PER_SLEEPER,
+      AWAKE,
+      ASLEEP,
+    );
+    return previousState === AWAKE || previousState === ASLEEP;
   }
 
   /**
@@ -170,14 +182,14 @@ export class WakeFile implements WaitQueueFile {
    *
    * @returns whether the sleeper was signalled.
    */
-  takeKeys(slot: number, onKey: (key: number) => void): boolean {
+  takeSignalledKeys(slot: number, onKey: (key: number) => void): boolean {
     const words = this.#words;
-    const state = SLEEPERS + slot * SLEEPER_WORDS;
-    const signals = words[state] === AWAKE ? 0 : Atomics.exchange(words, state, AWAKE) >>> 1;
-    for (let groups = signals & GROUP_BITS; groups !== 0; groups &= groups - 1) {
-      const first = lowestBit(groups) * GROUP_WORDS;
-      for (let i = first; i < first + GROUP_WORDS; i++) {
-        const index = state + CACHE_LINE_WORDS + i;
+    const stateIndex = SLEEPERS_START_INDEX + slot * WORDS_PER_SLEEPER;
+    const signals = words[stateIndex] === AWAKE ? 0 : Atomics.exchange(words, stateIndex, AWAKE) >>> 1;
+    for (let groups = signals & KEY_GROUPS_MASK; groups !== 0; groups &= groups - 1) {
+      const first = lowestBit(groups) * WORDS_PER_KEY_GROUP;
+      for (let i = first; i < first + WORDS_PER_KEY_GROUP; i++) {
+        const index = stateIndex + CACHE_LINE_WORDS + i;
         // The atomic exchange of the state above has made the keys visible, so a plain load is enough.
         for (let bits = words[index] === 0 ? 0 : Atomics.exchange(words, index, 0); bits !== 0; bits &= bits - 1) {
           onKey((i << 5) + lowestBit(bits));

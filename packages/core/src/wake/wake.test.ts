@@ -2,8 +2,8 @@
 import { IDLE_UNSIGNALLED, Schedule } from '../agent/schedule.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { Sleeper } from './sleeper.ts';
-import { Spin } from './spin.ts';
-import { KEY_COUNT, SLEEPER_COUNT } from './wait-queue.ts';
+import { SpinPolicy } from './spin.ts';
+import { MAX_SLEEPERS, WAIT_QUEUE_KEY_COUNT } from './wait-queue.ts';
 import { namedWaitQueue, WakeFile } from './wake-file.ts';
 import { WatchSet } from './watch-set.ts';
 
@@ -68,12 +68,12 @@ describe('a wait queue', () => {
 
   it('wakes each sleeper once; one more polls, until a sleeper is killed', () => {
     const { producer, addSleeper, signal } = fixture();
-    const all = Array.from({ length: SLEEPER_COUNT }, addSleeper);
+    const all = Array.from({ length: MAX_SLEEPERS }, addSleeper);
     expect(all.every(({ sleeper, isPolled }) => sleeper.prepareSleep() && !isPolled())).toBe(true);
     expect(addSleeper().isPolled()).toBe(true);
     all[40]?.platform.crash();
     signal(10);
-    expect(producer.wakePipes.wakeCount).toBe(SLEEPER_COUNT);
+    expect(producer.wakePipes.wakeCount).toBe(MAX_SLEEPERS);
     expect(addSleeper().isPolled()).toBe(false);
   });
 
@@ -104,13 +104,13 @@ describe('a wait queue', () => {
 describe('a wake file', () => {
   it('gives a sleeper each signalled key once, alone or among others', () => {
     const file = WakeFile.create(new SimulatedWorld(1).platform('host'), DIRECTORY) as WakeFile;
-    const all = Array.from({ length: KEY_COUNT }, (_, key) => key);
+    const all = Array.from({ length: WAIT_QUEUE_KEY_COUNT }, (_, key) => key);
     for (const keys of [...all.map((key) => [key]), all, []]) {
       const taken: number[] = [];
       for (const key of keys) {
         file.wake(3, key);
       }
-      expect([file.takeKeys(3, (key) => taken.push(key)), taken]).toEqual([keys.length > 0, keys]);
+      expect([file.takeSignalledKeys(3, (key) => taken.push(key)), taken]).toEqual([keys.length > 0, keys]);
     }
   });
 });
@@ -122,7 +122,7 @@ describe('spinning', () => {
     const yieldCpu = (): void => {
       nowNs += yieldNs;
     };
-    const spin = new Spin({ nanoTime: () => nowNs }, { yieldCpu });
+    const spin = new SpinPolicy({ nanoTime: () => nowNs }, { yieldCpu });
     return Array.from({ length: 640 }).filter(() => {
       const startNs = nowNs;
       spin.onWork();

@@ -6,7 +6,7 @@
 import type { Sleeper } from './sleeper.ts';
 
 /** A generous upper bound on the time until a memory write is visible to all CPU cores. */
-export const STORE_DELAY_NS = 200_000;
+export const MAX_WRITE_VISIBILITY_NS = 200_000;
 
 /**
  * The kinds of watches. A watch links a wait queue to the job that the queue wakes. A `persistent` watch is armed
@@ -48,7 +48,7 @@ export class WatchSet {
   /** See `Datagrams.scan`. */
   scanSockets: (() => void) | undefined = undefined;
   /** Whether the current duty cycle has yet to check the sockets for datagrams. */
-  isScanDue = false;
+  needsSocketScan = false;
 
   constructor(sleeper: Sleeper) {
     this.sleeper = sleeper;

@@ -43,12 +43,12 @@ import { issueToken } from '../tools/issue-token.ts';
 const LOCK_TIMEOUT_MS = 10_000;
 const LOCK_RETRY_DELAY_MS = 10;
 
-const ROLES_TEXT =
+const ROLES_HELP =
   'A client may call services and use its own recordings. A replica, such as a backup or a standby, may also read all data. A member has all permissions';
 
 const settings = settingsTable({
   peersFile: text({ property: 'aeron.security.peers.file', doc: 'The peers file to add to, list or remove from.' }),
-  role: choice(KEY_ROLES, { doc: `Role of the keys. No default. ${ROLES_TEXT}.` }),
+  role: choice(KEY_ROLES, { doc: `Role of the keys. No default. ${ROLES_HELP}.` }),
   cluster: text({
     doc: 'The name of the cluster, such as production. A key and its tokens are valid only in that cluster.',
   }),
@@ -128,7 +128,7 @@ void runProgram({
   ],
   run: async ({ arguments: [command = '', ...names], resolve, print }) => {
     for (const [text, subject] of findCommand(COMMANDS, command, names).run(names, resolve())) {
-      print(text, 'token' in subject ? subject : { ...subject, fingerprint: idOf(subject) });
+      print(text, 'token' in subject ? subject : { ...subject, fingerprint: peerFingerprint(subject) });
     }
     return undefined;
   },
@@ -145,13 +145,13 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
     return { path, key, entry: createPeerEntry(path, key, options) };
   });
   const lines = keys.map(({ entry }) => formatPeer(entry));
-  const addTo = (oldContent: string): string => {
+  const writeKeysAndAppendPeers = (oldContent: string): string => {
     const { peers } = parsePeers(oldContent);
     if (cluster === '' && peers.length > 0 && !distinctClusters(peers).includes('')) {
-      throw missingCluster('the keys in the peers file specify a cluster', peers);
+      throw missingClusterError('the keys in the peers file specify a cluster', peers);
     }
-    const sameCluster = peers.filter((each) => each.cluster === cluster);
-    const names = [...sameCluster, ...keys.map(({ entry }) => entry)].map(({ name }) => name);
+    const sameClusterPeers = peers.filter((each) => each.cluster === cluster);
+    const names = [...sameClusterPeers, ...keys.map(({ entry }) => entry)].map(({ name }) => name);
     const duplicate = keys.find(({ entry }) => names.indexOf(entry.name) !== names.lastIndexOf(entry.name));
     if (duplicate !== undefined && options.keyName === undefined) {
       const advice =
@@ -164,12 +164,12 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
     return `${oldContent}${oldContent === '' || oldContent.endsWith('\n') ? '' : '\n'}${lines.join('\n')}\n`;
   };
   if (peersFile === undefined) {
-    addTo('');
+    writeKeysAndAppendPeers('');
     return keys.map(({ entry }) => [formatPeer(entry), entry]);
   }
   createPeersFile(peersFile);
-  editFile(peersFile, addTo);
-  return keys.map(({ entry }) => [`added ${describe(entry)}`, entry]);
+  editFile(peersFile, writeKeysAndAppendPeers);
+  return keys.map(({ entry }) => [`added ${describePeerEntry(entry)}`, entry]);
 }
 
 /**
@@ -209,16 +209,16 @@ function createToken([path = '']: readonly string[], { lifetimeMs }: Options): R
 }
 
 function listPeers(_names: readonly string[], options: Options): Result[] {
-  const path = peersFileOf(options);
+  const path = requirePeersFile(options);
   const { peers, problems } = parsePeers(fs.readFileSync(path, 'utf8'));
   if (problems.length > 0) {
     throw new AeronError('FILE_ACCESS', `${path}: ${problems.join('; ')}`);
   }
-  return peers.map((entry) => [describe(entry), entry]);
+  return peers.map((entry) => [describePeerEntry(entry), entry]);
 }
 
 function revokePeers(names: readonly string[], options: Options): Result[] {
-  const path = peersFileOf(options);
+  const path = requirePeersFile(options);
   let revoked: PeerEntry[] = [];
   editFile(path, (text) => {
     checkFormatVersion(FORMATS.peers, parseFormatVersion(FORMATS.peers, text), `path=${path}`);
@@ -227,7 +227,7 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
     revoked = names.flatMap((name) => {
       const matches = entries
         .filter((each) => each !== undefined)
-        .filter((each) => [each.name, idOf(each)].includes(name))
+        .filter((each) => [each.name, peerFingerprint(each)].includes(name))
         .filter(({ cluster }) => cluster === (options.cluster ?? cluster));
       if (matches.length === 0) {
         throw new ConfigurationError(
@@ -235,16 +235,16 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
         );
       }
       if (distinctClusters(matches).length > 1) {
-        throw missingCluster(`several clusters have a key with the name ${name}, so nothing was revoked`, matches);
+        throw missingClusterError(`several clusters have a key with the name ${name}, so nothing was revoked`, matches);
       }
       return matches;
     });
     return lines.filter((_, i) => !revoked.some(({ key }) => key === entries[i]?.key)).join('\n');
   });
-  return revoked.map((entry) => [`revoked ${describe(entry)}`, entry]);
+  return revoked.map((entry) => [`revoked ${describePeerEntry(entry)}`, entry]);
 }
 
-function missingCluster(reason: string, peers: readonly PeerEntry[]): ConfigurationError {
+function missingClusterError(reason: string, peers: readonly PeerEntry[]): ConfigurationError {
   const names = distinctClusters(peers).map(describeCluster);
   return new ConfigurationError(
     withFields`missing option --cluster, which is required because ${reason}: clusters=${names}`,
@@ -257,7 +257,7 @@ function createPeerEntry(
   { role, keyName, cluster = '', addresses }: Options,
 ): PeerEntry {
   if (role === undefined) {
-    throw new ConfigurationError(`missing option --role: add --role client, replica or member. ${ROLES_TEXT}`);
+    throw new ConfigurationError(`missing option --role: add --role client, replica or member. ${ROLES_HELP}`);
   }
   const key = encodeKey(nodePlatform().cryptography.keyPair(privateKey).publicKey);
   const name = keyName ?? basename(path, '.key').replace(/[^\w.@-]/g, '_');
@@ -271,15 +271,15 @@ function createPeerEntry(
   return entry;
 }
 
-function idOf({ key }: PeerEntry): string {
+function peerFingerprint({ key }: PeerEntry): string {
   return fingerprintOf(nodePlatform().cryptography, decodeKey(key));
 }
 
-function describe(entry: PeerEntry): string {
+function describePeerEntry(entry: PeerEntry): string {
   return describePeer(nodePlatform().cryptography, entry);
 }
 
-function peersFileOf({ peersFile }: Options): string {
+function requirePeersFile({ peersFile }: Options): string {
   if (peersFile === undefined) {
     throw new ConfigurationError(
       'missing option --peers: add --peers FILE, the file named by aeron.security.peers.file',

@@ -28,9 +28,9 @@ void runToolProgram({
   ],
   settings: aeronStatSettings,
   options: { updateMs: '-u, --update <ms>', watch: '-w, --watch <boolean>', explain: '--explain' },
-  unusedOptions: ({ explain }) => ['with --explain', ...(explain ? ['--update', '--watch'] : [])],
+  inapplicableOptions: ({ explain }) => ['with --explain', ...(explain ? ['--update', '--watch'] : [])],
   run: (context, settings, args) => {
-    const options = optionsOf(settings, args);
+    const options = mergeStatOptions(settings, args);
     if (settings.explain) {
       return explainStat(context);
     }
@@ -50,7 +50,7 @@ function isInteractiveTerminal({ platform }: ToolContext): boolean {
 }
 
 /** Merges the positional arguments with the options. The arguments take precedence. */
-function optionsOf(settings: SettingsConfig<typeof aeronStatSettings>, args: readonly string[]): StatOptions {
+function mergeStatOptions(settings: SettingsConfig<typeof aeronStatSettings>, args: readonly string[]): StatOptions {
   const { filter, watch, updateIntervalMs } = parseStatArguments(args);
   const { updateMs, watch: watchOption } = settings;
   return {
@@ -104,7 +104,7 @@ interface Key {
 class NodeStatTerminal implements StatTerminal {
   readonly #output = process.stdout;
   readonly #input = process.stdin;
-  readonly #update: ReturnType<typeof createLogUpdate>;
+  readonly #repaint: ReturnType<typeof createLogUpdate>;
   readonly #quit: () => void;
   readonly #hasColours: boolean;
   #listener: (key: ScrollKey | undefined) => void = () => undefined;
@@ -115,7 +115,7 @@ class NodeStatTerminal implements StatTerminal {
     environment: Readonly<Record<string, string | undefined>>,
     quit: () => void,
   ) {
-    this.#update = create(this.#output);
+    this.#repaint = create(this.#output);
     this.#quit = quit;
     this.#hasColours = (environment['NO_COLOR'] ?? '') === '' && this.#output.hasColors();
     this.#output.on('resize', this.#onResize);
@@ -137,7 +137,7 @@ class NodeStatTerminal implements StatTerminal {
   }
 
   draw(lines: readonly ScreenLine[]): void {
-    this.#update(lines.map((line) => this.#applyStyle(line)).join('\n'));
+    this.#repaint(lines.map((line) => this.#applyStyle(line)).join('\n'));
   }
 
   onChange(listener: (key: ScrollKey | undefined) => void): void {
@@ -152,7 +152,7 @@ class NodeStatTerminal implements StatTerminal {
       this.#input.setRawMode(false);
       this.#input.pause();
     }
-    this.#update.done();
+    this.#repaint.done();
   }
 
   #applyStyle({ text, style }: ScreenLine): string {

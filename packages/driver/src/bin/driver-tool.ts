@@ -33,11 +33,11 @@ void runToolProgram({
   commands: COMMANDS,
   settings: driverToolSettings,
   options: { pid: '-P', terminate: '-T' },
-  run: (context, settings, [task]) => driverTool(context, taskOf(task, settings)),
+  run: (context, settings, [task]) => driverTool(context, selectTask(task, settings)),
 });
 
 /** Picks the command from the argument, `-P` or `-T`. `-P` takes precedence, as in Java Aeron. */
-function taskOf(argument: string | undefined, settings: SettingsConfig<typeof driverToolSettings>): DriverToolTask {
+function selectTask(argument: string | undefined, settings: SettingsConfig<typeof driverToolSettings>): DriverToolTask {
   findCommand(COMMANDS, argument ?? 'describe', []);
   if (argument === 'pid' || settings.pid) {
     return 'pid';

@@ -10,7 +10,7 @@ void runToolProgram({
   description: 'Shows the distinct errors in the error log of a media driver',
   settings: errorStatSettings,
   options: { errorFileName: '-f, --file <path>', errorFileOffset: '-o, --offset <bytes>' },
-  unusedOptions: ({ errorFileName }) =>
+  inapplicableOptions: ({ errorFileName }) =>
     errorFileName === undefined ? ['without --file', '--offset'] : ['with --file', '--directory', '--timeout'],
   run: (context, { errorFileName, errorFileOffset }) =>
     errorStat(context, { file: errorFileName, fileOffset: errorFileOffset }),

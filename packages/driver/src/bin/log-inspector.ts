@@ -28,6 +28,6 @@ void runToolProgram({
       format: dataFormat,
       skipDefaultHeader,
       scanOverZeroes,
-      visible: process.stdout.isTTY,
+      isTerminal: process.stdout.isTTY,
     }),
 });

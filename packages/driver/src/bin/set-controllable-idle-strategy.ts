@@ -4,11 +4,11 @@
 import { IDLE_STATUS_NAMES, parseIdleStatus, setControllableIdle } from '../tools/controllable-idle.ts';
 import { runToolProgram } from './tool-program.ts';
 
-const names = [...IDLE_STATUS_NAMES].map(([name, status]) => `${status} ${name}`).join(', ');
+const idleStatusChoices = [...IDLE_STATUS_NAMES].map(([name, status]) => `${status} ${name}`).join(', ');
 
 void runToolProgram({
   name: 'set-controllable-idle-strategy',
   description: 'Changes the idle strategy of a running media driver, if its agents use the strategy `controllable`',
-  arguments: [{ usage: '<n>', doc: `number or name: ${names}` }],
+  arguments: [{ usage: '<n>', doc: `number or name: ${idleStatusChoices}` }],
   run: (context, _settings, [status = '']) => setControllableIdle(context, parseIdleStatus(status)),
 });

@@ -45,26 +45,26 @@ export interface ToolProgram<T extends SettingsTable> {
   /** False for a tool that reads a given file. Such a tool has no options for the driver's directory. */
   readonly usesDirectory?: boolean;
   /** Returns the tool's current mode as text, such as `with --file`, followed by the flags that this mode rejects. */
-  readonly unusedOptions?: (settings: SettingsConfig<T>) => readonly [mode: string, ...flags: string[]];
+  readonly inapplicableOptions?: (settings: SettingsConfig<T>) => readonly [mode: string, ...flags: string[]];
   run(context: ToolContext, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
 }
 
 /** Runs the tool and sets the exit code. */
 export function runToolProgram<T extends SettingsTable = NoSettings>(program: ToolProgram<T>): Promise<void> {
   const usesDirectory = program.usesDirectory !== false;
-  const ownSettings = program.settings ?? settingsTable({});
+  const toolSpecificSettings = program.settings ?? settingsTable({});
   let directory: string | undefined;
   return runProgram({
     ...program,
-    settings: joinSettings(commonSettings, ownSettings),
+    settings: joinSettings(commonSettings, toolSpecificSettings),
     options: { ...program.options, ...(usesDirectory && COMMON_OPTIONS) },
     advise: (error) => adviceFor(error, nodePlatform(), directory),
     run: (context) => {
       const settings = context.resolve() as SettingsConfig<typeof commonSettings> & SettingsConfig<T>;
-      const [mode, ...flags] = program.unusedOptions?.(settings) ?? [];
-      const unused = flags.find((flag) => context.has(flag));
-      if (unused !== undefined) {
-        throw new ConfigurationError(withFields`${mode}, this option has no effect: option=${unused}`);
+      const [mode, ...flags] = program.inapplicableOptions?.(settings) ?? [];
+      const rejectedFlag = flags.find((flag) => context.has(flag));
+      if (rejectedFlag !== undefined) {
+        throw new ConfigurationError(withFields`${mode}, this option has no effect: option=${rejectedFlag}`);
       }
       const { aeronDirectoryName, mappingProvider, timeoutMs } = settings;
       const platform = nodePlatform({ mapping: { provider: mappingProvider } });

@@ -37,8 +37,8 @@ export class AddressResolution {
     }
     const { scope, port } = this.target;
     const { family, address } = resolved;
-    const isScoped = scope !== undefined && !address.includes('%') && needsScope(address);
-    return { family, address: isScoped ? `${address}%${scope}` : address, port };
+    const shouldAppendScope = scope !== undefined && !address.includes('%') && needsScope(address);
+    return { family, address: shouldAppendScope ? `${address}%${scope}` : address, port };
   }
 }
 
@@ -63,16 +63,16 @@ export function parseHostAndPort(text: string): HostAndPort {
   if (text === '') {
     return throwInvalidChannel('address must not be empty');
   }
-  const named = NAME_AND_PORT.exec(text);
-  if (named !== null) {
-    return { host: named[1] ?? '', scope: undefined, port: parsePort(named[2] ?? '', text) };
+  const nameMatch = NAME_AND_PORT.exec(text);
+  if (nameMatch !== null) {
+    return { host: nameMatch[1] ?? '', scope: undefined, port: parsePort(nameMatch[2] ?? '', text) };
   }
-  const numeric = IPV6_AND_PORT.exec(text);
-  if (numeric !== null) {
-    const scope = numeric[2] === '' ? undefined : numeric[2];
-    return { host: numeric[1] ?? '', scope, port: parsePort(numeric[3] ?? '', text) };
+  const ipv6Match = IPV6_AND_PORT.exec(text);
+  if (ipv6Match !== null) {
+    const scope = ipv6Match[2] === '' ? undefined : ipv6Match[2];
+    return { host: ipv6Match[1] ?? '', scope, port: parsePort(ipv6Match[3] ?? '', text) };
   }
-  return throwInvalidChannel(invalidFormat(text));
+  return throwInvalidChannel(invalidFormatMessage(text));
 }
 
 function parsePort(digits: string, text: string): number {
@@ -82,7 +82,7 @@ function parsePort(digits: string, text: string): number {
     : throwInvalidChannel(withFields`port out of range, must be at most ${PORT_MAX}: port=${digits} address=${text}`);
 }
 
-function invalidFormat(text: string): string {
+function invalidFormatMessage(text: string): string {
   if (!text.includes(':') || text.endsWith(':')) {
     return text.startsWith('[')
       ? `[address]:port is required for ipv6: ${text}`

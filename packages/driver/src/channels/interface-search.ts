@@ -79,13 +79,15 @@ export function searchInterface(
   if (!isMulticast && isWildcardAddress(address.address)) {
     return { name: undefined, address, hostText: hostAddressText(address.address, undefined) };
   }
-  const query = parseIpAddress(address.address) ?? new Uint8Array();
-  if (prefixLength > query.length * 8) {
-    throwInvalidChannel(`prefix out of range, must be at most ${query.length * 8}: ${address.address}/${prefixLength}`);
+  const subnetBytes = parseIpAddress(address.address) ?? new Uint8Array();
+  if (prefixLength > subnetBytes.length * 8) {
+    throwInvalidChannel(
+      `prefix out of range, must be at most ${subnetBytes.length * 8}: ${address.address}/${prefixLength}`,
+    );
   }
-  const candidates = firstOfEachInterface(interfaces(), (candidate) => {
+  const candidates = firstMatchPerInterface(interfaces(), (candidate) => {
     const bytes = parseIpAddress(candidate.address);
-    return bytes !== undefined && isPrefixEqual(bytes, query, prefixLength);
+    return bytes !== undefined && isPrefixEqual(bytes, subnetBytes, prefixLength);
   }).sort(byPreference);
   const match = candidates.find(({ supportsMulticast, isLoopback }) => supportsMulticast || isLoopback);
   if (match === undefined) {
@@ -102,22 +104,24 @@ export function searchInterface(
  * Finds the named interface's first IPv4 or IPv6 address, depending on `family`. @throws AeronError INVALID_URI if
  * there is none.
  */
-export function namedInterface(
+export function findNamedInterface(
   { name, port }: { readonly name: string; readonly port: number },
   family: SocketAddress['family'],
   interfaces: readonly NetworkInterface[],
 ): FoundInterface {
-  const matchingName = interfaces.filter((candidate) => candidate.name === name);
-  const match = matchingName.find((candidate) => candidate.family === family);
+  const interfacesWithName = interfaces.filter((candidate) => candidate.name === name);
+  const match = interfacesWithName.find((candidate) => candidate.family === family);
   if (match === undefined) {
     return throwInvalidChannel(
-      matchingName.length === 0 ? `unknown interface ${name}` : `no ${family} addresses found on interface ${name}`,
+      interfacesWithName.length === 0
+        ? `unknown interface ${name}`
+        : `no ${family} addresses found on interface ${name}`,
     );
   }
   return toFoundInterface(match, port);
 }
 
-export function addressOfFamily(
+export function findInterfaceAddress(
   name: string,
   family: SocketAddress['family'],
   interfaces: readonly NetworkInterface[],
@@ -129,7 +133,7 @@ function toFoundInterface({ name, family, address }: NetworkInterface, port: num
   return { name, address: { family, address, port }, hostText: hostAddressText(address, name) };
 }
 
-function firstOfEachInterface(
+function firstMatchPerInterface(
   interfaces: readonly NetworkInterface[],
   matches: (candidate: NetworkInterface) => boolean,
 ): NetworkInterface[] {

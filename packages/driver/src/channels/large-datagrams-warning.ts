@@ -3,16 +3,16 @@
  * The warning about a network path that drops large datagrams. This module imports nothing, so aeron-view can use it.
  */
 
-export const LARGE_DATAGRAMS = 'the network seems to drop large datagrams';
+export const LARGE_DATAGRAMS_MESSAGE = 'the network seems to drop large datagrams';
 
 export interface DroppedStream {
   readonly streamId: number;
   readonly sessionId: number;
 }
 
-/** Parses the `LARGE_DATAGRAMS` warning from an error log entry. @returns undefined for any other message. */
+/** Parses the `LARGE_DATAGRAMS_MESSAGE` warning from an error log entry. @returns undefined for any other message. */
 export function parseLargeDatagramsWarning(text: string): (DroppedStream & { readonly mtuLength: number }) | undefined {
-  const start = text.indexOf(LARGE_DATAGRAMS);
+  const start = text.indexOf(LARGE_DATAGRAMS_MESSAGE);
   const warning = start < 0 ? '' : text.slice(start);
   const mtu = / mtu=(\d+)/.exec(warning);
   const stream = / streamId=(-?\d+) sessionId=(-?\d+)/.exec(warning);

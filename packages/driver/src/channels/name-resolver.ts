@@ -40,7 +40,7 @@ export function settledResolution(result: ResolvedAddress | undefined): NameReso
  * Returns the error message for an unresolved name. Its key words match the C and Java drivers, so that users can
  * search for them.
  */
-export function unresolvedProblem(
+export function unresolvedNameMessage(
   parameter: NameParameter | 'interface',
   text: string,
   { name }: Pick<NameResolver, 'name'>,

@@ -4,7 +4,7 @@
  * messages. See docs/internals/transport.md#loss-and-flow-control.
  */
 import { AeronError, type DatagramSocket, joinMessages, withFields } from '@aeron/core/internal';
-import { type DroppedStream, LARGE_DATAGRAMS } from './large-datagrams-warning.ts';
+import { type DroppedStream, LARGE_DATAGRAMS_MESSAGE } from './large-datagrams-warning.ts';
 
 /**
  * A datagram length that is small enough for every IP network. With headers and encryption, such a datagram stays
@@ -26,7 +26,7 @@ export const PATH_WARNING_INTERVAL_NS = 10_000_000_000;
 export function largeDatagramsWarning(stream: DroppedStream, lostLength: number, channel: string): AeronError {
   const mtuLength = COMMON_MTU_LENGTHS.find((length) => length < lostLength) ?? SMALL_DATAGRAM_BYTES;
   const text = joinMessages([
-    `${LARGE_DATAGRAMS}: small ones arrive, but lost data is never recovered, so the stream is stalled.`,
+    `${LARGE_DATAGRAMS_MESSAGE}: small ones arrive, but lost data is never recovered, so the stream is stalled.`,
     withFields`Heavy packet loss has the same symptoms, but then the stream recovers automatically. If this warning repeats, add the publication again with mtu=${mtuLength} in its channel, or fix the network path:`,
     withFields`streamId=${stream.streamId} sessionId=${stream.sessionId} lostLength=${lostLength} channel=${channel}`,
   ]);
@@ -39,7 +39,7 @@ export function largeDatagramsWarning(stream: DroppedStream, lostLength: number,
  */
 export class MulticastMembership {
   readonly #channel: string;
-  #isMissing = false;
+  #isInterfaceDown = false;
 
   constructor(channel: string) {
     this.#channel = channel;
@@ -49,19 +49,19 @@ export class MulticastMembership {
    * Rejoins the multicast group if needed; call this method once a second. Returns a warning when the interface goes
    * down or comes back.
    */
-  renew(sockets: readonly DatagramSocket[]): AeronError | undefined {
-    const wasMissing = this.#isMissing;
+  rejoinIfNeeded(sockets: readonly DatagramSocket[]): AeronError | undefined {
+    const wasInterfaceDown = this.#isInterfaceDown;
     try {
-      const hasJoined = sockets.map((socket) => socket.rejoin?.()).includes(true);
-      this.#isMissing = false;
-      return hasJoined || wasMissing
+      const hasRejoined = sockets.map((socket) => socket.rejoin?.()).includes(true);
+      this.#isInterfaceDown = false;
+      return hasRejoined || wasInterfaceDown
         ? this.#createWarning('the multicast interface is back, and the driver rejoined its group')
         : undefined;
     } catch (error) {
-      this.#isMissing = true;
+      this.#isInterfaceDown = true;
       const problem =
         'the multicast interface is unavailable. The driver rejoins its group when the interface is back with the same address';
-      return wasMissing ? undefined : this.#createWarning(`${problem}: ${(error as Error).message}`);
+      return wasInterfaceDown ? undefined : this.#createWarning(`${problem}: ${(error as Error).message}`);
     }
   }
 

@@ -5,7 +5,7 @@
  */
 import { toError } from '@aeron/core/internal';
 
-const ADVICE: Readonly<Record<string, string>> = {
+const ADVICE_BY_ERROR_CODE: Readonly<Record<string, string>> = {
   EADDRINUSE: 'Address already in use: choose another port, or stop the process that uses this one',
   EADDRNOTAVAIL: 'Cannot assign requested address: no network interface on this machine has this address',
   EINVAL:
@@ -15,7 +15,7 @@ const ADVICE: Readonly<Record<string, string>> = {
 
 /** Returns the error message of the operating system, with an explanation if the code is known. */
 export function withSocketAdvice(message: string, osCode: unknown): string {
-  const advice = typeof osCode === 'string' ? ADVICE[osCode] : undefined;
+  const advice = typeof osCode === 'string' ? ADVICE_BY_ERROR_CODE[osCode] : undefined;
   return advice === undefined ? message : `${message} (${advice})`;
 }
 

@@ -18,15 +18,15 @@ import { AddressResolution } from './address-resolution.ts';
 import { throwInvalidChannel, throwInvalidUri } from './control-protocol-error.ts';
 import {
   ANY_INTERFACE,
-  addressOfFamily,
   type FoundInterface,
+  findInterfaceAddress,
+  findNamedInterface,
   type InterfaceSpec,
-  namedInterface,
   parseInterfaceSpec,
   searchInterface,
 } from './interface-search.ts';
 import { hostAddressText, isMulticastAddress, isWildcardAddress, wildcardAddress } from './ip-addresses.ts';
-import { type NameParameter, type NameResolution, type NameResolver, unresolvedProblem } from './name-resolver.ts';
+import { type NameParameter, type NameResolution, type NameResolver, unresolvedNameMessage } from './name-resolver.ts';
 import { parseChannel } from './parse-channel.ts';
 import { type ControlMode, canonicalForm, type UdpChannel } from './udp-channel.ts';
 
@@ -68,8 +68,8 @@ export class UdpChannelResolution {
     if (security !== 'off' && dependencies.hasKeys !== true) {
       throwInvalidUri(uri, withFields`security=${security} requires a driver with aeron.security.key.file`);
     }
-    this.#endpoint = this.#startAddress(this.#parameters.endpointText, 'endpoint');
-    this.#control = this.#startAddress(this.#parameters.controlText, 'control');
+    this.#endpoint = this.#startAddressResolution(this.#parameters.endpointText, 'endpoint');
+    this.#control = this.#startAddressResolution(this.#parameters.controlText, 'control');
   }
 
   /** Polls the resolution. @throws AeronError INVALID_URI if a name has no address or the interface does not exist. */
@@ -79,44 +79,46 @@ export class UdpChannelResolution {
   }
 
   #tryResolve(): UdpChannel | undefined {
-    const endpoint = this.#stepAddress(this.#endpoint);
-    const control = this.#stepAddress(this.#control);
+    const endpoint = this.#pollAddressResolution(this.#endpoint);
+    const control = this.#pollAddressResolution(this.#control);
     if (endpoint === 'pending' || control === 'pending') {
       return undefined;
     }
     if (endpoint !== undefined && isMulticastAddress(endpoint.address)) {
-      const iface = this.#stepInterface(endpoint.family, true);
-      return iface === undefined ? undefined : this.#multicast(endpoint, iface);
+      const iface = this.#pollInterfaceResolution(endpoint.family, true);
+      return iface === undefined ? undefined : this.#buildMulticastChannel(endpoint, iface);
     }
-    const remote = endpoint ?? anyAddress(control?.family ?? 'IPv4');
+    const remote = endpoint ?? wildcardSocketAddress(control?.family ?? 'IPv4');
     if (control !== undefined) {
-      return this.#unicast(remote, control, undefined);
+      return this.#buildUnicastChannel(remote, control, undefined);
     }
-    const iface = this.#stepInterface(remote.family, false);
-    return iface === undefined ? undefined : this.#unicast(remote, this.#localAddress(remote.family, iface), iface);
+    const iface = this.#pollInterfaceResolution(remote.family, false);
+    return iface === undefined
+      ? undefined
+      : this.#buildUnicastChannel(remote, this.#localAddress(remote.family, iface), iface);
   }
 
-  #startAddress(text: string | undefined, parameter: NameParameter): AddressResolution | undefined {
+  #startAddressResolution(text: string | undefined, parameter: NameParameter): AddressResolution | undefined {
     return text === undefined
       ? undefined
       : new AddressResolution({ text, parameter, isReResolution: false }, this.#dependencies.resolver);
   }
 
-  #stepAddress(resolution: AddressResolution | undefined): 'pending' | SocketAddress | undefined {
+  #pollAddressResolution(resolution: AddressResolution | undefined): 'pending' | SocketAddress | undefined {
     const address = resolution?.step();
     if (resolution !== undefined && address === undefined) {
       const { text, parameter } = resolution.request;
-      throwInvalidUri(this.#parameters.uri, unresolvedProblem(parameter, text, this.#dependencies.resolver));
+      throwInvalidUri(this.#parameters.uri, unresolvedNameMessage(parameter, text, this.#dependencies.resolver));
     }
     return address;
   }
 
   /** Finds the channel's interface. Returns undefined while its host name is being resolved. */
-  #stepInterface(family: SocketAddress['family'], isMulticast: boolean): FoundInterface | undefined {
-    this.#interface ??= this.#startInterface();
+  #pollInterfaceResolution(family: SocketAddress['family'], isMulticast: boolean): FoundInterface | undefined {
+    this.#interface ??= this.#startInterfaceResolution();
     const { text, host } = this.#interface;
     if (text.kind === 'named') {
-      return namedInterface(text, family, this.#dependencies.interfaces());
+      return findNamedInterface(text, family, this.#dependencies.interfaces());
     }
     const resolved = host?.poll();
     if (resolved === 'pending') {
@@ -126,7 +128,7 @@ export class UdpChannelResolution {
       const { interfaceText = '' } = this.#parameters;
       return throwInvalidUri(
         this.#parameters.uri,
-        unresolvedProblem('interface', interfaceText, this.#dependencies.hostResolver),
+        unresolvedNameMessage('interface', interfaceText, this.#dependencies.hostResolver),
       );
     }
     const address = { ...resolved, port: text.port };
@@ -134,7 +136,7 @@ export class UdpChannelResolution {
     return searchInterface({ address, prefixLength }, isMulticast, this.#dependencies.interfaces);
   }
 
-  #startInterface() {
+  #startInterfaceResolution() {
     const { interfaceText } = this.#parameters;
     const text = interfaceText === undefined ? ANY_INTERFACE : parseInterfaceSpec(interfaceText);
     const host =
@@ -142,7 +144,7 @@ export class UdpChannelResolution {
     return { text, host };
   }
 
-  #multicast(endpoint: SocketAddress, iface: FoundInterface): UdpChannel {
+  #buildMulticastChannel(endpoint: SocketAddress, iface: FoundInterface): UdpChannel {
     if (this.#parameters.path !== undefined) {
       throwInvalidUri(this.#parameters.uri, 'path-id requires a unicast endpoint');
     }
@@ -163,7 +165,7 @@ export class UdpChannelResolution {
   }
 
   /** Builds a unicast channel. `iface` is undefined if `local` comes from the URI's `control` parameter. */
-  #unicast(remote: SocketAddress, local: SocketAddress, iface: FoundInterface | undefined): UdpChannel {
+  #buildUnicastChannel(remote: SocketAddress, local: SocketAddress, iface: FoundInterface | undefined): UdpChannel {
     const { controlText = '', endpointText = this.#hostAndPortText(remote) } = this.#parameters;
     const hasExplicitControl = iface === undefined;
     const localText = hasExplicitControl ? controlText : `${iface.hostText}:${iface.address.port}`;
@@ -196,7 +198,7 @@ export class UdpChannelResolution {
       return { family, address: wildcardAddress(family), port: address.port };
     }
     const familyAddress =
-      name === undefined ? undefined : addressOfFamily(name, family, this.#dependencies.interfaces());
+      name === undefined ? undefined : findInterfaceAddress(name, family, this.#dependencies.interfaces());
     return familyAddress === undefined ? address : { family, address: familyAddress, port: address.port };
   }
 
@@ -213,24 +215,24 @@ export class UdpChannelResolution {
    */
   #uniqueSuffix(control: SocketAddress | undefined): string {
     const endpointPort = this.#endpoint?.target.port;
-    const isAmbiguous =
+    const hasEphemeralPort =
       (endpointPort === undefined && control === undefined) || endpointPort === 0 || control?.port === 0;
-    if (this.#isDestination || !isAmbiguous) {
+    if (this.#isDestination || !hasEphemeralPort) {
       return '';
     }
     const { tag } = this.#parameters;
     return tag === undefined ? `-${this.#dependencies.nextUniqueNumber()}` : `#${tag}`;
   }
 
-  #build(addresses: ResolvedPart): UdpChannel {
+  #build(addresses: ResolvedChannelFields): UdpChannel {
     const { interfaceText: _interfaceText, ...parameters } = this.#parameters;
     return { ...parameters, hasExplicitEndpoint: this.#endpoint !== undefined, ...addresses };
   }
 }
 
-type ResolvedPart = Omit<UdpChannel, keyof UdpChannelParameters | 'hasExplicitEndpoint'>;
+type ResolvedChannelFields = Omit<UdpChannel, keyof UdpChannelParameters | 'hasExplicitEndpoint'>;
 
-function anyAddress(family: SocketAddress['family']): SocketAddress {
+function wildcardSocketAddress(family: SocketAddress['family']): SocketAddress {
   return { family, address: wildcardAddress(family), port: 0 };
 }
 
@@ -270,8 +272,8 @@ function udpChannelParameters(text: string) {
   if (controlMode === 'dynamic' && controlText === undefined) {
     throwInvalidUri(uri, 'explicit control expected with dynamic control mode, for example control=localhost:40456');
   }
-  const isDistinct = endpointText !== undefined || controlText !== undefined || tag !== undefined;
-  if (!isDistinct && controlMode !== 'manual' && controlMode !== 'response') {
+  const hasAddressOrTag = endpointText !== undefined || controlText !== undefined || tag !== undefined;
+  if (!hasAddressOrTag && controlMode !== 'manual' && controlMode !== 'response') {
     const unknownNames = unknownParameters(text);
     const note = unknownNames.length === 0 ? '' : ` (unknown parameters: ${unknownNames.join(', ')})`;
     throwInvalidUri(
@@ -304,8 +306,9 @@ function ownerKeyName(uri: ChannelUri): { readonly ownerKeyName?: string | undef
   // If the channel's `owner` is a client or a replica, only the peer with the owner's key can use the channel's
   // sockets. A replica's response channel is the exception, because replicas share that channel's UDP port with the
   // members. The exception is safe, because a response channel sends only to the address that a request came from.
-  const isPinned = owner?.startsWith('client:') || (owner?.startsWith('replica:') && !uri.hasControlModeResponse);
-  return owner !== undefined && isPinned ? { ownerKeyName: keyNameOf(owner) } : {};
+  const isRestrictedToOwner =
+    owner?.startsWith('client:') || (owner?.startsWith('replica:') && !uri.hasControlModeResponse);
+  return owner !== undefined && isRestrictedToOwner ? { ownerKeyName: keyNameOf(owner) } : {};
 }
 
 function pathParameters(uri: ChannelUri): Pick<UdpChannel, 'path' | 'acceptsPaths'> {
@@ -317,9 +320,9 @@ function pathParameters(uri: ChannelUri): Pick<UdpChannel, 'path' | 'acceptsPath
   if (id === undefined) {
     return acceptsPaths ? { acceptsPaths } : {};
   }
-  const conflict = ['control', 'control-mode', 'gtag'].find((name) => uri.containsKey(name));
-  if (conflict !== undefined) {
-    throwInvalidUri(uri, `path-id cannot be combined with ${conflict}=${uri.get(conflict)}`);
+  const conflictingParameter = ['control', 'control-mode', 'gtag'].find((name) => uri.containsKey(name));
+  if (conflictingParameter !== undefined) {
+    throwInvalidUri(uri, `path-id cannot be combined with ${conflictingParameter}=${uri.get(conflictingParameter)}`);
   }
   const owner = parseIdentity(uriParameter(uri, 'owner'));
   return { path: { id, keyName: owner && keyNameOf(owner) } };

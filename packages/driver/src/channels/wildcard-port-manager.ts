@@ -46,8 +46,8 @@ export class WildcardPortManager {
     const isWildcard = bindAddress.port === 0 && this.#range !== undefined;
     // A publication without `control` needs no port from the range, because its receivers respond to the source address
     // of the data.
-    const isManaged = isWildcard && (!this.#isSender || channel.hasExplicitControl);
-    const port = isManaged ? this.#pick(this.#range) : bindAddress.port;
+    const needsPortFromRange = isWildcard && (!this.#isSender || channel.hasExplicitControl);
+    const port = needsPortFromRange ? this.#pickFreePort(this.#range) : bindAddress.port;
     if (port !== 0) {
       this.#socketCounts.set(port, (this.#socketCounts.get(port) ?? 0) + 1);
     }
@@ -68,7 +68,7 @@ export class WildcardPortManager {
   }
 
   /** Picks the next free port round-robin, so that a port that was just released or failed to bind is tried last. */
-  #pick({ low, high }: PortRange): number {
+  #pickFreePort({ low, high }: PortRange): number {
     const count = high - low + 1;
     for (let i = 0; i < count; i++) {
       const port = low + ((this.#nextPort - low + i) % count);

@@ -29,12 +29,12 @@ export function* addIpcPublication(request: AddPublicationRequest, dependencies:
   const { ipcPublications, nativeProxy, sessionIds } = dependencies;
   const uri = parseChannel(channel, 'ipc');
   const params = readPublicationParams(uri, streamId, ipcPublications, dependencies);
-  const shared = isExclusive
+  const sharedPublication = isExclusive
     ? undefined
     : ipcPublications.find((publication) => isShareable(publication, streamId, params));
-  if (shared !== undefined) {
-    checkSharedPublication(uri, params, shared);
-    linkPublication(request, shared, dependencies);
+  if (sharedPublication !== undefined) {
+    checkSharedPublication(uri, params, sharedPublication);
+    linkPublication(request, sharedPublication, dependencies);
     return;
   }
   const session = newSession(request, params, IPC_CANONICAL_CHANNEL, dependencies);

@@ -23,7 +23,7 @@ import {
 } from '../rules/network-publication-rules.ts';
 import type { PublicationParams } from '../rules/publication-params.ts';
 import { NO_COUNTER, type SenderPublicationSpec } from '../shared/agent-commands.ts';
-import { GROUP_RESEND_LENGTH, SharedPublicationState } from '../shared/shared-publication-state.ts';
+import { GROUP_RESEND_MARGIN_BYTES, SharedPublicationState } from '../shared/shared-publication-state.ts';
 import { stateSlot } from '../shared/state-table.ts';
 import { newStreamCounter } from '../status/driver-counters.ts';
 import { flowControlName } from '../strategies/create-flow-control.ts';
@@ -70,11 +70,11 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
     dependencies.subscriptionLinks.find((link) => link.registrationId === id),
   );
   const flowControl = flowControlParameter(uri, channel);
-  const shared = findShared(request, channel, uriParams, dependencies);
-  if (shared !== undefined) {
-    checkSharedPublication(uri, uriParams, shared);
-    checkSpiesSimulateConnection(channel.uri, uriParams, shared);
-    respond(request, shared, findResponseImage(uriParams, dependencies), dependencies);
+  const sharedPublication = findShareablePublication(request, channel, uriParams, dependencies);
+  if (sharedPublication !== undefined) {
+    checkSharedPublication(uri, uriParams, sharedPublication);
+    checkSpiesSimulateConnection(channel.uri, uriParams, sharedPublication);
+    linkAndRespond(request, sharedPublication, findResponseImage(uriParams, dependencies), dependencies);
     return;
   }
 
@@ -82,7 +82,11 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
   const canonicalChannel = sessionScopeOf(channel);
   const session = newSession(request, params, canonicalChannel, dependencies);
   const logId = { logKind: 'publication', registrationId } as const;
-  const reservation = reserveLogMemory(params, hasGroupSemantics(channel) ? GROUP_RESEND_LENGTH : 0, dependencies);
+  const reservation = reserveLogMemory(
+    params,
+    hasGroupSemantics(channel) ? GROUP_RESEND_MARGIN_BYTES : 0,
+    dependencies,
+  );
   let log: MappedLog | undefined;
   let publication: NetworkPublication | undefined;
   let endpoint: SendEndpointRecord | undefined;
@@ -101,7 +105,7 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
     const image = findResponseImage(params, dependencies);
     const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, reservation };
     publication = createNetworkPublication(spec, dependencies);
-    respond(request, publication, image, dependencies);
+    linkAndRespond(request, publication, image, dependencies);
     linkSubscriptions(publication, dependencies);
   } finally {
     if (publication === undefined) {
@@ -124,11 +128,11 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
  */
 function* resolveChannel(channel: string, { nativeProxy, budgets }: ConductorDependencies): Steps<UdpChannel> {
   const owner = OWNER_PATTERN.exec(channel)?.[1];
-  const onEnd = owner !== undefined && hasHostName(channel) ? budgets.startLookup(owner) : undefined;
+  const endLookup = owner !== undefined && hasHostName(channel) ? budgets.startLookup(owner) : undefined;
   try {
     return yield* awaitAddresses(channel, nativeProxy.resolveChannel(channel, false));
   } finally {
-    onEnd?.();
+    endLookup?.();
   }
 }
 
@@ -136,7 +140,7 @@ function* resolveChannel(channel: string, { nativeProxy, budgets }: ConductorDep
  * Finds a publication that the client can share.
  * @throws AeronError if the channel's parameters conflict with those of an existing send endpoint.
  */
-function findShared(
+function findShareablePublication(
   { streamId, isExclusive }: AddPublicationRequest,
   channel: UdpChannel,
   params: PublicationParams,
@@ -173,17 +177,17 @@ function findResponseImage(params: PublicationParams, { images }: ConductorDepen
   return responseImage(params, (correlationId) => images.byId(correlationId));
 }
 
-function respond(
+function linkAndRespond(
   request: AddPublicationRequest,
   publication: NetworkPublication,
-  responseTo: PublicationImage | undefined,
+  requestImage: PublicationImage | undefined,
   dependencies: ConductorDependencies,
 ): void {
   linkPublication(request, publication, dependencies);
-  if (responseTo !== undefined) {
+  if (requestImage !== undefined) {
     dependencies.receiver.send({
       kind: 'response-session',
-      correlationId: responseTo.registrationId,
+      correlationId: requestImage.registrationId,
       responseSessionId: publication.sessionId,
     });
   }

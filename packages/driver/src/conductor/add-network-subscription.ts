@@ -29,21 +29,21 @@ export function* addNetworkSubscription(request: AddSubscriptionRequest, depende
   checkSubscriptionChannel(uri, udpChannel);
   congestionControlName(uri, config.congestionControlSupplier);
   const params = subscriptionParams(uri, config);
-  const existing = receiveEndpoints.find(udpChannel);
-  const lengths = bufferLengthsOf(existing?.channel ?? udpChannel, dependencies);
-  const channels = { channel: udpChannel, existing: existing?.channel };
+  const existingEndpoint = receiveEndpoints.find(udpChannel);
+  const socketBufferLengths = bufferLengthsOf(existingEndpoint?.channel ?? udpChannel, dependencies);
+  const channels = { channel: udpChannel, existing: existingEndpoint?.channel };
   checkWindowFitsReceiveBuffer(
     params.receiverWindowLength,
-    lengths,
+    socketBufferLengths,
     dependencies.resources.socketBufferLimits,
     channels,
   );
-  if (existing !== undefined) {
-    checkReceiveTimestampOffset(udpChannel, existing.channel);
-    checkSameSocketBuffers(udpChannel, existing.channel, existing.bufferLengths);
-    checkOptionConflict(existing, udpChannel, streamId, params, dependencies);
+  if (existingEndpoint !== undefined) {
+    checkReceiveTimestampOffset(udpChannel, existingEndpoint.channel);
+    checkSameSocketBuffers(udpChannel, existingEndpoint.channel, existingEndpoint.bufferLengths);
+    checkOptionConflict(existingEndpoint, udpChannel, streamId, params, dependencies);
   }
-  const endpoint = existing ?? receiveEndpoints.open(udpChannel, registrationId);
+  const endpoint = existingEndpoint ?? receiveEndpoints.open(udpChannel, registrationId);
   try {
     yield* awaitOpen(endpoint.status);
     const client = clients.getOrAdd(clientId);

@@ -22,19 +22,19 @@ import type { StreamList } from './stream-dependencies.ts';
 /**
  * Reads the parameters of the URI, and checks them against the existing publications.
  *
- * @param medium the existing publications that use the same medium (IPC or UDP) as the URI.
+ * @param sameMediumPublications the existing publications that use the same medium (IPC or UDP) as the URI.
  */
 export function readPublicationParams(
   uri: ChannelUri,
   streamId: number,
-  medium: StreamList<Publication>,
+  sameMediumPublications: StreamList<Publication>,
   { config, ipcPublications, networkPublications }: ConductorDependencies,
   settings = config,
 ): PublicationParams {
   return publicationParams(uri, settings, {
     streamId,
     findByTag: (tag) => findByTag(ipcPublications, tag) ?? findByTag(networkPublications, tag),
-    findByTagInMedium: (tag) => findByTag(medium, tag),
+    findByTagInMedium: (tag) => findByTag(sameMediumPublications, tag),
   });
 }
 

@@ -37,7 +37,7 @@ export class AeronClient implements ManagedResource {
   #heartbeatMs: number;
   #checkedAtNs: number;
   /** When the client was last known to be alive. */
-  #aliveAtNs: number;
+  #lastAliveAtNs: number;
   #hasTimedOut = false;
   #isClosedByCommand = false;
   #hasThreadExited = false;
@@ -46,12 +46,12 @@ export class AeronClient implements ManagedResource {
     this.clientId = clientId;
     this.isSignalling = dependencies.resources.wakeFile?.isClientSignalling(clientId) === true;
     this.#pollingWatch = this.isSignalling ? undefined : dependencies.job.watch(NO_WAIT_QUEUE);
-    dependencies.unsignalledClientCount += this.isSignalling ? 0 : 1;
+    dependencies.nonSignallingClientCount += this.isSignalling ? 0 : 1;
     this.#livenessTimeoutNs = dependencies.config.clientLivenessTimeoutNs;
     this.#heartbeat = heartbeat;
     this.#dependencies = dependencies;
     this.#heartbeatMs = heartbeat.get();
-    this.#checkedAtNs = this.#aliveAtNs = dependencies.clock.nanoTime();
+    this.#checkedAtNs = this.#lastAliveAtNs = dependencies.clock.nanoTime();
   }
 
   /** The name that the client added to the label of its heartbeat counter, if any. */
@@ -79,7 +79,7 @@ export class AeronClient implements ManagedResource {
   }
 
   /** Checks whether the client's thread still runs. @returns whether the thread has exited since the last call. */
-  checkThread(): boolean {
+  detectThreadExit(): boolean {
     const { counters, resources } = this.#dependencies;
     if (this.#hasThreadExited || !hasClientThreadExited(counters, this.#heartbeat.id, resources.platform.host)) {
       return false;
@@ -91,7 +91,7 @@ export class AeronClient implements ManagedResource {
   onTimeEvent(nowNs: number, nowMs: number): void {
     this.#checkHeartbeat(nowNs, nowMs);
     const isGone = this.#isClosedByCommand || this.#hasThreadExited;
-    if (!isGone && nowNs - this.#aliveAtNs <= this.#livenessTimeoutNs) {
+    if (!isGone && nowNs - this.#lastAliveAtNs <= this.#livenessTimeoutNs) {
       return;
     }
     const { clientProxy, counters, resources } = this.#dependencies;
@@ -109,7 +109,7 @@ export class AeronClient implements ManagedResource {
 
   close(): void {
     this.#pollingWatch?.close();
-    this.#dependencies.unsignalledClientCount -= this.isSignalling ? 0 : 1;
+    this.#dependencies.nonSignallingClientCount -= this.isSignalling ? 0 : 1;
     this.#heartbeat.close();
   }
 
@@ -122,7 +122,7 @@ export class AeronClient implements ManagedResource {
     if (heartbeatMs !== this.#heartbeatMs) {
       const ageNs = Math.max(nowMs - heartbeatMs, 0) * NS_PER_MS;
       this.#heartbeatMs = heartbeatMs;
-      this.#aliveAtNs = Math.max(nowNs - ageNs, this.#checkedAtNs);
+      this.#lastAliveAtNs = Math.max(nowNs - ageNs, this.#checkedAtNs);
     }
     this.#checkedAtNs = nowNs;
   }
@@ -139,10 +139,10 @@ export class Clients extends ManagedResources<AeronClient> {
   }
 
   /** Checks the threads of all clients. @returns whether any thread has exited since the last call. */
-  checkThreads(): boolean {
+  detectThreadExits(): boolean {
     let hasExited = false;
     for (let i = 0; i < this.items.length; i++) {
-      hasExited = this.items[i]?.checkThread() || hasExited;
+      hasExited = this.items[i]?.detectThreadExit() || hasExited;
     }
     return hasExited;
   }

@@ -17,7 +17,7 @@ import { bindResponseSession } from './receiver-interest.ts';
 import { awaitNativeResult, type Steps } from './steps.ts';
 
 /** The maximum number of events that the conductor takes from each agent in one duty cycle. */
-const EVENT_LIMIT = 1;
+const MAX_EVENTS_PER_CYCLE = 1;
 
 type Event<K extends ConductorCommand['kind']> = Extract<ConductorCommand, { readonly kind: K }>;
 
@@ -43,7 +43,7 @@ export class AgentEvents {
   doWork(): number {
     let workCount = 0;
     for (let i = 0; i < this.#inboxes.length; i++) {
-      workCount += this.#inboxes[i]?.drain(this.#onEvent, EVENT_LIMIT) ?? 0;
+      workCount += this.#inboxes[i]?.drain(this.#onEvent, MAX_EVENTS_PER_CYCLE) ?? 0;
     }
     return this.#tasks.length === 0 ? workCount : workCount + this.#stepTasks();
   }
@@ -51,7 +51,7 @@ export class AgentEvents {
   /** Reports any errors that are still queued from the sender and the receiver, and abandons all tasks. */
   close(): void {
     for (const inbox of this.#inboxes) {
-      while (inbox.drain(this.#onLastEvent, EVENT_LIMIT) > 0);
+      while (inbox.drain(this.#onEventDuringClose, MAX_EVENTS_PER_CYCLE) > 0);
     }
     for (const task of this.#tasks.splice(0)) {
       this.#abandon(task);
@@ -66,7 +66,7 @@ export class AgentEvents {
     }
   };
 
-  readonly #onLastEvent = (event: ConductorCommand): void => {
+  readonly #onEventDuringClose = (event: ConductorCommand): void => {
     if (event.kind === 'agent-error') {
       this.#dependencies.onError(errorFromData(event));
     }
@@ -108,7 +108,7 @@ export class AgentEvents {
         this.#tasks.push(resolvePath(event, this.#dependencies));
         break;
       case 'send-endpoint-moved':
-        sendEndpoints.byId(event.endpointId)?.status.onMoved(event.isConnected);
+        sendEndpoints.byId(event.endpointId)?.status.onRemoteAddressChanged(event.isConnected);
         break;
       case 'publication-error':
         this.#onPublicationError(event);
@@ -178,13 +178,13 @@ export class AgentEvents {
     if (link === undefined || endpoint === undefined) {
       return;
     }
-    const { linked, streamId, sessionId } = link;
+    const { linkedStreams, streamId, sessionId } = link;
     const { isResponse } = link.params;
     if (sessionId === undefined && isResponse) {
       bindResponseSession(link, endpoint, responseSessionId, this.#dependencies);
     } else if (sessionId === responseSessionId) {
       receiver.send({ kind: 'request-setup', endpointId: endpoint.endpointId, streamId, sessionId });
-    } else if (isResponse && !linked.some(({ isAcceptingSubscriptions }) => isAcceptingSubscriptions)) {
+    } else if (isResponse && !linkedStreams.some(({ isAcceptingSubscriptions }) => isAcceptingSubscriptions)) {
       bindResponseSession(link, endpoint, responseSessionId, this.#dependencies);
     }
   }
@@ -253,17 +253,17 @@ function* reResolve(request: ReResolutionRequest, dependencies: ConductorDepende
   if (oldAddress !== undefined && isSameSocketAddress(oldAddress, address)) {
     return;
   }
-  const isEndpointItself = destinationId === ENDPOINT_ITSELF;
+  const isEndpointAddress = destinationId === ENDPOINT_ITSELF;
   if (side === 'send') {
     const endpoint = dependencies.sendEndpoints.byId(endpointId);
     if (endpoint?.status.state === 'ACTIVE') {
-      endpoint.remoteAddress = isEndpointItself ? address : endpoint.remoteAddress;
+      endpoint.remoteAddress = isEndpointAddress ? address : endpoint.remoteAddress;
       dependencies.sender.send({ kind: 'send-endpoint-resolved', endpointId, endpoint: text, address });
     }
   } else {
     const endpoint = dependencies.receiveEndpoints.byId(endpointId);
     if (endpoint?.status.state === 'ACTIVE') {
-      endpoint.controlAddress = isEndpointItself ? address : endpoint.controlAddress;
+      endpoint.controlAddress = isEndpointAddress ? address : endpoint.controlAddress;
       dependencies.receiver.send({ kind: 'receive-endpoint-resolved', endpointId, destinationId, address });
     }
   }

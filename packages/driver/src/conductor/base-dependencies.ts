@@ -65,11 +65,11 @@ export class BaseDependencies {
   /** Number of publications and images. */
   streamCount = 0;
   /** The number of clients that send no wake-up signals, such as Java and C clients. */
-  unsignalledClientCount = 0;
+  nonSignallingClientCount = 0;
   /** When the next timer tick is due. */
   nextTickNs = 0;
   /** Whether `tickWithin` has scheduled the next tick earlier than usual. */
-  isTickEarly = false;
+  isTickBroughtForward = false;
   /** When a timer tick last saw that a client in the driver's process had exceeded its liveness timeout. */
   clientPausedAtNs = Number.NEGATIVE_INFINITY;
 
@@ -125,7 +125,7 @@ export class BaseDependencies {
 
   /** Schedules the next timer tick within `durationNs`. Use it for timeouts shorter than the timer interval. */
   tickWithin(durationNs: number): void {
-    this.isTickEarly ||= durationNs < this.config.timerIntervalNs;
+    this.isTickBroughtForward ||= durationNs < this.config.timerIntervalNs;
     this.nextTickNs = Math.min(this.nextTickNs, this.clock.nanoTime() + Math.max(durationNs, MIN_TICK_INTERVAL_NS));
   }
 

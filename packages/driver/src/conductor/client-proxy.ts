@@ -17,8 +17,8 @@ import type { DriverEvents } from '../status/driver-events.ts';
 import { logClientMessage } from '../status/driver-events.ts';
 
 /** Error messages are truncated to this length, which is enough for two URIs of 4095 characters. */
-const TEXT_MAX_LENGTH = 12 * 1024;
-const EVENT_MAX_LENGTH = TEXT_MAX_LENGTH + 1024;
+const MAX_ERROR_MESSAGE_LENGTH = 12 * 1024;
+const EVENT_MAX_LENGTH = MAX_ERROR_MESSAGE_LENGTH + 1024;
 
 /**
  * The fields that a caller supplies for an event. Offsets and lengths are omitted, since the flyweight computes them.
@@ -58,12 +58,20 @@ export class ClientProxy {
   }
 
   onError(offendingCommandCorrelationId: number, errorCode: number, message: string): void {
-    this.send('ON_ERROR', { offendingCommandCorrelationId, errorCode, message: message.slice(0, TEXT_MAX_LENGTH) });
+    this.send('ON_ERROR', {
+      offendingCommandCorrelationId,
+      errorCode,
+      message: message.slice(0, MAX_ERROR_MESSAGE_LENGTH),
+    });
   }
 
   /** Broadcasts ON_PUBLICATION_ERROR. `sourceAddress` is 4 (IPv4) or 16 (IPv6) bytes in network order. */
   onPublicationError(error: Omit<Fields<'ON_PUBLICATION_ERROR'>, 'addressType'>): void {
     const addressType = error.sourceAddress.length === IPV4_ADDRESS_LENGTH ? AddressType.IPV4 : AddressType.IPV6;
-    this.send('ON_PUBLICATION_ERROR', { ...error, addressType, message: error.message.slice(0, TEXT_MAX_LENGTH) });
+    this.send('ON_PUBLICATION_ERROR', {
+      ...error,
+      addressType,
+      message: error.message.slice(0, MAX_ERROR_MESSAGE_LENGTH),
+    });
   }
 }

@@ -39,7 +39,7 @@ export interface Footprint {
 interface Destination {
   readonly endpointId: number | undefined;
   readonly address: string;
-  readonly isNamed: boolean;
+  readonly usesHostName: boolean;
   readonly isRemoval: boolean;
 }
 
@@ -85,21 +85,26 @@ export function mustKeepOrder(a: Footprint, b: Footprint): boolean {
  * use the same port, and the lookup of a dead member's name must not delay the commands for the other members.
  */
 function mayOverlap(a: Destination, b: Destination): boolean {
-  const mayBeAlias = a.isNamed !== b.isNamed && a.isRemoval !== b.isRemoval && portOf(a.address) === portOf(b.address);
+  const mayBeAlias =
+    a.usesHostName !== b.usesHostName && a.isRemoval !== b.isRemoval && portOf(a.address) === portOf(b.address);
   return a.endpointId === b.endpointId && (a.address === b.address || mayBeAlias);
 }
 
-/** Computes a command's footprint. `earlier` holds the footprints of the deferred commands, oldest first. */
-export function footprintOf(target: CommandTarget, earlier: readonly Footprint[], registries: Registries): Footprint {
+/** Computes a command's footprint. `earlierFootprints` holds the footprints of the deferred commands, oldest first. */
+export function footprintOf(
+  target: CommandTarget,
+  earlierFootprints: readonly Footprint[],
+  registries: Registries,
+): Footprint {
   switch (target.name) {
     case 'ADD_PUBLICATION':
     case 'ADD_EXCLUSIVE_PUBLICATION':
-      return addFootprint(target, 'send');
+      return footprintOfAdd(target, 'send');
     case 'ADD_SUBSCRIPTION':
-      return addFootprint(target, 'receive');
+      return footprintOfAdd(target, 'receive');
     case 'REMOVE_PUBLICATION':
     case 'REMOVE_SUBSCRIPTION':
-      return removeFootprint(target, earlier, registries);
+      return footprintOfRemove(target, earlierFootprints, registries);
     case 'ADD_DESTINATION':
     case 'REMOVE_DESTINATION':
     case 'REMOVE_DESTINATION_BY_ID':
@@ -125,17 +130,20 @@ export function outlivesClient({ name, clientId, resourceId }: CommandTarget, re
   if (name === 'REMOVE_PUBLICATION' || endpoint === undefined) {
     return publicationLinks.items.some((link) => link.registrationId === resourceId);
   }
-  const users = [
+  const linksUsingEndpoint = [
     ...subscriptionLinks.items.filter((link) => link.endpoint === endpoint),
     ...publicationLinks.items.filter(({ publication }) => sendEndpointOf(publication) === endpoint),
   ];
-  return users.some(({ client }) => client.clientId !== clientId);
+  return linksUsingEndpoint.some(({ client }) => client.clientId !== clientId);
 }
 
-function addFootprint({ clientId, correlationId, channel }: CommandTarget, side: Side): Footprint {
+function footprintOfAdd({ clientId, correlationId, channel }: CommandTarget, side: Side): Footprint {
   return {
     changes: resourceKeys('id', correlationId),
-    uses: [...resourceKeys('client', clientId), ...resourceKeys('id', parameter(channel, 'response-correlation-id'))],
+    uses: [
+      ...resourceKeys('client', clientId),
+      ...resourceKeys('id', readRawUriParameter(channel, 'response-correlation-id')),
+    ],
     addresses: new Set(channelAddresses(channel, side)),
   };
 }
@@ -144,9 +152,9 @@ function addFootprint({ clientId, correlationId, channel }: CommandTarget, side:
  * The footprint of removing a publication or subscription. Its `addresses` include all tags, UDP ports and addresses
  * that the resource holds now, and those that earlier waiting commands will add to the resource.
  */
-function removeFootprint(
+function footprintOfRemove(
   { clientId, resourceId }: CommandTarget,
-  earlier: readonly Footprint[],
+  earlierFootprints: readonly Footprint[],
   registries: Registries,
 ): Footprint {
   const footprint = {
@@ -155,9 +163,9 @@ function removeFootprint(
       ...resourceKeys('endpoint', endpointOf(resourceId, registries)?.endpointId),
     ],
     uses: resourceKeys('client', clientId),
-    addresses: new Set(heldAddresses(resourceId, registries)),
+    addresses: new Set(addressesInUseBy(resourceId, registries)),
   };
-  for (const other of earlier) {
+  for (const other of earlierFootprints) {
     for (const address of mustKeepOrder(footprint, other) ? other.addresses : []) {
       footprint.addresses.add(address);
     }
@@ -172,7 +180,7 @@ function removeFootprint(
 function destinationFootprint(target: CommandTarget, side: Side, registries: Registries): Footprint {
   const { name, clientId, correlationId, channel, resourceId, destinationId } = target;
   const endpointId = endpointOf(resourceId, registries)?.endpointId;
-  const address = parameter(channel, 'endpoint') ?? channel;
+  const address = readRawUriParameter(channel, 'endpoint') ?? channel;
   const isRemoval = name === 'REMOVE_DESTINATION' || name === 'REMOVE_RCV_DESTINATION';
   return {
     changes: resourceKeys('id', destinationId ?? correlationId),
@@ -182,7 +190,7 @@ function destinationFootprint(target: CommandTarget, side: Side, registries: Reg
       ...resourceKeys('endpoint', endpointId),
     ],
     addresses: new Set(side === 'receive' ? channelAddresses(channel, side) : []),
-    ...(channel === '' ? {} : { destination: { endpointId, address, isNamed: hasHostName(channel), isRemoval } }),
+    ...(channel === '' ? {} : { destination: { endpointId, address, usesHostName: hasHostName(channel), isRemoval } }),
   };
 }
 
@@ -203,7 +211,7 @@ function sendEndpointOf(publication: object | undefined): EndpointRecord | undef
   return publication instanceof NetworkPublication ? publication.endpoint : undefined;
 }
 
-function heldAddresses(id: number | undefined, { publicationLinks, subscriptionLinks }: Registries): string[] {
+function addressesInUseBy(id: number | undefined, { publicationLinks, subscriptionLinks }: Registries): string[] {
   const publication = publicationLinks.find((link) => link.registrationId === id)?.publication;
   if (publication !== undefined) {
     return [publication.channel, sendEndpointOf(publication)?.channel.uri ?? ''].flatMap((uri) =>
@@ -224,13 +232,18 @@ function heldAddresses(id: number | undefined, { publicationLinks, subscriptionL
  * alone, because any host name might resolve to a local address.
  */
 function channelAddresses(channel: string, side: Side): string[] {
-  const tags = [...(parameter(channel, 'tags')?.split(',') ?? []), parameter(channel, 'session-id')?.split('tag:')[1]];
-  const endpoint = parameter(channel, 'endpoint');
+  const tags = [
+    ...(readRawUriParameter(channel, 'tags')?.split(',') ?? []),
+    readRawUriParameter(channel, 'session-id')?.split('tag:')[1],
+  ];
+  const endpoint = readRawUriParameter(channel, 'endpoint');
   const isPublication = side === 'send' || channel.startsWith('aeron-spy:');
-  const local = isPublication ? (parameter(channel, 'control') ?? parameter(channel, 'interface')) : endpoint;
+  const localAddress = isPublication
+    ? (readRawUriParameter(channel, 'control') ?? readRawUriParameter(channel, 'interface'))
+    : endpoint;
   return [
     ...resourceKeys('tag', ...tags),
-    ...resourceKeys('port', portOf(local ?? '')),
+    ...resourceKeys('port', portOf(localAddress ?? '')),
     ...resourceKeys('remote', isPublication ? endpoint : undefined),
   ];
 }
@@ -241,7 +254,7 @@ function portOf(address: string): string | undefined {
 }
 
 /** Reads a URI parameter without validating the channel. An invalid channel is reported when the command runs. */
-function parameter(channel: string, name: string): string | undefined {
+function readRawUriParameter(channel: string, name: string): string | undefined {
   return new RegExp(`[?|]${name}=([^|]*)`).exec(channel)?.[1];
 }
 

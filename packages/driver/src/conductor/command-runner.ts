@@ -34,7 +34,7 @@ import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { AWAITS_LOOKUP, type Steps } from './steps.ts';
 
 const CORRELATION_ID_OFFSET = 8;
-const CORRELATED_LENGTH = 16;
+const CORRELATION_ID_END_OFFSET = 16;
 /** The id used to respond to a message that is too short to contain a correlation id. */
 const UNKNOWN_CORRELATION_ID = 0;
 
@@ -75,7 +75,7 @@ export class CommandRunner {
   readonly #dependencies: ConductorDependencies;
   readonly #handlers: ReturnType<typeof commandHandlers>;
   /** The command in progress. No other command changes anything until this command is done. */
-  #current: Command | undefined;
+  #currentCommand: Command | undefined;
   /** The commands that wait for a name lookup, or for an earlier deferred command. Oldest first. */
   readonly #deferredCommands = new Set<DeferredCommand>();
   /** When the last duty cycle ended; undefined if that cycle neither started nor completed a command. */
@@ -88,11 +88,11 @@ export class CommandRunner {
 
   /** Whether a command is in progress. */
   get isBusy(): boolean {
-    return this.#current !== undefined;
+    return this.#currentCommand !== undefined;
   }
 
   /** Whether any command is deferred because of a slow name lookup. */
-  get hasDeferred(): boolean {
+  get hasDeferredCommands(): boolean {
     return this.#deferredCommands.size > 0;
   }
 
@@ -110,51 +110,51 @@ export class CommandRunner {
 
   #runNext(): number {
     let workCount = 0;
-    if (this.#current === undefined && !this.#dependencies.isApplyingBackPressure) {
-      workCount = this.hasDeferred ? this.#resumeDeferred() : 0;
-      if (this.#current === undefined && this.#deferredCommands.size < MAX_DEFERRED_COUNT) {
+    if (this.#currentCommand === undefined && !this.#dependencies.isApplyingBackPressure) {
+      workCount = this.hasDeferredCommands ? this.#resumeDeferred() : 0;
+      if (this.#currentCommand === undefined && this.#deferredCommands.size < MAX_DEFERRED_COUNT) {
         workCount += this.#dependencies.resources.toDriver.read(this.#onMessage, COMMAND_DRAIN_LIMIT);
       }
     }
-    return this.#current === undefined ? workCount : workCount + this.#stepCurrent(this.#current);
+    return this.#currentCommand === undefined ? workCount : workCount + this.#stepCurrent(this.#currentCommand);
   }
 
   /** Abandons all commands. */
   close(): void {
-    this.#abandon([...(this.#current === undefined ? [] : [this.#current]), ...this.#deferredCommands]);
+    this.#abandon([...(this.#currentCommand === undefined ? [] : [this.#currentCommand]), ...this.#deferredCommands]);
     this.#deferredCommands.clear();
-    this.#current = undefined;
+    this.#currentCommand = undefined;
   }
 
   readonly #onMessage: MessageHandler = (typeId, buffer, offset, length) => {
     const correlationId = correlationIdOf(buffer, offset, length);
     logClientMessage(this.#dependencies.events, typeId, buffer, offset, length);
     try {
-      this.#accept(typeId, correlationId, buffer, offset, length);
+      this.#validateAndStart(typeId, correlationId, buffer, offset, length);
     } catch (error) {
       this.#reject(correlationId, error);
     }
   };
 
-  #accept(typeId: number, correlationId: number, buffer: AtomicBuffer, offset: number, length: number): void {
-    const row = commandById(typeId);
-    if (row === undefined) {
+  #validateAndStart(typeId: number, correlationId: number, buffer: AtomicBuffer, offset: number, length: number): void {
+    const commandInfo = commandById(typeId);
+    if (commandInfo === undefined) {
       throw new ControlProtocolError(ErrorCode.UNKNOWN_COMMAND_TYPE_ID, withFields`command typeId=${typeId}`);
     }
-    const handler = this.#handlers[row.name];
+    const handler = this.#handlers[commandInfo.name];
     const problem = handler.flyweight.wrap(buffer, offset).validate(length);
     if (problem !== undefined) {
       throw new ControlProtocolError(ErrorCode.MALFORMED_COMMAND, withFields`command=${typeId} ${problem}`);
     }
-    const target = readCommandTarget(row.name, correlationId, handler.flyweight);
-    if (row.name === 'CLIENT_CLOSE') {
+    const target = readCommandTarget(commandInfo.name, correlationId, handler.flyweight);
+    if (commandInfo.name === 'CLIENT_CLOSE') {
       this.#abandonCommandsOf(target.clientId);
     }
-    const started = { ...target, startNs: this.#dependencies.clock.nanoTime(), isReported: false };
-    const order = this.hasDeferred ? this.#orderOf(target) : undefined;
+    const baseCommand = { ...target, startNs: this.#dependencies.clock.nanoTime(), isReported: false };
+    const order = this.hasDeferredCommands ? this.#orderingConstraintsOf(target) : undefined;
     if (order === undefined || order.predecessors.length === 0) {
       const steps = handler.run(this.#dependencies, length);
-      this.#current = steps && { ...started, steps };
+      this.#currentCommand = steps && { ...baseCommand, steps };
       return;
     }
     const steps = this.#runLater(handler, copyCommand(buffer, offset, length), length);
@@ -162,10 +162,10 @@ export class CommandRunner {
     if (startsWithLookup(target)) {
       assert(steps.next().value === AWAITS_LOOKUP, 'a command must resolve its host names before it changes anything');
     }
-    this.#deferredCommands.add({ ...started, ...order, steps });
+    this.#deferredCommands.add({ ...baseCommand, ...order, steps });
   }
 
-  #orderOf(target: CommandTarget): Pick<DeferredCommand, 'footprint' | 'predecessors'> {
+  #orderingConstraintsOf(target: CommandTarget): Pick<DeferredCommand, 'footprint' | 'predecessors'> {
     const earlier = [...this.#deferredCommands];
     const footprints = earlier.map((command) => command.footprint);
     const footprint = footprintOf(target, footprints, this.#dependencies);
@@ -196,12 +196,13 @@ export class CommandRunner {
   #stepCurrent(command: Command): number {
     const state = this.#step(command);
     // If commands are already deferred, slow DNS lookup, so defer this one immediately.
-    const isSlow = state === AWAITS_LOOKUP && (this.hasDeferred || this.#ageNs(command) > LOOKUP_DEFER_AFTER_NS);
+    const isSlow =
+      state === AWAITS_LOOKUP && (this.hasDeferredCommands || this.#ageNs(command) > LOOKUP_DEFER_AFTER_NS);
     if (isSlow) {
-      this.#deferredCommands.add({ ...command, ...this.#orderOf(command) });
+      this.#deferredCommands.add({ ...command, ...this.#orderingConstraintsOf(command) });
     }
     if (isSlow || state === 'done') {
-      this.#current = undefined;
+      this.#currentCommand = undefined;
     }
     return state === 'done' ? 1 : 0;
   }
@@ -220,7 +221,7 @@ export class CommandRunner {
       }
       this.#deferredCommands.delete(command);
       if (state === 'running') {
-        this.#current = command;
+        this.#currentCommand = command;
         break;
       }
       doneCount++;
@@ -299,7 +300,7 @@ function copyCommand(buffer: AtomicBuffer, offset: number, length: number): Atom
 
 /** Reads the correlation id of a message that may be malformed, so that an error can be sent to its client. */
 function correlationIdOf(buffer: AtomicBuffer, offset: number, length: number): number {
-  return length >= CORRELATED_LENGTH
+  return length >= CORRELATION_ID_END_OFFSET
     ? buffer.getInt64Unaligned(offset + CORRELATION_ID_OFFSET)
     : UNKNOWN_CORRELATION_ID;
 }

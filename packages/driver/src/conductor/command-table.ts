@@ -72,13 +72,13 @@ type RunCommand<F extends Flyweight, Result> = (
   length: number,
 ) => Result;
 
-function handler<F extends Flyweight>(flyweight: F, run: RunCommand<F, RemainingSteps>): CommandHandler {
+function createHandler<F extends Flyweight>(flyweight: F, run: RunCommand<F, RemainingSteps>): CommandHandler {
   return { flyweight, run: (dependencies, length) => run(flyweight, dependencies, length) };
 }
 
 /** Creates the handler of a command that completes synchronously. */
-function immediate<F extends Flyweight>(flyweight: F, run: RunCommand<F, void>): CommandHandler {
-  return handler(flyweight, (message, dependencies, length) => {
+function synchronousHandler<F extends Flyweight>(flyweight: F, run: RunCommand<F, void>): CommandHandler {
+  return createHandler(flyweight, (message, dependencies, length) => {
     run(message, dependencies, length);
     return undefined;
   });
@@ -92,7 +92,10 @@ interface CommandsByMedium<Request> {
   readonly network: StreamCommand<Request>;
 }
 
-function forMedium<Request>(channel: string, { ipc, spy, network }: CommandsByMedium<Request>): StreamCommand<Request> {
+function selectByMedium<Request>(
+  channel: string,
+  { ipc, spy, network }: CommandsByMedium<Request>,
+): StreamCommand<Request> {
   if (channel.startsWith('aeron:ipc')) {
     return ipc;
   }
@@ -102,27 +105,31 @@ function forMedium<Request>(channel: string, { ipc, spy, network }: CommandsByMe
 function addPublication(isExclusive: boolean): CommandHandler {
   // A publication on a spy channel is handled like a UDP publication, and is rejected when the channel is resolved.
   const media = { ipc: addIpcPublication, spy: addNetworkPublication, network: addNetworkPublication };
-  return handler(new PublicationMessageFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
-    forMedium(channel, media)({ clientId, correlationId, streamId, channel, isExclusive }, dependencies),
+  return createHandler(
+    new PublicationMessageFlyweight(),
+    ({ clientId, correlationId, streamId, channel }, dependencies) =>
+      selectByMedium(channel, media)({ clientId, correlationId, streamId, channel, isExclusive }, dependencies),
   );
 }
 
 function addSubscription(): CommandHandler {
   const media = { ipc: addIpcLink, spy: addSpyLink, network: addNetworkSubscription };
-  return handler(new SubscriptionMessageFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
-    forMedium(channel, media)({ clientId, correlationId, streamId, channel }, dependencies),
+  return createHandler(
+    new SubscriptionMessageFlyweight(),
+    ({ clientId, correlationId, streamId, channel }, dependencies) =>
+      selectByMedium(channel, media)({ clientId, correlationId, streamId, channel }, dependencies),
   );
 }
 
-function destination(media: CommandsByMedium<DestinationRequest>): CommandHandler {
-  return handler(new DestinationMessageFlyweight(), (message, dependencies) => {
+function destinationHandler(media: CommandsByMedium<DestinationRequest>): CommandHandler {
+  return createHandler(new DestinationMessageFlyweight(), (message, dependencies) => {
     const { correlationId, resourceRegistrationId: registrationId, channel } = message;
-    return forMedium(channel, media)({ correlationId, registrationId, channel }, dependencies);
+    return selectByMedium(channel, media)({ correlationId, registrationId, channel }, dependencies);
   });
 }
 
-function sendDestination(command: StreamCommand<DestinationRequest>): CommandHandler {
-  return destination({ ipc: command, spy: command, network: command });
+function sendDestinationHandler(command: StreamCommand<DestinationRequest>): CommandHandler {
+  return destinationHandler({ ipc: command, spy: command, network: command });
 }
 
 /** Creates the table of command handlers, with new flyweights. @source aeron-driver/ClientCommandAdapter */
@@ -130,26 +137,29 @@ export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>>
   return {
     ADD_PUBLICATION: addPublication(false),
     ADD_EXCLUSIVE_PUBLICATION: addPublication(true),
-    REMOVE_PUBLICATION: immediate(new RemovePublicationFlyweight(), removePublication),
+    REMOVE_PUBLICATION: synchronousHandler(new RemovePublicationFlyweight(), removePublication),
     ADD_SUBSCRIPTION: addSubscription(),
-    REMOVE_SUBSCRIPTION: immediate(new RemoveSubscriptionFlyweight(), removeSubscription),
-    CLIENT_KEEPALIVE: immediate(new CorrelatedMessageFlyweight(), clientKeepalive),
-    CLIENT_CLOSE: immediate(new CorrelatedMessageFlyweight(), clientClose),
-    ADD_DESTINATION: sendDestination(addSendDestination),
-    REMOVE_DESTINATION: sendDestination(removeSendDestination),
-    REMOVE_DESTINATION_BY_ID: handler(new DestinationByIdMessageFlyweight(), removeSendDestinationById),
-    ADD_RCV_DESTINATION: destination({ ipc: addIpcLink, spy: addSpyLink, network: addReceiveDestination }),
-    REMOVE_RCV_DESTINATION: destination({
+    REMOVE_SUBSCRIPTION: synchronousHandler(new RemoveSubscriptionFlyweight(), removeSubscription),
+    CLIENT_KEEPALIVE: synchronousHandler(new CorrelatedMessageFlyweight(), clientKeepalive),
+    CLIENT_CLOSE: synchronousHandler(new CorrelatedMessageFlyweight(), clientClose),
+    ADD_DESTINATION: sendDestinationHandler(addSendDestination),
+    REMOVE_DESTINATION: sendDestinationHandler(removeSendDestination),
+    REMOVE_DESTINATION_BY_ID: createHandler(new DestinationByIdMessageFlyweight(), removeSendDestinationById),
+    ADD_RCV_DESTINATION: destinationHandler({ ipc: addIpcLink, spy: addSpyLink, network: addReceiveDestination }),
+    REMOVE_RCV_DESTINATION: destinationHandler({
       ipc: removeLocalDestination,
       spy: removeLocalDestination,
       network: removeReceiveDestination,
     }),
-    ADD_COUNTER: immediate(new CounterMessageFlyweight(), addCounter),
-    ADD_STATIC_COUNTER: immediate(new StaticCounterMessageFlyweight(), addStaticCounter),
-    REMOVE_COUNTER: immediate(new RemoveCounterFlyweight(), removeCounter),
-    TERMINATE_DRIVER: immediate(new TerminateDriverFlyweight(), terminateDriver),
-    REJECT_IMAGE: immediate(new RejectImageFlyweight(), rejectImage),
-    GET_NEXT_AVAILABLE_SESSION_ID: immediate(new GetNextAvailableSessionIdMessageFlyweight(), nextAvailableSessionId),
+    ADD_COUNTER: synchronousHandler(new CounterMessageFlyweight(), addCounter),
+    ADD_STATIC_COUNTER: synchronousHandler(new StaticCounterMessageFlyweight(), addStaticCounter),
+    REMOVE_COUNTER: synchronousHandler(new RemoveCounterFlyweight(), removeCounter),
+    TERMINATE_DRIVER: synchronousHandler(new TerminateDriverFlyweight(), terminateDriver),
+    REJECT_IMAGE: synchronousHandler(new RejectImageFlyweight(), rejectImage),
+    GET_NEXT_AVAILABLE_SESSION_ID: synchronousHandler(
+      new GetNextAvailableSessionIdMessageFlyweight(),
+      nextAvailableSessionId,
+    ),
   };
 }
 
@@ -199,7 +209,7 @@ function addCounter(
   { clientId, correlationId, typeId, key, label }: CounterMessageFlyweight,
   { clients, clientProxy, counters, counterLinks }: ConductorDependencies,
 ): void {
-  checkKey(key);
+  checkCounterKeyLength(key);
   const client = clients.getOrAdd(clientId);
   const counter = counters.newCounter(label, typeId, (target) => target.putUint8Array(0, key));
   counters.setCounterRegistrationId(counter.id, correlationId);
@@ -215,7 +225,7 @@ function addCounter(
  * @source aeron-driver/DriverConductor (onAddStaticCounter)
  */
 function addStaticCounter(message: StaticCounterMessageFlyweight, dependencies: ConductorDependencies): void {
-  checkKey(message.key);
+  checkCounterKeyLength(message.key);
   dependencies.clients.getOrAdd(message.clientId);
   const counterId = findStaticCounter(message, dependencies) ?? newStaticCounter(message, dependencies);
   dependencies.clientProxy.send('ON_STATIC_COUNTER', { correlationId: message.correlationId, counterId });
@@ -235,7 +245,7 @@ function removeCounter(
   link.close();
 }
 
-function checkKey(key: Uint8Array): void {
+function checkCounterKeyLength(key: Uint8Array): void {
   if (key.length > MAX_COUNTER_KEY_LENGTH) {
     throw new ControlProtocolError(
       ErrorCode.GENERIC_ERROR,

@@ -31,11 +31,11 @@ import { stateSlot } from '../shared/state-table.ts';
 import { newStreamCounter } from '../status/driver-counters.ts';
 import type { LossReport, LossReportEntry, LossSource } from '../status/loss-report.ts';
 import { LossDetector } from '../strategies/loss-detector.ts';
-import { type GapRequests, WindowLossDetector } from '../strategies/window-loss-detector.ts';
+import { type NakSender, WindowLossDetector } from '../strategies/window-loss-detector.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { ImageFlow, MIN_IMAGE_WINDOW_LENGTH } from './image-flow.ts';
-import { createCongestionControl, feedbackDelay, hasMulticastSemantics, requestsAllGaps } from './image-strategies.ts';
-import { linkAt, newPosition } from './link-subscriptions.ts';
+import { createCongestionControl, feedbackDelay, hasMulticastSemantics, shouldNakAllGaps } from './image-strategies.ts';
+import { linkAtPosition, newPosition } from './link-subscriptions.ts';
 import { imageLogParameters } from './log-parameters.ts';
 import { type NewImageSpec, PublicationImage } from './publication-image.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
@@ -51,9 +51,9 @@ export function* createImage(request: ImageSetup, dependencies: ConductorDepende
     image = yield* createIfSubscribed(request, dependencies);
   } catch (error) {
     // A temporary lack of resources is not an error: the sender resends the SETUP frame, which retries the creation.
-    const isDeferred =
+    const isTemporaryFailure =
       error instanceof ControlProtocolError && error.errorCode === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
-    if (!isDeferred && dependencies.budgets.mayWarnOfSetup(request.identity, request.sessionId)) {
+    if (!isTemporaryFailure && dependencies.budgets.mayWarnOfSetup(request.identity, request.sessionId)) {
       const { transportIndex, controlAddress } = request;
       rejection = isAeronError(error, 'LIMIT_REACHED')
         ? { reason: error.message, transportIndex, controlAddress }
@@ -85,15 +85,15 @@ function* createIfSubscribed(
     return undefined;
   }
   const params = subscriptionParams(parseChannel(endpoint.channel.uri, 'udp'), config, termLength);
-  checkRequest(request, params);
-  const firstLinks = matchingSubscriptions(endpoint, request, dependencies);
-  if (firstLinks[0] === undefined) {
+  checkSetupFrame(request, params);
+  const initialLinks = matchingSubscriptions(endpoint, request, dependencies);
+  if (initialLinks[0] === undefined) {
     return undefined;
   }
-  const { isReliable, group } = firstLinks[0].params;
+  const { isReliable, group } = initialLinks[0].params;
   const isGroup = hasMulticastSemantics(endpoint.channel, group, setupFlags);
-  const oldest = firstLinks.reduce((found, link) => (link.registrationId < found.registrationId ? link : found));
-  const { isSparse } = oldest.params;
+  const oldestLink = initialLinks.reduce((found, link) => (link.registrationId < found.registrationId ? link : found));
+  const { isSparse } = oldestLink.params;
   const correlationId = dependencies.nextId();
   const logId = { logKind: 'image', registrationId: correlationId } as const;
   const reservation = budgets.admit(request.identity, 'image', {
@@ -104,7 +104,7 @@ function* createIfSubscribed(
   let releaseSlot: (() => void) | undefined;
   let image: PublicationImage | undefined;
   try {
-    releaseSlot = budgets.acquireImageSlot(request.identity, oldest.params, termLength);
+    releaseSlot = budgets.acquireImageSlot(request.identity, oldestLink.params, termLength);
     const log = yield* awaitNativeResult(nativeProxy.newLog(logId, termLength, isSparse));
     const links = matchingSubscriptions(endpoint, request, dependencies);
     if (links.length === 0) {
@@ -144,7 +144,7 @@ function matchingSubscriptions(
 }
 
 /** Validates the MTU and the term length of a SETUP frame, because they come from the network. */
-function checkRequest(request: ImageSetup, { receiverWindowLength }: SubscriptionParams): void {
+function checkSetupFrame(request: ImageSetup, { receiverWindowLength }: SubscriptionParams): void {
   const { mtuLength, termLength } = request;
   const mtuProblem = parameterProblem('mtu', mtuLength);
   const problem = mtuProblem ?? parameterProblem('termLength', termLength);
@@ -168,7 +168,7 @@ function throwInvalidSetup({ streamId, sessionId, sourceAddress }: ImageSetup, p
 }
 
 /** The owner id of counters that belong to no client. */
-const NO_CLIENT = -1;
+const NO_CLIENT_ID = -1;
 const INT32_RANGE = 2 ** 32;
 
 /**
@@ -231,7 +231,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
     };
     receiver.send({ kind: 'add-image', image: receiverSpec });
     for (const { link, position } of positions) {
-      linkAt(position, image, link, dependencies);
+      linkAtPosition(position, image, link, dependencies);
     }
     return image;
   });
@@ -245,7 +245,7 @@ function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencie
   const counters: AtomicCounter[] = [];
   const newCounter = (
     row: DriverCounterRow,
-    ownerId = first?.client.clientId ?? NO_CLIENT,
+    ownerId = first?.client.clientId ?? NO_CLIENT_ID,
     channel = first?.channel ?? '',
   ): AtomicCounter => {
     const identity = { registrationId: correlationId, sessionId, streamId, channel };
@@ -256,7 +256,9 @@ function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencie
   const { channel } = endpoint;
   const stream = { channel, streamId, sessionId, correlationId, termLength, mtuLength };
   return {
-    congestionControl: createCongestionControl(stream, dependencies, (row) => newCounter(row, NO_CLIENT, channel.uri)),
+    congestionControl: createCongestionControl(stream, dependencies, (row) =>
+      newCounter(row, NO_CLIENT_ID, channel.uri),
+    ),
     hwmPosition: newCounter(DRIVER_COUNTERS.RECEIVER_HWM),
     rebuildPosition: newCounter(DRIVER_COUNTERS.RECEIVER_POSITION),
     naksSent: newCounter(DRIVER_COUNTERS.RECEIVER_NAKS_SENT),
@@ -275,9 +277,9 @@ function createLossDetector(
   const { sessionId, streamId } = spec.setup;
   const { channel } = spec.endpoint;
   const lossStream = { sessionId, streamId, channel: channel.uri, source };
-  const record = new ImageLossRecord(state, resources.lossReport, lossStream, resources.platform.clock);
+  const record = new ImageLossRecorder(state, resources.lossReport, lossStream, resources.platform.clock);
   const delays = feedbackDelay(spec, channel, config, () => (dependencies.randomInt32() >>> 0) / INT32_RANGE);
-  return requestsAllGaps(spec, config)
+  return shouldNakAllGaps(spec, config)
     ? new WindowLossDetector(delays, record)
     : new LossDetector(delays, (termId, offset, length) => record.onGap(termId, offset, length));
 }
@@ -286,7 +288,7 @@ function createLossDetector(
  * Schedules NAKs for an image's gaps, and counts each lost byte once in the loss report, even if a gap is detected
  * repeatedly. @source aeron-driver/PublicationImage (onGapDetected, reportLoss)
  */
-class ImageLossRecord implements GapRequests {
+class ImageLossRecorder implements NakSender {
   readonly #state: SharedImageState;
   readonly #stream: LossSource;
   readonly #clock: Pick<Clock, 'epochMs'>;
@@ -306,11 +308,11 @@ class ImageLossRecord implements GapRequests {
 
   onGap(termId: number, termOffset: number, length: number): void {
     this.#state.scheduleLoss(termId, termOffset, length);
-    const reportedTo = this.#termOffset + this.#length;
-    const isNew = termId !== this.#termId || termOffset >= reportedTo;
-    const bytesLost = isNew ? length : termOffset + length - reportedTo;
+    const reportedEndOffset = this.#termOffset + this.#length;
+    const isNewGap = termId !== this.#termId || termOffset >= reportedEndOffset;
+    const bytesLost = isNewGap ? length : termOffset + length - reportedEndOffset;
     if (bytesLost > 0) {
-      this.#record(bytesLost);
+      this.#recordLoss(bytesLost);
       this.#termId = termId;
       this.#termOffset = termOffset;
       this.#length = length;
@@ -320,7 +322,7 @@ class ImageLossRecord implements GapRequests {
   request(termId: number, termOffset: number, length: number): boolean {
     const isAccepted = this.requestAgain(termId, termOffset, length);
     if (isAccepted) {
-      this.#record(length);
+      this.#recordLoss(length);
     }
     return isAccepted;
   }
@@ -329,7 +331,7 @@ class ImageLossRecord implements GapRequests {
     return this.#state.offerGap(termId, termOffset, length);
   }
 
-  #record(bytesLost: number): void {
+  #recordLoss(bytesLost: number): void {
     const nowMs = this.#clock.epochMs();
     if (this.#entry !== undefined) {
       this.#entry.recordObservation(bytesLost, nowMs);

@@ -86,12 +86,12 @@ function findSendEndpoint(
 
 // Matches a `path-to` destination URI, which specifies a NAT traversal path.
 
-const PATH_DESTINATION = /^aeron:udp\?path-to=([^|=]+)$/;
+const PATH_DESTINATION_PATTERN = /^aeron:udp\?path-to=([^|=]+)$/;
 
 /** @source aeron-driver/DriverConductor (AddRcvNetworkDestinationCommand) */
 export function* addReceiveDestination(request: DestinationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId, registrationId, channel } = request;
-  if (tryChangePath(request, true, dependencies)) {
+  if (tryChangePathDestination(request, true, dependencies)) {
     return;
   }
   checkDestinationUri(parseChannel(channel, 'udp'));
@@ -104,7 +104,7 @@ export function* addReceiveDestination(request: DestinationRequest, dependencies
 /** @source aeron-driver/DriverConductor (RemoveRcvNetworkDestinationCommand) */
 export function* removeReceiveDestination(request: DestinationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId, registrationId, channel } = request;
-  if (tryChangePath(request, false, dependencies)) {
+  if (tryChangePathDestination(request, false, dependencies)) {
     return;
   }
   findReceiveEndpoint(registrationId, dependencies);
@@ -115,12 +115,12 @@ export function* removeReceiveDestination(request: DestinationRequest, dependenc
 }
 
 /** Adds or removes a `path-to` destination. Its host name is resolved later. Returns false for any other channel. */
-function tryChangePath(
+function tryChangePathDestination(
   { correlationId, registrationId, channel }: DestinationRequest,
   isAdded: boolean,
   { clientProxy, receiver, subscriptionLinks }: ConductorDependencies,
 ): boolean {
-  const target = PATH_DESTINATION.exec(channel)?.[1];
+  const target = PATH_DESTINATION_PATTERN.exec(channel)?.[1];
   if (target === undefined) {
     return false;
   }

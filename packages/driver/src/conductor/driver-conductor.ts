@@ -42,12 +42,12 @@ export class DriverConductor implements Agent {
   readonly #stages: readonly (() => number)[];
   /** The stages of a timer tick. An error in one does not affect the others. */
   readonly #tickStages: readonly ((nowNs: number, nowMs: number) => void)[];
-  #blockedCommands: BlockedCommandsCheck;
+  #blockedCommandsCheck: BlockedCommandsCheck;
   #threadCheckDeadlineNs = 0;
   #epochUpdateDeadlineNs = 0;
 
   constructor(resources: DriverResources, queues: DriverQueues) {
-    const dependencies = new ConductorDependencies(resources, queues, { doWork: (now) => this.#serve(now) });
+    const dependencies = new ConductorDependencies(resources, queues, { doWork: (now) => this.#runMainJob(now) });
     const { config, clock, nativeProxy, sender, receiver, ipcPublications, networkPublications, images } = dependencies;
     this.roleName = config.threadNaming === 'new' ? 'aeron-md-cnd' : 'driver-conductor';
     this.#dependencies = dependencies;
@@ -72,7 +72,7 @@ export class DriverConductor implements Agent {
     ];
     // Same order as in Java Aeron. Clients come first, so a dead client's resources are released in the tick that
     // detects it.
-    const timedLists = [
+    const timeEventLists = [
       dependencies.clients,
       dependencies.publicationLinks,
       networkPublications,
@@ -82,13 +82,13 @@ export class DriverConductor implements Agent {
       dependencies.counterLinks,
     ];
     this.#tickStages = [
-      ...timedLists.map((list) => (nowNs: number, nowMs: number) => list.onTimeEvent(nowNs, nowMs)),
+      ...timeEventLists.map((list) => (nowNs: number, nowMs: number) => list.onTimeEvent(nowNs, nowMs)),
       (nowNs) => this.#checkBlockedCommands(nowNs),
       () => dependencies.budgets.memoryBudget.measure(),
       () => dependencies.logMemoryManager.onTick(),
     ];
     resources.systemCounters.get('RESOLUTION_CHANGES').appendToLabel(`: driverName=${config.resolverName ?? 'null'}`);
-    this.#blockedCommands = this.#startTimers();
+    this.#blockedCommandsCheck = this.#startTimers();
   }
 
   /** Whether the conductor waits for another agent in order to finish a client's command or an agent's request. */
@@ -98,7 +98,7 @@ export class DriverConductor implements Agent {
 
   /** Restarts the timers, because the agent may start long after it was constructed. */
   onStart(): void {
-    this.#blockedCommands = this.#startTimers();
+    this.#blockedCommandsCheck = this.#startTimers();
   }
 
   doWork(): number {
@@ -123,14 +123,14 @@ export class DriverConductor implements Agent {
     ipcPublications.closeAll();
   }
 
-  #serve(now: CycleTime): number {
+  #runMainJob(now: CycleTime): number {
     const dependencies = this.#dependencies;
     let workCount = 0;
-    this.#updateEpoch(now);
+    this.#updateCachedEpochMs(now);
     dependencies.streamWakes.take();
-    if (now.ns > dependencies.nextTickNs || this.#haveClientsExited(now)) {
+    if (now.ns > dependencies.nextTickNs || this.#hasAnyClientExited(now)) {
       dependencies.nextTickNs = now.ns + dependencies.config.timerIntervalNs;
-      dependencies.isTickEarly = false;
+      dependencies.isTickBroughtForward = false;
       this.#onTick(now.ns);
       workCount++;
     }
@@ -155,17 +155,26 @@ export class DriverConductor implements Agent {
   }
 
   #scheduleNextRun(now: CycleTime): void {
-    const { job, clients, resources, logMemoryManager, timerSlackNs, nextTickNs, isTickEarly } = this.#dependencies;
-    if (this.isBusy || this.#commands.hasDeferred || logMemoryManager.isWorking || resources.toDriver.size > 0) {
+    const { job, clients, resources, logMemoryManager, timerSlackNs, nextTickNs, isTickBroughtForward } =
+      this.#dependencies;
+    if (
+      this.isBusy ||
+      this.#commands.hasDeferredCommands ||
+      logMemoryManager.isWorking ||
+      resources.toDriver.size > 0
+    ) {
       job.poll();
     }
     const threadCheckNs = clients.items.length > 0 ? this.#threadCheckDeadlineNs : Number.POSITIVE_INFINITY;
     // Sleep for at least 1 ms, because the thread check's deadline stays in the past while commands are pending.
-    const dueNs = Math.max(Math.min(nextTickNs, threadCheckNs, logMemoryManager.nextStepNs) + 1, now.ns + NS_PER_MS);
-    if (dueNs < job.deadlineNs) {
-      job.wakeAt(dueNs, timerSlackNs);
+    const nextWakeNs = Math.max(
+      Math.min(nextTickNs, threadCheckNs, logMemoryManager.nextStepNs) + 1,
+      now.ns + NS_PER_MS,
+    );
+    if (nextWakeNs < job.deadlineNs) {
+      job.wakeAt(nextWakeNs, timerSlackNs);
     }
-    if (isTickEarly && nextTickNs + 1 < job.timerNs) {
+    if (isTickBroughtForward && nextTickNs + 1 < job.timerNs) {
       job.wakeAt(nextTickNs + 1);
     }
   }
@@ -180,7 +189,7 @@ export class DriverConductor implements Agent {
     return new BlockedCommandsCheck(resources.toDriver, config.clientLivenessTimeoutNs, nowNs);
   }
 
-  #updateEpoch(now: CycleTime): void {
+  #updateCachedEpochMs(now: CycleTime): void {
     if (now.ns > this.#epochUpdateDeadlineNs) {
       this.#epochUpdateDeadlineNs = now.ns + EPOCH_UPDATE_INTERVAL_NS;
       this.#dependencies.clock.updateEpochMs(this.#clock.epochMs());
@@ -191,7 +200,7 @@ export class DriverConductor implements Agent {
    * Whether the thread of any client has exited, in which case the timer tick must run immediately. This check is
    * postponed while commands are pending, so that the last commands of a client are handled first.
    */
-  #haveClientsExited(now: CycleTime): boolean {
+  #hasAnyClientExited(now: CycleTime): boolean {
     if (now.ns <= this.#threadCheckDeadlineNs) {
       return false;
     }
@@ -200,8 +209,8 @@ export class DriverConductor implements Agent {
       return false;
     }
     this.#threadCheckDeadlineNs =
-      now.ns + this.schedule.alignedNs(THREAD_CHECK_INTERVAL_NS, this.#dependencies.timerSlackNs);
-    return this.#dependencies.clients.checkThreads();
+      now.ns + this.schedule.alignedIntervalNs(THREAD_CHECK_INTERVAL_NS, this.#dependencies.timerSlackNs);
+    return this.#dependencies.clients.detectThreadExits();
   }
 
   #onTick(nowNs: number): void {
@@ -226,7 +235,7 @@ export class DriverConductor implements Agent {
   }
 
   #checkBlockedCommands(nowNs: number): void {
-    if (!this.#dependencies.isClientPaused(nowNs) && this.#blockedCommands.unblockIfStuck(nowNs)) {
+    if (!this.#dependencies.isClientPaused(nowNs) && this.#blockedCommandsCheck.unblockIfStuck(nowNs)) {
       this.#dependencies.increment('UNBLOCKED_COMMANDS');
     }
   }
@@ -241,24 +250,24 @@ class BlockedCommandsCheck {
   readonly #ring: ManyToOneRingBuffer;
   readonly #timeoutNs: number;
   #lastPosition: number;
-  #timeOfLastMoveNs: number;
+  #lastProgressNs: number;
 
   /** @param timeoutNs the client liveness timeout. A running client never takes this long to write a command. */
   constructor(ring: ManyToOneRingBuffer, timeoutNs: number, nowNs: number) {
     this.#ring = ring;
     this.#timeoutNs = timeoutNs;
     this.#lastPosition = ring.consumerPosition;
-    this.#timeOfLastMoveNs = nowNs;
+    this.#lastProgressNs = nowNs;
   }
 
   /** Skips a command that stayed incomplete beyond the timeout, and returns whether a command was skipped. */
   unblockIfStuck(nowNs: number): boolean {
     const position = this.#ring.consumerPosition;
     if (position !== this.#lastPosition || this.#ring.producerPosition <= position) {
-      this.#timeOfLastMoveNs = nowNs;
+      this.#lastProgressNs = nowNs;
       this.#lastPosition = position;
       return false;
     }
-    return this.#timeOfLastMoveNs + this.#timeoutNs - nowNs < 0 && this.#ring.unblock();
+    return this.#lastProgressNs + this.#timeoutNs - nowNs < 0 && this.#ring.unblock();
   }
 }

@@ -62,7 +62,7 @@ class EndpointStatus {
   readonly #counter: AtomicCounter;
   readonly #state: StateMachine<EndpointState>;
   readonly #channel: string;
-  #problem = '';
+  #failureReason = '';
 
   constructor(counter: AtomicCounter, channel: string) {
     this.counterId = counter.id;
@@ -78,7 +78,7 @@ class EndpointStatus {
   /** Returns whether the sockets are open. @throws AeronError CHANNEL_ENDPOINT if opening them failed. */
   poll(): boolean {
     if (this.state === 'ERRORED' || this.state === 'CLOSED') {
-      throw new AeronError('CHANNEL_ENDPOINT', `channel error - ${this.#problem}: ${this.#channel}`);
+      throw new AeronError('CHANNEL_ENDPOINT', `channel error - ${this.#failureReason}: ${this.#channel}`);
     }
     return this.state === 'ACTIVE';
   }
@@ -96,7 +96,7 @@ class EndpointStatus {
   }
 
   onFailed(problem: string): void {
-    this.#problem = problem;
+    this.#failureReason = problem;
     this.#state.transition('ERRORED');
     this.#counter.set(ChannelEndpointStatus.ERRORED);
   }
@@ -105,7 +105,7 @@ class EndpointStatus {
    * Updates the status counter after the remote address has changed. The endpoint stays open even if the new address is
    * unreachable, because the address can change again.
    */
-  onMoved(isConnected: boolean): void {
+  onRemoteAddressChanged(isConnected: boolean): void {
     if (this.state === 'ACTIVE') {
       this.#counter.set(isConnected ? ChannelEndpointStatus.ACTIVE : ChannelEndpointStatus.ERRORED);
     }

@@ -16,7 +16,7 @@ import { closeEach } from './with-cleanup-on-error.ts';
 /** @source aeron-driver/DriverConductor (sendChannelEndpointByChannelMap, receiveChannelEndpointByChannelMap) */
 export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   protected readonly dependencies: BaseDependencies;
-  readonly #name: string;
+  readonly #endpointTypeName: string;
   /**
    * The endpoints by id, and by the canonical form of their channel. A list would be too slow, because a cluster leader
    * has one endpoint per client.
@@ -26,7 +26,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
 
   constructor(dependencies: BaseDependencies, name: string) {
     this.dependencies = dependencies;
-    this.#name = name;
+    this.#endpointTypeName = name;
   }
 
   /** Asks the sender or receiver to close the endpoint's sockets. */
@@ -64,7 +64,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     if (endpoint.status.state === 'CLOSING') {
       throw new ControlProtocolError(
         ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE,
-        withFields`${this.#name} found in CLOSING state, please retry: channel=${endpoint.channel.uri}`,
+        withFields`${this.#endpointTypeName} found in CLOSING state, please retry: channel=${endpoint.channel.uri}`,
       );
     }
   }
@@ -123,7 +123,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  protected warnOfExposure(channel: UdpChannel, security = channel.security): void {
+  protected warnIfExposed(channel: UdpChannel, security = channel.security): void {
     const address = this.listeningAddress(channel);
     if (address !== undefined) {
       this.dependencies.exposureGuard.onListening(address, security, withFields`channel=${channel.uri}`);
@@ -148,14 +148,14 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   }
 
   /** Finds an endpoint with the channel's addresses. An endpoint with a different tag does not match. */
-  #byCanonicalForm(requested: UdpChannel): Endpoint | undefined {
-    const { canonicalForm, tag } = requested;
+  #byCanonicalForm(requestedChannel: UdpChannel): Endpoint | undefined {
+    const { canonicalForm, tag } = requestedChannel;
     return this.#canonicalFormIndex
       .get(canonicalForm)
       ?.find(
         ({ channel, status }) =>
           status.state !== 'ERRORED' &&
-          !this.needsOwnSocket(requested, channel) &&
+          !this.needsOwnSocket(requestedChannel, channel) &&
           (channel.tag === undefined || tag === undefined || channel.tag === tag),
       );
   }
@@ -164,12 +164,12 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     const endpoint = this.#endpoints.get(endpointId);
     if (endpoint !== undefined) {
       const { canonicalForm } = endpoint.channel;
-      const others = this.#canonicalFormIndex.get(canonicalForm)?.filter((each) => each !== endpoint) ?? [];
+      const remainingEndpoints = this.#canonicalFormIndex.get(canonicalForm)?.filter((each) => each !== endpoint) ?? [];
       this.#endpoints.delete(endpointId);
-      if (others.length === 0) {
+      if (remainingEndpoints.length === 0) {
         this.#canonicalFormIndex.delete(canonicalForm);
       } else {
-        this.#canonicalFormIndex.set(canonicalForm, others);
+        this.#canonicalFormIndex.set(canonicalForm, remainingEndpoints);
       }
     }
     return endpoint;

@@ -13,7 +13,7 @@
 
 import { FRAME_ALIGNMENT, indexByPosition, TermCleaner } from '@aeron/codecs/internal';
 import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
-import { MAX_COUNTED_LENGTH, type SharedImageState } from '../shared/shared-image-state.ts';
+import { RECEIVED_LENGTH_CAP, type SharedImageState } from '../shared/shared-image-state.ts';
 import type { CongestionControl, RebuildProgress } from '../strategies/congestion-control.ts';
 import type { ImageLossDetector } from '../strategies/image-loss-detector.ts';
 import type { LogUsage } from './log-memory.ts';
@@ -21,7 +21,7 @@ import type { LogReservation } from './log-reservation.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 /** The minimum subscriber progress for which an early status message is sent. Less would not free a memory page. */
-const REPORTED_STEP_LENGTH = 4096;
+const MIN_REPORTED_PROGRESS_BYTES = 4096;
 /** A sender counts as idle after this long without activity. The image's gaps are then scanned less often. */
 const SENDER_IDLE_NS = 20_000_000;
 /** While a sender is idle, the interval between scans for gaps doubles, up to this maximum. */
@@ -30,9 +30,9 @@ const MAX_SCAN_INTERVAL_NS = 200_000_000;
  * The maximum bytes of memory that an image may use per received byte. Without this limit, a sender could exhaust the
  * memory by sending padding or leaving gaps.
  */
-const USED_TO_RECEIVED_RATIO = 4;
+const MAX_USED_TO_RECEIVED_RATIO = 4;
 /** The maximum ratio of reserved to used memory. Applies to the images of a peer that is close to its memory quota. */
-const RESERVED_TO_USED_RATIO = 4;
+const MAX_RESERVED_TO_USED_RATIO = 4;
 /**
  * The minimum receiver window of an image, however much memory other streams use. It holds two maximum-length frames.
  */
@@ -68,7 +68,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   private readonly congestionControl: CongestionControl;
   private readonly lossDetector: ImageLossDetector;
   /** The input of the loss detector's scan, reused in each update to avoid allocation. */
-  private readonly rebuild: {
+  private readonly lossScanInput: {
     rebuildPosition: number;
     hwmPosition: number;
     isScanTruncated: boolean;
@@ -77,9 +77,9 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   /** The congestion control's input, reused in each update to avoid allocation. */
   private readonly progress: { -readonly [Name in keyof RebuildProgress]: RebuildProgress[Name] };
   /** The last seen value of `rcv-hwm`. */
-  private readonly highWater = new Int64Cell();
+  private readonly highWaterMark = new Int64Cell();
   /** The value of `rcv-pos` during an update. */
-  private readonly rebuilt = new Int64Cell();
+  private readonly rebuildPositionCell = new Int64Cell();
   private readonly smPosition = new Int64Cell();
   private smWindowLength: number;
   private readonly cleaner: TermCleaner;
@@ -88,7 +88,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
    * Whether the next update sends a status message even after little progress, so that sender and receiver can free
    * memory.
    */
-  private isReportRequested = false;
+  private isStatusMessageRequested = false;
   private rttChangeNumber: number;
   private readonly reservation: LogReservation | undefined;
   /** The end of the memory reservation, as last passed to the receiver. */
@@ -101,9 +101,9 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
    */
   private targetWindowLength: number;
   /** When the last packet arrived (receiver's clock), and when a gap scan last saw progress (conductor's clock). */
-  private readonly lastPacket = new Int64Cell();
-  private readonly lastProgress = new Int64Cell();
-  private readonly nextScan = new Int64Cell();
+  private readonly lastPacketNs = new Int64Cell();
+  private readonly lastProgressNs = new Int64Cell();
+  private readonly nextScanNs = new Int64Cell();
   private isSenderIdle = false;
   private hasHwmMoved = false;
   /** Whether the last update found no gap, or advanced the rebuild position. */
@@ -119,14 +119,19 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     this.state = fields.state;
     this.congestionControl = fields.congestionControl;
     this.lossDetector = fields.lossDetector;
-    this.rebuild = { rebuildPosition: joinPosition, hwmPosition: joinPosition, isScanTruncated: false, initialTermId };
+    this.lossScanInput = {
+      rebuildPosition: joinPosition,
+      hwmPosition: joinPosition,
+      isScanTruncated: false,
+      initialTermId,
+    };
     this.progress = {
       consumptionPosition: joinPosition,
       rebuildPosition: joinPosition,
       lastStatusMessagePosition: joinPosition,
       hasFoundLoss: false,
     };
-    this.highWater.value = joinPosition;
+    this.highWaterMark.value = joinPosition;
     this.smPosition.value = joinPosition;
     this.reservation = fields.reservation;
     this.lookaheadBytes = fields.congestionControl.maxWindowLength;
@@ -169,34 +174,37 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
 
   /** Updates the positions and the window. Returns 1 if it scheduled a status message, and otherwise 0. */
   update(now: CycleTime): number {
-    this.hasHwmMoved = this.hwmPosition.getInto(this.highWater);
+    this.hasHwmMoved = this.hwmPosition.getInto(this.highWaterMark);
     this.hasMoved = this.hasHwmMoved;
-    this.rebuildCounter.getInto(this.rebuilt);
+    this.rebuildCounter.getInto(this.rebuildPositionCell);
     this.trackSubscribers();
     const { slowest } = this;
     this.trackRtt(now);
     // A subscriber that lags can advance at any time without waking the conductor, so the image still counts as active.
-    this.hasMoved ||= slowest < (this.isSenderIdle ? this.rebuilt : this.highWater).value;
+    this.hasMoved ||= slowest < (this.isSenderIdle ? this.rebuildPositionCell : this.highWaterMark).value;
     this.advance(now);
     const { congestionControl, progress } = this;
     progress.consumptionPosition = slowest;
-    progress.rebuildPosition = this.rebuilt.value;
+    progress.rebuildPosition = this.rebuildPositionCell.value;
     progress.lastStatusMessagePosition = this.smPosition.value;
     progress.hasFoundLoss = this.lossDetector.hasFoundLoss && !this.isSenderIdle;
-    const isForced = congestionControl.onTrackRebuild(progress, now.ns);
+    const isStatusMessageForced = congestionControl.onTrackRebuild(progress, now.ns);
     const targetWindow = congestionControl.windowLength;
-    if (this.highWater.value + this.lookaheadBytes > this.reservedPosition.value) {
+    if (this.highWaterMark.value + this.lookaheadBytes > this.reservedPosition.value) {
       this.extendReservation(targetWindow);
     }
     const window =
       slowest + targetWindow <= this.reservedPosition.value
         ? targetWindow
         : Math.max(this.reservedPosition.value - slowest, 0) | 0;
-    const step = this.isReportRequested ? Math.min(REPORTED_STEP_LENGTH, window >> 2) : window >> 2;
-    this.isReportRequested = false;
+    const minProgressBytes = this.isStatusMessageRequested
+      ? Math.min(MIN_REPORTED_PROGRESS_BYTES, window >> 2)
+      : window >> 2;
+    this.isStatusMessageRequested = false;
     const hasWindowChanged = targetWindow !== this.targetWindowLength || window > this.smWindowLength;
-    const isDue = isForced || slowest > this.smPosition.value + step || hasWindowChanged;
-    if (!isDue) {
+    const shouldSendStatusMessage =
+      isStatusMessageForced || slowest > this.smPosition.value + minProgressBytes || hasWindowChanged;
+    if (!shouldSendStatusMessage) {
       return 0;
     }
     this.hasMoved = true;
@@ -212,8 +220,8 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
    * Returns the lowest position that a subscriber may still read. As a side effect, requests an early status message.
    */
   neededPosition(): number {
-    this.isReportRequested = true;
-    return this.slowestBelow(this.state.sentSmPosition);
+    this.isStatusMessageRequested = true;
+    return this.slowestPositionCappedAt(this.state.sentSmPosition);
   }
 
   writtenPosition(): number {
@@ -230,7 +238,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
 
   /** Whether the image had a gap at the last update. */
   get hasGap(): boolean {
-    return this.rebuilt.value < this.highWater.value;
+    return this.rebuildPositionCell.value < this.highWaterMark.value;
   }
 
   /**
@@ -241,9 +249,12 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   needsPolling(consumedStepLength: number): boolean {
     const isWindowSmall = this.smWindowLength < 4 * consumedStepLength || !this.hasSubscribers;
     if (this.isSenderIdle) {
-      return isWindowSmall && this.slowest < this.rebuilt.value;
+      return isWindowSmall && this.slowest < this.rebuildPositionCell.value;
     }
-    return this.rebuilt.value < this.highWater.value || (isWindowSmall && this.slowest < this.highWater.value);
+    return (
+      this.rebuildPositionCell.value < this.highWaterMark.value ||
+      (isWindowSmall && this.slowest < this.highWaterMark.value)
+    );
   }
 
   /** Whether all subscribers have consumed all data up to the rebuild position. */
@@ -256,7 +267,10 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
    * message.
    */
   override joinPosition(): number {
-    return Math.max(alignedDown(this.slowestBelow(this.rebuildCounter.getPlain())), this.smPosition.value);
+    return Math.max(
+      alignDownToFrame(this.slowestPositionCappedAt(this.rebuildCounter.getPlain())),
+      this.smPosition.value,
+    );
   }
 
   /**
@@ -267,56 +281,56 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
    * sender continues without them.
    */
   private trackSubscribers(): void {
-    this.slowest = (this.hasSubscribers ? this.highWater : this.rebuilt).value;
+    this.slowest = (this.hasSubscribers ? this.highWaterMark : this.rebuildPositionCell).value;
     this.fastest = this.fastestPosition;
     this.scanSubscribers();
     // A subscriber can write any value to its position counter, so clamp the values to received data and align them to
     // frames.
-    this.fastestPosition = Math.min(this.fastest, this.highWater.value);
-    this.slowest = Math.max(alignedDown(this.slowest), this.smPosition.value);
+    this.fastestPosition = Math.min(this.fastest, this.highWaterMark.value);
+    this.slowest = Math.max(alignDownToFrame(this.slowest), this.smPosition.value);
   }
 
   /** Advances the rebuild position, and scans for gaps beyond that position. */
   private advance(now: CycleTime): void {
-    const { rebuild, termLength, rebuilt } = this;
+    const { lossScanInput, termLength, rebuildPositionCell } = this;
     // Scan only within the memory reservation, because even reading an unwritten part of a sparse log allocates a page.
-    const hwm = Math.min(this.highWater.value, this.reservedPosition.value);
-    const fastest = alignedDown(this.fastestPosition);
-    const position = Math.max(rebuilt.value, fastest);
+    const hwm = Math.min(this.highWaterMark.value, this.reservedPosition.value);
+    const fastest = alignDownToFrame(this.fastestPosition);
+    const position = Math.max(rebuildPositionCell.value, fastest);
     if (position >= hwm) {
       // There is no gap. This is the usual case for an idle stream.
       this.isSenderIdle = false;
       this.hasProgressed = true;
       this.lossDetector.onComplete(now);
-      rebuilt.value = position;
-      this.rebuildCounter.proposeMaxFrom(rebuilt);
+      rebuildPositionCell.value = position;
+      this.rebuildCounter.proposeMaxFrom(rebuildPositionCell);
       return;
     }
     if (!this.isScanDue(now)) {
       return;
     }
     this.hasMoved = true;
-    rebuild.rebuildPosition = position;
-    rebuild.hwmPosition = hwm;
-    rebuild.isScanTruncated = hwm < this.highWater.value;
+    lossScanInput.rebuildPosition = position;
+    lossScanInput.hwmPosition = hwm;
+    lossScanInput.isScanTruncated = hwm < this.highWaterMark.value;
     const term = this.terms[indexByPosition(position, termLength)] as AtomicBuffer;
-    const completeOffset = this.lossDetector.scan(term, rebuild, now);
-    rebuilt.value = position - (position & (termLength - 1)) + completeOffset;
-    this.hasProgressed = rebuilt.value > position;
-    this.rebuildCounter.proposeMaxFrom(rebuilt);
+    const rebuildOffset = this.lossDetector.scan(term, lossScanInput, now);
+    rebuildPositionCell.value = position - (position & (termLength - 1)) + rebuildOffset;
+    this.hasProgressed = rebuildPositionCell.value > position;
+    this.rebuildCounter.proposeMaxFrom(rebuildPositionCell);
   }
 
   private isScanDue(now: CycleTime): boolean {
-    const { lastProgress, nextScan } = this;
-    if (this.state.readLastPacketTime(this.lastPacket) || this.hasProgressed || this.hasHwmMoved) {
-      lastProgress.value = now.ns;
+    const { lastProgressNs, nextScanNs } = this;
+    if (this.state.readLastPacketTime(this.lastPacketNs) || this.hasProgressed || this.hasHwmMoved) {
+      lastProgressNs.value = now.ns;
     }
-    const idleNs = now.ns - lastProgress.value;
+    const idleNs = now.ns - lastProgressNs.value;
     this.isSenderIdle = idleNs > SENDER_IDLE_NS;
-    if (this.isSenderIdle && now.ns < nextScan.value) {
+    if (this.isSenderIdle && now.ns < nextScanNs.value) {
       return false;
     }
-    nextScan.value = now.ns + Math.min(idleNs, MAX_SCAN_INTERVAL_NS);
+    nextScanNs.value = now.ns + Math.min(idleNs, MAX_SCAN_INTERVAL_NS);
     return true;
   }
 
@@ -328,20 +342,20 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     }
     const { receivedLength } = state;
     const allowedBytes =
-      receivedLength < MAX_COUNTED_LENGTH ? USED_TO_RECEIVED_RATIO * receivedLength : Number.POSITIVE_INFINITY;
+      receivedLength < RECEIVED_LENGTH_CAP ? MAX_USED_TO_RECEIVED_RATIO * receivedLength : Number.POSITIVE_INFINITY;
     const { maxWindowLength } = this.congestionControl;
-    const isAhead = this.highWater.value > this.smPosition.value + maxWindowLength;
-    this.lookaheadBytes = isAhead
+    const isSenderBeyondWindow = this.highWaterMark.value > this.smPosition.value + maxWindowLength;
+    this.lookaheadBytes = isSenderBeyondWindow
       ? Math.max(maxWindowLength, Math.min(MULTICAST_LOOKAHEAD_BYTES, this.termLength / 2))
       : maxWindowLength;
-    reservation.onWritten(Math.min(this.highWater.value, reservation.end));
+    reservation.onWritten(Math.min(this.highWaterMark.value, reservation.end));
     // Grow the window only as data arrives. Otherwise many idle streams could use up their peer's memory quota.
     const trafficLimit = reservation.owner.isWellUnderQuota(maxWindowLength)
       ? Number.POSITIVE_INFINITY
-      : RESERVED_TO_USED_RATIO * reservation.usedLength;
+      : MAX_RESERVED_TO_USED_RATIO * reservation.usedLength;
     const neededLength = Math.min(windowLength, MIN_IMAGE_WINDOW_LENGTH + trafficLimit / 2);
     const maxLength = Math.min(maxWindowLength + allowedBytes, trafficLimit);
-    reservation.extend(this.slowest + neededLength, this.highWater.value + this.lookaheadBytes, maxLength);
+    reservation.extend(this.slowest + neededLength, this.highWaterMark.value + this.lookaheadBytes, maxLength);
     if (reservation.end !== this.reservedPosition.value) {
       this.reservedPosition.value = reservation.end;
       state.reservedPosition = reservation.end;
@@ -350,9 +364,9 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
 
   private trackRtt(now: CycleTime): void {
     const { state, congestionControl } = this;
-    const change = state.rttChangeNumber;
-    if (change !== this.rttChangeNumber) {
-      this.rttChangeNumber = change;
+    const latestRttChangeNumber = state.rttChangeNumber;
+    if (latestRttChangeNumber !== this.rttChangeNumber) {
+      this.rttChangeNumber = latestRttChangeNumber;
       congestionControl.onRttMeasurement(state.rttNs, now.ns);
     }
     if (congestionControl.shouldMeasureRtt(now.ns)) {
@@ -361,6 +375,6 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   }
 }
 
-function alignedDown(position: number): number {
+function alignDownToFrame(position: number): number {
   return position - (position & (FRAME_ALIGNMENT - 1));
 }

@@ -71,7 +71,7 @@ export function feedbackDelay(
  * Whether the image sends NAKs for all its gaps at once. It does not in a receiver group, because all receivers
  * together would send too many NAKs.
  */
-export function requestsAllGaps({ isReliable, isGroup }: LossPolicy, config: DriverConfig): boolean {
+export function shouldNakAllGaps({ isReliable, isGroup }: LossPolicy, config: DriverConfig): boolean {
   return isReliable && !isGroup && config.nakUnicastAllGaps;
 }
 
@@ -105,9 +105,9 @@ export function createCongestionControl(
   const uri = parseChannel(channel.uri, 'udp');
   if (congestionControlName(uri, config.congestionControlSupplier) === 'static') {
     const backlogLength = uriParameter(uri, 'receiverBacklogBytes') ?? 0;
-    const withBacklog = receiverWindowLength(termLength, maxWindowLength + backlogLength);
-    return withBacklog > maxWindowLength
-      ? new BacklogCongestionControl(maxWindowLength, withBacklog)
+    const windowLengthWithBacklog = receiverWindowLength(termLength, maxWindowLength + backlogLength);
+    return windowLengthWithBacklog > maxWindowLength
+      ? new BacklogCongestionControl(maxWindowLength, windowLengthWithBacklog)
       : new StaticWindowCongestionControl(maxWindowLength);
   }
   const rtt = newCounter(DRIVER_COUNTERS.CUBIC_RTT);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ipcFlowFixture, WINDOW, wholeLogReservation } from '../testing/flow-fixtures.ts';
-import { PLAIN_PARAMS, TERM_LENGTH } from '../testing/ipc-log.ts';
+import { DEFAULT_PUBLICATION_PARAMS, TERM_LENGTH } from '../testing/ipc-log.ts';
 
 const TRIP = WINDOW / 8;
 
@@ -194,12 +194,12 @@ describe('IpcFlow', () => {
     log.publishToPosition(1024);
     only.set(1024);
     const limits = [WINDOW + 32, 8192, 8192 + 32, WINDOW + 992, WINDOW + 1024].map((limit) => {
-      reservation.end = limit + PLAIN_PARAMS.mtuLength;
+      reservation.end = limit + DEFAULT_PUBLICATION_PARAMS.mtuLength;
       flow.update();
       return publisherLimit.get() - limit;
     });
     expect(limits).toEqual([0, 0, 0, 0, 0]);
-    reservation.end = 8192 + PLAIN_PARAMS.mtuLength;
+    reservation.end = 8192 + DEFAULT_PUBLICATION_PARAMS.mtuLength;
     flow.update();
     expect(flow.update()).toBe(0);
   });

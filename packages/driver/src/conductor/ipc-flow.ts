@@ -42,24 +42,24 @@ export class IpcFlow extends PublisherFlow {
    * Reads the subscriber positions and returns the new `consumerPosition`. Replaces `update` once the publication is
    * inactive.
    */
-  sampleConsumerPosition(published: number): number {
-    this.slowest = published;
+  sampleConsumerPosition(publisherPosition: number): number {
+    this.slowest = publisherPosition;
     this.fastest = this.consumedPosition;
     this.scanSubscribers();
-    this.consumedPosition = Math.min(this.fastest, published);
+    this.consumedPosition = Math.min(this.fastest, publisherPosition);
     return this.consumedPosition;
   }
 
   /** Advances the publisher limit. `hasConsumers` includes resting subscribers, which cause no back pressure. */
   override update(hasConsumers = false): number {
     this.hasMoved = this.samplePublisher();
-    const published = this.producers.value;
+    const publisherPosition = this.producers.value;
     if (this.hasSubscribers) {
-      this.slowest = published;
+      this.slowest = publisherPosition;
       this.fastest = this.consumedPosition;
       this.scanSubscribers();
-      // Subscribers may have passed `published` since it was read. The next duty cycle picks up that progress.
-      this.consumedPosition = Math.min(this.fastest, published);
+      // Subscribers may have passed `publisherPosition` since it was read. The next duty cycle picks up that progress.
+      this.consumedPosition = Math.min(this.fastest, publisherPosition);
     } else if (hasConsumers) {
       this.consumedPosition = this.skipMessages(this.consumedPosition);
       this.slowest = this.consumedPosition;
@@ -73,7 +73,7 @@ export class IpcFlow extends PublisherFlow {
       // `tripGain`.
       this.tripLimit = this.limit.value + 1;
     }
-    if (newLimit < this.tripLimit && !this.isCleaning) {
+    if (newLimit < this.tripLimit && !this.hasCleaningBacklog) {
       return 0;
     }
     this.cleanBehind(0);
@@ -86,7 +86,7 @@ export class IpcFlow extends PublisherFlow {
 
   /** A new subscriber starts at the position of the slowest subscriber. */
   override joinPosition(): number {
-    return this.slowestBelow(this.consumedPosition);
+    return this.slowestPositionCappedAt(this.consumedPosition);
   }
 
   override neededPosition(): number {

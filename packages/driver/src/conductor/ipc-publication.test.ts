@@ -5,7 +5,7 @@ import { AtomicBuffer, CountersManager, ManagedResources, Schedule } from '@aero
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import { NO_DRIVER_EVENTS } from '../status/driver-events.ts';
 import { wholeLogReservation } from '../testing/flow-fixtures.ts';
-import { IpcLog, PLAIN_PARAMS, TERM_LENGTH } from '../testing/ipc-log.ts';
+import { DEFAULT_PUBLICATION_PARAMS, IpcLog, TERM_LENGTH } from '../testing/ipc-log.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { IpcPublication } from './ipc-publication.ts';
 import { LogMemoryManager } from './log-memory.ts';
@@ -69,7 +69,7 @@ function fixture(overrides: { isExclusive?: boolean } = {}) {
       streamId: 3,
       sessionId: 2,
       isExclusive,
-      params: PLAIN_PARAMS,
+      params: DEFAULT_PUBLICATION_PARAMS,
       start: log.start,
       log: log.mapped,
       reservation: wholeLogReservation(),

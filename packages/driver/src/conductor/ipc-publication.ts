@@ -72,10 +72,12 @@ export class IpcPublication extends Publication<IpcFlow> {
   }
 
   protected override onDrainingTick(nowNs: number): void {
-    const published = this.flow.samplePublisherPosition();
-    if (this.flow.haveSubscribersReached(published)) {
+    const publisherPosition = this.flow.samplePublisherPosition();
+    if (this.flow.haveSubscribersReached(publisherPosition)) {
       this.end();
-    } else if (this.blockedCheck.unblockAbandoned(published, this.flow.sampleConsumerPosition(published), nowNs)) {
+    } else if (
+      this.blockedCheck.unblockAbandoned(publisherPosition, this.flow.sampleConsumerPosition(publisherPosition), nowNs)
+    ) {
       this.onUnblocked();
     }
   }

@@ -39,7 +39,7 @@ function linkIfMatching(stream: Subscribable, link: SubscriptionLink, dependenci
     return;
   }
   try {
-    linkAt(newPosition(stream, link, stream.joinPosition, dependencies), stream, link, dependencies);
+    linkAtPosition(newPosition(stream, link, stream.joinPosition, dependencies), stream, link, dependencies);
   } catch (error) {
     // All counters are in use. Report the error, and continue with the other subscriptions.
     dependencies.onError(toError(error));
@@ -59,7 +59,7 @@ export function newPosition(
   return position;
 }
 
-export function linkAt(
+export function linkAtPosition(
   position: AtomicCounter,
   stream: Subscribable,
   link: SubscriptionLink,

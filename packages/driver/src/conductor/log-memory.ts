@@ -10,7 +10,7 @@
  * The log is a ring. After a whole lap, the oldest pages are the ones that the writer uses next. The writer must
  * therefore be paused while those pages are released.
  */
-import { FAST_BYTES_PER_SECOND } from '@aeron/codecs/internal';
+import { FAST_STREAM_BYTES_PER_SEC } from '@aeron/codecs/internal';
 import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, toError } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { LogReservation } from './log-reservation.ts';
@@ -18,22 +18,22 @@ import type { LogReservation } from './log-reservation.ts';
 /** A stream also counts as fast above this many terms per second, because a small log then reuses its pages quickly. */
 const FAST_TERMS_PER_SECOND = 2;
 /**
- * Above this rate, a stream that does not count as fast releases pages every `BUSY_INTERVAL_NS`, not only at timer
- * ticks.
+ * Above this rate, a stream that does not count as fast releases pages every `BUSY_RELEASE_INTERVAL_NS`, not only at
+ * timer ticks.
  */
 const BUSY_BYTES_PER_SECOND = 256 * 1024;
-const BUSY_INTERVAL_NS = 50_000_000;
+const BUSY_RELEASE_INTERVAL_NS = 50_000_000;
 /** The minimum interval over which a stream's throughput is measured. Timer ticks can be more frequent. */
 const MIN_RATE_INTERVAL_NS = 500_000_000;
 /** The maximum bytes of log memory that one duty cycle releases. Releasing that much takes about 1 ms. */
-const STEP_LENGTH = 4 * 1024 * 1024;
+const MAX_RELEASE_BYTES_PER_CYCLE = 4 * 1024 * 1024;
 /** The maximum number of logs that one duty cycle checks, because releasing even one page costs a system call. */
-const LOGS_PER_STEP = 256;
+const MAX_LOGS_PER_CYCLE = 256;
 /**
  * The distance ahead of the writer within which pages are never released, because a publisher may have passed the limit
  * check but not yet claimed its space.
  */
-const MARGIN_LENGTH = 512 * 1024;
+const WRITER_MARGIN_BYTES = 512 * 1024;
 const MARGINS_PER_TERM = 4;
 /**
  * Publishers are paused for `PUBLISHER_PAUSE_NS` before pages within this distance ahead of them are released.
@@ -90,24 +90,24 @@ export class LogMemory {
   /** The end position of the margin ahead of the writer, whose pages were not released. */
   #marginEnd = 0;
   #isFast = false;
-  #ratePosition: number;
-  #rateNs: number;
+  #rateSamplePosition: number;
+  #rateSampleNs: number;
 
   constructor(fields: LogMemoryFields, pageLength: number, nowNs: number) {
     const { log, use, isSparse } = fields;
     this.#fields = fields;
     this.#pageLength = pageLength;
     this.#ringLength = log.terms.length * log.termLength;
-    this.#fastBytesPerSecond = Math.min(FAST_BYTES_PER_SECOND, FAST_TERMS_PER_SECOND * log.termLength);
+    this.#fastBytesPerSecond = Math.min(FAST_STREAM_BYTES_PER_SEC, FAST_TERMS_PER_SECOND * log.termLength);
     this.#canDiscard = isSparse && pageLength <= log.termLength;
-    this.#ratePosition = use.writtenPosition();
-    this.#rateNs = nowNs;
-    this.#usedStart = this.#alignDownToPage(this.#ratePosition);
-    this.#reportUsage(this.#ratePosition);
+    this.#rateSamplePosition = use.writtenPosition();
+    this.#rateSampleNs = nowNs;
+    this.#usedStart = this.#alignDownToPage(this.#rateSamplePosition);
+    this.#reportUsage(this.#rateSamplePosition);
   }
 
   /** Whether the log has unneeded pages that `step` could release. A fast stream keeps such pages. */
-  get hasSparePages(): boolean {
+  get hasReleasablePages(): boolean {
     const { use } = this.#fields;
     return this.#canDiscard && !this.#hasFailed && this.#alignDownToPage(use.neededPosition()) > this.#usedStart;
   }
@@ -129,10 +129,11 @@ export class LogMemory {
     try {
       const neededEnd = this.#fields.use.neededPosition();
       const writtenEnd = this.#fields.use.writtenPosition();
-      this.#measure(writtenEnd, nowNs);
+      this.#measureThroughput(writtenEnd, nowNs);
       this.#reportUsage(writtenEnd);
-      const isSlow = this.#canDiscard && (!this.#isFast || this.#fields.reservation?.mustReleasePages === true);
-      const length = isSlow
+      const shouldReleasePages =
+        this.#canDiscard && (!this.#isFast || this.#fields.reservation?.mustReleasePages === true);
+      const length = shouldReleasePages
         ? this.#discard(Math.min(neededEnd, writtenEnd), writtenEnd, nowNs, pauseEndNs ?? nowNs + PUBLISHER_PAUSE_NS)
         : 0;
       this.#reportUsage(writtenEnd);
@@ -149,9 +150,9 @@ export class LogMemory {
     }
   }
 
-  #measure(writtenEnd: number, nowNs: number): void {
-    const length = writtenEnd - this.#ratePosition;
-    const intervalNs = nowNs - this.#rateNs;
+  #measureThroughput(writtenEnd: number, nowNs: number): void {
+    const length = writtenEnd - this.#rateSamplePosition;
+    const intervalNs = nowNs - this.#rateSampleNs;
     if (intervalNs < MIN_RATE_INTERVAL_NS) {
       this.#isFast ||= length > this.#fastBytesPerSecond;
       return;
@@ -159,22 +160,26 @@ export class LogMemory {
     const rate = (length * NS_PER_SECOND) / intervalNs;
     this.#isFast = rate > this.#fastBytesPerSecond;
     this.isBusy = this.#canDiscard && !this.#isFast && rate > BUSY_BYTES_PER_SECOND;
-    this.#ratePosition = writtenEnd;
-    this.#rateNs = nowNs;
+    this.#rateSamplePosition = writtenEnd;
+    this.#rateSampleNs = nowNs;
   }
 
   #discard(neededEnd: number, writtenEnd: number, nowNs: number, pauseEndNs: number): number {
     const { log, use, discardAhead, pausePublishers } = this.#fields;
     const { termLength } = log;
     const ringLength = this.#ringLength;
-    const marginEnd = this.#alignUpToPage(writtenEnd + Math.min(MARGIN_LENGTH, termLength / MARGINS_PER_TERM));
+    const marginEnd = this.#alignUpToPage(writtenEnd + Math.min(WRITER_MARGIN_BYTES, termLength / MARGINS_PER_TERM));
     if (marginEnd - ringLength > this.#usedStart) {
       this.#usedStart = marginEnd - ringLength;
       this.#marginEnd = marginEnd;
     }
     const start = this.#usedStart;
     const termEnd = start - (start % termLength) + termLength;
-    const end = Math.min(this.#alignDownToPage(neededEnd), termEnd, this.#alignUpToPage(start + STEP_LENGTH));
+    const end = Math.min(
+      this.#alignDownToPage(neededEnd),
+      termEnd,
+      this.#alignUpToPage(start + MAX_RELEASE_BYTES_PER_CYCLE),
+    );
     if (end <= start) {
       return 0;
     }
@@ -227,25 +232,25 @@ export class LogMemory {
 }
 
 /**
- * Releases the unneeded pages of all logs. Checks each log at every timer tick, and frees up to `STEP_LENGTH` bytes per
- * duty cycle.
+ * Releases the unneeded pages of all logs. Checks each log at every timer tick, and frees up to
+ * `MAX_RELEASE_BYTES_PER_CYCLE` bytes per duty cycle.
  */
 export class LogMemoryManager {
   readonly #pageLength: number;
   readonly #logs = new Set<LogMemory>();
   /** The logs that may have pages to release. */
-  readonly #dueLogs = new Set<LogMemory>();
+  readonly #logsToCheck = new Set<LogMemory>();
   readonly #busyLogs = new Set<LogMemory>();
-  readonly #onDue: () => void;
-  #busyDeadlineNs = 0;
+  readonly #onLogQueued: () => void;
+  #nextBusyCheckNs = 0;
 
-  constructor(pageLength: number, onDue: () => void = () => undefined) {
-    this.#onDue = onDue;
+  constructor(pageLength: number, onLogQueued: () => void = () => undefined) {
+    this.#onLogQueued = onLogQueued;
     this.#pageLength = pageLength;
   }
 
   get isWorking(): boolean {
-    return this.#dueLogs.size > 0;
+    return this.#logsToCheck.size > 0;
   }
 
   add(fields: LogMemoryFields, nowNs: number): LogMemory {
@@ -253,9 +258,9 @@ export class LogMemoryManager {
     this.#logs.add(memory);
     if (fields.reservation !== undefined) {
       fields.reservation.onStarved = () => {
-        if (memory.hasSparePages) {
-          this.#dueLogs.add(memory);
-          this.#onDue();
+        if (memory.hasReleasablePages) {
+          this.#logsToCheck.add(memory);
+          this.#onLogQueued();
         }
       };
     }
@@ -264,53 +269,53 @@ export class LogMemoryManager {
 
   remove(memory: LogMemory): void {
     this.#logs.delete(memory);
-    this.#dueLogs.delete(memory);
+    this.#logsToCheck.delete(memory);
     this.#busyLogs.delete(memory);
   }
 
   onTick(): void {
-    this.#makeDue(this.#logs);
+    this.#queueForCheck(this.#logs);
   }
 
   /** The time at which `doWork` next has something to do. Infinity if there is nothing to do before the next tick. */
   get nextStepNs(): number {
-    return this.#busyLogs.size > 0 ? this.#busyDeadlineNs : Number.POSITIVE_INFINITY;
+    return this.#busyLogs.size > 0 ? this.#nextBusyCheckNs : Number.POSITIVE_INFINITY;
   }
 
-  /** Releases pages of the logs in `#dueLogs`. Returns 1 if it released any, and otherwise 0. */
+  /** Releases pages of the logs in `#logsToCheck`. Returns 1 if it released any, and otherwise 0. */
   doWork(now: CycleTime): number {
-    if (this.#busyLogs.size > 0 && now.ns > this.#busyDeadlineNs) {
-      this.#busyDeadlineNs = now.ns + BUSY_INTERVAL_NS;
-      this.#makeDue(this.#busyLogs);
+    if (this.#busyLogs.size > 0 && now.ns > this.#nextBusyCheckNs) {
+      this.#nextBusyCheckNs = now.ns + BUSY_RELEASE_INTERVAL_NS;
+      this.#queueForCheck(this.#busyLogs);
     }
-    return this.#dueLogs.size === 0 ? 0 : this.#stepDue(now.ns);
+    return this.#logsToCheck.size === 0 ? 0 : this.#checkQueuedLogs(now.ns);
   }
 
-  #makeDue(memories: Iterable<LogMemory>): void {
+  #queueForCheck(memories: Iterable<LogMemory>): void {
     for (const memory of memories) {
-      this.#dueLogs.add(memory);
+      this.#logsToCheck.add(memory);
     }
   }
 
-  #stepDue(nowNs: number): number {
-    let total = 0;
+  #checkQueuedLogs(nowNs: number): number {
+    let releasedBytes = 0;
     let count = 0;
     const paused: LogMemory[] = [];
-    for (const memory of this.#dueLogs) {
+    for (const memory of this.#logsToCheck) {
       const length = memory.step(nowNs);
-      this.#dueLogs.delete(memory);
+      this.#logsToCheck.delete(memory);
       if (length > 0) {
-        this.#dueLogs.add(memory); // moves to the end of the queue
+        this.#logsToCheck.add(memory); // moves to the end of the queue
       } else if (memory.arePublishersPaused) {
         paused.push(memory);
       }
       this.#busyLogs[memory.isBusy ? 'add' : 'delete'](memory);
-      total += length;
-      if (total >= STEP_LENGTH || ++count >= LOGS_PER_STEP) {
+      releasedBytes += length;
+      if (releasedBytes >= MAX_RELEASE_BYTES_PER_CYCLE || ++count >= MAX_LOGS_PER_CYCLE) {
         break;
       }
     }
-    this.#makeDue(paused);
-    return Math.sign(total);
+    this.#queueForCheck(paused);
+    return Math.sign(releasedBytes);
   }
 }

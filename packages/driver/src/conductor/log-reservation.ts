@@ -11,16 +11,21 @@
 
 import { PARTITION_COUNT } from '@aeron/codecs/internal';
 import { assert } from '@aeron/core/internal';
-import { assertPartsFit, type MemoryBudget, type MemoryLengths, type ReservationPurpose } from './memory-budget.ts';
+import {
+  assertWithinReserved,
+  type MemoryBudget,
+  type MemoryLengths,
+  type ReservationPurpose,
+} from './memory-budget.ts';
 
 /** A growing reservation adds a margin of a quarter of its used bytes, but at most this many bytes. */
-const MAX_EXTRA_LENGTH = 1024 * 1024;
+const MAX_GROWTH_MARGIN_BYTES = 1024 * 1024;
 /** If a reservation can't grow by the requested amount, smaller increments are tried, down to this length. */
-const MIN_STEP_LENGTH = 128 * 1024;
+const MIN_GROWTH_STEP_BYTES = 128 * 1024;
 /** How often each log is mapped, each time with separate page tables: conductor, sender or receiver, one client. */
 const MAPPING_COUNT = 3;
 const PAGE_TABLE_ENTRY_LENGTH = 8;
-const NO_MEMORY: MemoryLengths = { reserved: 0, used: 0, ahead: 0, requested: 0 };
+const ZERO_MEMORY_LENGTHS: MemoryLengths = { reserved: 0, used: 0, ahead: 0, requested: 0 };
 
 export interface LogRequirements {
   readonly termLength: number;
@@ -51,7 +56,7 @@ export interface LogOwner {
   /** Called when the stream starts to be throttled for lack of memory. */
   onStarved(): void;
   /** Called when a publisher has waited a long time for `length` bytes of memory for one message. */
-  onLongWait(length: number): void;
+  onLongMemoryWait(length: number): void;
   close(): void;
 }
 
@@ -83,19 +88,19 @@ export class LogReservation {
   readonly #budget: MemoryBudget;
   readonly #pageLength: number;
   readonly #pageTableLength: number;
-  readonly #ringLength: number;
+  readonly #totalTermsLength: number;
   /** The bytes reserved in addition to the terms: the metadata, and one page that subscribers read past `end`. */
   readonly #overheadLength: number;
   #minLength: number;
   /** The number of reserved bytes in the three terms. */
-  #length: number;
+  #reservedLength: number;
   /** The number of used bytes in the three terms. */
   #usedLength: number;
   /** The end position of the last large message for which the reservation grew. `shrink` resets it. */
-  #messageEnd = 0;
-  #chargedMemory = NO_MEMORY;
+  #largeMessageEnd = 0;
+  #chargedMemory = ZERO_MEMORY_LENGTHS;
   #firstPosition = 0;
-  #start = 0;
+  #releasedUpToPosition = 0;
   #canReleasePages = true;
   #isClosed = false;
 
@@ -104,18 +109,18 @@ export class LogReservation {
     this.#budget = budget;
     this.#pageLength = pageLength;
     this.#pageTableLength = pageTableLength;
-    this.#ringLength = PARTITION_COUNT * requirements.termLength;
+    this.#totalTermsLength = PARTITION_COUNT * requirements.termLength;
     // Add two pages, because a window can begin and end in the middle of a page.
     const windowLength = this.#alignUpToPage(requirements.minWindowLength) + 2 * pageLength;
-    this.#minLength = requirements.isSparse ? Math.min(windowLength, this.#ringLength) : this.#ringLength;
-    this.#overheadLength = logLength - this.#ringLength + pageLength;
-    this.#length = this.#minLength;
-    this.#usedLength = requirements.isSparse ? 0 : this.#ringLength;
+    this.#minLength = requirements.isSparse ? Math.min(windowLength, this.#totalTermsLength) : this.#totalTermsLength;
+    this.#overheadLength = logLength - this.#totalTermsLength + pageLength;
+    this.#reservedLength = this.#minLength;
+    this.#usedLength = requirements.isSparse ? 0 : this.#totalTermsLength;
     this.pageTablesLength = this.#pageTableBytesUpTo(Number.POSITIVE_INFINITY);
   }
 
   get reservedBytes(): number {
-    return this.#length + this.#overheadLength;
+    return this.#reservedLength + this.#overheadLength;
   }
 
   get usedLength(): number {
@@ -130,17 +135,17 @@ export class LogReservation {
 
   /** Whether the log must release pages even if its stream is fast, because memory is low. */
   get mustReleasePages(): boolean {
-    return this.isStarved || (this.#budget.isStarved && this.#length > this.#budget.fairShareBytes);
+    return this.isStarved || (this.#budget.isStarved && this.#reservedLength > this.#budget.fairShareBytes);
   }
 
   /** Whether the owner is over its quota and this log can still grow, through writes beyond its reservation. */
   get isOverQuota(): boolean {
-    return this.#minLength < this.#ringLength && this.owner.isOverQuota();
+    return this.#minLength < this.#totalTermsLength && this.owner.isOverQuota();
   }
 
-  get #requestedLength(): number {
-    const unusedLength = this.#length - this.#usedLength;
-    return Math.max(Math.min(this.#messageEnd - this.#start - this.#usedLength, unusedLength), 0);
+  get #unwrittenMessageLength(): number {
+    const unusedLength = this.#reservedLength - this.#usedLength;
+    return Math.max(Math.min(this.#largeMessageEnd - this.#releasedUpToPosition - this.#usedLength, unusedLength), 0);
   }
 
   /**
@@ -155,10 +160,10 @@ export class LogReservation {
 
   /** Starts the reservation at `position`. From now on, the log is written only up to the end of the reservation. */
   begin(position: number): void {
-    if (this.#minLength < this.#ringLength) {
-      this.#start = position - (position % this.#pageLength);
-      this.#firstPosition = this.#start;
-      this.end = this.#start + this.#minLength;
+    if (this.#minLength < this.#totalTermsLength) {
+      this.#releasedUpToPosition = position - (position % this.#pageLength);
+      this.#firstPosition = this.#releasedUpToPosition;
+      this.end = this.#releasedUpToPosition + this.#minLength;
     }
   }
 
@@ -170,14 +175,14 @@ export class LogReservation {
    * @param maxLength the maximum number of bytes by which the log may grow beyond its minimum window.
    */
   extend(neededEnd: number, targetEnd: number, maxLength: number): void {
-    const extraLength = Math.min(this.#usedLength / 4, MAX_EXTRA_LENGTH);
-    const isUnbounded = !this.#canReleasePages || this.#minLength + maxLength >= this.#ringLength;
-    const maxEnd = isUnbounded ? Number.POSITIVE_INFINITY : this.#start + this.#minLength + maxLength;
-    const preferredEnd = Math.min(Math.max(neededEnd, targetEnd) + extraLength, maxEnd);
+    const marginLength = Math.min(this.#usedLength / 4, MAX_GROWTH_MARGIN_BYTES);
+    const isUnbounded = !this.#canReleasePages || this.#minLength + maxLength >= this.#totalTermsLength;
+    const maxEnd = isUnbounded ? Number.POSITIVE_INFINITY : this.#releasedUpToPosition + this.#minLength + maxLength;
+    const preferredEnd = Math.min(Math.max(neededEnd, targetEnd) + marginLength, maxEnd);
     if (!this.#tryMoveEndBetween(Math.min(neededEnd, maxEnd), preferredEnd)) {
       // Fall back to the minimum window, not to the current reserved length. That length may be inflated by a message
       // that overran the reservation, and reserving it again would let another such message through.
-      this.#tryMoveEnd(this.#start + this.#minLength, 'growth');
+      this.#tryMoveEnd(this.#releasedUpToPosition + this.#minLength, 'growth');
     }
     this.#setStarved(this.end < neededEnd);
   }
@@ -189,13 +194,13 @@ export class LogReservation {
    * gets no priority.
    */
   tryReserveMessage(position: number, hasBacklog: boolean): boolean {
-    const length = this.#length;
+    const length = this.#reservedLength;
     if (position > this.end && !this.#tryMoveEnd(position, hasBacklog ? 'backlog' : 'message')) {
       this.#setStarved(true);
       return false;
     }
-    if (this.#length > length) {
-      this.#messageEnd = position;
+    if (this.#reservedLength > length) {
+      this.#largeMessageEnd = position;
       this.#charge();
     }
     return true;
@@ -204,18 +209,22 @@ export class LogReservation {
   /** Moves `end` back to `position`. The caller must lower the publisher limit. `reconcile` later frees the memory. */
   shrink(position: number): void {
     // The publisher may have abandoned the message. An abandoned message must not block other memory requests.
-    this.#messageEnd = 0;
+    this.#largeMessageEnd = 0;
     if (this.end !== Number.POSITIVE_INFINITY) {
       this.end = Math.min(this.end, this.#alignUpToPage(position));
     }
   }
 
   /** Raises the minimum window of a stream that is otherwise stuck. The budget treats this like a new stream. */
-  raiseMinimum(): void {
-    for (let extra = Math.max(this.#length, MAX_EXTRA_LENGTH); extra >= MIN_STEP_LENGTH; extra /= 2) {
-      if (this.owner.isTrusted && this.#budget.fits(extra, 'stream')) {
-        this.#minLength = Math.min(this.#alignUpToPage(this.#length + extra), this.#ringLength);
-        this.#length = this.#minLength;
+  raiseMinWindow(): void {
+    for (
+      let growthLength = Math.max(this.#reservedLength, MAX_GROWTH_MARGIN_BYTES);
+      growthLength >= MIN_GROWTH_STEP_BYTES;
+      growthLength /= 2
+    ) {
+      if (this.owner.isTrusted && this.#budget.fits(growthLength, 'stream')) {
+        this.#minLength = Math.min(this.#alignUpToPage(this.#reservedLength + growthLength), this.#totalTermsLength);
+        this.#reservedLength = this.#minLength;
         this.#charge();
         return;
       }
@@ -224,9 +233,9 @@ export class LogReservation {
 
   /** Counts the pages below `position` as used. A Java or C publisher may have written beyond the reservation. */
   onWritten(position: number): void {
-    const length = Math.min(this.#alignUpToPage(position) - this.#start, this.#ringLength);
+    const length = Math.min(this.#alignUpToPage(position) - this.#releasedUpToPosition, this.#totalTermsLength);
     this.#usedLength = Math.max(this.#usedLength, length);
-    this.#length = Math.max(this.#length, length);
+    this.#reservedLength = Math.max(this.#reservedLength, length);
     this.#charge();
   }
 
@@ -238,15 +247,15 @@ export class LogReservation {
    */
   reconcile(start: number, usedEnd: number, canReleasePages: boolean): void {
     if (this.end !== Number.POSITIVE_INFINITY) {
-      if (this.isStarved && start > this.#start) {
+      if (this.isStarved && start > this.#releasedUpToPosition) {
         this.onPagesReleased();
       }
       const end = Math.max(this.end, usedEnd);
-      this.#start = start;
+      this.#releasedUpToPosition = start;
       this.#canReleasePages = canReleasePages;
       // Clamp to 0, because padding frames can move an image's `start` beyond `usedEnd`.
-      this.#usedLength = Math.min(Math.max(usedEnd - start, 0), this.#ringLength);
-      this.#length = this.#bytesUpTo(end);
+      this.#usedLength = Math.min(Math.max(usedEnd - start, 0), this.#totalTermsLength);
+      this.#reservedLength = this.#bytesToReserveUpTo(end);
       this.#charge();
     }
   }
@@ -256,7 +265,7 @@ export class LogReservation {
     if (this.end !== Number.POSITIVE_INFINITY) {
       this.shrink(position);
       this.#minLength = 0;
-      this.#length = Math.max(this.#usedLength, this.#bytesUpTo(this.end));
+      this.#reservedLength = Math.max(this.#usedLength, this.#bytesToReserveUpTo(this.end));
       const pageTablesLength = this.#pageTableBytesUpTo(position);
       this.owner.reservePageTables(pageTablesLength - this.pageTablesLength);
       this.pageTablesLength = pageTablesLength;
@@ -272,7 +281,7 @@ export class LogReservation {
       this.#charge();
       this.owner.reservePageTables(-this.pageTablesLength);
       this.owner.close();
-      assertPartsFit(charged);
+      assertWithinReserved(charged);
       assert(charged.reserved === this.reservedBytes, 'a log changed its reservation without charging it');
     }
   }
@@ -294,38 +303,39 @@ export class LogReservation {
       if (length === 0) {
         return false;
       }
-      length = length > MIN_STEP_LENGTH ? Math.floor(length / 4) : 0;
+      length = length > MIN_GROWTH_STEP_BYTES ? Math.floor(length / 4) : 0;
     }
     return true;
   }
 
   #tryMoveEnd(position: number, reason: ReservationReason): boolean {
     const end = this.#alignUpToPage(position);
-    const length = Math.max(this.#length, this.#bytesUpTo(end));
-    if (length > this.#length) {
-      if (!this.#mayGrow(length, length - this.#length, reason)) {
+    const length = Math.max(this.#reservedLength, this.#bytesToReserveUpTo(end));
+    if (length > this.#reservedLength) {
+      if (!this.#mayGrow(length, length - this.#reservedLength, reason)) {
         return false;
       }
-      this.#length = length;
+      this.#reservedLength = length;
       this.#charge();
     }
     this.end = Math.max(this.end, end);
     return true;
   }
 
-  #mayGrow(length: number, extra: number, reason: ReservationReason): boolean {
+  #mayGrow(length: number, growthLength: number, reason: ReservationReason): boolean {
     if (!this.#canReleasePages) {
       // Check only the driver's budget, not the owner's quota. A log that cannot release pages would stall permanently
       // if the request were denied.
-      return this.#budget.fits(extra, this.owner.isTrusted ? 'message' : 'peerStream');
+      return this.#budget.fits(growthLength, this.owner.isTrusted ? 'message' : 'peerStream');
     }
-    if (reason !== 'growth' && !this.#budget.acceptsRequest(extra)) {
+    if (reason !== 'growth' && !this.#budget.mayReserveLargeMessage(growthLength)) {
       return false;
     }
-    const aheadLength = reason === 'growth' ? this.#aheadLengthOf(length) - this.#aheadLengthOf(this.#length) : 0;
+    const aheadLength =
+      reason === 'growth' ? this.#lookaheadLengthOf(length) - this.#lookaheadLengthOf(this.#reservedLength) : 0;
     return (
-      this.owner.mayReserve(extra, reason) &&
-      this.#budget.fits(extra, this.#reservationPurposeOf(length, reason), aheadLength)
+      this.owner.mayReserve(growthLength, reason) &&
+      this.#budget.fits(growthLength, this.#reservationPurposeOf(length, reason), aheadLength)
     );
   }
 
@@ -343,31 +353,31 @@ export class LogReservation {
   /** Charges the change in the reserved lengths to the owner and the budget. */
   #charge(): void {
     const lengths = this.#isClosed
-      ? NO_MEMORY
+      ? ZERO_MEMORY_LENGTHS
       : {
           reserved: this.reservedBytes,
           used: this.#usedLength + this.#overheadLength,
-          ahead: this.#aheadLengthOf(this.#length),
-          requested: this.#requestedLength,
+          ahead: this.#lookaheadLengthOf(this.#reservedLength),
+          requested: this.#unwrittenMessageLength,
         };
     this.owner.reserve(lengths.reserved - this.#chargedMemory.reserved);
     this.#budget.change(this.#chargedMemory, lengths);
     this.#chargedMemory = lengths;
   }
 
-  #aheadLengthOf(length: number): number {
+  #lookaheadLengthOf(length: number): number {
     return Math.max(length - this.#usedLength - this.#minLength, 0);
   }
 
-  #bytesUpTo(end: number): number {
-    return Math.max(this.#minLength, Math.min(end - this.#start, this.#ringLength));
+  #bytesToReserveUpTo(end: number): number {
+    return Math.max(this.#minLength, Math.min(end - this.#releasedUpToPosition, this.#totalTermsLength));
   }
 
   /** Returns the bytes of page tables needed to map the metadata, and the terms up to position `end`. */
   #pageTableBytesUpTo(end: number): number {
     const tableLength = this.#pageTableLength;
-    const coveredLength = (tableLength / PAGE_TABLE_ENTRY_LENGTH) * tableLength;
-    const tableCount = Math.ceil(Math.min(end - this.#firstPosition, this.#ringLength) / coveredLength) + 1;
+    const bytesMappedPerTable = (tableLength / PAGE_TABLE_ENTRY_LENGTH) * tableLength;
+    const tableCount = Math.ceil(Math.min(end - this.#firstPosition, this.#totalTermsLength) / bytesMappedPerTable) + 1;
     return tableCount * tableLength * MAPPING_COUNT;
   }
 

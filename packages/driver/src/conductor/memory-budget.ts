@@ -38,17 +38,17 @@ const FAIR_SHARE_FRACTION = 1 / 8;
  * The fractions of unused memory that may be reserved as lookahead, and for large messages that are not yet written.
  * Both are capped, because other drivers on the same file system see only used memory, not reservations.
  */
-const AHEAD_FRACTION = 1 / 4;
-const REQUESTED_FRACTION = 1 / 8;
+const MAX_LOOKAHEAD_FRACTION = 1 / 4;
+const MAX_UNWRITTEN_FRACTION = 1 / 8;
 /**
  * The headroom is the part of the budget that a purpose in `LIMIT_BY_PURPOSE` may not use. It does not shrink when
  * other processes use memory, because several drivers together would then leave none. It is computed from a budget of
  * at most this size, so that it does not make a large, nearly full disk unusable.
  */
-const MAX_SHARED_LENGTH = 512 * 1024 * 1024;
+const MAX_HEADROOM_BASE_BYTES = 512 * 1024 * 1024;
 /** Free memory is measured again after this time, or after this fraction of the budget was reserved. */
 const MEASUREMENT_LIFETIME_NS = 100 * NS_PER_MS;
-const MEASUREMENT_FRACTION = 1 / 64;
+const REMEASURE_AFTER_FRACTION = 1 / 64;
 /** A publisher that waits for memory repeats its request within this time. */
 const REQUEST_LIFETIME_NS = 2 * NS_PER_SECOND;
 
@@ -71,7 +71,7 @@ export interface MemoryLengths {
 }
 
 /** Asserts that the parts fit into `reserved`. `ahead` and `requested` may overlap each other, but not `used`. */
-export function assertPartsFit({ reserved, used, ahead, requested }: MemoryLengths): void {
+export function assertWithinReserved({ reserved, used, ahead, requested }: MemoryLengths): void {
   assert(Math.min(used, ahead, requested) >= 0, 'the used, lookahead or requested byte count is negative');
   assert(used + Math.max(ahead, requested) <= reserved, 'memory usage exceeds the reserved memory');
 }
@@ -89,9 +89,9 @@ export class MemoryBudget {
   readonly #resources: Resources;
   readonly #clock: Pick<Clock, 'nanoTime'>;
   readonly #total = { reserved: 0, used: 0, ahead: 0, requested: 0 };
-  #spaceLength = Number.POSITIVE_INFINITY;
+  #fileSystemLimitBytes = Number.POSITIVE_INFINITY;
   /** The bytes that the container's memory limit allows for the logs and their page tables together. */
-  #containerLength = Number.POSITIVE_INFINITY;
+  #containerLimitBytes = Number.POSITIVE_INFINITY;
   #measuredAtNs = Number.NEGATIVE_INFINITY;
   #reservedSinceMeasurement = 0;
   #messageRejectedAtNs = Number.NEGATIVE_INFINITY;
@@ -106,13 +106,13 @@ export class MemoryBudget {
     return this.#total.reserved;
   }
 
-  get #length(): number {
-    return Math.min(this.#spaceLength, this.#containerLength - this.pageTablesLength);
+  get #currentBudgetBytes(): number {
+    return Math.min(this.#fileSystemLimitBytes, this.#containerLimitBytes - this.pageTablesLength);
   }
 
   /** The bytes that each log may reserve in advance, regardless of its traffic. */
   get fairShareBytes(): number {
-    return Math.floor((this.#length * FAIR_SHARE_FRACTION) / this.logCount);
+    return Math.floor((this.#currentBudgetBytes * FAIR_SHARE_FRACTION) / this.logCount);
   }
 
   /**
@@ -120,18 +120,18 @@ export class MemoryBudget {
    * their new share only at a timer tick.
    */
   get spareFairShareBytes(): number {
-    return Math.max(Math.floor(this.#length * FAIR_SHARE_FRACTION) - this.#total.ahead, 0);
+    return Math.max(Math.floor(this.#currentBudgetBytes * FAIR_SHARE_FRACTION) - this.#total.ahead, 0);
   }
 
   /** Whether the logs that have reserved more than `fairShareBytes` must release pages. */
   get isStarved(): boolean {
     const hasWaitingMessage = this.#clock.nanoTime() - this.#messageRejectedAtNs < REQUEST_LIFETIME_NS;
-    return hasWaitingMessage || this.#total.reserved > this.#levelOf('growth');
+    return hasWaitingMessage || this.#total.reserved > this.#limitBytesFor('growth');
   }
 
   /** Whether reservations exceed the highest limit. The cause is another process, or a write without a reservation. */
   get isExceeded(): boolean {
-    return this.#total.reserved > this.#levelOf('stream');
+    return this.#total.reserved > this.#limitBytesFor('stream');
   }
 
   /** Whether `length` more bytes fit the limit for `purpose`. `aheadLength` is how many of them are lookahead. */
@@ -139,15 +139,15 @@ export class MemoryBudget {
     const nowNs = this.#clock.nanoTime();
     if (
       nowNs - this.#measuredAtNs >= MEASUREMENT_LIFETIME_NS ||
-      this.#reservedSinceMeasurement > this.#length * MEASUREMENT_FRACTION
+      this.#reservedSinceMeasurement > this.#currentBudgetBytes * REMEASURE_AFTER_FRACTION
     ) {
       this.measure();
     }
     const { reserved, used, ahead } = this.#total;
-    if (aheadLength > 0 && ahead + aheadLength > (this.#length - used) * AHEAD_FRACTION) {
+    if (aheadLength > 0 && ahead + aheadLength > (this.#currentBudgetBytes - used) * MAX_LOOKAHEAD_FRACTION) {
       return false;
     }
-    const isFitting = reserved + length <= this.#levelOf(purpose);
+    const isFitting = reserved + length <= this.#limitBytesFor(purpose);
     if (!isFitting && (purpose === 'message' || purpose === 'peerMessage')) {
       this.#messageRejectedAtNs = nowNs;
     }
@@ -155,9 +155,9 @@ export class MemoryBudget {
   }
 
   /** Whether the memory for another large message may be reserved before the earlier ones are written. */
-  acceptsRequest(length: number): boolean {
+  mayReserveLargeMessage(length: number): boolean {
     const { used, requested } = this.#total;
-    return requested === 0 || requested + length <= (this.#length - used) * REQUESTED_FRACTION;
+    return requested === 0 || requested + length <= (this.#currentBudgetBytes - used) * MAX_UNWRITTEN_FRACTION;
   }
 
   /** Returns an error message if a new log of `length` bytes, plus its page tables, does not fit the budget. */
@@ -167,7 +167,7 @@ export class MemoryBudget {
     try {
       return this.fits(length, purpose)
         ? undefined
-        : withFields`insufficient usable storage for new log of length=${length}, because ${this.describeLimit}`;
+        : withFields`insufficient usable storage for new log of length=${length}, because ${this.limitDescription}`;
     } finally {
       this.pageTablesLength -= pageTablesLength;
     }
@@ -188,7 +188,7 @@ export class MemoryBudget {
    * the heaps in a container, and closed logs that a client has not unmapped yet.
    */
   measure(): void {
-    assertPartsFit(this.#total);
+    assertWithinReserved(this.#total);
     assert(this.logCount > 0 || this.#total.reserved === 0, 'memory is still reserved after the last log closed');
     const { config, platform } = this.#resources;
     this.#measuredAtNs = this.#clock.nanoTime();
@@ -196,11 +196,11 @@ export class MemoryBudget {
     if (config.performStorageChecks) {
       const freeLength = platform.files.usableSpace(config.aeronDirectoryName);
       this.maxLength = this.#allowedLength();
-      this.#spaceLength = Math.min(this.maxLength, this.#total.used + freeLength);
+      this.#fileSystemLimitBytes = Math.min(this.maxLength, this.#total.used + freeLength);
       const limitBytes = platform.files.memoryLimit(config.aeronDirectoryName)?.limitBytes ?? Number.POSITIVE_INFINITY;
       const { fraction, smallFraction, smallLength } = CONTAINER_SHARE;
       const shareLength = Math.max(limitBytes * fraction, Math.min(limitBytes * smallFraction, smallLength));
-      this.#containerLength = Math.max(shareLength - cncFileLength(config), 0);
+      this.#containerLimitBytes = Math.max(shareLength - cncFileLength(config), 0);
     }
   }
 
@@ -208,21 +208,24 @@ export class MemoryBudget {
    * Describes what limits the budget. The text omits values that change, because each variant would add an entry to the
    * error log.
    */
-  get describeLimit(): MessageText {
+  get limitDescription(): MessageText {
     const { config, platform } = this.#resources;
     const directory = config.aeronDirectoryName;
     const totalLength = platform.files.totalSpace(directory);
     const limit = platform.files.memoryLimit(directory);
     const advice = 'close unused publications and subscriptions';
-    const isShrunk = this.#length < this.#spaceLength;
-    return limit !== undefined && (isShrunk || limit.freeBytes <= platform.files.usableSpace(directory))
+    const isLimitedByContainer = this.#currentBudgetBytes < this.#fileSystemLimitBytes;
+    return limit !== undefined && (isLimitedByContainer || limit.freeBytes <= platform.files.usableSpace(directory))
       ? withFields`the memory limit of the media driver's container (cgroup) allows no more shared memory: memoryLimit=${formatSize(limit.limitBytes)}: ${advice}, or raise that limit`
       : withFields`the file system is full: size=${formatSize(totalLength)} directory=${directory}: ${advice}, or enlarge the file system`;
   }
 
-  #levelOf(purpose: ReservationPurpose): number {
-    const level = LIMIT_BY_PURPOSE[purpose];
-    return Math.min(this.#length * level, this.#length - (1 - level) * Math.min(this.maxLength, MAX_SHARED_LENGTH));
+  #limitBytesFor(purpose: ReservationPurpose): number {
+    const limitFraction = LIMIT_BY_PURPOSE[purpose];
+    return Math.min(
+      this.#currentBudgetBytes * limitFraction,
+      this.#currentBudgetBytes - (1 - limitFraction) * Math.min(this.maxLength, MAX_HEADROOM_BASE_BYTES),
+    );
   }
 
   #allowedLength(): number {

@@ -67,7 +67,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
       return false;
     }
     const hasSpiesToWaitFor = this.state === 'DRAINING' && this.flow.hasSubscribers;
-    return this.state === 'ACTIVE' || (hasSpiesToWaitFor && !this.#isSent(this.flow.samplePublisherPosition()));
+    return this.state === 'ACTIVE' || (hasSpiesToWaitFor && !this.#isSentUpTo(this.flow.samplePublisherPosition()));
   }
 
   override get hasReachedEndOfLife(): boolean {
@@ -99,12 +99,12 @@ export class NetworkPublication extends Publication<PublicationFlow> {
   }
 
   protected override get hasConsumers(): boolean {
-    return this.#sharedState.hasAllReceivers || (this.params.spiesSimulateConnection && this.flow.hasSubscribers);
+    return this.#sharedState.hasEnoughReceivers || (this.params.spiesSimulateConnection && this.flow.hasSubscribers);
   }
 
   protected override onDrainingTick(nowNs: number): void {
-    const published = this.flow.samplePublisherPosition();
-    if (this.#isSent(published)) {
+    const publisherPosition = this.flow.samplePublisherPosition();
+    if (this.#isSentUpTo(publisherPosition)) {
       this.#sharedState.isEndOfStream = true;
     } else {
       const { terms, metadata, termLength } = this.log;
@@ -116,7 +116,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
         return;
       }
     }
-    if (this.flow.haveSubscribersReached(published)) {
+    if (this.flow.haveSubscribersReached(publisherPosition)) {
       this.#startLinger(nowNs);
     }
   }
@@ -126,7 +126,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
    * must still respond to that request.
    */
   protected override isLingerOver(nowNs: number): boolean {
-    if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#sharedState.completedRequestCount) {
+    if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#sharedState.completedReceiptCount) {
       return this.#lingerDeadlineNs + this.dependencies.config.imageLivenessTimeoutNs - nowNs < 0;
     }
     return this.#sharedState.hasUnicastEos || this.#lingerDeadlineNs - nowNs < 0;
@@ -134,7 +134,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
 
   protected override endStream(): number {
     const position = super.endStream();
-    if (!this.isRevoked && this.#isSent(position)) {
+    if (!this.isRevoked && this.#isSentUpTo(position)) {
       this.#sharedState.isEndOfStream = true;
     }
     return position;
@@ -167,7 +167,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     this.linger();
   }
 
-  #isSent(position: number): boolean {
+  #isSentUpTo(position: number): boolean {
     return this.flow.consumerPosition >= position;
   }
 }

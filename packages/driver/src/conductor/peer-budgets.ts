@@ -7,7 +7,7 @@ import {
   computeLogLength,
   ErrorCode,
   isTrusted,
-  type LimitOf,
+  type LimitNameOf,
   type PeerQuotaBounds,
   PeerQuotas,
   streamWeight,
@@ -56,7 +56,7 @@ const ERROR_REPLY_BYTES = 256 * 1024;
  * 1/8 of the total memory. It is capped at the greater of 768 MiB and 1/4 of the total memory. One peer may use 15/16
  * of this budget, so that 1,200 sessions from one address fit into 2 GiB.
  */
-const PAGE_TABLES = {
+const PAGE_TABLE_BUDGET = {
   remainderFraction: 1 / 2,
   minFraction: 1 / 8,
   length: 768 * 1024 * 1024,
@@ -71,13 +71,13 @@ type Resources = Pick<DriverResources, 'config' | 'platform' | 'limitCounters' |
 export class PeerBudgets {
   readonly memoryBudget: MemoryBudget;
   readonly pageLength: number;
-  readonly #streams: PeerQuotas;
-  readonly #memory: PeerQuotas;
-  readonly #pageTables: PeerQuotas;
-  readonly #terms: PeerQuotas;
-  readonly #largeTerms: PeerQuotas;
-  readonly #warnings: PeerQuotas;
-  readonly #lookups: PeerQuotas;
+  readonly #streamQuotas: PeerQuotas;
+  readonly #memoryQuotas: PeerQuotas;
+  readonly #pageTableQuotas: PeerQuotas;
+  readonly #termLengthQuotas: PeerQuotas;
+  readonly #largeTermQuotas: PeerQuotas;
+  readonly #warningQuotas: PeerQuotas;
+  readonly #lookupQuotas: PeerQuotas;
   readonly #imagesBySubscription = new WeakMap<SubscriptionParams, PeerQuotas>();
   readonly #resources: Resources;
   readonly #clock: Pick<Clock, 'nanoTime'>;
@@ -86,29 +86,29 @@ export class PeerBudgets {
 
   constructor(resources: Resources, clock: Pick<Clock, 'nanoTime'>) {
     const { config, platform, limitCounters } = resources;
-    const quotasOf = (name: LimitOf<'driver'>, bounds?: PeerQuotaBounds): PeerQuotas =>
+    const quotasOf = (name: LimitNameOf<'driver'>, bounds?: PeerQuotaBounds): PeerQuotas =>
       new PeerQuotas(name, limitCounters(name), bounds);
     this.memoryBudget = new MemoryBudget(resources, clock);
     const streamCount =
       config.peerMaxStreams ?? Math.floor(config.counterValuesBufferLength / COUNTERS_LENGTH_PER_STREAM);
     const memoryLength = Math.floor(this.memoryBudget.maxLength * DEFAULT_BUDGET_FRACTION);
     this.pageLength = Math.max(platform.host.pageSize, config.filePageSize);
-    this.#streams = quotasOf('STREAMS', {
+    this.#streamQuotas = quotasOf('STREAMS', {
       perPeer: streamCount,
       allPeers: config.allPeersMaxStreams ?? 2 * streamCount,
     });
-    this.#memory = quotasOf('MEMORY', {
+    this.#memoryQuotas = quotasOf('MEMORY', {
       perPeer: config.peerMaxMemoryBytes ?? Math.min(DEFAULT_MAX_MEMORY, memoryLength),
     });
     const pageTablesLength = allowedPageTablesLength(resources);
-    this.#pageTables = quotasOf('PAGE_TABLES', {
-      perPeer: config.peerMaxMemoryBytes ?? Math.floor(pageTablesLength * PAGE_TABLES.perPeerFraction),
+    this.#pageTableQuotas = quotasOf('PAGE_TABLES', {
+      perPeer: config.peerMaxMemoryBytes ?? Math.floor(pageTablesLength * PAGE_TABLE_BUDGET.perPeerFraction),
       allPeers: pageTablesLength,
     });
-    this.#terms = quotasOf('TERM_LENGTH', { perPeer: config.peerMaxTermLength });
-    this.#largeTerms = quotasOf('LARGE_TERMS');
-    this.#warnings = quotasOf('DRIVER_WARNINGS');
-    this.#lookups = quotasOf('PENDING_LOOKUPS', { exemptsLoopback: true });
+    this.#termLengthQuotas = quotasOf('TERM_LENGTH', { perPeer: config.peerMaxTermLength });
+    this.#largeTermQuotas = quotasOf('LARGE_TERMS');
+    this.#warningQuotas = quotasOf('DRIVER_WARNINGS');
+    this.#lookupQuotas = quotasOf('PENDING_LOOKUPS', { exemptsLoopback: true });
     this.#resources = resources;
     this.#clock = clock;
   }
@@ -121,7 +121,7 @@ export class PeerBudgets {
    * be admitted. Clients and senders then retry.
    */
   admit(identity: string, logKind: LogKind, requirements: LogRequirements): LogReservation {
-    const [streams, memory, tables] = [this.#streams, this.#memory, this.#pageTables];
+    const [streams, memory, tables] = [this.#streamQuotas, this.#memoryQuotas, this.#pageTableQuotas];
     assert(memory.total <= this.memoryBudget.reservedBytes, 'peers are charged more memory than is reserved');
     assert(
       tables.total === this.memoryBudget.pageTablesLength,
@@ -131,19 +131,19 @@ export class PeerBudgets {
     const reservation = this.#newReservation(requirements, this.#peerOwner(identity, weight));
     const { reservedBytes, pageTablesLength } = reservation;
     const purpose = purposeOf(identity, logKind, requirements);
-    const remainingBytes = purpose === 'errorReply' ? 0 : ERROR_REPLY_BYTES;
-    const tablesLength = pageTablesLength + remainingBytes;
+    const errorReplyHeadroom = purpose === 'errorReply' ? 0 : ERROR_REPLY_BYTES;
+    const tablesLength = pageTablesLength + errorReplyHeadroom;
     this.#throwIfRejected(
-      this.#terms.rejection(identity, requirements.termLength) ??
+      this.#termLengthQuotas.rejection(identity, requirements.termLength) ??
         streams.rejection(identity, streams.usedBy(identity) + weight, streams.total + weight) ??
-        memory.rejection(identity, memory.usedBy(identity) + reservedBytes + remainingBytes) ??
+        memory.rejection(identity, memory.usedBy(identity) + reservedBytes + errorReplyHeadroom) ??
         tables.rejection(identity, tables.usedBy(identity) + tablesLength, tables.total + tablesLength) ??
         this.memoryBudget.rejection(reservedBytes, purpose, isTrusted(identity) ? 0 : pageTablesLength),
     );
-    const delay =
-      requirements.termLength > LARGE_TERM_LENGTH ? this.#largeTerms.tryConsume(identity, this.#nowMs) : undefined;
-    if (delay !== undefined) {
-      throw new ControlProtocolError(ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE, delay);
+    const rateLimitRejection =
+      requirements.termLength > LARGE_TERM_LENGTH ? this.#largeTermQuotas.tryConsume(identity, this.#nowMs) : undefined;
+    if (rateLimitRejection !== undefined) {
+      throw new ControlProtocolError(ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE, rateLimitRejection);
     }
     streams.forceAcquire(identity, weight);
     reservation.open();
@@ -196,52 +196,52 @@ export class PeerBudgets {
       reserve: () => undefined,
       reservePageTables: () => undefined,
       onStarved: () => undefined,
-      onLongWait: () => this.#warnOfWait('STORAGE_SPACE', this.memoryBudget.describeLimit),
+      onLongMemoryWait: () => this.#warnOfMemoryWait('STORAGE_SPACE', this.memoryBudget.limitDescription),
       close: () => undefined,
     };
   }
 
   #peerOwner(identity: string, streamCount: number): LogOwner {
-    const memory = this.#memory;
+    const memory = this.#memoryQuotas;
     const isExempt = isTrusted(identity);
-    const isWithin = (length: number, fraction: number): boolean =>
+    const isWithinQuotaFraction = (length: number, fraction: number): boolean =>
       isExempt || memory.usedBy(identity) + length <= memory.perPeer * fraction;
     const mayReserve = (length: number, reason: ReservationReason): boolean =>
-      isWithin(length, QUOTA_FRACTIONS[reason]);
+      isWithinQuotaFraction(length, QUOTA_FRACTIONS[reason]);
     const isWellUnderQuota = (length: number): boolean =>
-      isWithin(length, LOW_USAGE_FRACTION) &&
+      isWithinQuotaFraction(length, LOW_USAGE_FRACTION) &&
       (isExempt || memory.total + length <= this.memoryBudget.maxLength * LOW_TOTAL_USAGE_FRACTION);
     return {
       isTrusted: isExempt,
-      isOverQuota: () => !isWithin(0, 1) || this.memoryBudget.isExceeded,
+      isOverQuota: () => !isWithinQuotaFraction(0, 1) || this.memoryBudget.isExceeded,
       isWellUnderQuota,
       mayReserve,
       reserve: (length) => memory.forceAcquire(identity, length),
       reservePageTables: (length) => {
-        this.#pageTables.forceAcquire(identity, isExempt ? 0 : length);
-        this.memoryBudget.pageTablesLength = this.#pageTables.total;
+        this.#pageTableQuotas.forceAcquire(identity, isExempt ? 0 : length);
+        this.memoryBudget.pageTablesLength = this.#pageTableQuotas.total;
       },
       onStarved: () => memory.countRejection(),
-      onLongWait: (length) => {
+      onLongMemoryWait: (length) => {
         if (this.mayWarn(identity)) {
           const overQuota = mayReserve(length, 'message')
             ? undefined
             : memory.rejection(identity, Number.POSITIVE_INFINITY);
-          this.#warnOfWait('LIMIT_REACHED', overQuota ?? this.memoryBudget.describeLimit);
+          this.#warnOfMemoryWait('LIMIT_REACHED', overQuota ?? this.memoryBudget.limitDescription);
         }
       },
-      close: () => this.#streams.release(identity, streamCount),
+      close: () => this.#streamQuotas.release(identity, streamCount),
     };
   }
 
-  #warnOfWait(code: 'STORAGE_SPACE' | 'LIMIT_REACHED', reason: MessageText): void {
+  #warnOfMemoryWait(code: 'STORAGE_SPACE' | 'LIMIT_REACHED', reason: MessageText): void {
     const message = withFields`a publisher is waiting for shared memory to send a large message: ${reason}`;
     this.#resources.onError(new AeronError(code, message, { category: 'WARN' }));
   }
 
   /** Whether the driver may log one more error caused by this peer, or respond with an error frame. */
   mayWarn(identity: string): boolean {
-    return this.#warnings.consume(identity, this.#nowMs);
+    return this.#warningQuotas.consume(identity, this.#nowMs);
   }
 
   /** Like `mayWarn`, but at most once a second per session, so that resent SETUPs don't use up the warning quota. */
@@ -263,11 +263,11 @@ export class PeerBudgets {
    * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the limit is reached. Clients then retry.
    */
   startLookup(identity: string): () => void {
-    const rejection = this.#lookups.tryAcquire(identity);
+    const rejection = this.#lookupQuotas.tryAcquire(identity);
     if (rejection !== undefined) {
       throw new ControlProtocolError(ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE, rejection);
     }
-    return () => this.#lookups.release(identity);
+    return () => this.#lookupQuotas.release(identity);
   }
 
   get #nowMs(): number {
@@ -289,10 +289,10 @@ function allowedPageTablesLength({ config, platform }: Resources): number {
   const limitBytes = platform.files.memoryLimit(config.aeronDirectoryName)?.limitBytes ?? Number.POSITIVE_INFINITY;
   const length = Math.min(platform.host.memoryBytes, limitBytes);
   const targetLength = Math.max(
-    length * PAGE_TABLES.minFraction,
-    (length - PROCESS_MEMORY_LENGTH) * PAGE_TABLES.remainderFraction,
+    length * PAGE_TABLE_BUDGET.minFraction,
+    (length - PROCESS_MEMORY_LENGTH) * PAGE_TABLE_BUDGET.remainderFraction,
   );
-  return Math.floor(Math.min(targetLength, Math.max(PAGE_TABLES.length, length * PAGE_TABLES.ofLarge)));
+  return Math.floor(Math.min(targetLength, Math.max(PAGE_TABLE_BUDGET.length, length * PAGE_TABLE_BUDGET.ofLarge)));
 }
 
 function purposeOf(identity: string, logKind: LogKind, { termLength }: LogRequirements): ReservationPurpose {

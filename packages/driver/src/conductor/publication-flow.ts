@@ -49,7 +49,7 @@ export class PublicationFlow extends PublisherFlow {
    * The position that spies must keep up with: the sender's if the stream has receivers, and otherwise the publisher's.
    */
   override get endPosition(): number {
-    return this.state.hasAllReceivers ? this.senderPosition.get() : this.producers.value;
+    return this.state.hasEnoughReceivers ? this.senderPosition.get() : this.producers.value;
   }
 
   override joinPosition(): number {
@@ -57,7 +57,7 @@ export class PublicationFlow extends PublisherFlow {
   }
 
   override neededPosition(): number {
-    return this.slowestBelow(this.state.resendStartPosition);
+    return this.slowestPositionCappedAt(this.state.resendStartPosition);
   }
 
   override update(hasConsumers: boolean): number {
@@ -77,7 +77,7 @@ export class PublicationFlow extends PublisherFlow {
     }
     const window = this.reserveWindow();
     const newLimit = this.slowest + window;
-    if (newLimit <= this.limit.value && !this.isCleaning) {
+    if (newLimit <= this.limit.value && !this.hasCleaningBacklog) {
       return 0;
     }
     this.cleanBehind(this.termLength);
@@ -126,8 +126,8 @@ export class PublicationFlow extends PublisherFlow {
 
   /** Whether the log is zeroed far enough for the publisher to write a full window. Terms are zeroed start to end. */
   private isWindowClean(): boolean {
-    const dirtyTerm = Math.floor(this.cleaner.position / this.termLength);
-    const gap = Math.floor((this.slowest + this.windowLength) / this.termLength) - dirtyTerm;
-    return gap < 2 || (gap === 2 && this.cleaner.position % this.termLength !== 0);
+    const firstDirtyTerm = Math.floor(this.cleaner.position / this.termLength);
+    const termsAheadOfCleaner = Math.floor((this.slowest + this.windowLength) / this.termLength) - firstDirtyTerm;
+    return termsAheadOfCleaner < 2 || (termsAheadOfCleaner === 2 && this.cleaner.position % this.termLength !== 0);
   }
 }

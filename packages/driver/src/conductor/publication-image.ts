@@ -12,7 +12,7 @@
  */
 
 import {
-  consumedStepLength,
+  consumedSignalIntervalBytes,
   FRAME_ALIGNMENT,
   type Identity,
   indexByPosition,
@@ -112,11 +112,11 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #releaseSlot: () => void;
   readonly #consumedStepLength: number;
   /** Detects gaps that retransmits never fill. Undefined for an unreliable stream, which skips gaps. */
-  readonly #gapWatch: GapWatch | undefined;
+  readonly #stuckGapDetector: StuckGapDetector | undefined;
   #timeOfLastStateChangeNs: number;
   #isRebuilding = true;
   /** The shared state's change number when `#isDeactivated` and `#isEndOfStream` were last read from it. */
-  #receiverChange = NO_CHANGE;
+  #lastReceiverChange = NO_CHANGE;
   #isDeactivated = false;
   #isEndOfStream = false;
   #isReceiverReleased = false;
@@ -137,12 +137,12 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#subscribers = new StreamSubscribers(this, fields.flow, fields.params.untethered, dependencies);
     this.#counters = fields.counters;
     this.#job = new StreamJob(this, fields.stateIndex, fields.log.metadata, dependencies);
-    this.#consumedStepLength = consumedStepLength(fields.log.metadata);
+    this.#consumedStepLength = consumedSignalIntervalBytes(fields.log.metadata);
     this.#timeOfLastStateChangeNs = dependencies.clock.nanoTime();
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, TRANSITIONS, 'INIT');
     const { log, flow: use, isSparse, logMemory: counter, correlationId, reservation } = fields;
     this.#reservation = reservation;
-    this.#gapWatch = fields.isReliable ? new GapWatch(fields, dependencies.onError) : undefined;
+    this.#stuckGapDetector = fields.isReliable ? new StuckGapDetector(fields, dependencies.onError) : undefined;
     this.#releaseSlot = fields.releaseSlot;
     const discardAhead = (start: number, end: number): boolean => {
       dependencies.receiver.send({ kind: 'discard-pages', correlationId, start, end });
@@ -232,8 +232,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
     switch (this.state) {
       case 'INIT':
       case 'ACTIVE':
-        this.#subscribers.checkSlow(nowNs);
-        this.#gapWatch?.onTick(nowNs);
+        this.#subscribers.checkSlowSubscribers(nowNs);
+        this.#stuckGapDetector?.onTick(nowNs);
         break;
       case 'DRAINING':
         this.#onDrainingTick(nowNs, isKeyRevoked);
@@ -262,7 +262,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   #applyReceiverState(now: CycleTime): void {
     if (this.state === 'INIT' && this.#sharedState.lastPacketTimeNs > 0) {
-      this.#enter('ACTIVE', now.ns);
+      this.#transitionTo('ACTIVE', now.ns);
     }
     if (this.state !== 'INIT' && this.state !== 'ACTIVE') {
       return;
@@ -275,9 +275,9 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   #readReceiverState(): void {
     const shared = this.#sharedState;
-    const change = shared.receiverChange(this.#receiverChange);
-    if (change !== this.#receiverChange) {
-      this.#receiverChange = change;
+    const change = shared.receiverChangeNumber(this.#lastReceiverChange);
+    if (change !== this.#lastReceiverChange) {
+      this.#lastReceiverChange = change;
       this.#isDeactivated = shared.isRevoked || shared.isDeactivated;
       this.#isEndOfStream = shared.isEndOfStream;
     }
@@ -287,7 +287,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#isRebuilding = false;
     this.#sharedState.isSendingEos =
       this.#sharedState.isRevoked || !this.#sharedState.isEndOfStream || this.#flow.isComplete;
-    this.#enter('DRAINING', nowNs);
+    this.#transitionTo('DRAINING', nowNs);
   }
 
   /**
@@ -299,10 +299,10 @@ export class PublicationImage implements TrackedStream, Subscribable {
   #onDrainingTick(nowNs: number, isKeyRevoked: boolean): void {
     this.#subscribers.checkUntetheredDraining(nowNs);
     const eosIntervalNs = SM_EOS_MULTIPLE * this.#dependencies.config.statusMessageTimeoutNs;
-    const isEndSent = this.#timeOfLastStateChangeNs + eosIntervalNs - nowNs < 0;
-    if (this.#sharedState.isRevoked || isKeyRevoked || (isEndSent && this.#flow.isDrained())) {
+    const hasEosIntervalElapsed = this.#timeOfLastStateChangeNs + eosIntervalNs - nowNs < 0;
+    if (this.#sharedState.isRevoked || isKeyRevoked || (hasEosIntervalElapsed && this.#flow.isDrained())) {
       this.#sharedState.isClosing = true;
-      this.#enter('LINGER', nowNs);
+      this.#transitionTo('LINGER', nowNs);
       this.#onLinger();
     }
   }
@@ -312,7 +312,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     if (this.#subscribers.isEmpty || this.#timeOfLastStateChangeNs + imageLivenessTimeoutNs - nowNs < 0) {
       this.#logCleanup();
       unlinkSubscriptions(this, this.#dependencies);
-      this.#enter('DONE', nowNs);
+      this.#transitionTo('DONE', nowNs);
     }
   }
 
@@ -354,7 +354,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     }
   }
 
-  #enter(state: PublicationImageState, nowNs: number): void {
+  #transitionTo(state: PublicationImageState, nowNs: number): void {
     this.#state.transition(state);
     this.#timeOfLastStateChangeNs = nowNs;
   }
@@ -370,15 +370,15 @@ const SENDER_IDLE_NS = 1_500_000_000;
  * effect. So this class warns only after a round-trip time probe has succeeded, which proves that small datagrams pass
  * in both directions.
  */
-class GapWatch {
+class StuckGapDetector {
   readonly #image: PublicationImageFields;
   readonly #onError: ErrorHandler;
   /** The image's rebuild position at the last tick. */
-  #position = -1;
+  #lastRebuildPosition = -1;
   #lastPacketTimeNs = 0;
   #lastContactNs = 0;
-  #stuckAtNs = 0;
-  /** The shared state's `rttChangeNumber` at the time when `#stuckAtNs` was set. */
+  #stuckDeadlineNs = 0;
+  /** The shared state's `rttChangeNumber` at the time when `#stuckDeadlineNs` was set. */
   #rttChangeNumber = 0;
 
   constructor(image: PublicationImageFields, onError: ErrorHandler) {
@@ -393,31 +393,35 @@ class GapWatch {
       this.#lastContactNs = nowNs;
     }
     const isSenderIdle = nowNs - this.#lastContactNs > SENDER_IDLE_NS;
-    if (isSenderIdle || !flow.hasGap || !flow.hasSubscribers || flow.rebuildPosition !== this.#position) {
-      this.#position = flow.rebuildPosition;
-      this.#stuckAtNs = nowNs + STUCK_GAP_NS;
+    if (isSenderIdle || !flow.hasGap || !flow.hasSubscribers || flow.rebuildPosition !== this.#lastRebuildPosition) {
+      this.#lastRebuildPosition = flow.rebuildPosition;
+      this.#stuckDeadlineNs = nowNs + STUCK_GAP_NS;
       this.#rttChangeNumber = state.rttChangeNumber;
     } else if (state.rttChangeNumber === this.#rttChangeNumber) {
       state.requestRtt();
-    } else if (nowNs > this.#stuckAtNs) {
+    } else if (nowNs > this.#stuckDeadlineNs) {
       this.#rttChangeNumber = state.rttChangeNumber;
-      this.#stuckAtNs = nowNs + PATH_WARNING_INTERVAL_NS;
-      const length = this.#missingLength();
+      this.#stuckDeadlineNs = nowNs + PATH_WARNING_INTERVAL_NS;
+      const length = this.#gapLength();
       // Don't blame the network if the receiver itself drops the datagram, which it does if the datagram ends too far
       // ahead of the subscribers, or beyond the reserved memory.
       const limit = Math.min(flow.maxWritablePosition(), state.reservedPosition || Number.POSITIVE_INFINITY);
-      if (length > SMALL_DATAGRAM_BYTES && this.#position + setup.mtuLength <= limit) {
+      if (length > SMALL_DATAGRAM_BYTES && this.#lastRebuildPosition + setup.mtuLength <= limit) {
         this.#onError(largeDatagramsWarning(setup, length, endpoint.channel.uri));
       }
     }
   }
 
   /** The length of the gap, capped at the length of one datagram. */
-  #missingLength(): number {
+  #gapLength(): number {
     const { flow, log, setup } = this.#image;
-    const offset = this.#position % setup.termLength;
-    const term = log.terms[indexByPosition(this.#position, setup.termLength)];
-    const maxLength = Math.min(setup.mtuLength, flow.writtenPosition() - this.#position, setup.termLength - offset);
+    const offset = this.#lastRebuildPosition % setup.termLength;
+    const term = log.terms[indexByPosition(this.#lastRebuildPosition, setup.termLength)];
+    const maxLength = Math.min(
+      setup.mtuLength,
+      flow.writtenPosition() - this.#lastRebuildPosition,
+      setup.termLength - offset,
+    );
     let length = 0;
     while (length < maxLength && term?.getInt32(offset + length) === 0) {
       length += FRAME_ALIGNMENT;

@@ -99,7 +99,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly #reservation: LogReservation;
   #refCount = 0;
   /** The number of publishers that send no wake-up signal after publishing, such as Java and C clients. */
-  #unsignalledCount = 0;
+  #nonSignallingCount = 0;
   #isConnected = false;
 
   constructor(fields: PublicationFields, flow: Flow, dependencies: StreamDependencies) {
@@ -184,13 +184,13 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   /** Increments the count of clients that use this publication. */
   incRef(isSignalling: boolean): void {
-    this.#countUnsignalled(isSignalling ? 0 : 1);
+    this.#adjustNonSignallingCount(isSignalling ? 0 : 1);
     this.#refCount++;
   }
 
   /** Decrements the count of clients, and ends the stream when the count reaches zero. */
   decRef(isSignalling: boolean): void {
-    this.#countUnsignalled(isSignalling ? 0 : -1);
+    this.#adjustNonSignallingCount(isSignalling ? 0 : -1);
     this.#refCount--;
     if (this.#refCount > 0) {
       return;
@@ -233,8 +233,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
         this.setConnected(hasConsumers);
       }
       const workCount = this.flow.update(hasConsumers);
-      if (workCount > 0 || this.flow.hasCompletedRequest) {
-        this.flow.hasCompletedRequest = false;
+      if (workCount > 0 || this.flow.isMemoryRequestDone) {
+        this.flow.isMemoryRequestDone = false;
         this.#job.window.signal();
       }
       return workCount;
@@ -292,12 +292,12 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
       this.#onRevoked(nowNs);
       return;
     }
-    this.subscribers.checkSlow(nowNs);
+    this.subscribers.checkSlowSubscribers(nowNs);
     this.setConnected(this.hasConsumers);
-    const published = this.flow.samplePublisherPosition();
+    const publisherPosition = this.flow.samplePublisherPosition();
     // An exclusive publication is never unblocked, because it has no other publisher to block.
     const mayUnblock = !this.isExclusive && !this.dependencies.isClientPaused(nowNs);
-    if (mayUnblock && this.blockedCheck.unblockIfStuck(published, this.flow.consumerPosition, nowNs)) {
+    if (mayUnblock && this.blockedCheck.unblockIfStuck(publisherPosition, this.flow.consumerPosition, nowNs)) {
       this.onUnblocked();
     }
   }
@@ -309,7 +309,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   /** Stops the publishers, and marks the end of the stream in the log. Returns the end position. */
   protected endStream(): number {
-    const position = this.flow.closeLimit();
+    const position = this.flow.lowerLimitToPosition();
     putEndOfStreamPosition(this.log.metadata, position);
     this.#job.data.signal();
     return position;
@@ -338,9 +338,9 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 
   #discardAhead(start: number, end: number): boolean {
-    const isDone = this.flow.discardAhead(this.log, start, end);
+    const wasDiscarded = this.flow.discardAhead(this.log, start, end);
     this.#job.window.signal(); // wake any publisher that was back pressured while the pages were released
-    return isDone;
+    return wasDiscarded;
   }
 
   #setPaused(isPaused: boolean): void {
@@ -348,10 +348,10 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.#job.window.signal();
   }
 
-  #countUnsignalled(change: number): void {
-    this.#unsignalledCount += change;
-    this.#job.data.isAlwaysSignalled = this.#unsignalledCount === 0;
-    this.flow.hasJavaOrCPublishers = this.#unsignalledCount > 0;
+  #adjustNonSignallingCount(change: number): void {
+    this.#nonSignallingCount += change;
+    this.#job.data.isAlwaysSignalled = this.#nonSignallingCount === 0;
+    this.flow.hasJavaOrCPublishers = this.#nonSignallingCount > 0;
   }
 
   #onRevoked(nowNs: number): void {
@@ -390,7 +390,7 @@ class BlockedPublisherCheck {
   readonly #log: MappedLog;
   readonly #timeoutNs: number;
   #lastPosition: number;
-  #timeOfLastMoveNs: number;
+  #lastProgressNs: number;
 
   /**
    * @param timeoutNs the unblock timeout (aeron.publication.unblock.timeout), which is longer than any live publisher
@@ -400,7 +400,7 @@ class BlockedPublisherCheck {
     this.#log = log;
     this.#lastPosition = consumerPosition;
     this.#timeoutNs = timeoutNs;
-    this.#timeOfLastMoveNs = nowNs;
+    this.#lastProgressNs = nowNs;
   }
 
   /**
@@ -427,11 +427,11 @@ class BlockedPublisherCheck {
 
   #isStuck(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
     if (consumerPosition !== this.#lastPosition || !this.#isPublisherAhead(publisherPosition, consumerPosition)) {
-      this.#timeOfLastMoveNs = nowNs;
+      this.#lastProgressNs = nowNs;
       this.#lastPosition = consumerPosition;
       return false;
     }
-    return this.#timeOfLastMoveNs + this.#timeoutNs - nowNs < 0;
+    return this.#lastProgressNs + this.#timeoutNs - nowNs < 0;
   }
 
   #isPublisherAhead(publisherPosition: number, consumerPosition: number): boolean {

@@ -42,19 +42,19 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   /** Whether a Java or C client is publishing. Such clients write large messages without requesting memory first. */
   hasJavaOrCPublishers = false;
   /** Set when a publisher's memory request completes. The caller must wake the publishers, and clear this flag. */
-  hasCompletedRequest = false;
+  isMemoryRequestDone = false;
   protected readonly termLength: number;
   protected readonly producers: ProducerPosition;
   protected readonly limit = new Int64Cell();
   protected readonly cleaner: TermCleaner;
-  private readonly cell = new Int64Cell();
+  private readonly scratchCell = new Int64Cell();
   private readonly terms: readonly AtomicBuffer[];
   private readonly publisherPosition: AtomicCounter;
   private readonly publisherLimit: AtomicCounter;
   private readonly lookahead: ReservationLookahead | undefined;
   private isPaused = false;
   /** Whether at least `CLEAN_STEP_LENGTH` bytes remained to be zeroed after the last `cleanBehind`. */
-  protected isCleaning = false;
+  protected hasCleaningBacklog = false;
 
   /** @param lookaheadFraction how much memory to reserve ahead of the publisher, as a fraction of recent traffic. */
   constructor(fields: PublisherFlowFields, lookaheadFraction: number) {
@@ -79,7 +79,8 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   get needsPolling(): boolean {
     const { lookahead } = this;
     return (
-      this.isCleaning || (lookahead?.reservation.isStarved === true && this.producers.value > lookahead.recentPosition)
+      this.hasCleaningBacklog ||
+      (lookahead?.reservation.isStarved === true && this.producers.value > lookahead.previousPeriodStartPosition)
     );
   }
 
@@ -93,7 +94,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   /** @cold Adjusts the reservation to the recent traffic. Called at each timer tick, before `update`. */
   updateReservation(nowNs: number): void {
     if (this.lookahead?.onTick(this.samplePublisherPosition(), this.slowest, nowNs) === true) {
-      this.hasCompletedRequest = true;
+      this.isMemoryRequestDone = true;
     }
   }
 
@@ -161,8 +162,8 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   protected samplePublisher(): boolean {
     const hasMoved = this.producers.sample();
     if (hasMoved) {
-      this.cell.value = this.producers.value;
-      this.publisherPosition.setFrom(this.cell);
+      this.scratchCell.value = this.producers.value;
+      this.publisherPosition.setFrom(this.scratchCell);
     }
     return hasMoved;
   }
@@ -178,7 +179,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   }
 
   /** Stops the publisher by lowering the limit to the publisher's position. @returns that position. */
-  closeLimit(): number {
+  lowerLimitToPosition(): number {
     this.limit.value = this.samplePublisherPosition();
     this.publisherLimit.setFrom(this.limit);
     return this.limit.value;
@@ -195,13 +196,13 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
       return this.windowLength;
     }
     const { reservation } = lookahead;
-    const isDue =
-      this.producers.value + lookahead.length > reservation.end || reservation.isStarved || lookahead.hasRequest;
-    if (isDue && lookahead.extend(this.producers.value, this.slowest)) {
-      this.hasCompletedRequest = true;
+    const shouldExtend =
+      this.producers.value + lookahead.length > reservation.end || reservation.isStarved || lookahead.hasMemoryRequest;
+    if (shouldExtend && lookahead.extend(this.producers.value, this.slowest)) {
+      this.isMemoryRequestDone = true;
     }
     let end = reservation.end - lookahead.mtuLength;
-    if (this.hasJavaOrCPublishers && lookahead.hasLongMessages && reservation.isOverQuota) {
+    if (this.hasJavaOrCPublishers && lookahead.canMessageExceedMinWindow && reservation.isOverQuota) {
       end = Math.min(end, this.producers.value);
     }
     const window = Math.min(Math.max(end - this.slowest, 0), this.windowLength) | 0;
@@ -225,6 +226,6 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
    */
   protected cleanBehind(length: number): void {
     this.cleaner.clean(Math.min(this.slowest - length - this.cleaner.position, CLEAN_STEP_LENGTH));
-    this.isCleaning = this.slowest - length - this.cleaner.position >= CLEAN_STEP_LENGTH;
+    this.hasCleaningBacklog = this.slowest - length - this.cleaner.position >= CLEAN_STEP_LENGTH;
   }
 }

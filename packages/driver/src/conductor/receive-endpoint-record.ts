@@ -18,8 +18,8 @@ export class ReceiveEndpointRecord extends EndpointRecord {
   readonly destinations: ReceiveDestination[] = [];
   /** The address to which the channel's `control` parameter currently resolves. */
   controlAddress: SocketAddress;
-  readonly #interests = new Map<string, number>();
-  #waitingResponseCount = 0;
+  readonly #subscriptionCounts = new Map<string, number>();
+  #unboundResponseSubCount = 0;
   #imageCount = 0;
 
   constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, track: TrackResource) {
@@ -38,7 +38,7 @@ export class ReceiveEndpointRecord extends EndpointRecord {
   }
 
   get isUnused(): boolean {
-    return this.#interests.size === 0 && this.#waitingResponseCount === 0 && this.#imageCount === 0;
+    return this.#subscriptionCounts.size === 0 && this.#unboundResponseSubCount === 0 && this.#imageCount === 0;
   }
 
   matchesTag(channel: UdpChannel): boolean {
@@ -51,20 +51,20 @@ export class ReceiveEndpointRecord extends EndpointRecord {
   /** Counts a subscription to a stream and session (undefined: all sessions). Returns whether it is the first one. */
   addInterest(streamId: number, sessionId: number | undefined): boolean {
     const key = interestKey(streamId, sessionId);
-    const count = (this.#interests.get(key) ?? 0) + 1;
-    this.#interests.set(key, count);
+    const count = (this.#subscriptionCounts.get(key) ?? 0) + 1;
+    this.#subscriptionCounts.set(key, count);
     return count === 1;
   }
 
   /** Reverses `addInterest`. @returns whether it was the last subscription with this stream id and session id. */
   removeInterest(streamId: number, sessionId: number | undefined): boolean {
     const key = interestKey(streamId, sessionId);
-    const count = (this.#interests.get(key) ?? 0) - 1;
+    const count = (this.#subscriptionCounts.get(key) ?? 0) - 1;
     assert(count >= 0, `unknown interest: streamId=${streamId} sessionId=${sessionId} channel=${this.channel.uri}`);
     if (count > 0) {
-      this.#interests.set(key, count);
+      this.#subscriptionCounts.set(key, count);
     } else {
-      this.#interests.delete(key);
+      this.#subscriptionCounts.delete(key);
     }
     return count === 0;
   }
@@ -73,12 +73,12 @@ export class ReceiveEndpointRecord extends EndpointRecord {
    * Counts a response subscription that does not know its session id yet. Such a subscription keeps the endpoint open.
    */
   addWaitingResponse(): void {
-    this.#waitingResponseCount++;
+    this.#unboundResponseSubCount++;
   }
 
   removeWaitingResponse(): void {
-    this.#waitingResponseCount--;
-    assert(this.#waitingResponseCount >= 0, `no response subscription is waiting: channel=${this.channel.uri}`);
+    this.#unboundResponseSubCount--;
+    assert(this.#unboundResponseSubCount >= 0, `no response subscription is waiting: channel=${this.channel.uri}`);
   }
 
   addImage(): void {
@@ -113,7 +113,7 @@ export class ReceiveDestination {
   readonly localAddress: AtomicCounter;
   isClosed = false;
   #isOpen = false;
-  #problem: string | undefined;
+  #failureReason: string | undefined;
 
   constructor(destinationId: number, channel: UdpChannel, localAddress: AtomicCounter) {
     this.destinationId = destinationId;
@@ -123,8 +123,8 @@ export class ReceiveDestination {
 
   /** Returns whether the socket is open. @throws AeronError CHANNEL_ENDPOINT if opening it failed. */
   poll(): boolean {
-    if (this.#problem !== undefined) {
-      throw new AeronError('CHANNEL_ENDPOINT', `channel error - ${this.#problem}: ${this.channel.uri}`);
+    if (this.#failureReason !== undefined) {
+      throw new AeronError('CHANNEL_ENDPOINT', `channel error - ${this.#failureReason}: ${this.channel.uri}`);
     }
     return this.#isOpen;
   }
@@ -134,13 +134,13 @@ export class ReceiveDestination {
   }
 
   onFailed(problem: string): void {
-    this.#problem = problem;
+    this.#failureReason = problem;
   }
 
   /** Frees the address counter. If a command is still waiting for the socket to open, that command fails. */
   close(): void {
     this.isClosed = true;
-    this.#problem ??= 'the destination was removed';
+    this.#failureReason ??= 'the destination was removed';
     this.localAddress.close();
   }
 }

@@ -13,7 +13,7 @@ import { ReceiveDestination, ReceiveEndpointRecord } from './receive-endpoint-re
 import type { Steps } from './steps.ts';
 import { withCleanupOnError } from './with-cleanup-on-error.ts';
 
-type Opened = Extract<ConductorCommand, { readonly kind: 'endpoint-opened' }>;
+type EndpointOpenedCommand = Extract<ConductorCommand, { readonly kind: 'endpoint-opened' }>;
 
 const INT32_BITS = 32n;
 
@@ -83,7 +83,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     }
   }
 
-  onOpened({ endpointId, destinationId, localAddress }: Opened): void {
+  onOpened({ endpointId, destinationId, localAddress }: EndpointOpenedCommand): void {
     const { counters } = this.dependencies;
     const endpoint = this.byId(endpointId);
     const boundAddress = formatSocketAddress(localAddress);
@@ -92,14 +92,14 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
       if (destination !== undefined) {
         publishBoundAddress(counters, destination.localAddress, boundAddress);
         destination.onOpened();
-        this.warnOfExposure(destination.channel, destination.channel.security ?? endpoint?.channel.security);
+        this.warnIfExposed(destination.channel, destination.channel.security ?? endpoint?.channel.security);
       }
     } else if (endpoint?.status.state === 'OPENING') {
       if (endpoint.localAddress !== undefined) {
         publishBoundAddress(counters, endpoint.localAddress, boundAddress);
       }
       endpoint.status.onOpened(endpoint.localAddress && boundAddress);
-      this.warnOfExposure(endpoint.channel);
+      this.warnIfExposed(endpoint.channel);
     }
   }
 

@@ -15,7 +15,7 @@ export function addToReceiver(
   dependencies: ConductorDependencies,
 ): void {
   const { streamId, sessionId } = link;
-  if (isWaitingForResponse(link)) {
+  if (isAwaitingResponseSession(link)) {
     endpoint.addWaitingResponse();
   } else if (endpoint.addInterest(streamId, sessionId)) {
     dependencies.receiver.send({ kind: 'add-interest', endpointId: endpoint.endpointId, streamId, sessionId });
@@ -40,13 +40,13 @@ export function removeFromReceiver(
   { receiver }: ConductorDependencies,
 ): void {
   const { streamId, sessionId } = link;
-  if (isWaitingForResponse(link)) {
+  if (isAwaitingResponseSession(link)) {
     endpoint.removeWaitingResponse();
   } else if (endpoint.removeInterest(streamId, sessionId)) {
     receiver.send({ kind: 'remove-interest', endpointId: endpoint.endpointId, streamId, sessionId });
   }
 }
 
-function isWaitingForResponse({ params, sessionId }: SubscriptionLink): boolean {
+function isAwaitingResponseSession({ params, sessionId }: SubscriptionLink): boolean {
   return params.isResponse && sessionId === undefined;
 }

@@ -39,47 +39,47 @@ export class ReservationLookahead {
   /** How far the reservation should be ahead of the publishers. */
   length: number;
   /** The position of the publishers at the start of the previous measuring period. */
-  recentPosition: number;
+  previousPeriodStartPosition: number;
   readonly minLength: number;
   /**
    * The publisher limit stays one MTU below the end of the reservation, because a frame may start just below the limit.
    */
   readonly mtuLength: number;
   /** Whether one message can be larger than the minimum window. */
-  readonly hasLongMessages: boolean;
+  readonly canMessageExceedMinWindow: boolean;
   readonly #sharedReservation: SharedReservation;
   readonly #termLength: number;
   /** The maximum lookahead. It is large enough that no message within the publisher limit needs a memory request. */
   readonly #maxLength: number;
   readonly #lookaheadFraction: number;
-  #periodPosition: number;
+  #periodStartPosition: number;
   #periodEndNs = Number.NEGATIVE_INFINITY;
   /** The end position of the last message for which a publisher requested memory, and got it. */
-  #messageEnd = 0;
-  #hasGranted = false;
+  #grantedMessageEnd = 0;
+  #hasGrantedInPeriod = false;
   /** The number of consecutive measuring periods that ended with a memory request that could not be granted. */
   #rejectedPeriodCount = 0;
 
   constructor({ reservation, log, position, windowLength, lookaheadFraction }: ReservationLookaheadFields) {
     reservation.begin(position);
     this.reservation = reservation;
-    this.recentPosition = position;
+    this.previousPeriodStartPosition = position;
     this.mtuLength = mtuLength(log.metadata);
     this.minLength = minLookaheadBytes(windowLength, this.mtuLength);
     const maxMessageLength = computeMaxMessageLength(log.termLength);
-    this.hasLongMessages = maxMessageLength > MIN_WINDOW_LENGTH;
+    this.canMessageExceedMinWindow = maxMessageLength > MIN_WINDOW_LENGTH;
     this.#sharedReservation = new SharedReservation(log.metadata);
     this.#termLength = log.termLength;
     const maxFramedLength = computeFragmentedFrameLength(maxMessageLength, this.mtuLength - DATA_HEADER_BLOCK_LENGTH);
     this.#maxLength = windowLength + Math.max(maxFramedLength, this.mtuLength);
     this.#lookaheadFraction = lookaheadFraction;
-    this.#periodPosition = position;
-    this.length = this.#lengthAt(position);
-    this.#publish();
+    this.#periodStartPosition = position;
+    this.length = this.#lookaheadAt(position);
+    this.#publishReservation();
   }
 
   /** Whether a publisher has requested memory for a large message, and is still waiting. */
-  get hasRequest(): boolean {
+  get hasMemoryRequest(): boolean {
     return this.#sharedReservation.requestedLength > 0;
   }
 
@@ -87,21 +87,22 @@ export class ReservationLookahead {
    * Extends the reservation ahead of the publishers. Returns whether a memory request was granted, in which case the
    * publishers must be woken.
    */
-  extend(published: number, consumed: number): boolean {
+  extend(publisherPosition: number, consumerPosition: number): boolean {
     const { reservation } = this;
-    this.length = this.#lengthAt(published);
-    reservation.onWritten(published);
-    reservation.extend(published + this.minLength, published + this.length, Number.POSITIVE_INFINITY);
+    this.length = this.#lookaheadAt(publisherPosition);
+    reservation.onWritten(publisherPosition);
+    reservation.extend(publisherPosition + this.minLength, publisherPosition + this.length, Number.POSITIVE_INFINITY);
     const requestedLength = this.#sharedReservation.requestedLength;
-    const messageEnd = published + Math.min(requestedLength, this.#termLength);
+    const messageEnd = publisherPosition + Math.min(requestedLength, this.#termLength);
     const isGranted =
-      requestedLength > 0 && reservation.tryReserveMessage(messageEnd, published - consumed > this.minLength);
+      requestedLength > 0 &&
+      reservation.tryReserveMessage(messageEnd, publisherPosition - consumerPosition > this.minLength);
     if (isGranted) {
-      this.#messageEnd = messageEnd;
-      this.#hasGranted = true;
+      this.#grantedMessageEnd = messageEnd;
+      this.#hasGrantedInPeriod = true;
       this.#rejectedPeriodCount = 0;
     }
-    this.#publish();
+    this.#publishReservation();
     if (isGranted) {
       this.#sharedReservation.endRequest(requestedLength);
     }
@@ -113,38 +114,39 @@ export class ReservationLookahead {
    *
    * @returns whether a memory request was dropped, so that its publisher must be woken to retry.
    */
-  onTick(published: number, consumed: number, nowNs: number): boolean {
+  onTick(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
     if (nowNs < this.#periodEndNs) {
       return false;
     }
     const { reservation } = this;
-    const isStuck = published === this.recentPosition && consumed >= reservation.end - this.mtuLength;
+    const isStuck =
+      publisherPosition === this.previousPeriodStartPosition && consumerPosition >= reservation.end - this.mtuLength;
     if (reservation.isStarved && isStuck) {
       // The stream is stuck: all data was sent, but the sender keeps the pages for retransmits until the stream
       // advances.
-      reservation.raiseMinimum();
+      reservation.raiseMinWindow();
     }
     this.#periodEndNs = nowNs + MIN_PERIOD_NS;
-    this.recentPosition = this.#periodPosition;
-    this.#periodPosition = published;
+    this.previousPeriodStartPosition = this.#periodStartPosition;
+    this.#periodStartPosition = publisherPosition;
     const { mustReleasePages } = reservation;
-    this.length = mustReleasePages ? this.minLength : this.#lengthAt(published);
-    if (mustReleasePages && !this.#hasGranted) {
-      this.#messageEnd = 0; // the publisher has had a full period to write the message
+    this.length = mustReleasePages ? this.minLength : this.#lookaheadAt(publisherPosition);
+    if (mustReleasePages && !this.#hasGrantedInPeriod) {
+      this.#grantedMessageEnd = 0; // the publisher has had a full period to write the message
     }
-    this.#hasGranted = false;
-    reservation.shrink(Math.max(published + this.length, this.#messageEnd));
-    const isDropped = this.#dropRequest();
-    this.#publish();
+    this.#hasGrantedInPeriod = false;
+    reservation.shrink(Math.max(publisherPosition + this.length, this.#grantedMessageEnd));
+    const isDropped = this.#dropUngrantedRequest();
+    this.#publishReservation();
     return isDropped;
   }
 
-  #dropRequest(): boolean {
+  #dropUngrantedRequest(): boolean {
     const requestedLength = this.#sharedReservation.requestedLength;
     const isRejected = requestedLength > 0 && this.reservation.isStarved;
     this.#rejectedPeriodCount = isRejected ? this.#rejectedPeriodCount + 1 : 0;
     if (this.#rejectedPeriodCount === 2) {
-      this.reservation.owner.onLongWait(requestedLength);
+      this.reservation.owner.onLongMemoryWait(requestedLength);
     }
     if (isRejected) {
       this.#sharedReservation.endRequest(requestedLength);
@@ -152,15 +154,15 @@ export class ReservationLookahead {
     return isRejected;
   }
 
-  #publish(): void {
+  #publishReservation(): void {
     const { end, isStarved } = this.reservation;
     if (end !== Number.POSITIVE_INFINITY) {
       this.#sharedReservation.publish(end, isStarved || this.#rejectedPeriodCount > 0);
     }
   }
 
-  #lengthAt(published: number): number {
-    const trafficLength = Math.floor((published - this.recentPosition) * this.#lookaheadFraction);
+  #lookaheadAt(publisherPosition: number): number {
+    const trafficLength = Math.floor((publisherPosition - this.previousPeriodStartPosition) * this.#lookaheadFraction);
     return Math.min(Math.max(this.minLength, this.reservation.fairShareBytes, trafficLength), this.#maxLength);
   }
 }

@@ -47,9 +47,9 @@ export class SendEndpointRecord extends EndpointRecord {
   }
 
   /** Whether a spy's channel refers to this endpoint, possibly by its ephemeral control port. */
-  matchesSpyChannel(spied: UdpChannel): boolean {
+  matchesSpyChannel(spiedChannel: UdpChannel): boolean {
     const { canonicalForm, hasExplicitControl, localControl, remoteData, security } = this.channel;
-    if (security === 'clients' && spied.security !== 'clients') {
+    if (security === 'clients' && spiedChannel.security !== 'clients') {
       // An endpoint with the security mode `clients` matches only spies with the same mode. Otherwise a client could
       // choose its addresses so that its data ends up in a cluster member's spy or recording.
       return false;
@@ -57,11 +57,11 @@ export class SendEndpointRecord extends EndpointRecord {
     const matchesEphemeralPort =
       hasExplicitControl &&
       localControl.port === 0 &&
-      spied.localControl.port === this.boundPort &&
-      spied.localControl.address === localControl.address &&
-      spied.remoteData.port === remoteData.port &&
-      spied.remoteData.address === remoteData.address;
-    return matchesEphemeralPort || spied.canonicalForm === canonicalForm;
+      spiedChannel.localControl.port === this.boundPort &&
+      spiedChannel.localControl.address === localControl.address &&
+      spiedChannel.remoteData.port === remoteData.port &&
+      spiedChannel.remoteData.address === remoteData.address;
+    return matchesEphemeralPort || spiedChannel.canonicalForm === canonicalForm;
   }
 
   matchesTag(channel: UdpChannel): boolean {

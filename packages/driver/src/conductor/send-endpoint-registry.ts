@@ -15,11 +15,11 @@ import { SendEndpointRecord } from './send-endpoint-record.ts';
 import type { Steps } from './steps.ts';
 import { withCleanupOnError } from './with-cleanup-on-error.ts';
 
-type Opened = Extract<ConductorCommand, { readonly kind: 'endpoint-opened' }>;
+type EndpointOpenedCommand = Extract<ConductorCommand, { readonly kind: 'endpoint-opened' }>;
 
 /** @source aeron-driver/DriverConductor (getOrCreateSendChannelEndpoint) */
 export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
-  #pendingChanges = 0;
+  #pendingDestinationChanges = 0;
 
   constructor(dependencies: BaseDependencies) {
     super(dependencies, 'SendChannelEndpoint');
@@ -58,14 +58,14 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     return endpoint;
   }
 
-  onOpened({ endpointId, localAddress }: Opened): void {
+  onOpened({ endpointId, localAddress }: EndpointOpenedCommand): void {
     const endpoint = this.byId(endpointId);
     if (endpoint?.status.state === 'OPENING') {
       const boundAddress = formatSocketAddress(localAddress);
       publishBoundAddress(this.dependencies.counters, endpoint.localAddress, boundAddress);
       endpoint.boundPort = localAddress.port;
       endpoint.status.onOpened(boundAddress);
-      this.warnOfExposure(endpoint.channel);
+      this.warnIfExposed(endpoint.channel);
     }
   }
 
@@ -74,15 +74,15 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
    * after it.
    */
   *changeDestinations(command: SenderCommand): Steps {
-    this.#pendingChanges++;
+    this.#pendingDestinationChanges++;
     this.dependencies.sender.send(command);
-    while (this.#pendingChanges > 0) {
+    while (this.#pendingDestinationChanges > 0) {
       yield;
     }
   }
 
   onDestinationsChanged(): void {
-    this.#pendingChanges--;
+    this.#pendingDestinationChanges--;
   }
 
   /**

@@ -16,7 +16,7 @@ export interface ReservedSessionIds {
 export class SessionIds {
   readonly #reservedIds: ReservedSessionIds;
   /** Maps `streamId:sessionId` to the canonical channels on which that session is active. */
-  readonly #activeIds = new Map<string, Set<string>>();
+  readonly #channelsBySession = new Map<string, Set<string>>();
   #nextSessionId: number;
 
   constructor(reserved: ReservedSessionIds, firstSessionId: number) {
@@ -32,7 +32,7 @@ export class SessionIds {
   /** Returns an unused id. To mark the id as used, call `add`. */
   nextAvailable(streamId: number, canonicalChannel: string): number {
     for (;;) {
-      const sessionId = this.#advance();
+      const sessionId = this.#takeNextId();
       if (!this.isActive(sessionId, streamId, canonicalChannel)) {
         return sessionId;
       }
@@ -42,32 +42,32 @@ export class SessionIds {
   /** Returns an id that is unused on all channels of the stream. */
   nextAvailableOnStream(streamId: number): number {
     for (;;) {
-      const sessionId = this.#advance();
-      if (!this.#activeIds.has(`${streamId}:${sessionId}`)) {
+      const sessionId = this.#takeNextId();
+      if (!this.#channelsBySession.has(`${streamId}:${sessionId}`)) {
         return sessionId;
       }
     }
   }
 
   isActive(sessionId: number, streamId: number, canonicalChannel: string): boolean {
-    return this.#activeIds.get(`${streamId}:${sessionId}`)?.has(canonicalChannel) ?? false;
+    return this.#channelsBySession.get(`${streamId}:${sessionId}`)?.has(canonicalChannel) ?? false;
   }
 
   add(sessionId: number, streamId: number, canonicalChannel: string): void {
     const key = `${streamId}:${sessionId}`;
-    this.#activeIds.set(key, (this.#activeIds.get(key) ?? new Set<string>()).add(canonicalChannel));
+    this.#channelsBySession.set(key, (this.#channelsBySession.get(key) ?? new Set<string>()).add(canonicalChannel));
   }
 
   /** Marks the id as unused. Does nothing if it was not in use. */
   remove(sessionId: number, streamId: number, canonicalChannel: string): void {
     const key = `${streamId}:${sessionId}`;
-    const channels = this.#activeIds.get(key);
+    const channels = this.#channelsBySession.get(key);
     if (channels?.delete(canonicalChannel) && channels.size === 0) {
-      this.#activeIds.delete(key);
+      this.#channelsBySession.delete(key);
     }
   }
 
-  #advance(): number {
+  #takeNextId(): number {
     const { low, high } = this.#reservedIds;
     let sessionId = this.#nextSessionId;
     if (low <= sessionId && sessionId <= high) {

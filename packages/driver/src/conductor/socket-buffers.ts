@@ -30,9 +30,9 @@ export function checkMtuFitsSendBuffer(
 ): void {
   const limit = socketSendBufferLength || defaultSend;
   if (limit > 0 && mtuLength > limit) {
-    const note = socketSendBufferLength === 0 ? ' (OS default)' : '';
+    const osDefaultSuffix = socketSendBufferLength === 0 ? ' (OS default)' : '';
     throwConflict(
-      withFields`MTU greater than SO_SNDBUF for channel: mtu=${mtuLength} so-sndbuf=${limit}${note}`,
+      withFields`MTU greater than SO_SNDBUF for channel: mtu=${mtuLength} so-sndbuf=${limit}${osDefaultSuffix}`,
       'reduce the mtu, or increase so-sndbuf (aeron.socket.so_sndbuf) and the OS limit (net.core.wmem_max)',
       channels,
     );
@@ -51,9 +51,9 @@ export function checkWindowFitsReceiveBuffer(
 ): void {
   const limit = socketReceiveBufferLength || defaultReceive;
   if (limit > 0 && windowLength > limit) {
-    const note = socketReceiveBufferLength === 0 ? ' (OS default)' : '';
+    const osDefaultSuffix = socketReceiveBufferLength === 0 ? ' (OS default)' : '';
     throwConflict(
-      withFields`Initial window greater than SO_RCVBUF for channel: rcv-wnd=${windowLength} so-rcvbuf=${limit}${note}`,
+      withFields`Initial window greater than SO_RCVBUF for channel: rcv-wnd=${windowLength} so-rcvbuf=${limit}${osDefaultSuffix}`,
       'reduce rcv-wnd, or increase so-rcvbuf (aeron.socket.so_rcvbuf) and the OS limit (net.core.rmem_max)',
       channels,
     );
@@ -62,11 +62,11 @@ export function checkWindowFitsReceiveBuffer(
 
 /** Throws INVALID_URI if a channel requests buffer lengths that differ from those of the endpoint it shares. */
 export function checkSameSocketBuffers(channel: UdpChannel, existing: UdpChannel, lengths: SocketBufferLengths): void {
-  const requested: readonly [name: string, requested: number, existing: number][] = [
+  const bufferLengthsToCompare: readonly [name: string, requested: number, existing: number][] = [
     ['so-rcvbuf', channel.socketReceiveBufferLength, lengths.socketReceiveBufferLength],
     ['so-sndbuf', channel.socketSendBufferLength, lengths.socketSendBufferLength],
   ];
-  const mismatch = requested.find(
+  const mismatch = bufferLengthsToCompare.find(
     ([, requestedLength, existingLength]) => requestedLength !== 0 && requestedLength !== existingLength,
   );
   if (mismatch !== undefined) {

@@ -15,7 +15,7 @@ import {
  * How long a stall must last before a warning is logged. This exceeds the liveness timeouts, so that a dead client is
  * reported as dead and not as stalled.
  */
-const STALL_WARNING_NS = 30e9;
+const STALL_WARNING_DELAY_NS = 30e9;
 
 interface Stall {
   readonly position: number;
@@ -27,11 +27,11 @@ interface Stall {
 export class StalledSubscribers {
   readonly #stalls = new Map<AtomicCounter, Stall>();
   readonly #logger: ComponentLogger;
-  readonly #describe: (position: AtomicCounter) => MessageText;
+  readonly #describeSubscriber: (position: AtomicCounter) => MessageText;
 
   constructor(logger: ComponentLogger, describe: (position: AtomicCounter) => MessageText) {
     this.#logger = logger;
-    this.#describe = describe;
+    this.#describeSubscriber = describe;
   }
 
   /** Tracks one subscriber, which blocks the stream while its position is at or below `limitPosition`. */
@@ -44,8 +44,8 @@ export class StalledSubscribers {
       // The stall was already logged. It ends only when the subscriber passes `limitPosition`.
     } else if (stall?.position !== position) {
       this.#stalls.set(counter, { position, sinceNs: nowNs });
-    } else if (nowNs - stall.sinceNs >= STALL_WARNING_NS) {
-      const details = this.#describe(counter);
+    } else if (nowNs - stall.sinceNs >= STALL_WARNING_DELAY_NS) {
+      const details = this.#describeSubscriber(counter);
       const stalledMs = Math.round((nowNs - stall.sinceNs) / NS_PER_MS);
       this.#logger.log(
         'SUBSCRIBER_BLOCKING',

@@ -21,10 +21,10 @@ export const AWAITS_LOOKUP = 'awaits-name';
 export type Steps<Result = void> = Generator<void | typeof AWAITS_LOOKUP, Result, void>;
 
 /** Matches a URI parameter whose host is a name rather than an IP address. */
-const HOST_NAME = /[?|](endpoint|control|interface)=(?!\[[\da-f:.]+[%\]]|\d+\.\d+\.\d+\.\d+([:/|]|$))/i;
+const HOST_NAME_PATTERN = /[?|](endpoint|control|interface)=(?!\[[\da-f:.]+[%\]]|\d+\.\d+\.\d+\.\d+([:/|]|$))/i;
 
 export function hasHostName(channel: string): boolean {
-  return HOST_NAME.test(channel);
+  return HOST_NAME_PATTERN.test(channel);
 }
 
 /**
@@ -36,18 +36,21 @@ export function awaitAddresses<Result>(channel: string, request: NativeRequest<R
 }
 
 /** Waits for the native-resource agent. @throws ControlProtocolError if the request fails. */
-export function* awaitNativeResult<Result>(request: NativeRequest<Result>, wait?: typeof AWAITS_LOOKUP): Steps<Result> {
+export function* awaitNativeResult<Result>(
+  request: NativeRequest<Result>,
+  waitMarker?: typeof AWAITS_LOOKUP,
+): Steps<Result> {
   try {
-    if (wait !== undefined) {
+    if (waitMarker !== undefined) {
       // Yield at least once, even if the response is ready, so that the command runner can defer the command here.
-      yield wait;
+      yield waitMarker;
     }
     for (;;) {
       const result = request.poll();
       if (result !== undefined) {
         return result;
       }
-      yield wait;
+      yield waitMarker;
     }
   } finally {
     request.cancel();

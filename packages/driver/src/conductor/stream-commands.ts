@@ -19,7 +19,7 @@ import { type AddSubscriptionRequest, awaitAddresses, type DestinationRequest, t
 import { SubscriptionLink, type SubscriptionLinkFields } from './subscription-link.ts';
 
 const REASON_MAX_LENGTH = 1023;
-const NOTHING_TO_REMOVE =
+const UNKNOWN_PUBLICATION_ADVICE =
   'a client tried to remove a publication that was rejected or already removed. ' +
   'This is normal if the client stopped waiting, for example after a connect timeout. No action is needed';
 
@@ -34,7 +34,7 @@ export function removePublication(
   if (link === undefined) {
     throw new ControlProtocolError(
       ErrorCode.UNKNOWN_PUBLICATION,
-      `unknown publication: ${registrationId}: ${NOTHING_TO_REMOVE}`,
+      `unknown publication: ${registrationId}: ${UNKNOWN_PUBLICATION_ADVICE}`,
     );
   }
   if (message.hasFlags(length) && message.revokeFlag) {
@@ -53,12 +53,12 @@ export function removeSubscription(
   { correlationId, registrationId }: RemoveSubscriptionFlyweight,
   { clientProxy, subscriptionLinks }: ConductorDependencies,
 ): void {
-  const next = () => subscriptionLinks.take((candidate) => candidate.registrationId === registrationId);
-  let link = next();
+  const takeNextLink = () => subscriptionLinks.take((candidate) => candidate.registrationId === registrationId);
+  let link = takeNextLink();
   if (link === undefined) {
     throw unknownSubscription(registrationId);
   }
-  for (; link !== undefined; link = next()) {
+  for (; link !== undefined; link = takeNextLink()) {
     link.close();
   }
   clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
@@ -80,7 +80,7 @@ export function removeLocalDestination(
   if (link === undefined) {
     throw unknownSubscription(registrationId);
   }
-  const streams = link.linked;
+  const streams = link.linkedStreams;
   link.close();
   clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
   for (const stream of streams) {
@@ -148,18 +148,18 @@ export function* addSpyLink(request: Request, dependencies: ConductorDependencie
  */
 function addLink(
   request: Request,
-  medium: Pick<SubscriptionLinkFields, 'kind' | 'spiedChannel'>,
+  linkKind: Pick<SubscriptionLinkFields, 'kind' | 'spiedChannel'>,
   dependencies: ConductorDependencies,
 ): SubscriptionLink {
   const { correlationId, channel } = request;
   const { clients, clientProxy, config, events, subscriptionLinks } = dependencies;
-  const params = subscriptionParams(parseChannel(channel, medium.kind === 'ipc' ? 'ipc' : 'udp'), config);
+  const params = subscriptionParams(parseChannel(channel, linkKind.kind === 'ipc' ? 'ipc' : 'udp'), config);
   const isDestination = 'registrationId' in request;
   const registrationId = isDestination ? request.registrationId : correlationId;
   const { streamId, client } = isDestination
     ? findMultiDestinationSubscription(registrationId, dependencies)
     : { streamId: request.streamId, client: clients.getOrAdd(request.clientId) };
-  const link = new SubscriptionLink({ ...medium, registrationId, streamId, channel, client, params }, events);
+  const link = new SubscriptionLink({ ...linkKind, registrationId, streamId, channel, client, params }, events);
   subscriptionLinks.add(link);
   if (isDestination) {
     clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });

@@ -21,9 +21,9 @@ export const IDLE_POLL_INTERVAL_NS = 4_000_000;
  * The refresh interval for the counters of an IPC stream, which can advance without waking the conductor. Above
  * `POLL_ALL_MAX_STREAMS` streams, only the timer tick refreshes them.
  */
-const REFRESH_INTERVAL_NS = 100_000_000;
+const IPC_REFRESH_INTERVAL_NS = 100_000_000;
 /** How often an image is updated while it has a gap and its sender is idle. */
-const GAP_INTERVAL_NS = 10_000_000;
+const GAP_CHECK_INTERVAL_NS = 10_000_000;
 
 /** A publication or an image. */
 export interface TrackedStream {
@@ -46,26 +46,26 @@ export class StreamJob {
   readonly #dependencies: BaseDependencies;
   readonly #job: Job;
   readonly #stateIndex: number;
-  readonly #isWatched: boolean;
+  readonly #receivesWakeUps: boolean;
   #idlePollCount = 0;
 
   constructor(stream: TrackedStream, stateIndex: number, metadata: AtomicBuffer, dependencies: BaseDependencies) {
     const { resources, schedule } = dependencies;
-    const consumed = logWaitQueue(resources.wakeFile, metadata, 'consumed');
+    const consumedWaitQueue = logWaitQueue(resources.wakeFile, metadata, 'consumed');
     this.data = logWaitQueue(resources.wakeFile, metadata, 'data');
     this.window = logWaitQueue(resources.wakeFile, metadata, 'window');
     this.data.isAlwaysSignalled = true;
     this.window.isAlwaysSignalled = true;
     // Declare that subscribers always signal their progress. That is false for some clients, but harmless, because the
     // conductor polls while such a client is connected.
-    consumed.isAlwaysSignalled = true;
+    consumedWaitQueue.isAlwaysSignalled = true;
     this.#stream = stream;
     this.#dependencies = dependencies;
     this.#stateIndex = stateIndex;
     this.#job = schedule.add(this, { stage: ConductorStage.STREAMS });
-    this.#isWatched = schedule.watches?.isWoken === true && resources.wakeFile !== undefined;
-    if (this.#isWatched) {
-      this.#job.watch(consumed);
+    this.#receivesWakeUps = schedule.watches?.isWoken === true && resources.wakeFile !== undefined;
+    if (this.#receivesWakeUps) {
+      this.#job.watch(consumedWaitQueue);
     }
     if (stateIndex >= 0) {
       dependencies.streamWakes.set(stateIndex, this.#job);
@@ -80,25 +80,25 @@ export class StreamJob {
 
   doWork(now: CycleTime): number {
     const stream = this.#stream;
-    const { unsignalledClientCount, streamCount, timerSlackNs } = this.#dependencies;
+    const { nonSignallingClientCount, streamCount, timerSlackNs } = this.#dependencies;
     const workCount = stream.track(now);
-    const isUnsignalled = !this.#isWatched || unsignalledClientCount > 0;
+    const mayMissWakeUps = !this.#receivesWakeUps || nonSignallingClientCount > 0;
     const hasFewStreams = streamCount <= POLL_ALL_MAX_STREAMS;
-    if (isUnsignalled && !hasFewStreams) {
+    if (mayMissWakeUps && !hasFewStreams) {
       this.#idlePollCount = workCount > 0 || stream.hasMoved ? 0 : Math.min(this.#idlePollCount + 1, POLLS_UNTIL_IDLE);
     }
     let intervalNs = 0;
-    if ((isUnsignalled && (hasFewStreams || this.#idlePollCount < POLLS_UNTIL_IDLE)) || stream.needsPolling) {
+    if ((mayMissWakeUps && (hasFewStreams || this.#idlePollCount < POLLS_UNTIL_IDLE)) || stream.needsPolling) {
       this.#job.poll();
-    } else if (isUnsignalled) {
+    } else if (mayMissWakeUps) {
       intervalNs = IDLE_POLL_INTERVAL_NS;
     } else if (this.#stateIndex < 0) {
-      intervalNs = hasFewStreams ? this.#job.schedule.alignedNs(REFRESH_INTERVAL_NS, timerSlackNs) : 0;
+      intervalNs = hasFewStreams ? this.#job.schedule.alignedIntervalNs(IPC_REFRESH_INTERVAL_NS, timerSlackNs) : 0;
     } else if (stream.hasGap === true) {
-      intervalNs = GAP_INTERVAL_NS;
+      intervalNs = GAP_CHECK_INTERVAL_NS;
     }
     if (intervalNs > 0 && now.ns + intervalNs < this.#job.deadlineNs) {
-      this.#job.wakeAt(now.ns + intervalNs, isUnsignalled ? 0 : timerSlackNs);
+      this.#job.wakeAt(now.ns + intervalNs, mayMissWakeUps ? 0 : timerSlackNs);
     }
     return workCount;
   }

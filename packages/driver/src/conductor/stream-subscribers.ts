@@ -36,7 +36,7 @@ export class StreamSubscribers {
     this.#dependencies = dependencies;
     this.#timeouts = timeouts;
     this.#stalledSubscribers = new StalledSubscribers(dependencies.resources.logger, (position) =>
-      this.#describe(position),
+      this.#describeSubscriber(position),
     );
     this.#untetheredSubscriptions = new UntetheredSubscriptions({
       notifyUnavailable: (link) => notifyUnavailable(stream, link, dependencies),
@@ -70,11 +70,11 @@ export class StreamSubscribers {
   /** Removes a subscriber, and frees its position counter. */
   remove(link: SubscriptionLink, position: AtomicCounter): void {
     this.#untetheredSubscriptions.remove(link);
-    this.#close(position);
+    this.#closePosition(position);
   }
 
   /** Detects slow subscribers, which lag by at least 3/4 of the window. Call it at each timer tick. */
-  checkSlow(nowNs: number): void {
+  checkSlowSubscribers(nowNs: number): void {
     const { usableWindowLength, endPosition } = this.#flow;
     for (const [position, link] of this.#positions) {
       if (link.isTether) {
@@ -98,7 +98,7 @@ export class StreamSubscribers {
     this.#dependencies.tickWithin(this.#untetheredSubscriptions.checkIntervalNs);
   }
 
-  /** Called instead of `checkSlow` while the stream drains. */
+  /** Called instead of `checkSlowSubscribers` while the stream drains. */
   checkUntetheredDraining(nowNs: number): void {
     this.#untetheredSubscriptions.checkDraining(nowNs);
   }
@@ -107,11 +107,11 @@ export class StreamSubscribers {
   closeAll(): void {
     this.#untetheredSubscriptions.clear();
     for (const position of [...this.#positions.keys()]) {
-      this.#close(position);
+      this.#closePosition(position);
     }
   }
 
-  #describe(position: AtomicCounter): MessageText {
+  #describeSubscriber(position: AtomicCounter): MessageText {
     const { channel, client, registrationId } = this.#positions.get(position) as SubscriptionLink;
     const { streamId, sessionId } = this.#stream;
     return withFields`clientName=${client.name} subscriptionId=${registrationId} channel=${channel} streamId=${streamId} sessionId=${sessionId}`;
@@ -119,7 +119,7 @@ export class StreamSubscribers {
 
   #release(link: SubscriptionLink, position: AtomicCounter): void {
     link.unlink(this.#stream);
-    this.#close(position);
+    this.#closePosition(position);
   }
 
   #rejoin(link: SubscriptionLink, position: AtomicCounter): void {
@@ -128,7 +128,7 @@ export class StreamSubscribers {
     notifyAvailable(position, this.#stream, link, this.#dependencies);
   }
 
-  #close(position: AtomicCounter): void {
+  #closePosition(position: AtomicCounter): void {
     this.#flow.removeSubscriber(position);
     this.#stalledSubscribers.remove(position);
     this.#positions.delete(position);
@@ -171,7 +171,7 @@ export interface UntetheredStream<L extends UntetheredLink, P extends Untethered
   onStateChange?(link: L, from: UntetheredState, to: UntetheredState): void;
 }
 
-interface Untethered<L, P> {
+interface UntetheredSubscriber<L, P> {
   readonly link: L;
   readonly position: P;
   readonly state: StateMachine<UntetheredState>;
@@ -184,7 +184,7 @@ const CHECKS_PER_TIMEOUT = 4;
 
 export class UntetheredSubscriptions<L extends UntetheredLink, P extends UntetheredPosition> {
   readonly #stream: UntetheredStream<L, P>;
-  #subscriptions: Untethered<L, P>[] = [];
+  #subscriptions: UntetheredSubscriber<L, P>[] = [];
 
   constructor(stream: UntetheredStream<L, P>) {
     this.#stream = stream;
@@ -255,7 +255,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     this.#subscriptions = [];
   }
 
-  #checkActive(untethered: Untethered<L, P>, windowLimitPosition: number, nowNs: number): void {
+  #checkActive(untethered: UntetheredSubscriber<L, P>, windowLimitPosition: number, nowNs: number): void {
     if (untethered.position.get() > windowLimitPosition) {
       untethered.timeOfLastUpdateNs = nowNs;
     } else if (hasTimedOut(untethered, nowNs)) {
@@ -264,7 +264,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     }
   }
 
-  #checkLinger(untethered: Untethered<L, P>, nowNs: number): void {
+  #checkLinger(untethered: UntetheredSubscriber<L, P>, nowNs: number): void {
     if (!hasTimedOut(untethered, nowNs)) {
       return;
     }
@@ -277,20 +277,23 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     }
   }
 
-  #checkResting(untethered: Untethered<L, P>, nowNs: number): void {
+  #checkResting(untethered: UntetheredSubscriber<L, P>, nowNs: number): void {
     if (hasTimedOut(untethered, nowNs)) {
       this.#stream.rejoin(untethered.link, untethered.position);
       this.#enter(untethered, 'ACTIVE', nowNs);
     }
   }
 
-  #enter(untethered: Untethered<L, P>, state: UntetheredState, nowNs: number): void {
+  #enter(untethered: UntetheredSubscriber<L, P>, state: UntetheredState, nowNs: number): void {
     untethered.state.transition(state);
     untethered.timeOfLastUpdateNs = nowNs;
   }
 }
 
 /** Whether the timeout of the current state has expired. */
-function hasTimedOut({ state, timeouts, timeOfLastUpdateNs }: Untethered<unknown, unknown>, nowNs: number): boolean {
+function hasTimedOut(
+  { state, timeouts, timeOfLastUpdateNs }: UntetheredSubscriber<unknown, unknown>,
+  nowNs: number,
+): boolean {
   return timeOfLastUpdateNs + timeouts[TIMEOUT_BY_STATE[state.current]] - nowNs <= 0;
 }

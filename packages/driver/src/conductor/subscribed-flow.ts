@@ -79,7 +79,7 @@ export abstract class SubscribedFlow {
   }
 
   /** Returns the position of the slowest subscriber if it is below `limit`, else `limit`. */
-  protected slowestBelow(limit: number): number {
+  protected slowestPositionCappedAt(limit: number): number {
     let slowest = limit;
     for (let i = 0; i < this.positions.length; i++) {
       slowest = Math.min(slowest, (this.positions[i] as AtomicCounter).get());

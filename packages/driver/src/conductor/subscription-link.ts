@@ -115,12 +115,12 @@ export class SubscriptionLink implements ManagedResource {
 
   /** Whether this link is a spy that matches the given network publication. */
   matchesPublication(endpoint: SendEndpointRecord, streamId: number, sessionId: number): boolean {
-    const spied = this.spiedChannel;
-    if (spied === undefined || this.streamId !== streamId) {
+    const spiedChannel = this.spiedChannel;
+    if (spiedChannel === undefined || this.streamId !== streamId) {
       return false;
     }
-    const isSameTag = spied.tag !== undefined && spied.tag === endpoint.channel.tag;
-    return isSameTag || (this.matchesSession(sessionId) && endpoint.matchesSpyChannel(spied));
+    const isSameTag = spiedChannel.tag !== undefined && spiedChannel.tag === endpoint.channel.tag;
+    return isSameTag || (this.matchesSession(sessionId) && endpoint.matchesSpyChannel(spiedChannel));
   }
 
   /** A link expires with its client. Clients are checked before links, so both expire in the same timer tick. */
@@ -128,7 +128,7 @@ export class SubscriptionLink implements ManagedResource {
     return this.client.hasTimedOut;
   }
 
-  get linked(): readonly Subscribable[] {
+  get linkedStreams(): readonly Subscribable[] {
     return [...this.#positions.keys()];
   }
 

@@ -8,7 +8,7 @@ import { hostAndPortProblem } from './checks.ts';
 import { type DriverConfig, driverSettings } from './driver-config.ts';
 
 /** Pairs each simulated loss rate with the setting that must be `debug` for that rate to take effect. */
-const LOSS_RATES = [
+const LOSS_RATE_SETTINGS = [
   ['debugSendDataLossRate', 'sendChannelEndpointSupplier'],
   ['debugSendControlLossRate', 'sendChannelEndpointSupplier'],
   ['debugReceiveDataLossRate', 'receiveChannelEndpointSupplier'],
@@ -16,7 +16,7 @@ const LOSS_RATES = [
 ] as const;
 
 /** Pairs each loss interceptor's arguments setting with the name of the interceptor. */
-const LOSS_ARGUMENTS = [
+const LOSS_ARGUMENT_SETTINGS = [
   ['lossArgs', 'loss'],
   ['fixedLossArgs', 'fixed-loss'],
   ['multiGapLossArgs', 'multi-gap-loss'],
@@ -48,12 +48,12 @@ function unusedLossWarnings(config: DriverConfig): string[] {
   const { rows } = driverSettings;
   const interceptors = [...config.incomingInterceptors, ...config.outgoingInterceptors];
   const warnings: string[] = [];
-  for (const [rate, supplier] of LOSS_RATES) {
+  for (const [rate, supplier] of LOSS_RATE_SETTINGS) {
     if (config[rate] > 0 && config[supplier] !== 'debug') {
       warnings.push(`${rows[rate].property}=${config[rate]} has no effect: set ${rows[supplier].property}=debug`);
     }
   }
-  for (const [args, name] of LOSS_ARGUMENTS) {
+  for (const [args, name] of LOSS_ARGUMENT_SETTINGS) {
     if (config[args] && !interceptors.includes(name)) {
       warnings.push(`${rows[args].property} has no effect: add ${name} to ${rows.incomingInterceptors.property}`);
     }

@@ -25,18 +25,18 @@ export function sizeParameter(key: 'termLength' | 'mtu' | 'socketRcvbufLength' |
   return { uriParameter: name, ...(min > 0 && { min: formatSize(min) }), max: formatSize(max), check };
 }
 
-export function powerOfTwo(value: number): string | undefined {
+export function powerOfTwoProblem(value: number): string | undefined {
   return isPowerOfTwo(value) ? undefined : 'must be a power of two';
 }
 
 /** Checks the length of a ring or broadcast buffer, which must be a power of two plus the buffer's trailer. */
-export function powerOfTwoPlus(trailerLength: number): (value: number) => string | undefined {
+export function powerOfTwoPlusTrailerCheck(trailerLength: number): (value: number) => string | undefined {
   return (value) =>
     isPowerOfTwo(value - trailerLength) ? undefined : `must be a power of two plus a trailer of ${trailerLength} bytes`;
 }
 
 /** Checks a hexadecimal group tag. An empty string means no tag. */
-export function groupTagBytes(value: string): string | undefined {
+export function groupTagProblem(value: string): string | undefined {
   return value === '' || /^[0-9a-f]{16}$/i.test(value) ? undefined : 'must be 16 hexadecimal digits';
 }
 

@@ -13,7 +13,7 @@ import {
   size,
   text,
 } from '@aeron/core/internal';
-import { powerOfTwo, powerOfTwoPlus } from './checks.ts';
+import { powerOfTwoPlusTrailerCheck, powerOfTwoProblem } from './checks.ts';
 
 // Settings for the driver's directory, its lifecycle and diagnostics.
 
@@ -94,7 +94,7 @@ export const cncSettings = settingsTable(
       default: CONDUCTOR_BUFFER_LENGTH,
       min: CONDUCTOR_BUFFER_LENGTH,
       max: String(INT32_MAX),
-      check: powerOfTwoPlus(RING_BUFFER_TRAILER_LENGTH),
+      check: powerOfTwoPlusTrailerCheck(RING_BUFFER_TRAILER_LENGTH),
       doc: 'Length of the ring buffer for client commands: a power of two plus a trailer of 768 bytes.',
     }),
     toClientsBufferLength: size({
@@ -103,7 +103,7 @@ export const cncSettings = settingsTable(
       default: TO_CLIENTS_BUFFER_LENGTH,
       min: TO_CLIENTS_BUFFER_LENGTH,
       max: String(INT32_MAX),
-      check: powerOfTwoPlus(BROADCAST_TRAILER_LENGTH),
+      check: powerOfTwoPlusTrailerCheck(BROADCAST_TRAILER_LENGTH),
       doc: 'Length of the broadcast buffer for events to clients: a power of two plus a trailer of 128 bytes.',
     }),
     counterValuesBufferLength: size({
@@ -143,7 +143,7 @@ export const cncSettings = settingsTable(
       default: '4k',
       min: '4k',
       max: '1g',
-      check: powerOfTwo,
+      check: powerOfTwoProblem,
       doc: 'Page size. The lengths of the driver files are rounded up to a multiple of this size.',
     }),
     performStorageChecks: boolean({

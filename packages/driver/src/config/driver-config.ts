@@ -106,12 +106,12 @@ const DRIVER_RULES: readonly SettingsRule<Resolved>[] = [
   ],
   ...IDLE_STRATEGY_RULES,
   ['simulated loss', lossProblem],
-  ['reserved session ids', reservedSessionIds],
-  ['CnC file length', (c) => fitsInt32(cncFileLength(c))],
+  ['reserved session ids', reservedSessionIdsProblem],
+  ['CnC file length', (c) => int32OverflowProblem(cncFileLength(c))],
   ...NETWORK_RULES,
   ['transport security', keyFilesProblem],
   ['published ports', publishedPortsProblem],
-  ['loss report length', (c) => fitsInt32(pageAligned(c.lossReportBufferLength, c.filePageSize))],
+  ['loss report length', (c) => int32OverflowProblem(pageAligned(c.lossReportBufferLength, c.filePageSize))],
 ];
 
 /**
@@ -124,17 +124,17 @@ export function resolveDriverConfig(
   sources: SettingsSources<typeof driverSettings>,
   { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical'> & SpaceSource },
 ): DriverConfig {
-  const unscaled = resolveSettings(driverSettings, { ...sources, warn: () => undefined }, DRIVER_RULES);
-  const aeronDirectoryName = files.canonical(unscaled.aeronDirectoryName ?? defaultAeronDirectory(host));
+  const unscaledConfig = resolveSettings(driverSettings, { ...sources, warn: () => undefined }, DRIVER_RULES);
+  const aeronDirectoryName = files.canonical(unscaledConfig.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
-  for (const scaled of scaledDefaults({ host, files }, aeronDirectoryName, unscaled.termBufferSparseFile)) {
+  for (const scaled of scaledDefaults({ host, files }, aeronDirectoryName, unscaledConfig.termBufferSparseFile)) {
     properties[settingName(scaled.key)] ??= valueText(scaled);
   }
   return Object.freeze({
     ...resolveSettings(driverSettings, { ...sources, properties, host }, DRIVER_RULES),
     aeronDirectoryName,
     // Peers choose their own term length, so their logs stay sparse even if local logs are preallocated.
-    peerSparseFile: unscaled.termBufferSparseFile,
+    peerSparseFile: unscaledConfig.termBufferSparseFile,
   });
 }
 
@@ -156,15 +156,15 @@ export function smallSpaceWarnings(config: DriverConfig, platform: ScalingPlatfo
 
 type DurationKey = { [K in keyof Resolved]: K extends `${string}Ns` ? K : never }[keyof Resolved];
 
-function checkLongerThan(config: Resolved, key: DurationKey, thanKey: DurationKey): string | undefined {
+function checkLongerThan(config: Resolved, key: DurationKey, shorterKey: DurationKey): string | undefined {
   const value = config[key];
-  const limit = config[thanKey] ?? 0;
+  const limit = config[shorterKey] ?? 0;
   return value === undefined || value > limit
     ? undefined
-    : `${settingName(key)}=${formatDurationNs(value)} must be longer than ${settingName(thanKey)}=${formatDurationNs(limit)}`;
+    : `${settingName(key)}=${formatDurationNs(value)} must be longer than ${settingName(shorterKey)}=${formatDurationNs(limit)}`;
 }
 
-function reservedSessionIds(config: Resolved): string | undefined {
+function reservedSessionIdsProblem(config: Resolved): string | undefined {
   const low = config.publicationReservedSessionIdLow;
   const high = config.publicationReservedSessionIdHigh;
   if (low > high) {
@@ -175,7 +175,7 @@ function reservedSessionIds(config: Resolved): string | undefined {
     : undefined;
 }
 
-function fitsInt32(length: number): string | undefined {
+function int32OverflowProblem(length: number): string | undefined {
   return length <= INT32_MAX
     ? undefined
     : `${formatSize(length)} must be at most ${INT32_MAX} bytes: reduce the buffer lengths`;
@@ -223,8 +223,9 @@ function scaledDefaults({ host, files }: ScalingPlatform, directory: string, isS
   const defaults = resolveSettings(driverSettings, {});
   // If logs can't release pages, preallocate them. Low memory then rejects a new log immediately, instead of stalling
   // its stream later.
-  const wholeTermLength = isSparse && host.canFreePages ? undefined : scaledTermLength(space);
-  const termLength = wholeTermLength ?? Math.max(2 ** Math.floor(Math.log2(space * TERM_FRACTION)), TERM_MIN_LENGTH);
+  const preallocatedTermLength = isSparse && host.canFreePages ? undefined : scaledTermLength(space);
+  const termLength =
+    preallocatedTermLength ?? Math.max(2 ** Math.floor(Math.log2(space * TERM_FRACTION)), TERM_MIN_LENGTH);
   const fractionOfSpace = (fraction: number): number => Math.floor((space * fraction) / KIB) * KIB;
   const lengths = [
     { key: 'publicationTermBufferLength', value: termLength },
@@ -236,7 +237,7 @@ function scaledDefaults({ host, files }: ScalingPlatform, directory: string, isS
     { key: 'lowStorageWarningThreshold', value: fractionOfSpace(WARNING_FRACTION) },
   ] as const;
   const reduced: ScaledDefault[] = lengths.filter(({ key, value }) => value < defaults[key]);
-  return wholeTermLength === undefined ? reduced : [...reduced, { key: 'termBufferSparseFile', value: false }];
+  return preallocatedTermLength === undefined ? reduced : [...reduced, { key: 'termBufferSparseFile', value: false }];
 }
 
 /** Formats the value in the syntax of the settings, such as `16m`. */

@@ -4,27 +4,27 @@
  */
 import { ignored, settingsTable, text } from '@aeron/core/internal';
 
-const NO_PINNING = 'Node cannot pin threads to cores; use taskset to pin the process';
-const NO_C_CODE = 'aeron.driver.suppliers.module is the way to load custom code';
-const NO_BINDINGS = 'aeron.driver.datagram.transport selects the transport';
-const NO_EXECUTOR = 'the native-resource agent runs the slow tasks';
-const ONLY_JVM = 'it applies only to a JVM';
+const REASON_NO_CPU_PINNING = 'Node cannot pin threads to cores; use taskset to pin the process';
+const REASON_NO_C_CODE = 'aeron.driver.suppliers.module is the way to load custom code';
+const REASON_NO_BINDINGS = 'aeron.driver.datagram.transport selects the transport';
+const REASON_NO_EXECUTOR = 'the native-resource agent runs the slow tasks';
+const REASON_JVM_ONLY = 'it applies only to a JVM';
 
 export const ignoredSettings = settingsTable(
   {
     conductorCpuAffinity: ignored(
       text({ property: 'aeron.conductor.cpu.affinity', doc: 'CPU core to which the conductor is pinned.' }),
-      NO_PINNING,
+      REASON_NO_CPU_PINNING,
       '-1',
     ),
     senderCpuAffinity: ignored(
       text({ property: 'aeron.sender.cpu.affinity', doc: 'CPU core to which the sender is pinned.' }),
-      NO_PINNING,
+      REASON_NO_CPU_PINNING,
       '-1',
     ),
     receiverCpuAffinity: ignored(
       text({ property: 'aeron.receiver.cpu.affinity', doc: 'CPU core to which the receiver is pinned.' }),
-      NO_PINNING,
+      REASON_NO_CPU_PINNING,
       '-1',
     ),
     nativeResourceAgentCpuAffinity: ignored(
@@ -32,33 +32,33 @@ export const ignoredSettings = settingsTable(
         property: 'aeron.driver.native.resource.agent.cpu.affinity',
         doc: 'CPU core of the native-resource agent.',
       }),
-      NO_PINNING,
+      REASON_NO_CPU_PINNING,
       '-1',
     ),
     cpusetAffinity: ignored(
       text({ property: 'aeron.driver.cpuset.affinity', doc: 'Pins threads within a cpuset.' }),
-      NO_PINNING,
+      REASON_NO_CPU_PINNING,
       'false',
     ),
     cpusetWarningsAsErrors: ignored(
       text({ property: 'aeron.driver.cpuset.warnings.as.errors', doc: 'Treats cpuset warnings as errors.' }),
-      NO_PINNING,
+      REASON_NO_CPU_PINNING,
       'false',
     ),
     dynamicLibraries: ignored(
       text({ property: 'aeron.driver.dynamic.libraries', doc: 'C libraries to load.' }),
-      NO_C_CODE,
+      REASON_NO_C_CODE,
     ),
     agentOnStartFunction: ignored(
       text({ property: 'aeron.agent.on.start.function', doc: 'C function called when a thread starts.' }),
-      NO_C_CODE,
+      REASON_NO_C_CODE,
     ),
     transportBindingsMedia: ignored(
       text({
         property: 'aeron.udp.channel.transport.bindings.media',
         doc: 'UDP implementation that the C driver uses for channels.',
       }),
-      NO_BINDINGS,
+      REASON_NO_BINDINGS,
       'default',
     ),
     conductorTransportBindingsMedia: ignored(
@@ -66,7 +66,7 @@ export const ignoredSettings = settingsTable(
         property: 'aeron.conductor.udp.channel.transport.bindings.media',
         doc: 'UDP implementation that the C driver uses for its name resolver.',
       }),
-      NO_BINDINGS,
+      REASON_NO_BINDINGS,
       'default',
     ),
     senderIoVectorCapacity: ignored(
@@ -79,17 +79,17 @@ export const ignoredSettings = settingsTable(
     ),
     asyncExecutorEnabled: ignored(
       text({ property: 'aeron.driver.async.executor.enabled', doc: 'Enables the executor of slow tasks.' }),
-      NO_EXECUTOR,
+      REASON_NO_EXECUTOR,
       'true',
     ),
     asyncExecutorThreads: ignored(
       text({ property: 'aeron.driver.async.executor.threads', doc: 'Threads for slow tasks.' }),
-      NO_EXECUTOR,
+      REASON_NO_EXECUTOR,
       '1',
     ),
     asyncExecutorIdleStrategy: ignored(
       text({ property: 'aeron.driver.async.executor.idle.strategy', doc: 'Idle strategy for slow tasks.' }),
-      NO_EXECUTOR,
+      REASON_NO_EXECUTOR,
     ),
     minFlowControlReceiverTimeout: ignored(
       text({ property: 'aeron.MinMulticastFlowControl.receiverTimeout', doc: 'Timeout for inactive receivers.' }),
@@ -102,16 +102,16 @@ export const ignoredSettings = settingsTable(
     ),
     secureRandomAlgorithm: ignored(
       text({ property: 'aeron.secure.random.algorithm', doc: 'Source of random numbers.' }),
-      ONLY_JVM,
+      REASON_JVM_ONLY,
     ),
     useWindowsHighResTimer: ignored(
       text({ property: 'aeron.use.windows.high.res.timer', doc: 'Finer timers on Windows.' }),
-      ONLY_JVM,
+      REASON_JVM_ONLY,
       'false',
     ),
     disableBoundsChecks: ignored(
       text({ property: 'agrona.disable.bounds.checks', doc: 'Skips the bounds checks of buffers.' }),
-      ONLY_JVM,
+      REASON_JVM_ONLY,
       'false',
     ),
   },

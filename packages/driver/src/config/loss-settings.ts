@@ -80,7 +80,7 @@ type RandomInt32 = () => number;
 export function sendEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
   const isDebug = config.sendChannelEndpointSupplier === 'debug';
   const { outgoingInterceptors, incomingInterceptors } = config;
-  return supplier(
+  return createLossSupplier(
     config,
     { names: outgoingInterceptors, ...(isDebug && { rate: config.debugSendDataLossRate }) },
     { names: incomingInterceptors, ...(isDebug && { rate: config.debugSendControlLossRate }) },
@@ -92,7 +92,7 @@ export function sendEndpointLoss(config: LossConfig, randomInt32: RandomInt32): 
 export function receiveEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
   const isDebug = config.receiveChannelEndpointSupplier === 'debug';
   const { outgoingInterceptors, incomingInterceptors } = config;
-  return supplier(
+  return createLossSupplier(
     config,
     { names: incomingInterceptors, ...(isDebug && { rate: config.debugReceiveDataLossRate }) },
     { names: outgoingInterceptors, ...(isDebug && { rate: config.debugReceiveControlLossRate }) },
@@ -112,7 +112,7 @@ export function lossProblem(config: LossConfig): string | undefined {
 }
 
 /** The simulated loss in one direction: incoming or outgoing. */
-interface Direction {
+interface DirectionLoss {
   readonly names: readonly string[];
   /** Loss rate of the debug endpoint. */
   readonly rate?: number;
@@ -124,10 +124,10 @@ interface Seeds {
   readonly randomInt32: RandomInt32;
 }
 
-function supplier(
+function createLossSupplier(
   config: LossConfig,
-  data: Direction,
-  control: Direction,
+  data: DirectionLoss,
+  control: DirectionLoss,
   seeds: Seeds,
 ): EndpointLossSupplier | undefined {
   if ([data, control].every(({ names, rate = 0 }) => names.length === 0 && rate === 0)) {
@@ -135,26 +135,26 @@ function supplier(
   }
   const { randomInt32 } = seeds;
   return () => ({
-    data: generators(config, data, seeds.data, randomInt32),
-    control: generators(config, control, seeds.control, randomInt32),
+    data: createCombinedGenerator(config, data, seeds.data, randomInt32),
+    control: createCombinedGenerator(config, control, seeds.control, randomInt32),
   });
 }
 
-function generators(
+function createCombinedGenerator(
   config: LossConfig,
-  { names, rate = 0 }: Direction,
+  { names, rate = 0 }: DirectionLoss,
   seed: number,
   randomInt32: RandomInt32,
 ): LossGenerator | undefined {
-  const all = names.map((name) => interceptor(name, config, randomInt32));
+  const lossGenerators = names.map((name) => createInterceptor(name, config, randomInt32));
   if (rate > 0) {
-    all.push(new RandomLossGenerator(rate, seed === RANDOM_SEED ? randomInt32() : seed));
+    lossGenerators.push(new RandomLossGenerator(rate, seed === RANDOM_SEED ? randomInt32() : seed));
   }
-  const [first] = all;
-  return all.length <= 1 ? first : new AnyLossGenerator(all);
+  const [first] = lossGenerators;
+  return lossGenerators.length <= 1 ? first : new AnyLossGenerator(lossGenerators);
 }
 
-function interceptor(name: string, config: LossConfig, randomInt32: RandomInt32): LossGenerator {
+function createInterceptor(name: string, config: LossConfig, randomInt32: RandomInt32): LossGenerator {
   // The C driver also accepts the name of the function that loads an interceptor.
   switch (/^aeron_udp_channel_interceptor_(\w+)_load$/.exec(name)?.[1]?.replaceAll('_', '-') ?? name) {
     case 'loss': {
@@ -165,11 +165,11 @@ function interceptor(name: string, config: LossConfig, randomInt32: RandomInt32)
     }
     case 'fixed-loss': {
       const keys = ['term-id', 'term-offset', 'length'] as const;
-      return new FixedLossGenerator(...required(name, parseArgs(name, config.fixedLossArgs, keys), keys));
+      return new FixedLossGenerator(...requireArgs(name, parseArgs(name, config.fixedLossArgs, keys), keys));
     }
     case 'multi-gap-loss': {
       const keys = ['term-id', 'gap-radix', 'gap-length', 'total-gaps'] as const;
-      return new MultiGapLossGenerator(...required(name, parseArgs(name, config.multiGapLossArgs, keys), keys));
+      return new MultiGapLossGenerator(...requireArgs(name, parseArgs(name, config.multiGapLossArgs, keys), keys));
     }
     default:
       throw new ConfigurationError(
@@ -182,8 +182,8 @@ function interceptor(name: string, config: LossConfig, randomInt32: RandomInt32)
 class AnyLossGenerator implements LossGenerator {
   readonly #generators: readonly LossGenerator[];
 
-  constructor(all: readonly LossGenerator[]) {
-    this.#generators = all;
+  constructor(lossGenerators: readonly LossGenerator[]) {
+    this.#generators = lossGenerators;
   }
 
   shouldDropFrame(buffer: AtomicBuffer, offset: number, length: number, address: string, port: number): boolean {
@@ -227,7 +227,7 @@ function parseArgs(name: string, text: string | undefined, keys: readonly string
   return values;
 }
 
-function required<const Keys extends readonly string[]>(
+function requireArgs<const Keys extends readonly string[]>(
   name: string,
   values: ReadonlyMap<string, number>,
   keys: Keys,

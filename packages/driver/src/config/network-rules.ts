@@ -14,10 +14,10 @@ type SubscriptionConfig = SettingsConfig<typeof subscriptionSettings>;
 type NetworkConfig = NamingConfig & SubscriptionConfig & Pick<SettingsConfig<typeof publicationSettings>, 'mtuLength'>;
 
 export const NETWORK_RULES: readonly SettingsRule<NetworkConfig>[] = [
-  ['MTU and initial receiver window', mtuInWindow],
-  ['NAK retry delay', nakRetryDelay],
-  ['name resolver', resolverSettings],
-  ['bootstrap neighbors', bootstrapNeighbors],
+  ['MTU and initial receiver window', mtuExceedsWindowProblem],
+  ['NAK retry delay', nakRetryDelayProblem],
+  ['name resolver', resolverSettingsProblem],
+  ['bootstrap neighbors', bootstrapNeighborsProblem],
 ];
 
 /** Returns the effective name resolver. Setting `resolverInterface` implies `driver`. */
@@ -52,21 +52,21 @@ function tagFromBytes(text: string | undefined): bigint | undefined {
   return BigInt.asIntN(64, BigInt(`0x${bytes.reverse().join('')}`));
 }
 
-function mtuInWindow({ mtuLength, initialWindowLength }: NetworkConfig): string | undefined {
+function mtuExceedsWindowProblem({ mtuLength, initialWindowLength }: NetworkConfig): string | undefined {
   return mtuLength <= initialWindowLength
     ? undefined
     : `aeron.mtu.length=${formatSize(mtuLength)} must not exceed ` +
         `aeron.rcv.initial.window.length=${formatSize(initialWindowLength)}`;
 }
 
-function nakRetryDelay({ nakUnicastDelayNs, nakUnicastRetryDelayRatio }: NetworkConfig): string | undefined {
+function nakRetryDelayProblem({ nakUnicastDelayNs, nakUnicastRetryDelayRatio }: NetworkConfig): string | undefined {
   return nakUnicastDelayNs * nakUnicastRetryDelayRatio < 2 ** 63
     ? undefined
     : `aeron.nak.unicast.delay=${formatDurationNs(nakUnicastDelayNs)} times ` +
         `aeron.nak.unicast.retry.delay.ratio=${nakUnicastRetryDelayRatio} must be less than 2^63 ns`;
 }
 
-function resolverSettings(config: NetworkConfig): string | undefined {
+function resolverSettingsProblem(config: NetworkConfig): string | undefined {
   const { resolverName = '', resolverInterface, nameResolverInitArgs } = config;
   switch (nameResolverKind(config)) {
     case 'default':
@@ -83,7 +83,7 @@ function resolverSettings(config: NetworkConfig): string | undefined {
   }
 }
 
-function bootstrapNeighbors({ resolverBootstrapNeighbor }: NetworkConfig): string | undefined {
+function bootstrapNeighborsProblem({ resolverBootstrapNeighbor }: NetworkConfig): string | undefined {
   const count = resolverBootstrapNeighbor.length;
   return count <= MAX_BOOTSTRAP_NEIGHBORS
     ? undefined

@@ -11,11 +11,11 @@ import {
   settingsTable,
   text,
 } from '@aeron/core/internal';
-import { groupTagBytes } from './checks.ts';
+import { groupTagProblem } from './checks.ts';
 
 const JAVA_PACKAGE = 'io.aeron.driver';
-const ONE_STRATEGY = 'there is only one strategy for unicast';
-const MULTIPLE_DOC = 'Maximum length of one retransmit, in receiver windows,';
+const REASON_ONE_STRATEGY = 'there is only one strategy for unicast';
+const RETRANSMIT_LENGTH_DOC = 'Maximum length of one retransmit, in receiver windows,';
 
 export const strategySettings = settingsTable(
   {
@@ -29,7 +29,7 @@ export const strategySettings = settingsTable(
         },
         doc: 'Flow control for unicast streams. An application can pass a custom strategy in the option `suppliers`.',
       }),
-      ONE_STRATEGY,
+      REASON_ONE_STRATEGY,
       'default',
     ),
     multicastFlowControlSupplier: choice(['default', 'max', 'min', 'tagged'], {
@@ -56,7 +56,7 @@ export const strategySettings = settingsTable(
         aliases: { [`${JAVA_PACKAGE}.UnicastFlowControl`]: 'unicast' },
         doc: 'Strategy of the default supplier for unicast flow control.',
       }),
-      ONE_STRATEGY,
+      REASON_ONE_STRATEGY,
       'unicast',
     ),
     multicastFlowControlStrategy: choice(['max', 'min', 'tagged'], {
@@ -78,7 +78,7 @@ export const strategySettings = settingsTable(
     preferredMulticastFlowControlAsf: text({
       property: 'aeron.PreferredMulticastFlowControl.asf',
       default: 'FFFFFFFFFFFFFFFF',
-      check: groupTagBytes,
+      check: groupTagProblem,
       doc: 'Legacy form of `flowControlGroupTag`: 16 hexadecimal digits, least significant byte first.',
     }),
     flowControlGroupMinSize: integer({
@@ -101,14 +101,14 @@ export const strategySettings = settingsTable(
       default: 16,
       min: 1,
       max: INT32_MAX,
-      doc: `${MULTIPLE_DOC} for streams with one receiver.`,
+      doc: `${RETRANSMIT_LENGTH_DOC} for streams with one receiver.`,
     }),
     multicastFlowControlRetransmitReceiverWindowMultiple: integer({
       property: 'aeron.multicast.flow.control.rrwm',
       default: 4,
       min: 1,
       max: INT32_MAX,
-      doc: `${MULTIPLE_DOC} for multicast and multi-destination streams.`,
+      doc: `${RETRANSMIT_LENGTH_DOC} for multicast and multi-destination streams.`,
     }),
     congestionControlSupplier: choice(['default', 'static', 'cubic'], {
       property: 'aeron.CongestionControl.supplier',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings for subscriptions and images. */
 import { boolean, choice, duration, INT32_MAX, int64, integer, settingsTable, size, text } from '@aeron/core/internal';
-import { groupTagBytes } from './checks.ts';
+import { groupTagProblem } from './checks.ts';
 
 export const subscriptionSettings = settingsTable(
   {
@@ -58,7 +58,7 @@ export const subscriptionSettings = settingsTable(
     }),
     applicationSpecificFeedback: text({
       property: 'aeron.flow.control.sm.applicationSpecificFeedback',
-      check: groupTagBytes,
+      check: groupTagProblem,
       doc: 'Legacy form of `receiverGroupTag`: 16 hexadecimal digits, least significant byte first. Used if `receiverGroupTag` is not set.',
     }),
     streamSessionLimit: integer({

@@ -16,7 +16,7 @@ import {
   text,
 } from '@aeron/core/internal';
 
-const cycleDoc = (agent: string): string =>
+const cycleThresholdDoc = (agent: string): string =>
   `Threshold above which the driver counts a duty cycle of the ${agent} as slow.`;
 
 const THREADING_MODES = ['DEDICATED', 'SHARED_NETWORK', 'SHARED', 'INVOKER'] as const;
@@ -28,7 +28,7 @@ export function hasAgentThreads({ threadingMode }: { readonly threadingMode: Thr
   return threadingMode === 'DEDICATED' || threadingMode === 'SHARED_NETWORK';
 }
 
-const NATIVE_IDLE = 'aeron.driver.native.resource.agent.idle.strategy';
+const NATIVE_IDLE_PROPERTY = 'aeron.driver.native.resource.agent.idle.strategy';
 
 export const threadSettings = settingsTable(
   {
@@ -50,8 +50,8 @@ export const threadSettings = settingsTable(
     senderIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.sender.idle.strategy'),
     receiverIdleStrategy: idleStrategySetting('aeron.receiver.idle.strategy', 'wake', 'the receiver thread'),
     receiverIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.receiver.idle.strategy'),
-    nativeResourceAgentIdleStrategy: idleStrategySetting(NATIVE_IDLE, 'wake', 'the native resource thread'),
-    nativeResourceAgentIdleStrategyInitArgs: idleStrategyArgsSetting(NATIVE_IDLE),
+    nativeResourceAgentIdleStrategy: idleStrategySetting(NATIVE_IDLE_PROPERTY, 'wake', 'the native resource thread'),
+    nativeResourceAgentIdleStrategyInitArgs: idleStrategyArgsSetting(NATIVE_IDLE_PROPERTY),
     sharedNetworkIdleStrategy: idleStrategySetting(
       'aeron.sharednetwork.idle.strategy',
       'wake',
@@ -92,17 +92,17 @@ export const threadSettings = settingsTable(
     conductorCycleThresholdNs: duration({
       property: 'aeron.driver.conductor.cycle.threshold',
       default: '100ms',
-      doc: cycleDoc('conductor'),
+      doc: cycleThresholdDoc('conductor'),
     }),
     senderCycleThresholdNs: duration({
       property: 'aeron.driver.sender.cycle.threshold',
       default: '100ms',
-      doc: cycleDoc('sender'),
+      doc: cycleThresholdDoc('sender'),
     }),
     receiverCycleThresholdNs: duration({
       property: 'aeron.driver.receiver.cycle.threshold',
       default: '100ms',
-      doc: cycleDoc('receiver'),
+      doc: cycleThresholdDoc('receiver'),
     }),
     nameResolverThresholdNs: duration({
       property: 'aeron.name.resolver.threshold',
@@ -119,7 +119,7 @@ export type DriverThread = 'conductor' | 'sender' | 'receiver' | 'native' | 'net
 
 type ThreadConfig = SettingsConfig<typeof threadSettings>;
 
-const NAMES = {
+const IDLE_SETTING_BY_THREAD = {
   conductor: 'conductorIdleStrategy',
   sender: 'senderIdleStrategy',
   receiver: 'receiverIdleStrategy',
@@ -134,7 +134,7 @@ export function threadIdleStrategy(
   config: ThreadConfig,
   controllableStatus: IdleStrategyDependencies['controllableStatus'],
 ): IdleStrategy {
-  const name = NAMES[thread];
+  const name = IDLE_SETTING_BY_THREAD[thread];
   return createIdleStrategy(config[name], { initArgs: config[`${name}InitArgs`], controllableStatus });
 }
 
@@ -143,9 +143,9 @@ export function timerSlackNs(config: ThreadConfig & { readonly statusMessageTime
   return Math.min(config.dormantParkPeriodNs, config.timerIntervalNs / 10, config.statusMessageTimeoutNs / 4);
 }
 
-export const IDLE_STRATEGY_RULES: readonly SettingsRule<ThreadConfig>[] = (Object.keys(NAMES) as DriverThread[]).map(
-  (thread) => [`idle strategy of the ${thread} thread`, (config) => idleStrategyProblem(thread, config)],
-);
+export const IDLE_STRATEGY_RULES: readonly SettingsRule<ThreadConfig>[] = (
+  Object.keys(IDLE_SETTING_BY_THREAD) as DriverThread[]
+).map((thread) => [`idle strategy of the ${thread} thread`, (config) => idleStrategyProblem(thread, config)]);
 
 function idleStrategyProblem(thread: DriverThread, config: ThreadConfig): string | undefined {
   try {

@@ -3,7 +3,7 @@
  * Reports the health of the processes `aeronmd` and `aeron-archive`. An archive keeps its counters in the CnC file of
  * its driver.
  */
-import { ARCHIVE_COUNTERS, RECORDING_FAILURE_MARK, readArchiveId } from '@aeron/codecs/internal';
+import { ARCHIVE_COUNTERS, RECORDING_FAILURE_PREFIX, readArchiveId } from '@aeron/codecs/internal';
 import type { AtomicBuffer, CountersReader, Logger } from '@aeron/core';
 import { readCounters, threadModule } from '@aeron/core/internal';
 import { stuckAgents } from '../observe/heartbeats.ts';
@@ -11,7 +11,7 @@ import { type HealthEndpoint, serveProbes } from './health-endpoint.ts';
 import { gaugeLines, type Health, type HealthTarget, unhealthy, withProblems } from './health-reader.ts';
 
 const HEALTHY = { isHealthy: true, isReady: true } as const;
-const LOW_STORAGE =
+const LOW_STORAGE_WARNING =
   'the disk is almost full, so the archive cannot start recordings (aeron.archive.low.storage.space.threshold)';
 
 interface ArchiveInfo {
@@ -60,9 +60,9 @@ export function driverHealthTarget(archive: ArchiveInfo | undefined): HealthTarg
 
 function archiveHealth(counters: CountersReader, archiveId: bigint, nowMs: number): Health {
   const { HEARTBEAT, STORAGE_LOW } = ARCHIVE_COUNTERS;
-  const isOwn = (key: AtomicBuffer): boolean => readArchiveId(key) === archiveId;
+  const belongsToArchive = (key: AtomicBuffer): boolean => readArchiveId(key) === archiveId;
   const storageStates = readCounters(counters, STORAGE_LOW.typeId, (id) =>
-    isOwn(counters.getCounterKey(id))
+    belongsToArchive(counters.getCounterKey(id))
       ? { isLow: counters.getCounterValue(id) === 1, label: counters.getCounterLabel(id) }
       : undefined,
   );
@@ -70,10 +70,10 @@ function archiveHealth(counters: CountersReader, archiveId: bigint, nowMs: numbe
   if (storageStates.length === 0) {
     return unhealthy('the archive is not running');
   }
-  const [failure] = storageStates.flatMap(({ label }) => label.split(RECORDING_FAILURE_MARK)[1] ?? []);
+  const [failure] = storageStates.flatMap(({ label }) => label.split(RECORDING_FAILURE_PREFIX)[1] ?? []);
   const warning = storageStates.some(({ isLow }) => isLow)
-    ? LOW_STORAGE
+    ? LOW_STORAGE_WARNING
     : failure && `a recording failed, and no recording has started since then: ${failure}`;
   const health: Health = warning ? { ...HEALTHY, warning } : HEALTHY;
-  return withProblems(health, stuckAgents(counters, HEARTBEAT.typeId, nowMs, isOwn));
+  return withProblems(health, stuckAgents(counters, HEARTBEAT.typeId, nowMs, belongsToArchive));
 }

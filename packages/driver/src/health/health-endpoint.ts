@@ -18,7 +18,7 @@ import {
   toError,
   withFields,
 } from '@aeron/core/internal';
-import { STUCK_MS } from '../observe/heartbeats.ts';
+import { STUCK_AFTER_MS } from '../observe/heartbeats.ts';
 import { HealthReader, type HealthTarget, unhealthy } from './health-reader.ts';
 import { type HealthServer, serveHealth } from './health-server.ts';
 
@@ -89,16 +89,16 @@ export async function serveProbes<Info>(
     thread.post('close');
     await thread.exited;
   };
-  const problem = await new Promise<unknown>((resolve) => {
+  const startupError = await new Promise<unknown>((resolve) => {
     thread.onMessage(resolve);
     thread.onError((error) => {
       logger.log('ENDPOINT_UNAVAILABLE', `health endpoint failed: ${error.message}`);
       resolve(error.message);
     });
   });
-  if (problem !== null) {
+  if (startupError !== null) {
     await close();
-    throw new ConfigurationError(String(problem));
+    throw new ConfigurationError(String(startupError));
   }
   thread.setKeepAlive(false);
   return { close };
@@ -142,7 +142,7 @@ function withHeartbeatCheck(monitored: HealthTarget, heartbeatNs: BigInt64Array)
     ...monitored,
     healthOf(counters, nowMs) {
       const ageMs = Math.round((elapsedNs() - Number(Atomics.load(heartbeatNs, 0))) / 1e6);
-      return ageMs > STUCK_MS
+      return ageMs > STUCK_AFTER_MS
         ? unhealthy(`the main thread is stuck: lastContactAgeMs=${ageMs}`)
         : monitored.healthOf(counters, nowMs);
     },

@@ -88,7 +88,7 @@ export class HealthReader<State extends Health = Health> {
     const collected = await Promise.all(counters === undefined ? [] : driverMetrics(counters));
     const lines = collected
       .filter(({ name, type }) => !targetLines.includes(`# TYPE ${name} ${type}`))
-      .flatMap(({ name, type, help, values }) => familyLines(name, type, help, samples(name, values)));
+      .flatMap(({ name, type, help, values }) => metricFamilyLines(name, type, help, formatSampleLines(name, values)));
     return `${[...targetLines, ...this.#resourceLines(), ...lines].join('\n')}\n`;
   }
 
@@ -155,7 +155,7 @@ interface Value {
 }
 
 /** The data that a registry collects from each driver metric. */
-interface Collected {
+interface CollectedMetric {
   readonly name: string;
   readonly help: string;
   readonly type: string;
@@ -169,8 +169,8 @@ const PUBLIC_LABELS = ['archive_id', 'agent', 'cluster_id', 'service_id', 'role'
  * Collects the driver's metrics, except those of individual streams. The stream metrics are numerous, and would reveal
  * the addresses of clients.
  */
-function driverMetrics(countersReader: CountersReader): Promise<Collected>[] {
-  const metrics: { get(): Promise<Collected> }[] = [];
+function driverMetrics(countersReader: CountersReader): Promise<CollectedMetric>[] {
+  const metrics: { get(): Promise<CollectedMetric> }[] = [];
   const filter = ({ labels, typeId }: CounterSample): boolean =>
     typeId === LIMIT_COUNTER_TYPE_ID || Object.keys(labels).every((name) => PUBLIC_LABELS.includes(name));
   registerPrometheusMetrics(
@@ -181,7 +181,7 @@ function driverMetrics(countersReader: CountersReader): Promise<Collected>[] {
   return metrics.map((metric) => metric.get());
 }
 
-export function familyLines(name: string, type: string, help: string, lines: readonly string[]): string[] {
+export function metricFamilyLines(name: string, type: string, help: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`, ...lines];
 }
 
@@ -192,10 +192,10 @@ export function gaugeLines(
   values: number | boolean | undefined | readonly Value[],
 ): string[] {
   const all = typeof values === 'object' ? values : values === undefined ? [] : [{ value: +values, labels: {} }];
-  return familyLines(name, 'gauge', help, samples(name, all));
+  return metricFamilyLines(name, 'gauge', help, formatSampleLines(name, all));
 }
 
-function samples(name: string, values: readonly Value[]): string[] {
+function formatSampleLines(name: string, values: readonly Value[]): string[] {
   return values.map(({ metricName = name, labels, value }) => {
     const pairs = Object.entries(labels).map(([label, text]) => `${label}="${text.replace(/["\\\n]/g, '_')}"`);
     return `${metricName}${pairs.length === 0 ? '' : `{${pairs.join()}}`} ${value}`;

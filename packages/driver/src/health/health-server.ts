@@ -38,7 +38,7 @@ const MAX_READ_COUNT = 32;
  * The listen backlog, which `somaxconn` may cap. The value is large, because a full queue would drop the connection of
  * a probe.
  */
-const BACKLOG = 4096;
+const LISTEN_BACKLOG = 4096;
 /**
  * How long a health check result is cached. A check scans all counters, so probes that arrive together share one
  * result.
@@ -89,7 +89,10 @@ export async function serveHealth(endpoint: string, source: HealthSource): Promi
     });
   });
   try {
-    await once(server.listen({ port: Number(port), host: await resolveHost(host), backlog: BACKLOG }), 'listening');
+    await once(
+      server.listen({ port: Number(port), host: await resolveHost(host), backlog: LISTEN_BACKLOG }),
+      'listening',
+    );
   } catch (error) {
     throw new ConfigurationError(
       withFields`failed to listen for health probes: healthEndpoint=${endpoint}: ${toError(error).message}`,
@@ -176,7 +179,7 @@ class ResponseProvider {
    * The connections that wait for the next collection of metrics. Waiting ensures that no request gets values that were
    * collected before the request arrived.
    */
-  readonly #scrapers = new Map<Socket, (response: HttpResponse) => void>();
+  readonly #waitingScrapers = new Map<Socket, (response: HttpResponse) => void>();
   #timer: NodeJS.Timeout | undefined;
   #nextMetricsMs = 0;
 
@@ -197,8 +200,8 @@ class ResponseProvider {
         ),
       );
     } else if (path === METRICS_PATH) {
-      this.#scrapers.set(socket, send);
-      socket.on('close', () => this.#scrapers.delete(socket));
+      this.#waitingScrapers.set(socket, send);
+      socket.on('close', () => this.#waitingScrapers.delete(socket));
       this.#scheduleMetrics();
     } else {
       const text = `supported requests: GET ${[...PROBES.keys(), METRICS_PATH].join(', ')}\n`;
@@ -208,7 +211,7 @@ class ResponseProvider {
 
   close(): void {
     clearTimeout(this.#timer);
-    this.#scrapers.clear();
+    this.#waitingScrapers.clear();
   }
 
   #currentHealth(): Health {
@@ -220,16 +223,16 @@ class ResponseProvider {
   }
 
   #scheduleMetrics(): void {
-    if (this.#timer === undefined && this.#scrapers.size > 0) {
+    if (this.#timer === undefined && this.#waitingScrapers.size > 0) {
       const delayMs = Math.max(this.#nextMetricsMs - performance.now(), 0);
       this.#timer = setTimeout(() => void this.#sendMetrics(), delayMs).unref();
     }
   }
 
   async #sendMetrics(): Promise<void> {
-    const waiting = [...this.#scrapers.values()];
+    const waiting = [...this.#waitingScrapers.values()];
     const startMs = performance.now();
-    this.#scrapers.clear();
+    this.#waitingScrapers.clear();
     const response = await this.#source.metrics().then(
       (text) => createResponse(STATUS.ok, `${TEXT_CONTENT_TYPE}; version=0.0.4`, text),
       (error) => createResponse(STATUS.unavailable, TEXT_CONTENT_TYPE, `${toError(error).message}\n`),

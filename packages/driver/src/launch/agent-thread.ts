@@ -46,32 +46,32 @@ export interface AgentThreadData extends SharedThreadData {
   readonly roles: readonly AgentRole[];
 }
 
-interface ThreadRow {
+interface ThreadDefinition {
   readonly thread: DriverThread;
   readonly roles: readonly AgentRole[];
-  readonly classicName: string;
+  readonly classicStyleName: string;
   readonly newName: string;
 }
 
-const NATIVE_RESOURCE_THREAD: ThreadRow = {
+const NATIVE_RESOURCE_THREAD: ThreadDefinition = {
   thread: 'native',
   roles: ['native'],
-  classicName: 'aeron-md-nra',
+  classicStyleName: 'aeron-md-nra',
   newName: 'aeron-md-nra',
 };
 
 /** The agent threads of each threading mode, in the order in which they are closed. */
-const THREADS: Readonly<Record<'DEDICATED' | 'SHARED_NETWORK', readonly ThreadRow[]>> = {
+const THREADS_BY_MODE: Readonly<Record<'DEDICATED' | 'SHARED_NETWORK', readonly ThreadDefinition[]>> = {
   DEDICATED: [
-    { thread: 'sender', roles: ['sender'], classicName: 'sender', newName: 'aeron-md-snd' },
-    { thread: 'receiver', roles: ['receiver'], classicName: 'receiver', newName: 'aeron-md-rcv' },
+    { thread: 'sender', roles: ['sender'], classicStyleName: 'sender', newName: 'aeron-md-snd' },
+    { thread: 'receiver', roles: ['receiver'], classicStyleName: 'receiver', newName: 'aeron-md-rcv' },
     NATIVE_RESOURCE_THREAD,
   ],
   SHARED_NETWORK: [
     {
       thread: 'network',
       roles: ['sender', 'receiver'],
-      classicName: '[sender, receiver]',
+      classicStyleName: '[sender, receiver]',
       newName: 'aeron-md-net',
     },
     NATIVE_RESOURCE_THREAD,
@@ -81,10 +81,10 @@ const THREADS: Readonly<Record<'DEDICATED' | 'SHARED_NETWORK', readonly ThreadRo
 /** The agent threads for the threading mode DEDICATED or SHARED_NETWORK. */
 export function agentThreadSpecs(shared: SharedThreadData): readonly ThreadSpec[] {
   const { threadingMode, threadNaming } = shared.config;
-  const rows = threadingMode === 'DEDICATED' ? THREADS.DEDICATED : THREADS.SHARED_NETWORK;
-  return rows.map(({ thread, roles, classicName, newName }) => {
+  const rows = threadingMode === 'DEDICATED' ? THREADS_BY_MODE.DEDICATED : THREADS_BY_MODE.SHARED_NETWORK;
+  return rows.map(({ thread, roles, classicStyleName, newName }) => {
     const data: AgentThreadData = { ...shared, thread, roles };
-    return { name: threadNaming === 'new' ? newName : classicName, module: agentThreadModule(), data };
+    return { name: threadNaming === 'new' ? newName : classicStyleName, module: agentThreadModule(), data };
   });
 }
 
@@ -95,12 +95,12 @@ export function agentThreadSpecs(shared: SharedThreadData): readonly ThreadSpec[
  */
 export function startThreadAgents(
   data: AgentThreadData,
-  ownPlatform: Platform,
+  basePlatform: Platform,
   suppliers: DriverSuppliers,
   { onError, logger }: Pick<AgentResources, 'onError' | 'logger'>,
 ): RunningAgent {
   const { config, thread, roles, stateMemory, resolverCounterIds } = data;
-  const platform = threadPlatform(ownPlatform);
+  const platform = threadPlatform(basePlatform);
   const cnc = new CncFile(platform.mapper.map(cncFilePath(config.aeronDirectoryName), { access: 'read-write' }));
   const counters = new CountersManager(cnc.countersMetadata, cnc.countersValues, {
     epochClock: platform.clock,
@@ -125,11 +125,11 @@ export function startThreadAgents(
     config.threadNaming === 'new' ? 'aeron-md-net' : undefined,
     platform,
   );
-  const status = new AtomicCounter(cnc.countersValues, SystemCounterId.CONTROLLABLE_IDLE_STRATEGY);
+  const idleStrategyCounter = new AtomicCounter(cnc.countersValues, SystemCounterId.CONTROLLABLE_IDLE_STRATEGY);
   const running = runAgent(
     {
       agent,
-      idleStrategy: threadIdleStrategy(thread, config, status),
+      idleStrategy: threadIdleStrategy(thread, config, idleStrategyCounter),
       countsBytes: true,
       errorHandler: onError,
     },

@@ -64,8 +64,8 @@ export class AssembledDriver {
   readonly resources: DriverResources;
   readonly #files: DriverFiles;
   readonly #errorHandler: CountedErrorHandler;
-  readonly #servedDirectory: DirectoryRegistration;
-  #stopExcludingPauses: (() => void) | undefined;
+  readonly #directoryRegistration: DirectoryRegistration;
+  #stopClockPauseExclusion: (() => void) | undefined;
   #isClosed = false;
 
   /**
@@ -88,7 +88,7 @@ export class AssembledDriver {
       allocateDatagramTransportCounter(counters, platform.datagrams.name);
       const limitCounters = allocateLimitCounters(counters);
       this.#files = files;
-      this.#servedDirectory = new DirectoryRegistration(platform);
+      this.#directoryRegistration = new DirectoryRegistration(platform);
       this.#errorHandler = new CountedErrorHandler({
         errorLog: new DistinctErrorLog(cnc.errorLog, platform.clock),
         errorCounter: systemCounters.get('ERRORS'),
@@ -114,7 +114,7 @@ export class AssembledDriver {
         onError: this.#errorHandler.onError,
         logger: hooks.logger,
         conductorDutyCycle: newConductorDutyCycle(systemCounters, config),
-        isDirectoryRemoved: () => isRemoved(platform.files, files.openCnc),
+        isDirectoryRemoved: () => isRemoved(platform.files, files.cncFileHandle),
         validateTermination: suppliers.validateTermination ?? hooks.validateTermination,
         onTerminationRequested: hooks.onTerminationRequested,
       });
@@ -129,8 +129,8 @@ export class AssembledDriver {
   open(): void {
     const { config, events, toDriver, platform } = this.resources;
     signalReady(this.#files.cnc, toDriver, platform.clock);
-    this.#servedDirectory.open(config.aeronDirectoryName);
-    this.#stopExcludingPauses = platform.clock.excludePauses?.();
+    this.#directoryRegistration.open(config.aeronDirectoryName);
+    this.#stopClockPauseExclusion = platform.clock.excludePauses?.();
     logStart(events);
   }
 
@@ -158,9 +158,9 @@ export class AssembledDriver {
     }
     this.#isClosed = true;
     const { toDriver, config, platform } = this.resources;
-    this.#servedDirectory.close();
+    this.#directoryRegistration.close();
     this.#errorHandler.close();
-    this.#stopExcludingPauses?.();
+    this.#stopClockPauseExclusion?.();
     if (!config.dirDeleteOnShutdown) {
       this.#files.cnc.discardEmptyPages(platform.host.pageSize);
     }
@@ -177,32 +177,32 @@ function createSharedAgent(resources: DriverResources): Agent {
 interface DriverFiles {
   readonly cnc: CncFile;
   /** An open handle of the CnC file, used to detect that the file has been deleted. */
-  readonly openCnc: OpenFile;
+  readonly cncFileHandle: OpenFile;
   readonly lossReport: MappedFile;
   readonly wakeFile: WakeFile | undefined;
 }
 
 function createDriverFiles(platform: Platform, config: DriverConfig): DriverFiles {
   let cnc: CncFile | undefined;
-  let openCnc: OpenFile | undefined;
+  let cncFileHandle: OpenFile | undefined;
   let lossReport: MappedFile | undefined;
   try {
     cnc = createCncFile(platform, config);
-    openCnc = platform.files.open(cnc.path, 'read');
+    cncFileHandle = platform.files.open(cnc.path, 'read');
     lossReport = createLossReportFile(platform.mapper, config);
-    return { cnc, openCnc, lossReport, wakeFile: WakeFile.create(platform, config.aeronDirectoryName) };
+    return { cnc, cncFileHandle, lossReport, wakeFile: WakeFile.create(platform, config.aeronDirectoryName) };
   } catch (error) {
-    closeDriverFiles({ cnc, openCnc, lossReport });
+    closeDriverFiles({ cnc, cncFileHandle, lossReport });
     throw error;
   }
 }
 
-type DiscardedFiles = { readonly [Name in keyof DriverFiles]?: DriverFiles[Name] | undefined };
+type PartialDriverFiles = { readonly [Name in keyof DriverFiles]?: DriverFiles[Name] | undefined };
 
-function closeDriverFiles(files: DiscardedFiles): void {
+function closeDriverFiles(files: PartialDriverFiles): void {
   files.lossReport?.unmap();
   files.cnc?.close();
-  files.openCnc?.close();
+  files.cncFileHandle?.close();
   files.wakeFile?.close();
 }
 
@@ -254,7 +254,7 @@ function createSender(resources: AgentResources, queues: DriverQueues): Sender {
   const { config, platform, suppliers } = resources;
   return new Sender(
     {
-      ...networkPorts(resources),
+      ...networkAgentDependencies(resources),
       endpointLoss: suppliers.sendEndpointLoss ?? sendEndpointLoss(config, () => platform.host.randomInt32()),
       security: createAgentSecurity(resources),
       randomInt32: () => platform.host.randomInt32(),
@@ -271,7 +271,7 @@ function createReceiver(resources: AgentResources, queues: DriverQueues): Receiv
   const { config, platform, suppliers } = resources;
   return new Receiver(
     {
-      ...networkPorts(resources),
+      ...networkAgentDependencies(resources),
       endpointLoss: suppliers.receiveEndpointLoss ?? receiveEndpointLoss(config, () => platform.host.randomInt32()),
       security: createAgentSecurity(resources),
       inbox: queues.inbox('to-receiver'),
@@ -282,8 +282,8 @@ function createReceiver(resources: AgentResources, queues: DriverQueues): Receiv
   );
 }
 
-function networkPorts({ platform, counters, stateMemory, events, wakeFile }: AgentResources) {
+function networkAgentDependencies({ platform, counters, stateMemory, events, wakeFile }: AgentResources) {
   const { clock, datagrams, mapper } = platform;
-  const wakePorts = { wakeFile, watches: threadWatches(platform), wakePipes: platform.wakePipes };
-  return { clock, datagrams, mapper, counterValues: counters.valuesBuffer, stateMemory, events, ...wakePorts };
+  const wakeDependencies = { wakeFile, watches: threadWatches(platform), wakePipes: platform.wakePipes };
+  return { clock, datagrams, mapper, counterValues: counters.valuesBuffer, stateMemory, events, ...wakeDependencies };
 }

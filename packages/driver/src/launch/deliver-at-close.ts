@@ -31,7 +31,7 @@ import type { DriverConfig } from '../config/driver-config.ts';
 
 const POLL_INTERVAL_MS = 2;
 
-interface Stream {
+interface StreamToDeliver {
   readonly log: LogBuffers;
   readonly receipts: Receipts;
   readonly registrationId: number;
@@ -41,13 +41,13 @@ interface Stream {
 /**
  * Waits until all published data is delivered.
  *
- * @param hasEnded whether the driver has stopped in the meantime.
+ * @param hasDriverStopped whether the driver has stopped in the meantime.
  * @returns an error for each stream that was not delivered in time.
  */
 export async function deliverAtClose(
   platform: Platform,
   config: DriverConfig,
-  hasEnded: () => boolean,
+  hasDriverStopped: () => boolean,
 ): Promise<Error[]> {
   const { clock, scheduler, files } = platform;
   if (files.kind(cncFilePath(config.aeronDirectoryName)) === 'none') {
@@ -64,12 +64,12 @@ export async function deliverAtClose(
       logWaitQueue(wakeFile, log.metadata, 'data').signal();
     }
     let undelivered = undeliveredStreams(streams, counters);
-    while (undelivered.size > 0 && clock.nanoTime() < deadlineNs && !hasEnded()) {
+    while (undelivered.size > 0 && clock.nanoTime() < deadlineNs && !hasDriverStopped()) {
       await new Promise<void>((resolve) => scheduler.after(POLL_INTERVAL_MS, resolve, true));
       undelivered = undeliveredStreams(streams, counters);
     }
     for (const { log, position } of streams.filter((stream) => !undelivered.has(stream))) {
-      if (position === positionOf(log)) {
+      if (position === producerPositionOf(log)) {
         putEndOfStreamPosition(log.metadata, position);
         logWaitQueue(wakeFile, log.metadata, 'data').signal();
       }
@@ -90,8 +90,8 @@ export async function deliverAtClose(
   }
 }
 
-function openStreams({ files, mapper }: Platform, directory: string): Stream[] {
-  const streams: Stream[] = [];
+function openStreams({ files, mapper }: Platform, directory: string): StreamToDeliver[] {
+  const streams: StreamToDeliver[] = [];
   for (const name of files.list(directory)) {
     let log: LogBuffers;
     try {
@@ -102,7 +102,7 @@ function openStreams({ files, mapper }: Platform, directory: string): Stream[] {
     const receipts = new Receipts(log.metadata);
     if (receipts.isDeliveredAtClose && !isPublicationRevoked(log.metadata)) {
       const registrationId = log.metadata.getInt64(LOG_METADATA_CORRELATION_ID_OFFSET);
-      streams.push({ log, receipts, registrationId, position: positionOf(log) });
+      streams.push({ log, receipts, registrationId, position: producerPositionOf(log) });
     } else {
       log.close();
     }
@@ -110,24 +110,30 @@ function openStreams({ files, mapper }: Platform, directory: string): Stream[] {
   return streams;
 }
 
-function positionOf({ metadata, termLength }: LogBuffers): number {
+function producerPositionOf({ metadata, termLength }: LogBuffers): number {
   return producerPosition(metadata, termLength, initialTermId(metadata));
 }
 
 /** @returns the streams that are not delivered yet, each with the reason. */
-function undeliveredStreams(streams: readonly Stream[], counters: CountersReader): Map<Stream, string> {
-  const minPositions = new Map<number, number>();
+function undeliveredStreams(
+  streams: readonly StreamToDeliver[],
+  counters: CountersReader,
+): Map<StreamToDeliver, string> {
+  const minSubscriberPositions = new Map<number, number>();
   const subscribers = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => ({
     registrationId: counters.getCounterReferenceId(id),
     position: counters.getCounterValue(id),
   }));
   for (const { registrationId, position } of subscribers) {
-    minPositions.set(registrationId, Math.min(position, minPositions.get(registrationId) ?? position));
+    minSubscriberPositions.set(
+      registrationId,
+      Math.min(position, minSubscriberPositions.get(registrationId) ?? position),
+    );
   }
-  const undelivered = new Map<Stream, string>();
+  const undelivered = new Map<StreamToDeliver, string>();
   for (const stream of streams) {
     const { receipts, registrationId, position } = stream;
-    const unreadLength = position - (minPositions.get(registrationId) ?? position);
+    const unreadLength = position - (minSubscriberPositions.get(registrationId) ?? position);
     if (unreadLength > 0) {
       undelivered.set(stream, `a subscriber has not read the last ${unreadLength} bytes of a stream`);
     } else if (receipts.isSupported && receipts.isDeliveredAtClose && receipts.stateAt(position) !== 'delivered') {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `MediaDriver.launch`: the settings, plus callbacks and other injected dependencies. */
 
-import { driverEvents, missingAgentNotices } from '@aeron/codecs/internal';
+import { driverEvents, missingAgentWarnings } from '@aeron/codecs/internal';
 import type { Logger } from '@aeron/core';
 import {
   ComponentLogger,
@@ -9,14 +9,14 @@ import {
   checkOptions,
   type ErrorHandler,
   Expect,
+  embeddedServerLogger,
   isAeronError,
   isModulePresent,
   type LogCode,
   nodePlatform,
   type OptionKinds,
   type Platform,
-  quietLogger,
-  SERVER_DEPENDENCIES,
+  SERVER_DEPENDENCY_KINDS,
   splitOptions,
   standardOptionsOf,
   type ThreadSharing,
@@ -79,15 +79,15 @@ export interface DriverDependencies {
   readonly platform?: Platform;
 }
 
-const DEPENDENCIES: OptionKinds<DriverDependencies> = {
-  ...SERVER_DEPENDENCIES,
+const DEPENDENCY_OPTION_TYPES: OptionKinds<DriverDependencies> = {
+  ...SERVER_DEPENDENCY_KINDS,
   onTerminationRequested: Expect.function,
   validateTermination: Expect.function,
   suppliers: Expect.record,
   callingThread: Expect.oneOf('cooperative', 'owner'),
 };
 
-const SUPPLIERS: OptionKinds<DriverSuppliers> = {
+const SUPPLIER_OPTION_TYPES: OptionKinds<DriverSuppliers> = {
   flowControl: Expect.function,
   congestionControl: Expect.function,
   nameResolver: Expect.function,
@@ -109,8 +109,8 @@ export interface LaunchConfig {
 
 /** Resolves the launch options. @throws ConfigurationError, which names all invalid settings. */
 export function resolveLaunchConfig(options: MediaDriverOptions): LaunchConfig {
-  const { settings, dependencies: injected } = splitOptions(options, driverSettings, DEPENDENCIES);
-  checkOptions('suppliers', injected.suppliers, SUPPLIERS);
+  const { settings, dependencies: injected } = splitOptions(options, driverSettings, DEPENDENCY_OPTION_TYPES);
+  checkOptions('suppliers', injected.suppliers, SUPPLIER_OPTION_TYPES);
   const platform = injected.platform ?? nodePlatform();
   const sources = {
     options: settings,
@@ -129,7 +129,7 @@ export function resolveLaunchConfig(options: MediaDriverOptions): LaunchConfig {
       ...[
         ...clampWarnings,
         ...warnings,
-        ...missingAgentNotices(driverEvents, sources, platform),
+        ...missingAgentWarnings(driverEvents, sources, platform),
         ...smallSpaceWarnings(config, platform),
       ].map((text) => ['SETTING_NOT_APPLIED', text] as const),
       ...(isCooperative
@@ -141,7 +141,7 @@ export function resolveLaunchConfig(options: MediaDriverOptions): LaunchConfig {
           ]
         : []),
     ],
-    platform: dependencies.platform ?? ownPlatform(config, dependencies),
+    platform: dependencies.platform ?? createDefaultPlatform(config, dependencies),
     dependencies,
   };
 }
@@ -168,7 +168,7 @@ function mustShareEventLoop(config: DriverConfig, { callingThread }: DriverDepen
 }
 
 /** Creates the default Node.js platform for the calling thread. */
-function ownPlatform(config: DriverConfig, { callingThread }: DriverDependencies): Platform {
+function createDefaultPlatform(config: DriverConfig, { callingThread }: DriverDependencies): Platform {
   const sharesEventLoop = config.threadingMode === 'SHARED' && callingThread !== 'owner';
   return nodePlatform(sharesEventLoop ? cooperativePlatformOptions(config) : platformOptions(config));
 }
@@ -177,14 +177,14 @@ function ownPlatform(config: DriverConfig, { callingThread }: DriverDependencies
 function checkTransferable(config: DriverConfig, dependencies: DriverDependencies): void {
   const { threadingMode } = config;
   const hasOwnThread = threadingMode !== 'INVOKER' && dependencies.callingThread === undefined;
-  const unusable = [
+  const nonTransferableOption = [
     ...(hasOwnThread ? (['platform', 'validateTermination', 'suppliers'] as const) : []),
     ...(hasAgentThreads(config) ? (['platform', 'suppliers'] as const) : []),
   ].find((name) => name in dependencies);
-  if (unusable !== undefined) {
+  if (nonTransferableOption !== undefined) {
     const advice = 'set callingThread and threadingMode=SHARED, or threadingMode=INVOKER';
     throw new ConfigurationError(
-      withFields`${unusable} cannot be passed to the threads of threadingMode=${threadingMode}: ${advice}`,
+      withFields`${nonTransferableOption} cannot be passed to the threads of threadingMode=${threadingMode}: ${advice}`,
     );
   }
 }
@@ -195,20 +195,24 @@ export function createHooks(
   diagnostics: DriverDiagnostics,
   close: () => void,
 ): DriverHooks {
-  const { errorHandler, logger: target = quietLogger(config), onTerminationRequested = close } = dependencies;
-  const logger = new ComponentLogger('driver', target, platform.clock);
+  const {
+    errorHandler,
+    logger: targetLogger = embeddedServerLogger(config),
+    onTerminationRequested = close,
+  } = dependencies;
+  const logger = new ComponentLogger('driver', targetLogger, platform.clock);
   const logAndHandle = logger.errorHandlerFor(dependencies);
   // Aeron's drivers don't print stream errors to standard error, and Aeron's tests check that. Two kinds of error are
   // printed anyway, because no user would look for them in the error log: a key revocation that had no effect, and
   // messages lost at shutdown.
-  const isLogged = (error: Error): boolean =>
-    standardOptionsOf(target) === undefined ||
+  const shouldLog = (error: Error): boolean =>
+    standardOptionsOf(targetLogger) === undefined ||
     (isAeronError(error) && error.code.startsWith('SECURITY')) ||
     isAeronError(error, 'NOT_DELIVERED');
   return {
     onError: (error) => {
       diagnostics.publish('aeron:driver:error', error);
-      (isLogged(error) ? logAndHandle : errorHandler)?.(error);
+      (shouldLog(error) ? logAndHandle : errorHandler)?.(error);
     },
     logger,
     onTerminationRequested: () => {

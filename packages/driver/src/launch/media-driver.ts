@@ -89,7 +89,7 @@ export class MediaDriver implements AsyncDisposable {
     const directory = await prepareDirectory(launch.platform, launch.config, { logger, signal });
     const { platform, config } = launch;
     const setup = { platform, config, hooks, socketBufferLimits, suppliers };
-    driver = new MediaDriver(setup, await startIn(directory, setup, launch.dependencies.callingThread));
+    driver = new MediaDriver(setup, await startInDirectory(directory, setup, launch.dependencies.callingThread));
     await closeIfAborted(driver, signal);
     diagnostics.onLaunch(driver.closed);
     const details = withFields`pid=${platform.host.pid} aeronDirectory=${config.aeronDirectoryName} threadingMode=${config.threadingMode}`;
@@ -229,14 +229,14 @@ export class MediaDriver implements AsyncDisposable {
 }
 
 /** Starts a driver in `directory`. Releases the directory when the driver has closed, or when this thread exits. */
-async function startIn(
+async function startInDirectory(
   directory: OwnedDirectory,
   setup: DriverSetup,
   callingThread: ThreadSharing | undefined,
 ): Promise<RunningDriver> {
   const release = (hasStarted: boolean): void => {
     try {
-      cancelOnExit();
+      removeExitHandler();
       directory.release(hasStarted);
     } catch (error) {
       // Windows can't delete a file while a client has the file mapped. The driver still stopped successfully, so this
@@ -248,7 +248,7 @@ async function startIn(
       );
     }
   };
-  const cancelOnExit = setup.platform.host.onExit(() => release(true));
+  const removeExitHandler = setup.platform.host.onExit(() => release(true));
   try {
     const running = await startDriver(setup, callingThread);
     // This is the first handler attached to `closed`, so it runs before the application's handlers.

@@ -40,8 +40,8 @@ export interface DriverThreadData {
 /** Messages from the driver's thread to the thread that started it. Errors and log messages are sent separately. */
 export type DriverThreadMessage = { readonly kind: 'termination-requested' };
 
-const SHARED_NAMES = { classic: 'aeron-driver', new: 'aeron-md-shd' } as const;
-const CONDUCTOR_NAMES = { classic: 'driver-conductor', new: 'aeron-md-cnd' } as const;
+const SHARED_THREAD_NAMES = { classic: 'aeron-driver', new: 'aeron-md-shd' } as const;
+const CONDUCTOR_THREAD_NAMES = { classic: 'driver-conductor', new: 'aeron-md-cnd' } as const;
 
 /** @throws AeronError if the driver can't start. */
 export async function startDriver(
@@ -66,7 +66,7 @@ export async function startInCallingThread(setup: DriverSetup, sharing: ThreadSh
 
 async function startInOwnThread(setup: DriverSetup): Promise<RunningDriver> {
   const { platform, config, hooks, socketBufferLimits } = setup;
-  const names = hasAgentThreads(config) ? CONDUCTOR_NAMES : SHARED_NAMES;
+  const names = hasAgentThreads(config) ? CONDUCTOR_THREAD_NAMES : SHARED_THREAD_NAMES;
   const data: DriverThreadData = { config, socketBufferLimits };
   const spec = { name: names[config.threadNaming], module: driverThreadModule(), data };
   const server = await startServerThread(platform, spec, {

@@ -81,7 +81,7 @@ function selectResolver(
 
 // Measures how long name resolutions take, for the system counters. Runs in the native-resource agent.
 
-export interface LookupTimes {
+export interface LookupDurationTracker {
   reportMeasurement(durationNs: number): void;
 }
 
@@ -90,21 +90,21 @@ export class TimeTrackingNameResolver implements NameResolverAgent {
   readonly name: string;
   readonly #delegate: NameResolver & Partial<NameResolverAgent>;
   readonly #clock: Clock;
-  readonly #times: LookupTimes;
+  readonly #durationTracker: LookupDurationTracker;
   readonly #events: DriverEvents;
 
   /** @param delegate the resolver to measure. `doWork` and `close` are forwarded to it, if it has these methods. */
   constructor(
     delegate: NameResolver & Partial<NameResolverAgent>,
     clock: Clock,
-    times: LookupTimes,
+    times: LookupDurationTracker,
     events: DriverEvents,
   ) {
     this.#events = events;
     this.name = delegate.name;
     this.#delegate = delegate;
     this.#clock = clock;
-    this.#times = times;
+    this.#durationTracker = times;
   }
 
   lookup(name: string, parameter: NameParameter, isReLookup: boolean): string {
@@ -115,7 +115,7 @@ export class TimeTrackingNameResolver implements NameResolverAgent {
       return resolvedName;
     } finally {
       const durationNs = this.#clock.nanoTime() - startNs;
-      this.#times.reportMeasurement(durationNs);
+      this.#durationTracker.reportMeasurement(durationNs);
       if (this.#events.isOn.NAME_RESOLUTION_LOOKUP) {
         const resolverName = this.name;
         this.#events.log('NAME_RESOLUTION_LOOKUP', { resolverName, durationNs, name, isReLookup, resolvedName });
@@ -153,7 +153,7 @@ export class TimeTrackingNameResolver implements NameResolverAgent {
   }
 
   #onResolved(name: string, durationNs: number, isReResolution: boolean, result: ResolvedAddress | undefined): void {
-    this.#times.reportMeasurement(durationNs);
+    this.#durationTracker.reportMeasurement(durationNs);
     if (this.#events.isOn.NAME_RESOLUTION_RESOLVE) {
       const address = result?.address ?? null;
       const resolverName = this.name;

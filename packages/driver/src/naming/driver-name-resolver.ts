@@ -27,7 +27,7 @@ import {
   type NameResolverAgent,
   type ResolvedAddress,
   settledResolution,
-  unresolvedProblem,
+  unresolvedNameMessage,
 } from '../channels/name-resolver.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import { GossipSocket, readResolutionFrame, writeResolutionFrames } from './gossip-socket.ts';
@@ -43,7 +43,7 @@ export class DriverNameResolver implements NameResolverAgent {
   readonly #socket: GossipSocket;
   readonly #cache: ResolverCache;
   readonly #neighbors: NeighborTable;
-  readonly #bootstrap: readonly BootstrapNeighbor[];
+  readonly #bootstrapNeighbors: readonly BootstrapNeighbor[];
   #isOpen = false;
   #workDeadlineNs = 0;
   #selfResolutionDeadlineNs = 0;
@@ -60,11 +60,11 @@ export class DriverNameResolver implements NameResolverAgent {
     );
     this.#cache = new ResolverCache(config.resolverNeighborTimeoutNs);
     this.#neighbors = new NeighborTable(config.resolverNeighborTimeoutNs, events);
-    this.#bootstrap = config.resolverBootstrapNeighbor.map((text) => new BootstrapNeighbor(text, hosts));
+    this.#bootstrapNeighbors = config.resolverBootstrapNeighbor.map((text) => new BootstrapNeighbor(text, hosts));
     const nowNs = clock.nanoTime();
     this.#neighborResolutionDeadlineNs = nowNs + config.resolverNeighborResolutionIntervalNs;
     this.#bootstrapDeadlineNs = nowNs + config.resolverBootstrapNeighborResolutionIntervalNs;
-    for (const neighbor of this.#bootstrap) {
+    for (const neighbor of this.#bootstrapNeighbors) {
       neighbor.resolve(onError);
     }
   }
@@ -92,14 +92,14 @@ export class DriverNameResolver implements NameResolverAgent {
       return 0;
     }
     this.#workDeadlineNs = nowNs + WORK_INTERVAL_NS;
-    return this.#open() ? this.#work(nowNs) : 0;
+    return this.#tryOpenSocket() ? this.#work(nowNs) : 0;
   }
 
   close(): void {
     this.#socket.close();
   }
 
-  #open(): boolean {
+  #tryOpenSocket(): boolean {
     if (!this.#isOpen && this.#socket.open()) {
       this.#isOpen = true;
       this.#dependencies.status.onBound(this.#localAddress());
@@ -116,7 +116,7 @@ export class DriverNameResolver implements NameResolverAgent {
     }
     if (this.#neighborResolutionDeadlineNs <= nowNs) {
       this.#neighborResolutionDeadlineNs = nowNs + this.#config.resolverNeighborResolutionIntervalNs;
-      this.#sendNames(nowNs);
+      this.#forwardCachedNames(nowNs);
     }
     if (this.#bootstrapDeadlineNs <= nowNs) {
       this.#bootstrapDeadlineNs = nowNs + this.#config.resolverBootstrapNeighborResolutionIntervalNs;
@@ -129,7 +129,7 @@ export class DriverNameResolver implements NameResolverAgent {
 
   #pollBootstrap(): number {
     let count = 0;
-    for (const [index, neighbor] of this.#bootstrap.entries()) {
+    for (const [index, neighbor] of this.#bootstrapNeighbors.entries()) {
       if (neighbor.poll(this.#dependencies.onError)) {
         this.#dependencies.status.onBootstrapAddress(index, neighbor.address);
         count++;
@@ -143,7 +143,7 @@ export class DriverNameResolver implements NameResolverAgent {
    * the name as soon as an address is known, instead of one interval later.
    */
   #isWaitingForFirstNeighbor(): boolean {
-    return this.#neighbors.size === 0 && this.#bootstrap.every(({ address }) => address === undefined);
+    return this.#neighbors.size === 0 && this.#bootstrapNeighbors.every(({ address }) => address === undefined);
   }
 
   #sendOwnName(): void {
@@ -156,18 +156,20 @@ export class DriverNameResolver implements NameResolverAgent {
       hostName: this.#config.resolverName,
     };
     const neighbors = this.#neighbors.addresses;
-    const targets = this.#bootstrap
+    const targets = this.#bootstrapNeighbors
       .flatMap((bootstrap) => bootstrap.address ?? [])
-      .filter((each) => !this.#isOwn(each));
-    targets.push(...neighbors.filter((neighbor) => !this.#bootstrap.some((bootstrap) => bootstrap.isAt(neighbor))));
+      .filter((each) => !this.#isOwnAddress(each));
+    targets.push(
+      ...neighbors.filter((neighbor) => !this.#bootstrapNeighbors.some((bootstrap) => bootstrap.isAt(neighbor))),
+    );
     this.#send([entry], targets);
-    for (const [index, bootstrap] of this.#bootstrap.entries()) {
+    for (const [index, bootstrap] of this.#bootstrapNeighbors.entries()) {
       const isConnected = neighbors.some((neighbor) => bootstrap.isAt(neighbor));
       this.#dependencies.status.onBootstrapConnected(index, isConnected);
     }
   }
 
-  #sendNames(nowNs: number): void {
+  #forwardCachedNames(nowNs: number): void {
     const entries = Array.from(this.#cache.entries, ({ name, address, port, timeOfLastActivityNs }) => ({
       isSelf: false,
       udpPort: port,
@@ -187,7 +189,7 @@ export class DriverNameResolver implements NameResolverAgent {
   }
 
   #reResolveInactiveBootstrap(): void {
-    for (const bootstrap of this.#bootstrap) {
+    for (const bootstrap of this.#bootstrapNeighbors) {
       if (bootstrap.address === undefined || !this.#neighbors.has(bootstrap.address)) {
         bootstrap.resolve(this.#dependencies.onError);
       }
@@ -247,7 +249,7 @@ export class DriverNameResolver implements NameResolverAgent {
    * Whether an address is this driver's own, which happens when drivers share one bootstrap neighbor list. Such an
    * address must be skipped, because an encrypted socket does not respond to its own handshakes.
    */
-  #isOwn({ address, port }: SocketAddress): boolean {
+  #isOwnAddress({ address, port }: SocketAddress): boolean {
     const local = this.#localAddress();
     if (port !== local.port) {
       return false;
@@ -302,7 +304,7 @@ class BootstrapNeighbor {
     this.#resolution = undefined;
     this.address = resolved;
     if (resolved === undefined) {
-      const problem = unresolvedProblem('endpoint', this.text, this.#resolver);
+      const problem = unresolvedNameMessage('endpoint', this.text, this.#resolver);
       onError(new AeronError('NAME_UNRESOLVED', problem));
     }
     return true;

@@ -58,12 +58,12 @@ class SystemResolution implements NameResolution {
 
   poll(): 'pending' | ResolvedAddress | undefined {
     if (this.#result === 'pending') {
-      this.#result = this.#next();
+      this.#result = this.#pollLookup();
     }
     return this.#result;
   }
 
-  #next(): 'pending' | ResolvedAddress | undefined {
+  #pollLookup(): 'pending' | ResolvedAddress | undefined {
     switch (this.#lookup.state) {
       case 'pending':
         return this.#clock.nanoTime() < this.#deadlineNs ? 'pending' : undefined;
@@ -110,21 +110,21 @@ export function parseCsvTable(text: string): readonly CsvRow[] {
   });
 }
 
-export interface ToggledCsvRow extends CsvRow {
+export interface CsvRowWithToggle extends CsvRow {
   readonly toggle: Pick<AtomicCounter, 'get'>;
 }
 
 /** @source aeron-driver/aeron_csv_table_name_resolver */
 export class CsvNameResolver implements NameResolver {
   readonly name = 'csv';
-  readonly #rows: ReadonlyMap<string, ToggledCsvRow>;
+  readonly #rows: ReadonlyMap<string, CsvRowWithToggle>;
   readonly #delegate: NameResolver;
 
   /**
    * @param delegate resolves the host that a row of the table gives for a name. The delegate also resolves names that
    * have no row.
    */
-  constructor(rows: readonly ToggledCsvRow[], delegate: NameResolver) {
+  constructor(rows: readonly CsvRowWithToggle[], delegate: NameResolver) {
     this.#rows = new Map(rows.map((row) => [row.name, row]));
     this.#delegate = delegate;
   }

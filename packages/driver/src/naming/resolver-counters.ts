@@ -78,33 +78,33 @@ export function allocateResolverCounters(counters: CountersManager, config: Reso
 export type CounterMemory = Pick<CountersManager, 'valuesBuffer' | 'setCounterLabel'>;
 
 export class ResolverCounters {
-  readonly #memory: CounterMemory;
-  readonly #neighborTexts: readonly string[];
+  readonly #counterMemory: CounterMemory;
+  readonly #bootstrapEndpoints: readonly string[];
   readonly #neighbors: AtomicCounter;
   readonly #cacheEntries: AtomicCounter;
-  readonly #bootstrap: readonly AtomicCounter[];
+  readonly #bootstrapConnectedCounters: readonly AtomicCounter[];
   readonly #invalidPackets: AtomicCounter;
   readonly #shortSends: AtomicCounter;
 
-  /** @param neighborTexts the `host:port` of each bootstrap neighbor in the settings. */
+  /** @param bootstrapEndpoints the `host:port` of each bootstrap neighbor in the settings. */
   constructor(
     memory: CounterMemory,
     ids: Extract<ResolverCounterIds, { readonly kind: 'driver' }>,
-    neighborTexts: readonly string[],
+    bootstrapEndpoints: readonly string[],
   ) {
     const counter = (id: number): AtomicCounter => new AtomicCounter(memory.valuesBuffer, id);
-    this.#memory = memory;
-    this.#neighborTexts = neighborTexts;
+    this.#counterMemory = memory;
+    this.#bootstrapEndpoints = bootstrapEndpoints;
     this.#neighbors = counter(ids.neighborsId);
     this.#cacheEntries = counter(ids.cacheEntriesId);
-    this.#bootstrap = ids.bootstrapIds.map(counter);
+    this.#bootstrapConnectedCounters = ids.bootstrapIds.map(counter);
     this.#invalidPackets = counter(SystemCounterId.INVALID_PACKETS);
     this.#shortSends = counter(SystemCounterId.SHORT_SENDS);
   }
 
   onBound(address: SocketAddress): void {
     const { label } = DRIVER_COUNTERS.RESOLVER_NEIGHBORS;
-    this.#memory.setCounterLabel(this.#neighbors.id, `${label}: bound ${addressText(address)}`);
+    this.#counterMemory.setCounterLabel(this.#neighbors.id, `${label}: bound ${addressText(address)}`);
   }
 
   onNeighborCount(count: number): void {
@@ -116,14 +116,14 @@ export class ResolverCounters {
   }
 
   onBootstrapAddress(index: number, address: SocketAddress | undefined): void {
-    const counter = this.#bootstrap[index];
+    const counter = this.#bootstrapConnectedCounters[index];
     if (counter !== undefined) {
-      this.#memory.setCounterLabel(counter.id, bootstrapLabel(this.#neighborTexts[index] ?? '', address));
+      this.#counterMemory.setCounterLabel(counter.id, bootstrapLabel(this.#bootstrapEndpoints[index] ?? '', address));
     }
   }
 
   onBootstrapConnected(index: number, isConnected: boolean): void {
-    this.#bootstrap[index]?.set(isConnected ? 1 : 0);
+    this.#bootstrapConnectedCounters[index]?.set(isConnected ? 1 : 0);
   }
 
   onInvalidPacket(): void {

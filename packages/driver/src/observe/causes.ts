@@ -4,7 +4,13 @@
  * docs/internals/recovery.md#root-cause-reporting.
  */
 import type { Cluster } from './clusters.ts';
-import { type DriverState, type Finding, type LoggedError, RECENT_MS, SEVERITIES } from './driver-state.ts';
+import {
+  type DriverState,
+  type Finding,
+  type LoggedError,
+  RECENT_EVENT_WINDOW_MS,
+  SEVERITIES,
+} from './driver-state.ts';
 import type { FindingCode } from './finding-codes.ts';
 import type { Flow } from './flows.ts';
 import { streamPurposeOf } from './stream-purpose.ts';
@@ -27,7 +33,7 @@ const UNREACHABLE_CODES = ['WAITING_FOR_MEMBERS', 'QUORUM_UNREACHABLE'];
  * incident finding that is not in this list is a root cause. If there is no root cause, the first symptom found in this
  * order is used as the cause.
  */
-const SYMPTOMS = [
+const POSSIBLE_SYMPTOMS = [
   ...UNREACHABLE_CODES,
   'LOG_STALLED',
   'NO_LEADER',
@@ -44,7 +50,7 @@ const SYMPTOMS = [
 const GENERIC_FAULTS = ['REPAIR_NEEDED', 'NOT_READY'];
 
 /** The errors of a driver that explain why members can't reach each other. The most specific comes first. */
-const KEY_ERRORS = [
+const SECURITY_KEY_ERROR_CODES = [
   'SECURITY_UNKNOWN_KEY',
   'SECURITY_REJECTED',
   'SECURITY_MISDIRECTED',
@@ -54,7 +60,7 @@ const KEY_ERRORS = [
 ];
 
 /** The findings that a cluster incident causes in its members' drivers, in addition to stalled cluster streams. */
-const SIDE_EFFECTS: readonly FindingCode[] = ['ERROR_LOGGED', 'CLIENT_TIMEOUTS', 'SHORT_SENDS', 'SLOW_CYCLE'];
+const INCIDENT_SIDE_EFFECTS: readonly FindingCode[] = ['ERROR_LOGGED', 'CLIENT_TIMEOUTS', 'SHORT_SENDS', 'SLOW_CYCLE'];
 
 const SERVICE_FILE_CORRUPT = /a service file is (still )?corrupt/;
 
@@ -62,7 +68,7 @@ const SERVICE_FILE_CORRUPT = /a service file is (still )?corrupt/;
  * Root causes other than cluster incidents. Each is paired with the symptoms that it explains on the same driver. The
  * patterns match a finding's code followed by its text. An earlier cause can explain a later one.
  */
-const LOCAL_CAUSES: readonly (readonly [cause: RegExp, symptom: RegExp])[] = [
+const SINGLE_DRIVER_CAUSES: readonly (readonly [cause: RegExp, symptom: RegExp])[] = [
   [/^ARCHIVE_STOPPED/, /^(ARCHIVE_STOPPED|CLIENT_TIMEOUTS|SUBSCRIBER_\w+ .*\(archive)/],
   [/^DISK_LOW/, /^ERROR_LOGGED The archive logged: .*(ENOSPC|disk is almost full)/],
   [/the directory with ALL files of a service is missing/, SERVICE_FILE_CORRUPT],
@@ -70,11 +76,11 @@ const LOCAL_CAUSES: readonly (readonly [cause: RegExp, symptom: RegExp])[] = [
 ];
 
 const INGRESS_STREAM_ID = 101;
-const HEADLINE_LENGTH = 400;
-const ERROR_CLASSES = /^([\w.]*(Error|Exception|Event)( \[\w+\])?: )+((FATAL|ERROR|WARN) - )?/;
+const MAX_HEADLINE_LENGTH = 400;
+const ERROR_CLASS_PREFIX_PATTERN = /^([\w.]*(Error|Exception|Event)( \[\w+\])?: )+((FATAL|ERROR|WARN) - )?/;
 
 export function headlineOf({ text }: LoggedError): string {
-  return text.slice(0, HEADLINE_LENGTH).split('\n')[0]?.replace(ERROR_CLASSES, '') ?? '';
+  return text.slice(0, MAX_HEADLINE_LENGTH).split('\n')[0]?.replace(ERROR_CLASS_PREFIX_PATTERN, '') ?? '';
 }
 
 export function loggedErrorCode({ text }: LoggedError): string | undefined {
@@ -97,11 +103,11 @@ export function fatalErrorOf({ errors }: DriverState): LoggedError | undefined {
  * @returns at most one error, formatted like a member's problem.
  */
 export function findKeyProblem(problem: string, errors: () => readonly LoggedError[]): string[] {
-  const recent = UNREACHABLE_CODES.some((code) => problem.includes(`[${code}]`))
-    ? errors().filter(({ ageMs }) => ageMs < RECENT_MS)
+  const recentErrors = UNREACHABLE_CODES.some((code) => problem.includes(`[${code}]`))
+    ? errors().filter(({ ageMs }) => ageMs < RECENT_EVENT_WINDOW_MS)
     : [];
-  return KEY_ERRORS.flatMap((code) =>
-    recent.filter((error) => loggedErrorCode(error) === code).map((error) => `${headlineOf(error)} [${code}]`),
+  return SECURITY_KEY_ERROR_CODES.flatMap((code) =>
+    recentErrors.filter((error) => loggedErrorCode(error) === code).map((error) => `${headlineOf(error)} [${code}]`),
   ).slice(0, 1);
 }
 
@@ -111,12 +117,13 @@ export function groupByCause(
   clusters: readonly Cluster[],
   flows: readonly Flow[],
 ): Finding[] {
-  const internalKeys = new Set(flows.filter((flow) => streamPurposeOf(flow) !== undefined).map(({ key }) => key));
+  const internalFlowKeys = new Set(flows.filter((flow) => streamPurposeOf(flow) !== undefined).map(({ key }) => key));
   // An exception in the application's service is not a symptom of an incident.
-  const isRelated = ({ code, flowKey, reportedCode }: Finding): boolean =>
+  const isRelatedToIncident = ({ code, flowKey, reportedCode }: Finding): boolean =>
     flowKey === undefined
-      ? INCIDENT_INDICATORS.includes(code) || (SIDE_EFFECTS.includes(code) && reportedCode !== 'CLUSTER_SERVICE')
-      : internalKeys.has(flowKey);
+      ? INCIDENT_INDICATORS.includes(code) ||
+        (INCIDENT_SIDE_EFFECTS.includes(code) && reportedCode !== 'CLUSTER_SERVICE')
+      : internalFlowKeys.has(flowKey);
   // A cluster's client can't send to a member that is down.
   const clientDriverIds = flows
     .filter(({ source }) => source.streamId === INGRESS_STREAM_ID)
@@ -132,20 +139,25 @@ export function groupByCause(
         nodesOf(finding).some(({ member }) =>
           finding.code === 'DISK_LOW'
             ? member.isDiskLow
-            : isRelated(finding) && (finding.clusterId ?? member.clusterId) === member.clusterId,
+            : isRelatedToIncident(finding) && (finding.clusterId ?? member.clusterId) === member.clusterId,
         ),
     );
     const causes = findRootCauses(related);
     for (const finding of causes.length > 0 ? related : []) {
       ungrouped.delete(finding);
     }
-    return withSymptoms(causes, related).map((cause) => withMissingLeader(withAllStopped(cause, cluster), cluster));
+    return withSymptoms(causes, related).map((cause) =>
+      withMissingLeader(withAllStoppedMembers(cause, cluster), cluster),
+    );
   });
-  return [...incidents, ...deduplicateErrors(LOCAL_CAUSES.reduce(groupLocally, [...ungrouped]))];
+  return [...incidents, ...deduplicateErrors(SINGLE_DRIVER_CAUSES.reduce(groupWithinDriver, [...ungrouped]))];
 }
 
 /** Moves the findings that match `symptom` under the first finding of their driver that matches `cause`. */
-function groupLocally(findings: readonly Finding[], [cause, symptom]: (typeof LOCAL_CAUSES)[number]): Finding[] {
+function groupWithinDriver(
+  findings: readonly Finding[],
+  [cause, symptom]: (typeof SINGLE_DRIVER_CAUSES)[number],
+): Finding[] {
   const matching = (pattern: RegExp) => findings.filter(({ code, text }) => pattern.test(`${code} ${text}`));
   const [causes, symptoms] = [matching(cause), matching(symptom)];
   const causeOf = (finding: Finding): Finding =>
@@ -167,19 +179,21 @@ function findingKind({ code, reportedCode }: Finding): string {
 /** Returns one finding for each distinct root cause, or an empty list if the cluster has no incident. */
 function findRootCauses(related: readonly Finding[]): Finding[] {
   const indicators = INCIDENT_INDICATORS.flatMap((code) => related.filter((finding) => finding.code === code));
-  const firstOf = (kinds: readonly string[], candidates: readonly Finding[]): Finding[] =>
+  const firstOfKinds = (kinds: readonly string[], candidates: readonly Finding[]): Finding[] =>
     kinds.flatMap((kind) => candidates.filter((finding) => findingKind(finding) === kind)).slice(0, 1);
-  const faults = indicators.filter((indicator) => !SYMPTOMS.includes(findingKind(indicator)));
-  const isExplained = (fault: Finding): boolean =>
+  const faults = indicators.filter((indicator) => !POSSIBLE_SYMPTOMS.includes(findingKind(indicator)));
+  const hasMoreSpecificFault = (fault: Finding): boolean =>
     GENERIC_FAULTS.includes(findingKind(fault)) &&
     faults.some((other) => other.driverId === fault.driverId && !GENERIC_FAULTS.includes(findingKind(other)));
-  const causes = faults.filter((fault) => !isExplained(fault));
+  const causes = faults.filter((fault) => !hasMoreSpecificFault(fault));
   if (causes.length > 0) {
-    return [...new Set(causes.map(findingKind))].flatMap((kind) => firstOf([kind], causes));
+    return [...new Set(causes.map(findingKind))].flatMap((kind) => firstOfKinds([kind], causes));
   }
-  const isUnreachable = firstOf([...UNREACHABLE_CODES, 'MEMBER_UNREACHABLE'], indicators).length > 0;
-  const loggedCauses = isUnreachable ? firstOf([...KEY_ERRORS, 'CLUSTER_PEER_REJECTED'], related) : [];
-  return loggedCauses.length > 0 ? loggedCauses : firstOf(SYMPTOMS, indicators);
+  const isUnreachable = firstOfKinds([...UNREACHABLE_CODES, 'MEMBER_UNREACHABLE'], indicators).length > 0;
+  const loggedCauses = isUnreachable
+    ? firstOfKinds([...SECURITY_KEY_ERROR_CODES, 'CLUSTER_PEER_REJECTED'], related)
+    : [];
+  return loggedCauses.length > 0 ? loggedCauses : firstOfKinds(POSSIBLE_SYMPTOMS, indicators);
 }
 
 /**
@@ -217,7 +231,7 @@ function mergeSymptoms(cause: Finding, symptoms: readonly Finding[]): Finding {
 }
 
 /** If several members are down, rewrites a DRIVER_STOPPED cause to name all of them. */
-function withAllStopped(cause: Finding, { nodes }: Cluster): Finding {
+function withAllStoppedMembers(cause: Finding, { nodes }: Cluster): Finding {
   const stopped = nodes.filter(({ driver }) => driver.status === 'stopped').map(({ member }) => member);
   if (cause.code !== 'DRIVER_STOPPED' || stopped.length < 2) {
     return cause;

@@ -10,16 +10,16 @@ import { formatCount, formatDuration } from './format.ts';
  * A consumer with no running instance counts as stuck once a message has waited this long for delivery. That leaves
  * enough time for the consumer's process to restart.
  */
-const ABANDONED_MS = 10_000;
+const NO_INSTANCE_STUCK_AFTER_MS = 10_000;
 /**
  * A running consumer that completes no messages counts as stuck once a message has waited this long for delivery. This
  * is twice the default deadline of a message handler.
  */
-const STUCK_MS = 60_000;
+const NO_PROGRESS_STUCK_AFTER_MS = 60_000;
 /**
  * A consumer counts as behind once a message has waited this long for delivery, as in the alert AeronConsumerBehind.
  */
-const BEHIND_MS = 300_000;
+const BEHIND_AFTER_MS = 300_000;
 
 export interface ClusterNode {
   readonly driver: DriverState;
@@ -61,10 +61,14 @@ export function groupIntoClusters(drivers: readonly DriverState[]): Cluster[] {
  * incarnation id, and no running member among them has the same member id.
  */
 function incarnationOf(member: MemberState, all: readonly ClusterNode[]): string | null {
-  const others = all.filter((each) => each.member.clusterId === member.clusterId && each.member.incarnationId !== null);
-  const [firstId = null, secondId] = new Set(others.map((each) => each.member.incarnationId));
-  const isTaken = others.some((each) => each.driver.status === 'running' && each.member.memberId === member.memberId);
-  return member.incarnationId ?? (secondId === undefined && !isTaken ? firstId : null);
+  const membersWithIncarnation = all.filter(
+    (each) => each.member.clusterId === member.clusterId && each.member.incarnationId !== null,
+  );
+  const [firstId = null, secondId] = new Set(membersWithIncarnation.map((each) => each.member.incarnationId));
+  const isMemberIdTaken = membersWithIncarnation.some(
+    (each) => each.driver.status === 'running' && each.member.memberId === member.memberId,
+  );
+  return member.incarnationId ?? (secondId === undefined && !isMemberIdTaken ? firstId : null);
 }
 
 function groupBy(nodes: readonly ClusterNode[], keyOf: (node: ClusterNode) => string): Map<string, ClusterNode[]> {
@@ -111,14 +115,14 @@ export function consumerStatusOf(consumer: ConsumerState): ConsumerStatus {
     return { state: 'up to date', reason: instanceCount === 0 ? 'no instance is running' : '' };
   }
   if (instanceCount === 0) {
-    return overdueMs >= ABANDONED_MS
+    return overdueMs >= NO_INSTANCE_STUCK_AFTER_MS
       ? { state: 'stuck', reason: `no instance is running, and ${overdueText}` }
       : { state: 'waiting', reason: 'no instance is running' };
   }
-  if (overdueMs >= STUCK_MS && consumer.idleMs >= ABANDONED_MS) {
+  if (overdueMs >= NO_PROGRESS_STUCK_AFTER_MS && consumer.idleMs >= NO_INSTANCE_STUCK_AFTER_MS) {
     return { state: 'stuck', reason: `it is running but completes no messages, and ${overdueText}` };
   }
-  if (overdueMs >= BEHIND_MS) {
+  if (overdueMs >= BEHIND_AFTER_MS) {
     return { state: 'behind', reason: overdueText };
   }
   const waitReasons = [

@@ -83,7 +83,7 @@ export class CounterTable {
     for (let id = copy.nextAllocated(0); id !== NULL_COUNTER_ID; id = copy.nextAllocated(id + 1)) {
       const counter = new CopiedCounter(id, copy);
       this.all.push(counter);
-      addTo(this.#byType, counter.typeId, counter);
+      addToGroup(this.#byType, counter.typeId, counter);
     }
   }
 
@@ -120,7 +120,7 @@ export class CounterTable {
   }
 }
 
-export function addTo<K, V>(groups: Map<K, V[]>, key: K, value: V): void {
+export function addToGroup<K, V>(groups: Map<K, V[]>, key: K, value: V): void {
   const group = groups.get(key) ?? [];
   group.push(value);
   groups.set(key, group);

@@ -15,7 +15,7 @@ import {
 import { NS_PER_MS, type OpenFile, toError } from '@aeron/core/internal';
 import type { CopiedCounter } from './counter-table.ts';
 import type { AgentState, CountReading, DriverState } from './driver-state.ts';
-import { copyUsed, ifReadable, withFile } from './file-copies.ts';
+import { copyUsedPart, ifReadable, withFile } from './file-copies.ts';
 import { readArchiveProblems, readArchives } from './read-archives.ts';
 import { type Clients, readClients } from './read-clients.ts';
 import { copyCounters, copyErrorLog, type ObserverPlatform, readCncHeader } from './read-cnc.ts';
@@ -24,7 +24,7 @@ import { readImageLengths, readPublisherPositions } from './read-logs.ts';
 import type { MarkFileInfo } from './read-mark-files.ts';
 import { readMembers } from './read-members.ts';
 import { readImages, readPublications } from './read-streams.ts';
-import { type DriverSample, SERVERS_MAX } from './sample.ts';
+import { type DriverSample, MAX_SERVERS_PER_DRIVER } from './sample.ts';
 import { Trends } from './trends.ts';
 
 const LOSS_REPORT_LENGTH_MAX = 1024 * 1024;
@@ -71,7 +71,7 @@ export class DriverObserver {
     const sample = { table, timeMs, markFiles, trends: this.#trends, clients: this.#clients };
     const losses = ifReadable(() =>
       withFile(files, lossReportPath(directory), (report) =>
-        readLossReport(copyUsed(report, 0, LOSS_REPORT_LENGTH_MAX)),
+        readLossReport(copyUsedPart(report, 0, LOSS_REPORT_LENGTH_MAX)),
       ),
     );
     const counters = readSystemCounters(sample);
@@ -129,7 +129,7 @@ function unreadableDriver(id: string, directory: string, problem: string): Drive
 
 // The duty cycle counters of the archive and cluster agents.
 
-const SERVER_AGENTS = [
+const SERVER_AGENT_COUNTERS = [
   {
     longest: ARCHIVE_COUNTERS.MAX_CYCLE_TIME,
     slow: ARCHIVE_COUNTERS.CYCLE_TIME_THRESHOLD_EXCEEDED,
@@ -153,10 +153,10 @@ function readAgents({ table, trends }: DriverSample, counters: DriverState['coun
     maxCycleNs: counters[`${agent}_MAX_CYCLE_TIME`]?.value ?? 0,
     slowCycles: counters[`${agent}_CYCLE_TIME_THRESHOLD_EXCEEDED`] ?? { value: 0, rate: 0, recent: 0 },
   }));
-  const serverAgents = SERVER_AGENTS.flatMap(({ longest, slow, nameOf }) =>
+  const serverAgents = SERVER_AGENT_COUNTERS.flatMap(({ longest, slow, nameOf }) =>
     table
       .of(longest)
-      .slice(0, SERVERS_MAX)
+      .slice(0, MAX_SERVERS_PER_DRIVER)
       .map((counter) => {
         const name = nameOf(counter);
         const count = table

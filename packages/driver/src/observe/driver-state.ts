@@ -198,9 +198,9 @@ export const SEVERITIES = ['critical', 'warning', 'notice'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 /** A condition is reported only after it has lasted this long. Shorter conditions occur in normal operation. */
-export const MIN_DURATION_MS = 2000;
+export const MIN_REPORTED_DURATION_MS = 2000;
 /** How long a one-off event, such as a logged error, is still reported after it happened. */
-export const RECENT_MS = 30_000;
+export const RECENT_EVENT_WINDOW_MS = 30_000;
 
 export interface Diagnosis {
   /** A stable identifier of the problem, for scripts to match on. */

@@ -11,8 +11,8 @@ import {
   type DriverState,
   type Finding,
   type MemberState,
-  MIN_DURATION_MS,
-  RECENT_MS,
+  MIN_REPORTED_DURATION_MS,
+  RECENT_EVENT_WINDOW_MS,
   SEVERITIES,
 } from './driver-state.ts';
 import type { FindingCode } from './finding-codes.ts';
@@ -81,7 +81,9 @@ const MEMBER_ADVICE: Readonly<Record<string, string>> = {
 };
 
 /** The system counters whose growth indicates a problem. Each counter's name is also the code of its finding. */
-const SYMPTOMS: Partial<Record<FindingCode, { readonly text: (count: number) => string; readonly advice: string }>> = {
+const PROBLEM_COUNTERS: Partial<
+  Record<FindingCode, { readonly text: (count: number) => string; readonly advice: string }>
+> = {
   SHORT_SENDS: {
     text: (count) => `Sockets failed to send ${formatCount(count, 'datagram')}.`,
     advice:
@@ -141,12 +143,12 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
     for (const member of driver.members) {
       yield* Array.from(diagnoseMember(member), (diagnosis) => ({ ...diagnosis, clusterId: member.clusterId }));
     }
-    yield* diagnoseRunning(driver);
+    yield* diagnoseRunningDriver(driver);
   }
 }
 
-function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState): Generator<Diagnosis> {
-  for (const [code, { text, advice }] of Object.entries(SYMPTOMS)) {
+function* diagnoseRunningDriver({ counters, agents, errors, freeBytes }: DriverState): Generator<Diagnosis> {
+  for (const [code, { text, advice }] of Object.entries(PROBLEM_COUNTERS)) {
     const count = counters[code]?.recent ?? 0;
     if (count > 0) {
       yield { code: code as FindingCode, severity: 'warning', text: text(count), advice };
@@ -160,7 +162,7 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
       advice: 'This causes latency spikes. Run fewer spinning threads, or give this thread a dedicated CPU core.',
     };
   }
-  for (const error of errors.filter(({ ageMs }) => ageMs < RECENT_MS)) {
+  for (const error of errors.filter(({ ageMs }) => ageMs < RECENT_EVENT_WINDOW_MS)) {
     if (parseLargeDatagramsWarning(error.text) !== undefined) {
       continue; // this warning is reported with its stream instead
     }
@@ -227,7 +229,7 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
         : `has been in an election for at least ${formatDuration(member.electionMs)}`;
     const severity = member.electionMs >= LONG_ELECTION_MS ? 'critical' : 'warning';
     yield { code: 'ELECTION', severity, text: `${subject} ${electionText}, in state ${member.electionState}.`, advice };
-  } else if (member.uncommittedMs >= MIN_DURATION_MS) {
+  } else if (member.uncommittedMs >= MIN_REPORTED_DURATION_MS) {
     const text = `${subject} has new log entries, but has committed none for ${formatDuration(member.uncommittedMs)}.`;
     yield { code: 'COMMIT_STALLED', severity: 'critical', text, advice };
   }
@@ -243,38 +245,39 @@ const SMALL_BACKLOG_BYTES = 16 * 1024;
 /**
  * With fewer NAKs than this, the finding is a notice and not a warning, because any network loses an occasional packet.
  */
-const NAK_THRESHOLD = 10;
-const SLOW_ADVICE = 'Make the subscriber read faster. If missing messages is acceptable, subscribe with tether=false.';
-const POLL_ADVICE =
+const MIN_NAKS_FOR_WARNING = 10;
+const SLOW_SUBSCRIBER_ADVICE =
+  'Make the subscriber read faster. If missing messages is acceptable, subscribe with tether=false.';
+const STALLED_SUBSCRIBER_ADVICE =
   'Check that the subscriber is still polling. If missing messages is acceptable, subscribe with tether=false. If the subscriber is polling, a publisher may not have committed a buffer claim (tryClaim): the driver skips the claim after aeron.publication.unblock.timeout.';
 
 function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<Diagnosis> {
-  const dropDiagnosis = largeDatagramsDropped(flow, drivers);
+  const dropDiagnosis = diagnoseDroppedDatagrams(flow, drivers);
   if (dropDiagnosis !== undefined) {
     yield dropDiagnosis; // all other findings for this stream would be symptoms of the drops
     return;
   }
   const { publication, source } = flow;
-  const isBackPressured = (publication?.backPressuredMs ?? 0) >= MIN_DURATION_MS;
+  const isBackPressured = (publication?.backPressuredMs ?? 0) >= MIN_REPORTED_DURATION_MS;
   const bottleneck = isBackPressured ? bottleneckOf(flow) : undefined;
   if (isBackPressured) {
     yield bottleneck === undefined ? blockedByFlowControl(flow) : blockedBySubscriber(flow, bottleneck);
   }
   for (const reader of flow.readers.filter((each) => each !== bottleneck)) {
     const { stalledMs, backlogBytes, windowFullMs, isTethered } = reader.subscriber;
-    if (windowFullMs >= MIN_DURATION_MS && isTethered) {
-      yield windowFull(flow, reader);
-    } else if (stalledMs >= MIN_DURATION_MS) {
+    if (windowFullMs >= MIN_REPORTED_DURATION_MS && isTethered) {
+      yield diagnoseWindowFull(flow, reader);
+    } else if (stalledMs >= MIN_REPORTED_DURATION_MS) {
       yield {
         code: 'SUBSCRIBER_STALLED',
         severity: backlogBytes < SMALL_BACKLOG_BYTES ? 'notice' : 'warning',
         text: `${subscriberText(flow, reader)} has not read for ${formatDuration(stalledMs)}, with ${formatBytes(backlogBytes)} waiting.`,
-        advice: POLL_ADVICE,
+        advice: STALLED_SUBSCRIBER_ADVICE,
       };
     }
   }
-  const onlyHoldsSocket = source.channel.includes('accepts-paths=true');
-  if (publication !== undefined && publication.unconnectedMs >= MIN_DURATION_MS && !onlyHoldsSocket) {
+  const existsOnlyToHoldSocket = source.channel.includes('accepts-paths=true');
+  if (publication !== undefined && publication.unconnectedMs >= MIN_REPORTED_DURATION_MS && !existsOnlyToHoldSocket) {
     yield {
       code: 'NOT_CONNECTED',
       severity: 'notice',
@@ -290,10 +293,10 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
  * driver. The warning counts only while the stream still requests lost data, because the path may have been repaired
  * after the warning was logged.
  */
-function largeDatagramsDropped({ source, images }: Flow, drivers: readonly DriverState[]): Diagnosis | undefined {
-  const isStuck = images.length === 0 ? source.naks.rate > 0 : images.some(({ gapMs }) => gapMs > 0);
-  const warning = (isStuck ? drivers : [])
-    .flatMap(({ errors }) => errors.filter(({ ageMs }) => ageMs < RECENT_MS))
+function diagnoseDroppedDatagrams({ source, images }: Flow, drivers: readonly DriverState[]): Diagnosis | undefined {
+  const isAwaitingLostData = images.length === 0 ? source.naks.rate > 0 : images.some(({ gapMs }) => gapMs > 0);
+  const warning = (isAwaitingLostData ? drivers : [])
+    .flatMap(({ errors }) => errors.filter(({ ageMs }) => ageMs < RECENT_EVENT_WINDOW_MS))
     .map(({ text }) => parseLargeDatagramsWarning(text))
     .find((diagnosis) => diagnosis?.streamId === source.streamId && diagnosis.sessionId === source.sessionId);
   return (
@@ -309,19 +312,19 @@ function largeDatagramsDropped({ source, images }: Flow, drivers: readonly Drive
 function blockedBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
   const { stalledMs } = reader.subscriber;
   const subject = subscriberText(flow, reader);
-  if (stalledMs >= MIN_DURATION_MS && isBlocked(flow)) {
+  if (stalledMs >= MIN_REPORTED_DURATION_MS && isPublisherBlocked(flow)) {
     return {
       code: 'SUBSCRIBER_BLOCKING',
       severity: 'critical',
       text: `${subject} has not read for ${formatDuration(stalledMs)} and is blocking its publisher.`,
-      advice: POLL_ADVICE,
+      advice: STALLED_SUBSCRIBER_ADVICE,
     };
   }
   return {
     code: 'SUBSCRIBER_SLOW',
     severity: 'warning',
-    text: `${subject} ${formatThroughput(reader)} and is slowing its publisher down.`,
-    advice: SLOW_ADVICE,
+    text: `${subject} ${describeReadProgress(reader)} and is slowing its publisher down.`,
+    advice: SLOW_SUBSCRIBER_ADVICE,
   };
 }
 
@@ -329,34 +332,34 @@ function blockedBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
  * Reports a subscriber whose backlog fills the receiver window. This rule uses only the receiving driver's state, and
  * so can't tell whether the publisher is blocked: that depends on the sender's flow control.
  */
-function windowFull(flow: Flow, reader: FlowReader): Diagnosis {
+function diagnoseWindowFull(flow: Flow, reader: FlowReader): Diagnosis {
   const { backlogBytes, stalledMs } = reader.subscriber;
   const unobservedNote = flow.publication === undefined ? "The publisher's driver is not visible to this tool. " : '';
   return {
     code: 'RECEIVER_WINDOW_FULL',
     severity: 'warning',
-    text: `${subscriberText(flow, reader)} ${formatThroughput(reader)}, and its ${formatBytes(backlogBytes)} of unread data fill the receiver window.`,
-    advice: `${unobservedNote}The sender waits for this subscriber. The exception is a receiver group with fc=max, where the subscriber may lose data instead. ${stalledMs >= MIN_DURATION_MS ? 'Check that the subscriber is still polling.' : SLOW_ADVICE}`,
+    text: `${subscriberText(flow, reader)} ${describeReadProgress(reader)}, and its ${formatBytes(backlogBytes)} of unread data fill the receiver window.`,
+    advice: `${unobservedNote}The sender waits for this subscriber. The exception is a receiver group with fc=max, where the subscriber may lose data instead. ${stalledMs >= MIN_REPORTED_DURATION_MS ? 'Check that the subscriber is still polling.' : SLOW_SUBSCRIBER_ADVICE}`,
   };
 }
 
-function formatThroughput({ subscriber: { stalledMs, consumed } }: FlowReader): string {
+function describeReadProgress({ subscriber: { stalledMs, consumed } }: FlowReader): string {
   return stalledMs > 0 ? `has not read for ${formatDuration(stalledMs)}` : `reads ${formatBytes(consumed.rate)}/s`;
 }
 
-function isBlocked({ publication }: Flow): boolean {
-  return (publication?.blockedMs ?? 0) >= MIN_DURATION_MS;
+function isPublisherBlocked({ publication }: Flow): boolean {
+  return (publication?.blockedMs ?? 0) >= MIN_REPORTED_DURATION_MS;
 }
 
 function blockedByFlowControl(flow: Flow): Diagnosis {
   const { streamId } = flow.source;
   const rate = flow.publication?.sender?.sent.rate ?? 0;
-  const where =
+  const locationText =
     flow.images.length === 0
       ? 'The receiving driver is not visible to this tool. The usual cause is a subscriber on that driver that does not keep up'
       : 'The subscribers that this tool can see keep up, but a subscriber on another driver may not';
-  const advice = `${where}: run aeron-stat --explain there.`;
-  if (rate === 0 && isBlocked(flow)) {
+  const advice = `${locationText}: run aeron-stat --explain there.`;
+  if (rate === 0 && isPublisherBlocked(flow)) {
     return {
       code: 'SENDER_BLOCKED',
       severity: 'critical',
@@ -379,7 +382,7 @@ function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
   const gapMs = images.reduce((longest, image) => Math.max(longest, image.gapMs), 0);
   const lostBytes = images.reduce((sum, image) => sum + image.lostBytes.recent, 0);
   const naks = images.reduce((most, image) => Math.max(most, image.naks.recent), source.naks.recent);
-  if (gapMs >= MIN_DURATION_MS) {
+  if (gapMs >= MIN_REPORTED_DURATION_MS) {
     yield {
       code: 'GAP_OPEN',
       severity: 'critical',
@@ -393,7 +396,7 @@ function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
         : `its receivers sent ${formatCount(naks, 'NAK')}`;
     yield {
       code: 'LOSS',
-      severity: naks > 0 && naks < NAK_THRESHOLD ? 'notice' : 'warning',
+      severity: naks > 0 && naks < MIN_NAKS_FOR_WARNING ? 'notice' : 'warning',
       text: `Stream ${source.streamId} is losing packets: ${amount}.`,
       advice:
         'Retransmitted messages arrive late. Usually a socket buffer is full: raise so-rcvbuf, or use a smaller window.',
@@ -402,6 +405,6 @@ function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
 }
 
 function subscriberText({ source }: Flow, { driver, subscriber }: FlowReader): string {
-  const where = driver.machine === '' ? '' : ` on ${driver.machine}`;
-  return `The subscriber of stream ${source.streamId} in ${describeClient(subscriber.client)}${where}`;
+  const locationText = driver.machine === '' ? '' : ` on ${driver.machine}`;
+  return `The subscriber of stream ${source.streamId} in ${describeClient(subscriber.client)}${locationText}`;
 }

@@ -9,8 +9,8 @@ import { AeronError, AtomicBuffer, type Files, type OpenFile, withFields } from 
  * This many consecutive zero bytes mark the end of the used part of a table, such as the counters or the error log. The
  * used part never contains that many.
  */
-const PROBE_LENGTH = 1024;
-const INITIAL_READ_BYTES = 8 * PROBE_LENGTH;
+const END_MARKER_ZERO_BYTES = 1024;
+const INITIAL_READ_BYTES = 8 * END_MARKER_ZERO_BYTES;
 
 export function withFile<T>(files: Files, path: string, read: (file: OpenFile) => T): T {
   if (files.kind(path) !== 'file') {
@@ -34,9 +34,12 @@ export function readFileRange(file: OpenFile, offset: number, length: number): A
 /**
  * Copies only the used part of a table that fills from its start, such as the error log. Such a table is mostly empty.
  */
-export function copyUsed(file: OpenFile, offset: number, maxLength: number): AtomicBuffer {
+export function copyUsedPart(file: OpenFile, offset: number, maxLength: number): AtomicBuffer {
   let length = INITIAL_READ_BYTES;
-  while (length < maxLength && readFileRange(file, offset + length - PROBE_LENGTH, PROBE_LENGTH).bytes.some(Boolean)) {
+  while (
+    length < maxLength &&
+    readFileRange(file, offset + length - END_MARKER_ZERO_BYTES, END_MARKER_ZERO_BYTES).bytes.some(Boolean)
+  ) {
     length *= 2;
   }
   return readFileRange(file, offset, Math.min(length, maxLength));

@@ -29,27 +29,27 @@ export interface Flow {
 
 /** Builds the flows of all running drivers. Stopped drivers are left out, because their positions are out of date. */
 export function buildFlows(drivers: readonly DriverState[]): Flow[] {
-  const running = drivers.filter(({ status }) => status === 'running');
+  const runningDrivers = drivers.filter(({ status }) => status === 'running');
   const flows: Flow[] = [];
-  const senders = new Map<string, Flow>();
+  const flowsByMatchKey = new Map<string, Flow>();
   const add = (driver: DriverState, source: StreamState, publication?: PublicationState): Flow => {
     const readers = publication?.subscribers.map((subscriber) => ({ driver, subscriber })) ?? [];
     const flow = { key: `${driver.id}/${source.id}`, driver, source, publication, images: [], readers };
     flows.push(flow);
     return flow;
   };
-  for (const driver of running) {
+  for (const driver of runningDrivers) {
     for (const publication of driver.publications) {
       const flow = add(driver, publication, publication);
       for (const name of publication.sender === null ? [] : matchKeysOf(publication)) {
-        senders.set(name, senders.get(name) ?? flow);
+        flowsByMatchKey.set(name, flowsByMatchKey.get(name) ?? flow);
       }
     }
   }
-  for (const driver of running) {
+  for (const driver of runningDrivers) {
     for (const image of driver.images) {
       const [exact, loose] = matchKeysOf(image);
-      const flow = senders.get(exact) ?? senders.get(loose) ?? add(driver, image);
+      const flow = flowsByMatchKey.get(exact) ?? flowsByMatchKey.get(loose) ?? add(driver, image);
       flow.images.push(image);
       for (const subscriber of image.subscribers) {
         flow.readers.push({ driver, subscriber, image });
@@ -77,9 +77,9 @@ function matchKeysOf({ streamId, sessionId, channel }: StreamState): [exact: str
 export function backlogOf({ source, publication, readers }: Flow): number {
   const unsentBytes = publication?.sender ? source.position.value - publication.sender.sent.value : 0;
   return readers.reduce((most, { subscriber, image }) => {
-    const waiting =
+    const waitingBytes =
       image === undefined ? subscriber.backlogBytes : unsentBytes + image.highWaterMark - subscriber.consumed.value;
-    return Math.max(most, waiting);
+    return Math.max(most, waitingBytes);
   }, unsentBytes);
 }
 
@@ -99,8 +99,8 @@ export function bottleneckOf({ driver: senderDriver, publication, readers }: Flo
     if (image === undefined) {
       return consumed.value < sender.sent.value;
     }
-    const isComparable = driver === senderDriver || sender.sent.rate === 0;
-    return isComparable ? backlogBytes >= (sender.limit - consumed.value) / 2 : windowFullMs > 0;
+    const arePositionsComparable = driver === senderDriver || sender.sent.rate === 0;
+    return arePositionsComparable ? backlogBytes >= (sender.limit - consumed.value) / 2 : windowFullMs > 0;
   });
   // Prefer tethered subscribers. An untethered subscriber that fell behind has the lowest position, but blocks nothing.
   return slowReaders.sort(

@@ -6,7 +6,7 @@ import type { AtomicBuffer, CountersReader } from '@aeron/core';
 import { readCounters } from '@aeron/core/internal';
 
 /** A thread counts as stuck if its heartbeat is older than this. */
-export const STUCK_MS = 5000;
+export const STUCK_AFTER_MS = 5000;
 
 /**
  * Returns a problem for each agent whose heartbeat has stopped.
@@ -38,9 +38,9 @@ export function findStuckAgents(
 ): string[] {
   // After a restart, the killed agent's counter remains for a few seconds next to the new one, so use only the newest
   // heartbeat.
-  const newest = new Map(heartbeats.toSorted(([, a], [, b]) => a - b));
-  return [...newest]
-    .filter(([, timeMs]) => timeMs > 0 && nowMs - timeMs > STUCK_MS)
+  const newestHeartbeatByName = new Map(heartbeats.toSorted(([, a], [, b]) => a - b));
+  return [...newestHeartbeatByName]
+    .filter(([, timeMs]) => timeMs > 0 && nowMs - timeMs > STUCK_AFTER_MS)
     .map(
       ([name, timeMs]) =>
         `${name} is making no progress, because its thread or its disk is hung: lastContactAgeMs=${Math.round(nowMs - timeMs)}`,

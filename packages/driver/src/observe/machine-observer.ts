@@ -9,7 +9,7 @@ import { DriverObserver } from './driver-observer.ts';
 import type { DriverState } from './driver-state.ts';
 import { ifReadable, withFile } from './file-copies.ts';
 import { type ObserverPlatform, readCncHeader } from './read-cnc.ts';
-import { type MarkFileInfo, parentOf, readMarkFileInfo } from './read-mark-files.ts';
+import { type MarkFileInfo, parentDirectoryOf, readMarkFileInfo } from './read-mark-files.ts';
 
 /**
  * Scanning all processes for Aeron files is expensive. The scan is repeated only after both this many samples and
@@ -20,7 +20,7 @@ const SEARCH_AFTER_MS = 15_000;
 
 export class MachineObserver {
   readonly #platform: ObserverPlatform;
-  readonly #roots: readonly string[];
+  readonly #rootDirectories: readonly string[];
   readonly #observers = new Map<string, DriverObserver>();
   /**
    * The Aeron files that the process scans found memory-mapped. A file stays in the list as long as it exists, so that
@@ -28,7 +28,7 @@ export class MachineObserver {
    */
   #mappedFiles: string[] = [];
   #nextSearch = { sample: 0, timeMs: Number.NEGATIVE_INFINITY };
-  #servers = '';
+  #serverListKey = '';
   #sampleCount = 0;
   #nextId = 1;
 
@@ -38,22 +38,24 @@ export class MachineObserver {
    */
   constructor(platform: ObserverPlatform, directories: readonly string[]) {
     this.#platform = platform;
-    this.#roots = directories.map((directory) => this.#canonical(directory));
+    this.#rootDirectories = directories.map((directory) => this.#canonical(directory));
   }
 
   /** Samples all drivers. Rates and durations are computed from the earlier calls. */
   sample(): DriverState[] {
     const { files, clock } = this.#platform;
     this.#searchProcesses();
-    const rootFiles = this.#roots.flatMap((root) => {
+    const rootFiles = this.#rootDirectories.flatMap((root) => {
       const found = findFilesBelow(files, root);
       // If a given directory has no Aeron files, use the path of its missing CnC file, so that the directory is
       // reported as unreadable.
       return found.length > 0 ? found : [cncFilePath(root)];
     });
     const markPaths = new Set([...rootFiles, ...this.#mappedFiles].filter((path) => !isCncFile(path)));
-    const marks = [...markPaths].flatMap((path) => readMarkFileInfo(files, path, clock.epochMs()) ?? []);
-    const directories = new Set(this.#roots.length > 0 ? this.#namedDrivers(rootFiles, marks) : this.#foundDrivers());
+    const markFiles = [...markPaths].flatMap((path) => readMarkFileInfo(files, path, clock.epochMs()) ?? []);
+    const directories = new Set(
+      this.#rootDirectories.length > 0 ? this.#driversUnderRoots(rootFiles, markFiles) : this.#discoverDrivers(),
+    );
     for (const directory of this.#observers.keys()) {
       if (!directories.has(directory)) {
         this.#observers.delete(directory);
@@ -62,7 +64,7 @@ export class MachineObserver {
     const drivers = [...directories]
       .sort()
       .map((directory) =>
-        this.#observerOf(directory).sample(marks.filter((mark) => mark.driverDirectory === directory)),
+        this.#observerOf(directory).sample(markFiles.filter((mark) => mark.driverDirectory === directory)),
       );
     this.#detectNewServers(drivers);
     return drivers;
@@ -81,17 +83,17 @@ export class MachineObserver {
     const servers = drivers
       .flatMap(({ id, archives, members }) => [...archives.map((archive) => archive.id), ...members.map(() => id)])
       .join();
-    if (servers !== this.#servers) {
-      this.#servers = servers;
+    if (servers !== this.#serverListKey) {
+      this.#serverListKey = servers;
       this.#nextSearch = { sample: 0, timeMs: Number.NEGATIVE_INFINITY };
     }
   }
 
-  #namedDrivers(paths: readonly string[], marks: readonly MarkFileInfo[]): string[] {
-    const parents = new Set(paths.map(parentOf));
+  #driversUnderRoots(paths: readonly string[], markFiles: readonly MarkFileInfo[]): string[] {
+    const parents = new Set(paths.map(parentDirectoryOf));
     return [
-      ...paths.filter(isCncFile).map((path) => this.#canonical(parentOf(path))),
-      ...marks.filter(({ directory }) => parents.has(directory)).map(({ driverDirectory }) => driverDirectory),
+      ...paths.filter(isCncFile).map((path) => this.#canonical(parentDirectoryOf(path))),
+      ...markFiles.filter(({ directory }) => parents.has(directory)).map(({ driverDirectory }) => driverDirectory),
     ];
   }
 
@@ -99,15 +101,15 @@ export class MachineObserver {
    * Returns the directories of the drivers to observe. Files left by drivers that stopped earlier are ignored, but a
    * driver that stops during the observation stays in the list.
    */
-  #foundDrivers(): string[] {
+  #discoverDrivers(): string[] {
     const platform = this.#platform;
     const observed = [...this.#observers.keys()].filter((directory) => this.#exists(cncFilePath(directory)));
     const running = [...defaultCncFiles(platform), ...this.#mappedFiles.filter(isCncFile)]
-      .filter((path) => !this.#observers.has(parentOf(path)) && this.#exists(path))
+      .filter((path) => !this.#observers.has(parentDirectoryOf(path)) && this.#exists(path))
       .filter((path) =>
         ifReadable(() => withFile(platform.files, path, (file) => readCncHeader(platform, file).isRunning)),
       );
-    return [...observed, ...running.map((path) => this.#canonical(parentOf(path)))];
+    return [...observed, ...running.map((path) => this.#canonical(parentDirectoryOf(path)))];
   }
 
   #observerOf(directory: string): DriverObserver {
@@ -132,9 +134,9 @@ function isCncFile(path: string): boolean {
 
 // Finds the files that identify drivers, archives and clusters: `cnc.dat` and the mark files.
 
-const AERON_FILE = /\/(cnc|archive-mark|cluster-mark|cluster-mark-service-\d+)\.dat$/;
+const AERON_FILE_PATTERN = /\/(cnc|archive-mark|cluster-mark|cluster-mark-service-\d+)\.dat$/;
 const SEARCH_DEPTH = 3;
-const SEARCHED_NAMES_MAX = 2000;
+const MAX_PATHS_PER_LEVEL = 2000;
 
 /** Finds the Aeron files that any process has memory-mapped, in any directory. Finds nothing without `/proc`. */
 function findMappedFiles(files: Files): string[] {
@@ -144,7 +146,7 @@ function findMappedFiles(files: Files): string[] {
     .flatMap((pid) => {
       const maps = ifReadable(() => decoder.decode(files.read(`/proc/${pid}/maps`))) ?? '';
       const lines = maps.includes('.dat\n') ? maps.split('\n') : [];
-      return lines.filter((line) => AERON_FILE.test(line)).map((line) => line.slice(line.indexOf('/')));
+      return lines.filter((line) => AERON_FILE_PATTERN.test(line)).map((line) => line.slice(line.indexOf('/')));
     });
 }
 
@@ -168,10 +170,10 @@ function findFilesBelow(files: Files, root: string): string[] {
     directories = directories
       .flatMap((directory) => {
         const paths = listDirectory(files, directory).map((name) => `${directory}/${name}`);
-        found.push(...paths.filter((path) => AERON_FILE.test(path)));
+        found.push(...paths.filter((path) => AERON_FILE_PATTERN.test(path)));
         return paths.filter((path) => !/(\.rec|\/publications|\/images|\/node_modules)$/.test(path));
       })
-      .slice(0, SEARCHED_NAMES_MAX)
+      .slice(0, MAX_PATHS_PER_LEVEL)
       .filter((path) => ifReadable(() => files.kind(path)) === 'directory');
   }
   return found;

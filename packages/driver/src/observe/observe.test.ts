@@ -10,7 +10,7 @@ import {
   type ClusterCounterName,
   ELECTION_STATE_NAMES,
   MODULE_STATE_NAMES,
-  NOT_READY_MARK,
+  NOT_READY_SEPARATOR,
   ROLE_NAMES,
   SystemCounterId,
 } from '@aeron/codecs/internal';
@@ -204,7 +204,7 @@ it('reports why a leader is not ready, for as long as that lasts', () => {
   add('CONSENSUS_MODULE_STATE', MODULE_STATES.ACTIVE);
   add('CLUSTER_NODE_ROLE', ROLES.LEADER);
   add('ELECTION_STATE', ELECTION_STATES.CLOSED);
-  const problems = add('PROBLEMS', 1, `${NOT_READY_MARK}no quorum confirms its log`);
+  const problems = add('PROBLEMS', 1, `${NOT_READY_SEPARATOR}no quorum confirms its log`);
   expect(findingsAfter(0)).toMatchObject([
     { code: 'NOT_READY', severity: 'critical', text: expect.stringContaining('because no quorum confirms its log.') },
   ]);

@@ -10,17 +10,17 @@ import {
 import type { Files, OpenFile } from '@aeron/core/internal';
 import type { CounterType } from './counter-table.ts';
 import type { ArchiveState, MetricReading, PublicationState, RecordingState } from './driver-state.ts';
-import { copyUsed, ifReadable, withFile } from './file-copies.ts';
+import { copyUsedPart, ifReadable, withFile } from './file-copies.ts';
 import { channelParameter } from './format.ts';
-import { findStuckAgents, STUCK_MS } from './heartbeats.ts';
+import { findStuckAgents, STUCK_AFTER_MS } from './heartbeats.ts';
 import { channelFromLabel } from './read-streams.ts';
-import { type DriverSample, SERVERS_MAX } from './sample.ts';
+import { type DriverSample, MAX_SERVERS_PER_DRIVER } from './sample.ts';
 
 /** The length of the catalog's header, and also of the header of each catalog entry. */
-const CATALOG_PREFIX_LENGTH = 32;
+const CATALOG_HEADER_LENGTH = 32;
 /** The maximum number of catalog bytes to read, which is enough for about 60,000 recordings. */
 const CATALOG_LENGTH_MAX = 16 * 1024 * 1024;
-const LATEST_RECORDINGS = 50;
+const MAX_STOPPED_RECORDINGS = 50;
 
 type Catalog = Map<number, { readonly startPosition: number; readonly recording: RecordingState }>;
 
@@ -32,7 +32,7 @@ export function readArchives(
   const { table, trends, markFiles: marks } = sample;
   return table
     .of(ARCHIVE_COUNTERS.CONTROL_SESSIONS)
-    .slice(0, SERVERS_MAX)
+    .slice(0, MAX_SERVERS_PER_DRIVER)
     .map((sessions) => {
       const archiveId = readArchiveId(sessions.key);
       const id = String(archiveId);
@@ -68,7 +68,7 @@ export function readArchives(
           replays.map(({ position }) => position),
         ),
         sessionCount: sessions.value,
-        recordings: [...active, ...stopped.slice(-LATEST_RECORDINGS).reverse()],
+        recordings: [...active, ...stopped.slice(-MAX_STOPPED_RECORDINGS).reverse()],
         replayIds: replays.map((replay) => replay.id),
       };
     });
@@ -79,14 +79,14 @@ export function readArchiveProblems({ table, markFiles, timeMs }: DriverSample):
   const ids = new Set(table.of(ARCHIVE_COUNTERS.CONTROL_SESSIONS).map(({ key }) => String(readArchiveId(key))));
   // The driver frees the counters of a crashed archive, so only the mark file remains.
   const crashed = markFiles.flatMap(({ archiveId = '', activityTimestampMs = 0, directory }) =>
-    activityTimestampMs > 0 && timeMs - activityTimestampMs > STUCK_MS && !ids.has(archiveId)
+    activityTimestampMs > 0 && timeMs - activityTimestampMs > STUCK_AFTER_MS && !ids.has(archiveId)
       ? `archive is not running, and did not shut down gracefully: archiveId=${archiveId} directory=${directory}`
       : [],
   );
   const heartbeats = table
     .of(ARCHIVE_COUNTERS.HEARTBEAT)
     .map(({ label, value }) => [label.split(' ', 1)[0], value] as const);
-  return [...crashed, ...findStuckAgents(heartbeats, timeMs)].slice(0, SERVERS_MAX);
+  return [...crashed, ...findStuckAgents(heartbeats, timeMs)].slice(0, MAX_SERVERS_PER_DRIVER);
 }
 
 /** Adds up readings. This is the fallback for an archive that has no counters for its total bytes written and read. */
@@ -125,17 +125,17 @@ function activeRecordings(
 }
 
 function readCatalog(file: OpenFile): Catalog {
-  const buffer = copyUsed(file, 0, CATALOG_LENGTH_MAX);
+  const buffer = copyUsedPart(file, 0, CATALOG_LENGTH_MAX);
   const descriptor = new RecordingDescriptorFlyweight();
   const catalog: Catalog = new Map();
-  let offset = CATALOG_PREFIX_LENGTH;
-  while (offset + CATALOG_PREFIX_LENGTH <= buffer.capacity) {
+  let offset = CATALOG_HEADER_LENGTH;
+  while (offset + CATALOG_HEADER_LENGTH <= buffer.capacity) {
     const length = buffer.getInt32(offset);
-    const body = offset + CATALOG_PREFIX_LENGTH;
+    const descriptorOffset = offset + CATALOG_HEADER_LENGTH;
     if (
       length <= 0 ||
-      body + length > buffer.capacity ||
-      descriptor.wrapWithoutHeader(buffer, body).validate(length) !== undefined
+      descriptorOffset + length > buffer.capacity ||
+      descriptor.wrapWithoutHeader(buffer, descriptorOffset).validate(length) !== undefined
     ) {
       break;
     }
@@ -144,7 +144,7 @@ function readCatalog(file: OpenFile): Catalog {
       const bytes = Math.max(0, stopPosition - startPosition);
       catalog.set(id, { startPosition, recording: { id, streamId, channel: strippedChannel, bytes, recorded: null } });
     }
-    offset = body + length;
+    offset = descriptorOffset + length;
   }
   return catalog;
 }

@@ -24,7 +24,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { CounterTable } from './counter-table.ts';
-import { copyUsed, readFileRange } from './file-copies.ts';
+import { copyUsedPart, readFileRange } from './file-copies.ts';
 import { ERROR_LOG_LENGTH_MAX } from './read-errors.ts';
 
 export type ObserverPlatform = Pick<Platform, 'clock' | 'files' | 'host'>;
@@ -57,14 +57,14 @@ export function readCncHeader({ clock, host }: ObserverPlatform, file: OpenFile)
   const trailer = readFileRange(file, toClients.offset - RING_BUFFER_TRAILER_LENGTH, RING_BUFFER_TRAILER_LENGTH);
   const ageMs = clock.epochMs() - trailer.getInt64(CONSUMER_HEARTBEAT_OFFSET);
   const namespace = header.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
-  const hasEnded = namespace !== 0 && namespace === host.pidNamespace && !host.isProcessAlive(metadata.pid);
-  return { ...metadata, isRunning: ageMs <= DRIVER_TIMEOUT_MS && !hasEnded };
+  const hasProcessExited = namespace !== 0 && namespace === host.pidNamespace && !host.isProcessAlive(metadata.pid);
+  return { ...metadata, isRunning: ageMs <= DRIVER_TIMEOUT_MS && !hasProcessExited };
 }
 
 export function copyCounters(file: OpenFile, header: CncHeader): CounterTable {
   const { countersMetadata, countersValues } = cncSections(header);
   const capacity = Math.min(countersValues.length / COUNTER_LENGTH, COUNTERS_MAX);
-  const metadata = copyUsed(file, countersMetadata.offset, capacity * COUNTER_METADATA_LENGTH);
+  const metadata = copyUsedPart(file, countersMetadata.offset, capacity * COUNTER_METADATA_LENGTH);
   const count = metadata.capacity / COUNTER_METADATA_LENGTH;
   const values = readFileRange(file, countersValues.offset, count * COUNTER_LENGTH);
   return new CounterTable(new CountersReader(metadata, values));
@@ -72,5 +72,5 @@ export function copyCounters(file: OpenFile, header: CncHeader): CounterTable {
 
 export function copyErrorLog(file: OpenFile, header: CncHeader): AtomicBuffer {
   const { offset, length } = cncSections(header).errorLog;
-  return copyUsed(file, offset, Math.min(length, ERROR_LOG_LENGTH_MAX));
+  return copyUsedPart(file, offset, Math.min(length, ERROR_LOG_LENGTH_MAX));
 }

@@ -4,11 +4,11 @@ import { type AtomicBuffer, readErrorLog } from '@aeron/core/internal';
 import type { LoggedError } from './driver-state.ts';
 
 export const ERROR_LOG_LENGTH_MAX = 4 * 1024 * 1024;
-const LATEST_ERRORS = 50;
-const ERROR_TEXT_LENGTH = 4000;
+const MAX_ERROR_COUNT = 50;
+const MAX_ERROR_TEXT_LENGTH = 4000;
 
 /** Maps error message patterns to advice. The first match is used. The patterns also cover Java Aeron's messages. */
-const ADVICE: readonly (readonly [RegExp, string])[] = [
+const ADVICE_BY_PATTERN: readonly (readonly [RegExp, string])[] = [
   [
     /^(?=.*\[SECURITY\]).*aeron\.security\.\w+\.file=/m,
     'Fix the file that the error names. The driver reloads it every second.',
@@ -45,11 +45,11 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
 export function readErrors(log: AtomicBuffer, source: string, nowMs: number): LoggedError[] {
   const errors: Omit<LoggedError, 'advice'>[] = [];
   readErrorLog(log, (count, _firstMs, lastMs, text) => {
-    errors.push({ source, count, ageMs: Math.max(0, nowMs - lastMs), text: text.slice(0, ERROR_TEXT_LENGTH) });
+    errors.push({ source, count, ageMs: Math.max(0, nowMs - lastMs), text: text.slice(0, MAX_ERROR_TEXT_LENGTH) });
   });
   return errors
     .sort((a, b) => a.ageMs - b.ageMs)
-    .slice(0, LATEST_ERRORS)
+    .slice(0, MAX_ERROR_COUNT)
     .map((error) => ({ ...error, advice: adviceFor(error.text) }));
 }
 
@@ -59,7 +59,7 @@ function adviceFor(text: string): string {
     .filter((line) => !line.trimStart().startsWith('at '))
     .join('\n');
   return (
-    ADVICE.find(([pattern]) => pattern.test(withoutStack))?.[1] ??
+    ADVICE_BY_PATTERN.find(([pattern]) => pattern.test(withoutStack))?.[1] ??
     'Read the full error, and look it up in the troubleshooting guide.'
   );
 }

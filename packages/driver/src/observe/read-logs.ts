@@ -15,7 +15,7 @@ import type { PublicationState } from './driver-state.ts';
 import { ifReadable, readFileRange, withFile } from './file-copies.ts';
 
 /** Reading a log buffer costs a few system calls per sample, so only this many of the busiest publications are read. */
-const PUBLICATIONS_MAX = 128;
+const MAX_PUBLICATIONS_TO_READ = 128;
 
 /** The lengths in an image's log metadata. A length is 0 if the driver does not store it there. */
 export interface ImageLengths {
@@ -33,7 +33,7 @@ export function readPublisherPositions(
   directory: string,
   publications: readonly PublicationState[],
 ): Map<number, number> {
-  const busiest = publications.toSorted((a, b) => b.position.rate - a.position.rate).slice(0, PUBLICATIONS_MAX);
+  const busiest = publications.toSorted((a, b) => b.position.rate - a.position.rate).slice(0, MAX_PUBLICATIONS_TO_READ);
   return new Map(
     busiest.map(({ id }) => [
       id,

@@ -9,7 +9,7 @@ import { ARCHIVE_MARK_SCHEMA, MarkFileHeaderFlyweight as ArchiveMark } from '@ae
 import { CLUSTER_MARK_SCHEMA, MarkFileHeaderFlyweight as ClusterMark } from '@aeron/codecs/internal-cluster';
 import type { Files } from '@aeron/core/internal';
 import type { LoggedError } from './driver-state.ts';
-import { copyUsed, ifReadable, readFileRange, withFile } from './file-copies.ts';
+import { copyUsedPart, ifReadable, readFileRange, withFile } from './file-copies.ts';
 import { ERROR_LOG_LENGTH_MAX, readErrors } from './read-errors.ts';
 
 const MARK_HEADER_LENGTH = 8192;
@@ -34,8 +34,8 @@ export function readMarkFileInfo(files: Files, path: string, nowMs: number): Mar
       if (header.validate(MARK_HEADER_LENGTH) !== undefined || header.aeronDirectory === '') {
         return undefined;
       }
-      const log = copyUsed(file, MARK_HEADER_LENGTH, Math.min(header.errorBufferLength, ERROR_LOG_LENGTH_MAX));
-      const paths = { directory: parentOf(path), driverDirectory: files.canonical(header.aeronDirectory) };
+      const log = copyUsedPart(file, MARK_HEADER_LENGTH, Math.min(header.errorBufferLength, ERROR_LOG_LENGTH_MAX));
+      const paths = { directory: parentDirectoryOf(path), driverDirectory: files.canonical(header.aeronDirectory) };
       if (header instanceof ArchiveMark) {
         const archive = { archiveId: String(header.archiveIdExact), activityTimestampMs: header.activityTimestamp };
         return { ...paths, ...archive, errors: readErrors(log, 'archive', nowMs) };
@@ -48,6 +48,6 @@ export function readMarkFileInfo(files: Files, path: string, nowMs: number): Mar
   );
 }
 
-export function parentOf(path: string): string {
+export function parentDirectoryOf(path: string): string {
   return path.replace(/[/\\][^/\\]*$/, '');
 }

@@ -6,7 +6,7 @@ import {
   CLUSTER_COUNTERS,
   ELECTION_STATE_NAMES,
   MODULE_STATE_NAMES,
-  problemInLabel,
+  notReadyReasonsInLabel,
   RECORDING_KEY,
   ROLE_NAMES,
 } from '@aeron/codecs/internal';
@@ -16,7 +16,7 @@ import { channelParameter } from './format.ts';
 import { findStuckAgents } from './heartbeats.ts';
 import { clientOf } from './read-clients.ts';
 import { channelFromLabel } from './read-streams.ts';
-import { type DriverSample, SERVERS_MAX } from './sample.ts';
+import { type DriverSample, MAX_SERVERS_PER_DRIVER } from './sample.ts';
 
 type Streams = Pick<DriverState, 'publications' | 'images'>;
 
@@ -24,7 +24,7 @@ type Streams = Pick<DriverState, 'publications' | 'images'>;
  * The counter type of a service's metrics. The label of such a counter is a sample in the text format of Prometheus.
  * See `typed/service/observer.ts` of the cluster.
  */
-const SERVICE_METRIC = { typeId: 10_030 };
+const SERVICE_METRIC_COUNTER = { typeId: 10_030 };
 const FOLLOWER_LABEL = /followerId=(\d{1,9})/;
 const TOPIC_LABEL = /^topic_messages_total(\{topic="([ -~]*)"\})$/;
 const LAG_LABEL = /^consumer_lag_messages(\{topic="([ !#-~]*)",consumer="([ !#-~]*)"\})$/;
@@ -33,7 +33,7 @@ export function readMembers(sample: DriverSample, streams: Streams): MemberState
   const { table, trends } = sample;
   return table
     .of(CLUSTER_COUNTERS.CONSENSUS_MODULE_STATE)
-    .slice(0, SERVERS_MAX)
+    .slice(0, MAX_SERVERS_PER_DRIVER)
     .map((state) => {
       const clusterId = state.keyInt32(0);
       const countersOf = (type: CounterType) => table.of(type).filter((counter) => counter.keyInt32(0) === clusterId);
@@ -66,7 +66,7 @@ export function readMembers(sample: DriverSample, streams: Streams): MemberState
           ...findStuckAgents(heartbeats, sample.timeMs),
           ...countersOf(CLUSTER_COUNTERS.PROBLEMS)
             .filter(({ value }) => value > 0)
-            .flatMap(({ label }) => problemInLabel(label).split(/(?<=\]); /)),
+            .flatMap(({ label }) => notReadyReasonsInLabel(label).split(/(?<=\]); /)),
         ],
         isDiskLow: counterValue(CLUSTER_COUNTERS.DISK_LEVEL) > 0,
         followers: countersOf(CLUSTER_COUNTERS.FOLLOWER_LAST_CONTACT).flatMap(({ label, value }) => {
@@ -87,8 +87,8 @@ function readTopics({ table, trends }: DriverSample, clusterId: number): Pick<Me
   // Several clusters can share a driver. A metric belongs to this cluster if the Aeron client that owns the metric also
   // owns the cycle time counter of one of this cluster's services.
   const services = table.of(CLUSTER_COUNTERS.CONTAINER_MAX_CYCLE_TIME).filter((each) => each.keyInt32(0) === clusterId);
-  const owners = new Set(services.map(({ ownerId }) => ownerId));
-  const metrics = table.of(SERVICE_METRIC).filter(({ ownerId }) => owners.has(ownerId));
+  const serviceClientIds = new Set(services.map(({ ownerId }) => ownerId));
+  const metrics = table.of(SERVICE_METRIC_COUNTER).filter(({ ownerId }) => serviceClientIds.has(ownerId));
   const values = new Map(metrics.map(({ label, value }) => [label, value]));
   const topics = [...values].flatMap(([label, count]) => {
     const [, labels, name = ''] = TOPIC_LABEL.exec(label) ?? [];
@@ -123,10 +123,10 @@ function readTopics({ table, trends }: DriverSample, clusterId: number): Pick<Me
 
 /** Takes the member id from the mark file, or else from the default client name of the consensus module. */
 function memberIdOf({ markFiles: marks, clients }: DriverSample, clusterId: number, clientId: number): number | null {
-  const idInName = /^consensus-module.*\D(\d{1,9})$/.exec(clientOf(clients, clientId).name)?.[1];
+  const memberIdInClientName = /^consensus-module.*\D(\d{1,9})$/.exec(clientOf(clients, clientId).name)?.[1];
   return (
     marks.find(({ member }) => member?.clusterId === clusterId)?.member?.memberId ??
-    (idInName === undefined ? null : Number(idInName))
+    (memberIdInClientName === undefined ? null : Number(memberIdInClientName))
   );
 }
 

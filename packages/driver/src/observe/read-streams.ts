@@ -8,7 +8,7 @@ import {
   type StreamLoss,
 } from '@aeron/codecs/internal';
 import { parseSize } from '@aeron/core/internal';
-import { addTo, type CopiedCounter, type CounterType } from './counter-table.ts';
+import { addToGroup, type CopiedCounter, type CounterType } from './counter-table.ts';
 import type { ImageState, PublicationState, SubscriberState } from './driver-state.ts';
 import { channelParameter } from './format.ts';
 import { clientOf } from './read-clients.ts';
@@ -20,21 +20,21 @@ import type { DriverSample } from './sample.ts';
  * because the publisher limit advances in steps. Over UDP a step exceeds 1/4 of the window, so even a back-pressured
  * publisher briefly has that much free space.
  */
-const MOVING_WINDOW_SLACK = 0.4;
+const FULL_WINDOW_FREE_FRACTION = 0.4;
 /** The window length to assume if the log metadata has none, as with drivers older than Aeron 1.47. */
 const DEFAULT_RECEIVER_WINDOW_LENGTH = 128 * 1024;
 
 /** Reads the state of all publications. @param positions exact publisher positions by registration id, where known. */
 export function readPublications(sample: DriverSample, positions: ReadonlyMap<number, number>): PublicationState[] {
   const { trends, clients } = sample;
-  const limits = byRegistration(sample, DRIVER_COUNTERS.PUBLISHER_LIMIT);
-  const senders = byRegistration(sample, DRIVER_COUNTERS.SENDER_POSITION);
-  const senderLimits = byRegistration(sample, DRIVER_COUNTERS.SENDER_LIMIT);
-  const events = byRegistration(sample, DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS);
-  const naks = byRegistration(sample, DRIVER_COUNTERS.SENDER_NAKS_RECEIVED);
-  const memoryCounters = byRegistration(sample, DRIVER_COUNTERS.LOG_MEMORY);
+  const limits = countersByRegistrationId(sample, DRIVER_COUNTERS.PUBLISHER_LIMIT);
+  const senders = countersByRegistrationId(sample, DRIVER_COUNTERS.SENDER_POSITION);
+  const senderLimits = countersByRegistrationId(sample, DRIVER_COUNTERS.SENDER_LIMIT);
+  const backPressureEvents = countersByRegistrationId(sample, DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS);
+  const naks = countersByRegistrationId(sample, DRIVER_COUNTERS.SENDER_NAKS_RECEIVED);
+  const memoryCounters = countersByRegistrationId(sample, DRIVER_COUNTERS.LOG_MEMORY);
   const subscribers = subscribersBySource(sample);
-  return [...byRegistration(sample, DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT)].map(([id, counter]) => {
+  return [...countersByRegistrationId(sample, DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT)].map(([id, counter]) => {
     const readers = subscribers.get(id) ?? [];
     const sender = senders.get(id);
     const consumers = sender === undefined ? readers : [sender, ...readers];
@@ -48,8 +48,9 @@ export function readPublications(sample: DriverSample, positions: ReadonlyMap<nu
     const position = trends.reading(`position ${id}`, published);
     const isConnected = consumers.length > 0 && limit > slowestPosition;
     const hasLimitMoved = trends.reading(`limit ${id}`, limit).rate > 0;
-    const isFull =
-      limit - published <= (hasLimitMoved && position.rate > 0 ? (limit - slowestPosition) * MOVING_WINDOW_SLACK : 0);
+    const isWindowFull =
+      limit - published <=
+      (hasLimitMoved && position.rate > 0 ? (limit - slowestPosition) * FULL_WINDOW_FREE_FRACTION : 0);
     const hasBacklog = consumers.some(
       (consumer) => consumer.value < published && (position.rate === 0 || isTethered(consumer)),
     );
@@ -65,11 +66,11 @@ export function readPublications(sample: DriverSample, positions: ReadonlyMap<nu
           : {
               sent: trends.reading(`sent ${id}`, sender.value),
               limit: senderLimits.get(id)?.value ?? 0,
-              backPressure: trends.count(`events ${id}`, events.get(id)?.value),
+              backPressure: trends.count(`events ${id}`, backPressureEvents.get(id)?.value),
             },
       naks: trends.count(`naks ${id}`, naks.get(id)?.value),
       memoryBytes: memoryCounters.get(id)?.value ?? null,
-      backPressuredMs: trends.conditionDurationMs(`full ${id}`, isConnected && isFull && hasBacklog),
+      backPressuredMs: trends.conditionDurationMs(`full ${id}`, isConnected && isWindowFull && hasBacklog),
       blockedMs: trends.conditionDurationMs(
         `blocked ${id}`,
         isConnected && published >= limit && hasBacklog,
@@ -87,13 +88,17 @@ export function readImages(
   lengthsOf: (id: number) => ImageLengths | undefined,
 ): ImageState[] {
   const { trends } = sample;
-  const highWaterMarks = byRegistration(sample, DRIVER_COUNTERS.RECEIVER_HWM);
-  const naks = byRegistration(sample, DRIVER_COUNTERS.RECEIVER_NAKS_SENT);
-  const memoryCounters = byRegistration(sample, DRIVER_COUNTERS.LOG_MEMORY);
+  const highWaterMarks = countersByRegistrationId(sample, DRIVER_COUNTERS.RECEIVER_HWM);
+  const naks = countersByRegistrationId(sample, DRIVER_COUNTERS.RECEIVER_NAKS_SENT);
+  const memoryCounters = countersByRegistrationId(sample, DRIVER_COUNTERS.LOG_MEMORY);
   const subscribers = subscribersBySource(sample);
-  const cubicWindows = byRegistration(sample, DRIVER_COUNTERS.CUBIC_WINDOW, DRIVER_COUNTERS.CUBIC_WINDOW.label);
+  const cubicWindows = countersByRegistrationId(
+    sample,
+    DRIVER_COUNTERS.CUBIC_WINDOW,
+    DRIVER_COUNTERS.CUBIC_WINDOW.label,
+  );
   const lostBytes = new Map(losses.map((loss) => [`${loss.streamId} ${loss.sessionId}`, loss.totalBytesLost]));
-  return [...byRegistration(sample, DRIVER_COUNTERS.RECEIVER_POSITION)].map(([id, counter]) => {
+  return [...countersByRegistrationId(sample, DRIVER_COUNTERS.RECEIVER_POSITION)].map(([id, counter]) => {
     const identity = streamIdentityOf(counter);
     const readers = subscribers.get(id) ?? [];
     const received = readers.reduce((max, { value }) => Math.max(max, value), counter.value);
@@ -151,7 +156,8 @@ function readSubscriber(
   const consumed = trends.reading(`consumed ${sourceId} ${id}`, value);
   // The backlog at which the window counts as full. It is less than the window, because the sender learns of the
   // subscriber's progress only in steps, and so never quite fills the window.
-  const fullLength = window && Math.max(window.length / 2, consumed.rate > 0 ? 0 : window.length - window.mtuLength);
+  const windowFullThreshold =
+    window && Math.max(window.length / 2, consumed.rate > 0 ? 0 : window.length - window.mtuLength);
   return {
     id,
     client: clientOf(clients, counter.ownerId),
@@ -161,7 +167,7 @@ function readSubscriber(
     stalledMs: trends.conditionDurationMs(`stalled ${sourceId} ${id}`, value < available, value),
     windowFullMs: trends.conditionDurationMs(
       `window ${sourceId} ${id}`,
-      fullLength !== undefined && available - value >= fullLength,
+      windowFullThreshold !== undefined && available - value >= windowFullThreshold,
     ),
   };
 }
@@ -178,12 +184,16 @@ function streamIdentityOf(counter: CopiedCounter): Pick<ImageState, 'streamId' |
   };
 }
 
-/** Indexes counters by registration id. @param labelStart only counters whose label has this prefix are included. */
-function byRegistration({ table }: DriverSample, type: CounterType, labelStart = ''): Map<number, CopiedCounter> {
+/** Indexes counters by registration id. @param labelPrefix only counters whose label has this prefix are included. */
+function countersByRegistrationId(
+  { table }: DriverSample,
+  type: CounterType,
+  labelPrefix = '',
+): Map<number, CopiedCounter> {
   return new Map(
     table
       .of(type)
-      .filter(({ label }) => label.startsWith(labelStart))
+      .filter(({ label }) => label.startsWith(labelPrefix))
       .map((counter) => [counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET), counter]),
   );
 }
@@ -192,7 +202,7 @@ function byRegistration({ table }: DriverSample, type: CounterType, labelStart =
 function subscribersBySource({ table }: DriverSample): Map<number, CopiedCounter[]> {
   const groups = new Map<number, CopiedCounter[]>();
   for (const counter of table.of(DRIVER_COUNTERS.SUBSCRIBER_POSITION)) {
-    addTo(groups, Number(counter.referenceId), counter);
+    addToGroup(groups, Number(counter.referenceId), counter);
   }
   return groups;
 }

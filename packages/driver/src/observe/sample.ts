@@ -12,7 +12,7 @@ import type { Trends } from './trends.ts';
  * The maximum number of archives to read from one driver, and the maximum number of members. Reading each one scans
  * other counters, so the limit protects against a corrupt CnC file that lists thousands.
  */
-export const SERVERS_MAX = 32;
+export const MAX_SERVERS_PER_DRIVER = 32;
 
 export interface DriverSample {
   readonly table: CounterTable;

@@ -7,7 +7,7 @@ import { channelParameter } from './format.ts';
  * The default stream ids of a cluster. Applications may use the same ids, so these ids identify a cluster stream only
  * if the publisher or a subscriber is a cluster member.
  */
-export const CLUSTER_STREAMS: Readonly<Record<number, string>> = {
+export const CLUSTER_STREAM_PURPOSES: Readonly<Record<number, string>> = {
   100: 'Cluster log',
   101: 'Cluster ingress',
   102: 'Cluster egress',
@@ -26,7 +26,7 @@ const SERVICE_STREAM_IDS = [102, 103, 106];
 const ARCHIVE_REQUEST_STREAM_ID = 10;
 const RECORDING_EVENTS_STREAM_ID = 30;
 /** A cluster client that shares a driver with other clients picks a random egress stream id of at least this value. */
-const FIRST_RANDOM_STREAM_ID = 2 ** 30;
+const MIN_RANDOM_EGRESS_STREAM_ID = 2 ** 30;
 
 // Patterns for the Aeron client names that the servers use, both in this implementation and in Java Aeron.
 const MODULE_NAME_PATTERN = /^(consensus-module|cluster-backup)\b/;
@@ -37,19 +37,21 @@ const ARCHIVE_NAME_PATTERN = /^archive($| archiveId=)/;
 export function streamPurposeOf(flow: Flow): string | undefined {
   const { publication, readers, source } = flow;
   const names = [publication?.client.name ?? '', ...readers.map(({ subscriber }) => subscriber.client.name)];
-  const hasModule = names.some((name) => MODULE_NAME_PATTERN.test(name));
+  const involvesConsensusModule = names.some((name) => MODULE_NAME_PATTERN.test(name));
   // The driver of Java Aeron 1.47 does not report a publication's owner, so the consensus module may be the unknown
   // publisher.
   const isServiceStream = SERVICE_STREAM_IDS.includes(source.streamId) || publication?.client.id === 0;
-  const hasMember = hasModule || (isServiceStream && names.some((name) => SERVICE_NAME_PATTERN.test(name)));
-  const purpose = archivePurposeOf(flow) ?? (hasMember ? CLUSTER_STREAMS[source.streamId] : undefined);
-  if (purpose !== undefined || !hasModule) {
+  const involvesClusterMember =
+    involvesConsensusModule || (isServiceStream && names.some((name) => SERVICE_NAME_PATTERN.test(name)));
+  const purpose =
+    archivePurposeOf(flow) ?? (involvesClusterMember ? CLUSTER_STREAM_PURPOSES[source.streamId] : undefined);
+  if (purpose !== undefined || !involvesConsensusModule) {
     return purpose;
   }
   if (channelParameter(source.channel, 'alias') === 'reply-port') {
     return 'Cluster reply port';
   }
-  return source.streamId >= FIRST_RANDOM_STREAM_ID ? 'Cluster egress' : 'Cluster stream';
+  return source.streamId >= MIN_RANDOM_EGRESS_STREAM_ID ? 'Cluster egress' : 'Cluster stream';
 }
 
 /** Ranks a stream: 2 for an application's stream, 1 for a cluster stream that carries application messages, else 0. */

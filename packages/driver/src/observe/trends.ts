@@ -4,7 +4,7 @@
  * key that is missing from a sample is discarded.
  */
 import type { CountReading, MetricReading } from './driver-state.ts';
-import { RECENT_MS } from './driver-state.ts';
+import { RECENT_EVENT_WINDOW_MS } from './driver-state.ts';
 
 interface TrendEntry {
   readonly value: number;
@@ -14,14 +14,14 @@ interface TrendEntry {
 
 export class Trends {
   #previousEntries = new Map<string, TrendEntry>();
-  #current = new Map<string, TrendEntry>();
+  #currentEntries = new Map<string, TrendEntry>();
   #nowMs = 0;
   #elapsedMs = 0;
 
   /** Starts a new sample. @param nowMs the time from a monotonic clock. */
   beginSample(nowMs: number): void {
-    this.#previousEntries = this.#current;
-    this.#current = new Map();
+    this.#previousEntries = this.#currentEntries;
+    this.#currentEntries = new Map();
     this.#elapsedMs = nowMs - this.#nowMs;
     this.#nowMs = nowMs;
   }
@@ -31,10 +31,10 @@ export class Trends {
   }
 
   count(key: string, value = 0): CountReading {
-    const before = this.#previousEntries.get(key) ?? { value, sinceMs: this.#nowMs, recent: 0 };
-    const growth = Math.max(0, value - before.value);
-    const recent = growth + (this.#nowMs - before.sinceMs < RECENT_MS ? before.recent : 0);
-    this.#current.set(key, { value, sinceMs: growth > 0 ? this.#nowMs : before.sinceMs, recent });
+    const previousEntry = this.#previousEntries.get(key) ?? { value, sinceMs: this.#nowMs, recent: 0 };
+    const growth = Math.max(0, value - previousEntry.value);
+    const recent = growth + (this.#nowMs - previousEntry.sinceMs < RECENT_EVENT_WINDOW_MS ? previousEntry.recent : 0);
+    this.#currentEntries.set(key, { value, sinceMs: growth > 0 ? this.#nowMs : previousEntry.sinceMs, recent });
     return { value, rate: Math.round((growth * 100_000) / Math.max(this.#elapsedMs, 1)) / 100, recent };
   }
 
@@ -43,9 +43,9 @@ export class Trends {
     if (!isTrue) {
       return 0;
     }
-    const before = this.#previousEntries.get(key);
-    const entry = before?.value === value ? before : { value, sinceMs: this.#nowMs, recent: 0 };
-    this.#current.set(key, entry);
+    const previousEntry = this.#previousEntries.get(key);
+    const entry = previousEntry?.value === value ? previousEntry : { value, sinceMs: this.#nowMs, recent: 0 };
+    this.#currentEntries.set(key, entry);
     return Math.round(this.#nowMs - entry.sinceMs);
   }
 }

@@ -16,7 +16,7 @@ import {
   STREAM_ID,
   TERM_LENGTH,
 } from '../testing/receiver-harness.ts';
-import { MAX_CREATIONS_IN_PROGRESS } from './data-packet-dispatcher.ts';
+import { MAX_IMAGE_CREATIONS_PER_PEER } from './data-packet-dispatcher.ts';
 import { DispatcherSession, SESSION_ACTIONS, SESSION_TRANSITIONS } from './session-states.ts';
 import { MAX_COOL_DOWN_SESSIONS, MAX_UNWANTED_SESSIONS, StreamInterest } from './stream-interest.ts';
 
@@ -204,11 +204,11 @@ describe('a SETUP', () => {
 
   it('creates a bounded number of images at a time', () => {
     const harness = idle({ config: { receiverIoVectorCapacity: 2000 } });
-    for (let i = 0; i < MAX_CREATIONS_IN_PROGRESS + 50; i++) {
+    for (let i = 0; i < MAX_IMAGE_CREATIONS_PER_PEER + 50; i++) {
       harness.peer.setup({ sessionId: 5000 + i });
     }
     harness.run(1 * MS);
-    expect(harness.take('create-image')).toHaveLength(MAX_CREATIONS_IN_PROGRESS);
+    expect(harness.take('create-image')).toHaveLength(MAX_IMAGE_CREATIONS_PER_PEER);
     harness.command({ kind: 'setup-rejected', endpointId: ENDPOINT_ID, streamId: STREAM_ID, sessionId: 5000 });
     harness.run(1 * MS);
     harness.peer.setup({ sessionId: -5 });
@@ -222,13 +222,13 @@ describe('a SETUP', () => {
     const route = { sourcePort: SENDER_PORT, targetAddress: peer.target.address, targetPort: peer.target.port };
     const counts = [1, 2, 3].map((host) => {
       peer.send = (content) => world.network.inject({ ...route, content, sourceAddress: `10.9.9.${host}` });
-      for (let i = 0; i <= MAX_CREATIONS_IN_PROGRESS; i++) {
+      for (let i = 0; i <= MAX_IMAGE_CREATIONS_PER_PEER; i++) {
         peer.setup({ sessionId: 1000 * host + i });
       }
       harness.run(1 * MS);
       return harness.take('create-image').length;
     });
-    expect(counts).toEqual([MAX_CREATIONS_IN_PROGRESS, MAX_CREATIONS_IN_PROGRESS, 0]);
+    expect(counts).toEqual([MAX_IMAGE_CREATIONS_PER_PEER, MAX_IMAGE_CREATIONS_PER_PEER, 0]);
   });
 
   it('that is rejected repeatedly reaches the conductor less often than new streams do', () => {
@@ -556,6 +556,6 @@ describe('the session table', () => {
       interest.enter(i, 'ON_COOL_DOWN');
     }
     expect(interest.sessions.size).toBe(MAX_COOL_DOWN_SESSIONS);
-    expect([interest.activeCount, interest.creatingCount]).toEqual([0, 0]);
+    expect([interest.activeCount, interest.pendingImageCount]).toEqual([0, 0]);
   });
 });

@@ -28,12 +28,12 @@ const PENDING_SETUP_TIMEOUT_NS = 1_000_000_000;
 /**
  * Maximum number of concurrent image creations per stream and peer. Further SETUPs are ignored; senders resend them.
  */
-export const MAX_CREATIONS_IN_PROGRESS = 128;
+export const MAX_IMAGE_CREATIONS_PER_PEER = 128;
 /**
  * The maximum number of concurrent image creations for all peers together. It is higher than the limit per peer, so
  * that one peer can't starve the others.
  */
-const MAX_CREATIONS_OF_ALL_PEERS = 2 * MAX_CREATIONS_IN_PROGRESS;
+const MAX_IMAGE_CREATIONS_TOTAL = 2 * MAX_IMAGE_CREATIONS_PER_PEER;
 
 /** Minimum interval between two "exceeded session limit" errors for a stream, in case of a flood of SETUP frames. */
 const SESSION_LIMIT_ERROR_INTERVAL_NS = 10_000_000;
@@ -91,7 +91,7 @@ export class DataPacketDispatcher {
    *
    * @cold
    */
-  get isMissingStream(): boolean {
+  get hasStreamWithoutImage(): boolean {
     for (const { activeCount } of this.#interests.values()) {
       if (activeCount === 0) {
         return true;
@@ -176,7 +176,7 @@ export class DataPacketDispatcher {
   }
 
   /** Returns the identity of the peer that sent the SETUP, if the session's image is still being created. */
-  requesterOf(streamId: number, sessionId: number): string | undefined {
+  setupSenderOf(streamId: number, sessionId: number): string | undefined {
     const session = this.#interests.get(streamId)?.sessions.get(sessionId);
     return session?.state === 'INIT_IN_PROGRESS' ? session.identity : undefined;
   }
@@ -201,7 +201,7 @@ export class DataPacketDispatcher {
     if (session?.image !== undefined) {
       session.image.insertPacket(datagram);
     } else if (SESSION_ACTIONS[session?.state ?? 'UNKNOWN'].data === 'elicit') {
-      this.#onUnknownData(interest, datagram, sessionId);
+      this.#onUnknownSessionData(interest, datagram, sessionId);
     }
   }
 
@@ -240,7 +240,7 @@ export class DataPacketDispatcher {
     if (action === 'connect') {
       session?.image?.onSetup(datagram, setup);
     } else if (action === 'create') {
-      this.#create(interest, datagram, setup);
+      this.#tryCreateImage(interest, datagram, setup);
     }
   }
 
@@ -295,7 +295,7 @@ export class DataPacketDispatcher {
   }
 
   /** @cold */
-  #onUnknownData(interest: StreamInterest<Image>, datagram: ReceivedDatagram, sessionId: number): void {
+  #onUnknownSessionData(interest: StreamInterest<Image>, datagram: ReceivedDatagram, sessionId: number): void {
     const { buffer, offset } = datagram;
     // Do not join a stream at its end: the publication may be gone already, and the image would only time out.
     if ((buffer.getUint8(offset + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_END_OF_STREAM_FLAG) !== 0) {
@@ -315,18 +315,19 @@ export class DataPacketDispatcher {
   }
 
   /** @cold */
-  #create(interest: StreamInterest<Image>, datagram: ReceivedDatagram, setup: SetupFlyweight): void {
+  #tryCreateImage(interest: StreamInterest<Image>, datagram: ReceivedDatagram, setup: SetupFlyweight): void {
     const { sessionId } = setup;
     if (!interest.isWanted(sessionId)) {
       interest.enter(sessionId, 'NO_INTEREST');
       return;
     }
-    const { activeCount, creatingCount } = interest;
-    const isFull = activeCount + creatingCount >= this.#streamSessionLimit;
+    const { activeCount, pendingImageCount } = interest;
+    const isAtSessionLimit = activeCount + pendingImageCount >= this.#streamSessionLimit;
     const { identity } = datagram;
-    const mustWait =
-      creatingCount >= MAX_CREATIONS_OF_ALL_PEERS || interest.creatingCountOf(identity) >= MAX_CREATIONS_IN_PROGRESS;
-    if (isFull || mustWait) {
+    const hasTooManyCreations =
+      pendingImageCount >= MAX_IMAGE_CREATIONS_TOTAL ||
+      interest.pendingImageCountOf(identity) >= MAX_IMAGE_CREATIONS_PER_PEER;
+    if (isAtSessionLimit || hasTooManyCreations) {
       return;
     }
     const isAdmitted = interest.sessions.has(sessionId) || this.#dependencies.admitSession(datagram);

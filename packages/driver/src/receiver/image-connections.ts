@@ -13,7 +13,7 @@ import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 const NEVER_NS = -Number.MAX_SAFE_INTEGER;
 
 /** How long frames must arrive only from a new sender address before the image switches to that address. */
-const SENDER_TIMEOUT_NS = 1_000_000_000;
+const ADDRESS_CHANGE_DELAY_NS = 1_000_000_000;
 
 /** The transports of an endpoint, by index. */
 export interface TransportSlots {
@@ -30,9 +30,9 @@ export class ImageConnection {
    * A candidate for the sender's new address: frames of this stream arrive from there, while nothing arrives from the
    * control address.
    */
-  nextAddress: SocketAddress | undefined;
-  /** When `nextAddress` was set. */
-  nextAddressNs: number;
+  candidateAddress: SocketAddress | undefined;
+  /** When `candidateAddress` was set. */
+  candidateSinceNs: number;
   lastActivityNs = 0;
   lastFrameNs = NEVER_NS;
   /** End position of the stream, as received on this transport. */
@@ -43,15 +43,15 @@ export class ImageConnection {
 
   constructor(controlAddress: SocketAddress, nowNs: number) {
     this.controlAddress = controlAddress;
-    this.nextAddress = undefined;
-    this.nextAddressNs = 0;
+    this.candidateAddress = undefined;
+    this.candidateSinceNs = 0;
     this.lastActivityNs = nowNs;
     this.eosPosition = 0;
     this.isEos = false;
   }
 
   isAt(address: string, port: number): boolean {
-    return isFrom(this.controlAddress, address, port);
+    return isSameAddress(this.controlAddress, address, port);
   }
 
   /**
@@ -64,28 +64,30 @@ export class ImageConnection {
    *
    * @cold
    */
-  onDuplicateFrame(address: string, port: number, nowNs: number): void {
-    const { controlAddress, nextAddress } = this;
-    if (isFrom(controlAddress, address, port)) {
-      this.nextAddress = undefined;
-    } else if (nextAddress === undefined || !isFrom(nextAddress, address, port)) {
-      this.nextAddress = { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
-      this.nextAddressNs = nowNs;
-    } else if (nowNs - this.nextAddressNs >= SENDER_TIMEOUT_NS) {
-      this.controlAddress = nextAddress;
-      this.nextAddress = undefined;
+  detectAddressChange(address: string, port: number, nowNs: number): void {
+    const { controlAddress, candidateAddress } = this;
+    if (isSameAddress(controlAddress, address, port)) {
+      this.candidateAddress = undefined;
+    } else if (candidateAddress === undefined || !isSameAddress(candidateAddress, address, port)) {
+      this.candidateAddress = { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
+      this.candidateSinceNs = nowNs;
+    } else if (nowNs - this.candidateSinceNs >= ADDRESS_CHANGE_DELAY_NS) {
+      this.controlAddress = candidateAddress;
+      this.candidateAddress = undefined;
     }
   }
 
-  /** Called for a frame while `nextAddress` is set. A frame from the control address cancels the change of address. */
-  onOtherFrame(address: string, port: number): void {
-    if (isFrom(this.controlAddress, address, port)) {
-      this.nextAddress = undefined;
+  /**
+   * Called for a frame while `candidateAddress` is set. A frame from the control address cancels the change of address.
+   */
+  cancelChangeIfOldAddress(address: string, port: number): void {
+    if (isSameAddress(this.controlAddress, address, port)) {
+      this.candidateAddress = undefined;
     }
   }
 }
 
-function isFrom(address: SocketAddress, sourceAddress: string, sourcePort: number): boolean {
+function isSameAddress(address: SocketAddress, sourceAddress: string, sourcePort: number): boolean {
   return address.port === sourcePort && address.address === sourceAddress;
 }
 

@@ -32,7 +32,7 @@ const PROBE_INTERVAL_NS = 200_000_000;
  */
 const SM_INTERVAL_PER_STREAM_NS = 2_000_000;
 const MAX_SM_INTERVAL_NS = 1_000_000_000;
-const SMS_PER_LIVENESS_TIMEOUT = 10;
+const MIN_SM_COUNT_PER_LIVENESS = 10;
 /**
  * The maximum number of doublings of the status message interval, which limits the interval to 8 times the configured
  * value.
@@ -50,15 +50,15 @@ export class ImageFeedback {
   /** The next status message is due after this time. */
   smDeadlineNs = 0;
   isSendingEos = false;
-  readonly credit = new ReplyCredit();
+  readonly credit = new FeedbackCredit();
   readonly #dependencies: ReceiverImageDependencies;
   readonly #job: Job;
   readonly #startPosition: number = 0;
-  #lastSmChange: number;
+  #lastSmChangeNumber: number;
   /** How many times in a row the same status message has been resent. Capped at `MAX_BACKOFF_DOUBLINGS`. */
   #repeatCount = 0;
-  #lastLossChange: number;
-  #lastRttRequest: number;
+  #lastLossChangeNumber: number;
+  #lastRttRequestCount: number;
   #nextProbeNs = PAST_DEADLINE_NS;
   /**
    * The timestamp in the last request for a round-trip measurement. Only a recipient of that request knows the exact
@@ -69,7 +69,7 @@ export class ImageFeedback {
    * The timestamp in the request before the last one. A reply with this timestamp is accepted too, because a round trip
    * can exceed the probe interval.
    */
-  #earlierProbeTimestampNs = Number.NaN;
+  #previousProbeTimestampNs = Number.NaN;
   #isSmEnabled: boolean;
   #rejectionReason: string | undefined;
   #responseSessionId: number | undefined;
@@ -82,9 +82,9 @@ export class ImageFeedback {
     this.#startPosition = position;
     this.lastSmPosition = position;
     this.overRunThreshold = position + termLength / 2;
-    this.#lastSmChange = NO_CHANGE;
-    this.#lastLossChange = NO_CHANGE;
-    this.#lastRttRequest = NO_CHANGE;
+    this.#lastSmChangeNumber = NO_CHANGE;
+    this.#lastLossChangeNumber = NO_CHANGE;
+    this.#lastRttRequestCount = NO_CHANGE;
     this.smDeadlineNs = PAST_DEADLINE_NS; // send the first status message immediately, because it opens the window
     this.#isSmEnabled = true;
     this.#rejectionReason = undefined;
@@ -131,9 +131,9 @@ export class ImageFeedback {
   work(now: CycleTime, hasChanged: boolean): number {
     const isStatusMessageDue = this.#isSmEnabled && this.smDeadlineNs - now.ns < 0;
     if (hasChanged) {
-      return this.#sendDue(now, isStatusMessageDue) + this.#processLoss() + this.#measureRtt();
+      return this.#sendStatusOrRejection(now, isStatusMessageDue) + this.#processLoss() + this.#measureRtt();
     }
-    return isStatusMessageDue ? this.#sendDue(now, true) : 0;
+    return isStatusMessageDue ? this.#sendStatusOrRejection(now, true) : 0;
   }
 
   /**
@@ -173,43 +173,43 @@ export class ImageFeedback {
     const echoTimestampNs = buffer.getInt64Unaligned(offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET);
     const receptionDeltaNs = buffer.getInt64Unaligned(offset + RTT_MEASUREMENT_RECEPTION_DELTA_NS_OFFSET);
     this.credit.hasResponded ||=
-      echoTimestampNs === this.#probeTimestampNs || echoTimestampNs === this.#earlierProbeTimestampNs;
+      echoTimestampNs === this.#probeTimestampNs || echoTimestampNs === this.#previousProbeTimestampNs;
     const sinceSentNs = receiver.clock.nanoTime() - echoTimestampNs;
-    const isPossible = receptionDeltaNs >= 0 && receptionDeltaNs <= sinceSentNs;
-    if (isPossible && sinceSentNs <= receiver.config.imageLivenessTimeoutNs) {
+    const isDeltaPlausible = receptionDeltaNs >= 0 && receptionDeltaNs <= sinceSentNs;
+    if (isDeltaPlausible && sinceSentNs <= receiver.config.imageLivenessTimeoutNs) {
       state.onRtt(sinceSentNs - receptionDeltaNs);
     }
   }
 
-  #sendDue(now: CycleTime, hasTimedOut: boolean): number {
-    const change = this.#dependencies.state.readStatusMessage();
+  #sendStatusOrRejection(now: CycleTime, hasTimedOut: boolean): number {
+    const changeNumber = this.#dependencies.state.readStatusMessage();
     if (this.#rejectionReason !== undefined) {
       return hasTimedOut ? this.#sendRejection(this.#rejectionReason, now) : 0;
     }
-    if (change === this.#lastSmChange && !hasTimedOut) {
+    if (changeNumber === this.#lastSmChangeNumber && !hasTimedOut) {
       return 0;
     }
     if (hasTimedOut && this.#responseSessionId !== undefined) {
       this.#sendResponseSetup(this.#responseSessionId);
     }
-    if (change !== WRITE_IN_PROGRESS) {
-      this.#sendStatusMessage(change, now);
+    if (changeNumber !== WRITE_IN_PROGRESS) {
+      this.#sendStatusMessage(changeNumber, now);
     }
     return 1;
   }
 
-  #sendStatusMessage(change: number, now: CycleTime): void {
+  #sendStatusMessage(changeNumber: number, now: CycleTime): void {
     const { spec, state, endpoint, receiver, writer } = this.#dependencies;
     const { termLength } = spec;
-    const isScheduled = change !== NO_CHANGE;
-    const position = isScheduled ? state.smPosition : this.#startPosition;
+    const hasConductorUpdate = changeNumber !== NO_CHANGE;
+    const position = hasConductorUpdate ? state.smPosition : this.#startPosition;
     const { statusMessage } = endpoint.frames;
     statusMessage.sessionId = spec.sessionId;
     statusMessage.streamId = spec.streamId;
     // Computed inline, because passing the position to a helper function would allocate.
     statusMessage.consumptionTermId = (spec.initialTermId + Math.floor(position / termLength)) | 0;
     statusMessage.consumptionTermOffset = position & (termLength - 1);
-    statusMessage.receiverWindowLength = isScheduled ? state.smWindowLength : spec.initialWindowLength;
+    statusMessage.receiverWindowLength = hasConductorUpdate ? state.smWindowLength : spec.initialWindowLength;
     statusMessage.flags = this.isSendingEos ? STATUS_MESSAGE_END_OF_STREAM_FLAG : 0;
     this.#send(statusMessage, receiver.counters.statusMessagesSent);
     this.lastSmPosition = position;
@@ -217,17 +217,19 @@ export class ImageFeedback {
     state.putSentSmPosition(writer.floor);
     this.lastWindowLength = statusMessage.receiverWindowLength;
     this.overRunThreshold = position + termLength / 2;
-    const isRepeated = change === this.#lastSmChange && !this.isSendingEos && this.#responseSessionId === undefined;
+    const isRepeated =
+      changeNumber === this.#lastSmChangeNumber && !this.isSendingEos && this.#responseSessionId === undefined;
     this.#repeatCount = isRepeated ? Math.min(this.#repeatCount + 1, MAX_BACKOFF_DOUBLINGS) : 0;
-    this.#lastSmChange = change;
+    this.#lastSmChangeNumber = changeNumber;
     const { statusMessageTimeoutNs, imageLivenessTimeoutNs, timerSlackNs } = receiver.config;
     const backoffNs = Math.min(
       statusMessageTimeoutNs * (1 << this.#repeatCount),
       receiver.counters.images.count * SM_INTERVAL_PER_STREAM_NS,
-      imageLivenessTimeoutNs / SMS_PER_LIVENESS_TIMEOUT,
+      imageLivenessTimeoutNs / MIN_SM_COUNT_PER_LIVENESS,
       MAX_SM_INTERVAL_NS,
     );
-    this.smDeadlineNs = now.ns + receiver.schedule.alignedNs(Math.max(backoffNs, statusMessageTimeoutNs), timerSlackNs);
+    this.smDeadlineNs =
+      now.ns + receiver.schedule.alignedIntervalNs(Math.max(backoffNs, statusMessageTimeoutNs), timerSlackNs);
     this.updateActiveTransportCount(now);
   }
 
@@ -279,12 +281,12 @@ export class ImageFeedback {
 
   #processPendingLoss(): number {
     const { state, spec } = this.#dependencies;
-    const change = state.readLoss();
-    if (change === this.#lastLossChange || state.isRevoked) {
+    const changeNumber = state.readLoss();
+    if (changeNumber === this.#lastLossChangeNumber || state.isRevoked) {
       return 0;
     }
-    if (change !== WRITE_IN_PROGRESS) {
-      this.#lastLossChange = change;
+    if (changeNumber !== WRITE_IN_PROGRESS) {
+      this.#lastLossChangeNumber = changeNumber;
       if (spec.isReliable) {
         this.#sendNak();
       } else {
@@ -320,10 +322,10 @@ export class ImageFeedback {
 
   #measureRtt(): number {
     const request = this.#dependencies.state.rttRequestCount;
-    if (request === this.#lastRttRequest) {
+    if (request === this.#lastRttRequestCount) {
       return 0;
     }
-    this.#lastRttRequest = request;
+    this.#lastRttRequestCount = request;
     this.#sendRttRequest();
     return 1;
   }
@@ -355,10 +357,10 @@ export class ImageFeedback {
     rtt.flags = RTT_MEASUREMENT_REPLY_FLAG;
     rtt.receptionDeltaNs = 0;
     if (this.credit.take(rtt.frameLength, false)) {
-      const at = rtt.offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET;
-      buffer.putInt64Unaligned(at, receiver.clock.nanoTime());
-      this.#earlierProbeTimestampNs = this.#probeTimestampNs;
-      this.#probeTimestampNs = buffer.getInt64Unaligned(at);
+      const timestampOffset = rtt.offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET;
+      buffer.putInt64Unaligned(timestampOffset, receiver.clock.nanoTime());
+      this.#previousProbeTimestampNs = this.#probeTimestampNs;
+      this.#probeTimestampNs = buffer.getInt64Unaligned(timestampOffset);
       endpoint.send(rtt, connections);
     }
   }
@@ -371,9 +373,9 @@ export class ImageFeedback {
 
 const { perPeer: FEEDBACK_RATIO } = LIMITS.FEEDBACK;
 /** NAKs get a lower byte limit than other feedback to an unverified address, to leave room for status messages. */
-const NAK_RATIO = FEEDBACK_RATIO - 1;
+const MAX_NAK_AMPLIFICATION = FEEDBACK_RATIO - 1;
 
-class ReplyCredit {
+class FeedbackCredit {
   receivedLength = 0;
   /** Whether the sender has proved that it receives the frames that this driver sends to its address. */
   hasResponded = false;
@@ -387,7 +389,7 @@ class ReplyCredit {
     if (this.hasResponded) {
       return true;
     }
-    if (this.#sentLength + length > (isNak ? NAK_RATIO : FEEDBACK_RATIO) * this.receivedLength) {
+    if (this.#sentLength + length > (isNak ? MAX_NAK_AMPLIFICATION : FEEDBACK_RATIO) * this.receivedLength) {
       return false;
     }
     this.#sentLength += length;

@@ -81,13 +81,21 @@ export class ImageWriter {
       insertFrames(term, termOffset, buffer, offset, length);
     } else if (missing.overlaps(position, termBytes)) {
       // A retransmission, or another destination's packet, can have different frame boundaries from the original.
-      for (let at = 0; at < length; ) {
-        const alignedLength = alignFrame(buffer.view.getInt32(offset + at + DATA_HEADER_FRAME_LENGTH_OFFSET, true));
+      for (let frameOffset = 0; frameOffset < length; ) {
+        const alignedLength = alignFrame(
+          buffer.view.getInt32(offset + frameOffset + DATA_HEADER_FRAME_LENGTH_OFFSET, true),
+        );
         if (missing.tryFill(position, alignedLength)) {
-          insertFrames(term, termOffset + at, buffer, offset + at, Math.min(alignedLength, length - at));
+          insertFrames(
+            term,
+            termOffset + frameOffset,
+            buffer,
+            offset + frameOffset,
+            Math.min(alignedLength, length - frameOffset),
+          );
         }
         position.value += alignedLength;
-        at += alignedLength;
+        frameOffset += alignedLength;
       }
     }
   }

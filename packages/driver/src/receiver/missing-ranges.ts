@@ -17,7 +17,7 @@ import type { Int64Cell } from '@aeron/core/internal';
  * a gap.
  */
 export const MAX_GAP_COUNT = 4096;
-const INITIAL_GAP_COUNT = 8;
+const INITIAL_GAP_CAPACITY = 8;
 const NO_GAPS = new Float64Array(0);
 
 /**
@@ -25,21 +25,23 @@ const NO_GAPS = new Float64Array(0);
  */
 export class MissingRanges {
   /** Everything from this position on is missing. */
-  #end = 0;
-  /** The start and the end of each gap below `#end`, in stream order. Gaps are never empty or adjacent. */
-  #bounds = NO_GAPS;
-  #count = 0;
+  #writtenEndPosition = 0;
+  /**
+   * The start and the end of each gap below `#writtenEndPosition`, in stream order. Gaps are never empty or adjacent.
+   */
+  #gapBounds = NO_GAPS;
+  #gapCount = 0;
 
   constructor(joinPosition: number) {
-    this.#end = joinPosition;
+    this.#writtenEndPosition = joinPosition;
   }
 
   /** Like `tryFill`, but succeeds only if the range starts exactly at the end of the written data. */
   tryAppend(position: Int64Cell, length: number): boolean {
-    if (position.value !== this.#end) {
+    if (position.value !== this.#writtenEndPosition) {
       return false;
     }
-    this.#end += length;
+    this.#writtenEndPosition += length;
     return true;
   }
 
@@ -47,35 +49,35 @@ export class MissingRanges {
   tryFill(position: Int64Cell, length: number): boolean {
     const start = position.value;
     const end = start + length;
-    if (start >= this.#end) {
-      if (start > this.#end) {
-        if (!this.#tryInsertGap(this.#count)) {
+    if (start >= this.#writtenEndPosition) {
+      if (start > this.#writtenEndPosition) {
+        if (!this.#tryInsertGap(this.#gapCount)) {
           return false;
         }
-        this.#bounds[2 * this.#count - 2] = this.#end;
-        this.#bounds[2 * this.#count - 1] = start;
+        this.#gapBounds[2 * this.#gapCount - 2] = this.#writtenEndPosition;
+        this.#gapBounds[2 * this.#gapCount - 1] = start;
       }
-      this.#end = end;
+      this.#writtenEndPosition = end;
       return true;
     }
     const index = this.#firstGapEndingAfter(position);
-    if (index === this.#count) {
+    if (index === this.#gapCount) {
       return false;
     }
-    const gapStart = this.#bounds[2 * index] as number;
-    const gapEnd = this.#bounds[2 * index + 1] as number;
+    const gapStart = this.#gapBounds[2 * index] as number;
+    const gapEnd = this.#gapBounds[2 * index + 1] as number;
     if (start < gapStart || end > gapEnd) {
       return false;
     }
     if (start === gapStart && end === gapEnd) {
       this.#removeGaps(index, 1);
     } else if (start === gapStart) {
-      this.#bounds[2 * index] = end;
+      this.#gapBounds[2 * index] = end;
     } else if (end === gapEnd) {
-      this.#bounds[2 * index + 1] = start;
+      this.#gapBounds[2 * index + 1] = start;
     } else if (this.#tryInsertGap(index)) {
-      this.#bounds[2 * index + 1] = start;
-      this.#bounds[2 * index + 2] = end;
+      this.#gapBounds[2 * index + 1] = start;
+      this.#gapBounds[2 * index + 2] = end;
     } else {
       return false;
     }
@@ -86,26 +88,26 @@ export class MissingRanges {
   overlaps(position: Int64Cell, length: number): boolean {
     const end = position.value + length;
     const index = this.#firstGapEndingAfter(position);
-    return end > this.#end || (index < this.#count && (this.#bounds[2 * index] as number) < end);
+    return end > this.#writtenEndPosition || (index < this.#gapCount && (this.#gapBounds[2 * index] as number) < end);
   }
 
   /**
    * Drops the gaps below `position`, which the subscribers have skipped. They are never filled, and would accumulate.
    */
   discardBelow(position: Int64Cell): void {
-    this.#end = Math.max(this.#end, position.value);
-    if (this.#count > 0 && (this.#bounds[0] as number) < position.value) {
+    this.#writtenEndPosition = Math.max(this.#writtenEndPosition, position.value);
+    if (this.#gapCount > 0 && (this.#gapBounds[0] as number) < position.value) {
       this.#removeGaps(0, this.#firstGapEndingAfter(position));
-      this.#bounds[0] = Math.max(this.#bounds[0] as number, position.value);
+      this.#gapBounds[0] = Math.max(this.#gapBounds[0] as number, position.value);
     }
   }
 
   #firstGapEndingAfter(position: Int64Cell): number {
     let low = 0;
-    let high = this.#count;
+    let high = this.#gapCount;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((this.#bounds[2 * middle + 1] as number) > position.value) {
+      if ((this.#gapBounds[2 * middle + 1] as number) > position.value) {
         high = middle;
       } else {
         low = middle + 1;
@@ -118,26 +120,26 @@ export class MissingRanges {
    * Makes room for a new gap: shifts the gaps at `index` and above by one slot. The slot at `index` keeps its values.
    */
   #tryInsertGap(index: number): boolean {
-    if (this.#count === MAX_GAP_COUNT) {
+    if (this.#gapCount === MAX_GAP_COUNT) {
       return false;
     }
-    if (2 * this.#count === this.#bounds.length) {
+    if (2 * this.#gapCount === this.#gapBounds.length) {
       this.#grow();
     }
-    this.#bounds.copyWithin(2 * index + 2, 2 * index, 2 * this.#count);
-    this.#count++;
+    this.#gapBounds.copyWithin(2 * index + 2, 2 * index, 2 * this.#gapCount);
+    this.#gapCount++;
     return true;
   }
 
   #removeGaps(index: number, count: number): void {
-    this.#bounds.copyWithin(2 * index, 2 * (index + count), 2 * this.#count);
-    this.#count -= count;
+    this.#gapBounds.copyWithin(2 * index, 2 * (index + count), 2 * this.#gapCount);
+    this.#gapCount -= count;
   }
 
   /** @cold */
   #grow(): void {
-    const bounds = new Float64Array(2 * Math.max(2 * this.#count, INITIAL_GAP_COUNT));
-    bounds.set(this.#bounds);
-    this.#bounds = bounds;
+    const bounds = new Float64Array(2 * Math.max(2 * this.#gapCount, INITIAL_GAP_CAPACITY));
+    bounds.set(this.#gapBounds);
+    this.#gapBounds = bounds;
   }
 }

@@ -41,7 +41,12 @@ export const HEARTBEAT_PACKET = 0;
  * HEARTBEAT_PACKET or INVALID_PACKET.
  * @source aeron-driver/PublicationImage
  */
-export function packetTermLength(buffer: AtomicBuffer, offset: number, length: number, termLength: number): number {
+export function validatedLengthInTerm(
+  buffer: AtomicBuffer,
+  offset: number,
+  length: number,
+  termLength: number,
+): number {
   const termOffset = buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
   if (termOffset < 0 || termOffset >= termLength || (termOffset & (FRAME_ALIGNMENT - 1)) !== 0) {
     return INVALID_PACKET;
@@ -57,17 +62,17 @@ export function packetTermLength(buffer: AtomicBuffer, offset: number, length: n
   const streamId = view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true);
   const termId = view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true);
   const termRemaining = termLength - termOffset;
-  let covered = 0;
+  let coveredLength = 0;
   let type: number;
   do {
-    const frameOffset = offset + covered;
+    const frameOffset = offset + coveredLength;
     const frameLength = view.getInt32(frameOffset + DATA_HEADER_FRAME_LENGTH_OFFSET, true);
     type = view.getUint16(frameOffset + DATA_HEADER_TYPE_OFFSET, true);
     if (
       frameLength < DATA_HEADER_BLOCK_LENGTH ||
-      frameLength > termRemaining - covered ||
+      frameLength > termRemaining - coveredLength ||
       (type !== FrameType.DATA && type !== FrameType.PAD) ||
-      view.getInt32(frameOffset + DATA_HEADER_TERM_OFFSET_OFFSET, true) !== termOffset + covered
+      view.getInt32(frameOffset + DATA_HEADER_TERM_OFFSET_OFFSET, true) !== termOffset + coveredLength
     ) {
       return INVALID_PACKET;
     }
@@ -80,9 +85,10 @@ export function packetTermLength(buffer: AtomicBuffer, offset: number, length: n
       view.setInt32(frameOffset + DATA_HEADER_STREAM_ID_OFFSET, streamId, true);
       view.setInt32(frameOffset + DATA_HEADER_TERM_ID_OFFSET, termId, true);
     }
-    covered += (frameLength + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT; // `alignFrame`, inlined to save a call per frame
-  } while (covered < length);
-  return covered === length || type === FrameType.PAD ? covered : INVALID_PACKET;
+    // `alignFrame`, inlined to save a call per frame
+    coveredLength += (frameLength + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT;
+  } while (coveredLength < length);
+  return coveredLength === length || type === FrameType.PAD ? coveredLength : INVALID_PACKET;
 }
 
 /**
@@ -91,7 +97,12 @@ export function packetTermLength(buffer: AtomicBuffer, offset: number, length: n
  *
  * @param segmentLength the length of each datagram but the last.
  */
-export function isOnePacket({ view }: AtomicBuffer, offset: number, length: number, segmentLength: number): boolean {
+export function canMergeIntoOnePacket(
+  { view }: AtomicBuffer,
+  offset: number,
+  length: number,
+  segmentLength: number,
+): boolean {
   if (((length | segmentLength) & (FRAME_ALIGNMENT - 1)) !== 0) {
     return false;
   }
@@ -99,14 +110,14 @@ export function isOnePacket({ view }: AtomicBuffer, offset: number, length: numb
   const streamId = view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true);
   const termId = view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true);
   const termOffset = view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
-  for (let at = offset; at < offset + length; at += segmentLength) {
+  for (let datagramOffset = offset; datagramOffset < offset + length; datagramOffset += segmentLength) {
     if (
-      view.getUint8(at + DATA_HEADER_VERSION_OFFSET) !== FRAME_PROTOCOL_VERSION ||
-      view.getUint16(at + DATA_HEADER_TYPE_OFFSET, true) !== FrameType.DATA ||
-      view.getInt32(at + DATA_HEADER_SESSION_ID_OFFSET, true) !== sessionId ||
-      view.getInt32(at + DATA_HEADER_STREAM_ID_OFFSET, true) !== streamId ||
-      view.getInt32(at + DATA_HEADER_TERM_ID_OFFSET, true) !== termId ||
-      view.getInt32(at + DATA_HEADER_TERM_OFFSET_OFFSET, true) !== termOffset + at - offset
+      view.getUint8(datagramOffset + DATA_HEADER_VERSION_OFFSET) !== FRAME_PROTOCOL_VERSION ||
+      view.getUint16(datagramOffset + DATA_HEADER_TYPE_OFFSET, true) !== FrameType.DATA ||
+      view.getInt32(datagramOffset + DATA_HEADER_SESSION_ID_OFFSET, true) !== sessionId ||
+      view.getInt32(datagramOffset + DATA_HEADER_STREAM_ID_OFFSET, true) !== streamId ||
+      view.getInt32(datagramOffset + DATA_HEADER_TERM_ID_OFFSET, true) !== termId ||
+      view.getInt32(datagramOffset + DATA_HEADER_TERM_OFFSET_OFFSET, true) !== termOffset + datagramOffset - offset
     ) {
       return false;
     }

@@ -18,18 +18,18 @@ const STARTUP_RATE_FACTOR = 5;
 const TICK_NS = PATH_PROBE_INTERVAL_NS / STARTUP_RATE_FACTOR;
 
 /** A host to which probes are sent. Its name is resolved once for all subscriptions that probe it. */
-interface Target {
+interface ProbeTarget {
   readonly name: string;
   /** The endpoints that probe this target, each with the time of its last probe. */
   readonly endpoints: Map<ReceiveChannelEndpoint, number>;
   address: SocketAddress | undefined;
   /** When the last lookup of the name completed. Infinity while a lookup is in progress. */
-  resolvedNs: number;
+  lastResolvedNs: number;
 }
 
 export class PathKeepalive {
   readonly #outbox: ConductorOutbox;
-  readonly #targets = new Map<string, Target>();
+  readonly #targets = new Map<string, ProbeTarget>();
   #nextTickNs = Number.NEGATIVE_INFINITY;
 
   constructor(outbox: ConductorOutbox) {
@@ -37,10 +37,15 @@ export class PathKeepalive {
   }
 
   add(endpoint: ReceiveChannelEndpoint, name: string): void {
-    const never = Number.NEGATIVE_INFINITY;
-    const target = this.#targets.get(name) ?? { name, endpoints: new Map(), address: undefined, resolvedNs: never };
+    const neverNs = Number.NEGATIVE_INFINITY;
+    const target = this.#targets.get(name) ?? {
+      name,
+      endpoints: new Map(),
+      address: undefined,
+      lastResolvedNs: neverNs,
+    };
     this.#targets.set(name, target);
-    target.endpoints.set(endpoint, never);
+    target.endpoints.set(endpoint, neverNs);
     this.#probeIfDue(target, endpoint, endpoint.now.ns);
   }
 
@@ -62,7 +67,7 @@ export class PathKeepalive {
     if (target === undefined) {
       return;
     }
-    target.resolvedNs = nowNs;
+    target.lastResolvedNs = nowNs;
     if (address !== undefined && !(target.address && isSameSocketAddress(target.address, address))) {
       target.address = address;
       for (const endpoint of target.endpoints.keys()) {
@@ -87,12 +92,15 @@ export class PathKeepalive {
    * Sends a probe and starts a name lookup, each only if its interval has elapsed. Lookups are periodic because probes
    * get no response, so only a lookup can reveal that the target's address has changed.
    */
-  #probeIfDue(target: Target, endpoint: ReceiveChannelEndpoint, nowNs: number): void {
+  #probeIfDue(target: ProbeTarget, endpoint: ReceiveChannelEndpoint, nowNs: number): void {
     const { name, address, endpoints } = target;
-    const rateFactor = endpoint.dispatcher.isMissingStream ? STARTUP_RATE_FACTOR : 1;
-    const isStale = (nowNs - target.resolvedNs) * rateFactor >= DESTINATION_TIMEOUT_NS;
-    if (isStale && this.#outbox.offer({ kind: 'resolve-path', target: name, isRepeated: address !== undefined })) {
-      target.resolvedNs = Number.POSITIVE_INFINITY;
+    const rateFactor = endpoint.dispatcher.hasStreamWithoutImage ? STARTUP_RATE_FACTOR : 1;
+    const isAddressStale = (nowNs - target.lastResolvedNs) * rateFactor >= DESTINATION_TIMEOUT_NS;
+    if (
+      isAddressStale &&
+      this.#outbox.offer({ kind: 'resolve-path', target: name, isRepeated: address !== undefined })
+    ) {
+      target.lastResolvedNs = Number.POSITIVE_INFINITY;
     }
     if (address !== undefined && (nowNs - (endpoints.get(endpoint) as number)) * rateFactor >= PATH_PROBE_INTERVAL_NS) {
       endpoints.set(endpoint, nowNs);

@@ -31,17 +31,17 @@ import {
 import { DESTINATION_TIMEOUT_NS, routeIdOf, type UdpChannel } from '../channels/udp-channel.ts';
 import type { SetupRejection } from '../shared/agent-commands.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
-import { type EndpointLoss, NO_LOSS } from '../strategies/loss-generator.ts';
+import { type EndpointLoss, NO_LOSS_GENERATORS } from '../strategies/loss-generator.ts';
 import { ControlFrames } from './control-frames.ts';
 import { DataPacketDispatcher, type DispatcherDependencies } from './data-packet-dispatcher.ts';
 import type { ImageConnections } from './image-connections.ts';
-import { isOnePacket } from './packet-validation.ts';
+import { canMergeIntoOnePacket } from './packet-validation.ts';
 import { type OpenEndpointCommand, type ReceiveTransport, sendError, TransportTable } from './receive-transport.ts';
 import { ReceivedDatagram } from './received-datagram.ts';
 import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
 
 /** The maximum bytes read per socket and duty cycle is this value or the receive buffer size, whichever is larger. */
-const MIN_LENGTH_PER_POLL = 128 * 1024;
+const MIN_READ_BUDGET_BYTES = 128 * 1024;
 /**
  * A rejected stream counts as this many streams against the peer's quota of new streams. The cost is high because the
  * conductor has to process each resent SETUP.
@@ -87,7 +87,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     this.dispatcher = new DataPacketDispatcher(this, dependencies.config.streamSessionLimit);
     this.#dependencies = dependencies;
     this.#events = dependencies.events;
-    this.#loss = loss ?? NO_LOSS;
+    this.#loss = loss ?? NO_LOSS_GENERATORS;
     this.#receiverIdLow = Number(BigInt.asIntN(32, receiverId));
     this.#receiverIdHigh = Number(BigInt.asIntN(32, receiverId >> 32n));
     this.#datagram = new ReceivedDatagram();
@@ -103,18 +103,22 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     for (let i = 0; i < all.length; i++) {
       const transport = all[i];
       let length = 0;
-      let isFull = transport?.isOpen === true;
+      let hasHitPollLimit = transport?.isOpen === true;
       // Halve the buffer length, because Linux reports twice the length that was set.
-      const maxLength = Math.max(MIN_LENGTH_PER_POLL, (transport?.socket.receiveBufferLength ?? 0) >> 1);
+      const maxLength = Math.max(MIN_READ_BUDGET_BYTES, (transport?.socket.receiveBufferLength ?? 0) >> 1);
       // A poll that reaches its limit means that more datagrams are waiting. Keep reading, because the receive buffer
       // might overflow before the next pass. The loop limits the number of datagrams as well as the bytes, because
       // empty datagrams add no bytes.
-      for (let count = 0; isFull && length < maxLength && count * FRAME_ALIGNMENT < maxLength; count += limit) {
+      for (
+        let count = 0;
+        hasHitPollLimit && length < maxLength && count * FRAME_ALIGNMENT < maxLength;
+        count += limit
+      ) {
         const countBefore = this.#datagramCount;
         length += (transport as ReceiveTransport).socket.poll(this.#onDatagram, i, limit, this.#onBatch);
-        isFull = ((this.#datagramCount - countBefore) | 0) >= limit;
+        hasHitPollLimit = ((this.#datagramCount - countBefore) | 0) >= limit;
       }
-      if (isFull || transport?.secureSocket?.hasBacklog === true) {
+      if (hasHitPollLimit || transport?.secureSocket?.hasBacklog === true) {
         this.job.wake();
       }
       total += length;
@@ -132,7 +136,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       for (let i = 0; i < this.transports.transportCount; i++) {
         const transport = this.transports.at(i);
         if (transport?.needsSetupRequest(now)) {
-          this.requestAnySetup(transport);
+          this.requestAllSetups(transport);
           workCount++;
         }
       }
@@ -188,16 +192,16 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   /** Requests the SETUP of one session from the control address, if the channel has one. */
   requestSessionSetup(streamId: number, sessionId: number): void {
     const transport = this.transports.isMultiDestination ? undefined : this.transports.at(0);
-    if (transport?.explicitControl !== undefined) {
-      this.#requestSetup(transport, transport.explicitControl, streamId, sessionId);
+    if (transport?.explicitControlAddress !== undefined) {
+      this.#requestSetup(transport, transport.explicitControlAddress, streamId, sessionId);
     }
   }
 
   /** Requests the SETUPs of all sessions from the control address, if the channel has one. */
-  requestAnySetup(transport: ReceiveTransport): void {
-    if (transport.explicitControl !== undefined) {
+  requestAllSetups(transport: ReceiveTransport): void {
+    if (transport.explicitControlAddress !== undefined) {
       transport.onSetupRequested(this.now.ns);
-      this.#requestSetup(transport, transport.explicitControl, 0, 0);
+      this.#requestSetup(transport, transport.explicitControlAddress, 0, 0);
     }
   }
 
@@ -225,7 +229,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   /** Called if the conductor created no image for a SETUP. @cold */
   onSetupRejected(streamId: number, sessionId: number, rejection: SetupRejection | undefined): void {
     const { newStreams } = this.#dependencies;
-    const identity = this.dispatcher.requesterOf(streamId, sessionId);
+    const identity = this.dispatcher.setupSenderOf(streamId, sessionId);
     if (identity !== undefined && !isTrusted(identity)) {
       newStreams.forceAcquire(
         identity,
@@ -235,7 +239,11 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     this.dispatcher.removeSession(streamId, sessionId, 'INIT_IN_PROGRESS');
     const transport = rejection && this.transports.at(rejection.transportIndex);
     if (rejection !== undefined && transport !== undefined) {
-      this.#sendOne(transport, this.frames.rejection(sessionId, streamId, rejection.reason), rejection.controlAddress);
+      this.#sendOrCountFailure(
+        transport,
+        this.frames.rejection(sessionId, streamId, rejection.reason),
+        rejection.controlAddress,
+      );
       this.#dependencies.counters.errorFramesSent.incrementRelease();
     }
   }
@@ -250,7 +258,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   /** @cold */
   createImage(datagram: ReceivedDatagram, setup: SetupFlyweight): boolean {
     const { transportIndex } = datagram;
-    const isRequested = this.#dependencies.outbox.offer({
+    const wasQueued = this.#dependencies.outbox.offer({
       kind: 'create-image',
       endpointId: this.endpointId,
       transportIndex,
@@ -267,10 +275,10 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       identity: datagram.identity,
     });
     const transport = this.transports.at(transportIndex);
-    if (isRequested && transport?.isMulticast && transport.multicastTtl < setup.ttl) {
+    if (wasQueued && transport?.isMulticast && transport.multicastTtl < setup.ttl) {
       this.#dependencies.counters.possibleTtlAsymmetry.incrementRelease();
     }
-    return isRequested;
+    return wasQueued;
   }
 
   replyToRttMeasurement(datagram: ReceivedDatagram): void {
@@ -283,7 +291,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       rtt.flags = 0;
       rtt.echoTimestampNs = request.echoTimestampNs;
       rtt.receptionDeltaNs = 0;
-      this.#sendOne(transport, rtt, this.controlAddressOf(datagram));
+      this.#sendOrCountFailure(transport, rtt, this.controlAddressOf(datagram));
     }
   }
 
@@ -299,7 +307,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   }
 
   #requestSetup(transport: ReceiveTransport, target: SocketAddress, streamId: number, sessionId: number): void {
-    this.#sendOne(transport, this.#setupRequest(streamId, sessionId), target);
+    this.#sendOrCountFailure(transport, this.#setupRequest(streamId, sessionId), target);
   }
 
   #setupRequest(streamId: number, sessionId: number): Frame {
@@ -313,7 +321,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     return statusMessage;
   }
 
-  #sendOne(transport: ReceiveTransport, frame: Frame, target: SocketAddress): void {
+  #sendOrCountFailure(transport: ReceiveTransport, frame: Frame, target: SocketAddress): void {
     if (!this.#sendTo(transport, frame, target)) {
       this.#dependencies.counters.shortSends.increment();
     }
@@ -378,9 +386,13 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       datagram.sourceAddress = address;
       datagram.sourcePort = port;
       datagram.sender = this.transports.all[transportIndex]?.secureSocket?.sender;
-      const mayJoin = !this.#events.isOn.FRAME_IN && this.#loss.data === undefined;
+      const mayMergeDatagrams = !this.#events.isOn.FRAME_IN && this.#loss.data === undefined;
       if (
-        !(mayJoin && isOnePacket(datagram.buffer, offset, length, segmentLength) && this.dispatcher.onBatch(datagram))
+        !(
+          mayMergeDatagrams &&
+          canMergeIntoOnePacket(datagram.buffer, offset, length, segmentLength) &&
+          this.dispatcher.onBatch(datagram)
+        )
       ) {
         return false;
       }
@@ -431,14 +443,14 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   }
 
   #onRttMeasurement(datagram: ReceivedDatagram): void {
-    const at = datagram.offset + RTT_MEASUREMENT_RECEIVER_ID_OFFSET;
-    const low = datagram.buffer.getInt32(at);
-    const high = datagram.buffer.getInt32(at + 4);
-    const isForAll = low === 0 && high === 0;
+    const receiverIdOffset = datagram.offset + RTT_MEASUREMENT_RECEIVER_ID_OFFSET;
+    const low = datagram.buffer.getInt32(receiverIdOffset);
+    const high = datagram.buffer.getInt32(receiverIdOffset + 4);
+    const isForAllReceivers = low === 0 && high === 0;
     const { streamId, sessionId, replyFlag } = this.#rtt.wrap(datagram.buffer, datagram.offset);
     if (this.channel.path !== undefined && streamId === 0 && sessionId === 0 && replyFlag) {
       this.replyToRttMeasurement(datagram); // the sender is validating this reply path; see sender/reply-paths.ts
-    } else if (isForAll || (low === this.#receiverIdLow && high === this.#receiverIdHigh)) {
+    } else if (isForAllReceivers || (low === this.#receiverIdLow && high === this.#receiverIdHigh)) {
       this.#noteActivity(datagram);
       this.dispatcher.onRttMeasurement(datagram);
     }

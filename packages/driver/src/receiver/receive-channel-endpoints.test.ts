@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { DATA_HEADER_RESERVED_VALUE_OFFSET, endOfStreamPosition, FrameType } from '@aeron/codecs/internal';
-import { IDLE_DUE } from '@aeron/core/internal';
+import { IDLE_RUNNABLE } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import { SharedImageState, WRITE_IN_PROGRESS } from '../shared/shared-image-state.ts';
 import {
@@ -76,7 +76,7 @@ describe('an idle receiver', () => {
     harness.run(2 * MS);
     expect(harness.receiver.schedule.idleTimeNs()).toBeGreaterThan(0);
     harness.inbox.offer({ kind: 'close-receive-endpoint', endpointId: 1 });
-    expect(harness.receiver.schedule.idleTimeNs()).toBe(IDLE_DUE);
+    expect(harness.receiver.schedule.idleTimeNs()).toBe(IDLE_RUNNABLE);
     harness.receiver.doWork();
     harness.receiver.doWork();
     expect(harness.receiver.schedule.idleTimeNs()).toBeGreaterThan(0);

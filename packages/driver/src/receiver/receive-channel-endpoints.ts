@@ -21,7 +21,7 @@ export class ReceiveChannelEndpoints {
   readonly #dependencies: ReceiverDependencies;
   readonly #endpointLoss: ReceiverResources['endpointLoss'];
   readonly #images: ReceiverImages;
-  readonly #paths: PathKeepalive;
+  readonly #pathKeepalive: PathKeepalive;
   readonly #endpoints: ReceiveChannelEndpoint[] = [];
 
   constructor(
@@ -32,7 +32,7 @@ export class ReceiveChannelEndpoints {
     this.#dependencies = dependencies;
     this.#endpointLoss = endpointLoss;
     this.#images = images;
-    this.#paths = new PathKeepalive(dependencies.outbox);
+    this.#pathKeepalive = new PathKeepalive(dependencies.outbox);
   }
 
   get isEmpty(): boolean {
@@ -57,7 +57,7 @@ export class ReceiveChannelEndpoints {
         workCount += endpoint.onTimers(now);
       }
     }
-    this.#paths.onTimers(now);
+    this.#pathKeepalive.onTimers(now);
     return workCount;
   }
 
@@ -116,21 +116,21 @@ export class ReceiveChannelEndpoints {
   changePath({ endpointId, target, isAdded }: Command<'change-path'>): void {
     const endpoint = this.find(endpointId);
     if (endpoint !== undefined && isAdded) {
-      this.#paths.add(endpoint, target);
+      this.#pathKeepalive.add(endpoint, target);
     } else if (endpoint !== undefined) {
-      this.#paths.remove(endpoint, [target]);
+      this.#pathKeepalive.remove(endpoint, [target]);
     }
   }
 
   onPathResolved({ target, address }: Command<'path-resolved'>): void {
-    this.#paths.onResolved(target, address, this.#dependencies.time.now.ns);
+    this.#pathKeepalive.onResolved(target, address, this.#dependencies.time.now.ns);
   }
 
   /** Called when the control host name was re-resolved. SETUP requests go to the new address from now on. */
   onResolved({ endpointId, destinationId, address }: Command<'receive-endpoint-resolved'>): void {
     const transport = this.find(endpointId)?.transports.ofDestination(destinationId);
-    if (transport?.explicitControl !== undefined) {
-      transport.explicitControl = address;
+    if (transport?.explicitControlAddress !== undefined) {
+      transport.explicitControlAddress = address;
       this.#dependencies.counters.resolutionChanges.increment();
     }
   }
@@ -138,14 +138,17 @@ export class ReceiveChannelEndpoints {
   /** Asks the conductor to re-resolve the host names of inactive senders, and renews multicast memberships. */
   checkReResolutions(nowNs: number): void {
     for (const { dispatcher, endpointId, transports } of this.#endpoints) {
-      const { isMissingStream } = dispatcher;
+      const { hasStreamWithoutImage } = dispatcher;
       for (let i = 0; i < transports.transportCount; i++) {
         const transport = transports.at(i);
         const warning = transport?.renewMembership();
         if (warning !== undefined) {
           this.#dependencies.outbox.onError(warning);
         }
-        if (transport?.needsReResolution(nowNs, isMissingStream) && this.#requestResolution(endpointId, transport)) {
+        if (
+          transport?.needsReResolution(nowNs, hasStreamWithoutImage) &&
+          this.#requestResolution(endpointId, transport)
+        ) {
           transport.lastResolutionNs = nowNs; // so that the next request waits for another full timeout
         }
       }
@@ -159,7 +162,10 @@ export class ReceiveChannelEndpoints {
     }
   }
 
-  #requestResolution(endpointId: number, { destinationId, channel, explicitControl }: ReceiveTransport): boolean {
+  #requestResolution(
+    endpointId: number,
+    { destinationId, channel, explicitControlAddress }: ReceiveTransport,
+  ): boolean {
     const endpoint = channel.controlText ?? '';
     return this.#dependencies.outbox.offer({
       kind: 're-resolve',
@@ -167,7 +173,7 @@ export class ReceiveChannelEndpoints {
       endpointId,
       destinationId,
       endpoint,
-      address: explicitControl,
+      address: explicitControlAddress,
     });
   }
 
@@ -200,7 +206,7 @@ export class ReceiveChannelEndpoints {
       socketReceiveBufferLength: socket.receiveBufferLength,
     });
     endpoint.job.wake();
-    endpoint.requestAnySetup(transport);
+    endpoint.requestAllSetups(transport);
     if (destinationId !== ENDPOINT_ITSELF) {
       this.#images.onDestinationAdded(endpoint, transport);
     }
@@ -222,7 +228,7 @@ export class ReceiveChannelEndpoints {
 
   #removeEndpoint(endpoint: ReceiveChannelEndpoint): void {
     endpoint.job.close();
-    this.#paths.remove(endpoint);
+    this.#pathKeepalive.remove(endpoint);
     this.#endpoints.splice(this.#endpoints.indexOf(endpoint), 1);
   }
 }

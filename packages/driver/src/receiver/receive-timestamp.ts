@@ -24,10 +24,10 @@ export class ReceiveTimestamp {
 
   /** Timestamps the frames of a validated datagram. */
   writeTo(buffer: AtomicBuffer, offset: number, length: number): void {
-    let at = 0;
-    while (at < length) {
-      this.#timestamp.writeTo(buffer, offset + at, length - at);
-      at += alignFrame(buffer.getInt32(offset + at + DATA_HEADER_FRAME_LENGTH_OFFSET));
+    let relativeOffset = 0;
+    while (relativeOffset < length) {
+      this.#timestamp.writeTo(buffer, offset + relativeOffset, length - relativeOffset);
+      relativeOffset += alignFrame(buffer.getInt32(offset + relativeOffset + DATA_HEADER_FRAME_LENGTH_OFFSET));
     }
   }
 }

@@ -52,7 +52,7 @@ export class ReceiveTransport {
   /** The same object as `socket` if the channel uses security keys, and otherwise undefined. */
   readonly secureSocket: SecureSocket | undefined;
   /** Current address of the `control` parameter; undefined without one. */
-  explicitControl: SocketAddress | undefined;
+  explicitControlAddress: SocketAddress | undefined;
   /** Whether `pollOpening` has already reported the socket as open. */
   isOpen = false;
   lastActivityNs = 0;
@@ -70,15 +70,15 @@ export class ReceiveTransport {
     this.isMulticast = channel.isMulticast;
     this.bindAddress = options.bindAddress;
     this.multicastTtl = multicastTtl(options);
-    this.explicitControl = channel.hasExplicitControl ? channel.localControl : undefined;
+    this.explicitControlAddress = channel.hasExplicitControl ? channel.localControl : undefined;
     this.lastActivityNs = nowNs;
     this.lastResolutionNs = nowNs;
     this.#membership = channel.isMulticast ? new MulticastMembership(channel.uri) : undefined;
   }
 
-  /** See `MulticastMembership.renew`. It does nothing for unicast. */
+  /** See `MulticastMembership.rejoinIfNeeded`. It does nothing for unicast. */
   renewMembership(): Error | undefined {
-    return this.isOpen ? this.#membership?.renew([this.socket]) : undefined;
+    return this.isOpen ? this.#membership?.rejoinIfNeeded([this.socket]) : undefined;
   }
 
   /**
@@ -89,12 +89,12 @@ export class ReceiveTransport {
    */
   needsReResolution(nowNs: number, isMissingStream: boolean): boolean {
     const sinceNs = isMissingStream ? this.lastResolutionNs : Math.max(this.lastActivityNs, this.lastResolutionNs);
-    return this.explicitControl !== undefined && sinceNs + DESTINATION_TIMEOUT_NS - nowNs < 0;
+    return this.explicitControlAddress !== undefined && sinceNs + DESTINATION_TIMEOUT_NS - nowNs < 0;
   }
 
   /** Whether the next SETUP request to the control address is due. */
   needsSetupRequest(now: CycleTime): boolean {
-    return this.isOpen && this.explicitControl !== undefined && this.nextSetupRequestNs - now.ns < 0;
+    return this.isOpen && this.explicitControlAddress !== undefined && this.nextSetupRequestNs - now.ns < 0;
   }
 
   onSetupRequested(nowNs: number): void {
@@ -109,7 +109,7 @@ export class ReceiveTransport {
  */
 function transportSocketOptions(options: TransportOptions): DatagramOptions {
   const { channel, bindAddress, sendBufferLength, receiveBufferLength } = options;
-  const common = {
+  const commonOptions = {
     isBulkReceiver: true,
     sendBufferLength,
     receiveBufferLength,
@@ -117,10 +117,10 @@ function transportSocketOptions(options: TransportOptions): DatagramOptions {
   if (channel.path !== undefined && !isLoopback(bindAddress.address)) {
     // Bind to the wildcard address. The paths that this channel keeps open to servers may use several interfaces, and
     // must survive a change of this machine's address.
-    return { bind: { ...bindAddress, address: wildcardAddress(bindAddress.family) }, ...common };
+    return { bind: { ...bindAddress, address: wildcardAddress(bindAddress.family) }, ...commonOptions };
   }
   if (!channel.isMulticast) {
-    return { bind: bindAddress, ...common };
+    return { bind: bindAddress, ...commonOptions };
   }
   const { family, port } = bindAddress;
   const wildcard = family === 'IPv6' ? '::' : '0.0.0.0';
@@ -134,7 +134,7 @@ function transportSocketOptions(options: TransportOptions): DatagramOptions {
       ...(channel.interfaceName !== undefined && { interfaceName: channel.interfaceName }),
       ...(ttl > 0 && { ttl }),
     },
-    ...common,
+    ...commonOptions,
   };
 }
 

@@ -36,7 +36,7 @@ export class ReceivedDatagram {
   /** Wraps the memory of a datagram. */
   wrap(bytes: Uint8Array, offset: number, length: number): void {
     if (bytes !== this.#bytes) {
-      this.#change(bytes);
+      this.#switchBuffer(bytes);
     }
     this.offset = offset;
     this.length = length;
@@ -58,7 +58,7 @@ export class ReceivedDatagram {
   }
 
   /** @cold */
-  #change(bytes: Uint8Array): void {
+  #switchBuffer(bytes: Uint8Array): void {
     let buffer = this.#buffers.get(bytes);
     if (buffer === undefined) {
       buffer = new AtomicBuffer(bytes);

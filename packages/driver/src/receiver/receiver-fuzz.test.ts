@@ -2,9 +2,9 @@
 /** Datagrams of all kinds from anyone, handed to a receiver by the thousand: it must count, bound and survive them. */
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
-import { BATCH_COUNT, FuzzSocket, plausibleForReceiver, pushMutated } from '../testing/datagram-fuzz.ts';
+import { FuzzSocket, MAX_PENDING_DATAGRAMS, pushMutated, randomReceiverDatagram } from '../testing/datagram-fuzz.ts';
 import { dataFrame, MS, payloadOf, ReceiverHarness, TERM_LENGTH } from '../testing/receiver-harness.ts';
-import { MAX_CREATIONS_IN_PROGRESS } from './data-packet-dispatcher.ts';
+import { MAX_IMAGE_CREATIONS_PER_PEER } from './data-packet-dispatcher.ts';
 
 const DATAGRAM_COUNT = 20_000;
 const CORPUS_LENGTH = 4096;
@@ -13,7 +13,7 @@ describe.each([11, 12])('datagrams of all kinds, seed %d', (seed) => {
   const random = new SeededRandom(seed);
   const socket = new FuzzSocket();
   socket.random = random;
-  const corpus = Array.from({ length: CORPUS_LENGTH }, () => plausibleForReceiver(random));
+  const corpus = Array.from({ length: CORPUS_LENGTH }, () => randomReceiverDatagram(random));
   const harness = new ReceiverHarness({ config: { streamSessionLimit: 64 } });
   harness.platform.datagrams.open = () => socket;
   harness.open();
@@ -23,8 +23,8 @@ describe.each([11, 12])('datagrams of all kinds, seed %d', (seed) => {
   it('are counted, and memory stays bounded', () => {
     const problems: string[] = [];
     let creationCount = 0;
-    for (let count = 0; count < DATAGRAM_COUNT; count += BATCH_COUNT) {
-      for (let i = 0; i < BATCH_COUNT; i++) {
+    for (let count = 0; count < DATAGRAM_COUNT; count += MAX_PENDING_DATAGRAMS) {
+      for (let i = 0; i < MAX_PENDING_DATAGRAMS; i++) {
         pushMutated(socket, corpus, random);
       }
       if (harness.images.length >= 100) {
@@ -44,7 +44,7 @@ describe.each([11, 12])('datagrams of all kinds, seed %d', (seed) => {
     expect(problems).toEqual([]);
     expect(harness.counter('INVALID_PACKETS')).toBeGreaterThan(DATAGRAM_COUNT / 20);
     expect(harness.counter('HEARTBEATS_RECEIVED')).toBeGreaterThan(10);
-    expect(creationCount).toBeLessThanOrEqual(100 + MAX_CREATIONS_IN_PROGRESS);
+    expect(creationCount).toBeLessThanOrEqual(100 + MAX_IMAGE_CREATIONS_PER_PEER);
     expect(socket.sentCount).toBeLessThan(DATAGRAM_COUNT);
   });
 

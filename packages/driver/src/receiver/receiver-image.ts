@@ -27,11 +27,11 @@ import {
   type SetupFlyweight,
 } from '@aeron/codecs/internal';
 import { type CycleTime, Int64Cell, type Job, NS_PER_MS } from '@aeron/core/internal';
-import { MAX_COUNTED_LENGTH, NO_CHANGE, type SharedImageState } from '../shared/shared-image-state.ts';
-import { reportStepLength } from '../shared/stream-wakes.ts';
+import { NO_CHANGE, RECEIVED_LENGTH_CAP, type SharedImageState } from '../shared/shared-image-state.ts';
+import { conductorWakeStepLength } from '../shared/stream-wakes.ts';
 import type { ImageConnection } from './image-connections.ts';
 import { ImageFeedback } from './image-feedback.ts';
-import { HEARTBEAT_PACKET, INVALID_PACKET, packetTermLength } from './packet-validation.ts';
+import { HEARTBEAT_PACKET, INVALID_PACKET, validatedLengthInTerm } from './packet-validation.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { ReceiveTimestamp } from './receive-timestamp.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
@@ -62,14 +62,14 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   /** A cached copy of the position up to which the log's memory is reserved. */
   readonly #reservedPosition = new Int64Cell();
   /** The change number of the conductor's shared state that the receiver processed last. */
-  #conductorChange: number;
+  #lastConductorChange: number;
   #lastPacketTimeNs = 0;
   /** Whether data has arrived in this duty cycle. Subscribers are woken once for all packets of a duty cycle. */
   #hasNewData = false;
   /** Bytes received since the conductor was last woken. */
-  #unreportedLength = 0;
-  /** Whether the conductor must be woken regardless of `#unreportedLength`. */
-  #isReportDue = false;
+  #bytesSinceConductorWake = 0;
+  /** Whether the conductor must be woken regardless of `#bytesSinceConductorWake`. */
+  #mustWakeConductor = false;
   #isEndOfStream: boolean;
   #isDeactivated: boolean;
 
@@ -94,7 +94,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#initialTermId = spec.initialTermId;
     this.#termLength = spec.termLength;
     this.#maxWindowLength = spec.maxWindowLength;
-    this.#conductorChange = NO_CHANGE;
+    this.#lastConductorChange = NO_CHANGE;
     this.#lastPacketTimeNs = endpoint.now.ns;
     this.#isEndOfStream = false;
     this.#isDeactivated = false;
@@ -125,14 +125,17 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       this.#hasNewData = false;
       this.#dependencies.dataWaitQueue.signal();
     }
-    const isLazy = this.#dependencies.receiver.schedule.watches?.isWoken === true;
-    if (this.#isReportDue || this.#unreportedLength > (isLazy ? reportStepLength(feedback.lastWindowLength) : 0)) {
-      this.#isReportDue = false;
-      this.#unreportedLength = 0;
+    const mayDelayReport = this.#dependencies.receiver.schedule.watches?.isWoken === true;
+    if (
+      this.#mustWakeConductor ||
+      this.#bytesSinceConductorWake > (mayDelayReport ? conductorWakeStepLength(feedback.lastWindowLength) : 0)
+    ) {
+      this.#mustWakeConductor = false;
+      this.#bytesSinceConductorWake = 0;
       this.#state.wakeConductor();
     }
-    const change = this.#state.conductorChange(this.#conductorChange);
-    const hasChanged = change !== this.#conductorChange;
+    const change = this.#state.conductorChangeNumber(this.#lastConductorChange);
+    const hasChanged = change !== this.#lastConductorChange;
     // A timer that has just fired has an infinite deadline. It does not count as set, and must be set again below.
     const isTimerSet = job.deadlineNs !== Number.POSITIVE_INFINITY && now.ns < job.deadlineNs;
     if (!hasChanged && isTimerSet && now.ns <= feedback.smDeadlineNs && !this.#isEndOfStream) {
@@ -144,7 +147,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       this.#onDisconnected(this);
       return 1;
     }
-    this.#conductorChange = change;
+    this.#lastConductorChange = change;
     this.#checkEndOfStream(hasChanged);
     const workCount = feedback.work(now, hasChanged);
     this.#scheduleNextRun(now);
@@ -153,32 +156,33 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   #scheduleNextRun(now: CycleTime): void {
     const { feedback, job } = this;
-    let dueNs = this.#lastPacketTimeNs + this.#livenessTimeoutNs;
+    let nextRunNs = this.#lastPacketTimeNs + this.#livenessTimeoutNs;
     if (feedback.smDeadlineNs >= now.ns) {
-      dueNs = Math.min(dueNs, feedback.smDeadlineNs);
+      nextRunNs = Math.min(nextRunNs, feedback.smDeadlineNs);
     }
     if (this.#isEndOfStream && !feedback.isSendingEos) {
-      dueNs = Math.min(dueNs, now.ns + NS_PER_MS); // poll, because there is no wake-up when the last gap is filled
+      // poll, because there is no wake-up when the last gap is filled
+      nextRunNs = Math.min(nextRunNs, now.ns + NS_PER_MS);
     }
-    if (dueNs + 1 < job.deadlineNs) {
-      job.wakeAt(dueNs + 1, this.#dependencies.receiver.config.timerSlackNs);
+    if (nextRunNs + 1 < job.deadlineNs) {
+      job.wakeAt(nextRunNs + 1, this.#dependencies.receiver.config.timerSlackNs);
     }
-    if (this.#unreportedLength > 0) {
-      this.#unreportedLength = 0;
+    if (this.#bytesSinceConductorWake > 0) {
+      this.#bytesSinceConductorWake = 0;
       this.#state.wakeConductor();
     }
   }
 
-  insertPacket(datagram: ReceivedDatagram, isWhole = false): void {
+  insertPacket(datagram: ReceivedDatagram, isValidated = false): void {
     const { feedback } = this;
-    this.#count(datagram);
+    this.#countReceivedBytes(datagram);
     if (feedback.isRejected || this.#isForged(datagram)) {
       return;
     }
     const { buffer, offset, length } = datagram;
     const { counters } = this.#dependencies.receiver;
     const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
-    const termBytes = isWhole ? length : packetTermLength(buffer, offset, length, this.#termLength);
+    const termBytes = isValidated ? length : validatedLengthInTerm(buffer, offset, length, this.#termLength);
     if (termCount < 0 || termBytes === INVALID_PACKET) {
       counters.invalidPackets.increment();
       return;
@@ -205,7 +209,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       const connection = this.#onPacket(datagram);
       if (!connection.isAt(datagram.sourceAddress, datagram.sourcePort)) {
         // Detect a changed sender address from data packets too, because a busy stream sends no heartbeats.
-        this.#followSender(connection, datagram);
+        this.#updateSenderAddress(connection, datagram);
       }
       if (position + length <= this.#reservedPosition.value) {
         this.#hasNewData = true;
@@ -215,10 +219,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
         // No memory is reserved for this packet, so drop it. The resulting gap is requested again once the reservation
         // has been extended.
         counters.flowControlOverRuns.incrementRelease();
-        this.#isReportDue = true;
+        this.#mustWakeConductor = true;
       }
-      this.#isReportDue ||= position !== this.#packetEnd.value; // the packet opens or fills a gap
-      this.#unreportedLength += termBytes;
+      this.#mustWakeConductor ||= position !== this.#packetEnd.value; // the packet opens or fills a gap
+      this.#bytesSinceConductorWake += termBytes;
       this.#packetEnd.value = position + termBytes;
       this.#dependencies.hwmPosition.proposeMaxFrom(this.#packetEnd);
       this.job.wake();
@@ -240,7 +244,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       position === this.#highWaterMark.value &&
       position + length <= Math.min(this.feedback.overRunThreshold, this.#reservedPosition.value) &&
       this.#timestamp === undefined &&
-      packetTermLength(buffer, offset, length, this.#termLength) === length
+      validatedLengthInTerm(buffer, offset, length, this.#termLength) === length
     );
   }
 
@@ -248,10 +252,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     if (this.#isForged(datagram)) {
       return;
     }
-    this.#count(datagram);
+    this.#countReceivedBytes(datagram);
     const connection = this.#trackConnection(datagram, this.endpoint.now);
     if (setup.initialTermId === this.#initialTermId && setup.termLength === this.#termLength) {
-      this.#followSender(connection, datagram);
+      this.#updateSenderAddress(connection, datagram);
     }
   }
 
@@ -267,7 +271,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   /** Called for a new destination. If it has an explicit control address, control frames are sent there from now on. */
   addDestination(transport: ReceiveTransport): void {
-    const address = transport.isMulticast ? transport.channel.remoteControl : transport.explicitControl;
+    const address = transport.isMulticast ? transport.channel.remoteControl : transport.explicitControlAddress;
     if (address !== undefined) {
       this.#dependencies.connections.add(transport.index, address, this.endpoint.now.ns);
     }
@@ -321,7 +325,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     if (feedback.isSendingEos || !(hasChanged || this.#isEndOfStream)) {
       return;
     }
-    if (this.#state.isSendingEos || (this.#isEndOfStream && this.#isComplete())) {
+    if (this.#state.isSendingEos || (this.#isEndOfStream && this.#hasNoGaps())) {
       feedback.startSendingEos();
     }
   }
@@ -342,9 +346,9 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     return true;
   }
 
-  #count({ length }: ReceivedDatagram): void {
+  #countReceivedBytes({ length }: ReceivedDatagram): void {
     const { credit } = this.feedback;
-    if (credit.receivedLength < MAX_COUNTED_LENGTH) {
+    if (credit.receivedLength < RECEIVED_LENGTH_CAP) {
       credit.receivedLength += length;
       this.#state.receivedLength = credit.receivedLength;
     } else {
@@ -359,7 +363,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#reservedPosition.value = this.#state.reservedPosition || Number.POSITIVE_INFINITY;
   }
 
-  #isComplete(): boolean {
+  #hasNoGaps(): boolean {
     return this.#dependencies.rebuildPosition.get() === this.#dependencies.hwmPosition.get();
   }
 
@@ -370,7 +374,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       return;
     }
     const connection = this.#onPacket(datagram);
-    this.#followSender(connection, datagram);
+    this.#updateSenderAddress(connection, datagram);
     const flags = datagram.buffer.getUint8(datagram.offset + DATA_HEADER_FLAGS_OFFSET);
     if ((flags & DATA_HEADER_END_OF_STREAM_FLAG) !== 0) {
       connection.eosPosition = position;
@@ -378,7 +382,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       this.#onEos((flags & DATA_HEADER_REVOKED_FLAG) !== 0);
     }
     hwmPosition.proposeMaxRelease(position);
-    this.#isReportDue = true;
+    this.#mustWakeConductor = true;
     this.job.wake();
     receiver.counters.heartbeatsReceived.incrementRelease();
   }
@@ -396,7 +400,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     if (position - rebuildPosition.get() <= resendWindowLength(this.#termLength)) {
       this.#onPacket(datagram);
       hwmPosition.proposeMaxRelease(this.feedback.overRunThreshold);
-      this.#isReportDue = true;
+      this.#mustWakeConductor = true;
       this.job.wake();
     }
   }
@@ -448,20 +452,20 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     connection.identity ??= datagram.sender?.identity;
     connection.lastActivityNs = now.ns;
     connection.lastFrameNs = now.ns;
-    if (connection.nextAddress !== undefined) {
-      connection.onOtherFrame(datagram.sourceAddress, datagram.sourcePort);
+    if (connection.candidateAddress !== undefined) {
+      connection.cancelChangeIfOldAddress(datagram.sourceAddress, datagram.sourcePort);
     }
     return connection;
   }
 
   /** Redirects the feedback when a unicast sender changes its address. Multicast feedback always goes to the group. */
-  #followSender(
+  #updateSenderAddress(
     connection: ImageConnection,
     { transportIndex, sourceAddress, sourcePort, sender }: ReceivedDatagram,
   ): void {
     if (this.endpoint.transports.at(transportIndex)?.isMulticast === false) {
       const { controlAddress } = connection;
-      connection.onDuplicateFrame(sourceAddress, sourcePort, this.endpoint.now.ns);
+      connection.detectAddressChange(sourceAddress, sourcePort, this.endpoint.now.ns);
       if (connection.controlAddress !== controlAddress && sender === undefined) {
         this.feedback.credit.hasResponded = false;
       }

@@ -19,13 +19,13 @@ import { createImageDependencies } from './receiver-image-dependencies.ts';
 type RemoveCoolDown = Extract<ReceiverCommand, { kind: 'remove-cool-down' }>;
 
 export class ReceiverImages {
-  readonly wakes: StreamWakes;
+  readonly streamWakeUps: StreamWakes;
   readonly #resources: ReceiverResources;
   readonly #dependencies: ReceiverDependencies;
   readonly #images: ReceiverImage[] = [];
 
   constructor(resources: ReceiverResources, dependencies: ReceiverDependencies) {
-    this.wakes = streamWakes({ memory: resources.stateMemory }, 'receiver');
+    this.streamWakeUps = streamWakes({ memory: resources.stateMemory }, 'receiver');
     this.#resources = resources;
     this.#dependencies = dependencies;
   }
@@ -40,7 +40,7 @@ export class ReceiverImages {
     try {
       const image = this.#create(spec, endpoint);
       this.#images.push(image);
-      this.wakes.set(image.stateIndex, image.job);
+      this.streamWakeUps.set(image.stateIndex, image.job);
       if (!endpoint.dispatcher.addImage(image)) {
         this.#releaseAt(this.#images.length - 1, image);
       }
@@ -143,7 +143,7 @@ export class ReceiverImages {
 
   #releaseAt(index: number, image: ReceiverImage): void {
     this.#images.splice(index, 1);
-    this.wakes.set(image.stateIndex, undefined);
+    this.streamWakeUps.set(image.stateIndex, undefined);
     image.endpoint.dispatcher.removeImage(image);
     image.release();
     this.#dependencies.outbox.send({ kind: 'image-released', correlationId: image.correlationId });

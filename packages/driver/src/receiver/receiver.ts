@@ -93,19 +93,19 @@ export class Receiver implements Agent {
   #serveCommands(now: CycleTime): number {
     const { outbox, config, security } = this.#dependencies;
     const endpoints = this.#endpoints;
-    this.#images.wakes.take();
+    this.#images.streamWakeUps.take();
     const workCount =
       outbox.flush() + this.#resources.inbox.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) + endpoints.onTimers(now);
     this.#checkReResolutions(now);
     if (endpoints.isAwaitingSockets) {
       this.#job.poll();
     }
-    const sleepingNs =
+    const idleIntervalNs =
       security?.maxSleepNs(this.schedule, config.timerSlackNs) ??
-      this.schedule.alignedNs(ENDPOINT_TIMERS_INTERVAL_NS, config.timerSlackNs);
-    const dueNs = now.ns + (this.schedule.watches?.isWoken ? sleepingNs : NS_PER_MS);
-    if (dueNs < this.#job.deadlineNs && (security !== undefined || !endpoints.isEmpty)) {
-      this.#job.wakeAt(dueNs, config.timerSlackNs);
+      this.schedule.alignedIntervalNs(ENDPOINT_TIMERS_INTERVAL_NS, config.timerSlackNs);
+    const nextRunNs = now.ns + (this.schedule.watches?.isWoken ? idleIntervalNs : NS_PER_MS);
+    if (nextRunNs < this.#job.deadlineNs && (security !== undefined || !endpoints.isEmpty)) {
+      this.#job.wakeAt(nextRunNs, config.timerSlackNs);
     }
     return workCount;
   }

@@ -57,8 +57,8 @@ export interface DispatchedImage<Datagram> {
   readonly streamId: number;
   readonly sessionId: number;
   readonly isEndOfStream: boolean;
-  /** Inserts a packet. @param isWhole true if `canInsertAsOnePacket` has just validated its frames. */
-  insertPacket(datagram: Datagram, isWhole?: boolean): void;
+  /** Inserts a packet. @param isValidated true if `canInsertAsOnePacket` has just validated its frames. */
+  insertPacket(datagram: Datagram, isValidated?: boolean): void;
   /** Whether these datagrams may be passed to `insertPacket` as one packet. */
   canInsertAsOnePacket(datagram: Datagram): boolean;
   /** Called for each SETUP frame. It may arrive on a new transport, or from a new sender address. */

@@ -14,43 +14,48 @@ export const MAX_UNWANTED_SESSIONS = 1024;
 export const MAX_COOL_DOWN_SESSIONS = 16_384;
 
 /** The states for which the number of sessions is tracked, so that it can be capped. */
-type CountedState = Exclude<SessionState, 'PENDING_SETUP_FRAME'>;
+type CappedSessionState = Exclude<SessionState, 'PENDING_SETUP_FRAME'>;
 
 /** @source aeron-driver/DataPacketDispatcher.StreamInterest */
 export class StreamInterest<Image> {
   /** Whether a subscription accepts all sessions. */
-  isAllSessions = false;
+  wantsAllSessions = false;
   /** The earliest time at which exceeding the session limit may be reported again. */
   nextLimitErrorNs = 0;
   readonly sessions = new Map<number, DispatcherSession<Image>>();
   readonly #subscribedSessionIds = new Set<number>();
-  readonly #counts: Record<CountedState, number> = { INIT_IN_PROGRESS: 0, ACTIVE: 0, ON_COOL_DOWN: 0, NO_INTEREST: 0 };
-  readonly #creatingCounts = new Map<string, number>();
+  readonly #sessionCountByState: Record<CappedSessionState, number> = {
+    INIT_IN_PROGRESS: 0,
+    ACTIVE: 0,
+    ON_COOL_DOWN: 0,
+    NO_INTEREST: 0,
+  };
+  readonly #pendingImagesByPeer = new Map<string, number>();
 
   get isEmpty(): boolean {
-    return !this.isAllSessions && this.#subscribedSessionIds.size === 0;
+    return !this.wantsAllSessions && this.#subscribedSessionIds.size === 0;
   }
 
   get activeCount(): number {
-    return this.#counts.ACTIVE;
+    return this.#sessionCountByState.ACTIVE;
   }
 
-  get creatingCount(): number {
-    return this.#counts.INIT_IN_PROGRESS;
+  get pendingImageCount(): number {
+    return this.#sessionCountByState.INIT_IN_PROGRESS;
   }
 
-  creatingCountOf(identity: string): number {
-    return this.#creatingCounts.get(identity) ?? 0;
+  pendingImageCountOf(identity: string): number {
+    return this.#pendingImagesByPeer.get(identity) ?? 0;
   }
 
   isWanted(sessionId: number): boolean {
-    return this.isAllSessions || this.#subscribedSessionIds.has(sessionId);
+    return this.wantsAllSessions || this.#subscribedSessionIds.has(sessionId);
   }
 
   /** Adds a subscription's interest in one session, or in all sessions if `sessionId` is undefined. */
   add(sessionId: number | undefined): void {
     if (sessionId === undefined) {
-      this.isAllSessions = true;
+      this.wantsAllSessions = true;
       this.#removeIf((session) => session.state === 'NO_INTEREST');
     } else {
       this.#subscribedSessionIds.add(sessionId);
@@ -61,7 +66,7 @@ export class StreamInterest<Image> {
   /** Removes a subscription's interest. @returns the images that no subscription wants any more. */
   remove(sessionId: number | undefined): Image[] {
     if (sessionId === undefined) {
-      this.isAllSessions = false;
+      this.wantsAllSessions = false;
     } else {
       this.#subscribedSessionIds.delete(sessionId);
     }
@@ -75,7 +80,7 @@ export class StreamInterest<Image> {
    */
   enter(sessionId: number, state: SessionState, identity = ''): DispatcherSession<Image> | undefined {
     const limit = state === 'NO_INTEREST' ? MAX_UNWANTED_SESSIONS : MAX_COOL_DOWN_SESSIONS;
-    if ((state === 'NO_INTEREST' || state === 'ON_COOL_DOWN') && this.#counts[state] >= limit) {
+    if ((state === 'NO_INTEREST' || state === 'ON_COOL_DOWN') && this.#sessionCountByState[state] >= limit) {
       this.removeSession(sessionId);
       return undefined;
     }
@@ -84,18 +89,18 @@ export class StreamInterest<Image> {
       session = new DispatcherSession(sessionId);
       this.sessions.set(sessionId, session);
     }
-    this.#count(session, -1);
+    this.#adjustCounts(session, -1);
     session.enter(state);
     session.image = undefined;
     session.identity = identity;
-    this.#count(session, 1);
+    this.#adjustCounts(session, 1);
     return session;
   }
 
   removeSession(sessionId: number): void {
     const session = this.sessions.get(sessionId);
     if (session !== undefined) {
-      this.#count(session, -1);
+      this.#adjustCounts(session, -1);
       this.sessions.delete(sessionId);
     }
   }
@@ -111,16 +116,16 @@ export class StreamInterest<Image> {
     return images;
   }
 
-  #count({ state, identity }: DispatcherSession<Image>, delta: number): void {
+  #adjustCounts({ state, identity }: DispatcherSession<Image>, delta: number): void {
     if (state !== 'UNKNOWN' && state !== 'PENDING_SETUP_FRAME') {
-      this.#counts[state] += delta;
+      this.#sessionCountByState[state] += delta;
     }
     if (state === 'INIT_IN_PROGRESS') {
-      const count = this.creatingCountOf(identity) + delta;
+      const count = this.pendingImageCountOf(identity) + delta;
       if (count === 0) {
-        this.#creatingCounts.delete(identity);
+        this.#pendingImagesByPeer.delete(identity);
       } else {
-        this.#creatingCounts.set(identity, count);
+        this.#pendingImagesByPeer.set(identity, count);
       }
     }
   }

@@ -8,17 +8,17 @@ import { createNameResolver } from '../naming/create-name-resolver.ts';
 import { DefaultNameResolver } from '../naming/name-resolvers.ts';
 import { securedMtuLength } from '../rules/channel-security.ts';
 import { ExposureGuard } from '../security/exposure.ts';
-import type { SocketSource, TransportSecurity } from '../security/transport-security.ts';
+import type { SocketFactory, TransportSecurity } from '../security/transport-security.ts';
 import type { DriverQueues } from '../shared/driver-queues.ts';
 import type { AgentResources } from '../shared/driver-resources.ts';
-import { createAgentSecurity, keyReloader } from './driver-security.ts';
+import { createAgentSecurity, createKeyReloader } from './driver-security.ts';
 import { LogFileStore } from './log-file-store.ts';
 import { NativeResourceAgent } from './native-resource-agent.ts';
 
 export function createNativeResourceAgent(resources: AgentResources, queues: DriverQueues): NativeResourceAgent {
   const freeFails = new AtomicCounter(resources.counters.valuesBuffer, SystemCounterId.FREE_FAILS);
   const security = createAgentSecurity(resources);
-  const reloadKeys = resources.security && keyReloader(resources, resources.security);
+  const reloadKeys = resources.security && createKeyReloader(resources, resources.security);
   const dependencies = {
     schedule: new Schedule(resources.platform),
     timerSlackNs: timerSlackNs(resources.config),
@@ -81,16 +81,16 @@ function createChannelDependencies(
 }
 
 /** Opens unencrypted sockets for the name resolver of a driver without security keys. */
-function plaintextSockets({ platform, config, logger }: AgentResources): SocketSource {
-  const exposure = new ExposureGuard(config, logger);
+function plaintextSockets({ platform, config, logger }: AgentResources): SocketFactory {
+  const exposureGuard = new ExposureGuard(config, logger);
   const subject = withFields`aeron.driver.resolver.interface=${config.resolverInterface}`;
   return {
     open: (options) => {
-      const rejection = exposure.rejection(options.bind.address, undefined);
+      const rejection = exposureGuard.rejection(options.bind.address, undefined);
       if (rejection !== undefined) {
         throw new AgentTerminationError(withFields`failed to open the name resolver socket: ${subject}: ${rejection}`);
       }
-      exposure.onListening(options.bind.address, undefined, subject);
+      exposureGuard.onListening(options.bind.address, undefined, subject);
       return platform.datagrams.open(options);
     },
   };

@@ -4,7 +4,7 @@ import { SECURITY_COUNTER_TYPE_ID, SECURITY_COUNTERS } from '@aeron/codecs/inter
 import { AtomicCounter, type CountersManager, type Files, NS_PER_MS, type Platform } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { KeyFileWatch, type KeyPaths, type Keys, readKeys } from '../security/key-files.ts';
-import { KEY_FILE_CHECK_MS } from '../security/limits.ts';
+import { KEY_FILE_CHECK_INTERVAL_MS } from '../security/limits.ts';
 import type { SecurityCounters } from '../security/secure-socket-dependencies.ts';
 import type { CounterName, SharedSecurity } from '../security/shared-keys.ts';
 import { SharedKeys } from '../security/shared-keys.ts';
@@ -42,7 +42,7 @@ export function createSharedSecurity(
   const sharedKeys = new SharedKeys();
   sharedKeys.write(readKeys(files, paths));
   const aead = config.securityAead === 'auto' && cryptography.hasFastAead ? 'fast' : 'portable';
-  const counterIds = mapCounters((name) => {
+  const counterIds = mapSecurityCounters((name) => {
     const label = SECURITY_COUNTERS[name].label + (name === 'trustedKeys' ? `, aead=${aead}` : '');
     const { id } = counters.newCounter(label, SECURITY_COUNTER_TYPE_ID);
     counters.setCounterOwnerId(id, NO_OWNER);
@@ -58,7 +58,9 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
     return undefined;
   }
   const values = resources.counters.valuesBuffer;
-  const counters: SecurityCounters = mapCounters((name) => new AtomicCounter(values, security.counterIds[name]));
+  const counters: SecurityCounters = mapSecurityCounters(
+    (name) => new AtomicCounter(values, security.counterIds[name]),
+  );
   const sharedKeys = new SharedKeys(security.keyMemory);
   const isPortable = config.securityAead === 'portable';
   const portOptions = {
@@ -72,7 +74,7 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
  * Returns a function that checks the key files for changes, and publishes new keys to all agents. The native-resource
  * agent calls it in each duty cycle.
  */
-export function keyReloader({ platform, onError, logger }: AgentResources, security: SharedSecurity): () => void {
+export function createKeyReloader({ platform, onError, logger }: AgentResources, security: SharedSecurity): () => void {
   const sharedKeys = new SharedKeys(security.keyMemory);
   let watch: KeyFileWatch | undefined;
   let pendingKeys: Keys | undefined;
@@ -80,10 +82,10 @@ export function keyReloader({ platform, onError, logger }: AgentResources, secur
   return () => {
     const nowNs = platform.clock.nanoTime();
     if (watch === undefined) {
-      const keys = sharedKeys.readChanged();
+      const keys = sharedKeys.readIfChanged();
       watch = keys && new KeyFileWatch(platform, security.paths, keys, { onError, logger });
     } else if (nowNs >= nextCheckNs) {
-      nextCheckNs = nowNs + KEY_FILE_CHECK_MS * NS_PER_MS;
+      nextCheckNs = nowNs + KEY_FILE_CHECK_INTERVAL_MS * NS_PER_MS;
       pendingKeys = watch.check() ?? pendingKeys;
     }
     if (pendingKeys !== undefined && sharedKeys.write(pendingKeys)) {
@@ -92,7 +94,7 @@ export function keyReloader({ platform, onError, logger }: AgentResources, secur
   };
 }
 
-export function mapCounters<T>(create: (name: CounterName) => T): Record<CounterName, T> {
+export function mapSecurityCounters<T>(create: (name: CounterName) => T): Record<CounterName, T> {
   const names = Object.keys(SECURITY_COUNTERS) as CounterName[];
   return Object.fromEntries(names.map((name) => [name, create(name)])) as Record<CounterName, T>;
 }

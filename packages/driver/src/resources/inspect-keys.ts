@@ -9,10 +9,10 @@ import { TICK_MS } from '../security/limits.ts';
 import type { SecureSocket } from '../security/secure-socket.ts';
 import { SharedKeys } from '../security/shared-keys.ts';
 import { TransportSecurity } from '../security/transport-security.ts';
-import { type KeySettings, keyPaths, mapCounters } from './driver-security.ts';
+import { type KeySettings, keyPaths, mapSecurityCounters } from './driver-security.ts';
 
 /** The handshake timeout of `keyAt`. It is long enough for the other driver to log an error about a wrong key. */
-const PROBE_MS = 2500;
+const HANDSHAKE_TIMEOUT_MS = 2500;
 
 /** The contents of a driver's key file and peers file. */
 export interface KeyInspection {
@@ -59,7 +59,7 @@ export function inspectKeys(config: KeySettings, platform: Platform): KeyInspect
 async function keyAt(target: SocketAddress, keys: Keys, platform: Platform): Promise<string | undefined> {
   const sharedKeys = new SharedKeys();
   sharedKeys.write(keys);
-  const counters = mapCounters(() => ({ increment: () => 0, set: () => undefined }));
+  const counters = mapSecurityCounters(() => ({ increment: () => 0, set: () => undefined }));
   // Errors are ignored, because they would add nothing to this function's result.
   const security = new TransportSecurity({
     platform,
@@ -72,7 +72,7 @@ async function keyAt(target: SocketAddress, keys: Keys, platform: Platform): Pro
   const socket = security.sockets('replicas', false).open({ bind }) as SecureSocket;
   const pause = () => new Promise<void>((resolve) => platform.scheduler.after(TICK_MS, resolve, true));
   try {
-    while (security.socketDependencies.nowMs < PROBE_MS && socket.peerAt(target) === undefined) {
+    while (security.socketDependencies.nowMs < HANDSHAKE_TIMEOUT_MS && socket.peerAt(target) === undefined) {
       socket.send(new Uint8Array(0), 0, 0, target);
       await pause();
       security.onDutyCycle();

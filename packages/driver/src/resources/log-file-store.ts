@@ -21,7 +21,7 @@ const DIRECTORIES: Readonly<Record<LogKind, string>> = {
 };
 const FILE_SUFFIX = '.logbuffer';
 /** The file space that is allocated per duty cycle. On an in-memory file system, that takes about a millisecond. */
-const STEP_LENGTH = 2 * 1024 * 1024;
+const ALLOCATION_STEP_BYTES = 2 * 1024 * 1024;
 
 type LogFileSettings = Pick<
   DriverConfig,
@@ -112,8 +112,9 @@ export class LogFileStore {
     const usable = this.#files.usableSpace(aeronDirectory);
     if (usable <= threshold) {
       const limit = this.#files.memoryLimit(aeronDirectory);
-      const cause = limit === undefined ? '' : withFields` with memoryLimit=${formatSize(limit.limitBytes)}`;
-      const message = withFields`space is running low: threshold=${threshold} usable=${usable} in ${aeronDirectory}${cause}`;
+      const memoryLimitSuffix =
+        limit === undefined ? '' : withFields` with memoryLimit=${formatSize(limit.limitBytes)}`;
+      const message = withFields`space is running low: threshold=${threshold} usable=${usable} in ${aeronDirectory}${memoryLimitSuffix}`;
       this.#onError(new AeronError('STORAGE_SPACE', message, { category: 'WARN' }));
     }
   }
@@ -121,8 +122,8 @@ export class LogFileStore {
 
 function* allocateInSteps(file: OpenFile, length: number): Generator<void, void> {
   let start = 0;
-  for (; start + STEP_LENGTH < length; start += STEP_LENGTH) {
-    file.allocate(start + STEP_LENGTH, start);
+  for (; start + ALLOCATION_STEP_BYTES < length; start += ALLOCATION_STEP_BYTES) {
+    file.allocate(start + ALLOCATION_STEP_BYTES, start);
     yield;
   }
   file.allocate(length, start);

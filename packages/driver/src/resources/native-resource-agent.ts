@@ -42,7 +42,7 @@ export interface NativeResourceDependencies {
   readonly onDutyCycle?: (() => void) | undefined;
 }
 
-interface Resolution {
+interface PendingResolution {
   readonly requestId: number;
   readonly resolution: UdpChannelResolution | AddressResolution;
 }
@@ -54,13 +54,13 @@ export class NativeResourceAgent implements Agent {
   /** The agent's job. The job is woken by commands, and also by the socket of a name resolver. */
   readonly job: Job;
   readonly #dependencies: NativeResourceDependencies;
-  readonly #freeLimit: number;
+  readonly #maxDeletionsPerCycle: number;
   /** The file deletions that have not been confirmed yet, oldest first. */
-  readonly #toFree: { readonly log: LogId; readonly deletion: FileSync }[] = [];
+  readonly #pendingDeletions: { readonly log: LogId; readonly deletion: FileSync }[] = [];
   /** The pending log creations. They run sequentially, so that each one sees the actual free space. */
-  readonly #creations: Generator<void, void>[] = [];
+  readonly #pendingLogCreations: Generator<void, void>[] = [];
   /** The name resolutions in progress. Each one has a timeout. */
-  #resolutions: Resolution[] = [];
+  #resolutions: PendingResolution[] = [];
   readonly #responses: AgentOutbox<NativeResourceResponse>;
 
   /**
@@ -69,7 +69,7 @@ export class NativeResourceAgent implements Agent {
   constructor(dependencies: NativeResourceDependencies, freeLimit: number, roleName: string) {
     this.#dependencies = dependencies;
     this.#responses = new AgentOutbox(dependencies.responses);
-    this.#freeLimit = freeLimit;
+    this.#maxDeletionsPerCycle = freeLimit;
     this.roleName = roleName;
     this.schedule = dependencies.schedule;
     const needsWakeUps = dependencies.channels.resolver.hasOwnWork !== false;
@@ -92,11 +92,15 @@ export class NativeResourceAgent implements Agent {
     this.#responses.flush();
     const commandCount = commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
     const workCount =
-      commandCount + channels.resolver.doWork() + this.#resolve() + this.#stepCreation() + this.#retryDeletions();
-    if (this.#creations.length > 0) {
+      commandCount +
+      channels.resolver.doWork() +
+      this.#pollResolutions() +
+      this.#stepCreation() +
+      this.#retryDeletions();
+    if (this.#pendingLogCreations.length > 0) {
       this.job.wake();
     }
-    if (this.#toFree.length > 0 || this.#resolutions.length > 0) {
+    if (this.#pendingDeletions.length > 0 || this.#resolutions.length > 0) {
       this.job.poll();
     }
     if ((onDutyCycle !== undefined || this.job.needsWakeUps) && now.ns + NS_PER_MS < this.job.deadlineNs) {
@@ -111,8 +115,8 @@ export class NativeResourceAgent implements Agent {
     while (this.#dependencies.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) > 0) {
       this.#responses.flush();
     }
-    this.#creations.splice(0)[0]?.return();
-    for (const { log } of this.#toFree.splice(0)) {
+    this.#pendingLogCreations.splice(0)[0]?.return();
+    for (const { log } of this.#pendingDeletions.splice(0)) {
       this.#dependencies.store.delete(log);
     }
     this.#dependencies.channels.resolver.close();
@@ -122,14 +126,14 @@ export class NativeResourceAgent implements Agent {
     try {
       switch (command.kind) {
         case 'create-log':
-          this.#creations.push(this.#createLog(command));
+          this.#pendingLogCreations.push(this.#createLog(command));
           break;
         case 'free-log':
           this.#freeLog(command.log);
           break;
         case 'resolve-channel':
         case 'resolve-address':
-          this.#begin(command);
+          this.#startResolution(command);
           break;
       }
     } catch (error) {
@@ -138,11 +142,11 @@ export class NativeResourceAgent implements Agent {
   };
 
   #stepCreation(): number {
-    if (this.#creations.length === 0) {
+    if (this.#pendingLogCreations.length === 0) {
       return 0;
     }
-    if (this.#creations[0]?.next().done) {
-      this.#creations.shift();
+    if (this.#pendingLogCreations[0]?.next().done) {
+      this.#pendingLogCreations.shift();
     }
     return 1;
   }
@@ -157,7 +161,7 @@ export class NativeResourceAgent implements Agent {
     }
   }
 
-  #begin(command: Command<'resolve-channel' | 'resolve-address'>): void {
+  #startResolution(command: Command<'resolve-channel' | 'resolve-address'>): void {
     const { requestId } = command;
     const { channels } = this.#dependencies;
     try {
@@ -171,10 +175,12 @@ export class NativeResourceAgent implements Agent {
     }
   }
 
-  /** A field rather than an inline closure, which would make `#resolve` allocate a context object on every call. */
-  readonly #isPending = (resolution: Resolution): boolean => !this.#step(resolution);
+  /**
+   * A field rather than an inline closure, which would make `#pollResolutions` allocate a context object on every call.
+   */
+  readonly #isPending = (resolution: PendingResolution): boolean => !this.#stepResolution(resolution);
 
-  #resolve(): number {
+  #pollResolutions(): number {
     const countBefore = this.#resolutions.length;
     if (countBefore > 0) {
       this.#resolutions = this.#resolutions.filter(this.#isPending);
@@ -183,7 +189,7 @@ export class NativeResourceAgent implements Agent {
   }
 
   /** Advances a name resolution, and sends the response once it has finished. @returns whether it has finished. */
-  #step({ requestId, resolution }: Resolution): boolean {
+  #stepResolution({ requestId, resolution }: PendingResolution): boolean {
     try {
       const result = resolution.step();
       if (result === 'pending') {
@@ -197,15 +203,15 @@ export class NativeResourceAgent implements Agent {
   }
 
   #freeLog(log: LogId): void {
-    this.#toFree.push({ log, deletion: this.#dependencies.store.startDelete(log) });
+    this.#pendingDeletions.push({ log, deletion: this.#dependencies.store.startDelete(log) });
   }
 
   #retryDeletions(): number {
-    const countBefore = this.#toFree.length;
+    const countBefore = this.#pendingDeletions.length;
     if (countBefore === 0) {
       return 0; // return early, because `splice` would allocate an array in each pass
     }
-    for (const { log, deletion } of this.#toFree.splice(0, this.#freeLimit)) {
+    for (const { log, deletion } of this.#pendingDeletions.splice(0, this.#maxDeletionsPerCycle)) {
       // Also check whether the file exists, because `deletion.state` is updated only between event loop iterations.
       if (deletion.state === 'done' || !this.#dependencies.store.exists(log)) {
         continue;
@@ -214,9 +220,9 @@ export class NativeResourceAgent implements Agent {
         this.#dependencies.onFreeFail();
         this.#freeLog(log);
       } else {
-        this.#toFree.push({ log, deletion });
+        this.#pendingDeletions.push({ log, deletion });
       }
     }
-    return countBefore - this.#toFree.length;
+    return countBefore - this.#pendingDeletions.length;
   }
 }

@@ -13,7 +13,7 @@ import type { DriverResources } from '../shared/driver-resources.ts';
 import { LogFileStore, logFilePath } from './log-file-store.ts';
 import { MappedLog } from './mapped-log.ts';
 
-const RESPONSE_LIMIT = 16;
+const MAX_RESPONSES_PER_CYCLE = 16;
 
 type ProxyResources = Pick<
   DriverResources,
@@ -41,7 +41,7 @@ export interface ResolvedName {
 
 type SuccessResponse = Exclude<NativeResourceResponse, { readonly kind: 'failed' }>;
 
-interface Pending {
+interface PendingNativeRequest {
   /** The requested log, if the request is for a log. */
   readonly log: LogId | undefined;
   response: NativeResourceResponse | undefined;
@@ -55,7 +55,7 @@ export class NativeResourceProxy {
   readonly #responses: AgentInbox<NativeResourceResponse>;
   /** Used to delete log files directly, once the native-resource agent has stopped. */
   readonly #store: LogFileStore;
-  readonly #pending = new Map<number, Pending>();
+  readonly #pending = new Map<number, PendingNativeRequest>();
   #nextRequestId = 1;
   #isClosed = false;
 
@@ -81,7 +81,7 @@ export class NativeResourceProxy {
   /** Sends waiting commands and reads responses. @returns the number of responses. */
   doWork(): number {
     this.#outbox.flush();
-    return this.#responses.drain(this.#onResponse, RESPONSE_LIMIT);
+    return this.#responses.drain(this.#onResponse, MAX_RESPONSES_PER_CYCLE);
   }
 
   newLog(log: LogId, termLength: number, isSparse: boolean): LogRequest {
@@ -133,7 +133,7 @@ export class NativeResourceProxy {
 
   #request<Result>(
     command: (requestId: number) => NativeResourceCommand,
-    finish: (response: SuccessResponse) => Result,
+    toResult: (response: SuccessResponse) => Result,
     log?: LogId,
   ): NativeRequest<Result> {
     const requestId = this.#nextRequestId++;
@@ -142,7 +142,7 @@ export class NativeResourceProxy {
     return {
       poll: () => {
         const response = this.#poll(requestId);
-        return response && finish(response);
+        return response && toResult(response);
       },
       cancel: () => this.#cancel(requestId),
     };
@@ -182,11 +182,11 @@ export class NativeResourceProxy {
     const pending = this.#pending.get(requestId);
     if (pending !== undefined) {
       pending.isCancelled = true;
-      this.#settleIfCancelled(requestId, pending);
+      this.#cleanUpIfCancelled(requestId, pending);
     }
   }
 
-  #settleIfCancelled(requestId: number, { log, response, isCancelled }: Pending): void {
+  #cleanUpIfCancelled(requestId: number, { log, response, isCancelled }: PendingNativeRequest): void {
     if (!isCancelled || response === undefined) {
       return;
     }
@@ -208,7 +208,7 @@ export class NativeResourceProxy {
     const pending = this.#pending.get(response.requestId);
     if (pending !== undefined) {
       pending.response = response;
-      this.#settleIfCancelled(response.requestId, pending);
+      this.#cleanUpIfCancelled(response.requestId, pending);
     }
   };
 }

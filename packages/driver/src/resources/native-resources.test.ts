@@ -4,7 +4,7 @@ import { ErrorCode } from '@aeron/codecs/internal';
 import {
   AtomicBuffer,
   CountersManager,
-  IDLE_DUE,
+  IDLE_RUNNABLE,
   IDLE_UNSIGNALLED,
   Schedule,
   ThreadLocalQueue,
@@ -120,7 +120,7 @@ describe('native resources', () => {
     expect(driver.agent.schedule.idleTimeNs()).toBeGreaterThan(0);
     expect(withResolver.agent.schedule.idleTimeNs()).toBe(IDLE_UNSIGNALLED);
     driver.proxy.newLog(LOG, TERM_LENGTH, true);
-    expect(driver.agent.schedule.idleTimeNs()).toBe(IDLE_DUE);
+    expect(driver.agent.schedule.idleTimeNs()).toBe(IDLE_RUNNABLE);
   });
 
   it('reserve a long log in steps, and leave no file if the space runs out meanwhile', () => {
@@ -132,7 +132,7 @@ describe('native resources', () => {
       expect([volume.used / 2 ** 20, request.poll(), agent.schedule.idleTimeNs()]).toEqual([
         mebibytes,
         undefined,
-        IDLE_DUE,
+        IDLE_RUNNABLE,
       ]);
     }
     volume.capacity = volume.used;

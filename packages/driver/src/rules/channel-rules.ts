@@ -17,9 +17,9 @@ const CHANNEL_ONLY_PARAMETERS = ['mtu', 'rcv-wnd', 'so-rcvbuf', 'so-sndbuf', 're
  * @source aeron-driver/DriverConductor (validateDestinationUri)
  */
 export function checkDestinationUri(uri: ChannelUri): void {
-  const misplaced = CHANNEL_ONLY_PARAMETERS.find((name) => uri.get(name) !== undefined);
-  if (misplaced !== undefined) {
-    throwInvalidUri(uri, `destinations must not contain the key: ${misplaced}, set it on the channel`);
+  const channelOnlyParameter = CHANNEL_ONLY_PARAMETERS.find((name) => uri.get(name) !== undefined);
+  if (channelOnlyParameter !== undefined) {
+    throwInvalidUri(uri, `destinations must not contain the key: ${channelOnlyParameter}, set it on the channel`);
   }
   if (uri.get('control-mode') === 'response') {
     throwInvalidUri(uri, 'destinations may not specify control-mode=response');
@@ -81,7 +81,7 @@ export function isTagMatch(requested: UdpChannel, existing: UdpChannel, current:
       withFields`matching tag=${requested.tag} has mismatched control-mode: ${channels}`,
     );
   }
-  if (!isWildcard(requested) && !hasAddresses(requested, current)) {
+  if (!hasOnlyWildcardAddresses(requested) && !hasSameAddresses(requested, current)) {
     throw new AeronError(
       'INVALID_ARGUMENT',
       withFields`matching tag=${requested.tag} has mismatched endpoint or control: ${channels}`,
@@ -90,10 +90,10 @@ export function isTagMatch(requested: UdpChannel, existing: UdpChannel, current:
   return true;
 }
 
-function isWildcard({ remoteData, localData }: UdpChannel): boolean {
+function hasOnlyWildcardAddresses({ remoteData, localData }: UdpChannel): boolean {
   return [remoteData, localData].every(({ address, port }) => isWildcardAddress(address) && port === 0);
 }
 
-function hasAddresses({ remoteData, localData }: UdpChannel, current: CurrentAddresses): boolean {
+function hasSameAddresses({ remoteData, localData }: UdpChannel, current: CurrentAddresses): boolean {
   return isSameSocketAddress(remoteData, current.remoteData) && isSameSocketAddress(localData, current.localData);
 }

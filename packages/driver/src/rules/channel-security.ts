@@ -7,7 +7,7 @@ import { isMulticastAddress } from '../channels/ip-addresses.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
 import type { ChannelSecurity, UdpChannel } from '../channels/udp-channel.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
-import { MULTICAST_PROBLEM } from '../security/transport-security.ts';
+import { MULTICAST_UNSUPPORTED_TEXT } from '../security/transport-security.ts';
 import { SECURITY_OVERHEAD } from '../security/wire.ts';
 
 type Config = Pick<DriverConfig, 'securityKeyFile'>;
@@ -68,6 +68,6 @@ export function checkDestinationSecurity(
     throwInvalidUri(uri, withFields`security=${requested} does not match security=${actual} of the publication`);
   }
   if (actual !== 'off' && address !== undefined && isMulticastAddress(address.address)) {
-    throwInvalidUri(uri, MULTICAST_PROBLEM);
+    throwInvalidUri(uri, MULTICAST_UNSUPPORTED_TEXT);
   }
 }

@@ -88,11 +88,11 @@ export function checkSubscriptionOptions(
     ['rejoin', requested.isRejoin, existing.isRejoin],
     ['isResponse', requested.isResponse, existing.isResponse],
   ];
-  const clash = options.find(([, requested, existing]) => requested !== existing);
-  if (clash !== undefined) {
+  const conflictingOption = options.find(([, requested, existing]) => requested !== existing);
+  if (conflictingOption !== undefined) {
     throwInvalidUri(
       channel,
-      withFields`option conflicts with existing subscription: ${clash[0]}=${clash[1]} existingChannel=${existing.channel}`,
+      withFields`option conflicts with existing subscription: ${conflictingOption[0]}=${conflictingOption[1]} existingChannel=${existing.channel}`,
     );
   }
 }

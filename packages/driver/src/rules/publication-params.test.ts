@@ -6,7 +6,7 @@ import {
   NO_ENTITY_TAG,
   NO_RESPONSE_CORRELATION_ID,
   PROTOTYPE_RESPONSE_CORRELATION_ID,
-  type PublicationInfo,
+  type PublicationLookup,
   type PublicationSettings,
   publicationParams,
 } from './publication-params.ts';
@@ -29,7 +29,7 @@ const SETTINGS: PublicationSettings = {
   untetheredRestingTimeoutNs: 10e9,
 };
 const TAGGED = { sessionId: 77, params: { mtuLength: 4096, termLength: 128 * KIB }, channel: 'aeron:ipc?tags=1,9' };
-const INFO: PublicationInfo = {
+const INFO: PublicationLookup = {
   streamId: 10,
   findByTag: (tag) => (tag === 9n ? TAGGED : undefined),
   findByTagInMedium: (tag) => (tag === 9n ? TAGGED : undefined),

@@ -74,7 +74,7 @@ export type PublicationSettings = UntetheredSettings &
 export type TaggedPublication = Omit<SharedPublication, 'start'>;
 
 /** Existing state that the parameters are checked against. */
-export interface PublicationInfo {
+export interface PublicationLookup {
   readonly streamId: number;
   /** Finds a publication by its tag, among both IPC and UDP publications. */
   findByTag(entityTag: bigint): TaggedPublication | undefined;
@@ -86,18 +86,19 @@ export interface PublicationInfo {
 export function publicationParams(
   uri: ChannelUri,
   settings: PublicationSettings,
-  info: PublicationInfo,
+  info: PublicationLookup,
 ): PublicationParams {
   const isIpc = uri.media === 'ipc';
   checkStreamId(uri, info.streamId);
   const entityTag = newEntityTag(uri, info);
   const sessionId = uriParameter(uri, 'sessionId');
-  const tagged = typeof sessionId === 'string' ? taggedPublication(uri, sessionId, info) : undefined;
+  const taggedMatch = typeof sessionId === 'string' ? taggedPublication(uri, sessionId, info) : undefined;
   const termLength =
-    sharedLength(uri, 'termLength', tagged?.params.termLength) ??
+    lengthFromUriOrTag(uri, 'termLength', taggedMatch?.params.termLength) ??
     (isIpc ? settings.ipcTermBufferLength : settings.publicationTermBufferLength);
   const mtuLength =
-    sharedLength(uri, 'mtu', tagged?.params.mtuLength) ?? (isIpc ? settings.ipcMtuLength : settings.mtuLength);
+    lengthFromUriOrTag(uri, 'mtu', taggedMatch?.params.mtuLength) ??
+    (isIpc ? settings.ipcMtuLength : settings.mtuLength);
   checkMtu(uri, mtuLength, termLength);
   const owner = remoteOwner(uri);
   const isSparseByDefault = owner === undefined || isIpc ? undefined : settings.peerSparseFile;
@@ -106,7 +107,7 @@ export function publicationParams(
     termLength,
     mtuLength,
     publicationWindowLength: windowLength(uri, defaultWindowLength, termLength, mtuLength),
-    sessionId: typeof sessionId === 'string' ? tagged?.sessionId : sessionId,
+    sessionId: typeof sessionId === 'string' ? taggedMatch?.sessionId : sessionId,
     entityTag,
     position: streamPosition(uri, termLength),
     lingerTimeoutNs: uriParameter(uri, 'linger') ?? settings.publicationLingerTimeoutNs,
@@ -134,7 +135,7 @@ function checkStreamId(uri: ChannelUri, streamId: number): void {
   }
 }
 
-function newEntityTag(uri: ChannelUri, info: PublicationInfo): bigint {
+function newEntityTag(uri: ChannelUri, info: PublicationLookup): bigint {
   const tag = uriTag(uri, 'entity');
   if (tag === undefined) {
     return NO_ENTITY_TAG;
@@ -150,7 +151,7 @@ function newEntityTag(uri: ChannelUri, info: PublicationInfo): bigint {
 
 const TAG_PREFIX = 'tag:';
 
-function taggedPublication(uri: ChannelUri, sessionId: string, info: PublicationInfo): TaggedPublication {
+function taggedPublication(uri: ChannelUri, sessionId: string, info: PublicationLookup): TaggedPublication {
   const tag = BigInt(sessionId.slice(TAG_PREFIX.length));
   const existing = tag === NO_ENTITY_TAG ? undefined : info.findByTagInMedium(tag);
   return (
@@ -165,7 +166,7 @@ function taggedPublication(uri: ChannelUri, sessionId: string, info: Publication
 /**
  * Returns the term length or MTU from the URI, or else that of the tagged publication. If both exist, they must match.
  */
-function sharedLength(
+function lengthFromUriOrTag(
   uri: ChannelUri,
   key: 'termLength' | 'mtu',
   taggedLength: number | undefined,
@@ -229,7 +230,9 @@ export function sharedPublicationMismatch(
     ['term-id', existing.start.termId, requested.position?.termId],
     ['term-offset', existing.start.termOffset, requested.position?.termOffset],
   ];
-  const mismatch = candidates.find(([name, has, wants]) => uri.get(name) !== undefined && has !== wants);
+  const mismatch = candidates.find(
+    ([name, existingValue, requestedValue]) => uri.get(name) !== undefined && existingValue !== requestedValue,
+  );
   return mismatch === undefined
     ? undefined
     : joinMessages([

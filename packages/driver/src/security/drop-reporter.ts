@@ -50,12 +50,12 @@ interface WatchedPeer {
   readonly firstMs: number;
   lastMs: number;
   count: number;
-  hasTriedOwnKey: boolean;
+  hasAddressedOurKey: boolean;
 }
 
 export class DropReporter {
   readonly #onError: (error: Error) => void;
-  readonly #reasons = new Map<DropReason, { lastMs: number; readonly texts: Map<string, number> }>();
+  readonly #logStateByReason = new Map<DropReason, { lastMs: number; readonly texts: Map<string, number> }>();
   readonly #watchedPeers = new Map<string, WatchedPeer>();
 
   constructor(onError: (error: Error) => void) {
@@ -69,8 +69,11 @@ export class DropReporter {
    * distinct.
    */
   report(reason: DropReason, nowMs: number, details: MessageText): void {
-    const state = this.#reasons.get(reason) ?? { lastMs: Number.NEGATIVE_INFINITY, texts: new Map<string, number>() };
-    this.#reasons.set(reason, state);
+    const state = this.#logStateByReason.get(reason) ?? {
+      lastMs: Number.NEGATIVE_INFINITY,
+      texts: new Map<string, number>(),
+    };
+    this.#logStateByReason.set(reason, state);
     const text =
       state.texts.has(plainText(details)) || state.texts.size < MAX_DISTINCT_MESSAGES ? details : 'other peers';
     const lastMs = state.texts.get(plainText(text));
@@ -83,7 +86,7 @@ export class DropReporter {
 
   /** Whether a message with these details was logged. At most `MAX_DISTINCT_MESSAGES` per reason ever are. */
   hasReported(reason: DropReason, details: string): boolean {
-    return this.#reasons.get(reason)?.texts.has(details) === true;
+    return this.#logStateByReason.get(reason)?.texts.has(details) === true;
   }
 
   /**
@@ -97,9 +100,15 @@ export class DropReporter {
     if (watched !== undefined) {
       watched.lastMs = nowMs;
       watched.count++;
-      watched.hasTriedOwnKey ||= isForOwnKey;
+      watched.hasAddressedOurKey ||= isForOwnKey;
     } else if (this.#watchedPeers.size < WATCHED_PEERS_MAX) {
-      this.#watchedPeers.set(name, { address, firstMs: nowMs, lastMs: nowMs, count: 1, hasTriedOwnKey: isForOwnKey });
+      this.#watchedPeers.set(name, {
+        address,
+        firstMs: nowMs,
+        lastMs: nowMs,
+        count: 1,
+        hasAddressedOurKey: isForOwnKey,
+      });
     }
   }
 
@@ -107,10 +116,10 @@ export class DropReporter {
     if (this.#watchedPeers.size === 0) {
       return;
     }
-    for (const [name, { address, firstMs, lastMs, count, hasTriedOwnKey }] of this.#watchedPeers) {
+    for (const [name, { address, firstMs, lastMs, count, hasAddressedOurKey }] of this.#watchedPeers) {
       if (nowMs - firstMs >= KEY_MISMATCH_WINDOW_MS) {
         this.#watchedPeers.delete(name);
-        if (!hasTriedOwnKey && count >= MIN_KEY_MISMATCHES && lastMs - firstMs >= KEY_MISMATCH_WINDOW_MS / 2) {
+        if (!hasAddressedOurKey && count >= MIN_KEY_MISMATCHES && lastMs - firstMs >= KEY_MISMATCH_WINDOW_MS / 2) {
           this.report('SECURITY_KEY_MISMATCH', nowMs, withFields`address=${address} ownKey=${ownKey}`);
         }
       }

@@ -43,8 +43,9 @@ export class ExposureGuard {
    * @param subject `name=value` of the channel or setting.
    */
   onListening(address: string, security: ChannelSecurity | undefined, subject: MessageText): void {
-    const isIntended = this.#config.securityKeyFile !== undefined || security === 'off' || isMulticastAddress(address);
-    if (this.#hasWarned || isIntended || isLoopback(address) || isPrivateAddress(address)) {
+    const isWarningExempt =
+      this.#config.securityKeyFile !== undefined || security === 'off' || isMulticastAddress(address);
+    if (this.#hasWarned || isWarningExempt || isLoopback(address) || isPrivateAddress(address)) {
       return;
     }
     this.#hasWarned = true;

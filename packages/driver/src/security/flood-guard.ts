@@ -8,16 +8,16 @@ import type { Cryptography } from '@aeron/core/internal';
 import { hasMac, mac1Of, macOf } from './handshake-macs.ts';
 import type { PeerKey } from './keyring.ts';
 import {
-  ADDRESS_RATE,
-  CHECK_RATE,
+  COOKIE_HANDSHAKE_RATE,
   COOKIE_LIFETIME_MS,
-  COOKIE_RATE,
   COOKIE_REPLY_RATE,
-  COOKIELESS_RATE,
+  COOKIELESS_HANDSHAKE_RATE,
   FAILED_HANDSHAKE_COST,
   HANDSHAKE_BURST,
-  RESERVED_RATE,
-  SOURCE_CHECK_RATE,
+  HANDSHAKE_RATE_PER_ADDRESS,
+  MAC_CHECK_RATE,
+  MAC_CHECK_RATE_PER_SOURCE,
+  RESERVED_HANDSHAKE_RATE,
   SOURCE_COOKIE_REPLY_RATE,
 } from './limits.ts';
 import { KEY_LENGTH } from './noise.ts';
@@ -29,7 +29,7 @@ import {
   getInt32,
   header,
   INITIATION_MAC2_OFFSET,
-  IPV4_HOST,
+  IPV4_MAPPED_PREFIX,
   Kind,
 } from './wire.ts';
 
@@ -39,24 +39,24 @@ import {
  */
 const BURST_MS = 20;
 const WINDOW_MS = 100;
-const CHECKS_PER_WINDOW = (SOURCE_CHECK_RATE * WINDOW_MS) / 1000;
+const CHECKS_PER_WINDOW = (MAC_CHECK_RATE_PER_SOURCE * WINDOW_MS) / 1000;
 const COOKIES_PER_WINDOW = (SOURCE_COOKIE_REPLY_RATE * WINDOW_MS) / 1000;
 const KNOWN_ADDRESSES_MAX = 65_536;
 
 export class TokenBucket {
-  readonly #perMs: number;
+  readonly #tokensPerMs: number;
   readonly #burst: number;
   #tokens: number;
   #lastMs = 0;
 
   constructor(perSecond: number) {
-    this.#perMs = perSecond / 1000;
-    this.#burst = Math.max(HANDSHAKE_BURST, this.#perMs * BURST_MS);
+    this.#tokensPerMs = perSecond / 1000;
+    this.#burst = Math.max(HANDSHAKE_BURST, this.#tokensPerMs * BURST_MS);
     this.#tokens = this.#burst;
   }
 
   take(nowMs: number): boolean {
-    this.#tokens = Math.min(this.#burst, this.#tokens + (nowMs - this.#lastMs) * this.#perMs);
+    this.#tokens = Math.min(this.#burst, this.#tokens + (nowMs - this.#lastMs) * this.#tokensPerMs);
     this.#lastMs = nowMs;
     if (this.#tokens < 1) {
       return false;
@@ -78,7 +78,7 @@ export class TokenBucket {
  * peers.
  */
 class RateLimitClass {
-  readonly checks = new TokenBucket(CHECK_RATE);
+  readonly checks = new TokenBucket(MAC_CHECK_RATE);
   readonly cookieReplies = new TokenBucket(COOKIE_REPLY_RATE);
   readonly reserved: TokenBucket | undefined;
 
@@ -88,7 +88,7 @@ class RateLimitClass {
 }
 
 /** The usage of one address and UDP port in the current `WINDOW_MS` period. */
-interface Source {
+interface SourceUsage {
   checkCount: number;
   cookieReplyCount: number;
   /** The source's cookie, once it is computed. */
@@ -98,20 +98,20 @@ interface Source {
 export class FloodGuard {
   readonly #limitClasses = {
     unknownAddress: new RateLimitClass(),
-    knownAddress: new RateLimitClass(new TokenBucket(RESERVED_RATE)),
-    connected: new RateLimitClass(new TokenBucket(RESERVED_RATE)),
+    knownAddress: new RateLimitClass(new TokenBucket(RESERVED_HANDSHAKE_RATE)),
+    connected: new RateLimitClass(new TokenBucket(RESERVED_HANDSHAKE_RATE)),
   };
   readonly #knownAddresses = new Set<string>();
   readonly #crypto: Cryptography;
-  readonly #cookieless = new TokenBucket(COOKIELESS_RATE);
-  readonly #withCookie = new TokenBucket(COOKIE_RATE);
+  readonly #cookielessBucket = new TokenBucket(COOKIELESS_HANDSHAKE_RATE);
+  readonly #withCookieBucket = new TokenBucket(COOKIE_HANDSHAKE_RATE);
   /** The number of handshakes per host in the current second. The map is bounded, because adding is rate limited. */
   readonly #countsByHost = new Map<string, number>();
   /**
    * The sources whose initiations were checked in the current `WINDOW_MS` period, by address and UDP port. The map is
    * bounded, because adding an entry is rate limited.
    */
-  readonly #sources = new Map<string, Source>();
+  readonly #sources = new Map<string, SourceUsage>();
   #windowIndex = 0;
   #currentSecond = 0;
   #secret: Uint8Array | undefined;
@@ -140,7 +140,7 @@ export class FloodGuard {
    * Whether the rate limits allow verifying an initiation's mac1. Each source also has its own quota, so that one
    * source can't use up the budget of its `RateLimitClass`.
    */
-  mayCheck(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
+  mayVerifyMac1(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
     if (this.#windowIndex !== Math.floor(nowMs / WINDOW_MS)) {
       this.#windowIndex = Math.floor(nowMs / WINDOW_MS);
       this.#sources.clear();
@@ -155,7 +155,7 @@ export class FloodGuard {
     return true;
   }
 
-  /** Whether the rate limits allow a cookie reply to an initiation that has just passed `mayCheck`. */
+  /** Whether the rate limits allow a cookie reply to an initiation that has just passed `mayVerifyMac1`. */
   maySendCookie(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
     const source = this.#sources.get(sourceName(address, port));
     if (
@@ -171,7 +171,7 @@ export class FloodGuard {
 
   /** Charges extra tokens for a failed handshake. Call it if a processed initiation was not from a trusted peer. */
   onFailedHandshake(): void {
-    this.#cookieless.charge(FAILED_HANDSHAKE_COST - 1);
+    this.#cookielessBucket.charge(FAILED_HANDSHAKE_COST - 1);
   }
 
   /** Decides what to do with an initiation. @param initiation a datagram whose mac1 is valid. */
@@ -182,7 +182,7 @@ export class FloodGuard {
     port: number,
     nowMs: number,
   ): 'read' | 'send-cookie' | 'drop' {
-    if (this.#cookieless.take(nowMs)) {
+    if (this.#cookielessBucket.take(nowMs)) {
       return 'read';
     }
     if (!hasMac(this.#crypto, this.#cookieFor(address, port, nowMs), initiation, INITIATION_MAC2_OFFSET)) {
@@ -194,12 +194,15 @@ export class FloodGuard {
     }
     const host = canonicalHost(address);
     // Count IPv6 sources by their /64 prefix, because one machine can use all addresses of such a network.
-    const owner = host.startsWith(IPV4_HOST) ? host : host.slice(0, 16);
-    const count = this.#countsByHost.get(owner) ?? 0;
-    if (count >= ADDRESS_RATE || !(this.#withCookie.take(nowMs) || limitClass.reserved?.take(nowMs))) {
+    const hostKey = host.startsWith(IPV4_MAPPED_PREFIX) ? host : host.slice(0, 16);
+    const count = this.#countsByHost.get(hostKey) ?? 0;
+    if (
+      count >= HANDSHAKE_RATE_PER_ADDRESS ||
+      !(this.#withCookieBucket.take(nowMs) || limitClass.reserved?.take(nowMs))
+    ) {
       return 'drop';
     }
-    this.#countsByHost.set(owner, count + 1);
+    this.#countsByHost.set(hostKey, count + 1);
     return 'read';
   }
 

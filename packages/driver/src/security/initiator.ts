@@ -13,7 +13,7 @@ import type { OwnKey, PeerKey } from './keyring.ts';
 import {
   HANDSHAKE_TIMEOUT_MS,
   INITIATION_REUSE_MS,
-  INITIATIONS_PER_TICK,
+  MAX_INITIATIONS_PER_TICK,
   NO_RESPONSE_REPORT_MS,
   RETRY_MAX_MS,
   RETRY_MIN_MS,
@@ -41,12 +41,12 @@ import {
 } from './wire.ts';
 
 /** Once a peer's key is known, only every n-th handshake attempt also tries the other trusted keys. */
-const FULL_ATTEMPT_INTERVAL = 3;
+const TRY_ALL_KEYS_EVERY_N = 3;
 /**
  * The maximum number of responses and cookies examined for one initiation. The limit bounds the work that forged
  * replies can cause.
  */
-const REPLIES_MAX = 8;
+const MAX_REPLIES_PER_INITIATION = 8;
 
 interface PendingInitiation {
   readonly link: Link;
@@ -80,30 +80,30 @@ export class HandshakeInitiator {
 
   /** Sends the link's next handshake initiations, if it needs a handshake and its backoff has elapsed. */
   advance(link: Link): void {
-    const { keyring, nowMs, keyGuesses: guesses } = this.#table.dependencies;
+    const { keyring, nowMs, keyGuessBucket: guesses } = this.#table.dependencies;
     const { ownKey } = keyring;
     if (ownKey === undefined || nowMs < link.nextAttemptMs || !link.needsHandshake(nowMs, ownKey)) {
       return;
     }
-    let isFirst = link.candidates.length === 0;
-    if (isFirst) {
+    let isFirstCandidate = link.candidateKeys.length === 0;
+    if (isFirstCandidate) {
       this.#startAttempt(link, nowMs);
     }
-    for (let i = 0; i < INITIATIONS_PER_TICK; i++, isFirst = false) {
-      const peer = link.candidates.at(-1);
+    for (let i = 0; i < MAX_INITIATIONS_PER_TICK; i++, isFirstCandidate = false) {
+      const peer = link.candidateKeys.at(-1);
       // Rate limit the guessing of client keys for an address whose key is unknown. There can be thousands of client
       // keys, and trying them must not delay handshakes with cluster members.
-      if (peer === undefined || (peer.role === 'client' && !isFirst && !guesses.take(nowMs))) {
+      if (peer === undefined || (peer.role === 'client' && !isFirstCandidate && !guesses.take(nowMs))) {
         break;
       }
-      link.candidates.pop();
+      link.candidateKeys.pop();
       this.#initiate(link, ownKey, peer);
     }
     const [minMs, maxMs] = this.#isUnverified(link)
       ? [UNVERIFIED_RETRY_MIN_MS, UNVERIFIED_RETRY_MAX_MS]
       : [RETRY_MIN_MS, RETRY_MAX_MS];
     const backoffMs = Math.min(maxMs, minMs * 2 ** (link.attemptCount - 1));
-    link.nextAttemptMs = nowMs + (link.candidates.length > 0 ? 1 : backoffMs);
+    link.nextAttemptMs = nowMs + (link.candidateKeys.length > 0 ? 1 : backoffMs);
   }
 
   onResponse(datagram: Uint8Array, address: string, port: number): void {
@@ -164,7 +164,7 @@ export class HandshakeInitiator {
 
   #pendingFor(reply: Uint8Array): PendingInitiation | undefined {
     const pending = this.pending.get(getInt32(reply, 0));
-    if (pending === undefined || pending.link.isClosed || ++pending.replyCount > REPLIES_MAX) {
+    if (pending === undefined || pending.link.isClosed || ++pending.replyCount > MAX_REPLIES_PER_INITIATION) {
       this.#table.dependencies.counters.sessionless.increment();
       return undefined;
     }
@@ -173,7 +173,7 @@ export class HandshakeInitiator {
 
   #candidates({ host }: Link): PeerKey[] {
     const { dependencies, policy } = this.#table;
-    return dependencies.keyring.candidates(policy, host);
+    return dependencies.keyring.candidateKeys(policy, host);
   }
 
   /**
@@ -185,8 +185,8 @@ export class HandshakeInitiator {
     if (policy.keyName === undefined || link.lastPeer !== undefined) {
       return false;
     }
-    const hint = dependencies.sharedKeys.hintAt(link.host);
-    return !this.#candidates(link).some(({ id }) => id === hint);
+    const hintedKeyId = dependencies.sharedKeys.keyHintFor(link.host);
+    return !this.#candidates(link).some(({ id }) => id === hintedKeyId);
   }
 
   #startAttempt(link: Link, nowMs: number): void {
@@ -195,22 +195,22 @@ export class HandshakeInitiator {
     if (link.attemptCount++ === 0) {
       link.firstAttemptMs = nowMs;
     }
-    const all = this.#candidates(link);
-    const hint = dependencies.sharedKeys.hintAt(link.host);
+    const candidateKeys = this.#candidates(link);
+    const hintedKeyId = dependencies.sharedKeys.keyHintFor(link.host);
     const rank = (peer: PeerKey): number =>
-      peer === lastPeer ? 3 : peer.id === hint ? 2 : Number(peer.role === 'member');
-    const isKnown = lastPeer !== undefined && all.includes(lastPeer);
+      peer === lastPeer ? 3 : peer.id === hintedKeyId ? 2 : Number(peer.role === 'member');
+    const isPeerKeyKnown = lastPeer !== undefined && candidateKeys.includes(lastPeer);
     // Once the peer's key is known, only outbound links also try other keys. On an inbound link, the peer starts a new
     // handshake automatically if its key changes.
-    const triesAllKeys = link.isOutbound && link.attemptCount % FULL_ATTEMPT_INTERVAL === 0;
-    link.candidates = isKnown && !triesAllKeys ? [lastPeer] : all.sort((a, b) => rank(a) - rank(b));
+    const triesAllKeys = link.isOutbound && link.attemptCount % TRY_ALL_KEYS_EVERY_N === 0;
+    link.candidateKeys = isPeerKeyKnown && !triesAllKeys ? [lastPeer] : candidateKeys.sort((a, b) => rank(a) - rank(b));
     // A handshake without a response is reported, because it may mean that the keys are misconfigured. The exception is
     // a peer whose key is known to work, such as a client that requested replies. Such a peer has probably just exited.
     const hasVerifiedKeys = lastPeer !== undefined || policy.keyName !== undefined;
-    const shouldReport = !hasVerifiedKeys && !link.wasReported && !link.mayBeUnreachable;
+    const shouldReport = !hasVerifiedKeys && !link.hasReportedNoResponse && !link.mayBeUnreachable;
     const limitMs = dependencies.keyring.isServer ? SERVER_NO_RESPONSE_REPORT_MS : NO_RESPONSE_REPORT_MS;
     if (shouldReport && nowMs - link.firstAttemptMs >= limitMs) {
-      link.wasReported = true;
+      link.hasReportedNoResponse = true;
       dependencies.onNoResponse(name);
     }
   }
@@ -218,13 +218,16 @@ export class HandshakeInitiator {
   #initiate(link: Link, ownKey: OwnKey, peer: PeerKey): void {
     const table = this.#table;
     const { dependencies } = table;
-    const last = this.pending.get(link.initiations.get(peer) ?? 0);
-    const isUsable = last?.link === link && last.own === ownKey && last.replyCount < REPLIES_MAX;
-    if (isUsable && dependencies.nowMs - last.sentMs < INITIATION_REUSE_MS) {
-      this.#send(last);
+    const previousInitiation = this.pending.get(link.initiations.get(peer) ?? 0);
+    const canResend =
+      previousInitiation?.link === link &&
+      previousInitiation.own === ownKey &&
+      previousInitiation.replyCount < MAX_REPLIES_PER_INITIATION;
+    if (canResend && dependencies.nowMs - previousInitiation.sentMs < INITIATION_REUSE_MS) {
+      this.#send(previousInitiation);
       return;
     }
-    const index = table.newIndex(this.pending);
+    const index = table.newSessionIndex(this.pending);
     const start = header(Kind.INITIATION, index);
     const payload = encodeInitiationPayload({
       timestamp: dependencies.nextTimestamp(),
@@ -241,7 +244,7 @@ export class HandshakeInitiator {
       payload,
     );
     if (noise === undefined) {
-      dependencies.explain(
+      dependencies.reportDrop(
         'SECURITY_REJECTED',
         withFields`the peer's line in the peers file has no usable key: key=${peer}`,
       );

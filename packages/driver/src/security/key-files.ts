@@ -91,7 +91,7 @@ export class KeyFileWatch {
   #peersText: string | undefined;
   #lastProblems: readonly string[] = [];
   #hasInvalidLines = false;
-  #resolveProblem: ((message: string) => void) | undefined;
+  #logProblemResolved: ((message: string) => void) | undefined;
 
   constructor(platform: WatchPlatform, paths: KeyPaths, keys: Keys, hooks: WatchHooks) {
     this.#platform = platform;
@@ -106,7 +106,7 @@ export class KeyFileWatch {
     const { files } = this.#platform;
     const before = this.#keys;
     const problems: MessageText[] = [];
-    const attempt = (read: () => string): string | undefined => {
+    const readOrRecordProblem = (read: () => string): string | undefined => {
       try {
         return read();
       } catch (error) {
@@ -114,8 +114,8 @@ export class KeyFileWatch {
         return undefined;
       }
     };
-    const privateKey = attempt(() => this.#readPrivateKey()) ?? before.privateKey;
-    const readPeers = (): string | undefined => attempt(() => readPeersText(files, securityPeersFile));
+    const privateKey = readOrRecordProblem(() => this.#readPrivateKey()) ?? before.privateKey;
+    const readPeers = (): string | undefined => readOrRecordProblem(() => readPeersText(files, securityPeersFile));
     const text = readPeers();
     problems.push(...detectReplacedFiles(files, 'aeron.security.key.file', securityKeyFile));
     problems.push(...detectReplacedFiles(files, 'aeron.security.peers.file', securityPeersFile));
@@ -141,13 +141,13 @@ export class KeyFileWatch {
 
   #report(problems: readonly MessageText[]): void {
     for (const problem of problems.filter((each) => !this.#lastProblems.includes(plainText(each)))) {
-      this.#resolveProblem ??= this.#hooks.logger.beginProblem('SECURITY');
+      this.#logProblemResolved ??= this.#hooks.logger.beginProblem('SECURITY');
       this.#hooks.onError(new AeronError('SECURITY', problem, { category: 'ERROR' }));
     }
     this.#lastProblems = problems.map(plainText);
     if (problems.length === 0 && !this.#hasInvalidLines) {
-      this.#resolveProblem?.('the key file and the peers file are valid again');
-      this.#resolveProblem = undefined;
+      this.#logProblemResolved?.('the key file and the peers file are valid again');
+      this.#logProblemResolved = undefined;
     }
   }
 

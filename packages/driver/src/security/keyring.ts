@@ -24,7 +24,7 @@ export interface SocketPolicy {
  * Returns the reason why a peer with this role may not use a socket, or undefined if it may. A replica may subscribe to
  * the same channels as a member, but may publish only to channels whose `security` parameter admits replicas.
  */
-function roleRejection(role: KeyRole, { audience, isPublisher }: SocketPolicy): string | undefined {
+function roleRejectionReason(role: KeyRole, { audience, isPublisher }: SocketPolicy): string | undefined {
   if (role === 'client' && audience !== 'clients') {
     return 'the peer has a client key, and the channel is for members. A channel for clients needs security=clients';
   }
@@ -34,7 +34,7 @@ function roleRejection(role: KeyRole, { audience, isPublisher }: SocketPolicy): 
 }
 
 /** The maximum number of revoked keys to remember. They are kept so that a rejection message can name the key. */
-const REVOKED_MAX = 1024;
+const MAX_REMEMBERED_REVOKED_KEYS = 1024;
 
 /** A public key that is or was trusted. */
 export class PeerKey {
@@ -50,7 +50,7 @@ export class PeerKey {
   isRevoked = false;
   sessionCount = 0;
   /** How many times this agent has logged that the key was accepted. */
-  noticeCount = 0;
+  acceptanceLogCount = 0;
   readonly #crypto: Cryptography;
   #macKey: Uint8Array | undefined;
   #cookieKey: Uint8Array | undefined;
@@ -96,11 +96,11 @@ export class Keyring {
   readonly #revokedKeys = new Map<string, PeerKey>();
   #peers = new Map<string, PeerKey>();
   /** The driver's own key, if the peers file does not list it. */
-  #unlistedKey: PeerKey | undefined;
+  #unlistedOwnKey: PeerKey | undefined;
   /**
    * The keys of the members and replicas, listed separately so that a search need not scan thousands of client keys.
    */
-  #servers: readonly PeerKey[] = [];
+  #memberAndReplicaKeys: readonly PeerKey[] = [];
   #listedHosts = new Set<string>();
 
   constructor(crypto: Cryptography, isLocalHost: (host: string) => boolean) {
@@ -119,13 +119,13 @@ export class Keyring {
     const peers = entries.filter((entry) => entry.cluster === cluster);
     const pair = this.#crypto.keyPair(decodeKey(privateKey));
     const ownKey = encodeKey(pair.publicKey);
-    const before = this.#peers;
+    const previousPeers = this.#peers;
     // Always trust this driver's key, so that the driver can connect to itself even if the peers file omits the key.
-    const unlisted: PeerEntry = { role: 'member', key: ownKey, name: 'this-driver', cluster, addresses: [] };
+    const defaultOwnEntry: PeerEntry = { role: 'member', key: ownKey, name: 'this-driver', cluster, addresses: [] };
     this.#peers = new Map();
-    for (const { role, key, name, addresses } of [unlisted, ...peers]) {
+    for (const { role, key, name, addresses } of [defaultOwnEntry, ...peers]) {
       const peer =
-        this.#peers.get(key) ?? before.get(key) ?? this.#revokedKeys.get(key) ?? new PeerKey(this.#crypto, key);
+        this.#peers.get(key) ?? previousPeers.get(key) ?? this.#revokedKeys.get(key) ?? new PeerKey(this.#crypto, key);
       this.#revokedKeys.delete(key);
       peer.isRevoked = false;
       peer.name = name;
@@ -134,20 +134,20 @@ export class Keyring {
       peer.hosts = addresses.map(canonicalHost);
       this.#peers.set(key, peer);
     }
-    for (const [key, peer] of before) {
+    for (const [key, peer] of previousPeers) {
       if (!this.#peers.has(key)) {
         peer.isRevoked = true;
         this.#revokedKeys.set(key, peer);
       }
     }
-    for (const key of [...this.#revokedKeys.keys()].slice(0, -REVOKED_MAX)) {
+    for (const key of [...this.#revokedKeys.keys()].slice(0, -MAX_REMEMBERED_REVOKED_KEYS)) {
       this.#revokedKeys.delete(key);
     }
     const all = [...this.#peers.values()];
-    this.#servers = all.filter(({ role }) => role !== 'client');
+    this.#memberAndReplicaKeys = all.filter(({ role }) => role !== 'client');
     this.#listedHosts = new Set(all.flatMap(({ hosts }) => hosts));
     const peer = this.#peers.get(ownKey) as PeerKey;
-    this.#unlistedKey = peers.some(({ key }) => key === ownKey) ? undefined : peer;
+    this.#unlistedOwnKey = peers.some(({ key }) => key === ownKey) ? undefined : peer;
     this.isServer = peers.some(({ key, role }) => key === ownKey && role !== 'client');
     this.ownKey = this.ownKey?.peer === peer ? this.ownKey : { pair, peer, cluster };
   }
@@ -164,8 +164,8 @@ export class Keyring {
   /**
    * Returns the keys to try in a handshake with `host`: those that are valid for that host and for the socket's policy.
    */
-  candidates(policy: SocketPolicy, host: string): PeerKey[] {
-    const peers = policy.audience === 'clients' ? [...this.#peers.values()] : this.#servers;
+  candidateKeys(policy: SocketPolicy, host: string): PeerKey[] {
+    const peers = policy.audience === 'clients' ? [...this.#peers.values()] : this.#memberAndReplicaKeys;
     return peers.filter((peer) => this.rejection(peer, policy, [host], false) === undefined);
   }
 
@@ -187,7 +187,7 @@ export class Keyring {
     const { audience, keyName = peer.name } = policy;
     const rejection =
       keyName === peer.name
-        ? roleRejection(peer.role, policy)
+        ? roleRejectionReason(peer.role, policy)
         : "the channel was opened for a different key than the peer's";
     if (rejection !== undefined) {
       return rejection;
@@ -211,7 +211,7 @@ export class Keyring {
    * key's line locks out copies of the key on other machines.
    */
   #isValidAt(peer: PeerKey, host: string): boolean {
-    if (peer === this.#unlistedKey && !this.#isLocalHost(host)) {
+    if (peer === this.#unlistedOwnKey && !this.#isLocalHost(host)) {
       return false;
     }
     return peer.hosts.includes(host) || (peer.hosts.length === 0 && !this.#listedHosts.has(host));
@@ -226,21 +226,23 @@ export class Keyring {
 // tell which. So such an initiation occasionally gets a response, and the first data of the resulting session moves the
 // window back to that timestamp.
 
-export const TIMESTAMPS_KEPT = 512;
+export const TIMESTAMP_WINDOW_SIZE = 512;
 
 export class TimestampWindow {
   /** The accepted timestamps, in ascending order. */
   readonly #acceptedTimestamps: number[] = [];
-  #floor = Number.NEGATIVE_INFINITY;
-  #nextOldAcceptMs = 0;
+  #newestEvictedTimestamp = Number.NEGATIVE_INFINITY;
+  #nextOldTimestampAcceptMs = 0;
 
   /** Records an initiation's timestamp. @returns whether to respond to the initiation. */
   accept(timestamp: number, nowMs: number): boolean {
     const seen = this.#acceptedTimestamps;
-    if (timestamp <= this.#floor) {
-      const isDue = nowMs >= this.#nextOldAcceptMs;
-      this.#nextOldAcceptMs = isDue ? nowMs + OLD_TIMESTAMP_INTERVAL_MS : this.#nextOldAcceptMs;
-      return isDue;
+    if (timestamp <= this.#newestEvictedTimestamp) {
+      const canAcceptOldTimestamp = nowMs >= this.#nextOldTimestampAcceptMs;
+      this.#nextOldTimestampAcceptMs = canAcceptOldTimestamp
+        ? nowMs + OLD_TIMESTAMP_INTERVAL_MS
+        : this.#nextOldTimestampAcceptMs;
+      return canAcceptOldTimestamp;
     }
     let at = seen.length;
     while (at > 0 && (seen[at - 1] as number) > timestamp) {
@@ -250,8 +252,8 @@ export class TimestampWindow {
       return false;
     }
     seen.splice(at, 0, timestamp);
-    if (seen.length > TIMESTAMPS_KEPT) {
-      this.#floor = seen.shift() as number;
+    if (seen.length > TIMESTAMP_WINDOW_SIZE) {
+      this.#newestEvictedTimestamp = seen.shift() as number;
     }
     return true;
   }
@@ -261,8 +263,8 @@ export class TimestampWindow {
    * replay.
    */
   confirm(timestamp: number): void {
-    if (timestamp <= this.#floor) {
-      this.#floor = Number.NEGATIVE_INFINITY;
+    if (timestamp <= this.#newestEvictedTimestamp) {
+      this.#newestEvictedTimestamp = Number.NEGATIVE_INFINITY;
       this.#acceptedTimestamps.splice(0, this.#acceptedTimestamps.length, timestamp);
     }
   }

@@ -49,7 +49,7 @@ export const INITIATION_REUSE_MS = 3000;
  * The maximum number of responses to one initiation and its duplicates. It allows one response per tick, because
  * `retryHandshakeNow` can make an initiator resend the initiation that often.
  */
-export const RESPONSES_MAX = INITIATION_REUSE_MS / TICK_MS;
+export const MAX_RESPONSES_PER_INITIATION = INITIATION_REUSE_MS / TICK_MS;
 /** If a peer has never responded to a handshake, an error is reported after this time. */
 export const NO_RESPONSE_REPORT_MS = 10_000;
 /** Like `NO_RESPONSE_REPORT_MS`, but for members and replicas. Longer, because they may start at different times. */
@@ -58,55 +58,58 @@ export const SERVER_NO_RESPONSE_REPORT_MS = 60_000;
 export const OLD_TIMESTAMP_INTERVAL_MS = 1000;
 /** The lifetime of the secret from which cookies are computed. */
 export const COOKIE_LIFETIME_MS = 120_000;
-export const KEY_FILE_CHECK_MS = 1000;
+export const KEY_FILE_CHECK_INTERVAL_MS = 1000;
 
 /** The maximum number of datagrams to queue until a link has a session. Aeron retransmits any that are dropped. */
 export const MAX_STAGED_DATAGRAMS = 8;
-export const SESSIONS_PER_LINK = 3;
+export const MAX_SESSIONS_PER_LINK = 3;
 /**
  * The maximum number of sessions per key in each agent. The limit bounds the memory that the holder of a key can use
  * up.
  */
-export const SESSIONS_PER_KEY = 4096;
+export const MAX_SESSIONS_PER_KEY = 4096;
 /** The maximum number of initiations that one link sends in one tick. */
-export const INITIATIONS_PER_TICK = 4;
+export const MAX_INITIATIONS_PER_TICK = 4;
 
 /**
- * The maximum handshakes per second in each agent. `COOKIELESS_RATE` is for handshakes without a cookie, `COOKIE_RATE`
- * for those with a cookie, and `ADDRESS_RATE` for those with a cookie from one address. `KEY_GUESS_RATE` limits the
- * initiations that the agent sends to guess a client's key.
+ * The maximum handshakes per second in each agent. `COOKIELESS_HANDSHAKE_RATE` is for handshakes without a cookie,
+ * `COOKIE_HANDSHAKE_RATE` for those with a cookie, and `HANDSHAKE_RATE_PER_ADDRESS` for those with a cookie from one
+ * address. `KEY_GUESS_RATE` limits the initiations that the agent sends to guess a client's key.
  */
-export const COOKIELESS_RATE = 100;
-export const COOKIE_RATE = 300;
-export const ADDRESS_RATE = 50;
+export const COOKIELESS_HANDSHAKE_RATE = 100;
+export const COOKIE_HANDSHAKE_RATE = 300;
+export const HANDSHAKE_RATE_PER_ADDRESS = 50;
 export const KEY_GUESS_RATE = 500;
 /**
  * The handshakes per second in each of two additional budgets that unknown peers can't use up. One budget is for
  * addresses that had a session before, and the other is for the UDP ports of connected peers. These handshakes need a
  * cookie.
  */
-export const RESERVED_RATE = 50;
+export const RESERVED_HANDSHAKE_RATE = 50;
 /** The burst size of each of the handshake rate limits above. */
 export const HANDSHAKE_BURST = 32;
 
 /**
- * The maximum initiations per second for which an agent checks mac1 (`CHECK_RATE`), and for which it sends a cookie
+ * The maximum initiations per second for which an agent checks mac1 (`MAC_CHECK_RATE`), and for which it sends a cookie
  * (`COOKIE_REPLY_RATE`). Further initiations are dropped unread.
  *
  * Addresses that had a session before, and the UDP ports of connected peers, have separate budgets. So a flood from
  * elsewhere delays neither a session renewal nor the reconnection of a restarted peer.
  */
-export const CHECK_RATE = 10_000;
+export const MAC_CHECK_RATE = 10_000;
 export const COOKIE_REPLY_RATE = 2000;
 /**
- * The share of `CHECK_RATE` that one source (address and UDP port) may use. That is enough for a remote socket that
+ * The share of `MAC_CHECK_RATE` that one source (address and UDP port) may use. That is enough for a remote socket that
  * tries several keys to find this driver's key.
  */
-export const SOURCE_CHECK_RATE = KEY_GUESS_RATE;
+export const MAC_CHECK_RATE_PER_SOURCE = KEY_GUESS_RATE;
 /**
  * The part of `COOKIE_REPLY_RATE` that one address and UDP port may use. More cookies would not help that source,
- * because only `ADDRESS_RATE` handshakes with a cookie are accepted from one address.
+ * because only `HANDSHAKE_RATE_PER_ADDRESS` handshakes with a cookie are accepted from one address.
  */
-export const SOURCE_COOKIE_REPLY_RATE = 2 * ADDRESS_RATE;
-/** A failed handshake costs this many tokens of `COOKIELESS_RATE`, so that an attacker soon has to present cookies. */
+export const SOURCE_COOKIE_REPLY_RATE = 2 * HANDSHAKE_RATE_PER_ADDRESS;
+/**
+ * A failed handshake costs this many tokens of `COOKIELESS_HANDSHAKE_RATE`, so that an attacker soon has to present
+ * cookies.
+ */
 export const FAILED_HANDSHAKE_COST = 10;

@@ -7,9 +7,9 @@ import type { SocketPolicy } from './keyring.ts';
 import {
   HANDSHAKE_TIMEOUT_MS,
   KEEPALIVE_MS,
+  MAX_SESSIONS_PER_LINK,
   REJECT_AFTER_MS,
   RESPONSE_TIMEOUT_MS,
-  SESSIONS_PER_LINK,
 } from './limits.ts';
 import { Link, linkName, NEVER, SecureSession, type SessionInfo } from './link.ts';
 import type { TransportKeys } from './noise.ts';
@@ -45,18 +45,18 @@ export class LinkTable {
     return this.policy.isPublisher && this.policy.audience === 'clients' && role !== 'client';
   }
 
-  linkTo(address: SocketAddress, isOutbound: boolean): Link {
+  getOrCreateLink(address: SocketAddress, isOutbound: boolean): Link {
     const name = linkName(canonicalHost(address.address), address.port);
     const link = this.links.get(name) ?? new Link(address, isOutbound, this.dependencies.nowMs);
     this.links.set(name, link);
     return link;
   }
 
-  /** Returns a random positive index that is neither used by a session nor in `taken`. */
-  newIndex(taken: ReadonlyMap<number, unknown>): number {
+  /** Returns a random positive index that is neither used by a session nor in `indexesInUse`. */
+  newSessionIndex(indexesInUse: ReadonlyMap<number, unknown>): number {
     for (;;) {
       const index = getInt32(this.dependencies.crypto.randomBytes(4), 0) >>> 2;
-      if (index !== 0 && !this.sessions.has(index) && !taken.has(index)) {
+      if (index !== 0 && !this.sessions.has(index) && !indexesInUse.has(index)) {
         return index;
       }
     }
@@ -78,7 +78,7 @@ export class LinkTable {
     if (timestamp !== undefined) {
       peer.timestamps.confirm(timestamp);
     }
-    const link = renews === undefined || renews.isClosed ? this.linkTo(address, false) : renews;
+    const link = renews === undefined || renews.isClosed ? this.getOrCreateLink(address, false) : renews;
     session.link = link;
     link.sessions.push(session);
     link.current = session;
@@ -89,16 +89,16 @@ export class LinkTable {
     link.awaitingReplySinceMs = NEVER;
     link.attemptCount = 0;
     link.nextAttemptMs = 0;
-    link.candidates = [];
+    link.candidateKeys = [];
     link.initiations.clear();
-    if (link.sessions.length > SESSIONS_PER_LINK) {
+    if (link.sessions.length > MAX_SESSIONS_PER_LINK) {
       this.endSession(link.sessions[0] as SecureSession);
     }
-    dependencies.sharedKeys.putHint(link.host, peer.id);
+    dependencies.sharedKeys.putKeyHint(link.host, peer.id);
     dependencies.onHandshakeResponse(link.name);
     dependencies.onAccepted(peer, address.address);
     dependencies.counters.handshakes.increment();
-    const staged = link.staged.splice(0).filter(({ atMs }) => dependencies.nowMs - atMs < RESPONSE_TIMEOUT_MS);
+    const staged = link.queuedDatagrams.splice(0).filter(({ atMs }) => dependencies.nowMs - atMs < RESPONSE_TIMEOUT_MS);
     for (const { bytes } of staged) {
       this.#sendEncrypted(link, session, bytes);
     }
@@ -143,8 +143,8 @@ export class LinkTable {
         this.links.delete(name);
       } else if (
         link.current !== undefined &&
-        link.replyDueSinceMs !== NEVER &&
-        nowMs - link.replyDueSinceMs >= KEEPALIVE_MS
+        link.replyOwedSinceMs !== NEVER &&
+        nowMs - link.replyOwedSinceMs >= KEEPALIVE_MS
       ) {
         this.#sendEncrypted(link, link.current, new Uint8Array(0));
       }
@@ -182,24 +182,24 @@ export class LinkTable {
   /**
    * Sends a datagram that the security layer itself created, such as a handshake. If it is lost, a timer resends it.
    */
-  send(bytes: Uint8Array, length: number, target: SocketAddress, mayFail = false): void {
+  send(bytes: Uint8Array, length: number, target: SocketAddress, shouldIgnoreErrors = false): void {
     try {
       // Try twice, because an ICMP "port unreachable" makes the next send on a connected socket fail.
       if (this.socket.send(bytes, 0, length, target) === 0) {
         this.socket.send(bytes, 0, length, target);
       }
     } catch (error) {
-      if (!mayFail) {
+      if (!shouldIgnoreErrors) {
         const { code = toError(error).message } = error as { code?: string };
         const cause = code === 'EINVAL' ? describeSendFailure(error) : code;
-        this.dependencies.explain('SECURITY_SEND_FAILED', withFields`address=${target.address} cause=${cause}`);
+        this.dependencies.reportDrop('SECURITY_SEND_FAILED', withFields`address=${target.address} cause=${cause}`);
       }
     }
   }
 
   #sendEncrypted(link: Link, session: SecureSession, bytes: Uint8Array): void {
     const { encrypted } = this.dependencies;
-    link.replyDueSinceMs = NEVER;
+    link.replyOwedSinceMs = NEVER;
     if (session.canEncrypt(1)) {
       session.encrypt(bytes, 0, bytes.length, encrypted, 0);
       this.send(encrypted, bytes.length + SECURITY_OVERHEAD, link.address);

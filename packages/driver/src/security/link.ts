@@ -43,21 +43,21 @@ export class Link {
   /** The send time of the oldest datagram that the peer has not responded to yet. */
   awaitingReplySinceMs = NEVER;
   /** The arrival time of the oldest datagram that this socket has not responded to yet. */
-  replyDueSinceMs = NEVER;
+  replyOwedSinceMs = NEVER;
 
   /** The number of handshake attempts since the last completed handshake. */
   attemptCount = 0;
   firstAttemptMs = NEVER;
   nextAttemptMs = 0;
   /** The peer keys that the current handshake attempt has yet to try. They are taken from the end of the array. */
-  candidates: PeerKey[] = [];
+  candidateKeys: PeerKey[] = [];
   /** For each peer key, the session index in the latest initiation that was sent to it. */
   readonly initiations = new Map<PeerKey, number>();
   cookie: Uint8Array | undefined = undefined;
-  wasReported = false;
+  hasReportedNoResponse = false;
   /** Whether it is normal for this address to be unreachable. If so, a missing handshake response is not reported. */
   mayBeUnreachable = false;
-  staged: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];
+  queuedDatagrams: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];
 
   constructor(name: SocketAddress, isOutbound: boolean, nowMs: number) {
     this.name = name;
@@ -98,9 +98,9 @@ export class Link {
 
   /** Queues a copy of a datagram, to be sent when the link has a session. @cold */
   stage(source: Uint8Array, offset: number, length: number, nowMs: number): void {
-    this.staged.push({ bytes: Uint8Array.from(source.subarray(offset, offset + length)), atMs: nowMs });
-    if (this.staged.length > MAX_STAGED_DATAGRAMS) {
-      this.staged.shift();
+    this.queuedDatagrams.push({ bytes: Uint8Array.from(source.subarray(offset, offset + length)), atMs: nowMs });
+    if (this.queuedDatagrams.length > MAX_STAGED_DATAGRAMS) {
+      this.queuedDatagrams.shift();
     }
   }
 }
@@ -166,12 +166,12 @@ export class SecureSession {
   }
 
   /** Writes a datagram of `length + SECURITY_OVERHEAD` bytes. Check `canEncrypt` first. */
-  encrypt(source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
+  encrypt(source: Uint8Array, offset: number, length: number, target: Uint8Array, targetOffset: number): void {
     const counter = this.counter++;
-    putHeader(target, at, Kind.DATA, this.info.remoteIndex);
-    putInt32(target, at + COUNTER_OFFSET, counter);
-    putInt32(target, at + COUNTER_OFFSET + 4, 0);
-    this.#encryptor.encrypt(counter, source, offset, length, target, at + DATA_OFFSET);
+    putHeader(target, targetOffset, Kind.DATA, this.info.remoteIndex);
+    putInt32(target, targetOffset + COUNTER_OFFSET, counter);
+    putInt32(target, targetOffset + COUNTER_OFFSET + 4, 0);
+    this.#encryptor.encrypt(counter, source, offset, length, target, targetOffset + DATA_OFFSET);
   }
 
   /** Writes the empty datagram that closes the session. Call it once. */
@@ -195,26 +195,26 @@ const WORD_COUNT = 256;
 export const REPLAY_WINDOW_LENGTH = (WORD_COUNT - 1) * 32;
 
 export class ReplayWindow {
-  highest = -1;
+  highestCounter = -1;
   readonly #words = new Int32Array(WORD_COUNT);
 
   isFresh(counter: number): boolean {
-    if (counter > this.highest) {
+    if (counter > this.highestCounter) {
       return true;
     }
     const word = this.#words[(counter >> 5) & (WORD_COUNT - 1)] as number;
-    return this.highest - counter <= REPLAY_WINDOW_LENGTH && (word & (1 << (counter & 31))) === 0;
+    return this.highestCounter - counter <= REPLAY_WINDOW_LENGTH && (word & (1 << (counter & 31))) === 0;
   }
 
   /** Marks a counter as received. Call this only if `isFresh` returned true and the datagram was authenticated. */
   accept(counter: number): void {
     const words = this.#words;
     const last = counter >> 5;
-    if (counter > this.highest) {
-      for (let i = Math.max((this.highest >> 5) + 1, last - WORD_COUNT + 1); i <= last; i++) {
+    if (counter > this.highestCounter) {
+      for (let i = Math.max((this.highestCounter >> 5) + 1, last - WORD_COUNT + 1); i <= last; i++) {
         words[i & (WORD_COUNT - 1)] = 0;
       }
-      this.highest = counter;
+      this.highestCounter = counter;
     }
     const index = last & (WORD_COUNT - 1);
     words[index] = (words[index] as number) | (1 << (counter & 31));

@@ -37,7 +37,7 @@ export interface ReceivedInitiation {
 
 export function initiate(
   crypto: Cryptography,
-  own: KeyPair,
+  localKeyPair: KeyPair,
   remoteKey: Uint8Array,
   prologue: Uint8Array,
   payload: Uint8Array,
@@ -45,8 +45,8 @@ export function initiate(
   const state = SymmetricState.start(crypto, prologue, remoteKey);
   const ephemeral = newKeyPair(crypto);
   state.mixHash(ephemeral.publicKey);
-  const encryptedKey = state.mixKey(ephemeral.agree(remoteKey))?.encryptAndHash(own.publicKey);
-  const encryptedPayload = encryptedKey && state.mixKey(own.agree(remoteKey))?.encryptAndHash(payload);
+  const encryptedKey = state.mixKey(ephemeral.agree(remoteKey))?.encryptAndHash(localKeyPair.publicKey);
+  const encryptedPayload = encryptedKey && state.mixKey(localKeyPair.agree(remoteKey))?.encryptAndHash(payload);
   if (encryptedKey === undefined || encryptedPayload === undefined) {
     return undefined;
   }
@@ -57,7 +57,7 @@ export function initiate(
       const next = state.copy().mixHash(remoteEphemeral);
       const response = next
         .mixKey(ephemeral.agree(remoteEphemeral))
-        ?.mixKey(own.agree(remoteEphemeral))
+        ?.mixKey(localKeyPair.agree(remoteEphemeral))
         ?.decryptAndHash(message.subarray(KEY_LENGTH));
       const [send, receive] = next.split();
       return response && { payload: response, keys: { send, receive } };
@@ -67,15 +67,16 @@ export function initiate(
 
 export function readInitiation(
   crypto: Cryptography,
-  own: KeyPair,
+  localKeyPair: KeyPair,
   prologue: Uint8Array,
   message: Uint8Array,
 ): ReceivedInitiation | undefined {
   const remoteEphemeral = concatBytes(message.subarray(0, KEY_LENGTH));
-  const state = SymmetricState.start(crypto, prologue, own.publicKey).mixHash(remoteEphemeral);
+  const state = SymmetricState.start(crypto, prologue, localKeyPair.publicKey).mixHash(remoteEphemeral);
   const encryptedKey = message.subarray(KEY_LENGTH, ENCRYPTED_KEY_END);
-  const remoteKey = state.mixKey(own.agree(remoteEphemeral))?.decryptAndHash(encryptedKey);
-  const payload = remoteKey && state.mixKey(own.agree(remoteKey))?.decryptAndHash(message.subarray(ENCRYPTED_KEY_END));
+  const remoteKey = state.mixKey(localKeyPair.agree(remoteEphemeral))?.decryptAndHash(encryptedKey);
+  const payload =
+    remoteKey && state.mixKey(localKeyPair.agree(remoteKey))?.decryptAndHash(message.subarray(ENCRYPTED_KEY_END));
   if (remoteKey === undefined || payload === undefined) {
     return undefined;
   }

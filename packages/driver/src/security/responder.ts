@@ -9,13 +9,12 @@ import { withFields } from '@aeron/core/internal';
 import { hasMac, putMac } from './handshake-macs.ts';
 import type { HandshakeInitiator } from './initiator.ts';
 import type { OwnKey } from './keyring.ts';
-import { RESPONSES_MAX, SESSIONS_PER_KEY } from './limits.ts';
+import { MAX_RESPONSES_PER_INITIATION, MAX_SESSIONS_PER_KEY } from './limits.ts';
 import { type Link, type SecureSession, type SessionInfo, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
 import { type ReceivedInitiation, readInitiation } from './noise.ts';
 import { prologueOf } from './secure-socket-dependencies.ts';
 import {
-  ANY_HOST,
   canonicalHost,
   concatBytes,
   decodeInitiationPayload,
@@ -30,6 +29,7 @@ import {
   Kind,
   MAC_LENGTH,
   RESPONSE_MAC1_OFFSET,
+  WILDCARD_HOST_PATTERN,
 } from './wire.ts';
 
 /** A handshake response that was sent, but whose session has not received any data yet. */
@@ -60,7 +60,7 @@ export class HandshakeResponder {
     if (
       own === undefined ||
       this.#resendIfDuplicate(datagram, address, port) ||
-      !this.#mayRead(datagram, own, address, port)
+      !this.#passesPreChecks(datagram, own, address, port)
     ) {
       return;
     }
@@ -99,33 +99,33 @@ export class HandshakeResponder {
    */
   #resendIfDuplicate(datagram: Uint8Array, address: string, port: number): boolean {
     const sent = this.#sentResponses.get(getInt32(datagram, 0));
-    if (sent === undefined || sent.count >= RESPONSES_MAX || !this.#isUnconfirmed(sent.session)) {
+    if (sent === undefined || sent.count >= MAX_RESPONSES_PER_INITIATION || !this.#isUnconfirmed(sent.session)) {
       return false;
     }
     const origin = sent.session.info.address;
-    const isSame =
+    const isDuplicate =
       origin.address === address && origin.port === port && sent.initiation.every((byte, i) => byte === datagram[i]);
-    if (isSame) {
+    if (isDuplicate) {
       const { dropReporter, nowMs } = this.#table.dependencies;
       dropReporter.recordInitiation(address, port, true, nowMs);
       sent.count++;
       this.#table.send(sent.response, sent.response.length, origin);
     }
-    return isSame;
+    return isDuplicate;
   }
 
   #isUnconfirmed(session: SecureSession): boolean {
     return session.link === undefined && this.#table.sessions.get(session.info.index) === session;
   }
 
-  #mayRead(datagram: Uint8Array, own: OwnKey, address: string, port: number): boolean {
+  #passesPreChecks(datagram: Uint8Array, own: OwnKey, address: string, port: number): boolean {
     const { crypto, counters, dropReporter, guard, nowMs } = this.#table.dependencies;
     if (this.#initiator.pending.has(getInt32(datagram, 0))) {
       counters.replayed.increment(); // this socket's own initiation was sent back to it
       return false;
     }
     const limitClass = guard.limitClassOf(address, this.#table.peerPorts.has(port));
-    if (!guard.mayCheck(limitClass, address, port, nowMs)) {
+    if (!guard.mayVerifyMac1(limitClass, address, port, nowMs)) {
       counters.throttled.increment();
       return false;
     }
@@ -146,16 +146,16 @@ export class HandshakeResponder {
     return decision === 'read';
   }
 
-  #respond(initiation: ReceivedInitiation, origin: Origin, bytes: Uint8Array): void {
+  #respond(initiation: ReceivedInitiation, origin: InitiationOrigin, bytes: Uint8Array): void {
     const table = this.#table;
     const { dependencies } = table;
     const { peer, address, remoteIndex } = origin;
     const payload = decodeInitiationPayload(initiation.payload);
-    const renews = this.#renewedLink(payload, origin);
+    const renews = this.#findLinkToRenew(payload, origin);
     if (!this.#isAcceptable(payload, origin, renews)) {
       return;
     }
-    const index = table.newIndex(this.#initiator.pending);
+    const index = table.newSessionIndex(this.#initiator.pending);
     const response = initiation.respond(encodeResponsePayload({ index, sendsForClients: table.sendsForClients(peer) }));
     if (response === undefined) {
       dependencies.counters.forged.increment();
@@ -171,13 +171,17 @@ export class HandshakeResponder {
     this.#sentResponses.set(remoteIndex, { initiation: bytes, response: datagram, session, count: 1 });
   }
 
-  #isAcceptable(payload: InitiationPayload, { own, peer, address }: Origin, renews: Link | undefined): boolean {
+  #isAcceptable(
+    payload: InitiationPayload,
+    { own, peer, address }: InitiationOrigin,
+    renews: Link | undefined,
+  ): boolean {
     const { dependencies, policy } = this.#table;
     const peerFields = withFields`key=${peer} address=${address.address}`;
     const source = canonicalHost(address.address);
     const rejection =
-      peer.sessionCount >= SESSIONS_PER_KEY
-        ? `the peer's key already has ${SESSIONS_PER_KEY} sessions`
+      peer.sessionCount >= MAX_SESSIONS_PER_KEY
+        ? `the peer's key already has ${MAX_SESSIONS_PER_KEY} sessions`
         : dependencies.keyring.rejection(peer, policy, [renews?.host ?? source, source], payload.sendsForClients);
     if (rejection !== undefined) {
       dependencies.reject(
@@ -186,18 +190,18 @@ export class HandshakeResponder {
       );
       return false;
     }
-    if (renews === undefined && !this.#isTarget(payload, own) && !this.#isPublished(own, peer)) {
+    if (renews === undefined && !this.#isAddressedToThisSocket(payload, own) && !this.#allowsPublishedPort(own, peer)) {
       dependencies.reject(
         'SECURITY_MISDIRECTED',
         withFields`sentTo=${formatHost(payload.targetHost)} port=${payload.targetPort} ${peerFields}`,
       );
       return false;
     }
-    const isNew = peer.timestamps.accept(payload.timestamp, dependencies.nowMs);
-    if (!isNew) {
+    const isTimestampAccepted = peer.timestamps.accept(payload.timestamp, dependencies.nowMs);
+    if (!isTimestampAccepted) {
       dependencies.counters.replayed.increment();
     }
-    return isNew;
+    return isTimestampAccepted;
   }
 
   /**
@@ -205,7 +209,7 @@ export class HandshakeResponder {
    * names the index proves nothing. The initiation must also come from the same key as that session, or from the link's
    * address. The second case allows a peer to change its key.
    */
-  #renewedLink({ previousIndex }: InitiationPayload, { peer, address }: Origin): Link | undefined {
+  #findLinkToRenew({ previousIndex }: InitiationPayload, { peer, address }: InitiationOrigin): Link | undefined {
     const previous = this.#table.sessions.get(previousIndex);
     const link = previous?.link;
     const isFromLinkAddress = link?.address.address === address.address && link.address.port === address.port;
@@ -217,7 +221,7 @@ export class HandshakeResponder {
    * come through a published container port. A relay attack looks the same, so the initiation is accepted only if the
    * keys are bound to a named cluster. See ADR 276.
    */
-  #isPublished(own: OwnKey, { role }: Origin['peer']): boolean {
+  #allowsPublishedPort(own: OwnKey, { role }: InitiationOrigin['peer']): boolean {
     const { isPublishedToClients } = this.#table.dependencies;
     return isPublishedToClients && role === 'client' && own.cluster !== '' && own.peer.hosts.length === 0;
   }
@@ -226,7 +230,7 @@ export class HandshakeResponder {
    * Whether the initiation was addressed to this socket. Without this check, an attacker on the network could redirect
    * the initiator to a different member than the one it addressed, without having any key.
    */
-  #isTarget({ targetHost, targetPort }: InitiationPayload, own: OwnKey): boolean {
+  #isAddressedToThisSocket({ targetHost, targetPort }: InitiationPayload, own: OwnKey): boolean {
     const { socket, dependencies } = this.#table;
     const bound = socket.localAddress;
     if (
@@ -242,8 +246,11 @@ export class HandshakeResponder {
     if (targetHost === boundHost || own.peer.hosts.includes(targetHost)) {
       return true;
     }
-    return ANY_HOST.test(targetHost) || (ANY_HOST.test(boundHost) && dependencies.isLocalHost(targetHost));
+    return (
+      WILDCARD_HOST_PATTERN.test(targetHost) ||
+      (WILDCARD_HOST_PATTERN.test(boundHost) && dependencies.isLocalHost(targetHost))
+    );
   }
 }
 
-type Origin = Pick<SessionInfo, 'own' | 'peer' | 'remoteIndex' | 'address'>;
+type InitiationOrigin = Pick<SessionInfo, 'own' | 'peer' | 'remoteIndex' | 'address'>;

@@ -13,7 +13,7 @@ export class RevokedClients {
 
   constructor(security: SharedSecurity | undefined) {
     this.#sharedKeys = security && new SharedKeys(security.keyMemory);
-    this.#read();
+    this.#refresh();
   }
 
   /**
@@ -21,12 +21,12 @@ export class RevokedClients {
    * identity.
    */
   has(identity: Identity): boolean {
-    this.#read();
+    this.#refresh();
     return this.#revokedIdentities.has(identity);
   }
 
-  #read(): void {
-    const peers = this.#sharedKeys?.readChanged()?.peers;
+  #refresh(): void {
+    const peers = this.#sharedKeys?.readIfChanged()?.peers;
     if (peers !== undefined) {
       for (const identity of this.#listedIdentities) {
         this.#revokedIdentities.add(identity);

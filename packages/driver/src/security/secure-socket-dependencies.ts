@@ -18,16 +18,23 @@ import { FloodGuard, TokenBucket } from './flood-guard.ts';
 import { Keyring, type PeerKey } from './keyring.ts';
 import { KEY_GUESS_RATE } from './limits.ts';
 import type { SharedKeys } from './shared-keys.ts';
-import { ANY_HOST, canonicalHost, concatBytes, encodeString, getInt32, LOOPBACK_HOST } from './wire.ts';
+import {
+  canonicalHost,
+  concatBytes,
+  encodeString,
+  getInt32,
+  LOOPBACK_HOST_PATTERN,
+  WILDCARD_HOST_PATTERN,
+} from './wire.ts';
 
 /** Large enough for a batch of 64 datagrams of the default length, or for one datagram of the maximum length. */
-const ENCRYPTED_LENGTH = 128 * 1024;
-const DECRYPTED_LENGTH = 65_536;
+const ENCRYPT_BUFFER_LENGTH = 128 * 1024;
+const DECRYPT_BUFFER_LENGTH = 65_536;
 const MAX_BATCH_SIZE = 64;
-const INTERFACES_LIFETIME_MS = 1000;
+const INTERFACE_CACHE_TTL_MS = 1000;
 /** The maximum number of addresses for which a key's acceptance is logged. A peer can have very many addresses. */
-const NOTICES_PER_KEY = 64;
-const CLOCK_STEP_BACK_US = 1_000_000;
+const MAX_ACCEPTANCE_LOGS_PER_KEY = 64;
+const CLOCK_RESET_THRESHOLD_US = 1_000_000;
 
 export type SecurityCounters = Readonly<
   Record<keyof typeof SECURITY_COUNTERS, Pick<AtomicCounter, 'increment' | 'set'>>
@@ -62,12 +69,12 @@ export class SecureSocketDependencies {
   readonly guard: FloodGuard;
   readonly publishedPorts: readonly string[];
   readonly isPublishedToClients: boolean;
-  readonly keyGuesses = new TokenBucket(KEY_GUESS_RATE);
+  readonly keyGuessBucket = new TokenBucket(KEY_GUESS_RATE);
   readonly createAead: (key: Uint8Array) => Aead;
   /** Scratch buffers for outgoing and incoming datagrams. Their content is valid only during one call. */
-  readonly encrypted = new Uint8Array(ENCRYPTED_LENGTH);
+  readonly encrypted = new Uint8Array(ENCRYPT_BUFFER_LENGTH);
   readonly encryptedLengths = new Int32Array(MAX_BATCH_SIZE);
-  readonly decrypted = new Uint8Array(DECRYPTED_LENGTH);
+  readonly decrypted = new Uint8Array(DECRYPT_BUFFER_LENGTH);
   /** Monotonic time of the duty cycle. Never negative. */
   nowMs = 0;
   readonly #platform: SecurityDependencies['platform'];
@@ -75,8 +82,8 @@ export class SecureSocketDependencies {
   readonly #startNs: number;
   readonly #unresponsivePeers = new ActiveProblems<string>();
   #lastTimestamp = 0;
-  #hosts: readonly string[] = [];
-  #hostsMs = Number.NEGATIVE_INFINITY;
+  #localHosts: readonly string[] = [];
+  #localHostsReadAtMs = Number.NEGATIVE_INFINITY;
 
   constructor({
     platform,
@@ -115,42 +122,44 @@ export class SecureSocketDependencies {
     const microseconds = (getInt32(this.crypto.randomBytes(4), 0) >>> 0) % 1000;
     const epochMs = Math.floor(this.#platform.clock.epochMs());
     const timestamp = epochMs * 1000 + microseconds;
-    const hasClockSteppedBack = this.#lastTimestamp - timestamp > CLOCK_STEP_BACK_US;
+    const hasClockSteppedBack = this.#lastTimestamp - timestamp > CLOCK_RESET_THRESHOLD_US;
     this.#lastTimestamp = hasClockSteppedBack ? timestamp : Math.max(this.#lastTimestamp + 1, timestamp);
     return this.#lastTimestamp;
   }
 
   /** Whether a datagram to this host stays on the machine. */
   isLocalHost(host: string): boolean {
-    if (LOOPBACK_HOST.test(host) || ANY_HOST.test(host)) {
+    if (LOOPBACK_HOST_PATTERN.test(host) || WILDCARD_HOST_PATTERN.test(host)) {
       return true;
     }
-    if (this.nowMs - this.#hostsMs >= INTERFACES_LIFETIME_MS) {
-      this.#hostsMs = this.nowMs;
-      this.#hosts = this.#platform.datagrams.interfaces().map(({ address }) => canonicalHost(address));
+    if (this.nowMs - this.#localHostsReadAtMs >= INTERFACE_CACHE_TTL_MS) {
+      this.#localHostsReadAtMs = this.nowMs;
+      this.#localHosts = this.#platform.datagrams.interfaces().map(({ address }) => canonicalHost(address));
     }
-    return this.#hosts.includes(host);
+    return this.#localHosts.includes(host);
   }
 
   /** Logs that a key was accepted, only once per key and address across all agents and session renewals. */
   onAccepted(peer: PeerKey, address: string): void {
     const isOwnDriver = peer === this.keyring.ownKey?.peer && this.isLocalHost(canonicalHost(address));
-    if (isOwnDriver || peer.noticeCount >= NOTICES_PER_KEY) {
+    if (isOwnDriver || peer.acceptanceLogCount >= MAX_ACCEPTANCE_LOGS_PER_KEY) {
       return;
     }
     const text = withFields`key accepted: key=${peer} role=${peer.role} address=${address}`;
     if (this.sharedKeys.markLogged(text.text)) {
-      peer.noticeCount++;
+      peer.acceptanceLogCount++;
       this.#logger?.log(
         'KEY_ACCEPTED',
-        peer.noticeCount < NOTICES_PER_KEY ? text : withFields`${text}. Further addresses may not be logged`,
+        peer.acceptanceLogCount < MAX_ACCEPTANCE_LOGS_PER_KEY
+          ? text
+          : withFields`${text}. Further addresses may not be logged`,
       );
     }
   }
 
   onNoResponse({ address, port }: SocketAddress): void {
     const details = withFields`address=${address} port=${port}`;
-    this.explain('SECURITY_NO_RESPONSE', details);
+    this.reportDrop('SECURITY_NO_RESPONSE', details);
     if (this.#logger !== undefined && this.dropReporter.hasReported('SECURITY_NO_RESPONSE', details.text)) {
       this.#unresponsivePeers.begin(details.text, this.#logger, 'SECURITY_NO_RESPONSE');
     }
@@ -161,12 +170,12 @@ export class SecureSocketDependencies {
     this.#unresponsivePeers.end(details.text, withFields`the peer responded to a handshake: ${details}`);
   }
 
-  explain(reason: DropReason, details: MessageText): void {
+  reportDrop(reason: DropReason, details: MessageText): void {
     this.dropReporter.report(reason, this.nowMs, details);
   }
 
   reject(reason: DropReason, details: MessageText): void {
     this.counters.rejected.increment();
-    this.explain(reason, details);
+    this.reportDrop(reason, details);
   }
 }

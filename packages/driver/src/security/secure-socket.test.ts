@@ -3,12 +3,12 @@
 
 import { decodeKey } from '@aeron/codecs/internal';
 import type { SocketAddress } from '@aeron/core/internal';
-import { type SecureEndpointOptions, SecureFixture, type SeenDatagram } from '../testing/security-harness.ts';
+import { type CapturedDatagram, type SecureEndpointOptions, SecureFixture } from '../testing/security-harness.ts';
 import { DropReporter } from './drop-reporter.ts';
 import { putMac, readCookie } from './handshake-macs.ts';
-import { PeerKey, TIMESTAMPS_KEPT } from './keyring.ts';
+import { PeerKey, TIMESTAMP_WINDOW_SIZE } from './keyring.ts';
 import {
-  COOKIELESS_RATE,
+  COOKIELESS_HANDSHAKE_RATE,
   HANDSHAKE_BURST,
   HANDSHAKE_TIMEOUT_MS,
   REJECT_AFTER_DATAGRAMS,
@@ -45,7 +45,7 @@ function connected(seed = 1) {
   return parts;
 }
 
-const kind = ({ content }: SeenDatagram): number => datagramKindOf(content, 0, content.length);
+const kind = ({ content }: CapturedDatagram): number => datagramKindOf(content, 0, content.length);
 const sentBy = ({ tap }: SecureFixture, { address }: SocketAddress) =>
   tap.seen.filter(({ source }) => source.address === address);
 
@@ -130,7 +130,7 @@ describe('a session', () => {
     const host = fixture.world.host('a');
     const { timestamps } = b.security.socketDependencies.keyring.find(decodeKey(keys.a.key)) as PeerKey;
     host.setClockBy(firstStepMs);
-    for (let i = 0; i <= TIMESTAMPS_KEPT; i++) {
+    for (let i = 0; i <= TIMESTAMP_WINDOW_SIZE; i++) {
       timestamps.accept(a.security.socketDependencies.nextTimestamp(), 0); // as by the handshakes of some hours
     }
     fixture.kill(a);
@@ -195,7 +195,7 @@ describe('a session', () => {
     const [older, newer] = ['1', '2'].map((text) => {
       a.send(text, b.address);
       return tap.seen.at(-1);
-    }) as [SeenDatagram, SeenDatagram];
+    }) as [CapturedDatagram, CapturedDatagram];
     tap.inject({ ...newer, source: elsewhere, content: newer.content.map((byte, i) => (i === 16 ? ~byte : byte)) });
     expect(targetOfB()).toEqual(a.address);
     tap.inject({ ...newer, source: elsewhere });
@@ -216,7 +216,7 @@ describe('bad datagrams', () => {
     fixture.elapse(300);
     const [initiation, data] = [Kind.INITIATION, Kind.DATA].map((wanted) =>
       sentBy(fixture, a.address).find((each) => kind(each) === wanted),
-    ) as [SeenDatagram, SeenDatagram];
+    ) as [CapturedDatagram, CapturedDatagram];
     const before = { ...b.counts };
     const seenCount = tap.seen.length;
     const contents = [
@@ -301,14 +301,16 @@ describe('bad datagrams', () => {
         late.send('new', b.address);
       }
     });
-    expect(agree.mock.calls.length).toBeLessThan(HANDSHAKE_BURST + COOKIELESS_RATE / 2 + 10);
+    expect(agree.mock.calls.length).toBeLessThan(HANDSHAKE_BURST + COOKIELESS_HANDSHAKE_RATE / 2 + 10);
     expect([b.received.length, b.received.includes('new'), b.sessionCount]).toEqual([501, true, 2]);
     expect(tap.seen.some((each) => kind(each) === Kind.COOKIE && each.target.port === 4001)).toBe(true);
   });
 
   it('in a greater flood are dropped unread, and sessions are still renewed', () => {
     const { scene: fixture, tap, keys, a, b } = connected();
-    const content = b.withMac(concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+    const content = b.withValidMac(
+      concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)),
+    );
     const source = { ...a.address, port: 999 };
     const hmac = jest.spyOn(b.security.socketDependencies.crypto, 'hmac');
     const flood = (): void => {
@@ -330,7 +332,9 @@ describe('bad datagrams', () => {
   it('from one port take little work, and leave the checks to other ports of that address', () => {
     const { scene: fixture, tap, keys, a, b } = connected();
     const late = fixture.open('a', [keys.a, keys.b], { port: 4001 });
-    const content = b.withMac(concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+    const content = b.withValidMac(
+      concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)),
+    );
     const flood = (): void => {
       for (let i = 0; i < 40; i++) {
         tap.inject({ content, source: { ...a.address, port: 999 }, target: b.address });
@@ -346,7 +350,9 @@ describe('bad datagrams', () => {
 
   it('in a flood do not delay the data of a receiver whose passes are rare', () => {
     const { scene: fixture, tap, a, b } = connected();
-    const content = b.withMac(concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+    const content = b.withValidMac(
+      concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)),
+    );
     const flood = (): void => {
       for (let i = 0; i < 200; i++) {
         tap.inject({ content, source: ELSEWHERE, target: b.address });
@@ -362,7 +368,7 @@ describe('bad datagrams', () => {
     tap.onDatagram = () => 'drop';
     for (let i = 0; i < 66; i++) {
       a.send('', b.address);
-      const { content } = tap.seen.at(-1) as SeenDatagram;
+      const { content } = tap.seen.at(-1) as CapturedDatagram;
       const bad =
         sort === 'long' ? new Uint8Array(2049) : concatBytes(content, encodeString(sort === 'forged' ? 'x' : ''));
       tap.inject({ content: bad, source: a.address, target: b.address });
@@ -393,7 +399,9 @@ describe('bad datagrams', () => {
     const peer = new PeerKey(crypto, keys.b.key);
     const datagrams = Array.from({ length: 20 }, (_, i) => {
       const source = { ...ELSEWHERE, address: `10.9.9.${i}` };
-      const content = b.withMac(concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+      const content = b.withValidMac(
+        concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)),
+      );
       const reply = guard.cookieReply(peer, content, source.address, source.port, nowMs);
       putMac(crypto, readCookie(crypto, peer, content, reply) as Uint8Array, content, INITIATION_MAC2_OFFSET);
       return { content, source, target: b.address };

@@ -21,7 +21,7 @@ import type { LinkTable } from './link-table.ts';
 import { HandshakeResponder } from './responder.ts';
 import type { SecureSocketDependencies } from './secure-socket-dependencies.ts';
 import {
-  COOKIE_LENGTH,
+  COOKIE_REPLY_LENGTH,
   COUNTER_OFFSET,
   DATA_OFFSET,
   datagramKindOf,
@@ -44,10 +44,10 @@ import {
 const MAX_SKIPPED_PER_POLL = 2048;
 /**
  * The maximum number of costly datagrams that one poll may skip, so that the thread's other sockets don't starve. A
- * datagram is costly if it had to be decrypted, or is longer than `CHEAP_LENGTH_MAX`.
+ * datagram is costly if it had to be decrypted, or is longer than `MAX_CHEAP_DATAGRAM_LENGTH`.
  */
 const MAX_COSTLY_SKIPPED = 64;
-const CHEAP_LENGTH_MAX = 2048;
+const MAX_CHEAP_DATAGRAM_LENGTH = 2048;
 
 export class SecureSocket implements DatagramSocket {
   /** The peer that sent the datagram that is being delivered. */
@@ -71,7 +71,7 @@ export class SecureSocket implements DatagramSocket {
    * The number of datagrams that earlier polls skipped since the last poll that did not reach its delivery limit.
    * Callers poll again at once after reaching the limit, so this number also counts towards `MAX_SKIPPED_PER_POLL`.
    */
-  #skippedBefore = 0;
+  #skippedInEarlierPolls = 0;
 
   constructor(table: LinkTable) {
     this.#socket = table.socket;
@@ -133,14 +133,14 @@ export class SecureSocket implements DatagramSocket {
       const remaining = limit - this.#deliveredCount;
       const arrivedBefore = this.#arrivedCount;
       bytesReceived += this.#socket.poll(this.#onDatagram, context, remaining);
-      const isEmpty = this.#arrivedCount - arrivedBefore < remaining;
-      const isFull = this.#deliveredCount >= limit;
-      const skippedCount = this.#skippedBefore + this.#arrivedCount - this.#deliveredCount;
+      const isSocketDrained = this.#arrivedCount - arrivedBefore < remaining;
+      const hasReachedLimit = this.#deliveredCount >= limit;
+      const skippedCount = this.#skippedInEarlierPolls + this.#arrivedCount - this.#deliveredCount;
       const mustYield =
         skippedCount >= MAX_SKIPPED_PER_POLL || this.#costlyCount - this.#deliveredCount >= MAX_COSTLY_SKIPPED;
-      if (isEmpty || isFull || mustYield) {
-        this.#skippedBefore = isFull ? skippedCount : 0;
-        this.hasBacklog = !isEmpty;
+      if (isSocketDrained || hasReachedLimit || mustYield) {
+        this.#skippedInEarlierPolls = hasReachedLimit ? skippedCount : 0;
+        this.hasBacklog = !isSocketDrained;
         return bytesReceived - this.#decryptedCount * SECURITY_OVERHEAD;
       }
     }
@@ -150,10 +150,10 @@ export class SecureSocket implements DatagramSocket {
     if (this.#socket.state !== 'open') {
       return 0;
     }
-    const link = this.#acquireLink(target);
+    const link = this.#prepareLinkForSend(target);
     const session = link.current;
     if (session === undefined || !session.canEncrypt(1)) {
-      this.#stage(link, source, offset, length);
+      this.#queueUntilSession(link, source, offset, length);
       return length;
     }
     const { encrypted } = this.#dependencies;
@@ -165,32 +165,32 @@ export class SecureSocket implements DatagramSocket {
     if (this.#socket.state !== 'open') {
       return 0;
     }
-    const link = this.#acquireLink(target);
+    const link = this.#prepareLinkForSend(target);
     const session = link.current;
     if (session === undefined || !session.canEncrypt(count)) {
-      this.#stageBatch(link, source, offset, lengths, count);
+      this.#queueBatchUntilSession(link, source, offset, lengths, count);
       return count;
     }
     const { encrypted, encryptedLengths } = this.#dependencies;
     let sentCount = 0;
     let from = offset;
     while (sentCount < count) {
-      let partCount = 0;
+      let chunkDatagramCount = 0;
       let at = 0;
       do {
-        const length = lengths[sentCount + partCount] as number;
+        const length = lengths[sentCount + chunkDatagramCount] as number;
         session.encrypt(source, from, length, encrypted, at);
-        encryptedLengths[partCount++] = length + SECURITY_OVERHEAD;
+        encryptedLengths[chunkDatagramCount++] = length + SECURITY_OVERHEAD;
         from += length;
         at += length + SECURITY_OVERHEAD;
       } while (
-        sentCount + partCount < count &&
-        partCount < encryptedLengths.length &&
-        at + (lengths[sentCount + partCount] as number) + SECURITY_OVERHEAD <= encrypted.length
+        sentCount + chunkDatagramCount < count &&
+        chunkDatagramCount < encryptedLengths.length &&
+        at + (lengths[sentCount + chunkDatagramCount] as number) + SECURITY_OVERHEAD <= encrypted.length
       );
-      const accepted = this.#socket.sendBatch(encrypted, 0, encryptedLengths, partCount, link.address);
+      const accepted = this.#socket.sendBatch(encrypted, 0, encryptedLengths, chunkDatagramCount, link.address);
       sentCount += accepted;
-      if (accepted < partCount) {
+      if (accepted < chunkDatagramCount) {
         break;
       }
     }
@@ -257,11 +257,11 @@ export class SecureSocket implements DatagramSocket {
   }
 
   /** Returns the link for a datagram that is about to be sent, and updates the link's activity timestamps. */
-  #acquireLink(target: SocketAddress | undefined): Link {
+  #prepareLinkForSend(target: SocketAddress | undefined): Link {
     const link = this.#linkOf(this.#table.connected ?? target ?? throwNoTarget());
     const { nowMs } = this.#dependencies;
     link.lastUseMs = nowMs;
-    link.replyDueSinceMs = NEVER;
+    link.replyOwedSinceMs = NEVER;
     if (link.awaitingReplySinceMs === NEVER) {
       link.awaitingReplySinceMs = nowMs;
     }
@@ -270,18 +270,18 @@ export class SecureSocket implements DatagramSocket {
 
   #linkOf(address: SocketAddress): Link {
     const cached = this.#linksByTarget.get(address);
-    return cached === undefined || cached.isClosed ? this.#find(address) : cached;
+    return cached === undefined || cached.isClosed ? this.#lookUpAndCacheLink(address) : cached;
   }
 
   /** @cold */
-  #find(address: SocketAddress): Link {
-    const link = this.#table.linkTo(address, true);
+  #lookUpAndCacheLink(address: SocketAddress): Link {
+    const link = this.#table.getOrCreateLink(address, true);
     this.#linksByTarget.set(address, link);
     return link;
   }
 
   /** @cold */
-  #stage(link: Link, source: Uint8Array, offset: number, length: number): void {
+  #queueUntilSession(link: Link, source: Uint8Array, offset: number, length: number): void {
     link.stage(source, offset, length, this.#dependencies.nowMs);
     this.#initiator.advance(link);
   }
@@ -291,9 +291,9 @@ export class SecureSocket implements DatagramSocket {
    * are queued. Without that limit, this link would copy every datagram of a stream that runs at full speed to other
    * destinations. @cold
    */
-  #stageBatch(link: Link, source: Uint8Array, offset: number, lengths: Int32Array, count: number): void {
+  #queueBatchUntilSession(link: Link, source: Uint8Array, offset: number, lengths: Int32Array, count: number): void {
     let at = offset;
-    for (let i = 0; i < count && link.staged.length < MAX_STAGED_DATAGRAMS; i++) {
+    for (let i = 0; i < count && link.queuedDatagrams.length < MAX_STAGED_DATAGRAMS; i++) {
       link.stage(source, at, lengths[i] as number, this.#dependencies.nowMs);
       at += lengths[i] as number;
     }
@@ -302,19 +302,19 @@ export class SecureSocket implements DatagramSocket {
 
   readonly #onDatagram: DatagramHandler = (bytes, offset, length, address, port, context) => {
     this.#arrivedCount++;
-    if (length > CHEAP_LENGTH_MAX) {
+    if (length > MAX_CHEAP_DATAGRAM_LENGTH) {
       this.#costlyCount++;
     }
     if (length < SECURITY_OVERHEAD || datagramKindOf(bytes, offset, length) !== Kind.DATA) {
-      this.#onOther(bytes, offset, length, address, port);
+      this.#onNonDataDatagram(bytes, offset, length, address, port);
       return;
     }
     const link = this.#decrypt(bytes, offset, length, address, port);
     if (link !== undefined && length > SECURITY_OVERHEAD) {
       const { nowMs, decrypted } = this.#dependencies;
       link.lastUseMs = nowMs;
-      if (link.replyDueSinceMs === NEVER) {
-        link.replyDueSinceMs = nowMs;
+      if (link.replyOwedSinceMs === NEVER) {
+        link.replyOwedSinceMs = nowMs;
       }
       this.#deliveredCount++;
       this.#handler?.(decrypted, 0, length - SECURITY_OVERHEAD, link.name.address, link.name.port, context);
@@ -340,7 +340,7 @@ export class SecureSocket implements DatagramSocket {
       counters.replayed.increment();
       return undefined;
     }
-    if (length <= CHEAP_LENGTH_MAX) {
+    if (length <= MAX_CHEAP_DATAGRAM_LENGTH) {
       this.#costlyCount++; // `#onDatagram` has already counted longer datagrams as costly
     }
     if (
@@ -354,7 +354,7 @@ export class SecureSocket implements DatagramSocket {
       this.#onSessionClose(session);
       return undefined;
     }
-    const isLatest = counter > window.highest;
+    const isLatest = counter > window.highestCounter;
     window.accept(counter);
     this.#decryptedCount++;
     const link = session.link ?? this.#table.establish(session);
@@ -383,18 +383,18 @@ export class SecureSocket implements DatagramSocket {
   }
 
   /** @cold */
-  #onOther(bytes: Uint8Array, offset: number, length: number, address: string, port: number): void {
+  #onNonDataDatagram(bytes: Uint8Array, offset: number, length: number, address: string, port: number): void {
     const dependencies = this.#dependencies;
     const kind = datagramKindOf(bytes, offset, length);
     if (isInitiation(bytes, offset, length)) {
       this.#responder.onInitiation(bytes.subarray(offset, offset + length), address, port);
     } else if (kind === Kind.RESPONSE && length === RESPONSE_LENGTH) {
       this.#initiator.onResponse(bytes.subarray(offset, offset + length), address, port);
-    } else if (kind === Kind.COOKIE && length === COOKIE_LENGTH) {
+    } else if (kind === Kind.COOKIE && length === COOKIE_REPLY_LENGTH) {
       this.#initiator.onCookie(bytes.subarray(offset, offset + length));
     } else if (length >= HEADER_LENGTH && bytes[offset + MARK_OFFSET] === 0) {
       dependencies.counters.plain.increment();
-      dependencies.explain(
+      dependencies.reportDrop(
         'SECURITY_PLAINTEXT_PEER',
         withFields`address=${address} localPort=${this.localAddress?.port}`,
       );
@@ -403,7 +403,7 @@ export class SecureSocket implements DatagramSocket {
       const { magic, version } = FORMATS.security;
       const peerVersion = versionOfInitiation(bytes, offset, length);
       if (peerVersion > version) {
-        dependencies.explain(
+        dependencies.reportDrop(
           'SECURITY_NEWER_PEER',
           withFields`format=${magic} version=${peerVersion} supportedVersion=${version} address=${address}`,
         );

@@ -14,51 +14,54 @@ import { formatPeer, parsePeers } from '@aeron/codecs/internal';
 import { KEY_FILE_LENGTH_MAX, type KeyPaths, type Keys } from './key-files.ts';
 import { encodeString } from './wire.ts';
 
-const LOCK = 0;
-const WRITE_COUNT = 1;
-const LENGTH = 2;
-const HINTS = 4;
+const LOCK_INDEX = 0;
+const WRITE_COUNT_INDEX = 1;
+const TEXT_LENGTH_INDEX = 2;
+const HINTS_START_INDEX = 4;
 const SLOT_COUNT = 4096;
-const LOGGED = HINTS + SLOT_COUNT;
-const TEXT_OFFSET = 4 * (LOGGED + SLOT_COUNT);
+const LOG_HASHES_START_INDEX = HINTS_START_INDEX + SLOT_COUNT;
+const TEXT_OFFSET = 4 * (LOG_HASHES_START_INDEX + SLOT_COUNT);
 
 export class SharedKeys {
   readonly memory: SharedArrayBuffer;
   readonly #words: Int32Array;
   readonly #text: Uint8Array;
-  #readVersion = 0;
+  #lastSeenWriteCount = 0;
 
   constructor(memory = new SharedArrayBuffer(TEXT_OFFSET + 2 * KEY_FILE_LENGTH_MAX)) {
     this.memory = memory;
-    this.#words = new Int32Array(memory, 0, LOGGED + SLOT_COUNT);
+    this.#words = new Int32Array(memory, 0, LOG_HASHES_START_INDEX + SLOT_COUNT);
     this.#text = new Uint8Array(memory, TEXT_OFFSET);
   }
 
   /** Publishes the keys to all agents. @returns false if the lock is taken. */
   write({ privateKey, cluster, peers }: Keys): boolean {
     const words = this.#words;
-    if (Atomics.compareExchange(words, LOCK, 0, 1) !== 0) {
+    if (Atomics.compareExchange(words, LOCK_INDEX, 0, 1) !== 0) {
       return false;
     }
     const bytes = encodeString([privateKey, cluster, ...peers.map(formatPeer)].join('\n'));
     this.#text.set(bytes);
-    Atomics.store(words, LENGTH, bytes.length);
-    Atomics.add(words, WRITE_COUNT, 1);
-    Atomics.store(words, LOCK, 0);
+    Atomics.store(words, TEXT_LENGTH_INDEX, bytes.length);
+    Atomics.add(words, WRITE_COUNT_INDEX, 1);
+    Atomics.store(words, LOCK_INDEX, 0);
     return true;
   }
 
   /**
    * Reads the keys. @returns undefined if they are unchanged since this object's last read, or if the lock is taken.
    */
-  readChanged(): Keys | undefined {
+  readIfChanged(): Keys | undefined {
     const words = this.#words;
-    if (Atomics.load(words, WRITE_COUNT) === this.#readVersion || Atomics.compareExchange(words, LOCK, 0, 1) !== 0) {
+    if (
+      Atomics.load(words, WRITE_COUNT_INDEX) === this.#lastSeenWriteCount ||
+      Atomics.compareExchange(words, LOCK_INDEX, 0, 1) !== 0
+    ) {
       return undefined;
     }
-    const bytes = this.#text.slice(0, Atomics.load(words, LENGTH));
-    this.#readVersion = Atomics.load(words, WRITE_COUNT);
-    Atomics.store(words, LOCK, 0);
+    const bytes = this.#text.slice(0, Atomics.load(words, TEXT_LENGTH_INDEX));
+    this.#lastSeenWriteCount = Atomics.load(words, WRITE_COUNT_INDEX);
+    Atomics.store(words, LOCK_INDEX, 0);
     const [privateKey = '', cluster = '', ...lines] = new TextDecoder().decode(bytes).split('\n');
     return { privateKey, cluster, peers: parsePeers(lines.join('\n')).peers };
   }
@@ -67,12 +70,12 @@ export class SharedKeys {
    * Records the key that a host used, so that handshakes with that host try this key first. A wrong hint only costs
    * time.
    */
-  putHint(host: string, keyId: number): void {
-    Atomics.store(this.#words, HINTS + slotOf(hashOf(host)), keyId);
+  putKeyHint(host: string, keyId: number): void {
+    Atomics.store(this.#words, HINTS_START_INDEX + slotOf(hashOf(host)), keyId);
   }
 
-  hintAt(host: string): number {
-    return Atomics.load(this.#words, HINTS + slotOf(hashOf(host)));
+  keyHintFor(host: string): number {
+    return Atomics.load(this.#words, HINTS_START_INDEX + slotOf(hashOf(host)));
   }
 
   /**
@@ -81,7 +84,7 @@ export class SharedKeys {
    */
   markLogged(text: string): boolean {
     const hash = hashOf(text);
-    return Atomics.exchange(this.#words, LOGGED + slotOf(hash), hash) !== hash;
+    return Atomics.exchange(this.#words, LOG_HASHES_START_INDEX + slotOf(hash), hash) !== hash;
   }
 }
 

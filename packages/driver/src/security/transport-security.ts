@@ -11,7 +11,7 @@ import { SecureSocket } from './secure-socket.ts';
 import { SecureSocketDependencies, type SecurityDependencies } from './secure-socket-dependencies.ts';
 
 /** The part of the datagram API that opens sockets. */
-export type SocketSource = Pick<Datagrams, 'open'>;
+export type SocketFactory = Pick<Datagrams, 'open'>;
 
 export class TransportSecurity {
   readonly socketDependencies: SecureSocketDependencies;
@@ -32,14 +32,14 @@ export class TransportSecurity {
    * @param security the channel's `security` parameter; undefined for the default.
    * @param keyName if given, the name of the only key with which the sockets communicate.
    */
-  sockets(security: ChannelSecurity | undefined, isPublisher: boolean, keyName?: string): SocketSource {
+  sockets(security: ChannelSecurity | undefined, isPublisher: boolean, keyName?: string): SocketFactory {
     if (security === 'off') {
       return this.#datagrams;
     }
     return {
       open: (options: DatagramOptions) => {
         if (options.multicast !== undefined) {
-          throw new AeronError('SECURITY', MULTICAST_PROBLEM, { category: 'ERROR' });
+          throw new AeronError('SECURITY', MULTICAST_UNSUPPORTED_TEXT, { category: 'ERROR' });
         }
         const policy = { audience: security ?? 'members', isPublisher, keyName };
         const socket = new SecureSocket(
@@ -68,12 +68,12 @@ export class TransportSecurity {
   maxSleepNs(schedule: Schedule, slackNs: number): number {
     const tickNs = TICK_MS * NS_PER_MS;
     const mayIdle = !this.#isHandshaking && schedule.watches?.isWoken === true;
-    return mayIdle ? schedule.alignedNs(Math.max(2 * slackNs, tickNs), slackNs) : tickNs;
+    return mayIdle ? schedule.alignedIntervalNs(Math.max(2 * slackNs, tickNs), slackNs) : tickNs;
   }
 
   #tick(): void {
     const { sharedKeys, keyring, counters, dropReporter, nowMs } = this.socketDependencies;
-    const keys = sharedKeys.readChanged();
+    const keys = sharedKeys.readIfChanged();
     if (keys !== undefined) {
       keyring.update(keys);
       counters.trustedKeys.set(keyring.size);
@@ -92,7 +92,7 @@ export class TransportSecurity {
   }
 }
 
-export const MULTICAST_PROBLEM =
+export const MULTICAST_UNSUPPORTED_TEXT =
   'transport security does not support multicast, use a multi-destination channel or add security=off';
 
 function isClosed({ state }: SecureSocket): boolean {

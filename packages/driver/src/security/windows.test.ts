@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SeededRandom } from '@aeron/core/internal-testing';
-import { TIMESTAMPS_KEPT, TimestampWindow } from './keyring.ts';
+import { TIMESTAMP_WINDOW_SIZE, TimestampWindow } from './keyring.ts';
 import { REPLAY_WINDOW_LENGTH, ReplayWindow } from './link.ts';
 
 it.each([3, 100, 9000, 40_000])('the replay window agrees with a set, with jumps of up to %i', (jump) => {
@@ -28,7 +28,7 @@ it('the timestamp window accepts each timestamp once, and one in a second of tho
   const window = new TimestampWindow();
   const accept = (nowMs: number, ...timestamps: number[]) => timestamps.map((each) => window.accept(each, nowMs));
   expect(accept(0, 20, 10, 20, 10)).toEqual([true, true, false, false]);
-  accept(0, ...Array.from({ length: TIMESTAMPS_KEPT }, (_, i) => 100 + i));
+  accept(0, ...Array.from({ length: TIMESTAMP_WINDOW_SIZE }, (_, i) => 100 + i));
   expect(accept(0, 10, 15, 20, 100, 21, 21)).toEqual([true, false, false, false, true, false]);
   expect([...accept(999, 10), ...accept(1000, 10, 11)]).toEqual([false, true, false]);
   window.confirm(10);

@@ -30,7 +30,7 @@ export const INITIATION_LENGTH = INITIATION_MAC2_OFFSET + MAC_LENGTH;
 export const RESPONSE_MAC1_OFFSET = HEADER_LENGTH + 56;
 export const RESPONSE_LENGTH = RESPONSE_MAC1_OFFSET + MAC_LENGTH;
 export const COOKIE_SALT_LENGTH = 16;
-export const COOKIE_LENGTH = HEADER_LENGTH + COOKIE_SALT_LENGTH + MAC_LENGTH + AEAD_TAG_LENGTH;
+export const COOKIE_REPLY_LENGTH = HEADER_LENGTH + COOKIE_SALT_LENGTH + MAC_LENGTH + AEAD_TAG_LENGTH;
 
 /** The encrypted payload of an initiation. */
 export interface InitiationPayload {
@@ -133,21 +133,21 @@ export function putInt32(bytes: Uint8Array, at: number, value: number): void {
 }
 
 /** The prefix that `canonicalHost` gives to every IPv4 address. */
-export const IPV4_HOST = '00000000000000000000ffff';
+export const IPV4_MAPPED_PREFIX = '00000000000000000000ffff';
 /** Matches the wildcard addresses 0.0.0.0 and `::`, in the format of `canonicalHost`. */
-export const ANY_HOST = new RegExp(`^(${IPV4_HOST})?0+$`);
+export const WILDCARD_HOST_PATTERN = new RegExp(`^(${IPV4_MAPPED_PREFIX})?0+$`);
 /** Matches the loopback addresses (see `isLoopback`), in the format of `canonicalHost`. */
-export const LOOPBACK_HOST = new RegExp(`^(${IPV4_HOST}7f|0+1$)`);
+export const LOOPBACK_HOST_PATTERN = new RegExp(`^(${IPV4_MAPPED_PREFIX}7f|0+1$)`);
 
 /** Normalises an IP address to the 32 hexadecimal digits of its IPv6 form, without the scope. */
 export function canonicalHost(address: string): string {
   const digits = toHexString(parseIpAddress(address) ?? new Uint8Array(16));
-  return digits.length === 8 ? IPV4_HOST + digits : digits;
+  return digits.length === 8 ? IPV4_MAPPED_PREFIX + digits : digits;
 }
 
 /** Formats a result of `canonicalHost` for display. */
 export function formatHost(host: string): string {
-  return host.startsWith(IPV4_HOST)
+  return host.startsWith(IPV4_MAPPED_PREFIX)
     ? (host.slice(-8).match(/../g) ?? []).map((digits) => Number.parseInt(digits, 16)).join('.')
     : (host.match(/..../g) ?? []).map((digits) => Number.parseInt(digits, 16).toString(16)).join(':');
 }

@@ -53,7 +53,7 @@ export class ConnectionSetup {
    * Whether a receiver's request for a SETUP is still pending. The request stays pending until a SETUP is sent while a
    * receiver is connected.
    */
-  isRequested = false;
+  isSetupRequested = false;
   /** No SETUP is sent until this time. */
   suppressedUntilNs = Number.NEGATIVE_INFINITY;
   /** The time of the next SETUP to new destinations. Infinity if there are no new destinations. */
@@ -66,15 +66,15 @@ export class ConnectionSetup {
   readonly #receivers: StreamReceivers;
   readonly #counters: SenderCounters;
   readonly #connectionTimeoutNs: number;
-  readonly #isForPeer: boolean;
-  readonly #backoffNs = new Backoff(SETUP_INTERVAL_NS, MAX_SETUP_BACKOFF_NS);
+  readonly #isForUntrustedPeer: boolean;
+  readonly #backoff = new Backoff(SETUP_INTERVAL_NS, MAX_SETUP_BACKOFF_NS);
   /**
    * The current interval between unsolicited SETUP frames. Used only if an untrusted peer specified the destination.
    */
   #setupBackoffNs = 0;
   /** The time and stream position of the last unsolicited SETUP sent while no receiver was known to be joining. */
   #unsolicitedSetupNs = Number.NEGATIVE_INFINITY;
-  #unsolicitedPosition = 0;
+  #unsolicitedSetupPosition = 0;
   /**
    * Until this time, the sender position does not follow the spies. A receiver joins at the position in the SETUP. If
    * the sender moved more than half a term beyond that position, the sender would reject the receiver's status
@@ -86,8 +86,8 @@ export class ConnectionSetup {
    * message.
    */
   #setupPosition = 0;
-  #setupDeadlineNs = Number.NEGATIVE_INFINITY;
-  #nextRejectionNs = Number.NEGATIVE_INFINITY;
+  #setupResponseDeadlineNs = Number.NEGATIVE_INFINITY;
+  #nextRejectionReportNs = Number.NEGATIVE_INFINITY;
   #fastSetupEndNs = 0;
   #fastSetupPosition = 0;
 
@@ -101,19 +101,22 @@ export class ConnectionSetup {
     this.#receivers = options.receivers;
     this.#counters = options.counters;
     this.#connectionTimeoutNs = options.connectionTimeoutNs;
-    this.#isForPeer = spec.owner !== undefined && !isTrusted(spec.owner);
+    this.#isForUntrustedPeer = spec.owner !== undefined && !isTrusted(spec.owner);
   }
 
   /** Whether the connection setup has no work that needs polling in every duty cycle. */
   get isIdle(): boolean {
-    return (this.hasConnected || this.#isForPeer) && !this.isRequested && !this.#spec.spiesSimulateConnection;
+    return (
+      (this.hasConnected || this.#isForUntrustedPeer) && !this.isSetupRequested && !this.#spec.spiesSimulateConnection
+    );
   }
 
   /**
-   * Sends a SETUP if one is due. Once the stream has connected, this call is needed only while `isRequested` is true.
+   * Sends a SETUP if one is due. Once the stream has connected, this call is needed only while `isSetupRequested` is
+   * true.
    */
   poll(now: CycleTime): void {
-    if (this.isRequested || (!this.hasConnected && this.#maySendUnsolicited(now))) {
+    if (this.isSetupRequested || (!this.hasConnected && this.#maySendUnsolicited(now))) {
       this.#sendIfDue(now);
     }
   }
@@ -123,7 +126,7 @@ export class ConnectionSetup {
    * stream must not be delayed for a receiver that may never join. Also does nothing for a stream to an untrusted peer.
    */
   onDestinationAdded(now: CycleTime): void {
-    if (!this.#isForPeer && !this.#spec.spiesSimulateConnection) {
+    if (!this.#isForUntrustedPeer && !this.#spec.spiesSimulateConnection) {
       this.nextFastSetupNs = now.ns;
       this.#fastSetupEndNs = now.ns + FAST_SETUP_DURATION_NS;
       this.#fastSetupPosition = this.#position.getPlain();
@@ -138,13 +141,14 @@ export class ConnectionSetup {
    */
   sendFastSetup(now: CycleTime): void {
     const position = this.#position.getPlain();
-    const isOver = now.ns > this.#fastSetupEndNs || position !== this.#fastSetupPosition || this.#state.isEndOfStream;
+    const hasFastSetupEnded =
+      now.ns > this.#fastSetupEndNs || position !== this.#fastSetupPosition || this.#state.isEndOfStream;
     const { endpoint } = this.#output;
-    const addresses = isOver ? [] : (endpoint.destinations?.unresponsiveAddresses() ?? []);
+    const addresses = hasFastSetupEnded ? [] : (endpoint.destinations?.unresponsiveAddresses() ?? []);
     this.nextFastSetupNs = addresses.length === 0 ? Number.POSITIVE_INFINITY : now.ns + FAST_SETUP_INTERVAL_NS;
     if (addresses.length > 0) {
       endpoint.retryHandshakesNow(addresses);
-      this.#send(position, now);
+      this.#sendSetup(position, now);
     }
   }
 
@@ -161,12 +165,12 @@ export class ConnectionSetup {
 
   onSetupRequested(now: CycleTime): void {
     this.expectReceiver(now);
-    this.isRequested = true;
+    this.isSetupRequested = true;
   }
 
   onStatusMessage(): void {
     if (!this.#spec.isMulticastSemantics) {
-      this.#setupDeadlineNs = Number.NEGATIVE_INFINITY;
+      this.#setupResponseDeadlineNs = Number.NEGATIVE_INFINITY;
     }
     this.hasConnected = true;
     this.#joinDeadlineNs = Number.NEGATIVE_INFINITY;
@@ -177,16 +181,16 @@ export class ConnectionSetup {
    * most one rejection is reported per connection timeout.
    */
   takeRejection(now: CycleTime): boolean {
-    const isDue = !this.hasConnected && now.ns >= this.#nextRejectionNs;
+    const isDue = !this.hasConnected && now.ns >= this.#nextRejectionReportNs;
     if (isDue) {
-      this.#nextRejectionNs = now.ns + this.#connectionTimeoutNs;
+      this.#nextRejectionReportNs = now.ns + this.#connectionTimeoutNs;
     }
     return isDue;
   }
 
   /** Lowers `position` to the position of a recent SETUP, if a receiver may still respond to that SETUP. */
   clampToSetupPosition(position: Int64Cell, now: CycleTime): void {
-    if (now.ns <= this.#setupDeadlineNs) {
+    if (now.ns <= this.#setupResponseDeadlineNs) {
       position.value = Math.min(position.value, this.#setupPosition);
     }
   }
@@ -214,7 +218,7 @@ export class ConnectionSetup {
     const spyPosition = this.#state.maxSpyPosition;
     const isSpyTooFarAhead =
       now.ns < this.#unsolicitedSetupNs + JOIN_TIMEOUT_NS &&
-      spyPosition > this.#unsolicitedPosition + (this.#spec.termLength >> 2);
+      spyPosition > this.#unsolicitedSetupPosition + (this.#spec.termLength >> 2);
     if (!isSpyTooFarAhead) {
       this.#position.proposeMaxRelease(spyPosition);
     }
@@ -229,30 +233,30 @@ export class ConnectionSetup {
   }
 
   #sendIfDue(now: CycleTime): void {
-    if (now.ns <= this.suppressedUntilNs || (!this.isRequested && !this.#tryAcquireUnsolicited(now))) {
+    if (now.ns <= this.suppressedUntilNs || (!this.isSetupRequested && !this.#tryAcquireUnsolicited(now))) {
       return;
     }
     this.suppressedUntilNs = now.ns + SETUP_INTERVAL_NS;
-    if (this.isRequested) {
+    if (this.isSetupRequested) {
       this.#receivers.onSetupSent();
     }
     const position = this.#position.getPlain();
-    if (!this.isRequested && now.ns > this.#joinDeadlineNs) {
+    if (!this.isSetupRequested && now.ns > this.#joinDeadlineNs) {
       this.#unsolicitedSetupNs = now.ns;
-      this.#unsolicitedPosition = position;
+      this.#unsolicitedSetupPosition = position;
     }
-    this.#send(position, now);
+    this.#sendSetup(position, now);
     // Keep sending SETUP frames until a receiver is connected.
     if (this.#receivers.hasReceivers) {
-      this.isRequested = false;
+      this.isSetupRequested = false;
     }
   }
 
-  #send(position: number, now: CycleTime): void {
-    if (now.ns > this.#setupDeadlineNs) {
+  #sendSetup(position: number, now: CycleTime): void {
+    if (now.ns > this.#setupResponseDeadlineNs) {
       this.#setupPosition = position;
     }
-    this.#setupDeadlineNs = now.ns + this.#connectionTimeoutNs;
+    this.#setupResponseDeadlineNs = now.ns + this.#connectionTimeoutNs;
     // Try twice, because an ICMP "port unreachable" for any stream makes the next send on a connected socket fail.
     if (!this.#frames.sendSetup() && !this.#frames.sendSetup()) {
       this.#counters.onShortSend();
@@ -264,14 +268,14 @@ export class ConnectionSetup {
    * may belong to a third party. This prevents an amplification attack on that party.
    */
   #tryAcquireUnsolicited(now: CycleTime): boolean {
-    if (!this.#isForPeer) {
+    if (!this.#isForUntrustedPeer) {
       return true;
     }
     const lastSetupNs = this.suppressedUntilNs - SETUP_INTERVAL_NS;
     if (this.#state.isEndOfStream || now.ns - lastSetupNs <= this.#setupBackoffNs) {
       return false;
     }
-    const intervalNs = this.#backoffNs.next();
+    const intervalNs = this.#backoff.next();
     if (intervalNs === MAX_SETUP_BACKOFF_NS && this.#setupBackoffNs < intervalNs) {
       this.#counters.unsolicitedSetupsThrottled.increment();
     }

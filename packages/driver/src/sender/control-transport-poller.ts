@@ -37,7 +37,7 @@ import type { SenderPublication } from './sender-publication.ts';
 
 /** Minimum interval between two RSP_SETUP events for the same session. */
 const RESPONSE_SETUP_INTERVAL_NS = 100_000_000;
-const NO_CORRELATION = -1;
+const NO_CORRELATION_ID = -1;
 const NO_GROUP_TAG = -1n;
 const WORD_LENGTH = 4;
 
@@ -97,23 +97,25 @@ export class ControlTransportPoller {
       return;
     }
     const type = buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET);
-    const endpoint = socketOwner.acceptsPaths ? this.#route(socketOwner, type, buffer, offset) : socketOwner;
+    const endpoint = socketOwner.acceptsPaths
+      ? this.#routeToPathEndpoint(socketOwner, type, buffer, offset)
+      : socketOwner;
     if (endpoint === undefined) {
       return;
     }
     switch (type) {
       case FrameType.SM:
-        if (!this.#isLost(endpoint, buffer, offset, length)) {
+        if (!this.#isDroppedBySimulatedLoss(endpoint, buffer, offset, length)) {
           this.#onStatusMessage(endpoint, this.#statusMessage.wrap(buffer, offset));
         }
         break;
       case FrameType.NAK:
-        if (!this.#isLost(endpoint, buffer, offset, length)) {
+        if (!this.#isDroppedBySimulatedLoss(endpoint, buffer, offset, length)) {
           this.#onNak(endpoint, this.#nak.wrap(buffer, offset));
         }
         break;
       case FrameType.RTTM:
-        if (!this.#isLost(endpoint, buffer, offset, length)) {
+        if (!this.#isDroppedBySimulatedLoss(endpoint, buffer, offset, length)) {
           this.#onRttMeasurement(endpoint, this.#rtt.wrap(buffer, offset));
         }
         break;
@@ -127,7 +129,7 @@ export class ControlTransportPoller {
     }
   }
 
-  #route({ paths, sockets }: SendChannelEndpoint, type: number, buffer: AtomicBuffer, offset: number) {
+  #routeToPathEndpoint({ paths, sockets }: SendChannelEndpoint, type: number, buffer: AtomicBuffer, offset: number) {
     if (type === FrameType.RTTM) {
       paths.onEcho(this.#sourceAddress, this.#sourcePort, this.#rtt.wrap(buffer, offset));
     }
@@ -135,7 +137,12 @@ export class ControlTransportPoller {
     return paths.route(sockets.control, this.#sourceAddress, this.#sourcePort, status);
   }
 
-  #isLost(endpoint: SendChannelEndpoint, buffer: AtomicBuffer, offset: number, length: number): boolean {
+  #isDroppedBySimulatedLoss(
+    endpoint: SendChannelEndpoint,
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+  ): boolean {
     const { controlLoss } = endpoint;
     return controlLoss?.shouldDropFrame(buffer, offset, length, this.#sourceAddress, this.#sourcePort) ?? false;
   }
@@ -148,7 +155,7 @@ export class ControlTransportPoller {
     }
     this.#counters.statusMessagesReceived.incrementRelease();
     const isSetupRequest = message.sendSetupFlag;
-    const report = this.#reportOf(message);
+    const report = this.#toReceiverReport(message);
     publication?.setReportPosition(report, message.consumptionTermId, message.consumptionTermOffset);
     if (publication !== undefined && !isSetupRequest && !publication.isPositionPlausible(report)) {
       this.#counters.statusMessagesRejected.incrementRelease();
@@ -168,7 +175,7 @@ export class ControlTransportPoller {
     }
   }
 
-  #reportOf(message: StatusMessageFlyweight): ReceiverReport {
+  #toReceiverReport(message: StatusMessageFlyweight): ReceiverReport {
     const report = this.#report;
     const { buffer, offset } = message;
     report.windowLength = message.receiverWindowLength;
@@ -271,15 +278,18 @@ export class ControlTransportPoller {
 
   #onResponseSetup(endpoint: SendChannelEndpoint, setup: ResponseSetupFlyweight): void {
     const publication = endpoint.publicationOf(setup.sessionId, setup.streamId);
-    const responseCorrelationId = publication?.spec.responseCorrelationId ?? NO_CORRELATION;
-    if (publication === undefined || responseCorrelationId === NO_CORRELATION) {
+    const responseCorrelationId = publication?.spec.responseCorrelationId ?? NO_CORRELATION_ID;
+    if (publication === undefined || responseCorrelationId === NO_CORRELATION_ID) {
       return;
     }
     const { responseSessionId } = setup;
-    const isRepeated =
+    const isRecentDuplicate =
       publication.responseSessionId === responseSessionId &&
       this.#nowNs - publication.responseSetupNs < RESPONSE_SETUP_INTERVAL_NS;
-    if (!isRepeated && this.#outbox.offer({ kind: 'response-setup', responseCorrelationId, responseSessionId })) {
+    if (
+      !isRecentDuplicate &&
+      this.#outbox.offer({ kind: 'response-setup', responseCorrelationId, responseSessionId })
+    ) {
       publication.responseSessionId = responseSessionId;
       publication.responseSetupNs = this.#nowNs;
     }

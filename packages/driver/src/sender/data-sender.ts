@@ -55,15 +55,15 @@ export class DataSender {
   readonly #limit: AtomicCounter;
   readonly #backPressureEvents: AtomicCounter;
   readonly #batch: TermBatch;
-  readonly #cell = new Int64Cell();
+  readonly #scratchCell = new Int64Cell();
   /**
    * The term buffer in which the next frame will appear. Set only if the last `send` found no more data, and did not
    * stop at the end of a term.
    */
-  #awaitedTerm: AtomicBuffer | undefined = undefined;
-  #awaitedOffset = 0;
+  #nextFrameTerm: AtomicBuffer | undefined = undefined;
+  #nextFrameOffset = 0;
   /** Whether data was sent since the last back-pressure event, so that each stall counts once. */
-  #hasProgressed = false;
+  #hasSentSinceBackPressure = false;
 
   constructor(options: DataSenderOptions) {
     this.#terms = options.log.terms;
@@ -79,8 +79,8 @@ export class DataSender {
   }
 
   /** Whether no new data has been published since the last `send`. This assumes that only `send` moves the position. */
-  get isWaiting(): boolean {
-    return this.#awaitedTerm !== undefined && this.#awaitedTerm.getInt32(this.#awaitedOffset) <= 0;
+  get isWaitingForData(): boolean {
+    return this.#nextFrameTerm !== undefined && this.#nextFrameTerm.getInt32(this.#nextFrameOffset) <= 0;
   }
 
   /**
@@ -88,7 +88,7 @@ export class DataSender {
    */
   send(): number {
     const termLength = this.#termLength;
-    const cell = this.#cell;
+    const cell = this.#scratchCell;
     this.#position.getInto(cell);
     const position = cell.value;
     this.#limit.getInto(cell);
@@ -99,14 +99,14 @@ export class DataSender {
     let bytesSent = 0;
     let isBackPressured = false;
     const batch = this.#batch;
-    const burst = this.#output.burstLength;
-    this.#awaitedTerm = undefined;
+    const maxBurstLength = this.#output.burstLength;
+    this.#nextFrameTerm = undefined;
     for (let i = this.#maxSendsPerPass; i > 0; i--) {
       if (length >= window) {
         isBackPressured = true;
         break;
       }
-      if (burst - length < this.#mtuLength) {
+      if (maxBurstLength - length < this.#mtuLength) {
         break;
       }
       if (termOffset === termLength) {
@@ -114,19 +114,19 @@ export class DataSender {
         partitionIndex = nextPartitionIndex(partitionIndex);
       }
       const term = this.#terms[partitionIndex] as AtomicBuffer;
-      const count = batch.collect(term, termOffset, Math.min(window, burst) - length, this.#mtuLength);
-      isBackPressured = batch.isBackPressured && window <= burst;
+      const count = batch.collect(term, termOffset, Math.min(window, maxBurstLength) - length, this.#mtuLength);
+      isBackPressured = batch.isBackPressured && window <= maxBurstLength;
       if (count === 0) {
-        this.#awaitedTerm = isBackPressured || termOffset === termLength ? undefined : term;
-        this.#awaitedOffset = termOffset;
+        this.#nextFrameTerm = isBackPressured || termOffset === termLength ? undefined : term;
+        this.#nextFrameOffset = termOffset;
         break;
       }
       const sentCount = this.#output.sendBatch(term, termOffset, batch);
       const sentLength = batch.lengthOf(sentCount);
-      const advance = sentLength + (sentCount === count ? batch.padding : 0);
+      const advanceLength = sentLength + (sentCount === count ? batch.padding : 0);
       bytesSent += sentLength;
-      length += advance;
-      termOffset += advance;
+      length += advanceLength;
+      termOffset += advanceLength;
       if (sentCount !== count) {
         this.#counters.onShortSend();
         break;
@@ -138,10 +138,10 @@ export class DataSender {
     if (length > 0) {
       this.#position.addRelease(length);
     }
-    this.isDrained = this.#awaitedTerm !== undefined;
+    this.isDrained = this.#nextFrameTerm !== undefined;
     if (bytesSent > 0) {
-      this.#hasProgressed = true;
-    } else if (isBackPressured && this.#hasProgressed) {
+      this.#hasSentSinceBackPressure = true;
+    } else if (isBackPressured && this.#hasSentSinceBackPressure) {
       this.#countBackPressure();
     }
     return bytesSent;
@@ -152,7 +152,7 @@ export class DataSender {
    * again.
    */
   #countBackPressure(): void {
-    this.#hasProgressed = false;
+    this.#hasSentSinceBackPressure = false;
     this.#backPressureEvents.incrementRelease();
     this.#counters.senderFlowControlLimits.incrementRelease();
   }

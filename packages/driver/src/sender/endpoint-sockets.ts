@@ -11,7 +11,7 @@ import type { DatagramOptions, DatagramSocket, SocketAddress } from '@aeron/core
 import { MulticastMembership } from '../channels/path-problems.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { WildcardPortManager } from '../channels/wildcard-port-manager.ts';
-import type { SocketSource } from '../security/transport-security.ts';
+import type { SocketFactory } from '../security/transport-security.ts';
 
 export interface EndpointSocketOptions {
   readonly channel: UdpChannel;
@@ -36,12 +36,12 @@ export class EndpointSockets {
   /** Whether the data socket is connected, which is possible only if it has a single destination. */
   readonly isConnected: boolean;
   readonly #membership: MulticastMembership | undefined;
-  #release: () => void = () => undefined;
+  #releasePortCallback: () => void = () => undefined;
 
   /**
    * Opens the sockets. @throws the operating system's error if that fails immediately; AeronError if no port is free.
    */
-  constructor(datagrams: SocketSource, options: EndpointSocketOptions) {
+  constructor(datagrams: SocketFactory, options: EndpointSocketOptions) {
     const { channel, ports } = options;
     if (channel.isMulticast) {
       this.control = datagrams.open(controlOptions(options));
@@ -50,7 +50,7 @@ export class EndpointSockets {
       this.#membership = new MulticastMembership(channel.uri);
     } else {
       const bind = ports.acquire(channel, channel.localControl);
-      this.#release = () => ports.release(bind);
+      this.#releasePortCallback = () => ports.release(bind);
       const unicast = unicastOptions(options, bind);
       this.data = this.#open(datagrams, unicast);
       this.control = this.data;
@@ -72,9 +72,9 @@ export class EndpointSockets {
     return this.control.localAddress;
   }
 
-  /** Renews the multicast group membership: see `MulticastMembership.renew`. Does nothing for unicast. */
+  /** Renews the multicast group membership: see `MulticastMembership.rejoinIfNeeded`. Does nothing for unicast. */
   renewMembership(): Error | undefined {
-    return this.#membership?.renew([this.control, this.data]);
+    return this.#membership?.rejoinIfNeeded([this.control, this.data]);
   }
 
   close(): void {
@@ -85,7 +85,7 @@ export class EndpointSockets {
     this.#releasePort();
   }
 
-  #open(datagrams: SocketSource, options: DatagramOptions): DatagramSocket {
+  #open(datagrams: SocketFactory, options: DatagramOptions): DatagramSocket {
     try {
       return datagrams.open(options);
     } catch (error) {
@@ -96,8 +96,8 @@ export class EndpointSockets {
 
   /** Releases the port. Later calls have no effect. */
   #releasePort(): void {
-    const release = this.#release;
-    this.#release = () => undefined;
+    const release = this.#releasePortCallback;
+    this.#releasePortCallback = () => undefined;
     release();
   }
 }

@@ -55,17 +55,17 @@ export class MultiDestination {
    */
   readonly #removedDestinations: Destination[] = [];
   readonly #clock: Clock;
-  readonly #countIndicator: AtomicCounter | undefined;
+  readonly #destinationCountCounter: AtomicCounter | undefined;
   #startIndex = 0;
 
   /**
    * @param clock a clock that returns the time of the current duty cycle.
-   * @param countIndicator the counter `mdc-num-dest`, which shows the number of destinations.
+   * @param destinationCountCounter the counter `mdc-num-dest`, which shows the number of destinations.
    */
-  constructor(mode: 'manual' | 'dynamic', clock: Clock, countIndicator: AtomicCounter | undefined) {
+  constructor(mode: 'manual' | 'dynamic', clock: Clock, destinationCountCounter: AtomicCounter | undefined) {
     this.mode = mode;
     this.#clock = clock;
-    this.#countIndicator = countIndicator;
+    this.#destinationCountCounter = destinationCountCounter;
   }
 
   get count(): number {
@@ -81,22 +81,22 @@ export class MultiDestination {
     const count = this.#destinations.length;
     const start = this.#startIndex < count ? this.#startIndex : 0;
     this.#startIndex = start + 1;
-    let result = length;
-    let hasInactive = false;
+    let minAccepted = length;
+    let hasInactiveDestination = false;
     for (let i = 0, index = start; i < count; i++) {
       const destination = this.#destinations[index] as Destination;
       const { address } = destination;
       if (this.mode === 'dynamic' && this.#isInactive(destination)) {
-        hasInactive = true;
+        hasInactiveDestination = true;
       } else if (address !== undefined) {
-        result = Math.min(result, socket.sendDatagram(buffer, offset, length, address));
+        minAccepted = Math.min(minAccepted, socket.sendDatagram(buffer, offset, length, address));
       }
       index = index + 1 === count ? 0 : index + 1;
     }
-    if (hasInactive) {
+    if (hasInactiveDestination) {
       this.#removeInactive();
     }
-    return result;
+    return minAccepted;
   }
 
   /**
@@ -109,22 +109,22 @@ export class MultiDestination {
     const count = this.#destinations.length;
     const start = this.#startIndex < count ? this.#startIndex : 0;
     this.#startIndex = start + 1;
-    let result = batch.count;
-    let hasInactive = false;
+    let minAccepted = batch.count;
+    let hasInactiveDestination = false;
     for (let i = 0, index = start; i < count; i++) {
       const destination = this.#destinations[index] as Destination;
       const { address } = destination;
       if (this.mode === 'dynamic' && this.#isInactive(destination)) {
-        hasInactive = true;
+        hasInactiveDestination = true;
       } else if (address !== undefined) {
-        result = Math.min(result, socket.sendDatagrams(buffer, offset, batch, address));
+        minAccepted = Math.min(minAccepted, socket.sendDatagrams(buffer, offset, batch, address));
       }
       index = index + 1 === count ? 0 : index + 1;
     }
-    if (hasInactive) {
+    if (hasInactiveDestination) {
       this.#removeInactive();
     }
-    return result;
+    return minAccepted;
   }
 
   /** Handles a valid status message of any stream. @returns whether it added a destination. */
@@ -181,10 +181,10 @@ export class MultiDestination {
    * @cold
    */
   remove(endpoint: string, address: SocketAddress | undefined): boolean {
-    const byName = this.#destinations.findIndex((destination) => destination.endpoint === endpoint);
+    const indexByName = this.#destinations.findIndex((destination) => destination.endpoint === endpoint);
     const index =
-      byName >= 0 || address === undefined
-        ? byName
+      indexByName >= 0 || address === undefined
+        ? indexByName
         : this.#destinations.findIndex((destination) => isSameAddress(destination.address, address));
     return this.#removeAt(index);
   }
@@ -309,7 +309,7 @@ export class MultiDestination {
   }
 
   #publishCount(): void {
-    this.#countIndicator?.set(this.#destinations.length);
+    this.#destinationCountCounter?.set(this.#destinations.length);
   }
 }
 

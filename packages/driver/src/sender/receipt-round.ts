@@ -63,7 +63,7 @@ export class ReceiptRequests {
   readonly #options: ReceiptRequestsOptions;
   readonly #receipts: Receipts;
   /** The number of requests that have been served, including those of the current round. */
-  #servedCount = 0;
+  #servedRequestCount = 0;
 
   constructor(options: ReceiptRequestsOptions) {
     this.#options = options;
@@ -76,7 +76,7 @@ export class ReceiptRequests {
    * allocate.
    */
   get isPending(): boolean {
-    return this.round !== undefined || this.#receipts.requestCount !== this.#servedCount;
+    return this.round !== undefined || this.#receipts.requestCount !== this.#servedRequestCount;
   }
 
   get isDeliveredAtClose(): boolean {
@@ -87,17 +87,17 @@ export class ReceiptRequests {
   poll(now: CycleTime): void {
     const { log, state, position, output, liveness, heartbeats } = this.#options;
     if (this.round === undefined) {
-      this.#servedCount = this.#receipts.requestCount;
-      const published = producerPosition(log.metadata, log.termLength, log.initialTermId);
-      this.round = new ReceiptRound(published, liveness, output.endpoint.destinations);
+      this.#servedRequestCount = this.#receipts.requestCount;
+      const publisherPosition = producerPosition(log.metadata, log.termLength, log.initialTermId);
+      this.round = new ReceiptRound(publisherPosition, liveness, output.endpoint.destinations);
     }
     const { round } = this;
     if (round.poll(now.ns, position.getPlain())) {
       heartbeats.sendProbe();
     }
-    if (round.isOver) {
-      this.#receipts.acknowledge(round.position, !round.isAbandoned);
-      state.completedRequestCount = this.#servedCount;
+    if (round.isFinished) {
+      this.#receipts.acknowledge(round.position, !round.hasLostReceiver);
+      state.completedReceiptCount = this.#servedRequestCount;
       this.round = undefined;
     }
   }
@@ -111,28 +111,28 @@ export class ReceiptRequests {
 class ReceiptRound {
   readonly position: number;
   /** Whether a receiver has timed out or failed before it acknowledged the data. */
-  isAbandoned = false;
+  hasLostReceiver = false;
   readonly #liveness: ReceiverLiveness;
   readonly #destinations: MultiDestination | undefined;
   /**
    * The receivers that have not acknowledged the data yet. Receivers that connect after the round started are not
    * probed.
    */
-  #receivers: ProbedReceiver[];
+  #pendingReceivers: ProbedReceiver[];
   #nextProbeNs = Number.NEGATIVE_INFINITY;
-  readonly #backoffNs = new Backoff(FIRST_PROBE_INTERVAL_NS, MAX_PROBE_INTERVAL_NS);
+  readonly #probeBackoff = new Backoff(FIRST_PROBE_INTERVAL_NS, MAX_PROBE_INTERVAL_NS);
 
   constructor(position: number, liveness: ReceiverLiveness, destinations: MultiDestination | undefined) {
     this.#destinations = destinations;
     this.position = position;
     this.#liveness = liveness;
-    this.#receivers = liveness
+    this.#pendingReceivers = liveness
       .ids()
       .map((id) => ({ ...id, isInWindow: false, nakFreeReplyCount: 0, inactiveSinceNs: Number.POSITIVE_INFINITY }));
   }
 
-  get isOver(): boolean {
-    return this.#receivers.length === 0;
+  get isFinished(): boolean {
+    return this.#pendingReceivers.length === 0;
   }
 
   /** Drops the receivers that were removed or timed out. @returns whether to send a probe now. */
@@ -140,18 +140,20 @@ class ReceiptRound {
     if (nowNs < this.#nextProbeNs) {
       return false;
     }
-    this.#receivers = this.#receivers.filter(({ idLow, idHigh }) => !this.#destinations?.wasRemoved(idLow, idHigh));
-    const live = this.#receivers.filter(({ idLow, idHigh }) => this.#liveness.contains(idLow, idHigh));
-    this.isAbandoned ||= live.length < this.#receivers.length;
-    this.#receivers = live;
-    this.#nextProbeNs = nowNs + this.#backoffNs.next();
+    this.#pendingReceivers = this.#pendingReceivers.filter(
+      ({ idLow, idHigh }) => !this.#destinations?.wasRemoved(idLow, idHigh),
+    );
+    const liveReceivers = this.#pendingReceivers.filter(({ idLow, idHigh }) => this.#liveness.contains(idLow, idHigh));
+    this.hasLostReceiver ||= liveReceivers.length < this.#pendingReceivers.length;
+    this.#pendingReceivers = liveReceivers;
+    this.#nextProbeNs = nowNs + this.#probeBackoff.next();
     if (sentPosition < this.position) {
       return false;
     }
-    for (const receiver of live) {
+    for (const receiver of liveReceivers) {
       receiver.inactiveSinceNs = Math.min(receiver.inactiveSinceNs, nowNs);
     }
-    return !this.isOver;
+    return !this.isFinished;
   }
 
   /**
@@ -163,7 +165,7 @@ class ReceiptRound {
     if (receiver !== undefined) {
       receiver.isInWindow ||= position + windowLength >= this.position;
       receiver.nakFreeReplyCount = receiver.isInWindow ? receiver.nakFreeReplyCount : 0;
-      this.isAbandoned ||=
+      this.hasLostReceiver ||=
         isEndOfStream && position < this.position && this.#nextProbeNs - receiver.inactiveSinceNs > RECEIVER_TIMEOUT_NS;
       this.#removeIf(isEndOfStream || position >= this.position, receiver);
     }
@@ -179,18 +181,18 @@ class ReceiptRound {
 
   /** Restarts the count of replies for all receivers, because a NAK does not identify which receiver sent it. */
   onNak(): void {
-    for (const receiver of this.#receivers) {
+    for (const receiver of this.#pendingReceivers) {
       receiver.nakFreeReplyCount = 0;
     }
   }
 
   #find(idLow: number, idHigh: number): ProbedReceiver | undefined {
-    return this.#receivers.find((receiver) => receiver.idLow === idLow && receiver.idHigh === idHigh);
+    return this.#pendingReceivers.find((receiver) => receiver.idLow === idLow && receiver.idHigh === idHigh);
   }
 
   #removeIf(hasConfirmed: boolean, receiver: ProbedReceiver): void {
     if (hasConfirmed) {
-      this.#receivers.splice(this.#receivers.indexOf(receiver), 1);
+      this.#pendingReceivers.splice(this.#pendingReceivers.indexOf(receiver), 1);
     }
   }
 }

@@ -22,16 +22,16 @@ const INITIAL_CAPACITY = 4;
 
 /** @source aeron-driver/ReceiverLivenessTracker */
 export class ReceiverLiveness {
-  #lowWords = new Int32Array(INITIAL_CAPACITY);
-  #highWords = new Int32Array(INITIAL_CAPACITY);
+  #receiverIdLowWords = new Int32Array(INITIAL_CAPACITY);
+  #receiverIdHighWords = new Int32Array(INITIAL_CAPACITY);
   #lastReportNs = new Float64Array(INITIAL_CAPACITY);
   #positions = new Float64Array(INITIAL_CAPACITY);
   /**
    * The lowest and highest last position of the receivers that timed out or did not fit into the table. The data that
    * they may need is retained, because such a receiver may return and send a NAK.
    */
-  #lowestUntracked = Number.POSITIVE_INFINITY;
-  #highestUntracked = Number.NEGATIVE_INFINITY;
+  #minUntrackedPosition = Number.POSITIVE_INFINITY;
+  #maxUntrackedPosition = Number.NEGATIVE_INFINITY;
   #count = 0;
   /** No tracked receiver's last status message is older than this time. */
   #oldestReportNs = 0;
@@ -48,15 +48,15 @@ export class ReceiverLiveness {
     let index = this.#indexOf(idLow, idHigh);
     if (index < 0) {
       if (this.#count === MAX_LIVE_RECEIVERS) {
-        this.#untrack(report.position);
+        this.#addUntrackedPosition(report.position);
         return;
       }
-      if (this.#count === this.#lowWords.length) {
+      if (this.#count === this.#receiverIdLowWords.length) {
         this.#grow();
       }
       index = this.#count++;
-      this.#lowWords[index] = idLow;
-      this.#highWords[index] = idHigh;
+      this.#receiverIdLowWords[index] = idLow;
+      this.#receiverIdHighWords[index] = idHigh;
       this.#oldestReportNs = index === 0 ? now.ns : this.#oldestReportNs;
     }
     this.#lastReportNs[index] = now.ns;
@@ -67,9 +67,9 @@ export class ReceiverLiveness {
    * Discards the positions of untracked receivers. A unicast stream calls this for each status message, because its
    * current receiver has replaced any earlier ones.
    */
-  evictInactive(): void {
-    this.#lowestUntracked = Number.POSITIVE_INFINITY;
-    this.#highestUntracked = Number.NEGATIVE_INFINITY;
+  clearUntrackedPositions(): void {
+    this.#minUntrackedPosition = Number.POSITIVE_INFINITY;
+    this.#maxUntrackedPosition = Number.NEGATIVE_INFINITY;
   }
 
   /**
@@ -79,10 +79,10 @@ export class ReceiverLiveness {
    *   ignored, because their missing data can't be resent.
    */
   clampToSlowest(position: Int64Cell, resendStart: Int64Cell): void {
-    if (this.#highestUntracked < resendStart.value) {
-      this.evictInactive();
+    if (this.#maxUntrackedPosition < resendStart.value) {
+      this.clearUntrackedPositions();
     }
-    position.value = Math.min(position.value, this.#lowestUntracked);
+    position.value = Math.min(position.value, this.#minUntrackedPosition);
     for (let i = 0; i < this.#count; i++) {
       position.value = Math.min(position.value, this.#positions[i] as number);
     }
@@ -90,9 +90,9 @@ export class ReceiverLiveness {
 
   /** @cold */
   ids(): { readonly idLow: number; readonly idHigh: number }[] {
-    return Array.from(this.#lowWords.subarray(0, this.#count), (idLow, i) => ({
+    return Array.from(this.#receiverIdLowWords.subarray(0, this.#count), (idLow, i) => ({
       idLow,
-      idHigh: this.#highWords[i] as number,
+      idHigh: this.#receiverIdHighWords[i] as number,
     }));
   }
 
@@ -120,7 +120,7 @@ export class ReceiverLiveness {
     for (let i = this.#count - 1; i >= 0; i--) {
       const lastNs = this.#lastReportNs[i] as number;
       if (lastNs <= thresholdNs) {
-        this.#untrack(this.#positions[i] as number);
+        this.#addUntrackedPosition(this.#positions[i] as number);
         this.#removeAt(i);
       } else if (lastNs < oldestNs) {
         oldestNs = lastNs;
@@ -129,15 +129,15 @@ export class ReceiverLiveness {
     this.#oldestReportNs = oldestNs;
   }
 
-  #untrack(position: number): void {
-    this.#lowestUntracked = Math.min(this.#lowestUntracked, position);
-    this.#highestUntracked = Math.max(this.#highestUntracked, position);
+  #addUntrackedPosition(position: number): void {
+    this.#minUntrackedPosition = Math.min(this.#minUntrackedPosition, position);
+    this.#maxUntrackedPosition = Math.max(this.#maxUntrackedPosition, position);
   }
 
   #indexOf(idLow: number, idHigh: number): number {
-    const lowWords = this.#lowWords;
+    const lowWords = this.#receiverIdLowWords;
     for (let i = 0; i < this.#count; i++) {
-      if (lowWords[i] === idLow && this.#highWords[i] === idHigh) {
+      if (lowWords[i] === idLow && this.#receiverIdHighWords[i] === idHigh) {
         return i;
       }
     }
@@ -146,21 +146,25 @@ export class ReceiverLiveness {
 
   #removeAt(index: number): void {
     const last = --this.#count;
-    this.#lowWords[index] = this.#lowWords[last] as number;
-    this.#highWords[index] = this.#highWords[last] as number;
+    this.#receiverIdLowWords[index] = this.#receiverIdLowWords[last] as number;
+    this.#receiverIdHighWords[index] = this.#receiverIdHighWords[last] as number;
     this.#lastReportNs[index] = this.#lastReportNs[last] as number;
     this.#positions[index] = this.#positions[last] as number;
   }
 
   /** @cold */
   #grow(): void {
-    const capacity = this.#lowWords.length * 2;
-    const [lowWords, highWords, lastReportNs] = [this.#lowWords, this.#highWords, this.#lastReportNs];
-    this.#lowWords = new Int32Array(capacity);
-    this.#highWords = new Int32Array(capacity);
+    const capacity = this.#receiverIdLowWords.length * 2;
+    const [lowWords, highWords, lastReportNs] = [
+      this.#receiverIdLowWords,
+      this.#receiverIdHighWords,
+      this.#lastReportNs,
+    ];
+    this.#receiverIdLowWords = new Int32Array(capacity);
+    this.#receiverIdHighWords = new Int32Array(capacity);
     this.#lastReportNs = new Float64Array(capacity);
-    this.#lowWords.set(lowWords);
-    this.#highWords.set(highWords);
+    this.#receiverIdLowWords.set(lowWords);
+    this.#receiverIdHighWords.set(highWords);
     this.#lastReportNs.set(lastReportNs);
     const positions = this.#positions;
     this.#positions = new Float64Array(capacity);
@@ -196,7 +200,7 @@ export class StreamReceivers {
   readonly #limit: AtomicCounter;
   readonly #clock: CachedClock;
   readonly #connectionTimeoutNs: number;
-  readonly #cell = new Int64Cell();
+  readonly #scratchCell = new Int64Cell();
   #hasRequiredReceivers = false;
 
   constructor(options: StreamReceiversOptions) {
@@ -217,16 +221,20 @@ export class StreamReceivers {
       this.liveness.onStatusMessage(report.receiverIdLow, report.receiverIdHigh, now, report);
     }
     if (!this.#isGroup) {
-      this.liveness.evictInactive();
+      this.liveness.clearUntrackedPositions();
       if (this.#state.hasUnicastEos !== report.isEndOfStream) {
         // This flag ends the publication's linger early. The flag is cleared if a new receiver connects, because that
         // receiver needs the full linger time.
         this.#state.hasUnicastEos = report.isEndOfStream;
       }
     }
-    this.#limit.getInto(this.#cell);
-    this.#cell.value = this.#flowControl.onStatusMessage(report, this.#cell.value, this.#clock.coarseNanoTime());
-    this.#limit.updateFrom(this.#cell);
+    this.#limit.getInto(this.#scratchCell);
+    this.#scratchCell.value = this.#flowControl.onStatusMessage(
+      report,
+      this.#scratchCell.value,
+      this.#clock.coarseNanoTime(),
+    );
+    this.#limit.updateFrom(this.#scratchCell);
     this.#publishConnected();
   }
 
@@ -236,9 +244,9 @@ export class StreamReceivers {
 
   /** Called when the sender sends a SETUP that a receiver requested. */
   onSetupSent(): void {
-    this.#limit.getInto(this.#cell);
-    this.#cell.value = this.#flowControl.onSetupSent(this.#cell.value, this.#clock.coarseNanoTime());
-    this.#limit.updateFrom(this.#cell);
+    this.#limit.getInto(this.#scratchCell);
+    this.#scratchCell.value = this.#flowControl.onSetupSent(this.#scratchCell.value, this.#clock.coarseNanoTime());
+    this.#limit.updateFrom(this.#scratchCell);
   }
 
   onError(receiverId: bigint, groupTag: bigint | undefined): void {
@@ -247,9 +255,9 @@ export class StreamReceivers {
 
   /** Drops the receivers that have timed out. @param followsSpies whether the limit follows the sender position. */
   onIdle(now: CycleTime, followsSpies: boolean): void {
-    (followsSpies ? this.#position : this.#limit).getInto(this.#cell);
-    this.#cell.value = this.#flowControl.onIdle(this.#cell.value, this.#clock.coarseNanoTime());
-    this.#limit.updateFrom(this.#cell);
+    (followsSpies ? this.#position : this.#limit).getInto(this.#scratchCell);
+    this.#scratchCell.value = this.#flowControl.onIdle(this.#scratchCell.value, this.#clock.coarseNanoTime());
+    this.#limit.updateFrom(this.#scratchCell);
     this.liveness.onIdle(now, this.#connectionTimeoutNs);
     this.#publishConnected();
   }

@@ -40,14 +40,14 @@ export const MAX_UNUSED_PATHS = 16_384;
  * The number of unused paths that are checked for each new path, so that inactive paths are removed faster than new
  * ones are added.
  */
-const SWEEP_COUNT = 2;
+const PATHS_CHECKED_PER_SWEEP = 2;
 /**
  * The anti-amplification limit: the bytes that may be sent to an unvalidated address, per status message byte received
  * from it.
  */
-const AMPLIFICATION = 3;
+const MAX_AMPLIFICATION_FACTOR = 3;
 /** The maximum credit of an unvalidated address. The credit is the number of bytes that may be sent to that address. */
-const MAX_CREDIT_LENGTH = 4096;
+const MAX_CREDIT_BYTES = 4096;
 
 /** The path to one receiver. `User` is the type of the send endpoint that uses the path. */
 export class ReplyPath<User> {
@@ -75,7 +75,7 @@ export class ReplyPath<User> {
   challengedAddress: SocketAddress | undefined = undefined;
   hasResponded = false;
   /** The bytes that may still be sent while the path is not validated. */
-  creditLength = 0;
+  creditBytes = 0;
 
   constructor(name: string, keyName: string, id: bigint) {
     this.name = name;
@@ -90,8 +90,8 @@ export class ReplyPath<User> {
    */
   get target(): SocketAddress | undefined {
     const { socket, address } = this;
-    const isForeign = socket instanceof SecureSocket && address && socket.keyNameAt(address) !== this.keyName;
-    return isForeign ? undefined : address;
+    const hasOtherKey = socket instanceof SecureSocket && address && socket.keyNameAt(address) !== this.keyName;
+    return hasOtherKey ? undefined : address;
   }
 
   /**
@@ -109,18 +109,18 @@ export class ReplyPath<User> {
 
   /**
    * Whether a datagram may be sent. If the path is not validated, the datagram's length is deducted from
-   * `creditLength`.
+   * `creditBytes`.
    */
   trySpendCredit(length: number): boolean {
     if (this.isValidated) {
       return true;
     }
-    const hasCredit = length <= this.creditLength;
-    this.creditLength -= hasCredit ? length : 0;
+    const hasCredit = length <= this.creditBytes;
+    this.creditBytes -= hasCredit ? length : 0;
     return hasCredit;
   }
 
-  isNamedBy({ buffer, offset }: StatusMessageFlyweight): boolean {
+  matchesPathIdOf({ buffer, offset }: StatusMessageFlyweight): boolean {
     const at = offset + STATUS_MESSAGE_GROUP_TAG_OFFSET;
     return buffer.getInt32(at) === this.idLow && buffer.getInt32(at + 4) === this.idHigh;
   }
@@ -185,7 +185,7 @@ export class ReplyPaths<User> {
       return path?.user;
     }
     const isProbe = status.sendSetupFlag && status.streamId === 0;
-    if (path === undefined || !path.isNamedBy(status)) {
+    if (path === undefined || !path.matchesPathIdOf(status)) {
       path = this.#getOrCreate(keyName, status.groupTag);
       if (isProbe && !this.#shouldMove(path, socket, status.sessionId)) {
         return undefined;
@@ -197,7 +197,7 @@ export class ReplyPaths<User> {
       path.routeId = status.sessionId;
     }
     if (!path.isValidated) {
-      this.#challenge(path, socket);
+      this.#sendChallenge(path, socket);
     }
     return isProbe ? undefined : path.user;
   }
@@ -212,14 +212,17 @@ export class ReplyPaths<User> {
   }
 
   /** @cold */
-  #challenge(path: ReplyPath<User>, socket: DatagramSocket): void {
+  #sendChallenge(path: ReplyPath<User>, socket: DatagramSocket): void {
     const { destination, target } = path;
     if (path.challengedAddress !== destination) {
       path.challengedAddress = destination;
       path.hasResponded = false;
       path.nonce = (BigInt(this.#randomInt32()) << 32n) | BigInt(this.#randomInt32() >>> 0);
     }
-    path.creditLength = Math.min(path.creditLength + AMPLIFICATION * STATUS_MESSAGE_BLOCK_LENGTH, MAX_CREDIT_LENGTH);
+    path.creditBytes = Math.min(
+      path.creditBytes + MAX_AMPLIFICATION_FACTOR * STATUS_MESSAGE_BLOCK_LENGTH,
+      MAX_CREDIT_BYTES,
+    );
     if (target !== undefined && path.trySpendCredit(RTT_MEASUREMENT_BLOCK_LENGTH)) {
       const { buffer } = Object.assign(this.#challengeFrame, {
         frameLength: RTT_MEASUREMENT_BLOCK_LENGTH,
@@ -270,11 +273,11 @@ export class ReplyPaths<User> {
 
   /** @cold */
   #sweep(): void {
-    for (let i = 0; i < SWEEP_COUNT && this.#unusedPaths.size > 0; i++) {
+    for (let i = 0; i < PATHS_CHECKED_PER_SWEEP && this.#unusedPaths.size > 0; i++) {
       const path = this.#unusedPaths.values().next().value as ReplyPath<User>;
-      const isDropped = this.#isInactive(path) || this.#unusedPaths.size >= MAX_UNUSED_PATHS;
+      const shouldEvict = this.#isInactive(path) || this.#unusedPaths.size >= MAX_UNUSED_PATHS;
       this.#unusedPaths.delete(path);
-      if (isDropped) {
+      if (shouldEvict) {
         this.#releaseAddress(path);
         this.#byName.delete(path.name);
       } else {

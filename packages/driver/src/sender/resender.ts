@@ -24,7 +24,7 @@ import { largeDatagramsWarning, PATH_WARNING_INTERVAL_NS, SMALL_DATAGRAM_BYTES }
 import type { SenderConfig } from '../config/agent-configs.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { ConductorOutbox } from '../shared/driver-queues.ts';
-import { GROUP_RESEND_LENGTH, type SharedPublicationState } from '../shared/shared-publication-state.ts';
+import { GROUP_RESEND_MARGIN_BYTES, type SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import type { FlowControl } from '../strategies/flow-control.ts';
 import { MAX_OPEN_GAPS } from '../strategies/open-gaps.ts';
@@ -38,14 +38,14 @@ import type { StreamOutput } from './stream-output.ts';
 /**
  * After this many retransmissions of one range, it is resent in small datagrams. Ordinary loss rarely needs this many.
  */
-const FULL_RESEND_COUNT = 3;
+const MAX_FULL_SIZE_RESENDS = 3;
 /**
  * A range counts as stuck once it has been requested for this long. A receiver that gets no packets times out after 10
  * s, so a NAK after that time shows that heartbeats reach the receiver, but the data does not.
  */
-const STUCK_RANGE_NS = 11_000_000_000;
+const RANGE_STUCK_AFTER_NS = 11_000_000_000;
 /** A range counts as repaired if no receiver has requested it in this time. */
-const REPAIRED_RANGE_NS = 2_000_000_000;
+const RANGE_REPAIRED_AFTER_NS = 2_000_000_000;
 
 /** How often the sender tells the conductor the lowest position that may still need to be resent. */
 const RESEND_START_INTERVAL_NS = 50_000_000;
@@ -79,7 +79,7 @@ export class LossRepair {
    */
   #watchedTermId = 0;
   #watchedTermOffset = 0;
-  readonly #watchedAtNs = new Int64Cell();
+  readonly #lastWatchedNakNs = new Int64Cell();
   readonly #stuckAtNs = new Int64Cell();
 
   constructor(options: LossRepairOptions) {
@@ -106,17 +106,17 @@ export class LossRepair {
     const { log, flowControl, naksReceived } = this.#options;
     naksReceived.incrementRelease();
     this.#retransmits.onNak(range, log.termLength, flowControl, this.#resend, now);
-    this.#watch(range, now);
+    this.#watchForStuckRange(range, now);
   }
 
-  #watch({ termId, termOffset }: NakRange, now: CycleTime): void {
-    if (this.#stuckAtNs.value === 0 || now.ns - this.#watchedAtNs.value > REPAIRED_RANGE_NS) {
+  #watchForStuckRange({ termId, termOffset }: NakRange, now: CycleTime): void {
+    if (this.#stuckAtNs.value === 0 || now.ns - this.#lastWatchedNakNs.value > RANGE_REPAIRED_AFTER_NS) {
       this.#watchedTermId = termId;
       this.#watchedTermOffset = termOffset;
-      this.#stuckAtNs.value = now.ns + STUCK_RANGE_NS;
+      this.#stuckAtNs.value = now.ns + RANGE_STUCK_AFTER_NS;
     }
     if (termId === this.#watchedTermId && termOffset === this.#watchedTermOffset) {
-      this.#watchedAtNs.value = now.ns;
+      this.#lastWatchedNakNs.value = now.ns;
       if (now.ns > this.#stuckAtNs.value) {
         this.#stuckAtNs.value = now.ns + PATH_WARNING_INTERVAL_NS;
         this.#reportStuck();
@@ -135,8 +135,8 @@ export class LossRepair {
     // Warn only if the slowest receiver would accept the range: a receiver discards data that ends more than half a
     // term ahead of its subscribers. If no live receiver is behind the range, the position of the NAK's sender is
     // unknown.
-    const isAwaited = slowest.value <= start && start + length <= slowest.value + log.termLength / 2;
-    if (length > SMALL_DATAGRAM_BYTES && isAwaited) {
+    const wouldReceiverAccept = slowest.value <= start && start + length <= slowest.value + log.termLength / 2;
+    if (length > SMALL_DATAGRAM_BYTES && wouldReceiverAccept) {
       outbox.onError(largeDatagramsWarning(spec, length, output.endpoint.channel.uri));
     }
   }
@@ -163,7 +163,7 @@ export class LossRepair {
     this.#resendStartDeadlineNs = now.ns + RESEND_START_INTERVAL_NS;
     position.getInto(neededPosition);
     this.#resender.followSender(neededPosition);
-    neededPosition.value -= spec.isMulticastSemantics ? GROUP_RESEND_LENGTH : 0;
+    neededPosition.value -= spec.isMulticastSemantics ? GROUP_RESEND_MARGIN_BYTES : 0;
     liveness.clampToSlowest(neededPosition, start);
     setup.clampToSetupPosition(neededPosition, now);
     start.value = Math.max(start.value, neededPosition.value);
@@ -191,9 +191,9 @@ class Resender {
   readonly #counters: SenderCounters;
   readonly #scanner = new TermScanner();
   /** How far behind the sender position data can be resent. The log is not yet cleaned within this distance. */
-  readonly #windowLength: number;
+  readonly #resendWindowLength: number;
   /** The start positions (low 32 bits) of the most recently resent ranges, and how many times each was resent. */
-  readonly #starts = new Int32Array(MAX_OPEN_GAPS);
+  readonly #rangeStarts = new Int32Array(MAX_OPEN_GAPS);
   readonly #resendCounts = new Uint8Array(MAX_OPEN_GAPS);
   #nextIndex = 0;
 
@@ -205,27 +205,31 @@ class Resender {
     this.#mtuLength = mtuLength;
     this.#output = output;
     this.#counters = counters;
-    this.#windowLength = resendWindowLength(log.termLength);
+    this.#resendWindowLength = resendWindowLength(log.termLength);
   }
 
-  /** Raises `start` to at most `#windowLength` behind the sender position, because older data is never resent. */
+  /** Raises `start` to at most `#resendWindowLength` behind the sender position, because older data is never resent. */
   followSender(sent: Int64Cell): void {
-    this.start.value = Math.max(this.start.value, sent.value - this.#windowLength);
+    this.start.value = Math.max(this.start.value, sent.value - this.#resendWindowLength);
   }
 
   /** Resends a range. @param length the length of the range, which must end within the term. */
   resend(termId: number, termOffset: number, length: number): void {
     const senderPosition = this.#senderPosition.getPlain();
     const position = computePosition(termId, termOffset, this.#termLength, this.#initialTermId);
-    if (position < this.start.value || position < senderPosition - this.#windowLength || position >= senderPosition) {
+    if (
+      position < this.start.value ||
+      position < senderPosition - this.#resendWindowLength ||
+      position >= senderPosition
+    ) {
       return;
     }
     const term = this.#terms[indexByPosition(position, this.#termLength)] as AtomicBuffer;
     const endOffset = termOffset + Math.min(length, senderPosition - position);
-    const index = this.#starts.indexOf(position | 0);
-    const useSmallDatagrams = index >= 0 && this.#resendCounts[index] === FULL_RESEND_COUNT;
+    const index = this.#rangeStarts.indexOf(position | 0);
+    const useSmallDatagrams = index >= 0 && this.#resendCounts[index] === MAX_FULL_SIZE_RESENDS;
     let offset = termOffset;
-    while (offset < endOffset && isFrameOf(term, offset, termId)) {
+    while (offset < endOffset && hasExpectedFrameHeader(term, offset, termId)) {
       const available = this.#scan(term, offset, Math.min(this.#mtuLength, endOffset - offset), useSmallDatagrams);
       if (available <= 0) {
         break;
@@ -251,7 +255,7 @@ class Resender {
     }
     const term = this.#terms[indexByPosition(position, this.#termLength)] as AtomicBuffer;
     const maxLength = Math.min(this.#mtuLength, this.#termLength - termOffset);
-    return isFrameOf(term, termOffset, termId) ? this.#scan(term, termOffset, maxLength, true) : 0;
+    return hasExpectedFrameHeader(term, termOffset, termId) ? this.#scan(term, termOffset, maxLength, true) : 0;
   }
 
   #scan(term: AtomicBuffer, offset: number, maxLength: number, useSmallDatagrams: boolean): number {
@@ -263,19 +267,21 @@ class Resender {
     return available < 0 && -available <= maxLength ? this.#scanner.scan(term, offset, -available) : available;
   }
 
-  /** Counts one retransmission of a range. @param index the range's index in `#starts`, or -1 if the range is new. */
+  /**
+   * Counts one retransmission of a range. @param index the range's index in `#rangeStarts`, or -1 if the range is new.
+   */
   #countRetransmission(index: number, start: number): void {
     if (index >= 0) {
-      this.#resendCounts[index] = Math.min((this.#resendCounts[index] as number) + 1, FULL_RESEND_COUNT);
+      this.#resendCounts[index] = Math.min((this.#resendCounts[index] as number) + 1, MAX_FULL_SIZE_RESENDS);
     } else {
-      this.#starts[this.#nextIndex] = start;
+      this.#rangeStarts[this.#nextIndex] = start;
       this.#resendCounts[this.#nextIndex] = 1;
       this.#nextIndex = (this.#nextIndex + 1) % MAX_OPEN_GAPS;
     }
   }
 }
 
-function isFrameOf(term: AtomicBuffer, offset: number, termId: number): boolean {
+function hasExpectedFrameHeader(term: AtomicBuffer, offset: number, termId: number): boolean {
   return (
     term.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) === offset &&
     term.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET) === termId

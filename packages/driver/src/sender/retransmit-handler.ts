@@ -101,27 +101,27 @@ export class RetransmitHandler {
    * the requested range, or if no action is available.
    */
   #actionFor(nak: NakRange): RetransmitAction | undefined {
-    let available: RetransmitAction | undefined;
+    let freeAction: RetransmitAction | undefined;
     for (const action of this.#actions) {
       if (action.state === INACTIVE) {
-        available ??= action;
+        freeAction ??= action;
         continue;
       }
-      const isServed =
+      const isCoveredByAction =
         action.termId === nak.termId &&
         nak.termOffset >= action.termOffset &&
         nak.termOffset < action.termOffset + action.length;
-      if (isServed) {
+      if (isCoveredByAction) {
         return undefined;
       }
       if (!this.#options.hasGroupSemantics) {
-        available = action;
+        freeAction = action;
       }
     }
-    if (available === undefined) {
+    if (freeAction === undefined) {
       this.#options.onOverflow();
     }
-    return available;
+    return freeAction;
   }
 
   #resend(action: RetransmitAction, resend: Resend, now: CycleTime): void {

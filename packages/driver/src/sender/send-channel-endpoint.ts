@@ -90,7 +90,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   #lastResolutionNs: number;
   #lastErrorNs = Number.NEGATIVE_INFINITY;
   /** A scratch batch for loss simulation. It holds a run of consecutive datagrams that are not dropped. */
-  readonly #part: TermBatch;
+  readonly #undroppedBatch: TermBatch;
   #receivedCount = 0;
   #receivedBytes: Uint8Array | undefined = undefined;
   #receivedBuffer: AtomicBuffer | undefined = undefined;
@@ -109,7 +109,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     this.#events = options.events;
     this.#address = options.channel.remoteData;
     this.#lastResolutionNs = options.clock.nanoTime();
-    this.#part = new TermBatch(options.sockets.data.maxBatchSize);
+    this.#undroppedBatch = new TermBatch(options.sockets.data.maxBatchSize);
     const { path, acceptsPaths = false } = options.channel;
     const keyName = options.sockets.data instanceof SecureSocket ? path?.keyName : '';
     this.paths = options.paths;
@@ -126,7 +126,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     if (!this.isOpen) {
       return 0;
     }
-    if (this.#isLost(buffer, offset, length, address)) {
+    if (this.#isDroppedBySimulation(buffer, offset, length, address)) {
       return length;
     }
     this.#timestamp?.writeTo(buffer, offset, length);
@@ -140,7 +140,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     if (!this.isOpen) {
       return 0;
     }
-    if (this.#isLost(buffer, offset, length, address)) {
+    if (this.#isDroppedBySimulation(buffer, offset, length, address)) {
       return length;
     }
     this.#timestamp?.writeTo(buffer, offset, length);
@@ -267,8 +267,8 @@ export class SendChannelEndpoint implements DestinationSocket {
   /** @cold */
   addPublication(publication: SenderPublication): void {
     const { streamId, sessionId, owner } = publication.spec;
-    const isReused = this.#publicationsByStream.size > 0 && this.isOpen && this.#address.port !== 0;
-    if (isReused && owner === undefined && this.destinations === undefined) {
+    const isEndpointReused = this.#publicationsByStream.size > 0 && this.isOpen && this.#address.port !== 0;
+    if (isEndpointReused && owner === undefined && this.destinations === undefined) {
       // A new stream must not inherit the handshake backoff of an earlier one, whose receiver may have been restarting.
       this.retryHandshakesNow([this.#address]);
     }
@@ -314,8 +314,12 @@ export class SendChannelEndpoint implements DestinationSocket {
       );
       return;
     }
-    const isNamed = channel.controlMode === 'none' && channel.hasExplicitEndpoint && !channel.isMulticast;
-    if (!isNamed || channel.endpointText === undefined || this.#lastResolutionNs + DESTINATION_TIMEOUT_NS >= nowNs) {
+    const hasUnicastEndpoint = channel.controlMode === 'none' && channel.hasExplicitEndpoint && !channel.isMulticast;
+    if (
+      !hasUnicastEndpoint ||
+      channel.endpointText === undefined ||
+      this.#lastResolutionNs + DESTINATION_TIMEOUT_NS >= nowNs
+    ) {
       return;
     }
     const isInactive = this.#publications.every(
@@ -397,11 +401,11 @@ export class SendChannelEndpoint implements DestinationSocket {
       return sent === length ? 1 : 0;
     }
     return this.#dataLoss === undefined
-      ? this.#sendWhole(buffer, offset, batch, address)
-      : this.#sendUndropped(buffer, offset, batch, address);
+      ? this.#sendEntireBatch(buffer, offset, batch, address)
+      : this.#sendWithSimulatedLoss(buffer, offset, batch, address);
   }
 
-  #sendWhole(buffer: AtomicBuffer, offset: number, batch: TermBatch, address: SocketAddress | undefined): number {
+  #sendEntireBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch, address: SocketAddress | undefined): number {
     this.#timestampBatch(buffer, offset, batch);
     return this.destinations === undefined || address !== undefined
       ? this.sendDatagrams(buffer, offset, batch, address ?? this.#address)
@@ -409,26 +413,32 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /** Applies simulated loss to each datagram, and sends each run of surviving datagrams as one batch. */
-  #sendUndropped(buffer: AtomicBuffer, offset: number, batch: TermBatch, address: SocketAddress | undefined): number {
-    const part = this.#part;
+  #sendWithSimulatedLoss(
+    buffer: AtomicBuffer,
+    offset: number,
+    batch: TermBatch,
+    address: SocketAddress | undefined,
+  ): number {
+    const undroppedBatch = this.#undroppedBatch;
     const target = address ?? this.#address;
-    let at = offset;
-    let partOffset = offset;
-    part.count = 0;
+    let datagramOffset = offset;
+    let undroppedOffset = offset;
+    undroppedBatch.count = 0;
     for (let i = 0; i < batch.count; i++) {
       const length = batch.lengths[i] as number;
-      const isLost = this.#isLost(buffer, at, length, target);
+      const isLost = this.#isDroppedBySimulation(buffer, datagramOffset, length, target);
       if (!isLost) {
-        part.lengths[part.count++] = length;
+        undroppedBatch.lengths[undroppedBatch.count++] = length;
       }
-      at += length;
+      datagramOffset += length;
       if (isLost || i + 1 === batch.count) {
-        const sentCount = part.count === 0 ? 0 : this.#sendWhole(buffer, partOffset, part, address);
-        if (sentCount !== part.count) {
-          return i + (isLost ? 0 : 1) - part.count + sentCount;
+        const sentCount =
+          undroppedBatch.count === 0 ? 0 : this.#sendEntireBatch(buffer, undroppedOffset, undroppedBatch, address);
+        if (sentCount !== undroppedBatch.count) {
+          return i + (isLost ? 0 : 1) - undroppedBatch.count + sentCount;
         }
-        partOffset = at;
-        part.count = 0;
+        undroppedOffset = datagramOffset;
+        undroppedBatch.count = 0;
       }
     }
     return batch.count;
@@ -436,26 +446,31 @@ export class SendChannelEndpoint implements DestinationSocket {
 
   /** @cold */
   #logBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch, { address, port }: SocketAddress): void {
-    let at = offset;
+    let datagramOffset = offset;
     for (let i = 0; i < batch.count; i++) {
       const length = batch.lengths[i] as number;
-      this.#events.logFrame('FRAME_OUT', address, port, buffer, at, length);
-      at += length;
+      this.#events.logFrame('FRAME_OUT', address, port, buffer, datagramOffset, length);
+      datagramOffset += length;
     }
   }
 
   #timestampBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch): void {
     const timestamp = this.#timestamp;
     if (timestamp !== undefined) {
-      let at = offset;
+      let datagramOffset = offset;
       for (let i = 0; i < batch.count; i++) {
-        timestamp.writeTo(buffer, at, batch.lengths[i] as number);
-        at += batch.lengths[i] as number;
+        timestamp.writeTo(buffer, datagramOffset, batch.lengths[i] as number);
+        datagramOffset += batch.lengths[i] as number;
       }
     }
   }
 
-  #isLost(buffer: AtomicBuffer, offset: number, length: number, { address, port }: SocketAddress): boolean {
+  #isDroppedBySimulation(
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+    { address, port }: SocketAddress,
+  ): boolean {
     return this.#dataLoss?.shouldDropFrame(buffer, offset, length, address, port) ?? false;
   }
 

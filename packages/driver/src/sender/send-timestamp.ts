@@ -30,14 +30,14 @@ const TWO_POW_32 = 4294967296;
 export class SendTimestamp {
   readonly #clock: Clock;
   /** The offset of the timestamp from the start of the frame. */
-  readonly #frameOffset: number;
+  readonly #timestampOffsetInFrame: number;
   #anchorMs = 0;
   #anchorNs = 0;
 
   /** @param offset the offset of the timestamp in the payload, in bytes. -8 selects the header's reserved value. */
   constructor(clock: Clock, offset: number) {
     this.#clock = clock;
-    this.#frameOffset = DATA_HEADER_BLOCK_LENGTH + offset;
+    this.#timestampOffsetInFrame = DATA_HEADER_BLOCK_LENGTH + offset;
   }
 
   /** Writes the timestamp into the datagram at `offset`, if its first frame starts a message and is long enough. */
@@ -48,8 +48,8 @@ export class SendTimestamp {
     // the frame length is 0 in a heartbeat
     const frameLength = buffer.getInt32(offset + DATA_HEADER_FRAME_LENGTH_OFFSET);
     const isBegin = (buffer.getUint8(offset + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_BEGIN_FLAG) !== 0;
-    if (isBegin && this.#frameOffset + TIMESTAMP_LENGTH <= min(frameLength, length)) {
-      this.#putEpochNs(buffer, offset + this.#frameOffset);
+    if (isBegin && this.#timestampOffsetInFrame + TIMESTAMP_LENGTH <= min(frameLength, length)) {
+      this.#putEpochNs(buffer, offset + this.#timestampOffsetInFrame);
     }
   }
 
@@ -60,19 +60,21 @@ export class SendTimestamp {
   #putEpochNs(buffer: AtomicBuffer, offset: number): void {
     const epochMs = this.#clock.epochMs();
     const nanoTime = this.#clock.nanoTime();
-    let ns = nanoTime - this.#anchorNs - (epochMs - this.#anchorMs) * NS_PER_MS;
-    if (!(ns >= 0 && ns < NS_PER_MS)) {
+    let subMillisecondNs = nanoTime - this.#anchorNs - (epochMs - this.#anchorMs) * NS_PER_MS;
+    if (!(subMillisecondNs >= 0 && subMillisecondNs < NS_PER_MS)) {
       // This is the first call, or the two clocks have drifted apart. If the monotonic clock is only slightly ahead,
       // use the last ns of the current ms, so that the time never goes back.
-      ns = ns >= NS_PER_MS && ns < 2 * NS_PER_MS ? NS_PER_MS - 1 : 0;
+      subMillisecondNs = subMillisecondNs >= NS_PER_MS && subMillisecondNs < 2 * NS_PER_MS ? NS_PER_MS - 1 : 0;
       this.#anchorMs = epochMs;
-      this.#anchorNs = nanoTime - ns;
+      this.#anchorNs = nanoTime - subMillisecondNs;
     }
     const msHigh = floor(epochMs / TWO_POW_16);
     const upper = msHigh * NS_PER_MS;
     const upperHigh = floor(upper / TWO_POW_16);
     const lower =
-      (upper - upperHigh * TWO_POW_16) * TWO_POW_16 + (epochMs - msHigh * TWO_POW_16) * NS_PER_MS + floor(ns);
+      (upper - upperHigh * TWO_POW_16) * TWO_POW_16 +
+      (epochMs - msHigh * TWO_POW_16) * NS_PER_MS +
+      floor(subMillisecondNs);
     const carry = floor(lower / TWO_POW_32);
     buffer.putInt32(offset, (lower - carry * TWO_POW_32) | 0);
     buffer.putInt32(offset + 4, (upperHigh + carry) | 0);

@@ -22,7 +22,7 @@ import { stateSlot } from '../shared/state-table.ts';
 import { streamWakes } from '../shared/stream-wakes.ts';
 import { createFlowControl } from '../strategies/create-flow-control.ts';
 import type { FlowControl, FlowControlListener } from '../strategies/flow-control.ts';
-import { NO_LOSS } from '../strategies/loss-generator.ts';
+import { NO_LOSS_GENERATORS } from '../strategies/loss-generator.ts';
 import { EndpointSockets } from './endpoint-sockets.ts';
 import { MultiDestination } from './multi-destination.ts';
 import { ReplyPaths } from './reply-paths.ts';
@@ -77,7 +77,7 @@ export class SenderCommands {
         if (failure === undefined) {
           this.#onOpened(endpoint);
         } else {
-          this.#drop(endpoint);
+          this.#closeAndRemove(endpoint);
           this.#onOpenFailed(endpoint.endpointId, failure);
         }
       }
@@ -142,9 +142,9 @@ export class SenderCommands {
     const multicastTtl = channel.isMulticast ? channel.multicastTtl || config.socketMulticastTtl : 0;
     const { controlMode, sendTimestampOffset } = channel;
     const isMultiDestination = controlMode === 'manual' || controlMode === 'dynamic';
-    const countIndicator =
+    const destinationsCounter =
       destinationsCounterId === NO_COUNTER ? undefined : new AtomicCounter(counterValues, destinationsCounterId);
-    const loss = endpointLoss?.(channel) ?? NO_LOSS;
+    const loss = endpointLoss?.(channel) ?? NO_LOSS_GENERATORS;
     const endpoint: SendChannelEndpoint = new SendChannelEndpoint({
       poll: this.#poll,
       paths: this.#paths,
@@ -160,7 +160,7 @@ export class SenderCommands {
         onReadable: () => endpoint.job.wake(),
       }),
       destinations: isMultiDestination
-        ? new MultiDestination(controlMode, this.#shared.clock, countIndicator)
+        ? new MultiDestination(controlMode, this.#shared.clock, destinationsCounter)
         : undefined,
       multicastTtl,
       ...this.#shared,
@@ -198,12 +198,12 @@ export class SenderCommands {
   #closeEndpoint(endpointId: number): void {
     const endpoint = this.#find(endpointId);
     if (endpoint !== undefined) {
-      this.#drop(endpoint);
+      this.#closeAndRemove(endpoint);
     }
     this.#shared.outbox.send({ kind: 'endpoint-closed', endpointId });
   }
 
-  #drop(endpoint: SendChannelEndpoint): void {
+  #closeAndRemove(endpoint: SendChannelEndpoint): void {
     remove(this.endpoints, endpoint);
     remove(this.#openingEndpoints, endpoint);
     remove(this.#reconnectingEndpoints, endpoint);
@@ -284,7 +284,7 @@ export class SenderCommands {
   #createFlowControl(spec: SenderPublicationSpec, { channel }: SendChannelEndpoint): FlowControl {
     const { counterValues, config, flowControlSupplier = createFlowControl } = this.#resources;
     const { flowControlReceiversCounterId, ...stream } = spec;
-    const receivers =
+    const receiverCountCounter =
       flowControlReceiversCounterId === NO_COUNTER
         ? undefined
         : new AtomicCounter(counterValues, flowControlReceiversCounterId);
@@ -295,7 +295,7 @@ export class SenderCommands {
       receiverId: bigint,
       receiverCount: number,
     ): void => {
-      receivers?.set(receiverCount);
+      receiverCountCounter?.set(receiverCount);
       if (events.isOn[event]) {
         events.log(event, { receiverId, sessionId, streamId, channel: channel.uri, receiverCount });
       }

@@ -29,7 +29,7 @@ export class SenderCounters {
    */
   shortSendCount = 0;
   /** The bytes of data and heartbeats sent in the current pass. */
-  passLength = 0;
+  bytesSentInPass = 0;
   /** The number of publications in this sender. */
   publicationCount = 0;
   /** The total bytes retransmitted since the sender started. Used to limit the retransmissions in one pass. */

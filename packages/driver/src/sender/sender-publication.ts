@@ -35,7 +35,7 @@ import {
 import type { SenderConfig } from '../config/agent-configs.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
-import { reportStepLength, type StreamWakes } from '../shared/stream-wakes.ts';
+import { conductorWakeStepLength, type StreamWakes } from '../shared/stream-wakes.ts';
 import type { FlowControl, ReceiverReport } from '../strategies/flow-control.ts';
 import { ConnectionSetup } from './connection-setup.ts';
 import { DataSender } from './data-sender.ts';
@@ -55,7 +55,7 @@ import type { StreamOutput } from './stream-output.ts';
 export const IDLE_CHECK_INTERVAL_NS = 10_000_000;
 
 /** A scratch cell for reading a position without allocating. Its value is valid only within one call. */
-const cell = new Int64Cell();
+const scratchPosition = new Int64Cell();
 
 export interface SenderPublicationOptions extends SenderShared {
   readonly spec: SenderPublicationSpec;
@@ -97,14 +97,14 @@ export class SenderPublication {
   readonly #receipts: ReceiptRequests;
   readonly #job: Job;
   readonly #wakes: StreamWakes;
-  readonly #slackNs: number;
-  readonly #reportStepLength: number;
+  readonly #timerSlackNs: number;
+  readonly #conductorWakeStepBytes: number;
   /** Tells the conductor that the first receiver has connected. Set to undefined once that has succeeded. */
   #onConnected: SenderPublicationOptions['onConnected'] | undefined;
   /** Until this time, `doWork` only checks for new data, unless a control frame arrives. */
   #nextCheckNs = Number.NEGATIVE_INFINITY;
   /** Bytes sent since the conductor was last woken. */
-  #unreportedLength = 0;
+  #bytesSinceConductorWake = 0;
   /** Whether no data can be sent until a control frame arrives. If so, skip reading the log, to avoid a cache miss. */
   #isSendBlocked = false;
 
@@ -137,9 +137,9 @@ export class SenderPublication {
     const { outbox } = options;
     this.#lossRepair = new LossRepair({ ...data, config, events, liveness, setup: this.#setup, naksReceived, outbox });
     this.#receipts = new ReceiptRequests({ ...stream, liveness, heartbeats: this.#heartbeats });
-    const isWoken = options.schedule.watches?.isWoken === true;
-    this.#slackNs = config.timerSlackNs;
-    this.#reportStepLength = isWoken ? reportStepLength(spec.publicationWindowLength) : 0;
+    const usesWakeUps = options.schedule.watches?.isWoken === true;
+    this.#timerSlackNs = config.timerSlackNs;
+    this.#conductorWakeStepBytes = usesWakeUps ? conductorWakeStepLength(spec.publicationWindowLength) : 0;
     this.#job = options.schedule.add(this, { stage: SenderStage.PUBLICATIONS, repeats: false });
     this.#job.watch(options.dataWaitQueue);
     this.#wakes = options.wakes;
@@ -152,7 +152,11 @@ export class SenderPublication {
     const dataSender = this.#dataSender;
     // Return early if there is nothing to do. A polling job runs in every pass, and there may be thousands of idle
     // streams.
-    if (this.#job.hasUnarmedQueue && now.ns < this.#nextCheckNs && (this.#isSendBlocked || dataSender.isWaiting)) {
+    if (
+      this.#job.hasUnarmedQueue &&
+      now.ns < this.#nextCheckNs &&
+      (this.#isSendBlocked || dataSender.isWaitingForData)
+    ) {
       return 0;
     }
     if (this.output.endpoint.acceptsPaths) {
@@ -162,7 +166,7 @@ export class SenderPublication {
       this.#job.poll();
       return 0;
     }
-    if (this.#setup.isRequested || !this.#setup.hasConnected) {
+    if (this.#setup.isSetupRequested || !this.#setup.hasConnected) {
       this.#setup.poll(now);
     }
     if (now.ns >= this.#setup.nextFastSetupNs) {
@@ -174,8 +178,8 @@ export class SenderPublication {
     let mustPoll = shortSendCount !== this.#counters.shortSendCount;
     if (hasSent) {
       this.#heartbeats.onDataSent(now);
-      this.#unreportedLength += bytesSent;
-      if (this.#unreportedLength >= this.#reportStepLength) {
+      this.#bytesSinceConductorWake += bytesSent;
+      if (this.#bytesSinceConductorWake >= this.#conductorWakeStepBytes) {
         this.#wakeConductor();
       }
       if (!dataSender.isDrained) {
@@ -192,7 +196,7 @@ export class SenderPublication {
       mustPoll = true;
     }
     this.#scheduleNextRun(now, hasSent, mustPoll);
-    this.#counters.passLength += bytesSent;
+    this.#counters.bytesSentInPass += bytesSent;
     return bytesSent;
   }
 
@@ -208,7 +212,7 @@ export class SenderPublication {
     if (followsSpies) {
       this.#setup.followSpies(now);
     }
-    if (followsSpies || this.#unreportedLength > 0) {
+    if (followsSpies || this.#bytesSinceConductorWake > 0) {
       this.#wakeConductor();
     }
     this.#receivers.onIdle(now, followsSpies);
@@ -231,15 +235,17 @@ export class SenderPublication {
       job.poll();
     }
     // If the heartbeat deadline is in the past, heartbeats are currently not being sent, so wait a full interval.
-    let dueNs =
-      heartbeatNs < now.ns ? now.ns + job.schedule.alignedNs(HEARTBEAT_INTERVAL_NS, this.#slackNs) : heartbeatNs;
+    let nextRunNs =
+      heartbeatNs < now.ns
+        ? now.ns + job.schedule.alignedIntervalNs(HEARTBEAT_INTERVAL_NS, this.#timerSlackNs)
+        : heartbeatNs;
     if (this.#setup.suppressedUntilNs >= now.ns) {
-      dueNs = Math.min(dueNs, this.#setup.suppressedUntilNs);
+      nextRunNs = Math.min(nextRunNs, this.#setup.suppressedUntilNs);
     }
     if (this.#setup.nextFastSetupNs !== Number.POSITIVE_INFINITY) {
-      job.wakeAt(Math.min(dueNs + 1, this.#setup.nextFastSetupNs));
-    } else if (dueNs + 1 < job.deadlineNs) {
-      job.wakeAt(dueNs + 1, this.#slackNs);
+      job.wakeAt(Math.min(nextRunNs + 1, this.#setup.nextFastSetupNs));
+    } else if (nextRunNs + 1 < job.deadlineNs) {
+      job.wakeAt(nextRunNs + 1, this.#timerSlackNs);
     }
   }
 
@@ -249,8 +255,8 @@ export class SenderPublication {
    * recording. See docs/internals/transport.md#loss-and-flow-control.
    */
   isPositionPlausible(report: ReceiverReport): boolean {
-    this.#position.getInto(cell);
-    const distance = report.position - cell.value;
+    this.#position.getInto(scratchPosition);
+    const distance = report.position - scratchPosition.value;
     const halfTerm = this.termLength >> 1;
     if (distance > halfTerm) {
       return report.position <= producerPosition(this.#log.metadata, this.termLength, this.#log.initialTermId);
@@ -312,8 +318,8 @@ export class SenderPublication {
   }
 
   onRttReply({ buffer, offset }: RttMeasurementFlyweight): void {
-    const at = offset + RTT_MEASUREMENT_RECEIVER_ID_OFFSET;
-    this.#receipts.round?.onRttReply(buffer.getInt32(at), buffer.getInt32(at + 4));
+    const receiverIdOffset = offset + RTT_MEASUREMENT_RECEIVER_ID_OFFSET;
+    this.#receipts.round?.onRttReply(buffer.getInt32(receiverIdOffset), buffer.getInt32(receiverIdOffset + 4));
   }
 
   /**
@@ -322,7 +328,7 @@ export class SenderPublication {
    */
   sendLastHeartbeats(): void {
     if (this.#receipts.isDeliveredAtClose && this.#receivers.hasReceivers && this.output.endpoint.isOpen) {
-      this.#heartbeats.sendLast();
+      this.#heartbeats.sendFinalHeartbeats();
     }
   }
 
@@ -362,7 +368,7 @@ export class SenderPublication {
   }
 
   #wakeConductor(): void {
-    this.#unreportedLength = 0;
+    this.#bytesSinceConductorWake = 0;
     this.#state.wakeConductor();
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DATA_HEADER_BLOCK_LENGTH, FrameType } from '@aeron/codecs/internal';
-import { AtomicCounter, IDLE_DUE } from '@aeron/core/internal';
+import { AtomicCounter, IDLE_RUNNABLE } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
 import { INITIAL_TERM_ID, MS, SECOND, SESSION_ID, STREAM_ID } from '../testing/receiver-peer.ts';
@@ -550,7 +550,7 @@ describe('a duty cycle', () => {
     harness.run(2 * MS);
     expect(harness.sender.schedule.idleTimeNs()).toBeGreaterThan(0);
     harness.commands.offer({ kind: 'close-send-endpoint', endpointId: 1 });
-    expect(harness.sender.schedule.idleTimeNs()).toBe(IDLE_DUE);
+    expect(harness.sender.schedule.idleTimeNs()).toBe(IDLE_RUNNABLE);
     harness.pass();
     harness.pass();
     expect(harness.sender.schedule.idleTimeNs()).toBeGreaterThan(0);

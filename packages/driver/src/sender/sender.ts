@@ -37,8 +37,8 @@ export class Sender implements Agent {
   readonly #wakes: StreamWakes;
   readonly #onCommand: (command: SenderCommand) => void;
   /** Whether this pass reads the control sockets. Undefined until the first control socket's job decides it. */
-  #isPollDue: boolean | undefined = undefined;
-  #shortSendsBefore = 0;
+  #shouldPollControl: boolean | undefined = undefined;
+  #shortSendsAtPassStart = 0;
   #passesSincePoll = 0;
   #pollDeadlineNs = 0;
   #reResolutionDeadlineNs = Number.POSITIVE_INFINITY;
@@ -56,7 +56,7 @@ export class Sender implements Agent {
     const job = schedule.add({ doWork: (now) => this.#serveCommands(now) }, { stage: SenderStage.COMMANDS });
     const outbox = new ConductorOutbox(conductor, counters.conductorProxyFails, roleName, job);
     const shared = { clock: this.#clock, schedule, counters, outbox, events };
-    const commands = new SenderCommands(resources, shared, (endpoint) => this.#poll(endpoint));
+    const commands = new SenderCommands(resources, shared, (endpoint) => this.#pollControlSocket(endpoint));
     resources.inbox.registerJob(job);
     this.roleName = roleName;
     this.schedule = schedule;
@@ -83,12 +83,12 @@ export class Sender implements Agent {
     const counters = this.#counters;
     this.#events.refresh();
     this.#resources.security?.onDutyCycle();
-    this.#isPollDue = undefined;
-    this.#shortSendsBefore = counters.shortSendCount;
-    counters.passLength = 0;
+    this.#shouldPollControl = undefined;
+    this.#shortSendsAtPassStart = counters.shortSendCount;
+    counters.bytesSentInPass = 0;
     const workCount = this.schedule.doWork();
-    if (counters.passLength > 0) {
-      counters.bytesSent.addRelease(counters.passLength);
+    if (counters.bytesSentInPass > 0) {
+      counters.bytesSent.addRelease(counters.bytesSentInPass);
     }
     return workCount;
   }
@@ -113,9 +113,9 @@ export class Sender implements Agent {
     if (this.#reResolutionDeadlineNs + 1 < job.deadlineNs) {
       job.wakeAt(this.#reResolutionDeadlineNs + 1, 2 * config.timerSlackNs);
     }
-    const idleTimeNs = security?.maxSleepNs(this.schedule, config.timerSlackNs);
-    if (idleTimeNs !== undefined && now.ns + idleTimeNs < job.deadlineNs) {
-      job.wakeAt(now.ns + idleTimeNs, config.timerSlackNs);
+    const maxSleepNs = security?.maxSleepNs(this.schedule, config.timerSlackNs);
+    if (maxSleepNs !== undefined && now.ns + maxSleepNs < job.deadlineNs) {
+      job.wakeAt(now.ns + maxSleepNs, config.timerSlackNs);
     }
     return workCount;
   }
@@ -124,19 +124,19 @@ export class Sender implements Agent {
    * Reads the control socket of an endpoint. To save system calls, a thread that busy-polls skips this read in some
    * passes while it has data to send.
    */
-  #poll(endpoint: SendChannelEndpoint): number {
+  #pollControlSocket(endpoint: SendChannelEndpoint): number {
     const { now } = this.schedule;
-    this.#isPollDue ??= this.schedule.watches?.isWoken === true || this.#isControlPollDue(now);
-    return this.#isPollDue && endpoint.isOpen ? this.#controlPoller.poll(endpoint, now) : 0;
+    this.#shouldPollControl ??= this.schedule.watches?.isWoken === true || this.#isControlPollDue(now);
+    return this.#shouldPollControl && endpoint.isOpen ? this.#controlPoller.poll(endpoint, now) : 0;
   }
 
   #isControlPollDue(now: CycleTime): boolean {
     const { config } = this.#resources;
     const isDue =
-      this.#counters.passLength === 0 ||
+      this.#counters.bytesSentInPass === 0 ||
       ++this.#passesSincePoll >= config.sendToStatusMessagePollRatio ||
       this.#pollDeadlineNs < now.ns ||
-      this.#shortSendsBefore !== this.#counters.shortSendCount;
+      this.#shortSendsAtPassStart !== this.#counters.shortSendCount;
     if (isDue) {
       this.#passesSincePoll = 0;
       this.#pollDeadlineNs = now.ns + config.statusMessageTimeoutNs / 2;

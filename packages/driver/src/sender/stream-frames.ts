@@ -45,7 +45,7 @@ const SETUP_START = 0;
 const HEARTBEAT_START = 64;
 const RTT_START = 128;
 const FRAMES_LENGTH = 192;
-const NO_CORRELATION = -1;
+const NO_RESPONSE_CORRELATION = -1;
 
 /** Idle time after which a heartbeat is sent. */
 export const HEARTBEAT_INTERVAL_NS = 100_000_000;
@@ -60,7 +60,7 @@ const HEARTBEATS_PER_CONNECTION_TIMEOUT = 5;
  * How many end-of-stream heartbeats a closing driver sends. Several are sent, because the driver can't resend a lost
  * heartbeat later.
  */
-const LAST_HEARTBEAT_COUNT = 5;
+const FINAL_HEARTBEAT_COUNT = 5;
 
 export interface StreamFramesOptions {
   readonly spec: SenderPublicationSpec;
@@ -83,7 +83,7 @@ export class StreamFrames {
   constructor({ spec, log, position, output }: StreamFramesOptions) {
     const { sessionId, streamId } = spec;
     const version = FRAME_PROTOCOL_VERSION;
-    const isResponseRequested = !spec.isResponse && spec.responseCorrelationId !== NO_CORRELATION;
+    const isResponseRequested = !spec.isResponse && spec.responseCorrelationId !== NO_RESPONSE_CORRELATION;
     this.#output = output;
     this.#log = log;
     this.#position = position;
@@ -188,7 +188,7 @@ export class Heartbeats {
 
   onDataSent(now: CycleTime): void {
     this.#intervalNs = HEARTBEAT_INTERVAL_NS;
-    this.dueNs = now.ns + this.#schedule.alignedNs(HEARTBEAT_INTERVAL_NS, this.#slackNs);
+    this.dueNs = now.ns + this.#schedule.alignedIntervalNs(HEARTBEAT_INTERVAL_NS, this.#slackNs);
   }
 
   /** Sends the heartbeat that is due, and schedules the next one. @returns bytes sent. */
@@ -207,7 +207,7 @@ export class Heartbeats {
       MAX_HEARTBEAT_INTERVAL_NS,
     );
     this.#intervalNs = Math.max(mayBackOff ? backoffNs : 0, HEARTBEAT_INTERVAL_NS) | 0;
-    this.dueNs = now.ns + this.#schedule.alignedNs(this.#intervalNs, this.#slackNs);
+    this.dueNs = now.ns + this.#schedule.alignedIntervalNs(this.#intervalNs, this.#slackNs);
     this.#counters.heartbeatsSent.incrementRelease();
     return bytesSent;
   }
@@ -225,10 +225,10 @@ export class Heartbeats {
   }
 
   /** Announces the end of the stream, if all its data has been sent. @cold */
-  sendLast(): void {
+  sendFinalHeartbeats(): void {
     if (this.#spec.signalEos && this.#position.getPlain() >= endOfStreamPosition(this.#metadata)) {
       const flags = isPublicationRevoked(this.#metadata) ? HeartbeatFlags.REVOKED : HeartbeatFlags.END_OF_STREAM;
-      for (let i = 0; i < LAST_HEARTBEAT_COUNT; i++) {
+      for (let i = 0; i < FINAL_HEARTBEAT_COUNT; i++) {
         this.#frames.sendHeartbeat(flags);
       }
     }

@@ -32,12 +32,12 @@ export interface OutputEndpoint {
 export class StreamOutput {
   readonly endpoint: OutputEndpoint;
   readonly isResponse: boolean;
-  #requester: SocketAddress | undefined;
+  #requesterAddress: SocketAddress | undefined;
 
   constructor(endpoint: OutputEndpoint, isResponse: boolean) {
     this.endpoint = endpoint;
     this.isResponse = isResponse;
-    this.#requester = undefined;
+    this.#requesterAddress = undefined;
   }
 
   /** Sends one datagram. @returns bytes accepted; less than `length` is a short send. */
@@ -45,7 +45,7 @@ export class StreamOutput {
     if (!this.isResponse) {
       return this.endpoint.send(buffer, offset, length);
     }
-    const requester = this.#requester;
+    const requester = this.#requesterAddress;
     return requester === undefined ? 0 : this.endpoint.sendTo(buffer, offset, length, requester);
   }
 
@@ -64,19 +64,19 @@ export class StreamOutput {
     if (!this.isResponse) {
       return this.endpoint.sendBatch(buffer, offset, batch);
     }
-    const requester = this.#requester;
+    const requester = this.#requesterAddress;
     return requester === undefined ? 0 : this.endpoint.sendBatchTo(buffer, offset, batch, requester);
   }
 
   /** Called when a receiver requests a SETUP. A response publication sends to that receiver from now on. */
   onSetupRequested(address: string, port: number): void {
-    if (this.isResponse && (this.#requester?.address !== address || this.#requester.port !== port)) {
+    if (this.isResponse && (this.#requesterAddress?.address !== address || this.#requesterAddress.port !== port)) {
       this.#setRequester(address, port);
     }
   }
 
   /** @cold */
   #setRequester(address: string, port: number): void {
-    this.#requester = { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
+    this.#requesterAddress = { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
   }
 }

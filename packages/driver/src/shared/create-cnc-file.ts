@@ -30,7 +30,7 @@ export function createCncFile(
   { mapper, clock, host }: Pick<Platform, 'mapper' | 'clock' | 'host'>,
   config: DriverConfig,
 ): CncFile {
-  const mapped = reserve(mapper, cncFilePath(config.aeronDirectoryName), cncFileLength(config));
+  const mapped = createPreallocatedFile(mapper, cncFilePath(config.aeronDirectoryName), cncFileLength(config));
   const cnc = CncFile.create(mapped, {
     ...cncLengths(config),
     clientLivenessTimeoutNs: config.clientLivenessTimeoutNs,
@@ -42,7 +42,7 @@ export function createCncFile(
   return cnc;
 }
 
-function reserve(mapper: FileMapper, path: string, length: number): MappedFile {
+function createPreallocatedFile(mapper: FileMapper, path: string, length: number): MappedFile {
   try {
     return mapper.create(path, length, { sparse: false });
   } catch (error) {

@@ -30,7 +30,7 @@ import type {
   SenderCommand,
 } from './agent-commands.ts';
 import type { AgentResources } from './driver-resources.ts';
-import { signalStreamWakes } from './stream-wakes.ts';
+import { connectStreamWakes } from './stream-wakes.ts';
 
 /** The type of the commands in each queue. */
 export interface QueueContents {
@@ -54,7 +54,7 @@ export const QUEUE_NAMES: readonly (keyof QueueContents)[] = [
 export type DriverQueues = AgentQueues<QueueContents>;
 export type DriverQueueMemory = RingQueueMemory<QueueContents>;
 
-const RECEIVING_AGENTS: Readonly<Record<keyof QueueContents, WaitQueueName>> = {
+const READER_BY_QUEUE: Readonly<Record<keyof QueueContents, WaitQueueName>> = {
   'to-native': 'native',
   'from-native': 'conductor',
   'to-sender': 'sender',
@@ -68,8 +68,8 @@ const RECEIVING_AGENTS: Readonly<Record<keyof QueueContents, WaitQueueName>> = {
  * thread that must handle it.
  */
 export function threadQueues(memory: DriverQueueMemory, { stateMemory, wakeFile }: AgentResources): DriverQueues {
-  signalStreamWakes(stateMemory, wakeFile);
-  return new RingQueues<QueueContents>(memory, (name) => namedWaitQueue(wakeFile, RECEIVING_AGENTS[name]));
+  connectStreamWakes(stateMemory, wakeFile);
+  return new RingQueues<QueueContents>(memory, (name) => namedWaitQueue(wakeFile, READER_BY_QUEUE[name]));
 }
 
 // How the sender and the receiver send events and errors to the conductor.
@@ -91,11 +91,11 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
 
   /**
    * Sends an error to the conductor, for the error log.
-   * @param isRepeated true if the error will recur, so that it may be dropped while the queue is full.
+   * @param isRecurring true if the error will recur, so that it may be dropped while the queue is full.
    */
-  onError(error: unknown, isRepeated = false): void {
+  onError(error: unknown, isRecurring = false): void {
     const command: ConductorCommand = { kind: 'agent-error', role: this.#role, ...errorToData(error) };
-    if (isRepeated) {
+    if (isRecurring) {
       this.offer(command);
     } else {
       this.send(command);

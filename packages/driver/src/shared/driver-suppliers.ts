@@ -43,7 +43,7 @@ export function checkSuppliers(suppliers: DriverSuppliers): void {
   }
 }
 
-const NONE: DriverSuppliers = {};
+const NO_SUPPLIERS: DriverSuppliers = {};
 
 /**
  * Loads the module that the settings name, if any, and returns its export `suppliers`.
@@ -54,7 +54,7 @@ export async function loadSuppliers({
   suppliersModule,
 }: Pick<DriverConfig, 'suppliersModule'>): Promise<DriverSuppliers> {
   if (suppliersModule === undefined) {
-    return NONE;
+    return NO_SUPPLIERS;
   }
   const suppliers = await importConfigured('aeron.driver.suppliers.module', suppliersModule, 'suppliers');
   if (typeof suppliers !== 'object' || suppliers === null) {

@@ -14,10 +14,10 @@ export const LOCK_FILE = 'driver.lock';
 export const LOST_AND_FOUND = 'lost+found';
 
 /** The possible contents of the lock file. The file is empty until a driver has taken over the directory. */
-const KEPT_MARKER = Buffer.from('kept\n');
+const PERMANENT_MARKER = Buffer.from('kept\n');
 const TEMPORARY_MARKER = Buffer.from('temporary\n');
 /** Matches the suffix of names from `randomAeronDirectory`. Such a directory is never reused by another driver. */
-const RANDOM_SUFFIX = /^-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+const RANDOM_SUFFIX_PATTERN = /^-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 /**
  * Error codes that are ignored when an empty directory is deleted. They mean that it is a mount point, or that this
  * process can't write to its parent.
@@ -45,7 +45,9 @@ export class OwnedDirectory {
     this.previousDriver = previousDriver;
   }
 
-  /** Creates the directory if necessary, and tries to lock it. Afterwards, call `takeOver` or `leave`. */
+  /**
+   * Creates the directory if necessary, and tries to lock it. Afterwards, call `takeOver` or `closeWithoutTakeOver`.
+   */
   static lock(files: Files, path: string): OwnedDirectory {
     for (;;) {
       files.createDirectories(path);
@@ -76,14 +78,14 @@ export class OwnedDirectory {
   /** Deletes the previous driver's files. The directory itself stays, with its permissions. */
   takeOver(isTemporary: boolean): void {
     deleteContent(this.#files, this.#path);
-    const content = isTemporary ? TEMPORARY_MARKER : KEPT_MARKER;
+    const content = isTemporary ? TEMPORARY_MARKER : PERMANENT_MARKER;
     this.#lock.write(0, content, 0, content.length);
     this.#lock.truncate(content.length);
     this.#isTemporary = isTemporary;
   }
 
   /** Closes the lock file without taking over the directory, and deletes that file if no driver has used it. */
-  leave(): void {
+  closeWithoutTakeOver(): void {
     try {
       if (this.previousDriver === 'unknown' && this.#lock.length() === 0 && !isRemoved(this.#files, this.#lock)) {
         this.#files.deleteFile(this.#lock.path);
@@ -155,7 +157,7 @@ export function removeAbandonedDirectories({ files, host }: Pick<Platform, 'file
     const prefix = files.canonical(defaultAeronDirectory(host));
     const parent = prefix.slice(0, prefix.lastIndexOf('/'));
     for (const path of files.list(parent).map((name) => `${parent}/${name}`)) {
-      if (path.startsWith(prefix) && RANDOM_SUFFIX.test(path.slice(prefix.length))) {
+      if (path.startsWith(prefix) && RANDOM_SUFFIX_PATTERN.test(path.slice(prefix.length))) {
         removeIfAbandoned(files, path);
       }
     }
@@ -168,8 +170,8 @@ export function removeIfAbandoned(files: Files, path: string): void {
     const lockPath = `${path}/${LOCK_FILE}`;
     // Try the lock only if the lock file's length marks the directory as temporary. A driver that is just starting has
     // an empty lock file, and would fail to start if this check held the lock.
-    const isOwn = files.canonical(lockPath) === lockPath && files.isOwnedByOtherUser?.(path) !== true;
-    if (!isOwn || files.length(lockPath) !== TEMPORARY_MARKER.length) {
+    const belongsToThisUser = files.canonical(lockPath) === lockPath && files.isOwnedByOtherUser?.(path) !== true;
+    if (!belongsToThisUser || files.length(lockPath) !== TEMPORARY_MARKER.length) {
       return;
     }
     const lock = files.open(lockPath, 'read-write');

@@ -64,16 +64,16 @@ const DELETE_HINT = 'delete the directory, or set aeron.dir.delete.on.start=true
  * The advice when another driver is active. It suggests SIGTERM, because by default a driver denies the request of
  * `driver-tool terminate`.
  */
-const ACTIVE_HINT =
+const ACTIVE_DRIVER_HINT =
   'stop that driver (send SIGTERM to that process), or use a different directory for the new driver (aeron.dir)';
 /** The advice when another driver holds the directory, but has not written its process id yet. */
-const STARTING_HINT = 'that driver is still starting. Use a different directory for this driver (aeron.dir)';
+const STARTING_DRIVER_HINT = 'that driver is still starting. Use a different directory for this driver (aeron.dir)';
 
 /**
  * The advice when the heartbeat of another driver is recent, but its process can't be found. That does not prove a
  * crash, because the process may run in another container.
  */
-function killedHint(driverTimeoutMs: number): string {
+function processNotFoundHint(driverTimeoutMs: number): string {
   const wait = `retry in ${formatDurationNs(driverTimeoutMs * NS_PER_MS)}, when its heartbeat has expired`;
   return `the process is not running on this host. If it crashed, ${wait}, or set aeron.dir.delete.on.start=true`;
 }
@@ -110,23 +110,23 @@ export async function prepareDirectory(
     }
     withFileErrors(path, 'delete', () => checkNoForeignFiles(files, path));
     // If another user owns the directory, delete and recreate it. That user could otherwise replace the driver's files.
-    const isForeign = files.isOwnedByOtherUser?.(path) === true;
-    if (isForeign && !config.dirDeleteOnStart) {
-      await inspectOldDriver(platform, config, preparation, 'unknown');
+    const isOwnedByOtherUser = files.isOwnedByOtherUser?.(path) === true;
+    if (isOwnedByOtherUser && !config.dirDeleteOnStart) {
+      await checkPreviousDriver(platform, config, preparation, 'unknown');
     }
-    if (isForeign || config.dirDeleteOnStart) {
-      withFileErrors(path, 'delete', () => (isForeign ? deleteDirectory : emptyDirectory)(files, path));
+    if (isOwnedByOtherUser || config.dirDeleteOnStart) {
+      withFileErrors(path, 'delete', () => (isOwnedByOtherUser ? deleteDirectory : emptyDirectory)(files, path));
     }
   }
   const directory = withFileErrors(path, 'create', () => OwnedDirectory.lock(files, path));
   try {
     if (kind === 'directory' || directory.previousDriver === 'active') {
-      await inspectOldDriver(platform, config, preparation, directory.previousDriver);
+      await checkPreviousDriver(platform, config, preparation, directory.previousDriver);
     }
     withFileErrors(path, 'delete', () => directory.takeOver(config.dirDeleteOnShutdown));
     return directory;
   } catch (error) {
-    directory.leave();
+    directory.closeWithoutTakeOver();
     throw error;
   }
 }
@@ -136,9 +136,9 @@ export async function prepareDirectory(
  * the user's files.
  */
 function checkNoForeignFiles(files: Files, directory: string): void {
-  const foreignNames = files.list(directory).filter((name) => !DRIVER_ENTRIES.has(name));
-  if (foreignNames.length > 0 && files.kind(cncFilePath(directory)) === 'none') {
-    const text = withFields`refusing to delete a directory that is not an Aeron directory: aeron.dir=${directory} contains ${foreignNames[0]}`;
+  const unknownNames = files.list(directory).filter((name) => !DRIVER_ENTRIES.has(name));
+  if (unknownNames.length > 0 && files.kind(cncFilePath(directory)) === 'none') {
+    const text = withFields`refusing to delete a directory that is not an Aeron directory: aeron.dir=${directory} contains ${unknownNames[0]}`;
     throw new AeronError('FILE_ACCESS', text);
   }
 }
@@ -147,7 +147,7 @@ function checkNoForeignFiles(files: Files, directory: string): void {
  * Throws if another driver is active in the directory, and otherwise saves the error log of the previous driver. The
  * directory's lock shows whether a driver is active. The driver's heartbeat is used only if the lock is inconclusive.
  */
-async function inspectOldDriver(
+async function checkPreviousDriver(
   platform: DriverActivityPlatform,
   config: DriverConfig,
   { logger, signal }: PrepareOptions,
@@ -168,12 +168,16 @@ async function inspectOldDriver(
     if (previousDriver === 'active' || (previousDriver === 'unknown' && hasHeartbeat)) {
       const isProcessAlive = previousDriver === 'active' || platform.host.isProcessAlive(cnc?.pid ?? 0);
       const hint =
-        cnc === undefined ? STARTING_HINT : isProcessAlive ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
+        cnc === undefined
+          ? STARTING_DRIVER_HINT
+          : isProcessAlive
+            ? ACTIVE_DRIVER_HINT
+            : processNotFoundHint(config.driverTimeoutMs);
       const details = withFields`pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
       throw new AeronError('ACTIVE_DRIVER', withFields`active media driver detected: ${details}: ${hint}`);
     }
     if (cnc !== undefined) {
-      saveErrors(platform, config, cnc, logger);
+      savePreviousErrors(platform, config, cnc, logger);
     }
   } finally {
     cnc?.close();
@@ -199,7 +203,7 @@ async function mapOldCncFile(
  * Writes the error log of the previous driver to a file next to the directory. With `dirDeleteOnShutdown` the driver
  * must leave no files behind, so the errors are printed instead.
  */
-function saveErrors(
+function savePreviousErrors(
   platform: DriverActivityPlatform,
   config: DriverConfig,
   cnc: CncFile,
@@ -221,7 +225,7 @@ function saveErrors(
   }
 }
 
-const SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
+const DISK_FULL_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
 
 function withFileErrors<T>(path: string, action: string, work: () => T): T {
   try {
@@ -231,7 +235,7 @@ function withFileErrors<T>(path: string, action: string, work: () => T): T {
       throw error;
     }
     const reason = (error as { code?: unknown }).code;
-    const code: AeronErrorCode = SPACE_CODES.has(reason) ? 'STORAGE_SPACE' : 'FILE_ACCESS';
+    const code: AeronErrorCode = DISK_FULL_CODES.has(reason) ? 'STORAGE_SPACE' : 'FILE_ACCESS';
     throw new AeronError(code, withFields`failed to ${action}: ${String(reason ?? error)} path=${path}`, {
       cause: error,
     });

@@ -34,18 +34,18 @@ function twoHalves() {
 describe('the shared state of an image', () => {
   it.each(Object.entries(CONDUCTOR_SAYS))('signals an update to the receiver: %s', (_what, say) => {
     const [conductor, receiver] = twoHalves();
-    const before = [receiver.conductorChange(0), receiver.receiverChange(0)];
+    const before = [receiver.conductorChangeNumber(0), receiver.receiverChangeNumber(0)];
     say(conductor);
-    expect(receiver.conductorChange(0)).not.toBe(before[0]);
-    expect(receiver.receiverChange(0)).toBe(before[1]);
+    expect(receiver.conductorChangeNumber(0)).not.toBe(before[0]);
+    expect(receiver.receiverChangeNumber(0)).toBe(before[1]);
   });
 
   it.each(Object.entries(RECEIVER_SAYS))('signals an update to the conductor: %s', (_what, say) => {
     const [conductor, receiver] = twoHalves();
-    const before = [conductor.conductorChange(0), conductor.receiverChange(0)];
+    const before = [conductor.conductorChangeNumber(0), conductor.receiverChangeNumber(0)];
     say(receiver);
-    expect(conductor.receiverChange(0)).not.toBe(before[1]);
-    expect(conductor.conductorChange(0)).toBe(before[0]);
+    expect(conductor.receiverChangeNumber(0)).not.toBe(before[1]);
+    expect(conductor.conductorChangeNumber(0)).toBe(before[0]);
   });
 
   it('transfers gaps in order, up to its capacity', () => {
@@ -83,11 +83,11 @@ describe('the shared state of an image', () => {
     const other = new SharedImageState(stateSlot(memory, second));
     state.scheduleStatusMessage({ value: 64 }, 1024);
     state.endStream();
-    expect([other.conductorChange(0), other.isEndOfStream]).toEqual([0, false]);
+    expect([other.conductorChangeNumber(0), other.isEndOfStream]).toEqual([0, false]);
     other.isRevoked = true;
     expect(state.isRevoked).toBe(false);
     slots.free(first);
     expect(slots.allocate()).toBe(first);
-    expect([state.conductorChange(0), state.isEndOfStream, other.isRevoked]).toEqual([0, false, true]);
+    expect([state.conductorChangeNumber(0), state.isEndOfStream, other.isRevoked]).toEqual([0, false, true]);
   });
 });

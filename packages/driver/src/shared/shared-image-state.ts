@@ -57,23 +57,23 @@ const GAP_TERM_OFFSET_OFFSET = 4;
 const GAP_LENGTH_OFFSET = 8;
 
 /** The count of an image's received bytes is capped at this value, so that V8 can store it as a small integer. */
-export const MAX_COUNTED_LENGTH = 2 ** 28;
+export const RECEIVED_LENGTH_CAP = 2 ** 28;
 
 /** The change number before the first change. */
 export const NO_CHANGE = 0;
 /** Returned by `readStatusMessage` and `readLoss` if the other thread was writing the values at that moment. */
 export const WRITE_IN_PROGRESS = -1;
 
-const cell = new Int64Cell();
+const scratchCell = new Int64Cell();
 
 /** @source aeron-driver/PublicationImage (the fields that both of its threads use) */
 export class SharedImageState {
   readonly #buffer: AtomicBuffer;
-  readonly #start: number;
-  readonly #index: number;
+  readonly #slotOffset: number;
+  readonly #slotIndex: number;
   readonly #gapsStart: number;
-  readonly #conductor: StreamWakes;
-  readonly #receiver: StreamWakes;
+  readonly #conductorWakes: StreamWakes;
+  readonly #receiverWakes: StreamWakes;
   /** Output of `readStatusMessage`. */
   smPosition = 0;
   smWindowLength = 0;
@@ -84,16 +84,16 @@ export class SharedImageState {
 
   constructor(slot: StateSlot) {
     this.#buffer = slot.buffer;
-    this.#start = slot.offset;
+    this.#slotOffset = slot.offset;
     this.#gapsStart = slot.gapsOffset;
-    this.#conductor = streamWakes(slot, 'conductor');
-    this.#receiver = streamWakes(slot, 'receiver');
-    this.#index = slot.index;
+    this.#conductorWakes = streamWakes(slot, 'conductor');
+    this.#receiverWakes = streamWakes(slot, 'receiver');
+    this.#slotIndex = slot.index;
   }
 
   /** Receiver: makes the conductor update the image. */
   wakeConductor(): void {
-    this.#conductor.wake(this.#index);
+    this.#conductorWakes.wake(this.#slotIndex);
   }
 
   /**
@@ -102,8 +102,8 @@ export class SharedImageState {
    * @param lastSeen the result of the previous call. While the number stays the same, the method needs only a
    * non-atomic load.
    */
-  conductorChange(lastSeen: number): number {
-    const at = this.#start + CONDUCTOR_CHANGE_OFFSET;
+  conductorChangeNumber(lastSeen: number): number {
+    const at = this.#slotOffset + CONDUCTOR_CHANGE_OFFSET;
     return this.#buffer.int32[at >> 2] === lastSeen ? lastSeen : this.#buffer.getInt32Volatile(at);
   }
 
@@ -111,17 +111,17 @@ export class SharedImageState {
    * Returns the change number of the fields that the receiver writes. Updates of timestamps and counts don't increment
    * it.
    */
-  receiverChange(lastSeen: number): number {
-    const at = this.#start + RECEIVER_CHANGE_OFFSET;
+  receiverChangeNumber(lastSeen: number): number {
+    const at = this.#slotOffset + RECEIVER_CHANGE_OFFSET;
     return this.#buffer.int32[at >> 2] === lastSeen ? lastSeen : this.#buffer.getInt32Volatile(at);
   }
 
   /** Conductor: sets the contents of the next status message. */
   scheduleStatusMessage(position: Int64Cell, windowLength: number): void {
-    const change = this.#begin(SM_BEGIN_OFFSET);
-    storeInt64ReleaseCell(this.#buffer, (this.#start + SM_POSITION_OFFSET) >> 3, position);
-    this.#buffer.putInt32(this.#start + SM_WINDOW_OFFSET, windowLength);
-    this.#buffer.putInt32Release(this.#start + SM_END_OFFSET, change);
+    const changeNumber = this.#beginWrite(SM_BEGIN_OFFSET);
+    storeInt64ReleaseCell(this.#buffer, (this.#slotOffset + SM_POSITION_OFFSET) >> 3, position);
+    this.#buffer.putInt32(this.#slotOffset + SM_WINDOW_OFFSET, windowLength);
+    this.#buffer.putInt32Release(this.#slotOffset + SM_END_OFFSET, changeNumber);
     this.#notifyReceiver();
   }
 
@@ -132,30 +132,30 @@ export class SharedImageState {
    * the next duty cycle.
    */
   readStatusMessage(): number {
-    const change = this.#buffer.getInt32Volatile(this.#start + SM_END_OFFSET);
-    const position = this.#buffer.getInt64Volatile(this.#start + SM_POSITION_OFFSET);
-    const windowLength = this.#buffer.getInt32Volatile(this.#start + SM_WINDOW_OFFSET);
-    if (this.#buffer.getInt32Volatile(this.#start + SM_BEGIN_OFFSET) !== change) {
+    const changeNumber = this.#buffer.getInt32Volatile(this.#slotOffset + SM_END_OFFSET);
+    const position = this.#buffer.getInt64Volatile(this.#slotOffset + SM_POSITION_OFFSET);
+    const windowLength = this.#buffer.getInt32Volatile(this.#slotOffset + SM_WINDOW_OFFSET);
+    if (this.#buffer.getInt32Volatile(this.#slotOffset + SM_BEGIN_OFFSET) !== changeNumber) {
       return WRITE_IN_PROGRESS;
     }
     this.smPosition = position;
     this.smWindowLength = windowLength;
-    return change;
+    return changeNumber;
   }
 
   /** Conductor: queues a gap, for which the receiver then sends a NAK. @returns false if the ring buffer is full. */
   offerGap(termId: number, termOffset: number, length: number): boolean {
     const buffer = this.#buffer;
-    const tail = buffer.getInt32(this.#start + GAP_TAIL_OFFSET);
+    const tail = buffer.getInt32(this.#slotOffset + GAP_TAIL_OFFSET);
     // The volatile load ensures that the receiver has read the entry before the conductor overwrites the entry.
-    if (((tail - buffer.getInt32Volatile(this.#start + GAP_HEAD_OFFSET)) | 0) >= GAP_RING_CAPACITY) {
+    if (((tail - buffer.getInt32Volatile(this.#slotOffset + GAP_HEAD_OFFSET)) | 0) >= GAP_RING_CAPACITY) {
       return false;
     }
     const offset = this.#gapOffset(tail);
     buffer.putInt32(offset, termId);
     buffer.putInt32(offset + GAP_TERM_OFFSET_OFFSET, termOffset);
     buffer.putInt32(offset + GAP_LENGTH_OFFSET, length);
-    buffer.putInt32Release(this.#start + GAP_TAIL_OFFSET, (tail + 1) | 0);
+    buffer.putInt32Release(this.#slotOffset + GAP_TAIL_OFFSET, (tail + 1) | 0);
     this.#notifyReceiver();
     return true;
   }
@@ -167,15 +167,15 @@ export class SharedImageState {
    */
   takeGap(): boolean {
     const buffer = this.#buffer;
-    const head = buffer.getInt32(this.#start + GAP_HEAD_OFFSET);
-    if (head === buffer.getInt32Volatile(this.#start + GAP_TAIL_OFFSET)) {
+    const head = buffer.getInt32(this.#slotOffset + GAP_HEAD_OFFSET);
+    if (head === buffer.getInt32Volatile(this.#slotOffset + GAP_TAIL_OFFSET)) {
       return false;
     }
     const offset = this.#gapOffset(head);
     this.lossTermId = buffer.getInt32(offset);
     this.lossTermOffset = buffer.getInt32(offset + GAP_TERM_OFFSET_OFFSET);
     this.lossLength = buffer.getInt32(offset + GAP_LENGTH_OFFSET);
-    buffer.putInt32Release(this.#start + GAP_HEAD_OFFSET, (head + 1) | 0);
+    buffer.putInt32Release(this.#slotOffset + GAP_HEAD_OFFSET, (head + 1) | 0);
     return true;
   }
 
@@ -184,11 +184,11 @@ export class SharedImageState {
    * unreliable.
    */
   scheduleLoss(termId: number, termOffset: number, length: number): void {
-    const change = this.#begin(LOSS_BEGIN_OFFSET);
-    this.#buffer.putInt32(this.#start + LOSS_TERM_ID_OFFSET, termId);
-    this.#buffer.putInt32(this.#start + LOSS_TERM_OFFSET_OFFSET, termOffset);
-    this.#buffer.putInt32(this.#start + LOSS_LENGTH_OFFSET, length);
-    this.#buffer.putInt32Release(this.#start + LOSS_END_OFFSET, change);
+    const changeNumber = this.#beginWrite(LOSS_BEGIN_OFFSET);
+    this.#buffer.putInt32(this.#slotOffset + LOSS_TERM_ID_OFFSET, termId);
+    this.#buffer.putInt32(this.#slotOffset + LOSS_TERM_OFFSET_OFFSET, termOffset);
+    this.#buffer.putInt32(this.#slotOffset + LOSS_LENGTH_OFFSET, length);
+    this.#buffer.putInt32Release(this.#slotOffset + LOSS_END_OFFSET, changeNumber);
     this.#notifyReceiver();
   }
 
@@ -197,22 +197,22 @@ export class SharedImageState {
    * change number or WRITE_IN_PROGRESS, like `readStatusMessage`.
    */
   readLoss(): number {
-    const change = this.#buffer.getInt32Volatile(this.#start + LOSS_END_OFFSET);
-    const termId = this.#buffer.getInt32Volatile(this.#start + LOSS_TERM_ID_OFFSET);
-    const termOffset = this.#buffer.getInt32Volatile(this.#start + LOSS_TERM_OFFSET_OFFSET);
-    const length = this.#buffer.getInt32Volatile(this.#start + LOSS_LENGTH_OFFSET);
-    if (this.#buffer.getInt32Volatile(this.#start + LOSS_BEGIN_OFFSET) !== change) {
+    const changeNumber = this.#buffer.getInt32Volatile(this.#slotOffset + LOSS_END_OFFSET);
+    const termId = this.#buffer.getInt32Volatile(this.#slotOffset + LOSS_TERM_ID_OFFSET);
+    const termOffset = this.#buffer.getInt32Volatile(this.#slotOffset + LOSS_TERM_OFFSET_OFFSET);
+    const length = this.#buffer.getInt32Volatile(this.#slotOffset + LOSS_LENGTH_OFFSET);
+    if (this.#buffer.getInt32Volatile(this.#slotOffset + LOSS_BEGIN_OFFSET) !== changeNumber) {
       return WRITE_IN_PROGRESS;
     }
     this.lossTermId = termId;
     this.lossTermOffset = termOffset;
     this.lossLength = length;
-    return change;
+    return changeNumber;
   }
 
   /** Writer: conductor. If true, the receiver sets the end-of-stream flag in its status messages. */
   get isSendingEos(): boolean {
-    return this.#flag(IS_SENDING_EOS_OFFSET);
+    return this.#getFlag(IS_SENDING_EOS_OFFSET);
   }
   set isSendingEos(value: boolean) {
     this.#setFlag(IS_SENDING_EOS_OFFSET, value);
@@ -221,7 +221,7 @@ export class SharedImageState {
 
   /** Writer: conductor. Incremented when congestion control requests a measurement of the round-trip time. */
   get rttRequestCount(): number {
-    return this.#buffer.getInt32Volatile(this.#start + RTT_REQUEST_OFFSET);
+    return this.#buffer.getInt32Volatile(this.#slotOffset + RTT_REQUEST_OFFSET);
   }
   requestRtt(): void {
     this.#increment(RTT_REQUEST_OFFSET);
@@ -233,7 +233,7 @@ export class SharedImageState {
    * is enough, because no later read depends on this flag.
    */
   get isClosing(): boolean {
-    return this.#buffer.getInt32(this.#start + IS_CLOSING_OFFSET) === 1;
+    return this.#buffer.getInt32(this.#slotOffset + IS_CLOSING_OFFSET) === 1;
   }
   set isClosing(value: boolean) {
     this.#setFlag(IS_CLOSING_OFFSET, value);
@@ -242,24 +242,24 @@ export class SharedImageState {
 
   /** Writer: conductor. The end of the memory reservation: the receiver may write only below it. 0 means no limit. */
   get reservedPosition(): number {
-    return this.#buffer.getInt64Volatile(this.#start + RESERVED_POSITION_OFFSET);
+    return this.#buffer.getInt64Volatile(this.#slotOffset + RESERVED_POSITION_OFFSET);
   }
   set reservedPosition(position: number) {
-    cell.value = position;
-    storeInt64ReleaseCell(this.#buffer, (this.#start + RESERVED_POSITION_OFFSET) >> 3, cell);
+    scratchCell.value = position;
+    storeInt64ReleaseCell(this.#buffer, (this.#slotOffset + RESERVED_POSITION_OFFSET) >> 3, scratchCell);
   }
 
-  /** Writer: receiver. The total length of the stream's received datagrams. Counting stops at `MAX_COUNTED_LENGTH`. */
+  /** Writer: receiver. The total length of the stream's received datagrams. Counting stops at `RECEIVED_LENGTH_CAP`. */
   get receivedLength(): number {
-    return this.#buffer.getInt32Volatile(this.#start + RECEIVED_LENGTH_OFFSET);
+    return this.#buffer.getInt32Volatile(this.#slotOffset + RECEIVED_LENGTH_OFFSET);
   }
   set receivedLength(length: number) {
-    this.#buffer.putInt32Release(this.#start + RECEIVED_LENGTH_OFFSET, length);
+    this.#buffer.putInt32Release(this.#slotOffset + RECEIVED_LENGTH_OFFSET, length);
   }
 
   /** Writer: receiver. When the last packet of the stream arrived. */
   get lastPacketTimeNs(): number {
-    return this.#buffer.getInt64Volatile(this.#start + LAST_PACKET_TIME_OFFSET);
+    return this.#buffer.getInt64Volatile(this.#slotOffset + LAST_PACKET_TIME_OFFSET);
   }
 
   /**
@@ -269,19 +269,19 @@ export class SharedImageState {
    */
   readLastPacketTime(lastSeen: Int64Cell): boolean {
     const before = lastSeen.value;
-    loadInt64VolatileCell(this.#buffer, (this.#start + LAST_PACKET_TIME_OFFSET) >> 3, lastSeen);
+    loadInt64VolatileCell(this.#buffer, (this.#slotOffset + LAST_PACKET_TIME_OFFSET) >> 3, lastSeen);
     return lastSeen.value !== before;
   }
 
   /** Receiver: sets `lastPacketTimeNs`. */
   onPacket(now: CycleTime): void {
-    cell.value = now.ns;
-    storeInt64ReleaseCell(this.#buffer, (this.#start + LAST_PACKET_TIME_OFFSET) >> 3, cell);
+    scratchCell.value = now.ns;
+    storeInt64ReleaseCell(this.#buffer, (this.#slotOffset + LAST_PACKET_TIME_OFFSET) >> 3, scratchCell);
   }
 
   /** Writer: receiver. True if the stream has ended. The end position is in the log's metadata. */
   get isEndOfStream(): boolean {
-    return this.#flag(IS_EOS_OFFSET);
+    return this.#getFlag(IS_EOS_OFFSET);
   }
   endStream(): void {
     this.#setFlag(IS_EOS_OFFSET, true);
@@ -290,20 +290,20 @@ export class SharedImageState {
 
   /** Writer: receiver. The last measured round-trip time. `rttChangeNumber` changes with each measurement. */
   get rttNs(): number {
-    return this.#buffer.getInt64Volatile(this.#start + RTT_OFFSET);
+    return this.#buffer.getInt64Volatile(this.#slotOffset + RTT_OFFSET);
   }
   get rttChangeNumber(): number {
-    return this.#buffer.getInt32Volatile(this.#start + RTT_CHANGE_OFFSET);
+    return this.#buffer.getInt32Volatile(this.#slotOffset + RTT_CHANGE_OFFSET);
   }
   onRtt(rttNs: number): void {
-    this.#buffer.putInt64Release(this.#start + RTT_OFFSET, rttNs);
+    this.#buffer.putInt64Release(this.#slotOffset + RTT_OFFSET, rttNs);
     this.#increment(RTT_CHANGE_OFFSET);
     this.#notifyConductor();
   }
 
   /** Writer: receiver. The publication was revoked. */
   get isRevoked(): boolean {
-    return this.#flag(IS_REVOKED_OFFSET);
+    return this.#getFlag(IS_REVOKED_OFFSET);
   }
   set isRevoked(value: boolean) {
     this.#setFlag(IS_REVOKED_OFFSET, value);
@@ -312,7 +312,7 @@ export class SharedImageState {
 
   /** Writer: receiver. A subscriber has rejected the image, and the receiver inserts no more packets. */
   get isRejected(): boolean {
-    return this.#flag(IS_REJECTED_OFFSET);
+    return this.#getFlag(IS_REJECTED_OFFSET);
   }
   set isRejected(value: boolean) {
     this.#setFlag(IS_REJECTED_OFFSET, value);
@@ -320,10 +320,10 @@ export class SharedImageState {
 
   /** Writer: receiver. The number of transports that have received a packet within the liveness timeout. */
   get activeTransportCount(): number {
-    return this.#buffer.getInt32Volatile(this.#start + TRANSPORT_COUNT_OFFSET);
+    return this.#buffer.getInt32Volatile(this.#slotOffset + TRANSPORT_COUNT_OFFSET);
   }
   set activeTransportCount(value: number) {
-    this.#buffer.putInt32Release(this.#start + TRANSPORT_COUNT_OFFSET, value);
+    this.#buffer.putInt32Release(this.#slotOffset + TRANSPORT_COUNT_OFFSET, value);
   }
 
   /**
@@ -331,11 +331,11 @@ export class SharedImageState {
    * position.
    */
   get sentSmPosition(): number {
-    return this.#buffer.getInt64Volatile(this.#start + SENT_SM_POSITION_OFFSET);
+    return this.#buffer.getInt64Volatile(this.#slotOffset + SENT_SM_POSITION_OFFSET);
   }
 
   putSentSmPosition(position: Int64Cell): void {
-    storeInt64ReleaseCell(this.#buffer, (this.#start + SENT_SM_POSITION_OFFSET) >> 3, position);
+    storeInt64ReleaseCell(this.#buffer, (this.#slotOffset + SENT_SM_POSITION_OFFSET) >> 3, position);
   }
 
   /**
@@ -343,7 +343,7 @@ export class SharedImageState {
    * timed out.
    */
   get isDeactivated(): boolean {
-    return this.#flag(IS_DEACTIVATED_OFFSET);
+    return this.#getFlag(IS_DEACTIVATED_OFFSET);
   }
   set isDeactivated(value: boolean) {
     this.#setFlag(IS_DEACTIVATED_OFFSET, value);
@@ -354,33 +354,33 @@ export class SharedImageState {
     return this.#gapsStart + (index & (GAP_RING_CAPACITY - 1)) * GAP_ENTRY_LENGTH;
   }
 
-  #begin(offset: number): number {
-    const change = (this.#buffer.getInt32(this.#start + offset) + 1) | 0;
-    this.#buffer.putInt32Release(this.#start + offset, change);
+  #beginWrite(offset: number): number {
+    const changeNumber = (this.#buffer.getInt32(this.#slotOffset + offset) + 1) | 0;
+    this.#buffer.putInt32Release(this.#slotOffset + offset, changeNumber);
     fenceAfterRelease(); // a reader that sees a new value must also see the new change number
-    return change;
+    return changeNumber;
   }
 
   /** Increments the conductor's change number and wakes the receiver. Call this method after writing the values. */
   #notifyReceiver(): void {
     this.#increment(CONDUCTOR_CHANGE_OFFSET);
-    this.#receiver.wake(this.#index);
+    this.#receiverWakes.wake(this.#slotIndex);
   }
 
   #notifyConductor(): void {
     this.#increment(RECEIVER_CHANGE_OFFSET);
-    this.#conductor.wake(this.#index);
+    this.#conductorWakes.wake(this.#slotIndex);
   }
 
   #increment(offset: number): void {
-    this.#buffer.putInt32Release(this.#start + offset, (this.#buffer.getInt32(this.#start + offset) + 1) | 0);
+    this.#buffer.putInt32Release(this.#slotOffset + offset, (this.#buffer.getInt32(this.#slotOffset + offset) + 1) | 0);
   }
 
-  #flag(offset: number): boolean {
-    return this.#buffer.getInt32Volatile(this.#start + offset) === 1;
+  #getFlag(offset: number): boolean {
+    return this.#buffer.getInt32Volatile(this.#slotOffset + offset) === 1;
   }
 
   #setFlag(offset: number, value: boolean): void {
-    this.#buffer.putInt32Release(this.#start + offset, value ? 1 : 0);
+    this.#buffer.putInt32Release(this.#slotOffset + offset, value ? 1 : 0);
   }
 }

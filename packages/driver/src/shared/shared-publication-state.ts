@@ -11,9 +11,9 @@ import { type StreamWakes, streamWakes } from './stream-wakes.ts';
  * A stream to a group retains this many additional bytes, so that it can retransmit to receivers that the sender does
  * not know yet. An example is a receiver that is merging a replay with the live stream.
  */
-export const GROUP_RESEND_LENGTH = 256 * 1024;
+export const GROUP_RESEND_MARGIN_BYTES = 256 * 1024;
 
-const RECEIVERS_OFFSET = 0;
+const RECEIVER_FLAGS_OFFSET = 0;
 const HAS_UNICAST_EOS_OFFSET = 4;
 const RESEND_START_POSITION_OFFSET = 8;
 const COMPLETED_REQUEST_COUNT_OFFSET = 16;
@@ -25,35 +25,35 @@ const MAX_SPY_POSITION_OFFSET = 80;
 /** These flags are bits of one word, so that the conductor reads both with one load in every duty cycle. */
 const HAS_RECEIVERS = 1;
 const HAS_REQUIRED_RECEIVERS = 2;
-const ALL_RECEIVERS = HAS_RECEIVERS | HAS_REQUIRED_RECEIVERS;
+const BOTH_RECEIVER_FLAGS = HAS_RECEIVERS | HAS_REQUIRED_RECEIVERS;
 
 /** @source aeron-driver/NetworkPublication (the fields that both of its threads use) */
 export class SharedPublicationState {
   readonly #buffer: AtomicBuffer;
-  readonly #start: number;
-  readonly #index: number;
-  readonly #conductor: StreamWakes;
-  readonly #sender: StreamWakes;
+  readonly #slotOffset: number;
+  readonly #slotIndex: number;
+  readonly #conductorWakes: StreamWakes;
+  readonly #senderWakes: StreamWakes;
 
   constructor(slot: StateSlot) {
     this.#buffer = slot.buffer;
-    this.#start = slot.offset;
-    this.#index = slot.index;
-    this.#conductor = streamWakes(slot, 'conductor');
-    this.#sender = streamWakes(slot, 'sender');
+    this.#slotOffset = slot.offset;
+    this.#slotIndex = slot.index;
+    this.#conductorWakes = streamWakes(slot, 'conductor');
+    this.#senderWakes = streamWakes(slot, 'sender');
   }
 
   /** Sender: makes the conductor update the publication. */
   wakeConductor(): void {
-    this.#conductor.wake(this.#index);
+    this.#conductorWakes.wake(this.#slotIndex);
   }
 
   /** Writer: sender. Whether there was a status message within the connection timeout. */
   get hasReceivers(): boolean {
-    return (this.#buffer.getInt32Volatile(this.#start + RECEIVERS_OFFSET) & HAS_RECEIVERS) !== 0;
+    return (this.#buffer.getInt32Volatile(this.#slotOffset + RECEIVER_FLAGS_OFFSET) & HAS_RECEIVERS) !== 0;
   }
   set hasReceivers(value: boolean) {
-    this.#setReceivers(HAS_RECEIVERS, value);
+    this.#setReceiverFlag(HAS_RECEIVERS, value);
   }
 
   /**
@@ -61,23 +61,23 @@ export class SharedPublicationState {
    * size.
    */
   get hasRequiredReceivers(): boolean {
-    return (this.#buffer.getInt32Volatile(this.#start + RECEIVERS_OFFSET) & HAS_REQUIRED_RECEIVERS) !== 0;
+    return (this.#buffer.getInt32Volatile(this.#slotOffset + RECEIVER_FLAGS_OFFSET) & HAS_REQUIRED_RECEIVERS) !== 0;
   }
   set hasRequiredReceivers(value: boolean) {
-    this.#setReceivers(HAS_REQUIRED_RECEIVERS, value);
+    this.#setReceiverFlag(HAS_REQUIRED_RECEIVERS, value);
   }
 
   /**
    * Whether both `hasReceivers` and `hasRequiredReceivers` are true. A non-atomic load is enough, because no later read
    * depends on the result.
    */
-  get hasAllReceivers(): boolean {
-    return this.#buffer.getInt32(this.#start + RECEIVERS_OFFSET) === ALL_RECEIVERS;
+  get hasEnoughReceivers(): boolean {
+    return this.#buffer.getInt32(this.#slotOffset + RECEIVER_FLAGS_OFFSET) === BOTH_RECEIVER_FLAGS;
   }
 
   /** Writer: sender. The only receiver of a unicast stream has acknowledged the end of the stream. */
   get hasUnicastEos(): boolean {
-    return this.#flag(HAS_UNICAST_EOS_OFFSET);
+    return this.#getFlag(HAS_UNICAST_EOS_OFFSET);
   }
   set hasUnicastEos(value: boolean) {
     this.#setFlag(HAS_UNICAST_EOS_OFFSET, value);
@@ -85,33 +85,33 @@ export class SharedPublicationState {
 
   /** Writer: sender. The sender no longer resends data below this position. */
   get resendStartPosition(): number {
-    return this.#buffer.getInt64Volatile(this.#start + RESEND_START_POSITION_OFFSET);
+    return this.#buffer.getInt64Volatile(this.#slotOffset + RESEND_START_POSITION_OFFSET);
   }
 
   putResendStart(position: Int64Cell): void {
-    storeInt64ReleaseCell(this.#buffer, (this.#start + RESEND_START_POSITION_OFFSET) >> 3, position);
+    storeInt64ReleaseCell(this.#buffer, (this.#slotOffset + RESEND_START_POSITION_OFFSET) >> 3, position);
   }
 
   /** Writer: sender. The number of the publishers' receipt requests that the sender has completed. */
-  get completedRequestCount(): number {
-    return this.#buffer.getInt32Volatile(this.#start + COMPLETED_REQUEST_COUNT_OFFSET);
+  get completedReceiptCount(): number {
+    return this.#buffer.getInt32Volatile(this.#slotOffset + COMPLETED_REQUEST_COUNT_OFFSET);
   }
-  set completedRequestCount(value: number) {
-    this.#buffer.putInt32Release(this.#start + COMPLETED_REQUEST_COUNT_OFFSET, value);
+  set completedReceiptCount(value: number) {
+    this.#buffer.putInt32Release(this.#slotOffset + COMPLETED_REQUEST_COUNT_OFFSET, value);
   }
 
   /** Writer: conductor. Whether spies read the publication. */
   get hasSpies(): boolean {
-    return this.#flag(HAS_SPIES_OFFSET);
+    return this.#getFlag(HAS_SPIES_OFFSET);
   }
   set hasSpies(value: boolean) {
     this.#setFlag(HAS_SPIES_OFFSET, value);
-    this.#sender.wake(this.#index);
+    this.#senderWakes.wake(this.#slotIndex);
   }
 
   /** Writer: conductor. Nothing more will be published. */
   get isEndOfStream(): boolean {
-    return this.#flag(IS_END_OF_STREAM_OFFSET);
+    return this.#getFlag(IS_END_OF_STREAM_OFFSET);
   }
   set isEndOfStream(value: boolean) {
     this.#setFlag(IS_END_OF_STREAM_OFFSET, value);
@@ -119,7 +119,7 @@ export class SharedPublicationState {
 
   /** Writer: conductor. Whether the publication was revoked. */
   get isRevoked(): boolean {
-    return this.#flag(IS_REVOKED_OFFSET);
+    return this.#getFlag(IS_REVOKED_OFFSET);
   }
   set isRevoked(value: boolean) {
     this.#setFlag(IS_REVOKED_OFFSET, value);
@@ -129,24 +129,24 @@ export class SharedPublicationState {
    * Writer: conductor. Position of the fastest spy. The sender follows this position if spies simulate a connection.
    */
   get maxSpyPosition(): number {
-    return this.#buffer.getInt64Volatile(this.#start + MAX_SPY_POSITION_OFFSET);
+    return this.#buffer.getInt64Volatile(this.#slotOffset + MAX_SPY_POSITION_OFFSET);
   }
   set maxSpyPosition(value: number) {
-    this.#buffer.putInt64Release(this.#start + MAX_SPY_POSITION_OFFSET, value);
-    this.#sender.wake(this.#index);
+    this.#buffer.putInt64Release(this.#slotOffset + MAX_SPY_POSITION_OFFSET, value);
+    this.#senderWakes.wake(this.#slotIndex);
   }
 
-  #setReceivers(bit: number, value: boolean): void {
-    const word = this.#buffer.getInt32(this.#start + RECEIVERS_OFFSET);
-    this.#buffer.putInt32Release(this.#start + RECEIVERS_OFFSET, value ? word | bit : word & ~bit);
-    this.#conductor.wake(this.#index);
+  #setReceiverFlag(bit: number, value: boolean): void {
+    const word = this.#buffer.getInt32(this.#slotOffset + RECEIVER_FLAGS_OFFSET);
+    this.#buffer.putInt32Release(this.#slotOffset + RECEIVER_FLAGS_OFFSET, value ? word | bit : word & ~bit);
+    this.#conductorWakes.wake(this.#slotIndex);
   }
 
-  #flag(offset: number): boolean {
-    return this.#buffer.getInt32Volatile(this.#start + offset) === 1;
+  #getFlag(offset: number): boolean {
+    return this.#buffer.getInt32Volatile(this.#slotOffset + offset) === 1;
   }
 
   #setFlag(offset: number, value: boolean): void {
-    this.#buffer.putInt32Release(this.#start + offset, value ? 1 : 0);
+    this.#buffer.putInt32Release(this.#slotOffset + offset, value ? 1 : 0);
   }
 }

@@ -64,13 +64,13 @@ export interface StateSlot {
 }
 
 /** Caches one `AtomicBuffer` per state table in each thread. */
-const tables = new WeakMap<SharedArrayBuffer, AtomicBuffer>();
+const buffersByMemory = new WeakMap<SharedArrayBuffer, AtomicBuffer>();
 
 export function stateBuffer(memory: SharedArrayBuffer): AtomicBuffer {
-  let buffer = tables.get(memory);
+  let buffer = buffersByMemory.get(memory);
   if (buffer === undefined) {
     buffer = new AtomicBuffer(memory);
-    tables.set(memory, buffer);
+    buffersByMemory.set(memory, buffer);
   }
   return buffer;
 }

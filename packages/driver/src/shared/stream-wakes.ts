@@ -16,7 +16,7 @@ import {
   wakeAreaOffset,
 } from './state-table.ts';
 
-const FIRST_BITS = WAKE_SUMMARY_LENGTH >> 2;
+const BITMAP_WORD_OFFSET = WAKE_SUMMARY_LENGTH >> 2;
 
 /** Wakes the stream jobs of one agent. Each thread has a separate instance for each agent. */
 export class StreamWakes {
@@ -51,7 +51,7 @@ export class StreamWakes {
   wake(slotIndex: number): void {
     const job = slotIndex < this.#jobs.length ? this.#jobs[slotIndex] : undefined;
     if (job === undefined) {
-      Atomics.or(this.#words, this.#summaryIndex + FIRST_BITS + (slotIndex >> 5), 1 << slotIndex);
+      Atomics.or(this.#words, this.#summaryIndex + BITMAP_WORD_OFFSET + (slotIndex >> 5), 1 << slotIndex);
       Atomics.store(this.#words, this.#summaryIndex, 1);
       this.waitQueue.signal();
     } else {
@@ -68,10 +68,10 @@ export class StreamWakes {
     if (words[this.#summaryIndex] === 0 || Atomics.exchange(words, this.#summaryIndex, 0) === 0) {
       return;
     }
-    for (let first = 0; first < this.#jobs.length; first += 32) {
-      const index = this.#summaryIndex + FIRST_BITS + (first >> 5);
+    for (let firstSlotIndex = 0; firstSlotIndex < this.#jobs.length; firstSlotIndex += 32) {
+      const index = this.#summaryIndex + BITMAP_WORD_OFFSET + (firstSlotIndex >> 5);
       for (let bits = words[index] === 0 ? 0 : Atomics.exchange(words, index, 0); bits !== 0; bits &= bits - 1) {
-        this.#jobs[first + 31 - Math.clz32(bits & -bits)]?.wake();
+        this.#jobs[firstSlotIndex + 31 - Math.clz32(bits & -bits)]?.wake();
       }
     }
   }
@@ -92,7 +92,7 @@ export function streamWakes({ memory }: Pick<StateSlot, 'memory'>, agent: Stream
  *
  * @cold
  */
-export function signalStreamWakes(memory: SharedArrayBuffer, file: WakeFile | undefined): void {
+export function connectStreamWakes(memory: SharedArrayBuffer, file: WakeFile | undefined): void {
   for (const agent of STREAM_AGENTS) {
     streamWakes({ memory }, agent).waitQueue = namedWaitQueue(file, agent);
   }
@@ -105,6 +105,6 @@ export function signalStreamWakes(memory: SharedArrayBuffer, file: WakeFile | un
  *
  * @returns 0 if each message must be reported.
  */
-export function reportStepLength(windowLength: number): number {
+export function conductorWakeStepLength(windowLength: number): number {
   return windowLength >= 32 * 1024 ? 4 * 1024 : 0;
 }

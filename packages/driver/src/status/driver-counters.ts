@@ -91,8 +91,8 @@ function asciiBytes(label: string): Uint8Array {
 // The counters of channel endpoints: status, bound addresses and number of destinations. Conductor only.
 
 /** The owner id of channel counters. Clients share these counters, so no client owns them. */
-const NO_CLIENT = 0;
-const TEXT_OFFSET = BOUND_ADDRESS_LENGTH_KEY_OFFSET + 4;
+const SHARED_COUNTER_OWNER_ID = 0;
+const BOUND_ADDRESS_KEY_OFFSET = BOUND_ADDRESS_LENGTH_KEY_OFFSET + 4;
 
 type ChannelCounterName = 'SEND_CHANNEL_STATUS' | 'RECEIVE_CHANNEL_STATUS' | 'MDC_DESTINATIONS';
 type AddressCounterName = 'SEND_LOCAL_SOCKET_ADDRESS' | 'RECEIVE_LOCAL_SOCKET_ADDRESS';
@@ -107,7 +107,12 @@ export function newChannelCounter(
   registrationId: number,
   channel: string,
 ): AtomicCounter {
-  return newOwnedCounter(counters, channelCounter(DRIVER_COUNTERS[name], channel), NO_CLIENT, registrationId);
+  return newOwnedCounter(
+    counters,
+    channelCounter(DRIVER_COUNTERS[name], channel),
+    SHARED_COUNTER_OWNER_ID,
+    registrationId,
+  );
 }
 
 /**
@@ -123,7 +128,7 @@ export function newLocalSocketAddress(
   channelStatusId: number,
 ): AtomicCounter {
   const identity = localSocketAddressCounter(DRIVER_COUNTERS[name], channelStatusId);
-  return newOwnedCounter(counters, identity, NO_CLIENT, registrationId);
+  return newOwnedCounter(counters, identity, SHARED_COUNTER_OWNER_ID, registrationId);
 }
 
 /**
@@ -135,7 +140,7 @@ export function newLocalSocketAddress(
 export function publishBoundAddress(counters: CountersManager, counter: AtomicCounter, boundAddress: string): void {
   checkBoundAddress(boundAddress);
   counters.setCounterKey(counter.id, (key) => {
-    key.putUint8Array(TEXT_OFFSET, new TextEncoder().encode(boundAddress));
+    key.putUint8Array(BOUND_ADDRESS_KEY_OFFSET, new TextEncoder().encode(boundAddress));
     key.putInt32(BOUND_ADDRESS_LENGTH_KEY_OFFSET, boundAddress.length);
   });
   counter.appendToLabel(boundAddress);

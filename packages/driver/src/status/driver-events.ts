@@ -4,10 +4,10 @@
  * buffer automatically. Otherwise all events stay disabled.
  */
 import {
+  createEventSource,
   type DriverEventName,
   driverEvents,
   EventSource,
-  findEvents,
   LOGGED_MESSAGES,
   TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET,
 } from '@aeron/codecs/internal';
@@ -29,7 +29,7 @@ type EventPlatform = Pick<Platform, 'clock' | 'host'>;
  * match.
  */
 export function findDriverEvents(platform: EventPlatform): DriverEvents {
-  return findEvents(driverEvents, platform);
+  return createEventSource(driverEvents, platform);
 }
 
 /** Logs the version of the driver if any event is enabled. */
@@ -45,7 +45,7 @@ export function logStart(events: DriverEvents): void {
  * The event names of the logged messages, by type id. One map is enough, because commands and driver events have
  * different ids.
  */
-const BY_TYPE_ID = new Map([...LOGGED_MESSAGES].map(([event, { id }]) => [id, event as DriverEventName]));
+const EVENT_NAME_BY_TYPE_ID = new Map([...LOGGED_MESSAGES].map(([event, { id }]) => [id, event as DriverEventName]));
 
 export function logClientMessage(
   events: DriverEvents,
@@ -54,7 +54,7 @@ export function logClientMessage(
   offset: number,
   length: number,
 ): void {
-  const event = BY_TYPE_ID.get(typeId);
+  const event = EVENT_NAME_BY_TYPE_ID.get(typeId);
   if (event === undefined || !events.isOn[event]) {
     return;
   }

@@ -10,7 +10,7 @@ import {
   composeVersion,
   formatVersionInfo,
   LIMIT_COUNTER_TYPE_ID,
-  type LimitOf,
+  type LimitNameOf,
   limitLabel,
   limitsOf,
   SYSTEM_COUNTER_TYPE_ID,
@@ -117,19 +117,19 @@ const LIMIT_NAMES = limitsOf('driver');
 /**
  * The id of the first limit counter. The limit counters follow the system counters and the datagram transport counter.
  */
-const FIRST_LIMIT_ID = SYSTEM_COUNTERS.length + 1;
+const FIRST_LIMIT_COUNTER_ID = SYSTEM_COUNTERS.length + 1;
 
-export type LimitCounterLookup = (name: LimitOf<'driver'>) => { increment(): unknown };
+export type LimitCounterLookup = (name: LimitNameOf<'driver'>) => { increment(): unknown };
 
 export function allocateLimitCounters(counters: CountersManager): LimitCounterLookup {
   for (const [index, name] of LIMIT_NAMES.entries()) {
     const { id } = counters.newCounter(limitLabel(name), LIMIT_COUNTER_TYPE_ID);
-    assert(id === FIRST_LIMIT_ID + index, `unexpected id for limit counter: name=${name} counterId=${id}`);
+    assert(id === FIRST_LIMIT_COUNTER_ID + index, `unexpected id for limit counter: name=${name} counterId=${id}`);
     counters.setCounterOwnerId(id, NO_OWNER);
   }
   return (name) => limitCounter(counters.valuesBuffer, name);
 }
 
-export function limitCounter(values: AtomicBuffer, name: LimitOf<'driver'>): AtomicCounter {
-  return new AtomicCounter(values, FIRST_LIMIT_ID + LIMIT_NAMES.indexOf(name));
+export function limitCounter(values: AtomicBuffer, name: LimitNameOf<'driver'>): AtomicCounter {
+  return new AtomicCounter(values, FIRST_LIMIT_COUNTER_ID + LIMIT_NAMES.indexOf(name));
 }

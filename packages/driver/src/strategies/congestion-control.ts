@@ -83,7 +83,7 @@ const STEPS_PER_WINDOW = 4;
 const ROUND_TRIPS_PER_PERIOD = 2;
 const MIN_PERIOD_NS = 10_000_000;
 /** The interval between measurements of the round-trip time while data is flowing. */
-const RTT_INTERVAL_NS = 50_000_000;
+const RTT_MEASUREMENT_INTERVAL_NS = 50_000_000;
 /**
  * Normally only a shorter measurement replaces the stored round-trip time. Once the stored value is this old, any
  * measurement replaces that value, because the route may have changed.
@@ -92,7 +92,7 @@ const RTT_LIFETIME_NS = 10 * NS_PER_SECOND;
 /**
  * The limit on data in flight is this multiple of the measured bandwidth-delay product, so that throughput can grow.
  */
-const PATH_GAIN = 2;
+const IN_FLIGHT_GAIN = 2;
 /**
  * After a loss, the limit on data in flight recovers by one step for each measuring period without loss. A step is the
  * initial window divided by this number.
@@ -111,72 +111,75 @@ export class BacklogCongestionControl implements CongestionControl {
   readonly maxWindowLength: number;
   windowLength: number;
   readonly #stepLength: number;
-  #pathLength = 0;
+  #inFlightLimit = 0;
   /**
-   * The upper bound of `#pathLength`. A loss lowers the bound, because the loss may mean that a burst has overflowed
+   * The upper bound of `#inFlightLimit`. A loss lowers the bound, because the loss may mean that a burst has overflowed
    * the socket buffer.
    */
-  #maxPathLength: number;
+  #maxInFlightLimit: number;
   /**
    * The shortest recent round-trip time. Longer measurements include time spent in queues, which the window need not
    * cover.
    */
   #rttNs = 0;
-  #rttEndNs = 0;
-  #nextRttNs = 0;
+  #rttExpiryNs = 0;
+  #nextRttMeasurementNs = 0;
   #periodStartNs = Number.NEGATIVE_INFINITY;
   #periodStartPosition = 0;
-  #hasLost = false;
+  #hasLossInPeriod = false;
   /** Whether more than half an initial window of data arrived in the last measuring period. */
-  #isFlowing = false;
+  #isDataFlowing = false;
 
   constructor(windowLength: number, maxWindowLength: number) {
     this.initialWindowLength = windowLength;
     this.maxWindowLength = maxWindowLength;
     this.windowLength = windowLength;
     this.#stepLength = Math.ceil(windowLength / STEPS_PER_WINDOW);
-    this.#maxPathLength = maxWindowLength;
+    this.#maxInFlightLimit = maxWindowLength;
   }
 
   onTrackRebuild({ consumptionPosition, rebuildPosition, hasFoundLoss }: RebuildProgress, nowNs: number): boolean {
-    this.#hasLost ||= hasFoundLoss;
+    this.#hasLossInPeriod ||= hasFoundLoss;
     if (nowNs - this.#periodStartNs >= Math.max(MIN_PERIOD_NS, ROUND_TRIPS_PER_PERIOD * this.#rttNs)) {
       this.#endPeriod(rebuildPosition, nowNs);
     }
     const unreadLength = Math.min(Math.max(rebuildPosition - consumptionPosition, 0), this.maxWindowLength) | 0;
-    const extraLength = unreadLength + this.#pathLength;
-    const steppedLength = extraLength - (extraLength % this.#stepLength);
+    const backlogPlusInFlight = unreadLength + this.#inFlightLimit;
+    const steppedLength = backlogPlusInFlight - (backlogPlusInFlight % this.#stepLength);
     this.windowLength = Math.min(this.initialWindowLength + steppedLength, this.maxWindowLength);
     return false;
   }
 
   shouldMeasureRtt(nowNs: number): boolean {
-    const isDue = this.#isFlowing && nowNs >= this.#nextRttNs;
+    const isDue = this.#isDataFlowing && nowNs >= this.#nextRttMeasurementNs;
     if (isDue) {
-      this.#nextRttNs = nowNs + RTT_INTERVAL_NS;
+      this.#nextRttMeasurementNs = nowNs + RTT_MEASUREMENT_INTERVAL_NS;
     }
     return isDue;
   }
 
   onRttMeasurement(rttNs: number, nowNs: number): void {
-    if (rttNs <= this.#rttNs || nowNs >= this.#rttEndNs) {
+    if (rttNs <= this.#rttNs || nowNs >= this.#rttExpiryNs) {
       this.#rttNs = rttNs;
-      this.#rttEndNs = nowNs + RTT_LIFETIME_NS;
+      this.#rttExpiryNs = nowNs + RTT_LIFETIME_NS;
     }
   }
 
   #endPeriod(position: number, nowNs: number): void {
     const { initialWindowLength, maxWindowLength } = this;
     const bytesPerNs = (position - this.#periodStartPosition) / (nowNs - this.#periodStartNs);
-    this.#isFlowing = bytesPerNs > 0 && position - this.#periodStartPosition > initialWindowLength / 2;
-    this.#maxPathLength = this.#hasLost
-      ? this.#pathLength >> 1
-      : Math.min(this.#maxPathLength + initialWindowLength / RECOVERY_STEPS_PER_WINDOW, maxWindowLength) | 0;
+    this.#isDataFlowing = bytesPerNs > 0 && position - this.#periodStartPosition > initialWindowLength / 2;
+    this.#maxInFlightLimit = this.#hasLossInPeriod
+      ? this.#inFlightLimit >> 1
+      : Math.min(this.#maxInFlightLimit + initialWindowLength / RECOVERY_STEPS_PER_WINDOW, maxWindowLength) | 0;
     // Shrink the limit on data in flight slowly, because a short pause of the sender does not mean that the path is
     // slower.
-    const targetLength = Math.max(PATH_GAIN * bytesPerNs * this.#rttNs, this.#pathLength - (this.#pathLength >> 3) - 1);
-    this.#pathLength = Math.min(targetLength, this.#maxPathLength) | 0;
-    this.#hasLost = false;
+    const targetLength = Math.max(
+      IN_FLIGHT_GAIN * bytesPerNs * this.#rttNs,
+      this.#inFlightLimit - (this.#inFlightLimit >> 3) - 1,
+    );
+    this.#inFlightLimit = Math.min(targetLength, this.#maxInFlightLimit) | 0;
+    this.#hasLossInPeriod = false;
     this.#periodStartNs = nowNs;
     this.#periodStartPosition = position;
   }
@@ -201,9 +204,9 @@ export interface CubicOptions {
   readonly initialRttNs: number;
   /** Whether the window grows at least as fast as that of standard TCP. */
   readonly tcpMode: boolean;
-  /** Called with each round-trip time in ns, for the counter `rcv-cc-cubic-rtt`. */
+  /** Called with each round-trip time in ns, for the counter `rcv-cc-cubicWindowMtus-rtt`. */
   readonly onRtt: (rttNs: number) => void;
-  /** Called when the window has changed, with its length in bytes, for the counter `rcv-cc-cubic-wnd`. */
+  /** Called when the window has changed, with its length in bytes, for the counter `rcv-cc-cubicWindowMtus-wnd`. */
   readonly onWindow: (windowLength: number) => void;
 }
 
@@ -223,13 +226,13 @@ export class CubicCongestionControl implements CongestionControl {
   readonly initialWindowLength: number;
   readonly maxWindowLength: number;
   readonly #options: CubicOptions;
-  readonly #maxWindow: number;
-  #window: number;
+  readonly #maxWindowMtus: number;
+  #windowMtus: number;
   #wMax: number;
   #k: number;
   #rttNs: number;
   #rttTimeoutNs: number;
-  #lastRttNs = 0;
+  #lastRttMeasuredAtNs = 0;
   #lastLossNs: number;
   #lastUpdateNs: number;
 
@@ -239,10 +242,10 @@ export class CubicCongestionControl implements CongestionControl {
     checkArgument('nowNs', nowNs, Expect.number(0, Number.MAX_SAFE_INTEGER));
     this.#options = options;
     this.maxWindowLength = options.maxWindowLength;
-    this.#maxWindow = Math.max(1, Math.floor(options.maxWindowLength / options.mtuLength));
-    this.#window = Math.min(INITIAL_WINDOW_MTUS, this.#maxWindow);
+    this.#maxWindowMtus = Math.max(1, Math.floor(options.maxWindowLength / options.mtuLength));
+    this.#windowMtus = Math.min(INITIAL_WINDOW_MTUS, this.#maxWindowMtus);
     this.initialWindowLength = this.windowLength;
-    this.#wMax = this.#maxWindow;
+    this.#wMax = this.#maxWindowMtus;
     this.#k = Math.cbrt((this.#wMax * B) / C);
     this.#rttNs = options.initialRttNs;
     this.#rttTimeoutNs = options.initialRttNs * RTT_TIMEOUT_MULTIPLE;
@@ -253,32 +256,32 @@ export class CubicCongestionControl implements CongestionControl {
   }
 
   get windowLength(): number {
-    return this.#window * this.#options.mtuLength;
+    return this.#windowMtus * this.#options.mtuLength;
   }
 
   onTrackRebuild(progress: RebuildProgress, nowNs: number): boolean {
     if (progress.hasFoundLoss) {
-      this.#wMax = this.#window;
+      this.#wMax = this.#windowMtus;
       this.#k = Math.cbrt((this.#wMax * B) / C);
       this.#lastLossNs = nowNs;
-      this.#setWindow(Math.max(1, Math.trunc(this.#window * (1 - B))));
+      this.#setWindow(Math.max(1, Math.trunc(this.#windowMtus * (1 - B))));
       return true;
     }
-    if (this.#window < this.#maxWindow && this.#lastUpdateNs + this.#options.initialRttNs < nowNs) {
+    if (this.#windowMtus < this.#maxWindowMtus && this.#lastUpdateNs + this.#options.initialRttNs < nowNs) {
       this.#setWindow(this.#grownWindow(nowNs));
       this.#lastUpdateNs = nowNs;
       return false;
     }
     // With a window of one MTU, the sender must wait after each packet. Send a status message as soon as anything has
     // been consumed.
-    return this.#window === 1 && progress.consumptionPosition > progress.lastStatusMessagePosition;
+    return this.#windowMtus === 1 && progress.consumptionPosition > progress.lastStatusMessagePosition;
   }
 
   shouldMeasureRtt(nowNs: number): boolean {
-    if (!this.#options.measureRtt || this.#lastRttNs + this.#rttTimeoutNs >= nowNs) {
+    if (!this.#options.measureRtt || this.#lastRttMeasuredAtNs + this.#rttTimeoutNs >= nowNs) {
       return false;
     }
-    this.#lastRttNs = nowNs;
+    this.#lastRttMeasuredAtNs = nowNs;
     return true;
   }
 
@@ -287,7 +290,7 @@ export class CubicCongestionControl implements CongestionControl {
    * due four round trips later.
    */
   onRttMeasurement(rttNs: number, nowNs: number): void {
-    this.#lastRttNs = nowNs;
+    this.#lastRttMeasuredAtNs = nowNs;
     this.#rttNs = rttNs;
     this.#rttTimeoutNs = Math.max(rttNs, this.#options.initialRttNs) * RTT_TIMEOUT_MULTIPLE;
     this.#options.onRtt(rttNs);
@@ -295,18 +298,18 @@ export class CubicCongestionControl implements CongestionControl {
 
   #grownWindow(nowNs: number): number {
     const seconds = (nowNs - this.#lastLossNs) / NS_PER_SECOND;
-    const cubic = Math.min(this.#maxWindow, this.#wMax + Math.trunc(C * (seconds - this.#k) ** 3));
-    if (!this.#options.tcpMode || cubic >= this.#wMax) {
-      return Math.max(1, cubic);
+    const cubicWindowMtus = Math.min(this.#maxWindowMtus, this.#wMax + Math.trunc(C * (seconds - this.#k) ** 3));
+    if (!this.#options.tcpMode || cubicWindowMtus >= this.#wMax) {
+      return Math.max(1, cubicWindowMtus);
     }
-    const rounds = seconds / (this.#rttNs / NS_PER_SECOND);
-    const tcp = Math.trunc(this.#wMax * (1 - B) + ((3 * B) / (2 - B)) * rounds);
-    return Math.min(this.#maxWindow, Math.max(1, cubic, tcp));
+    const roundTripsSinceLoss = seconds / (this.#rttNs / NS_PER_SECOND);
+    const tcpWindowMtus = Math.trunc(this.#wMax * (1 - B) + ((3 * B) / (2 - B)) * roundTripsSinceLoss);
+    return Math.min(this.#maxWindowMtus, Math.max(1, cubicWindowMtus, tcpWindowMtus));
   }
 
   #setWindow(window: number): void {
-    if (window !== this.#window) {
-      this.#window = window;
+    if (window !== this.#windowMtus) {
+      this.#windowMtus = window;
       this.#options.onWindow(this.windowLength);
     }
   }

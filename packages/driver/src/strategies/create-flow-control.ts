@@ -71,10 +71,15 @@ export function createFlowControl(request: FlowControlRequest, config: FlowContr
   const multiple = receiverWindowMultiple ?? config.multicastRetransmitWindowMultiple;
   return name === 'max'
     ? new WindowFlowControl(name, multiple)
-    : new MinFlowControl({ name, ...groupOf(parameter, config), receiverWindowMultiple: multiple, ...request });
+    : new MinFlowControl({
+        name,
+        ...resolveGroupSettings(parameter, config),
+        receiverWindowMultiple: multiple,
+        ...request,
+      });
 }
 
-function groupOf(
+function resolveGroupSettings(
   parameter: FlowControlParameter | undefined,
   { groupTag, groupMinSize, receiverTimeoutNs }: FlowControlConfig,
 ): Pick<FlowControlConfig, 'groupTag' | 'groupMinSize' | 'receiverTimeoutNs'> {
@@ -120,11 +125,11 @@ export function parseFlowControl(text: string): FlowControlParameter {
     if (option.startsWith('t:')) {
       receiverTimeoutNs = parseDurationNs(value) ?? throwInvalidFlowControl(text, `invalid receiver timeout: ${value}`);
     } else if (option.startsWith('rrwm:')) {
-      receiverWindowMultiple = parseWholeNumber(text, 'retransmit receiver window multiple', value, 1);
+      receiverWindowMultiple = parseIntegerOption(text, 'retransmit receiver window multiple', value, 1);
     } else if (option.startsWith('g:')) {
       const [tag, minSize] = splitGroup(value);
       groupTag = tag === '' || strategy !== 'tagged' ? undefined : parseTag(text, tag);
-      groupMinSize = minSize === undefined ? undefined : parseWholeNumber(text, 'group min size', minSize, 0);
+      groupMinSize = minSize === undefined ? undefined : parseIntegerOption(text, 'group min size', minSize, 0);
     } else {
       throwInvalidFlowControl(text, `unknown option: ${option}`);
     }
@@ -144,16 +149,16 @@ function parseTag(text: string, tag: string): bigint {
   return BigInt(tag);
 }
 
-function parseWholeNumber(text: string, what: string, value: string, minimum: number): number {
+function parseIntegerOption(text: string, optionName: string, value: string, minimum: number): number {
   const number = /^\d+$/.test(value) ? Number(value) : -1;
   if (number < minimum || number > 0x7fffffff) {
-    throwInvalidFlowControl(text, `invalid ${what}: ${value}`);
+    throwInvalidFlowControl(text, `invalid ${optionName}: ${value}`);
   }
   return number;
 }
 
-function throwInvalidFlowControl(text: string, why: string): never {
-  throw new AeronError('INVALID_ARGUMENT', withFields`invalid flow control: fc=${text} ${why}`);
+function throwInvalidFlowControl(text: string, reason: string): never {
+  throw new AeronError('INVALID_ARGUMENT', withFields`invalid flow control: fc=${text} ${reason}`);
 }
 
 // Implements the `unicast` and `max` strategies, which send as fast as the fastest receiver allows. With `unicast`

@@ -33,14 +33,14 @@ export class FrameGapScanner {
     if (offset < limitOffset) {
       do {
         offset += FRAME_ALIGNMENT;
-      } while (offset < limitOffset && !isFrame(term, termId, offset));
+      } while (offset < limitOffset && !isFrameHeaderAt(term, termId, offset));
     }
     this.gapLength = offset - gapOffset;
     return gapOffset;
   }
 }
 
-function isFrame(term: AtomicBuffer, termId: number, offset: number): boolean {
+function isFrameHeaderAt(term: AtomicBuffer, termId: number, offset: number): boolean {
   return (
     term.getInt32Volatile(offset) > 0 &&
     term.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) === offset &&

@@ -18,10 +18,10 @@ export class LossDetector implements ImageLossDetector {
   readonly #scanner = new TermGapScanner();
   readonly #delays: FeedbackDelayGenerator;
   readonly #onGap: GapHandler;
-  #termId = 0;
-  #termOffset = NO_OFFSET;
-  #length = 0;
-  #deadlineNs = 0;
+  #gapTermId = 0;
+  #gapTermOffset = NO_OFFSET;
+  #gapLength = 0;
+  #nakDeadlineNs = 0;
 
   constructor(delays: FeedbackDelayGenerator, onGap: GapHandler) {
     this.#delays = delays;
@@ -53,16 +53,16 @@ export class LossDetector implements ImageLossDetector {
   }
 
   #onGapSeen(termId: number, termOffset: number, length: number, now: CycleTime): void {
-    if (termOffset !== this.#termOffset || termId !== this.#termId || length !== this.#length) {
-      this.#termId = termId;
-      this.#termOffset = termOffset;
-      this.#length = length;
-      this.#deadlineNs = now.ns + this.#delays.delayNs();
+    if (termOffset !== this.#gapTermOffset || termId !== this.#gapTermId || length !== this.#gapLength) {
+      this.#gapTermId = termId;
+      this.#gapTermOffset = termOffset;
+      this.#gapLength = length;
+      this.#nakDeadlineNs = now.ns + this.#delays.delayNs();
       this.hasFoundLoss = true;
     }
-    if (this.#deadlineNs <= now.ns) {
+    if (this.#nakDeadlineNs <= now.ns) {
       this.#onGap(termId, termOffset, length);
-      this.#deadlineNs = now.ns + this.#delays.retryDelayNs();
+      this.#nakDeadlineNs = now.ns + this.#delays.retryDelayNs();
     }
   }
 }

@@ -28,7 +28,7 @@ export interface EndpointLoss {
   readonly control: LossGenerator | undefined;
 }
 
-export const NO_LOSS: EndpointLoss = { data: undefined, control: undefined };
+export const NO_LOSS_GENERATORS: EndpointLoss = { data: undefined, control: undefined };
 
 /** Set the loss seed to this value to get a random seed. */
 export const RANDOM_SEED = -1;
@@ -96,7 +96,7 @@ export class FixedLossGenerator implements LossGenerator {
     if (endOffset <= this.#startOffset || termOffset >= this.#endOffset) {
       return false;
     }
-    return this.#droppedOffsets.isFirstSent(header.streamId, header.sessionId, termOffset, endOffset);
+    return this.#droppedOffsets.recordIfFirstTransmission(header.streamId, header.sessionId, termOffset, endOffset);
   }
 }
 
@@ -146,7 +146,7 @@ export class MultiGapLossGenerator implements LossGenerator {
     if (termOffset > this.#lastGapLimit || !this.#overlapsGap(termOffset, endOffset)) {
       return false;
     }
-    return this.#droppedOffsets.isFirstSent(header.streamId, header.sessionId, termOffset, endOffset);
+    return this.#droppedOffsets.recordIfFirstTransmission(header.streamId, header.sessionId, termOffset, endOffset);
   }
 
   #overlapsGap(termOffset: number, endOffset: number): boolean {
@@ -172,7 +172,7 @@ class DroppedOffsets {
   #count = 0;
 
   /** Whether this is the first transmission of the range. If so, the range is recorded as dropped. */
-  isFirstSent(streamId: number, sessionId: number, termOffset: number, endOffset: number): boolean {
+  recordIfFirstTransmission(streamId: number, sessionId: number, termOffset: number, endOffset: number): boolean {
     let endBySession = this.#endBySessionByStream.get(streamId);
     const droppedEnd = endBySession?.get(sessionId);
     if (droppedEnd === undefined && this.#count >= MAX_TRACKED_STREAMS) {

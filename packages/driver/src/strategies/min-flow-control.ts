@@ -26,7 +26,7 @@ import {
 /** The maximum number of tracked receivers per stream. The stream does not wait for receivers beyond this number. */
 const MAX_TRACKED_RECEIVERS = 4096;
 
-const NO_HELD_LIMIT = -1;
+const NO_LIMIT_AT_SETUP = -1;
 
 export interface MinFlowControlOptions {
   readonly name: 'min' | 'tagged';
@@ -40,7 +40,7 @@ export interface MinFlowControlOptions {
   readonly listener: FlowControlListener;
 }
 
-interface Receiver {
+interface TrackedReceiver {
   readonly idLow: number;
   readonly idHigh: number;
   windowEnd: number;
@@ -54,10 +54,10 @@ export class MinFlowControl implements FlowControl {
   readonly #options: MinFlowControlOptions;
   readonly #groupTagLow: number;
   readonly #groupTagHigh: number;
-  readonly #receivers: Receiver[] = [];
-  #setupTriggered = false;
-  #heldLimit = NO_HELD_LIMIT;
-  #heldSinceNs = 0;
+  readonly #receivers: TrackedReceiver[] = [];
+  #isSetupRequested = false;
+  #senderLimitAtSetup = NO_LIMIT_AT_SETUP;
+  #setupSentNs = 0;
 
   constructor(options: MinFlowControlOptions) {
     this.name = options.name;
@@ -75,16 +75,21 @@ export class MinFlowControl implements FlowControl {
   }
 
   onStatusMessage(report: ReceiverReport, senderLimit: number, nowNs: number): number {
-    const matches = this.#matches(report);
+    const belongsToGroup = this.#belongsToGroup(report);
     const windowEnd = report.position + report.windowLength;
-    const tracked = matches ? this.#find(report.receiverIdLow, report.receiverIdHigh) : undefined;
+    const tracked = belongsToGroup ? this.#find(report.receiverIdLow, report.receiverIdHigh) : undefined;
     if (tracked !== undefined) {
       tracked.windowEnd = windowEnd;
       tracked.lastReportNs = nowNs;
       tracked.isLeaving = report.isEndOfStream;
     }
     let minWindowEnd = this.#minWindowEnd(nowNs);
-    if (tracked === undefined && matches && !report.isEndOfStream && this.#mayJoin(windowEnd, minWindowEnd, report)) {
+    if (
+      tracked === undefined &&
+      belongsToGroup &&
+      !report.isEndOfStream &&
+      this.#shouldTrack(windowEnd, minWindowEnd, report)
+    ) {
       this.#add(report, windowEnd, nowNs);
       minWindowEnd = Math.min(minWindowEnd, windowEnd);
     }
@@ -96,15 +101,15 @@ export class MinFlowControl implements FlowControl {
   }
 
   onSetupTriggered(report: ReceiverReport): void {
-    this.#setupTriggered ||= this.#matches(report);
+    this.#isSetupRequested ||= this.#belongsToGroup(report);
   }
 
   onSetupSent(senderLimit: number, nowNs: number): number {
-    if (this.#setupTriggered && this.#receivers.length > 0) {
-      this.#heldSinceNs = nowNs;
-      this.#heldLimit = senderLimit;
+    if (this.#isSetupRequested && this.#receivers.length > 0) {
+      this.#setupSentNs = nowNs;
+      this.#senderLimitAtSetup = senderLimit;
     }
-    this.#setupTriggered = false;
+    this.#isSetupRequested = false;
     return senderLimit;
   }
 
@@ -120,7 +125,7 @@ export class MinFlowControl implements FlowControl {
   onIdle(senderLimit: number, nowNs: number): number {
     const receivers = this.#receivers;
     for (let i = receivers.length - 1; i >= 0; i--) {
-      const receiver = receivers[i] as Receiver;
+      const receiver = receivers[i] as TrackedReceiver;
       if (receiver.isLeaving || receiver.lastReportNs + this.#options.receiverTimeoutNs < nowNs) {
         this.#removeAt(i, receiver);
       }
@@ -132,16 +137,16 @@ export class MinFlowControl implements FlowControl {
     return retransmissionLength(termOffset, resendLength, termLength, this.#options.receiverWindowMultiple);
   }
 
-  #matches(report: ReceiverReport): boolean {
+  #belongsToGroup(report: ReceiverReport): boolean {
     return (
       this.name === 'min' ||
       (report.hasGroupTag && report.groupTagLow === this.#groupTagLow && report.groupTagHigh === this.#groupTagHigh)
     );
   }
 
-  #find(idLow: number, idHigh: number): Receiver | undefined {
+  #find(idLow: number, idHigh: number): TrackedReceiver | undefined {
     for (let i = 0; i < this.#receivers.length; i++) {
-      const receiver = this.#receivers[i] as Receiver;
+      const receiver = this.#receivers[i] as TrackedReceiver;
       if (receiver.idLow === idLow && receiver.idHigh === idHigh) {
         return receiver;
       }
@@ -153,7 +158,7 @@ export class MinFlowControl implements FlowControl {
    * Whether to start tracking a receiver. The sender does not wait for a new receiver that is more than one window
    * behind the others. That receiver must first catch up through retransmissions.
    */
-  #mayJoin(windowEnd: number, minWindowEnd: number, report: ReceiverReport): boolean {
+  #shouldTrack(windowEnd: number, minWindowEnd: number, report: ReceiverReport): boolean {
     const count = this.#receivers.length;
     return count === 0 || (count < MAX_TRACKED_RECEIVERS && windowEnd >= minWindowEnd - report.windowLength);
   }
@@ -161,30 +166,31 @@ export class MinFlowControl implements FlowControl {
   /** @cold */
   #add({ receiverIdLow: idLow, receiverIdHigh: idHigh }: ReceiverReport, windowEnd: number, nowNs: number): void {
     this.#receivers.push({ idLow, idHigh, windowEnd, lastReportNs: nowNs, isLeaving: false });
-    this.#heldLimit = NO_HELD_LIMIT;
+    this.#senderLimitAtSetup = NO_LIMIT_AT_SETUP;
     this.#options.listener.onReceiverAdded(joinWords(idLow, idHigh), this.#receivers.length);
   }
 
   /** @cold */
-  #removeAt(index: number, { idLow, idHigh }: Receiver): void {
+  #removeAt(index: number, { idLow, idHigh }: TrackedReceiver): void {
     const receivers = this.#receivers;
-    receivers[index] = receivers[receivers.length - 1] as Receiver;
+    receivers[index] = receivers[receivers.length - 1] as TrackedReceiver;
     receivers.pop();
     this.#options.listener.onReceiverRemoved(joinWords(idLow, idHigh), receivers.length);
   }
 
   /**
-   * Returns the lowest window end of the tracked receivers, or `#heldLimit` if that is lower. `#heldLimit` is the
-   * sender limit that was saved when a new receiver was sent a SETUP. Returns Infinity if there is neither a receiver
-   * nor such a limit.
+   * Returns the lowest window end of the tracked receivers, or `#senderLimitAtSetup` if that is lower.
+   * `#senderLimitAtSetup` is the sender limit that was saved when a new receiver was sent a SETUP. Returns Infinity if
+   * there is neither a receiver nor such a limit.
    */
   #minWindowEnd(nowNs: number): number {
-    if (this.#heldLimit !== NO_HELD_LIMIT && this.#heldSinceNs + this.#options.receiverTimeoutNs < nowNs) {
-      this.#heldLimit = NO_HELD_LIMIT;
+    if (this.#senderLimitAtSetup !== NO_LIMIT_AT_SETUP && this.#setupSentNs + this.#options.receiverTimeoutNs < nowNs) {
+      this.#senderLimitAtSetup = NO_LIMIT_AT_SETUP;
     }
-    let minWindowEnd = this.#heldLimit === NO_HELD_LIMIT ? Number.POSITIVE_INFINITY : this.#heldLimit;
+    let minWindowEnd =
+      this.#senderLimitAtSetup === NO_LIMIT_AT_SETUP ? Number.POSITIVE_INFINITY : this.#senderLimitAtSetup;
     for (let i = 0; i < this.#receivers.length; i++) {
-      minWindowEnd = Math.min(minWindowEnd, (this.#receivers[i] as Receiver).windowEnd);
+      minWindowEnd = Math.min(minWindowEnd, (this.#receivers[i] as TrackedReceiver).windowEnd);
     }
     return minWindowEnd;
   }

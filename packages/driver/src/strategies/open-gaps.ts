@@ -8,7 +8,7 @@
  */
 import type { AtomicBuffer, CycleTime } from '@aeron/core/internal';
 import { FrameGapScanner } from './frame-gap-scanner.ts';
-import type { RepairTime } from './repair-time.ts';
+import type { RepairTimeEstimator } from './repair-time.ts';
 
 /** Maximum number of tracked gaps. Further gaps wait until one of these is repaired. */
 export const MAX_OPEN_GAPS = 64;
@@ -26,14 +26,14 @@ export class GapTable {
   /** Number of NAKs sent for the gap. */
   readonly nakCounts = new Int32Array(MAX_OPEN_GAPS);
   /** 1 if the gap's repair time has been measured, else 0. */
-  readonly measured = new Uint8Array(MAX_OPEN_GAPS);
+  readonly repairMeasuredFlags = new Uint8Array(MAX_OPEN_GAPS);
   /**
    * The sequence number of the gap's last NAK, modulo 2^32. NAKs get even numbers, so that `split` can use the odd
    * number below to rank a part of a gap before the rest.
    */
-  readonly nakNumbers = new Int32Array(MAX_OPEN_GAPS);
+  readonly nakSequenceNumbers = new Int32Array(MAX_OPEN_GAPS);
   /** 1 if data for a later NAK has arrived, which proves that this gap's retransmission was lost. Otherwise 0. */
-  readonly knownLost = new Uint8Array(MAX_OPEN_GAPS);
+  readonly resendLostFlags = new Uint8Array(MAX_OPEN_GAPS);
   /** Number of NAKs that were repeated after a timeout. */
   readonly timeoutCounts = new Int32Array(MAX_OPEN_GAPS);
   readonly firstNakNs = new Float64Array(MAX_OPEN_GAPS);
@@ -53,32 +53,32 @@ export class GapTable {
 
   /** Appends a part of the gap at `index` of `source`. The part inherits that gap's NAK state. */
   appendPart(start: number, end: number, source: GapTable, index: number): number {
-    const at = this.append(start, end);
-    this.nakCounts[at] = source.nakCounts[index] as number;
-    this.measured[at] = source.measured[index] as number;
-    this.nakNumbers[at] = source.nakNumbers[index] as number;
-    this.knownLost[at] = source.knownLost[index] as number;
-    this.timeoutCounts[at] = source.timeoutCounts[index] as number;
-    this.firstNakNs[at] = source.firstNakNs[index] as number;
-    this.lastNakNs[at] = source.lastNakNs[index] as number;
-    this.dueNs[at] = source.dueNs[index] as number;
-    this.retryAtNs[at] = source.retryAtNs[index] as number;
-    this.retryDelaysNs[at] = source.retryDelaysNs[index] as number;
-    return at;
+    const newIndex = this.append(start, end);
+    this.nakCounts[newIndex] = source.nakCounts[index] as number;
+    this.repairMeasuredFlags[newIndex] = source.repairMeasuredFlags[index] as number;
+    this.nakSequenceNumbers[newIndex] = source.nakSequenceNumbers[index] as number;
+    this.resendLostFlags[newIndex] = source.resendLostFlags[index] as number;
+    this.timeoutCounts[newIndex] = source.timeoutCounts[index] as number;
+    this.firstNakNs[newIndex] = source.firstNakNs[index] as number;
+    this.lastNakNs[newIndex] = source.lastNakNs[index] as number;
+    this.dueNs[newIndex] = source.dueNs[index] as number;
+    this.retryAtNs[newIndex] = source.retryAtNs[index] as number;
+    this.retryDelaysNs[newIndex] = source.retryDelaysNs[index] as number;
+    return newIndex;
   }
 }
 
 export class OpenGaps {
   /** Undefined until the first gap. */
   table: GapTable | undefined = undefined;
-  private spare: GapTable | undefined = undefined;
-  private readonly repairTime: RepairTime;
+  private spareTable: GapTable | undefined = undefined;
+  private readonly repairTime: RepairTimeEstimator;
   private readonly scanner = new FrameGapScanner();
   /** The sequence numbers of the last NAK sent, and of the last NAK that the sender is known to have served. */
   private nakNumber = 0;
-  private completedNumber = 0;
+  private lastServedNakNumber = 0;
 
-  constructor(repairTime: RepairTime) {
+  constructor(repairTime: RepairTimeEstimator) {
     this.repairTime = repairTime;
   }
 
@@ -94,15 +94,15 @@ export class OpenGaps {
   /** Adds a gap. @returns false if the table is full. */
   add(start: number, end: number, dueNs: number): boolean {
     this.table ??= createTable();
-    this.spare ??= createTable();
+    this.spareTable ??= createTable();
     const { table } = this;
     if (table.count === MAX_OPEN_GAPS) {
       return false;
     }
     const index = table.append(start, end);
     table.nakCounts[index] = 0;
-    table.measured[index] = 0;
-    table.knownLost[index] = 0;
+    table.repairMeasuredFlags[index] = 0;
+    table.resendLostFlags[index] = 0;
     table.timeoutCounts[index] = 0;
     table.dueNs[index] = dueNs;
     return true;
@@ -131,19 +131,19 @@ export class OpenGaps {
    * offset.
    */
   update(term: AtomicBuffer, termId: number, completeOffset: number, now: CycleTime): void {
-    const { table, spare, scanner } = this;
-    if (table === undefined || spare === undefined || table.count === 0) {
+    const { table, spareTable, scanner } = this;
+    if (table === undefined || spareTable === undefined || table.count === 0) {
       return;
     }
-    const completedBefore = this.completedNumber;
-    spare.count = 0;
+    const previousServedNakNumber = this.lastServedNakNumber;
+    spareTable.count = 0;
     let hasChanged = false;
     for (let i = 0; i < table.count; i++) {
       const start = table.starts[i] as number;
       const end = table.ends[i] as number;
       const gapOffset = scanner.scan(term, termId, Math.max(start, completeOffset), end);
       if (gapOffset === start && scanner.gapLength === end - start) {
-        spare.appendPart(start, end, table, i);
+        spareTable.appendPart(start, end, table, i);
       } else {
         hasChanged = true;
         this.measure(table, i, now);
@@ -151,10 +151,10 @@ export class OpenGaps {
       }
     }
     if (hasChanged) {
-      this.table = spare;
-      this.spare = table;
+      this.table = spareTable;
+      this.spareTable = table;
     }
-    if (this.completedNumber !== completedBefore) {
+    if (this.lastServedNakNumber !== previousServedNakNumber) {
       this.findLostResends(now);
     }
   }
@@ -163,15 +163,15 @@ export class OpenGaps {
   onNak(index: number, now: CycleTime): void {
     const table = this.table as GapTable;
     const nakCount = table.nakCounts[index] as number;
-    const isTimeout = nakCount > 0 && table.knownLost[index] === 0;
+    const isTimeout = nakCount > 0 && table.resendLostFlags[index] === 0;
     this.nakNumber = (this.nakNumber + 2) | 0;
     if (nakCount === 0) {
       table.firstNakNs[index] = now.ns;
     }
     table.nakCounts[index] = nakCount + 1;
     table.timeoutCounts[index] = (table.timeoutCounts[index] as number) + (isTimeout ? 1 : 0);
-    table.nakNumbers[index] = this.nakNumber;
-    table.knownLost[index] = 0;
+    table.nakSequenceNumbers[index] = this.nakNumber;
+    table.resendLostFlags[index] = 0;
     table.lastNakNs[index] = now.ns;
   }
 
@@ -181,12 +181,12 @@ export class OpenGaps {
    */
   private findLostResends(now: CycleTime): void {
     const table = this.table as GapTable;
-    const dueNs = now.ns + this.repairTime.reorderingNs;
+    const dueNs = now.ns + this.repairTime.reorderingDelayNs;
     for (let i = 0; i < table.count; i++) {
       const nakCount = table.nakCounts[i] as number;
-      const isBefore = (((table.nakNumbers[i] as number) - this.completedNumber) | 0) < 0;
-      if (nakCount > 0 && nakCount < MAX_FAST_NAKS && isBefore) {
-        table.knownLost[i] = 1;
+      const isEarlierThanServed = (((table.nakSequenceNumbers[i] as number) - this.lastServedNakNumber) | 0) < 0;
+      if (nakCount > 0 && nakCount < MAX_FAST_NAKS && isEarlierThanServed) {
+        table.resendLostFlags[i] = 1;
         table.dueNs[i] = Math.min(table.dueNs[i] as number, dueNs);
       }
     }
@@ -196,24 +196,27 @@ export class OpenGaps {
   private split(term: AtomicBuffer, termId: number, index: number, firstOffset: number, now: CycleTime): void {
     const { scanner } = this;
     const table = this.table as GapTable;
-    const spare = this.spare as GapTable;
+    const spareTable = this.spareTable as GapTable;
     const start = table.starts[index] as number;
     const end = table.ends[index] as number;
-    const laterCount = table.count - index - 1;
+    const laterGapCount = table.count - index - 1;
     for (let offset = firstOffset; offset < end; offset = scanner.scan(term, termId, offset, end)) {
       // If the table has space for only one more part, that part covers the whole rest of the gap, including repaired
       // ranges.
-      const isLastSlot = spare.count + laterCount + 1 >= MAX_OPEN_GAPS;
+      const isLastSlot = spareTable.count + laterGapCount + 1 >= MAX_OPEN_GAPS;
       const partEnd = isLastSlot ? end : offset + scanner.gapLength;
-      const at = spare.appendPart(offset, partEnd, table, index);
+      const newIndex = spareTable.appendPart(offset, partEnd, table, index);
       if (partEnd < end) {
         // Later data that the same NAK requested has arrived, so this part's retransmission was lost. A lower NAK
         // number makes the part count as requested by an earlier NAK.
-        spare.nakNumbers[at] = ((spare.nakNumbers[at] as number) - 1) | 0;
-      } else if (offset > start && (spare.nakCounts[at] as number) > 0) {
+        spareTable.nakSequenceNumbers[newIndex] = ((spareTable.nakSequenceNumbers[newIndex] as number) - 1) | 0;
+      } else if (offset > start && (spareTable.nakCounts[newIndex] as number) > 0) {
         // The retransmission has arrived except for this last part, which may still be in flight. So the next NAK for
         // this part is delayed.
-        spare.dueNs[at] = Math.max(spare.dueNs[at] as number, now.ns + this.repairTime.estimateNs);
+        spareTable.dueNs[newIndex] = Math.max(
+          spareTable.dueNs[newIndex] as number,
+          now.ns + this.repairTime.estimateNs,
+        );
       }
       offset = partEnd;
     }
@@ -226,15 +229,15 @@ export class OpenGaps {
       repairTime.onReordered();
       return;
     }
-    const nakNumber = table.nakNumbers[index] as number;
-    const isResponse = now.ns - (table.lastNakNs[index] as number) >= repairTime.shortestNs;
-    if (isResponse && ((nakNumber - this.completedNumber) | 0) > 0) {
-      this.completedNumber = nakNumber;
+    const nakNumber = table.nakSequenceNumbers[index] as number;
+    const isRetransmission = now.ns - (table.lastNakNs[index] as number) >= repairTime.minPlausibleNs;
+    if (isRetransmission && ((nakNumber - this.lastServedNakNumber) | 0) > 0) {
+      this.lastServedNakNumber = nakNumber;
     }
-    if (table.measured[index] === 0) {
-      table.measured[index] = 1;
+    if (table.repairMeasuredFlags[index] === 0) {
+      table.repairMeasuredFlags[index] = 1;
       if ((table.timeoutCounts[index] as number) > 0) {
-        repairTime.onLateRepair(now.ns - (table.firstNakNs[index] as number));
+        repairTime.onRepairAfterRepeatedNak(now.ns - (table.firstNakNs[index] as number));
       } else {
         repairTime.onRepair(now.ns - (table.lastNakNs[index] as number));
       }

@@ -11,21 +11,21 @@
  * The repair time that is assumed before the first measurement. The value equals the time for which the Java sender
  * ignores NAKs for data that it has just resent.
  */
-export const UNMEASURED_REPAIR_NS = 10_000_000;
+export const INITIAL_REPAIR_ESTIMATE_NS = 10_000_000;
 /** Upper bound of the estimate. */
 export const MAX_REPAIR_NS = 1_000_000_000;
 
 /**
  * After this many unexpectedly fast repairs, the slowest of them replaces the initial guess for the mean repair time.
  */
-const FIRST_REPAIRS = 8;
+const CALIBRATION_REPAIR_COUNT = 8;
 /** After this many consecutive repairs without reordering, frames are assumed to arrive in order. */
 const REORDERING_WINDOW = 64;
 
 const MEAN_GAIN = 1 / 8;
-const EARLY_GAIN = 1 / 32;
+const FAST_REPAIR_GAIN = 1 / 32;
 const DEVIATION_GAIN = 1 / 4;
-const DEVIATIONS = 4;
+const DEVIATION_MULTIPLIER = 4;
 
 /**
  * Indexes into the `#times` array. If these changing numbers were object fields, each write would allocate a heap
@@ -34,19 +34,19 @@ const DEVIATIONS = 4;
 const ESTIMATE_INDEX = 0;
 const MEAN_INDEX = 1;
 const DEVIATION_INDEX = 2;
-const MAXIMUM_INDEX = 3;
+const SLOWEST_FAST_REPAIR_INDEX = 3;
 
-export class RepairTime {
+export class RepairTimeEstimator {
   readonly #minNs: number;
   readonly #times = new Float64Array(4);
-  #earlyCount = 0;
+  #fastRepairCount = 0;
   #reorderingCountdown = REORDERING_WINDOW;
 
   /** @param minNs lower bound of the estimate. */
   constructor(minNs: number) {
     this.#minNs = minNs;
-    this.#times[MEAN_INDEX] = UNMEASURED_REPAIR_NS;
-    this.#times[ESTIMATE_INDEX] = Math.max(minNs, UNMEASURED_REPAIR_NS);
+    this.#times[MEAN_INDEX] = INITIAL_REPAIR_ESTIMATE_NS;
+    this.#times[ESTIMATE_INDEX] = Math.max(minNs, INITIAL_REPAIR_ESTIMATE_NS);
   }
 
   /** The time after a NAK within which nearly all retransmissions arrive. */
@@ -58,7 +58,7 @@ export class RepairTime {
    * The shortest plausible time from a NAK to its retransmission. Data that arrives sooner after the NAK was already in
    * flight, and is not a retransmission.
    */
-  get shortestNs(): number {
+  get minPlausibleNs(): number {
     return (this.#times[MEAN_INDEX] as number) / 4;
   }
 
@@ -66,8 +66,8 @@ export class RepairTime {
    * How long to wait for a reordered frame before treating it as lost. As in TCP (RFC 8985), this is a quarter of the
    * round trip, up to a limit. It is zero while frames arrive in order.
    */
-  get reorderingNs(): number {
-    return this.#reorderingCountdown > 0 ? Math.min(this.estimateNs / 4, UNMEASURED_REPAIR_NS) : 0;
+  get reorderingDelayNs(): number {
+    return this.#reorderingCountdown > 0 ? Math.min(this.estimateNs / 4, INITIAL_REPAIR_ESTIMATE_NS) : 0;
   }
 
   /** Called when a gap was filled without a retransmission. */
@@ -75,7 +75,7 @@ export class RepairTime {
     this.#reorderingCountdown = REORDERING_WINDOW;
     // End the calibration with fast repairs. This path reorders frames, so what looks like a fast repair may be the
     // original frame arriving late.
-    this.#earlyCount = FIRST_REPAIRS;
+    this.#fastRepairCount = CALIBRATION_REPAIR_COUNT;
   }
 
   /** Called when a gap is repaired after exactly one NAK. @param elapsedNs time since that NAK. */
@@ -83,21 +83,21 @@ export class RepairTime {
     const times = this.#times;
     const meanNs = times[MEAN_INDEX] as number;
     const deviationNs = times[DEVIATION_INDEX] as number;
-    if (elapsedNs < meanNs / 8 && this.#earlyCount === FIRST_REPAIRS) {
+    if (elapsedNs < meanNs / 8 && this.#fastRepairCount === CALIBRATION_REPAIR_COUNT) {
       this.onReordered();
     } else if (this.#reorderingCountdown > 0) {
       this.#reorderingCountdown--;
     }
     if (elapsedNs >= meanNs / 2) {
-      this.#earlyCount = FIRST_REPAIRS;
+      this.#fastRepairCount = CALIBRATION_REPAIR_COUNT;
       times[MEAN_INDEX] = meanNs + (elapsedNs - meanNs) * MEAN_GAIN;
       times[DEVIATION_INDEX] = deviationNs + (Math.abs(elapsedNs - meanNs) - deviationNs) * DEVIATION_GAIN;
-    } else if (this.#earlyCount < FIRST_REPAIRS) {
-      this.#onFirstRepair(elapsedNs);
+    } else if (this.#fastRepairCount < CALIBRATION_REPAIR_COUNT) {
+      this.#calibrateWithFastRepair(elapsedNs);
     } else {
-      times[MEAN_INDEX] = meanNs + (elapsedNs - meanNs) * EARLY_GAIN;
+      times[MEAN_INDEX] = meanNs + (elapsedNs - meanNs) * FAST_REPAIR_GAIN;
     }
-    this.#setEstimate((times[MEAN_INDEX] as number) + DEVIATIONS * (times[DEVIATION_INDEX] as number));
+    this.#setEstimate((times[MEAN_INDEX] as number) + DEVIATION_MULTIPLIER * (times[DEVIATION_INDEX] as number));
   }
 
   /**
@@ -107,22 +107,23 @@ export class RepairTime {
    *
    * @param elapsedNs time since the first NAK.
    */
-  onLateRepair(elapsedNs: number): void {
+  onRepairAfterRepeatedNak(elapsedNs: number): void {
     const { estimateNs } = this;
     this.#setEstimate(Math.max(estimateNs, Math.min(2 * estimateNs, elapsedNs)));
   }
 
   /**
-   * Records a repair that was much faster than the assumed mean. Once there have been `FIRST_REPAIRS` such repairs, the
-   * assumed mean is known to be too high. The duration of the slowest of these repairs then becomes the new mean.
+   * Records a repair that was much faster than the assumed mean. Once there have been `CALIBRATION_REPAIR_COUNT` such
+   * repairs, the assumed mean is known to be too high. The duration of the slowest of these repairs then becomes the
+   * new mean.
    */
-  #onFirstRepair(elapsedNs: number): void {
+  #calibrateWithFastRepair(elapsedNs: number): void {
     const times = this.#times;
-    times[MAXIMUM_INDEX] = Math.max(times[MAXIMUM_INDEX] as number, elapsedNs);
-    this.#earlyCount++;
-    if (this.#earlyCount === FIRST_REPAIRS) {
-      times[MEAN_INDEX] = times[MAXIMUM_INDEX];
-      times[DEVIATION_INDEX] = times[MAXIMUM_INDEX] / 2;
+    times[SLOWEST_FAST_REPAIR_INDEX] = Math.max(times[SLOWEST_FAST_REPAIR_INDEX] as number, elapsedNs);
+    this.#fastRepairCount++;
+    if (this.#fastRepairCount === CALIBRATION_REPAIR_COUNT) {
+      times[MEAN_INDEX] = times[SLOWEST_FAST_REPAIR_INDEX];
+      times[DEVIATION_INDEX] = times[SLOWEST_FAST_REPAIR_INDEX] / 2;
     }
   }
 

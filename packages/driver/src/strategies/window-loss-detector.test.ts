@@ -4,7 +4,7 @@ import { SeededRandom } from '@aeron/core/internal-testing';
 import { beginFrame, putFrame } from '../testing/term-frame.ts';
 import { StaticDelayGenerator } from './feedback-delay.ts';
 import { MAX_FAST_NAKS, MAX_OPEN_GAPS } from './open-gaps.ts';
-import { UNMEASURED_REPAIR_NS } from './repair-time.ts';
+import { INITIAL_REPAIR_ESTIMATE_NS } from './repair-time.ts';
 import { retryDelayNs, WindowLossDetector } from './window-loss-detector.ts';
 
 const TERM_LENGTH = 64 * 1024;
@@ -12,7 +12,7 @@ const INITIAL_TERM_ID = 0x7fffffff;
 const FRAME = 64;
 const DELAY_NS = 100;
 const RETRY_NS = 100_000;
-const LONG_NS = UNMEASURED_REPAIR_NS;
+const LONG_NS = INITIAL_REPAIR_ESTIMATE_NS;
 /** Additional delay of a gap behind an open one, before anything was measured. */
 const REORDERING_NS = LONG_NS / 4;
 

@@ -30,14 +30,14 @@ import type { FeedbackDelayGenerator } from './feedback-delay.ts';
 import { FrameGapScanner } from './frame-gap-scanner.ts';
 import type { ImageLossDetector, RebuildState } from './image-loss-detector.ts';
 import { type GapTable, OpenGaps } from './open-gaps.ts';
-import { RepairTime, UNMEASURED_REPAIR_NS } from './repair-time.ts';
+import { INITIAL_REPAIR_ESTIMATE_NS, RepairTimeEstimator } from './repair-time.ts';
 
 /** The length of the NAK that resets the sender's linger. It is the length of the smallest frame. */
-const RESET_NAK_BYTES = 32;
+const LINGER_RESET_NAK_LENGTH = 32;
 const NONE = -1;
 
 /** Sends NAKs. Each method returns whether the NAK was queued. If not, the next duty cycle retries. */
-export interface GapRequests {
+export interface NakSender {
   /** Sends the first NAK for a gap. */
   request(termId: number, termOffset: number, length: number): boolean;
   requestAgain(termId: number, termOffset: number, length: number): boolean;
@@ -47,8 +47,8 @@ export class WindowLossDetector implements ImageLossDetector {
   hasFoundLoss = false;
   private readonly scanner = new FrameGapScanner();
   private readonly delays: FeedbackDelayGenerator;
-  private readonly requests: GapRequests;
-  private readonly repairTime: RepairTime;
+  private readonly requests: NakSender;
+  private readonly repairTime: RepairTimeEstimator;
   private readonly gaps: OpenGaps;
   private termCount = NONE;
   private termId = 0;
@@ -60,13 +60,13 @@ export class WindowLossDetector implements ImageLossDetector {
   private scanStopOffset = NONE;
   /** The range of the last NAK. The sender ignores further NAKs for this range until its linger time has passed. */
   private lastTermId = 0;
-  private lastStart = NONE;
-  private lastEnd = NONE;
+  private lastNakStartOffset = NONE;
+  private lastNakEndOffset = NONE;
 
-  constructor(delays: FeedbackDelayGenerator, requests: GapRequests) {
+  constructor(delays: FeedbackDelayGenerator, requests: NakSender) {
     this.delays = delays;
     this.requests = requests;
-    this.repairTime = new RepairTime(delays.retryDelayNs());
+    this.repairTime = new RepairTimeEstimator(delays.retryDelayNs());
     this.gaps = new OpenGaps(this.repairTime);
   }
 
@@ -96,8 +96,8 @@ export class WindowLossDetector implements ImageLossDetector {
     }
     // The scan stops at the end of the term, because a NAK covers only one term. A loss that spans terms needs several
     // NAKs.
-    const isLastTerm = termCount === Math.floor(hwmPosition / termLength);
-    const limitOffset = isLastTerm ? hwmPosition & (termLength - 1) : termLength;
+    const isHwmInThisTerm = termCount === Math.floor(hwmPosition / termLength);
+    const limitOffset = isHwmInThisTerm ? hwmPosition & (termLength - 1) : termLength;
     this.completeOffset = contiguousEnd(termBuffer, Math.max(this.completeOffset, rebuildOffset), limitOffset);
     this.gaps.update(termBuffer, this.termId, this.completeOffset, now);
     if (this.scannedOffset === this.scanStopOffset && limitOffset > this.scanStopOffset) {
@@ -149,19 +149,21 @@ export class WindowLossDetector implements ImageLossDetector {
     }
     let canSend = true;
     for (let i = 0; i < table.count && canSend; i++) {
-      const isNew = table.nakCounts[i] === 0;
-      const isLingering = !isNew && this.isLingering(table.starts[i] as number);
-      const waitNs = isNew && i > 0 ? this.repairTime.reorderingNs : 0;
+      const isFirstNak = table.nakCounts[i] === 0;
+      const isLingering = !isFirstNak && this.isInSenderLingerRange(table.starts[i] as number);
+      const waitNs = isFirstNak && i > 0 ? this.repairTime.reorderingDelayNs : 0;
       if ((table.dueNs[i] as number) + waitNs <= now.ns) {
         canSend = (!isLingering || this.resetSenderLinger(termBuffer)) && this.request(table, i, now);
       } else if (isLingering && table.count === 1 && (table.retryAtNs[i] as number) <= now.ns) {
-        canSend = this.repeat(table, i, now);
+        canSend = this.sendDuplicateNak(table, i, now);
       }
     }
   }
 
-  private isLingering(termOffset: number): boolean {
-    return this.termId === this.lastTermId && termOffset >= this.lastStart && termOffset < this.lastEnd;
+  private isInSenderLingerRange(termOffset: number): boolean {
+    return (
+      this.termId === this.lastTermId && termOffset >= this.lastNakStartOffset && termOffset < this.lastNakEndOffset
+    );
   }
 
   private request(table: GapTable, index: number, now: CycleTime): boolean {
@@ -183,7 +185,7 @@ export class WindowLossDetector implements ImageLossDetector {
     return true;
   }
 
-  private repeat(table: GapTable, index: number, now: CycleTime): boolean {
+  private sendDuplicateNak(table: GapTable, index: number, now: CycleTime): boolean {
     const start = table.starts[index] as number;
     const retryDelaysNs = table.retryDelaysNs[index] as number;
     table.retryAtNs[index] = now.ns + retryDelaysNs;
@@ -199,31 +201,31 @@ export class WindowLossDetector implements ImageLossDetector {
    * @returns false if the short NAK was needed but could not be queued.
    */
   private resetSenderLinger(termBuffer: AtomicBuffer): boolean {
-    const { lastEnd } = this;
-    const isUseful = this.repairTime.estimateNs < UNMEASURED_REPAIR_NS;
-    if (!isUseful || lastEnd >= this.scannedOffset || termBuffer.getInt32(lastEnd) <= 0) {
+    const { lastNakEndOffset } = this;
+    const isNetworkFast = this.repairTime.estimateNs < INITIAL_REPAIR_ESTIMATE_NS;
+    if (!isNetworkFast || lastNakEndOffset >= this.scannedOffset || termBuffer.getInt32(lastNakEndOffset) <= 0) {
       return true; // skip the short NAK; Java Aeron never sends one
     }
-    if (!this.requests.requestAgain(this.termId, lastEnd, RESET_NAK_BYTES)) {
+    if (!this.requests.requestAgain(this.termId, lastNakEndOffset, LINGER_RESET_NAK_LENGTH)) {
       return false;
     }
-    this.setLastNakRange(lastEnd, lastEnd + RESET_NAK_BYTES);
+    this.setLastNakRange(lastNakEndOffset, lastNakEndOffset + LINGER_RESET_NAK_LENGTH);
     return true;
   }
 
   private setLastNakRange(start: number, end: number): void {
     this.lastTermId = this.termId;
-    this.lastStart = start;
-    this.lastEnd = end;
+    this.lastNakStartOffset = start;
+    this.lastNakEndOffset = end;
   }
 }
 
 /**
  * Returns the delay until the next NAK for a gap. The delay doubles with each timeout, up to a limit.
  *
- * @param timeoutCounts the number of timeouts of the gap, including the one that caused this NAK.
+ * @param timeoutCount the number of timeouts of the gap, including the one that caused this NAK.
  * @returns the delay in nanoseconds.
  */
-export function retryDelayNs(timeoutCounts: number, repairNs: number): number {
-  return Math.min(repairNs * 2 ** timeoutCounts, Math.max(UNMEASURED_REPAIR_NS, repairNs));
+export function retryDelayNs(timeoutCount: number, repairNs: number): number {
+  return Math.min(repairNs * 2 ** timeoutCount, Math.max(INITIAL_REPAIR_ESTIMATE_NS, repairNs));
 }

@@ -32,7 +32,7 @@ export const PACKET_LENGTH = 128;
 export const START = 12;
 
 /** A socket that delivers the same packets repeatedly from its memory. */
-class LoopSocket implements DatagramSocket {
+class RepeatingSocket implements DatagramSocket {
   readonly state = 'open';
   readonly error = undefined;
   readonly localAddress = ipv4('0.0.0.0', 1);
@@ -46,11 +46,11 @@ class LoopSocket implements DatagramSocket {
   readonly bytes = new Uint8Array(START + PACKET_COUNT * PACKET_LENGTH);
   isBusy = false;
   /** Alternates, so that every second poll delivers no datagrams and the receiver's duty cycle can end. */
-  #isEmpty = false;
+  #isDeliveryPoll = false;
 
   poll(handler: DatagramHandler, context: number, limit: number): number {
-    this.#isEmpty = this.isBusy && !this.#isEmpty;
-    if (!this.#isEmpty) {
+    this.#isDeliveryPoll = this.isBusy && !this.#isDeliveryPoll;
+    if (!this.#isDeliveryPoll) {
       return 0;
     }
     for (let i = 0; i < limit; i++) {
@@ -73,7 +73,7 @@ class LoopSocket implements DatagramSocket {
 }
 
 export function busyReceiver() {
-  const socket = new LoopSocket();
+  const socket = new RepeatingSocket();
   for (let i = 0; i < PACKET_COUNT; i++) {
     socket.bytes.set(dataFrame(i * PACKET_LENGTH, payloadOf(PACKET_LENGTH - 32, i)), START + i * PACKET_LENGTH);
   }

@@ -16,7 +16,7 @@ import { INITIAL_TERM_ID, ipv4, RECEIVER_ADDRESS, SESSION_ID, STREAM_ID } from '
 import { RECEIVER_PORT, SenderHarness } from './sender-harness.ts';
 
 const RETRANSMIT_LINGER_NS = 10_000_000;
-const FEEDBACK_LENGTH = 64;
+const FEEDBACK_SLOT_LENGTH = 64;
 /** The group tag of the receiver, sent in each status message. */
 export const GROUP_TAG = 7n;
 /** The length of the range that the NAK requests, which is one of the two published messages. */
@@ -25,7 +25,7 @@ const LOST_LENGTH = 1056;
  * After this many passes (3 s), the NAK switches to the other message. If the same range were requested indefinitely,
  * the sender would report a fault.
  */
-const PASSES_PER_RANGE = 150;
+const PASSES_PER_NAK_RANGE = 150;
 
 /**
  * A socket that discards all sent data. Each poll delivers a status message and a NAK if `hasFeedback` returns true.
@@ -49,7 +49,7 @@ function feedbackSocket(frames: AtomicBuffer, hasFeedback: () => boolean): Datag
       }
       const bytes = frames.bytes;
       handler(bytes, 0, STATUS_MESSAGE_BLOCK_LENGTH, RECEIVER_ADDRESS, RECEIVER_PORT, context);
-      handler(bytes, FEEDBACK_LENGTH, NAK_BLOCK_LENGTH, RECEIVER_ADDRESS, RECEIVER_PORT, context);
+      handler(bytes, FEEDBACK_SLOT_LENGTH, NAK_BLOCK_LENGTH, RECEIVER_ADDRESS, RECEIVER_PORT, context);
       return STATUS_MESSAGE_BLOCK_LENGTH + NAK_BLOCK_LENGTH;
     },
     send: (_source, _offset, length) => length,
@@ -59,7 +59,7 @@ function feedbackSocket(frames: AtomicBuffer, hasFeedback: () => boolean): Datag
 }
 
 function feedbackFrames(): AtomicBuffer {
-  const frames = AtomicBuffer.allocate(2 * FEEDBACK_LENGTH);
+  const frames = AtomicBuffer.allocate(2 * FEEDBACK_SLOT_LENGTH);
   const message = new StatusMessageFlyweight().wrap(frames, 0);
   message.frameLength = STATUS_MESSAGE_BLOCK_LENGTH;
   message.type = FrameType.SM;
@@ -70,7 +70,7 @@ function feedbackFrames(): AtomicBuffer {
   message.receiverWindowLength = TERM_LENGTH / 2;
   message.receiverId = 1n;
   message.groupTag = GROUP_TAG;
-  const nak = new NakFlyweight().wrap(frames, FEEDBACK_LENGTH);
+  const nak = new NakFlyweight().wrap(frames, FEEDBACK_SLOT_LENGTH);
   nak.frameLength = NAK_BLOCK_LENGTH;
   nak.type = FrameType.NAK;
   nak.sessionId = SESSION_ID;
@@ -85,7 +85,7 @@ function feedbackFrames(): AtomicBuffer {
 export function busySender(channel: UdpChannel, termCount: number, flowControl?: string) {
   let hasFeedback = false;
   const frames = feedbackFrames();
-  const nak = new NakFlyweight().wrap(frames, FEEDBACK_LENGTH);
+  const nak = new NakFlyweight().wrap(frames, FEEDBACK_SLOT_LENGTH);
   let feedbackCount = 0;
   const datagrams = { open: () => feedbackSocket(frames, () => hasFeedback) } as never;
   let nowNs = 2 ** 40;
@@ -121,8 +121,8 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
     /** Runs one duty cycle in which the sender receives a NAK and retransmits. */
     feedback: () => {
       nowNs += 2 * RETRANSMIT_LINGER_NS;
-      feedbackCount = (feedbackCount + 1) % (2 * PASSES_PER_RANGE);
-      nak.termOffset = feedbackCount < PASSES_PER_RANGE ? 0 : LOST_LENGTH;
+      feedbackCount = (feedbackCount + 1) % (2 * PASSES_PER_NAK_RANGE);
+      nak.termOffset = feedbackCount < PASSES_PER_NAK_RANGE ? 0 : LOST_LENGTH;
       hasFeedback = true;
       harness.sender.doWork();
       hasFeedback = false;

@@ -7,8 +7,8 @@ import { COMMANDS, CommandId, type CommandName, type LogBuffers } from '@aeron/c
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { ConductorHarness, onlyEvent } from './conductor-harness.ts';
 
-const STREAMS = [1, 2, 3];
-const CLIENTS = [901, 902, 903, 904];
+const STREAM_IDS = [1, 2, 3];
+const CLIENT_IDS = [901, 902, 903, 904];
 
 const CHANNELS = [
   'aeron:ipc',
@@ -61,9 +61,9 @@ export class ClientFuzzer {
     } else if (roll < 0.9) {
       this.driver.world.step(this.#pick([1_000_000, 250_000_000, 1_100_000_000]));
     } else if (roll < 0.92) {
-      this.#keepSomeAlive();
+      this.#keepSomeClientsAlive();
     } else if (roll < 0.97) {
-      this.#receive();
+      this.#simulateNetworkInput();
     } else {
       this.#corruptMemory();
     }
@@ -87,7 +87,7 @@ export class ClientFuzzer {
   }
 
   /** Simulates the commands that the sender and the receiver could pass to the conductor on random network input. */
-  #receive(): void {
+  #simulateNetworkInput(): void {
     const { agents } = this.driver;
     for (const image of agents.images) {
       image.onPacket({ ns: this.driver.platform.clock.nanoTime() });
@@ -100,7 +100,7 @@ export class ClientFuzzer {
       kind: 'create-image',
       endpointId,
       transportIndex: 0,
-      streamId: this.#pick(STREAMS),
+      streamId: this.#pick(STREAM_IDS),
       sessionId: this.#pick([5, 6, 7]),
       initialTermId: this.#random.nextInt32(),
       activeTermId: this.#random.nextInt32(),
@@ -124,7 +124,7 @@ export class ClientFuzzer {
     const { name, layout } = this.#pick(COMMANDS);
     const registrationId = this.#pick(this.#ids);
     const fields = {
-      clientId: this.#pick(CLIENTS),
+      clientId: this.#pick(CLIENT_IDS),
       correlationId: this.#random.chance(0.9) ? this.driver.nextId() : this.#pick(this.#ids),
       // The client chooses the registration id of a static counter, and may use all 64 bits, so that id is a bigint.
       registrationId: name === 'ADD_STATIC_COUNTER' ? BigInt(registrationId) : registrationId,
@@ -133,7 +133,7 @@ export class ClientFuzzer {
       registrationCorrelationId: -1,
       imageCorrelationId: this.#pick(this.#ids),
       position: 0,
-      streamId: this.#pick(STREAMS),
+      streamId: this.#pick(STREAM_IDS),
       typeId: this.#pick([1000, 1001, 11, -5]),
       flags: this.#pick([0, 1]),
       channel: this.#pick(CHANNELS),
@@ -169,8 +169,8 @@ export class ClientFuzzer {
     this.driver.sendRaw(this.#pick([...Object.values(CommandId), 0x13, 0x7fffffff]), longs);
   }
 
-  #keepSomeAlive(): void {
-    for (const clientId of CLIENTS) {
+  #keepSomeClientsAlive(): void {
+    for (const clientId of CLIENT_IDS) {
       if (this.#random.chance(0.7)) {
         this.driver.keepAlive(clientId);
       }

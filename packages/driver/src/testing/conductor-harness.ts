@@ -54,7 +54,7 @@ const SCRATCH_LENGTH = 8 * 1024;
 /**
  * After this many passes, all work that does not wait for the clock is complete. `settle` then starts to advance time.
  */
-const PASSES_WITHOUT_TIME = 100;
+const PASSES_BEFORE_CLOCK_ADVANCE = 100;
 const PAYLOAD_LENGTH = 1024 - 32;
 
 /** A driver event, as a client receives it. */
@@ -196,7 +196,7 @@ export class ConductorHarness {
       if (this.pass() === 0 && this.ring.size === 0 && !this.conductor.isBusy) {
         return;
       }
-      if (i > PASSES_WITHOUT_TIME) {
+      if (i > PASSES_BEFORE_CLOCK_ADVANCE) {
         this.world.step(NS_PER_MS);
       }
     }
@@ -204,13 +204,14 @@ export class ConductorHarness {
   }
 
   /**
-   * Advances the clock in steps of 250 ms. After each step, calls `each` and then runs the agents until they are idle.
+   * Advances the clock in steps of 250 ms. After each step, calls `onStep` and then runs the agents until they are
+   * idle.
    */
-  elapse(durationMs: number, each: () => void = () => undefined): void {
+  elapse(durationMs: number, onStep: () => void = () => undefined): void {
     const stepMs = 250;
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {
       this.world.step(Math.min(stepMs, durationMs - elapsedMs) * NS_PER_MS);
-      each();
+      onStep();
       this.settle();
     }
   }
@@ -232,23 +233,23 @@ export class ConductorHarness {
   publish(logFileName: string, position: number): void {
     const log = new PublicationLog(this.mapLog(logFileName));
     const payload = new Uint8Array(PAYLOAD_LENGTH);
-    for (let reached = 0; reached < position; ) {
+    for (let reachedPosition = 0; reachedPosition < position; ) {
       locateTail(log);
-      reached = Math.max(reached, appendMessage(log, payload, 0, payload.length, undefined));
+      reachedPosition = Math.max(reachedPosition, appendMessage(log, payload, 0, payload.length, undefined));
     }
   }
 
   /** Returns the events that the conductor has broadcast since the last call. */
   events(): ReceivedEvent[] {
     const events: ReceivedEvent[] = [];
-    const take = (typeId: number, buffer: AtomicBuffer, offset: number, length: number): void => {
+    const collectEvent = (typeId: number, buffer: AtomicBuffer, offset: number, length: number): void => {
       const row = eventById(typeId);
       events.push({
         name: row?.name ?? `unknown ${typeId}`,
         fields: row?.layout.dissect(buffer, offset, length) ?? {},
       });
     };
-    while (this.#receiver.receive(take) > 0);
+    while (this.#receiver.receive(collectEvent) > 0);
     return events;
   }
 

@@ -24,10 +24,10 @@ import {
 } from './sender-peer.ts';
 
 /** Maximum number of datagrams that are pending in a socket. */
-export const BATCH_COUNT = 16;
+export const MAX_PENDING_DATAGRAMS = 16;
 /** Maximum length of a datagram in bytes. */
-export const MAX_LENGTH = 2048;
-const SOURCES = ['10.0.0.1', '10.0.0.9', 'fd00::1'];
+export const MAX_DATAGRAM_LENGTH = 2048;
+const SOURCE_ADDRESSES = ['10.0.0.1', '10.0.0.9', 'fd00::1'];
 
 /** A socket that a test fills directly. Without a network, a million datagrams take only seconds. */
 export class FuzzSocket implements DatagramSocket {
@@ -41,28 +41,28 @@ export class FuzzSocket implements DatagramSocket {
   readonly droppedCount = 0;
   readonly maxBatchSize = 1;
   readonly burstLength = UNBOUNDED_BURST;
-  readonly bytes = new Uint8Array(MAX_LENGTH * BATCH_COUNT);
+  readonly bytes = new Uint8Array(MAX_DATAGRAM_LENGTH * MAX_PENDING_DATAGRAMS);
   readonly lengths: number[] = [];
   sentCount = 0;
   random = new SeededRandom(1);
-  #taken = 0;
+  #polledCount = 0;
 
   get waitingCount(): number {
-    return this.lengths.length - this.#taken;
+    return this.lengths.length - this.#polledCount;
   }
 
   poll(handler: DatagramHandler, context: number, limit: number): number {
     let bytesReceived = 0;
     for (let count = 0; count < limit && this.waitingCount > 0; count++) {
-      const index = this.#taken++;
+      const index = this.#polledCount++;
       const length = this.lengths[index] as number;
-      const source = SOURCES[this.random.nextInt(SOURCES.length)] ?? '';
-      handler(this.bytes, index * MAX_LENGTH, length, source, 1 + this.random.nextInt(3), context);
+      const source = SOURCE_ADDRESSES[this.random.nextInt(SOURCE_ADDRESSES.length)] ?? '';
+      handler(this.bytes, index * MAX_DATAGRAM_LENGTH, length, source, 1 + this.random.nextInt(3), context);
       bytesReceived += length;
     }
     if (this.waitingCount === 0) {
       this.lengths.length = 0;
-      this.#taken = 0;
+      this.#polledCount = 0;
     }
     return bytesReceived;
   }
@@ -82,21 +82,25 @@ export class FuzzSocket implements DatagramSocket {
   close(): void {}
 
   push(datagram: Uint8Array): void {
-    this.bytes.set(datagram, this.lengths.length * MAX_LENGTH);
+    this.bytes.set(datagram, this.lengths.length * MAX_DATAGRAM_LENGTH);
     this.lengths.push(datagram.length);
   }
 }
 
 const scratch = AtomicBuffer.allocate(64);
 
-function framed(flyweight: { wrap(buffer: AtomicBuffer, offset: number): object }, fields: object, length: number) {
+function encodeFrame(
+  flyweight: { wrap(buffer: AtomicBuffer, offset: number): object },
+  fields: object,
+  length: number,
+) {
   scratch.setMemory(0, 64, 0);
   Object.assign(flyweight.wrap(scratch, 0), { frameLength: length, version: 0, ...fields });
   return scratch.bytes.slice(0, length);
 }
 
 /** Builds a random datagram for a receiver. Most of the results are valid. */
-export function plausibleForReceiver(random: SeededRandom): Uint8Array {
+export function randomReceiverDatagram(random: SeededRandom): Uint8Array {
   const sessionId = random.nextInt(4) === 0 ? random.nextInt32() : SESSION_ID + random.nextInt(3);
   const streamId = random.nextInt(16) === 0 ? random.nextInt32() : STREAM_ID;
   const position = random.nextInt(TERM_LENGTH / 16) * 32;
@@ -113,14 +117,18 @@ export function plausibleForReceiver(random: SeededRandom): Uint8Array {
         flags: random.nextInt(256),
       };
       const lengths = { termLength: TERM_LENGTH, mtuLength: MTU_LENGTH, termOffset: 0 };
-      return framed(new SetupFlyweight(), { ...fields, ...lengths }, SETUP_BLOCK_LENGTH);
+      return encodeFrame(new SetupFlyweight(), { ...fields, ...lengths }, SETUP_BLOCK_LENGTH);
     }
     case 1: {
       const type = FrameType.RTTM;
-      return framed(new RttMeasurementFlyweight(), { type, sessionId, streamId, flags: random.nextInt(2) << 7 }, 40);
+      return encodeFrame(
+        new RttMeasurementFlyweight(),
+        { type, sessionId, streamId, flags: random.nextInt(2) << 7 },
+        40,
+      );
     }
     case 2:
-      return framed(new StatusMessageFlyweight(), { type: FrameType.SM, sessionId, streamId }, 36);
+      return encodeFrame(new StatusMessageFlyweight(), { type: FrameType.SM, sessionId, streamId }, 36);
     case 3: {
       const heartbeat = dataFrame(position, new Uint8Array(0), { sessionId, streamId, flags: random.nextInt(256) });
       heartbeat.fill(0, 0, 4);
@@ -144,19 +152,19 @@ export function plausibleForReceiver(random: SeededRandom): Uint8Array {
 export function pushMutated(socket: FuzzSocket, corpus: readonly Uint8Array[], random: SeededRandom): void {
   const original = corpus[random.nextInt(corpus.length)] as Uint8Array;
   const { bytes } = socket;
-  const start = socket.lengths.length * MAX_LENGTH;
+  const start = socket.lengths.length * MAX_DATAGRAM_LENGTH;
   let { length } = original;
   bytes.set(original, start);
   for (let count = random.nextInt(4); count > 0; count--) {
     bytes[start + random.nextInt(length)] = random.nextInt(3) === 0 ? 0xff : random.nextInt(256);
   }
-  const kind = random.nextInt(12);
-  if (kind === 0) {
+  const mutationKind = random.nextInt(12);
+  if (mutationKind === 0) {
     length = random.nextInt(length + 1);
-  } else if (kind === 1) {
+  } else if (mutationKind === 1) {
     bytes.copyWithin(start + length, start, start + length);
     length *= 2;
-  } else if (kind === 2) {
+  } else if (mutationKind === 2) {
     length = random.nextInt(128);
     for (let i = 0; i < length; i++) {
       bytes[start + i] = random.nextInt(256);

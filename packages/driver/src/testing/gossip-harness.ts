@@ -11,19 +11,19 @@ import { SystemCounters } from '../status/system-counters.ts';
 export const GOSSIP_PORT = 8050;
 
 const MS = 1_000_000;
-const S = 1000 * MS;
+const SECOND = 1000 * MS;
 
 export const GOSSIP_DEFAULTS: NameResolverConfig = {
   nameResolverSupplier: 'default',
   nameResolverInitArgs: undefined,
-  nameResolverThresholdNs: 5 * S,
+  nameResolverThresholdNs: 5 * SECOND,
   resolverName: undefined,
   resolverInterface: undefined,
   resolverBootstrapNeighbor: [],
-  resolverNeighborTimeoutNs: 10 * S,
-  resolverSelfResolutionIntervalNs: S,
-  resolverNeighborResolutionIntervalNs: 2 * S,
-  resolverBootstrapNeighborResolutionIntervalNs: 10 * S,
+  resolverNeighborTimeoutNs: 10 * SECOND,
+  resolverSelfResolutionIntervalNs: SECOND,
+  resolverNeighborResolutionIntervalNs: 2 * SECOND,
+  resolverBootstrapNeighborResolutionIntervalNs: 10 * SECOND,
   mtuLength: 1408,
   socketSendBufferLength: 0,
   socketReceiveBufferLength: 131_072,
@@ -37,8 +37,8 @@ export class GossipNode {
   readonly resolver: NameResolverAgent;
   readonly errors: Error[] = [];
 
-  constructor(world: SimulatedWorld, host: string, changes: Partial<NameResolverConfig>) {
-    const config = { ...GOSSIP_DEFAULTS, ...changes };
+  constructor(world: SimulatedWorld, host: string, configOverrides: Partial<NameResolverConfig>) {
+    const config = { ...GOSSIP_DEFAULTS, ...configOverrides };
     this.platform = world.platform(host, {});
     this.counters = new CountersManager(AtomicBuffer.allocate(4 * 65_536), AtomicBuffer.allocate(65_536), {
       epochClock: this.platform.clock,
@@ -46,10 +46,10 @@ export class GossipNode {
     });
     new SystemCounters(this.counters, {
       threadingMode: 'SHARED',
-      conductorCycleThresholdNs: S,
-      senderCycleThresholdNs: S,
-      receiverCycleThresholdNs: S,
-      nameResolverThresholdNs: S,
+      conductorCycleThresholdNs: SECOND,
+      senderCycleThresholdNs: SECOND,
+      receiverCycleThresholdNs: SECOND,
+      nameResolverThresholdNs: SECOND,
     });
     this.counterIds = allocateResolverCounters(this.counters, config);
     this.resolver = createNameResolver(config, this.counterIds, {
@@ -101,12 +101,16 @@ export class GossipWorld {
    * Starts a driver's resolver on the host `name`. The resolver's own name is also `name`. `bootstrap` lists the hosts
    * of its bootstrap neighbors.
    */
-  start(name: string, bootstrap: readonly string[] = [], changes: Partial<NameResolverConfig> = {}): GossipNode {
+  start(
+    name: string,
+    bootstrap: readonly string[] = [],
+    configOverrides: Partial<NameResolverConfig> = {},
+  ): GossipNode {
     const node = new GossipNode(this.world, name, {
       resolverName: name,
       resolverInterface: `0.0.0.0:${GOSSIP_PORT}`,
       resolverBootstrapNeighbor: bootstrap.map((host) => `${host}:${GOSSIP_PORT}`),
-      ...changes,
+      ...configOverrides,
     });
     this.nodes.set(name, node);
     return node;

@@ -22,7 +22,7 @@ const COUNTER_COUNT = 32;
 const COUNTER_LENGTH = 128;
 
 /** The parameters of a publication whose channel URI sets no parameters. */
-export const PLAIN_PARAMS: PublicationParams = {
+export const DEFAULT_PUBLICATION_PARAMS: PublicationParams = {
   termLength: TERM_LENGTH,
   mtuLength: 1408,
   publicationWindowLength: TERM_LENGTH / 2,
@@ -64,7 +64,7 @@ export class IpcLog {
       },
       termLength,
     );
-    const params = { ...PLAIN_PARAMS, termLength };
+    const params = { ...DEFAULT_PUBLICATION_PARAMS, termLength };
     const stream = { registrationId: 1, sessionId: 2, streamId: 3, isExclusive, params, start };
     initialiseLog(this.mapped.metadata, ipcLogParameters(stream, PAGE_SIZE));
     this.#publisher = new PublicationLog(this.mapped);
@@ -100,9 +100,9 @@ export class IpcLog {
 
   /** Publishes messages until the log has reached the position. */
   publishToPosition(position: number): void {
-    for (let reached = 0; reached < position; ) {
+    for (let reachedPosition = 0; reachedPosition < position; ) {
       const result = this.publish(1024 - FRAME_ALIGNMENT);
-      reached = result > 0 ? result : reached;
+      reachedPosition = result > 0 ? result : reachedPosition;
     }
   }
 

@@ -12,7 +12,7 @@ import { stateSlot } from '../shared/state-table.ts';
 
 type Command = SenderCommand | ReceiverCommand;
 type Kind = Command['kind'];
-type Of<K extends Kind> = Extract<Command, { readonly kind: K }>;
+type CommandOfKind<K extends Kind> = Extract<Command, { readonly kind: K }>;
 
 const FIRST_FREE_PORT = 30_000;
 
@@ -33,20 +33,20 @@ export class ManualAgents {
 
   /** Runs one duty cycle in place of the sender and the receiver. @returns the amount of work done. */
   work(): number {
-    const onSender = (command: SenderCommand): void => this.#on(command);
-    const onReceiver = (command: ReceiverCommand): void => this.#on(command);
+    const onSender = (command: SenderCommand): void => this.#onCommand(command);
+    const onReceiver = (command: ReceiverCommand): void => this.#onCommand(command);
     const count =
       this.#queues.inbox('to-sender').drain(onSender, 1) + this.#queues.inbox('to-receiver').drain(onReceiver, 1);
     return this.respondsAutomatically ? count + this.#releaseImages() : count;
   }
 
   /** All commands of one kind so far. */
-  of<K extends Kind>(kind: K): Of<K>[] {
-    return this.commands.filter((command): command is Of<K> => command.kind === kind);
+  of<K extends Kind>(kind: K): CommandOfKind<K>[] {
+    return this.commands.filter((command): command is CommandOfKind<K> => command.kind === kind);
   }
 
   /** The last command of one kind. @throws Error if there was none. */
-  last<K extends Kind>(kind: K): Of<K> {
+  last<K extends Kind>(kind: K): CommandOfKind<K> {
     const found = this.of(kind).at(-1);
     if (found === undefined) {
       throw new Error(`no such command: kind=${kind} seen=${this.commands.map((command) => command.kind)}`);
@@ -75,7 +75,7 @@ export class ManualAgents {
     return [...this.#images.values()];
   }
 
-  #on(command: Command): void {
+  #onCommand(command: Command): void {
     this.commands.push(command);
     if (command.kind === 'add-image') {
       this.#images.set(command.image.correlationId, this.imageState(command.image.stateIndex));
@@ -88,13 +88,15 @@ export class ManualAgents {
   #respond(command: Command): void {
     switch (command.kind) {
       case 'open-send-endpoint':
-        this.fromSender(this.#opened(command.endpointId, -1, command.channel.localControl));
+        this.fromSender(this.#endpointOpenedCommand(command.endpointId, -1, command.channel.localControl));
         break;
       case 'open-receive-endpoint':
-        this.fromReceiver(this.#opened(command.endpointId, -1, command.channel.remoteData));
+        this.fromReceiver(this.#endpointOpenedCommand(command.endpointId, -1, command.channel.remoteData));
         break;
       case 'add-receive-destination':
-        this.fromReceiver(this.#opened(command.endpointId, command.destinationId, command.channel.remoteData));
+        this.fromReceiver(
+          this.#endpointOpenedCommand(command.endpointId, command.destinationId, command.channel.remoteData),
+        );
         break;
       case 'add-send-destination':
       case 'remove-send-destination':
@@ -120,7 +122,11 @@ export class ManualAgents {
     }
   }
 
-  #opened(endpointId: number, destinationId: number, { family, address, port }: SocketAddress): ConductorCommand {
+  #endpointOpenedCommand(
+    endpointId: number,
+    destinationId: number,
+    { family, address, port }: SocketAddress,
+  ): ConductorCommand {
     return {
       kind: 'endpoint-opened',
       endpointId,

@@ -22,7 +22,7 @@ import type { ConductorCommand, ReceiverCommand, ReceiverImageSpec } from '../sh
 import type { ReceiverResources } from '../shared/network-resources.ts';
 import { SharedImageState } from '../shared/shared-image-state.ts';
 import { createStateMemory, stateSlot } from '../shared/state-table.ts';
-import { PLAIN_PARAMS, TERM_LENGTH } from './ipc-log.ts';
+import { DEFAULT_PUBLICATION_PARAMS, TERM_LENGTH } from './ipc-log.ts';
 import { ipv4, MS, SECOND } from './receiver-peer.ts';
 import { udpChannel } from './sender-harness.ts';
 import { RECEIVER_ID, SENDER_PORT, SenderPeer, STREAM_ID } from './sender-peer.ts';
@@ -35,7 +35,7 @@ export const WINDOW_LENGTH = TERM_LENGTH / 4;
 
 const COUNTER_COUNT = 512;
 const COUNTER_LENGTH = 128;
-const STATE_COUNT = 128;
+const STATE_SLOT_COUNT = 128;
 /** The first counter id of the first image. Each image uses three consecutive ids. */
 const FIRST_COUNTER_ID = 60;
 const COUNTERS_PER_IMAGE = 3;
@@ -79,7 +79,7 @@ export class ReceiverHarness {
   readonly inbox = new ThreadLocalQueue<ReceiverCommand>();
   readonly conductor = new ThreadLocalQueue<ConductorCommand>();
   readonly values = AtomicBuffer.allocate(COUNTER_COUNT * COUNTER_LENGTH);
-  readonly stateMemory = createStateMemory(STATE_COUNT);
+  readonly stateMemory = createStateMemory(STATE_SLOT_COUNT);
   readonly peer: SenderPeer;
   readonly peers: SenderPeer[] = [];
   /** Commands from the receiver to the conductor. `take` removes them. */
@@ -226,7 +226,7 @@ export class ReceiverHarness {
     const log = createLog(this.platform.mapper, logPath, {
       ...ipcLogParameters(
         {
-          params: { ...PLAIN_PARAMS, termLength, mtuLength },
+          params: { ...DEFAULT_PUBLICATION_PARAMS, termLength, mtuLength },
           streamId,
           sessionId,
           isExclusive: false,

@@ -48,7 +48,7 @@ export interface ReceivedFrame {
   readonly sourcePort: number;
 }
 
-export interface ReportOptions {
+export interface StatusMessageOptions {
   readonly position?: number;
   readonly windowLength?: number;
   readonly flags?: number;
@@ -122,11 +122,11 @@ export class ReceiverPeer {
     return this.take(FrameType.SETUP).map(({ buffer }) => new SetupFlyweight().wrap(buffer, 0));
   }
 
-  sendStatusMessage({ position = 0, windowLength = 32 * 1024, ...rest }: ReportOptions = {}): void {
+  sendStatusMessage({ position = 0, windowLength = 32 * 1024, ...rest }: StatusMessageOptions = {}): void {
     const hasTag = rest.groupTag !== undefined;
     const length = hasTag ? STATUS_MESSAGE_BLOCK_LENGTH : STATUS_MESSAGE_MIN_LENGTH;
     const message = new StatusMessageFlyweight().wrap(this.#buffer, 0);
-    this.#begin(length, FrameType.SM, rest.flags ?? 0);
+    this.#writeFrameHeader(length, FrameType.SM, rest.flags ?? 0);
     message.sessionId = rest.sessionId ?? SESSION_ID;
     message.streamId = rest.streamId ?? STREAM_ID;
     message.consumptionTermId = (INITIAL_TERM_ID + Math.floor(position / TERM_LENGTH)) | 0;
@@ -141,7 +141,7 @@ export class ReceiverPeer {
 
   sendNak(position: number, length: number, rest: { termId?: number; termOffset?: number } = {}): void {
     const nak = new NakFlyweight().wrap(this.#buffer, 0);
-    this.#begin(NAK_BLOCK_LENGTH, FrameType.NAK, 0);
+    this.#writeFrameHeader(NAK_BLOCK_LENGTH, FrameType.NAK, 0);
     nak.sessionId = SESSION_ID;
     nak.streamId = STREAM_ID;
     nak.termId = rest.termId ?? (INITIAL_TERM_ID + Math.floor(position / TERM_LENGTH)) | 0;
@@ -152,7 +152,7 @@ export class ReceiverPeer {
 
   sendRttRequest(flags: number, echoTimestampNs: bigint, receiverId: bigint): void {
     const rtt = new RttMeasurementFlyweight().wrap(this.#buffer, 0);
-    this.#begin(RTT_MEASUREMENT_BLOCK_LENGTH, FrameType.RTTM, flags);
+    this.#writeFrameHeader(RTT_MEASUREMENT_BLOCK_LENGTH, FrameType.RTTM, flags);
     Object.assign(rtt, { sessionId: SESSION_ID, streamId: STREAM_ID, echoTimestampNs, receiverId });
     this.sendBytes(this.#buffer.bytes.slice(0, RTT_MEASUREMENT_BLOCK_LENGTH));
   }
@@ -160,7 +160,7 @@ export class ReceiverPeer {
   sendError(message: string, rest: { receiverId?: bigint; groupTag?: bigint; messageLength?: number } = {}): void {
     const error = new ErrorFlyweight().wrap(this.#buffer, 0);
     const length = ERROR_FRAME_MIN_LENGTH + message.length;
-    this.#begin(length, FrameType.ERR, rest.groupTag === undefined ? 0 : 0x08);
+    this.#writeFrameHeader(length, FrameType.ERR, rest.groupTag === undefined ? 0 : 0x08);
     Object.assign(error, { sessionId: SESSION_ID, streamId: STREAM_ID, receiverId: rest.receiverId ?? 1n });
     Object.assign(error, { groupTag: rest.groupTag ?? 0n, errorCode: 13, message });
     if (rest.messageLength !== undefined) {
@@ -171,7 +171,7 @@ export class ReceiverPeer {
 
   sendResponseSetup(responseSessionId: number): void {
     const setup = new ResponseSetupFlyweight().wrap(this.#buffer, 0);
-    this.#begin(RESPONSE_SETUP_BLOCK_LENGTH, FrameType.RSP_SETUP, 0);
+    this.#writeFrameHeader(RESPONSE_SETUP_BLOCK_LENGTH, FrameType.RSP_SETUP, 0);
     Object.assign(setup, { sessionId: SESSION_ID, streamId: STREAM_ID, responseSessionId });
     this.sendBytes(this.#buffer.bytes.slice(0, RESPONSE_SETUP_BLOCK_LENGTH));
   }
@@ -180,7 +180,7 @@ export class ReceiverPeer {
     this.socket.send(bytes, 0, bytes.length, ipv4(this.senderAddress, this.senderPort));
   }
 
-  #begin(length: number, type: number, flags: number): void {
+  #writeFrameHeader(length: number, type: number, flags: number): void {
     this.#buffer.setMemory(0, this.#buffer.capacity, 0);
     this.#buffer.putInt32(0, length);
     this.#buffer.putUint8(5, flags);

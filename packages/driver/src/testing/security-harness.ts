@@ -4,7 +4,7 @@ import type { KeyRole } from '@aeron/codecs/internal';
 import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from '@aeron/codecs/internal';
 import { type Cryptography, NS_PER_MS, type Platform, type SocketAddress } from '@aeron/core/internal';
 import { type SeededRandom, SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
-import { mapCounters } from '../resources/driver-security.ts';
+import { mapSecurityCounters } from '../resources/driver-security.ts';
 import { putMac } from '../security/handshake-macs.ts';
 import type { Audience, OwnKey } from '../security/keyring.ts';
 import { initiate } from '../security/noise.ts';
@@ -75,7 +75,7 @@ export interface SecureEndpointOptions {
 
 /** One secure socket for tests, with a separate `TransportSecurity` instance. */
 export class SecureEndpoint {
-  readonly counts = mapCounters(() => 0);
+  readonly counts = mapSecurityCounters(() => 0);
   readonly errors: string[] = [];
   readonly notices: string[] = [];
   readonly received: string[] = [];
@@ -93,7 +93,7 @@ export class SecureEndpoint {
   ) {
     const { port = 4000, audience = 'members', isPublisher = false, publishedPorts = [] } = options;
     this.setKeys(...keys);
-    const counters = mapCounters((name) => ({ increment: () => this.counts[name]++, set: () => undefined }));
+    const counters = mapSecurityCounters((name) => ({ increment: () => this.counts[name]++, set: () => undefined }));
     const onError = (error: Error): void => void this.errors.push(error.message);
     this.security = new TransportSecurity({
       platform,
@@ -114,7 +114,7 @@ export class SecureEndpoint {
   get sessionCount(): number {
     const { keyring } = this.security.socketDependencies;
     return keyring
-      .candidates({ audience: 'clients', isPublisher: true }, '')
+      .candidateKeys({ audience: 'clients', isPublisher: true }, '')
       .reduce((sum, { sessionCount }) => sum + sessionCount, 0);
   }
 
@@ -129,7 +129,7 @@ export class SecureEndpoint {
   /**
    * If the datagram has the length of a handshake message, sets its mac1 field to the value that this socket accepts.
    */
-  withMac(content: Uint8Array): Uint8Array {
+  withValidMac(content: Uint8Array): Uint8Array {
     const { crypto, keyring } = this.security.socketDependencies;
     const offset = { [INITIATION_LENGTH]: INITIATION_MAC1_OFFSET, [RESPONSE_LENGTH]: RESPONSE_MAC1_OFFSET }[
       content.length
@@ -141,13 +141,13 @@ export class SecureEndpoint {
   }
 
   /** Builds a correctly authenticated handshake initiation for `receiver`, with a random payload. */
-  initiationWith(receiver: SecureEndpoint, random: SeededRandom): Uint8Array {
+  initiationFor(receiver: SecureEndpoint, random: SeededRandom): Uint8Array {
     const { crypto, keyring } = this.security.socketDependencies;
     const { publicKey } = (receiver.security.socketDependencies.keyring.ownKey as OwnKey).peer;
-    const start = header(Kind.INITIATION, random.nextInt32());
+    const messageHeader = header(Kind.INITIATION, random.nextInt32());
     const { pair, cluster } = keyring.ownKey as OwnKey;
-    const noise = initiate(crypto, pair, publicKey, prologueOf(start, cluster), crypto.randomBytes(32));
-    return receiver.withMac(concatBytes(start, noise?.message ?? start, new Uint8Array(32)));
+    const noise = initiate(crypto, pair, publicKey, prologueOf(messageHeader, cluster), crypto.randomBytes(32));
+    return receiver.withValidMac(concatBytes(messageHeader, noise?.message ?? messageHeader, new Uint8Array(32)));
   }
 
   pass(): void {
@@ -163,7 +163,7 @@ export class SecureEndpoint {
   }
 }
 
-export interface SeenDatagram {
+export interface CapturedDatagram {
   readonly content: Uint8Array;
   readonly source: SocketAddress;
   readonly target: SocketAddress;
@@ -171,15 +171,15 @@ export interface SeenDatagram {
 
 /** An attacker without a key, who sees all datagrams of a simulated network and can send from any address. */
 export class Wiretap {
-  readonly seen: SeenDatagram[] = [];
+  readonly seen: CapturedDatagram[] = [];
   /** Called for each datagram that a host sends. The result decides whether the datagram is delivered. */
-  onDatagram: (datagram: SeenDatagram) => 'pass' | 'drop' = () => 'pass';
+  onDatagram: (datagram: CapturedDatagram) => 'pass' | 'drop' = () => 'pass';
   readonly #world: SimulatedWorld;
 
   constructor(world: SimulatedWorld) {
     this.#world = world;
     world.network.intercept(({ content, sourceAddress, sourcePort, targetAddress, targetPort }) => {
-      const datagram: SeenDatagram = {
+      const datagram: CapturedDatagram = {
         content: Uint8Array.from(content),
         source: { family: 'IPv4', address: sourceAddress, port: sourcePort },
         target: { family: 'IPv4', address: targetAddress, port: targetPort },
@@ -190,7 +190,7 @@ export class Wiretap {
   }
 
   /** Sends a datagram with any source address. It arrives immediately. */
-  inject({ content, source, target }: SeenDatagram): void {
+  inject({ content, source, target }: CapturedDatagram): void {
     this.#world.network.inject({
       content,
       sourceAddress: source.address,

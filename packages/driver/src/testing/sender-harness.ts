@@ -5,8 +5,8 @@
  */
 
 import {
+  initExclusiveWriter,
   type LogBuffers,
-  openExclusive,
   PublicationLog,
   SystemCounterId,
   type SystemCounterName,
@@ -23,7 +23,7 @@ import type { ConductorCommand, SenderCommand, SenderPublicationSpec } from '../
 import type { SenderResources } from '../shared/network-resources.ts';
 import { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import { createStateMemory, stateSlot } from '../shared/state-table.ts';
-import { PLAIN_PARAMS, TERM_LENGTH } from './ipc-log.ts';
+import { DEFAULT_PUBLICATION_PARAMS, TERM_LENGTH } from './ipc-log.ts';
 import {
   INITIAL_TERM_ID,
   ipv4,
@@ -42,7 +42,7 @@ export const RECEIVER_PORT = 20121;
 
 const COUNTER_COUNT = 256;
 const COUNTER_LENGTH = 128;
-const STATE_COUNT = 16;
+const STATE_SLOT_COUNT = 16;
 /** The first counter id of the first publication. Each publication uses a range of ten ids. */
 const FIRST_COUNTER_ID = 60;
 const COUNTERS_PER_PUBLICATION = 10;
@@ -130,7 +130,7 @@ export class ManualPublication {
     this.state = state;
     this.#values = values;
     this.#publisher = new PublicationLog(log);
-    openExclusive(this.#publisher);
+    initExclusiveWriter(this.#publisher);
   }
 
   get senderPosition(): number {
@@ -178,7 +178,7 @@ export class SenderHarness {
   readonly commands = new ThreadLocalQueue<SenderCommand>();
   readonly responses: ThreadLocalQueue<ConductorCommand>;
   readonly values = new AtomicBuffer(new SharedArrayBuffer(COUNTER_COUNT * COUNTER_LENGTH));
-  readonly stateMemory = createStateMemory(STATE_COUNT);
+  readonly stateMemory = createStateMemory(STATE_SLOT_COUNT);
   readonly sender: Sender;
   readonly peers: ReceiverPeer[] = [];
   /** Commands from the sender to the conductor. `take` removes them. */
@@ -213,7 +213,7 @@ export class SenderHarness {
   /** Runs duty cycles of the sender and advances virtual time between them. @returns the total amount of work. */
   run(durationNs: number, stepNs = MS): number {
     let work = 0;
-    for (let passedNs = 0; passedNs < durationNs; passedNs += stepNs) {
+    for (let elapsedNs = 0; elapsedNs < durationNs; elapsedNs += stepNs) {
       this.world.step(stepNs);
       work += this.pass();
     }
@@ -271,7 +271,7 @@ export class SenderHarness {
     const registrationId = overrides.registrationId ?? 500 + index;
     const termId = (INITIAL_TERM_ID + start.termCount) | 0;
     const spec: SenderPublicationSpec = {
-      ...PLAIN_PARAMS,
+      ...DEFAULT_PUBLICATION_PARAMS,
       registrationId,
       endpointId: ENDPOINT_ID,
       channel: 'aeron:udp?endpoint=receiver:20121',

@@ -31,7 +31,7 @@ export const SENDER_PORT = 40000;
 const SCRATCH_LENGTH = 64 * 1024;
 
 /** A frame from a receiver to a sender. */
-export interface SentFrame {
+export interface ReceiverReplyFrame {
   readonly type: number;
   readonly fields: DissectedFields;
   readonly length: number;
@@ -56,7 +56,7 @@ export interface SetupOptions extends FrameOptions {
 export class SenderPeer {
   readonly socket: DatagramSocket;
   /** The replies from the receiver. The `take` methods remove them. */
-  readonly frames: SentFrame[] = [];
+  readonly frames: ReceiverReplyFrame[] = [];
   target: SocketAddress;
   readonly #buffer = AtomicBuffer.allocate(SCRATCH_LENGTH);
 
@@ -81,7 +81,7 @@ export class SenderPeer {
     );
   }
 
-  take(type?: number): SentFrame[] {
+  take(type?: number): ReceiverReplyFrame[] {
     const taken = this.frames.filter((frame) => type === undefined || frame.type === type);
     this.frames.splice(0, this.frames.length, ...this.frames.filter((frame) => !taken.includes(frame)));
     return taken;

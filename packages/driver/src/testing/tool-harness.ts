@@ -86,7 +86,7 @@ export class ToolHarness {
   readonly host = this.world.host(HOST);
   /** The platform of the tool's process. */
   readonly platform = this.world.platform(HOST);
-  readonly aborting = new AbortController();
+  readonly abortController = new AbortController();
   readonly warnings: string[] = [];
 
   startDriver(directory = TOOL_DIRECTORY): TestDriverFiles {
@@ -105,7 +105,7 @@ export class ToolHarness {
       directory: TOOL_DIRECTORY,
       timeoutMs: 0,
       json: false,
-      signal: this.aborting.signal,
+      signal: this.abortController.signal,
       printWarning: (text) => {
         this.warnings.push(text);
       },
@@ -129,11 +129,11 @@ export class ToolHarness {
 
   /** Runs a tool to completion, and returns all text that it prints. */
   textOf(text: AsyncIterable<string> | Iterable<string>): Promise<string> {
-    return this.run(collected(text));
+    return this.run(concatText(text));
   }
 }
 
-async function collected(text: AsyncIterable<string> | Iterable<string>): Promise<string> {
+async function concatText(text: AsyncIterable<string> | Iterable<string>): Promise<string> {
   let all = '';
   for await (const chunk of text) {
     all += chunk;

@@ -51,7 +51,7 @@ describe('aeron-stat in a pipe', () => {
           looks.push(look);
           driver.counters.setCounterValue(limitId, looks.length);
           if (looks.length === 3) {
-            harness.aborting.abort();
+            harness.abortController.abort();
           }
         }
       })(),
@@ -94,7 +94,7 @@ describe('aeron-stat in a pipe', () => {
   it('stops waiting when it is aborted', async () => {
     const call = harness.context({ directory: '/dev/shm/aeron-none', timeoutMs: 1e9 });
     const text = harness.textOf(aeronStat(call, ONCE));
-    harness.aborting.abort();
+    harness.abortController.abort();
     await expect(text).rejects.toMatchObject({ code: 'CNC_NOT_READY' });
   });
 });
@@ -137,7 +137,7 @@ describe('aeron-stat on a terminal', () => {
         terminal.rows = 5;
         terminal.press(undefined);
       } else if (count === 5) {
-        harness.aborting.abort();
+        harness.abortController.abort();
       }
     });
     await harness.run(liveStat(harness.context(), { ...WATCH, filter: {} }, () => terminal));

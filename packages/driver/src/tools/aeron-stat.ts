@@ -14,7 +14,7 @@ import {
   printable,
   withFields,
 } from '@aeron/core/internal';
-import { type Finding, MIN_DURATION_MS } from '../observe/driver-state.ts';
+import { type Finding, MIN_REPORTED_DURATION_MS } from '../observe/driver-state.ts';
 import { explain } from '../observe/explain.ts';
 import { buildFlows, describeUnobservedEnds } from '../observe/flows.ts';
 import { formatCount } from '../observe/format.ts';
@@ -64,8 +64,8 @@ export function filterSnapshot(snapshot: DriverSnapshot, filter: CounterFilter):
 // `aeron-stat --explain`: watches a driver briefly, and prints the findings that aeron-view shows.
 
 const SAMPLE_INTERVAL_MS = 500;
-const SHOWN_SYMPTOM_COUNT = 5;
-const WATCH_MS = MIN_DURATION_MS + 2 * SAMPLE_INTERVAL_MS;
+const MAX_SHOWN_SYMPTOMS = 5;
+const EXPLAIN_DURATION_MS = MIN_REPORTED_DURATION_MS + 2 * SAMPLE_INTERVAL_MS;
 
 /** Samples the driver for a few seconds, and prints the findings. @throws the errors of `openCncFile`. */
 export async function* explainStat(context: ToolContext): AsyncGenerator<string> {
@@ -73,7 +73,7 @@ export async function* explainStat(context: ToolContext): AsyncGenerator<string>
   (await openCncFile(context)).close();
   const observer = new MachineObserver(context.platform, [context.directory]);
   let drivers = observer.sample();
-  for (let watchedMs = 0; watchedMs < WATCH_MS; watchedMs += SAMPLE_INTERVAL_MS) {
+  for (let watchedMs = 0; watchedMs < EXPLAIN_DURATION_MS; watchedMs += SAMPLE_INTERVAL_MS) {
     await sleep(context.platform, SAMPLE_INTERVAL_MS, context.signal);
     if (context.signal.aborted) {
       return;
@@ -91,7 +91,7 @@ export async function* explainStat(context: ToolContext): AsyncGenerator<string>
     return;
   }
   const result = findings.length === 0 ? 'no problems found' : formatCount(findings.length, 'finding');
-  const summary = `Watched ${formatCount(flows.length, 'stream')} for ${WATCH_MS / 1000} s: ${result}.`;
+  const summary = `Watched ${formatCount(flows.length, 'stream')} for ${EXPLAIN_DURATION_MS / 1000} s: ${result}.`;
   yield joinLines(
     [summary, ...(unobserved === undefined ? [] : [unobserved]), ...findings.flatMap(formatFinding)].map(printable),
   );
@@ -104,12 +104,12 @@ function findingToJson({ code, severity, text, advice, symptoms }: Finding): obj
 export function formatFinding({ severity, text, advice, symptoms = [] }: Finding): string[] {
   // Remove duplicates, because symptoms of different streams can have the same text.
   const texts = [...new Set(symptoms.map((symptom) => symptom.text))];
-  const hiddenCount = texts.length - SHOWN_SYMPTOM_COUNT;
+  const hiddenCount = texts.length - MAX_SHOWN_SYMPTOMS;
   return [
     '',
     `${severity}: ${text}`,
     `  ${advice}`,
-    ...texts.slice(0, SHOWN_SYMPTOM_COUNT).map((symptom) => `  symptom: ${symptom}`),
+    ...texts.slice(0, MAX_SHOWN_SYMPTOMS).map((symptom) => `  symptom: ${symptom}`),
     ...(hiddenCount > 0 ? [`  ${formatCount(hiddenCount, 'more symptom')}. Use --json to list all`] : []),
   ];
 }
@@ -129,7 +129,7 @@ export function parseStatArguments(args: readonly string[]): StatArguments {
   for (const argument of args) {
     const separator = argument.indexOf('=');
     if (separator < 0) {
-      throw invalid(`Arguments must be in name=pattern format: Invalid '${argument}'`);
+      throw invalidArgumentError(`Arguments must be in name=pattern format: Invalid '${argument}'`);
     }
     const name = argument.slice(0, separator);
     const value = argument.slice(separator + 1);
@@ -140,7 +140,7 @@ export function parseStatArguments(args: readonly string[]): StatArguments {
     } else if (isFilterName(name)) {
       result = { ...result, filter: { ...result.filter, [name]: parsePattern(name, value) } };
     } else {
-      throw invalid(`Unrecognised argument: '${argument}'`);
+      throw invalidArgumentError(`Unrecognised argument: '${argument}'`);
     }
   }
   return result;
@@ -149,7 +149,7 @@ export function parseStatArguments(args: readonly string[]): StatArguments {
 /** Parses `true` or `false`. @throws AeronError INVALID_ARGUMENT for anything else. */
 export function parseWatch(text: string): boolean {
   if (text !== 'true' && text !== 'false') {
-    throw invalid(withFields`expected true or false: watch=${text}`);
+    throw invalidArgumentError(withFields`expected true or false: watch=${text}`);
   }
   return text === 'true';
 }
@@ -162,7 +162,7 @@ export function parseWatch(text: string): boolean {
 function parseDelayMs(text: string): number {
   const delayMs = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
   if (delayMs === undefined || delayMs === 0) {
-    throw invalid(withFields`expected a number of seconds above 0, or ${DURATION_FORMS}: delay=${text}`);
+    throw invalidArgumentError(withFields`expected a number of seconds above 0, or ${DURATION_FORMS}: delay=${text}`);
   }
   return delayMs;
 }
@@ -179,6 +179,6 @@ function parsePattern(name: FilterName, source: string): RegExp {
   }
 }
 
-function invalid(message: MessageText): AeronError {
+function invalidArgumentError(message: MessageText): AeronError {
   return new AeronError('INVALID_ARGUMENT', message);
 }

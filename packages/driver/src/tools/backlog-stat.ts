@@ -47,13 +47,13 @@ function publisherLines({ publisher, sender }: StreamBacklog): string[] {
     return [];
   }
   const { registrationId, position, remainingWindow } = publisher;
-  const first = `┌─for publisher ${registrationId} the last sampled position is ${position} (~${remainingWindow} bytes before back-pressure)`;
+  const publisherLine = `┌─for publisher ${registrationId} the last sampled position is ${position} (~${remainingWindow} bytes before back-pressure)`;
   if (sender === undefined) {
-    return [first, '└─no sender'];
+    return [publisherLine, '└─no sender'];
   }
   const progress = sender.backlog >= 0n ? `has to send ${sender.backlog} bytes` : `is at position ${sender.position}`;
   const window = `(${sender.remainingWindow} bytes remaining in the sender window)`;
-  return [first, `└─sender ${sender.registrationId} ${progress} ${window}`];
+  return [publisherLine, `└─sender ${sender.registrationId} ${progress} ${window}`];
 }
 
 function subscriberLine(
@@ -115,7 +115,7 @@ export interface StreamBacklog {
   readonly subscribers: readonly SubscriberBacklog[];
 }
 
-const TYPE = {
+const COUNTER_TYPE_IDS = {
   PUBLISHER_LIMIT: DRIVER_COUNTERS.PUBLISHER_LIMIT.typeId,
   PUBLISHER_POSITION: DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT.typeId,
   SENDER_POSITION: DRIVER_COUNTERS.SENDER_POSITION.typeId,
@@ -125,13 +125,14 @@ const TYPE = {
   SUBSCRIBER_POSITION: DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId,
   PER_IMAGE: DRIVER_COUNTERS.CUBIC_RTT.typeId,
 } as const;
-const STREAM_TYPE_IDS: ReadonlySet<number> = new Set(Object.values(TYPE));
+const STREAM_TYPE_IDS: ReadonlySet<number> = new Set(Object.values(COUNTER_TYPE_IDS));
 
 /** Returns the backlog of each stream, sorted by session, stream and channel. */
 function streamBacklogs(counters: readonly CopiedCounter[]): StreamBacklog[] {
   const groups = groupByStream(counters, STREAM_TYPE_IDS);
   const publishers = groups.flatMap(
-    (group) => findBoundedPosition(group.counters, TYPE.PUBLISHER_POSITION, TYPE.PUBLISHER_LIMIT) ?? [],
+    (group) =>
+      findBoundedPosition(group.counters, COUNTER_TYPE_IDS.PUBLISHER_POSITION, COUNTER_TYPE_IDS.PUBLISHER_LIMIT) ?? [],
   );
   return groups.map((group) => computeStreamBacklog(group, publishers));
 }
@@ -140,9 +141,13 @@ function computeStreamBacklog(
   { sessionId, streamId, channel, counters }: StreamGroup,
   publishers: readonly BoundedPosition[],
 ): StreamBacklog {
-  const publisher = findBoundedPosition(counters, TYPE.PUBLISHER_POSITION, TYPE.PUBLISHER_LIMIT);
-  const sender = findBoundedPosition(counters, TYPE.SENDER_POSITION, TYPE.SENDER_LIMIT);
-  const receiver = findBoundedPosition(counters, TYPE.RECEIVER_POSITION, TYPE.RECEIVER_HWM);
+  const publisher = findBoundedPosition(
+    counters,
+    COUNTER_TYPE_IDS.PUBLISHER_POSITION,
+    COUNTER_TYPE_IDS.PUBLISHER_LIMIT,
+  );
+  const sender = findBoundedPosition(counters, COUNTER_TYPE_IDS.SENDER_POSITION, COUNTER_TYPE_IDS.SENDER_LIMIT);
+  const receiver = findBoundedPosition(counters, COUNTER_TYPE_IDS.RECEIVER_POSITION, COUNTER_TYPE_IDS.RECEIVER_HWM);
   return {
     sessionId,
     streamId,
@@ -164,7 +169,7 @@ function computeStreamBacklog(
       highWaterMark: receiver.bound,
     },
     subscribers: counters
-      .filter(({ typeId }) => typeId === TYPE.SUBSCRIBER_POSITION)
+      .filter(({ typeId }) => typeId === COUNTER_TYPE_IDS.SUBSCRIBER_POSITION)
       .map((counter) => computeSubscriberBacklog(counter, receiver, publishers))
       .sort((a, b) => a.registrationId - b.registrationId),
   };

@@ -61,8 +61,11 @@ export async function* setControllableIdle(context: ToolContext, status: number)
 
 function findStatusCounter(counters: CountersReader): number {
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    const isSystem = counters.getCounterTypeId(id) === SYSTEM_COUNTER_TYPE_ID;
-    if (isSystem && readSystemCounterKey(counters.getCounterKey(id)) === SystemCounterId.CONTROLLABLE_IDLE_STRATEGY) {
+    const isSystemCounter = counters.getCounterTypeId(id) === SYSTEM_COUNTER_TYPE_ID;
+    if (
+      isSystemCounter &&
+      readSystemCounterKey(counters.getCounterKey(id)) === SystemCounterId.CONTROLLABLE_IDLE_STRATEGY
+    ) {
       return id;
     }
   }

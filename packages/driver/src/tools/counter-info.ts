@@ -13,10 +13,12 @@ import {
   SYSTEM_COUNTER_TYPE_ID,
   SYSTEM_COUNTERS,
 } from '@aeron/codecs/internal';
-import { addTo, type CopiedCounter } from '../observe/counter-table.ts';
+import { addToGroup, type CopiedCounter } from '../observe/counter-table.ts';
 
 /** The layout of a counter's key, by the counter's type id. */
-const KEY_KINDS = new Map<number, string>(Object.values(DRIVER_COUNTERS).map(({ typeId, key }) => [typeId, key]));
+const KEY_LAYOUT_BY_TYPE_ID = new Map<number, string>(
+  Object.values(DRIVER_COUNTERS).map(({ typeId, key }) => [typeId, key]),
+);
 export const CHANNEL_STATUS_TYPE_IDS: ReadonlySet<number> = new Set([
   DRIVER_COUNTERS.SEND_CHANNEL_STATUS.typeId,
   DRIVER_COUNTERS.RECEIVE_CHANNEL_STATUS.typeId,
@@ -27,18 +29,18 @@ export function counterInfo(row: CopiedCounter): Readonly<Record<string, unknown
   const { id, typeId, exactValue: value, registrationId, ownerId, label } = row;
   const referenceId = Number(row.referenceId);
   const status = CHANNEL_STATUS_TYPE_IDS.has(typeId) ? { status: channelEndpointStatusName(Number(value)) } : {};
-  const key = keyInfo(row);
+  const key = decodeKey(row);
   const info = { id, typeId, value, ...status, label, registrationId, ownerId, referenceId };
   return key === undefined ? info : { ...info, key };
 }
 
 /** The fields of the key. Undefined if the key is malformed or its layout is unknown. */
-function keyInfo({ typeId, key }: CopiedCounter): object | undefined {
+function decodeKey({ typeId, key }: CopiedCounter): object | undefined {
   if (typeId === SYSTEM_COUNTER_TYPE_ID) {
     const systemCounterId = readSystemCounterKey(key);
     return { systemCounterId, name: SYSTEM_COUNTERS.find(({ id }) => id === systemCounterId)?.name };
   }
-  switch (KEY_KINDS.get(typeId)) {
+  switch (KEY_LAYOUT_BY_TYPE_ID.get(typeId)) {
     case 'stream':
       return readStreamCounterKey(key);
     case 'channel':
@@ -82,7 +84,7 @@ export function groupByStream(counters: readonly CopiedCounter[], typeIds: Reado
     const stream = typeIds.has(typeId) ? readStreamCounterKey(key) : undefined;
     if (stream !== undefined) {
       const name = `${stream.sessionId} ${stream.streamId} ${stream.channel}`;
-      addTo(groups, name, { typeId, label, referenceId, value: exactValue, stream });
+      addToGroup(groups, name, { typeId, label, referenceId, value: exactValue, stream });
     }
   }
   return [...groups.values()].map(groupOf).sort(compareStreams);

@@ -46,7 +46,7 @@ export class DriverSnapshotReader {
 
   snapshot(): DriverSnapshot {
     if (this.#platform.clock.epochMs() - heartbeatOf(this.#cnc) > STALE_HEARTBEAT_AGE_MS) {
-      this.#followRestart();
+      this.#switchToRestartedDriver();
     }
     const cnc = this.#cnc;
     const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
@@ -65,7 +65,7 @@ export class DriverSnapshotReader {
    * Switches to the file of a new driver, if one has started in the directory. Until then the old file stays mapped,
    * even if it was deleted.
    */
-  #followRestart(): void {
+  #switchToRestartedDriver(): void {
     let current: CncFile;
     try {
       current = mapCncFile(this.#platform, this.#cnc.path, { access: 'read-only', acceptOlder: true });
@@ -75,10 +75,10 @@ export class DriverSnapshotReader {
       }
       throw error;
     }
-    const isNew = current.pid !== this.#cnc.pid || current.startTimestampMs !== this.#cnc.startTimestampMs;
-    const unused = isNew ? this.#cnc : current;
-    this.#cnc = isNew ? current : this.#cnc;
-    unused.close();
+    const isNewDriver = current.pid !== this.#cnc.pid || current.startTimestampMs !== this.#cnc.startTimestampMs;
+    const cncToClose = isNewDriver ? this.#cnc : current;
+    this.#cnc = isNewDriver ? current : this.#cnc;
+    cncToClose.close();
   }
 }
 

@@ -9,7 +9,14 @@ import { filterSnapshot, type StatOptions } from './aeron-stat.ts';
 import { isErroredChannel } from './counter-info.ts';
 import { sleep } from './driver-files.ts';
 import { type DriverSnapshot, DriverSnapshotReader, isDriverGone } from './driver-snapshot.ts';
-import { type CounterFilter, counterIdWidth, counterLine, filterText, RULE_LENGTH, statHeader } from './stat-text.ts';
+import {
+  type CounterFilter,
+  counterIdWidth,
+  counterLine,
+  filterText,
+  SEPARATOR_LENGTH,
+  statHeader,
+} from './stat-text.ts';
 import { groupDigits } from './text.ts';
 import type { ToolContext } from './tool-context.ts';
 
@@ -54,22 +61,22 @@ export async function liveStat(
 }
 
 class LiveScreen {
-  readonly #view: DriverSnapshotReader;
+  readonly #snapshotReader: DriverSnapshotReader;
   readonly #options: StatOptions;
   readonly #terminal: StatTerminal;
-  #top = 0;
+  #scrollOffset = 0;
   #snapshot: DriverSnapshot | undefined;
   #previous: DriverSnapshot | undefined;
 
   constructor(view: DriverSnapshotReader, options: StatOptions, terminal: StatTerminal) {
-    this.#view = view;
+    this.#snapshotReader = view;
     this.#options = options;
     this.#terminal = terminal;
   }
 
   refresh(): void {
     this.#previous = this.#snapshot;
-    this.#snapshot = filterSnapshot(this.#view.snapshot(), this.#options.filter);
+    this.#snapshot = filterSnapshot(this.#snapshotReader.snapshot(), this.#options.filter);
     this.scroll(undefined);
   }
 
@@ -79,9 +86,11 @@ class LiveScreen {
       return;
     }
     const { rows, columns } = this.#terminal;
-    this.#top = scrollOffsetAfter(this.#top, key, pageLength(rows), snapshot.counters.length);
+    this.#scrollOffset = scrollOffsetAfter(this.#scrollOffset, key, countersPerPage(rows), snapshot.counters.length);
     const { filter } = this.#options;
-    this.#terminal.draw(screenLines({ snapshot, previous: this.#previous, filter, rows, columns, top: this.#top }));
+    this.#terminal.draw(
+      screenLines({ snapshot, previous: this.#previous, filter, rows, columns, top: this.#scrollOffset }),
+    );
   }
 }
 
@@ -119,29 +128,29 @@ export interface ScreenView {
 /** Number of lines for header, rule and footer. */
 const FIXED_ROWS = 3;
 /** The screen needs at least this many columns to show the rates of the counters. */
-const COLUMNS_WITH_RATES = 120;
+const MIN_COLUMNS_FOR_RATES = 120;
 const RATE_WIDTH = 16;
 const MS_PER_S = 1000;
-const KEYS = 'q quit  ↑ ↓ PgUp PgDn Home End scroll';
+const KEY_HELP_TEXT = 'q quit  ↑ ↓ PgUp PgDn Home End scroll';
 
 /** Number of counters that fit on a screen with `rows` lines. */
-export function pageLength(rows: number): number {
+export function countersPerPage(rows: number): number {
   return Math.max(rows - FIXED_ROWS, 1);
 }
 
 /** Returns the lines of one frame, truncated to the terminal's rows and columns. */
 export function screenLines(view: ScreenView): ScreenLine[] {
   const { snapshot, previous, rows, columns, top } = view;
-  const before = new Map(previous?.counters.map((row) => [row.id, row]));
+  const previousCountersById = new Map(previous?.counters.map((row) => [row.id, row]));
   const elapsedMs = previous === undefined ? 0 : snapshot.timestampMs - previous.timestampMs;
   const idWidth = counterIdWidth(snapshot);
-  const page = snapshot.counters.slice(top, top + pageLength(rows));
+  const page = snapshot.counters.slice(top, top + countersPerPage(rows));
   const lines = headerLines(snapshot);
   for (const row of page) {
-    const old = sameCounter(row, before.get(row.id));
+    const old = sameCounter(row, previousCountersById.get(row.id));
     const text = counterLine(row, idWidth);
     lines.push({
-      text: columns >= COLUMNS_WITH_RATES ? withRate(text, rateText(row, old, elapsedMs)) : text,
+      text: columns >= MIN_COLUMNS_FOR_RATES ? withRate(text, rateText(row, old, elapsedMs)) : text,
       style: styleOf(row, old, previous !== undefined),
     });
   }
@@ -152,17 +161,17 @@ export function screenLines(view: ScreenView): ScreenLine[] {
 /** Returns the header and the separator line below it. If the driver is not running, the separator line shows that. */
 function headerLines(snapshot: DriverSnapshot): ScreenLine[] {
   const text = statHeader(snapshot);
-  const rule = '='.repeat(RULE_LENGTH);
+  const rule = '='.repeat(SEPARATOR_LENGTH);
   if (!isDriverGone(snapshot)) {
     return [
       { text, style: 'title' },
       { text: rule, style: 'faint' },
     ];
   }
-  const what = snapshot.heartbeatMs < 0 ? 'the driver was closed' : 'the driver is not running';
+  const statusText = snapshot.heartbeatMs < 0 ? 'the driver was closed' : 'the driver is not running';
   return [
     { text, style: 'alarm' },
-    { text: `== ${what} ${rule}`.slice(0, RULE_LENGTH), style: 'alarm' },
+    { text: `== ${statusText} ${rule}`.slice(0, SEPARATOR_LENGTH), style: 'alarm' },
   ];
 }
 
@@ -174,12 +183,12 @@ function sameCounter(row: CopiedCounter, old: CopiedCounter | undefined): Copied
   return old?.typeId === row.typeId && old.registrationId === row.registrationId ? old : undefined;
 }
 
-function styleOf(row: CopiedCounter, old: CopiedCounter | undefined, isLaterFrame: boolean): LineStyle {
+function styleOf(row: CopiedCounter, old: CopiedCounter | undefined, hasPreviousFrame: boolean): LineStyle {
   const isErrorCount = row.typeId === 0 && row.id === SystemCounterId.ERRORS && row.exactValue > 0n;
   if (isErrorCount || isErroredChannel(row)) {
     return 'alarm';
   }
-  return isLaterFrame && old?.exactValue !== row.exactValue ? 'changed' : 'plain';
+  return hasPreviousFrame && old?.exactValue !== row.exactValue ? 'changed' : 'plain';
 }
 
 function rateText(row: CopiedCounter, old: CopiedCounter | undefined, elapsedMs: number): string {
@@ -200,7 +209,7 @@ function footer({ snapshot, filter, top }: ScreenView, visibleCount: number): st
   const total = snapshot.counters.length;
   const filters = filterText(filter);
   const range = total === 0 ? 'no counters' : `${top + 1}-${top + visibleCount} of ${total}`;
-  return [filters === '' ? range : `${range} for ${filters}`, KEYS].join('   ');
+  return [filters === '' ? range : `${range} for ${filters}`, KEY_HELP_TEXT].join('   ');
 }
 
 /** Keys that scroll. */

@@ -5,21 +5,27 @@ import { appendMessage, claimFrame, locateTail } from '@aeron/codecs/testing/app
 import { createLog } from '@aeron/codecs/testing/test-log';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { ipcLogParameters } from '../conductor/log-parameters.ts';
-import { PLAIN_PARAMS, TERM_LENGTH } from '../testing/ipc-log.ts';
+import { DEFAULT_PUBLICATION_PARAMS, TERM_LENGTH } from '../testing/ipc-log.ts';
 import { ToolHarness } from '../testing/tool-harness.ts';
 import { bodyText, framesOf, type InspectOptions, inspectLog } from './log-inspector.ts';
 import { formatLongDate } from './text.ts';
 
 const PATH = '/tmp/5.logbuffer';
 const RULE = '='.repeat(70);
-const STREAM = { registrationId: 5, sessionId: -2, streamId: 1001, isExclusive: false, params: PLAIN_PARAMS };
+const STREAM = {
+  registrationId: 5,
+  sessionId: -2,
+  streamId: 1001,
+  isExclusive: false,
+  params: DEFAULT_PUBLICATION_PARAMS,
+};
 const OPTIONS: InspectOptions = {
   path: PATH,
   dumpLimit: 8,
   format: 'hex',
   skipDefaultHeader: false,
   scanOverZeroes: false,
-  visible: false,
+  isTerminal: false,
 };
 
 function harnessWithLog(...messages: string[]): { harness: ToolHarness; log: LogBuffers; publication: PublicationLog } {
@@ -97,7 +103,7 @@ describe('log-inspector', () => {
     const lines = await inspect(harness, { format: 'ascii', skipDefaultHeader: true });
     expect(lines.some((line) => line.startsWith('default'))).toBe(false);
     expect(lines).toContain('ABC\u001b[2J\u0000');
-    expect(await inspect(harness, { format: 'ascii', visible: true })).toContain('ABC\\u001b[2J\\u0000');
+    expect(await inspect(harness, { format: 'ascii', isTerminal: true })).toContain('ABC\\u001b[2J\\u0000');
   });
 
   it('continues after gaps with --scan-over-zeroes', async () => {
@@ -134,7 +140,7 @@ describe('log-inspector', () => {
 
   it('stops when it is aborted', async () => {
     const { harness } = harnessWithLog('A');
-    harness.aborting.abort();
+    harness.abortController.abort();
     expect(await inspect(harness)).not.toContain(header(33, 0));
   });
 

@@ -24,7 +24,7 @@ import { printableLines } from '@aeron/core/internal';
 import { formatLongDate, jsonLine } from './text.ts';
 import { joinLines, type ToolContext } from './tool-context.ts';
 
-const RULE = '='.repeat(70);
+const SEPARATOR_LINE = '='.repeat(70);
 const FLAG_BITS = 8;
 
 export interface InspectOptions {
@@ -36,7 +36,7 @@ export interface InspectOptions {
   /** Whether to search for frames after gaps. */
   readonly scanOverZeroes: boolean;
   /** Whether the output is a terminal, so that control characters must be replaced. */
-  readonly visible: boolean;
+  readonly isTerminal: boolean;
 }
 
 /** Dumps a log file. @throws AeronError LOG_BUFFER_CORRUPT if it is not a log; FILE_ACCESS or MAPPING if unreadable. */
@@ -49,7 +49,7 @@ export function* inspectLog({ platform, json, signal }: ToolContext, options: In
       : joinLines(titleLines(options.path, platform.clock.epochMs()));
     yield json ? '' : joinLines(infoLines(info, options.skipDefaultHeader));
     for (const [index, term] of log.terms.entries()) {
-      yield json ? '' : joinLines(['', RULE, `Index ${index} Term Data`, '']);
+      yield json ? '' : joinLines(['', SEPARATOR_LINE, `Index ${index} Term Data`, '']);
       for (const slot of framesOf(term, options.scanOverZeroes)) {
         if (signal.aborted) {
           return;
@@ -63,7 +63,7 @@ export function* inspectLog({ platform, json, signal }: ToolContext, options: In
 }
 
 function titleLines(path: string, nowMs: number): string[] {
-  return [RULE, `${formatLongDate(nowMs)} Inspection dump for ${path}`, RULE];
+  return [SEPARATOR_LINE, `${formatLongDate(nowMs)} Inspection dump for ${path}`, SEPARATOR_LINE];
 }
 
 /** Formats the metadata of a log. */
@@ -111,7 +111,7 @@ function* formatFrame(slot: FrameSlot, options: InspectOptions): Generator<strin
 
 function bodyOf({ header, bodyOffset, bodyLength }: FrameSlot, options: InspectOptions): Generator<string> {
   const length = Math.min(bodyLength, options.dumpLimit);
-  return bodyText(header.buffer, bodyOffset, length, options.format, options.visible);
+  return bodyText(header.buffer, bodyOffset, length, options.format, options.isTerminal);
 }
 
 function logDocument(path: string, { defaultHeader, ...info }: LogInfo): object {
@@ -122,7 +122,7 @@ function logDocument(path: string, { defaultHeader, ...info }: LogInfo): object 
 function* frameDocument(partition: number, slot: FrameSlot, options: InspectOptions): Generator<string> {
   if (slot.kind === 'frame' || slot.header.frameLength < 0) {
     const isComplete = slot.kind === 'frame';
-    const body = isComplete ? [...bodyOf(slot, { ...options, visible: false })].join('') : undefined;
+    const body = isComplete ? [...bodyOf(slot, { ...options, isTerminal: false })].join('') : undefined;
     yield jsonLine({ partition, offset: slot.offset, ...headerInfo(slot.header), isComplete, body });
   }
 }
@@ -154,7 +154,7 @@ const ASCII_END = 0x80;
 /**
  * Yields a message body as text, in chunks.
  *
- * @param visible true for a terminal: control characters are then escaped. Otherwise they stay unchanged, and
+ * @param isTerminal true for a terminal: control characters are then escaped. Otherwise they stay unchanged, and
  * non-ASCII bytes are printed as NUL.
  */
 export function* bodyText(
@@ -162,7 +162,7 @@ export function* bodyText(
   offset: number,
   length: number,
   format: BodyFormat,
-  visible = false,
+  isTerminal = false,
 ): Generator<string> {
   for (let at = offset; at < offset + length; at += CHUNK_LENGTH) {
     const chunk = bytes.subarray(at, Math.min(at + CHUNK_LENGTH, offset + length));
@@ -170,7 +170,7 @@ export function* bodyText(
       yield Buffer.from(chunk).toString('hex').toUpperCase();
     } else {
       const text = Buffer.from(chunk.map((byte) => (byte < ASCII_END ? byte : 0))).toString('latin1');
-      yield visible ? printableLines(text) : text;
+      yield isTerminal ? printableLines(text) : text;
     }
   }
 }

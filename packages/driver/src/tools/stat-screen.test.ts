@@ -13,7 +13,7 @@ import {
 import fc from 'fast-check';
 import { CopiedCounter } from '../observe/counter-table.ts';
 import type { DriverSnapshot } from './driver-snapshot.ts';
-import { pageLength, type ScreenView, screenLines, scrollOffsetAfter } from './live-stat.ts';
+import { countersPerPage, type ScreenView, screenLines, scrollOffsetAfter } from './live-stat.ts';
 
 const NOW_MS = 1_700_000_000_000;
 
@@ -150,6 +150,6 @@ describe('scrolling', () => {
 
   it('does not scroll if everything fits', () => {
     expect((['down', 'pagedown', 'end'] as const).map((key) => scrollOffsetAfter(0, key, 10, 10))).toEqual([0, 0, 0]);
-    expect(pageLength(2)).toBe(1);
+    expect(countersPerPage(2)).toBe(1);
   });
 });

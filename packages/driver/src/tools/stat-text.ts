@@ -15,7 +15,7 @@ import { CHANNEL_STATUS_TYPE_IDS, counterInfo } from './counter-info.ts';
 import { type DriverSnapshot, heartbeatAgeMs } from './driver-snapshot.ts';
 import { digitCount, formatTime, groupDigits } from './text.ts';
 
-export const RULE_LENGTH = 70;
+export const SEPARATOR_LENGTH = 70;
 const VALUE_WIDTH = 26;
 
 /** `HH:mm:ss - Aeron Stat (CnC v0.2.0), pid 1, heartbeat age 2ms` */
@@ -40,7 +40,7 @@ export function statLines(snapshot: DriverSnapshot): string[] {
   const idWidth = counterIdWidth(snapshot);
   return [
     statHeader(snapshot),
-    '='.repeat(RULE_LENGTH),
+    '='.repeat(SEPARATOR_LENGTH),
     ...snapshot.counters.map((row) => counterLine(row, idWidth)),
     '--',
   ];

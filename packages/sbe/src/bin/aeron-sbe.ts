@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { boolean, choice, EXIT_FAILURE, settingsTable } from '@aeron/core/internal';
 import { type Program, printDiagnostic, runProgram } from '@aeron/core/internal-program';
-import { GENERATED_MARK, generateSbe } from '../commands/generate.ts';
+import { GENERATED_FILE_MARKER, generateSbe } from '../commands/generate.ts';
 import { printProgram } from './print.ts';
 import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';
 
@@ -45,26 +45,29 @@ const generateProgram: Program<typeof settings> = {
     const options = { int64, importExtension: importExtension === NO_EXTENSION ? '' : importExtension };
     const onWarning = (warning: string): void => printDiagnostic(`aeron-sbe: warning: ${warning}`, 'warn');
     const files = generateSbe(readSchemaFile(schema), { ...options, onWarning }, readIncludedFile);
-    const stale = findGeneratedFiles(directory).filter((name) => !files.some((file) => file.name === name));
-    const changed = files.filter(({ name, text }) => readText(join(directory, name)) !== text);
+    const obsoleteFileNames = findGeneratedFiles(directory).filter((name) => !files.some((file) => file.name === name));
+    const changedFiles = files.filter(({ name, text }) => readText(join(directory, name)) !== text);
     if (check) {
-      const outdatedNames = [...changed.map(({ name }) => name), ...stale];
+      const outdatedNames = [...changedFiles.map(({ name }) => name), ...obsoleteFileNames];
       context.print('', { directory, outdatedNames });
       return reportChanges(outdatedNames, schema, directory);
     }
     mkdirSync(directory, { recursive: true });
-    for (const { name, text } of changed) {
+    for (const { name, text } of changedFiles) {
       writeFileSync(join(directory, name), text);
     }
-    for (const name of stale) {
+    for (const name of obsoleteFileNames) {
       rmSync(join(directory, name));
     }
-    context.print(`${directory}: files=${files.length} changed=${changed.length} removed=${stale.length}`, {
-      directory,
-      files: files.length,
-      changed: changed.length,
-      removed: stale.length,
-    });
+    context.print(
+      `${directory}: files=${files.length} changed=${changedFiles.length} removed=${obsoleteFileNames.length}`,
+      {
+        directory,
+        files: files.length,
+        changed: changedFiles.length,
+        removed: obsoleteFileNames.length,
+      },
+    );
     return undefined;
   },
 };
@@ -78,7 +81,9 @@ if (process.argv[2] === 'print') {
 /** Lists the files that an earlier run generated, including those for messages that are no longer in the schema. */
 function findGeneratedFiles(directory: string): string[] {
   const names = readIfExists(() => readdirSync(directory)) ?? [];
-  return names.filter((name) => name.endsWith('.ts') && readText(join(directory, name))?.includes(GENERATED_MARK));
+  return names.filter(
+    (name) => name.endsWith('.ts') && readText(join(directory, name))?.includes(GENERATED_FILE_MARKER),
+  );
 }
 
 function reportChanges(names: readonly string[], schema: string, directory: string): number | undefined {

@@ -43,11 +43,11 @@ export const printProgram: Program<typeof settings> = {
 function parseHex(text: string): Uint8Array {
   const digits = text.replace(/0x|[\s:,]/g, '');
   const bytes = Buffer.from(digits, 'hex');
-  const rest = digits.slice(2 * bytes.length, 2 * bytes.length + 2);
-  if (rest !== '') {
+  const invalidDigits = digits.slice(2 * bytes.length, 2 * bytes.length + 2);
+  if (invalidDigits !== '') {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`the capture is not hexadecimal: offset=${bytes.length} text=${rest}`,
+      withFields`the capture is not hexadecimal: offset=${bytes.length} text=${invalidDigits}`,
     );
   }
   return bytes;

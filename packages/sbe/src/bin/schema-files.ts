@@ -9,8 +9,8 @@ const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', f
 /** Reads a file in the encoding that it declares. */
 export function readSchemaFile(path: string): SchemaFile {
   const bytes = readFileSync(path);
-  const declared = /^<\?xml[^>]*encoding=["'](?!utf)([\w-]+)/i.exec(bytes.toString('latin1'))?.[1];
-  const encoding = BYTE_ORDER_MARKS[bytes.toString('hex', 0, 2)] ?? declared;
+  const declaredEncoding = /^<\?xml[^>]*encoding=["'](?!utf)([\w-]+)/i.exec(bytes.toString('latin1'))?.[1];
+  const encoding = BYTE_ORDER_MARKS[bytes.toString('hex', 0, 2)] ?? declaredEncoding;
   return { path: normalize(path), text: new TextDecoder(encoding).decode(bytes) };
 }
 

@@ -4,7 +4,7 @@ import { AtomicBuffer, type SbeJson, SbeJsonReader } from '@aeron/codecs/sbe';
 import { AeronError, withFields } from '@aeron/core/internal';
 import { blockLayout, compositeLayout, type LayoutTypes } from '../emit/layouts.ts';
 import type { Definition } from '../model/model.ts';
-import type { ReadSchema } from '../schema/schema.ts';
+import type { ParsedSchema } from '../schema/schema.ts';
 import { parseEnumValue } from '../schema/values.ts';
 
 /** One message that was decoded from captured bytes. */
@@ -25,7 +25,7 @@ export interface DecodedMessage {
  * @throws AeronError INVALID_MESSAGE with the offset of the first message that can't be read.
  */
 export function* decodeMessages(
-  { schema, definitions, messages }: ReadSchema,
+  { schema, definitions, messages }: ParsedSchema,
   bytes: Uint8Array,
   start = 0,
   prefixLength = 0,
@@ -40,11 +40,11 @@ export function* decodeMessages(
   while (end !== bytes.length) {
     const offset = end + prefixLength;
     try {
-      const head = new SbeJsonReader(buffer, offset, isLittleEndian);
+      const headerReader = new SbeJsonReader(buffer, offset, isLittleEndian);
       const [schemaId, templateId, version] = [
-        head.peek(header.schemaId),
-        head.peek(header.templateId),
-        head.peek(header.version),
+        headerReader.peek(header.schemaId),
+        headerReader.peek(header.templateId),
+        headerReader.peek(header.version),
       ];
       const row = byTemplateId.get(templateId);
       if (schemaId !== schema.id || row === undefined) {
@@ -53,7 +53,12 @@ export function* decodeMessages(
         );
       }
       const reader = new SbeJsonReader(buffer, offset + header.length, isLittleEndian, version);
-      yield { offset, message: row.name, version, fields: reader.readBlock(row.layout, head.peek(header.blockLength)) };
+      yield {
+        offset,
+        message: row.name,
+        version,
+        fields: reader.readBlock(row.layout, headerReader.peek(header.blockLength)),
+      };
       end = reader.position;
     } catch (error) {
       throw error instanceof RangeError
@@ -67,13 +72,14 @@ export function* decodeMessages(
 }
 
 function layoutTypes(definitions: readonly Definition[]): LayoutTypes {
-  const find = <K extends Definition['kind']>(kind: K, name: string) =>
+  const findDefinition = <K extends Definition['kind']>(kind: K, name: string) =>
     definitions.find((each) => each.kind === kind && each.name === name) as Extract<Definition, { kind: K }>;
   const types: LayoutTypes = {
     enumeration: (name) =>
-      Object.fromEntries(find('sbe-enum', name).values.map((row) => [row.name, parseEnumValue(row.value)])),
-    flags: (name) => Object.fromEntries(find('sbe-set', name).bits.map((row) => [row.name, 1n << BigInt(row.bit)])),
-    composite: (name) => compositeLayout(find('sbe-composite', name), types),
+      Object.fromEntries(findDefinition('sbe-enum', name).values.map((row) => [row.name, parseEnumValue(row.value)])),
+    flags: (name) =>
+      Object.fromEntries(findDefinition('sbe-set', name).bits.map((row) => [row.name, 1n << BigInt(row.bit)])),
+    composite: (name) => compositeLayout(findDefinition('sbe-composite', name), types),
     elements: (group) => blockLayout(group, types),
   };
   return types;

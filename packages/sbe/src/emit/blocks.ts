@@ -4,24 +4,24 @@
  * that copy to and from plain objects.
  */
 import type { Block, Data, Field, Group, Schema } from '../model/model.ts';
-import { absentCheck, clearGaps, receivedChecks, setterGuard } from './checks.ts';
+import { clearGaps, emitAbsentMemberCheck, emitToObjectChecks, setterGuard } from './checks.ts';
 import { constantAccessor, fieldAccessors, isOmittable, plainField } from './fields.ts';
-import { writeNull } from './nulls.ts';
+import { emitWriteNull } from './nulls.ts';
 import {
   dataLength,
-  emptyParts,
+  emitReturnPartStart,
   emptyTail,
+  encodeEmptyParts,
   groupName,
-  lengthArgument,
+  lengthEncodingArgument,
   partsOf,
   prefixLength,
-  returnStart,
   type Scope,
 } from './parts.ts';
 import { body, getter, setter, withDocComment } from './source-text.ts';
 import { blockLengthIn, byVersion, statementsByVersion } from './versions.ts';
 
-const GET_DATA = { ascii: 'getAscii', latin1: 'getAscii', utf8: 'getUtf8', bytes: 'subarray' } as const;
+const DATA_GETTER_BY_ENCODING = { ascii: 'getAscii', latin1: 'getAscii', utf8: 'getUtf8', bytes: 'subarray' } as const;
 
 /** Emits the interface that describes a message or group element as a plain object. */
 export function fieldsInterface(block: Block, scope: Scope): string[] {
@@ -54,10 +54,10 @@ export function blockAccessors(block: Block, scope: Scope): string[][] {
 function groupAccessors(block: Block, scope: Scope, group: Group, index: number): string[][] {
   const { name, doc, sinceVersion } = group;
   const className = groupName(scope.name, group);
-  const returnEmpty = `return cursor.wrapNothing(${scope.schema.isForUsers ? 'this.actingVersion' : ''});`;
-  const older = sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, returnEmpty, '}'];
+  const returnEmpty = `return cursor.wrapNothing(${scope.schema.isUserSchema ? 'this.actingVersion' : ''});`;
+  const olderVersionGuard = sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, returnEmpty, '}'];
   return [
-    body(`get #${name}Start(): number`, returnStart(scope, block, index)),
+    body(`get #${name}Start(): number`, emitReturnPartStart(scope, block, index)),
     getter(
       name,
       className,
@@ -66,7 +66,7 @@ function groupAccessors(block: Block, scope: Scope, group: Group, index: number)
     ),
     body(
       `${name}With(cursor: ${className}): ${className}`,
-      [...older, `return cursor.wrap(this.buffer, this.#${name}Start, this.actingVersion);`],
+      [...olderVersionGuard, `return cursor.wrap(this.buffer, this.#${name}Start, this.actingVersion);`],
       `Moves a cursor that you keep to the start of \`${name}\`, which allocates nothing.`,
     ),
   ];
@@ -79,25 +79,25 @@ function dataType(data: Data): string {
 function dataAccessors(block: Block, scope: Scope, data: Data, index: number): string[][] {
   const { name, encoding, doc, sinceVersion } = data;
   const { schema } = scope;
-  const prefix = prefixLength(data);
+  const lengthPrefixBytes = prefixLength(data);
   const length = dataLength(data, schema, `this.${name}Offset`);
   const versionGuard = (absent: string): string[] =>
     sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
   const versionDoc = sinceVersion === 0 ? '' : `Since version ${sinceVersion}; empty from an older sender.`;
   const put = putData(data, scope);
-  const guard = schema.isForUsers ? setterGuard(data, `'${scope.name}'`) : [];
-  const setterType = schema.isForUsers && encoding !== 'bytes' ? 'string | Uint8Array' : dataType(data);
+  const guard = schema.isUserSchema ? setterGuard(data, `'${scope.name}'`) : [];
+  const setterType = schema.isUserSchema && encoding !== 'bytes' ? 'string | Uint8Array' : dataType(data);
   const parts = partsOf(block);
-  const hasTail = index < parts.length - 1 || scope.outerTail.length > 0;
-  const tailFrom = byVersion(
+  const hasFollowingParts = index < parts.length - 1 || scope.outerTail.length > 0;
+  const emptyTailOffset = byVersion(
     scope.versions.filter((version) => version >= sinceVersion),
-    (version) => `${emptyParts(parts.slice(0, index + 1), schema, version).length}`,
+    (version) => `${encodeEmptyParts(parts.slice(0, index + 1), schema, version).length}`,
   );
-  const writeEmptyTail = `this.buffer.putUint8Array(end, ${emptyTail(block, scope)}, ${tailFrom});`;
+  const writeEmptyTail = `this.buffer.putUint8Array(end, ${emptyTail(block, scope)}, ${emptyTailOffset});`;
   return [
     body(
       `get ${name}Offset(): number`,
-      returnStart(scope, block, index, ` + ${prefix}`),
+      emitReturnPartStart(scope, block, index, ` + ${lengthPrefixBytes}`),
       `Where the bytes of \`${name}\` start in the buffer.`,
     ),
     body(`get ${name}Length(): number`, [...versionGuard('0'), `return ${length};`]),
@@ -105,18 +105,21 @@ function dataAccessors(block: Block, scope: Scope, data: Data, index: number): s
       `get ${name}(): ${dataType(data)}`,
       [
         ...versionGuard(encoding === 'bytes' ? 'new Uint8Array(0)' : "''"),
-        `return this.buffer.${GET_DATA[encoding]}(this.${name}Offset, this.${name}Length);`,
+        `return this.buffer.${DATA_GETTER_BY_ENCODING[encoding]}(this.${name}Offset, this.${name}Length);`,
       ],
       `${doc} ${versionDoc}`.trim(),
     ),
-    setter(name, setterType, [...guard, ...(hasTail ? [`const end = ${put};`, writeEmptyTail] : [`${put};`])]),
+    setter(name, setterType, [
+      ...guard,
+      ...(hasFollowingParts ? [`const end = ${put};`, writeEmptyTail] : [`${put};`]),
+    ]),
   ];
 }
 
 function putData(data: Data, { name: owner, schema }: Scope): string {
   const { name, encoding, maxLength } = data;
   const call = (put: string, value: string): string =>
-    `${put}(this.buffer, this.${name}Offset, ${value}${lengthArgument(data, schema)})`;
+    `${put}(this.buffer, this.${name}Offset, ${value}${lengthEncodingArgument(data, schema)})`;
   if (maxLength === undefined) {
     return call(encoding === 'bytes' ? 'putByteData' : 'putAsciiData', 'value');
   }
@@ -124,24 +127,24 @@ function putData(data: Data, { name: owner, schema }: Scope): string {
 }
 
 function checkedData({ name, encoding, maxLength }: Data, owner: string, value: string): string {
-  const subject = `${owner}, '${name}', ${value}, ${maxLength}`;
-  return encoding === 'bytes' ? `checkBytes(${subject})` : `checkText(${subject}, '${encoding}')`;
+  const checkArguments = `${owner}, '${name}', ${value}, ${maxLength}`;
+  return encoding === 'bytes' ? `checkBytes(${checkArguments})` : `checkText(${checkArguments}, '${encoding}')`;
 }
 
 /**
  * Emits `toObject` and `set`, which copy all fields to and from a plain object.
  *
- * @param ownChecks additional validation statements for `toObject`.
+ * @param additionalChecks additional validation statements for `toObject`.
  */
-export function objectMethods(block: Block, scope: Scope, ownChecks: readonly string[] = []): string[][] {
+export function objectMethods(block: Block, scope: Scope, additionalChecks: readonly string[] = []): string[][] {
   const read = [
-    ...block.fields.map(toPlain),
+    ...block.fields.map(emitToObjectProperty),
     ...block.groups.map(({ name }) => `${name}: Array.from(this.${name}, (element) => element.toObject()),`),
     ...block.data.map(({ name, encoding }) => `${name}: this.${name}${encoding === 'bytes' ? '.slice()' : ''},`),
   ];
   const writeEmptyTail = `this.buffer.putUint8Array(this.offset + this.actingBlockLength, ${emptyTail(block, scope)});`;
   const owner = `'${scope.name}'`;
-  const prepare = statementsByVersion(scope.versions, (version) =>
+  const clearGapStatements = statementsByVersion(scope.versions, (version) =>
     clearGaps(
       block.fields.filter(({ sinceVersion }) => sinceVersion <= version),
       blockLengthIn(block, version),
@@ -152,18 +155,18 @@ export function objectMethods(block: Block, scope: Scope, ownChecks: readonly st
       ? `values.${name}`
       : `checkElements(${owner}, '${name}', values.${name}, ${counts.join(', ')})`;
   const write = [
-    ...(scope.schema.isForUsers ? prepare : []),
+    ...(scope.schema.isUserSchema ? clearGapStatements : []),
     ...(block.groups.length > 0 ? [writeEmptyTail] : []),
-    ...block.fields.map((field) => fromPlain(field, scope.schema, owner)),
+    ...block.fields.map((field) => emitSetStatement(field, scope.schema, owner)),
     ...block.groups.map((group) => {
       const add = `this.${group.name}.addAll(${elements(group)});`;
-      return scope.schema.isForUsers ? guardIfPresent(group, owner, add) : add;
+      return scope.schema.isUserSchema ? guardIfPresent(group, owner, add) : add;
     }),
     ...block.data.map(({ name }) => `this.${name} = values.${name};`),
   ];
   const checks = [
-    ...ownChecks,
-    ...block.fields.flatMap((field) => receivedChecks(field, owner)),
+    ...additionalChecks,
+    ...block.fields.flatMap((field) => emitToObjectChecks(field, owner)),
     ...block.groups.map((group) =>
       group.sinceVersion === 0
         ? `${elements(group)};`
@@ -171,12 +174,12 @@ export function objectMethods(block: Block, scope: Scope, ownChecks: readonly st
     ),
     ...block.data.map((data) => `${checkedData(data, owner, `values.${data.name}`)};`),
   ];
-  return plainMethods(scope.name, scope.schema, { read, checks, write });
+  return emitPlainObjectMethods(scope.name, scope.schema, { read, checks, write });
 }
 
 /** Returns the name of the parameter type of the generated `set` method. */
-export function inputType(name: string, { isForUsers }: Schema): string {
-  return isForUsers ? `SbeInput<${name}Fields>` : `${name}Fields`;
+export function inputType(name: string, { isUserSchema }: Schema): string {
+  return isUserSchema ? `SbeInput<${name}Fields>` : `${name}Fields`;
 }
 
 /**
@@ -184,31 +187,31 @@ export function inputType(name: string, { isForUsers }: Schema): string {
  * checks of the setters, so that a service can always re-encode a message that it has decoded. This repository's
  * internal schemas have no such checks.
  */
-export function plainMethods(
+export function emitPlainObjectMethods(
   name: string,
   schema: Schema,
   { read, checks, write }: Readonly<Record<'read' | 'checks' | 'write', readonly string[]>>,
 ): string[][] {
   const type = `${name}Fields`;
-  const guarded =
-    schema.isForUsers && checks.length > 0
+  const wrappedChecks =
+    schema.isUserSchema && checks.length > 0
       ? ['try {', ...checks, '} catch (error) {', 'throw invalidMessage(error);', '}']
       : [];
   if (read.length === 0) {
     return [
-      body(`toObject(): ${type}`, [...guarded, 'return {};']),
+      body(`toObject(): ${type}`, [...wrappedChecks, 'return {};']),
       body(`set(_values: ${type}): this`, [...write, 'return this;']),
     ];
   }
-  const doc = schema.isForUsers
+  const doc = schema.isUserSchema
     ? 'A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject.'
     : 'A copy, which stays valid when the buffer is used again.';
   return [
     body(
       `toObject(): ${type}`,
-      guarded.length === 0
+      wrappedChecks.length === 0
         ? ['return {', ...read, '};']
-        : ['const values = {', ...read, '};', ...guarded, 'return values;'],
+        : ['const values = {', ...read, '};', ...wrappedChecks, 'return values;'],
       doc,
     ),
     body(
@@ -220,7 +223,7 @@ export function plainMethods(
 }
 
 /** Emits the line that copies a field into the result of `toObject`. */
-export function toPlain({ name, type, absent, sinceVersion }: Field): string {
+export function emitToObjectProperty({ name, type, absent, sinceVersion }: Field): string {
   if (type.kind === 'number' && type.withExact) {
     return `${name}: exactValue(this.${name}Exact),`;
   }
@@ -232,20 +235,20 @@ export function toPlain({ name, type, absent, sinceVersion }: Field): string {
 }
 
 /** Emits the statement with which `set` writes a field. */
-export function fromPlain(field: Field, schema: Schema, owner: string): string {
+export function emitSetStatement(field: Field, schema: Schema, owner: string): string {
   const { name, type, absent, sinceVersion } = field;
   const value = `values.${name}`;
   if (type.kind !== 'composite') {
     return `this.${name} = ${value}${isOmittable(field, schema) && absent !== 'undefined' ? ` ?? ${absent}` : ''};`;
   }
   const set = `this.${name}${sinceVersion > 0 ? '?' : ''}.set(checkObject(${owner}, '${name}', ${value}));`;
-  const setOrNull = `if (${value} === undefined || ${value} === null) {\n${writeNull(field, schema)}\n} else {\n${set}\n}`;
+  const setOrNull = `if (${value} === undefined || ${value} === null) {\n${emitWriteNull(field, schema)}\n} else {\n${set}\n}`;
   return absent === '' ? set : guardIfPresent(field, owner, setOrNull);
 }
 
 /** Wraps the statement that writes a composite or group in a version check, as `setterGuard` does for other members. */
 function guardIfPresent(member: Field | Group, owner: string, statement: string): string {
-  const check = absentCheck(member, owner, `values.${member.name}`);
+  const check = emitAbsentMemberCheck(member, owner, `values.${member.name}`);
   return member.sinceVersion === 0
     ? statement
     : `if (this.actingVersion < ${member.sinceVersion}) {\n${check}\n} else {\n${statement}\n}`;

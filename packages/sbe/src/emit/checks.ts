@@ -11,7 +11,7 @@ const FLOAT_CHECKS: Readonly<Record<string, string>> = { f32: 'checkFloat', f64:
  * @param owner an expression for the name of the message, group or composite, for use in error messages.
  * @returns undefined for a field without checks.
  */
-export function checkedValue(
+export function emitCheckedValue(
   { name, type, range, nullValue }: Field,
   owner: string,
   value: string,
@@ -19,23 +19,23 @@ export function checkedValue(
   if (range === undefined) {
     return undefined;
   }
-  const subject = `${owner}, '${name}', ${value}`;
+  const checkArguments = `${owner}, '${name}', ${value}`;
   const limits = [range.min, range.max, ...(nullValue === undefined ? [] : [nullValue])];
   switch (type.kind) {
     case 'boolean':
-      return `checkBoolean(${subject})`;
+      return `checkBoolean(${checkArguments})`;
     case 'char':
-      return `checkChar(${subject}, ${limits.join(', ')})`;
+      return `checkChar(${checkArguments}, ${limits.join(', ')})`;
     case 'enum':
       return type.encoding === 'char'
-        ? `checkEnum<string>(${subject}, ${type.name}).charCodeAt(0)`
-        : `checkEnum(${subject}, ${type.name})`;
+        ? `checkEnum<string>(${checkArguments}, ${type.name}).charCodeAt(0)`
+        : `checkEnum(${checkArguments}, ${type.name})`;
     case 'number':
     case 'bigint':
     case 'array':
       return is64Bit(type.encoding)
-        ? `checkInt64(${subject}, ${limits.join('n, ')}n)`
-        : `${FLOAT_CHECKS[type.encoding] ?? 'checkInteger'}(${subject}, ${limits.join(', ')})`;
+        ? `checkInt64(${checkArguments}, ${limits.join('n, ')}n)`
+        : `${FLOAT_CHECKS[type.encoding] ?? 'checkInteger'}(${checkArguments}, ${limits.join(', ')})`;
     default:
       return undefined;
   }
@@ -45,9 +45,9 @@ export function checkedValue(
  * Emits an expression that checks the variable `element` of an array, and evaluates to the value to write. The null
  * value skips the range check, because an omitted optional array is read as an array of null values.
  */
-export function checkedElement(field: Field, owner: string): string {
+export function emitCheckedElement(field: Field, owner: string): string {
   const { type, absent, range } = field;
-  const checked = checkedValue(field, owner, 'element') ?? 'element';
+  const checked = emitCheckedValue(field, owner, 'element') ?? 'element';
   if (absent === '' || type.kind !== 'array') {
     return checked;
   }
@@ -62,19 +62,19 @@ export function checkedElement(field: Field, owner: string): string {
  * are the same checks as in the field's setter. Some fields need none: a composite checks its own members, and bytes,
  * booleans and sets can't be out of range.
  */
-export function receivedChecks(field: Field, owner: string): string[] {
+export function emitToObjectChecks(field: Field, owner: string): string[] {
   const { name, type, length, absent, flags } = field;
   const value = `values.${name}`;
   if (type.kind === 'text') {
     return [`checkText(${owner}, '${name}', ${value}, ${length}, '${type.encoding}');`];
   }
   if (type.kind === 'array') {
-    return [`for (const element of ${value}) {`, `void (${checkedElement(field, owner)});`, '}'];
+    return [`for (const element of ${value}) {`, `void (${emitCheckedElement(field, owner)});`, '}'];
   }
   if (flags !== undefined) {
     return [];
   }
-  const checked = type.kind === 'boolean' ? undefined : checkedValue(field, owner, value);
+  const checked = type.kind === 'boolean' ? undefined : emitCheckedValue(field, owner, value);
   const checks = [...(checked === undefined ? [] : [`${checked};`]), ...newerValueChecks(field, owner, value)];
   return absent === 'undefined' && checks.length > 0 ? [`if (${value} !== undefined) {`, ...checks, '}'] : checks;
 }
@@ -101,13 +101,13 @@ export function versionCheck({ name, sinceVersion }: Pick<Field, 'name' | 'since
 }
 
 /** Emits the statement that throws if a non-empty `value` is given for a member that the message's version lacks. */
-export function absentCheck(
+export function emitAbsentMemberCheck(
   { name, sinceVersion, flags }: Pick<Field, 'name' | 'sinceVersion' | 'flags'>,
   owner: string,
   value: string,
 ): string {
-  const hasValue = flags === undefined ? value : `Number(${value}) === 0 ? undefined : ${value}`;
-  return `checkAbsent(${owner}, '${name}', ${hasValue}, this.actingVersion, ${sinceVersion});`;
+  const valueOrUndefined = flags === undefined ? value : `Number(${value}) === 0 ? undefined : ${value}`;
+  return `checkAbsent(${owner}, '${name}', ${valueOrUndefined}, this.actingVersion, ${sinceVersion});`;
 }
 
 /**
@@ -117,7 +117,12 @@ export function absentCheck(
 export function setterGuard(member: Pick<Field, 'name' | 'sinceVersion' | 'flags'>, owner: string): string[] {
   return member.sinceVersion === 0
     ? []
-    : [`if (this.actingVersion < ${member.sinceVersion}) {`, absentCheck(member, owner, 'value'), 'return;', '}'];
+    : [
+        `if (this.actingVersion < ${member.sinceVersion}) {`,
+        emitAbsentMemberCheck(member, owner, 'value'),
+        'return;',
+        '}',
+      ];
 }
 
 /**
@@ -131,15 +136,15 @@ export function newerValueChecks({ name, flags, newerValues = [] }: Field, owner
   ]);
 }
 
-/** Emits statements that zero all bytes outside the `used` ranges. */
+/** Emits statements that zero all bytes outside the `usedRanges` ranges. */
 export function clearGaps(
-  used: readonly Pick<Field, 'offset' | 'length'>[],
+  usedRanges: readonly Pick<Field, 'offset' | 'length'>[],
   length: number,
   receiver = 'this.',
 ): string[] {
   const statements: string[] = [];
   let end = 0;
-  for (const next of [...used, { offset: length, length: 0 }].sort((a, b) => a.offset - b.offset)) {
+  for (const next of [...usedRanges, { offset: length, length: 0 }].sort((a, b) => a.offset - b.offset)) {
     if (next.offset > end) {
       statements.push(`${receiver}buffer.setMemory(${emitOffset(`${receiver}offset`, end)}, ${next.offset - end}, 0);`);
     }

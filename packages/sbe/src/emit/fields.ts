@@ -5,8 +5,8 @@
 import { type Constant, ENCODING_LENGTH, type Field, type FieldType, type Schema } from '../model/model.ts';
 import { is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 import {
-  checkedElement,
-  checkedValue,
+  emitCheckedElement,
+  emitCheckedValue,
   newerValueChecks,
   setterGuard,
   versionCheck,
@@ -21,8 +21,8 @@ function canBeUndefined(field: Field): boolean {
 }
 
 /** Whether `set` accepts an object without the field. */
-export function isOmittable({ absent }: Field, { isForUsers }: Schema): boolean {
-  return isForUsers && absent !== '';
+export function isOmittable({ absent }: Field, { isUserSchema }: Schema): boolean {
+  return isUserSchema && absent !== '';
 }
 
 /** Returns the TypeScript type of a field in a plain object. */
@@ -39,7 +39,7 @@ function plainType(field: Field, schema: Schema): string {
       return `${type.name}Fields`;
     default: {
       const isExact = type.kind === 'number' && type.withExact;
-      return isExact ? 'number | bigint' : singleValue(type, field.nullValue, schema, '').type;
+      return isExact ? 'number | bigint' : scalarExpressions(type, field.nullValue, schema, '').type;
     }
   }
 }
@@ -59,20 +59,20 @@ export function plainField(field: Field, schema: Schema): string {
 export function fieldAccessors(field: Field, schema: Schema, owner: string): string[][] {
   const { name, type, offset, length } = field;
   const at = offset === 0 ? 'this.offset' : `this.offset + ${offset}`;
-  if (isSingle(type)) {
-    return singleAccessors(field, singleValue(type, field.nullValue, schema, at), schema, at, owner);
+  if (isScalar(type)) {
+    return scalarAccessors(field, scalarExpressions(type, field.nullValue, schema, at), schema, at, owner);
   }
-  const subject = `${owner}, '${name}', value, ${length}`;
+  const checkArguments = `${owner}, '${name}', value, ${length}`;
   const put = (octets: string): string => `putFixedOctets(this.buffer, ${at}, ${length}, ${octets});`;
   switch (type.kind) {
     case 'text':
       return [
-        versioned(field, 'string', `getFixedText(this.buffer, ${at}, ${length}, '${type.encoding}')`),
+        emitVersionedGetter(field, 'string', `getFixedText(this.buffer, ${at}, ${length}, '${type.encoding}')`),
         setter(name, 'string | Uint8Array', [
           ...setterGuard(field, owner),
-          put(`checkText(${subject}, '${type.encoding}')`),
+          put(`checkText(${checkArguments}, '${type.encoding}')`),
         ]),
-        versioned(
+        emitVersionedGetter(
           {
             ...field,
             name: `${name}Bytes`,
@@ -85,17 +85,17 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
       ];
     case 'bytes':
       return [
-        versioned(field, 'Uint8Array', `this.buffer.subarray(${at}, ${length})`),
+        emitVersionedGetter(field, 'Uint8Array', `this.buffer.subarray(${at}, ${length})`),
         setter(name, 'Uint8Array', [
           ...setterGuard(field, owner),
           ...nullIfEmpty(field, schema),
-          put(`checkBytes(${subject})`),
+          put(`checkBytes(${checkArguments})`),
         ]),
       ];
     case 'array':
       return arrayAccessors(field, type, schema, at, owner);
     case 'composite': {
-      const orNull = field.sinceVersion > 0 ? ' | undefined' : '';
+      const undefinedTypeSuffix = field.sinceVersion > 0 ? ' | undefined' : '';
       const path = owner.startsWith("'") ? `${owner.slice(0, -1)}.${name}'` : `\`\${${owner}}.${name}\``;
       const versionGuard =
         field.sinceVersion > 0 ? [`if (this.actingVersion < ${field.sinceVersion}) {`, 'return undefined;', '}'] : [];
@@ -104,7 +104,7 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
       return [
         [`#${name}Window: ${type.name}Flyweight | undefined;`],
         body(
-          `get ${name}(): ${type.name}Flyweight${orNull}`,
+          `get ${name}(): ${type.name}Flyweight${undefinedTypeSuffix}`,
           [...versionGuard, create, `return this.#${name}Window.wrap(this.buffer, ${at}, this.actingVersion);`],
           docOf(field),
         ),
@@ -113,19 +113,19 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
   }
 }
 
-function singleAccessors(field: Field, value: Value, schema: Schema, at: string, owner: string): string[][] {
+function scalarAccessors(field: Field, value: Value, schema: Schema, at: string, owner: string): string[][] {
   const altGetter = alternateGetter(field, schema, at);
-  const takesBoth = altGetter !== undefined || (schema.isForUsers && value.type === 'bigint');
-  const setterType = takesBoth ? 'number | bigint' : value.type;
-  const blocks = [readValue(field, value)];
+  const acceptsNumberOrBigint = altGetter !== undefined || (schema.isUserSchema && value.type === 'bigint');
+  const setterType = acceptsNumberOrBigint ? 'number | bigint' : value.type;
+  const blocks = [emitScalarGetter(field, value)];
   if (altGetter !== undefined) {
     const isExact = altGetter.value.type === 'bigint';
     const doc = isExact ? `All 64 bits of \`${field.name}\`.` : `\`${field.name}\` as a number, exact to 2^53.`;
     const absent = isExact && !canBeUndefined(field) ? `${field.absent}n` : field.absent;
-    blocks.push(readValue({ ...field, name: altGetter.name, doc, absent }, altGetter.value));
+    blocks.push(emitScalarGetter({ ...field, name: altGetter.name, doc, absent }, altGetter.value));
   }
-  const guard = schema.isForUsers ? [...setterGuard(field, owner), ...newerValueChecks(field, owner)] : [];
-  const encoded = checkedValue(field, owner, 'value') ?? value.encode('value');
+  const guard = schema.isUserSchema ? [...setterGuard(field, owner), ...newerValueChecks(field, owner)] : [];
+  const encoded = emitCheckedValue(field, owner, 'value') ?? value.encode('value');
   if (!canBeUndefined(field)) {
     return [...blocks, setter(field.name, setterType, [...guard, value.write(encoded)])];
   }
@@ -133,28 +133,30 @@ function singleAccessors(field: Field, value: Value, schema: Schema, at: string,
   return [...blocks, setter(field.name, `${setterType} | undefined`, [...guard, value.write(wire)])];
 }
 
-function readValue(field: Field, value: Value): string[] {
+function emitScalarGetter(field: Field, value: Value): string[] {
   const { name, sinceVersion, absent, nullValue } = field;
   const type = canBeUndefined(field) ? `${value.type} | undefined` : value.type;
   if (nullValue === undefined) {
-    return versioned(field, type, withoutNewerFlags(field, value.decode(value.wire)));
+    return emitVersionedGetter(field, type, withoutNewerFlags(field, value.decode(value.wire)));
   }
   const versionGuard =
     sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
-  const result = `return ${emitIsNull(value, 'value')} ? ${absent} : ${operand(value.decode('value'))};`;
+  const result = `return ${emitIsNull(value, 'value')} ? ${absent} : ${parenthesizeCast(value.decode('value'))};`;
   return body(`get ${name}(): ${type}`, [...versionGuard, `const value = ${value.wire};`, result], docOf(field));
 }
 
 /** Emits a getter. If the sender's schema version lacks the field, the getter returns the default in `field.absent`. */
-function versioned(field: Field, type: string, expression: string): string[] {
+function emitVersionedGetter(field: Field, type: string, expression: string): string[] {
   const { name, sinceVersion, absent } = field;
   const result =
-    sinceVersion === 0 ? expression : `this.actingVersion < ${sinceVersion} ? ${absent} : ${operand(expression)}`;
+    sinceVersion === 0
+      ? expression
+      : `this.actingVersion < ${sinceVersion} ? ${absent} : ${parenthesizeCast(expression)}`;
   return getter(name, type, result, docOf(field));
 }
 
 /** Puts an expression in parentheses if it ends with a cast, so that it can be part of a larger expression. */
-function operand(expression: string): string {
+function parenthesizeCast(expression: string): string {
   return / as \w+$/.test(expression) ? `(${expression})` : expression;
 }
 
@@ -188,11 +190,11 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
     isBigint && is64Bit(encoding)
       ? readBigint(encoding, isLittleEndian, elementAt)
       : readNumber(encoding, isLittleEndian, elementAt);
-  const wire = checkedElement(field, owner);
-  const to = `${at} + index * ${ENCODING_LENGTH[encoding]}`;
+  const wire = emitCheckedElement(field, owner);
+  const writeOffsetExpr = `${at} + index * ${ENCODING_LENGTH[encoding]}`;
   const write = is64Bit(encoding)
-    ? writeInt64(isLittleEndian, to, wire)
-    : writeNumber(encoding, isLittleEndian, to, wire);
+    ? writeInt64(isLittleEndian, writeOffsetExpr, wire)
+    : writeNumber(encoding, isLittleEndian, writeOffsetExpr, wire);
   const versionGuard = sinceVersion === 0 ? '' : `this.actingVersion < ${sinceVersion} ? [] : `;
   return [
     getter(
@@ -238,12 +240,12 @@ export interface Value {
   readonly nullLiteral: { readonly read: string; readonly written: string };
 }
 
-type SingleType = Exclude<FieldType, { readonly kind: 'text' | 'bytes' | 'array' | 'composite' }>;
+type ScalarType = Exclude<FieldType, { readonly kind: 'text' | 'bytes' | 'array' | 'composite' }>;
 
 const identity = (value: string): string => value;
 
 /** Whether a field is a scalar: it is not text, bytes, an array or a composite. */
-function isSingle(type: FieldType): type is SingleType {
+function isScalar(type: FieldType): type is ScalarType {
   return !['text', 'bytes', 'array', 'composite'].includes(type.kind);
 }
 
@@ -252,7 +254,7 @@ function isSingle(type: FieldType): type is SingleType {
  *
  * @param at an expression for the value's offset in the buffer.
  */
-function singleValue(type: SingleType, nullValue: string | undefined, schema: Schema, at: string): Value {
+function scalarExpressions(type: ScalarType, nullValue: string | undefined, schema: Schema, at: string): Value {
   const { isLittleEndian } = schema;
   const nullLiteral = nullLiteralsOf(type, nullValue ?? '');
   if (type.kind === 'bigint') {
@@ -262,7 +264,7 @@ function singleValue(type: SingleType, nullValue: string | undefined, schema: Sc
       decode: identity,
       encode: identity,
       write: (wire) =>
-        schema.isForUsers ? writeInt64(isLittleEndian, at, wire) : `this.buffer.putBigInt64(${at}, ${wire});`,
+        schema.isUserSchema ? writeInt64(isLittleEndian, at, wire) : `this.buffer.putBigInt64(${at}, ${wire});`,
       nullLiteral,
     };
   }
@@ -274,7 +276,7 @@ function singleValue(type: SingleType, nullValue: string | undefined, schema: Sc
   const isChar = type.kind === 'char' || type.encoding === 'char';
   const encoding = type.kind === 'char' || type.encoding === 'char' ? 'u8' : type.encoding;
   const takesBigint =
-    is64Bit(encoding) && (schema.isForUsers || nullValue !== undefined || (type.kind === 'number' && type.withExact));
+    is64Bit(encoding) && (schema.isUserSchema || nullValue !== undefined || (type.kind === 'number' && type.withExact));
   const cast = type.kind === 'enum' && !type.isOpen ? ` as ${type.name}` : '';
   const decode = isChar
     ? (wire: string): string => `String.fromCharCode(${wire})${cast}`
@@ -296,7 +298,7 @@ function singleValue(type: SingleType, nullValue: string | undefined, schema: Sc
   };
 }
 
-function typeName(type: Exclude<SingleType, { readonly kind: 'bigint' }>): string {
+function typeName(type: Exclude<ScalarType, { readonly kind: 'bigint' }>): string {
   if (type.kind === 'enum') {
     return type.isOpen ? 'number' : type.name;
   }
@@ -307,7 +309,7 @@ function typeName(type: Exclude<SingleType, { readonly kind: 'bigint' }>): strin
  * Returns the source text of the null value, for reading and for writing. A 64-bit null value is always written as a
  * bigint. For comparison, it is a number if the getter returns a number.
  */
-function nullLiteralsOf(type: SingleType, nullValue: string): Value['nullLiteral'] {
+function nullLiteralsOf(type: ScalarType, nullValue: string): Value['nullLiteral'] {
   const is64 = type.kind !== 'char' && is64Bit(type.encoding);
   const written = is64 ? `${nullValue}n` : nullValue;
   return { read: type.kind !== 'number' || !is64 ? written : numberLiteral(nullValue), written };
@@ -343,11 +345,11 @@ function alternateGetter(field: Field, schema: Schema, at: string): { name: stri
   const { name, type, nullValue } = field;
   if (type.kind === 'number' && type.withExact && is64Bit(type.encoding)) {
     const exact = { kind: 'bigint', encoding: type.encoding, withNumber: false } as const;
-    return { name: `${name}Exact`, value: singleValue(exact, nullValue, schema, at) };
+    return { name: `${name}Exact`, value: scalarExpressions(exact, nullValue, schema, at) };
   }
   if (type.kind === 'bigint' && type.withNumber) {
     const number = { kind: 'number', encoding: type.encoding, withExact: false } as const;
-    return { name: `${name}Number`, value: singleValue(number, nullValue, schema, at) };
+    return { name: `${name}Number`, value: scalarExpressions(number, nullValue, schema, at) };
   }
   return undefined;
 }

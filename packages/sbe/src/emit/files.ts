@@ -4,7 +4,7 @@ import type { Definition, Message, Named, Schema } from '../model/model.ts';
 import { kebab } from '../model/names.ts';
 import { format } from './format.ts';
 import { emitMessage } from './messages.ts';
-import { byModule } from './source-text.ts';
+import { sortByModuleName } from './source-text.ts';
 import { emitComposite, emitEnumeration, emitFlagSet, emitSchema } from './types.ts';
 
 /** The file heading and the import paths of the generated code. */
@@ -75,11 +75,15 @@ const RUNTIME_EXPORTS = [
 
 const COMMENT_OR_STRING = /\/\*[\s\S]*?(?:\*\/|$)|'[^'\n]*'|"(?:\\.|[^"\\\n])*"?|`[^`]*`/g;
 /** Matches the identifiers in generated code, except for property names. */
-const REFERENCE = /(?<![\w.#]|^[gs]et )[A-Za-z_]\w*(?!\w|\??:)/gm;
+const IDENTIFIER_PATTERN = /(?<![\w.#]|^[gs]et )[A-Za-z_]\w*(?!\w|\??:)/gm;
 
 /** Emits the file of an enumeration, set, composite or message. */
-export function emitDefinition(definition: Definition, others: readonly Definition[], target: Target): EmittedFile {
-  return file(definition, snippetsOf(definition), others, target);
+export function emitDefinition(
+  definition: Definition,
+  allDefinitions: readonly Definition[],
+  target: Target,
+): EmittedFile {
+  return file(definition, snippetsOf(definition), allDefinitions, target);
 }
 
 function snippetsOf(definition: Definition): string[][] {
@@ -102,33 +106,33 @@ export function emitSchemaFile(schema: Schema, messages: readonly Message[], tar
 
 /** Emits `index.ts`, which re-exports all other files. */
 export function emitIndex(files: readonly EmittedFile[], heading: string, extension: string): EmittedFile {
-  const modules = byModule(files.map(({ name }) => name.replace(/\.ts$/, extension)));
+  const modules = sortByModuleName(files.map(({ name }) => name.replace(/\.ts$/, extension)));
   return { name: 'index.ts', text: `${heading}\n${modules.map((name) => `export * from './${name}';`).join('\n')}\n` };
 }
 
 function file(
   current: Named,
   snippets: readonly string[][],
-  others: readonly Definition[],
+  allDefinitions: readonly Definition[],
   target: Target,
 ): EmittedFile {
   const code = snippets.map((snippet) => snippet.join('\n')).join('\n\n');
-  const used = new Set(code.replace(COMMENT_OR_STRING, '').match(REFERENCE));
+  const usedIdentifiers = new Set(code.replace(COMMENT_OR_STRING, '').match(IDENTIFIER_PATTERN));
   const importable: [module: string, names: readonly string[]][] = [
     [target.bufferModule, ['type AtomicBuffer']],
     [target.flyweightModule, RUNTIME_EXPORTS],
     [target.schemaModule, ['type SbeSchema']],
   ];
-  for (const other of others.filter((definition) => definition !== current)) {
+  for (const other of allDefinitions.filter((definition) => definition !== current)) {
     importable.push([`./${moduleOf(other)}${target.extension}`, exportsOf(other)]);
   }
   const imports = new Map<string, string[]>();
   for (const [module, names] of importable) {
-    for (const name of names.filter((offered) => used.has(offered.replace('type ', '')))) {
+    for (const name of names.filter((offered) => usedIdentifiers.has(offered.replace('type ', '')))) {
       imports.set(module, [...(imports.get(module) ?? []), name]);
     }
   }
-  const lines = Array.from(imports, ([module, names]) => importOf(names, module));
+  const lines = Array.from(imports, ([module, names]) => emitImport(names, module));
   const name = `${moduleOf(current)}.ts`;
   const text = format(name, `${lines.join('\n')}\n\n${code}\n`);
   return { name, text: `${target.heading(current.name)}\n${lines.length === 0 ? '\n' : ''}${text}` };
@@ -142,7 +146,7 @@ function exportsOf({ kind, name }: Definition): string[] {
   return kind === 'sbe-enum' || kind === 'sbe-set' ? [name] : [`type ${name}Fields`, `${name}Flyweight`];
 }
 
-function importOf(names: readonly string[], module: string): string {
+function emitImport(names: readonly string[], module: string): string {
   return names.every((name) => name.startsWith('type '))
     ? `import type { ${names.map((name) => name.replace('type ', '')).join(', ')} } from '${module}';`
     : `import { ${names.join(', ')} } from '${module}';`;

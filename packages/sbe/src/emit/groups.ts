@@ -2,25 +2,25 @@
 /** Emits the class of a repeating group. The class is a flyweight that acts as a cursor over the group's elements. */
 import { type Block, ENCODING_LENGTH, type Encoding, type Group } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
-import { emitOffset, readHeader, readNumber, writeNumber } from '../model/numbers.ts';
+import { emitHeaderFieldRead, emitOffset, readNumber, writeNumber } from '../model/numbers.ts';
 import { blockAccessors, fieldsInterface, inputType, objectMethods } from './blocks.ts';
 import { versionCheck } from './checks.ts';
 import { blockJson } from './json.ts';
 import {
+  emitReturnPartStart,
   emptyTail,
   emptyTailConstants,
   groupName,
   isGroup,
-  lengthArgument,
+  lengthEncodingArgument,
   partsOf,
   requiredBlockLength,
-  returnStart,
   type Scope,
 } from './parts.ts';
 import { body, getter, joinMembers, withDocComment } from './source-text.ts';
 
 /** Largest number of elements that this implementation writes. */
-const MAX_COUNT = 2 ** 31 - 1;
+const MAX_GROUP_ELEMENTS = 2 ** 31 - 1;
 
 /**
  * Emits the top-level snippets of a group: first those of its nested groups, then its own.
@@ -32,26 +32,26 @@ export function emitGroup(outer: Scope, block: Block, group: Group, index: numbe
   const name = groupName(outer.name, group);
   const outerTail = [...partsOf(block).slice(index + 1), ...outer.outerTail];
   const scope: Scope = { ...outer, name, emptyTail: `${upperSnake(name)}_EMPTY_TAIL`, outerTail };
-  const hasTail = partsOf(group).length + outerTail.length > 0;
+  const hasFollowingParts = partsOf(group).length + outerTail.length > 0;
   const doc = `The elements of \`${group.name}\` of a ${outer.name}, one at a time.`;
   return [
     ...group.groups.flatMap((inner, innerIndex) => emitGroup(scope, group, inner, innerIndex)),
-    ...(hasTail ? [emptyTailConstants(group, scope, `an element of ${name}`)] : []),
+    ...(hasFollowingParts ? [emptyTailConstants(group, scope, `an element of ${name}`)] : []),
     fieldsInterface(group, scope),
-    withDocComment(doc, emitClass(group, scope, hasTail, outer.name)),
+    withDocComment(doc, emitClass(group, scope, hasFollowingParts, outer.name)),
   ];
 }
 
-function emitClass(group: Group, scope: Scope, hasTail: boolean, owner: string): string[] {
+function emitClass(group: Group, scope: Scope, hasFollowingParts: boolean, owner: string): string[] {
   const members = [
     ...wrapMembers(group, scope),
     ...iterationMembers(),
-    ...addMembers(group, scope, hasTail, owner),
+    ...elementAddingMembers(group, scope, hasFollowingParts, owner),
     ...positionMembers(group, scope),
     ...blockAccessors(group, scope),
     ...objectMethods(group, scope),
     ...blockJson(group, scope, scope.name),
-    endFunction(group, scope),
+    emitEndMethod(group, scope),
   ];
   return [`export class ${scope.name} {`, ...joinMembers(members), '}'];
 }
@@ -76,9 +76,9 @@ function wrapMembers(group: Group, { schema }: Scope): string[][] {
       [
         'this.buffer = buffer;',
         `this.offset = start + ${header.length};`,
-        `this.actingBlockLength = ${readHeader(header.blockLength, schema)};`,
+        `this.actingBlockLength = ${emitHeaderFieldRead(header.blockLength, schema)};`,
         'this.actingVersion = actingVersion;',
-        `this.count = ${readHeader(header.count, schema)};`,
+        `this.count = ${emitHeaderFieldRead(header.count, schema)};`,
         'this.#start = start;',
         'this.#passed = 0;',
         'return this;',
@@ -89,9 +89,9 @@ function wrapMembers(group: Group, { schema }: Scope): string[][] {
       ? []
       : [
           body(
-            `wrapNothing(${schema.isForUsers ? 'actingVersion: number' : ''}): this`,
+            `wrapNothing(${schema.isUserSchema ? 'actingVersion: number' : ''}): this`,
             [
-              ...(schema.isForUsers ? ['this.actingVersion = actingVersion;'] : []),
+              ...(schema.isUserSchema ? ['this.actingVersion = actingVersion;'] : []),
               'this.buffer = NO_BUFFER;',
               'this.count = 0;',
               'this.#passed = 0;',
@@ -119,16 +119,16 @@ function iterationMembers(): string[][] {
   ];
 }
 
-function addMembers(group: Group, scope: Scope, hasTail: boolean, owner: string): string[][] {
+function elementAddingMembers(group: Group, scope: Scope, hasFollowingParts: boolean, owner: string): string[][] {
   const { header, counts } = group;
-  const countAt = emitOffset('this.#start', header.count.offset);
+  const countOffsetExpr = emitOffset('this.#start', header.count.offset);
   return [
     body(
       'add(): this',
       [
-        ...(scope.schema.isForUsers ? versionCheck(group, `'${owner}'`) : []),
+        ...(scope.schema.isUserSchema ? versionCheck(group, `'${owner}'`) : []),
         // The generated code reads the count again, because another cursor may have added elements.
-        `this.count = ${readNumber(header.count.encoding, scope.schema.isLittleEndian, countAt)};`,
+        `this.count = ${readNumber(header.count.encoding, scope.schema.isLittleEndian, countOffsetExpr)};`,
         'while (this.hasNext) {',
         'this.#advance();',
         '}',
@@ -136,9 +136,9 @@ function addMembers(group: Group, scope: Scope, hasTail: boolean, owner: string)
         `throw new RangeError(\`too many elements in ${scope.name}: count=\${this.count}\`);`,
         '}',
         'this.count++;',
-        writeNumber(header.count.encoding, scope.schema.isLittleEndian, countAt, 'this.count'),
+        writeNumber(header.count.encoding, scope.schema.isLittleEndian, countOffsetExpr, 'this.count'),
         'this.#advance();',
-        ...(hasTail
+        ...(hasFollowingParts
           ? [`this.buffer.putUint8Array(this.offset + this.actingBlockLength, ${emptyTail(group, scope)});`]
           : []),
         'return this;',
@@ -162,7 +162,11 @@ function positionMembers(group: Group, scope: Scope): string[][] {
       'this.#passed++;',
       'return this;',
     ]),
-    body('get #end(): number', returnStart(scope, group, partsOf(group).length), 'Where the current element ends.'),
+    body(
+      'get #end(): number',
+      emitReturnPartStart(scope, group, partsOf(group).length),
+      'Where the current element ends.',
+    ),
     body(
       `*[Symbol.iterator](): Generator<${scope.name}>`,
       [
@@ -184,10 +188,10 @@ function positionMembers(group: Group, scope: Scope): string[][] {
 
 /** Returns the largest element count for an encoding. SBE reserves the encoding's largest value for "no value". */
 function maxCount(encoding: Encoding): number {
-  return Math.min(MAX_COUNT, 2 ** (8 * ENCODING_LENGTH[encoding]) - 2);
+  return Math.min(MAX_GROUP_ELEMENTS, 2 ** (8 * ENCODING_LENGTH[encoding]) - 2);
 }
 
-function endFunction(group: Group, scope: Scope): string[] {
+function emitEndMethod(group: Group, scope: Scope): string[] {
   const { header } = group;
   const signature =
     'static end(buffer: AtomicBuffer, start: number, actingVersion: number, limit = buffer.capacity): number';
@@ -198,7 +202,7 @@ function endFunction(group: Group, scope: Scope): string[] {
   const steps = parts.flatMap((part, index) => {
     const step = isGroup(part)
       ? `end = ${groupName(scope.name, part)}.end(buffer, end, actingVersion, limit);`
-      : `end = dataEnd(buffer, end, limit${lengthArgument(part, scope.schema)});`;
+      : `end = dataEnd(buffer, end, limit${lengthEncodingArgument(part, scope.schema)});`;
     const conditions = [
       ...(index === 0 ? [] : ['end >= 0']),
       ...(part.sinceVersion === 0 ? [] : [`actingVersion >= ${part.sinceVersion}`]),
@@ -214,21 +218,24 @@ function endFunction(group: Group, scope: Scope): string[] {
     'return end > limit ? -1 : end;',
   ];
   // Reject an implausibly large count: elements can be 0 bytes long, so the message length does not bound the count.
-  const tooMany = ['if (count > 0xffff && count > limit - start) {', 'return -1;', '}'];
-  const fixed = [`const end = start + ${header.length} + count * blockLength;`, 'return end > limit ? -1 : end;'];
+  const countGuard = ['if (count > 0xffff && count > limit - start) {', 'return -1;', '}'];
+  const fixedLengthBody = [
+    `const end = start + ${header.length} + count * blockLength;`,
+    'return end > limit ? -1 : end;',
+  ];
   return body(
     usesVersion ? signature : signature.replace('actingVersion', '_actingVersion'),
     [
       `if (start + ${header.length} > limit) {`,
       'return -1;',
       '}',
-      `const blockLength = ${readHeader(header.blockLength, scope.schema)};`,
-      `const count = ${readHeader(header.count, scope.schema)};`,
+      `const blockLength = ${emitHeaderFieldRead(header.blockLength, scope.schema)};`,
+      `const count = ${emitHeaderFieldRead(header.count, scope.schema)};`,
       `if (count > 0 && blockLength < ${minBlockLength.includes('?') ? `(${minBlockLength})` : minBlockLength}) {`,
       'return -1;',
       '}',
-      ...(ENCODING_LENGTH[header.count.encoding] > 2 ? tooMany : []),
-      ...(parts.length === 0 ? fixed : loop),
+      ...(ENCODING_LENGTH[header.count.encoding] > 2 ? countGuard : []),
+      ...(parts.length === 0 ? fixedLengthBody : loop),
     ],
     'Where the group with its header at `start` ends, or -1 if it does not end before `limit`.',
   );

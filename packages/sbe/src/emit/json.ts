@@ -6,38 +6,46 @@ import { blockLayout, compositeLayout, type LayoutTypes } from './layouts.ts';
 import { groupName, type Scope } from './parts.ts';
 import { body, withDocComment } from './source-text.ts';
 
-const DOC = 'For `JSON.stringify`: enumerations by name, 64-bit integers and decimals as exact strings.';
+const TO_JSON_DOC = 'For `JSON.stringify`: enumerations by name, 64-bit integers and decimals as exact strings.';
 /** Maps each placeholder object in a layout to the identifier that replaces it in the generated code. */
-const REFERENCES = new WeakMap<object, string>();
+const IDENTIFIER_BY_PLACEHOLDER = new WeakMap<object, string>();
 
-function reference(source: string): Record<string, never> {
+function placeholderFor(source: string): Record<string, never> {
   const placeholder = {};
-  REFERENCES.set(placeholder, source);
+  IDENTIFIER_BY_PLACEHOLDER.set(placeholder, source);
   return placeholder;
 }
 
-function typesIn(owner: string): LayoutTypes {
+function placeholderLayoutTypes(owner: string): LayoutTypes {
   return {
-    enumeration: reference,
-    flags: reference,
-    composite: (name) => reference(`${name}Flyweight.LAYOUT`),
-    elements: (group) => reference(`${groupName(owner, group)}.LAYOUT`),
+    enumeration: placeholderFor,
+    flags: placeholderFor,
+    composite: (name) => placeholderFor(`${name}Flyweight.LAYOUT`),
+    elements: (group) => placeholderFor(`${groupName(owner, group)}.LAYOUT`),
   };
 }
 
 /** Emits `LAYOUT` and `toJSON` for the class `className` of a message or group. */
 export function blockJson(block: Block, { schema, name }: Scope, className: string): string[][] {
-  if (!schema.isForUsers) {
+  if (!schema.isUserSchema) {
     return [];
   }
   const reader = `const reader = new SbeJsonReader(this.buffer, this.offset, ${schema.isLittleEndian}, this.actingVersion);`;
   const read = [reader, `return reader.readBlock(${className}.LAYOUT, this.actingBlockLength);`];
-  const all = ['if (this.#passed === 0) {', 'return Array.from(this, (element) => element.toJSON());', '}'];
+  const returnAllElements = [
+    'if (this.#passed === 0) {',
+    'return Array.from(this, (element) => element.toJSON());',
+    '}',
+  ];
   return [
-    layoutMember(blockLayout(block, typesIn(name))),
+    layoutMember(blockLayout(block, placeholderLayoutTypes(name))),
     'header' in block
-      ? body('toJSON(): SbeJsonValue', [...all, ...read], 'The current element in JSON; all of them before the first.')
-      : body('toJSON(): SbeJson', read, DOC),
+      ? body(
+          'toJSON(): SbeJsonValue',
+          [...returnAllElements, ...read],
+          'The current element in JSON; all of them before the first.',
+        )
+      : body('toJSON(): SbeJson', read, TO_JSON_DOC),
   ];
 }
 
@@ -46,11 +54,11 @@ export function compositeJson(composite: Composite): string[][] {
   const { name, schema, length } = composite;
   const reader = `new SbeJsonReader(this.buffer, this.offset, ${schema.isLittleEndian}, this.actingVersion)`;
   return [
-    layoutMember(compositeLayout(composite, typesIn(name))),
+    layoutMember(compositeLayout(composite, placeholderLayoutTypes(name))),
     body(
       'toJSON(): SbeJson | string | null',
       [`return ${reader}.readComposite(${name}Flyweight.LAYOUT, ${length});`],
-      DOC,
+      TO_JSON_DOC,
     ),
   ];
 }
@@ -66,7 +74,7 @@ export function literal(value: unknown): string {
   }
   if (typeof value === 'object' && value !== null) {
     const members = Object.entries(value).map(([name, member]) => `${name}: ${literal(member)}`);
-    return REFERENCES.get(value) ?? `{ ${members.join(', ')} }`;
+    return IDENTIFIER_BY_PLACEHOLDER.get(value) ?? `{ ${members.join(', ')} }`;
   }
   return typeof value === 'string' ? JSON.stringify(value) : `${value}${typeof value === 'bigint' ? 'n' : ''}`;
 }

@@ -24,14 +24,14 @@ export function blockLayout(block: Block, types: LayoutTypes): SbeLayout {
       count,
       elementBytes: group.blockLength,
       elements: types.elements(group),
-      ...since(group),
+      ...sinceVersionProperty(group),
     };
   });
   const data = block.data.map((one) => ({
     name: one.name,
     lengthEncoding: one.lengthEncoding,
     as: one.encoding,
-    ...since(one),
+    ...sinceVersionProperty(one),
   }));
   return { ...fixedLayout(block, types), ...(groups.length > 0 && { groups }), ...(data.length > 0 && { data }) };
 }
@@ -55,25 +55,25 @@ function isDecimal({ fields, constants }: Composite): boolean {
 function fixedLayout(owner: Block | Composite, types: LayoutTypes): SbeLayout {
   const fields = owner.fields.map((field): SbeFieldLayout => {
     const { name, offset, range } = field;
-    const shape = shapeOf(field, types);
+    const shape = encodingLayoutOf(field, types);
     const isOptional = field.absent === 'undefined';
-    const needsNull = range !== undefined && (isOptional || !('groups' in owner));
+    const needsNullValue = range !== undefined && (isOptional || !('groups' in owner));
     const parse = is64Bit(shape.encoding ?? 'char') ? BigInt : Number;
     return {
       name,
       offset,
       ...shape,
       ...newerFlagsOf(field),
-      ...(needsNull && { nullValue: parse(range.nullValue) }),
+      ...(needsNullValue && { nullValue: parse(range.nullValue) }),
       ...(isOptional && { isOptional }),
-      ...since(field),
+      ...sinceVersionProperty(field),
     };
   });
   const constants = Object.fromEntries(owner.constants.map(({ name, json }) => [name, json]));
   return { fields, ...(owner.constants.length > 0 && { constants }) };
 }
 
-function shapeOf({ type, length, flags }: Field, types: LayoutTypes): Partial<SbeFieldLayout> {
+function encodingLayoutOf({ type, length, flags }: Field, types: LayoutTypes): Partial<SbeFieldLayout> {
   switch (type.kind) {
     case 'composite':
       return { composite: types.composite(type.name) };
@@ -100,6 +100,6 @@ function newerFlagsOf({ flags, newerValues = [] }: Field): Pick<SbeFieldLayout, 
     : { newerFlags: newerValues.map(({ value, sinceVersion }) => ({ mask: BigInt(value), sinceVersion })) };
 }
 
-function since({ sinceVersion }: { readonly sinceVersion: number }): { sinceVersion?: number } {
+function sinceVersionProperty({ sinceVersion }: { readonly sinceVersion: number }): { sinceVersion?: number } {
   return sinceVersion === 0 ? {} : { sinceVersion };
 }

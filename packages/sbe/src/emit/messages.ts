@@ -1,26 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the class of one SBE message, with its groups and with its fields as an interface. */
-import { ENCODING_LENGTH, type HeaderNumber, type Message, type Schema } from '../model/model.ts';
+import { ENCODING_LENGTH, type HeaderField, type Message, type Schema } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
-import { emitOffset, readHeader, writeNumber } from '../model/numbers.ts';
+import { emitHeaderFieldRead, emitOffset, writeNumber } from '../model/numbers.ts';
 import { blockAccessors, fieldsInterface, inputType, objectMethods } from './blocks.ts';
 import { clearGaps } from './checks.ts';
 import { emitGroup } from './groups.ts';
 import { blockJson, literal } from './json.ts';
 import {
+  emitReturnPartStart,
   emptyTail,
   emptyTailConstants,
   groupName,
   isGroup,
-  lengthArgument,
+  lengthEncodingArgument,
   partsOf,
   prefixLength,
   requiredBlockLength,
-  returnStart,
   type Scope,
 } from './parts.ts';
 import { body, joinMembers } from './source-text.ts';
-import { blockLengthIn, byVersion, existenceCheck, layoutVersions, writableCheck } from './versions.ts';
+import {
+  blockLengthIn,
+  byVersion,
+  emitMessageExistsCheck,
+  emitWritableVersionCheck,
+  layoutVersions,
+} from './versions.ts';
 
 const INSPECT = "[Symbol.for('nodejs.util.inspect.custom')](): string";
 
@@ -48,13 +54,13 @@ function constants(message: Message): string[] {
     `const BLOCK_LENGTH = ${blockLength};`,
     ...(schema.header.schemaId.constant === undefined ? [`const SCHEMA_ID = ${schema.id};`] : []),
     `const SCHEMA_VERSION = ${schema.version};`,
-    ...(schema.isForUsers ? [messageType(message)] : []),
+    ...(schema.isUserSchema ? [messageType(message)] : []),
   ];
 }
 
 function messageType({ name, schema, templateId, blockLength }: Message): string {
   const { header, isLittleEndian } = schema;
-  const id = (headerField: HeaderNumber, value: number): unknown[] => [headerField, headerField.constant ?? value];
+  const id = (headerField: HeaderField, value: number): unknown[] => [headerField, headerField.constant ?? value];
   const ids = { schemaId: id(header.schemaId, schema.id), templateId: id(header.templateId, templateId) };
   const type = { name, headerLength: header.length, blockLength, isLittleEndian, ids };
   return `const MESSAGE_TYPE: SbeMessageType = ${literal(type)};`;
@@ -68,7 +74,7 @@ function classDoc({ doc, sinceVersion, schema, templateId }: Message): string[] 
 function emitClass(message: Message, scope: Scope): string[] {
   const { name, schema } = message;
   const { header } = schema;
-  const read = (number: HeaderNumber): string => readHeader(number, schema, 'offset');
+  const read = (number: HeaderField): string => emitHeaderFieldRead(number, schema, 'offset');
   const blocks = [
     [
       'buffer: AtomicBuffer = NO_BUFFER;',
@@ -96,54 +102,58 @@ function emitClass(message: Message, scope: Scope): string[] {
     ),
     ...blockAccessors(message, scope),
     ...computeLength(message),
-    body('get encodedLength(): number', returnStart(scope, message, partsOf(message).length, ' - this.messageStart')),
+    body(
+      'get encodedLength(): number',
+      emitReturnPartStart(scope, message, partsOf(message).length, ' - this.messageStart'),
+    ),
     validateMethod(message, scope),
-    ...objectMethods(message, scope, existenceCheck(message)),
-    ...(schema.isForUsers ? byteMethods(message) : []),
+    ...objectMethods(message, scope, emitMessageExistsCheck(message)),
+    ...(schema.isUserSchema ? encodeDecodeMethods(message) : []),
     ...blockJson(message, scope, `${name}Flyweight`),
     body('toString(): string', [
-      `return describeMessage('${name}', this${schema.isForUsers ? `, ${name}Flyweight.LAYOUT` : ''});`,
+      `return describeMessage('${name}', this${schema.isUserSchema ? `, ${name}Flyweight.LAYOUT` : ''});`,
     ]),
-    ...(schema.isForUsers ? [body(INSPECT, ['return this.toString();'], 'For `console.log`.')] : []),
+    ...(schema.isUserSchema ? [body(INSPECT, ['return this.toString();'], 'For `console.log`.')] : []),
   ];
   return [`export class ${name}Flyweight implements SbeFlyweight {`, ...joinMembers(blocks), '}'];
 }
 
 function applyHeaderMethod(message: Message, scope: Scope): string[] {
   const { schema } = message;
-  const { header, isForUsers } = schema;
-  const write = ({ encoding, offset, constant }: HeaderNumber, value: string): string[] =>
+  const { header, isUserSchema } = schema;
+  const write = ({ encoding, offset, constant }: HeaderField, value: string): string[] =>
     constant === undefined
       ? [writeNumber(encoding, schema.isLittleEndian, emitOffset('offset', offset), value, 'buffer')]
       : [];
-  const lengthIn = (version: number): string =>
+  const blockLengthExprFor = (version: number): string =>
     blockLengthIn(message, version) === message.blockLength ? 'BLOCK_LENGTH' : `${blockLengthIn(message, version)}`;
-  const lengthByVersion = byVersion(scope.versions, lengthIn, 'version');
-  const hasTail = partsOf(message).length > 0;
-  const variesByVersion = lengthByVersion !== 'BLOCK_LENGTH' && (hasTail || header.blockLength.constant === undefined);
+  const lengthByVersion = byVersion(scope.versions, blockLengthExprFor, 'version');
+  const hasGroupsOrData = partsOf(message).length > 0;
+  const variesByVersion =
+    lengthByVersion !== 'BLOCK_LENGTH' && (hasGroupsOrData || header.blockLength.constant === undefined);
   const blockLength = variesByVersion ? 'blockLength' : 'BLOCK_LENGTH';
   const tail = emptyTail(message, scope, 'version');
   return body(
-    `wrapAndApplyHeader(buffer: AtomicBuffer, offset: number${isForUsers ? ', version = SCHEMA_VERSION' : ''}): this`,
+    `wrapAndApplyHeader(buffer: AtomicBuffer, offset: number${isUserSchema ? ', version = SCHEMA_VERSION' : ''}): this`,
     [
-      ...(isForUsers ? ['if (version !== SCHEMA_VERSION) {', writableCheck(message), '}'] : []),
+      ...(isUserSchema ? ['if (version !== SCHEMA_VERSION) {', emitWritableVersionCheck(message), '}'] : []),
       ...(variesByVersion ? [`const blockLength = ${lengthByVersion};`] : []),
       ...clearHeader(schema),
       ...write(header.blockLength, blockLength),
       ...write(header.templateId, 'TEMPLATE_ID'),
       ...write(header.schemaId, 'SCHEMA_ID'),
-      ...write(header.version, isForUsers ? 'version' : 'SCHEMA_VERSION'),
-      ...(hasTail ? [`buffer.putUint8Array(offset + ${header.length} + ${blockLength}, ${tail});`] : []),
+      ...write(header.version, isUserSchema ? 'version' : 'SCHEMA_VERSION'),
+      ...(hasGroupsOrData ? [`buffer.putUint8Array(offset + ${header.length} + ${blockLength}, ${tail});`] : []),
       'return this.wrap(buffer, offset);',
     ],
-    isForUsers
+    isUserSchema
       ? 'Starts a message. With an earlier `version`, it gets the bytes that the code of that version wrote.'
       : '',
   );
 }
 
 /** Emits the static methods `encode` and `decode`, which convert between plain objects and bytes. */
-function byteMethods({ name, schema }: Message): string[][] {
+function encodeDecodeMethods({ name, schema }: Message): string[][] {
   const className = `${name}Flyweight`;
   return [
     body(
@@ -160,23 +170,23 @@ function byteMethods({ name, schema }: Message): string[][] {
 }
 
 /** Emits statements that zero all bytes of a message header except its four standard fields. */
-function clearHeader({ header, isForUsers }: Schema): string[] {
+function clearHeader({ header, isUserSchema }: Schema): string[] {
   const used = [header.blockLength, header.templateId, header.schemaId, header.version]
     .filter(({ constant }) => constant === undefined)
     .map(({ offset, encoding }) => ({ offset, length: ENCODING_LENGTH[encoding] }));
-  return isForUsers ? clearGaps(used, header.length, '') : [];
+  return isUserSchema ? clearGaps(used, header.length, '') : [];
 }
 
 function computeLength(message: Message): string[][] {
   if (message.groups.length > 0) {
     return [];
   }
-  const prefixes = message.data.reduce((sum, data) => sum + prefixLength(data), 0);
-  const fixed = message.schema.header.length + message.blockLength + prefixes;
+  const lengthPrefixBytes = message.data.reduce((sum, data) => sum + prefixLength(data), 0);
+  const fixedLength = message.schema.header.length + message.blockLength + lengthPrefixBytes;
   const lengths = message.data.map(({ name }) => `${name}Length`);
   const signature = `static computeLength(${lengths.map((name) => `${name}: number`).join(', ')}): number`;
-  const doc = `Bytes of a message ${message.schema.isForUsers ? 'of the current version ' : ''}with its header${lengths.length > 0 ? ', for variable-length fields of these lengths' : ''}.`;
-  return [body(signature, [`return ${[fixed, ...lengths].join(' + ')};`], doc)];
+  const doc = `Bytes of a message ${message.schema.isUserSchema ? 'of the current version ' : ''}with its header${lengths.length > 0 ? ', for variable-length fields of these lengths' : ''}.`;
+  return [body(signature, [`return ${[fixedLength, ...lengths].join(' + ')};`], doc)];
 }
 
 function validateMethod(message: Message, scope: Scope): string[] {
@@ -191,7 +201,7 @@ function validateMethod(message: Message, scope: Scope): string[] {
   for (const part of partsOf(message)) {
     const end = isGroup(part)
       ? `${groupName(message.name, part)}.end(this.buffer, end, this.actingVersion, limit)`
-      : `dataEnd(this.buffer, end, limit${lengthArgument(part, scope.schema)})`;
+      : `dataEnd(this.buffer, end, limit${lengthEncodingArgument(part, scope.schema)})`;
     const check = [`end = ${end};`, 'if (end < 0) {', `return fieldTooShortError('${part.name}', length);`, '}'];
     lines.push(
       ...(part.sinceVersion === 0 ? check : [`if (this.actingVersion >= ${part.sinceVersion}) {`, ...check, '}']),

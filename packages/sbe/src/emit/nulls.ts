@@ -19,7 +19,7 @@ function elementsOf({ type, offset, length, range }: Field): {
 }
 
 /** Emits the statement that writes the null value to a field, or to each of its elements. */
-export function writeNull(field: Field, { isLittleEndian }: Schema): string {
+export function emitWriteNull(field: Field, { isLittleEndian }: Schema): string {
   if (field.type.kind === 'composite') {
     return `this.${field.name}${field.sinceVersion > 0 ? '?' : ''}.setNull();`;
   }
@@ -32,14 +32,14 @@ export function writeNull(field: Field, { isLittleEndian }: Schema): string {
 
 /**
  * Emits the condition that is true if a member of a composite is newer than the message, or holds the null value as
- * {@link writeNull} writes it.
+ * {@link emitWriteNull} writes it.
  */
-export function isAbsentOrNull(field: Field, schema: Schema): string {
-  const test = holdsNull(field, schema);
+export function emitAbsentOrNullTest(field: Field, schema: Schema): string {
+  const test = emitNullTest(field, schema);
   return field.sinceVersion === 0 ? test : `(this.actingVersion < ${field.sinceVersion} || ${test})`;
 }
 
-function holdsNull(field: Field, { isLittleEndian }: Schema): string {
+function emitNullTest(field: Field, { isLittleEndian }: Schema): string {
   if (field.type.kind === 'composite') {
     return field.sinceVersion > 0 ? `this.${field.name}?.isNull === true` : `this.${field.name}.isNull`;
   }
@@ -58,5 +58,5 @@ function holdsNull(field: Field, { isLittleEndian }: Schema): string {
 
 /** Emits the start of an optional array's setter, which writes null values if the given array is empty. */
 export function nullIfEmpty(field: Field, schema: Schema): string[] {
-  return field.absent === '' ? [] : ['if (value.length === 0) {', writeNull(field, schema), 'return;', '}'];
+  return field.absent === '' ? [] : ['if (value.length === 0) {', emitWriteNull(field, schema), 'return;', '}'];
 }

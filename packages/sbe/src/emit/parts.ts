@@ -54,7 +54,7 @@ export function dataLength(data: Data, { isLittleEndian }: Schema, start: string
  * Emits the last argument of the functions that read or write a data length, which names the length's encoding. The
  * argument is omitted for the usual encoding, a little-endian u32.
  */
-export function lengthArgument(data: Data, { isLittleEndian }: Schema): string {
+export function lengthEncodingArgument(data: Data, { isLittleEndian }: Schema): string {
   if (data.lengthEncoding === 'u8') {
     return ", 'u8'";
   }
@@ -68,12 +68,12 @@ export function lengthArgument(data: Data, { isLittleEndian }: Schema): string {
  *
  * @param addend source text that is added to the result, such as ` + 4`.
  */
-export function returnStart(scope: Scope, block: Block, index: number, addend = ''): string[] {
+export function emitReturnPartStart(scope: Scope, block: Block, index: number, addend = ''): string[] {
   const parts = partsOf(block);
   const version = parts[index]?.sinceVersion ?? 0;
   const statements: string[] = [];
   for (const part of parts.slice(0, index).reverse()) {
-    const result = returnEnd(scope, part, addend);
+    const result = emitReturnPartEnd(scope, part, addend);
     if (part.sinceVersion <= version) {
       return [...statements, ...result];
     }
@@ -83,7 +83,7 @@ export function returnStart(scope: Scope, block: Block, index: number, addend = 
   return [...statements, `return this.offset + this.actingBlockLength${addend};`];
 }
 
-function returnEnd(scope: Scope, part: Part, addend: string): string[] {
+function emitReturnPartEnd(scope: Scope, part: Part, addend: string): string[] {
   if (!isGroup(part)) {
     // Read the offset only once. Its getter depends on the previous data field's offset, so reading it twice would take
     // time exponential in the number of fields.
@@ -105,12 +105,14 @@ export function requiredBlockLength(block: Block): string {
       ...block.fields.filter((field) => field.sinceVersion <= version).map((field) => field.offset + field.length),
     ),
   );
-  const older = versions.slice(1).map((version, index) => `this.actingVersion < ${version} ? ${ends[index]} : `);
-  return `${older.join('')}${ends.at(-1)}`;
+  const olderVersionBranches = versions
+    .slice(1)
+    .map((version, index) => `this.actingVersion < ${version} ? ${ends[index]} : `);
+  return `${olderVersionBranches.join('')}${ends.at(-1)}`;
 }
 
 /** Returns the encoding of empty groups and zero-length data, for a schema version. */
-export function emptyParts(parts: readonly Part[], schema: Schema, version: number): number[] {
+export function encodeEmptyParts(parts: readonly Part[], schema: Schema, version: number): number[] {
   return parts
     .filter(({ sinceVersion }) => sinceVersion <= version)
     .flatMap((part) =>
@@ -122,7 +124,7 @@ export function emptyParts(parts: readonly Part[], schema: Schema, version: numb
 
 function emptyTails(block: Block, { schema, outerTail, versions }: Scope): ReturnType<typeof variantsOf> {
   return variantsOf(versions, (version) => {
-    const bytes = emptyParts([...partsOf(block), ...outerTail], schema, version);
+    const bytes = encodeEmptyParts([...partsOf(block), ...outerTail], schema, version);
     return bytes.some((byte) => byte !== 0) ? `Uint8Array.of(${bytes.join(', ')})` : `new Uint8Array(${bytes.length})`;
   });
 }
@@ -131,9 +133,9 @@ function emptyTails(block: Block, { schema, outerTail, versions }: Scope): Retur
  * Emits the constants that hold the encoding of empty groups and data, one for each version in which that encoding
  * differs.
  */
-export function emptyTailConstants(block: Block, scope: Scope, of: string): string[] {
+export function emptyTailConstants(block: Block, scope: Scope, blockDescription: string): string[] {
   const { earlier, current } = emptyTails(block, scope);
-  return withDocComment(`The empty groups and data behind the fixed fields of ${of}.`, [
+  return withDocComment(`The empty groups and data behind the fixed fields of ${blockDescription}.`, [
     `const ${scope.emptyTail} = ${current};`,
     ...earlier.map(({ beforeVersion, text }) => `const ${scope.emptyTail}_BEFORE_${beforeVersion} = ${text};`),
   ]);

@@ -27,7 +27,7 @@ export function joinMembers(blocks: readonly (readonly string[])[]): string[] {
 }
 
 /** Sorts file names as the formatter sorts imports, which ignores the file extension. */
-export function byModule(fileNames: readonly string[]): string[] {
+export function sortByModuleName(fileNames: readonly string[]): string[] {
   const key = (name: string): string => name.replace(/\.ts$/, '');
   return [...fileNames].sort((a, b) => (key(a) < key(b) ? -1 : 1));
 }

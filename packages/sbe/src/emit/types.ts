@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the parts of a schema other than messages: enumerations, sets, composites, and the table of messages. */
-import type { Composite, Enumeration, FlagSet, HeaderNumber, Message, Schema } from '../model/model.ts';
+import type { Composite, Enumeration, FlagSet, HeaderField, Message, Schema } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
-import { is64Bit, readHeader } from '../model/numbers.ts';
-import { fromPlain, plainInterface, plainMethods, toPlain } from './blocks.ts';
-import { clearGaps, receivedChecks } from './checks.ts';
+import { emitHeaderFieldRead, is64Bit } from '../model/numbers.ts';
+import { emitPlainObjectMethods, emitSetStatement, emitToObjectProperty, plainInterface } from './blocks.ts';
+import { clearGaps, emitToObjectChecks } from './checks.ts';
 import { constantAccessor, fieldAccessors, plainField } from './fields.ts';
 import { compositeJson } from './json.ts';
-import { isAbsentOrNull, writeNull } from './nulls.ts';
+import { emitAbsentOrNullTest, emitWriteNull } from './nulls.ts';
 import { body, getter, joinMembers, withDocComment } from './source-text.ts';
 
 /** Emits an enumeration as an object of its values, and their union type. */
@@ -27,14 +27,14 @@ export function emitEnumeration({ name, doc, values }: Enumeration): string[][] 
 export function emitFlagSet({ name, doc, encoding, bits }: FlagSet): string[][] {
   const suffix = is64Bit(encoding) ? 'n' : '';
   const rows = bits.flatMap((row) => withDocComment(row.doc, [`${row.name}: ${2n ** BigInt(row.bit)}${suffix},`]));
-  const about = `${doc} Combine flags with \`|\` and test them with \`&\`.`.trim();
-  return [withDocComment(about, [`export const ${name} = {`, ...rows, '} as const;'])];
+  const docText = `${doc} Combine flags with \`|\` and test them with \`&\`.`.trim();
+  return [withDocComment(docText, [`export const ${name} = {`, ...rows, '} as const;'])];
 }
 
 /** Emits the flyweight class of a composite. Unlike a message, a composite has no header. */
 export function emitComposite(composite: Composite): string[][] {
   const { schema, name, doc, fields, constants } = composite;
-  const gaps = clearGaps(fields, composite.length);
+  const clearGapStatements = clearGaps(fields, composite.length);
   const owner = 'this.fieldPath';
   const blocks = [
     [
@@ -53,20 +53,20 @@ export function emitComposite(composite: Composite): string[][] {
     ]),
     ...fields.flatMap((field) => fieldAccessors(field, schema, owner)),
     ...constants.map(constantAccessor),
-    ...plainMethods(name, schema, {
-      read: fields.map(toPlain),
-      checks: fields.flatMap((field) => receivedChecks(field, owner)),
-      write: [...gaps, ...fields.map((field) => fromPlain(field, schema, owner))],
+    ...emitPlainObjectMethods(name, schema, {
+      read: fields.map(emitToObjectProperty),
+      checks: fields.flatMap((field) => emitToObjectChecks(field, owner)),
+      write: [...clearGapStatements, ...fields.map((field) => emitSetStatement(field, schema, owner))],
     }),
     getter(
       'isNull',
       'boolean',
-      fields.map((field) => isAbsentOrNull(field, schema)).join(' && ') || 'true',
+      fields.map((field) => emitAbsentOrNullTest(field, schema)).join(' && ') || 'true',
       'Whether each member has its null value.',
     ),
     body(
       'setNull(): this',
-      [...gaps, ...fields.map((field) => writeNull(field, schema)), 'return this;'],
+      [...clearGapStatements, ...fields.map((field) => emitWriteNull(field, schema)), 'return this;'],
       'Writes the null value of each member.',
     ),
     ...compositeJson(composite),
@@ -87,9 +87,9 @@ export function emitSchema(schema: Schema, messages: readonly Message[]): string
       `${name}: { templateId: ${templateId}, sinceVersion: ${sinceVersion}, Flyweight: ${name}Flyweight },`,
   );
   const { header } = schema;
-  const reader = (name: string, number: HeaderNumber): string => {
+  const reader = (name: string, number: HeaderField): string => {
     const parameters = number.constant === undefined ? 'buffer: AtomicBuffer, offset: number' : '';
-    return `${name}: (${parameters}) => ${readHeader(number, schema, 'offset')},`;
+    return `${name}: (${parameters}) => ${emitHeaderFieldRead(number, schema, 'offset')},`;
   };
   return [
     withDocComment(schema.doc, [

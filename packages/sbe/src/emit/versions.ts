@@ -12,8 +12,8 @@ export function layoutVersions(message: Message): number[] {
     ...[...block.groups, ...block.data].map(({ sinceVersion }) => sinceVersion),
     ...block.groups.flatMap(changes),
   ];
-  const { isForUsers, version } = message.schema;
-  return isForUsers ? [...new Set([0, ...changes(message)])].sort((a, b) => a - b) : [version];
+  const { isUserSchema, version } = message.schema;
+  return isUserSchema ? [...new Set([0, ...changes(message)])].sort((a, b) => a - b) : [version];
 }
 
 /** The length of the fixed fields in a version, in bytes. */
@@ -33,9 +33,9 @@ interface Variant {
  */
 export function variantsOf(
   versions: readonly number[],
-  textIn: (version: number) => string,
+  textForVersion: (version: number) => string,
 ): { earlier: Variant[]; current: string } {
-  const texts = versions.map(textIn);
+  const texts = versions.map(textForVersion);
   const earlier = versions
     .slice(1)
     .map((beforeVersion, index) => ({ beforeVersion, text: texts[index] ?? '' }))
@@ -48,19 +48,19 @@ export function variantsOf(
  */
 export function byVersion(
   versions: readonly number[],
-  expressionIn: (version: number) => string,
+  expressionForVersion: (version: number) => string,
   variable = 'this.actingVersion',
 ): string {
-  const { earlier, current } = variantsOf(versions, expressionIn);
+  const { earlier, current } = variantsOf(versions, expressionForVersion);
   return earlier.map(({ beforeVersion, text }) => `${variable} < ${beforeVersion} ? ${text} : `).join('') + current;
 }
 
 /** Like {@link byVersion}, for statements. */
 export function statementsByVersion(
   versions: readonly number[],
-  statementsIn: (version: number) => readonly string[],
+  statementsForVersion: (version: number) => readonly string[],
 ): string[] {
-  const { earlier, current } = variantsOf(versions, (version) => statementsIn(version).join('\n'));
+  const { earlier, current } = variantsOf(versions, (version) => statementsForVersion(version).join('\n'));
   const branches = [
     ...earlier.map(({ beforeVersion, text }) => `if (this.actingVersion < ${beforeVersion}) {\n${text}\n}`),
     ...(current === '' ? [] : [earlier.length === 0 ? current : `{\n${current}\n}`]),
@@ -69,7 +69,7 @@ export function statementsByVersion(
 }
 
 /** Emits the statement that rejects a `version` in which the message can't be written. */
-export function writableCheck(message: Message): string {
+export function emitWritableVersionCheck(message: Message): string {
   const { name, schema, sinceVersion } = message;
   const breakingChangesOf = (block: Block): BlockHistory['breakingChanges'] => [
     ...(block.history?.breakingChanges ?? []),
@@ -77,21 +77,23 @@ export function writableCheck(message: Message): string {
       breakingChangesOf(group).filter(({ beforeVersion }) => beforeVersion > group.sinceVersion),
     ),
   ];
-  const isFixed = schema.header.version.constant !== undefined;
-  const [lastBreak] = [
+  const hasConstantVersion = schema.header.version.constant !== undefined;
+  const [lastBreakingChange] = [
     { beforeVersion: sinceVersion, reason: 'the message did not exist' },
-    { beforeVersion: isFixed ? schema.version : 0, reason: 'the header has a constant version' },
+    { beforeVersion: hasConstantVersion ? schema.version : 0, reason: 'the header has a constant version' },
     ...breakingChangesOf(message),
   ].sort((a, b) => b.beforeVersion - a.beforeVersion);
-  const oldest = lastBreak?.beforeVersion ? `, ${lastBreak.beforeVersion}, ${JSON.stringify(lastBreak.reason)}` : '';
-  return `checkWritableVersion('${name}', version, SCHEMA_VERSION${oldest});`;
+  const oldestVersionArguments = lastBreakingChange?.beforeVersion
+    ? `, ${lastBreakingChange.beforeVersion}, ${JSON.stringify(lastBreakingChange.reason)}`
+    : '';
+  return `checkWritableVersion('${name}', version, SCHEMA_VERSION${oldestVersionArguments});`;
 }
 
 /**
  * Emits the statement that rejects a received message if its header has a version in which the message did not exist
  * yet.
  */
-export function existenceCheck({ name, schema, sinceVersion }: Message): string[] {
+export function emitMessageExistsCheck({ name, schema, sinceVersion }: Message): string[] {
   return sinceVersion === 0 || schema.header.version.constant !== undefined
     ? []
     : [`checkVersion('${name}', 'fields', this.actingVersion, ${sinceVersion});`];

@@ -153,7 +153,7 @@ export interface Block {
 }
 
 /** A numeric field in the header of a message or group, such as the block length. */
-export interface HeaderNumber {
+export interface HeaderField {
   readonly offset: number;
   readonly encoding: Encoding;
   /** The value of the number, if it is a constant and therefore not encoded. */
@@ -173,16 +173,16 @@ export interface Group extends Block {
   /** The minimum and maximum number of elements. */
   readonly counts?: readonly [min: number, max: number];
   /** The layout of the group's header, which precedes the elements. */
-  readonly header: { readonly length: number; readonly blockLength: HeaderNumber; readonly count: HeaderNumber };
+  readonly header: { readonly length: number; readonly blockLength: HeaderField; readonly count: HeaderField };
 }
 
 /** The layout of the header that precedes each message. */
 export interface MessageHeader {
   readonly length: number;
-  readonly blockLength: HeaderNumber;
-  readonly templateId: HeaderNumber;
-  readonly schemaId: HeaderNumber;
-  readonly version: HeaderNumber;
+  readonly blockLength: HeaderField;
+  readonly templateId: HeaderField;
+  readonly schemaId: HeaderField;
+  readonly version: HeaderField;
 }
 
 /** The properties that all messages of a schema share. */
@@ -200,7 +200,7 @@ export interface Schema {
    * unused bytes. This is false for this repository's internal schemas. The code of those schemas must stay small,
    * because every server loads it. Their unused bytes must not be cleared, because some files store other data there.
    */
-  readonly isForUsers: boolean;
+  readonly isUserSchema: boolean;
   readonly header: MessageHeader;
 }
 
@@ -256,7 +256,7 @@ export interface Message extends Block, Named {
 /** A definition that is generated into its own file. */
 export type Definition = Enumeration | FlagSet | Composite | Message;
 
-const u16At = (offset: number): HeaderNumber => ({ offset, encoding: 'u16' });
+const u16At = (offset: number): HeaderField => ({ offset, encoding: 'u16' });
 
 /** The standard SBE message header, which most schemas use. */
 export const STANDARD_HEADER: MessageHeader = {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Generates the expressions that read and write a number in a given encoding and byte order. */
-import type { Encoding, HeaderNumber, Schema } from './model.ts';
+import type { Encoding, HeaderField, Schema } from './model.ts';
 
 /** The suffixes of AtomicBuffer's get and put methods, by encoding. These methods are little-endian. */
 const BUFFER_METHODS: Readonly<Partial<Record<Encoding, string>>> = {
@@ -26,7 +26,7 @@ const VIEW_METHODS: Readonly<Record<Encoding, string>> = {
   f64: 'Float64',
 };
 
-const ONE_BYTE: readonly Encoding[] = ['i8', 'u8'];
+const ONE_BYTE_ENCODINGS: readonly Encoding[] = ['i8', 'u8'];
 
 /** Whether this is a 64-bit integer encoding, whose values may not fit a JavaScript number exactly. */
 export function is64Bit(encoding: Encoding | 'char'): encoding is 'i64' | 'u64' {
@@ -36,18 +36,18 @@ export function is64Bit(encoding: Encoding | 'char'): encoding is 'i64' | 'u64' 
 /** Returns an expression that reads a number. With a 64-bit encoding, the number is exact only up to 2^53. */
 export function readNumber(encoding: Encoding, isLittleEndian: boolean, at: string, buffer = 'this.buffer'): string {
   const method = BUFFER_METHODS[encoding];
-  if (method !== undefined && (isLittleEndian || ONE_BYTE.includes(encoding))) {
+  if (method !== undefined && (isLittleEndian || ONE_BYTE_ENCODINGS.includes(encoding))) {
     return `${buffer}.get${method}(${at})`;
   }
   if (is64Bit(encoding)) {
     return `${encoding === 'i64' ? 'getInt64Data' : 'getUint64Data'}(${buffer}, ${at}, ${isLittleEndian})`;
   }
-  return readByView(encoding, isLittleEndian, at, buffer);
+  return emitDataViewRead(encoding, isLittleEndian, at, buffer);
 }
 
-function readByView(encoding: Encoding, isLittleEndian: boolean, at: string, buffer: string): string {
-  const order = isLittleEndian && !ONE_BYTE.includes(encoding) ? ', true' : '';
-  return `${buffer}.view.get${VIEW_METHODS[encoding]}(${at}${order})`;
+function emitDataViewRead(encoding: Encoding, isLittleEndian: boolean, at: string, buffer: string): string {
+  const littleEndianArgument = isLittleEndian && !ONE_BYTE_ENCODINGS.includes(encoding) ? ', true' : '';
+  return `${buffer}.view.get${VIEW_METHODS[encoding]}(${at}${littleEndianArgument})`;
 }
 
 /** Emits an expression that reads all 64 bits as a bigint. */
@@ -66,7 +66,7 @@ export function writeNumber(
   buffer = 'this.buffer',
 ): string {
   const method = BUFFER_METHODS[encoding];
-  if (method !== undefined && (isLittleEndian || ONE_BYTE.includes(encoding))) {
+  if (method !== undefined && (isLittleEndian || ONE_BYTE_ENCODINGS.includes(encoding))) {
     return `${buffer}.put${method}(${at}, ${value});`;
   }
   return is64Bit(encoding)
@@ -93,8 +93,12 @@ export function emitOffset(at: string, offset: number): string {
 /**
  * Returns an expression that reads one header field from the variable `buffer`. The header begins at offset `start`.
  */
-export function readHeader({ encoding, offset, constant }: HeaderNumber, schema: Schema, start = 'start'): string {
+export function emitHeaderFieldRead(
+  { encoding, offset, constant }: HeaderField,
+  schema: Schema,
+  start = 'start',
+): string {
   // Read from the DataView directly to save a method call, because each message's header is read several times.
-  const read = is64Bit(encoding) ? readNumber : readByView;
+  const read = is64Bit(encoding) ? readNumber : emitDataViewRead;
   return constant?.toString() ?? read(encoding, schema.isLittleEndian, emitOffset(start, offset), 'buffer');
 }

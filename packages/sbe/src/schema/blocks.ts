@@ -1,57 +1,57 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the fields, groups and data of messages and groups. */
 
-import type { Block, Constant, Data, Field, Group, HeaderNumber } from '../model/model.ts';
+import type { Block, Constant, Data, Field, Group, HeaderField } from '../model/model.ts';
 import { capitalized } from '../model/names.ts';
 import type { Element } from './element.ts';
-import { fieldOf, fieldOffsetOf, suffixesOf } from './fields.ts';
-import { headerNumber, requireFit } from './headers.ts';
+import { accessorSuffixesOf, fieldOf, fieldOffsetOf } from './fields.ts';
+import { findHeaderField, requireFitsHeaderField } from './headers.ts';
 import { MemberNames } from './member-names.ts';
 import type { Types } from './types.ts';
 import { textEncodingOf } from './values.ts';
-import { historyOf, type PositionedField, type VersionedPart, warnAboutNewParts } from './versions.ts';
+import { historyOf, type PositionedField, type VariableLengthPart, warnAboutNewParts } from './versions.ts';
 
 /** Fields come first, then groups, then data. */
-const ORDER = ['field', 'group', 'data'];
+const CHILD_TAG_ORDER = ['field', 'group', 'data'];
 
 /**
  * Reads the fields, groups and data of a message or group.
  *
- * @param owner the name of the message or group in the generated code.
+ * @param ownerName the name of the message or group in the generated code.
  * @param sinceVersion the first schema version that has the message. Fields from that version are always present.
- * @param inHeader the header field that holds the block length.
+ * @param blockLengthField the header field that holds the block length.
  */
 export function readBlock(
   element: Element,
   types: Types,
-  owner: string,
+  ownerName: string,
   sinceVersion: number,
-  inHeader: HeaderNumber,
+  blockLengthField: HeaderField,
 ): Block {
   const names = new MemberNames();
   const fields: Field[] = [];
   const constants: Constant[] = [];
   const groups: Group[] = [];
   const data: Data[] = [];
-  const positioned: PositionedField[] = [];
-  const parts: VersionedPart[] = [];
+  const positionedFields: PositionedField[] = [];
+  const variableLengthParts: VariableLengthPart[] = [];
   let lastOrder = 0;
   let end = 0;
-  for (const child of element.childrenOf(ORDER, types.warn)) {
-    const order = ORDER.indexOf(child.tag);
+  for (const child of element.childrenOf(CHILD_TAG_ORDER, types.warn)) {
+    const order = CHILD_TAG_ORDER.indexOf(child.tag);
     if (order < lastOrder) {
       const advice = 'Write the fields first, then the groups, then the data.';
-      throw child.error(`comes after a <${ORDER[lastOrder]}>`, advice);
+      throw child.error(`comes after a <${CHILD_TAG_ORDER[lastOrder]}>`, advice);
     }
     lastOrder = order;
-    const since = versionOf(child, types);
+    const since = sinceVersionOf(child, types);
     const addedIn = since > sinceVersion ? since : 0;
     if (child.tag !== 'field') {
-      parts.push({ element: child, sinceVersion: addedIn });
+      variableLengthParts.push({ element: child, sinceVersion: addedIn });
     }
     if (child.tag === 'group') {
       const name = names.add(child, ['With']);
-      const className = types.names.identifier('group', owner + capitalized(name));
+      const className = types.names.identifier('group', ownerName + capitalized(name));
       groups.push({
         name,
         sinceVersion: addedIn,
@@ -67,7 +67,7 @@ export function readBlock(
       const length = member !== undefined && 'length' in member ? member.length : 0;
       const { extendedInVersion: extended = 0 } = length > 0 ? types.named(child.require('type'), child) : {};
       const extendedInVersion = extended > sinceVersion ? extended : 0;
-      positioned.push({ element: child, sinceVersion: addedIn, offset: end, length, extendedInVersion });
+      positionedFields.push({ element: child, sinceVersion: addedIn, offset: end, length, extendedInVersion });
       if (member === undefined) {
         types.warn(child.error('is constant and has no value, so it is omitted', 'Remove the presence attribute.'));
       } else if ('value' in member) {
@@ -78,7 +78,7 @@ export function readBlock(
       }
     }
   }
-  warnAboutNewParts(element, parts, types.warn);
+  warnAboutNewParts(element, variableLengthParts, types.warn);
   const blockLength = element.integer('blockLength', 0) || end;
   if (blockLength < end) {
     throw element.error(`has a blockLength of ${blockLength}`, `Its fields need at least ${end}.`);
@@ -89,14 +89,14 @@ export function readBlock(
     constants,
     groups,
     data,
-    history: historyOf(element, positioned, inHeader, types.warn),
+    history: historyOf(element, positionedFields, blockLengthField, types.warn),
   };
 }
 
 /** Returns the first schema version that has this field, group or data element. */
-function versionOf(child: Element, types: Types): number {
-  const ofType = child.tag === 'field' ? types.sinceVersionOf(child.require('type')) : 0;
-  const version = Math.max(child.integer('sinceVersion', 0), ofType);
+function sinceVersionOf(child: Element, types: Types): number {
+  const typeSinceVersion = child.tag === 'field' ? types.sinceVersionOf(child.require('type')) : 0;
+  const version = Math.max(child.integer('sinceVersion', 0), typeSinceVersion);
   if (version > types.schema.version) {
     throw child.error(
       `has the sinceVersion ${version}`,
@@ -114,12 +114,12 @@ function readField(
   offset: number,
 ): Field | Constant | undefined {
   const resolved = types.named(child.require('type'), child);
-  const about = { name: names.add(child, suffixesOf(resolved.type)), doc: child.doc || resolved.doc };
+  const nameAndDoc = { name: names.add(child, accessorSuffixesOf(resolved.type)), doc: child.doc || resolved.doc };
   const presence = child.get('presence');
   if (resolved.constant === undefined && (presence !== 'constant' || resolved.length === 0)) {
     return fieldOf(
       resolved,
-      { ...about, offset, sinceVersion },
+      { ...nameAndDoc, offset, sinceVersion },
       presence === undefined ? undefined : presence === 'optional',
     );
   }
@@ -128,7 +128,7 @@ function readField(
   if (constant === undefined && resolved.type.kind !== 'composite' && resolved.flags === undefined) {
     throw child.error('is constant and has no value', 'Add valueRef="Enum.VALUE", or use a constant type.');
   }
-  return constant && { ...about, ...constant };
+  return constant && { ...nameAndDoc, ...constant };
 }
 
 function readGroup(
@@ -137,15 +137,15 @@ function readGroup(
   className: string,
   version: number,
 ): Omit<Group, 'name' | 'sinceVersion'> {
-  const dimension = types.composite(child.get('dimensionType') ?? 'groupSizeEncoding', child);
-  const blockLength = headerNumber(dimension, 'blockLength', types).place;
-  const { place: count, min, max } = headerNumber(dimension, 'numInGroup', types);
+  const groupHeaderType = types.composite(child.get('dimensionType') ?? 'groupSizeEncoding', child);
+  const blockLength = findHeaderField(groupHeaderType, 'blockLength', types).place;
+  const { place: count, min, max } = findHeaderField(groupHeaderType, 'numInGroup', types);
   if (count.constant !== undefined) {
-    throw dimension.error('has a constant numInGroup', 'Remove its presence attribute.');
+    throw groupHeaderType.error('has a constant numInGroup', 'Remove its presence attribute.');
   }
   const block = readBlock(child, types, className, version, blockLength);
-  requireFit(child, 'blockLength', block.blockLength, blockLength);
-  const header = { length: types.membersOf(dimension).length, blockLength, count };
+  requireFitsHeaderField(child, 'blockLength', block.blockLength, blockLength);
+  const header = { length: types.membersOf(groupHeaderType).length, blockLength, count };
   return { className, doc: child.doc, header, counts: [min, max], ...block };
 }
 
@@ -155,7 +155,7 @@ function readGroup(
  */
 function readData(child: Element, types: Types, names: MemberNames, sinceVersion: number): Data {
   const composite = types.composite(child.require('type'), child);
-  const { place, max } = headerNumber(composite, 'length', types);
+  const { place, max } = findHeaderField(composite, 'length', types);
   const member = composite.children.find((element) => element.get('name') === 'varData');
   if (member === undefined) {
     throw composite.error(

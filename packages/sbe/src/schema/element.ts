@@ -118,7 +118,11 @@ export class Element {
 }
 
 /** Parses a schema file and those that it includes. @throws SchemaError */
-export function readElements(file: SchemaFile, readInclude: ReadInclude, including: readonly string[] = []): Element {
+export function readElements(
+  file: SchemaFile,
+  readInclude: ReadInclude,
+  includeChain: readonly string[] = [],
+): Element {
   const { root } = parse(file);
   if (root === null) {
     throw new SchemaError(
@@ -127,14 +131,14 @@ export function readElements(file: SchemaFile, readInclude: ReadInclude, includi
       'Start the schema with <sbe:messageSchema>.',
     );
   }
-  return new FileReader(file, readInclude, [...including, file.path]).read(root);
+  return new FileReader(file, readInclude, [...includeChain, file.path]).read(root);
 }
 
 function parse({ path, text }: SchemaFile): ReturnType<typeof parseXml> {
   try {
-    const declared = Array.from(text.matchAll(/<!ENTITY\s+(\S+)\s+(["'])([^<&]*?)\2\s*>/g));
+    const declaredEntities = Array.from(text.matchAll(/<!ENTITY\s+(\S+)\s+(["'])([^<&]*?)\2\s*>/g));
     const resolveUndefinedEntity = (entity: string): string | undefined =>
-      declared.find(([, name]) => entity === `&${name};`)?.[3];
+      declaredEntities.find(([, name]) => entity === `&${name};`)?.[3];
     return parseXml(text, { includeOffsets: true, resolveUndefinedEntity });
   } catch (error) {
     if (error instanceof XmlError) {
@@ -145,7 +149,7 @@ function parse({ path, text }: SchemaFile): ReturnType<typeof parseXml> {
   }
 }
 
-function ownText({ children }: XmlElement): string {
+function directTextOf({ children }: XmlElement): string {
   return children.map((child) => (child instanceof XmlText ? child.text : '')).join('');
 }
 
@@ -161,10 +165,10 @@ class FileReader {
   #position = 0;
   #line = 1;
 
-  constructor(file: SchemaFile, readInclude: ReadInclude, including: readonly string[]) {
+  constructor(file: SchemaFile, readInclude: ReadInclude, includeChain: readonly string[]) {
     this.#file = file;
     this.#readInclude = readInclude;
-    this.#includeChain = including;
+    this.#includeChain = includeChain;
   }
 
   read(node: XmlElement): Element {
@@ -174,7 +178,7 @@ class FileReader {
       return this.#include(new Element(tag, node.attributes, [], '', location));
     }
     const children = node.children.filter((child) => child instanceof XmlElement).map((child) => this.read(child));
-    return new Element(tag, node.attributes, children, ownText(node), location);
+    return new Element(tag, node.attributes, children, directTextOf(node), location);
   }
 
   #lineAt(position: number): number {

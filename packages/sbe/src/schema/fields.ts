@@ -14,7 +14,7 @@ export interface ResolvedType {
   /** The allowed values. Undefined for a composite. */
   readonly range?: Range;
   /** The null value that a <type> declares. As in sbe-tool, this value applies only to optional fields. */
-  readonly optionalNull?: string | undefined;
+  readonly declaredNullValue?: string | undefined;
   /** The name of the SBE set, if the type is a bit set of flags. */
   readonly flags?: string;
   readonly constant?: ConstantValue;
@@ -26,7 +26,11 @@ export interface ResolvedType {
 }
 
 /** The expression that a getter returns for an absent field, by kind. Kinds that are not listed return undefined. */
-const EMPTY: Partial<Record<FieldType['kind'], string>> = { text: "''", bytes: 'new Uint8Array(0)', array: '[]' };
+const EMPTY_VALUE_EXPRESSIONS: Partial<Record<FieldType['kind'], string>> = {
+  text: "''",
+  bytes: 'new Uint8Array(0)',
+  array: '[]',
+};
 
 /** Creates a field from its resolved type, and from its name, offset, description and first version. */
 export function fieldOf(
@@ -34,13 +38,13 @@ export function fieldOf(
   info: Pick<Field, 'name' | 'offset' | 'doc' | 'sinceVersion'>,
   isOptional = resolved.isOptional === true,
 ): Field {
-  const { type, length, flags, optionalNull, newerValues } = resolved;
+  const { type, length, flags, declaredNullValue, newerValues } = resolved;
   const range =
-    resolved.range !== undefined && isOptional && optionalNull !== undefined
-      ? { ...resolved.range, nullValue: optionalNull }
+    resolved.range !== undefined && isOptional && declaredNullValue !== undefined
+      ? { ...resolved.range, nullValue: declaredNullValue }
       : resolved.range;
   const noFlags = type.kind === 'bigint' ? '0n' : '0';
-  const empty = flags === undefined ? (EMPTY[type.kind] ?? 'undefined') : noFlags;
+  const empty = flags === undefined ? (EMPTY_VALUE_EXPRESSIONS[type.kind] ?? 'undefined') : noFlags;
   const absent = isOptional || info.sinceVersion > 0 ? empty : '';
   return {
     ...info,
@@ -55,7 +59,7 @@ export function fieldOf(
 }
 
 /** Returns the name suffixes of the additional accessors that are generated for a field of this type. */
-export function suffixesOf(type: FieldType): string[] {
+export function accessorSuffixesOf(type: FieldType): string[] {
   if (type.kind === 'array' || type.kind === 'text') {
     return [type.kind === 'array' ? 'At' : 'Bytes'];
   }

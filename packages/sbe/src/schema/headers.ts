@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the composites that define the headers of messages, groups and data. */
-import { ENCODING_LENGTH, type Encoding, type HeaderNumber } from '../model/model.ts';
+import { ENCODING_LENGTH, type Encoding, type HeaderField } from '../model/model.ts';
 import type { Element } from './element.ts';
 import type { Types } from './types.ts';
 
@@ -11,11 +11,11 @@ const MAX_INT32 = 2 ** 31 - 1;
  * Finds the member `name` in the composite type of a header. Returns the member's offset and encoding, and the range of
  * values that the member may have as a count or length.
  */
-export function headerNumber(
+export function findHeaderField(
   composite: Element,
   name: string,
   types: Types,
-): { place: HeaderNumber; min: number; max: number } {
+): { place: HeaderField; min: number; max: number } {
   const [, resolved, offset = 0] = types.membersOf(composite).members.find(([member]) => member.name === name) ?? [];
   const { type, range, constant } = resolved ?? {};
   if ((type?.kind !== 'number' && type?.kind !== 'bigint') || type.encoding.startsWith('f')) {
@@ -39,10 +39,15 @@ export function headerNumber(
  *
  * @throws SchemaError if the value is too large for that field's encoding.
  */
-export function requireFit(element: Element, what: string, value: number, { encoding, constant }: HeaderNumber): void {
+export function requireFitsHeaderField(
+  element: Element,
+  valueName: string,
+  value: number,
+  { encoding, constant }: HeaderField,
+): void {
   if (constant === undefined && value >= 256 ** ENCODING_LENGTH[encoding]) {
     throw element.error(
-      `has the ${what} ${value}, which is too large for its header field`,
+      `has the ${valueName} ${value}, which is too large for its header field`,
       'Use a larger type in the header.',
     );
   }

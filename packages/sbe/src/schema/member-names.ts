@@ -32,7 +32,7 @@ const RESERVED_MEMBERS = [
 /** Gives each field a name that is unique in its class. */
 export class MemberNames {
   readonly #takenNames = new Set(RESERVED_MEMBERS);
-  readonly #fields = new Set<string>();
+  readonly #schemaFieldNames = new Set<string>();
 
   /**
    * Returns the property name for a field. That is the field's name in the schema with a lower-case first letter. If
@@ -43,10 +43,10 @@ export class MemberNames {
    */
   add(element: Element, suffixes: readonly string[] = []): string {
     const { identifier } = element;
-    if (this.#fields.has(element.name)) {
+    if (this.#schemaFieldNames.has(element.name)) {
       throw element.error('is defined twice', 'Rename one of the two fields.');
     }
-    this.#fields.add(element.name);
+    this.#schemaFieldNames.add(element.name);
     let name = identifier.charAt(0).toLowerCase() + identifier.slice(1);
     while (['', ...suffixes].some((suffix) => this.#takenNames.has(name + suffix))) {
       name += '_';

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parses a user's SBE schema file into the model from which code is generated. */
 
-import type { Definition, HeaderNumber, Message, Schema } from '../model/model.ts';
+import type { Definition, HeaderField, Message, Schema } from '../model/model.ts';
 import { STANDARD_HEADER } from '../model/model.ts';
 import { capitalized } from '../model/names.ts';
 import { readBlock } from './blocks.ts';
 import { type Element, type ReadInclude, readElements, type SchemaFile, type Warn } from './element.ts';
-import { headerNumber, requireFit } from './headers.ts';
+import { findHeaderField, requireFitsHeaderField } from './headers.ts';
 import { type Int64Type, TYPE_TAGS, Types } from './types.ts';
 
 /** A parsed schema, with all definitions for which code is generated. */
-export interface ReadSchema {
+export interface ParsedSchema {
   readonly schema: Schema;
   readonly definitions: readonly Definition[];
   readonly messages: readonly Message[];
 }
 
-const STANDARD_MEMBERS = 4;
+const STANDARD_HEADER_FIELD_COUNT = 4;
 const BYTE_ORDERS = ['littleEndian', 'bigEndian'];
 
 /** Reads a schema and the files that it includes. @throws SchemaError */
@@ -25,29 +25,31 @@ export function readSchema(
   readInclude: ReadInclude,
   int64: Int64Type,
   warn: Warn = () => undefined,
-): ReadSchema {
+): ParsedSchema {
   const root = readElements(file, readInclude);
   if (root.tag !== 'messageSchema') {
     throw root.error('is not an SBE schema', 'Start the schema with <sbe:messageSchema>.');
   }
-  const withoutHeader = readSchemaWithoutHeader(root, file, warn);
+  const schemaWithoutHeader = readSchemaWithoutHeader(root, file, warn);
   const children = root.childrenOf(['types', 'message', 'messages'], warn);
-  const elements = children.filter(({ tag }) => tag === 'types').flatMap((child) => unwrap(child, TYPE_TAGS, warn));
+  const elements = children
+    .filter(({ tag }) => tag === 'types')
+    .flatMap((child) => collectElements(child, TYPE_TAGS, warn));
   const messageElements = children
     .filter(({ tag }) => tag !== 'types')
-    .flatMap((child) => unwrap(child, ['message'], warn));
-  const headerTypes = new Types(withoutHeader, elements, int64, () => undefined);
+    .flatMap((child) => collectElements(child, ['message'], warn));
+  const headerTypes = new Types(schemaWithoutHeader, elements, int64, () => undefined);
   const headerElement = headerTypes.composite(root.get('headerType') ?? 'messageHeader', root);
-  const schema = { ...withoutHeader, header: readMessageHeader(headerElement, headerTypes) };
-  requireFit(root, 'id', schema.id, schema.header.schemaId);
-  requireFit(root, 'version', schema.version, schema.header.version);
+  const schema = { ...schemaWithoutHeader, header: readMessageHeader(headerElement, headerTypes) };
+  requireFitsHeaderField(root, 'id', schema.id, schema.header.schemaId);
+  requireFitsHeaderField(root, 'version', schema.version, schema.header.version);
   const types = new Types(schema, elements, int64, warn);
   // Messages are named before types, so that a message keeps its name if the two clash.
   for (const element of messageElements) {
     types.nameOf(element);
   }
   types.declare();
-  if (headerElement.children.length > STANDARD_MEMBERS) {
+  if (headerElement.children.length > STANDARD_HEADER_FIELD_COUNT) {
     // The header has non-standard fields. The application must fill them in, so generate a class for the header.
     types.resolve(headerElement);
   }
@@ -59,10 +61,10 @@ export function readSchema(
  * Collects the elements with these tags. It also searches nested wrappers, such as <types> within <types>, because an
  * included file may bring its own wrapper element.
  */
-function unwrap(element: Element, tags: readonly string[], warn: Warn): Element[] {
+function collectElements(element: Element, tags: readonly string[], warn: Warn): Element[] {
   return tags.includes(element.tag)
     ? [element]
-    : element.childrenOf([...tags, element.tag], warn).flatMap((child) => unwrap(child, tags, warn));
+    : element.childrenOf([...tags, element.tag], warn).flatMap((child) => collectElements(child, tags, warn));
 }
 
 function readSchemaWithoutHeader(root: Element, { path }: SchemaFile, warn: Warn): Schema {
@@ -83,13 +85,13 @@ function readSchemaWithoutHeader(root: Element, { path }: SchemaFile, warn: Warn
     doc: root.doc,
     source: `Schema: ${path.split(/[\\/]/).at(-1)},`,
     isLittleEndian: byteOrder !== 'bigEndian',
-    isForUsers: true,
+    isUserSchema: true,
     header: STANDARD_HEADER,
   };
 }
 
 function readMessageHeader(composite: Element, types: Types): Schema['header'] {
-  const headerField = (name: string): HeaderNumber => headerNumber(composite, name, types).place;
+  const headerField = (name: string): HeaderField => findHeaderField(composite, name, types).place;
   return {
     length: types.membersOf(composite).length,
     blockLength: headerField('blockLength'),
@@ -113,8 +115,8 @@ function readMessages(elements: readonly Element[], types: Types): Message[] {
     const named = types.nameOf(element);
     const sinceVersion = element.integer('sinceVersion', 0);
     const block = readBlock(element, types, named.name, sinceVersion, schema.header.blockLength);
-    requireFit(element, 'id', templateId, schema.header.templateId);
-    requireFit(element, 'blockLength', block.blockLength, schema.header.blockLength);
+    requireFitsHeaderField(element, 'id', templateId, schema.header.templateId);
+    requireFitsHeaderField(element, 'blockLength', block.blockLength, schema.header.blockLength);
     return {
       kind: 'sbe-message',
       schema,

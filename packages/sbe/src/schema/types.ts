@@ -5,14 +5,14 @@ import type { Constant, Definition, Encoding, Field, FieldType, Named, NewerValu
 import { capitalized, kebab, upperSnake } from '../model/names.ts';
 import { is64Bit } from '../model/numbers.ts';
 import type { Element, Warn } from './element.ts';
-import { fieldOf, fieldOffsetOf, type ResolvedType, suffixesOf } from './fields.ts';
+import { accessorSuffixesOf, fieldOf, fieldOffsetOf, type ResolvedType } from './fields.ts';
 import { MemberNames } from './member-names.ts';
 import { PRIMITIVE_NAMES, type Primitive, primitiveOf } from './primitives.ts';
 import {
   type ConstantValue,
   constantOf,
   declaredLimits,
-  declaredNull,
+  declaredNullValueOf,
   encodingByteLength,
   enumValueOf,
   flagOf,
@@ -36,27 +36,27 @@ export class Types {
   /** Enumerations, sets and composites that were resolved. */
   readonly definitions: Exclude<Definition, { kind: 'sbe-message' }>[] = [];
   readonly schema: Schema;
-  readonly names: TypeNames;
+  readonly names: TypeNameAllocator;
   readonly warn: Warn;
-  readonly #int64: Int64Type;
+  readonly #int64Type: Int64Type;
   readonly #elements: readonly Element[];
-  readonly #byName = new Map<string, Element>();
-  readonly #namedTypes = new Map<Element, Named>();
+  readonly #elementsByName = new Map<string, Element>();
+  readonly #generatedNames = new Map<Element, Named>();
   readonly #resolvedTypes = new Map<Element, ResolvedType>();
   /** Types that are being resolved, to find composites that contain themselves. */
   readonly #resolutionStack: Element[] = [];
 
   constructor(schema: Schema, elements: readonly Element[], int64: Int64Type, warn: Warn) {
     this.schema = schema;
-    this.names = new TypeNames(schema.name);
+    this.names = new TypeNameAllocator(schema.name);
     this.warn = warn;
-    this.#int64 = int64;
+    this.#int64Type = int64;
     this.#elements = elements;
     for (const element of TYPE_TAGS.flatMap((wanted) => elements.filter(({ tag }) => tag === wanted))) {
-      if (this.#byName.has(element.name)) {
+      if (this.#elementsByName.has(element.name)) {
         warn(element.error('is defined twice', 'Rename one of the two types.'));
       }
-      this.#byName.set(element.name, element);
+      this.#elementsByName.set(element.name, element);
     }
   }
 
@@ -65,7 +65,7 @@ export class Types {
    * all enumerations and sets.
    */
   declare(): void {
-    for (const element of this.#byName.values()) {
+    for (const element of this.#elementsByName.values()) {
       if (element.tag === 'composite') {
         this.nameOf(element);
       } else if (element.tag !== 'type') {
@@ -77,14 +77,14 @@ export class Types {
   /** Returns the generated name of a type or message. For a nested type, `owner` names the enclosing composite. */
   nameOf(element: Element, owner = ''): Named {
     const kind = element.tag === 'enum' || element.tag === 'set' ? 'values' : 'flyweight';
-    const named = this.#namedTypes.get(element) ?? this.names.definition(kind, element.identifier, owner);
-    this.#namedTypes.set(element, named);
+    const named = this.#generatedNames.get(element) ?? this.names.definition(kind, element.identifier, owner);
+    this.#generatedNames.set(element, named);
     return named;
   }
 
   /** Resolves a type by its name. `referrer` is the referring element, which errors point to. */
   named(name: string, referrer: Element): ResolvedType {
-    const element = this.#byName.get(name);
+    const element = this.#elementsByName.get(name);
     if (element !== undefined) {
       return this.resolve(element);
     }
@@ -93,17 +93,17 @@ export class Types {
       const advice = `Define the type "${name}" in <types>, or use one of ${PRIMITIVE_NAMES}.`;
       throw referrer.error(`has the unknown type "${name}"`, advice);
     }
-    return this.#single(primitive);
+    return this.#scalarType(primitive);
   }
 
   /** The first schema version that has the type of this name. */
   sinceVersionOf(name: string): number {
-    return this.#byName.get(name)?.integer('sinceVersion', 0) ?? 0;
+    return this.#elementsByName.get(name)?.integer('sinceVersion', 0) ?? 0;
   }
 
   /** Returns the composite type with this name. Used for the types of headers and variable-length data. */
   composite(name: string, referrer: Element): Element {
-    const element = this.#byName.get(name);
+    const element = this.#elementsByName.get(name);
     if (element?.tag !== 'composite') {
       throw referrer.error(`requires the composite "${name}"`, `Define <composite name="${name}"> in <types>.`);
     }
@@ -165,14 +165,14 @@ export class Types {
     this.#resolutionStack.push(element);
     const resolved = this.#resolvedTypes.get(element) ?? {
       isOptional: element.get('presence') === 'optional',
-      ...this.#define(element, owner),
+      ...this.#resolveByTag(element, owner),
     };
     this.#resolutionStack.pop();
     this.#resolvedTypes.set(element, resolved);
     return resolved;
   }
 
-  #define(element: Element, owner: string): ResolvedType {
+  #resolveByTag(element: Element, owner: string): ResolvedType {
     switch (element.tag) {
       case 'enum':
         return this.#enumeration(element, owner);
@@ -183,37 +183,37 @@ export class Types {
       case 'ref':
         return this.named(element.require('type'), element);
       default:
-        return this.#encoded(element);
+        return this.#resolveSimpleType(element);
     }
   }
 
-  #encoded(element: Element): ResolvedType {
+  #resolveSimpleType(element: Element): ResolvedType {
     const primitive = this.primitive(element);
-    const single = this.#single(primitive);
+    const scalarType = this.#scalarType(primitive);
     if (element.get('presence') === 'constant') {
       const reference = element.get('valueRef');
       const constant =
         reference === undefined
-          ? constantOf(element, primitive, single.type.kind === 'bigint')
+          ? constantOf(element, primitive, scalarType.type.kind === 'bigint')
           : this.valueRef(reference, element);
-      return { ...single, length: 0, doc: element.doc, constant };
+      return { ...scalarType, length: 0, doc: element.doc, constant };
     }
     const range = { ...declaredLimits(element, primitive), nullValue: primitive.nullValue };
     const hasRange = (element.get('minValue') ?? element.get('maxValue')) !== undefined;
     const doc = hasRange ? `${element.doc} Range: ${range.min} to ${range.max}.`.trim() : element.doc;
     const count = element.integer('length', 1);
-    const type = count === 1 ? single.type : this.#resolveArray(element, primitive, count);
-    const length = count * single.length;
+    const type = count === 1 ? scalarType.type : this.#resolveArray(element, primitive, count);
+    const length = count * scalarType.length;
     return type.kind === 'text'
       ? { type, length, doc, range: { ...range, nullValue: '0' } }
-      : { type, length, doc, range, optionalNull: declaredNull(element, primitive, this.warn) };
+      : { type, length, doc, range, declaredNullValue: declaredNullValueOf(element, primitive, this.warn) };
   }
 
   #isBigint(encoding: Encoding | 'char'): encoding is 'i64' | 'u64' {
-    return this.#int64 === 'bigint' && is64Bit(encoding);
+    return this.#int64Type === 'bigint' && is64Bit(encoding);
   }
 
-  #single({ encoding, nullValue }: Primitive): ResolvedType {
+  #scalarType({ encoding, nullValue }: Primitive): ResolvedType {
     const info = { length: encodingByteLength(encoding), doc: '', range: { ...limitsOf(encoding), nullValue } };
     if (this.#isBigint(encoding)) {
       return { ...info, type: { kind: 'bigint', encoding, withNumber: true } };
@@ -238,10 +238,10 @@ export class Types {
    */
   #encodingOf(element: Element): [Primitive, Element] {
     const name = element.require('encodingType');
-    const defined = this.#elements.find((other) => other.tag === 'type' && other.name === name);
-    return defined === undefined || primitiveOf(name) !== undefined
+    const referencedType = this.#elements.find((other) => other.tag === 'type' && other.name === name);
+    return referencedType === undefined || primitiveOf(name) !== undefined
       ? [this.primitive(element, 'encodingType'), element]
-      : [this.primitive(defined), defined];
+      : [this.primitive(referencedType), referencedType];
   }
 
   #enumeration(element: Element, owner: string): ResolvedType {
@@ -249,14 +249,14 @@ export class Types {
     const { encoding } = primitive;
     const { doc } = element;
     const nullValue =
-      declaredNull(element, primitive, this.warn) ??
-      declaredNull(encodingType, primitive, this.warn) ??
+      declaredNullValueOf(element, primitive, this.warn) ??
+      declaredNullValueOf(encodingType, primitive, this.warn) ??
       primitive.nullValue;
     const isOptional = (element.get('presence') ?? encodingType.get('presence')) === 'optional';
     const info = { length: encodingByteLength(encoding), doc, isOptional, range: { ...limitsOf(encoding), nullValue } };
     const children = element.childrenOf(['validValue'], this.warn);
     const rows = lastOfEachName(children.map((child) => enumValueOf(child, encoding)));
-    const newer = (textOf: (value: string) => string): NewerValue[] =>
+    const newerValuesAs = (textOf: (value: string) => string): NewerValue[] =>
       newerValues(children, (child) => textOf(enumValueOf(child, encoding).value));
     if (encoding !== 'char' && isBoolean(rows)) {
       const values = new Map(
@@ -266,7 +266,7 @@ export class Types {
         ...info,
         type: { kind: 'boolean', encoding },
         values,
-        newerValues: newer((value) => `${value === '1'}`),
+        newerValues: newerValuesAs((value) => `${value === '1'}`),
       };
     }
     const named = this.nameOf(element, owner);
@@ -275,7 +275,7 @@ export class Types {
     );
     this.definitions.push({ kind: 'sbe-enum', ...named, doc, encoding, values: rows });
     const type = { kind: 'enum', encoding, name: named.name, isOpen: false } as const;
-    return { ...info, type, values, newerValues: newer(String) };
+    return { ...info, type, values, newerValues: newerValuesAs(String) };
   }
 
   #flagSet(element: Element, named: Named): ResolvedType {
@@ -301,21 +301,26 @@ export class Types {
     const constants: Constant[] = [];
     const { members, length } = this.membersOf(element);
     for (const [child, resolved, offset] of members) {
-      const about = { name: names.add(child, suffixesOf(resolved.type)), doc: child.doc || resolved.doc };
+      const nameAndDoc = { name: names.add(child, accessorSuffixesOf(resolved.type)), doc: child.doc || resolved.doc };
       if (resolved.constant === undefined) {
         const since = Math.min(child.integer('sinceVersion', 0), this.schema.version);
         const sinceVersion = since > element.integer('sinceVersion', 0) ? since : 0;
-        fields.push(fieldOf(resolved, { ...about, offset, sinceVersion }));
+        fields.push(fieldOf(resolved, { ...nameAndDoc, offset, sinceVersion }));
       } else {
-        constants.push({ ...about, ...resolved.constant });
+        constants.push({ ...nameAndDoc, ...resolved.constant });
       }
     }
     const { doc } = element;
     this.definitions.push({ kind: 'sbe-composite', schema: this.schema, ...named, doc, length, fields, constants });
-    const additions = members
+    const memberVersions = members
       .filter(([, resolved]) => resolved.length > 0)
       .map(([child, resolved]) => Math.max(child.integer('sinceVersion', 0), resolved.extendedInVersion ?? 0));
-    return { type: { kind: 'composite', name: named.name }, length, doc, extendedInVersion: Math.max(0, ...additions) };
+    return {
+      type: { kind: 'composite', name: named.name },
+      length,
+      doc,
+      extendedInVersion: Math.max(0, ...memberVersions),
+    };
   }
 }
 
@@ -346,7 +351,7 @@ const DECLARED_NAMES = {
 };
 
 /** Assigns unique names. If two definitions have the same name, the first one keeps it and the second is renamed. */
-class TypeNames {
+class TypeNameAllocator {
   readonly #identifiers: Set<string>;
   readonly #modules: Set<string>;
 

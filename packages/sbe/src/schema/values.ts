@@ -60,7 +60,7 @@ export function limitsOf(encoding: Encoding | 'char'): Pick<Range, 'min' | 'max'
 }
 
 /** Converts a schema value to a decimal string, without a range check. A character becomes its character code. */
-function parse(element: Element, what: string, text: string, encoding: Encoding | 'char'): string {
+function parse(element: Element, valueName: string, text: string, encoding: Encoding | 'char'): string {
   const trimmed = text.trim() || text;
   if (encoding === 'char' && trimmed.length === 1) {
     return `${trimmed.charCodeAt(0)}`;
@@ -74,12 +74,12 @@ function parse(element: Element, what: string, text: string, encoding: Encoding 
     return `${BigInt(trimmed)}`;
   }
   throw element.error(
-    `has the invalid ${what} "${text}"`,
+    `has the invalid ${valueName} "${text}"`,
     encoding === 'char' ? 'Use one character.' : 'Use a number.',
   );
 }
 
-function fits(value: string, encoding: Encoding | 'char'): boolean {
+function fitsEncoding(value: string, encoding: Encoding | 'char'): boolean {
   const { min, max } = limitsOf(encoding);
   return encoding.startsWith('f') || (BigInt(value) >= BigInt(min) && BigInt(value) <= BigInt(max));
 }
@@ -92,13 +92,13 @@ export function declaredLimits(element: Element, { encoding }: Primitive): Pick<
   const limit = (name: 'min' | 'max'): string => {
     const text = element.get(`${name}Value`);
     const value = text === undefined ? undefined : parse(element, `${name}Value`, text, encoding);
-    return value !== undefined && fits(value, encoding) ? value : limitsOf(encoding)[name];
+    return value !== undefined && fitsEncoding(value, encoding) ? value : limitsOf(encoding)[name];
   };
   return { min: limit('min'), max: limit('max') };
 }
 
 /** The `nullValue` of a type as it is on the wire, or undefined if it declares none. */
-export function declaredNull(element: Element, { encoding }: Primitive, warn: Warn): string | undefined {
+export function declaredNullValueOf(element: Element, { encoding }: Primitive, warn: Warn): string | undefined {
   const text = element.get('nullValue');
   if (text === undefined) {
     return undefined;
@@ -116,7 +116,7 @@ export function declaredNull(element: Element, { encoding }: Primitive, warn: Wa
   }
   const value = parse(element, 'nullValue', text, encoding);
   const wrap = encoding.startsWith('i') ? BigInt.asIntN : BigInt.asUintN;
-  return fits(value, encoding) ? value : `${wrap(8 * encodingByteLength(encoding), BigInt(value))}`;
+  return fitsEncoding(value, encoding) ? value : `${wrap(8 * encodingByteLength(encoding), BigInt(value))}`;
 }
 
 /** The value of a constant type. */
@@ -140,7 +140,7 @@ export function constantOf(element: Element, { encoding }: Primitive, isBigint: 
 /** One value of an enumeration. */
 export function enumValueOf(element: Element, encoding: Encoding | 'char'): Enumeration['values'][number] {
   const digits = parse(element, 'value', element.text, encoding);
-  if (!fits(digits, encoding) || (encoding === 'char' && element.text.trim().length > 1)) {
+  if (!fitsEncoding(digits, encoding) || (encoding === 'char' && element.text.trim().length > 1)) {
     throw element.error(`has the invalid value "${element.text}"`, 'Use a value that fits the encodingType.');
   }
   const value = encoding === 'char' ? JSON.stringify(String.fromCharCode(Number(digits))) : digits;
@@ -168,6 +168,6 @@ export function lastOfEachName<T extends { readonly name: string }>(rows: readon
 
 /** Whether an enumeration has the values false (0) and true (1), so that it is a boolean. */
 export function isBoolean(values: Enumeration['values']): boolean {
-  const meaning = values.map(({ name, value }) => `${value}=${name.toLowerCase()}`).sort();
-  return /^0=(f|false),1=(t|true)$/.test(meaning.join());
+  const valueNamePairs = values.map(({ name, value }) => `${value}=${name.toLowerCase()}`).sort();
+  return /^0=(f|false),1=(t|true)$/.test(valueNamePairs.join());
 }

@@ -3,10 +3,10 @@
  * Determines how the fixed fields of a message or group were laid out in earlier versions of the schema, and warns
  * about the changes that old readers misread.
  */
-import type { BlockHistory, HeaderNumber } from '../model/model.ts';
+import type { BlockHistory, HeaderField } from '../model/model.ts';
 import type { Element, Warn } from './element.ts';
 
-const ADD_AT_END = 'Add a new <field> after the existing fields, or add a new message.';
+const ADD_AT_END_ADVICE = 'Add a new <field> after the existing fields, or add a new message.';
 
 /** A `<field>`, which may be a constant, with its position in the current version. */
 export interface PositionedField {
@@ -23,12 +23,12 @@ export interface PositionedField {
  * Computes the block's layout in each earlier schema version, by leaving out the fields that were added later. A schema
  * does not record earlier values of a `blockLength` attribute, so that attribute applies to all versions.
  *
- * @param inHeader the header field that holds the block length.
+ * @param blockLengthField the header field that holds the block length.
  */
 export function historyOf(
   block: Element,
   fields: readonly PositionedField[],
-  inHeader: HeaderNumber,
+  blockLengthField: HeaderField,
   warn: Warn,
 ): BlockHistory {
   const declaredLength = block.integer('blockLength', 0);
@@ -39,8 +39,10 @@ export function historyOf(
       beforeVersion: extendedInVersion,
       reason: `the composite of the field ${element.name} had fewer members`,
     }));
-  const changes = [...new Set(fields.map(({ sinceVersion }) => sinceVersion))].filter((version) => version > 0);
-  for (const beforeVersion of changes.sort((a, b) => a - b)) {
+  const versionsWithNewFields = [...new Set(fields.map(({ sinceVersion }) => sinceVersion))].filter(
+    (version) => version > 0,
+  );
+  for (const beforeVersion of versionsWithNewFields.sort((a, b) => a - b)) {
     let end = 0;
     for (const { element, offset, length } of fields.filter(({ sinceVersion }) => sinceVersion < beforeVersion)) {
       end = element.integer('offset', 0) || end;
@@ -51,12 +53,12 @@ export function historyOf(
     }
     const blockLength = declaredLength || end;
     earlierLengths.push({ beforeVersion, blockLength });
-    if (inHeader.constant !== undefined && inHeader.constant !== blockLength) {
+    if (blockLengthField.constant !== undefined && blockLengthField.constant !== blockLength) {
       breakingChanges.push({ beforeVersion, reason: `the header of ${block.name} has a constant blockLength` });
     }
   }
   for (const { beforeVersion, reason } of breakingChanges) {
-    warn(block.error(`is incompatible with the versions before ${beforeVersion}: ${reason}`, ADD_AT_END));
+    warn(block.error(`is incompatible with the versions before ${beforeVersion}: ${reason}`, ADD_AT_END_ADVICE));
   }
   const last = fields.at(-1);
   if (last !== undefined && last.sinceVersion > 0 && last.length > 0 && declaredLength === last.offset + last.length) {
@@ -74,7 +76,7 @@ export function historyOf(
  * A `<group>` or a `<data>` element. `sinceVersion` is 0 if the element was added together with the enclosing message
  * or group.
  */
-export interface VersionedPart {
+export interface VariableLengthPart {
   readonly element: Element;
   readonly sinceVersion: number;
 }
@@ -83,14 +85,15 @@ export interface VersionedPart {
  * Warns about each new group or data element that an old reader can't skip. SBE 1.0 gives a reader the length of the
  * fixed fields only, so the reader mistakes an unknown group or data element for the next element that it knows.
  */
-export function warnAboutNewParts(block: Element, parts: readonly VersionedPart[], warn: Warn): void {
+export function warnAboutNewParts(block: Element, parts: readonly VariableLengthPart[], warn: Warn): void {
   for (const [index, { element, sinceVersion }] of parts.entries()) {
-    const older = parts.slice(index + 1).find((later) => later.sinceVersion < sinceVersion);
-    const misread = block.tag === 'group' ? `what follows the first element of ${block.name}` : older?.element.name;
-    if (sinceVersion > 0 && misread !== undefined) {
+    const olderFollowingPart = parts.slice(index + 1).find((later) => later.sinceVersion < sinceVersion);
+    const misreadPartName =
+      block.tag === 'group' ? `what follows the first element of ${block.name}` : olderFollowingPart?.element.name;
+    if (sinceVersion > 0 && misreadPartName !== undefined) {
       warn(
         element.error(
-          `is new in version ${sinceVersion}, so readers of earlier versions misread ${misread}`,
+          `is new in version ${sinceVersion}, so readers of earlier versions misread ${misreadPartName}`,
           'Add a group or data element only at the very end of a message, or upgrade all readers before any writer.',
         ),
       );

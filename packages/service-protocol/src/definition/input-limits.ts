@@ -15,7 +15,7 @@ const READS_PER_VALUE = 1000;
 const READS_PER_ALLOWED_VALUE = 20;
 
 /** The validation timeout is a base time, plus extra time for each value and each byte of the input. */
-const BASE_LIMIT_MS = 100;
+const BASE_TIMEOUT_MS = 100;
 const VALUES_PER_MS = 32;
 const BYTES_PER_MS = 1024;
 
@@ -58,7 +58,7 @@ export function runWithTimeout<Result>(host: Interrupter, input: unknown, run: (
     return run();
   }
   const size = valueCountOf(input, Number.POSITIVE_INFINITY, MAX_DEPTH, VALUES_PER_MS / BYTES_PER_MS);
-  const limitMs = Math.ceil(BASE_LIMIT_MS + size / VALUES_PER_MS);
+  const limitMs = Math.ceil(BASE_TIMEOUT_MS + size / VALUES_PER_MS);
   const completion = host.runWithTimeout(limitMs, run);
   if (completion === undefined) {
     throw new AeronError(
@@ -98,9 +98,9 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
       );
     }
   };
-  usedByteCounters = 0;
+  usedByteCounterCount = 0;
   try {
-    validate(schema, proxyOf(input, onReads), 'input', false);
+    validate(schema, readCountingCopyOf(input, onReads), 'input', false);
   } catch (error) {
     onReads(0);
     // Ignore other errors, because the proxies may have caused them: `structuredClone`, for example, rejects a proxy.
@@ -110,7 +110,7 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
     }
   }
   onReads(0); // check the limit again, because the schema may have caught the limit error
-  return usedByteCounters > 0;
+  return usedByteCounterCount > 0;
 }
 
 /** @param fieldReadCount how often the field that is being read has been read in total. */
@@ -145,10 +145,10 @@ class ReadCounter implements ProxyHandler<object> {
 }
 
 /** Returns a deep copy of the value that counts reads. Dates are copied too, because the schema may change them. */
-function proxyOf(value: unknown, onReads: OnReads): unknown {
+function readCountingCopyOf(value: unknown, onReads: OnReads): unknown {
   if (Array.isArray(value)) {
     return new Proxy(
-      value.map((item) => proxyOf(item, onReads)),
+      value.map((item) => readCountingCopyOf(item, onReads)),
       new ReadCounter(onReads),
     );
   }
@@ -160,7 +160,7 @@ function proxyOf(value: unknown, onReads: OnReads): unknown {
   }
   const copy = { ...value };
   for (const name of Object.keys(copy)) {
-    copy[name] = proxyOf(copy[name], onReads);
+    copy[name] = readCountingCopyOf(copy[name], onReads);
   }
   return new Proxy(copy, new ReadCounter(onReads));
 }
@@ -201,13 +201,13 @@ class ByteCounter implements ProxyHandler<object> {
  * classes keep alive in the old generation.
  */
 const byteCounters: ByteCounter[] = [];
-const MAX_KEPT_BYTE_COUNTERS = 256;
-let usedByteCounters = 0;
+const MAX_POOLED_BYTE_COUNTERS = 256;
+let usedByteCounterCount = 0;
 
 function nextByteCounter(): ByteCounter {
-  const counter = byteCounters[usedByteCounters] ?? new ByteCounter();
-  if (usedByteCounters < MAX_KEPT_BYTE_COUNTERS) {
-    byteCounters[usedByteCounters++] = counter;
+  const counter = byteCounters[usedByteCounterCount] ?? new ByteCounter();
+  if (usedByteCounterCount < MAX_POOLED_BYTE_COUNTERS) {
+    byteCounters[usedByteCounterCount++] = counter;
   }
   return counter;
 }

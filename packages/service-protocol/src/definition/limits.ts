@@ -23,13 +23,13 @@ const HEAP_FRACTIONS: Readonly<Record<keyof MemoryLimits, number>> = {
   responseMemoryBytes: 1 / 32,
 };
 /** If the memory limits add up to more than this fraction of a member's heap, the member can run out of memory. */
-const SAFE_HEAP_FRACTION = 3 / 4;
+const MAX_SAFE_HEAP_FRACTION = 3 / 4;
 const SNAPSHOT_DISK_FRACTION = 1 / 32;
 const SNAPSHOT_RESERVE_FRACTION = 1 / 8;
 /** The minimum for the limits derived from the disk reserve, so that a few maximum-size responses always fit. */
-const MIN_RESERVE_BOUND = 2 * 1024 ** 2;
+const MIN_RESERVE_BOUND_BYTES = 2 * 1024 ** 2;
 /** The lowest limit that an operator can set. A lower one would leave no capacity even for a single client. */
-const MIN_LIMIT_LENGTH = 64 * 1024;
+const MIN_OPERATOR_LIMIT_BYTES = 64 * 1024;
 
 const MEMORY_LIMIT_NAMES = Object.keys(HEAP_FRACTIONS) as readonly (keyof MemoryLimits)[];
 const DISK_LIMIT_NAMES = ['eventDiskBytes', 'topicDiskBytes', 'deadLetterDiskBytes'] as const;
@@ -52,18 +52,19 @@ export interface EffectiveRules extends Rules {
 }
 
 export function withEffectiveLimits(rules: Rules, info: LimitInfo): EffectiveRules {
-  const configured = (name: (typeof LIMIT_NAMES)[number]): number | undefined =>
+  const configuredLimitOf = (name: (typeof LIMIT_NAMES)[number]): number | undefined =>
     info.operatorLimits[name] ?? (rules.declaredLimits.has(name) ? rules.limits[name] : undefined);
   const limits = { ...rules.limits };
   const diskBounds = snapshotBounds(info);
   for (const name of MEMORY_LIMIT_NAMES) {
     limits[name] =
-      configured(name) ?? Math.floor(Math.min(limits[name], info.heapBytes * HEAP_FRACTIONS[name], diskBounds[name]));
+      configuredLimitOf(name) ??
+      Math.floor(Math.min(limits[name], info.heapBytes * HEAP_FRACTIONS[name], diskBounds[name]));
   }
   for (const name of DISK_LIMIT_NAMES) {
-    limits[name] = configured(name) ?? Math.floor({ ...limits, ...defaultDiskLimits(info) }[name]);
+    limits[name] = configuredLimitOf(name) ?? Math.floor({ ...limits, ...defaultDiskLimits(info) }[name]);
   }
-  return { ...rules, limits, anonymousDiskBytes: configured('topicDiskBytes') ?? Number.MAX_SAFE_INTEGER };
+  return { ...rules, limits, anonymousDiskBytes: configuredLimitOf('topicDiskBytes') ?? Number.MAX_SAFE_INTEGER };
 }
 
 /**
@@ -76,7 +77,7 @@ export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'dis
   const diskBound = Math.floor(diskBytes * SNAPSHOT_DISK_FRACTION);
   const reserveBound = Math.min(
     diskBound,
-    Math.max(MIN_RESERVE_BOUND, Math.floor(reserveBytes * SNAPSHOT_RESERVE_FRACTION)),
+    Math.max(MIN_RESERVE_BOUND_BYTES, Math.floor(reserveBytes * SNAPSHOT_RESERVE_FRACTION)),
   );
   return {
     tableMemoryBytes: Number.POSITIVE_INFINITY,
@@ -110,14 +111,14 @@ export function limitProblem(name: string, length: number | null): string | unde
   if (!LIMIT_NAMES.some((each) => each === name)) {
     return `this limit cannot be set by an operator: name=${name} known=${LIMIT_NAMES}`;
   }
-  return length === null || (isCount(length) && length >= MIN_LIMIT_LENGTH)
+  return length === null || (isCount(length) && length >= MIN_OPERATOR_LIMIT_BYTES)
     ? undefined
-    : `a limit must be an integer of at least ${MIN_LIMIT_LENGTH} bytes: ${name}=${length}`;
+    : `a limit must be an integer of at least ${MIN_OPERATOR_LIMIT_BYTES} bytes: ${name}=${length}`;
 }
 
 /** Returns the smallest heap that is safe for these limits, in bytes and as a command-line option of Node. */
 export function requiredHeap(limits: MemoryLimits): { readonly length: number; readonly option: string } {
-  const length = MEMORY_LIMIT_NAMES.reduce((sum, name) => sum + limits[name], 0) / SAFE_HEAP_FRACTION;
+  const length = MEMORY_LIMIT_NAMES.reduce((sum, name) => sum + limits[name], 0) / MAX_SAFE_HEAP_FRACTION;
   return { length, option: `--max-old-space-size=${Math.ceil(length / 1024 ** 2)}` };
 }
 

@@ -13,7 +13,7 @@ import {
 } from '@aeron/base/internal';
 import { CALL_ERRORS } from '../wire/call-error.ts';
 import { NAME_RULE } from '../wire/fields.ts';
-import { MAX_DURATION_MS, MIN_AGE_MS, PLAIN_NAME, RESERVED_PREFIX, TOPIC_NAME_RULE } from '../wire/topic-values.ts';
+import { MAX_DURATION_MS, MIN_AGE_MS, RESERVED_PREFIX, SIMPLE_NAME, TOPIC_NAME_RULE } from '../wire/topic-values.ts';
 import {
   type IndexSpec,
   isSchema,
@@ -29,10 +29,10 @@ import {
 
 const MIB = 1024 ** 2;
 /** Names reserved by the client object. A method named `then` would make the client look like a promise. */
-const CLIENT_NAMES = ['events', 'status', 'activate', 'topic', 'setLimit', 'close', 'cluster', 'then'];
+const CLIENT_PROPERTY_NAMES = ['events', 'status', 'activate', 'topic', 'setLimit', 'close', 'cluster', 'then'];
 /** The names of the special permissions, which refer to no handler or event. */
-const PERMISSION_NAMES = ['*', 'consumers', 'topics', 'admin'];
-const RESERVED_NAMES = [...CLIENT_NAMES, ...PERMISSION_NAMES];
+const SPECIAL_PERMISSION_NAMES = ['*', 'consumers', 'topics', 'admin'];
+const RESERVED_NAMES = [...CLIENT_PROPERTY_NAMES, ...SPECIAL_PERMISSION_NAMES];
 
 export type HandlerKind = 'commands' | 'queries' | 'timers';
 
@@ -101,31 +101,40 @@ export function nextRules(
   options: VersionOptions<Record<string, TableDeclaration>, Schemas, Schemas, TopicSchemas> & UpgradeOptions<never>,
 ): Rules {
   const { version, state = {}, events = {}, errors = {}, migrate, activation = 'automatic' } = options;
-  check(
+  requireValidConfig(
     Number.isSafeInteger(version) && version > previous.version,
     withFields`version must be an integer greater than ${previous.version}: version=${version}`,
   );
-  check(
+  requireValidConfig(
     ['automatic', 'manual'].includes(activation),
     withFields`expected automatic or manual: activation=${activation}`,
   );
-  check(!/^Async/.test(migrate?.constructor.name ?? ''), 'a migration must not be async. It can be a generator');
+  requireValidConfig(
+    !/^Async/.test(migrate?.constructor.name ?? ''),
+    'a migration must not be async. It can be a generator',
+  );
   for (const [name, schema] of [...Object.entries(events), ...Object.entries(errors)]) {
     checkSchema(name, schema);
   }
   const code = Object.keys(errors).find((each) => Object.hasOwn(CALL_ERRORS, each));
-  check(code === undefined, withFields`this error code is reserved: code=${code}`);
-  const name = PERMISSION_NAMES.find((each) => each in events);
-  check(name === undefined, withFields`this event name is reserved: name=${name}`);
+  requireValidConfig(code === undefined, withFields`this error code is reserved: code=${code}`);
+  const name = SPECIAL_PERMISSION_NAMES.find((each) => each in events);
+  requireValidConfig(name === undefined, withFields`this event name is reserved: name=${name}`);
   const hasTopics = options.topics ?? previous.hasTopics;
   const publishes = new Map([...previous.publishes, ...Object.entries(options.publishes ?? {})]);
   for (const [topic, schema] of publishes) {
-    check(
+    requireValidConfig(
       hasTopics,
       withFields`a service that publishes to topics needs topics: true in its definition: topic=${topic}`,
     );
-    check(PLAIN_NAME.accepts(topic), withFields`a topic name must have ${TOPIC_NAME_RULE}: topic=${topic}`);
-    check(schema === 'bytes' || isSchema(schema), withFields`expected a Standard Schema, or 'bytes': topic=${topic}`);
+    requireValidConfig(
+      SIMPLE_NAME.accepts(topic),
+      withFields`a topic name must have ${TOPIC_NAME_RULE}: topic=${topic}`,
+    );
+    requireValidConfig(
+      schema === 'bytes' || isSchema(schema),
+      withFields`expected a Standard Schema, or 'bytes': topic=${topic}`,
+    );
   }
   return {
     ...previous,
@@ -154,38 +163,51 @@ function resolveLimits(previous: ServiceLimits, declared: object): ServiceLimits
   const limits = { ...previous, keyMaxTtlMs: parsed.keyTtlMs ?? previous.keyMaxTtlMs, ...parsed };
   const { whenEventsFull, ...amounts } = limits;
   for (const [name, limit] of Object.entries(amounts)) {
-    check(
+    requireValidConfig(
       name in NO_RULES.limits,
       withFields`unknown limit: name=${name} known=${Object.keys(NO_RULES.limits).join()}`,
     );
-    check(Number.isSafeInteger(limit) && limit > 0, `a limit must be a positive integer: ${name}=${limit}`);
+    requireValidConfig(
+      Number.isSafeInteger(limit) && limit > 0,
+      `a limit must be a positive integer: ${name}=${limit}`,
+    );
   }
-  check(
+  requireValidConfig(
     ['drop', 'reject'].includes(whenEventsFull),
     withFields`expected drop or reject: whenEventsFull=${whenEventsFull}`,
   );
   const { eventMaxAgeMs, keyTtlMs, keyMaxTtlMs } = limits;
-  const isAge = eventMaxAgeMs >= MIN_AGE_MS && (eventMaxAgeMs <= MAX_DURATION_MS || !('eventMaxAgeMs' in parsed));
-  check(isAge, withFields`expected a value between 1 s and 100 years: eventMaxAgeMs=${eventMaxAgeMs}`);
-  check(keyMaxTtlMs >= keyTtlMs, `keyMaxTtlMs must not be less than keyTtlMs: ${keyMaxTtlMs} < ${keyTtlMs}`);
+  const isValidMaxAge =
+    eventMaxAgeMs >= MIN_AGE_MS && (eventMaxAgeMs <= MAX_DURATION_MS || !('eventMaxAgeMs' in parsed));
+  requireValidConfig(
+    isValidMaxAge,
+    withFields`expected a value between 1 s and 100 years: eventMaxAgeMs=${eventMaxAgeMs}`,
+  );
+  requireValidConfig(
+    keyMaxTtlMs >= keyTtlMs,
+    `keyMaxTtlMs must not be less than keyTtlMs: ${keyMaxTtlMs} < ${keyTtlMs}`,
+  );
   return limits;
 }
 
 function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, Map<string, IndexSpec>] {
-  check(
+  requireValidConfig(
     isValidName(tableName) && Array.isArray(declared?.indexes),
     withFields`each entry of state needs a valid table name and a value created by table(): name=${tableName}`,
   );
   const indexes = new Map<string, IndexSpec>();
   for (const [name, spec] of declared.indexes) {
     const details = withFields`table=${tableName} index=${name} fields=${spec.fields}`;
-    check(isValidName(name) && !indexes.has(name), withFields`each index of a table needs a unique name: ${details}`);
-    check(
+    requireValidConfig(
+      isValidName(name) && !indexes.has(name),
+      withFields`each index of a table needs a unique name: ${details}`,
+    );
+    requireValidConfig(
       Array.isArray(spec.fields) && spec.fields.every(isValidName),
       withFields`expected a list of field names: ${details}`,
     );
     const count = new Set(spec.fields.map((field) => field.replace(/^-/, ''))).size;
-    check(
+    requireValidConfig(
       count > 0 && count === spec.fields.length,
       withFields`an index needs at least one field, and no duplicate fields: ${details}`,
     );
@@ -203,48 +225,57 @@ export function withPermission(
 ): Rules {
   const count = declaredNames(rules).filter((each) => each === name).length;
   const isCall = rules.commands.has(name) || rules.queries.has(name);
-  check(
+  requireValidConfig(
     typeof permission === 'function',
     withFields`a permission check must be a function: name=${name} type=${typeof permission}`,
   );
-  check(
+  requireValidConfig(
     count > 0,
     withFields`a permission must be defined after the command, query or event that it applies to: name=${name}`,
   );
-  check(count === 1, withFields`ambiguous permission: several calls or events have this name: name=${name}`);
-  check(kind === 'permissions' || isCall, withFields`allowInput takes the name of a command or a query: name=${name}`);
-  check(
+  requireValidConfig(
+    count === 1,
+    withFields`ambiguous permission: several calls or events have this name: name=${name}`,
+  );
+  requireValidConfig(
+    kind === 'permissions' || isCall,
+    withFields`allowInput takes the name of a command or a query: name=${name}`,
+  );
+  requireValidConfig(
     kind === 'inputPermissions' || !(isCall || name === '*') || permission.length < 2,
     withFields`this permission runs before schema validation, so it receives no input. To check the input, use allowInput with the name of a command or a query: name=${name}`,
   );
-  const isNew = rules[kind].get(name) === rules.previous?.[kind].get(name);
-  check(isNew, withFields`a service version defines two permissions for the same name: name=${name}`);
+  const isUnsetInThisVersion = rules[kind].get(name) === rules.previous?.[kind].get(name);
+  requireValidConfig(
+    isUnsetInThisVersion,
+    withFields`a service version defines two permissions for the same name: name=${name}`,
+  );
   return { ...rules, [kind]: new Map(rules[kind]).set(name, permission) };
 }
 
 function declaredNames({ commands, queries, events }: Rules): string[] {
-  return [...commands.keys(), ...queries.keys(), ...events.keys(), ...PERMISSION_NAMES];
+  return [...commands.keys(), ...queries.keys(), ...events.keys(), ...SPECIAL_PERMISSION_NAMES];
 }
 
 /** Returns the service rules with one more handler. @throws ConfigurationError. */
 export function withHandler(rules: Rules, kind: HandlerKind, name: string, handler: Handler): Rules {
   checkSchema(name, handler.schema);
-  check(
+  requireValidConfig(
     typeof handler.run === 'function',
     withFields`a handler must be a function: name=${name} type=${typeof handler.run}`,
   );
-  check(
+  requireValidConfig(
     handler.run.constructor.name === 'Function',
     withFields`a handler must not be async or a generator: name=${name}`,
   );
-  check(
+  requireValidConfig(
     rules[kind].get(name) === rules.previous?.[kind].get(name),
     withFields`a service version defines the same name twice: name=${name}`,
   );
   if (kind !== 'timers') {
     const others = kind === 'commands' ? rules.queries : rules.commands;
-    check(!others.has(name), withFields`a command and a query have the same name: name=${name}`);
-    check(
+    requireValidConfig(!others.has(name), withFields`a command and a query have the same name: name=${name}`);
+    requireValidConfig(
       !RESERVED_NAMES.includes(name),
       withFields`this name is reserved: name=${name} reserved=${RESERVED_NAMES.join()}`,
     );
@@ -297,18 +328,18 @@ export function schemaHashDifferences(rules: Rules, schemaHash: string): string[
 }
 
 function checkSchema(name: string, schema: unknown): void {
-  check(isValidName(name), withFields`a name must have ${NAME_RULE}: name=${name}`);
-  check(
+  requireValidConfig(isValidName(name), withFields`a name must have ${NAME_RULE}: name=${name}`);
+  requireValidConfig(
     !name.startsWith(RESERVED_PREFIX),
     withFields`names that start with ${RESERVED_PREFIX} are reserved: name=${name}`,
   );
-  check(
+  requireValidConfig(
     isSchema(schema),
     withFields`expected a Standard Schema, such as one of Valibot or Zod: name=${name} type=${typeof schema}`,
   );
 }
 
-function check(isValid: boolean, problem: MessageText): void {
+function requireValidConfig(isValid: boolean, problem: MessageText): void {
   if (!isValid) {
     throw new ConfigurationError(problem);
   }

@@ -33,7 +33,7 @@ import {
   type VersionOptions,
 } from './shape.ts';
 
-const VERSION_NAMES = ['version', 'state', 'events', 'errors', 'limits', 'topics', 'publishes'];
+const VERSION_OPTION_NAMES = ['version', 'state', 'events', 'errors', 'limits', 'topics', 'publishes'];
 
 /** The service type `S`, extended with more timers, commands and queries. */
 export type WithHandlers<S extends Shape, Timers, Commands, Queries> = Shape<
@@ -111,7 +111,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
     input: Input,
     run: (context: Context<S>, input: OutputOf<Input>) => Result,
   ): ServiceDefinition<WithHandlers<S, None, Record<Name, [Input, Result]>, None>> {
-    return this.#with('commands', name, { schema: input, run });
+    return this.#withHandler('commands', name, { schema: input, run });
   }
 
   /** Adds or replaces a query. It sees every command that was acknowledged before it was called. */
@@ -120,7 +120,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
     input: Input,
     run: (context: QueryContext<S>, input: OutputOf<Input>) => Result,
   ): ServiceDefinition<WithHandlers<S, None, None, Record<Name, [Input, Result]>>> {
-    return this.#with('queries', name, { schema: input, run });
+    return this.#withHandler('queries', name, { schema: input, run });
   }
 
   /**
@@ -131,7 +131,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
     input: Input,
     run: (context: Context<WithHandlers<S, Record<Name, Input>, None, None>>, input: OutputOf<Input>) => void,
   ): ServiceDefinition<WithHandlers<S, Record<Name, Input>, None, None>> {
-    return this.#with('timers', name, { schema: input, run });
+    return this.#withHandler('timers', name, { schema: input, run });
   }
 
   /**
@@ -186,7 +186,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
         Context<NoInfer<Upgraded<S, State, Events, Errors, Topics>>> & { readonly previous: ReadonlyTables<S['state']> }
       >,
   ): ServiceDefinition<Upgraded<S, State, Events, Errors, Topics>> {
-    checkDeclaration('upgrade', options, [...VERSION_NAMES, 'migrate', 'activation']);
+    checkDeclaration('upgrade', options, [...VERSION_OPTION_NAMES, 'migrate', 'activation']);
     return new ServiceDefinition(nextRules(this.rules, options));
   }
 
@@ -198,7 +198,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
     return (error as Error | undefined)?.name === 'CallError' && (error as CallError).code === code;
   }
 
-  #with<Next extends Shape>(kind: HandlerKind, name: string, handler: Handler): ServiceDefinition<Next> {
+  #withHandler<Next extends Shape>(kind: HandlerKind, name: string, handler: Handler): ServiceDefinition<Next> {
     return new ServiceDefinition(withHandler(this.rules, kind, name, handler));
   }
 }
@@ -220,6 +220,6 @@ export function defineService<
 >(
   options: VersionOptions<State, Events, Errors, Topics>,
 ): ServiceDefinition<Shape<State, Events, Errors, None, None, None, Topics>> {
-  checkDeclaration('defineService', options, VERSION_NAMES);
+  checkDeclaration('defineService', options, VERSION_OPTION_NAMES);
   return new ServiceDefinition(nextRules(NO_RULES, options));
 }

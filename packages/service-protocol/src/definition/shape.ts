@@ -131,10 +131,10 @@ export interface TableType<Row, Key extends TableKey, Indexes = None> extends Ta
 
 /** Declares a table in the service's state: `state: { accounts: table<Account>() }`. */
 export function table<Row, Key extends TableKey = string>(): TableType<Row, Key> {
-  return tableWith([]);
+  return tableTypeWithIndexes([]);
 }
 
-function tableWith<Row, Key extends TableKey, Indexes>(
+function tableTypeWithIndexes<Row, Key extends TableKey, Indexes>(
   indexes: TableDeclaration['indexes'],
 ): TableType<Row, Key, Indexes> {
   return {
@@ -147,14 +147,14 @@ function tableWith<Row, Key extends TableKey, Indexes>(
           withFields`expected true or false: index=${name} unique=${describeValue(isUnique)}`,
         );
       }
-      return tableWith([...indexes, [name, { fields, isUnique }]]);
+      return tableTypeWithIndexes([...indexes, [name, { fields, isUnique }]]);
     },
   };
 }
 
 /** @throws ConfigurationError for invalid options. Ignoring a misspelled option could drop a constraint or a limit. */
-export function checkDeclaration(call: string, options: unknown, valid: ValidOptions): void {
-  const problem = optionsProblem('options', options, valid);
+export function checkDeclaration(call: string, options: unknown, validOptions: ValidOptions): void {
+  const problem = optionsProblem('options', options, validOptions);
   if (problem !== undefined) {
     throw new ConfigurationError(`${call}: ${problem}`);
   }
@@ -395,7 +395,7 @@ const MAX_ISSUE_LENGTH = 300;
  * The limits for `isSmall`. They bound the number of schema issues that a value can cause. That number can grow
  * exponentially with the depth of a recursive union, and linearly with the size of a record or a parsed string.
  */
-const [SMALL_VALUE_COUNT, SMALL_DEPTH, SMALL_BYTES] = [64, 2, 2048];
+const [SMALL_VALUE_MAX_ITEMS, SMALL_VALUE_MAX_DEPTH, SMALL_VALUE_MAX_BYTES] = [64, 2, 2048];
 
 /** The reason why a schema rejects a value. */
 export interface SchemaIssue {
@@ -428,8 +428,11 @@ export function isSchema(value: unknown): value is Schema {
 }
 
 /** Whether a value is so small that a schema may collect all its issues, instead of stopping at the first. */
-export function isSmall(value: unknown, maxDepth = SMALL_DEPTH): boolean {
-  return valueCountOf(value, SMALL_VALUE_COUNT, maxDepth, SMALL_VALUE_COUNT / SMALL_BYTES) <= SMALL_VALUE_COUNT;
+export function isSmall(value: unknown, maxDepth = SMALL_VALUE_MAX_DEPTH): boolean {
+  return (
+    valueCountOf(value, SMALL_VALUE_MAX_ITEMS, maxDepth, SMALL_VALUE_MAX_ITEMS / SMALL_VALUE_MAX_BYTES) <=
+    SMALL_VALUE_MAX_ITEMS
+  );
 }
 
 /** The Valibot and Zod methods that accept validation options. */
@@ -459,12 +462,12 @@ function validateUntilFirstIssue(schema: VendorSchema, value: unknown): ReturnTy
  * Validates a value, and returns the schema's output.
  *
  * @param what describes the value in error messages.
- * @param hasFewValues whether the schema may collect all issues. Pass it explicitly if `value` is a proxy that tracks
- *   reads, because computing the default reads all of `value`.
+ * @param canCollectAllIssues whether the schema may collect all issues. Pass it explicitly if `value` is a proxy that
+ *   tracks reads, because computing the default reads all of `value`.
  * @throws AeronError INVALID_ARGUMENT, with the schema's issues as its `cause`.
  */
-export function validate(schema: Schema, value: unknown, what: string, hasFewValues = isSmall(value)): unknown {
-  const result = hasFewValues ? schema['~standard'].validate(value) : validateUntilFirstIssue(schema, value);
+export function validate(schema: Schema, value: unknown, what: string, canCollectAllIssues = isSmall(value)): unknown {
+  const result = canCollectAllIssues ? schema['~standard'].validate(value) : validateUntilFirstIssue(schema, value);
   if ('then' in result) {
     result.catch(() => undefined); // avoids an unhandled rejection; the error below is more useful
     throw new AeronError(

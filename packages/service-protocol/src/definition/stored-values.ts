@@ -24,7 +24,7 @@ const copier = new FrozenCopier('request');
 export function storedValueOf(schema: Schema, value: unknown, maxLength: number): unknown {
   const output = validate(schema, value, 'value');
   const plain = copier.copy(output, 'value', maxLength);
-  if (output === value || isSame(plain, value) || isStable(schema, plain)) {
+  if (output === value || isSame(plain, value) || isUnchangedBySchema(schema, plain)) {
     return plain;
   }
   const problem =
@@ -38,29 +38,29 @@ export function storedValueOf(schema: Schema, value: unknown, maxLength: number)
  * Otherwise it is the original input without the fields that the schema ignores. The members then apply the schema's
  * transforms and defaults.
  *
- * @param hasKey whether the call has an idempotency key. A retry must then have the same input, so defaults are not
- *   stored: a default such as the current time would differ.
+ * @param hasIdempotencyKey whether the call has an idempotency key. A retry must then have the same input, so defaults
+ *   are not stored: a default such as the current time would differ.
  * @throws AeronError INVALID_ARGUMENT.
  */
-export function storedInputOf(schema: Schema, input: unknown, what: string, hasKey = false): unknown {
-  const output = validate(schema, input, what);
+export function storedInputOf(schema: Schema, input: unknown, valueLabel: string, hasIdempotencyKey = false): unknown {
+  const output = validate(schema, input, valueLabel);
   try {
-    const plain = copier.copy(output, what, MAX_VALUE_LENGTH);
-    if (output === input || isSame(plain, input) || (!hasKey && isStable(schema, plain))) {
+    const plain = copier.copy(output, valueLabel, MAX_VALUE_LENGTH);
+    if (output === input || isSame(plain, input) || (!hasIdempotencyKey && isUnchangedBySchema(schema, plain))) {
       return plain;
     }
-    return withoutIgnoredFields(schema, copier.copy(input, what, MAX_VALUE_LENGTH));
+    return withoutIgnoredFields(schema, copier.copy(input, valueLabel, MAX_VALUE_LENGTH));
   } catch {
     // The output is not plain data, so there is no way to tell which input fields it uses. Store the entire input. If
     // the input is not plain data either, this copy throws too.
-    return copier.copy(input, what, MAX_VALUE_LENGTH);
+    return copier.copy(input, valueLabel, MAX_VALUE_LENGTH);
   }
 }
 
 /**
  * Whether validating the schema's output again leaves it unchanged. Validates a copy, as a schema may mutate its input.
  */
-function isStable(schema: Schema, plain: unknown): boolean {
+function isUnchangedBySchema(schema: Schema, plain: unknown): boolean {
   try {
     return isSame(plain, validate(schema, copier.copy(plain, 'value', MAX_VALUE_LENGTH), 'value'));
   } catch {
@@ -115,7 +115,7 @@ function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
       return Array.isArray(value) ? value.map(trackReads) : value;
     }
     const names = new Set<string | symbol>(Object.keys(value));
-    const tracking =
+    const markingAsRead =
       <Result>(track: (target: object, name: string | symbol) => Result) =>
       (target: object, name: string | symbol): Result => {
         names.delete(name);
@@ -123,9 +123,9 @@ function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
       };
     unreadFields.set(value, names);
     return new Proxy(Object.fromEntries(Object.entries(value).map(([name, item]) => [name, trackReads(item)])), {
-      get: tracking(Reflect.get),
-      has: tracking(Reflect.has),
-      getOwnPropertyDescriptor: tracking(Reflect.getOwnPropertyDescriptor),
+      get: markingAsRead(Reflect.get),
+      has: markingAsRead(Reflect.has),
+      getOwnPropertyDescriptor: markingAsRead(Reflect.getOwnPropertyDescriptor),
       ownKeys(target) {
         names.clear();
         return Reflect.ownKeys(target);

@@ -5,7 +5,7 @@
  * are also derived from the rows. See docs/internals/typed-services.md#permissions-and-quotas.
  */
 
-import { LOSS, type Verified } from './corruption.ts';
+import { LOSS, type VerifyStepResult } from './corruption.ts';
 import {
   BYTES,
   between,
@@ -25,7 +25,7 @@ import {
 } from './fields.ts';
 import { type Inspection, MAX_ERROR_SUFFIX_LENGTH } from './inspection.ts';
 import { RESOURCES, type Resource } from './resources.ts';
-import { NOTHING, PUBLISH_RESULT, plain, READ_RESULT, type ResultCodec } from './results.ts';
+import { EMPTY_RESULT, PUBLISH_RESULT, plain, READ_RESULT, type ResultCodec } from './results.ts';
 import {
   type Acquired,
   type CallerInfo,
@@ -33,15 +33,15 @@ import {
   type ConsumerProgress,
   type Deletion,
   type Grant,
-  type KnownStart,
   MAX_ACCESS_COUNT,
   MAX_DURATION_MS,
   MAX_FILTER_COUNT,
   MIN_AGE_MS,
   MIN_TOPIC_LENGTH,
   type OpenedTopic,
-  PLAIN_NAME,
   type Removed,
+  type ResolvedStart,
+  SIMPLE_NAME,
   type Start,
   TOPIC_ACTIONS,
   TOPIC_ENCODINGS,
@@ -88,12 +88,12 @@ export type RequiredPermission = keyof typeof REQUIRED_PERMISSIONS;
 /**
  * Pairs each permission with the topic or consumer fields that its check needs. A row that lacks them does not compile.
  */
-type Subject =
+type PermissionWithFields =
   | { readonly permission: 'none' | 'member' | 'admin' }
   | { readonly permission: 'consume'; readonly fields: typeof CONSUMER_FIELDS }
   | { readonly permission: Exclude<RequiredPermission, 'consume'>; readonly fields: typeof TOPIC_FIELDS };
 
-export type CallRow = Subject & {
+export type CallRow = PermissionWithFields & {
   /**
    * How the call is sent. A command or query has a reserved name, and its input is a map of the fields. So it is
    * deduplicated, scheduled and traced like a service's own commands and queries. A request has its own message type in
@@ -117,19 +117,19 @@ export type CallRow = Subject & {
 };
 
 /** The estimated cost of a command that may scan all topics, or all of a consumer's in-flight messages. */
-const SCAN_WORK = 200_000;
+const FULL_SCAN_COST = 200_000;
 const MAX_VOTER_COUNT = 64;
 const MAX_PAGE_KEY_LENGTH = 512;
 
 const DURATION = between(1, MAX_DURATION_MS);
-const WAIT = between(0, MAX_DURATION_MS);
+const DURATION_OR_ZERO = between(0, MAX_DURATION_MS);
 const START: Field<Start> = either(
   oneOf('start', 'now'),
   mapOf({ offset: COUNT, fingerprint: COUNT }),
   mapOf({ offset: COUNT }),
   mapOf({ timeMs: COUNT }),
 );
-const KNOWN_START: Field<KnownStart> = either(oneOf('start', 'now'), mapOf({ offset: COUNT }));
+const START_WITHOUT_TIME: Field<ResolvedStart> = either(oneOf('start', 'now'), mapOf({ offset: COUNT }));
 const CALLERS = orNull(listOf(MAX_ACCESS_COUNT, NAME));
 const SETTINGS: Field<Partial<TopicSettings>> = partialMapOf({
   maxAgeMs: orNull(between(MIN_AGE_MS, MAX_DURATION_MS)),
@@ -141,18 +141,18 @@ const SETTINGS: Field<Partial<TopicSettings>> = partialMapOf({
 });
 
 const TOPIC_FIELDS = { topic: TOPIC_NAME };
-const CONSUMER_FIELDS = { topic: TOPIC_NAME, consumer: PLAIN_NAME };
-const ORIGIN = { host: stringUpTo(MAX_HOST_LENGTH), pid: COUNT };
+const CONSUMER_FIELDS = { topic: TOPIC_NAME, consumer: SIMPLE_NAME };
+const HOST_AND_PID_FIELDS = { host: stringUpTo(MAX_HOST_LENGTH), pid: COUNT };
 const LEASE_FIELDS = { lease: COUNT, id: COUNT };
 const IDS_BY_LEASE = listOf(MAX_TAKE_COUNT, mapOf({ lease: COUNT, ids: listOf(MAX_TAKE_COUNT, COUNT) }));
-const FAILURE = {
+const FAILURE_FIELDS = {
   reason: oneOf(...FAILURE_REASONS),
   error: stringUpTo(MAX_ERROR_LENGTH),
-  next: orNull(either(WAIT, oneOf('never'))),
+  next: orNull(either(DURATION_OR_ZERO, oneOf('never'))),
 };
 /** The pagination fields of a query. A page starts after the name in `after`, and an empty page ends the list. */
 const PAGE_FIELDS = { after: stringUpTo(MAX_PAGE_KEY_LENGTH), maxBytes: COUNT };
-const GRANT = {
+const GRANT_FIELDS = {
   caller: NAME,
   topics: TOPIC_PATTERN,
   permissions: listOf(TOPIC_PERMISSIONS.length, oneOf(...TOPIC_PERMISSIONS)),
@@ -193,7 +193,7 @@ export const BUILT_IN_CALLS = {
       featureLevel: COUNT,
       secret: NAME,
     },
-    result: NOTHING,
+    result: EMPTY_RESULT,
     permission: 'member',
     grows: [],
     work: 0,
@@ -202,7 +202,7 @@ export const BUILT_IN_CALLS = {
     kind: 'request',
     doc: 'Activates a service version that is waiting for manual activation.',
     fields: { id: COUNT, version: COUNT },
-    result: NOTHING,
+    result: EMPTY_RESULT,
     permission: 'admin',
     grows: ['tableMemoryBytes', 'eventDiskBytes', 'topicDiskBytes'],
     work: 0,
@@ -219,11 +219,11 @@ export const BUILT_IN_CALLS = {
   'aeron.create': {
     kind: 'command',
     doc: 'Creates a topic that the caller owns. If the topic exists, the call returns the same result as `aeron.topic`.',
-    fields: { topic: PLAIN_NAME, settings: SETTINGS },
+    fields: { topic: SIMPLE_NAME, settings: SETTINGS },
     result: OPENED_TOPIC,
     permission: 'create',
     grows: ['topicNames'],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.configure': {
     kind: 'command',
@@ -232,7 +232,7 @@ export const BUILT_IN_CALLS = {
     result: plain<TopicInfo>('a `TopicInfo`'),
     permission: 'manage',
     grows: [],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.declare': {
     kind: 'command',
@@ -241,7 +241,7 @@ export const BUILT_IN_CALLS = {
     result: plain<TopicInfo>('a `TopicInfo`'),
     permission: 'manage',
     grows: [],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.delete': {
     kind: 'command',
@@ -250,7 +250,7 @@ export const BUILT_IN_CALLS = {
     result: plain<Deletion>('`{ existedAtMs, logPosition }`: the last moment before the deletion'),
     permission: 'delete',
     grows: [],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.publish': {
     kind: 'command',
@@ -264,13 +264,19 @@ export const BUILT_IN_CALLS = {
   'aeron.acquire': {
     kind: 'command',
     doc: 'Assigns an exclusive consumer to an instance. Creates the consumer if it does not exist and `from` is not nil.',
-    fields: { ...CONSUMER_FIELDS, from: orNull(KNOWN_START), instance: COUNT, hasOwnCheckpoint: FLAG, ...ORIGIN },
+    fields: {
+      ...CONSUMER_FIELDS,
+      from: orNull(START_WITHOUT_TIME),
+      instance: COUNT,
+      hasOwnCheckpoint: FLAG,
+      ...HOST_AND_PID_FIELDS,
+    },
     result: plain<Acquired | null>(
       '`{ epoch, offset, initialOffset, isNew, lost, skipped }`, or nil while another instance holds the consumer',
     ),
     permission: 'consume',
     grows: ['consumerNames', 'topicConsumers', 'consumerMetrics'],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.commit': {
     kind: 'command',
@@ -291,7 +297,7 @@ export const BUILT_IN_CALLS = {
     kind: 'command',
     doc: 'Reports the progress of an instance that no longer holds its exclusive consumer. Later instances skip the messages that it processed.',
     fields: { ...CONSUMER_FIELDS, epoch: COUNT, offset: COUNT },
-    result: NOTHING,
+    result: EMPTY_RESULT,
     permission: 'consume',
     grows: [],
     work: 2000,
@@ -301,17 +307,17 @@ export const BUILT_IN_CALLS = {
     doc: 'Adds a worker to a shared consumer. Creates the consumer if it does not exist and `from` is not nil. An option that is nil keeps the value set by the other workers.',
     fields: {
       ...CONSUMER_FIELDS,
-      from: orNull(KNOWN_START),
+      from: orNull(START_WITHOUT_TIME),
       instance: COUNT,
-      ...ORIGIN,
+      ...HOST_AND_PID_FIELDS,
       maxDeliveries: orNull(between(1)),
-      backoffMs: orNull(WAIT),
-      maxBackoffMs: orNull(WAIT),
+      backoffMs: orNull(DURATION_OR_ZERO),
+      maxBackoffMs: orNull(DURATION_OR_ZERO),
     },
-    result: NOTHING,
+    result: EMPTY_RESULT,
     permission: 'consume',
     grows: ['consumerNames', 'topicConsumers', 'consumerMetrics', 'topicNames', 'workers', 'inFlightMemoryBytes'],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.take': {
     kind: 'command',
@@ -328,7 +334,7 @@ export const BUILT_IN_CALLS = {
       leaseMs: DURATION,
       clockMs: COUNT,
       done: IDS_BY_LEASE,
-      failed: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASE_FIELDS, ...FAILURE })),
+      failed: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASE_FIELDS, ...FAILURE_FIELDS })),
       released: IDS_BY_LEASE,
       extended: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASE_FIELDS, durationMs: DURATION, isIsolated: FLAG })),
     },
@@ -345,7 +351,7 @@ export const BUILT_IN_CALLS = {
       ...LEASE_FIELDS,
       outputs: listOf(MAX_OUTPUT_COUNT, mapOf({ ...TOPIC_FIELDS, records: BYTES })),
     },
-    result: NOTHING,
+    result: EMPTY_RESULT,
     permission: 'consume',
     grows: ['topicDiskBytes', 'inFlightMemoryBytes'],
     work: 2000,
@@ -353,13 +359,13 @@ export const BUILT_IN_CALLS = {
   'aeron.reset': {
     kind: 'command',
     doc: 'Resets the position of a consumer. `isForced` must be true if the application stores its own checkpoint.',
-    fields: { ...CONSUMER_FIELDS, from: KNOWN_START, isForced: FLAG },
+    fields: { ...CONSUMER_FIELDS, from: START_WITHOUT_TIME, isForced: FLAG },
     result: plain<ConsumerProgress>(
       'a `ConsumerInfo` without `lagMs`, `overdueMs`, `retryingCount` and `delayedCount`',
     ),
     permission: 'consume',
     grows: ['inFlightMemoryBytes'],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.dropConsumer': {
     kind: 'command',
@@ -368,7 +374,7 @@ export const BUILT_IN_CALLS = {
     result: plain<boolean>('whether the consumer existed'),
     permission: 'consume',
     grows: [],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.redrive': {
     kind: 'command',
@@ -377,7 +383,7 @@ export const BUILT_IN_CALLS = {
     result: plain<number>('the number of redriven messages'),
     permission: 'consume',
     grows: ['inFlightMemoryBytes'],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.retryNow': {
     kind: 'command',
@@ -386,43 +392,43 @@ export const BUILT_IN_CALLS = {
     result: plain<{ readonly count: number; readonly nextId: number | null }>('`{ count, nextId }`'),
     permission: 'manage',
     grows: [],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.skip': {
     kind: 'command',
     doc: 'Makes a consumer skip one message. That message must not be waiting for an earlier message. No dead letter is written.',
     fields: { ...CONSUMER_FIELDS, offset: COUNT, isRedriven: FLAG },
-    result: NOTHING,
+    result: EMPTY_RESULT,
     permission: 'manage',
     grows: [],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.evict': {
     kind: 'command',
     doc: 'Evicts an instance from a consumer. The instance loses its messages or its ownership of the consumer, and its consume loop fails with `FENCED`.',
     fields: { ...CONSUMER_FIELDS, instance: COUNT },
-    result: NOTHING,
+    result: EMPTY_RESULT,
     permission: 'manage',
     grows: [],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.grant': {
     kind: 'command',
     doc: 'Grants a caller permissions on the topics that match a pattern.',
-    fields: GRANT,
-    result: NOTHING,
+    fields: GRANT_FIELDS,
+    result: EMPTY_RESULT,
     permission: 'admin',
     grows: ['grants'],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.revoke': {
     kind: 'command',
     doc: 'Removes permissions from the grant for this caller and pattern.',
-    fields: GRANT,
-    result: NOTHING,
+    fields: GRANT_FIELDS,
+    result: EMPTY_RESULT,
     permission: 'admin',
     grows: [],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.removeCaller': {
     kind: 'command',
@@ -431,16 +437,16 @@ export const BUILT_IN_CALLS = {
     result: plain<Removed & { readonly hasMore: boolean }>('`{ topicCount, consumerCount, grantCount, hasMore }`'),
     permission: 'admin',
     grows: [],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.acceptLoss': {
     kind: 'command',
     doc: 'Accepts the loss of a corrupt range that `aeron.verify` reported. Readers and consumers then skip its messages.',
     fields: { ...TOPIC_FIELDS, loss: LOSS },
-    result: NOTHING,
+    result: EMPTY_RESULT,
     permission: 'admin',
     grows: [],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.holdFeatureLevel': {
     kind: 'command',
@@ -449,7 +455,7 @@ export const BUILT_IN_CALLS = {
     result: plain<number>('the current feature level'),
     permission: 'admin',
     grows: [],
-    work: SCAN_WORK,
+    work: FULL_SCAN_COST,
   },
   'aeron.topics': {
     kind: 'query',
@@ -521,7 +527,7 @@ export const BUILT_IN_CALLS = {
       maxBytes: COUNT,
       only: orNull(listOf(MAX_FILTER_COUNT, NAME)),
       reader: orNull(COUNT),
-      consumer: orNull(PLAIN_NAME),
+      consumer: orNull(SIMPLE_NAME),
       epoch: COUNT,
     },
     result: READ_RESULT,
@@ -533,7 +539,7 @@ export const BUILT_IN_CALLS = {
     kind: 'query',
     doc: 'Waits until no instance holds an exclusive consumer.',
     fields: { ...CONSUMER_FIELDS, reader: COUNT },
-    result: NOTHING,
+    result: EMPTY_RESULT,
     permission: 'consume',
     grows: ['readers'],
     work: 0,
@@ -564,7 +570,7 @@ export const BUILT_IN_CALLS = {
     kind: 'query',
     doc: 'Cancels the waiting reads of one reader in this session.',
     fields: { reader: COUNT },
-    result: NOTHING,
+    result: EMPTY_RESULT,
     permission: 'none',
     grows: [],
     work: 0,
@@ -573,7 +579,7 @@ export const BUILT_IN_CALLS = {
     kind: 'query',
     doc: 'Reads a few MiB of a topic from disk, and reports the ranges that no member could repair. Without an offset, it reads nothing and asks the other members again for copies of the known corrupt ranges.',
     fields: { ...TOPIC_FIELDS, offset: orNull(COUNT) },
-    result: plain<Verified>(
+    result: plain<VerifyStepResult>(
       '`{ corruption, nextOffset, firstOffset, endOffset }`. Each item of `corruption` has the fields of a `loss`, `mayHaveCopy` and `problem`',
     ),
     permission: 'admin',
@@ -609,14 +615,14 @@ export type BuiltInQuery = NamesOf<'query'>;
 export type CallInput<Name extends BuiltInName> = ValuesOf<Rows[Name]['fields']>;
 export type CallResult<Name extends BuiltInName> = ReturnType<Rows[Name]['result']['unpack']>;
 
-const ROWS: ReadonlyMap<string, CallRow> = new Map(Object.entries(BUILT_IN_CALLS));
+const CALLS_BY_NAME: ReadonlyMap<string, CallRow> = new Map(Object.entries(BUILT_IN_CALLS));
 
 export function isBuiltInCommand(name: string): name is BuiltInCommand {
-  return ROWS.get(name)?.kind === 'command';
+  return CALLS_BY_NAME.get(name)?.kind === 'command';
 }
 
 export function isBuiltInQuery(name: string): name is BuiltInQuery {
-  return ROWS.get(name)?.kind === 'query';
+  return CALLS_BY_NAME.get(name)?.kind === 'query';
 }
 
 export function resultCodecOf<Name extends BuiltInName>(name: Name): ResultCodec<CallResult<Name>> {

@@ -9,14 +9,14 @@ import { BYTES } from './bytes.ts';
 /** Smaller byte arrays already share ArrayBuffers through Node's buffer pool. */
 const MIN_POOLED_LENGTH = 4096;
 /** The maximum total size of the free buffers. All clients of a thread share the pool. */
-const MAX_FREE_LENGTH = 4 * 1024 ** 2;
+const MAX_POOL_BYTES = 4 * 1024 ** 2;
 
 /** The free buffers, by capacity. */
 const freeBuffers = new Map<number, ArrayBufferLike[]>();
-let freeLength = 0;
+let pooledBytes = 0;
 
 /** Rounds a length up to its size class, so that similar lengths can reuse a buffer. This adds less than 25 %. */
-function capacityOf(length: number): number {
+function sizeClassOf(length: number): number {
   const step = 1 << (29 - Math.clz32(length));
   return Math.ceil(length / step) * step;
 }
@@ -26,14 +26,14 @@ export function allocateBytes(length: number): Bytes {
   if (length < MIN_POOLED_LENGTH) {
     return BYTES.allocUnsafe(length);
   }
-  const capacity = capacityOf(length);
+  const capacity = sizeClassOf(length);
   const memory = freeBuffers.get(capacity)?.pop();
   if (memory !== undefined) {
-    freeLength -= capacity;
-  } else if (freeLength + capacity > MAX_FREE_LENGTH) {
+    pooledBytes -= capacity;
+  } else if (pooledBytes + capacity > MAX_POOL_BYTES) {
     // Empty the pool, because it is full of size classes that are no longer requested.
     freeBuffers.clear();
-    freeLength = 0;
+    pooledBytes = 0;
   }
   return BYTES.from(memory ?? new ArrayBuffer(capacity), 0, length);
 }
@@ -43,12 +43,12 @@ export function recycleBytes(bytes: Bytes): void {
   if (bytes.length < MIN_POOLED_LENGTH) {
     return;
   }
-  const capacity = capacityOf(bytes.length);
-  if (freeLength + capacity <= MAX_FREE_LENGTH) {
+  const capacity = sizeClassOf(bytes.length);
+  if (pooledBytes + capacity <= MAX_POOL_BYTES) {
     const buffers = freeBuffers.get(capacity) ?? [];
     buffers.push(bytes.buffer);
     freeBuffers.set(capacity, buffers);
-    freeLength += capacity;
+    pooledBytes += capacity;
   }
 }
 

@@ -40,7 +40,7 @@ export interface CorruptionReport extends Loss {
 }
 
 /** The result of one `aeron.verify` call, which verifies part of a topic. */
-export interface Verified {
+export interface VerifyStepResult {
   readonly corruption: readonly CorruptionReport[];
   /** The offset at which the next `aeron.verify` call starts. */
   readonly nextOffset: number;

@@ -22,10 +22,10 @@ const FIXED_ARRAY = 0x90;
 const ARRAY_16 = 0xdc;
 const [UINT_8, UINT_16, UINT_32, UINT_64] = [0xcc, 0xcd, 0xce, 0xcf];
 /** The maximum length of a list header that `PackedWriter` writes. */
-const LIST_HEADER_LENGTH = 3;
+const MAX_LIST_HEADER_LENGTH = 3;
 /** The maximum length of a response header: the array marker and the id. */
 export const RESPONSE_HEADER_LENGTH = 10;
-const WRITER_LENGTH = 64 * 1024;
+const INITIAL_WRITER_CAPACITY = 64 * 1024;
 
 const extensionCodec = new ExtensionCodec();
 extensionCodec.register({
@@ -99,7 +99,7 @@ export function decode(bytes: Uint8Array): unknown {
 }
 
 /** Decodes the values of a snapshot without checking them, because the archive already verified the bytes. */
-export function decodeAll(bytes: Uint8Array): Iterable<unknown> {
+export function decodeSnapshotValues(bytes: Uint8Array): Iterable<unknown> {
   return snapshotDecoder.decodeMulti(bytes);
 }
 
@@ -118,19 +118,19 @@ function isComplete(bytes: Uint8Array): boolean {
  */
 export class PackedWriter {
   length = 0;
-  #bytes = new Uint8Array(WRITER_LENGTH);
+  #bytes = new Uint8Array(INITIAL_WRITER_CAPACITY);
 
   /** Empties the writer. Messages that it returned earlier become invalid. */
   clear(): void {
     this.length = 0;
-    if (this.#bytes.length > 16 * WRITER_LENGTH) {
-      this.#bytes = new Uint8Array(WRITER_LENGTH);
+    if (this.#bytes.length > 16 * INITIAL_WRITER_CAPACITY) {
+      this.#bytes = new Uint8Array(INITIAL_WRITER_CAPACITY);
     }
   }
 
   /** Reserves space for a list header, and returns the position of the first item. Add at least one item afterwards. */
   beginList(): number {
-    this.length += LIST_HEADER_LENGTH;
+    this.length += MAX_LIST_HEADER_LENGTH;
     return this.length;
   }
 
@@ -175,7 +175,7 @@ export class PackedWriter {
     bytes[start - 3] = ARRAY_16;
     bytes[start - 2] = count >> 8;
     bytes[start - 1] = count;
-    return bytes.subarray(start - LIST_HEADER_LENGTH, end);
+    return bytes.subarray(start - MAX_LIST_HEADER_LENGTH, end);
   }
 
   #reserve(length: number): void {

@@ -11,7 +11,7 @@
 import { isValidName, skipPackedValues } from '@aeron/base/internal';
 import { BUILT_IN_CALLS } from './built-in-calls.ts';
 import { COUNT, type Field, field, isCount, mapOf } from './fields.ts';
-import { PLAIN_NAME, TOPIC_NAME } from './topic-values.ts';
+import { SIMPLE_NAME, TOPIC_NAME } from './topic-values.ts';
 import { isTraceparent } from './tracing.ts';
 
 export const PROTOCOL_VERSION = 1;
@@ -188,16 +188,16 @@ export const REQUEST_NAMES = {
 const CALL_NAME = field('a name, alone or with a traceparent', (value) =>
   Array.isArray(value) ? value.length === 2 && isValidName(value[0]) && isTraceparent(value[1]) : isValidName(value),
 );
-const STEP = mapOf({ topic: TOPIC_NAME, consumer: PLAIN_NAME, epoch: COUNT, from: COUNT, to: COUNT });
-const KEY_OR_STEP = field(
+const SINK_STEP_FIELD = mapOf({ topic: TOPIC_NAME, consumer: SIMPLE_NAME, epoch: COUNT, from: COUNT, to: COUNT });
+const IDEMPOTENCY_KEY_OR_STEP = field(
   'nil, an idempotency key, or the step of a sink',
-  (value) => value === null || isValidName(value) || (STEP.accepts(value) && value.from < value.to),
+  (value) => value === null || isValidName(value) || (SINK_STEP_FIELD.accepts(value) && value.from < value.to),
 );
 const INPUT = field('any value, or none', () => true);
 
 /** The fields of each request type. Unknown fields are rejected, as they could put arbitrary bytes in the log. */
-const FIELDS = new Map<unknown, readonly Field[]>([
-  [COMMAND, [COUNT, COUNT, COUNT, COUNT, KEY_OR_STEP, CALL_NAME, INPUT]],
+const FIELDS_BY_REQUEST_TYPE = new Map<unknown, readonly Field[]>([
+  [COMMAND, [COUNT, COUNT, COUNT, COUNT, IDEMPOTENCY_KEY_OR_STEP, CALL_NAME, INPUT]],
   [QUERY, [COUNT, CALL_NAME, INPUT]],
   ...Object.entries(REQUEST_NAMES).map(
     ([type, name]) => [Number(type), Object.values(BUILT_IN_CALLS[name].fields)] as const,
@@ -208,7 +208,7 @@ function isRequest(message: unknown): message is RequestFields {
   if (!Array.isArray(message)) {
     return false;
   }
-  const fields = FIELDS.get(message[0]);
+  const fields = FIELDS_BY_REQUEST_TYPE.get(message[0]);
   let index = 0;
   while (fields?.[index]?.accepts(message[index + 1])) {
     index++;

@@ -17,10 +17,21 @@ const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
  * Up to this length, hashing in a loop is faster than the native CRC-32. The native call would also make V8 move a
  * short byte array out of the heap.
  */
-const MAX_LOOP_LENGTH = 64;
+const MAX_JS_HASH_LENGTH = 64;
 const FIRST_SURROGATE = 0xd800;
 /** Type tags that are mixed into the hash, so that 0, an empty string and an empty object hash differently. */
-const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, array: 7, bytes: 8, record: 9, date: 10 };
+const HASH_TYPE_TAGS = {
+  text: 1,
+  integer: 2,
+  float: 3,
+  boolean: 4,
+  bigint: 5,
+  null: 6,
+  array: 7,
+  bytes: 8,
+  record: 9,
+  date: 10,
+};
 const float = new DataView(new ArrayBuffer(8));
 /** Interns recent short strings by hash, so that rows share one copy of a name or a status. */
 const internedStrings = Array<string>(16_384).fill('');
@@ -123,64 +134,64 @@ export class FrozenCopier {
     this.isMutable = false;
     this.#maxLength = maxLength;
     this.#valueDescription = what;
-    return value === undefined ? value : (this.#value(value, 0) as Value);
+    return value === undefined ? value : (this.#copyValue(value, 0) as Value);
   }
 
-  #value(value: unknown, depth: number): unknown {
-    this.length += HEADER_LENGTH; // `#count`, inlined because this runs for each value
+  #copyValue(value: unknown, depth: number): unknown {
+    this.length += HEADER_LENGTH; // `#addLength`, inlined because this runs for each value
     if (this.length > this.#maxLength) {
-      throw this.#tooLong();
+      throw this.#tooLargeError();
     }
     switch (typeof value) {
       case 'string':
-        this.#text(value);
+        this.#measureAndHashString(value);
         if (!this.#isStored) {
           return value;
         }
         return value.length <= MAX_INTERNED_LENGTH ? intern(value, this.hash) : detachString(value);
       case 'number':
-        return this.#number(value);
+        return this.#copyNumber(value);
       case 'boolean':
-        this.hash = mixHashWord(this.hash + TAGS.boolean, Number(value));
+        this.hash = mixHashWord(this.hash + HASH_TYPE_TAGS.boolean, Number(value));
         return value;
       case 'bigint':
-        if (this.#text(value.toString()).length > MAX_BIGINT_DIGITS) {
-          throw this.#rejection(withFields`a bigint is too long: maxDigits=${MAX_BIGINT_DIGITS}`);
+        if (this.#measureAndHashString(value.toString()).length > MAX_BIGINT_DIGITS) {
+          throw this.#invalidValueError(withFields`a bigint is too long: maxDigits=${MAX_BIGINT_DIGITS}`);
         }
-        this.hash = mixHashWord(this.hash, TAGS.bigint);
+        this.hash = mixHashWord(this.hash, HASH_TYPE_TAGS.bigint);
         return value;
       case 'object':
         if (depth === MAX_DEPTH) {
-          throw this.#rejection(withFields`it is nested too deeply, or is circular: maxDepth=${MAX_DEPTH}`);
+          throw this.#invalidValueError(withFields`it is nested too deeply, or is circular: maxDepth=${MAX_DEPTH}`);
         }
-        return this.#object(value, depth + 1);
+        return this.#copyObject(value, depth + 1);
       default:
-        throw this.#notPlain(typeof value);
+        throw this.#notPlainDataError(typeof value);
     }
   }
 
-  #object(value: object | null, depth: number): unknown {
+  #copyObject(value: object | null, depth: number): unknown {
     if (value === null) {
-      this.hash = mixHashWord(this.hash, TAGS.null);
+      this.hash = mixHashWord(this.hash, HASH_TYPE_TAGS.null);
       return null;
     }
     if (Array.isArray(value)) {
       const copy: unknown[] = [];
       this.heapBytes += HEAP_OVERHEAD.array + HEAP_OVERHEAD.item * value.length;
-      this.hash = mixHashWord(this.hash + TAGS.array, value.length);
+      this.hash = mixHashWord(this.hash + HASH_TYPE_TAGS.array, value.length);
       for (let i = 0; i < value.length; i++) {
-        copy.push(this.#value(value[i], depth));
+        copy.push(this.#copyValue(value[i], depth));
       }
       // `push` reserves capacity for 16 more items. `slice` drops it, so that a stored array wastes no memory.
       return this.#freezeIfNeeded(this.#isStored ? copy.slice() : copy, depth);
     }
     if (value instanceof Uint8Array) {
-      this.#count(value.length);
+      this.#addLength(value.length);
       this.isMutable = true;
       this.heapBytes += HEAP_OVERHEAD.bytes + value.length;
       if (this.#continueCrc32 !== undefined) {
-        const hashOfBytes = value.length > MAX_LOOP_LENGTH ? this.#continueCrc32(0, value) : fnv1a(0, value);
-        this.hash = mixHashWord(mixHashWord(this.hash + TAGS.bytes, value.length), hashOfBytes);
+        const hashOfBytes = value.length > MAX_JS_HASH_LENGTH ? this.#continueCrc32(0, value) : fnv1a(0, value);
+        this.hash = mixHashWord(mixHashWord(this.hash + HASH_TYPE_TAGS.bytes, value.length), hashOfBytes);
       }
       return this.#isTransient ? value : new Uint8Array(value);
     }
@@ -188,49 +199,49 @@ export class FrozenCopier {
     const prototype = Object.getPrototypeOf(value);
     if (prototype !== Object.prototype && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
       if (!isDate(value)) {
-        throw this.#notPlain(value.constructor?.name);
+        throw this.#notPlainDataError(value.constructor?.name);
       }
-      return this.#date(value.getTime());
+      return this.#copyDate(value.getTime());
     }
-    return this.#record(value as Record<string, unknown>, depth);
+    return this.#copyPlainObject(value as Record<string, unknown>, depth);
   }
 
   /** Always creates a new Date, because the encoder recognises only the dates of its own VM context. */
-  #date(timeMs: number): Date {
+  #copyDate(timeMs: number): Date {
     if (Number.isNaN(timeMs)) {
-      throw this.#rejection('a Date is invalid');
+      throw this.#invalidValueError('a Date is invalid');
     }
-    this.#count(HEADER_LENGTH);
+    this.#addLength(HEADER_LENGTH);
     this.isMutable = true;
     this.heapBytes += HEAP_OVERHEAD.date;
-    this.hash = mixHashWord(this.hash, TAGS.date);
-    return new Date(this.#number(timeMs));
+    this.hash = mixHashWord(this.hash, HASH_TYPE_TAGS.date);
+    return new Date(this.#copyNumber(timeMs));
   }
 
-  #record(value: Record<string, unknown>, depth: number): unknown {
+  #copyPlainObject(value: Record<string, unknown>, depth: number): unknown {
     const copy: Record<string, unknown> = {};
     const outerHash = this.hash;
-    let sum = 0;
+    let propertyHashSum = 0;
     let indexCapacity = 0;
     for (const key of Object.keys(value)) {
       const item = value[key];
       if (key === '__proto__') {
-        throw this.#rejection('a property is named __proto__');
+        throw this.#invalidValueError('a property is named __proto__');
       }
       if (item !== undefined) {
         this.hash = 0;
-        this.#count(HEADER_LENGTH);
-        this.#text(key);
+        this.#addLength(HEADER_LENGTH);
+        this.#measureAndHashString(key);
         this.heapBytes += HEAP_OVERHEAD.property - HEAP_OVERHEAD.text;
         const first = key.charCodeAt(0);
         if (first <= DIGIT_9) {
           indexCapacity = indexCapacityAfter(indexCapacity, key);
         }
-        copy[key] = this.#value(item, depth);
-        sum = (sum + this.hash) | 0;
+        copy[key] = this.#copyValue(item, depth);
+        propertyHashSum = (propertyHashSum + this.hash) | 0;
       }
     }
-    this.hash = mixHashWord(outerHash + TAGS.record, sum);
+    this.hash = mixHashWord(outerHash + HASH_TYPE_TAGS.record, propertyHashSum);
     this.heapBytes += HEAP_OVERHEAD.record + HEAP_OVERHEAD.item * indexCapacity;
     return this.#freezeIfNeeded(copy, depth);
   }
@@ -239,63 +250,63 @@ export class FrozenCopier {
     return this.#isTransient || (this.#isStored && this.isMutable && depth === 1) ? copy : Object.freeze(copy);
   }
 
-  #number(value: number): number {
+  #copyNumber(value: number): number {
     if ((value | 0) === value) {
-      this.hash = mixHashWord(this.hash + TAGS.integer, value);
+      this.hash = mixHashWord(this.hash + HASH_TYPE_TAGS.integer, value);
       return value | 0;
     }
     this.heapBytes += HEAP_OVERHEAD.number;
     const canonical = Number.isNaN(value) ? Number.NaN : value; // NaN bits differ between CPUs
     float.setFloat64(0, canonical);
-    this.hash = mixHashWord(mixHashWord(this.hash + TAGS.float, float.getInt32(0)), float.getInt32(4));
+    this.hash = mixHashWord(mixHashWord(this.hash + HASH_TYPE_TAGS.float, float.getInt32(0)), float.getInt32(4));
     return canonical;
   }
 
-  #text(text: string): string {
-    this.#count(text.length);
-    let hash = this.hash + TAGS.text;
-    let bits = 0;
-    if (text.length > MAX_LOOP_LENGTH) {
-      bits = BEYOND_ASCII.test(text) ? (BEYOND_LATIN_1.test(text) ? 0xffff : 0xff) : 0;
+  #measureAndHashString(text: string): string {
+    this.#addLength(text.length);
+    let hash = this.hash + HASH_TYPE_TAGS.text;
+    let charCodeBits = 0;
+    if (text.length > MAX_JS_HASH_LENGTH) {
+      charCodeBits = BEYOND_ASCII.test(text) ? (BEYOND_LATIN_1.test(text) ? 0xffff : 0xff) : 0;
       hash = mixHashWord(hash, text.length);
       hash = this.#continueCrc32 === undefined ? hash : mixHashWord(hash, this.#continueCrc32(0, text));
     } else {
       hash = mixHashString(hash, text);
       for (let i = 0; i < text.length; i++) {
-        bits |= text.charCodeAt(i);
+        charCodeBits |= text.charCodeAt(i);
       }
     }
     this.hash = hash;
-    this.heapBytes += HEAP_OVERHEAD.text + (bits > 0xff ? 2 : 1) * text.length;
-    if (bits > 0x7f) {
-      this.#count(2 * text.length);
+    this.heapBytes += HEAP_OVERHEAD.text + (charCodeBits > 0xff ? 2 : 1) * text.length;
+    if (charCodeBits > 0x7f) {
+      this.#addLength(2 * text.length);
     }
-    if (bits >= FIRST_SURROGATE && LOSSY_STRING.test(text)) {
-      throw this.#rejection('a string has a lone surrogate, or starts with a byte order mark');
+    if (charCodeBits >= FIRST_SURROGATE && LOSSY_STRING.test(text)) {
+      throw this.#invalidValueError('a string has a lone surrogate, or starts with a byte order mark');
     }
     return text;
   }
 
-  #count(length: number): void {
+  #addLength(length: number): void {
     this.length += length;
     if (this.length > this.#maxLength) {
-      throw this.#tooLong();
+      throw this.#tooLargeError();
     }
   }
 
-  #tooLong(): AeronError {
-    return this.#rejection(withFields`it is too large: maxLength=${this.#maxLength}`);
+  #tooLargeError(): AeronError {
+    return this.#invalidValueError(withFields`it is too large: maxLength=${this.#maxLength}`);
   }
 
-  #notPlain(type: string | undefined): AeronError {
+  #notPlainDataError(type: string | undefined): AeronError {
     const advice =
       type === 'Promise'
         ? 'a handler must not be async'
         : 'use null, boolean, number, string, bigint, Date, Uint8Array, arrays and plain objects';
-    return this.#rejection(withFields`it is not plain data: type=${type}; ${advice}`);
+    return this.#invalidValueError(withFields`it is not plain data: type=${type}; ${advice}`);
   }
 
-  #rejection(problem: MessageText): AeronError {
+  #invalidValueError(problem: MessageText): AeronError {
     return new AeronError('INVALID_ARGUMENT', withFields`invalid ${this.#valueDescription}: ${problem}`);
   }
 }

@@ -18,7 +18,7 @@ import { COUNT, type Fields, FLAG, orNull, stringUpTo, type ValuesOf } from './f
 export const GATEWAY_PROTOCOL = 'aeron.v1';
 export const MAX_FRAME_LENGTH = 1 + MAX_MESSAGE_LENGTH;
 export const MAX_TOKEN_LENGTH = 8192;
-export const DROPPED_UPGRADE =
+export const UPGRADE_NOT_FORWARDED_TEXT =
   'a proxy in front of the gateway does not forward WebSocket upgrades. The proxy must use HTTP/1.1, and forward the Upgrade and Connection headers';
 
 /** The values of a frame's first byte, for the frames that carry a request or a response (see `envelope.ts`). */

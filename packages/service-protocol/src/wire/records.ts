@@ -24,13 +24,13 @@ export const RESERVED_HEADER_PREFIX = 'aeron-';
 export const NO_KEY = 0;
 export const NO_HEADERS: MessageHeaders = Object.freeze({});
 
-const PACKED_FLAG = 2 ** 31;
+const MESSAGEPACK_FLAG = 2 ** 31;
 /** The flags for a delay and for a scheduled time. They are bits in the highest byte of a record's first field. */
 const HAS_DELAY = 0x40;
-const HAS_TIME = 0x20;
-const HAS_WAIT = HAS_DELAY | HAS_TIME;
+const HAS_SCHEDULED_TIME = 0x20;
+const HAS_WAIT = HAS_DELAY | HAS_SCHEDULED_TIME;
 const WAIT_LENGTH = 6;
-const FIELD_HEADER_LENGTH = 3;
+const HEADER_PREFIX_LENGTH = 3;
 
 /** The headers of a message: strings by name. */
 export type MessageHeaders = Readonly<Record<string, string>>;
@@ -56,7 +56,7 @@ export interface DecodedRecord extends RecordFields {
 export function headersLengthOf(headers: MessageHeaders): number {
   let length = 0;
   for (const name in headers) {
-    length += FIELD_HEADER_LENGTH + BYTES.byteLength(name) + BYTES.byteLength(headers[name] as string);
+    length += HEADER_PREFIX_LENGTH + BYTES.byteLength(name) + BYTES.byteLength(headers[name] as string);
   }
   return length;
 }
@@ -76,14 +76,15 @@ function writeRecord(target: Bytes, start: number, parts: RecordFields): number 
   const headersStart = start + PREFIX_LENGTH + keyLength + idLength;
   let position = headersStart;
   for (const name in headers) {
-    const nameLength = target.write(name, position + FIELD_HEADER_LENGTH);
-    const textLength = target.write(headers[name] as string, position + FIELD_HEADER_LENGTH + nameLength);
+    const nameLength = target.write(name, position + HEADER_PREFIX_LENGTH);
+    const textLength = target.write(headers[name] as string, position + HEADER_PREFIX_LENGTH + nameLength);
     target[position] = nameLength;
     target.writeUInt16LE(textLength, position + 1);
-    position += FIELD_HEADER_LENGTH + nameLength + textLength;
+    position += HEADER_PREFIX_LENGTH + nameLength + textLength;
   }
-  const waitField = wait === undefined ? 0 : WAIT_LENGTH + (delayMs === undefined ? HAS_TIME : HAS_DELAY) * 2 ** 24;
-  target.writeUInt32LE(value.length + waitField + (isPacked ? PACKED_FLAG : 0), start);
+  const waitField =
+    wait === undefined ? 0 : WAIT_LENGTH + (delayMs === undefined ? HAS_SCHEDULED_TIME : HAS_DELAY) * 2 ** 24;
+  target.writeUInt32LE(value.length + waitField + (isPacked ? MESSAGEPACK_FLAG : 0), start);
   target.writeUInt16LE(position - headersStart, start + 4);
   target[start + 6] = keyLength;
   target[start + 7] = idLength;
@@ -121,7 +122,7 @@ export function recordEndOf(records: Uint8Array, start: number): number {
 }
 
 function isReservedHeaderAt(records: Bytes, position: number): boolean {
-  const nameStart = position + FIELD_HEADER_LENGTH;
+  const nameStart = position + HEADER_PREFIX_LENGTH;
   return (
     records[nameStart] === RESERVED_HEADER_PREFIX.charCodeAt(0) &&
     records.toString('latin1', nameStart, nameStart + records.readUInt8(position)).startsWith(RESERVED_HEADER_PREFIX)
@@ -160,8 +161,8 @@ function areHeadersValid(records: Bytes, start: number): boolean {
   if (valueStart - position > MAX_HEADERS_LENGTH) {
     return false;
   }
-  while (position + FIELD_HEADER_LENGTH <= valueStart && !isReservedHeaderAt(records, position)) {
-    position += FIELD_HEADER_LENGTH + (records[position] as number) + uint16At(records, position + 1);
+  while (position + HEADER_PREFIX_LENGTH <= valueStart && !isReservedHeaderAt(records, position)) {
+    position += HEADER_PREFIX_LENGTH + (records[position] as number) + uint16At(records, position + 1);
   }
   return position === valueStart;
 }
@@ -179,7 +180,7 @@ export function decodeRecord(records: Bytes, start: number): DecodedRecord {
     headers: headersStart === valueStart ? NO_HEADERS : decodeHeaders(records, headersStart, valueStart),
     value: records.subarray(valueStart + (wait === 0 ? 0 : WAIT_LENGTH), recordEndOf(records, start)),
     delayMs: wait === HAS_DELAY ? records.readUIntLE(valueStart, WAIT_LENGTH) : undefined,
-    atMs: wait === HAS_TIME ? records.readUIntLE(valueStart, WAIT_LENGTH) : undefined,
+    atMs: wait === HAS_SCHEDULED_TIME ? records.readUIntLE(valueStart, WAIT_LENGTH) : undefined,
     isPacked: (records[start + 3] as number) >= 0x80,
   };
 }
@@ -189,14 +190,14 @@ export function dueMsOf({ delayMs, atMs }: RecordFields, timeMs: number): number
   return delayMs === undefined ? atMs : timeMs + delayMs;
 }
 
-export function hasWaitAt(records: Uint8Array, start: number): boolean {
+export function hasDueTimeAt(records: Uint8Array, start: number): boolean {
   return ((records[start + 3] as number) & HAS_WAIT) !== 0;
 }
 
 function decodeHeaders(records: Bytes, start: number, end: number): MessageHeaders {
   const entries: [string, string][] = [];
   for (let position = start; position < end; ) {
-    const nameStart = position + FIELD_HEADER_LENGTH;
+    const nameStart = position + HEADER_PREFIX_LENGTH;
     const textStart = nameStart + (records[position] as number);
     position = textStart + uint16At(records, position + 1);
     entries.push([records.toString('utf8', nameStart, textStart), records.toString('utf8', textStart, position)]);
@@ -213,7 +214,7 @@ export function withReservedHeaders(record: Bytes, headers: MessageHeaders): Byt
   let position = headersStartOf(record, 0);
   const parts = [record.subarray(0, position)];
   while (position < valueStart) {
-    const end = position + FIELD_HEADER_LENGTH + record.readUInt8(position) + uint16At(record, position + 1);
+    const end = position + HEADER_PREFIX_LENGTH + record.readUInt8(position) + uint16At(record, position + 1);
     if (!isReservedHeaderAt(record, position)) {
       parts.push(record.subarray(position, end));
     }
@@ -228,7 +229,7 @@ export function withReservedHeaders(record: Bytes, headers: MessageHeaders): Byt
   });
   const { value, isPacked } = decodeRecord(record, 0);
   const copy = BYTES.concat([...parts, headerRecord.subarray(PREFIX_LENGTH), value]);
-  copy.writeUInt32LE(value.length + (isPacked ? PACKED_FLAG : 0), 0);
+  copy.writeUInt32LE(value.length + (isPacked ? MESSAGEPACK_FLAG : 0), 0);
   copy.writeUInt16LE(copy.length - value.length - headersStartOf(record, 0), 4);
   return copy;
 }

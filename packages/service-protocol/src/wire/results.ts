@@ -24,7 +24,7 @@ export function plain<Value>(doc: string): ResultCodec<Value> {
   return { doc, pack: (result) => result, unpack: (fields: Value) => fields };
 }
 
-export const NOTHING = plain<void>('nothing');
+export const EMPTY_RESULT = plain<void>('nothing');
 
 export const PUBLISH_RESULT: ResultCodec<PublishResult> = {
   doc: '`[offset, [index, offset]…]`: the offset of the first new message, and a pair for each duplicate',

@@ -187,7 +187,7 @@ export type Start = 'start' | 'now' | TopicCursor | { readonly timeMs: number };
 export type StartOrAge = Start | { readonly ageMs: number };
 
 /** A start position that members can resolve without disk I/O. `aeron.locate` converts other positions to this form. */
-export type KnownStart = 'start' | 'now' | { readonly offset: number };
+export type ResolvedStart = 'start' | 'now' | { readonly offset: number };
 
 /** Records with consecutive offsets that were published together. */
 export interface RecordBatch {
@@ -240,10 +240,10 @@ export interface TopicName {
 }
 
 const NAME_PATTERN = String.raw`[A-Za-z\d][\w.-]{0,99}`;
-const ANY_NAME = new RegExp(String.raw`^(\$events|${NAME_PATTERN})(?:/(${NAME_PATTERN})/dead)?$`);
+const TOPIC_NAME_REGEX = new RegExp(String.raw`^(\$events|${NAME_PATTERN})(?:/(${NAME_PATTERN})/dead)?$`);
 
-export const PLAIN_NAME = matching(`a name of ${TOPIC_NAME_RULE}`, new RegExp(`^${NAME_PATTERN}$`));
-export const TOPIC_NAME = matching('a topic name, "$events", or "TOPIC/CONSUMER/dead"', ANY_NAME);
+export const SIMPLE_NAME = matching(`a name of ${TOPIC_NAME_RULE}`, new RegExp(`^${NAME_PATTERN}$`));
+export const TOPIC_NAME = matching('a topic name, "$events", or "TOPIC/CONSUMER/dead"', TOPIC_NAME_REGEX);
 export const TOPIC_PATTERN = matching(
   'a topic name, a name prefix followed by "*", or "*"',
   new RegExp(String.raw`^(\*|${NAME_PATTERN}\*?)$`),
@@ -251,7 +251,7 @@ export const TOPIC_PATTERN = matching(
 
 /** Splits a topic name into its parts. `text` must be valid according to `TOPIC_NAME`. */
 export function parseTopicName(text: string): TopicName {
-  const [, rootName, deadLettersOf] = ANY_NAME.exec(text) ?? [];
+  const [, rootName, deadLettersOf] = TOPIC_NAME_REGEX.exec(text) ?? [];
   return { rootName: rootName ?? fail(`topic name was not validated: name=${text}`), deadLettersOf };
 }
 

@@ -50,10 +50,10 @@ export function activeTraceparent(): string | undefined {
 export const currentTracer = (): Tracer | undefined => providers()?.trace?.getTracer('@aeron/cluster');
 
 /** Whether the application has set up a context manager. Without one, a span can't have a parent. */
-export const hasContext = (): boolean => providers()?.context !== undefined;
+export const hasContextManager = (): boolean => providers()?.context !== undefined;
 
-/** Returns the parent context for the span of a call. Use it only if `hasContext` returns true. */
-export function parentOf(traceparent: string | undefined, isRecorded: boolean): unknown {
+/** Returns the parent context for the span of a call. Use it only if `hasContextManager` returns true. */
+export function parentContextOf(traceparent: string | undefined, isRecorded: boolean): unknown {
   const { context, propagation } = providers() as Required<Providers>;
   const parent = propagation?.extract(context.active(), { traceparent }, CARRIER_ACCESSORS) ?? context.active();
   return isRecorded ? parent : parent.setValue(SUPPRESS_TRACING, true);
@@ -70,7 +70,7 @@ export function inConsumerSpan(
   run: () => unknown,
 ): unknown {
   const tracer = currentTracer();
-  if (tracer === undefined || !hasContext()) {
+  if (tracer === undefined || !hasContextManager()) {
     return run();
   }
   const attributes = {
@@ -79,7 +79,7 @@ export function inConsumerSpan(
     'messaging.consumer.group.name': consumer,
     'aeron.offset': offset,
   };
-  const parent = parentOf(isTraceparent(traceparent) ? traceparent : undefined, true);
+  const parent = parentContextOf(isTraceparent(traceparent) ? traceparent : undefined, true);
   return tracer.startActiveSpan(`process ${topic}`, { kind: SPAN.consumer, attributes }, parent, async (span) => {
     try {
       await run();

@@ -22,26 +22,26 @@ const [LETTER_A, LETTER_Z] = [0x41, 0x7a];
 /**
  * Counts a value, and all values in its arrays and objects.
  *
- * @param countPerByte the weight of each byte in a byte array, and of each character in a string or property name.
+ * @param weightPerByte the weight of each byte in a byte array, and of each character in a string or property name.
  * @returns a number above `maxCount` if there are more values than that, or if arrays and objects are nested deeper
  *   than `maxDepth`.
  */
-export function valueCountOf(value: unknown, maxCount: number, maxDepth: number, countPerByte = 0): number {
+export function valueCountOf(value: unknown, maxCount: number, maxDepth: number, weightPerByte = 0): number {
   if (typeof value !== 'object' || value === null) {
-    return typeof value === 'string' ? 1 + countPerByte * value.length : 1;
+    return typeof value === 'string' ? 1 + weightPerByte * value.length : 1;
   }
   if (ArrayBuffer.isView(value)) {
-    return 1 + countPerByte * value.byteLength;
+    return 1 + weightPerByte * value.byteLength;
   }
   const items: unknown[] = Array.isArray(value) ? value : Object.values(value);
   let count = maxDepth === 0 ? Number.POSITIVE_INFINITY : 1;
-  if (countPerByte > 0 && items !== value) {
+  if (weightPerByte > 0 && items !== value) {
     for (const name in value) {
-      count += countPerByte * name.length;
+      count += weightPerByte * name.length;
     }
   }
   for (let i = 0; i < items.length && count <= maxCount; i++) {
-    count += valueCountOf(items[i], maxCount - count, maxDepth - 1, countPerByte);
+    count += valueCountOf(items[i], maxCount - count, maxDepth - 1, weightPerByte);
   }
   return count;
 }
@@ -60,7 +60,7 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
   let position = 0;
   let count = 1;
   /** Skips one value, and returns whether it was an array or a map. */
-  const step = (depth: number): boolean => {
+  const skipValue = (depth: number): boolean => {
     const marker = bytes[position] ?? 0;
     const isFixed = marker >= FIXED_MAP && marker < FIXED_STRING;
     if (!isFixed && marker >> 2 !== ARRAY_16 >> 2) {
@@ -73,14 +73,14 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
     }
     const isMap = marker < FIXED_ARRAY || marker >= MAP_16;
     count += depth === MAX_DECODED_DEPTH ? Number.POSITIVE_INFINITY : isMap ? 2 * size : size;
-    stepOverItems(size, isMap, depth + 1);
+    skipItems(size, isMap, depth + 1);
     return true;
   };
-  const stepOverItems = (size: number, isMap: boolean, depth: number): void => {
+  const skipItems = (size: number, isMap: boolean, depth: number): void => {
     const names: (string | number)[] = [];
     for (let i = 0; i < size && count <= maxCount && position < bytes.length; i++) {
       const start = position;
-      if (isMap && !step(depth) && !isAlphaKey(bytes, start)) {
+      if (isMap && !skipValue(depth) && !isAlphaKey(bytes, start)) {
         const name = decode(bytes.subarray(start, position));
         if (typeof name === 'string' || typeof name === 'number') {
           names.push(name);
@@ -88,11 +88,11 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
           position = bytes.length; // decoding fails at this invalid key, so stop counting
         }
       }
-      step(depth);
+      skipValue(depth);
     }
     count += names.length === 0 ? 0 : slotCountOf(names) / SLOTS_PER_VALUE;
   };
-  step(0);
+  skipValue(0);
   return count > maxCount;
 }
 

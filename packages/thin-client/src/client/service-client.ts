@@ -20,14 +20,14 @@ import {
 } from '@aeron/service-protocol/internal';
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import {
-  CALL_NAMES,
+  CALL_OPTION_NAMES,
   type CallOptions,
   Calls,
-  COMMAND_NAMES,
+  COMMAND_OPTION_NAMES,
   type CommandOptions,
   durationOptionMs,
   invalid,
-  rejectUnknown,
+  rejectUnknownOptions,
   resultOf,
   type SendRequestOptions,
 } from '../session/calls.ts';
@@ -153,11 +153,11 @@ export async function createClient<S extends Shape>(
     }
     await transport.close();
   };
-  const functions = (kind: 'commands' | 'queries', call: Calls['query'], optionNames: readonly string[]) =>
+  const createCallMethods = (kind: 'commands' | 'queries', call: Calls['query'], optionNames: readonly string[]) =>
     Array.from(rules[kind], ([name, { schema }]) => {
       const send = (input: unknown, options?: CommandOptions) => {
         try {
-          rejectUnknown(name, options, optionNames);
+          rejectUnknownOptions(name, options, optionNames);
         } catch (error) {
           return host.yielder.settleFairly(Promise.reject(error));
         }
@@ -169,16 +169,16 @@ export async function createClient<S extends Shape>(
       return [name, send];
     });
   return {
-    ...Object.fromEntries(functions('commands', calls.command, COMMAND_NAMES)),
-    ...Object.fromEntries(functions('queries', calls.query, CALL_NAMES)),
+    ...Object.fromEntries(createCallMethods('commands', calls.command, COMMAND_OPTION_NAMES)),
+    ...Object.fromEntries(createCallMethods('queries', calls.query, CALL_OPTION_NAMES)),
     ...topicProperties(link, rules.events),
     admin: adminCalls(link),
     async status(options?: CallOptions) {
-      rejectUnknown('status', options, CALL_NAMES);
+      rejectUnknownOptions('status', options, CALL_OPTION_NAMES);
       return calls.sendRequest((id) => ({ type: STATUS, id }), 'status', options);
     },
     async activate(version: number, options?: CallOptions) {
-      rejectUnknown('activate', options, CALL_NAMES);
+      rejectUnknownOptions('activate', options, CALL_OPTION_NAMES);
       return calls.sendRequest((id) => ({ type: ACTIVATE, id, version }), 'activate', options);
     },
     setLimit: (name: string, limitBytes: Size | null, options?: CallOptions) =>
@@ -197,7 +197,7 @@ export function getIncarnationId(client: object): string | undefined {
 
 /** Validates a new limit and sends it to the service. @throws CallError. */
 export async function setLimit(calls: Calls, name: string, limit: Size | null, options?: CallOptions) {
-  rejectUnknown('setLimit', options, CALL_NAMES);
+  rejectUnknownOptions('setLimit', options, CALL_OPTION_NAMES);
   const limitBytes = typeof limit === 'string' ? parseSize(limit) : limit;
   const problem =
     limitBytes === undefined ? `expected ${SIZE_FORMS}: ${name}=${limit}` : limitProblem(name, limitBytes);
@@ -233,31 +233,31 @@ export interface StandbyResult<Value> {
 
 /** Creates the methods that a standby client has in place of the normal ones. */
 function standbyProperties(rules: Rules, calls: Calls, host: ClientHost): object {
-  const withAge = async (what: string, sendQuery: () => Promise<unknown>, options: StandbyOptions = {}) => {
-    rejectUnknown(what, options, ['maxAgeMs', ...CALL_NAMES]);
+  const queryWithAge = async (callName: string, sendQuery: () => Promise<unknown>, options: StandbyOptions = {}) => {
+    rejectUnknownOptions(callName, options, ['maxAgeMs', ...CALL_OPTION_NAMES]);
     const maxAgeMs = durationOptionMs('maxAgeMs', options.maxAgeMs ?? Infinity);
     if (!(maxAgeMs >= 0)) {
-      throw invalid(`${what}: expected an age of 0 or more: maxAgeMs=${maxAgeMs}`);
+      throw invalid(`${callName}: expected an age of 0 or more: maxAgeMs=${maxAgeMs}`);
     }
     const startMs = calls.nowMs();
     const response = decodeStandbyOutcome(await sendQuery());
     // The standby measured the age of its state at some point during this call, so add the call's full duration.
     const ageMs = Math.ceil(response.ageMs + calls.nowMs() - startMs);
     if (ageMs > maxAgeMs) {
-      const text = `${what}: the standby's state may be too stale: ageMs=${ageMs} maxAgeMs=${maxAgeMs}`;
+      const text = `${callName}: the standby's state may be too stale: ageMs=${ageMs} maxAgeMs=${maxAgeMs}`;
       throw new CallError('TOO_STALE', text, { outcome: 'not-applied', data: { ageMs } });
     }
-    return { value: resultOf(what, response.outcome, 'not-applied'), ageMs };
+    return { value: resultOf(callName, response.outcome, 'not-applied'), ageMs };
   };
   const queries = Array.from(rules.queries, ([name, { schema }]) => [
     name,
     (input: unknown, options?: StandbyOptions) =>
-      host.yielder.settleFairly(withAge(name, () => calls.query(name, schema, input, options), options)),
+      host.yielder.settleFairly(queryWithAge(name, () => calls.query(name, schema, input, options), options)),
   ]);
   const reject = (name: string) => async () => resultOf(name, { code: 'READ_ONLY', message: '' }, 'not-applied');
   return {
     ...Object.fromEntries([...queries, ...Array.from(rules.commands.keys(), (name) => [name, reject(name)])]),
     status: (options?: StandbyOptions) =>
-      withAge('status', () => calls.sendRequest((id) => ({ type: STATUS, id }), 'status', options), options),
+      queryWithAge('status', () => calls.sendRequest((id) => ({ type: STATUS, id }), 'status', options), options),
   };
 }

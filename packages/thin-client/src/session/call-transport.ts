@@ -7,7 +7,7 @@
 import type { Envelope, RequestLimits } from '@aeron/base/internal';
 
 /** The default `batchLength`. It fits into one Aeron message if the term length is at least 1 MiB. */
-export const BATCH_LENGTH = 64 * 1024;
+export const DEFAULT_BATCH_LENGTH = 64 * 1024;
 
 /** Carries encoded requests to the leader of a cluster, or to a standby, and returns their responses. */
 export interface CallTransport {

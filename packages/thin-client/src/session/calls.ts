@@ -56,7 +56,7 @@ import type { CallTransport } from './call-transport.ts';
 /** The default timeout of a call. It is long enough for an election and for opening a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 /** A command fails once the client's registration has expired this often. The service is then low on memory. */
-export const MAX_REGISTRATIONS = 3;
+export const MAX_REGISTRATION_EXPIRIES = 3;
 /**
  * Each command counts as at least this many bytes, which limits a batch to 125 commands. The limit is needed because
  * the leader validates a whole batch within the work limit of one handler
@@ -67,7 +67,7 @@ const MIN_ITEM_LENGTH = 64;
  * If more than this many earlier commands are pending when a command is created, `#pack` refreshes its
  * `oldestPendingId` at send time. That field tells the service which stored responses it can drop.
  */
-const PENDING_ID_REFRESH_COUNT = 32;
+const BACKLOG_THRESHOLD = 32;
 /** The header length of a MessagePack array with fewer than 16 items. */
 const SHORT_LIST_HEADER_LENGTH = 1;
 const copier = new FrozenCopier('request');
@@ -101,7 +101,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export const CALL_NAMES = ['signal', 'timeoutMs'];
+export const CALL_OPTION_NAMES = ['signal', 'timeoutMs'];
 
 /** The options of a command. */
 export interface CommandOptions extends CallOptions {
@@ -112,10 +112,10 @@ export interface CommandOptions extends CallOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
-export const COMMAND_NAMES = ['idempotencyKey', ...CALL_NAMES];
+export const COMMAND_OPTION_NAMES = ['idempotencyKey', ...CALL_OPTION_NAMES];
 
 /** The options that only this package passes to a command. */
-interface OwnCommandOptions extends CommandOptions {
+interface InternalCommandOptions extends CommandOptions {
   readonly step?: SinkStep;
   /**
    * Bytes that are sent in place of the empty byte array at the end of the input. Don't change them during the call.
@@ -140,7 +140,7 @@ export class Calls {
   #nextId = 0;
   /** No command with a lower id is still waiting for its response. */
   #oldestPendingId = 0;
-  /** The id of the last command created with more than `PENDING_ID_REFRESH_COUNT` earlier commands pending. */
+  /** The id of the last command created with more than `BACKLOG_THRESHOLD` earlier commands pending. */
   #lastBackloggedId = -1;
   #registration: Registration | undefined;
   /** The cluster incarnation that assigned the client's id. */
@@ -217,14 +217,14 @@ export class Calls {
    * Sends a command, and returns its result.
    *
    * @param schema the schema of the input. Undefined for a command about topics, whose input is plain data already.
-   * @param pinned if given, the command is sent only under this registration, and fails if it has expired.
+   * @param pinnedRegistration if given, the command is sent only under this registration, and fails if it has expired.
    */
   async command(
     name: string,
     schema: Schema | undefined,
     input: unknown,
-    options: OwnCommandOptions = {},
-    pinned?: Registration,
+    options: InternalCommandOptions = {},
+    pinnedRegistration?: Registration,
   ): Promise<unknown> {
     const { idempotencyKey = null, step, trailingBytes, signal, timeoutMs: duration = DEFAULT_TIMEOUT_MS } = options;
     const timeoutMs = typeof duration === 'string' ? durationOptionMs('timeoutMs', duration) : duration;
@@ -238,18 +238,18 @@ export class Calls {
     let expiredCount = 0;
     let command: Bytes | undefined;
     for (let attempt = 1; ; attempt++) {
-      const known = pinned ?? this.registration;
-      const isFirst = attempt === 1 && known !== undefined;
-      if (!isFirst) {
+      const known = pinnedRegistration ?? this.registration;
+      const isImmediateFirstAttempt = attempt === 1 && known !== undefined;
+      if (!isImmediateFirstAttempt) {
         // Copy the input, because the application may modify it while this call waits.
         plain = command === undefined ? cloneInput(plain) : inputOf(command);
       }
-      const timeoutOptionText = isFirst ? undefined : withFields`timeoutMs=${Math.ceil(timeoutMs)}`;
+      const timeoutOptionText = isImmediateFirstAttempt ? undefined : withFields`timeoutMs=${Math.ceil(timeoutMs)}`;
       const registration =
         known ?? (await this.#registerUntil(deadlineMs, { signal, timeoutOptionText: timeoutOptionText }));
       const id = this.#nextId++;
-      this.#advanceOldest(id);
-      this.#lastBackloggedId = id - this.#oldestPendingId > PENDING_ID_REFRESH_COUNT ? id : this.#lastBackloggedId;
+      this.#advanceOldestPendingId(id);
+      this.#lastBackloggedId = id - this.#oldestPendingId > BACKLOG_THRESHOLD ? id : this.#lastBackloggedId;
       const fields = requestFields({
         type: COMMAND,
         id,
@@ -272,7 +272,7 @@ export class Calls {
       try {
         response = await this.#transport.request<Outcome>(command, id, {
           signal,
-          timeoutMs: isFirst ? timeoutMs : (this.#remainingMs(deadlineMs) ?? timeoutMs),
+          timeoutMs: isImmediateFirstAttempt ? timeoutMs : (this.#remainingMs(deadlineMs) ?? timeoutMs),
           timeoutOptionText: timeoutOptionText,
           extendsTimeoutOnProgress,
           idempotent: true,
@@ -298,13 +298,13 @@ export class Calls {
       this.#registration = this.#registration === registration ? undefined : this.#registration;
       // A command that was sent more than once is not retried, because an earlier copy may have been applied before
       // this client's registration expired.
-      if (sendCount > 1 || pinned !== undefined || ++expiredCount === MAX_REGISTRATIONS) {
+      if (sendCount > 1 || pinnedRegistration !== undefined || ++expiredCount === MAX_REGISTRATION_EXPIRIES) {
         return resultOf(name, response, sendCount > 1 ? 'unknown' : 'not-applied');
       }
     }
   }
 
-  #advanceOldest(endId: number): void {
+  #advanceOldestPendingId(endId: number): void {
     while (this.#oldestPendingId < endId && !this.#transport.hasItem(this.#oldestPendingId)) {
       this.#oldestPendingId++;
     }
@@ -327,7 +327,7 @@ export class Calls {
     writer.clear();
     const start = writer.beginList();
     if (isBacklogged) {
-      this.#advanceOldest(this.#nextId);
+      this.#advanceOldestPendingId(this.#nextId);
       for (const part of withOldestPendingId(onlyItemOf(first), encode(this.#oldestPendingId))) {
         writer.add(part);
       }
@@ -356,7 +356,11 @@ export class Calls {
   }
 
   /** Sends an idempotent request. @throws CallError. */
-  async sendRequest(build: (id: number) => Request, what: string, options: SendRequestOptions = {}): Promise<unknown> {
+  async sendRequest(
+    build: (id: number) => Request,
+    callName: string,
+    options: SendRequestOptions = {},
+  ): Promise<unknown> {
     const {
       signal,
       timeoutMs: duration = DEFAULT_TIMEOUT_MS,
@@ -384,13 +388,13 @@ export class Calls {
     const pending = this.#transport.request<Outcome | Bytes>(bytes, id, limits);
     const response = await this.#transport.host.yielder
       .settleFairly(pending)
-      .catch((error) => Promise.reject(transportFailure(what, error, signal, mayHaveApplied)));
+      .catch((error) => Promise.reject(transportFailure(callName, error, signal, mayHaveApplied)));
     if (response instanceof Uint8Array) {
       const details = `length=${response.length} firstBytes=${response.toString('hex', 0, 16)}`;
       const text = `the response is not from a typed service: ${details}. Check that the members option points to the right cluster`;
       throw new CallError('INVALID_MESSAGE', text, { outcome: 'unknown' });
     }
-    return resultOf(what, response, 'not-applied');
+    return resultOf(callName, response, 'not-applied');
   }
 }
 
@@ -399,7 +403,7 @@ export function invalid(message: string, issues?: unknown): CallError {
 }
 
 /** @throws CallError INVALID_INPUT for an unknown option. Ignoring a misspelled one could run a command twice. */
-export function rejectUnknown(call: string, options: unknown, known: readonly string[]): void {
+export function rejectUnknownOptions(call: string, options: unknown, known: readonly string[]): void {
   const problem = optionsProblem('options', options, known);
   if (problem !== undefined) {
     throw invalid(`${call}: ${problem}`);
@@ -442,15 +446,15 @@ function checkedInput(name: string, schema: Schema, input: unknown, idempotencyK
   }
 }
 
-export function resultOf(what: string, response: Outcome, outcome: CallError['outcome']): unknown {
+export function resultOf(callName: string, response: Outcome, outcome: CallError['outcome']): unknown {
   if (response.code !== null) {
-    throw new CallError(response.code, `${what}: ${failureMessage(response)}`, { outcome, data: response.data });
+    throw new CallError(response.code, `${callName}: ${failureMessage(response)}`, { outcome, data: response.data });
   }
   return response.result;
 }
 
 function transportFailure(
-  what: string,
+  callName: string,
   cause: unknown,
   signal: AbortSignal | undefined,
   mayHaveApplied: boolean,
@@ -465,7 +469,7 @@ function transportFailure(
   };
   const code = signal?.aborted && cause === signal.reason ? 'ABORTED' : isAeronError(cause) && known[cause.code];
   const outcome = mayHaveApplied ? 'unknown' : 'not-applied';
-  return new CallError(code || 'INVALID_INPUT', `${what}: ${errorMessageOf(cause)}`, { outcome, cause });
+  return new CallError(code || 'INVALID_INPUT', `${callName}: ${errorMessageOf(cause)}`, { outcome, cause });
 }
 
 /** Converts a duration option to ms. A malformed string throws a CallError, like any other mistake in a typed call. */

@@ -7,7 +7,7 @@ import { AeronError, toError, withFields } from '@aeron/base/internal';
 import type { ClientHost } from './call-transport.ts';
 
 /** Shorter outages, such as an election or a gateway failover, are not reported. */
-const REPORT_AFTER_MS = 2000;
+const MIN_REPORTED_OUTAGE_MS = 2000;
 
 /**
  * The client has lost its connection to the cluster, or has regained it. The two kinds of change alternate. `outageMs`
@@ -51,7 +51,7 @@ export class OutageReport {
     this.isLost = true;
     this.#outage ??= {
       sinceMs: this.#host.nowMs() - stalledMs,
-      cancel: this.#host.after(REPORT_AFTER_MS, () => this.reportNow()),
+      cancel: this.#host.after(MIN_REPORTED_OUTAGE_MS, () => this.reportNow()),
       cause,
       isReported: false,
     };

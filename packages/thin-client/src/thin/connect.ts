@@ -26,10 +26,10 @@ import { type OutageOptions, OutageReport } from '../session/outage-report.ts';
 import { type TokenSource, tokenProblem } from './gateway-link.ts';
 import { openGatewayTransport } from './gateway-transport.ts';
 import { portableHost } from './portable-host.ts';
-import { socketUrlOf, webSocketsTo } from './web-sockets.ts';
+import { createWebSocketOpener, socketUrlOf } from './web-sockets.ts';
 
 /** The minimum timeout for registering the client, even if reaching the gateway used up the connect timeout. */
-const MIN_REGISTRATION_MS = 5000;
+const MIN_REGISTER_TIMEOUT_MS = 5000;
 
 /** The options of a client that connects through a gateway. */
 export interface UrlConnectOptions extends OutageOptions {
@@ -67,7 +67,7 @@ export type TopicServerCalls = Omit<ClientBase<Shape>, 'activate' | 'events'>;
 const ofType = (type: string) => ({ expected: `of type ${type}`, accepts: (value: unknown) => typeof value === type });
 const CHECKED_LATER = { expected: 'anything', accepts: () => true };
 
-const OPTIONS: OptionKinds<UrlConnectOptions> = {
+const URL_OPTION_TYPES: OptionKinds<UrlConnectOptions> = {
   url: CHECKED_LATER,
   token: CHECKED_LATER,
   allowInsecureToken: ofType('boolean'),
@@ -106,7 +106,7 @@ export async function connect(
     token,
     signal,
     connectTimeoutMs = DEFAULT_TIMEOUT_MS,
-    errorHandler = loggingTo(options.logger),
+    errorHandler = createLoggingErrorHandler(options.logger),
   } = options;
   const timeoutMs = toMilliseconds('connectTimeoutMs', connectTimeoutMs);
   const urls = [url].flat().map(socketUrlOf);
@@ -117,7 +117,7 @@ export async function connect(
       withFields`refusing to send the token to another machine without TLS: host=${insecureUrl.host}. ${advice}`,
     );
   }
-  const open = await webSocketsTo(urls);
+  const open = await createWebSocketOpener(urls);
   const host = portableHost(errorHandler);
   const deadlineMs = host.nowMs() + timeoutMs;
   const outages = new OutageReport(host, options);
@@ -131,7 +131,7 @@ export async function connect(
     outages,
   });
   try {
-    const remainingMs = Math.max(deadlineMs - host.nowMs(), MIN_REGISTRATION_MS);
+    const remainingMs = Math.max(deadlineMs - host.nowMs(), MIN_REGISTER_TIMEOUT_MS);
     const timeoutOptionText = withFields`connectTimeoutMs=${timeoutMs}`;
     return await createClient(rules ?? NO_RULES, transport, {
       signal,
@@ -151,8 +151,8 @@ function checkUrlOptions(options: UrlConnectOptions | undefined): void {
       withFields`connect requires a gateway URL in its options: url=${options?.url}. ${advice}`,
     );
   }
-  const setOptions = Object.entries(options).filter(([, each]) => each !== undefined);
-  checkDeclaration('connect with a URL', Object.fromEntries(setOptions), OPTIONS);
+  const definedOptions = Object.entries(options).filter(([, each]) => each !== undefined);
+  checkDeclaration('connect with a URL', Object.fromEntries(definedOptions), URL_OPTION_TYPES);
   const { token } = options;
   const problem = token === undefined || typeof token === 'function' ? undefined : tokenProblem(token);
   if (problem !== undefined) {
@@ -160,7 +160,7 @@ function checkUrlOptions(options: UrlConnectOptions | undefined): void {
   }
 }
 
-function loggingTo(logger = consoleLogger()): (error: Error) => void {
+function createLoggingErrorHandler(logger = consoleLogger()): (error: Error) => void {
   const log = async (error: Error) =>
     dispatchLogMessage(logger, errorLogMessage(error, 'cluster-client', realTime.epochMs()));
   return (error) => void log(error).catch(() => undefined); // if the logger fails, the log message is dropped

@@ -25,12 +25,12 @@ const IDLE_TIMEOUT_TICKS = 5;
  */
 const SLOW_TIMEOUT_TICKS = 17;
 /** While connection attempts keep timing out, every third pass through the URLs uses the longer timeout. */
-const SLOW_PASS_INTERVAL = 3;
+const SLOW_TIMEOUT_EVERY_PASSES = 3;
 const MIN_BACKOFF_MS = 50;
 const MAX_BACKOFF_MS = 3000;
 /** How long to retry with a rejected token, because a new signing key takes time to reach all gateways. */
 const TOKEN_RETRY_TIMEOUT_MS = 10_000;
-const RENEW_AHEAD_MS = 60_000;
+const RENEW_BEFORE_EXPIRY_MS = 60_000;
 const MIN_RENEW_DELAY_MS = 250;
 
 /** A connection that delivers complete frames, in order. */
@@ -86,7 +86,7 @@ interface LinkListener {
 }
 
 /** The state of one connection. It is created before the token for the connection is fetched. */
-interface Attempt {
+interface ConnectionAttempt {
   socket?: FrameSocket;
   isOpen: boolean;
   wasReady: boolean;
@@ -103,10 +103,10 @@ export class GatewayLink {
   lastReceivedMs = 0;
   readonly #config: LinkConfig;
   readonly #listener: LinkListener;
-  #attempt: Attempt | undefined;
+  #attempt: ConnectionAttempt | undefined;
   /** Cancels the timer for the next connection attempt or token renewal. */
   #cancelTimer: (() => void) | undefined;
-  readonly #backoffMs = new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
+  readonly #reconnectBackoff = new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
   /** The number of connection attempts that timed out since a gateway last responded. */
   #timeoutCount = 0;
   /** When the token was first rejected for a reason that may be permanent. A `ready` frame clears it. */
@@ -124,21 +124,21 @@ export class GatewayLink {
   }
 
   /** Names what the current attempt is waiting for, for error messages: the token function or the gateway. */
-  get awaitedName(): string {
-    return this.socket === undefined ? 'the token function' : this.#name;
+  get waitTargetDescription(): string {
+    return this.socket === undefined ? 'the token function' : this.#gatewayDescription;
   }
 
   connect(): void {
-    const attempt: Attempt = { isOpen: false, wasReady: false, tickCount: 0, idleTickCount: 0, parts: [] };
+    const attempt: ConnectionAttempt = { isOpen: false, wasReady: false, tickCount: 0, idleTickCount: 0, parts: [] };
     this.#attempt = attempt;
     this.url = undefined;
-    const ifCurrent =
+    const ifCurrentAttempt =
       <Value = void>(run: (value: Value) => void) =>
       (value: Value) =>
         this.#attempt === attempt ? run(value) : undefined;
-    const onClose = ifCurrent((cause: unknown) => this.#onLost(toError(cause)));
+    const onClose = ifCurrentAttempt((cause: unknown) => this.#onConnectionLost(toError(cause)));
     const open = (token: string | null): void => {
-      const onOpen = ifCurrent(() => {
+      const onOpen = ifCurrentAttempt(() => {
         attempt.isOpen = true;
         attempt.idleTickCount = 0;
         this.send({ type: 'open', token });
@@ -149,7 +149,7 @@ export class GatewayLink {
       attempt.idleTickCount = 0;
       attempt.socket = this.#config.open({
         onOpen: () => (attempt.socket === undefined ? realTime.queueMicrotask(onOpen) : onOpen()),
-        onFrame: ifCurrent((frame: Uint8Array) => this.#onFrame(attempt, frame)),
+        onFrame: ifCurrentAttempt((frame: Uint8Array) => this.#onFrame(attempt, frame)),
         onProgress: () => {
           attempt.idleTickCount = 0;
         },
@@ -157,7 +157,7 @@ export class GatewayLink {
       });
       this.url = attempt.socket.url;
     };
-    tokenOf(this.#config.token).then(ifCurrent(open)).catch(onClose);
+    tokenOf(this.#config.token).then(ifCurrentAttempt(open)).catch(onClose);
   }
 
   send(frame: ControlFrame): void {
@@ -172,16 +172,16 @@ export class GatewayLink {
     }
     // Reset the backoff only for a stable connection, because a gateway may drop each one right after accepting it.
     if (++attempt.tickCount > IDLE_TIMEOUT_TICKS && attempt.wasReady) {
-      this.#backoffMs.reset();
+      this.#reconnectBackoff.reset();
     }
-    const pass = 1 + Math.floor(this.#timeoutCount / (this.#config.urlCount ?? 1));
-    const usesSlowTimeout = attempt.socket === undefined || pass % SLOW_PASS_INTERVAL === 0;
+    const urlListPass = 1 + Math.floor(this.#timeoutCount / (this.#config.urlCount ?? 1));
+    const usesSlowTimeout = attempt.socket === undefined || urlListPass % SLOW_TIMEOUT_EVERY_PASSES === 0;
     const idleCount = ++attempt.idleTickCount;
     if (idleCount >= (usesSlowTimeout ? SLOW_TIMEOUT_TICKS : IDLE_TIMEOUT_TICKS)) {
       this.#timeoutCount += attempt.wasReady || attempt.socket === undefined ? 0 : 1;
-      this.#backoffMs.reset(); // reconnect soon, as the timeout has already delayed the retry
-      const text = withFields`${this.awaitedName} did not respond: waitedMs=${(idleCount - 1) * TICK_MS}`;
-      this.#onLost(new AeronError('TIMEOUT', text), 'TIMEOUT');
+      this.#reconnectBackoff.reset(); // reconnect soon, as the timeout has already delayed the retry
+      const text = withFields`${this.waitTargetDescription} did not respond: waitedMs=${(idleCount - 1) * TICK_MS}`;
+      this.#onConnectionLost(new AeronError('TIMEOUT', text), 'TIMEOUT');
     } else if (attempt.isOpen && attempt.tickCount % PING_EVERY_TICKS === 0) {
       this.send({ type: 'ping' });
     }
@@ -194,11 +194,11 @@ export class GatewayLink {
     socket?.close();
   }
 
-  get #name(): string {
+  get #gatewayDescription(): string {
     return this.socket?.url === undefined ? 'the gateway' : `the gateway at ${this.socket.url}`;
   }
 
-  #onFrame(attempt: Attempt, bytes: Uint8Array): void {
+  #onFrame(attempt: ConnectionAttempt, bytes: Uint8Array): void {
     attempt.idleTickCount = 0;
     this.lastReceivedMs = this.#config.host.nowMs();
     this.#timeoutCount = 0;
@@ -225,10 +225,16 @@ export class GatewayLink {
         this.#listener.onReady(frame);
         break;
       case 'unavailable':
-        this.#listener.onUnavailable(new AeronError('CLUSTER', `${this.#name} cannot reach a leader: ${frame.cause}`));
+        this.#listener.onUnavailable(
+          new AeronError('CLUSTER', `${this.#gatewayDescription} cannot reach a leader: ${frame.cause}`),
+        );
         break;
       case 'rejected':
-        this.#onRejected(frame.code, frame.reason, `${this.#name} rejected this client: ${frame.message}`);
+        this.#onRejected(
+          frame.code,
+          frame.reason,
+          `${this.#gatewayDescription} rejected this client: ${frame.message}`,
+        );
         break;
     }
   }
@@ -236,7 +242,7 @@ export class GatewayLink {
   #onAccepted(caller: string, expiresInMs: number | null): void {
     if (this.#caller !== '' && caller !== this.#caller) {
       // The renewed token is for a different caller. Close, or pending calls would run with that caller's permissions.
-      this.#reject(
+      this.#closeAsRejected(
         `the new token is for a different caller than the previous token: caller=${caller} lastCaller=${this.#caller}`,
       );
       return;
@@ -264,11 +270,14 @@ export class GatewayLink {
     };
     const remainingMs = expiryMs - host.nowMs();
     this.#cancelTimer?.();
-    this.#cancelTimer = host.after(Math.max(remainingMs - RENEW_AHEAD_MS, remainingMs / 2, MIN_RENEW_DELAY_MS), renew);
+    this.#cancelTimer = host.after(
+      Math.max(remainingMs - RENEW_BEFORE_EXPIRY_MS, remainingMs / 2, MIN_RENEW_DELAY_MS),
+      renew,
+    );
   }
 
   /** Decides whether to close the client after its token was rejected, instead of retrying. */
-  #isFinal(reason: TransientReason | undefined): boolean {
+  #isRejectionPermanent(reason: TransientReason | undefined): boolean {
     const canRenewToken = typeof this.#config.token === 'function';
     if (canRenewToken && reason !== undefined) {
       // Keep retrying: while the identity provider is down, the token function may keep returning its old token.
@@ -282,23 +291,23 @@ export class GatewayLink {
   }
 
   #onRejected(code: string, reason: TransientReason | undefined, problem: string): void {
-    if (code === 'UNAUTHENTICATED' && this.#isFinal(reason)) {
-      this.#reject(problem);
+    if (code === 'UNAUTHENTICATED' && this.#isRejectionPermanent(reason)) {
+      this.#closeAsRejected(problem);
     } else {
-      this.#onLost(new AeronError('CLUSTER', problem), code);
+      this.#onConnectionLost(new AeronError('CLUSTER', problem), code);
     }
   }
 
-  #reject(problem: string): void {
+  #closeAsRejected(problem: string): void {
     this.close();
     this.#listener.onRejected(problem);
   }
 
-  #onLost(cause: Error, code?: string): void {
+  #onConnectionLost(cause: Error, code?: string): void {
     const { host } = this.#config;
     this.close();
     // Jitter the delay (50 to 100 % of the backoff), so that a gateway's clients do not reconnect simultaneously.
-    this.#cancelTimer = host.after(this.#backoffMs.next(host.randomInt32()), () => this.connect());
+    this.#cancelTimer = host.after(this.#reconnectBackoff.next(host.randomInt32()), () => this.connect());
     this.#listener.onLost(cause, code);
   }
 }

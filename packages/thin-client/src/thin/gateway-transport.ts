@@ -24,7 +24,7 @@ import {
   MESSAGE_FRAME,
   QUERY_FRAME,
 } from '@aeron/service-protocol/internal';
-import { BATCH_LENGTH, type CallTransport, type ClientHost } from '../session/call-transport.ts';
+import { type CallTransport, type ClientHost, DEFAULT_BATCH_LENGTH } from '../session/call-transport.ts';
 import type { OutageReport } from '../session/outage-report.ts';
 import { GatewayLink, type LinkConfig, type Ready, TICK_MS } from './gateway-link.ts';
 
@@ -36,7 +36,7 @@ const MAX_BUFFERED_LENGTH = 512 * 1024;
 /** How often to check whether a full socket has capacity again. Browsers have no event for that. */
 const DRAIN_POLL_MS = 4;
 /** After an event loop stall, timeouts are deferred by this long, so that buffered responses are processed first. */
-const CATCH_UP_MS = 50;
+const STALL_GRACE_MS = 50;
 
 interface TransportConfig extends LinkConfig {
   /** The timeout for the first connection through a gateway to the leader, including retries. */
@@ -66,13 +66,13 @@ export async function openGatewayTransport(config: TransportConfig): Promise<Cal
 class GatewayTransport implements CallTransport {
   readonly host: ClientHost;
   readonly isStandby = false;
-  readonly batchLength = BATCH_LENGTH;
+  readonly batchLength = DEFAULT_BATCH_LENGTH;
   readonly #link: GatewayLink;
   readonly #requests: RequestQueue<Uint8Array, { readonly data: Bytes }>;
   /** The only timer that keeps the process alive, and only while a request or the first connection is pending. */
   readonly #timer: DeadlineTimer;
   readonly #outages: OutageReport | undefined;
-  readonly #sessionListeners: (() => void)[] = [];
+  readonly #sessionLostListeners: (() => void)[] = [];
   /** Settles the promise of `open`. Undefined once a gateway has reached the leader for the first time. */
   #pendingOpen: { resolve(): void; reject(reason: unknown): void } | undefined;
   #lastReady: Ready | undefined;
@@ -87,7 +87,7 @@ class GatewayTransport implements CallTransport {
   /** Why the transport closed. Once this is set, all requests fail with this error. */
   #closeReason: Error | undefined;
   #nextTickMs: number;
-  #isCatchingUp = false;
+  #isInStallGracePeriod = false;
 
   constructor(config: TransportConfig) {
     const { host } = config;
@@ -102,7 +102,7 @@ class GatewayTransport implements CallTransport {
       correlationIdOf: undefined,
       onError: (error) => host.report(error),
       offer: (message, isQuery) => this.#offer(message, isQuery),
-      leaderSeenNs: () => this.#leaderSeenNs,
+      leaderLastSeenNs: () => this.#leaderSeenNs,
       describeStall: () => (this.#unavailableReason === undefined ? '' : `; ${this.#unavailableReason.message}`),
       maxLength: () => this.maxRequestBytes(),
       onIdle: () => this.#setTimer(),
@@ -115,7 +115,7 @@ class GatewayTransport implements CallTransport {
         this.#endRound();
         this.#onUnreachable(cause);
       },
-      onLost: (cause, code) => this.#onLost(cause, code),
+      onLost: (cause, code) => this.#onConnectionLost(cause, code),
       onRejected: (problem) => this.#onRejected(problem),
     });
   }
@@ -128,7 +128,7 @@ class GatewayTransport implements CallTransport {
       const cause = this.#unavailableReason;
       const reasons = this.#connectFailures;
       if (!reasons.has(this.#link.url)) {
-        reasons.set(this.#link.url, `no response from ${this.#link.awaitedName}`);
+        reasons.set(this.#link.url, `no response from ${this.#link.waitTargetDescription}`);
       }
       const reason = [...reasons.values()].join('; ');
       const text = withFields`timed out connecting through a gateway: timeoutMs=${timeoutMs}; ${reason}`;
@@ -171,17 +171,17 @@ class GatewayTransport implements CallTransport {
   }
 
   onSessionLost(listener: () => void): void {
-    this.#sessionListeners.push(listener);
+    this.#sessionLostListeners.push(listener);
   }
 
   async close(): Promise<void> {
     this.#requests.send();
     this.#link.close();
     this.#outages?.clear();
-    this.#end(new AeronError('CLOSED', 'the client is closed'));
+    this.#closeWithError(new AeronError('CLOSED', 'the client is closed'));
   }
 
-  #end(reason: Error): void {
+  #closeWithError(reason: Error): void {
     this.#closeReason = reason;
     this.#timer.clear();
     this.#requests.failAll(reason);
@@ -201,17 +201,18 @@ class GatewayTransport implements CallTransport {
   }
 
   #setTimer(): void {
-    if (this.#closeReason === undefined && !this.#isCatchingUp) {
-      const isAwaited = this.#requests.size > 0 || this.#pendingOpen !== undefined;
-      this.#timer.fireBy(Math.min(this.#nextTickMs * NS_PER_MS, this.#requests.nextDeadlineNs), isAwaited);
+    if (this.#closeReason === undefined && !this.#isInStallGracePeriod) {
+      const shouldKeepProcessAlive = this.#requests.size > 0 || this.#pendingOpen !== undefined;
+      this.#timer.fireBy(Math.min(this.#nextTickMs * NS_PER_MS, this.#requests.nextDeadlineNs), shouldKeepProcessAlive);
     }
   }
 
   #onTimer(): void {
     const nowMs = this.host.nowMs();
-    this.#isCatchingUp = !this.#isCatchingUp && nowMs - this.#requests.nextDeadlineNs / NS_PER_MS > CATCH_UP_MS;
-    if (this.#isCatchingUp) {
-      this.#timer.fireBy((nowMs + CATCH_UP_MS) * NS_PER_MS, true);
+    this.#isInStallGracePeriod =
+      !this.#isInStallGracePeriod && nowMs - this.#requests.nextDeadlineNs / NS_PER_MS > STALL_GRACE_MS;
+    if (this.#isInStallGracePeriod) {
+      this.#timer.fireBy((nowMs + STALL_GRACE_MS) * NS_PER_MS, true);
       return;
     }
     if (nowMs >= this.#nextTickMs) {
@@ -230,8 +231,10 @@ class GatewayTransport implements CallTransport {
     }
     this.#requests.requeueIdempotent();
     this.#lastReady = ready;
-    const isRestored = lastIncarnationId !== undefined && lastIncarnationId !== this.incarnationId();
-    const restoreError = isRestored ? incarnationChangedError(this.incarnationId(), lastIncarnationId) : undefined;
+    const hasIncarnationChanged = lastIncarnationId !== undefined && lastIncarnationId !== this.incarnationId();
+    const restoreError = hasIncarnationChanged
+      ? incarnationChangedError(this.incarnationId(), lastIncarnationId)
+      : undefined;
     if (restoreError !== undefined) {
       this.#requests.onIncarnationChanged(restoreError);
     }
@@ -268,11 +271,11 @@ class GatewayTransport implements CallTransport {
     if (this.#hasSession) {
       this.#hasSession = false;
       this.#requests.onSessionLost(cause, isClosedByService);
-      this.#sessionListeners.forEach((listener) => void listener());
+      this.#sessionLostListeners.forEach((listener) => void listener());
     }
   }
 
-  #onLost(cause: Error, code: string | undefined): void {
+  #onConnectionLost(cause: Error, code: string | undefined): void {
     this.#endRound(code === 'TIMEOUT');
     this.#endSession(cause, code === 'SESSION_LOST' || code === 'INVALID_MESSAGE');
     this.#onUnreachable(cause, code);
@@ -283,8 +286,8 @@ class GatewayTransport implements CallTransport {
 
   #onRejected(problem: string): void {
     const reason = new AeronError('AUTHENTICATION_REJECTED', problem);
-    this.#end(reason);
-    this.#onLost(reason, undefined);
+    this.#closeWithError(reason);
+    this.#onConnectionLost(reason, undefined);
     this.#pendingOpen?.reject(new CallError('UNAUTHENTICATED', problem, { outcome: 'not-applied' }));
     this.#outages?.reportNow();
   }

@@ -20,7 +20,7 @@ export function portableHost(report: (error: Error) => void): ClientHost {
     after,
     yielder: new EventLoopYielder({
       clock: { nanoTime: () => realTime.nowMs() * NS_PER_MS },
-      scheduler: { soon: nextIteration },
+      scheduler: { soon: runInNextIteration },
     }),
   };
   return { ...sharedHost, report };
@@ -34,7 +34,7 @@ function after(delayMs: number, run: () => void, keepsProcessAlive = false): () 
   return () => realTime.clearTimeout(timer);
 }
 
-function nextIteration(run: () => void): void {
+function runInNextIteration(run: () => void): void {
   if (realTime.setImmediate !== undefined) {
     realTime.setImmediate(run);
     return;

@@ -5,7 +5,7 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { AeronError, ConfigurationError, fail, nodeModule, realTime, withFields } from '@aeron/base/internal';
-import { allowsPlaintext, DROPPED_UPGRADE, GATEWAY_PROTOCOL } from '@aeron/service-protocol/internal';
+import { allowsPlaintext, GATEWAY_PROTOCOL, UPGRADE_NOT_FORWARDED_TEXT } from '@aeron/service-protocol/internal';
 import type { ClientOptions, WebSocket as NodeWebSocket } from 'ws';
 import type { OpenFrameSocket } from './gateway-link.ts';
 
@@ -26,7 +26,7 @@ interface SocketHooks {
 }
 
 type CreateSocket = (url: URL, hooks: SocketHooks) => { socket: StandardSocket; needsParts: boolean; close(): void };
-type Libraries = typeof import('./load-ws.cjs');
+type WebSocketLibraries = typeof import('./load-ws.cjs');
 
 /** Converts a gateway URL to the `ws` or `wss` scheme. @throws ConfigurationError. */
 export function socketUrlOf(input: string | URL): URL {
@@ -56,8 +56,8 @@ export function socketUrlOf(input: string | URL): URL {
 }
 
 /** Returns a function that opens WebSockets. Each new connection goes to the next URL in the list. */
-export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocket> {
-  const create = (await nodeSockets(urls)) ?? standardSockets();
+export async function createWebSocketOpener(urls: readonly URL[]): Promise<OpenFrameSocket> {
+  const create = (await nodeSocketFactory(urls)) ?? standardSocketFactory();
   let count = 0;
   return (listener) => {
     const target = urls[count++ % urls.length] as URL;
@@ -95,7 +95,7 @@ export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocke
   };
 }
 
-function standardSockets(): CreateSocket {
+function standardSocketFactory(): CreateSocket {
   const { WebSocket } = globalThis as unknown as { WebSocket?: new (url: string, protocol: string) => StandardSocket };
   if (WebSocket === undefined) {
     const advice = 'If the application is bundled and runs in Node, bundle it for Node';
@@ -124,7 +124,7 @@ function prefersNativeWebSocket(): boolean {
  *
  * @returns undefined if the platform's own WebSocket must be used.
  */
-async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefined> {
+async function nodeSocketFactory(urls: readonly URL[]): Promise<CreateSocket | undefined> {
   const libraries = prefersNativeWebSocket() ? undefined : (await import('./load-ws.cjs')).default;
   // Bundlers for browsers and edge runtimes take the browser build of `ws`, which can't open a socket.
   if (libraries?.WebSocket?.prototype?.terminate === undefined) {
@@ -133,8 +133,11 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
   const proxies = new Map(urls.map((url) => [url, proxyFor(url, libraries)]));
   return (url, { onError, onProgress }) => {
     const proxy = proxies.get(url);
-    const closeAbort = new AbortController();
-    const options = { perMessageDeflate: false, ...(proxy && tunnelTo(url, proxy, libraries, closeAbort.signal)) };
+    const proxyAbortController = new AbortController();
+    const options = {
+      perMessageDeflate: false,
+      ...(proxy && proxyTunnelOptions(url, proxy, libraries, proxyAbortController.signal)),
+    };
     const socket = new libraries.WebSocket(url.href, GATEWAY_PROTOCOL, options);
     // only the host, as the full URL may hold a password
     const proxyField = proxy === undefined ? '' : ` proxy=${proxy.host}`;
@@ -143,7 +146,7 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
       socket.once('open', () => stream.on('data', onProgress));
     });
     socket.once('unexpected-response', (_, response) =>
-      explainResponse(response, proxyField, (text) => {
+      explainFailedUpgrade(response, proxyField, (text) => {
         onError(new Error(text));
         socket.terminate();
       }),
@@ -158,7 +161,7 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
       realTime
         .setTimeout(() => {
           socket.terminate();
-          closeAbort.abort();
+          proxyAbortController.abort();
         }, CLOSE_LINGER_MS)
         .unref();
     };
@@ -167,7 +170,7 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
 }
 
 /** Returns the forward proxy from HTTPS_PROXY and related variables, if any. @throws ConfigurationError. */
-function proxyFor(url: URL, libraries: Libraries): URL | undefined {
+function proxyFor(url: URL, libraries: WebSocketLibraries): URL | undefined {
   const envProxy = allowsPlaintext(url.hostname) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
   if (envProxy === '') {
     return undefined;
@@ -183,7 +186,12 @@ function proxyFor(url: URL, libraries: Libraries): URL | undefined {
 }
 
 /** Returns the socket options for a proxy tunnel. `signal` aborts a pending connection to the proxy. */
-function tunnelTo({ hostname }: URL, proxy: URL, libraries: Libraries, signal: AbortSignal): ClientOptions {
+function proxyTunnelOptions(
+  { hostname }: URL,
+  proxy: URL,
+  libraries: WebSocketLibraries,
+  signal: AbortSignal,
+): ClientOptions {
   const tls = nodeModule<typeof import('node:tls')>('node:tls') ?? fail('a proxy needs process.getBuiltinModule');
   // Check against the gateway's host explicitly. If that host is an IP address, the agent would otherwise compare the
   // certificate with the name of the proxy.
@@ -197,14 +205,14 @@ function tunnelTo({ hostname }: URL, proxy: URL, libraries: Libraries, signal: A
 }
 
 /** Explains why a WebSocket upgrade request got an ordinary HTTP response. */
-function explainResponse(response: IncomingMessage, proxyField: string, onText: (text: string) => void): void {
+function explainFailedUpgrade(response: IncomingMessage, proxyField: string, onText: (text: string) => void): void {
   const { statusCode: status = 0 } = response;
   let body = '';
   const end = (): void => {
     const [, code, message] =
       /^\{"code":"(\w+)","outcome":"[\w-]+","message":"((?:[^"\\\p{Cc}]|\\.)*)/u.exec(body) ?? [];
     // Only the gateway's plain HTTP routes return these codes, so a proxy must have removed the upgrade headers.
-    const isDropped = code === 'UNAUTHENTICATED' || code === 'UNKNOWN_CALL';
+    const wasUpgradeHeaderDropped = code === 'UNAUTHENTICATED' || code === 'UNKNOWN_CALL';
     const advice =
       status === 407
         ? "Put the proxy's user name and password in the proxy URL"
@@ -212,7 +220,7 @@ function explainResponse(response: IncomingMessage, proxyField: string, onText: 
           ? 'A proxy may be unable to reach the gateway'
           : 'Check the URL, and that each proxy forwards WebSocket upgrades';
     onText(
-      `WebSocket upgrade rejected: status=${status}${proxyField}${message === undefined ? `. ${advice}` : `: ${isDropped ? DROPPED_UPGRADE : message}`}`,
+      `WebSocket upgrade rejected: status=${status}${proxyField}${message === undefined ? `. ${advice}` : `: ${wasUpgradeHeaderDropped ? UPGRADE_NOT_FORWARDED_TEXT : message}`}`,
     );
   };
   response.on('data', (chunk) => {

@@ -16,7 +16,7 @@ import {
   type Removed,
   type TopicPermission,
 } from '@aeron/service-protocol/internal';
-import { CALL_NAMES, type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
+import { CALL_OPTION_NAMES, type CallOptions, invalid, rejectUnknownOptions } from '../session/calls.ts';
 import type { TopicLink } from './topic-link.ts';
 
 /** The options of `removeCaller`. */
@@ -172,34 +172,34 @@ async function findCorruption(link: TopicLink, topic: string, options: CallOptio
 export function adminCalls(link: TopicLink): AdminCalls {
   return {
     async grant(caller, permissions, topics, options) {
-      rejectUnknown('grant', options, CALL_NAMES);
+      rejectUnknownOptions('grant', options, CALL_OPTION_NAMES);
       return link.command('aeron.grant', { caller, topics, permissions }, options);
     },
     async revoke(caller, permissions, topics, options) {
-      rejectUnknown('revoke', options, CALL_NAMES);
+      rejectUnknownOptions('revoke', options, CALL_OPTION_NAMES);
       return link.command('aeron.revoke', { caller, topics, permissions }, options);
     },
     async grants(options) {
-      rejectUnknown('grants', options, CALL_NAMES);
+      rejectUnknownOptions('grants', options, CALL_OPTION_NAMES);
       return link.pages((cursor) => link.query('aeron.grants', cursor, options), grantKeyOf);
     },
     async callers(options) {
-      rejectUnknown('callers', options, CALL_NAMES);
+      rejectUnknownOptions('callers', options, CALL_OPTION_NAMES);
       return link.pages(
         (cursor) => link.query('aeron.callers', cursor, options),
         ({ name }) => name,
       );
     },
     async verify(topic, options) {
-      rejectUnknown('verify', options, CALL_NAMES);
+      rejectUnknownOptions('verify', options, CALL_OPTION_NAMES);
       return (await findCorruption(link, topic, options)).map(({ part }) => part);
     },
     async inspect(topic, consumer, options) {
-      rejectUnknown('inspect', options, CALL_NAMES);
+      rejectUnknownOptions('inspect', options, CALL_OPTION_NAMES);
       return link.query('aeron.inspect', { topic, consumer }, options);
     },
     async retryNow(topic, consumer, allOptions = {}) {
-      rejectUnknown('retryNow', allOptions, ['offset', 'isRedriven', ...CALL_NAMES]);
+      rejectUnknownOptions('retryNow', allOptions, ['offset', 'isRedriven', ...CALL_OPTION_NAMES]);
       const { offset = null, isRedriven = false, ...options } = allOptions;
       for (let count = 0, fromId = 0; ; ) {
         const step = await link.command('aeron.retryNow', { topic, consumer, offset, isRedriven, fromId }, options);
@@ -211,20 +211,20 @@ export function adminCalls(link: TopicLink): AdminCalls {
       }
     },
     async skip(topic, consumer, offset, allOptions = {}) {
-      rejectUnknown('skip', allOptions, ['isRedriven', ...CALL_NAMES]);
+      rejectUnknownOptions('skip', allOptions, ['isRedriven', ...CALL_OPTION_NAMES]);
       const { isRedriven = false, ...options } = allOptions;
       await link.command('aeron.skip', { topic, consumer, offset, isRedriven }, options);
     },
     async evict(topic, consumer, instance, options) {
-      rejectUnknown('evict', options, CALL_NAMES);
+      rejectUnknownOptions('evict', options, CALL_OPTION_NAMES);
       return link.command('aeron.evict', { topic, consumer, instance }, options);
     },
     async holdFeatureLevel(isHeld, options) {
-      rejectUnknown('holdFeatureLevel', options, CALL_NAMES);
+      rejectUnknownOptions('holdFeatureLevel', options, CALL_OPTION_NAMES);
       return link.command('aeron.holdFeatureLevel', { isHeld }, options);
     },
     async acceptLoss(topic, allOptions = {}) {
-      rejectUnknown('acceptLoss', allOptions, ['force', ...CALL_NAMES]);
+      rejectUnknownOptions('acceptLoss', allOptions, ['force', ...CALL_OPTION_NAMES]);
       const { force = false, ...options } = allOptions;
       if (typeof force !== 'boolean') {
         throw invalid(`expected true or false: force=${force}`);
@@ -242,7 +242,7 @@ export function adminCalls(link: TopicLink): AdminCalls {
       return corrupt.map(({ part }) => part);
     },
     async removeCaller(caller, options = {}) {
-      rejectUnknown('removeCaller', options, ['newOwner', 'force', ...CALL_NAMES]);
+      rejectUnknownOptions('removeCaller', options, ['newOwner', 'force', ...CALL_OPTION_NAMES]);
       const { newOwner = null, force: isForced = false, ...callOptions } = options;
       if (newOwner !== null && isForced) {
         throw invalid(

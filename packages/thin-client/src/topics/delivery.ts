@@ -14,7 +14,7 @@ import {
 } from '@aeron/service-protocol/internal';
 import { invalid } from '../session/calls.ts';
 import type { MessageOptions } from './messages.ts';
-import { boundedMs, parseTimeMs } from './topic-link.ts';
+import { parseBoundedDurationMs, parseTimeMs } from './topic-link.ts';
 
 /** Each message in an error's `cause` chain is truncated to this length, to leave space for the other messages. */
 const MAX_CAUSE_LENGTH = 300;
@@ -105,7 +105,7 @@ export class InFlightMessage {
    * True if the handler of the previous message with this key published nothing. That message is acknowledged by the
    * next periodic `take` command, which must be sent before this message's result.
    */
-  followsSimpleAck = false;
+  followsDeferredAck = false;
   deadlineMs = 0;
   /** A lower bound for the expiry of the message's lease. A later `take` command may have renewed the lease. */
   leaseEndMs: number;
@@ -114,7 +114,7 @@ export class InFlightMessage {
   /** The records that the handler has published, by topic. */
   outputs: Map<string, Bytes[]> | undefined;
   outputLength = 0;
-  #abort: AbortController | undefined;
+  #abortController: AbortController | undefined;
 
   constructor(batch: Batch, id: number, offset: number, timeMs: number, start: number) {
     this.batch = batch;
@@ -127,8 +127,8 @@ export class InFlightMessage {
 
   /** The controller of the handler's `signal`. It is created on demand, because few handlers use the signal. */
   get abort(): AbortController {
-    this.#abort ??= new AbortController();
-    return this.#abort;
+    this.#abortController ??= new AbortController();
+    return this.#abortController;
   }
 
   get deliveryCount(): number {
@@ -167,8 +167,12 @@ export class Delivery implements Delivered {
 
   get retry(): Delivered['retry'] {
     return (when, error = new Error('the handler requested a retry')) => {
-      const wait = typeof when === 'object' ? Math.max(0, parseTimeMs('when', when) - this.#host.epochMs()) : when;
-      this.#checkActive('retry').choice = { next: wait === undefined ? null : boundedMs('when', wait, 0), error };
+      const retryDelay =
+        typeof when === 'object' ? Math.max(0, parseTimeMs('when', when) - this.#host.epochMs()) : when;
+      this.#checkActive('retry').choice = {
+        next: retryDelay === undefined ? null : parseBoundedDurationMs('when', retryDelay, 0),
+        error,
+      };
     };
   }
 
@@ -207,8 +211,8 @@ export class Delivery implements Delivered {
 export function formatHandlerError(thrown: unknown, maxLength = MAX_ERROR_LENGTH): string {
   const texts: string[] = [];
   // Replace the message of an INVALID_VALUE error, because its advice applies to `read` and `consume`, not workers.
-  const isInvalid = thrown instanceof CallError && thrown.code === 'INVALID_VALUE';
-  let error = isInvalid ? new Error('the message does not match the schema', { cause: thrown.cause }) : thrown;
+  const isSchemaMismatch = thrown instanceof CallError && thrown.code === 'INVALID_VALUE';
+  let error = isSchemaMismatch ? new Error('the message does not match the schema', { cause: thrown.cause }) : thrown;
   try {
     do {
       const { code, cause, errors } = Object(error) as { code?: unknown; cause?: unknown; errors?: unknown[] };

@@ -25,10 +25,10 @@ import {
   validate,
 } from '@aeron/service-protocol/internal';
 import { invalid } from '../session/calls.ts';
-import { boundedMs, parseTimeMs } from './topic-link.ts';
+import { parseBoundedDurationMs, parseTimeMs } from './topic-link.ts';
 
 const LONE_SURROGATE = /\p{Cs}/u;
-const RAW_VALUE = 'value, which was published as bytes';
+const RAW_VALUE_LABEL = 'value, which was published as bytes';
 
 /** The metadata of every message. */
 export interface MessageInfo {
@@ -108,7 +108,7 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
       value = { key, id, headers, value: bytes, isPacked };
     } else if (schema !== undefined) {
       try {
-        value = isPacked ? validate(schema, unpackedValue(bytes), 'value') : validate(schema, bytes, RAW_VALUE);
+        value = isPacked ? validate(schema, unpackedValue(bytes), 'value') : validate(schema, bytes, RAW_VALUE_LABEL);
       } catch (cause) {
         const advice = `To skip it, read from { offset: ${offset + 1} }, or for a named consumer run aeron-topics skip ${topic} CONSUMER ${offset}`;
         const text = `a message does not match the schema: topic=${topic} offset=${offset}: ${errorMessageOf(cause)}. ${advice}`;
@@ -123,7 +123,7 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
  * The error text for a dead letter whose worker was lost. It is added by the client and not stored by the members, so
  * that it can be reworded without changing replicated results (docs/internals/typed-services.md#feature-levels).
  */
-const LOST_ERROR = 'its worker crashed, stalled or lost its connection while processing this message';
+const WORKER_LOST_MESSAGE = 'its worker crashed, stalled or lost its connection while processing this message';
 
 /**
  * Wraps a decoder for dead letters, so that a value that fails the schema sets `invalid` instead of throwing. The
@@ -131,8 +131,10 @@ const LOST_ERROR = 'its worker crashed, stalled or lost its connection while pro
  */
 export function deadLetterDecoder(decodeMessage: MessageDecoder): MessageDecoder {
   return (stored, offset, timeMs, checkpoint) => {
-    const isUnexplained = stored.headers['aeron-reason'] === 'lost' && stored.headers['aeron-error'] === '';
-    const record = isUnexplained ? { ...stored, headers: { ...stored.headers, 'aeron-error': LOST_ERROR } } : stored;
+    const needsWorkerLostMessage = stored.headers['aeron-reason'] === 'lost' && stored.headers['aeron-error'] === '';
+    const record = needsWorkerLostMessage
+      ? { ...stored, headers: { ...stored.headers, 'aeron-error': WORKER_LOST_MESSAGE } }
+      : stored;
     try {
       return decodeMessage(record, offset, timeMs, checkpoint);
     } catch (error) {
@@ -184,7 +186,7 @@ export function encodeMessage(
     headers: checkedHeaders(traceparent === undefined ? headers : { traceparent, ...headers }),
     value: schema === undefined ? plainBytes(input) : packedBytes(schema, input),
     isPacked: schema !== undefined,
-    delayMs: delay === undefined ? delay : boundedMs('delay', delay, 0),
+    delayMs: delay === undefined ? delay : parseBoundedDurationMs('delay', delay, 0),
     atMs: at === undefined ? at : parseTimeMs('at', at),
   });
   if (delay !== undefined && at !== undefined) {

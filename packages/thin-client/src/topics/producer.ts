@@ -17,7 +17,7 @@ import {
   type CallOptions,
   DEFAULT_TIMEOUT_MS,
   durationOptionMs,
-  MAX_REGISTRATIONS,
+  MAX_REGISTRATION_EXPIRIES,
   type Registration,
 } from '../session/calls.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
@@ -26,9 +26,9 @@ import { hasCode, type TopicLink } from './topic-link.ts';
  * With this many batches in flight, only full batches are sent. The overhead of one log entry exceeds the cost of 100
  * messages.
  */
-const MAX_PARTIAL_BATCHES = 2;
-const MAX_FULL_BATCHES = 16;
-const MAX_BATCH_COUNT = 1000;
+const MAX_IN_FLIGHT_IF_PARTIAL = 2;
+const MAX_IN_FLIGHT_IF_FULL = 16;
+const MAX_MESSAGES_PER_BATCH = 1000;
 const NO_RECORDS = new Uint8Array(0);
 
 /** The cluster's acknowledgement of a published message. */
@@ -39,14 +39,14 @@ export interface Published {
   readonly isDuplicate: boolean;
 }
 
-interface Entry {
+interface PendingMessage {
   readonly record: Bytes;
   readonly resolve: (published: Published) => void;
   readonly reject: (error: unknown) => void;
 }
 
 interface Batch {
-  readonly entries: Entry[];
+  readonly entries: PendingMessage[];
   length: number;
   readonly maxLength: number;
   /** Whether the values are MessagePack. Encodings are not mixed, because a topic can only reject an entire batch. */
@@ -63,14 +63,14 @@ export class Producer {
   #queue: Batch[] = [];
   /** The batches that the service rejected, which must be resent under a new client id. */
   #rejectedBatches: Batch[] = [];
-  #sentCount = 0;
+  #inFlightBatchCount = 0;
   /**
    * The registration under which all pending batches were sent. They must share one client id. Otherwise the service
    * could reject a batch with an expired id, and accept a later batch with a new id, which would reorder the messages.
    */
   #registration: Registration | undefined;
   /** Whether a send is already scheduled, either in a microtask or for when the client's registration completes. */
-  #isWaiting = false;
+  #isSendScheduled = false;
   #onIdle: (() => void) | undefined;
   readonly #drain = (): Promise<void> =>
     new Promise((resolve) => {
@@ -94,21 +94,21 @@ export class Producer {
     }
     return new Promise((resolve, reject) => {
       const entry = { record, resolve, reject };
-      const hasLimits = options.signal !== undefined || options.timeoutMs !== undefined;
+      const hasTimeoutOrSignal = options.signal !== undefined || options.timeoutMs !== undefined;
       const timeoutMs = options.timeoutMs === undefined ? undefined : durationOptionMs('timeoutMs', options.timeoutMs);
       const deadlineMs = timeoutMs !== undefined && timeoutMs > DEFAULT_TIMEOUT_MS ? this.#link.nowMs() + timeoutMs : 0;
-      this.#add(hasLimits ? this.#withLimits(entry, options.signal, timeoutMs) : entry, deadlineMs);
+      this.#add(hasTimeoutOrSignal ? this.#withTimeoutAndSignal(entry, options.signal, timeoutMs) : entry, deadlineMs);
     });
   }
 
-  #add(entry: Entry, deadlineMs: number): void {
+  #add(entry: PendingMessage, deadlineMs: number): void {
     const last = this.#queue.at(-1);
     const { length } = entry.record;
     const isPacked = isPackedAt(entry.record, 0);
     if (
       last?.isPacked === isPacked &&
       last.length + length <= last.maxLength &&
-      last.entries.length < MAX_BATCH_COUNT &&
+      last.entries.length < MAX_MESSAGES_PER_BATCH &&
       (last.deadlineMs === 0) === (deadlineMs === 0)
     ) {
       last.deadlineMs = Math.max(last.deadlineMs, deadlineMs);
@@ -118,10 +118,10 @@ export class Producer {
       const maxLength = this.#link.publishLength;
       this.#queue.push({ entries: [entry], length, maxLength, isPacked, attemptCount: 0, deadlineMs });
     }
-    if (!this.#isWaiting) {
-      this.#isWaiting = true;
+    if (!this.#isSendScheduled) {
+      this.#isSendScheduled = true;
       this.#link.beforeClose.add(this.#drain);
-      realTime.queueMicrotask(this.#resume); // so that calls in the same tick share a batch
+      realTime.queueMicrotask(this.#runScheduledSend); // so that calls in the same tick share a batch
     }
   }
 
@@ -129,11 +129,11 @@ export class Producer {
    * Adds a timeout and an abort signal to an entry. The message stays in its batch when the caller stops waiting, so
    * the error has the outcome `unknown`.
    */
-  #withLimits(
-    { record, resolve, reject }: Entry,
+  #withTimeoutAndSignal(
+    { record, resolve, reject }: PendingMessage,
     signal: AbortSignal | undefined,
     timeoutMs: number | undefined,
-  ): Entry {
+  ): PendingMessage {
     const withCleanup =
       <Value>(settle: (value: Value) => void) =>
       (value: Value): void => {
@@ -150,33 +150,33 @@ export class Producer {
     return { record, resolve: withCleanup(resolve), reject: withCleanup(reject) };
   }
 
-  readonly #resume = (): void => {
-    this.#isWaiting = false;
+  readonly #runScheduledSend = (): void => {
+    this.#isSendScheduled = false;
     this.#sendMore();
   };
 
   #sendMore(): void {
-    if (this.#isWaiting || (this.#rejectedBatches.length > 0 && this.#sentCount > 0)) {
+    if (this.#isSendScheduled || (this.#rejectedBatches.length > 0 && this.#inFlightBatchCount > 0)) {
       return;
     }
-    if (this.#sentCount === 0) {
+    if (this.#inFlightBatchCount === 0) {
       this.#queue =
         this.#rejectedBatches.length === 0 ? this.#queue : [...this.#rejectedBatches.splice(0), ...this.#queue];
       this.#registration = this.#link.calls.registration;
     }
-    if (this.#queue.length === 0 && this.#sentCount === 0) {
+    if (this.#queue.length === 0 && this.#inFlightBatchCount === 0) {
       this.#link.beforeClose.delete(this.#drain);
       this.#onIdle?.();
     } else if (this.#registration === undefined) {
-      this.#isWaiting = true;
+      this.#isSendScheduled = true;
       this.#link.calls
         .register(() => ({}))
         .catch((error) => this.#failQueue(error))
-        .then(this.#resume);
+        .then(this.#runScheduledSend);
     } else {
       while (
         this.#queue.length > 0 &&
-        this.#sentCount < (this.#queue.length > 1 ? MAX_FULL_BATCHES : MAX_PARTIAL_BATCHES)
+        this.#inFlightBatchCount < (this.#queue.length > 1 ? MAX_IN_FLIGHT_IF_FULL : MAX_IN_FLIGHT_IF_PARTIAL)
       ) {
         this.#send(this.#queue.shift() ?? fail('the batch queue is empty'));
       }
@@ -185,7 +185,7 @@ export class Producer {
 
   #send(batch: Batch): void {
     const { entries, deadlineMs } = batch;
-    this.#sentCount++;
+    this.#inFlightBatchCount++;
     batch.attemptCount++;
     const timeoutMs = deadlineMs === 0 ? undefined : Math.max(DEFAULT_TIMEOUT_MS, deadlineMs - this.#link.nowMs());
     const options = { timeoutMs, trailingBytes: entries.map(entryRecord) };
@@ -205,7 +205,7 @@ export class Producer {
   #onCompleted(settle: () => void): void {
     const proceed = (): void => {
       settle();
-      this.#sentCount--;
+      this.#inFlightBatchCount--;
       this.#sendMore();
     };
     const yielding = this.#link.yieldIfDue();
@@ -217,7 +217,11 @@ export class Producer {
   }
 
   #onError(batch: Batch, error: CallError): void {
-    if (hasCode(error, 'CLIENT_EXPIRED') && error.outcome === 'not-applied' && batch.attemptCount < MAX_REGISTRATIONS) {
+    if (
+      hasCode(error, 'CLIENT_EXPIRED') &&
+      error.outcome === 'not-applied' &&
+      batch.attemptCount < MAX_REGISTRATION_EXPIRIES
+    ) {
       this.#rejectedBatches.push(batch);
       return;
     }
@@ -245,11 +249,11 @@ export class Producer {
   }
 }
 
-function entryRecord({ record }: Entry): Bytes {
+function entryRecord({ record }: PendingMessage): Bytes {
   return record;
 }
 
-function acknowledge(entries: readonly Entry[], { offset, duplicates }: PublishResult): void {
+function acknowledge(entries: readonly PendingMessage[], { offset, duplicates }: PublishResult): void {
   let index = 0;
   let duplicateCount = 0;
   for (const { record, resolve } of entries) {

@@ -24,17 +24,17 @@ import { hasCode, type TopicLink } from './topic-link.ts';
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
 /** How many reads one loop keeps in flight, so that the leader need not wait for the loop's next request. */
-const READS_AHEAD = 3;
+const MAX_READS_IN_FLIGHT = 3;
 /** A consumer commits its offset at most this often, because each commit is an entry in the cluster's log. */
 const COMMIT_INTERVAL_MS = 100;
 /**
  * How long an instance may assume that it still owns its consumer after the cluster last confirmed that. This is safe
  * because the session timeout is several seconds. After this time, the instance checks again before yielding a message.
  */
-const CONFIRMATION_TTL_MS = 1000;
+const OWNERSHIP_CHECK_TTL_MS = 1000;
 
 /** A topic and the decoder for its records. */
-export interface Source {
+export interface TopicSource {
   readonly link: TopicLink;
   readonly topic: string;
   readonly decode: MessageDecoder;
@@ -64,24 +64,24 @@ export type ItemSplitter<Item> = (messages: MessageInfo[]) => readonly Item[];
 
 /** Reads consecutive messages of a topic, from a start up to an optional end. */
 export class Fetcher {
-  readonly #source: Source;
+  readonly #source: TopicSource;
   readonly #params: Omit<ReadParams, 'end'>;
-  readonly #holder: { readonly consumer: string | null; readonly epoch: number };
+  readonly #consumerAndEpoch: { readonly consumer: string | null; readonly epoch: number };
   #endOffset = NO_TIMEOUT;
   /** The cursor after the messages read so far. Undefined until the first response. */
   #cursor: TopicCursor | undefined;
-  #reader: number | undefined;
+  #readerId: number | undefined;
   #abort = new AbortController();
   #pendingReads: { readonly offset: number; readonly result: Promise<ReadResult> }[] = [];
   /** A schema validation error, deferred until the messages before the invalid one have been returned. */
-  #failure: unknown;
+  #deferredError: unknown;
   readonly #onAbort = (): void => this.#abort.abort();
 
-  constructor(source: Source, params: Omit<ReadParams, 'end'>, consumer: string | null = null, epoch = 0) {
+  constructor(source: TopicSource, params: Omit<ReadParams, 'end'>, consumer: string | null = null, epoch = 0) {
     this.#source = source;
     this.#params = params;
-    this.#holder = { consumer, epoch };
-    source.link.loopCount++;
+    this.#consumerAndEpoch = { consumer, epoch };
+    source.link.readLoopCount++;
     params.signal?.addEventListener('abort', this.#onAbort);
   }
 
@@ -93,8 +93,8 @@ export class Fetcher {
   /** Fetches the next messages. Returns undefined once the end offset is reached. */
   async next(): Promise<Fetched | undefined> {
     this.#params.signal?.throwIfAborted();
-    if (this.#failure !== undefined) {
-      throw this.#failure;
+    if (this.#deferredError !== undefined) {
+      throw this.#deferredError;
     }
     if ((this.#cursor?.offset ?? -1) >= this.#endOffset) {
       return undefined;
@@ -106,7 +106,7 @@ export class Fetcher {
     try {
       decodeBatches(this.#source, result, this.#endOffset, messages);
     } catch (error) {
-      this.#failure = error;
+      this.#deferredError = error;
       const failed = (error as CallError).data as { readonly offset?: number } | undefined;
       return { messages, nextOffset: failed?.offset ?? (messages.at(-1)?.offset ?? result.start.offset - 1) + 1 };
     }
@@ -116,7 +116,7 @@ export class Fetcher {
 
   close(): void {
     this.#discardReads();
-    this.#source.link.loopCount--;
+    this.#source.link.readLoopCount--;
     this.#params.signal?.removeEventListener('abort', this.#onAbort);
   }
 
@@ -140,9 +140,9 @@ export class Fetcher {
   async #nextResult(cursor: TopicCursor): Promise<ReadResult> {
     const { link } = this.#source;
     for (;;) {
-      this.#reader ??= link.nextReader();
-      while (this.#pendingReads.length < (link.isStandby ? 1 : READS_AHEAD)) {
-        const result = this.#read(cursor, this.#reader);
+      this.#readerId ??= link.nextReaderId();
+      while (this.#pendingReads.length < (link.isStandby ? 1 : MAX_READS_IN_FLIGHT)) {
+        const result = this.#read(cursor, this.#readerId);
         result.catch(() => undefined); // avoids an unhandled rejection if the loop ends first
         this.#pendingReads.push({ offset: cursor.offset, result });
       }
@@ -158,9 +158,10 @@ export class Fetcher {
       } catch (error) {
         // An anonymous reader retries after a cluster restore. The service uses the cursor's fingerprint to check that
         // it still has all messages that this reader has seen.
-        const isRestored =
-          this.#holder.consumer === null && isAeronError((error as Error).cause, 'CLUSTER_INCARNATION_CHANGED');
-        if (!(isRestored || (hasCode(error, 'MESSAGES_DELETED') && oldest.offset < cursor.offset))) {
+        const shouldRetryAfterRestore =
+          this.#consumerAndEpoch.consumer === null &&
+          isAeronError((error as Error).cause, 'CLUSTER_INCARNATION_CHANGED');
+        if (!(shouldRetryAfterRestore || (hasCode(error, 'MESSAGES_DELETED') && oldest.offset < cursor.offset))) {
           throw error;
         }
       }
@@ -171,10 +172,18 @@ export class Fetcher {
 
   #read(from: Start, reader: number | null): Promise<ReadResult> {
     const { link, topic } = this.#source;
-    const input = { topic, from, maxBytes: link.readLength, only: this.#params.only, reader, ...this.#holder };
+    const input = {
+      topic,
+      from,
+      maxBytes: link.readLength,
+      only: this.#params.only,
+      reader,
+      ...this.#consumerAndEpoch,
+    };
     // A read may be resent to a restored cluster only if the cluster can verify the read's start position. An offset
     // without a fingerprint would be accepted unchecked.
-    const isVerifiable = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
+    const isVerifiable =
+      this.#consumerAndEpoch.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
       timeoutMs: NO_TIMEOUT,
@@ -189,16 +198,16 @@ export class Fetcher {
     this.#abort.abort();
     this.#abort = new AbortController();
     this.#pendingReads = [];
-    if (this.#reader !== undefined) {
-      this.#source.link.stop(this.#reader);
-      this.#reader = undefined;
+    if (this.#readerId !== undefined) {
+      this.#source.link.stop(this.#readerId);
+      this.#readerId = undefined;
     }
   }
 }
 
 /** Decodes the messages before `endOffset`, and appends them to `messages`. */
 export function decodeBatches(
-  { decode, skipped = [] }: Source,
+  { decode, skipped = [] }: TopicSource,
   { batches }: ReadResult,
   endOffset: number,
   messages: MessageInfo[],
@@ -207,7 +216,7 @@ export function decodeBatches(
     const records = bufferOf(bytes);
     const suffix = `-${fingerprint.toString(16)}`; // as in `formatCheckpoint`, but once for each batch
     for (let start = 0, offset = batchOffset; start < records.length && offset < endOffset; offset++) {
-      if (skipped.length === 0 || !isWithin(skipped, offset)) {
+      if (skipped.length === 0 || !isOffsetInRanges(skipped, offset)) {
         messages.push(decode(decodeRecord(records, start), offset, timeMs, `${offset + 1}${suffix}`));
       }
       start = recordEndOf(records, start);
@@ -215,7 +224,7 @@ export function decodeBatches(
   }
 }
 
-function isWithin(ranges: Acquired['skipped'], offset: number): boolean {
+function isOffsetInRanges(ranges: Acquired['skipped'], offset: number): boolean {
   return ranges.some(([firstOffset, nextOffset]) => offset >= firstOffset && offset < nextOffset);
 }
 
@@ -228,7 +237,7 @@ function rethrowUnlessClosed(error: unknown, signal: AbortSignal | undefined): v
 }
 
 export async function* read<Item>(
-  source: Source,
+  source: TopicSource,
   params: ReadParams,
   splitItems: ItemSplitter<Item>,
 ): AsyncGenerator<Item, void> {
@@ -272,20 +281,20 @@ class ConsumerOwnership {
   error: string | null = null;
   #onHandled: (() => void) | undefined;
   /** All messages before this offset have been processed. */
-  #offset: number;
-  #storedOffset: number;
+  #processedOffset: number;
+  #committedOffset: number;
   /** The send time of the last successful commit. */
-  #confirmedMs: number;
+  #ownershipConfirmedMs: number;
   #commitPromise: Promise<void> | undefined;
   #cancelTimer: (() => void) | undefined;
-  #failure: unknown;
+  #deferredError: unknown;
   #finalCommit: Promise<void> | undefined;
-  readonly #source: Source;
+  readonly #source: TopicSource;
   readonly #consumer: string;
   readonly #checkIncarnation: () => void;
 
   constructor(
-    source: Source,
+    source: TopicSource,
     consumer: string,
     acquired: { epoch: number; offset: number; sentMs: number },
     check: () => void,
@@ -294,18 +303,18 @@ class ConsumerOwnership {
     this.#consumer = consumer;
     this.#checkIncarnation = check;
     this.epoch = acquired.epoch;
-    this.#offset = acquired.offset;
-    this.#storedOffset = acquired.offset;
-    this.#confirmedMs = acquired.sentMs;
+    this.#processedOffset = acquired.offset;
+    this.#committedOffset = acquired.offset;
+    this.#ownershipConfirmedMs = acquired.sentMs;
     source.link.handlers.add(this.#untilHandled);
     source.link.beforeClose.add(this.end);
   }
 
   readonly #untilHandled = (): Promise<void> | undefined => {
-    const earlier = this.#onHandled;
+    const previousCallback = this.#onHandled;
     return this.isHandling
       ? new Promise((resolve) => {
-          this.#onHandled = () => resolve(earlier?.());
+          this.#onHandled = () => resolve(previousCallback?.());
         })
       : undefined;
   };
@@ -317,8 +326,8 @@ class ConsumerOwnership {
   }
 
   onDone(offset: number): void {
-    this.#offset = offset;
-    if (this.#cancelTimer === undefined && offset !== this.#storedOffset && this.#finalCommit === undefined) {
+    this.#processedOffset = offset;
+    if (this.#cancelTimer === undefined && offset !== this.#committedOffset && this.#finalCommit === undefined) {
       this.#cancelTimer = this.#source.link.after(COMMIT_INTERVAL_MS, () => this.#commitInBackground());
     }
   }
@@ -330,8 +339,8 @@ class ConsumerOwnership {
    * another instance holds the consumer.
    */
   confirm(): Promise<void> | undefined {
-    if (this.#failure !== undefined) {
-      throw this.#failure;
+    if (this.#deferredError !== undefined) {
+      throw this.#deferredError;
     }
     if (this.#finalCommit !== undefined) {
       // A closing instance sends no more commits, so it cannot confirm ownership. Throw, or `confirm` would loop
@@ -339,8 +348,10 @@ class ConsumerOwnership {
       throw new CallError('CLOSED', 'this instance has already released its consumer', { outcome: 'not-applied' });
     }
     const { link } = this.#source;
-    const isRecent = link.nowMs() - this.#confirmedMs < CONFIRMATION_TTL_MS && this.#confirmedMs >= link.sessionLostMs;
-    return isRecent ? undefined : this.#commit(false).then(() => this.confirm());
+    const isRecentlyConfirmed =
+      link.nowMs() - this.#ownershipConfirmedMs < OWNERSHIP_CHECK_TTL_MS &&
+      this.#ownershipConfirmedMs >= link.sessionLostMs;
+    return isRecentlyConfirmed ? undefined : this.#commit(false).then(() => this.confirm());
   }
 
   /**
@@ -369,10 +380,10 @@ class ConsumerOwnership {
     this.#commit(false).then(
       () => {
         this.#cancelTimer = undefined;
-        this.onDone(this.#offset);
+        this.onDone(this.#processedOffset);
       },
       (error) => {
-        this.#failure = error;
+        this.#deferredError = error;
       },
     );
   }
@@ -385,24 +396,24 @@ class ConsumerOwnership {
         return;
       }
       this.#checkIncarnation();
-      const offset = this.#offset;
+      const offset = this.#processedOffset;
       const sentMs = link.nowMs();
       const input = { topic, consumer: this.#consumer, epoch: this.epoch, offset };
       const shouldRetry = (): boolean => this.#finalCommit === undefined;
       try {
-        this.lateOffset = await link.sendResult(
+        this.lateOffset = await link.sendRetryingDiskFull(
           'aeron.commit',
           { ...input, isLast: isLast && !this.isHandling, error: this.error },
           shouldRetry,
         );
       } catch (error) {
-        if (isLast && hasCode(error, 'FENCED') && offset > this.#storedOffset) {
-          await link.sendResult('aeron.commitLate', input, shouldRetry);
+        if (isLast && hasCode(error, 'FENCED') && offset > this.#committedOffset) {
+          await link.sendRetryingDiskFull('aeron.commitLate', input, shouldRetry);
         }
         throw error;
       }
-      this.#storedOffset = offset;
-      this.#confirmedMs = sentMs;
+      this.#committedOffset = offset;
+      this.#ownershipConfirmedMs = sentMs;
     };
     this.#commitPromise = (this.#commitPromise ?? Promise.resolve()).then(send, send);
     return this.#commitPromise;
@@ -411,7 +422,7 @@ class ConsumerOwnership {
 
 /** Waits until this instance acquires the consumer. */
 async function acquire(
-  source: Source,
+  source: TopicSource,
   consumer: string,
   { checkpoint, from, signal, instance }: ConsumeParams & { readonly instance: number },
   checkIncarnation: () => void,
@@ -442,7 +453,7 @@ async function acquire(
     if (acquired !== null) {
       return acquired;
     }
-    const reader = link.nextReader();
+    const reader = link.nextReaderId();
     await link
       .query('aeron.await', { topic, consumer, reader }, { signal, timeoutMs: NO_TIMEOUT, isLongPoll: true })
       .finally(() => link.stop(reader));
@@ -489,7 +500,7 @@ function lastMessageOf(item: MessageInfo | MessageInfo[]): MessageInfo {
 }
 
 export async function* consume<Item extends MessageInfo | MessageInfo[]>(
-  source: Source,
+  source: TopicSource,
   consumer: string,
   params: ConsumeParams,
   splitItems: ItemSplitter<Item>,

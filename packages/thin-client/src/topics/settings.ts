@@ -16,8 +16,8 @@ import {
   type TopicInfo,
   type TopicSettings,
 } from '@aeron/service-protocol/internal';
-import { type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
-import { boundedBytes, boundedMs, hasCode, type TopicLink } from './topic-link.ts';
+import { type CallOptions, invalid, rejectUnknownOptions } from '../session/calls.ts';
+import { hasCode, parseBoundedDurationMs, parseBoundedSize, type TopicLink } from './topic-link.ts';
 import type { TopicSettingsOptions } from './topic-types.ts';
 
 export const SETTING_NAMES = ['maxAge', 'maxBytes', 'keepUnread', 'duplicateWindow', 'encoding', 'access'];
@@ -38,19 +38,23 @@ export function parseTopicSettings({
     throw invalid(`expected one of ${TOPIC_ENCODINGS.join(', ')}: encoding=${encoding}`);
   }
   return {
-    ...(maxAge !== undefined && { maxAgeMs: maxAge === null ? null : boundedMs('maxAge', maxAge, MIN_AGE_MS) }),
+    ...(maxAge !== undefined && {
+      maxAgeMs: maxAge === null ? null : parseBoundedDurationMs('maxAge', maxAge, MIN_AGE_MS),
+    }),
     ...(maxBytes !== undefined && {
-      maxBytes: maxBytes === null ? null : boundedBytes('maxBytes', maxBytes, MIN_TOPIC_LENGTH),
+      maxBytes: maxBytes === null ? null : parseBoundedSize('maxBytes', maxBytes, MIN_TOPIC_LENGTH),
     }),
     ...(keepUnread !== undefined && { keepUnread }),
-    ...(duplicateWindow !== undefined && { duplicateWindowMs: boundedMs('duplicateWindow', duplicateWindow, 1) }),
+    ...(duplicateWindow !== undefined && {
+      duplicateWindowMs: parseBoundedDurationMs('duplicateWindow', duplicateWindow, 1),
+    }),
     ...(encoding !== undefined && { encoding }),
     ...(access !== undefined && { access: parseAccess(access) }),
   };
 }
 
 function parseAccess(access: TopicAccess): TopicAccess {
-  rejectUnknown('access', access, TOPIC_ACTIONS);
+  rejectUnknownOptions('access', access, TOPIC_ACTIONS);
   const lists = Object.entries(access).filter(([, callers]) => callers !== undefined);
   for (const [action, callers] of lists) {
     if (
@@ -64,7 +68,7 @@ function parseAccess(access: TopicAccess): TopicAccess {
 }
 
 /** Maps each requested setting that differs from the topic's current setting to a string with both values. */
-export function differencesOf(info: TopicInfo, requested: Partial<TopicSettings>): Map<string, string> {
+export function settingDifferencesOf(info: TopicInfo, requested: Partial<TopicSettings>): Map<string, string> {
   const current = new Map(settingEntriesOf(info));
   const differences = new Map<string, string>();
   for (const [name, value] of settingEntriesOf(requested)) {
@@ -87,16 +91,16 @@ export async function declare(
   options: CallOptions,
 ): Promise<void> {
   const topic = before.name;
-  const differing = differencesOf(before, settings);
-  const mayChange = ([name]: [string, unknown]): boolean =>
+  const differing = settingDifferencesOf(before, settings);
+  const canChangeSetting = ([name]: [string, unknown]): boolean =>
     setBy?.[name] === undefined || (setBy[name] === 'application' && differing.has(name));
   let info = before;
-  if (setBy !== undefined && !link.isStandby && settingEntriesOf(settings).some(mayChange)) {
+  if (setBy !== undefined && !link.isStandby && settingEntriesOf(settings).some(canChangeSetting)) {
     info = await link
       .command('aeron.declare', { topic, settings }, options)
       .catch((error) => (hasCode(error, 'DISK_FULL') || hasCode(error, 'FORBIDDEN') ? before : Promise.reject(error)));
   }
-  const differences = differencesOf(info, settings);
+  const differences = settingDifferencesOf(info, settings);
   if (info.encoding === null || info.encoding === 'any') {
     differences.delete('encoding'); // no conflict: the topic accepts this application's messages
   }

@@ -13,15 +13,15 @@ import {
   errorMessageOf,
   inConsumerSpan,
   isRejectionByService,
-  type KnownStart,
   MAX_ERROR_SUFFIX_LENGTH,
+  type ResolvedStart,
   type Schema,
   type StartOrAge,
 } from '@aeron/service-protocol/internal';
 import { invalid } from '../session/calls.ts';
 import { formatHandlerError } from './delivery.ts';
 import type { Contents, Stored } from './messages.ts';
-import { Fetcher, type Source, untilAborted } from './reading.ts';
+import { Fetcher, type TopicSource, untilAborted } from './reading.ts';
 import { hasCode, type TopicPosition } from './topic-link.ts';
 
 const NO_TIMEOUT = { timeoutMs: Number.POSITIVE_INFINITY };
@@ -29,7 +29,7 @@ const NO_TIMEOUT = { timeoutMs: Number.POSITIVE_INFINITY };
  * The maximum number of commands in flight. The number starts at 1 and doubles after each successful batch, because one
  * failed command invalidates all later ones.
  */
-const MAX_WINDOW_COUNT = 512;
+const MAX_COMMANDS_IN_FLIGHT = 512;
 const MIN_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 10_000;
 /** These errors are part of normal operation, so the sink retries without a warning. */
@@ -69,14 +69,14 @@ interface SinkParams extends Omit<SinkOptions<unknown>, 'from'> {
   readonly from: StartOrAge;
 }
 
-interface Target {
+interface TargetCommand {
   readonly name: string;
   readonly schema: Schema;
 }
 
 type Message = Stored<Contents<unknown>>;
 
-export async function sink(source: Source, command: unknown, params: SinkParams): Promise<void> {
+export async function sink(source: TopicSource, command: unknown, params: SinkParams): Promise<void> {
   const { link } = source;
   const { signal, onRejected } = params;
   const target = link.commands.get(command);
@@ -91,18 +91,18 @@ export async function sink(source: Source, command: unknown, params: SinkParams)
   if (signal?.aborted) {
     return;
   }
-  const stopping = new AbortController();
-  const running = new Sink(source, target, { ...params, signal: stopping.signal }).run();
+  const stopController = new AbortController();
+  const running = new Sink(source, target, { ...params, signal: stopController.signal }).run();
   const stop = (): Promise<unknown> => {
-    stopping.abort();
+    stopController.abort();
     return Promise.allSettled([running]);
   };
   signal?.addEventListener('abort', stop);
   link.beforeClose.add(stop);
   try {
-    await untilAborted(running, stopping.signal);
+    await untilAborted(running, stopController.signal);
   } catch (error) {
-    if (error !== stopping.signal.reason) {
+    if (error !== stopController.signal.reason) {
       throw error;
     }
     await link.linger(running);
@@ -113,18 +113,18 @@ export async function sink(source: Source, command: unknown, params: SinkParams)
 }
 
 class Sink {
-  readonly #source: Source;
-  readonly #target: Target;
+  readonly #source: TopicSource;
+  readonly #target: TargetCommand;
   readonly #params: SinkParams & { readonly signal: AbortSignal };
   readonly #consumerRef: { readonly topic: string; readonly consumer: string };
   readonly #instance: number;
-  readonly #inContext = captureAsyncContext();
+  readonly #runInCallerContext = captureAsyncContext();
   /** Undefined while the sink makes progress, so that the first retry is immediate. */
-  #backoffMs: Backoff | undefined;
+  #backoff: Backoff | undefined;
   /** The error code of the last warning since the sink last made progress. It prevents repeated warnings. */
   #warnedCode: string | undefined;
 
-  constructor(source: Source, target: Target, params: SinkParams & { readonly signal: AbortSignal }) {
+  constructor(source: TopicSource, target: TargetCommand, params: SinkParams & { readonly signal: AbortSignal }) {
     this.#source = source;
     this.#target = target;
     this.#params = params;
@@ -138,7 +138,7 @@ class Sink {
     let lastError: string | null = null;
     try {
       while (!signal.aborted) {
-        await this.#serve().catch((error) => this.#recoverFrom(error));
+        await this.#acquireAndProcess().catch((error) => this.#recoverFrom(error));
       }
     } catch (error) {
       if (error !== signal.reason && !hasCode(error, 'CLOSED')) {
@@ -156,12 +156,12 @@ class Sink {
    * Acquires the consumer and sends commands until an error occurs. If another instance holds the consumer, waits for
    * its release instead.
    */
-  async #serve(): Promise<void> {
+  async #acquireAndProcess(): Promise<void> {
     const { link, topic } = this.#source;
     const { consumer, from, signal } = this.#params;
     const acquired = await link.withStart(topic, from, signal, (start) => this.#acquire(start));
     if (acquired === null) {
-      const reader = link.nextReader();
+      const reader = link.nextReaderId();
       return link
         .query('aeron.await', { ...this.#consumerRef, reader }, { ...NO_TIMEOUT, signal, isLongPoll: true })
         .finally(() => link.stop(reader));
@@ -174,14 +174,14 @@ class Sink {
     // A new consumer reads from `start` rather than from the oldest offset. Retention may delete the oldest message
     // before the first read, and that must not be reported as a missed message.
     const start = isNew && from === 'start' ? from : { offset };
-    const cursor = new Fetcher(this.#source, { from: start, only: null, signal }, consumer, epoch);
+    const fetcher = new Fetcher(this.#source, { from: start, only: null, signal }, consumer, epoch);
     try {
-      for (let count = 1; ; ) {
-        const { messages, nextOffset } = (await cursor.next()) ?? fail("a sink's cursor ended unexpectedly");
-        for (; messages.length > 0; count = Math.min(2 * count, MAX_WINDOW_COUNT)) {
+      for (let batchSize = 1; ; ) {
+        const { messages, nextOffset } = (await fetcher.next()) ?? fail("a sink's cursor ended unexpectedly");
+        for (; messages.length > 0; batchSize = Math.min(2 * batchSize, MAX_COMMANDS_IN_FLIGHT)) {
           signal.throwIfAborted();
           checkIncarnation();
-          offset = await this.#send(messages.splice(0, count) as Message[], epoch, offset);
+          offset = await this.#send(messages.splice(0, batchSize) as Message[], epoch, offset);
         }
         // The read skipped corrupt messages that an operator has accepted as lost. Commit an offset past them.
         if (nextOffset > offset) {
@@ -195,7 +195,7 @@ class Sink {
         }
       }
     } finally {
-      cursor.close();
+      fetcher.close();
     }
   }
 
@@ -217,7 +217,7 @@ class Sink {
       if (result?.status === 'rejected') {
         await this.#onError(result.reason, message);
       }
-      this.#backoffMs = undefined;
+      this.#backoff = undefined;
       this.#warnedCode = undefined;
     }
     return to;
@@ -247,7 +247,7 @@ class Sink {
         ),
     } = this.#params;
     try {
-      await this.#inContext(() => onRejected(error, message));
+      await this.#runInCallerContext(() => onRejected(error, message));
     } catch (cause) {
       // Wrap the error, so that it is not mistaken for a retriable error from the sink's own calls.
       throw new AeronError('CLUSTER', withFields`onRejected threw: offset=${offset}: ${errorMessageOf(cause)}`, {
@@ -280,13 +280,13 @@ class Sink {
     }
     let cancel = (): void => undefined;
     const waited = new Promise<void>((resolve) => {
-      cancel = link.after(this.#backoffMs?.next() ?? 0, resolve);
+      cancel = link.after(this.#backoff?.next() ?? 0, resolve);
     });
-    this.#backoffMs ??= new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
+    this.#backoff ??= new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
     await untilAborted(waited, signal).finally(cancel);
   }
 
-  #acquire(from: KnownStart | null): Promise<Acquired | null> {
+  #acquire(from: ResolvedStart | null): Promise<Acquired | null> {
     const { link } = this.#source;
     return link.command(
       'aeron.acquire',

@@ -26,14 +26,14 @@ import {
   errorMessageOf,
   type InstanceOrigin,
   isCount,
-  type KnownStart,
   MAX_DURATION_MS,
   MAX_HOST_LENGTH,
-  PLAIN_NAME,
   parseCheckpoint,
   QUERY,
+  type ResolvedStart,
   resultCodecOf,
   type Schema,
+  SIMPLE_NAME,
   type Start,
   type StartOrAge,
   TOPIC_NAME_RULE,
@@ -42,20 +42,20 @@ import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import { type CallOptions, type Calls, invalid, resultOf, type SendRequestOptions } from '../session/calls.ts';
 
 /** How long a closing client, loop or worker waits for the cluster to acknowledge its messages, commits and results. */
-const LINGER_MS = 5000;
+const FLUSH_TIMEOUT_MS = 5000;
 const DEFAULT_GRACE_MS = 5000;
-const FULL_DISK_WAIT_MS = 1000;
+const DISK_FULL_RETRY_DELAY_MS = 1000;
 /** The total bytes that all of a client's read loops may request. It bounds the leader's memory for those reads. */
-const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
+const MAX_READ_BYTES_PER_CLIENT = 4 * 1024 ** 2;
 const MIN_READ_LENGTH = 2048;
 const BATCHES_PER_READ = 4;
 const BATCHES_PER_PUBLISH = 4;
 /** The bytes that a publish command needs besides its records, for its fields and the name of the topic. */
 const PUBLISH_OVERHEAD_LENGTH = 1024;
 /** The delay before retrying a read of messages that are being repaired. A repair usually takes a few retries. */
-const REPAIR_WAIT_MS = 100;
+const REPAIR_RETRY_DELAY_MS = 100;
 /** The allowed clock skew: how far in the future a start time may be. */
-const FUTURE_SLACK_MS = 1000;
+const MAX_CLOCK_SKEW_MS = 1000;
 
 /**
  * A position in a topic. It can be the oldest message (`start`), the end (`now`), the first message at or after a
@@ -84,11 +84,11 @@ export class TopicLink {
   /** Maps each command method of the client to the name and the schema of the service's command. */
   readonly commands = new Map<unknown, { readonly name: string; readonly schema: Schema }>();
   isClosing = false;
-  loopCount = 0;
+  readLoopCount = 0;
   /** The time at which the last session was lost. The cluster then released all consumers of that session. */
   sessionLostMs = Number.NEGATIVE_INFINITY;
   readonly #transport: CallTransport;
-  #lastReader = 0;
+  #lastReaderId = 0;
   #lastIsolatedRun: Promise<unknown> = Promise.resolve();
   #isDiskFull = false;
 
@@ -106,8 +106,8 @@ export class TopicLink {
 
   /** The maximum bytes per read. Reads are large, because each costs the leader a round trip to its followers. */
   get readLength(): number {
-    const loopLength = Math.max(MIN_READ_LENGTH, Math.floor(CLIENT_READ_LENGTH / this.loopCount));
-    return Math.min(BATCHES_PER_READ * this.batchLength, loopLength);
+    const bytesPerLoop = Math.max(MIN_READ_LENGTH, Math.floor(MAX_READ_BYTES_PER_CLIENT / this.readLoopCount));
+    return Math.min(BATCHES_PER_READ * this.batchLength, bytesPerLoop);
   }
 
   /** The maximum record bytes per publish command. Large, because a log entry's fixed cost equals that of 100 KiB. */
@@ -122,8 +122,8 @@ export class TopicLink {
     return this.calls.nowMs();
   }
 
-  nextReader(): number {
-    return ++this.#lastReader;
+  nextReaderId(): number {
+    return ++this.#lastReaderId;
   }
 
   /** Returns a promise for the next event loop iteration if the current time slice is used up, or else undefined. */
@@ -156,7 +156,7 @@ export class TopicLink {
   }
 
   /** Sends a command that reports finished work, such as a commit. Retries on DISK_FULL while `shouldRetry` is true. */
-  async sendResult<Name extends BuiltInCommand>(
+  async sendRetryingDiskFull<Name extends BuiltInCommand>(
     name: Name,
     input: CallInput<Name>,
     shouldRetry: () => boolean,
@@ -179,7 +179,7 @@ export class TopicLink {
           );
         }
       }
-      await new Promise<void>((resolve) => this.host.after(FULL_DISK_WAIT_MS, resolve, true));
+      await new Promise<void>((resolve) => this.host.after(DISK_FULL_RETRY_DELAY_MS, resolve, true));
     }
   }
 
@@ -219,12 +219,14 @@ export class TopicLink {
   }
 
   waitForRepair(): Promise<void> {
-    return new Promise((resolve) => this.after(REPAIR_WAIT_MS, resolve));
+    return new Promise((resolve) => this.after(REPAIR_RETRY_DELAY_MS, resolve));
   }
 
   /** Resolves a time, an age or a checkpoint to an offset. This needs a query, because commands can't read files. */
-  async locate(topic: string, from: StartOrAge, options?: SendRequestOptions): Promise<KnownStart> {
-    return isKnownStart(from) ? from : { offset: (await this.query('aeron.locate', { topic, from }, options)).offset };
+  async locate(topic: string, from: StartOrAge, options?: SendRequestOptions): Promise<ResolvedStart> {
+    return needsNoOffsetLookup(from)
+      ? from
+      : { offset: (await this.query('aeron.locate', { topic, from }, options)).offset };
   }
 
   /**
@@ -235,9 +237,9 @@ export class TopicLink {
     topic: string,
     from: StartOrAge,
     signal: AbortSignal | undefined,
-    send: (from: KnownStart | null) => Promise<Result>,
+    send: (from: ResolvedStart | null) => Promise<Result>,
   ): Promise<Result> {
-    if (isKnownStart(from)) {
+    if (needsNoOffsetLookup(from)) {
       return send(from);
     }
     const options = { signal, timeoutMs: Number.POSITIVE_INFINITY, isLongPoll: true };
@@ -308,7 +310,7 @@ export class TopicLink {
   }
 
   /** Waits for `pending` for at most `limitMs`, so that the process can exit even while the cluster has no leader. */
-  async linger(pending: Promise<unknown>, limitMs = LINGER_MS): Promise<void> {
+  async linger(pending: Promise<unknown>, limitMs = FLUSH_TIMEOUT_MS): Promise<void> {
     let cancel = (): void => undefined;
     const timeout = new Promise<void>((resolve) => {
       cancel = this.host.after(Math.min(limitMs, 2 ** 31 - 1), resolve, true);
@@ -318,7 +320,7 @@ export class TopicLink {
 
   /** Stops all handlers and flushes their results. Returns undefined if there is nothing to wait for. */
   finish(grace: Duration = DEFAULT_GRACE_MS): Promise<void> | undefined {
-    const graceMs = boundedMs('grace', grace, 0);
+    const graceMs = parseBoundedDurationMs('grace', grace, 0);
     this.isClosing = true;
     const running = [...this.handlers].flatMap((stop) => stop() ?? []);
     return running.length === 0
@@ -332,7 +334,7 @@ export class TopicLink {
   }
 }
 
-function isKnownStart(from: StartOrAge): from is KnownStart {
+function needsNoOffsetLookup(from: StartOrAge): from is ResolvedStart {
   return typeof from === 'string' || !('timeMs' in from || 'ageMs' in from || 'fingerprint' in from);
 }
 
@@ -341,12 +343,12 @@ export function hasCode(error: unknown, code: string): boolean {
 }
 
 export function requireName(kind: 'topic' | 'consumer', name: string): void {
-  if (!PLAIN_NAME.accepts(name)) {
+  if (!SIMPLE_NAME.accepts(name)) {
     throw invalid(`a ${kind} name must have ${TOPIC_NAME_RULE}: name=${name}`);
   }
 }
 
-export function boundedMs(name: string, value: Duration, minMs: number): number {
+export function parseBoundedDurationMs(name: string, value: Duration, minMs: number): number {
   const durationMs = typeof value === 'string' ? parseDurationMs(value) : value;
   if (!between(minMs, MAX_DURATION_MS).accepts(durationMs)) {
     throw invalid(
@@ -365,7 +367,7 @@ export function parseTimeMs(name: string, value: Date): number {
   return timeMs;
 }
 
-export function boundedBytes(name: string, value: Size, minLength: number): number {
+export function parseBoundedSize(name: string, value: Size, minLength: number): number {
   const length = typeof value === 'string' ? parseSize(value) : value;
   if (!between(minLength).accepts(length)) {
     throw invalid(`expected at least ${minLength} bytes, as a number or as ${SIZE_FORMS}: ${name}=${value}`);
@@ -390,7 +392,7 @@ export function parseStart({ host }: TopicLink, name: string, value: TopicPositi
   }
   // Avoid `instanceof Date`, which fails in test runners that give each VM context its own Date class.
   const timeMs = (value as Date | undefined)?.getTime?.();
-  if (timeMs !== undefined && timeMs > host.epochMs() + FUTURE_SLACK_MS) {
+  if (timeMs !== undefined && timeMs > host.epochMs() + MAX_CLOCK_SKEW_MS) {
     throw invalid(`a position cannot be in the future: ${name}=${(value as Date).toISOString()}`);
   }
   const offset = (value as { offset?: number } | undefined)?.offset;

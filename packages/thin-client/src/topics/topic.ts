@@ -15,24 +15,24 @@ import {
   MAX_CONCURRENCY,
   MAX_FILTER_COUNT,
   type OpenedTopic,
-  PLAIN_NAME,
   parseTopicName,
   type Schema,
+  SIMPLE_NAME,
   TOPIC_NAME,
   TOPIC_NAME_RULE,
   type TopicInfo,
 } from '@aeron/service-protocol/internal';
-import { CALL_NAMES, type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
+import { CALL_OPTION_NAMES, type CallOptions, invalid, rejectUnknownOptions } from '../session/calls.ts';
 import type { OutputOptions } from './delivery.ts';
 import { deadLetterDecoder, decodeEvent, encodeMessage, type MessageInfo, valueDecoder } from './messages.ts';
 import { Producer, type Published } from './producer.ts';
-import { type ConsumeParams, consume, decodeBatches, type ReadParams, read, type Source } from './reading.ts';
+import { type ConsumeParams, consume, decodeBatches, type ReadParams, read, type TopicSource } from './reading.ts';
 import { declare, parseTopicSettings, SETTING_NAMES } from './settings.ts';
 import { type SinkOptions, sink } from './sink.ts';
 import {
-  boundedMs,
   checkedCount,
   hasCode,
+  parseBoundedDurationMs,
   parseStart,
   requireName,
   type TopicLink,
@@ -49,9 +49,18 @@ import type {
 } from './topic-types.ts';
 import { Worker } from './worker.ts';
 
-const OUTPUT_NAMES = ['key', 'headers', 'delay', 'at'];
-const PUBLISH_NAMES = ['id', ...OUTPUT_NAMES, ...CALL_NAMES];
-const WORK_NAMES = ['from', 'concurrency', 'deadline', 'maxDeliveries', 'backoff', 'maxBackoff', 'onError', 'signal'];
+const HANDLER_PUBLISH_OPTIONS = ['key', 'headers', 'delay', 'at'];
+const PUBLISH_OPTION_NAMES = ['id', ...HANDLER_PUBLISH_OPTIONS, ...CALL_OPTION_NAMES];
+const WORK_OPTION_NAMES = [
+  'from',
+  'concurrency',
+  'deadline',
+  'maxDeliveries',
+  'backoff',
+  'maxBackoff',
+  'onError',
+  'signal',
+];
 const NO_OPTIONS = {};
 
 const oneByOne = (messages: MessageInfo[]): MessageInfo[] => messages;
@@ -63,34 +72,34 @@ const asOneBatch = (messages: MessageInfo[]): MessageInfo[][] => (messages.lengt
  */
 class TopicHandle {
   readonly name: string;
-  readonly #source: Source;
+  readonly #source: TopicSource;
   readonly #link: TopicLink;
-  readonly #contents: Schema | undefined | Map<string, unknown>;
+  readonly #schemaOrEvents: Schema | undefined | Map<string, unknown>;
   readonly #producerOf: (topic: string) => Producer;
 
-  /** @param contents the schema of the topic's values or, for the events topic, the service's declared events. */
+  /** @param schemaOrEvents the schema of the topic's values or, for the events topic, the service's declared events. */
   constructor(
     link: TopicLink,
     name: string,
-    contents: Schema | undefined | Map<string, unknown>,
+    schemaOrEvents: Schema | undefined | Map<string, unknown>,
     producerOf: (topic: string) => Producer,
   ) {
     this.name = name;
     this.#link = link;
-    this.#contents = contents;
+    this.#schemaOrEvents = schemaOrEvents;
     this.#producerOf = producerOf;
-    const decode = contents instanceof Map ? decodeEvent : valueDecoder(name, contents);
-    const isDeadLetters = parseTopicName(name).deadLettersOf !== undefined;
-    this.#source = { link, topic: name, decode: isDeadLetters ? deadLetterDecoder(decode) : decode };
+    const decode = schemaOrEvents instanceof Map ? decodeEvent : valueDecoder(name, schemaOrEvents);
+    const isDeadLetterTopic = parseTopicName(name).deadLettersOf !== undefined;
+    this.#source = { link, topic: name, decode: isDeadLetterTopic ? deadLetterDecoder(decode) : decode };
   }
 
   publish(value: unknown, options: PublishOptions = NO_OPTIONS): Promise<Published> {
     try {
       if (options !== NO_OPTIONS) {
-        rejectUnknown('publish', options, PUBLISH_NAMES);
+        rejectUnknownOptions('publish', options, PUBLISH_OPTION_NAMES);
       }
       this.#link.requireLeader('publish');
-      const record = encodeMessage(isSchema(this.#contents) ? this.#contents : undefined, value, options);
+      const record = encodeMessage(isSchema(this.#schemaOrEvents) ? this.#schemaOrEvents : undefined, value, options);
       return this.#producerOf(this.name).publish(record, options);
     } catch (error) {
       return this.#link.host.yielder.settleFairly(Promise.reject(error));
@@ -123,13 +132,13 @@ class TopicHandle {
     if (typeof handle !== 'function') {
       throw invalid(`work requires a message handler function: type=${typeof handle}`);
     }
-    rejectUnknown('work', options, WORK_NAMES);
+    rejectUnknownOptions('work', options, WORK_OPTION_NAMES);
     requireName('consumer', consumer);
     const { concurrency = 10, deadline = '30s', maxDeliveries, backoff, maxBackoff, onError } = options;
     const policy = {
       maxDeliveries: maxDeliveries === undefined ? null : checkedCount('maxDeliveries', maxDeliveries),
-      backoffMs: backoff === undefined ? null : boundedMs('backoff', backoff, 0),
-      maxBackoffMs: maxBackoff === undefined ? null : boundedMs('maxBackoff', maxBackoff, 0),
+      backoffMs: backoff === undefined ? null : parseBoundedDurationMs('backoff', backoff, 0),
+      maxBackoffMs: maxBackoff === undefined ? null : parseBoundedDurationMs('maxBackoff', maxBackoff, 0),
     };
     if ((policy.backoffMs ?? 0) > (policy.maxBackoffMs ?? Number.POSITIVE_INFINITY)) {
       throw invalid(`backoff must not exceed maxBackoff: backoff=${backoff} maxBackoff=${maxBackoff}`);
@@ -139,26 +148,26 @@ class TopicHandle {
     }
     const worker = new Worker(this.#source, {
       consumer,
-      from: newConsumerStart(this.#link, options.from),
+      from: parseConsumerStart(this.#link, options.from),
       concurrency: checkedCount('concurrency', concurrency, MAX_CONCURRENCY),
-      deadlineMs: boundedMs('deadline', deadline, 100),
+      deadlineMs: parseBoundedDurationMs('deadline', deadline, 100),
       policy,
       onError,
       signal: options.signal,
       handle,
-      outputOf: (topic, value, allOptions) => this.#outputOf(topic, value, allOptions),
+      outputOf: (topic, value, allOptions) => this.#encodeHandlerOutput(topic, value, allOptions),
     });
     await worker.run();
   }
 
   async sink(consumer: string, command: unknown, options: SinkOptions<unknown> = {}): Promise<void> {
-    rejectUnknown('sink', options, ['from', 'onRejected', 'signal']);
+    rejectUnknownOptions('sink', options, ['from', 'onRejected', 'signal']);
     requireName('consumer', consumer);
-    await sink(this.#source, command, { ...options, consumer, from: newConsumerStart(this.#link, options.from) });
+    await sink(this.#source, command, { ...options, consumer, from: parseConsumerStart(this.#link, options.from) });
   }
 
   async last(options?: CallOptions): Promise<MessageInfo | undefined> {
-    rejectUnknown('last', options, CALL_NAMES);
+    rejectUnknownOptions('last', options, CALL_OPTION_NAMES);
     const input = {
       topic: this.name,
       from: 'last',
@@ -175,12 +184,12 @@ class TopicHandle {
   }
 
   async info(options?: CallOptions): Promise<TopicInfo> {
-    rejectUnknown('info', options, CALL_NAMES);
+    rejectUnknownOptions('info', options, CALL_OPTION_NAMES);
     return (await this.#link.query('aeron.topic', { topic: this.name }, options)).info;
   }
 
   async consumers(options?: CallOptions): Promise<ConsumerInfo[]> {
-    rejectUnknown('consumers', options, CALL_NAMES);
+    rejectUnknownOptions('consumers', options, CALL_OPTION_NAMES);
     return this.#link.pages(
       (cursor) => this.#link.query('aeron.consumers', { topic: this.name, ...cursor }, options),
       ({ name }) => name,
@@ -192,7 +201,7 @@ class TopicHandle {
     to: TopicPosition,
     allOptions: CallOptions & { readonly force?: boolean | undefined } = {},
   ): Promise<ConsumerProgress> {
-    rejectUnknown('resetConsumer', allOptions, ['force', ...CALL_NAMES]);
+    rejectUnknownOptions('resetConsumer', allOptions, ['force', ...CALL_OPTION_NAMES]);
     const { force = false, ...options } = allOptions;
     const consumerRef = this.#consumerRef(consumer);
     const from = await this.#link.locate(consumerRef.topic, parseStart(this.#link, 'to', to), options);
@@ -200,37 +209,37 @@ class TopicHandle {
   }
 
   async dropConsumer(consumer: string, options?: CallOptions): Promise<boolean> {
-    rejectUnknown('dropConsumer', options, CALL_NAMES);
+    rejectUnknownOptions('dropConsumer', options, CALL_OPTION_NAMES);
     return this.#link.command('aeron.dropConsumer', this.#consumerRef(consumer), options);
   }
 
   async redrive(consumer: string, options?: CallOptions): Promise<number> {
-    rejectUnknown('redrive', options, CALL_NAMES);
+    rejectUnknownOptions('redrive', options, CALL_OPTION_NAMES);
     return this.#link.command('aeron.redrive', this.#consumerRef(consumer), options);
   }
 
   deadLetters(consumer: string): TopicHandle {
     const name = deadLetterTopicOf(this.name, this.#consumerRef(consumer).consumer);
-    return new TopicHandle(this.#link, name, this.#contents, this.#producerOf);
+    return new TopicHandle(this.#link, name, this.#schemaOrEvents, this.#producerOf);
   }
 
   async configure(settings: TopicSettingsOptions, options?: CallOptions): Promise<TopicInfo> {
-    rejectUnknown('configure', settings, SETTING_NAMES);
-    rejectUnknown('configure', options, CALL_NAMES);
+    rejectUnknownOptions('configure', settings, SETTING_NAMES);
+    rejectUnknownOptions('configure', options, CALL_OPTION_NAMES);
     return this.#link.command('aeron.configure', { topic: this.name, settings: parseTopicSettings(settings) }, options);
   }
 
   async delete(options?: CallOptions): Promise<Deletion> {
-    rejectUnknown('delete', options, CALL_NAMES);
+    rejectUnknownOptions('delete', options, CALL_OPTION_NAMES);
     return this.#link.command('aeron.delete', { topic: this.name }, options);
   }
 
-  #outputOf(topic: object, value: unknown, options: OutputOptions) {
-    if (!(topic instanceof TopicHandle && topic.#link === this.#link && PLAIN_NAME.accepts(topic.name))) {
+  #encodeHandlerOutput(topic: object, value: unknown, options: OutputOptions) {
+    if (!(topic instanceof TopicHandle && topic.#link === this.#link && SIMPLE_NAME.accepts(topic.name))) {
       throw invalid(`a handler can publish only to a topic that was opened by the same client: topic=${this.name}`);
     }
-    rejectUnknown('publish in a handler', options, OUTPUT_NAMES);
-    const record = encodeMessage(isSchema(topic.#contents) ? topic.#contents : undefined, value, options);
+    rejectUnknownOptions('publish in a handler', options, HANDLER_PUBLISH_OPTIONS);
+    const record = encodeMessage(isSchema(topic.#schemaOrEvents) ? topic.#schemaOrEvents : undefined, value, options);
     return { topic: topic.name, record };
   }
 
@@ -240,18 +249,18 @@ class TopicHandle {
   }
 
   #readParams(options: ReadOptions<string>): ReadParams {
-    rejectUnknown('read', options, ['from', 'end', 'only', 'signal']);
+    rejectUnknownOptions('read', options, ['from', 'end', 'only', 'signal']);
     const { from = 'start', end, only, signal } = options;
     return {
       from: parseStart(this.#link, 'from', from),
       end: end === undefined ? undefined : parseStart(this.#link, 'end', end),
-      only: this.#filterOf(only),
+      only: this.#parseEventFilter(only),
       signal,
     };
   }
 
   #consumeParams(consumer: string, options: ConsumeOptions<string>): ConsumeParams {
-    rejectUnknown('consume', options, ['from', 'checkpoint', 'only', 'signal']);
+    rejectUnknownOptions('consume', options, ['from', 'checkpoint', 'only', 'signal']);
     requireName('consumer', consumer);
     const { from, checkpoint, only, signal } = options;
     if (checkpoint !== undefined && typeof checkpoint !== 'function') {
@@ -259,11 +268,11 @@ class TopicHandle {
         `checkpoint must be a function, because it is called again each time this instance acquires the consumer: type=${typeof checkpoint}`,
       );
     }
-    return { from: newConsumerStart(this.#link, from), checkpoint, only: this.#filterOf(only), signal };
+    return { from: parseConsumerStart(this.#link, from), checkpoint, only: this.#parseEventFilter(only), signal };
   }
 
-  #filterOf(only: readonly string[] | undefined): readonly string[] | null {
-    const events = this.#contents instanceof Map ? this.#contents : new Map();
+  #parseEventFilter(only: readonly string[] | undefined): readonly string[] | null {
+    const events = this.#schemaOrEvents instanceof Map ? this.#schemaOrEvents : new Map();
     if (only === undefined) {
       return null;
     }
@@ -276,7 +285,7 @@ class TopicHandle {
 }
 
 /** Parses a consumer's `from` option. It rejects a checkpoint, which could be stale when this instance takes over. */
-function newConsumerStart(link: TopicLink, from: TopicPosition = 'start') {
+function parseConsumerStart(link: TopicLink, from: TopicPosition = 'start') {
   const start = parseStart(link, 'from', from);
   if (typeof start === 'object' && 'fingerprint' in start) {
     const advice =
@@ -309,7 +318,7 @@ export function topicProperties(link: TopicLink, events: ReadonlyMap<string, unk
     return producer;
   };
   const topic = async (name: string, options: TopicOptions<Schema | undefined> = {}): Promise<TopicHandle> => {
-    rejectUnknown('topic', options, ['schema', 'create', 'owner', ...SETTING_NAMES, ...CALL_NAMES]);
+    rejectUnknownOptions('topic', options, ['schema', 'create', 'owner', ...SETTING_NAMES, ...CALL_OPTION_NAMES]);
     const { schema, owner, create = !link.isStandby && owner === undefined, signal, timeoutMs } = options;
     if (!TOPIC_NAME.accepts(name)) {
       throw invalid(`a topic name must have ${TOPIC_NAME_RULE}: name=${name}`);
@@ -317,11 +326,11 @@ export function topicProperties(link: TopicLink, events: ReadonlyMap<string, unk
     if (schema !== undefined && !isSchema(schema)) {
       throw invalid(`expected a Standard Schema, such as one of Valibot or Zod: topic=${name} type=${typeof schema}`);
     }
-    const { encoding = schema !== undefined && PLAIN_NAME.accepts(name) ? 'values' : null } = options;
+    const { encoding = schema !== undefined && SIMPLE_NAME.accepts(name) ? 'values' : null } = options;
     const settings = parseTopicSettings({ ...options, encoding: encoding ?? undefined });
     const opened = await link.query('aeron.topic', { topic: name }, { signal, timeoutMs }).catch((error) => {
       // Clients can create only ordinary topics. The cluster creates the topics for events and dead letters.
-      if (!(create && PLAIN_NAME.accepts(name) && hasCode(error, 'UNKNOWN_TOPIC'))) {
+      if (!(create && SIMPLE_NAME.accepts(name) && hasCode(error, 'UNKNOWN_TOPIC'))) {
         throw error;
       }
       return link.command('aeron.create', { topic: name, settings }, { signal, timeoutMs });
@@ -334,7 +343,7 @@ export function topicProperties(link: TopicLink, events: ReadonlyMap<string, unk
     events: new TopicHandle(link, EVENTS_TOPIC, new Map(events), producerOf),
     topic,
     async topics(options?: CallOptions) {
-      rejectUnknown('topics', options, CALL_NAMES);
+      rejectUnknownOptions('topics', options, CALL_OPTION_NAMES);
       return link.pages(
         (cursor) => link.query('aeron.topics', cursor, options),
         ({ name }) => name,

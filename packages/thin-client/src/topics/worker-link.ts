@@ -23,7 +23,7 @@ import {
   type StartOrAge,
 } from '@aeron/service-protocol/internal';
 import type { InFlightMessage } from './delivery.ts';
-import { type Source, untilAborted } from './reading.ts';
+import { type TopicSource, untilAborted } from './reading.ts';
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
 /**
@@ -31,8 +31,8 @@ const NO_TIMEOUT = Number.POSITIVE_INFINITY;
  */
 export const LEASE_SLACK_MS = 1000;
 /** The maximum encoded length in a worker's report of a message id, and of any other entry without its error text. */
-const ID_LENGTH = 9;
-const ENTRY_LENGTH = 72;
+const MAX_ID_LENGTH = 9;
+const MAX_ENTRY_LENGTH = 72;
 const MIN_LEASE_LENGTH = 2048;
 const LIMIT_WARNING_INTERVAL_MS = 60_000;
 
@@ -69,8 +69,8 @@ export class WorkerLink {
   /** When the leases were last renewed, assuming that the last `aeron.take` reaches the cluster. */
   renewedMs = 0;
   /** The round-trip time of the last `aeron.take`. */
-  requestMs = 0;
-  readonly #source: Source;
+  takeRoundTripMs = 0;
+  readonly #source: TopicSource;
   readonly #params: Membership;
   readonly #listener: WorkerListener;
   readonly #consumerRef: { readonly topic: string; readonly consumer: string };
@@ -87,9 +87,9 @@ export class WorkerLink {
   #reader: number | undefined;
   /** The maximum bytes per lease to request. It is lowered when a lease does not fit into the leader's response. */
   #maxBytes = NO_TIMEOUT;
-  #warnedMs = Number.NEGATIVE_INFINITY;
+  #lastLimitWarningMs = Number.NEGATIVE_INFINITY;
 
-  constructor(source: Source, params: Membership, listener: WorkerListener, checkIncarnation: () => void) {
+  constructor(source: TopicSource, params: Membership, listener: WorkerListener, checkIncarnation: () => void) {
     const { host } = source.link;
     this.#source = source;
     this.#params = params;
@@ -99,7 +99,7 @@ export class WorkerLink {
     this.#checkIncarnation = checkIncarnation;
   }
 
-  get hasReport(): boolean {
+  get hasUnsentResults(): boolean {
     return (
       this.#isOpen &&
       this.#doneIds.length + this.#releasedIds.length + this.#failedMessages.length + this.#extensions.length > 0
@@ -107,7 +107,7 @@ export class WorkerLink {
   }
 
   get wantsTake(): boolean {
-    return this.hasReport || (this.#isOpen && this.needsTake);
+    return this.hasUnsentResults || (this.#isOpen && this.needsTake);
   }
 
   /** Joins the consumer, and then receives leases until `stop` is called. */
@@ -125,15 +125,15 @@ export class WorkerLink {
       void this.take();
       while (!signal.aborted) {
         this.#checkIncarnation();
-        this.#reader = link.nextReader();
-        const isLimitKnown = link.nowMs() < this.#warnedMs + LIMIT_WARNING_INTERVAL_MS;
+        this.#reader = link.nextReaderId();
+        const isLimitKnown = link.nowMs() < this.#lastLimitWarningMs + LIMIT_WARNING_INTERVAL_MS;
         const input = { ...member, received: this.#lastReceivedLease, isLimitKnown, reader: this.#reader };
         const options = { signal, timeoutMs: NO_TIMEOUT, isLongPoll: true };
         const { leased, isUnknown, isAtLimit } = await link.query('aeron.receive', input, options);
         this.#reader = undefined;
         signal.throwIfAborted();
         if (isAtLimit && !isLimitKnown) {
-          this.#warnedMs = link.nowMs();
+          this.#lastLimitWarningMs = link.nowMs();
           const details = withFields`topic=${topic} consumer=${member.consumer} name=inFlightMemoryBytes`;
           link.warn(
             'LIMIT_REACHED',
@@ -142,12 +142,12 @@ export class WorkerLink {
         }
         if (isUnknown) {
           this.#checkIncarnation();
-          await link.sendResult('aeron.join', { ...joinInput, from: null }, () => !signal.aborted);
+          await link.sendRetryingDiskFull('aeron.join', { ...joinInput, from: null }, () => !signal.aborted);
         }
         if (leased === null) {
           await this.take();
         } else {
-          this.#accept(leased);
+          this.#onLeaseReceived(leased);
         }
       }
     } catch (error) {
@@ -204,8 +204,8 @@ export class WorkerLink {
    * Atomically acknowledges a message and appends its handler's output. This is a separate command from `aeron.take`,
    * so that a rejection affects no other message.
    */
-  finish({ batch, id, outputs, followsSimpleAck }: InFlightMessage, onRejected: (error: CallError) => void): void {
-    while (followsSimpleAck && this.#isOpen && this.#doneIds.length > 0) {
+  finish({ batch, id, outputs, followsDeferredAck }: InFlightMessage, onRejected: (error: CallError) => void): void {
+    while (followsDeferredAck && this.#isOpen && this.#doneIds.length > 0) {
       void this.take();
     }
     const parts = Array.from(outputs ?? [], ([topic, records]) => ({ topic, records: BYTES.concat(records) }));
@@ -218,11 +218,13 @@ export class WorkerLink {
   take(): Promise<void> {
     const { link } = this.#source;
     const capacity = { length: link.batchLength };
-    const done = takeIds(this.#doneIds, capacity);
+    const done = removeIdsThatFit(this.#doneIds, capacity);
     // Report failures only after all acknowledgements, because the cluster must get a key's results in order.
     const failed =
-      this.#doneIds.length > 0 ? [] : takeEntries(this.#failedMessages, capacity, ({ error }) => 3 * error.length);
-    const extended = takeEntries(this.#extensions, capacity, () => 0);
+      this.#doneIds.length > 0
+        ? []
+        : removeEntriesThatFit(this.#failedMessages, capacity, ({ error }) => 3 * error.length);
+    const extended = removeEntriesThatFit(this.#extensions, capacity, () => 0);
     const sentMs = Math.floor(link.nowMs());
     const leaseMs = withSlack(this.#params.deadlineMs);
     const input = {
@@ -236,14 +238,14 @@ export class WorkerLink {
       clockMs: sentMs,
       done,
       failed,
-      released: takeIds(this.#releasedIds, capacity),
+      released: removeIdsThatFit(this.#releasedIds, capacity),
       extended: extended.map(({ resolve: _, ...fields }) => fields),
     };
     this.needsTake = false;
     this.renewedMs = sentMs;
     return this.#send(async () => {
-      const { lost, expired } = await link.sendResult('aeron.take', input, () => this.#isOpen);
-      this.requestMs = link.nowMs() - sentMs;
+      const { lost, expired } = await link.sendRetryingDiskFull('aeron.take', input, () => this.#isOpen);
+      this.takeRoundTripMs = link.nowMs() - sentMs;
       this.#listener.onRenewed(sentMs + leaseMs);
       for (const { id, resolve } of extended) {
         resolve(lost.includes(id) ? undefined : sentMs);
@@ -275,7 +277,7 @@ export class WorkerLink {
     this.#listener.onProgress();
   }
 
-  #accept(leased: Leased): void {
+  #onLeaseReceived(leased: Leased): void {
     const { lease, records, unread } = leased;
     this.#lastReceivedLease = lease;
     this.needsTake = true;
@@ -301,12 +303,12 @@ function addTo(list: IdList, lease: number, id: number): void {
 }
 
 /** Removes and returns as many ids from the front of the list as fit into `capacity`, but at least one. */
-function takeIds(list: IdList, capacity: { length: number }): IdList {
+function removeIdsThatFit(list: IdList, capacity: { length: number }): IdList {
   const taken: IdList = [];
   for (let remaining = MAX_TAKE_COUNT, [first] = list; first !== undefined && remaining > 0; [first] = list) {
-    const ids = first.ids.splice(0, Math.max(1, Math.min(remaining, Math.floor(capacity.length / ID_LENGTH))));
+    const ids = first.ids.splice(0, Math.max(1, Math.min(remaining, Math.floor(capacity.length / MAX_ID_LENGTH))));
     taken.push({ lease: first.lease, ids });
-    capacity.length -= ENTRY_LENGTH + ID_LENGTH * ids.length;
+    capacity.length -= MAX_ENTRY_LENGTH + MAX_ID_LENGTH * ids.length;
     remaining = capacity.length > 0 ? remaining - ids.length : 0;
     if (first.ids.length === 0) {
       list.shift();
@@ -315,9 +317,13 @@ function takeIds(list: IdList, capacity: { length: number }): IdList {
   return taken;
 }
 
-function takeEntries<Entry>(list: Entry[], capacity: { length: number }, lengthOf: (entry: Entry) => number): Entry[] {
+function removeEntriesThatFit<Entry>(
+  list: Entry[],
+  capacity: { length: number },
+  lengthOf: (entry: Entry) => number,
+): Entry[] {
   const count = list.findIndex((entry, index) => {
-    capacity.length -= ENTRY_LENGTH + lengthOf(entry);
+    capacity.length -= MAX_ENTRY_LENGTH + lengthOf(entry);
     return index > 0 && (capacity.length < 0 || index === MAX_TAKE_COUNT);
   });
   return list.splice(0, count < 0 ? list.length : count);

@@ -18,8 +18,8 @@ import {
   recordEndOf,
 } from '@aeron/service-protocol/internal';
 import { Delivery, type DeliveryHost, type FailedDelivery, formatHandlerError, InFlightMessage } from './delivery.ts';
-import type { Source } from './reading.ts';
-import { boundedMs, hasCode } from './topic-link.ts';
+import type { TopicSource } from './reading.ts';
+import { hasCode, parseBoundedDurationMs } from './topic-link.ts';
 import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from './worker-link.ts';
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
@@ -30,10 +30,10 @@ const MAX_PREFETCH_MS = 20;
  */
 const MAX_QUEUED_MS = 1000;
 /** The maximum time for which a busy worker batches results before it reports them. */
-const REPORT_MS = 20;
-const MAX_PENDING_COUNT = 2;
+const MAX_REPORT_DELAY_MS = 20;
+const MAX_PENDING_COMMANDS = 2;
 /** A timer that fires this late shows that the event loop was blocked, perhaps by the handler of another message. */
-const BLOCKED_MS = 250;
+const BLOCKED_LOOP_THRESHOLD_MS = 250;
 /** The weight of the latest handler call in the moving average of handler durations. */
 const SMOOTHING_FACTOR = 0.1;
 const MIN_HANDLER_MS = 0.001;
@@ -58,14 +58,14 @@ interface Timer {
 
 export class Worker implements WorkerListener, DeliveryHost {
   readonly outputOf: DeliveryHost['outputOf'];
-  readonly #source: Source;
+  readonly #source: TopicSource;
   readonly #params: WorkParams;
   readonly #calls: WorkerLink;
   readonly #inContext = captureAsyncContext();
   readonly #checkIncarnation: () => void;
-  /** The messages that are ready for their handlers. Entries before the index `#next` have already been taken. */
+  /** The messages that are ready for their handlers. Entries before the index `#queueHead` have already been taken. */
   #queue: InFlightMessage[] = [];
-  #next = 0;
+  #queueHead = 0;
   /**
    * The number of messages whose handlers have not started, including those that wait behind another message of their
    * key.
@@ -75,23 +75,23 @@ export class Worker implements WorkerListener, DeliveryHost {
   /** The messages whose handlers have returned a promise that is still pending, and are not past their deadline. */
   readonly #runningMessages = new Set<InFlightMessage>();
   /** The number of concurrency slots that are reserved for a possible poison message. */
-  #reservedCount = 0;
-  /** The conditions that `#until` waits for, each with the function that resolves its promise. */
+  #reservedSlotCount = 0;
+  /** The conditions that `#waitUntil` waits for, each with the function that resolves its promise. */
   readonly #waits = new Map<() => boolean, () => void>();
-  #handlerMs = NO_TIMEOUT;
+  #averageHandlerMs = NO_TIMEOUT;
   /** When the worker's leases expire. Each acknowledged `aeron.take` renews them all. */
   #leaseEndMs = 0;
   /** When the current batch of unreported results was started. */
   #batchStartMs = 0;
-  #isScheduled = false;
+  #isStepScheduled = false;
   #isYielding = false;
-  #isStarting = false;
+  #isCallingHandler = false;
   #isStopping = false;
   #failure: { readonly error: unknown } | undefined;
   #timer: Timer | undefined;
   #cancelReport: (() => void) | undefined;
 
-  constructor(source: Source, params: WorkParams) {
+  constructor(source: TopicSource, params: WorkParams) {
     this.#source = source;
     this.#params = params;
     this.outputOf = params.outputOf;
@@ -103,11 +103,11 @@ export class Worker implements WorkerListener, DeliveryHost {
     const { link } = this.#source;
     const { signal } = this.#params;
     const calls = this.#calls;
-    const handled = this.#until(() => this.#isStopping && this.#runningMessages.size === 0);
-    const reported = handled.then(() => this.#until(() => calls.pendingCount === 0 && !calls.wantsTake));
+    const handlersFinished = this.#waitUntil(() => this.#isStopping && this.#runningMessages.size === 0);
+    const reported = handlersFinished.then(() => this.#waitUntil(() => calls.pendingCount === 0 && !calls.wantsTake));
     const stop = (): Promise<void> | undefined => {
       this.#stop();
-      return this.#runningMessages.size > 0 || this.#isStarting ? handled : undefined;
+      return this.#runningMessages.size > 0 || this.#isCallingHandler ? handlersFinished : undefined;
     };
     // A message whose handler is still running keeps its lease, so that no other worker gets it before the deadline.
     const finish = (): Promise<void> => {
@@ -121,12 +121,12 @@ export class Worker implements WorkerListener, DeliveryHost {
     signal?.addEventListener('abort', stop);
     link.handlers.add(stop);
     link.beforeClose.add(finish);
-    link.loopCount++;
+    link.readLoopCount++;
     void calls.run();
-    await handled;
+    await handlersFinished;
     await link.linger(reported);
     calls.close();
-    link.loopCount--;
+    link.readLoopCount--;
     link.handlers.delete(stop);
     link.beforeClose.delete(finish);
     signal?.removeEventListener('abort', stop);
@@ -140,9 +140,9 @@ export class Worker implements WorkerListener, DeliveryHost {
 
   onTake() {
     const { concurrency } = this.#params;
-    const prefetchRatio = Math.min(this.#calls.requestMs, MAX_PREFETCH_MS) / this.#handlerMs;
+    const prefetchRatio = Math.min(this.#calls.takeRoundTripMs, MAX_PREFETCH_MS) / this.#averageHandlerMs;
     this.#batchStartMs = this.#source.link.nowMs();
-    return this.#isStopping || this.#reservedCount === NO_TIMEOUT
+    return this.#isStopping || this.#reservedSlotCount === NO_TIMEOUT
       ? { concurrency: 0, prefetchCount: 0, keyBatchLength: 1 }
       : {
           concurrency,
@@ -194,7 +194,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       start = isHidden ? start : recordEndOf(records, start);
       if (inFlight.redelivery?.isPossiblePoison) {
         this.#possiblePoisons.add(inFlight);
-        this.#checkAt(arrivedMs + this.#params.deadlineMs / 2);
+        this.#scheduleDeadlineCheck(arrivedMs + this.#params.deadlineMs / 2);
         this.#source.link.runIsolated(() => this.#runPossiblePoison(inFlight)).catch((error) => this.onFailure(error));
         continue;
       }
@@ -205,22 +205,22 @@ export class Worker implements WorkerListener, DeliveryHost {
         (inFlightMessages[predecessor] as InFlightMessage).nextWithKey = inFlight;
       }
     }
-    this.#batchStartMs = this.#calls.hasReport ? this.#batchStartMs : arrivedMs;
+    this.#batchStartMs = this.#calls.hasUnsentResults ? this.#batchStartMs : arrivedMs;
     this.#calls.renewedMs = Math.max(this.#calls.renewedMs, leasedMs);
     this.onProgress();
   }
 
   onRenewed(endMs: number): void {
     if (this.#runningMessages.size > 0 && this.#source.link.nowMs() >= this.#leaseEndMs) {
-      this.#checkTimes(); // the renewal may have come too late for the running handlers
+      this.#checkDeadlines(); // the renewal may have come too late for the running handlers
     }
     this.#leaseEndMs = Math.max(this.#leaseEndMs, endMs);
   }
 
   /** Schedules `#step` after the pending microtasks, so that concurrent results share one `aeron.take`. */
   onProgress(): void {
-    if (!this.#isScheduled) {
-      this.#isScheduled = true;
+    if (!this.#isStepScheduled) {
+      this.#isStepScheduled = true;
       void Promise.resolve().then(this.#step);
     }
   }
@@ -235,7 +235,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   async extend(inFlight: InFlightMessage, duration: Duration = this.#params.deadlineMs): Promise<void> {
-    const durationMs = boundedMs('duration', duration, 1);
+    const durationMs = parseBoundedDurationMs('duration', duration, 1);
     const { state } = inFlight;
     const sentMs = state === 'running' ? await this.#extend(inFlight, durationMs, false) : undefined;
     if (state === 'running' && inFlight.state === 'ended') {
@@ -249,12 +249,12 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   readonly #step = (): void => {
-    this.#isScheduled = false;
+    this.#isStepScheduled = false;
     if (this.#isStopping) {
       this.#releaseOlderThan(NO_TIMEOUT);
       this.#possiblePoisons.forEach((inFlight) => void this.#calls.release(inFlight));
       this.#possiblePoisons.clear();
-    } else if (this.#startMore()) {
+    } else if (this.#startQueuedHandlers()) {
       this.onProgress(); // run another step later, so that an `async` handler that awaits nothing has finished by then
       return;
     }
@@ -262,9 +262,9 @@ export class Worker implements WorkerListener, DeliveryHost {
     const calls = this.#calls;
     const nowMs = link.nowMs();
     while (calls.wantsTake) {
-      const isIdle = this.#queuedCount === 0 && calls.pendingCount < MAX_PENDING_COUNT;
-      if (!(isIdle || this.#isStopping || nowMs >= this.#batchStartMs + REPORT_MS)) {
-        this.#cancelReport ??= link.after(this.#batchStartMs + REPORT_MS - nowMs, () => {
+      const isIdle = this.#queuedCount === 0 && calls.pendingCount < MAX_PENDING_COMMANDS;
+      if (!(isIdle || this.#isStopping || nowMs >= this.#batchStartMs + MAX_REPORT_DELAY_MS)) {
+        this.#cancelReport ??= link.after(this.#batchStartMs + MAX_REPORT_DELAY_MS - nowMs, () => {
           this.#cancelReport = undefined;
           this.onProgress();
         });
@@ -273,7 +273,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       this.#report();
     }
     if (this.#queuedCount > 0) {
-      this.#checkAt(nowMs + this.#maxQueuedMs);
+      this.#scheduleDeadlineCheck(nowMs + this.#maxQueuedMs);
     }
     for (const [condition, resolve] of this.#waits) {
       if (condition()) {
@@ -286,24 +286,24 @@ export class Worker implements WorkerListener, DeliveryHost {
   #report(): void {
     do {
       void this.#calls.take();
-    } while (this.#calls.hasReport);
+    } while (this.#calls.hasUnsentResults);
   }
 
   /** Starts the handlers of queued messages while there is capacity. @returns whether it did any work. */
-  #startMore(): boolean {
+  #startQueuedHandlers(): boolean {
     const { link } = this.#source;
     const { concurrency, deadlineMs } = this.#params;
     const calls = this.#calls;
-    const first = this.#next;
+    const first = this.#queueHead;
     let nowMs = link.nowMs();
-    while (this.#next < this.#queue.length && this.#runningMessages.size + this.#reservedCount < concurrency) {
+    while (this.#queueHead < this.#queue.length && this.#runningMessages.size + this.#reservedSlotCount < concurrency) {
       if (this.#isStopping) {
         return true;
       }
       // The next handler may block the event loop. So first send results that have waited long enough, and renew
       // leases.
-      const isDue = nowMs >= this.#batchStartMs + REPORT_MS && calls.hasReport;
-      if (isDue || nowMs >= calls.renewedMs + LEASE_SLACK_MS / 2) {
+      const shouldSendResults = nowMs >= this.#batchStartMs + MAX_REPORT_DELAY_MS && calls.hasUnsentResults;
+      if (shouldSendResults || nowMs >= calls.renewedMs + LEASE_SLACK_MS / 2) {
         this.#report();
         return true;
       }
@@ -318,7 +318,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       if (this.#isYielding) {
         break;
       }
-      const inFlight = this.#queue[this.#next++] as InFlightMessage;
+      const inFlight = this.#queue[this.#queueHead++] as InFlightMessage;
       // Release the message if it was queued for too long, or if little of its lease is left. That can happen after a
       // failover or a pause of this process.
       if (nowMs >= inFlight.batch.arrivedMs + this.#maxQueuedMs || inFlight.leaseEndMs - nowMs < deadlineMs / 2) {
@@ -328,10 +328,10 @@ export class Worker implements WorkerListener, DeliveryHost {
         nowMs = this.#startHandler(inFlight, nowMs);
       }
     }
-    const hasStarted = this.#next !== first;
-    if (this.#next === this.#queue.length || this.#next >= MAX_TAKE_COUNT) {
-      this.#queue = this.#queue.slice(this.#next);
-      this.#next = 0;
+    const hasStarted = this.#queueHead !== first;
+    if (this.#queueHead === this.#queue.length || this.#queueHead >= MAX_TAKE_COUNT) {
+      this.#queue = this.#queue.slice(this.#queueHead);
+      this.#queueHead = 0;
     }
     return hasStarted;
   }
@@ -344,11 +344,11 @@ export class Worker implements WorkerListener, DeliveryHost {
     let result: unknown;
     inFlight.state = 'running';
     inFlight.deadlineMs = startMs + deadlineMs;
-    this.#isStarting = true;
+    this.#isCallingHandler = true;
     try {
       if (start >= 0) {
         if (redelivery !== undefined && redelivery.reason in REDELIVERY_ERRORS) {
-          this.#notify(
+          this.#reportDeliveryError(
             inFlight,
             new AeronError('CLUSTER', REDELIVERY_ERRORS[redelivery.reason] as string),
             redelivery.reason,
@@ -363,7 +363,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     } catch (error) {
       inFlight.choice ??= { next: null, error };
     }
-    this.#isStarting = false;
+    this.#isCallingHandler = false;
     if (typeof (result as PromiseLike<unknown> | undefined)?.then !== 'function') {
       return this.#recordResult(inFlight, startMs);
     }
@@ -373,7 +373,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       this.onProgress();
     };
     this.#runningMessages.add(inFlight);
-    this.#checkAt(Math.min(inFlight.deadlineMs, this.#calls.renewedMs + deadlineMs / 2));
+    this.#scheduleDeadlineCheck(Math.min(inFlight.deadlineMs, this.#calls.renewedMs + deadlineMs / 2));
     Promise.resolve(result).then(end, (error) => {
       inFlight.choice ??= { next: null, error };
       end();
@@ -389,8 +389,8 @@ export class Worker implements WorkerListener, DeliveryHost {
     const { choice, nextWithKey: follower, outputs } = inFlight;
     const nowMs = this.#source.link.nowMs();
     const wasOverdue = inFlight.state === 'overdue';
-    const averageMs = this.#handlerMs === NO_TIMEOUT ? nowMs - startMs : this.#handlerMs;
-    this.#handlerMs = Math.max(MIN_HANDLER_MS, averageMs + SMOOTHING_FACTOR * (nowMs - startMs - averageMs));
+    const averageMs = this.#averageHandlerMs === NO_TIMEOUT ? nowMs - startMs : this.#averageHandlerMs;
+    this.#averageHandlerMs = Math.max(MIN_HANDLER_MS, averageMs + SMOOTHING_FACTOR * (nowMs - startMs - averageMs));
     inFlight.state = 'ended';
     if (choice !== undefined) {
       if (!wasOverdue) {
@@ -406,7 +406,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     }
     if (follower !== undefined) {
       inFlight.nextWithKey = undefined;
-      follower.followsSimpleAck = outputs === undefined;
+      follower.followsDeferredAck = outputs === undefined;
       this.#queue.push(follower);
     }
     return nowMs;
@@ -431,20 +431,20 @@ export class Worker implements WorkerListener, DeliveryHost {
     const { concurrency, deadlineMs } = this.#params;
     const isQueued = (): boolean => this.#possiblePoisons.has(inFlight);
     // The last attempt runs alone. Otherwise a crash caused by another message could make this one a dead letter.
-    this.#reservedCount = inFlight.isLast ? NO_TIMEOUT : 1;
-    await this.#until(() => !isQueued() || this.#runningMessages.size < (inFlight.isLast ? 1 : concurrency));
+    this.#reservedSlotCount = inFlight.isLast ? NO_TIMEOUT : 1;
+    await this.#waitUntil(() => !isQueued() || this.#runningMessages.size < (inFlight.isLast ? 1 : concurrency));
     const sentMs = isQueued() ? await this.#extend(inFlight, deadlineMs, true) : undefined;
     if (this.#possiblePoisons.delete(inFlight)) {
       if (sentMs === undefined || this.#isStopping || inFlight.leaseEndMs - link.nowMs() < deadlineMs / 2) {
         this.#calls.release(inFlight);
       } else {
-        this.#reservedCount = inFlight.isLast ? NO_TIMEOUT : 0;
+        this.#reservedSlotCount = inFlight.isLast ? NO_TIMEOUT : 0;
         this.#startHandler(inFlight, link.nowMs());
-        await this.#until(() => inFlight.state !== 'running');
+        await this.#waitUntil(() => inFlight.state !== 'running');
       }
     }
     // Report this result now, because the next possible poison message may crash the process.
-    this.#reservedCount = 0;
+    this.#reservedSlotCount = 0;
     this.#report();
     this.onProgress();
   }
@@ -464,15 +464,15 @@ export class Worker implements WorkerListener, DeliveryHost {
     return Math.min(MAX_QUEUED_MS, this.#params.deadlineMs / 4);
   }
 
-  #checkAt(dueMs: number): void {
+  #scheduleDeadlineCheck(dueMs: number): void {
     const { link } = this.#source;
     if (dueMs < (this.#timer?.dueMs ?? NO_TIMEOUT)) {
       this.#timer?.cancel();
-      this.#timer = { dueMs, cancel: link.after(dueMs - link.nowMs(), () => this.#checkTimes()) };
+      this.#timer = { dueMs, cancel: link.after(dueMs - link.nowMs(), () => this.#checkDeadlines()) };
     }
   }
 
-  #checkTimes(): void {
+  #checkDeadlines(): void {
     const { deadlineMs } = this.#params;
     const calls = this.#calls;
     const nowMs = this.#source.link.nowMs();
@@ -481,7 +481,8 @@ export class Worker implements WorkerListener, DeliveryHost {
     let dueMs = this.#releaseOlderThan(nowMs - this.#maxQueuedMs) + this.#maxQueuedMs;
     for (const inFlight of this.#runningMessages) {
       const endMs = Math.max(inFlight.leaseEndMs, this.#leaseEndMs);
-      const wasBlocked = nowMs >= inFlight.deadlineMs + BLOCKED_MS && !inFlight.redelivery?.isPossiblePoison;
+      const wasBlocked =
+        nowMs >= inFlight.deadlineMs + BLOCKED_LOOP_THRESHOLD_MS && !inFlight.redelivery?.isPossiblePoison;
       if (nowMs >= endMs || wasBlocked) {
         this.#loseLease(inFlight);
       } else if (nowMs >= inFlight.deadlineMs) {
@@ -495,7 +496,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       calls.needsTake ||= nowMs >= calls.renewedMs + deadlineMs / 2;
       dueMs = Math.min(dueMs, (calls.needsTake ? nowMs : calls.renewedMs) + deadlineMs / 2);
     }
-    this.#checkAt(dueMs);
+    this.#scheduleDeadlineCheck(dueMs);
     this.onProgress();
   }
 
@@ -506,14 +507,14 @@ export class Worker implements WorkerListener, DeliveryHost {
       const { arrivedMs } = inFlight.batch;
       if (arrivedMs <= limitMs) {
         this.#release(inFlight);
-        this.#handlerMs = NO_TIMEOUT; // the handlers have become slow, so discard their average duration
+        this.#averageHandlerMs = NO_TIMEOUT; // the handlers have become slow, so discard their average duration
         return false;
       }
       oldestMs = Math.min(oldestMs, arrivedMs);
       return true;
     };
-    this.#queue = this.#queue.slice(this.#next).filter(keepOrRelease);
-    this.#next = 0;
+    this.#queue = this.#queue.slice(this.#queueHead).filter(keepOrRelease);
+    this.#queueHead = 0;
     for (const inFlight of this.#runningMessages) {
       inFlight.nextWithKey =
         inFlight.nextWithKey !== undefined && keepOrRelease(inFlight.nextWithKey) ? inFlight.nextWithKey : undefined;
@@ -533,7 +534,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.#release(inFlight.nextWithKey);
     inFlight.nextWithKey = undefined;
     this.#calls.fail(inFlight, { reason, error: formatHandlerError(error), next });
-    this.#notify(inFlight, error, reason, reason !== 'rejected' && (next === 'never' || inFlight.isLast));
+    this.#reportDeliveryError(inFlight, error, reason, reason !== 'rejected' && (next === 'never' || inFlight.isLast));
   }
 
   /** Abandons a running message whose lease expired. The worker that receives it next reports the redelivery. */
@@ -556,7 +557,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     return error;
   }
 
-  #notify(inFlight: InFlightMessage, error: unknown, reason: RedeliveryReason, isLast: boolean): void {
+  #reportDeliveryError(inFlight: InFlightMessage, error: unknown, reason: RedeliveryReason, isLast: boolean): void {
     const { offset, deliveryCount, batch, start } = inFlight;
     const { consumer, onError } = this.#params;
     const { link, topic } = this.#source;
@@ -590,7 +591,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   /** Resolves when the condition holds. The condition is checked after each `#step`. */
-  #until(condition: () => boolean): Promise<void> {
+  #waitUntil(condition: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       this.#waits.set(condition, resolve);
       this.onProgress();

@@ -15,7 +15,7 @@ import { loadTypedToolProgram, servedMemberSettings } from '@aeron/typed/interna
 import { connect, serve } from '../server/topic-server.ts';
 import { BACKUP_COMMANDS } from '../tool/backup-commands.ts';
 import { COMMANDS, type Command } from '../tool/commands.ts';
-import { PERMISSIONS, POSITIONS } from '../tool/formatting.ts';
+import { PERMISSIONS, POSITION_FORMS } from '../tool/formatting.ts';
 import { GATEWAY_OPTION_NAMES, gatewayOf } from '../tool/gateway-settings.ts';
 import { type OptionName, TOOL_OPTIONS, type ToolSettings, toolSettings } from '../tool/tool-settings.ts';
 
@@ -25,7 +25,7 @@ const CONNECTION_OPTIONS: readonly OptionName[] = ['members', 'standby', 'securi
  * Other packages' executables that aeron-topics offers as subcommands, because a global install or pnpm does not put
  * them on the PATH. They are loaded lazily, to save memory on members.
  */
-const OTHER_COMMANDS: readonly { readonly name: string; load(): Promise<Program> }[] = [
+const DELEGATED_COMMANDS: readonly { readonly name: string; load(): Promise<Program> }[] = [
   { name: 'cluster-tool', load: async () => (await import('@aeron/cluster/internal-tool')).clusterToolProgram },
   { name: 'aeron-typed', load: loadTypedToolProgram },
 ];
@@ -42,7 +42,7 @@ const ALL_COMMANDS: Readonly<
     run: (call) => runServer(call, call.resolve()),
   },
   ...Object.fromEntries([
-    ...OTHER_COMMANDS.map(({ name }) => [
+    ...DELEGATED_COMMANDS.map(({ name }) => [
       name,
       {
         group: 'Server',
@@ -67,7 +67,7 @@ type Context = ProgramContext<typeof toolSettings>;
 
 const program: Program<typeof toolSettings> = {
   name: 'aeron-topics',
-  description: `Runs a topic server and manages its topics\n\nA position is ${POSITIONS}.\nFor permissions, write ${PERMISSIONS}.`,
+  description: `Runs a topic server and manages its topics\n\nA position is ${POSITION_FORMS}.\nFor permissions, write ${PERMISSIONS}.`,
   commands: ALL_COMMANDS,
   arguments: [
     { usage: '<command>', doc: 'the command to run' },
@@ -89,22 +89,22 @@ const program: Program<typeof toolSettings> = {
   ],
   isServer: process.argv.includes('serve'),
   logsEvents: ([command]) => command === 'serve',
-  advise,
+  advise: adviceForError,
   run: async (call) => {
     const [name = '', ...args] = call.arguments;
     return findCommand(ALL_COMMANDS, name, args).run(call, name, args).catch(asUsageError);
   },
 };
 
-const otherCommand = OTHER_COMMANDS.find(({ name }) => name === process.argv[2]);
-if (otherCommand === undefined) {
+const delegatedCommand = DELEGATED_COMMANDS.find(({ name }) => name === process.argv[2]);
+if (delegatedCommand === undefined) {
   void runProgram(program);
 } else {
-  void otherCommand.load().then((loaded) => runProgram(loaded, process.argv.slice(3)));
+  void delegatedCommand.load().then((loaded) => runProgram(loaded, process.argv.slice(3)));
 }
 
-function advise(error: Error): string[] | undefined {
-  const mentioned = OTHER_COMMANDS.find(({ name }) => error.message.includes(`${name} `));
+function adviceForError(error: Error): string[] | undefined {
+  const mentioned = DELEGATED_COMMANDS.find(({ name }) => error.message.includes(`${name} `));
   if (mentioned !== undefined) {
     return [
       `If your shell does not find that command, run: aeron-topics ${mentioned.name}`,
@@ -192,12 +192,12 @@ async function runClient({ resolve, signal, sources, has }: Context, name: strin
       `with --standby, --members must contain only the address of the standby: --members=${members ?? ''}`,
     );
   }
-  const wait = { signal, connectTimeoutMs: timeoutMs };
-  const options = { ...wait, securityKeyFile, securityPeersFile, properties: sources.properties };
+  const waitOptions = { signal, connectTimeoutMs: timeoutMs };
+  const options = { ...waitOptions, securityKeyFile, securityPeersFile, properties: sources.properties };
   const connectTo = (addresses: readonly string[] | undefined, areUrls = addresses?.[0]?.includes('://')) =>
     areUrls
       ? connect({
-          ...wait,
+          ...waitOptions,
           url: addresses ?? [],
           token: tokenOf(settings),
           allowInsecureToken: settings.allowInsecureToken,
@@ -207,14 +207,14 @@ async function runClient({ resolve, signal, sources, has }: Context, name: strin
     ? connect({ ...options, standby: members?.[0] as string })
     : connectTo(url ?? members, url !== undefined);
   await using client = (await connecting) as TopicServerCalls;
-  let reportedMs = Date.now();
+  let lastProgressAtMs = Date.now();
   await COMMANDS[name]?.run(
     {
       client,
       connectTo,
       showProgress(text) {
-        if (Date.now() >= reportedMs + PROGRESS_INTERVAL_MS) {
-          reportedMs = Date.now();
+        if (Date.now() >= lastProgressAtMs + PROGRESS_INTERVAL_MS) {
+          lastProgressAtMs = Date.now();
           printDiagnostic(text, 'info');
         }
       },

@@ -9,7 +9,7 @@ import { DEFAULT_DIRECTORY } from '../server/topic-server.ts';
 import type { Command } from './commands.ts';
 import type { ToolSettings } from './tool-settings.ts';
 
-const GROUP = 'Backups';
+const HELP_GROUP = 'Backups';
 const DEFAULT_ADDRESS = 'localhost:9000';
 
 interface BackupCall extends Pick<ClusterToolOptions, 'isJson' | 'properties' | 'signal'> {
@@ -23,7 +23,7 @@ interface BackupCommand extends Command {
 
 export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   backup: {
-    group: GROUP,
+    group: HELP_GROUP,
     usage: '<backup-dir>',
     doc: 'Adds a restore point to the backup directory. Only new data is copied.',
     options: [
@@ -57,7 +57,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
         keepWithinMs,
         acceptedIncarnation,
       };
-      return runTool(
+      return runClusterTool(
         path,
         options,
         'backup',
@@ -66,44 +66,44 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
     },
   },
   'list-points': {
-    group: GROUP,
+    group: HELP_GROUP,
     usage: '<backup-dir>',
     doc: 'Lists the restore points, with the time range that each covers.',
-    run: ({ settings, ...call }, path) => runTool(path, call, 'list-points'),
+    run: ({ settings, ...call }, path) => runClusterTool(path, call, 'list-points'),
   },
   'prune-points': {
-    group: GROUP,
+    group: HELP_GROUP,
     usage: '<backup-dir>',
     doc: 'Deletes old restore points. The newest is always kept.',
     options: ['keepLast', 'keepWithinMs', 'droppedIncarnation', 'isDryRun'],
     run({ settings, ...call }, path) {
       const { keepLast, keepWithinMs, droppedIncarnation, isDryRun } = settings;
-      return runTool(path, { ...call, keepLast, keepWithinMs, droppedIncarnation, isDryRun }, 'prune-points');
+      return runClusterTool(path, { ...call, keepLast, keepWithinMs, droppedIncarnation, isDryRun }, 'prune-points');
     },
   },
   'verify-backup': {
-    group: GROUP,
+    group: HELP_GROUP,
     usage: '<backup-dir>',
     doc: 'Verifies all restore points, or only the one given by --point, and reports any corruption.',
     options: ['pointId'],
-    run: ({ settings, ...call }, path) => runTool(path, { ...call, pointId: settings.pointId }, 'verify-backup'),
+    run: ({ settings, ...call }, path) => runClusterTool(path, { ...call, pointId: settings.pointId }, 'verify-backup'),
   },
   repair: {
-    group: GROUP,
+    group: HELP_GROUP,
     usage: '<backup-dir>',
     doc: "Repairs corrupt messages in a member's --directory from the backup, even while the member runs. Other members then copy the repaired messages from that member.",
     options: ['directory'],
     run: ({ settings: { directory = DEFAULT_DIRECTORY }, ...call }, path) =>
-      runTool(`${directory}/cluster`, call, 'repair', path),
+      runClusterTool(`${directory}/cluster`, call, 'repair', path),
   },
   restore: {
-    group: GROUP,
+    group: HELP_GROUP,
     usage: '<backup-dir>',
     doc: "Restores a backup into a member's empty --directory. --members lists all members of the restored cluster. It defaults to the members stored in the backup.",
     options: ['directory', 'members', 'pointId', 'to'],
     run({ settings, ...call }, path) {
       const { directory = DEFAULT_DIRECTORY, members = [], pointId, to } = settings;
-      return runTool(
+      return runClusterTool(
         path,
         { ...call, pointId, to },
         'restore',
@@ -116,7 +116,12 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
 };
 
 /** Runs a cluster-tool command. The tool is loaded lazily, to save memory on members. */
-async function runTool(path: string, options: ClusterToolOptions, command: string, ...args: string[]): Promise<number> {
+async function runClusterTool(
+  path: string,
+  options: ClusterToolOptions,
+  command: string,
+  ...args: string[]
+): Promise<number> {
   const { ClusterTool } = await import('@aeron/cluster');
   return new ClusterTool(path, options).run(command, ...args);
 }

@@ -4,7 +4,11 @@
 import { ConfigurationError } from '@aeron/core';
 import { type CommandInfo, formatHumanSize, withFields } from '@aeron/core/internal';
 import { CallError, corruptionAdvice, EVERY_CALLER } from '@aeron/service-protocol/internal';
-import { parseTopicSettings as checkedSettingsOf, differencesOf, getIncarnationId } from '@aeron/thin-client/internal';
+import {
+  parseTopicSettings as checkedSettingsOf,
+  getIncarnationId,
+  settingDifferencesOf,
+} from '@aeron/thin-client/internal';
 import type { ConsumerInfo, Message, Schema, Topic, TopicInfo, TopicPosition, TopicServerCalls } from '@aeron/typed';
 import { copyTopic } from './copy-topic.ts';
 import {
@@ -24,9 +28,9 @@ import {
 } from './formatting.ts';
 import type { OptionName, ToolSettings } from './tool-settings.ts';
 
-const TAIL_COUNT = 10;
+const DEFAULT_TAIL_MESSAGE_COUNT = 10;
 /** The maximum number of input lines that are published but not yet acknowledged. */
-const PUBLISH_WINDOW = 1000;
+const MAX_UNACKED_PUBLISHES = 1000;
 /** Accepts every value. Values published with a schema are decoded, and all others arrive as bytes. */
 const ANY_SCHEMA: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
 const TOPIC_OPTIONS: readonly OptionName[] = [
@@ -85,7 +89,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     doc: 'Changes a topic’s retention, encoding or access. Applications do not override these settings when they start.',
     options: TOPIC_OPTIONS,
     async run(call, name) {
-      const topic = await open(call, name);
+      const topic = await openExistingTopic(call, name);
       await showSettings(call, await topic.configure(parseTopicSettings(call.settings), { signal: call.signal }));
     },
   },
@@ -94,7 +98,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     usage: '<topic>',
     doc: 'Deletes a topic, with its messages, its consumers and its dead letters.',
     async run(call, name) {
-      const topic = await open(call, name);
+      const topic = await openExistingTopic(call, name);
       // If the deletion was a mistake, the operator can pass either value to `restore --to`.
       const { existedAtMs, logPosition } = await topic.delete({ signal: call.signal });
       const existedAt = new Date(existedAtMs).toISOString();
@@ -120,9 +124,14 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       const [from, end] = [settings.from, settings.end].map((text) =>
         text === undefined ? text : parsePosition(text),
       );
-      const topic = await open(call, name);
+      const topic = await openExistingTopic(call, name);
       const { firstOffset, nextOffset } = await topic.info({ signal });
-      await printMessages(call, topic, from ?? { offset: Math.max(firstOffset, nextOffset - TAIL_COUNT) }, end);
+      await printMessages(
+        call,
+        topic,
+        from ?? { offset: Math.max(firstOffset, nextOffset - DEFAULT_TAIL_MESSAGE_COUNT) },
+        end,
+      );
     },
   },
   copy: {
@@ -152,7 +161,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     group: 'Consumers',
     usage: '[topic] [consumer]',
     doc: 'Shows why consumers are stuck. Lists their instances, and their oldest messages with attempt counts and errors.',
-    run: why,
+    run: runWhyCommand,
   },
   retry: {
     group: 'Consumers',
@@ -191,7 +200,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     options: ['force'],
     async run(call, name, consumer, cursor) {
       const to = parsePosition(cursor);
-      const moved = await (await open(call, name)).resetConsumer(consumer, to, {
+      const moved = await (await openExistingTopic(call, name)).resetConsumer(consumer, to, {
         force: call.settings.force,
         signal: call.signal,
       });
@@ -203,7 +212,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     usage: '<topic> <consumer>',
     doc: 'Removes a consumer, but keeps its dead letters.',
     async run(call, name, consumer) {
-      if (!(await (await open(call, name)).dropConsumer(consumer, { signal: call.signal }))) {
+      if (!(await (await openExistingTopic(call, name)).dropConsumer(consumer, { signal: call.signal }))) {
         throw new ConfigurationError(withFields`consumer not found: topic=${name} consumer=${consumer}`);
       }
       await show(call, [{ topic: name, consumer, isDropped: true }], () => [`dropped consumer ${consumer}`]);
@@ -215,7 +224,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     doc: 'Prints the dead letters of a shared consumer that have not been redriven.',
     async run(call, name, consumer) {
       const { signal } = call;
-      const topic = await open(call, name);
+      const topic = await openExistingTopic(call, name);
       const deadLetters = topic.deadLetters(consumer);
       const {
         firstOffset,
@@ -234,7 +243,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     usage: '<topic> <consumer>',
     doc: 'Redrives dead letters, so that they are delivered to their consumer again.',
     async run(call, name, consumer) {
-      const count = await (await open(call, name)).redrive(consumer, { signal: call.signal });
+      const count = await (await openExistingTopic(call, name)).redrive(consumer, { signal: call.signal });
       await show(call, [{ topic: name, consumer, count }], () => [`dead letters redriven to ${consumer}: ${count}`]);
     },
   },
@@ -314,7 +323,7 @@ async function consumersOf(call: ToolCall, name: string | undefined): Promise<Co
   const names = name === undefined ? (await client.topics({ signal })).map((each) => each.name) : [name];
   // The topic list also includes topics that this client may publish to but not read. Skip those with a warning.
   const listConsumers = async (each: string) =>
-    (await open(call, each)).consumers({ signal }).catch((error) => {
+    (await openExistingTopic(call, each)).consumers({ signal }).catch((error) => {
       if (name !== undefined || error.code !== 'FORBIDDEN') {
         throw error;
       }
@@ -324,7 +333,7 @@ async function consumersOf(call: ToolCall, name: string | undefined): Promise<Co
   return (await Promise.all(names.map(listConsumers))).flat();
 }
 
-async function why(call: ToolCall, topic?: string, name?: string): Promise<void> {
+async function runWhyCommand(call: ToolCall, topic?: string, name?: string): Promise<void> {
   const consumers = (await consumersOf(call, topic))
     .filter((each) => (name === undefined ? each.lagMessages > 0 : each.name === name))
     .sort((a, b) => b.overdueMs - a.overdueMs);
@@ -359,7 +368,7 @@ async function create(call: ToolCall, name: string): Promise<void> {
   const requested = checkedSettingsOf(settings);
   const topic = await client.topic(name, { ...settings, signal });
   const info = await topic.info({ signal });
-  const differences = [...differencesOf(info, requested).values()];
+  const differences = [...settingDifferencesOf(info, requested).values()];
   if (differences.length > 0) {
     const details = withFields`topic=${name} ${differences.join(' ')}`;
     throw new ConfigurationError(
@@ -422,7 +431,7 @@ async function showGrants(call: ToolCall, caller?: string): Promise<void> {
 }
 
 /** Opens an existing topic. It never creates one, because the name may be mistyped. */
-function open({ client, signal }: ToolCall, name: string): Promise<Topic<unknown, unknown>> {
+function openExistingTopic({ client, signal }: ToolCall, name: string): Promise<Topic<unknown, unknown>> {
   return client.topic(name, { schema: ANY_SCHEMA, encoding: null, create: false, signal });
 }
 
@@ -452,11 +461,11 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
   const rawTopic = await client.topic(name, { create: false, signal });
   const { encoding } = await rawTopic.info({ signal });
   const typed = call.settings.typed || encoding === 'values';
-  const topic = typed ? await open(call, name) : rawTopic;
+  const topic = typed ? await openExistingTopic(call, name) : rawTopic;
   const pending: Promise<unknown>[] = [];
   let lineCount = 0;
   let acknowledgedCount = 0;
-  let last = { offset: -1, isDuplicate: false };
+  let lastResult = { offset: -1, isDuplicate: false };
   try {
     for await (const line of value === undefined ? call.input() : [value]) {
       signal.throwIfAborted();
@@ -467,10 +476,10 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
       }
       const published = topic.publish(typed ? parseJson(line, lineCount) : line, { key, id }).then((result) => {
         acknowledgedCount++;
-        last = result;
+        lastResult = result;
       });
       published.catch(() => undefined); // avoids an unhandled rejection; the promise is awaited later
-      if (pending.push(published) === PUBLISH_WINDOW) {
+      if (pending.push(published) === MAX_UNACKED_PUBLISHES) {
         await pending.shift();
       }
     }
@@ -483,13 +492,13 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
     throw error;
   }
   const result = {
-    count: last.isDuplicate ? 0 : acknowledgedCount,
-    lastOffset: last.offset,
-    isDuplicate: last.isDuplicate,
+    count: lastResult.isDuplicate ? 0 : acknowledgedCount,
+    lastOffset: lastResult.offset,
+    isDuplicate: lastResult.isDuplicate,
   };
-  const text = last.isDuplicate
-    ? `the topic already has a message with this id: offset=${last.offset}`
-    : `published: count=${acknowledgedCount}${acknowledgedCount === 0 ? '' : ` lastOffset=${last.offset}`}`;
+  const text = lastResult.isDuplicate
+    ? `the topic already has a message with this id: offset=${lastResult.offset}`
+    : `published: count=${acknowledgedCount}${acknowledgedCount === 0 ? '' : ` lastOffset=${lastResult.offset}`}`;
   await show(call, [result], () => [text]);
 }
 

@@ -39,7 +39,7 @@ export async function copyTopic(copy: TopicCopy): Promise<number> {
       : Promise.reject(error);
   });
   const prefix = `copy:${name}:`;
-  const from = (await lastId(target, prefix, signal))?.slice(prefix.length) ?? 'start';
+  const from = (await findLastIdWithPrefix(target, prefix, signal))?.slice(prefix.length) ?? 'start';
   let count = 0;
   for await (const messages of source.readBatches({ from, end: { offset: nextOffset }, signal })) {
     // Drop the original message ids. The source may contain an id twice, days apart, which the target would
@@ -48,7 +48,7 @@ export async function copyTopic(copy: TopicCopy): Promise<number> {
       encodeRecord({ ...(messages[index]?.value as DecodedRecord), id, atMs: messages[index]?.dueMs });
     const records = messages.map((_, index) => recordOf(index));
     for (let start = 0, end = 0; start < records.length; start = end) {
-      end = batchEnd(records, start);
+      end = batchEndIndex(records, start);
       const withCheckpoint = recordOf(end - 1, `${prefix}${messages[end - 1]?.checkpoint}`);
       const last = withCheckpoint.length > MAX_RECORD_LENGTH ? recordOf(end - 1) : withCheckpoint;
       // Batches are sent one at a time, so that none can overtake a batch that fails.
@@ -60,7 +60,7 @@ export async function copyTopic(copy: TopicCopy): Promise<number> {
   return count;
 }
 
-function batchEnd(records: readonly Uint8Array[], start: number): number {
+function batchEndIndex(records: readonly Uint8Array[], start: number): number {
   let length = 0;
   const fitting = records.slice(start, start + MAX_BATCH_COUNT).filter((record) => {
     length += record.length;
@@ -70,7 +70,11 @@ function batchEnd(records: readonly Uint8Array[], start: number): number {
 }
 
 /** Finds the newest message id with the prefix, searching backwards in exponentially growing steps. */
-async function lastId(topic: RecordTopic, prefix: string, signal: AbortSignal): Promise<string | undefined> {
+async function findLastIdWithPrefix(
+  topic: RecordTopic,
+  prefix: string,
+  signal: AbortSignal,
+): Promise<string | undefined> {
   const { firstOffset, nextOffset } = await topic.info({ signal });
   let newestId: string | undefined;
   for (let end = nextOffset, count = 1; newestId === undefined && end > firstOffset; end -= count, count *= 8) {

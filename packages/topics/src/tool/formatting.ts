@@ -19,7 +19,7 @@ import type {
 } from '@aeron/typed';
 import type { ToolSettings } from './tool-settings.ts';
 
-export const POSITIONS =
+export const POSITION_FORMS =
   'start, now, an offset, a checkpoint, a time such as 2026-01-31T12:00:00Z, or an age such as 15m';
 export const PERMISSIONS = `the word "all", or a list such as read,consume. The permissions are ${TOPIC_PERMISSIONS.join(', ')}`;
 
@@ -28,7 +28,7 @@ const REDRIVEN_PREFIX = 'dead:';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Parses a topic position in one of the forms that `POSITIONS` lists. @throws ConfigurationError. */
+/** Parses a topic position in one of the forms that `POSITION_FORMS` lists. @throws ConfigurationError. */
 export function parsePosition(text: string): TopicPosition {
   if (text === 'start' || text === 'now' || /^\d+-[\da-f]+$/.test(text)) {
     return text;
@@ -42,7 +42,7 @@ export function parsePosition(text: string): TopicPosition {
   }
   const timeMs = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN;
   if (Number.isNaN(timeMs)) {
-    throw new ConfigurationError(withFields`expected ${POSITIONS}: position=${text}`);
+    throw new ConfigurationError(withFields`expected ${POSITION_FORMS}: position=${text}`);
   }
   return new Date(Math.max(0, timeMs));
 }
@@ -74,14 +74,14 @@ export function parsePermissions(text: string): TopicPermission[] {
 /** Converts command-line options to topic settings, which the client validates later. @throws ConfigurationError. */
 export function parseTopicSettings(flags: ToolSettings): TopicSettingsOptions {
   const { maxAge, maxBytes, keepUnread, duplicateWindow } = flags;
-  const lists = {
+  const accessFlags = {
     publish: flags.allowPublish,
     read: flags.allowRead,
     consume: flags.allowConsume,
     share: flags.allowShare,
     manage: flags.allowManage,
   };
-  const access = Object.entries(lists)
+  const access = Object.entries(accessFlags)
     .filter(([, names]) => names !== undefined)
     .map(([action, names]) => [action, names === 'default' ? null : names?.split(',').filter((name) => name !== '')]);
   if (keepUnread !== undefined && keepUnread !== 'true' && keepUnread !== 'false') {

@@ -67,7 +67,7 @@ export function gatewayOf(settings: GatewaySettings): ServeOptions['gateway'] {
   if (gateway === 'off') {
     return undefined;
   }
-  const missing = (name: Name): never => {
+  const throwMissingOption = (name: Name): never => {
     throw new ConfigurationError(`the given gateway options also require ${GATEWAY_OPTIONS[name]}`);
   };
   return {
@@ -78,13 +78,16 @@ export function gatewayOf(settings: GatewaySettings): ServeOptions['gateway'] {
     revokedFile: settings.gatewayRevokedFile,
     maxConnections: settings.gatewayMaxConnections,
     ...((gatewayCert ?? gatewayKey) !== undefined && {
-      tls: { certFile: gatewayCert ?? missing('gatewayCert'), keyFile: gatewayKey ?? missing('gatewayKey') },
+      tls: {
+        certFile: gatewayCert ?? throwMissingOption('gatewayCert'),
+        keyFile: gatewayKey ?? throwMissingOption('gatewayKey'),
+      },
     }),
     ...((gatewayJwks ?? gatewayIssuer ?? gatewayAudience ?? gatewayClaim) !== undefined && {
       provider: {
-        jwks: gatewayJwks ?? missing('gatewayJwks'),
-        issuer: gatewayIssuer ?? missing('gatewayIssuer'),
-        audience: gatewayAudience ?? missing('gatewayAudience'),
+        jwks: gatewayJwks ?? throwMissingOption('gatewayJwks'),
+        issuer: gatewayIssuer ?? throwMissingOption('gatewayIssuer'),
+        audience: gatewayAudience ?? throwMissingOption('gatewayAudience'),
         claim: gatewayClaim,
       },
     }),

@@ -8,7 +8,7 @@ import { GATEWAY_OPTIONS, gatewaySettings } from './gateway-settings.ts';
 const { catchupEndpoint, follow, isDryRun, isQuick, keepLast, keepWithinMs, pointId } = clusterToolSettings.rows;
 const { acceptedIncarnation, droppedIncarnation } = clusterToolSettings.rows;
 
-const callers = (action: string) =>
+const accessListOption = (action: string) =>
   text({
     doc: `Comma-separated names of the keys that may ${action}. "*" means every key, and "default" removes the list.`,
   });
@@ -62,11 +62,11 @@ export const toolSettings = settingsTable({
   encoding: text({
     doc: 'Which messages the topic accepts: "values" from applications with a schema, "bytes", or "any". Default: set by the first application with a schema, or by the first message.',
   }),
-  allowPublish: callers('publish'),
-  allowRead: callers('read'),
-  allowConsume: callers('use their own named consumers'),
-  allowShare: callers("also use, reset and drop other callers' consumers"),
-  allowManage: callers('change and delete the topic'),
+  allowPublish: accessListOption('publish'),
+  allowRead: accessListOption('read'),
+  allowConsume: accessListOption('use their own named consumers'),
+  allowShare: accessListOption("also use, reset and drop other callers' consumers"),
+  allowManage: accessListOption('change and delete the topic'),
   from: text({ doc: 'The position at which tail starts. Default: the last 10 messages.' }),
   end: text({ doc: 'The position at which tail stops, such as now. Default: keep waiting for new messages.' }),
   key: text({ doc: 'The key of the messages.' }),

@@ -37,12 +37,12 @@ const drivers = new Map<string, SharedDriver>();
 export async function leaseDriver(requirements: DriverRequirements): Promise<DriverLease> {
   const user = { ...requirements };
   const key = driverKeyOf(user);
-  const shared = drivers.get(key) ?? share(key, user);
+  const shared = drivers.get(key) ?? launchSharedDriver(key, user);
   shared.users.add(user);
   const driver = await shared.launched;
   const release = async (): Promise<void> => {
     if (shared.users.size === 1 && shared.users.has(user)) {
-      remove(key, shared);
+      unregisterDriver(key, shared);
       await driver.close(); // the last user stays in the set, so that it gets the errors from closing
     } else {
       shared.users.delete(user);
@@ -65,7 +65,7 @@ function driverKeyOf({
   return JSON.stringify([files, settings, egressChannel, errorHandler === undefined, logger === undefined]);
 }
 
-function share(key: string, requirements: DriverRequirements): SharedDriver {
+function launchSharedDriver(key: string, requirements: DriverRequirements): SharedDriver {
   const users = new Set<DriverRequirements>();
   const notifyAll = (error: Error): void => {
     for (const handler of new Set(Array.from(users, ({ errorHandler }) => errorHandler))) {
@@ -84,14 +84,14 @@ function share(key: string, requirements: DriverRequirements): SharedDriver {
       errorHandler: requirements.errorHandler && notifyAll,
     }),
   };
-  const onEnd = (): void => remove(key, shared);
+  const onEnd = (): void => unregisterDriver(key, shared);
   // Unregister the driver when it stops or fails. Its users get the error from `launched` or their error handlers.
   shared.launched.then(({ closed }) => closed.then(onEnd, onEnd), onEnd);
   drivers.set(key, shared);
   return shared;
 }
 
-function remove(key: string, shared: SharedDriver): void {
+function unregisterDriver(key: string, shared: SharedDriver): void {
   if (drivers.get(key) === shared) {
     drivers.delete(key);
   }

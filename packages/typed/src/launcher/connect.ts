@@ -29,7 +29,7 @@ import {
   type ServiceCalls,
   type UrlConnectOptions,
 } from '@aeron/thin-client';
-import { BATCH_LENGTH, DEFAULT_TIMEOUT_MS } from '@aeron/thin-client/internal';
+import { DEFAULT_BATCH_LENGTH, DEFAULT_TIMEOUT_MS } from '@aeron/thin-client/internal';
 import { openClient, type ServiceClient, type StandbyClient } from '../client/open-client.ts';
 import { leaseDriver } from './client-drivers.ts';
 
@@ -161,7 +161,7 @@ async function connectByUdp(
     nowMs: realTime.nowMs,
     timeoutMs: route?.remainingMs ?? timeoutMs,
     signal,
-    batchLength: BATCH_LENGTH,
+    batchLength: DEFAULT_BATCH_LENGTH,
     outages: { onConnectionChange },
     onClose: () => lease?.release(),
   });
@@ -185,7 +185,7 @@ async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signa
   const deadlineMs = realTime.nowMs() + timeoutMs;
   for (let remainingMs = timeoutMs; ; ) {
     signal?.throwIfAborted();
-    const lookup = await ownAddress(endpoints);
+    const lookup = await findLocalAddress(endpoints);
     if (typeof lookup === 'string') {
       return { address: lookup, remainingMs };
     }
@@ -204,7 +204,7 @@ async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signa
 }
 
 /** Finds the local IP address from which this machine reaches the members. Connects UDP sockets, but sends nothing. */
-async function ownAddress(endpoints: readonly string[]): Promise<string | NodeJS.ErrnoException> {
+async function findLocalAddress(endpoints: readonly string[]): Promise<string | NodeJS.ErrnoException> {
   const results = await Promise.allSettled(endpoints.map(sourceAddress));
   const lookup = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   // Prefer a non-loopback address, which all members can reach. A member on this machine may resolve to loopback.

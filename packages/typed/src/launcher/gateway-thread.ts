@@ -27,7 +27,7 @@ import { gatewayHeapMiB } from '../gateway/config/limits.ts';
 import type { GatewayOptions } from '../gateway/config/options.ts';
 
 /** The offset from the member's UDP port to the gateway's default TCP port: 9000 gives 9080. */
-const PORT_OFFSET = 80;
+const GATEWAY_PORT_OFFSET = 80;
 const RESTART_DELAY_MS = 1000;
 
 export interface GatewayData {
@@ -46,7 +46,7 @@ export function memberGatewayConfig(
   const authenticatorOf = (nodeSources: NodeSources) =>
     resolveSettings(sessionSettings, nodeSources).authenticatorSupplier;
   return resolveGatewayConfig(option, {
-    defaultPort: Number(/(?<=:)\d+$/.exec(self)?.[0]) + PORT_OFFSET,
+    defaultPort: Number(/(?<=:)\d+$/.exec(self)?.[0]) + GATEWAY_PORT_OFFSET,
     securityKeyFile,
     securityPeersFile,
     cluster: inspectKeys({ securityKeyFile, securityPeersFile }, nodePlatform())?.cluster,
@@ -71,9 +71,9 @@ export async function startGateway(
   const heapMiB = gatewayHeapMiB(data.plan.maxConnections);
   const start = (plan: GatewayConfig) =>
     startServerThread(nodePlatform(), { name: 'gateway', module, heapMiB, data: { ...data, plan } }, handlers);
-  const endChecks = serveInputChecks(data.plan, rules);
+  const stopInputChecks = serveInputChecks(data.plan, rules);
   const firstThread = await start(data.plan).catch((error) => {
-    endChecks();
+    stopInputChecks();
     throw error;
   });
   const url = String(firstThread.info);
@@ -99,7 +99,7 @@ export async function startGateway(
       }
     }
   };
-  const closed = supervise().finally(endChecks);
+  const closed = supervise().finally(stopInputChecks);
   const close = (): Promise<void> => {
     onClose();
     return closed;

@@ -14,8 +14,9 @@ import type { RelayHost, Upstream, UpstreamListener } from '../gateway/relay/rel
 /** A type-checked copy of the codec's enum. Importing the enum would load all cluster codecs, even if unused. */
 const RelayCode: typeof CodecRelayCode = { OPENED: 0, REJECTED: 1, FULL: 2, CLOSED: 3, HELD: 4, RELEASED: 5 };
 const RETRY_DELAY_MS = 1000;
-const NO_LEADER = 'no response from a leader. A majority of the members must be running and able to reach each other';
-const END_CODES: Readonly<Partial<Record<number, CallErrorCode>>> = {
+const NO_LEADER_MESSAGE =
+  'no response from a leader. A majority of the members must be running and able to reach each other';
+const ERROR_CODE_BY_RELAY_CODE: Readonly<Partial<Record<number, CallErrorCode>>> = {
   [RelayCode.REJECTED]: 'UNAUTHENTICATED',
   [RelayCode.FULL]: 'LIMIT_REACHED',
   [RelayCode.CLOSED]: 'SESSION_LOST',
@@ -30,8 +31,8 @@ export class GatewayUpstream implements Upstream {
   #client: ClusterClient | undefined;
   /** The last session that was reported to the listener. */
   #session: AeronCluster | undefined;
-  #cause = 'it is connecting';
-  #hasReported = false;
+  #noSessionReason = 'it is connecting';
+  #hasReportedFailure = false;
   #cancelRetry: (() => void) | undefined;
 
   constructor(host: RelayHost, listener: UpstreamListener, connect: (signal: AbortSignal) => Promise<ClusterClient>) {
@@ -44,7 +45,7 @@ export class GatewayUpstream implements Upstream {
   get unavailableReason(): string | undefined {
     const state = this.#session?.state ?? 'CLOSED';
     if (state === 'CLOSED') {
-      return `the gateway has no session with the cluster: ${this.#cause}`;
+      return `the gateway has no session with the cluster: ${this.#noSessionReason}`;
     }
     return state === 'AWAIT_NEW_LEADER' ? 'the gateway lost the leader and is waiting for a new one' : undefined;
   }
@@ -93,7 +94,7 @@ export class GatewayUpstream implements Upstream {
     this.#client = client;
     client.on('message', ({ data }) => this.#listener.onResponse(this.#session?.clusterSessionId ?? -1, data));
     client.on('sessionLost', ({ message }) => {
-      this.#cause = message;
+      this.#noSessionReason = message;
     });
     client.on('connectError', (error) => this.#onFailure(error));
     // Ignore this event, because the next `ready` frame tells each client the new incarnation.
@@ -108,10 +109,10 @@ export class GatewayUpstream implements Upstream {
    */
   #onFailure(cause: unknown): void {
     // Clients see this message, and a timeout's own text contains internal addresses and irrelevant advice.
-    this.#cause = isAeronError(cause, 'TIMEOUT') ? NO_LEADER : errorMessageOf(cause);
-    if (!this.#hasReported && !isAeronError(cause, 'TIMEOUT')) {
-      this.#hasReported = true;
-      const text = `the gateway cannot connect to its cluster, retrying: ${this.#cause}`;
+    this.#noSessionReason = isAeronError(cause, 'TIMEOUT') ? NO_LEADER_MESSAGE : errorMessageOf(cause);
+    if (!this.#hasReportedFailure && !isAeronError(cause, 'TIMEOUT')) {
+      this.#hasReportedFailure = true;
+      const text = `the gateway cannot connect to its cluster, retrying: ${this.#noSessionReason}`;
       this.#host.report(new AeronError('CLUSTER_UNREACHABLE', text, { cause }));
     }
   }
@@ -122,7 +123,7 @@ export class GatewayUpstream implements Upstream {
     }
     const isNewSession = session !== this.#session;
     this.#session = session;
-    this.#hasReported = false;
+    this.#hasReportedFailure = false;
     session.listenAsGateway({
       onMessage: (sessionId, message) => this.#listener.onResponse(sessionId, message),
       onEvent: (event) => this.#onEvent(session, event),
@@ -137,7 +138,7 @@ export class GatewayUpstream implements Upstream {
       return;
     }
     const detail = Buffer.from(event.detail).toString();
-    const endCode = END_CODES[code];
+    const endCode = ERROR_CODE_BY_RELAY_CODE[code];
     if (code === RelayCode.OPENED) {
       this.#listener.onOpened(connectionId, event.relayedSessionId);
     } else if (code === RelayCode.HELD || code === RelayCode.RELEASED) {

@@ -11,19 +11,19 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import * as os from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { EXIT_BY_SIGNAL } from '@aeron/core/internal';
+import { SIGNAL_EXIT_CODE_BASE } from '@aeron/core/internal';
 
 /** The environment variable that is set only in the child process. Its value is the child's temporary directory. */
-const SCRATCH_VARIABLE = 'TYPED_TOOL_CHILD_SCRATCH';
+const CHILD_TEMP_DIR_VARIABLE = 'TYPED_TOOL_CHILD_SCRATCH';
 const OUTPUT_DESCRIPTOR = 3;
 
 /** Reruns the current command line as a child process. @returns its exit code, or undefined if it was aborted. */
 export async function runInChild(scratchRoot: string | undefined, signal: AbortSignal): Promise<number | undefined> {
   const root = scratchRoot ?? os.tmpdir();
   mkdirSync(root, { recursive: true });
-  const scratch = mkdtempSync(join(root, 'aeron-typed-'));
+  const tempDirectory = mkdtempSync(join(root, 'aeron-typed-'));
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
-    env: { ...process.env, [SCRATCH_VARIABLE]: scratch },
+    env: { ...process.env, [CHILD_TEMP_DIR_VARIABLE]: tempDirectory },
     stdio: ['inherit', 2, 2, 'pipe'],
   });
   // Use SIGKILL, because a graceful exit could hang: pino retries indefinitely to flush into a closed pipe.
@@ -31,16 +31,16 @@ export async function runInChild(scratchRoot: string | undefined, signal: AbortS
   signal.addEventListener('abort', kill);
   process.once('exit', () => {
     kill();
-    rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
+    rmSync(tempDirectory, { recursive: true, force: true, maxRetries: 3 });
   });
   (child.stdio[OUTPUT_DESCRIPTOR] as Readable).pipe(process.stdout, { end: false });
   const [status, signalName] = (await once(child, 'close')) as [number | null, NodeJS.Signals];
-  return signal.aborted ? undefined : (status ?? EXIT_BY_SIGNAL + os.constants.signals[signalName]);
+  return signal.aborted ? undefined : (status ?? SIGNAL_EXIT_CODE_BASE + os.constants.signals[signalName]);
 }
 
 /** In a child of `runInChild`, returns its temporary directory and a blocking `print` to the parent's stdout. */
 export function parentOutput(): { print(line: string): void; scratchDirectoryName: string } | undefined {
-  const scratchDirectoryName = process.env[SCRATCH_VARIABLE];
+  const scratchDirectoryName = process.env[CHILD_TEMP_DIR_VARIABLE];
   return scratchDirectoryName === undefined
     ? undefined
     : { scratchDirectoryName, print: (line) => writeFileSync(OUTPUT_DESCRIPTOR, `${line}\n`) };

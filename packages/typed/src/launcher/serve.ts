@@ -11,7 +11,7 @@ import { DriverShutdownError } from '@aeron/client/internal';
 import {
   DEFAULT_ADDRESS,
   formatClusterMembers,
-  isAddress,
+  isSingleAddress,
   memberFromAddress,
   parseMemberAddresses,
   storedMembers,
@@ -42,7 +42,7 @@ import {
   type SettingsTable,
   standardLogger,
   withFields,
-  withoutErrors,
+  withoutErrorMessages,
 } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
 import { checkDeclaration, type Definition, type Shape } from '@aeron/service-protocol/internal';
@@ -62,7 +62,7 @@ const DEFAULTS = {
 } as const;
 
 /** The environment variables that `serve` ignores, because they would override its options. */
-const IGNORED_VARIABLES = /^AERON_(DIR|ARCHIVE_DIR|CLUSTER_DIR|CLUSTER_MEMBERS|CLUSTER_MEMBER_ID)$/;
+const IGNORED_ENV_VARIABLES = /^AERON_(DIR|ARCHIVE_DIR|CLUSTER_DIR|CLUSTER_MEMBERS|CLUSTER_MEMBER_ID)$/;
 
 /** Returns the settings tables of a member that `serve` runs. A command-line tool shows them in its help text. */
 export function servedMemberSettings(): SettingsTable[] {
@@ -170,24 +170,25 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   checkDeclaration('serve', { ...options }, Object.keys(OPTION_NAMES));
   await checkPatterns(service.rules, options);
   const { self = DEFAULT_ADDRESS, members = [self], gateway = false, credentialsSupplier } = options;
-  const sources = sourcesOf(options, self, members);
+  const sources = settingSourcesOf(options, self, members);
   const { logger = standardLogger(resolveSettings(logSettings, sources)) } = options;
   const reporting = { logger, errorHandler: options.errorHandler };
   const serviceLogger = new ComponentLogger('service', logger);
   const errorHandler = serviceLogger.errorHandlerFor(reporting);
-  const stored = () => storedMembers(nodePlatform().files, sources.properties['aeron.cluster.dir'] as string);
+  const readStoredMembers = () =>
+    storedMembers(nodePlatform().files, sources.properties['aeron.cluster.dir'] as string);
   const gatewayConfigs =
     gateway === false ? [] : [memberGatewayConfig(gateway, { self, sources, rules: service.rules })];
   let gatewayUrl: string | undefined;
   let node: RunningNode;
   preferArenas();
   trimWhenIdle();
-  const launch = (): Promise<Component> =>
+  const launchService = (): Promise<Component> =>
     ClusteredServiceContainer.launch({
       // the service needs the node's storage reserve setting to calculate its default limits
       ...withNodeDefaults(sources),
       service: createTypedService(service, { credentialsSupplier }),
-      logger: withoutErrors(serviceLogger),
+      logger: withoutErrorMessages(serviceLogger),
       errorHandler: (error) => {
         if (!isCausedByShutdown(error)) {
           errorHandler(error);
@@ -197,13 +198,13 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const member = await startRestartable(() => [
     () => serveNodeProbes(options.health, sources, logger),
     async () => {
-      node = await startMember(sources, reporting, launch);
-      serviceLogger.memberId = stored().memberId;
+      node = await startMember(sources, reporting, launchService);
+      serviceLogger.memberId = readStoredMembers().memberId;
       return node;
     },
-    ...gatewayConfigs.map((plan) => async () => {
+    ...gatewayConfigs.map((gatewayConfig) => async () => {
       const encodedCredentials = credentialsSupplier?.encodedCredentials();
-      const started = await startGateway({ plan, sources, encodedCredentials }, service.rules, {
+      const started = await startGateway({ plan: gatewayConfig, sources, encodedCredentials }, service.rules, {
         ...reporting,
         logger: serviceLogger,
       });
@@ -221,17 +222,17 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     await closeInReverse([member]); // ignores errors, because the promise `closed` rejects if the member fails
   };
   const aeronDirectoryName = sources.properties['aeron.dir'];
-  if (stored().members.length === 1) {
-    checkOwnRole(sources, errorHandler);
+  if (readStoredMembers().members.length === 1) {
+    warnIfKeyIsNotMember(sources, errorHandler);
   }
   return {
-    memberId: stored().memberId,
+    memberId: readStoredMembers().memberId,
     gatewayUrl,
     // Derive a new promise, so that Node reports an unhandled rejection unless the caller handles it.
     closed: member.closed.then(),
     async connect(overrides) {
       const client = await connect(service, {
-        members: stored().members,
+        members: readStoredMembers().members,
         aeronDirectoryName,
         logger,
         errorHandler: overrides?.logger ? undefined : errorHandler,
@@ -265,7 +266,7 @@ function withDirectoryInError(error: unknown, { directory, properties }: ServeOp
  * In a one-member cluster, warns if the member's key lacks the role `member`. The member would look healthy, but no
  * client would get its responses, and there is no other member to report the problem.
  */
-function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
+function warnIfKeyIsNotMember(sources: NodeSources, onError: ErrorHandler): void {
   const role = inspectKeys(resolveSettings(securitySettings, sources), nodePlatform())?.role ?? 'member';
   if (role !== 'member') {
     const text = withFields`calls to this member will time out, because the peers file does not list this member's key with the role member: role=${role}. Start it with a member key`;
@@ -273,7 +274,7 @@ function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
   }
 }
 
-function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonly string[]): NodeSources {
+function settingSourcesOf(options: ServeOptions, self: string, memberAddresses: readonly string[]): NodeSources {
   const { directory, join, properties, securityKeyFile, securityPeersFile, standby } = options;
   const members = parseMemberAddresses(memberAddresses);
   if (!memberAddresses.includes(self)) {
@@ -289,11 +290,11 @@ function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonl
   const { host, files } = nodePlatform();
   const root = resolve(directory);
   // Derive the driver directory from the data directory, so that a restart after a crash replaces the old one.
-  const suffix = createHash('sha256').update(root).digest('hex').slice(0, 8);
-  const aeronDirectoryName = properties?.['aeron.dir'] ?? `${defaultAeronDirectory(host)}-member-${suffix}`;
+  const dataDirectoryHash = createHash('sha256').update(root).digest('hex').slice(0, 8);
+  const aeronDirectoryName = properties?.['aeron.dir'] ?? `${defaultAeronDirectory(host)}-member-${dataDirectoryHash}`;
   return {
     environment: {
-      ...Object.fromEntries(Object.entries(host.environment).filter(([name]) => !IGNORED_VARIABLES.test(name))),
+      ...Object.fromEntries(Object.entries(host.environment).filter(([name]) => !IGNORED_ENV_VARIABLES.test(name))),
       ...(join !== undefined && { AERON_CLUSTER_JOIN: ingressEndpointsOf([join].flat()) }),
       ...(standby !== undefined && { AERON_CLUSTER_STANDBY: String(standby) }),
       ...(securityKeyFile !== undefined && { AERON_SECURITY_KEY_FILE: securityKeyFile }),
@@ -302,7 +303,7 @@ function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonl
     properties: {
       ...DEFAULTS,
       ...typedTermDefaults(allowedSpace(files, aeronDirectoryName)),
-      ...(isAddress(self) && { 'aeron.cluster.reply.endpoint': self }),
+      ...(isSingleAddress(self) && { 'aeron.cluster.reply.endpoint': self }),
       'aeron.dir': aeronDirectoryName,
       'aeron.archive.dir': resolve(root, 'archive'),
       'aeron.cluster.dir': resolve(root, 'cluster'),
@@ -334,10 +335,10 @@ function isCausedByShutdown(error: unknown): boolean {
 async function startMember(
   sources: NodeSources,
   reporting: NodeReporting,
-  launch: () => Promise<Component>,
+  launchService: () => Promise<Component>,
 ): Promise<RunningNode> {
   let services: readonly Component[] = [];
-  let replacing = Promise.resolve();
+  let pendingReplacement = Promise.resolve();
   const failures: unknown[] = [];
   let onFailure: (error: unknown) => void;
   const failed = new Promise<void>((resolve) => {
@@ -348,7 +349,7 @@ async function startMember(
   });
   const replaceService = async (): Promise<void> => {
     await closeInReverse(services);
-    const service = await launch();
+    const service = await launchService();
     services = [service];
     // Watch only for failures. The service also stops cleanly whenever the consensus module stops.
     service.closed.catch((error) => isCausedByShutdown(error) || onFailure(error));
@@ -356,7 +357,7 @@ async function startMember(
   const close = async (parts: readonly Component[]): Promise<void> => {
     // Close the node first, because a leader needs its service for the leadership transfer.
     await closeInReverse(parts);
-    await replacing;
+    await pendingReplacement;
     await closeInReverse(services);
     // Prefer the service's own error. The consensus module's error only says that a service failed.
     if (failures.length > 0) {
@@ -364,8 +365,8 @@ async function startMember(
     }
   };
   const node = await startNodeThread(sources, reporting, () => {
-    replacing = replaceService().catch(onFailure);
-    return replacing;
+    pendingReplacement = replaceService().catch(onFailure);
+    return pendingReplacement;
   }).catch(async (error) => {
     await close([]);
     throw error;

@@ -23,7 +23,7 @@ import {
 export const LOOKUP_WORK = 4;
 export const WRITE_WORK = 20;
 
-const STORED_REJECTIONS = new Map(
+const REJECTION_BYTES_BY_CODE = new Map(
   Object.keys(CALL_ERRORS).map((code) => [code, encode(outcomeFields({ code, message: '' })).slice()]),
 );
 
@@ -66,12 +66,12 @@ export interface PackedOutcome {
 export function packed({ outcome, length }: StoredOutcome): PackedOutcome {
   const bytes = encodeOutcome(outcomeFields(outcome));
   const { code } = outcome;
-  return { code, bytes, length: code !== null && STORED_REJECTIONS.has(code) ? length : bytes.length };
+  return { code, bytes, length: code !== null && REJECTION_BYTES_BY_CODE.has(code) ? length : bytes.length };
 }
 
 /** Returns an outcome's bytes for the replicated state, without the error message, which can differ between members. */
 export function storableBytes({ code, bytes }: PackedOutcome): Uint8Array {
-  return code === null ? bytes : (STORED_REJECTIONS.get(code) ?? bytes);
+  return code === null ? bytes : (REJECTION_BYTES_BY_CODE.get(code) ?? bytes);
 }
 
 /** Wraps the result of `storableBytes`, so that it can be sent again. */
@@ -107,24 +107,24 @@ export function reject(code: CallErrorCode, message: string, data?: unknown): ne
 export class WorkMeter {
   /** The work units that all handlers have used so far. */
   total = 0;
-  #limit = Number.POSITIVE_INFINITY;
-  #end = Number.POSITIVE_INFINITY;
+  #handlerLimit = Number.POSITIVE_INFINITY;
+  #maxTotal = Number.POSITIVE_INFINITY;
 
   begin(limit: number): void {
-    this.#limit = limit;
-    this.#end = this.total + limit;
+    this.#handlerLimit = limit;
+    this.#maxTotal = this.total + limit;
   }
 
   end(): void {
-    this.#end = Number.POSITIVE_INFINITY;
+    this.#maxTotal = Number.POSITIVE_INFINITY;
   }
 
   /** Charges work to the running handler. @throws Rejection LIMIT_REACHED whenever the handler is over its limit. */
   spend(amount: number): void {
     this.total += amount;
-    if (this.total > this.#end) {
+    if (this.total > this.#maxTotal) {
       const advice = 'Use an index, split the work, or raise the limit. A migration can yield between rows';
-      const text = `the handler exceeded the work budget of a call for table reads and writes: maxWork=${this.#limit}. ${advice}`;
+      const text = `the handler exceeded the work budget of a call for table reads and writes: maxWork=${this.#handlerLimit}. ${advice}`;
       throw new Rejection(rejection('LIMIT_REACHED', text));
     }
   }

@@ -81,8 +81,8 @@ export function highestUsageOf(first: Usage, others: readonly Usage[]): Usage {
 
 /** Describes the usage of a resource, and what happens at its limit. Warnings and rejections both include this text. */
 export function formatUsage(resource: Resource, { identity, used, limit, details }: Usage): MessageText {
-  const where = withFields`${identity === undefined ? '' : withFields` caller=${identity}`}${details === undefined ? '' : withFields` ${details}`}`;
-  return withFields`name=${resource} used=${used} limit=${limit}${where}. At the limit, ${RESOURCES[resource].atLimit}`;
+  const scopeFields = withFields`${identity === undefined ? '' : withFields` caller=${identity}`}${details === undefined ? '' : withFields` ${details}`}`;
+  return withFields`name=${resource} used=${used} limit=${limit}${scopeFields}. At the limit, ${RESOURCES[resource].atLimit}`;
 }
 
 /** @throws Rejection LIMIT_REACHED. */
@@ -99,9 +99,9 @@ export function pickRoundRobin<Item extends { readonly owner: string }>(
 ): Item[] {
   const counts = new Map<string, number>();
   const ranked = items.map((item) => {
-    const turn = counts.get(item.owner) ?? 0;
-    counts.set(item.owner, turn + 1);
-    return { item, turn };
+    const round = counts.get(item.owner) ?? 0;
+    counts.set(item.owner, round + 1);
+    return { item, turn: round };
   });
   return ranked
     .sort((a, b) => a.turn - b.turn)

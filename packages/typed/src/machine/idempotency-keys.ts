@@ -17,7 +17,7 @@ export const MAX_DROPS_PER_STEP = 1000;
  * The maximum number of records to evict for one new key. This many of the smallest records free enough space for the
  * largest record.
  */
-const MAX_EVICTIONS = 10_000;
+const MAX_EVICTIONS_PER_KEY = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
 /** Selects a caller's idempotency keys or, with `topicId`, a topic's message ids. `owner` is charged for new ones. */
@@ -34,7 +34,7 @@ export interface KeyRecord {
 }
 
 /** The memory that one owner's records use in a `KeyQueue`. */
-interface Account {
+interface OwnerUsage {
   owner: string;
   memoryLength: number;
 }
@@ -48,7 +48,7 @@ interface KeyQueue {
   readonly hasIds: boolean;
   readonly records: RecordQueue;
   /** One entry for each owner of records. The overhead of the queue itself is charged to the first owner. */
-  readonly accounts: Account[];
+  readonly accounts: OwnerUsage[];
 }
 
 const idOfScope = ({ owner, topicId }: KeyScope): number | string => topicId ?? owner;
@@ -70,7 +70,7 @@ export class IdempotencyKeys {
   }
 
   loader(id: number | string, owners: readonly string[]): RowLoader<RecordKey, StoredRecord> {
-    const queue = this.#open(id, owners);
+    const queue = this.#createQueue(id, owners);
     return (key, [timeMs, tag, outcome]) => this.#append(queue, key, timeMs, tag, outcome);
   }
 
@@ -81,14 +81,14 @@ export class IdempotencyKeys {
 
   add(scope: KeyScope, key: RecordKey, { timeMs, callHash, outcome }: KeyRecord): void {
     const { owner } = scope;
-    const queue = this.#queues.get(idOfScope(scope)) ?? this.#open(idOfScope(scope), [owner]);
-    this.#append(queue, key, timeMs, queue.hasIds ? accountIndexOf(queue, owner) : callHash, outcome);
+    const queue = this.#queues.get(idOfScope(scope)) ?? this.#createQueue(idOfScope(scope), [owner]);
+    this.#append(queue, key, timeMs, queue.hasIds ? ownerUsageIndexOf(queue, owner) : callHash, outcome);
   }
 
   /** While the owner's quota is full, drops the scope's keys that are older than the guaranteed `keyTtlMs`. */
   evictForCapacity(scope: KeyScope, nowMs: number, { keyTtlMs, keyMemoryBytes }: ServiceLimits): Usage {
     const queue = this.#queues.get(idOfScope(scope));
-    for (let count = 0; queue !== undefined && count < MAX_EVICTIONS; count++) {
+    for (let count = 0; queue !== undefined && count < MAX_EVICTIONS_PER_KEY; count++) {
       if (!(this.quotas.isFull(scope.owner, keyMemoryBytes) && this.#dropOldest(queue, nowMs - keyTtlMs))) {
         break;
       }
@@ -103,10 +103,10 @@ export class IdempotencyKeys {
     }
     const ttlOf = ({ hasIds }: KeyQueue): number =>
       hasIds || this.quotas.isNearlyFull(keyMemoryBytes) ? keyTtlMs : keyMaxTtlMs;
-    const dueOf = (queue: KeyQueue): number => queue.records.oldestRank + ttlOf(queue);
+    const oldestExpiryMsOf = (queue: KeyQueue): number => queue.records.oldestRank + ttlOf(queue);
     const expiredQueues = [...this.#queues.values()]
-      .filter((queue) => dueOf(queue) < nowMs)
-      .sort((a, b) => dueOf(a) - dueOf(b));
+      .filter((queue) => oldestExpiryMsOf(queue) < nowMs)
+      .sort((a, b) => oldestExpiryMsOf(a) - oldestExpiryMsOf(b));
     let dropsLeft = MAX_DROPS_PER_STEP;
     for (const queue of expiredQueues) {
       while (dropsLeft > 0 && this.#dropOldest(queue, nowMs - ttlOf(queue))) {
@@ -121,12 +121,12 @@ export class IdempotencyKeys {
   delete(scope: KeyScope): void {
     const queue = this.#queues.get(idOfScope(scope));
     if (queue !== undefined) {
-      this.#close(queue);
+      this.#deleteQueue(queue);
     }
   }
 
   /** Moves the quota charge for a removed caller's message ids to `newOwner`. The ids are kept for deduplication. */
-  transferIds(caller: string, newOwner: string): void {
+  transferMessageIds(caller: string, newOwner: string): void {
     for (const account of [...this.#queues.values()].flatMap(({ hasIds, accounts }) => (hasIds ? accounts : []))) {
       if (account.owner === caller) {
         this.quotas.add(caller, -account.memoryLength);
@@ -136,7 +136,7 @@ export class IdempotencyKeys {
     }
   }
 
-  #open(id: number | string, owners: readonly string[]): KeyQueue {
+  #createQueue(id: number | string, owners: readonly string[]): KeyQueue {
     const accounts = owners.map((owner) => ({ owner, memoryLength: 0 }));
     const queue = { id, hasIds: typeof id === 'number', records: new RecordQueue(), accounts };
     this.#queues.set(id, queue);
@@ -144,7 +144,7 @@ export class IdempotencyKeys {
     return queue;
   }
 
-  #close({ id, accounts }: KeyQueue): void {
+  #deleteQueue({ id, accounts }: KeyQueue): void {
     this.#queues.delete(id);
     for (const { owner, memoryLength } of accounts) {
       this.quotas.add(owner, -memoryLength);
@@ -167,7 +167,7 @@ export class IdempotencyKeys {
     records.dropOldest(beforeMs);
     this.#charge(queue, oldestTag, records.memoryLength - memoryLength);
     if (records.size === 0) {
-      this.#close(queue);
+      this.#deleteQueue(queue);
     }
     return true;
   }
@@ -180,7 +180,7 @@ export class IdempotencyKeys {
 }
 
 /** Returns the index of the owner's usage entry. A new owner reuses an empty entry, which keeps the list bounded. */
-function accountIndexOf({ accounts }: KeyQueue, owner: string): number {
+function ownerUsageIndexOf({ accounts }: KeyQueue, owner: string): number {
   const ownerIndex = accounts.findIndex((account) => account.owner === owner);
   if (ownerIndex >= 0) {
     return ownerIndex;

@@ -13,8 +13,9 @@ export function identityOf(session: ClientSession): string {
   if (identity === undefined) {
     const bytes = Buffer.from(session.encodedPrincipal);
     const text = bytes.toString();
-    const isPlain = text === '' || (isValidName(text) && !text.startsWith('hex:') && bytes.equals(Buffer.from(text)));
-    identity = isPlain ? text : `hex:${bytes.toString('hex')}`;
+    const canUseAsIs =
+      text === '' || (isValidName(text) && !text.startsWith('hex:') && bytes.equals(Buffer.from(text)));
+    identity = canUseAsIs ? text : `hex:${bytes.toString('hex')}`;
     identities.set(session, identity);
   }
   return identity;

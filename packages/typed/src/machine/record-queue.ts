@@ -27,24 +27,24 @@ const MIN_RECORDS_PER_BUCKET = 0.5;
  * The maximum number of new records that are not indexed yet. A lookup must index them first, so this bounds its work.
  */
 const MAX_UNINDEXED_COUNT = 2048;
-const NONE = -1;
+const NO_POSITION = -1;
 
 // The field offsets in a record's header. The key and value follow and may span pages; the header never does.
-const PREVIOUS = 0;
+const PREVIOUS_POSITION_OFFSET = 0;
 const RANK_OFFSET = 8;
 const HASH_OFFSET = 16;
 const TAG_OFFSET = 20;
-/** This field packs two lengths: the key's in the low `KEY_BITS` bits, and the value's in the remaining bits. */
-const LENGTHS = 24;
+/** This field packs two lengths: the key's in the low `KEY_LENGTH_BITS` bits, and the value's in the remaining bits. */
+const PACKED_LENGTHS_OFFSET = 24;
 const HEADER_LENGTH = 28;
-const KEY_BITS = 10;
-const MAX_KEY_LENGTH = 2 ** KEY_BITS - 1;
+const KEY_LENGTH_BITS = 10;
+const MAX_KEY_LENGTH = 2 ** KEY_LENGTH_BITS - 1;
 /** Up to this length, copying byte by byte is faster than creating a typed array view for a bulk copy. */
-const SHORT_LENGTH = 64;
+const MAX_BYTEWISE_COPY_LENGTH = 64;
 
 /** Random hash parameters, which prevent hash flooding. No replicated state depends on them. */
 const [SEED = 0, VARIATION = 0] = globalThis.crypto.getRandomValues(new Int32Array(2));
-const MULTIPLIER = 0x9e3779b1 ^ (VARIATION & 0xfffffe);
+const HASH_MULTIPLIER = 0x9e3779b1 ^ (VARIATION & 0xfffffe);
 
 /** The pool of free pages. Pages are DataViews, because V8 inlines their accessors but not those of a Buffer. */
 const freePages: DataView[] = [];
@@ -82,7 +82,7 @@ class Pages {
       const page = this.at(position + copiedLength);
       const offset = (position + copiedLength) & OFFSET_MASK;
       const count = Math.min(length - copiedLength, PAGE_LENGTH - offset);
-      if (count > SHORT_LENGTH) {
+      if (count > MAX_BYTEWISE_COPY_LENGTH) {
         copyArray(new Uint8Array(page.buffer), offset, bytes, copiedLength, count);
       } else {
         for (let i = 0; i < count; i++) {
@@ -106,17 +106,17 @@ class Pages {
   }
 
   keyAt(position: number): Buffer {
-    return this.read(position + HEADER_LENGTH, this.int(position, LENGTHS) & MAX_KEY_LENGTH);
+    return this.read(position + HEADER_LENGTH, this.int(position, PACKED_LENGTHS_OFFSET) & MAX_KEY_LENGTH);
   }
 
   recordAt(position: number): StoredRecord {
-    const lengths = this.int(position, LENGTHS);
-    const value = this.read(position + HEADER_LENGTH + (lengths & MAX_KEY_LENGTH), lengths >>> KEY_BITS);
+    const lengths = this.int(position, PACKED_LENGTHS_OFFSET);
+    const value = this.read(position + HEADER_LENGTH + (lengths & MAX_KEY_LENGTH), lengths >>> KEY_LENGTH_BITS);
     return [this.float(position, RANK_OFFSET), this.int(position, TAG_OFFSET), value];
   }
 
   lengthAt(position: number): number {
-    return recordLength(this.int(position, LENGTHS));
+    return recordLength(this.int(position, PACKED_LENGTHS_OFFSET));
   }
 }
 
@@ -135,7 +135,7 @@ export class RecordQueue {
   #indexedCount = 0;
   /** Pages that begin before this position must not be reused, because a result of `frozen` may still read them. */
   #frozenEnd = 0;
-  readonly #segments = [newSegment()];
+  readonly #bucketSegments = [newSegment()];
   #bucketCount = BUCKETS_PER_SEGMENT;
 
   /** Returns a copy of the record with this key, if any. */
@@ -146,7 +146,11 @@ export class RecordQueue {
     }
     const keyLength = putKey(key);
     const hash = localHashOf(keyLength);
-    for (let at = this.#newest(this.#bucketOf(hash)); at >= this.#head; at = pages.float(at, PREVIOUS)) {
+    for (
+      let at = this.#newestPositionIn(this.#bucketOf(hash));
+      at >= this.#head;
+      at = pages.float(at, PREVIOUS_POSITION_OFFSET)
+    ) {
       if (pages.int(at, HASH_OFFSET) === hash && pages.keyAt(at).compare(keyBytes, 0, keyLength) === 0) {
         return pages.recordAt(at);
       }
@@ -170,10 +174,10 @@ export class RecordQueue {
     page.setFloat64(offset + RANK_OFFSET, rank, true);
     page.setInt32(offset + HASH_OFFSET, hash, true);
     page.setInt32(offset + TAG_OFFSET, tag, true);
-    page.setInt32(offset + LENGTHS, (value.length << KEY_BITS) | keyLength, true);
+    page.setInt32(offset + PACKED_LENGTHS_OFFSET, (value.length << KEY_LENGTH_BITS) | keyLength, true);
     pages.write(position + HEADER_LENGTH, keyBytes, keyLength);
     pages.write(position + HEADER_LENGTH + keyLength, value, value.length);
-    this.memoryLength += memoryOf(length);
+    this.memoryLength += estimatedMemoryBytes(length);
     this.highestRank = Math.max(this.highestRank, rank);
     if (++this.size - this.#indexedCount > MAX_UNINDEXED_COUNT) {
       this.#indexNext();
@@ -198,7 +202,7 @@ export class RecordQueue {
     if (page === undefined || page.getFloat64(offset + RANK_OFFSET, true) >= belowRank) {
       return false;
     }
-    const length = recordLength(page.getInt32(offset + LENGTHS, true));
+    const length = recordLength(page.getInt32(offset + PACKED_LENGTHS_OFFSET, true));
     this.#head = positionAfter(position, length);
     this.size--;
     if (position < this.#indexedEnd) {
@@ -206,9 +210,9 @@ export class RecordQueue {
     } else {
       this.#indexedEnd = this.#head;
     }
-    this.memoryLength -= memoryOf(length);
+    this.memoryLength -= estimatedMemoryBytes(length);
     for (let start = position - offset; start + PAGE_LENGTH <= this.#head; start += PAGE_LENGTH) {
-      this.#release(start);
+      this.#releasePage(start);
     }
     while (this.#bucketCount > BUCKETS_PER_SEGMENT && this.#indexedCount < MIN_RECORDS_PER_BUCKET * this.#bucketCount) {
       this.#resize(-1);
@@ -225,7 +229,7 @@ export class RecordQueue {
     return rowsOf(pages, this.#head, this.#tail);
   }
 
-  #release(start: number): void {
+  #releasePage(start: number): void {
     const pages = this.#pages;
     const index = (start - pages.start) / PAGE_LENGTH;
     if (start >= this.#frozenEnd && freePages.length < MAX_FREE_PAGES) {
@@ -241,7 +245,7 @@ export class RecordQueue {
   #indexNext(): void {
     const position = this.#indexedEnd;
     this.#indexedEnd = positionAfter(position, this.#pages.lengthAt(position));
-    this.#link(position);
+    this.#addToBucket(position);
     if (++this.#indexedCount > MAX_RECORDS_PER_BUCKET * this.#bucketCount) {
       this.#resize(1);
     }
@@ -252,17 +256,19 @@ export class RecordQueue {
     return (hash & mask) < this.#bucketCount ? hash & mask : hash & (mask >>> 1);
   }
 
-  #newest(bucket: number): number {
+  #newestPositionIn(bucket: number): number {
     return this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] as number;
   }
 
   #segmentOf(bucket: number): Float64Array {
-    return this.#segments[Math.floor(bucket / BUCKETS_PER_SEGMENT)] ?? fail('a bucket is outside the index');
+    return this.#bucketSegments[Math.floor(bucket / BUCKETS_PER_SEGMENT)] ?? fail('a bucket is outside the index');
   }
 
-  #link(position: number): void {
+  #addToBucket(position: number): void {
     const bucket = this.#bucketOf(this.#pages.int(position, HASH_OFFSET));
-    this.#pages.at(position).setFloat64((position & OFFSET_MASK) + PREVIOUS, this.#newest(bucket), true);
+    this.#pages
+      .at(position)
+      .setFloat64((position & OFFSET_MASK) + PREVIOUS_POSITION_OFFSET, this.#newestPositionIn(bucket), true);
     this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] = position;
   }
 
@@ -271,30 +277,34 @@ export class RecordQueue {
     const last = change > 0 ? this.#bucketCount : this.#bucketCount - 1;
     const isFirstOfSegment = last % BUCKETS_PER_SEGMENT === 0;
     if (isFirstOfSegment && change > 0) {
-      this.#segments.push(newSegment());
+      this.#bucketSegments.push(newSegment());
     }
     const positions: number[] = [];
-    this.#unlink(last, positions);
-    this.#unlink(last ^ (1 << (31 - Math.clz32(last))), positions);
+    this.#drainBucket(last, positions);
+    this.#drainBucket(last ^ (1 << (31 - Math.clz32(last))), positions);
     if (isFirstOfSegment && change < 0) {
-      this.#segments.pop();
+      this.#bucketSegments.pop();
     }
     this.#bucketCount += change;
     for (const position of positions) {
-      this.#link(position);
+      this.#addToBucket(position);
     }
   }
 
   /** Empties a bucket, and inserts the positions of its records into the sorted list `positions`. */
-  #unlink(bucket: number, positions: number[]): void {
-    for (let at = this.#newest(bucket); at >= this.#head; at = this.#pages.float(at, PREVIOUS)) {
+  #drainBucket(bucket: number, positions: number[]): void {
+    for (
+      let at = this.#newestPositionIn(bucket);
+      at >= this.#head;
+      at = this.#pages.float(at, PREVIOUS_POSITION_OFFSET)
+    ) {
       let index = positions.length;
       for (; index > 0 && (positions[index - 1] as number) > at; index--) {
         positions[index] = positions[index - 1] as number;
       }
       positions[index] = at;
     }
-    this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] = NONE;
+    this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] = NO_POSITION;
   }
 }
 
@@ -305,23 +315,23 @@ function* rowsOf(pages: Pages, head: number, tail: number): Generator<readonly [
 }
 
 function recordLength(lengths: number): number {
-  return HEADER_LENGTH + (lengths & MAX_KEY_LENGTH) + (lengths >>> KEY_BITS);
+  return HEADER_LENGTH + (lengths & MAX_KEY_LENGTH) + (lengths >>> KEY_LENGTH_BITS);
 }
 
 /** Returns the position of the next record. Skips to the next page if a header would not fit into this one. */
 function positionAfter(position: number, length: number): number {
   const end = position + length;
-  const restLength = PAGE_LENGTH - (end & OFFSET_MASK);
-  return restLength < HEADER_LENGTH ? end + restLength : end;
+  const remainingInPage = PAGE_LENGTH - (end & OFFSET_MASK);
+  return remainingInPage < HEADER_LENGTH ? end + remainingInPage : end;
 }
 
 /** Estimates a record's memory: its length, 1/8 page overhead, and one bucket. `heap.slow.test.ts` checks this. */
-function memoryOf(length: number): number {
+function estimatedMemoryBytes(length: number): number {
   return length + (length >> 3) + 16;
 }
 
 function newSegment(): Float64Array {
-  return new Float64Array(BUCKETS_PER_SEGMENT).fill(NONE);
+  return new Float64Array(BUCKETS_PER_SEGMENT).fill(NO_POSITION);
 }
 
 /** Puts the key into `keyBytes`. @returns its length. */
@@ -341,7 +351,7 @@ function putKey(key: RecordKey): number {
 function localHashOf(length: number): number {
   let hash = SEED;
   for (let i = 0; i < length; i++) {
-    hash = Math.imul(hash ^ (keyBytes[i] as number), MULTIPLIER);
+    hash = Math.imul(hash ^ (keyBytes[i] as number), HASH_MULTIPLIER);
     hash ^= hash >>> 15;
   }
   return hash;

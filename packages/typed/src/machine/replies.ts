@@ -80,17 +80,17 @@ export class Replies {
   }
 
   /** Records a failure if the call's handler threw an undeclared error. @returns `execution`. */
-  track(execution: Execution, name: string): Execution {
+  recordUndeclaredError(execution: Execution, name: string): Execution {
     if (execution.handlerFailure !== undefined) {
-      this.requireSuccess(execution, `the call ${name} failed`);
+      this.recordAnyError(execution, `the call ${name} failed`);
     }
     return execution;
   }
 
   /** Records any error outcome as a failure, for handlers without a caller such as timers. @returns true on success. */
-  requireSuccess({ outcome, handlerFailure }: Execution, consequence: string): boolean {
+  recordAnyError({ outcome, handlerFailure }: Execution, failureDescription: string): boolean {
     if (outcome.code !== null) {
-      const text = withFields`${consequence}, and its changes were rolled back: ${failureMessage(outcome)}: code=${outcome.code}`;
+      const text = withFields`${failureDescription}, and its changes were rolled back: ${failureMessage(outcome)}: code=${outcome.code}`;
       this.#handlerFailure ??= new AeronError('CLUSTER', text, { cause: handlerFailure?.thrown });
     }
     return outcome.code === null;

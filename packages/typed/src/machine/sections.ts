@@ -5,16 +5,16 @@
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
 import { FORMATS, newerVersionError, parseFormatVersion, withFields } from '@aeron/core/internal';
-import { decodeAll, encode } from '@aeron/service-protocol/internal';
+import { decodeSnapshotValues, encode } from '@aeron/service-protocol/internal';
 
 const FORMAT = `${FORMATS.typedSnapshot.magic}-${FORMATS.typedSnapshot.version}`;
-const ANY_FORMAT = /^..(aeron-typed-\d+)/s;
+const FORMAT_NAME_PATTERN = /^..(aeron-typed-\d+)/s;
 /** The target chunk size. It is small because log processing pauses while the container writes 64 chunks at a time. */
-const CHUNK_LENGTH = 1024;
+const TARGET_CHUNK_LENGTH = 1024;
 /** The maximum chunk length. It fits into one message even with the minimum term length. */
 const MAX_CHUNK_LENGTH = 8000;
-const CONTINUED = Uint8Array.of(0);
-const COMPLETE = Uint8Array.of(1);
+const CHUNK_CONTINUED_FLAG = Uint8Array.of(0);
+const CHUNK_COMPLETE_FLAG = Uint8Array.of(1);
 
 export type SectionName = readonly [kind: string, detail?: string | number, owners?: readonly string[]];
 /** A named map in a snapshot. Its rows must not change after the section is created. */
@@ -36,13 +36,13 @@ export function* writeSections(sections: readonly Section[]): Iterable<Uint8Arra
       // Copy the bytes, because the service reuses the encoder's buffer while this generator is suspended.
       bytes = Buffer.concat([chunk.subarray(0, length), bytes]);
       for (length = 0; bytes.length > chunk.length; bytes = bytes.subarray(chunk.length)) {
-        yield Buffer.concat([CONTINUED, bytes.subarray(0, chunk.length)]);
+        yield Buffer.concat([CHUNK_CONTINUED_FLAG, bytes.subarray(0, chunk.length)]);
       }
     }
     chunk.set(bytes, length);
     length += bytes.length;
-    if (length >= CHUNK_LENGTH || record === null) {
-      yield Buffer.concat([COMPLETE, chunk.subarray(0, length)]);
+    if (length >= TARGET_CHUNK_LENGTH || record === null) {
+      yield Buffer.concat([CHUNK_COMPLETE_FLAG, chunk.subarray(0, length)]);
       length = 0;
     }
   }
@@ -65,7 +65,7 @@ function* recordsOf(sections: readonly Section[]): Generator<unknown> {
 
 /** Throws for an unexpected format. A snapshot from another release is not corrupt, so it terminates the service. */
 function rejectFormat(firstChunk: Uint8Array): never {
-  const [, format] = ANY_FORMAT.exec(Buffer.from(firstChunk).toString('latin1')) ?? [];
+  const [, format] = FORMAT_NAME_PATTERN.exec(Buffer.from(firstChunk).toString('latin1')) ?? [];
   if (format === undefined) {
     throw new AeronError(
       'SNAPSHOT_UNUSABLE',
@@ -92,17 +92,19 @@ export async function readSections(
   chunks: Chunks,
   loaderOf: (name: SectionName) => RowLoader<never, never>,
 ): Promise<void> {
-  const start = Buffer.concat([encode(FORMAT)]);
+  const formatPrefix = Buffer.concat([encode(FORMAT)]);
   const parts: Uint8Array[] = [];
   let load: RowLoader<never, never> | undefined;
   let chunkCount = 0;
   let isComplete = false;
   for await (const { data } of chunks) {
-    if (chunkCount++ === 0 && !start.equals(data.subarray(1, 1 + start.length))) {
+    if (chunkCount++ === 0 && !formatPrefix.equals(data.subarray(1, 1 + formatPrefix.length))) {
       rejectFormat(data);
     }
     parts.push(Buffer.from(data.subarray(1)));
-    for (const record of data[0] === COMPLETE[0] ? decodeAll(Buffer.concat(parts.splice(0))) : []) {
+    for (const record of data[0] === CHUNK_COMPLETE_FLAG[0]
+      ? decodeSnapshotValues(Buffer.concat(parts.splice(0)))
+      : []) {
       isComplete = record === null;
       if (Array.isArray(record)) {
         load?.(record[0] as never, record[1] as never);

@@ -14,13 +14,14 @@ import {
   type SetLimit,
 } from '@aeron/service-protocol/internal';
 import { checkRequest } from '../topics/service/built-in-commands.ts';
-import { configureEvents } from '../topics/service/topic-commands.ts';
+import { configureEventsTopic } from '../topics/service/topic-commands.ts';
 import { checkpointOf, Executor, type RequestDependencies } from './executor.ts';
 import { announcedVersions, requireRules } from './versions.ts';
 
 /** Checks whether the session may make this built-in call. @returns a failure if not. */
 export function checkPermission(dependencies: RequestDependencies, session: ClientSession, name: BuiltInName): Outcome {
-  return dependencies.replies.track(checkRequest(dependencies, session, name, true), 'of a permission').outcome;
+  return dependencies.replies.recordUndeclaredError(checkRequest(dependencies, session, name, true), 'of a permission')
+    .outcome;
 }
 
 /** Overrides a limit that the service declares. A `limitBytes` of null restores the declared limit. */
@@ -42,11 +43,13 @@ export function setLimit(
   if (scalars.version === 0) {
     return failure('NOT_READY', 'the first version of the service is not active yet');
   }
-  const others = Object.entries(scalars.operatorLimits).filter(([each]) => each !== name);
-  scalars.operatorLimits = Object.fromEntries(limitBytes === null ? others : [...others, [name, limitBytes]]);
+  const otherOverrides = Object.entries(scalars.operatorLimits).filter(([each]) => each !== name);
+  scalars.operatorLimits = Object.fromEntries(
+    limitBytes === null ? otherOverrides : [...otherOverrides, [name, limitBytes]],
+  );
   const declaredRules = requireRules(newestRules, scalars.version, scalars.schemaHash, dependencies.cluster);
   dependencies.executor = new Executor(dependencies, declaredRules);
-  configureEvents(dependencies);
+  configureEventsTopic(dependencies);
   return { code: null, result: statusOf(dependencies) };
 }
 

@@ -17,7 +17,7 @@ import type { NextVersion } from './versions.ts';
 
 const RETRY_DELAY_NS = 1e9;
 /** The number of connect timeouts that are not reported, because an ordinary election can cause them. */
-const UNREPORTED_TIMEOUTS = 3;
+const MAX_UNREPORTED_TIMEOUTS = 3;
 
 /** The credentials of a member, for a cluster with an authenticator. */
 export interface MemberCredentials {
@@ -41,9 +41,9 @@ export class Announcer {
   #session: AeronCluster | undefined;
   /** The announcement that was sent to the current leader. */
   #sentVersion: NextVersion | undefined;
-  #dueNs = Number.NEGATIVE_INFINITY;
+  #nextActionNs = Number.NEGATIVE_INFINITY;
   #failureCount = 0;
-  #isReported = false;
+  #hasReportedFailure = false;
 
   constructor(cluster: Cluster, state: ServiceState, credentials: MemberCredentials) {
     this.#cluster = cluster;
@@ -52,7 +52,7 @@ export class Announcer {
   }
 
   /** Whether the replicated state may still hold an announcement by this member, even one from before a restart. */
-  get isListed(): boolean {
+  get mayHaveAnnouncement(): boolean {
     const { announcements } = this.#state;
     return this.#membership === undefined ? announcements.size > 0 : announcements.has(this.#membership.memberId);
   }
@@ -63,11 +63,12 @@ export class Announcer {
       if (knownMembers !== this.#knownMembers) {
         this.#knownMembers = knownMembers;
         this.#membership = undefined;
-        this.#dueNs = nowNs;
+        this.#nextActionNs = nowNs;
         this.close();
       }
       if (this.#membership === undefined) {
-        this.#membership = nowNs < this.#dueNs || knownMembers === undefined ? undefined : this.#resolve();
+        this.#membership =
+          nowNs < this.#nextActionNs || knownMembers === undefined ? undefined : this.#resolveMembership();
         return 0;
       }
       return this.#session === undefined
@@ -75,8 +76,8 @@ export class Announcer {
         : this.#announce(this.#session, this.#membership, next, nowNs);
     } catch (error) {
       this.close();
-      this.#dueNs = nowNs + RETRY_DELAY_NS;
-      this.#report(next, error);
+      this.#nextActionNs = nowNs + RETRY_DELAY_NS;
+      this.#reportFailure(next, error);
       return 0;
     }
   }
@@ -95,20 +96,20 @@ export class Announcer {
    * Resolves this member's id and client configuration. It avoids `cluster.memberId`, because reading a member-specific
    * value weakens the divergence check between members.
    */
-  #resolve(): ResolvedMembership {
+  #resolveMembership(): ResolvedMembership {
     const membership = membershipOf(this.#cluster);
     const { credentialsSupplier } = this.#credentials;
     return { ...membership, config: resolveClusterClientOptions({ ...membership.clientOptions, credentialsSupplier }) };
   }
 
   #connect({ config }: ResolvedMembership, next: NextVersion, nowNs: number): number {
-    if (nowNs < this.#dueNs) {
+    if (nowNs < this.#nextActionNs) {
       return 0;
     }
     const { aeron } = this.#cluster;
     const step = this.#asyncConnect?.step;
     this.#asyncConnect ??= new AsyncConnect(aeron, config);
-    this.#asyncConnect.onTimeout = (error) => this.#report(next, error);
+    this.#asyncConnect.onTimeout = (error) => this.#reportFailure(next, error);
     const opened = this.#asyncConnect.poll();
     if (opened !== undefined) {
       const onNewLeader = (): void => {
@@ -130,15 +131,18 @@ export class Announcer {
       const announcement = { ...next, memberId, voterIds };
       const fields = requestFields({ type: ANNOUNCE, announcement, secret: this.#state.scalars.memberSecret });
       this.#sentVersion = session.offer(encode(fields)) > 0 ? next : undefined;
-    } else if (nowNs >= this.#dueNs && session.sendKeepAlive()) {
-      this.#dueNs = nowNs + config.settings.keepAliveIntervalNs;
+    } else if (nowNs >= this.#nextActionNs && session.sendKeepAlive()) {
+      this.#nextActionNs = nowNs + config.settings.keepAliveIntervalNs;
     }
     return workCount;
   }
 
-  #report({ version, featureLevel }: NextVersion, cause: unknown): void {
-    if (!this.#isReported && (++this.#failureCount > UNREPORTED_TIMEOUTS || !isAeronError(cause, 'TIMEOUT'))) {
-      this.#isReported = true;
+  #reportFailure({ version, featureLevel }: NextVersion, cause: unknown): void {
+    if (
+      !this.#hasReportedFailure &&
+      (++this.#failureCount > MAX_UNREPORTED_TIMEOUTS || !isAeronError(cause, 'TIMEOUT'))
+    ) {
+      this.#hasReportedFailure = true;
       const text = withFields`this member cannot announce its deployed service version, retrying: version=${version} featureLevel=${featureLevel}: ${errorMessageOf(cause)}`;
       this.#cluster.context.onError(new AeronError('SERVICE_NOT_ANNOUNCED', text, { cause }));
     }

@@ -6,7 +6,7 @@ import type { Execution } from '../machine/budgets.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import type { BuiltInCall } from './request-listener.ts';
 
-interface AuditRow {
+interface AuditRule {
   readonly code: LogCode;
   readonly text: string;
   /** The input and result fields to include in the log message. `access` means the topic's access setting. */
@@ -15,23 +15,27 @@ interface AuditRow {
   readonly isAdminOnly?: true;
 }
 
-const GRANT = { code: 'PERMISSIONS_CHANGED', fields: ['caller', 'permissions', 'topics'], isAdminOnly: true } as const;
-const ACCESS: AuditRow = {
+const GRANT_AUDIT_RULE = {
+  code: 'PERMISSIONS_CHANGED',
+  fields: ['caller', 'permissions', 'topics'],
+  isAdminOnly: true,
+} as const;
+const TOPIC_ACCESS_AUDIT_RULE: AuditRule = {
   code: 'PERMISSIONS_CHANGED',
   text: 'topic access changed',
   fields: ['topic', 'access'],
 };
 
-const AUDITED_CALLS = new Map<string, AuditRow>([
-  ['aeron.grant', { ...GRANT, text: 'permissions granted' }],
-  ['aeron.revoke', { ...GRANT, text: 'permissions revoked' }],
+const AUDITED_CALLS = new Map<string, AuditRule>([
+  ['aeron.grant', { ...GRANT_AUDIT_RULE, text: 'permissions granted' }],
+  ['aeron.revoke', { ...GRANT_AUDIT_RULE, text: 'permissions revoked' }],
   [
     'aeron.removeCaller',
-    { ...GRANT, text: 'caller removed', fields: ['caller', 'newOwner', 'grantCount', 'topicCount'] },
+    { ...GRANT_AUDIT_RULE, text: 'caller removed', fields: ['caller', 'newOwner', 'grantCount', 'topicCount'] },
   ],
-  ['aeron.create', ACCESS],
-  ['aeron.configure', ACCESS],
-  ['aeron.declare', ACCESS],
+  ['aeron.create', TOPIC_ACCESS_AUDIT_RULE],
+  ['aeron.configure', TOPIC_ACCESS_AUDIT_RULE],
+  ['aeron.declare', TOPIC_ACCESS_AUDIT_RULE],
   ['aeron.delete', { code: 'TOPIC_DELETED', text: 'topic deleted', fields: ['topic'] }],
 ]);
 
@@ -39,7 +43,7 @@ export class AuditLog {
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #logLimiter = new CallerLogLimiter();
-  #unloggedCount = 0;
+  #suppressedCount = 0;
 
   constructor(cluster: Cluster, state: ServiceState) {
     this.#cluster = cluster;
@@ -58,7 +62,7 @@ export class AuditLog {
     const { outcome } = execution;
     const access = this.#accessOf(input.topic);
     // Don't log a call that left the topic's access unchanged, because applications redeclare topics at each start.
-    if (outcome.code === null && (row !== ACCESS || access !== earlierAccess)) {
+    if (outcome.code === null && (row !== TOPIC_ACCESS_AUDIT_RULE || access !== earlierAccess)) {
       this.#log(row, call, { ...Object(outcome.result), ...input, access });
     }
     return execution;
@@ -69,22 +73,22 @@ export class AuditLog {
   }
 
   #log(
-    { code, text, fields, isAdminOnly }: AuditRow,
+    { code, text, fields, isAdminOnly }: AuditRule,
     { caller, nowMs }: BuiltInCall,
     values: Record<string, unknown>,
   ): void {
     if (isAdminOnly === undefined && !this.#logLimiter.admit(caller, nowMs)) {
-      this.#unloggedCount++;
+      this.#suppressedCount++;
       return;
     }
     const details = describeFields({
       logPosition: this.#cluster.logPosition,
       clusterTimeMs: nowMs,
-      ...(this.#unloggedCount > 0 && { unloggedCount: this.#unloggedCount }),
+      ...(this.#suppressedCount > 0 && { unloggedCount: this.#suppressedCount }),
       by: caller,
       ...Object.fromEntries(fields.map((field) => [field, values[field]])),
     });
-    this.#unloggedCount = 0;
+    this.#suppressedCount = 0;
     this.#cluster.context.logger.log(code, { text: printable(`${text}: ${details.text}`), fields: details.fields });
   }
 }

@@ -32,7 +32,7 @@ import {
 } from '../machine/budgets.ts';
 import { identityOf } from '../machine/identity.ts';
 import type { Reply } from '../machine/replies.ts';
-import { applyStep } from '../topics/service/sink-step.ts';
+import { applySinkStep } from '../topics/service/sink-step.ts';
 import type { RequestDependencies } from './executor.ts';
 import { callOf, type RequestListener } from './request-listener.ts';
 import { PUBLISH, type TopicCalls } from './topic-calls.ts';
@@ -40,12 +40,15 @@ import { clientExpired, INVALID_MESSAGE } from './validation.ts';
 
 /** The work budget of a batch of commands, as a multiple of `maxWork`. Commands beyond the budget are rejected. */
 const LIST_WORK_FACTOR = 2;
-const MALFORMED = rejection('INVALID_MESSAGE', INVALID_MESSAGE.message);
-const SKIPPED = rejection(
+const MALFORMED_REJECTION = rejection('INVALID_MESSAGE', INVALID_MESSAGE.message);
+const SKIPPED_ENTRY_REJECTION = rejection(
   'HANDLER_FAILED',
   'the service hung on the log entry that contains this call, so an operator skipped that entry',
 );
-const NO_BUDGET = rejection('NOT_STARTED', "earlier commands in the same batch exhausted the batch's work budget");
+const NO_BUDGET_REJECTION = rejection(
+  'NOT_STARTED',
+  "earlier commands in the same batch exhausted the batch's work budget",
+);
 const copier = new FrozenCopier('result', updateCrc32);
 
 export class Commands {
@@ -63,7 +66,7 @@ export class Commands {
 
   /** Handles a message with one command. `command` is undefined if the message is invalid. */
   onCommand(session: ClientSession, id: number | null, command: Command | undefined): void {
-    const outcome = command === undefined ? packed(MALFORMED) : this.#apply(session, command);
+    const outcome = command === undefined ? packed(MALFORMED_REJECTION) : this.#apply(session, command);
     this.#dependencies.replies.respondToCommand(session, id, outcome);
   }
 
@@ -71,23 +74,26 @@ export class Commands {
   onList(session: ClientSession, messages: readonly unknown[]): void {
     const { executor, replies, state } = this.#dependencies;
     const { work } = state;
-    const workEnd = work.total + LIST_WORK_FACTOR * executor.rules.limits.maxWork;
+    const maxWorkTotal = work.total + LIST_WORK_FACTOR * executor.rules.limits.maxWork;
     let list: Reply | undefined;
-    let capacity = 0;
+    let remainingListBytes = 0;
     for (const message of messages) {
       const request = decodeRequest(message);
       // Never reject a publish for lack of work budget: a retry would reorder it, and the size of a publish already
       // bounds its work.
-      const rejected =
-        work.total < workEnd || (request?.type === COMMAND && request.name === PUBLISH) ? undefined : NO_BUDGET;
-      const stored = request?.type === COMMAND ? this.#apply(session, request, rejected) : packed(MALFORMED);
+      const presetRejection =
+        work.total < maxWorkTotal || (request?.type === COMMAND && request.name === PUBLISH)
+          ? undefined
+          : NO_BUDGET_REJECTION;
+      const stored =
+        request?.type === COMMAND ? this.#apply(session, request, presetRejection) : packed(MALFORMED_REJECTION);
       // Once the budget is exhausted, skip large stored responses. The client retries those commands later.
-      if (stored !== undefined && (rejected === undefined || stored.length <= MAX_LIST_LENGTH)) {
+      if (stored !== undefined && (presetRejection === undefined || stored.length <= MAX_LIST_LENGTH)) {
         work.total += workOfBytes(stored.length);
-        capacity -= RESPONSE_HEADER_LENGTH + stored.length;
-        if (list === undefined || capacity < 0) {
+        remainingListBytes -= RESPONSE_HEADER_LENGTH + stored.length;
+        if (list === undefined || remainingListBytes < 0) {
           list = replies.beginList(session);
-          capacity = MAX_LIST_LENGTH - RESPONSE_HEADER_LENGTH - stored.length;
+          remainingListBytes = MAX_LIST_LENGTH - RESPONSE_HEADER_LENGTH - stored.length;
         }
         replies.addToList(list, request?.type === COMMAND ? request.id : responseIdOf(message), stored);
       }
@@ -98,22 +104,31 @@ export class Commands {
   onSkippedMessage(session: ClientSession, message: unknown): void {
     for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
       const request = decodeRequest(each);
-      const stored = request?.type === COMMAND ? this.#apply(session, request, SKIPPED) : packed(SKIPPED);
+      const stored =
+        request?.type === COMMAND
+          ? this.#apply(session, request, SKIPPED_ENTRY_REJECTION)
+          : packed(SKIPPED_ENTRY_REJECTION);
       this.#dependencies.replies.respondToCommand(session, responseIdOf(each), stored);
     }
   }
 
   /**
-   * Applies a command, or returns its stored response. If `rejected` is given, it replaces running the command.
+   * Applies a command, or returns its stored response. If `presetRejection` is given, it replaces running the command.
    * @returns undefined for a late duplicate whose client no longer waits for the response.
    */
-  #apply(session: ClientSession, command: Command, rejected?: StoredOutcome): PackedOutcome | undefined {
+  #apply(session: ClientSession, command: Command, presetRejection?: StoredOutcome): PackedOutcome | undefined {
     const { id, clientId, secret, oldestPendingId, idempotencyKey: key, step, name, input } = command;
     const { executor, replies, state } = this.#dependencies;
     const { clients, keys } = state;
     const { nowMs, rules } = executor;
     const identity = identityOf(session);
-    const client = clients.onCommand(clientId, identity, secret, rejected === NO_BUDGET ? 0 : oldestPendingId, nowMs);
+    const client = clients.onCommand(
+      clientId,
+      identity,
+      secret,
+      presetRejection === NO_BUDGET_REJECTION ? 0 : oldestPendingId,
+      nowMs,
+    );
     if (client === undefined) {
       return packed(rejection('CLIENT_EXPIRED', clientExpired(clientId).message));
     }
@@ -131,25 +146,27 @@ export class Commands {
         return this.#topics.applyCommand(session, client, name, command);
       }
       if (step !== undefined) {
-        return applyStep(this.#dependencies, session, step, () => executor.apply('commands', name, input, identity));
+        return applySinkStep(this.#dependencies, session, step, () =>
+          executor.apply('commands', name, input, identity),
+        );
       }
       return key === null
         ? executor.apply('commands', name, input, identity)
-        : this.#applyOnce(identity, key, name, input);
+        : this.#applyWithIdempotencyKey(identity, key, name, input);
     };
-    const execution = this.#listener.run(call, rejected === undefined ? apply : () => rejected);
+    const execution = this.#listener.run(call, presetRejection === undefined ? apply : () => presetRejection);
     this.hasRun ||= execution.hasRun === true;
     // Store rejections too. Otherwise a duplicate could succeed after the client was told "not applied".
     const outcome = execution.packed ?? packed(execution);
     clients.store(client, id, storableBytes(outcome));
     clients.trim(identity, nowMs, rules.limits);
     this.#listener.onChange();
-    replies.track(execution, name);
+    replies.recordUndeclaredError(execution, name);
     return outcome;
   }
 
   /** Applies a command that has an idempotency key, unless an earlier call has used that key. */
-  #applyOnce(identity: string, key: string, name: string, input: unknown): Execution {
+  #applyWithIdempotencyKey(identity: string, key: string, name: string, input: unknown): Execution {
     const { executor, state } = this.#dependencies;
     const { keys } = state;
     const { rules, nowMs } = executor;

@@ -12,7 +12,7 @@ export interface ClusterValues {
   random(): number;
 }
 
-const reject = (name: string, advice: string) => (): never => {
+const forbiddenFunction = (name: string, advice: string) => (): never => {
   throw new AeronError(
     'CLUSTER_CALL_NOT_ALLOWED',
     `${name} is not allowed in a handler, because members would diverge: ${advice}`,
@@ -20,19 +20,19 @@ const reject = (name: string, advice: string) => (): never => {
 };
 
 const REAL_VALUES: ClusterValues = { nowMs: realTime.epochMs, random: Math.random };
-let values = REAL_VALUES;
+let currentValues = REAL_VALUES;
 
-const clusterNow = (): number => values.nowMs();
-const clusterRandom = (): number => values.random();
+const clusterNow = (): number => currentValues.nowMs();
+const clusterRandom = (): number => currentValues.random();
 const ClusterDate = new Proxy(Date, {
   construct: (target, args, newTarget) => Reflect.construct(target, args.length > 0 ? args : [clusterNow()], newTarget),
   apply: (target) => new target(clusterNow()).toString(),
   get: (target, key) => (key === 'now' ? clusterNow : Reflect.get(target, key)),
 });
-const noRandomUuid = reject('crypto.randomUUID()', 'pass the id as input');
-const noRandomValues = reject('crypto.getRandomValues()', 'pass the bytes as input');
+const noRandomUuid = forbiddenFunction('crypto.randomUUID()', 'pass the id as input');
+const noRandomValues = forbiddenFunction('crypto.getRandomValues()', 'pass the bytes as input');
 const webCrypto = globalThis.crypto;
-const exempted = new WeakSet<object>();
+const patchedTracerPrototypes = new WeakSet<object>();
 
 /** Runs a function with the globals replaced. The assignments are unrolled, because a loop is several times slower. */
 export function runDeterministically<Result>(current: ClusterValues, run: () => Result): Result {
@@ -40,8 +40,8 @@ export function runDeterministically<Result>(current: ClusterValues, run: () => 
   const { now } = RealDate;
   const { random } = Math;
   const { randomUUID, getRandomValues } = webCrypto;
-  exemptTracer();
-  values = current;
+  giveTracerRealGlobals();
+  currentValues = current;
   RealDate.now = clusterNow;
   globalThis.Date = ClusterDate;
   Math.random = clusterRandom;
@@ -50,7 +50,7 @@ export function runDeterministically<Result>(current: ClusterValues, run: () => 
   try {
     return run();
   } finally {
-    values = REAL_VALUES;
+    currentValues = REAL_VALUES;
     RealDate.now = now;
     globalThis.Date = RealDate;
     Math.random = random;
@@ -63,19 +63,20 @@ export function runDeterministically<Result>(current: ClusterValues, run: () => 
  * Makes the tracer use the real clock and `Math.random`. Span ids must not consume the handler's deterministic random
  * numbers, because other members may trace differently.
  */
-function exemptTracer(): void {
+function giveTracerRealGlobals(): void {
   const tracer = currentTracer();
-  const owner: Record<string, (...args: unknown[]) => unknown> | undefined = tracer && Object.getPrototypeOf(tracer);
-  const method = owner?.['startSpan'];
-  if (owner !== undefined && method !== undefined && !exempted.has(owner)) {
-    exempted.add(owner);
-    owner['startSpan'] = function (...args) {
-      const outer = values;
-      values = REAL_VALUES;
+  const tracerPrototype: Record<string, (...args: unknown[]) => unknown> | undefined =
+    tracer && Object.getPrototypeOf(tracer);
+  const method = tracerPrototype?.['startSpan'];
+  if (tracerPrototype !== undefined && method !== undefined && !patchedTracerPrototypes.has(tracerPrototype)) {
+    patchedTracerPrototypes.add(tracerPrototype);
+    tracerPrototype['startSpan'] = function (...args) {
+      const previousValues = currentValues;
+      currentValues = REAL_VALUES;
       try {
         return method.apply(this, args);
       } finally {
-        values = outer;
+        currentValues = previousValues;
       }
     };
   }

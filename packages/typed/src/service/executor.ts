@@ -30,7 +30,7 @@ import {
   validate,
   withEffectiveLimits,
 } from '@aeron/service-protocol/internal';
-import { rejectUnknown } from '@aeron/thin-client/internal';
+import { rejectUnknownOptions } from '@aeron/thin-client/internal';
 import { type Execution, Rejection, reject, rejection, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import type { Replies } from '../machine/replies.ts';
 import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';
@@ -43,12 +43,12 @@ import { type ClusterValues, runDeterministically } from './deterministic-global
 import { requireWithinTimeout, validInputOf } from './valid-input.ts';
 
 /** A migration yields the thread after this many work units, which take a few milliseconds. */
-const STEP_WORK = 30_000;
+const WORK_PER_MIGRATION_STEP = 30_000;
 const EFFECTS_PER_STEP = 1000;
-const EMIT_NAMES = ['key'];
+const EMIT_OPTION_NAMES = ['key'];
 const NO_ACTIONS: Effects['actions'] = [];
 /** A timer's handler may exceed `tableMemoryBytes` by this factor, because a timer that fails is never retried. */
-const TIMER_ALLOWANCE = 1.25;
+const TIMER_MEMORY_LIMIT_FACTOR = 1.25;
 const copier = new FrozenCopier('state', updateCrc32);
 const inputCopier = new FrozenCopier('handler');
 const resultCopier = new FrozenCopier('result', updateCrc32);
@@ -57,9 +57,9 @@ const resultCopier = new FrozenCopier('result', updateCrc32);
  * declare an input parameter, but can't detect one that has a default value. Without this placeholder, that default
  * value would decide the permission.
  */
-const NO_INPUT = new Proxy({}, { get: rejectRead, has: rejectRead, ownKeys: rejectRead });
+const NO_INPUT = new Proxy({}, { get: throwOnInputAccess, has: throwOnInputAccess, ownKeys: throwOnInputAccess });
 
-function rejectRead(): never {
+function throwOnInputAccess(): never {
   throw new TypeError(
     'this permission function runs before schema validation, so it receives no input. To check the input, use allowInput',
   );
@@ -75,7 +75,7 @@ interface Effects {
   topicNames?: Set<string>;
   timerCount: number;
   /** The heap that the new timers take, minus the heap of the cancelled timers, in bytes. */
-  timerLength: number;
+  timerHeapDeltaBytes: number;
   cancelledIds?: Set<number>;
   hash: number;
 }
@@ -101,11 +101,11 @@ export class Executor implements TopicHost {
   readonly #context: object;
   readonly #queryContext: object;
   readonly #callerContext: object;
-  readonly #values: ClusterValues;
+  readonly #deterministicValues: ClusterValues;
   #caller = '';
   #isInLog = false;
   /** Whether the current call has passed the permission check and the validation of its input. */
-  #hasRun = false;
+  #hasReachedHandler = false;
   /** The effects that the running handler has requested. Undefined if there are none, as for most commands. */
   #effects: Effects | undefined;
 
@@ -117,7 +117,7 @@ export class Executor implements TopicHost {
     this.#replies = replies;
     this.#tables = tables;
     const values = { nowMs: () => this.nowMs, random: () => cluster.random() };
-    this.#values = values;
+    this.#deterministicValues = values;
     const common = { state: tables.view(rules.tables.keys()) };
     const caller = () => this.#caller;
     const fail = (code: string, data: unknown) => this.#fail(code, data);
@@ -154,24 +154,25 @@ export class Executor implements TopicHost {
     let execution: Execution;
     try {
       const run = () => this.#call(handler, this.#context, input, isCommand ? name : undefined);
-      execution = success(this.#run(caller, run));
+      execution = successfulExecution(this.#runAsCaller(caller, run));
       if (isCommand) {
         this.#requireEventCapacity();
       }
-      const growthLength = tables.heapBytes - heapBytes + ((this.#effects as Effects | undefined)?.timerLength ?? 0);
+      const heapGrowthBytes =
+        tables.heapBytes - heapBytes + ((this.#effects as Effects | undefined)?.timerHeapDeltaBytes ?? 0);
       if (this.#state.scalars.diskLevel !== DISK_OK) {
-        this.#requireNoDiskGrowth(growthLength);
+        this.#requireNoDiskGrowth(heapGrowthBytes);
       }
       const topicNames = (this.#effects as Effects | undefined)?.topicNames;
       if (topicNames !== undefined) {
         requirePublishCapacity(this.#state.topics, topicNames, caller, this.rules);
       }
-      if (growthLength > 0) {
-        this.#requireRowCapacity(isCommand ? 1 : TIMER_ALLOWANCE);
+      if (heapGrowthBytes > 0) {
+        this.#requireRowCapacity(isCommand ? 1 : TIMER_MEMORY_LIMIT_FACTOR);
       }
     } catch (thrown) {
       tables.rollBack();
-      return { ...this.#failedExecution(thrown), hasRun: this.#hasRun };
+      return { ...this.#failedExecution(thrown), hasRun: this.#hasReachedHandler };
     }
     this.#addToResultHash(resultCopier.hash);
     tables.commit();
@@ -189,11 +190,11 @@ export class Executor implements TopicHost {
     const context = { ...this.#context, previous: state.tables.view(rules.tables.keys()) };
     try {
       tables.declare(rules.tables);
-      const steps = this.#step(() => rules.migrate?.(context as never));
+      const steps = this.#runMigrationStep(() => rules.migrate?.(context as never));
       if (isPromise(steps)) {
-        success(steps); // throws, with a message that a migration must not be async
+        successfulExecution(steps); // throws, with a message that a migration must not be async
       }
-      while (isGenerator(steps) && this.#step(() => this.#advanceMigration(steps))) {
+      while (isGenerator(steps) && this.#runMigrationStep(() => this.#advanceMigration(steps))) {
         yield;
       }
       yield* tables.buildIndexes(rules.tables);
@@ -209,7 +210,7 @@ export class Executor implements TopicHost {
         yield this.#replies.flush();
       }
     }
-    return success(undefined);
+    return successfulExecution(undefined);
   }
 
   /** Runs a query. Only one member runs it, so the handler need not be deterministic. */
@@ -219,9 +220,13 @@ export class Executor implements TopicHost {
       return this.#unknownHandler('queries', name);
     }
     try {
-      return this.#run(caller, () => success(this.#call(handler, this.#queryContext, input, name)), false);
+      return this.#runAsCaller(
+        caller,
+        () => successfulExecution(this.#call(handler, this.#queryContext, input, name)),
+        false,
+      );
     } catch (thrown) {
-      return { ...executionOf(thrown), hasRun: this.#hasRun };
+      return { ...executionFromThrown(thrown), hasRun: this.#hasReachedHandler };
     }
   }
 
@@ -235,7 +240,7 @@ export class Executor implements TopicHost {
       return this.#unknownHandler('commands', name).outcome;
     }
     return this.#runCheck(caller, () => {
-      this.#permittedInput(handler, input, name);
+      this.#authorizeAndValidate(handler, input, name);
       for (let later: Rules | undefined = newest; later && later.version > this.rules.version; later = later.previous) {
         const { schema = handler.schema } = later.commands.get(name) ?? {};
         if (schema !== handler.schema) {
@@ -255,10 +260,10 @@ export class Executor implements TopicHost {
     try {
       const { code } = this.#runCheck(
         caller,
-        () => handler && success(this.#call(handler, this.#context, input, name)),
+        () => handler && successfulExecution(this.#call(handler, this.#context, input, name)),
       );
-      const { timerLength = 0 } = (this.#effects as Effects | undefined) ?? {};
-      return code === null && !this.#hasMessages() && tables.heapBytes + timerLength < heapBytes;
+      const { timerHeapDeltaBytes = 0 } = (this.#effects as Effects | undefined) ?? {};
+      return code === null && !this.#hasEventsOrMessages() && tables.heapBytes + timerHeapDeltaBytes < heapBytes;
     } finally {
       tables.rollBack();
     }
@@ -272,10 +277,10 @@ export class Executor implements TopicHost {
 
   #runCheck(caller: string, check: () => unknown): Outcome {
     try {
-      this.#run(caller, check, false);
+      this.#runAsCaller(caller, check, false);
       return { code: null, result: undefined };
     } catch (thrown) {
-      return executionOf(thrown).outcome;
+      return executionFromThrown(thrown).outcome;
     }
   }
 
@@ -283,7 +288,7 @@ export class Executor implements TopicHost {
     try {
       return run();
     } catch (thrown) {
-      return isInLog ? this.#failedExecution(thrown) : executionOf(thrown);
+      return isInLog ? this.#failedExecution(thrown) : executionFromThrown(thrown);
     }
   }
 
@@ -296,7 +301,7 @@ export class Executor implements TopicHost {
     if (permission === undefined) {
       return fallback;
     }
-    return this.#run(
+    return this.#runAsCaller(
       caller,
       () => this.#evaluate(permission, explicit ? inputCopier.copy(value, name, MAX_VALUE_LENGTH) : NO_INPUT),
       isInLog,
@@ -305,7 +310,9 @@ export class Executor implements TopicHost {
 
   forbidsAnyInput(caller: string, name: string): boolean {
     const { commands, queries } = this.rules;
-    return (commands.has(name) || queries.has(name)) && this.#run(caller, () => this.#forbidsAnyInput(name), false);
+    return (
+      (commands.has(name) || queries.has(name)) && this.#runAsCaller(caller, () => this.#forbidsAnyInput(name), false)
+    );
   }
 
   #evaluate(permission: Permission, value: unknown): boolean {
@@ -323,13 +330,13 @@ export class Executor implements TopicHost {
     return reject('FORBIDDEN', `the caller does not have permission: name=${name} caller=${this.#caller}`);
   }
 
-  #run<Result>(caller: string, run: () => Result, isInLog = true): Result {
+  #runAsCaller<Result>(caller: string, run: () => Result, isInLog = true): Result {
     const { work } = this.#state;
     this.#caller = caller;
     this.#isInLog = isInLog;
     work.begin(this.rules.limits.maxWork);
     try {
-      const result = isInLog ? runDeterministically(this.#values, run) : run();
+      const result = isInLog ? runDeterministically(this.#deterministicValues, run) : run();
       work.spend(0);
       return result;
     } finally {
@@ -339,19 +346,19 @@ export class Executor implements TopicHost {
 
   #call(handler: Handler, context: object, input: unknown, permissionName: string | undefined): unknown {
     const { run } = handler;
-    this.#hasRun = false;
+    this.#hasReachedHandler = false;
     const validInput =
       permissionName === undefined
         ? validInputOf(handler, input)
-        : this.#permittedInput(handler, input, permissionName);
-    this.#hasRun = true;
+        : this.#authorizeAndValidate(handler, input, permissionName);
+    this.#hasReachedHandler = true;
     return run(context as never, validInput as never);
   }
 
   /**
    * Validates a call, cheapest check first: input size, permission, schema, then any permission that needs the input.
    */
-  #permittedInput(handler: Handler, input: unknown, name: string): unknown {
+  #authorizeAndValidate(handler: Handler, input: unknown, name: string): unknown {
     const { inputPermissions, limits } = this.rules;
     const problem = inputSizeProblem(input, limits.maxInputValues);
     if (problem !== undefined) {
@@ -373,14 +380,14 @@ export class Executor implements TopicHost {
   }
 
   /** Runs one step of a migration. No rollback is needed, because a failed migration has changed only a copy. */
-  #step<Result>(run: () => Result): Result {
+  #runMigrationStep<Result>(run: () => Result): Result {
     const tables = this.#tables;
     const { hash } = tables;
     tables.begin();
     tables.hash = hash;
-    const result = this.#run('', run);
+    const result = this.#runAsCaller('', run);
     tables.commit();
-    if (tables.heapBytes + (this.#effects?.timerLength ?? 0) > this.#state.tables.heapBytes) {
+    if (tables.heapBytes + (this.#effects?.timerHeapDeltaBytes ?? 0) > this.#state.tables.heapBytes) {
       this.#requireRowCapacity(1);
     }
     return result;
@@ -389,7 +396,11 @@ export class Executor implements TopicHost {
   /** Advances the migration's generator by one step's work budget. @returns false once the migration is complete. */
   #advanceMigration(steps: Iterator<unknown>): boolean {
     const { work } = this.#state;
-    for (const end = work.total + Math.min(STEP_WORK, this.rules.limits.maxWork / 2); work.total < end; work.spend(1)) {
+    for (
+      const end = work.total + Math.min(WORK_PER_MIGRATION_STEP, this.rules.limits.maxWork / 2);
+      work.total < end;
+      work.spend(1)
+    ) {
       if (steps.next().done) {
         return false;
       }
@@ -397,7 +408,7 @@ export class Executor implements TopicHost {
     return true;
   }
 
-  #hasMessages(): boolean {
+  #hasEventsOrMessages(): boolean {
     return this.#effects?.hasEvents === true || this.#effects?.topicNames !== undefined;
   }
 
@@ -406,8 +417,8 @@ export class Executor implements TopicHost {
    * timers is rejected only at the more severe level `DISK_EXHAUSTED`, because it needs little disk space: rows have
    * their own limit, and a timer that reschedules itself adds only to the log.
    */
-  #requireNoDiskGrowth(growthLength: number): void {
-    if (this.#hasMessages() || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
+  #requireNoDiskGrowth(heapGrowthBytes: number): void {
+    if (this.#hasEventsOrMessages() || (heapGrowthBytes > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
       throw new Rejection(rejection('DISK_FULL', DISK_FULL_TEXT));
     }
   }
@@ -421,10 +432,11 @@ export class Executor implements TopicHost {
     }
   }
 
-  #requireRowCapacity(allowance: number): void {
+  #requireRowCapacity(limitFactor: number): void {
     const limit = this.rules.limits.tableMemoryBytes;
-    const neededBytes = this.#tables.heapBytes + this.#state.timers.heapBytes + (this.#effects?.timerLength ?? 0);
-    if (neededBytes > allowance * limit) {
+    const neededBytes =
+      this.#tables.heapBytes + this.#state.timers.heapBytes + (this.#effects?.timerHeapDeltaBytes ?? 0);
+    if (neededBytes > limitFactor * limit) {
       const advice =
         'Delete rows, or have an operator raise the limit with aeron-typed CLUSTER_DIR set-limit tableMemoryBytes SIZE';
       throw new Rejection(
@@ -447,19 +459,19 @@ export class Executor implements TopicHost {
   #failedExecution(thrown: unknown): Execution {
     const { scalars } = this.#state;
     scalars.resultHash = mixHashWord(scalars.resultHash, thrown instanceof Rejection ? thrown.hash : -2);
-    return executionOf(thrown);
+    return executionFromThrown(thrown);
   }
 
-  #effectsOf(operation: string): Effects {
-    this.#tables.requireOpen(operation);
+  #beginEffect(operation: string): Effects {
+    this.#tables.requireTransaction(operation);
     this.#state.work.spend(WRITE_WORK);
-    this.#effects ??= { actions: [], hasEvents: false, timerCount: 0, timerLength: 0, hash: 0 };
+    this.#effects ??= { actions: [], hasEvents: false, timerCount: 0, timerHeapDeltaBytes: 0, hash: 0 };
     return this.#effects;
   }
 
   #emit(name: string, data: unknown, options: { key?: string } | undefined): void {
-    const effects = this.#effectsOf('emit');
-    rejectUnknown('emit', options, EMIT_NAMES);
+    const effects = this.#beginEffect('emit');
+    rejectUnknownOptions('emit', options, EMIT_OPTION_NAMES);
     const key = options?.key;
     const { topics, work } = this.#state;
     const value = encode(eventOf(name, validateData(this.rules.events, 'event', name, data)));
@@ -485,7 +497,7 @@ export class Executor implements TopicHost {
    * hash when it is appended to the topic.
    */
   #publish(topic: string, value: unknown, options: object | undefined): void {
-    const effects = this.#effectsOf('publish');
+    const effects = this.#beginEffect('publish');
     const { topics, work } = this.#state;
     const record = serviceRecordOf(this.rules, topic, value, options);
     const publisher = this.#caller;
@@ -508,13 +520,13 @@ export class Executor implements TopicHost {
     const cluster = this.#cluster;
     const { scalars, timers } = this.#state;
     const schedule = (name: string, schema: Schema, input: unknown): number => {
-      const effects = this.#effectsOf('scheduling a timer');
+      const effects = this.#beginEffect('scheduling a timer');
       const what = `input of the timer ${name}`;
       const timer = appendOptional([name], copier.copy(storedInputOf(schema, input, what), what, MAX_VALUE_LENGTH));
       this.#state.work.spend(workOfBytes(copier.length));
       effects.hash = mixHashWord(mixHashString(effects.hash, `${name} ${delayMs}`), copier.hash);
       const heapBytes = TIMER_LENGTH + copier.heapBytes;
-      effects.timerLength += heapBytes;
+      effects.timerHeapDeltaBytes += heapBytes;
       const timerId = scalars.lastTimerId + ++effects.timerCount;
       const deadline = deadlineOf(cluster, this.nowMs + Math.ceil(delayMs));
       effects.actions.push(() => {
@@ -530,14 +542,14 @@ export class Executor implements TopicHost {
   }
 
   #cancel(timerId: number): void {
-    const effects = this.#effectsOf('cancel');
+    const effects = this.#beginEffect('cancel');
     if (!Number.isSafeInteger(timerId)) {
       throw new AeronError('INVALID_ARGUMENT', withFields`expected a timer id: timerId=${timerId}`);
     }
     effects.cancelledIds ??= new Set();
     if (!effects.cancelledIds.has(timerId)) {
       effects.cancelledIds.add(timerId);
-      effects.timerLength -= this.#state.timers.find(timerId)?.heapBytes ?? 0;
+      effects.timerHeapDeltaBytes -= this.#state.timers.find(timerId)?.heapBytes ?? 0;
     }
     const cancel = (): void => this.#cluster.cancelTimer(timerId);
     const { postponedTimers, timers } = this.#state;
@@ -581,7 +593,7 @@ function isPromise(value: unknown): value is Promise<unknown> {
 }
 
 /** Wraps a handler's result, and leaves its hash in `resultCopier`. Encode the result before the next handler runs. */
-function success(result: unknown): Execution {
+function successfulExecution(result: unknown): Execution {
   if (isPromise(result)) {
     // Avoid an unhandled rejection. The copy below throws an error that explains why promises are not allowed.
     result.then(undefined, () => undefined);
@@ -590,7 +602,7 @@ function success(result: unknown): Execution {
   return { outcome: { code: null, result: resultCopy }, length: resultCopier.length, hasRun: true };
 }
 
-function executionOf(thrown: unknown): Execution {
+function executionFromThrown(thrown: unknown): Execution {
   if (thrown instanceof AgentTerminationError) {
     throw thrown;
   }

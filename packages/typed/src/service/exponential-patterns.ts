@@ -33,8 +33,8 @@ export function isExponential(pattern: RegExp): boolean {
       },
     });
     // With the flag `v`, the refa library reports a `maxCharacter` that is too small.
-    const maximum = pattern.flags.includes('v') ? MAX_CODE_POINT : maxCharacter;
-    return expression.alternatives.some(({ elements }) => hasAmbiguousLoop(elements, maximum));
+    const maxCodePoint = pattern.flags.includes('v') ? MAX_CODE_POINT : maxCharacter;
+    return expression.alternatives.some(({ elements }) => hasAmbiguousLoop(elements, maxCodePoint));
   } catch {
     // The pattern is too large, or uses syntax that the libraries don't know. Accept it, since it may be harmless.
     return false;

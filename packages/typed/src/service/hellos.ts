@@ -29,7 +29,7 @@ export function onHello(dependencies: RequestDependencies, session: ClientSessio
 }
 
 /** Responds to the hellos that arrived before the first version of the service was activated. */
-export function respondToEarlyHellos(dependencies: RequestDependencies): void {
+export function respondToDeferredHellos(dependencies: RequestDependencies): void {
   const { cluster, state } = dependencies;
   for (const [sessionId, hello] of state.earlyHellos) {
     state.earlyHellos.delete(sessionId);

@@ -7,7 +7,7 @@
 import { DISK_LOW } from '@aeron/cluster/consensus/disk-levels';
 import { defineService } from '@aeron/service-protocol/definition/service-definition';
 import { bufferOf } from '@aeron/service-protocol/wire/bytes';
-import { mergeLosses, type Verified } from '@aeron/service-protocol/wire/corruption';
+import { mergeLosses, type VerifyStepResult } from '@aeron/service-protocol/wire/corruption';
 import { decode } from '@aeron/service-protocol/wire/encoding';
 import { decodeRecord, encodeRecord } from '@aeron/service-protocol/wire/records';
 import { READ_RESULT } from '@aeron/service-protocol/wire/results';
@@ -158,9 +158,9 @@ it('whatever is corrupt, verify names exactly the unreadable messages, and all o
         const bytes = [...service.files.values()][file % service.files.size] as Buffer;
         bytes.subarray(at % bytes.length, (at % bytes.length) + length).fill(0xff);
       }
-      const found: Verified['corruption'][number][] = [];
+      const found: VerifyStepResult['corruption'][number][] = [];
       for (let offset = 0; offset < offsets.length; ) {
-        const step = client.call<Verified>(...valid('aeron.verify', { offset }));
+        const step = client.call<VerifyStepResult>(...valid('aeron.verify', { offset }));
         found.push(...step.corruption);
         offset = step.nextOffset;
       }
@@ -175,7 +175,7 @@ it('whatever is corrupt, verify names exactly the unreadable messages, and all o
         client.call(...valid('aeron.acceptLoss', { loss }));
       }
       unreadable.forEach((offset) => void lost.add(offset));
-      expect(client.call<Verified>(...valid('aeron.verify')).corruption).toEqual([]);
+      expect(client.call<VerifyStepResult>(...valid('aeron.verify')).corruption).toEqual([]);
     }
     const expected = offsets.filter((offset) => !lost.has(offset));
     const values: unknown[] = [];

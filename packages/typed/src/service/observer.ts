@@ -11,11 +11,11 @@ import { ActiveProblems, withFields } from '@aeron/core/internal';
 import {
   type ConsumerInfo,
   currentTracer,
-  hasContext,
+  hasContextManager,
   heapProblem,
   isBuiltInCommand,
   type Outcome,
-  parentOf,
+  parentContextOf,
   RESOURCE_NAMES,
   type Resource,
   type Rules,
@@ -25,19 +25,19 @@ import type { Execution } from '../machine/budgets.ts';
 import { formatUsage, type Usage } from '../machine/caller-quotas.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { reportedConsumers, reportedTopics } from '../topics/service/topic-usage.ts';
-import { timedInfoOf } from '../topics/store/consumer-waits.ts';
+import { fullConsumerInfoOf } from '../topics/store/consumer-waits.ts';
 import type { Consumer, Topic } from '../topics/store/topic.ts';
 import type { Call } from './request-listener.ts';
 import type { Requests } from './requests.ts';
 
-const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
+const BUCKET_UPPER_BOUNDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
 /** The refresh interval for the metrics of lagging consumers, whose lag in seconds grows even while idle. */
 const LAG_INTERVAL_MS = 1000;
 /** A metrics refresh visits every topic, so the refresh interval grows by this much per topic. */
 const INTERVAL_PER_TOPIC_MS = 1;
 const MIN_INTERVAL_MS = 250;
 const MAX_INTERVAL_MS = 1000;
-const COUNTER_BATCH_COUNT = 32;
+const COUNTERS_PER_BATCH = 32;
 /** A warning is logged when usage reaches `WARNING_FRACTION` of a limit, and cleared below `RECOVERY_FRACTION`. */
 const WARNING_FRACTION = 0.8;
 const RECOVERY_FRACTION = 0.5;
@@ -70,13 +70,13 @@ export class Observer {
   #topicQueryCount = 0;
   /** The feature level at the last metrics update. It is 0 until the first service version is active. */
   #featureLevel = 0;
-  #isMatching = false;
-  #timer: unknown;
+  #isSyncingCounters = false;
+  #updateTimer: unknown;
   #lagTimer: unknown;
   /** The consumers that were lagging at the last full update of the counters. */
   #laggingConsumers: ReportedConsumer[] = [];
   /** The service rules whose limits were last compared with this member's heap. */
-  #checkedRules: Rules | undefined;
+  #heapCheckedRules: Rules | undefined;
 
   constructor(cluster: Cluster, state: ServiceState, requests: Requests) {
     this.#cluster = cluster;
@@ -97,12 +97,12 @@ export class Observer {
     const durationNs = clock.nanoTime() - startNs;
     let stats = this.#statsByCall.get(name);
     if (stats === undefined) {
-      stats = { sumNs: 0, buckets: BUCKET_ENDS_S.map(() => 0), errors: new Map() };
+      stats = { sumNs: 0, buckets: BUCKET_UPPER_BOUNDS_S.map(() => 0), errors: new Map() };
       this.#statsByCall.set(name, stats);
     }
     stats.sumNs += durationNs;
     let bucket = 0;
-    while (durationNs > (BUCKET_ENDS_S[bucket] as number) * 1e9) {
+    while (durationNs > (BUCKET_UPPER_BOUNDS_S[bucket] as number) * 1e9) {
       bucket++;
     }
     (stats.buckets[bucket] as number)++;
@@ -135,18 +135,22 @@ export class Observer {
 
   /** Schedules an update of the counters. Only a change sets the timer, so an idle service runs no timer. */
   onChange(): void {
-    this.#timer ??= this.#cluster.aeron.platform.scheduler.after(this.#intervalMs(), () => this.#publish(), false);
+    this.#updateTimer ??= this.#cluster.aeron.platform.scheduler.after(
+      this.#intervalMs(),
+      () => this.#updateAllCounters(),
+      false,
+    );
   }
 
   close(): void {
-    this.#cluster.aeron.platform.scheduler.cancel(this.#timer);
+    this.#cluster.aeron.platform.scheduler.cancel(this.#updateTimer);
     this.#cluster.aeron.platform.scheduler.cancel(this.#lagTimer);
   }
 
   /** Runs a call in a tracing span. Only the leader's span is recorded, although all members run each command. */
   #trace(name: string, { traceparent, caller }: Call, execute: () => Execution): Execution {
     const tracer = currentTracer();
-    if (tracer === undefined || !hasContext()) {
+    if (tracer === undefined || !hasContextManager()) {
       return execute();
     }
     const { logPosition } = this.#cluster;
@@ -155,7 +159,7 @@ export class Observer {
     // divergence check between members.
     this.#cluster.asQuery(() => (isLeader = true));
     const options = { kind: SPAN.server, attributes: { 'aeron.caller': caller, 'aeron.log_position': logPosition } };
-    return tracer.startActiveSpan(name, options, parentOf(traceparent, isLeader), (span) => {
+    return tracer.startActiveSpan(name, options, parentContextOf(traceparent, isLeader), (span) => {
       const execution = execute();
       if (execution.outcome.code !== null) {
         span.setStatus({ code: SPAN.error, message: execution.outcome.code });
@@ -169,10 +173,10 @@ export class Observer {
     return Math.min(Math.max(INTERVAL_PER_TOPIC_MS * this.#state.topics.all.size, MIN_INTERVAL_MS), MAX_INTERVAL_MS);
   }
 
-  #publish(): void {
-    this.#timer = undefined;
+  #updateAllCounters(): void {
+    this.#updateTimer = undefined;
     this.#checkHeap();
-    this.#reportLevel();
+    this.#logFeatureLevelChange();
     let samples: Map<string, number>;
     try {
       samples = new Map(this.#samples());
@@ -181,24 +185,24 @@ export class Observer {
       return;
     }
     for (const [label, value] of samples) {
-      this.#set(label, value);
+      this.#setCounter(label, value);
     }
-    this.#scheduleLags();
-    if (this.#isMatching) {
+    this.#scheduleLagUpdate();
+    if (this.#isSyncingCounters) {
       this.onChange();
     } else {
-      this.#isMatching = true;
-      void this.#matchCounters(samples)
+      this.#isSyncingCounters = true;
+      void this.#syncCounters(samples)
         .catch((error) => this.#onFailure(error))
-        .finally(() => (this.#isMatching = false));
+        .finally(() => (this.#isSyncingCounters = false));
     }
   }
 
-  #scheduleLags(): void {
+  #scheduleLagUpdate(): void {
     if (this.#laggingConsumers.length > 0) {
       this.#lagTimer ??= this.#cluster.aeron.platform.scheduler.after(
         LAG_INTERVAL_MS,
-        () => this.#publishLags(),
+        () => this.#updateLagCounters(),
         false,
       );
     }
@@ -207,20 +211,20 @@ export class Observer {
   /**
    * Updates only the time-dependent counters. A full update allocates so much that V8 would not shrink an idle heap.
    */
-  #publishLags(): void {
+  #updateLagCounters(): void {
     this.#lagTimer = undefined;
-    if (this.#timer !== undefined) {
+    if (this.#updateTimer !== undefined) {
       return; // a full update is pending, and `#laggingConsumers` may be stale
     }
     const { nowMs } = this.#requests.time;
     try {
       for (const { topic, consumer, timedMetrics } of this.#laggingConsumers) {
-        const info = timedInfoOf(this.#state.topics, topic, consumer, nowMs);
+        const info = fullConsumerInfoOf(this.#state.topics, topic, consumer, nowMs);
         for (const { label, measure } of timedMetrics) {
-          this.#set(label, measure(info));
+          this.#setCounter(label, measure(info));
         }
       }
-      this.#scheduleLags();
+      this.#scheduleLagUpdate();
     } catch (error) {
       this.#onSamplingFailure(error as Error);
     }
@@ -240,25 +244,25 @@ export class Observer {
    * Adds and closes counters, so that there is one per sample. It works in batches, because a flood of driver commands
    * could make the driver commands of a snapshot time out.
    */
-  async #matchCounters(samples: ReadonlyMap<string, number>): Promise<void> {
+  async #syncCounters(samples: ReadonlyMap<string, number>): Promise<void> {
     const { aeron } = this.#cluster;
     const stale = [...this.#counters].filter(([label]) => !samples.has(label));
     const missing = [...samples].filter(([label]) => !this.#counters.has(label));
     while (stale.length + missing.length > 0) {
-      for (const [label, counter] of stale.splice(0, COUNTER_BATCH_COUNT)) {
+      for (const [label, counter] of stale.splice(0, COUNTERS_PER_BATCH)) {
         this.#counters.delete(label);
         counter?.close();
       }
-      const added = missing.splice(0, COUNTER_BATCH_COUNT).map(async ([label, value]) => {
+      const added = missing.splice(0, COUNTERS_PER_BATCH).map(async ([label, value]) => {
         const counter = aeron.addCounter(SERVICE_METRIC_TYPE_ID, { label });
         this.#counters.set(label, await counter.catch((error) => this.#onFailure(error)));
-        this.#set(label, value);
+        this.#setCounter(label, value);
       });
       await Promise.all(added);
     }
   }
 
-  #set(label: string, value: number): void {
+  #setCounter(label: string, value: number): void {
     const counter = this.#counters.get(label);
     if (counter?.isClosed === false) {
       // A sum can grow without bound, and a counter rejects values beyond 64 bits.
@@ -272,7 +276,7 @@ export class Observer {
     }
   }
 
-  #reportLevel(): void {
+  #logFeatureLevelChange(): void {
     const { featureLevel } = this.#state.scalars;
     if (this.#featureLevel !== 0 && featureLevel > this.#featureLevel) {
       const text = withFields`feature level raised; releases that do not support this level can no longer start: featureLevel=${featureLevel}`;
@@ -284,10 +288,10 @@ export class Observer {
   #checkHeap(): void {
     const { aeron, context } = this.#cluster;
     const rules = this.#requests.rules;
-    if (rules === this.#checkedRules) {
+    if (rules === this.#heapCheckedRules) {
       return;
     }
-    this.#checkedRules = rules;
+    this.#heapCheckedRules = rules;
     const problem = heapProblem(rules, aeron.platform.host.heapBytes);
     if (problem !== undefined) {
       this.#warnings.begin(HEAP_WARNING, context.logger, 'SERVICE_HEAP_SMALL');
@@ -309,7 +313,7 @@ export class Observer {
     const { nowMs } = this.#requests.time;
     this.#laggingConsumers = [];
     for (const { topic, consumer } of reportedConsumers(topics)) {
-      const info = timedInfoOf(topics, topic, consumer, nowMs);
+      const info = fullConsumerInfoOf(topics, topic, consumer, nowMs);
       const { lagMessages, deadLetterCount } = info;
       const labels = { topic: topic.name, consumer: consumer.name };
       const metrics = consumer.kind === 'shared' ? TIMED_METRICS : TIMED_METRICS.slice(0, 2);
@@ -335,7 +339,7 @@ export class Observer {
     yield ['feature_level_held', Number(scalars.isFeatureLevelHeld)];
     for (const [name, { sumNs, buckets, errors }] of this.#statsByCall) {
       let count = 0;
-      for (const [index, endS] of BUCKET_ENDS_S.entries()) {
+      for (const [index, endS] of BUCKET_UPPER_BOUNDS_S.entries()) {
         count += buckets[index] as number;
         yield [labelOf('call_seconds_bucket', { name, le: Number.isFinite(endS) ? endS : '+Inf' }), count];
       }

@@ -12,7 +12,7 @@ import { topicProperties } from '@aeron/thin-client/topics/topic';
 import type { TopicLink } from '@aeron/thin-client/topics/topic-link';
 import type { TopicOptions } from '@aeron/thin-client/topics/topic-types';
 import * as v from 'valibot';
-import { namesFor } from '../topics/store/grants.ts';
+import { matchingNamesOf } from '../topics/store/grants.ts';
 import {
   CLUSTER_TIME_MS,
   type Credentials,
@@ -81,7 +81,7 @@ describe('grants', () => {
   });
 
   it('and ACLs have no name for a caller without one', () => {
-    expect([namesFor('bob'), namesFor('')]).toEqual([['bob', '*'], []]);
+    expect([matchingNamesOf('bob'), matchingNamesOf('')]).toEqual([['bob', '*'], []]);
   });
 
   it('reject a command that grants or revokes nothing', () => {

@@ -40,6 +40,6 @@ export class Queries {
     const call = callOf('queries', request, identityOf(session));
     const { executor, replies } = this.#dependencies;
     const execution = this.#listener.run(call, () => executor.query(call.name, call.input, call.caller));
-    return replies.track(execution, call.name).outcome;
+    return replies.recordUndeclaredError(execution, call.name).outcome;
   }
 }

@@ -29,7 +29,7 @@ export interface RequestListener {
    * Called when an operator accepts a loss of messages. A snapshot must follow, so that repairs stop requesting the
    * lost messages.
    */
-  onLoss?(): void;
+  onLossAccepted?(): void;
   /** Wraps a built-in command, inside of `run`. */
   runBuiltIn?(call: BuiltInCall, execute: () => Execution): Execution;
   /** Called after a command, a timer or a migration has run. */

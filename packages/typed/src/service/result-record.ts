@@ -24,8 +24,8 @@ export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;
 /** The file has two slots, written alternately. So one slot stays intact if the process is killed during a write. */
 const SLOT_LENGTH = 32;
-const FIRST_SLOT = FORMAT_HEADER_LENGTH;
-const SECOND_SLOT = FIRST_SLOT + SLOT_LENGTH;
+const FIRST_SLOT_OFFSET = FORMAT_HEADER_LENGTH;
+const SECOND_SLOT_OFFSET = FIRST_SLOT_OFFSET + SLOT_LENGTH;
 const FORMAT_HEADER = encodeFormatHeaders(FORMATS.results);
 const POSITION_OFFSET = 0;
 const TIME_OFFSET = 8;
@@ -38,7 +38,7 @@ export class ResultRecord {
   #file: { readonly view: DataView; readonly bytes: Uint8Array; unmap(): void } | undefined;
   /** The last record written before the restart. It is cleared once the replay has reached its log position. */
   #expectedRecord: ReturnType<typeof newestRecord>;
-  #offset = FIRST_SLOT;
+  #nextSlotOffset = FIRST_SLOT_OFFSET;
 
   constructor(cluster: Cluster) {
     const { config, onError } = cluster.context;
@@ -65,8 +65,8 @@ export class ResultRecord {
     this.#expectedRecord = undefined;
     if (this.#file !== undefined) {
       const { view, bytes } = this.#file;
-      const offset = this.#offset;
-      this.#offset = offset === FIRST_SLOT ? SECOND_SLOT : FIRST_SLOT;
+      const offset = this.#nextSlotOffset;
+      this.#nextSlotOffset = offset === FIRST_SLOT_OFFSET ? SECOND_SLOT_OFFSET : FIRST_SLOT_OFFSET;
       view.setFloat64(offset + POSITION_OFFSET, logPosition, true);
       view.setFloat64(offset + TIME_OFFSET, time, true);
       view.setInt32(offset + HASH_OFFSET, hash, true);
@@ -98,7 +98,7 @@ export class ResultRecord {
       ]),
     );
     // Invalidate both slots: the next record has the same position, so a restart could pick the stale record.
-    for (const offset of [FIRST_SLOT, SECOND_SLOT]) {
+    for (const offset of [FIRST_SLOT_OFFSET, SECOND_SLOT_OFFSET]) {
       this.#file?.view.setInt32(offset + CHECKSUM_OFFSET, ~checksumOf(this.#file.bytes, offset), true);
     }
   }
@@ -131,7 +131,7 @@ export function newestRecord(
 ): { logPosition: number; time: number; hash: number } | undefined {
   const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
   const slots = skipFormatHeaders(FORMAT_HEADER, bytes, path);
-  return (slots?.length === FILE_LENGTH - FORMAT_HEADER_LENGTH ? [FIRST_SLOT, SECOND_SLOT] : [])
+  return (slots?.length === FILE_LENGTH - FORMAT_HEADER_LENGTH ? [FIRST_SLOT_OFFSET, SECOND_SLOT_OFFSET] : [])
     .filter((offset) => view.getInt32(offset + CHECKSUM_OFFSET, true) === checksumOf(bytes, offset))
     .map((offset) => ({
       logPosition: view.getFloat64(offset + POSITION_OFFSET, true),

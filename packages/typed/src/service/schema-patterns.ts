@@ -32,16 +32,16 @@ export async function checkPatterns(rules: Rules, { uncheckedPatterns = [] }: Pa
       withFields`expected an array of RegExp objects, such as [/^a+$/], not strings: uncheckedPatterns=${String(uncheckedPatterns)}`,
     );
   }
-  const skipped = new Set(uncheckedPatterns.map(String));
+  const patternsToSkip = new Set(uncheckedPatterns.map(String));
   const visited = new Set<unknown>();
   // Check the newest version first, so that the error names that version if it still has the pattern.
   for (const each of versionsOf(rules).reverse()) {
     for (const [kind, name, schema] of schemasOf(each)) {
       for (const pattern of patternsOf(schema, visited)) {
-        if (skipped.has(String(pattern)) || !REPEATED_GROUP.test(pattern.source)) {
+        if (patternsToSkip.has(String(pattern)) || !REPEATED_GROUP.test(pattern.source)) {
           continue;
         }
-        skipped.add(String(pattern));
+        patternsToSkip.add(String(pattern));
         // Import lazily, because most services and all clients never need the analysis libraries.
         const { isExponential } = await import('./exponential-patterns.ts');
         if (isExponential(pattern)) {
@@ -96,14 +96,14 @@ function* patternsIn(value: unknown, visited: Set<unknown>, deferred: (() => unk
     yield* arkTypeNodePatterns(value as ArkTypeNode, visited);
   } else {
     // Zod 4 hides its definition in a property that is not enumerable.
-    const holder = (value as { _zod?: { def?: object } })._zod?.def ?? (value as object);
-    for (const key of Reflect.ownKeys(holder)) {
-      const { get, value: member, enumerable } = Object.getOwnPropertyDescriptor(holder, key) ?? {};
+    const definition = (value as { _zod?: { def?: object } })._zod?.def ?? (value as object);
+    for (const key of Reflect.ownKeys(definition)) {
+      const { get, value: member, enumerable } = Object.getOwnPropertyDescriptor(definition, key) ?? {};
       const lazy = get ?? (LAZY_KEYS.includes(key) && typeof member === 'function' ? member : undefined);
       if (lazy === undefined) {
         yield* patternsIn(member, visited, deferred);
       } else if (enumerable && !IGNORED_GETTERS.includes(key)) {
-        deferred.push(() => resolve(holder, lazy));
+        deferred.push(() => resolveLazySchema(definition, lazy));
       }
     }
   }
@@ -114,9 +114,9 @@ function isRegExp(value: unknown): value is RegExp {
   return Object.prototype.toString.call(value) === '[object RegExp]';
 }
 
-function resolve(holder: object, lazy: () => unknown): unknown {
+function resolveLazySchema(definition: object, lazy: () => unknown): unknown {
   try {
-    return lazy.call(holder);
+    return lazy.call(definition);
   } catch {
     return undefined; // The schema depends on the input, so its patterns can't be found in advance.
   }

@@ -13,7 +13,10 @@ import {
 import type { Queries } from './queries.ts';
 import { INVALID_MESSAGE } from './validation.ts';
 
-const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and topic reads that use no named consumer');
+const READ_ONLY_FAILURE = failure(
+  'READ_ONLY',
+  'a standby serves only queries, and topic reads that use no named consumer',
+);
 const STARTING_FAILURE = failure('TOO_STALE', 'the standby has not caught up since it started');
 
 /** Responds to a query on a standby. @returns undefined while a long poll is pending. */
@@ -31,7 +34,7 @@ export function respondAtStandby(
     return INVALID_MESSAGE;
   }
   if (![QUERY, STATUS].includes(request.type)) {
-    return READ_ONLY;
+    return READ_ONLY_FAILURE;
   }
   const outcome = queries.respond(session, request, query);
   return outcome && { code: null, result: standbyOutcomeFields({ ageMs, outcome }) };

@@ -20,9 +20,9 @@ const RESUME_TIMER_ID = -1;
  * How many postponed timers run per log entry. It is small, so that the leader can report low disk space again before
  * the timers use up the disk reserve.
  */
-const RESUMED_PER_ENTRY = 8;
+const MAX_RESUMED_TIMERS_PER_ENTRY = 8;
 /** The base retry delay for a timer whose topic is full. It grows by 1 ms per timer, to avoid flooding the log. */
-const CAPACITY_WAIT_MS = 1000;
+const TOPIC_FULL_RETRY_MS = 1000;
 
 type TimerRunner = (name: string, input: unknown) => Execution;
 
@@ -39,7 +39,7 @@ export function onTimerEvent(dependencies: RequestDependencies, timerId: number,
     if (timers.find(timerId) !== undefined) {
       postponedTimers.add(timerId);
     }
-    resume(dependencies, timerId === RESUME_TIMER_ID ? RESUMED_PER_ENTRY : 1, run);
+    runPostponedTimers(dependencies, timerId === RESUME_TIMER_ID ? MAX_RESUMED_TIMERS_PER_ENTRY : 1, run);
   } else {
     runOrPostpone(dependencies, timerId, run);
   }
@@ -56,7 +56,7 @@ function scheduleResume({ cluster, executor, replies, state }: RequestDependenci
   }
 }
 
-function resume(dependencies: RequestDependencies, maxCount: number, run: TimerRunner): void {
+function runPostponedTimers(dependencies: RequestDependencies, maxCount: number, run: TimerRunner): void {
   const { postponedTimers, work } = dependencies.state;
   const workEnd = work.total + dependencies.executor.rules.limits.maxWork;
   let count = 0;
@@ -83,10 +83,10 @@ function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: 
     state.postponedTimers.add(timerId);
   } else if (execution.waitsForCapacity) {
     // Reschedule the timer rather than add it to `postponedTimers`, where one full topic would block all the others.
-    const deadline = deadlineOf(cluster, executor.nowMs + CAPACITY_WAIT_MS + state.timers.size);
+    const deadline = deadlineOf(cluster, executor.nowMs + TOPIC_FULL_RETRY_MS + state.timers.size);
     state.timers.set(timerId, timer, heapBytes);
     replies.request(() => cluster.scheduleTimer(timerId, deadline));
   } else {
-    replies.requireSuccess(execution, `the timer ${timer[0]} was dropped`);
+    replies.recordAnyError(execution, `the timer ${timer[0]} was dropped`);
   }
 }

@@ -21,7 +21,7 @@ import { createServiceTopics } from '../topics/service/service-topics.ts';
 import { serveWorkers } from '../topics/service/shared-work.ts';
 import { setTopicsTimer } from '../topics/service/topic-timer.ts';
 import { WaitingReaders } from '../topics/service/waiting-readers.ts';
-import type { Disconnected } from '../topics/store/consumer-sessions.ts';
+import type { DisconnectedInstance } from '../topics/store/consumer-sessions.ts';
 import { recordEntryTime } from '../topics/store/wall-time.ts';
 import type { RequestDependencies } from './executor.ts';
 import type { RequestListener } from './request-listener.ts';
@@ -57,7 +57,7 @@ export class TopicCalls {
     const execute = (): Execution => applyBuiltIn(this.#dependencies, session, name, command);
     const execution = this.#listener.runBuiltIn?.(call, execute) ?? execute();
     if (name === 'aeron.acceptLoss' && execution.outcome.code === null) {
-      this.#listener.onLoss?.();
+      this.#listener.onLossAccepted?.();
     } else if (name === 'aeron.holdFeatureLevel' && execution.outcome.code === null) {
       this.#listener.onSwitch(false);
     } else if (name === 'aeron.delete' || name === 'aeron.removeCaller') {
@@ -85,7 +85,7 @@ export class TopicCalls {
   /** Runs at the end of each log entry, before its responses are sent. Dispatches deliverable messages to workers. */
   beforeResponses(): void {
     recordEntryTime(this.#dependencies.state.scalars, this.#dependencies.executor.nowMs);
-    if (this.#dependencies.state.topics.dueWork.size > 0) {
+    if (this.#dependencies.state.topics.consumersToDispatch.size > 0) {
       serveWorkers(this.#dependencies);
     }
     setTopicsTimer(this.#dependencies);
@@ -99,7 +99,7 @@ export class TopicCalls {
     this.#readers.serveWaiting();
   }
 
-  onSessionClose(sessionId: number, disconnected: readonly Disconnected[]): void {
+  onSessionClose(sessionId: number, disconnected: readonly DisconnectedInstance[]): void {
     this.#readers.onSessionClose(sessionId, disconnected);
   }
 

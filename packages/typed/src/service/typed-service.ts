@@ -69,7 +69,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
    * Whether a snapshot must be taken. Set after an operator accepts a message loss. Also set after an upgrade, so that
    * the next release can drop the previous version's code.
    */
-  let isSnapshotDue = false;
+  let isSnapshotNeeded = false;
   let cluster: Cluster;
   let rules: Rules;
 
@@ -79,20 +79,20 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
      * Installs `doBackgroundWork` only while a snapshot or a version announcement is pending, because a service that
      * has that method never idles.
      */
-    const scheduleWork = (needsSnapshot: boolean): void => {
+    const scheduleBackgroundWork = (needsSnapshot: boolean): void => {
       const next = nextVersion(rules, state);
-      let requestAtNs = Number.NEGATIVE_INFINITY;
-      isSnapshotDue ||= needsSnapshot;
+      let nextSnapshotRequestNs = Number.NEGATIVE_INFINITY;
+      isSnapshotNeeded ||= needsSnapshot;
       service.doBackgroundWork = (nowNs) => {
-        if (isSnapshotDue && nowNs >= requestAtNs) {
-          requestAtNs = nowNs + SNAPSHOT_REQUEST_INTERVAL_NS;
+        if (isSnapshotNeeded && nowNs >= nextSnapshotRequestNs) {
+          nextSnapshotRequestNs = nowNs + SNAPSHOT_REQUEST_INTERVAL_NS;
           cluster.requestSnapshot();
         }
-        if (next !== undefined || announcer.isListed) {
+        if (next !== undefined || announcer.mayHaveAnnouncement) {
           return announcer.poll(next ?? NO_VERSION, nowNs);
         }
         announcer.close();
-        if (!isSnapshotDue) {
+        if (!isSnapshotNeeded) {
           delete service.doBackgroundWork;
         }
         return 0;
@@ -102,8 +102,8 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     requests = new Requests(cluster, state, rules, {
       run: (call, execute) => observer.run(call, execute),
       runTopicQuery: (name, respond) => observer.runTopicQuery(name, respond),
-      onSwitch: scheduleWork,
-      onLoss: () => scheduleWork(true),
+      onSwitch: scheduleBackgroundWork,
+      onLossAccepted: () => scheduleBackgroundWork(true),
       runBuiltIn: (call, execute) => audit.run(call, execute),
       onChange: () => options.onChange?.(state.tables, state.scalars.version),
       onEntryEnd() {
@@ -112,8 +112,8 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
         options.onEntry?.(state, cluster);
         record.onEntry(state.scalars.resultHash);
         observer.onChange();
-        if (service.doBackgroundWork === undefined && announcer.isListed) {
-          scheduleWork(false);
+        if (service.doBackgroundWork === undefined && announcer.mayHaveAnnouncement) {
+          scheduleBackgroundWork(false);
         }
       },
     });
@@ -121,7 +121,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     const observer = new Observer(cluster, state, requests);
     closeables = [announcer, record, observer];
     if (state.scalars.version > 0) {
-      scheduleWork(false);
+      scheduleBackgroundWork(false);
     }
   }
 
@@ -133,7 +133,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       cluster = startedCluster;
       rules = options.rules(cluster);
       state = new ServiceState(cluster.files, options.supportedLevels?.(cluster));
-      isSnapshotDue = false;
+      isSnapshotNeeded = false;
       if (snapshot !== undefined) {
         await loadState(state, snapshot, rules, cluster);
       }
@@ -160,7 +160,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       }
     },
     onTakeSnapshot() {
-      isSnapshotDue = false;
+      isSnapshotNeeded = false;
       requests.validation.onSnapshot();
       return { inBackground: state.snapshot(), maxMessageLength: MAX_SNAPSHOT_MESSAGE_LENGTH };
     },
@@ -195,8 +195,9 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, supportedLevels: Supp
  * command in it could carry many invalid requests into the log.
  */
 export function decodeMessage({ bytes }: AtomicBuffer, offset: number, length: number): unknown {
-  const isLongList = length > MAX_LIST_LENGTH + LIST_SLACK_LENGTH && batchCallCount(bytes, offset, offset + length) > 1;
-  return isLongList ? undefined : decodeBounded(bytes.subarray(offset, offset + length));
+  const isOversizedBatch =
+    length > MAX_LIST_LENGTH + LIST_SLACK_LENGTH && batchCallCount(bytes, offset, offset + length) > 1;
+  return isOversizedBatch ? undefined : decodeBounded(bytes.subarray(offset, offset + length));
 }
 
 /** Decodes a call. If its input (the last field) has too many values, only the other fields are decoded. */

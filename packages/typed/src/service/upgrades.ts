@@ -17,18 +17,18 @@ import {
 } from '@aeron/service-protocol/internal';
 import { identityOf } from '../machine/identity.ts';
 import { claimServiceTopics } from '../topics/service/service-topics.ts';
-import { configureEvents } from '../topics/service/topic-commands.ts';
+import { configureEventsTopic } from '../topics/service/topic-commands.ts';
 import { checkPermission } from './administration.ts';
 import { Executor, type RequestDependencies } from './executor.ts';
-import { respondToEarlyHellos } from './hellos.ts';
+import { respondToDeferredHellos } from './hellos.ts';
 import type { RequestListener } from './request-listener.ts';
-import { agreedLevel, announcedVersions, isAgreed, NO_VERSION, requireRules } from './versions.ts';
+import { agreedFeatureLevel, announcedVersions, isAnnouncedByAllVoters, NO_VERSION, requireRules } from './versions.ts';
 
 export class Upgrades {
   readonly #dependencies: RequestDependencies;
   readonly #listener: RequestListener;
   readonly #newestRules: Rules;
-  readonly #endEntry: () => void;
+  readonly #finishLogEntry: () => void;
   #isMigrating = false;
 
   /**
@@ -39,7 +39,7 @@ export class Upgrades {
     this.#dependencies = dependencies;
     this.#listener = listener;
     this.#newestRules = newest;
-    this.#endEntry = endEntry;
+    this.#finishLogEntry = endEntry;
   }
 
   /** A migration runs in steps. The log entry that started it is not complete until it ends, so later entries wait. */
@@ -61,7 +61,7 @@ export class Upgrades {
       scalars.diskBytes = first.diskBytes;
       scalars.reserveBytes = first.reserveBytes;
       tables.declare(rules.tables);
-      this.#begin(new Executor(this.#dependencies, rules), schemaHash);
+      this.#activateVersion(new Executor(this.#dependencies, rules), schemaHash);
       this.#listener.onSwitch(false);
     }
   }
@@ -71,7 +71,8 @@ export class Upgrades {
     const { memberId, fromVersion, version, needsActivation, featureLevel } = announcement;
     const { cluster, state } = this.#dependencies;
     const { announcements, scalars } = state;
-    const hasVersion = fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion);
+    const isNewVersionAnnounced =
+      fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion);
     if (session.keyRole === 'replica') {
       return; // a standby also announces its version, but an upgrade does not wait for standbys
     }
@@ -82,11 +83,11 @@ export class Upgrades {
       // Use `asQuery`, so that this report does not count as a failure of the log entry. Such a failure delays all
       // responses until the members agree on it, and any client could trigger this one.
       cluster.asQuery(() => cluster.reportFailure(`version announcement ignored: ${problem}: ${details}`));
-    } else if (hasVersion || featureLevel > scalars.featureLevel) {
-      const accepted = hasVersion ? announcement : { ...announcement, ...NO_VERSION, featureLevel };
+    } else if (isNewVersionAnnounced || featureLevel > scalars.featureLevel) {
+      const accepted = isNewVersionAnnounced ? announcement : { ...announcement, ...NO_VERSION, featureLevel };
       announcements.set(memberId, { sessionId: session.id, announcement: accepted });
-      this.#raiseLevel(accepted);
-      if (hasVersion && !needsActivation && isAgreed(announcement, announcedVersions(state))) {
+      this.#raiseFeatureLevel(accepted);
+      if (isNewVersionAnnounced && !needsActivation && isAnnouncedByAllVoters(announcement, announcedVersions(state))) {
         this.#upgrade(announcement, () => undefined);
       }
     } else {
@@ -101,7 +102,7 @@ export class Upgrades {
     const respond = (outcome: Outcome): void => replies.respond(session, id, outcome);
     const permission = checkPermission(this.#dependencies, session, 'activate');
     const announced = announcedVersions(state).filter((each) => each.version === version);
-    const agreed = announced.find((each) => isAgreed(each, announced));
+    const agreed = announced.find((each) => isAnnouncedByAllVoters(each, announced));
     if (permission.code !== null || version === scalars.version) {
       respond(permission);
     } else if (version > 0 && version === scalars.failedVersion) {
@@ -119,10 +120,10 @@ export class Upgrades {
     }
   }
 
-  #raiseLevel(latest: Announcement): void {
+  #raiseFeatureLevel(latest: Announcement): void {
     const { announcements, supportedLevels, scalars } = this.#dependencies.state;
     const allAnnounced = Array.from(announcements.values(), ({ announcement }) => announcement);
-    const level = agreedLevel(latest, allAnnounced);
+    const level = agreedFeatureLevel(latest, allAnnounced);
     if (level > scalars.featureLevel && !scalars.isFeatureLevelHeld) {
       requireFeatureLevel(supportedLevels, level);
       scalars.featureLevel = level;
@@ -144,25 +145,25 @@ export class Upgrades {
     const execution = yield* executor.migrate();
     announcements.clear();
     const consequence = `version ${version} will never be activated; deploy a fix with a higher version number. Its migration failed`;
-    if (this.#dependencies.replies.requireSuccess(execution, consequence)) {
-      this.#begin(executor, schemaHash);
+    if (this.#dependencies.replies.recordAnyError(execution, consequence)) {
+      this.#activateVersion(executor, schemaHash);
     } else {
       scalars.failedVersion = version;
     }
     onEnd(execution.outcome);
     this.#listener.onSwitch(true);
     this.#isMigrating = false;
-    this.#endEntry();
+    this.#finishLogEntry();
   }
 
-  #begin(executor: Executor, schemaHash: string): void {
+  #activateVersion(executor: Executor, schemaHash: string): void {
     const { scalars, topics } = this.#dependencies.state;
     this.#dependencies.executor = executor;
     scalars.version = executor.rules.version;
     scalars.schemaHash = schemaHash;
-    configureEvents(this.#dependencies);
+    configureEventsTopic(this.#dependencies);
     claimServiceTopics(topics, executor);
-    respondToEarlyHellos(this.#dependencies);
+    respondToDeferredHellos(this.#dependencies);
     this.#listener.onChange();
   }
 }

@@ -29,8 +29,8 @@ export function validInputOf(
 ): unknown {
   try {
     return host === undefined
-      ? outputOf(schema, input, maxInputValues)
-      : runWithTimeout(host, input, () => outputOf(schema, input, maxInputValues));
+      ? copyAndValidate(schema, input, maxInputValues)
+      : runWithTimeout(host, input, () => copyAndValidate(schema, input, maxInputValues));
   } catch (error) {
     return reject('INVALID_INPUT', errorMessageOf(error));
   }
@@ -46,7 +46,7 @@ export function requireWithinTimeout(host: Interrupter, schema: Schema, input: u
   }
   const attempt = (): void => {
     try {
-      outputOf(schema, input, maxInputValues);
+      copyAndValidate(schema, input, maxInputValues);
     } catch {
       // Ignore the error. Only the duration matters, because the active version decides whether the input is valid.
     }
@@ -58,7 +58,7 @@ export function requireWithinTimeout(host: Interrupter, schema: Schema, input: u
   }
 }
 
-function outputOf(schema: Schema, input: unknown, maxInputValues: number | undefined): unknown {
+function copyAndValidate(schema: Schema, input: unknown, maxInputValues: number | undefined): unknown {
   // The copy also ensures that byte arrays in the input no longer point into the log buffer.
   const copy = inputCopier.copy(input, 'input', MAX_VALUE_LENGTH);
   const mayHaveChanged = maxInputValues !== undefined && requireBoundedValidation(schema, copy, maxInputValues);

@@ -41,19 +41,19 @@ import { rejectionOfStep } from '../topics/service/sink-step.ts';
 import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 
 /** The per-session rate limit for requests that may enter the log without any permission, such as HELLO. */
-const TOLERATED_INTERVAL_NS = 1e9;
-const TOLERATED_BURST_COUNT = 8;
+const TOKEN_REFILL_INTERVAL_NS = 1e9;
+const TOKEN_BUCKET_SIZE = 8;
 /** The fraction of the disk reserve that one caller's consumer calls may use. Its other calls get the same again. */
-const RESERVE_FRACTION = 1 / 32;
+const CALLER_RESERVE_FRACTION = 1 / 32;
 
 export const INVALID_MESSAGE = failure(
   'INVALID_MESSAGE',
   'the message does not match the envelope format of typed services',
 );
 
-const DISK_FULL = notLogged(failure('DISK_FULL', DISK_FULL_TEXT));
+const DISK_FULL = markAsNotLogged(failure('DISK_FULL', DISK_FULL_TEXT));
 /** The built-in consumer calls that can free disk space, because they allow retention to delete messages. */
-const FREEING_ROWS: readonly CallRow[] = [BUILT_IN_CALLS['aeron.reset'], BUILT_IN_CALLS['aeron.dropConsumer']];
+const SPACE_FREEING_CALLS: readonly CallRow[] = [BUILT_IN_CALLS['aeron.reset'], BUILT_IN_CALLS['aeron.dropConsumer']];
 const RATE_LIMITED = failure('LIMIT_REACHED', 'this session registers clients too often');
 
 type ValidationDecision =
@@ -80,12 +80,12 @@ export class Validation {
   readonly #newestRules: Rules;
   readonly #respondToQuery: QueryResponder;
   /** Each session's token bucket for requests that need no permission, stored as the time when it is full again. */
-  readonly #rateLimitNs = new WeakMap<ClientSession, number>();
+  readonly #bucketFullAtNs = new WeakMap<ClientSession, number>();
   /**
    * The bytes that each caller added to the log while the disk was full. Consumer calls have a separate quota, so that
    * they can't use up the quota for calls that delete data.
    */
-  #reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
+  #diskReserveQuotas = { consuming: new CallerQuotas(), other: new CallerQuotas() };
 
   constructor(dependencies: RequestDependencies, newest: Rules, respondToQuery: QueryResponder) {
     this.#newestRules = newest;
@@ -94,13 +94,13 @@ export class Validation {
   }
 
   get reserveUsage(): Usage {
-    const { consuming, other } = this.#reserveLog;
-    return highestUsageOf(consuming.usage(this.#reserveLimit), [other.usage(this.#reserveLimit)]);
+    const { consuming, other } = this.#diskReserveQuotas;
+    return highestUsageOf(consuming.usage(this.#reserveBytesPerCaller), [other.usage(this.#reserveBytesPerCaller)]);
   }
 
   /** Resets the quotas of the disk reserve, because the log before a snapshot can be deleted. */
   onSnapshot(): void {
-    this.#reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
+    this.#diskReserveQuotas = { consuming: new CallerQuotas(), other: new CallerQuotas() };
   }
 
   /** Whether a message in the log should have been rejected. If so, the leader validates its caller's next messages. */
@@ -143,7 +143,7 @@ export class Validation {
         responses.push({ id, outcome: this.#respondToQuery(session, decision.request) });
       } else if (
         decision.kind === 'responded' ||
-        (decision.kind === 'tolerated' && !this.#tryTolerate(session, length))
+        (decision.kind === 'tolerated' && !this.#tryAdmitWithoutPermission(session, length))
       ) {
         responses.push({ id, outcome: decision.outcome });
       } else {
@@ -168,9 +168,9 @@ export class Validation {
   /** Yields a decision for each request of a message, until the checks exceed `maxWork`. */
   *#decideAll(session: ClientSession, message: unknown) {
     const { executor, state } = this.#dependencies;
-    const workEnd = state.work.total + executor.rules.limits.maxWork;
+    const maxTotalWork = state.work.total + executor.rules.limits.maxWork;
     for (const each of requestsOf(message)) {
-      if (state.work.total > workEnd) {
+      if (state.work.total > maxTotalWork) {
         return;
       }
       const decoded = decodeRequest(each);
@@ -216,7 +216,8 @@ export class Validation {
       return { kind: 'responded', outcome: client === undefined ? clientExpired(clientId) : undefined };
     }
     const stored = state.clients.responseOf(client, id);
-    const hasKey = idempotencyKey !== null && state.keys.get({ owner: identity }, idempotencyKey) !== undefined;
+    const isIdempotencyKeyKnown =
+      idempotencyKey !== null && state.keys.get({ owner: identity }, idempotencyKey) !== undefined;
     const isBuiltIn = isBuiltInCommand(name);
     const outcome = isBuiltIn
       ? checkBuiltIn(this.#dependencies, session, name, command)
@@ -226,7 +227,7 @@ export class Validation {
       return {
         kind: 'entitled',
         row: isBuiltIn ? BUILT_IN_CALLS[name] : undefined,
-        isRetry: stored !== undefined || hasKey,
+        isRetry: stored !== undefined || isIdempotencyKeyKnown,
       };
     }
     // Resend only small stored responses, to prevent amplification attacks. Otherwise the outcome is reported as
@@ -234,7 +235,7 @@ export class Validation {
     if (stored !== undefined && stored.length <= MAX_LIST_LENGTH) {
       return { kind: 'responded', outcome: unpackOutcome(stored) };
     }
-    return { kind: hasKey ? 'tolerated' : 'responded', outcome: notLogged(outcome) };
+    return { kind: isIdempotencyKeyKnown ? 'tolerated' : 'responded', outcome: markAsNotLogged(outcome) };
   }
 
   /**
@@ -253,10 +254,12 @@ export class Validation {
     if (isMember(session)) {
       return undefined;
     }
-    const quotas = row?.permission === 'consume' ? this.#reserveLog.consuming : this.#reserveLog.other;
-    const usage = quotas.usageOf(identityOf(session), this.#reserveLimit);
+    const quotas = row?.permission === 'consume' ? this.#diskReserveQuotas.consuming : this.#diskReserveQuotas.other;
+    const usage = quotas.usageOf(identityOf(session), this.#reserveBytesPerCaller);
     if (usage.used >= usage.limit) {
-      return notLogged(failure('DISK_FULL', `the disks are nearly full: ${formatUsage('reserveLogBytes', usage)}`));
+      return markAsNotLogged(
+        failure('DISK_FULL', `the disks are nearly full: ${formatUsage('reserveLogBytes', usage)}`),
+      );
     }
     quotas.add(identityOf(session), length);
     return undefined;
@@ -267,24 +270,24 @@ export class Validation {
     if (row === undefined) {
       return !(request?.type === COMMAND && executor.wouldShrink(request.name, request.input, identityOf(session)));
     }
-    const isConsuming = row.permission === 'consume' && !FREEING_ROWS.includes(row);
+    const isConsuming = row.permission === 'consume' && !SPACE_FREEING_CALLS.includes(row);
     return needsFreeDisk(row) || (isConsuming && state.scalars.diskLevel === DISK_EXHAUSTED);
   }
 
-  get #reserveLimit(): number {
-    return Math.floor(RESERVE_FRACTION * this.#dependencies.state.scalars.reserveBytes);
+  get #reserveBytesPerCaller(): number {
+    return Math.floor(CALLER_RESERVE_FRACTION * this.#dependencies.state.scalars.reserveBytes);
   }
 
-  #tryTolerate(session: ClientSession, length: number): boolean {
+  #tryAdmitWithoutPermission(session: ClientSession, length: number): boolean {
     return length <= MAX_LIST_LENGTH && this.#tryAcquireToken(session);
   }
 
   #tryAcquireToken(session: ClientSession): boolean {
     const nowNs = this.#dependencies.cluster.aeron.platform.clock.nanoTime();
-    const rateLimitNs = Math.max(this.#rateLimitNs.get(session) ?? nowNs, nowNs) + TOLERATED_INTERVAL_NS;
-    const isAllowed = rateLimitNs <= nowNs + TOLERATED_BURST_COUNT * TOLERATED_INTERVAL_NS;
+    const bucketFullAtNs = Math.max(this.#bucketFullAtNs.get(session) ?? nowNs, nowNs) + TOKEN_REFILL_INTERVAL_NS;
+    const isAllowed = bucketFullAtNs <= nowNs + TOKEN_BUCKET_SIZE * TOKEN_REFILL_INTERVAL_NS;
     if (isAllowed) {
-      this.#rateLimitNs.set(session, rateLimitNs);
+      this.#bucketFullAtNs.set(session, bucketFullAtNs);
     }
     return isAllowed;
   }
@@ -294,6 +297,6 @@ function requestsOf(message: unknown): readonly unknown[] {
   return isList(message) && message.length <= MAX_LIST_COUNT ? message : [message];
 }
 
-function notLogged(rejected: Failure): Failure {
+function markAsNotLogged(rejected: Failure): Failure {
   return { ...rejected, data: NOT_LOGGED };
 }

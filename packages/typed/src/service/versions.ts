@@ -56,14 +56,14 @@ export function announcedVersions({ announcements }: ServiceState): Announcement
 }
 
 /** The highest feature level that all voters announced; 0 if any voter announced no level or a different voter list. */
-export function agreedLevel({ voterIds }: Announcement, all: readonly Announcement[]): number {
+export function agreedFeatureLevel({ voterIds }: Announcement, all: readonly Announcement[]): number {
   const matching = all.filter((other) => other.voterIds.join() === voterIds.join());
   const levels = voterIds.map((id) => matching.find(({ memberId }) => memberId === id)?.featureLevel ?? 0);
   return levels.length === 0 ? 0 : Math.min(...levels);
 }
 
 /** Whether all voters listed in `latest` made the same announcement, as an upgrade requires. Standbys don't count. */
-export function isAgreed(latest: Announcement, all: readonly Announcement[]): boolean {
+export function isAnnouncedByAllVoters(latest: Announcement, all: readonly Announcement[]): boolean {
   const contentOf = ({ voterIds, fromVersion, version, schemaHash, needsActivation }: Announcement): string =>
     JSON.stringify([voterIds, fromVersion, version, schemaHash, needsActivation]);
   return latest.voterIds.every((id) =>
@@ -87,7 +87,7 @@ export async function loadState(state: ServiceState, snapshot: Chunks, newest: R
   const undeclared = state.tables.namesWithRows().filter((name) => !rules.tables.has(name));
   if (undeclared.length > 0) {
     const details = withFields`tables=${printable(undeclared.join())} version=${rules.version} declaredTables=${[...rules.tables.keys()].join() || 'none'}`;
-    rejectChange(
+    rejectCodeChange(
       cluster,
       withFields`the snapshot contains rows in tables that the deployed service version does not declare: ${details}`,
       'Restore these tables in the definition. To rename or drop a table, move or delete its rows in a new version with upgrade()',
@@ -96,7 +96,7 @@ export async function loadState(state: ServiceState, snapshot: Chunks, newest: R
 }
 
 /** @throws AgentTerminationError unless the member accepts changed code, as it does during development. */
-function rejectChange({ context }: Cluster, change: MessageText, advice: string): void {
+function rejectCodeChange({ context }: Cluster, change: MessageText, advice: string): void {
   if (!context.config.acceptsChangedCode) {
     throw new AgentTerminationError(withFields`${change}. ${advice}`);
   }
@@ -123,7 +123,7 @@ export function requireRules(newest: Rules, version: number, schemaHash: string,
   }
   if (schemaHash !== schemaHashOf(rules)) {
     const change = withFields`the ${schemaHashDifferences(rules, schemaHash).join(' and ')} of this service version changed after it was activated: ${details}`;
-    rejectChange(
+    rejectCodeChange(
       cluster,
       change,
       'Restore the earlier definitions, and make the change in a new version with upgrade()',

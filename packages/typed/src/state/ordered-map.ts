@@ -74,9 +74,13 @@ export class Index {
   }
 
   replace(before: Entry | undefined, after: Entry | undefined): void {
-    const isAdded = after !== undefined && this.#covers(after.value);
+    const isAdded = after !== undefined && this.#hasIndexedFields(after.value);
     this.#changeCount++;
-    if (before !== undefined && this.#covers(before.value) && !(isAdded && this.#compare(before, after) === 0)) {
+    if (
+      before !== undefined &&
+      this.#hasIndexedFields(before.value) &&
+      !(isAdded && this.#compare(before, after) === 0)
+    ) {
       this.#tree.delete(before);
     }
     if (isAdded) {
@@ -86,7 +90,7 @@ export class Index {
 
   /** For a unique index, finds an entry that has the same indexed fields as `value` but a different key. */
   findConflict(key: TableKey, value: unknown): Entry | undefined {
-    if (!this.spec.isUnique || !this.#covers(value)) {
+    if (!this.spec.isUnique || !this.#hasIndexedFields(value)) {
       return undefined;
     }
     const [match] = this.range(this.#fields.map(({ name }) => (value as Row)[name] as TableKey));
@@ -134,7 +138,7 @@ export class Index {
     return { value, order: (isExclusive ? -side : side) * Number.POSITIVE_INFINITY, fieldCount: values.length };
   }
 
-  #covers(value: unknown): boolean {
+  #hasIndexedFields(value: unknown): boolean {
     for (const { name } of this.#fields) {
       const field: unknown = (value as Row | null)?.[name];
       const type = typeof field;
@@ -146,7 +150,7 @@ export class Index {
   }
 }
 
-const BY_ORDER: IndexSpec = { fields: [], isUnique: false };
+const INSERTION_ORDER_INDEX: IndexSpec = { fields: [], isUnique: false };
 
 export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<Key, Value>> {
   /** The indexes, by name. The code that adds an index must also fill it with the existing entries. */
@@ -154,7 +158,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
   /** The sum of `heapBytes` over all entries. */
   heapBytes = 0;
   #byKey = new BTree<Key, Entry<Key, Value>>(undefined, compareValues, NODE_SIZE);
-  #byOrder = new Index(BY_ORDER);
+  #byOrder = new Index(INSERTION_ORDER_INDEX);
   #nextOrder = 0;
 
   get size(): number {
@@ -170,7 +174,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
   }
 
   set(key: Key, value: Value, heapBytes = 0): void {
-    this.replace(...this.changeOf(key, value, heapBytes));
+    this.replace(...this.prepareSet(key, value, heapBytes));
   }
 
   /** Deletes a key. @returns its previous value. */
@@ -181,7 +185,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
   }
 
   /** Returns the entries before and after a `set` with these arguments, without changing the map. */
-  changeOf(
+  prepareSet(
     key: Key,
     value: Value,
     heapBytes: number,

@@ -42,7 +42,7 @@ import {
   writeSections,
 } from '../machine/sections.ts';
 import { topicUsage } from '../topics/service/topic-usage.ts';
-import type { Disconnected } from '../topics/store/consumer-sessions.ts';
+import type { DisconnectedInstance } from '../topics/store/consumer-sessions.ts';
 import { topicLoaderOf, topicSections } from '../topics/store/topic-snapshot.ts';
 import type { TopicFiles } from '../topics/store/topics.ts';
 import { Topics } from '../topics/store/topics.ts';
@@ -55,7 +55,7 @@ export type StoredTimer = readonly [name: string, input?: unknown];
 export const TIMER_LENGTH = 512;
 const copier = new FrozenCopier('state', updateCrc32);
 
-const SCALARS = storedCodec<Partial<ServiceState['scalars']>>({
+const SCALARS_CODEC = storedCodec<Partial<ServiceState['scalars']>>({
   featureLevel: 'featureLevel',
   isFeatureLevelHeld: 'isFeatureLevelHeld',
   version: 'version',
@@ -147,7 +147,7 @@ export class ServiceState {
       ([sessionId, hello]) => [sessionId, requestFields(hello)] as const,
     );
     return writeSections([
-      [['scalars'], Object.entries(SCALARS.encode(this.scalars))],
+      [['scalars'], Object.entries(SCALARS_CODEC.encode(this.scalars))],
       [['timers'], this.timers.frozen()],
       [['postponedTimers'], [...this.postponedTimers].entries()],
       [['announcements'], announcements],
@@ -188,7 +188,7 @@ export class ServiceState {
     };
   }
 
-  onSessionClose(sessionId: number): Disconnected[] {
+  onSessionClose(sessionId: number): DisconnectedInstance[] {
     this.earlyHellos.delete(sessionId);
     for (const [memberId, announced] of this.announcements) {
       if (announced.sessionId === sessionId) {
@@ -205,7 +205,7 @@ export class ServiceState {
           if (name === 'featureLevel' && value !== 0) {
             requireFeatureLevel(this.supportedLevels, value);
           }
-          Object.assign(this.scalars, SCALARS.decode({ [name]: value }));
+          Object.assign(this.scalars, SCALARS_CODEC.decode({ [name]: value }));
         };
       case 'timers':
         return (timerId, [name, storedInput]: StoredTimer) => {
@@ -233,12 +233,12 @@ export class ServiceState {
       case 'table':
         return this.tables.loader(String(detail));
       default:
-        return topicLoaderOf(this.topics, kind) ?? rejectSection(kind);
+        return topicLoaderOf(this.topics, kind) ?? throwUnknownSection(kind);
     }
   }
 }
 
-function rejectSection(kind: string): never {
+function throwUnknownSection(kind: string): never {
   throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the snapshot has an unknown section: name=${kind}`);
 }
 
@@ -260,7 +260,7 @@ export interface RegisteredClient {
   readonly responses: RecordQueue;
 }
 
-type StoredCaller = readonly [
+type StoredClient = readonly [
   identity: string,
   secret: number,
   oldestPendingId: number,
@@ -278,7 +278,7 @@ class RegisteredClients {
    */
   readonly #idsByIdentity = new Map<string, Set<number>>();
   /** The most recently active client. It is already last in `#clients`, so further activity need not move it. */
-  #lastActive: RegisteredClient | undefined;
+  #lastActiveClient: RegisteredClient | undefined;
 
   constructor(work: WorkMeter) {
     this.#work = work;
@@ -298,7 +298,7 @@ class RegisteredClients {
     ];
   }
 
-  readonly load: RowLoader<number, StoredCaller> = (
+  readonly load: RowLoader<number, StoredClient> = (
     clientId,
     [identity, secret, oldestPendingId, timeMs, lastPublishId],
   ) => {
@@ -332,7 +332,7 @@ class RegisteredClients {
     if (client === undefined) {
       return undefined;
     }
-    if (client.timeMs !== nowMs && client !== this.#lastActive) {
+    if (client.timeMs !== nowMs && client !== this.#lastActiveClient) {
       this.#remove(clientId, client);
       this.#append(clientId, client);
     }
@@ -394,13 +394,13 @@ class RegisteredClients {
         return;
       }
       this.#remove(clientId, client);
-      this.#lastActive = undefined; // this reference must not keep an evicted client's responses in memory
+      this.#lastActiveClient = undefined; // this reference must not keep an evicted client's responses in memory
       this.quotas.add(client.identity, -QUEUE_OVERHEAD - client.responses.memoryLength);
     }
   }
 
   #append(clientId: number, client: RegisteredClient): void {
-    this.#lastActive = client;
+    this.#lastActiveClient = client;
     this.#clients.set(clientId, client);
     const ids = this.#idsByIdentity.get(client.identity) ?? new Set();
     this.#idsByIdentity.set(client.identity, ids.add(clientId));

@@ -16,13 +16,13 @@ import { type Entry, Index, OrderedMap } from './ordered-map.ts';
 
 const MAX_ROW_LENGTH = 16 * 1024 ** 2;
 /** The heap overhead of a row. All members must use the same value, so it assumes that each table has two indexes. */
-const ROW_LENGTH = 144;
+const ROW_OVERHEAD_BYTES = 144;
 const MAX_KEY_LENGTH = 64 * 1024;
 const ROWS_PER_INDEX_STEP = 2000;
 const BOUND_NAMES = ['gt', 'gte', 'lt', 'lte', 'reverse'];
 /** `change` passes these 64 KiB of arguments to test for free stack space. V8 needs 40 KiB to compile a function. */
 const STACK_PROBE = Array<number>(8192).fill(0);
-const CHANGES_PER_PROBE = 16;
+const CHANGES_PER_STACK_PROBE = 16;
 const copier = new FrozenCopier('state', updateCrc32);
 const readCopier = new FrozenCopier('handler');
 
@@ -45,7 +45,7 @@ export class TableStore {
   /** The newest entry of the undo log. */
   #lastChange: Change | undefined;
   #changeCount = 0;
-  #isOpen = false;
+  #isTransactionOpen = false;
 
   constructor(work: WorkMeter) {
     this.work = work;
@@ -53,7 +53,7 @@ export class TableStore {
 
   /** Returns the tables with these names, as the frozen object that handlers receive. */
   view(names: Iterable<string>): Readonly<Record<string, ManagedTable>> {
-    return Object.freeze(Object.fromEntries(Array.from(names, (name) => [name, this.#table(name)])));
+    return Object.freeze(Object.fromEntries(Array.from(names, (name) => [name, this.#getOrCreateTable(name)])));
   }
 
   namesWithRows(): string[] {
@@ -76,7 +76,7 @@ export class TableStore {
    */
   declare(specs: TableSpecs): void {
     for (const [tableName, indexSpecs] of specs) {
-      const { indexes, size } = this.#table(tableName).rows;
+      const { indexes, size } = this.#getOrCreateTable(tableName).rows;
       for (const [name, { spec }] of indexes) {
         if (JSON.stringify(spec) !== JSON.stringify(indexSpecs.get(name))) {
           indexes.delete(name);
@@ -92,30 +92,30 @@ export class TableStore {
   *buildIndexes(specs: TableSpecs): Generator<void> {
     for (const [tableName, indexSpecs] of specs) {
       for (const [name, spec] of indexSpecs) {
-        yield* this.#table(tableName).build(name, spec);
+        yield* this.#getOrCreateTable(tableName).build(name, spec);
       }
     }
   }
 
   /** Returns the tables for a snapshot, sorted by name because their creation order can differ between members. */
   sections(): Section[] {
-    return [...this.#tables.keys()].sort().map((name) => [['table', name], this.#table(name).rows.frozen()]);
+    return [...this.#tables.keys()].sort().map((name) => [['table', name], this.#getOrCreateTable(name).rows.frozen()]);
   }
 
   loader(name: string): RowLoader<TableKey, unknown> {
-    const table = this.#table(name);
+    const table = this.#getOrCreateTable(name);
     return (key, row) => table.load(key, row);
   }
 
   begin(): void {
-    this.#isOpen = true;
+    this.#isTransactionOpen = true;
     this.hash = 0;
     this.#changeCount = 0;
   }
 
   /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside a transaction. */
-  requireOpen(operation: string): void {
-    if (!this.#isOpen) {
+  requireTransaction(operation: string): void {
+    if (!this.#isTransactionOpen) {
       const message = `${operation} is allowed only while a command, a timer or a migration runs`;
       throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', message);
     }
@@ -127,7 +127,7 @@ export class TableStore {
    * B-trees.
    */
   change(rows: Rows, hash: number, before: Entry | undefined, after?: Entry): void {
-    if (++this.#changeCount % CHANGES_PER_PROBE === 0) {
+    if (++this.#changeCount % CHANGES_PER_STACK_PROBE === 0) {
       Reflect.apply(Number.isNaN, undefined, STACK_PROBE);
     }
     this.#lastChange = { rows, before, after, previous: this.#lastChange };
@@ -138,7 +138,7 @@ export class TableStore {
 
   commit(): void {
     this.#lastChange = undefined;
-    this.#isOpen = false;
+    this.#isTransactionOpen = false;
   }
 
   rollBack(): void {
@@ -149,7 +149,7 @@ export class TableStore {
     this.commit();
   }
 
-  #table(name: string): ManagedTable {
+  #getOrCreateTable(name: string): ManagedTable {
     const table = this.#tables.get(name) ?? new ManagedTable(this, name, new OrderedMap());
     this.#tables.set(name, table);
     return table;
@@ -196,12 +196,12 @@ class ManagedTable {
     const { hash: keyHash, heapBytes: keyLength } = copier;
     const frozen = this.#frozenCopy(row);
     const hash = mixHashWord(mixHashWord(this.#nameHash, keyHash), copier.hash);
-    const heapBytes = ROW_LENGTH + keyLength + copier.heapBytes;
+    const heapBytes = ROW_OVERHEAD_BYTES + keyLength + copier.heapBytes;
     this.#store.work.spend(workOfBytes(copier.length));
     for (const [name, index] of this.rows.indexes) {
       this.#requireUnique(name, index, storedKey, frozen);
     }
-    const change = this.rows.changeOf(storedKey, frozen, heapBytes);
+    const change = this.rows.prepareSet(storedKey, frozen, heapBytes);
     this.#store.change(this.rows, hash, change[0], change[1]);
   }
 
@@ -260,7 +260,7 @@ class ManagedTable {
     const storedKey = copier.copy(key, 'key', MAX_KEY_LENGTH);
     const keyLength = copier.heapBytes;
     const frozen = this.#frozenCopy(row);
-    const heapBytes = ROW_LENGTH + keyLength + copier.heapBytes;
+    const heapBytes = ROW_OVERHEAD_BYTES + keyLength + copier.heapBytes;
     this.rows.set(storedKey, frozen, heapBytes);
     this.#store.heapBytes += heapBytes;
   }
@@ -290,7 +290,7 @@ class ManagedTable {
 
   /** Validates a key, and leaves its hash in `copier`. @returns the key as it is stored. */
   #beginChange(key: TableKey): TableKey {
-    this.#store.requireOpen('changing a table');
+    this.#store.requireTransaction('changing a table');
     if (typeof key !== 'string' && typeof key !== 'number' && typeof key !== 'bigint') {
       throw new AeronError(
         'INVALID_ARGUMENT',

@@ -21,7 +21,7 @@ import type { TableStore } from '../state/tables.ts';
 
 /** The batch size in bytes. It is small enough for one message, given the simulation's small term length. */
 const BATCH_LENGTH = 4096;
-const WAIT_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 const MAX_STEP_PAUSE_MS = 100;
 const DEFAULT_DURATION_MS = 15_000;
 
@@ -113,7 +113,7 @@ export async function simulateService<S extends Shape>(
       openClient(service.rules, {
         open: (attempt) => cluster.connect({ credentialsSupplier, ...overrides, ...attempt }),
         nowMs: () => cluster.nowMs,
-        timeoutMs: WAIT_MS,
+        timeoutMs: TIMEOUT_MS,
         signal: undefined,
         batchLength: BATCH_LENGTH,
       });
@@ -148,10 +148,14 @@ async function runRandomScenario<S extends Shape>(
   } = options;
   const observer = await connect();
   const clients = await Promise.all(Array.from({ length: step === undefined ? 0 : clientCount }, () => connect()));
-  let isOver = false;
+  let shouldStopClients = false;
   let index = 0;
-  const work = async (client: ServiceClient<S>): Promise<void> => {
-    for (const random = cluster.random.fork(); !isOver; await cluster.advance(1 + random.nextInt(MAX_STEP_PAUSE_MS))) {
+  const runClientSteps = async (client: ServiceClient<S>): Promise<void> => {
+    for (
+      const random = cluster.random.fork();
+      !shouldStopClients;
+      await cluster.advance(1 + random.nextInt(MAX_STEP_PAUSE_MS))
+    ) {
       await step?.(client, random, index++).catch((error) => error instanceof CallError || Promise.reject(error));
     }
   };
@@ -165,16 +169,16 @@ async function runRandomScenario<S extends Shape>(
   };
   const injectFaults = async (): Promise<void> => {
     await Promise.all([cluster.runFaults({ clients: 0, ...(faults && { faults }), durationMs }), rollOut()]);
-    for (const endMs = cluster.nowMs + WAIT_MS; (await observer.status()).version !== service.rules.version; ) {
+    for (const endMs = cluster.nowMs + TIMEOUT_MS; (await observer.status()).version !== service.rules.version; ) {
       if (cluster.nowMs > endMs) {
         throw new Error(`the upgrade did not start: status=${JSON.stringify(await observer.status())}`);
       }
       await cluster.advance(MAX_STEP_PAUSE_MS);
     }
     await cluster.advance(5 * MAX_STEP_PAUSE_MS);
-    isOver = true;
+    shouldStopClients = true;
   };
-  await Promise.all([injectFaults(), ...clients.map(work)]);
+  await Promise.all([injectFaults(), ...clients.map(runClientSteps)]);
   await verify?.(observer);
   await cluster.snapshot();
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands of aeron-typed: those for typed services, and all those of cluster-tool. */
-import { CLUSTER_COMMANDS, type CommandRow, withMark } from '@aeron/cluster/internal-tool';
+import { CLUSTER_COMMANDS, type CommandRow, withMarkFile } from '@aeron/cluster/internal-tool';
 import { compare } from './compare.ts';
 import { inspect } from './inspect.ts';
 import { holdFeatureLevel, setServiceLimit } from './service-commands.ts';
@@ -12,7 +12,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
     usage: '<service> [calls | tables] [name...]',
     doc: 'Prints the past calls or the tables of a typed service, from the files of a member or a backup.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
-    takesPoints: true,
+    acceptsRestorePoints: true,
     run: inspect,
   },
   compare: {
@@ -20,7 +20,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
     usage: '<new-service> [deployed-service]',
     doc: 'Replays the stored log of a typed service with new code, and reports the first difference from the original results.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
-    takesPoints: true,
+    acceptsRestorePoints: true,
     run: compare,
   },
   'set-limit': {
@@ -28,19 +28,19 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
     usage: '<name> <size-or-default>',
     doc: 'Changes a limit of a typed service on all members, such as: set-limit tableMemoryBytes 2g.',
     options: ['timeoutNs'],
-    run: withMark(setServiceLimit),
+    run: withMarkFile(setServiceLimit),
   },
   'hold-feature-level': {
     group: 'Operate a typed service',
     doc: 'Pins the feature level at its current value, so that an upgrade of the @aeron packages can be rolled back.',
     options: ['timeoutNs'],
-    run: withMark((context) => holdFeatureLevel(context, true)),
+    run: withMarkFile((context) => holdFeatureLevel(context, true)),
   },
   'finalize-feature-level': {
     group: 'Operate a typed service',
     doc: 'Unpins the feature level so that it can rise. After that, the members cannot roll back to a release that does not support the new level.',
     options: ['timeoutNs'],
-    run: withMark((context) => holdFeatureLevel(context, false)),
+    run: withMarkFile((context) => holdFeatureLevel(context, false)),
   },
   ...CLUSTER_COMMANDS,
 };

@@ -5,13 +5,13 @@
  */
 
 import type { Cluster } from '@aeron/cluster';
-import { type ClusterToolContext, fail, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
+import { type ClusterToolContext, fail, StoredLog, targetPositionOf } from '@aeron/cluster/internal-tool';
 import { AeronError, EXIT_SUCCESS, withFields } from '@aeron/core/internal';
 import { failureMessage, type Rules, versionsOf } from '@aeron/service-protocol/internal';
 import { Replies } from '../machine/replies.ts';
 import { Executor } from '../service/executor.ts';
 import { formatCall, formatJson, RecordedHashes } from './inspect.ts';
-import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
+import { importRules, type PastCall, type ReplayedService, withReplayedServices } from './replayed-service.ts';
 import type { TypedToolCall } from './tool-call.ts';
 
 export async function compare(
@@ -21,22 +21,23 @@ export async function compare(
   const rules = await importRules(context, newPath);
   const deployedRules = deployedPath === undefined ? undefined : await importRules(context, deployedPath);
   const storedLog = new StoredLog(context);
-  const start = storedLog.startFor(context.settings.fromPosition ?? storedLog.starts[0]?.logPosition ?? 0);
+  const start = storedLog.replayStartFor(context.settings.fromPosition ?? storedLog.starts[0]?.logPosition ?? 0);
   const recordedHashes = new RecordedHashes(context.platform.files, storedLog, start);
-  return withServices(context, async (startService) => {
+  return withReplayedServices(context, async (startService) => {
     const service = await startService(rules, start);
     const deployed = deployedRules && (await startService(deployedRules, start));
     let [callCount, lastCallPosition] = [0, 0];
-    for (const entry of storedLog.entries(start.logPosition, toPositionOf(context))) {
+    for (const entry of storedLog.entries(start.logPosition, targetPositionOf(context))) {
       const { resultHash } = service.state.scalars;
       const calls = await service.apply(entry);
-      const difference = deployed && differenceOf(await deployed.apply(entry), calls, deployed, service);
+      const difference = deployed && describeDifference(await deployed.apply(entry), calls, deployed, service);
       if (difference !== undefined) {
         return fail(context, difference);
       }
       const { text, snapshot } = (await recordedHashes.check(service)) ?? {};
       if (text !== undefined) {
-        const row = snapshot === undefined ? '' : firstDifferentRow(await startService(rules, snapshot), service);
+        const row =
+          snapshot === undefined ? '' : describeFirstDifferentRow(await startService(rules, snapshot), service);
         const advice = deployed
           ? 'The deployed code also differs from the recorded results, so the new code may not be the cause'
           : 'Also pass the deployed service module to see which call differs';
@@ -65,7 +66,7 @@ export async function compare(
 }
 
 /** Describes the first difference between the deployed and the new code for one log entry; undefined if none. */
-function differenceOf(
+function describeDifference(
   before: readonly PastCall[],
   after: readonly PastCall[],
   deployed: ReplayedService,
@@ -82,7 +83,7 @@ function differenceOf(
     deployedValue && newValue
       ? `\n  deployed: ${formatCall(deployedValue)}\n  new:      ${formatCall(newValue)}`
       : ', in a migration, or in a permission check for events or consumers';
-  const row = firstDifferentRow(deployed, service);
+  const row = describeFirstDifferentRow(deployed, service);
   const isSameOutcome = formatJson(deployedValue?.outcome) === formatJson(newValue?.outcome);
   const rest =
     row === '' && deployedValue !== undefined && isSameOutcome
@@ -92,7 +93,7 @@ function differenceOf(
 }
 
 /** Describes the first row that differs between the two services; an empty string if none. */
-function firstDifferentRow(deployed: ReplayedService, service: ReplayedService): string {
+function describeFirstDifferentRow(deployed: ReplayedService, service: ReplayedService): string {
   const [before, after] = [deployed, service].map(({ state }) => state.tables.view(service.rules.tables.keys()));
   for (const [name, table] of Object.entries(after ?? {})) {
     const other = before?.[name];

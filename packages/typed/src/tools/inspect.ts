@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The command `inspect`. It prints a typed service's past calls, or its tables at any retained log position. */
 
-import { type ClusterToolContext, type ReplayStart, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
+import { type ClusterToolContext, type ReplayStart, StoredLog, targetPositionOf } from '@aeron/cluster/internal-tool';
 import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files, withFields } from '@aeron/core/internal';
 import { failureMessage } from '@aeron/service-protocol/internal';
 import { readSections } from '../machine/sections.ts';
 import { newestRecord, RESULTS_FILE_NAME } from '../service/result-record.ts';
-import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
+import { importRules, type PastCall, type ReplayedService, withReplayedServices } from './replayed-service.ts';
 import type { TypedToolCall } from './tool-call.ts';
 
 export async function inspect(context: TypedToolCall, args: readonly string[]): Promise<number> {
@@ -15,7 +15,7 @@ export async function inspect(context: TypedToolCall, args: readonly string[]): 
     throw new ConfigurationError(withFields`expected calls or tables: argument=${subject}`);
   }
   const { fromPosition } = context.settings;
-  const toPosition = toPositionOf(context);
+  const toPosition = targetPositionOf(context);
   if (subject === 'tables' && fromPosition !== undefined) {
     throw new ConfigurationError(
       `tables are shown at a single log position, so use --to instead of --from: --from=${fromPosition}`,
@@ -24,12 +24,12 @@ export async function inspect(context: TypedToolCall, args: readonly string[]): 
   const rules = await importRules(context, path);
   const storedLog = new StoredLog(context);
   const from = subject === 'tables' ? toPosition : (fromPosition ?? storedLog.starts[0]?.logPosition ?? 0);
-  const start = storedLog.startFor(Math.min(from, toPosition));
+  const start = storedLog.replayStartFor(Math.min(from, toPosition));
   const recordedHashes = new RecordedHashes(context.platform.files, storedLog, start);
-  return withServices(context, async (startService) => {
+  return withReplayedServices(context, async (startService) => {
     const service = await startService(rules, start);
-    let shownPosition: number | undefined;
-    const finish = (): number => {
+    let outputEndPosition: number | undefined;
+    const finishOutput = (): number => {
       if (subject === 'tables') {
         printTables(context, service, names);
       }
@@ -37,13 +37,13 @@ export async function inspect(context: TypedToolCall, args: readonly string[]): 
     };
     // Replay past the requested position up to the next stored hash, to verify that the cluster ran the same code.
     for (const entry of storedLog.entries(start.logPosition)) {
-      shownPosition ??= entry.position > toPosition ? finish() : undefined;
-      if (shownPosition !== undefined && recordedHashes.verifiedPosition >= shownPosition) {
+      outputEndPosition ??= entry.position > toPosition ? finishOutput() : undefined;
+      if (outputEndPosition !== undefined && recordedHashes.verifiedPosition >= outputEndPosition) {
         break;
       }
       for (const pastCall of await service.apply(entry)) {
-        if (pastCall.logPosition > from && shownPosition === undefined && matchesFilter(pastCall.name, names)) {
-          context.print(formatCall(pastCall), plainData(callRecord(pastCall)));
+        if (pastCall.logPosition > from && outputEndPosition === undefined && matchesFilter(pastCall.name, names)) {
+          context.print(formatCall(pastCall), withCustomJson(callRecord(pastCall)));
         }
       }
       const mismatch = await recordedHashes.check(service);
@@ -54,8 +54,8 @@ export async function inspect(context: TypedToolCall, args: readonly string[]): 
         );
       }
     }
-    if (shownPosition === undefined) {
-      finish();
+    if (outputEndPosition === undefined) {
+      finishOutput();
     }
     return EXIT_SUCCESS;
   });
@@ -84,13 +84,13 @@ function printTables({ print }: ClusterToolContext, service: ReplayedService, na
   }
   for (const table of names) {
     for (const [key, row] of tables[table] ?? []) {
-      print(`${table} ${formatJson(key)} ${formatJson(row)}`, plainData({ table, key, row }));
+      print(`${table} ${formatJson(key)} ${formatJson(row)}`, withCustomJson({ table, key, row }));
     }
   }
 }
 
 /** Wraps application data so that JSON output uses `formatJson`, where a bigint is always a string. */
-function plainData(info: object): object {
+function withCustomJson(info: object): object {
   return { toJSON: () => JSON.parse(formatJson(info)) };
 }
 

@@ -27,7 +27,13 @@ import { checkMessageNotNewer } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SessionMessageHeaderFlyweight } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, importConfigured, resolveSettings, withFields } from '@aeron/core/internal';
-import { currentTracer, type Definition, hasContext, parentOf, type Rules } from '@aeron/service-protocol/internal';
+import {
+  currentTracer,
+  type Definition,
+  hasContextManager,
+  parentContextOf,
+  type Rules,
+} from '@aeron/service-protocol/internal';
 import type { Execution } from '../machine/budgets.ts';
 import type { Call, RequestListener } from '../service/request-listener.ts';
 import { Requests } from '../service/requests.ts';
@@ -38,7 +44,7 @@ import { ServiceState } from '../state/service-state.ts';
 const timeUnitName = enumNames(ClusterTimeUnit);
 const NO_EGRESS = { send: () => undefined } as unknown as SessionEgress;
 /** The replay yields to the event loop after this many entries, so that signals and output are handled. */
-const ENTRIES_PER_ITERATION = 2000;
+const ENTRIES_PER_YIELD = 2000;
 
 export interface PastCall extends Call, Pick<Execution, 'outcome' | 'isDuplicate'> {
   readonly logPosition: number;
@@ -56,7 +62,7 @@ export async function importRules(call: ClusterToolContext, path: string): Promi
   const exported = [...Object.values(moduleExports), ...Object.values(moduleExports.default ?? {})].flatMap(
     (value) => (value as Partial<Definition> | undefined)?.rules ?? [],
   );
-  const newest = exported.find((rules) => exported.every((other) => isSuccessorOf(rules, other)));
+  const newest = exported.find((rules) => exported.every((other) => isSameOrNewerVersion(rules, other)));
   if (newest === undefined) {
     const problem = 'expected a module that exports the result of defineService, and no other service';
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: path=${file} serviceCount=${exported.length}`);
@@ -65,7 +71,7 @@ export async function importRules(call: ClusterToolContext, path: string): Promi
 }
 
 /** Whether `other` is `rules` itself or an earlier version of it. A module may export earlier versions too. */
-function isSuccessorOf(rules: Rules, other: Rules): boolean {
+function isSameOrNewerVersion(rules: Rules, other: Rules): boolean {
   if (rules.version > other.version) {
     return true;
   }
@@ -79,28 +85,28 @@ function isSuccessorOf(rules: Rules, other: Rules): boolean {
 }
 
 /** Runs `action` with a function that starts replayed services. It deletes the files of those services afterwards. */
-export async function withServices<Result>(
+export async function withReplayedServices<Result>(
   call: ClusterToolContext,
   action: (start: (rules: Rules, at: ReplayStart) => Promise<ReplayedService>) => Promise<Result>,
 ): Promise<Result> {
   const { files } = call.platform;
-  const scratch = scratchDirectoryOf(call);
+  const scratchDirectory = scratchDirectoryOf(call);
   const services: ReplayedService[] = [];
   const start = (rules: Rules, at: ReplayStart): Promise<ReplayedService> => {
-    const service = new ReplayedService(call, `${scratch}/${services.length}`);
+    const service = new ReplayedService(call, `${scratchDirectory}/${services.length}`);
     services.push(service);
     return service.start(rules, at);
   };
   const run = () => action(start);
   // Replay inside an unsampled span, so that a module with tracing does not export spans for past calls again.
-  const tracer = hasContext() ? currentTracer() : undefined;
+  const tracer = hasContextManager() ? currentTracer() : undefined;
   try {
-    return await (tracer?.startActiveSpan('replay', {}, parentOf(undefined, false), run) ?? run());
+    return await (tracer?.startActiveSpan('replay', {}, parentContextOf(undefined, false), run) ?? run());
   } finally {
     for (const service of services) {
       service.files.close();
     }
-    files.deleteTree(scratch);
+    files.deleteTree(scratchDirectory);
   }
 }
 
@@ -133,9 +139,9 @@ export class ReplayedService {
   #entryCount = 0;
   readonly #listedFiles: ListedFile[] = [];
   readonly #router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, StoredMessage>(CLUSTER_SCHEMA, {
-    ClientSession: (session) => this.#open(session.toObject()),
+    ClientSession: (session) => this.#openSession(session.toObject()),
     ServiceFileList: ({ lines }) => parseFileList(lines, this.#listedFiles),
-    SessionOpenEvent: (event) => this.#open(event.toObject()),
+    SessionOpenEvent: (event) => this.#openSession(event.toObject()),
     SessionCloseEvent: ({ clusterSessionId }) => {
       this.#sessions.delete(clusterSessionId);
       this.state.onSessionClose(clusterSessionId);
@@ -213,7 +219,7 @@ export class ReplayedService {
     this.cluster.logPosition = entry.position;
     checkMessageNotNewer(CLUSTER_SCHEMA, entry.buffer, entry.offset, entry.length);
     this.#router.route(entry.buffer, entry.offset, entry.length, entry);
-    if (++this.#entryCount % ENTRIES_PER_ITERATION === 0) {
+    if (++this.#entryCount % ENTRIES_PER_YIELD === 0) {
       await delay(platform.scheduler, 0, signal);
       signal.throwIfAborted();
     }
@@ -232,7 +238,7 @@ export class ReplayedService {
     }
   }
 
-  #open(info: ClientSessionInfo): void {
+  #openSession(info: ClientSessionInfo): void {
     const session = new ClientSession(info, NO_EGRESS);
     this.#sessions.set(session.id, session);
   }

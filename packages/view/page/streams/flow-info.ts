@@ -7,7 +7,7 @@ import {
   describeDriver,
   type Flow,
   type FlowReader,
-  MIN_DURATION_MS,
+  MIN_REPORTED_DURATION_MS,
   relevanceOf,
   streamPurposeOf,
 } from '@aeron/driver/internal-findings';
@@ -37,7 +37,7 @@ export function stateOf({ findingByFlow }: ViewModel, { key, source }: Flow): { 
 
 /** The subscriber that causes sustained back pressure, if there is one. The findings blame the same subscriber. */
 export function findBlockingSubscriber(flow: Flow): FlowReader | undefined {
-  return (flow.publication?.backPressuredMs ?? 0) >= MIN_DURATION_MS ? bottleneckOf(flow) : undefined;
+  return (flow.publication?.backPressuredMs ?? 0) >= MIN_REPORTED_DURATION_MS ? bottleneckOf(flow) : undefined;
 }
 
 export function titleOf(flow: Flow): string {

@@ -6,7 +6,7 @@ import {
   describeProcess,
   type Flow,
   formatDuration,
-  MIN_DURATION_MS,
+  MIN_REPORTED_DURATION_MS,
 } from '@aeron/driver/internal-findings';
 import type { ViewModel } from '../view-model.ts';
 import { findBlockingSubscriber, stateOf } from './flow-info.ts';
@@ -37,7 +37,7 @@ export function layOut(model: ViewModel, flows: readonly Flow[]) {
   for (const [flowRow, flow] of flows.entries()) {
     const { publication, driver, source, readers, images } = flow;
     const { tone, word } = stateOf(model, flow);
-    const isBackPressured = (publication?.backPressuredMs ?? 0) >= MIN_DURATION_MS;
+    const isBackPressured = (publication?.backPressuredMs ?? 0) >= MIN_REPORTED_DURATION_MS;
     const blockingSubscriber = findBlockingSubscriber(flow);
     link(left, publication ? processIdentityOf(driver, publication.client) : REMOTE_PROCESS, {
       flowRow,
@@ -46,7 +46,7 @@ export function layOut(model: ViewModel, flows: readonly Flow[]) {
     });
     for (const reader of readers) {
       const { client, consumed, stalledMs } = reader.subscriber;
-      const isStalled = stalledMs >= MIN_DURATION_MS;
+      const isStalled = stalledMs >= MIN_REPORTED_DURATION_MS;
       const loss = (reader.image?.lostBytes.recent ?? 0) > 0 ? { tone: 'warning', word: 'loss' } : undefined;
       const problem = { tone, word: isStalled ? `stuck for ${formatDuration(stalledMs)}` : 'too slow' };
       link(right, processIdentityOf(reader.driver, client), {

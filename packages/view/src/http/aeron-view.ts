@@ -9,8 +9,8 @@ import type { Logger } from '@aeron/core';
 import {
   AeronError,
   ComponentLogger,
+  embeddedServerLogger,
   nodePlatform,
-  quietLogger,
   resolveSettings,
   toError,
   withFields,
@@ -60,7 +60,7 @@ export class AeronView implements AsyncDisposable {
    */
   static async launch({
     directories = [],
-    logger: target = quietLogger(),
+    logger: target = embeddedServerLogger(),
     ...options
   }: AeronViewOptions = {}): Promise<AeronView> {
     const { port, connect = [], token = randomBytes(16).toString('hex') } = resolveSettings(viewSettings, { options });
@@ -112,7 +112,7 @@ export class AeronView implements AsyncDisposable {
  * The accepted values of the `Host` header. This stops DNS rebinding, because an attacker's page would send its own
  * host name. Any TCP port is accepted, because a tunnel may use another port.
  */
-const OWN_HOST_HEADER = /^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/;
+const LOOPBACK_HOST_PATTERN = /^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/;
 
 const PAGE_FILES = [
   { path: '', file: 'index.html', type: 'text/html' },
@@ -144,7 +144,7 @@ function createRoutes(monitor: Monitor, token: string, logger: ComponentLogger):
   routes.use(async (context, next) => {
     context.header('Cache-Control', 'no-store');
     const hasToken = timingSafeEqual(digest(context.req.path.split('/')[1] ?? ''), digest(token));
-    const isLocal = OWN_HOST_HEADER.test(context.req.header('host') ?? '');
+    const isLocal = LOOPBACK_HOST_PATTERN.test(context.req.header('host') ?? '');
     return hasToken && isLocal ? next() : context.text('Open the full URL that aeron-view printed.\n', 403);
   });
   routes.get('/:token', (context) => context.redirect(`/${token}/`));

@@ -6,21 +6,21 @@
 import { NS_PER_MS, type Platform } from '@aeron/core/internal';
 import { type DriverState, groupIntoClusters } from '@aeron/driver/internal-findings';
 import type { MachineObserver } from '@aeron/driver/internal-observe';
-import { flowOfSeries, measure } from '../snapshot/series.ts';
+import { flowKeyOfSeries, measure } from '../snapshot/series.ts';
 import {
+  FIVE_MINUTES_MS,
   HOUR_MS,
-  MINUTES_MS,
   type Plots,
   phaseOf,
   SNAPSHOT_FORMAT,
   type Snapshot,
-  type Span,
+  type TimelineSpan,
 } from '../snapshot/snapshot.ts';
 import type { RemoteView } from './remote-view.ts';
 
 /** A sample is reused for this long. Each page polls once a second, so several pages share one sample. */
 const SAMPLE_TTL_MS = 800;
-const WATCHED_MS = 5000;
+const WATCH_TIMEOUT_MS = 5000;
 /** While no browser is polling, the sampling interval is 300 times the duration of a sample, within these limits. */
 const IDLE_BACKOFF = { factor: 300, minMs: 5000, maxMs: 60_000 };
 
@@ -32,11 +32,11 @@ export class Monitor {
   readonly #remotes: readonly RemoteView[];
   readonly #timeSeries = new TimeSeries();
   readonly #timeline = new Timeline();
-  #local: readonly DriverState[] = [];
-  #timeMs = 0;
-  #sampledMs = Number.NEGATIVE_INFINITY;
-  #watchedMs = Number.NEGATIVE_INFINITY;
-  #lastCostMs = 0;
+  #localDrivers: readonly DriverState[] = [];
+  #sampleEpochMs = 0;
+  #lastSampledAtMs = Number.NEGATIVE_INFINITY;
+  #lastRequestAtMs = Number.NEGATIVE_INFINITY;
+  #lastSampleDurationMs = 0;
   #cancelTimer = (): void => undefined;
 
   constructor(platform: MonitorPlatform, observer: MachineObserver, remotes: readonly RemoteView[]) {
@@ -46,7 +46,7 @@ export class Monitor {
   }
 
   get isWatched(): boolean {
-    return this.#nowMs() - this.#watchedMs < WATCHED_MS;
+    return this.#nowMs() - this.#lastRequestAtMs < WATCH_TIMEOUT_MS;
   }
 
   /**
@@ -55,20 +55,20 @@ export class Monitor {
    */
   localDrivers(): readonly DriverState[] {
     this.refresh();
-    return this.#local;
+    return this.#localDrivers;
   }
 
   /** Returns the current snapshot. @param flowKeys the streams whose plots to include. */
   snapshot(flowKeys: readonly string[] | 'all'): Snapshot {
-    this.#watchedMs = this.#nowMs();
+    this.#lastRequestAtMs = this.#nowMs();
     this.refresh();
     return {
       format: SNAPSHOT_FORMAT,
-      timeMs: this.#timeMs,
+      timeMs: this.#sampleEpochMs,
       drivers: this.#drivers(),
       unreachable: this.#remotes.flatMap(({ machine, problem }) => (problem === undefined ? [] : { machine, problem })),
       plots: this.#timeSeries.plots((name) => {
-        const flowKey = flowOfSeries(name);
+        const flowKey = flowKeyOfSeries(name);
         return flowKeys === 'all' || flowKey === undefined || flowKeys.includes(flowKey);
       }),
       timeline: this.#timeline.spans,
@@ -78,21 +78,22 @@ export class Monitor {
   /** Takes a sample, unless the last one is less than `SAMPLE_TTL_MS` old. */
   refresh(): void {
     const startMs = this.#nowMs();
-    if (startMs - this.#sampledMs < SAMPLE_TTL_MS) {
+    if (startMs - this.#lastSampledAtMs < SAMPLE_TTL_MS) {
       return;
     }
-    this.#local = this.#observer.sample();
-    this.#timeMs = Math.max(this.#platform.clock.epochMs(), this.#timeMs + 1); // plots need strictly increasing times
+    this.#localDrivers = this.#observer.sample();
+    // plots need strictly increasing times
+    this.#sampleEpochMs = Math.max(this.#platform.clock.epochMs(), this.#sampleEpochMs + 1);
     const drivers = this.#drivers();
-    if (Number.isFinite(this.#sampledMs)) {
-      this.#timeSeries.add(this.#timeMs, measure(drivers)); // the first sample has no rates
+    if (Number.isFinite(this.#lastSampledAtMs)) {
+      this.#timeSeries.add(this.#sampleEpochMs, measure(drivers)); // the first sample has no rates
     }
-    this.#timeline.add(this.#timeMs, drivers);
+    this.#timeline.add(this.#sampleEpochMs, drivers);
     for (const remote of this.#remotes) {
       void remote.refresh(); // a slow machine must not delay the others
     }
-    this.#sampledMs = this.#nowMs();
-    this.#scheduleSample(this.#sampledMs - startMs);
+    this.#lastSampledAtMs = this.#nowMs();
+    this.#scheduleSample(this.#lastSampledAtMs - startMs);
   }
 
   close(): void {
@@ -102,11 +103,11 @@ export class Monitor {
     }
   }
 
-  #scheduleSample(costMs: number): void {
+  #scheduleSample(sampleDurationMs: number): void {
     const { scheduler } = this.#platform;
     // Use the shorter of the last two sample durations, because one sample may have been slowed by waiting for a CPU.
-    const idleDelayMs = Math.min(costMs, this.#lastCostMs) * IDLE_BACKOFF.factor;
-    this.#lastCostMs = costMs;
+    const idleDelayMs = Math.min(sampleDurationMs, this.#lastSampleDurationMs) * IDLE_BACKOFF.factor;
+    this.#lastSampleDurationMs = sampleDurationMs;
     this.#cancelTimer();
     const timer = scheduler.after(
       Math.min(Math.max(idleDelayMs, IDLE_BACKOFF.minMs), IDLE_BACKOFF.maxMs),
@@ -117,7 +118,7 @@ export class Monitor {
   }
 
   #drivers(): DriverState[] {
-    return [...this.#local, ...this.#remotes.flatMap(({ drivers }) => drivers)];
+    return [...this.#localDrivers, ...this.#remotes.flatMap(({ drivers }) => drivers)];
   }
 
   #nowMs(): number {
@@ -127,7 +128,7 @@ export class Monitor {
 
 // Stores one hour of values in bounded memory: every sample of the last few minutes, and averages of older samples.
 
-const AVERAGE_OVER_MS = 15_000;
+const AVERAGING_WINDOW_MS = 15_000;
 /** The maximum number of series that are kept. Each takes about 2.5 KiB. */
 const SERIES_MAX = 12_000;
 
@@ -195,7 +196,7 @@ export class TimeSeries {
     for (const [name, series] of this.#series) {
       if (values.has(name)) {
         series.lastMs = timeMs;
-      } else if (isFull || timeMs - series.lastMs > MINUTES_MS) {
+      } else if (isFull || timeMs - series.lastMs > FIVE_MINUTES_MS) {
         this.#series.delete(name);
         this.#freeColumns.push(series.column);
       }
@@ -204,8 +205,8 @@ export class TimeSeries {
 
   #downsample(nowMs: number): void {
     for (let first = this.#samples[0]; first !== undefined; first = this.#samples[0]) {
-      const endMs = first.timeMs + AVERAGE_OVER_MS;
-      if (endMs > nowMs - MINUTES_MS) {
+      const endMs = first.timeMs + AVERAGING_WINDOW_MS;
+      if (endMs > nowMs - FIVE_MINUTES_MS) {
         break;
       }
       const rows = this.#samples.splice(
@@ -228,20 +229,20 @@ const SPANS_MAX = 5000;
  * If a member's phase changed between samples that are further apart than this, the timeline shows a gap, because the
  * time of the change is unknown. Samples are that far apart only while no page is open.
  */
-const UNOBSERVED_MS = 10_000;
+const MAX_SAMPLE_GAP_MS = 10_000;
 
-type OpenSpan = Span & { toMs: number };
+type OpenSpan = TimelineSpan & { toMs: number };
 
 export class Timeline {
-  #spans: Span[] = [];
+  #spans: TimelineSpan[] = [];
   #openSpans = new Map<string, OpenSpan>();
 
-  get spans(): readonly Span[] {
+  get spans(): readonly TimelineSpan[] {
     return this.#spans;
   }
 
   add(timeMs: number, drivers: readonly DriverState[]): void {
-    const open = new Map<string, OpenSpan>();
+    const nextOpenSpans = new Map<string, OpenSpan>();
     for (const { key: clusterKey, nodes } of groupIntoClusters(drivers)) {
       for (const { driver, member } of nodes) {
         const { clusterId, memberId, termId } = member;
@@ -250,7 +251,7 @@ export class Timeline {
         let span = this.#openSpans.get(key);
         if (
           span !== undefined &&
-          timeMs - span.toMs > UNOBSERVED_MS &&
+          timeMs - span.toMs > MAX_SAMPLE_GAP_MS &&
           (span.phase !== phase || member.elections.rate > 0)
         ) {
           span = undefined;
@@ -267,10 +268,10 @@ export class Timeline {
           span = { clusterId, clusterKey, memberId, termId, phase, fromMs: timeMs, toMs: timeMs };
           this.#spans.push(span);
         }
-        open.set(key, span);
+        nextOpenSpans.set(key, span);
       }
     }
-    this.#openSpans = open;
+    this.#openSpans = nextOpenSpans;
     this.#spans = this.#spans.filter(({ toMs }) => timeMs - toMs <= HOUR_MS).slice(-SPANS_MAX);
   }
 }

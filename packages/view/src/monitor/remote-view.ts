@@ -36,8 +36,8 @@ export class RemoteView {
     }
     const request = new AbortController();
     // The message names only the origin, because the path of the URL holds the token.
-    const timedOut = `the remote aeron-view timed out: url=${this.#url.origin} timeoutMs=${RESPONSE_TIMEOUT_MS}`;
-    const timer = setTimeout(() => request.abort(new Error(timedOut)), RESPONSE_TIMEOUT_MS);
+    const timeoutMessage = `the remote aeron-view timed out: url=${this.#url.origin} timeoutMs=${RESPONSE_TIMEOUT_MS}`;
+    const timer = setTimeout(() => request.abort(new Error(timeoutMessage)), RESPONSE_TIMEOUT_MS);
     this.#request = request;
     try {
       const drivers = parseDrivers(await this.#download(request.signal));

@@ -2,7 +2,7 @@
 /** The time series that the page plots. A series is named `<kind> <owner> <measure>`. */
 import { backlogOf, buildFlows, type DriverState, groupIntoClusters } from '@aeron/driver/internal-findings';
 
-const PLOTTED_RATES = [
+const PLOTTED_RATE_COUNTERS = [
   'BYTES_SENT',
   'BYTES_RECEIVED',
   'NAK_MESSAGES_SENT',
@@ -24,7 +24,7 @@ export function measure(drivers: readonly DriverState[]): Map<string, number> {
     values.set(`all - ${name}`, (values.get(`all - ${name}`) ?? 0) + value);
   };
   for (const { id, counters, archives, members } of drivers.filter(({ status }) => status === 'running')) {
-    for (const name of PLOTTED_RATES) {
+    for (const name of PLOTTED_RATE_COUNTERS) {
       add(`driver ${id}`, name, counters[name]?.rate);
     }
     add(`driver ${id}`, 'mapped', counters['BYTES_CURRENTLY_MAPPED']?.value);
@@ -54,6 +54,6 @@ export function measure(drivers: readonly DriverState[]): Map<string, number> {
 }
 
 /** Returns the flow key in the name of a per-stream series, or undefined for any other series. */
-export function flowOfSeries(name: string): string | undefined {
+export function flowKeyOfSeries(name: string): string | undefined {
   return name.startsWith('flow ') ? name.split(' ')[1] : undefined;
 }

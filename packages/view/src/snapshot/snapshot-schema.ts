@@ -6,7 +6,7 @@ import { PHASES, SNAPSHOT_FORMAT, type Snapshot } from './snapshot.ts';
 
 /** A bounded number. The range is wide enough for an int64 counter's rate, and narrow enough that sums stay finite. */
 const number = v.pipe(v.number(), v.minValue(-1e24), v.maxValue(1e24));
-const maybeNumber = v.nullable(number);
+const nullableNumber = v.nullable(number);
 /** A timestamp in epoch ms, within the range of `Date`. */
 const timeMs = v.pipe(v.number(), v.minValue(0), v.maxValue(1e14));
 const text = v.pipe(
@@ -18,7 +18,7 @@ const list = <T extends v.GenericSchema>(item: T, maxLength = 65_536) => v.pipe(
 
 const reading = v.object({ value: number, rate: number });
 const count = v.object({ ...reading.entries, recent: number });
-const client = v.object({ id: number, name: text, pid: maybeNumber });
+const client = v.object({ id: number, name: text, pid: nullableNumber });
 const subscriber = v.object({
   id: number,
   client,
@@ -51,14 +51,14 @@ const recording = v.object({
   id: number,
   streamId: number,
   channel: text,
-  bytes: maybeNumber,
+  bytes: nullableNumber,
   recorded: v.nullable(reading),
 });
 const archive = v.object({
   id,
   directory: v.nullable(text),
-  freeBytes: maybeNumber,
-  recordedBytes: maybeNumber,
+  freeBytes: nullableNumber,
+  recordedBytes: nullableNumber,
   written: reading,
   read: reading,
   sessionCount: number,
@@ -77,12 +77,12 @@ const consumer = v.object({
   instanceCount: v.optional(number, 0),
   retryingCount: v.optional(number, 0),
   delayedCount: v.optional(number, 0),
-  deadLetterCount: maybeNumber,
+  deadLetterCount: nullableNumber,
 });
 const member = v.object({
   clusterId: number,
   incarnationId: v.optional(v.nullable(id), null),
-  memberId: maybeNumber,
+  memberId: nullableNumber,
   role: id,
   moduleState: id,
   electionState: id,
@@ -90,7 +90,7 @@ const member = v.object({
   elections: count,
   termId: number,
   commit: reading,
-  appendPosition: maybeNumber,
+  appendPosition: nullableNumber,
   uncommittedMs: number,
   problems: v.optional(list(text), []),
   isDiskLow: v.optional(v.boolean(), false),
@@ -108,7 +108,7 @@ const driver = v.object({
   problem: text,
   pid: number,
   version: text,
-  freeBytes: maybeNumber,
+  freeBytes: nullableNumber,
   counters: v.record(id, count),
   publications: list(publication),
   images: list(v.object({ ...stream, highWaterMark: number, gapMs: number, lostBytes: count })),
@@ -126,13 +126,13 @@ const snapshot = v.object({
   unreachable: list(v.object({ machine: text, problem: text })),
   plots: v.object({
     timesMs: list(timeMs, 2000),
-    series: list(v.object({ name: text, values: list(maybeNumber, 2000) })),
+    series: list(v.object({ name: text, values: list(nullableNumber, 2000) })),
   }),
   timeline: list(
     v.object({
       clusterId: number,
       clusterKey: v.exactOptional(text),
-      memberId: maybeNumber,
+      memberId: nullableNumber,
       termId: number,
       phase: v.picklist(PHASES),
       fromMs: timeMs,

@@ -10,13 +10,13 @@ import {
 export const SNAPSHOT_FORMAT = 'aeron-view/1';
 
 /** The two selectable time ranges of the plots: five minutes and one hour. */
-export const MINUTES_MS = 300_000;
+export const FIVE_MINUTES_MS = 300_000;
 export const HOUR_MS = 3_600_000;
 
 export const PHASES = ['leader', 'follower', 'election', 'down'] as const;
 export type Phase = (typeof PHASES)[number];
 
-export interface Span {
+export interface TimelineSpan {
   readonly clusterId: number;
   /** Identifies the cluster. Older snapshot files do not have this field. */
   readonly clusterKey?: string;
@@ -39,7 +39,7 @@ export interface Snapshot {
   readonly drivers: readonly DriverState[];
   readonly unreachable: readonly { readonly machine: string; readonly problem: string }[];
   readonly plots: Plots;
-  readonly timeline: readonly Span[];
+  readonly timeline: readonly TimelineSpan[];
 }
 
 export function phaseOf({ status }: DriverState, { moduleState, electionState, role }: MemberState): Phase {
@@ -61,14 +61,14 @@ export function phaseOf({ status }: DriverState, { moduleState, electionState, r
  * @param cluster undefined if all its members are gone.
  * @param spans the timeline of that cluster.
  */
-export function downMemberIds(cluster: Cluster | undefined, spans: readonly Span[]): number[] {
+export function downMemberIds(cluster: Cluster | undefined, spans: readonly TimelineSpan[]): number[] {
   const leader = cluster?.referenceMember?.member;
   const runningIds = (cluster?.nodes ?? [])
     .filter(({ driver, member }) => phaseOf(driver, member) !== 'down')
     .map(({ member }) => member.memberId);
-  const hasLeaderView = leader !== undefined && leader.followers.length > 0;
-  const knownIds = hasLeaderView
+  const isLeaderMonitored = leader !== undefined && leader.followers.length > 0;
+  const possiblyDownIds = isLeaderMonitored
     ? unreachableFollowers(leader).map(({ memberId }) => memberId)
     : spans.flatMap(({ memberId }) => memberId ?? []);
-  return [...new Set(knownIds)].filter((id) => !runningIds.includes(id)).sort((a, b) => a - b);
+  return [...new Set(possiblyDownIds)].filter((id) => !runningIds.includes(id)).sort((a, b) => a - b);
 }

@@ -2,7 +2,12 @@
 /** A simulated machine with a media driver, and perhaps an archive. Each is a process that can stop, die and return. */
 import { Archive, type ArchiveClientOptions } from '@aeron/archive';
 import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, type ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
-import { invokeWithSyncLimit, type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
+import {
+  invokeWithSyncLimit,
+  type SimulatedPlatform,
+  testLogger,
+  wakeDrivenPlatform,
+} from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 
 /** The machine of the archive. */
@@ -82,7 +87,7 @@ export class Machine {
     const common = {
       aeronDirectoryName: AERON_DIRECTORY,
       threadingMode: 'INVOKER',
-      platform: wokenPlatform(platform, this.#fixture.world.seed),
+      platform: wakeDrivenPlatform(platform, this.#fixture.world.seed),
       properties: this.#fixture.properties,
       environment: {},
       errorHandler: () => undefined,

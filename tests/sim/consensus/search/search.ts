@@ -8,7 +8,7 @@
  * configuration of any other. With `moves`, it may also try to give a member another address. With `wipe`, one member
  * may lose its disk at any moment, and then rejoins.
  */
-import { initialConfiguration, replaces, votersOf } from '@aeron/cluster/consensus/configuration';
+import { initialConfiguration, supersedes, votersOf } from '@aeron/cluster/consensus/configuration';
 import { compareLogs } from '@aeron/cluster/consensus/quorum';
 import { cached, type LocalState, LocalStates } from './local-states.ts';
 import { choiceOf, HOME, type MemberEvent } from './searched-member.ts';
@@ -395,7 +395,7 @@ function bestBallot(world: World, id: number): { readonly voterIds: number[]; re
     return (
       !voter.disk.isRejoining &&
       compareLogs(logEnd, voter.logEnd) >= 0 &&
-      (own.changeTermId === configuration.changeTermId || replaces(configuration, own))
+      (own.changeTermId === configuration.changeTermId || supersedes(configuration, own))
     );
   });
   const voterIds = supporters.map((offset) => (id + offset) % world.members.length);

@@ -21,19 +21,19 @@ export interface ArchiveClientConfig extends ConnectConfig<ArchiveClientSettings
 
 /** Resolves and validates the options. @throws ConfigurationError that lists all problems. */
 export function resolveArchiveClientOptions(options: ArchiveClientOptions): ArchiveClientConfig {
-  return withChannels(resolveConnectOptions('archive', archiveClientSettings, options));
+  return withControlChannels(resolveConnectOptions('archive', archiveClientSettings, options));
 }
 
 /** Like `resolveArchiveClientOptions`, but also accepts the `signal` option of `connect`. */
-export function resolveArchiveConnect(options: ArchiveClientOptions): ArchiveClientConfig {
-  return withChannels(resolveConnectOptions('archive', archiveClientSettings, options, CONNECT_OPTIONS));
+export function resolveArchiveConnectOptions(options: ArchiveClientOptions): ArchiveClientConfig {
+  return withControlChannels(resolveConnectOptions('archive', archiveClientSettings, options, CONNECT_OPTIONS));
 }
 
-function withChannels(config: ConnectConfig<ArchiveClientSettings>): ArchiveClientConfig {
+function withControlChannels(config: ConnectConfig<ArchiveClientSettings>): ArchiveClientConfig {
   return Object.freeze({ ...config, channels: controlChannels(config.settings) });
 }
 
-/** Like `resolveArchiveConnect`, but detects a response channel if none is set and the archive is remote. */
+/** Like `resolveArchiveConnectOptions`, but detects a response channel if none is set and the archive is remote. */
 export async function resolveWithLocalAddress(
   options: ArchiveClientOptions & { readonly signal?: AbortSignal | undefined },
 ): Promise<ArchiveClientConfig> {
@@ -41,8 +41,8 @@ export async function resolveWithLocalAddress(
   const { signal } = options;
   const endpoint = endpointWithoutResponseChannel(config.settings);
   const address = endpoint === undefined ? undefined : await findLocalAddress(config.platform, endpoint, signal);
-  const detected = address !== undefined && { controlResponseChannel: `aeron:udp?endpoint=${address}:0` };
-  return Object.freeze({ ...config, channels: controlChannels({ ...config.settings, ...detected }) });
+  const detectedSettings = address !== undefined && { controlResponseChannel: `aeron:udp?endpoint=${address}:0` };
+  return Object.freeze({ ...config, channels: controlChannels({ ...config.settings, ...detectedSettings }) });
 }
 
 /** Validates the options without connecting. @throws the errors of `resolveArchiveClientOptions`. */

@@ -18,7 +18,7 @@ import type { ArchiveSession } from './archive-session.ts';
 import { AsyncConnect } from './async-connect.ts';
 
 /** After this much idle time, the link sends a probe request. By default an archive pings its clients once a second. */
-const IDLE_PROBE_NS = 1_250_000_000;
+const IDLE_TIME_BEFORE_PROBE_NS = 1_250_000_000;
 /** How long the link waits for the response to its probe request before it opens a second session. */
 const PROBE_TIMEOUT_NS = 250_000_000;
 /**
@@ -71,7 +71,7 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
       return session?.nextPollNs ?? this.nextConnectNs;
     }
     const isUnresponsive = this.#probeSentNs !== Number.POSITIVE_INFINITY;
-    return isUnresponsive ? RETRY_SOON : Math.min(session.nextPollNs, this.#lastContactNs + IDLE_PROBE_NS);
+    return isUnresponsive ? RETRY_SOON : Math.min(session.nextPollNs, this.#lastContactNs + IDLE_TIME_BEFORE_PROBE_NS);
   }
 
   /** Polls the session, or connects. @returns the work count. */
@@ -134,7 +134,10 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
       this.cancelAttempt();
     } else if (nowNs >= this.#probeSentNs + PROBE_TIMEOUT_NS) {
       return this.connect();
-    } else if (this.#probeSentNs === Number.POSITIVE_INFINITY && nowNs >= this.#lastContactNs + IDLE_PROBE_NS) {
+    } else if (
+      this.#probeSentNs === Number.POSITIVE_INFINITY &&
+      nowNs >= this.#lastContactNs + IDLE_TIME_BEFORE_PROBE_NS
+    ) {
       // Send a probe request, because a silent archive may just have a longer ping interval. The oldest archives do not
       // support `ArchiveIdRequest`.
       if (session.archiveId === -1n) {

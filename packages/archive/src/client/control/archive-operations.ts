@@ -204,7 +204,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * @throws AeronError ARCHIVE if the archive does not support this request, as is the case with a Java archive.
    */
   getDurablePosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
-    return this.#requestExtension('DurablePositionRequest', { recordingId }, options);
+    return this.#requestNonStandard('DurablePositionRequest', { recordingId }, options);
   }
 
   /**
@@ -215,7 +215,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    */
   async getPositionAtTime(recordingId: number, time: Date, options?: ArchiveWaitOptions): Promise<number> {
     checkArgument('time', time, Expect.date);
-    return await this.#requestExtension('PositionAtTimeRequest', { recordingId, timestamp: time.getTime() }, options);
+    return await this.#requestNonStandard('PositionAtTimeRequest', { recordingId, timestamp: time.getTime() }, options);
   }
 
   /**
@@ -250,7 +250,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     const fields = retentionFields(retention);
     // First check that the archive supports retention. A request that sets no limits gets an immediate response.
     const withoutLimits = { ...fields, maxAgeMs: NULL_VALUE, maxBytes: NULL_VALUE, maxCount: NULL_VALUE };
-    await this.#requestExtension('RetentionRequest', withoutLimits, options);
+    await this.#requestNonStandard('RetentionRequest', withoutLimits, options);
     return (await this.request('RetentionRequest', fields, options)).descriptors;
   }
 
@@ -349,17 +349,17 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * Sends a request that Java Aeron's protocol lacks, followed by a standard request. An archive ignores unknown
    * requests, so if the standard request's response arrives first, the call fails as unsupported.
    */
-  async #requestExtension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(
+  async #requestNonStandard<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(
     name: Name,
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
     options?: ArchiveWaitOptions,
   ): Promise<number> {
     checkNewRequest(name, fields);
     const response = this.request(name, fields, options);
-    const next = this.request('ArchiveIdRequest', {}, options).then(() => {
+    const unsupportedCheck = this.request('ArchiveIdRequest', {}, options).then(() => {
       throw new AeronError('ARCHIVE', `this request is only supported by an @aeron/archive server: ${name}`);
     });
-    return (await Promise.race([response, next])).relevantId;
+    return (await Promise.race([response, unsupportedCheck])).relevantId;
   }
 
   async #stopRecording([target, second, third]: StopRecordingArguments): Promise<unknown> {

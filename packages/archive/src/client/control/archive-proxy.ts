@@ -31,20 +31,20 @@ type AllFields<Name extends ArchiveRequestName> = Parameters<SbeMessageOf<Archiv
 export type ArchiveRequestFields<Name extends ArchiveRequestName> = Omit<AllFields<Name>, 'controlSessionId'>;
 
 /** This many bytes are enough for any request, apart from its variable-length fields. */
-const FIXED_LENGTH = 256;
-const INITIAL_LENGTH = 1024;
-const REQUEST_NAME: ArgumentKind = {
+const MAX_FIXED_FIELDS_LENGTH = 256;
+const INITIAL_BUFFER_LENGTH = 1024;
+const REQUEST_NAME_TYPE: ArgumentKind = {
   expected: 'the name of an archive request, such as "ListRecordingRequest"',
   accepts: (name) => typeof name === 'string' && Object.hasOwn(ARCHIVE_FIELD_TYPES, name),
 };
-const HANDLERS = Object.fromEntries(Object.keys(ARCHIVE_SCHEMA.messages).map((name) => [name, Expect.function]));
+const HANDLER_TYPES = Object.fromEntries(Object.keys(ARCHIVE_SCHEMA.messages).map((name) => [name, Expect.function]));
 
 /** Sends requests to an archive. */
 export class ArchiveProxy {
   readonly publication: ExclusivePublication;
   /** The session that requests belong to; -1 until the archive has opened one. */
   controlSessionId = -1;
-  #buffer = AtomicBuffer.allocate(INITIAL_LENGTH);
+  #buffer = AtomicBuffer.allocate(INITIAL_BUFFER_LENGTH);
 
   constructor(publication: ExclusivePublication) {
     this.publication = publication;
@@ -59,7 +59,7 @@ export class ArchiveProxy {
   offer<Name extends ArchiveRequestName>(name: Name, fields: ArchiveRequestFields<Name>): number {
     checkRequest(name, fields);
     const wireFields = channelsWithAeronUnits(fields);
-    const requiredLength = FIXED_LENGTH + variableLength(wireFields);
+    const requiredLength = MAX_FIXED_FIELDS_LENGTH + variableFieldsLength(wireFields);
     if (requiredLength > this.#buffer.capacity) {
       this.#buffer = AtomicBuffer.allocate(requiredLength);
     }
@@ -69,10 +69,13 @@ export class ArchiveProxy {
   }
 }
 
-/** Validates a request's fields, except `ownNames`, which the client fills in. @throws AeronError INVALID_ARGUMENT. */
-function checkRequest(name: ArchiveRequestName, fields: object, ownNames = ['controlSessionId']): void {
-  checkArgument('name', name, REQUEST_NAME);
-  checkFields(ARCHIVE_FIELD_TYPES[name], fields, ownNames);
+/**
+ * Validates a request's fields, except `internalFieldNames`, which the client fills in. @throws AeronError
+ * INVALID_ARGUMENT.
+ */
+function checkRequest(name: ArchiveRequestName, fields: object, internalFieldNames = ['controlSessionId']): void {
+  checkArgument('name', name, REQUEST_NAME_TYPE);
+  checkFields(ARCHIVE_FIELD_TYPES[name], fields, internalFieldNames);
 }
 
 /** Like `checkRequest`, for a request that has no correlation id yet. */
@@ -80,7 +83,7 @@ export function checkNewRequest(name: ArchiveRequestName, fields: object): void 
   checkRequest(name, fields, ['controlSessionId', 'correlationId']);
 }
 
-function variableLength(fields: object): number {
+function variableFieldsLength(fields: object): number {
   let length = 0;
   for (const value of Object.values(fields)) {
     length += typeof value === 'string' || value instanceof Uint8Array ? value.length : 0;
@@ -107,14 +110,14 @@ export class ControlStream {
   constructor(subscription: Subscription, handlers: ControlHandlers, fragmentLimit = FRAGMENT_LIMIT) {
     checkArgument('subscription', subscription, ExpectObject.subscription);
     checkArgument('handlers', handlers, Expect.record);
-    checkOptions<object>('handlers', handlers, HANDLERS);
+    checkOptions<object>('handlers', handlers, HANDLER_TYPES);
     checkArgument('fragmentLimit', fragmentLimit, Expect.limit(1));
     const router = new SbeRouter<typeof ARCHIVE_SCHEMA.messages, void, unknown>(ARCHIVE_SCHEMA, handlers);
     this.subscription = subscription;
     this.#fragmentLimit = fragmentLimit;
     this.#assembler = new ControlledFragmentAssembler((buffer, offset, length) => {
-      const isLast = router.route(buffer, offset, length, undefined) === ControlledAction.BREAK;
-      return isLast ? ControlledAction.BREAK : ControlledAction.CONTINUE;
+      const shouldStopPolling = router.route(buffer, offset, length, undefined) === ControlledAction.BREAK;
+      return shouldStopPolling ? ControlledAction.BREAK : ControlledAction.CONTINUE;
     });
   }
 

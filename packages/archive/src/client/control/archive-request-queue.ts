@@ -29,10 +29,12 @@ export class ArchiveRequestQueue {
   /** Keyed by correlation id. */
   readonly #entries: PendingCalls<Entry>;
   readonly #unsentEntries = new Set<Entry>();
-  /** Listing requests that wait for `#listing` to finish. They are sent before any request in `#unsentEntries`. */
+  /**
+   * Listing requests that wait for `#activeListing` to finish. They are sent before any request in `#unsentEntries`.
+   */
   readonly #deferredListings = new Set<Entry>();
   /** The listing request that was sent and has not finished yet. */
-  #listing: Entry | undefined;
+  #activeListing: Entry | undefined;
 
   /** @param maxAttempts the number of offers after which a request fails. */
   constructor(clock: Pick<Clock, 'nanoTime'>, maxAttempts: number) {
@@ -40,7 +42,7 @@ export class ArchiveRequestQueue {
     this.#maxAttempts = maxAttempts;
     const onRemoved = (entry: Entry): void => {
       this.#dequeue(entry);
-      this.#listing = entry === this.#listing ? undefined : this.#listing;
+      this.#activeListing = entry === this.#activeListing ? undefined : this.#activeListing;
     };
     this.#entries = new PendingCalls({ clock, timeoutError, onRemoved });
   }
@@ -51,7 +53,7 @@ export class ArchiveRequestQueue {
 
   /** The time by which `send` or `expire` must be called even if nothing wakes the thread. */
   get nextPollNs(): number {
-    if (this.#unsentEntries.size > 0 || (this.#deferredListings.size > 0 && this.#listing === undefined)) {
+    if (this.#unsentEntries.size > 0 || (this.#deferredListings.size > 0 && this.#activeListing === undefined)) {
       return RETRY_SOON;
     }
     return this.#entries.nextDeadlineNs;
@@ -98,7 +100,7 @@ export class ArchiveRequestQueue {
   /** Sends the queued requests. @returns the number of requests sent. */
   send(): number {
     let sentCount = 0;
-    for (let entry = this.#nextToSend(); entry !== undefined && this.#offer(entry); entry = this.#nextToSend()) {
+    for (let entry = this.#nextToSend(); entry !== undefined && this.#trySend(entry); entry = this.#nextToSend()) {
       sentCount++;
     }
     return sentCount;
@@ -113,12 +115,12 @@ export class ArchiveRequestQueue {
   }
 
   #nextToSend(): Entry | undefined {
-    if (this.#listing === undefined && this.#deferredListings.size > 0) {
+    if (this.#activeListing === undefined && this.#deferredListings.size > 0) {
       return this.#deferredListings.values().next().value;
     }
     while (this.#unsentEntries.size > 0) {
       const entry = this.#unsentEntries.values().next().value as Entry;
-      if (this.#listing === undefined || entry.remainingCount === undefined) {
+      if (this.#activeListing === undefined || entry.remainingCount === undefined) {
         return entry;
       }
       this.#unsentEntries.delete(entry);
@@ -133,7 +135,7 @@ export class ArchiveRequestQueue {
   }
 
   /** Offers a request. @returns false if it must be retried, which blocks the later requests. */
-  #offer(entry: Entry): boolean {
+  #trySend(entry: Entry): boolean {
     let result: number;
     try {
       result = entry.offer();
@@ -145,7 +147,7 @@ export class ArchiveRequestQueue {
     if (result > 0) {
       entry.isSent = true;
       this.#dequeue(entry);
-      this.#listing = entry.remainingCount === undefined ? this.#listing : entry;
+      this.#activeListing = entry.remainingCount === undefined ? this.#activeListing : entry;
       return true;
     }
     entry.attemptCount++;

@@ -62,14 +62,14 @@ export class ArchiveSession {
   archiveId = -1n;
   /** Semantic version of the archive's protocol. `AsyncConnect` sets it. */
   archiveVersion = 0;
-  readonly #stream: ControlStream;
-  readonly #pending: ArchiveRequestQueue;
+  readonly #responseStream: ControlStream;
+  readonly #requestQueue: ArchiveRequestQueue;
   /** Maps each replication id to the correlation id of its request, because signals carry only the replication id. */
-  readonly #replications = new Map<number | bigint, number | bigint>();
+  readonly #requestIdByReplicationId = new Map<number | bigint, number | bigint>();
   /** Keyed by correlation id. */
   readonly #requestObservers = new Map<number | bigint, RequestObserver>();
-  #space: StorageSpace | undefined;
-  #sharesDriver: boolean | undefined;
+  #storageSpace: StorageSpace | undefined;
+  #isSameDriver: boolean | undefined;
   #lastContactNs: number;
   #state: 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' = 'CONNECTED';
 
@@ -87,24 +87,24 @@ export class ArchiveSession {
     this.config = config;
     this.proxy = proxy;
     const { messageRetryAttempts = Number.POSITIVE_INFINITY } = config.settings;
-    this.#pending = new ArchiveRequestQueue(config.platform.clock, messageRetryAttempts);
-    const isOwn = (message: { readonly controlSessionId: number }) =>
+    this.#requestQueue = new ArchiveRequestQueue(config.platform.clock, messageRetryAttempts);
+    const isForThisSession = (message: { readonly controlSessionId: number }) =>
       message.controlSessionId === this.controlSessionId;
-    this.#stream = new ControlStream(subscription, {
-      ControlResponse: (message) => isOwn(message) && this.#onResponse(message),
+    this.#responseStream = new ControlStream(subscription, {
+      ControlResponse: (message) => isForThisSession(message) && this.#onResponse(message),
       RecordingDescriptor: (message) =>
-        isOwn(message) && this.#onDescriptor(message.correlationId, copyDescriptor(message)),
+        isForThisSession(message) && this.#onDescriptor(message.correlationId, copyDescriptor(message)),
       RecordingSubscriptionDescriptor: (message) =>
-        isOwn(message) && this.#onDescriptor(message.correlationId, copyDescriptor(message)),
+        isForThisSession(message) && this.#onDescriptor(message.correlationId, copyDescriptor(message)),
       RetentionResult: (message) =>
-        isOwn(message) && this.#onDescriptor(message.correlationId, retentionResultOf(message)),
+        isForThisSession(message) && this.#onDescriptor(message.correlationId, retentionResultOf(message)),
       RecordingCorruption: (message) =>
-        isOwn(message) && this.#onDescriptor(message.correlationId, toCorruption(message)),
+        isForThisSession(message) && this.#onDescriptor(message.correlationId, toCorruption(message)),
       FileChunk: (message) =>
-        isOwn(message) && this.#onDescriptor(message.correlationId, new Uint8Array(message.payload)),
-      PositionReport: (message) => isOwn(message) && this.#onReport(message),
-      StorageSpaceEvent: (message) => isOwn(message) && this.#onStorageSpace(message),
-      RecordingSignalEvent: (message) => isOwn(message) && this.#onSignal(signalEventOf(message)),
+        isForThisSession(message) && this.#onDescriptor(message.correlationId, new Uint8Array(message.payload)),
+      PositionReport: (message) => isForThisSession(message) && this.#onPositionReport(message),
+      StorageSpaceEvent: (message) => isForThisSession(message) && this.#onStorageSpace(message),
+      RecordingSignalEvent: (message) => isForThisSession(message) && this.#onSignal(signalEventOf(message)),
     });
   }
 
@@ -120,15 +120,15 @@ export class ArchiveSession {
 
   /** The archive's latest report on its free disk space. Undefined if it has never reported a problem. */
   get storageSpace(): StorageSpace | undefined {
-    return this.#space;
+    return this.#storageSpace;
   }
 
   /** @internal Whether the archive is known to use the media driver of this client. */
   get sharesDriver(): boolean {
-    this.#sharesDriver ??=
+    this.#isSameDriver ??=
       ChannelUri.parse(this.config.channels.request).isIpc ||
       hasControlSessionCounter(this.aeron.countersReader, this.controlSessionId, this.archiveId);
-    return this.#sharesDriver;
+    return this.#isSameDriver;
   }
 
   /** @internal The monotonic time at which the last message from the archive arrived. Pings count too. */
@@ -138,17 +138,17 @@ export class ArchiveSession {
 
   /** Whether any request is pending. @internal */
   get isAwaited(): boolean {
-    return this.#pending.count > 0;
+    return this.#requestQueue.count > 0;
   }
 
   /** @internal The time by which `poll` must be called even if nothing wakes the thread. */
   get nextPollNs(): number {
-    return this.#pending.nextPollNs;
+    return this.#requestQueue.nextPollNs;
   }
 
   /** @internal The subscription for responses. */
   get subscription(): Subscription {
-    return this.#stream.subscription;
+    return this.#responseStream.subscription;
   }
 
   /**
@@ -179,13 +179,13 @@ export class ArchiveSession {
     } else if (remainingCount === 0) {
       request.succeed(0n); // an archive never responds to a request to list zero entries
     } else {
-      this.#pending.add({
+      this.#requestQueue.add({
         request: request as ArchiveRequest<unknown>,
         offer: () => proxy.offer(name, allFields),
         timeoutNs: options.timeoutNs ?? this.config.settings.messageTimeoutNs,
         remainingCount,
       });
-      this.#pending.send();
+      this.#requestQueue.send();
     }
     return request;
   }
@@ -195,11 +195,11 @@ export class ArchiveSession {
     checkArgument('request', request, Expect.object('a request', 'correlationId'));
     const { correlationId } = request;
     checkArgument('correlationId', correlationId, Expect.safeInteger);
-    this.#pending.remove(correlationId);
+    this.#requestQueue.remove(correlationId);
     this.#requestObservers.delete(correlationId);
-    for (const [replicationId, requestId] of this.#replications) {
+    for (const [replicationId, requestId] of this.#requestIdByReplicationId) {
       if (requestId === correlationId) {
-        this.#replications.delete(replicationId);
+        this.#requestIdByReplicationId.delete(replicationId);
       }
     }
   }
@@ -209,15 +209,15 @@ export class ArchiveSession {
     if (this.#state !== 'CONNECTED') {
       return 0;
     }
-    const sentCount = this.#pending.send();
-    const fragmentCount = this.#stream.poll();
+    const sentCount = this.#requestQueue.send();
+    const fragmentCount = this.#responseStream.poll();
     if (fragmentCount > 0) {
       this.#lastContactNs = this.config.platform.clock.nanoTime();
     }
-    if (!this.#stream.subscription.isConnected) {
+    if (!this.#responseStream.subscription.isConnected) {
       this.markLost();
     }
-    this.#pending.expire();
+    this.#requestQueue.expire();
     return sentCount + fragmentCount;
   }
 
@@ -227,7 +227,7 @@ export class ArchiveSession {
     for (const observer of this.#requestObservers.values()) {
       observer.onDisconnected?.();
     }
-    this.#pending.failAll((request) => this.#disconnectedError(request));
+    this.#requestQueue.failAll((request) => this.#disconnectedError(request));
     this.listener.onDisconnected?.();
   }
 
@@ -240,9 +240,9 @@ export class ArchiveSession {
       this.proxy.offer('CloseSessionRequest', {});
     }
     this.#state = 'CLOSED';
-    this.#pending.failAll((request) => this.#disconnectedError(request));
+    this.#requestQueue.failAll((request) => this.#disconnectedError(request));
     this.proxy.publication.close();
-    this.#stream.subscription.close();
+    this.#responseStream.subscription.close();
   }
 
   #onSignal(signal: RecordingSignalEvent): void {
@@ -253,15 +253,18 @@ export class ArchiveSession {
   /** The archive repeats its storage space event, so the listener is called only when something has changed. */
   #onStorageSpace(message: StorageSpaceEventFlyweight): void {
     const { controlSessionId, ...space } = message.toObject();
-    if (space.isLow !== this.#space?.isLow || space.failedRecordingCount !== this.#space.failedRecordingCount) {
-      this.#space = space;
+    if (
+      space.isLow !== this.#storageSpace?.isLow ||
+      space.failedRecordingCount !== this.#storageSpace.failedRecordingCount
+    ) {
+      this.#storageSpace = space;
       this.listener.onStorageSpace?.(space);
     }
   }
 
   #onResponse(message: ControlResponseFlyweight): void {
     const { correlationId, code } = message;
-    const pending = this.#pending.find(correlationId);
+    const pending = this.#requestQueue.find(correlationId);
     if (pending === undefined) {
       if (code === ControlResponseCode.ERROR) {
         const error = toArchiveError(
@@ -274,10 +277,10 @@ export class ArchiveSession {
       return; // ignore any other unexpected response, such as a duplicate connect response
     }
     const { request, remainingCount } = pending;
-    this.#pending.remove(correlationId);
+    this.#requestQueue.remove(correlationId);
     if (code === ControlResponseCode.OK) {
       if (request.name.includes('ReplicateRequest') && this.#requestObservers.has(correlationId)) {
-        this.#replications.set(message.relevantId, correlationId);
+        this.#requestIdByReplicationId.set(message.relevantId, correlationId);
       }
       request.succeed(message.relevantIdExact);
     } else if (code === ControlResponseCode.ERROR) {
@@ -285,38 +288,38 @@ export class ArchiveSession {
     } else if (Number.isFinite(remainingCount)) {
       request.succeed(0n); // a listing ended with fewer results than were requested
     } else {
-      const isRecording = code === ControlResponseCode.RECORDING_UNKNOWN;
+      const isUnknownRecording = code === ControlResponseCode.RECORDING_UNKNOWN;
       request.fail(
-        toArchiveError(message, isRecording ? 'UNKNOWN_RECORDING' : 'UNKNOWN_SUBSCRIPTION', request.operation),
+        toArchiveError(message, isUnknownRecording ? 'UNKNOWN_RECORDING' : 'UNKNOWN_SUBSCRIPTION', request.operation),
       );
     }
   }
 
-  #onReport(message: PositionReportFlyweight): void {
+  #onPositionReport(message: PositionReportFlyweight): void {
     const { controlSessionId, correlationId, ...report } = message.toObject();
-    const request = this.#pending.find(correlationId)?.request;
+    const request = this.#requestQueue.find(correlationId)?.request;
     if (request?.name === 'AwaitPositionRequest') {
-      this.#pending.remove(correlationId);
+      this.#requestQueue.remove(correlationId);
       request.descriptors.push(report);
       request.succeed(0n);
     }
   }
 
   #observerFor(id: number | bigint): RequestObserver | undefined {
-    return this.#requestObservers.get(this.#replications.get(id) ?? id);
+    return this.#requestObservers.get(this.#requestIdByReplicationId.get(id) ?? id);
   }
 
   #onDescriptor(correlationId: number | bigint, descriptor: unknown): void {
-    const pending = this.#pending.find(correlationId);
+    const pending = this.#requestQueue.find(correlationId);
     if (pending?.remainingCount === undefined) {
       return;
     }
     pending.request.descriptors.push(descriptor);
     pending.remainingCount--;
     if (pending.remainingCount > 0) {
-      this.#pending.extendDeadline(correlationId);
+      this.#requestQueue.extendDeadline(correlationId);
     } else {
-      this.#pending.remove(correlationId);
+      this.#requestQueue.remove(correlationId);
       pending.request.succeed(0n);
     }
   }
@@ -342,8 +345,8 @@ function toArchiveError(
 ): ArchiveError {
   const { correlationId, errorMessage, relevantId } = message;
   const text = errorMessage === '' ? `${errorCode} ${relevantId}` : errorMessage;
-  const row = ARCHIVE_ERROR_CODES[errorCode];
-  const advice = 'advice' in row ? `. ${row.advice}` : '';
+  const errorDefinition = ARCHIVE_ERROR_CODES[errorCode];
+  const advice = 'advice' in errorDefinition ? `. ${errorDefinition.advice}` : '';
   return new ArchiveError(errorCode, withFields`${operation}: ${text}: correlationId=${correlationId}${advice}`, {
     correlationId,
   });

@@ -47,7 +47,7 @@ export class AsyncConnect {
   readonly #reachedSteps = new Set<ConnectStep>(['ADD_STREAMS']);
   #handshake: Handshake | undefined;
   #session: ArchiveSession | undefined;
-  #archiveId: ArchiveRequest | undefined;
+  #archiveIdRequest: ArchiveRequest | undefined;
   #isDone = false;
 
   /** @param connectResponseTimeoutNs the timeout for the connect response, if shorter than `messageTimeoutNs`. */
@@ -86,7 +86,7 @@ export class AsyncConnect {
    */
   poll(): ArchiveSession | undefined {
     try {
-      this.#work();
+      this.#advance();
       const nowNs = this.#config.platform.clock.nanoTime();
       if (!this.#reachedSteps.has(this.step)) {
         this.#reachedSteps.add(this.step);
@@ -117,10 +117,10 @@ export class AsyncConnect {
       : messageTimeoutNs;
   }
 
-  #work(): void {
-    if (this.#archiveId !== undefined) {
+  #advance(): void {
+    if (this.#archiveIdRequest !== undefined) {
       this.#session?.poll();
-      this.#takeArchiveId(this.#archiveId);
+      this.#checkArchiveIdResponse(this.#archiveIdRequest);
       return;
     }
     this.#streams.poll();
@@ -138,14 +138,14 @@ export class AsyncConnect {
     this.#session = new ArchiveSession(this.#aeron, this.#config, { proxy, subscription });
     this.#session.archiveVersion = archiveVersion;
     if (archiveVersion >= requiredVersion('ArchiveIdRequest', {})) {
-      this.#archiveId = this.#session.request('ArchiveIdRequest', {});
+      this.#archiveIdRequest = this.#session.request('ArchiveIdRequest', {});
     } else {
       proxy.offer('KeepAliveRequest', { correlationId: NULL_VALUE });
       this.#isDone = true;
     }
   }
 
-  #takeArchiveId({ isDone, error, relevantIdExact }: ArchiveRequest): void {
+  #checkArchiveIdResponse({ isDone, error, relevantIdExact }: ArchiveRequest): void {
     if (error !== undefined) {
       throw error;
     }
@@ -178,10 +178,10 @@ export class AsyncConnect {
       AWAIT_PUBLICATION_CONNECTED: channels.request,
       AWAIT_CONNECT_RESPONSE: channels.response,
     };
-    const causes = channelByStep[step] === undefined ? '' : connectionAdvice(channelByStep[step]);
+    const connectionHints = channelByStep[step] === undefined ? '' : connectionAdvice(channelByStep[step]);
     return new AeronError(
       'TIMEOUT',
-      withFields`Archive connect timeout: ${CONNECT_STEPS[step]}: ${details}${causes}${natAdvice}`,
+      withFields`Archive connect timeout: ${CONNECT_STEPS[step]}: ${details}${connectionHints}${natAdvice}`,
     );
   }
 }
@@ -355,10 +355,10 @@ class Handshake {
     this.#onSent(result, correlationId, 'AWAIT_CHALLENGE_RESPONSE');
   }
 
-  #onSent(result: number, correlationId: number, next: ConnectStep): void {
+  #onSent(result: number, correlationId: number, nextStep: ConnectStep): void {
     if (result > 0) {
       this.#correlationId = correlationId;
-      this.step = next;
+      this.step = nextStep;
     }
   }
 

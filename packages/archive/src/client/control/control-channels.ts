@@ -4,7 +4,7 @@ import { ChannelUri, IPC_MEDIA } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, isLoopbackEndpoint, joinMessages, withFields } from '@aeron/core/internal';
 import type { ArchiveClientSettings } from './archive-client-settings.ts';
 
-const FREE_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
+const EPHEMERAL_LOCALHOST_CHANNEL = 'aeron:udp?endpoint=localhost:0';
 
 /** Channels for requests to an archive and for its responses. */
 export interface ControlChannels {
@@ -63,7 +63,7 @@ function chooseResponseChannel(request: ChannelUri): string {
     return `aeron:${IPC_MEDIA}`;
   }
   if (isLoopbackEndpoint(request.get('endpoint') ?? '')) {
-    return FREE_LOCAL_PORT;
+    return EPHEMERAL_LOCALHOST_CHANNEL;
   }
   throw new ConfigurationError(
     joinMessages([

@@ -18,7 +18,7 @@ interface LegacySession {
 }
 
 /** The protocol version that introduced each request. Java Aeron 1.44 has protocol 1.11, and 1.49 has 1.12. */
-const MIN_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
+const MIN_VERSION_BY_REQUEST: Partial<Record<ArchiveRequestName, number>> = {
   ArchiveIdRequest: composeVersion(1, 11, 0),
   MaxRecordedPositionRequest: composeVersion(1, 11, 0),
   ReplayTokenRequest: composeVersion(1, 11, 0),
@@ -31,12 +31,12 @@ const FIRST_VERSION_WITH_REPLAY_AND_STOP = composeVersion(1, 12, 0);
  * The index of the last of four queries that emulate `MaxRecordedPositionRequest`. They alternate between the recording
  * position and the stop position. Each is queried twice, because the recording may stop or be extended in between.
  */
-const LAST_POSITION_STEP = 3;
+const LAST_POSITION_QUERY_INDEX = 3;
 
 /** The first protocol version whose archives understand a request. */
 export function requiredVersion(name: ArchiveRequestName, fields: object): number {
-  const stopsAtEnd = 'length' in fields && fields.length === REPLAY_ALL_AND_STOP;
-  return stopsAtEnd ? FIRST_VERSION_WITH_REPLAY_AND_STOP : (MIN_VERSIONS[name] ?? 0);
+  const isReplayAllAndStop = 'length' in fields && fields.length === REPLAY_ALL_AND_STOP;
+  return isReplayAllAndStop ? FIRST_VERSION_WITH_REPLAY_AND_STOP : (MIN_VERSION_BY_REQUEST[name] ?? 0);
 }
 
 /**
@@ -56,7 +56,7 @@ export function emulateForLegacyArchive(
       const onDone = ({ error, relevantIdExact }: ArchiveRequest<unknown>): void => {
         if (error !== undefined) {
           request.fail(error);
-        } else if (relevantIdExact >= 0n || step === LAST_POSITION_STEP) {
+        } else if (relevantIdExact >= 0n || step === LAST_POSITION_QUERY_INDEX) {
           request.succeed(relevantIdExact);
         } else {
           query(step + 1);

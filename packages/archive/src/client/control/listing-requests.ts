@@ -10,7 +10,7 @@ import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.t
 import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './recording-descriptor.ts';
 import type { RetentionResult } from './retention.ts';
 
-interface Descriptors {
+interface DescriptorByRequest {
   /** This request is not a listing, but its single `PositionReport` is returned as a descriptor. */
   AwaitPositionRequest: PositionReport;
   ReadFileRequest: Uint8Array;
@@ -25,7 +25,9 @@ interface Descriptors {
 }
 
 /** The type that the archive sends for each match; `never` for a request that is not a listing. */
-export type DescriptorOf<Name extends ArchiveRequestName> = Name extends keyof Descriptors ? Descriptors[Name] : never;
+export type DescriptorOf<Name extends ArchiveRequestName> = Name extends keyof DescriptorByRequest
+  ? DescriptorByRequest[Name]
+  : never;
 
 const MAX_DESCRIPTORS: {
   readonly [Name in ArchiveRequestName]?: (fields: ArchiveRequestFields<Name>) => number | undefined;

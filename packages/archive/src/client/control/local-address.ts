@@ -47,7 +47,7 @@ function chooseInterface(
     ({ family, address }) => family === target.family && !address.startsWith('fe80:'),
   );
   const targetBytes = parseIpAddress(target.address) ?? new Uint8Array();
-  const [nearest] = candidates
+  const [subnetInterface] = candidates
     .filter(({ family, address, prefixLength }) =>
       family === 'IPv4'
         ? isPrefixEqual(parseIpAddress(address) as Uint8Array, targetBytes, prefixLength)
@@ -55,5 +55,5 @@ function chooseInterface(
     )
     .sort((a, b) => b.prefixLength - a.prefixLength);
   const nonLoopback = candidates.filter(({ isLoopback }) => !isLoopback);
-  return nearest ?? (nonLoopback.length === 1 ? nonLoopback[0] : undefined);
+  return subnetInterface ?? (nonLoopback.length === 1 ? nonLoopback[0] : undefined);
 }

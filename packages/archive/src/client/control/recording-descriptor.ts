@@ -58,11 +58,17 @@ export interface RecordingSignalEvent {
   readonly correlationId: number | bigint;
 }
 
-const NAMES: ReadonlyMap<number, RecordingSignalName> = new Map(
+const SIGNAL_NAMES_BY_VALUE: ReadonlyMap<number, RecordingSignalName> = new Map(
   Object.entries(RecordingSignal).map(([name, value]) => [value, name as RecordingSignalName]),
 );
 
 export function signalEventOf(message: RecordingSignalEventFlyweight): RecordingSignalEvent {
   const { recordingId, subscriptionId, position, correlationId } = message;
-  return { signal: NAMES.get(message.signal) ?? 'UNKNOWN', recordingId, subscriptionId, position, correlationId };
+  return {
+    signal: SIGNAL_NAMES_BY_VALUE.get(message.signal) ?? 'UNKNOWN',
+    recordingId,
+    subscriptionId,
+    position,
+    correlationId,
+  };
 }

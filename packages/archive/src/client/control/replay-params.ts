@@ -90,8 +90,8 @@ export const REPLICATION_PARAMS: OptionKinds<ReplicationParams> = {
   srcResponseChannel: Expect.text,
 };
 
-const WITHOUT_LIMIT = -1;
-const NO_BYTES = new Uint8Array(0);
+const NO_LIMIT_COUNTER_ID = -1;
+const NO_CREDENTIALS = new Uint8Array(0);
 
 type ReplayFields = Omit<ArchiveRequestFields<'BoundedReplayRequest'>, 'correlationId'>;
 
@@ -108,7 +108,7 @@ export function replayFields(
     replayStreamId,
     position: params.position ?? NULL_VALUE,
     length: params.length === undefined || params.length >= MAX_POSITION ? REPLAY_ALL_AND_FOLLOW : params.length,
-    limitCounterId: params.boundingLimitCounterId ?? WITHOUT_LIMIT,
+    limitCounterId: params.boundingLimitCounterId ?? NO_LIMIT_COUNTER_ID,
     fileIoMaxLength: toByteCount('fileIoMaxLength', params.fileIoMaxLength) ?? NULL_VALUE,
     replayToken: params.replayToken ?? BigInt(NULL_VALUE),
   };
@@ -127,7 +127,7 @@ function withNumericLinger(replayChannel: string): string {
 
 /** Returns `BoundedReplayRequest` if the fields have a limit counter, and otherwise `ReplayRequest`. */
 export function replayRequestName({ limitCounterId }: ReplayFields): 'ReplayRequest' | 'BoundedReplayRequest' {
-  return limitCounterId === WITHOUT_LIMIT ? 'ReplayRequest' : 'BoundedReplayRequest';
+  return limitCounterId === NO_LIMIT_COUNTER_ID ? 'ReplayRequest' : 'BoundedReplayRequest';
 }
 
 /** Builds the fields of a replication request, except those that identify the source archive and recording. */
@@ -141,7 +141,7 @@ export function replicationFields(params: ReplicationParams) {
     replicationSessionId: params.replicationSessionId ?? NULL_VALUE,
     liveDestination: params.liveDestination ?? '',
     replicationChannel: params.replicationChannel ?? '',
-    encodedCredentials: params.encodedCredentials ?? NO_BYTES,
+    encodedCredentials: params.encodedCredentials ?? NO_CREDENTIALS,
     srcResponseChannel: params.srcResponseChannel ?? '',
   };
 }

@@ -12,7 +12,7 @@ import type { DescriptorOf } from './listing-requests.ts';
 const REQUEST_OPTIONS = { ...WAIT_OPTIONS, ...OBSERVER_OPTIONS };
 
 /** @throws AeronError INVALID_ARGUMENT. */
-export function checkAwaitedRequest(
+export function checkAsyncRequestArgs(
   name: ArchiveRequestName,
   fields: object,
   options: (ArchiveWaitOptions & RequestObserver) | undefined,
@@ -29,7 +29,7 @@ export function requestAsync<Name extends ArchiveRequestName>(
   options: ArchiveWaitOptions & RequestObserver,
 ): Promise<ArchiveRequest<DescriptorOf<Name>>> {
   return new Promise((resolve, reject) => {
-    checkAwaitedRequest(name, fields, options);
+    checkAsyncRequestArgs(name, fields, options);
     const { signal, timeoutMs, ...observer } = options;
     signal?.throwIfAborted();
     const timeoutNs = timeoutMs === undefined ? undefined : toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
@@ -37,12 +37,12 @@ export function requestAsync<Name extends ArchiveRequestName>(
       session.abandon(request);
       reject(signal?.reason);
     };
-    const onDone = (done: ArchiveRequest<unknown>): void => {
+    const onDone = (completedRequest: ArchiveRequest<unknown>): void => {
       signal?.removeEventListener('abort', onAbort);
-      if (done.error === undefined) {
-        resolve(done as ArchiveRequest<DescriptorOf<Name>>);
+      if (completedRequest.error === undefined) {
+        resolve(completedRequest as ArchiveRequest<DescriptorOf<Name>>);
       } else {
-        reject(done.error);
+        reject(completedRequest.error);
       }
     };
     signal?.addEventListener('abort', onAbort, { once: true });

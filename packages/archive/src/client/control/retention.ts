@@ -43,8 +43,8 @@ export interface RetentionResult {
   readonly isDeleted: boolean;
 }
 
-const LIMITS = ['maxAgeMs', 'maxBytes', 'maxCount'] as const;
-const OPTIONS: OptionKinds<RetentionOptions> = {
+const LIMIT_OPTION_NAMES = ['maxAgeMs', 'maxBytes', 'maxCount'] as const;
+const RETENTION_OPTIONS: OptionKinds<RetentionOptions> = {
   maxAgeMs: Expect.duration,
   maxBytes: Expect.size(),
   maxCount: Expect.nonNegativeInteger,
@@ -57,9 +57,12 @@ export function retentionFields(
   options: RetentionOptions,
 ): Omit<ArchiveRequestFields<'RetentionRequest'>, 'correlationId'> {
   checkArgument('retention', options, Expect.record);
-  checkOptions('retention', options, OPTIONS);
-  if (LIMITS.every((name) => options[name] === undefined)) {
-    throw new AeronError('INVALID_ARGUMENT', `applyRetention requires at least one of ${LIMITS.join(', ')}`);
+  checkOptions('retention', options, RETENTION_OPTIONS);
+  if (LIMIT_OPTION_NAMES.every((name) => options[name] === undefined)) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `applyRetention requires at least one of ${LIMIT_OPTION_NAMES.join(', ')}`,
+    );
   }
   return {
     maxAgeMs: toMilliseconds('maxAgeMs', options.maxAgeMs) ?? NULL_VALUE,

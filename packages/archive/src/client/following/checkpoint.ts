@@ -19,7 +19,7 @@ import {
 } from '@aeron/core/internal';
 import type { Fingerprint } from './fingerprint.ts';
 
-const SYNC_POLL_MS = 1;
+const FSYNC_POLL_INTERVAL_MS = 1;
 /** Enough to keep Node's thread pool busy, which by default runs four syncs at a time. */
 export const MAX_CONCURRENT_SAVES = 16;
 
@@ -58,7 +58,7 @@ function checkpointFileName(name: string): string {
 /** A consumer's checkpoint file and lock file. Each save replaces the checkpoint file atomically. */
 export class CheckpointFile {
   readonly path: string;
-  readonly #name: string;
+  readonly #consumerName: string;
   readonly #files: Files;
   readonly #directory: string;
   readonly #scheduler: Platform['scheduler'];
@@ -68,7 +68,7 @@ export class CheckpointFile {
   constructor({ files, scheduler }: Platform, directory: string, name: string) {
     this.#scheduler = scheduler;
     this.#files = files;
-    this.#name = name;
+    this.#consumerName = name;
     this.#directory = files.canonical(directory);
     this.path = `${this.#directory}/${checkpointFileName(name)}.checkpoint`;
   }
@@ -84,7 +84,7 @@ export class CheckpointFile {
     this.#createDirectory();
     const file = this.#files.open(this.path.replace(/checkpoint$/, 'lock'), 'open-or-create');
     const result = file.tryLock();
-    const details = withFields`name=${this.#name} file=${file.path}`;
+    const details = withFields`name=${this.#consumerName} file=${file.path}`;
     if (result === 'busy') {
       file.close();
       const advice =
@@ -132,7 +132,7 @@ export class CheckpointFile {
 
   async #awaitSync(sync: FileSync): Promise<void> {
     while (sync.state === 'pending') {
-      await delay(this.#scheduler, SYNC_POLL_MS);
+      await delay(this.#scheduler, FSYNC_POLL_INTERVAL_MS);
     }
     if (sync.error !== undefined) {
       throw sync.error;

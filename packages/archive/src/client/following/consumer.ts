@@ -96,22 +96,22 @@ export class Consumer implements AsyncIterable<Message> {
   readonly #recordingId: number;
   readonly #options: ConsumeOptions;
   readonly #file: CheckpointFile;
-  readonly #saves: SaveQueue;
+  readonly #saveQueue: SaveQueue;
   /** The starting checkpoint and the message stream. Undefined until iteration starts. */
-  #reading: { readonly start: Checkpoint; readonly stream: MessageStream } | undefined;
+  #readState: { readonly start: Checkpoint; readonly stream: MessageStream } | undefined;
   /** The latest save; undefined before the first one. */
   #savePromise: Promise<void> | undefined;
-  #isSaveWaiting = false;
+  #isSaveQueued = false;
 
   /** @throws AeronError INVALID_ARGUMENT. @internal */
-  constructor(client: ArchiveAccess, recordingId: number, options: ConsumeOptions, saves: SaveQueue) {
+  constructor(client: ArchiveAccess, recordingId: number, options: ConsumeOptions, saveQueue: SaveQueue) {
     checkArgument('recordingId', recordingId, Expect.safeInteger);
     checkOptions('options', options, CONSUME_OPTIONS);
     checkLiveChannel(options.live);
     this.#client = client;
     this.#recordingId = recordingId;
     this.#options = options;
-    this.#saves = saves;
+    this.#saveQueue = saveQueue;
     this.#file = new CheckpointFile(client.config.platform, options.checkpoints ?? DEFAULT_DIRECTORY, options.name);
   }
 
@@ -123,13 +123,13 @@ export class Consumer implements AsyncIterable<Message> {
    * @throws AeronError INVALID_ARGUMENT before the loop starts.
    */
   get checkpoint(): Checkpoint {
-    if (this.#reading === undefined) {
+    if (this.#readState === undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
         withFields`the consumer has no checkpoint until iteration starts: name=${this.#options.name}`,
       );
     }
-    const { start, stream } = this.#reading;
+    const { start, stream } = this.#readState;
     return checkpointAt(start, stream.position, stream.fingerprint);
   }
 
@@ -142,13 +142,13 @@ export class Consumer implements AsyncIterable<Message> {
   async *[Symbol.asyncIterator](): AsyncGenerator<Message, undefined> {
     const lock = this.#file.lock(this.#client.config.errorHandler);
     try {
-      return yield* this.#follow(await this.#findStart());
+      return yield* this.#follow(await this.#findStartCheckpoint());
     } finally {
       lock.close();
     }
   }
 
-  get #advice(): string {
+  get #resetAdvice(): string {
     const { name, loadCheckpoint } = this.#options;
     const action = loadCheckpoint
       ? `make loadCheckpoint return undefined for name=${name}`
@@ -156,38 +156,38 @@ export class Consumer implements AsyncIterable<Message> {
     return `To continue, ${action}. The consumer then starts at its "from" option, which defaults to the recording's oldest message.`;
   }
 
-  async #findStart(): Promise<Checkpoint> {
+  async #findStartCheckpoint(): Promise<Checkpoint> {
     const { name, loadCheckpoint, signal } = this.#options;
     const recordingId = this.#recordingId;
-    const stored = loadCheckpoint ? await loadCheckpoint() : this.#file.load();
-    if (stored !== undefined && !isCheckpoint(stored)) {
-      throw new ConfigurationError(withFields`invalid consumer checkpoint: name=${name}. ${this.#advice}`);
+    const storedCheckpoint = loadCheckpoint ? await loadCheckpoint() : this.#file.load();
+    if (storedCheckpoint !== undefined && !isCheckpoint(storedCheckpoint)) {
+      throw new ConfigurationError(withFields`invalid consumer checkpoint: name=${name}. ${this.#resetAdvice}`);
     }
     const descriptor = await this.#client.listRecording(recordingId, { signal });
     if (descriptor === undefined) {
-      const advice = `To continue with another recording, choose another consumer name, or ${this.#advice.replace('To continue, ', '')}`;
-      throw recordingNotFound(recordingId, stored && advice);
+      const advice = `To continue with another recording, choose another consumer name, or ${this.#resetAdvice.replace('To continue, ', '')}`;
+      throw recordingNotFound(recordingId, storedCheckpoint && advice);
     }
-    if (stored === undefined) {
-      return await this.#newStart(descriptor);
+    if (storedCheckpoint === undefined) {
+      return await this.#createInitialCheckpoint(descriptor);
     }
     const differences = joinMessages(
-      IDENTITY_FIELDS.filter((key) => stored[key] !== descriptor[key]).map(
-        (key) => withFields`${key}=${descriptor[key]} expected=${stored[key]}`,
+      IDENTITY_FIELDS.filter((key) => storedCheckpoint[key] !== descriptor[key]).map(
+        (key) => withFields`${key}=${descriptor[key]} expected=${storedCheckpoint[key]}`,
       ),
     );
     if (differences.text === '') {
-      return { ...stored, recordingId };
+      return { ...storedCheckpoint, recordingId };
     }
-    if (stored.recordingId === recordingId) {
-      throw recordingRewritten(withFields`recordingId=${recordingId} ${differences}`, this.#advice);
+    if (storedCheckpoint.recordingId === recordingId) {
+      throw recordingRewritten(withFields`recordingId=${recordingId} ${differences}`, this.#resetAdvice);
     }
-    const details = withFields`name=${name} recordingId=${recordingId} expected=${stored.recordingId}`;
-    const advice = `Use a separate consumer name for each recording. The name can be reused once the other recording is no longer needed. ${this.#advice}`;
+    const details = withFields`name=${name} recordingId=${recordingId} expected=${storedCheckpoint.recordingId}`;
+    const advice = `Use a separate consumer name for each recording. The name can be reused once the other recording is no longer needed. ${this.#resetAdvice}`;
     throw new ConfigurationError(withFields`the consumer name belongs to another recording: ${details}. ${advice}`);
   }
 
-  async #newStart(descriptor: RecordingDescriptor): Promise<Checkpoint> {
+  async #createInitialCheckpoint(descriptor: RecordingDescriptor): Promise<Checkpoint> {
     const { from = 'start', signal } = this.#options;
     const { recordingId, streamId, initialTermId, startTimestamp } = descriptor;
     let position = descriptor.startPosition;
@@ -219,8 +219,14 @@ export class Consumer implements AsyncIterable<Message> {
     const saveIntervalMs = toMilliseconds('saveIntervalMs', this.#options.saveIntervalMs ?? DEFAULT_SAVE_INTERVAL_MS);
     const { recordingId, startTimestamp } = start;
     const stream = new MessageStream(start.position, start.fingerprint);
-    this.#reading = { start, stream };
-    const target = { recordingId, startTimestamp, advice: this.#advice, live, ...replayAddress(client, this.#options) };
+    this.#readState = { start, stream };
+    const target = {
+      recordingId,
+      startTimestamp,
+      advice: this.#resetAdvice,
+      live,
+      ...replayAddress(client, this.#options),
+    };
     const task = new RecordingFollower(client, target, stream, this.#options).run();
     const mode = { copy, assemble: true, fragmentLimit: FRAGMENT_LIMIT };
     const processedFingerprint = new RunningFingerprint(start.fingerprint);
@@ -261,13 +267,13 @@ export class Consumer implements AsyncIterable<Message> {
    */
   async #save(getCheckpoint: () => Checkpoint): Promise<void> {
     const { loadCheckpoint, onError = this.#client.config.errorHandler } = this.#options;
-    if (loadCheckpoint === undefined && !this.#isSaveWaiting) {
-      this.#isSaveWaiting = true;
+    if (loadCheckpoint === undefined && !this.#isSaveQueued) {
+      this.#isSaveQueued = true;
       const save = (): Promise<void> => {
-        this.#isSaveWaiting = false;
+        this.#isSaveQueued = false;
         return this.#file.save(getCheckpoint());
       };
-      const enqueue = (): Promise<void> => this.#saves.run(save);
+      const enqueue = (): Promise<void> => this.#saveQueue.run(save);
       const saved = this.#savePromise === undefined ? save() : this.#savePromise.then(enqueue, enqueue);
       this.#savePromise = saved.catch((error) => onError(toError(error)));
     }

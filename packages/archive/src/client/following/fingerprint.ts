@@ -19,7 +19,7 @@ const BLOCK_LENGTH = 16 * 1024;
 /**
  * Messages of at least this length are hashed with CRC-32C. Changing this value would invalidate stored checkpoints.
  */
-const LONG_MESSAGE_LENGTH = 1024;
+const MIN_CRC_MESSAGE_LENGTH = 1024;
 const FRAGMENT_LIMIT = 1000;
 
 /** A range of consecutive messages: its start position, its end position, and the hash of its messages. */
@@ -37,21 +37,21 @@ export interface Fingerprint {
 export class RunningFingerprint {
   sessionId = 0;
   #previousSpan: MessageSpan | undefined;
-  #start = 0;
+  #spanStart = 0;
   /** The end position of the current span, or 0 before the first message. */
-  #end = 0;
-  #hash = 0;
+  #spanEnd = 0;
+  #spanHash = 0;
   #blockEnd = 0;
 
   constructor(stored?: Fingerprint) {
     this.sessionId = stored?.sessionId ?? 0;
     this.#previousSpan = stored?.spans.at(-2);
-    [this.#start, this.#end, this.#hash] = stored?.spans.at(-1) ?? [0, 0, 0];
-    this.#blockEnd = Math.ceil(this.#end / BLOCK_LENGTH) * BLOCK_LENGTH;
+    [this.#spanStart, this.#spanEnd, this.#spanHash] = stored?.spans.at(-1) ?? [0, 0, 0];
+    this.#blockEnd = Math.ceil(this.#spanEnd / BLOCK_LENGTH) * BLOCK_LENGTH;
   }
 
   get spans(): MessageSpan[] {
-    const newest: MessageSpan[] = this.#end === 0 ? [] : [[this.#start, this.#end, this.#hash]];
+    const newest: MessageSpan[] = this.#spanEnd === 0 ? [] : [[this.#spanStart, this.#spanEnd, this.#spanHash]];
     return this.#previousSpan === undefined ? newest : [this.#previousSpan, ...newest];
   }
 
@@ -60,34 +60,34 @@ export class RunningFingerprint {
     if (end > this.#blockEnd) {
       this.#previousSpan = this.spans.at(-1);
       // The span starts at the previous message's end, or at the start of this message's term if that is later.
-      this.#start = Math.max(this.#end || readPosition, end - 1 - ((end - 1) % image.termBufferLength));
-      this.#hash = 0;
+      this.#spanStart = Math.max(this.#spanEnd || readPosition, end - 1 - ((end - 1) % image.termBufferLength));
+      this.#spanHash = 0;
       this.#blockEnd = Math.ceil(end / BLOCK_LENGTH) * BLOCK_LENGTH;
     }
     this.sessionId = image.sessionId;
-    this.#end = end;
-    this.#hash = mix(this.#hash, messageHash);
+    this.#spanEnd = end;
+    this.#spanHash = mixIntoHash(this.#spanHash, messageHash);
   }
 
   copyFrom(other: RunningFingerprint): void {
     this.sessionId = other.sessionId;
     this.#previousSpan = other.#previousSpan;
-    this.#start = other.#start;
-    this.#end = other.#end;
-    this.#hash = other.#hash;
+    this.#spanStart = other.#spanStart;
+    this.#spanEnd = other.#spanEnd;
+    this.#spanHash = other.#spanHash;
     this.#blockEnd = other.#blockEnd;
   }
 }
 
 export function hashOfMessage(message: Message): number {
   const { length } = message;
-  return length < LONG_MESSAGE_LENGTH
+  return length < MIN_CRC_MESSAGE_LENGTH
     ? hashOfWords(message, 0, length)
     : crc32c(new AtomicBuffer(message.data), 0, length);
 }
 
 export function hashOfPayload(buffer: AtomicBuffer, offset: number, length: number): number {
-  return length < LONG_MESSAGE_LENGTH ? hashOfWords(buffer, offset, length) : crc32c(buffer, offset, length);
+  return length < MIN_CRC_MESSAGE_LENGTH ? hashOfWords(buffer, offset, length) : crc32c(buffer, offset, length);
 }
 
 /**
@@ -119,7 +119,7 @@ export function* hashReplay(
 ): Task<number | undefined, 'REPLAY'> {
   let hash = 0;
   const add = (buffer: AtomicBuffer, offset: number, length: number): void => {
-    hash = mix(hash, hashOfPayload(buffer, offset, length));
+    hash = mixIntoHash(hash, hashOfPayload(buffer, offset, length));
   };
   const onFragment = unit === 'message' ? new ImageFragmentAssembler(add).onFragment : add;
   while (image.position < end) {
@@ -139,25 +139,25 @@ export function* hashReplay(
  * Whether a replay was rejected for starting inside a frame. Matches the error text, because older Java archives have
  * no error code for this case.
  */
-export function isWithinFrame(error: unknown): boolean {
+export function isStartInsideFrameError(error: unknown): boolean {
   return error instanceof ArchiveError && error.message.includes('does not point to a valid frame');
 }
 
 function hashOfWords(source: Pick<Message, 'getInt32' | 'getUint8'>, offset: number, length: number): number {
   const end = offset + length;
-  let hash = mix(0, length);
+  let hash = mixIntoHash(0, length);
   let at = offset;
   for (; at + 4 <= end; at += 4) {
-    hash = mix(hash, source.getInt32(at));
+    hash = mixIntoHash(hash, source.getInt32(at));
   }
   for (; at < end; at++) {
-    hash = mix(hash, source.getUint8(at));
+    hash = mixIntoHash(hash, source.getUint8(at));
   }
   return hash;
 }
 
 /** Mixes a word into a hash. Two different hashes stay different when the same word is mixed into both. */
-export function mix(hash: number, word: number): number {
+export function mixIntoHash(hash: number, word: number): number {
   const product = Math.imul((hash ^ word) + 1, 0x9e3779b1);
   return product ^ (product >>> 15);
 }

@@ -28,7 +28,7 @@ export const FOLLOW_FAILURES = /* @__PURE__ */ widenStrings({
 /** The name of a reason why reading a recording can't continue. */
 export type FollowFailure = keyof typeof FOLLOW_FAILURES;
 
-const REASONS: { readonly [Code in ArchiveErrorCode]?: FollowFailure } = {
+const FAILURE_BY_ERROR_CODE: { readonly [Code in ArchiveErrorCode]?: FollowFailure } = {
   INVALID_POSITION: 'INVALID_START_POSITION',
   UNKNOWN_RECORDING: 'RECORDING_NOT_FOUND',
 };
@@ -58,15 +58,15 @@ export function recordingRewritten(details: MessageText, advice: string): Follow
 }
 
 export function recordingNotFound(recordingId: number, advice?: string): FollowError {
-  const more =
+  const adviceSuffix =
     advice === undefined
       ? ''
       : `. Retention or a purge may have deleted the recording, including unread messages. ${advice}`;
-  return new FollowError('RECORDING_NOT_FOUND', `unknown recording id: ${recordingId}${more}`);
+  return new FollowError('RECORDING_NOT_FOUND', `unknown recording id: ${recordingId}${adviceSuffix}`);
 }
 
 /** Converts a non-retryable error to a FollowError with `advice`. @returns undefined if it is retryable. */
-export function fatalFailure(error: unknown, advice?: string): FollowError | undefined {
+export function toFatalFollowError(error: unknown, advice?: string): FollowError | undefined {
   if (error instanceof FollowError) {
     return error;
   }
@@ -76,7 +76,7 @@ export function fatalFailure(error: unknown, advice?: string): FollowError | und
   if (!(error instanceof ArchiveError) || TRANSIENT_ERROR_CODES.includes(error.errorCode)) {
     return undefined;
   }
-  const reason = REASONS[error.errorCode];
+  const reason = FAILURE_BY_ERROR_CODE[error.errorCode];
   const text = reason === undefined || advice === undefined ? error.message : `${error.message} ${advice}`;
   return new FollowError(reason ?? 'GENERIC', text, { cause: error });
 }

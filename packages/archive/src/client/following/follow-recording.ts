@@ -20,8 +20,8 @@ import { RecordedPosition } from '../control/recorded-position.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { openReplay } from '../replay/open-replay.ts';
 import type { Replay } from '../replay/replay.ts';
-import { compareSpans, isWithinFrame, type MessageSpan } from './fingerprint.ts';
-import { FollowError, fatalFailure } from './follow-error.ts';
+import { compareSpans, isStartInsideFrameError, type MessageSpan } from './fingerprint.ts';
+import { FollowError, toFatalFollowError } from './follow-error.ts';
 import { ACTIVE_STOP_POSITION, FollowedRecording, type FollowOptions, pause } from './followed-recording.ts';
 import { type LiveChannel, LiveStream } from './live-stream.ts';
 import { type SplicedStream, skipTo } from './spliced-stream.ts';
@@ -32,11 +32,11 @@ export const FROM_LIVE = -2;
 /** Retry delay after a failure that may be temporary. */
 const RETRY_DELAY_MS = 100;
 /** The interval between checks for whether a stopped recording has been extended. */
-const STOPPED_INTERVAL_MS = 1000;
+const EXTENSION_CHECK_INTERVAL_MS = 1000;
 /** After this many failed replays from the same position, the recording is considered corrupt. */
-const MAX_EMPTY_REPLAYS = 3;
+const MAX_REPLAYS_WITHOUT_PROGRESS = 3;
 /** Minimum interval between retry warnings to the error handler, because retries can occur ten times a second. */
-const REPORT_INTERVAL_NS = 10_000_000_000;
+const RETRY_WARNING_INTERVAL_NS = 10_000_000_000;
 
 /** Receives the events of a RecordingFollower. */
 export interface FollowListener {
@@ -74,12 +74,12 @@ export class RecordingFollower {
   #trustsDriverDefaults: boolean;
   /** When the current series of consecutive failures began. Only failures while the archive is connected count. */
   #failingSinceNs: number | undefined;
-  #emptyReplayCount = 0;
-  #nextReportNs = Number.NEGATIVE_INFINITY;
+  #replaysWithoutProgress = 0;
+  #nextRetryWarningNs = Number.NEGATIVE_INFINITY;
   /** The position that the last replay reached. It exceeds `#stream.position` if the last message is incomplete. */
   #replayedPosition = FROM_LIVE;
   /** The session and descriptor at the last successful fingerprint check. */
-  #lastCheck: { readonly session: ArchiveSession; readonly descriptor: RecordingDescriptor } | undefined;
+  #lastFingerprintCheck: { readonly session: ArchiveSession; readonly descriptor: RecordingDescriptor } | undefined;
 
   /** @param stream receives the images, and keeps the read position. */
   constructor(client: FollowClient, options: FollowOptions, stream: SplicedStream, listener: FollowListener = {}) {
@@ -101,14 +101,15 @@ export class RecordingFollower {
       const session = yield* until('AWAIT_ARCHIVE_CONNECTION', () => this.#client.session);
       try {
         const descriptor = yield* this.#recording.awaitReadPosition(session);
-        this.#detectChanges(session, descriptor);
-        if (this.#hasEnded(descriptor)) {
+        this.#detectRecordingChange(session, descriptor);
+        if (this.#hasReachedEnd(descriptor)) {
           return;
         }
         yield* this.#continueReading(session, descriptor);
         this.#failingSinceNs = undefined;
       } catch (error) {
-        const failure = fatalFailure(error, this.#options.advice) ?? this.#persistentFailure(session, toError(error));
+        const failure =
+          toFatalFollowError(error, this.#options.advice) ?? this.#persistentFailure(session, toError(error));
         if (failure !== undefined) {
           throw failure;
         }
@@ -133,7 +134,7 @@ export class RecordingFollower {
     return this.#nowNs > deadlineNs ? new FollowError('GENERIC', cause.message, { cause }) : undefined;
   }
 
-  #reportIfMissing(live: LiveStream | undefined): void {
+  #warnIfLiveImageMissing(live: LiveStream | undefined): void {
     const warning = live?.pollWarning();
     if (warning === undefined) {
       return;
@@ -148,15 +149,15 @@ export class RecordingFollower {
   #reportRetry(error: Error): void {
     if (this.#listener.onError !== undefined) {
       this.#listener.onError(error);
-    } else if (this.#nowNs >= this.#nextReportNs) {
-      this.#nextReportNs = this.#nowNs + REPORT_INTERVAL_NS;
+    } else if (this.#nowNs >= this.#nextRetryWarningNs) {
+      this.#nextRetryWarningNs = this.#nowNs + RETRY_WARNING_INTERVAL_NS;
       const text = withFields`reading was interrupted, retrying: recordingId=${this.#options.recordingId}: ${error.message}`;
       const code = error instanceof AeronError ? error.code : 'AERON';
       this.#client.config.errorHandler(new AeronError(code, text, { cause: error, category: 'WARN' }));
     }
   }
 
-  #hasEnded({ stopPosition }: RecordingDescriptor): boolean {
+  #hasReachedEnd({ stopPosition }: RecordingDescriptor): boolean {
     const { end } = this.#options;
     if (end === 'stopped') {
       return stopPosition !== ACTIVE_STOP_POSITION && !this.#needsReplay(stopPosition);
@@ -170,7 +171,8 @@ export class RecordingFollower {
 
   #needsReplay(stopPosition: number): boolean {
     return (
-      this.#lastCheck === undefined || (this.#reachedPosition !== FROM_LIVE && this.#reachedPosition !== stopPosition)
+      this.#lastFingerprintCheck === undefined ||
+      (this.#reachedPosition !== FROM_LIVE && this.#reachedPosition !== stopPosition)
     );
   }
 
@@ -182,26 +184,27 @@ export class RecordingFollower {
     if (this.#options.live !== undefined) {
       yield* this.#awaitLive(session, descriptor, this.#options.live);
     } else {
-      yield* pause(session.config.platform.clock, 'REPLAY', STOPPED_INTERVAL_MS);
+      yield* pause(session.config.platform.clock, 'REPLAY', EXTENSION_CHECK_INTERVAL_MS);
     }
   }
 
   /** Decides whether the fingerprint must be compared again before the reader continues. */
-  #detectChanges(session: ArchiveSession, descriptor: RecordingDescriptor): void {
-    const previous = this.#lastCheck?.descriptor;
+  #detectRecordingChange(session: ArchiveSession, descriptor: RecordingDescriptor): void {
+    const previous = this.#lastFingerprintCheck?.descriptor;
     // The recorded data can have changed only if another publication was recorded, or if the archive has restarted.
     const isUnchanged =
-      this.#lastCheck?.session === session &&
+      this.#lastFingerprintCheck?.session === session &&
       previous?.sessionId === descriptor.sessionId &&
       (previous.stopPosition === ACTIVE_STOP_POSITION || previous.stopTimestamp === descriptor.stopTimestamp);
-    this.#lastCheck = isUnchanged || this.#spansIn(descriptor).length === 0 ? { session, descriptor } : undefined;
+    this.#lastFingerprintCheck =
+      isUnchanged || this.#unpurgedSpans(descriptor).length === 0 ? { session, descriptor } : undefined;
     if (!isUnchanged) {
       this.#replayedPosition = FROM_LIVE;
     }
   }
 
   /** Returns the fingerprint's spans whose data has not been purged from the recording. */
-  #spansIn({ startPosition }: RecordingDescriptor): MessageSpan[] {
+  #unpurgedSpans({ startPosition }: RecordingDescriptor): MessageSpan[] {
     return this.#stream.fingerprint.spans.filter(([start]) => start >= startPosition);
   }
 
@@ -217,40 +220,40 @@ export class RecordingFollower {
     onError: (error: ArchiveError) => void,
   ): Task<Replay | undefined, FollowState> {
     const { recordingId, replayChannel, replayStreamId, end } = this.#options;
-    const spans = this.#spansIn(descriptor);
+    const spans = this.#unpurgedSpans(descriptor);
     const position = spans[0]?.[0] ?? this.#stream.position;
     const params = { position, length: typeof end === 'number' ? end - position : undefined };
     let replay: Replay | undefined;
-    let isSame: boolean | undefined;
+    let isFingerprintMatch: boolean | undefined;
     try {
       const target = { recordingId, replayChannel, replayStreamId, params, onError };
-      replay = yield* openReplay(session, { ...target, trustsDriverDefaults: this.#trustsDriverDefaults });
+      replay = yield* openReplay(session, { ...target, usesDriverDefaults: this.#trustsDriverDefaults });
       this.#failingSinceNs = undefined;
       if (this.#trustsDriverDefaults && !isReliable(replay.image)) {
         this.#trustsDriverDefaults = false;
       } else if (yield* this.#hasSamePublisher(session, descriptor)) {
-        isSame = yield* compareSpans(replay.image, spans);
+        isFingerprintMatch = yield* compareSpans(replay.image, spans);
       }
     } catch (error) {
-      if (spans.length > 0 && isWithinFrame(error)) {
-        isSame = false;
+      if (spans.length > 0 && isStartInsideFrameError(error)) {
+        isFingerprintMatch = false;
       } else if (yield* this.#isRejectionStale(session, descriptor, error)) {
         return undefined;
       } else {
         throw error;
       }
     } finally {
-      if (isSame !== true) {
+      if (isFingerprintMatch !== true) {
         replay?.close();
       }
     }
-    if (replay === undefined || isSame === false) {
-      throw this.#recording.rewritten(withFields`comparedFrom=${position}`);
+    if (replay === undefined || isFingerprintMatch === false) {
+      throw this.#recording.rewrittenError(withFields`comparedFrom=${position}`);
     }
-    if (isSame === undefined) {
+    if (isFingerprintMatch === undefined) {
       return undefined;
     }
-    this.#lastCheck = { session, descriptor };
+    this.#lastFingerprintCheck = { session, descriptor };
     this.#stream.position = replay.image.position;
     return replay;
   }
@@ -263,7 +266,7 @@ export class RecordingFollower {
     previous: RecordingDescriptor,
     error: unknown,
   ): Task<boolean, FollowState> {
-    if (!(error instanceof ArchiveError) || fatalFailure(error) === undefined) {
+    if (!(error instanceof ArchiveError) || toFatalFollowError(error) === undefined) {
       return false;
     }
     const { sessionId, startPosition, stopPosition } = yield* this.#recording.describe(session, 'REPLAY');
@@ -302,11 +305,11 @@ export class RecordingFollower {
     let live: LiveStream | undefined;
     try {
       while (!this.#stream.hasReachedLive && !this.#hasReplayEnded(replay, session)) {
-        this.#tryJoinLive(live?.findImage());
+        this.#setLiveImage(live?.findImage());
         if (this.#options.live !== undefined && live === undefined && this.#isNearEnd(positionQuery, descriptor)) {
           live = new LiveStream(session, this.#options.live, descriptor);
         }
-        this.#reportIfMissing(live);
+        this.#warnIfLiveImageMissing(live);
         yield this.#stream.live === undefined ? 'REPLAY' : 'ATTEMPT_SWITCH';
       }
       this.#replayedPosition = replay.image.position;
@@ -329,7 +332,7 @@ export class RecordingFollower {
       }
     } finally {
       this.#stream.replay = undefined;
-      this.#tryJoinLive(undefined);
+      this.#setLiveImage(undefined);
       replay.close();
       live?.close();
     }
@@ -349,8 +352,11 @@ export class RecordingFollower {
    */
   #checkProgress(replayPosition: number, failure: ArchiveError | undefined): void {
     if (this.#stream.position > replayPosition) {
-      this.#emptyReplayCount = 0;
-    } else if (failure !== undefined && (isWithinFrame(failure) || ++this.#emptyReplayCount >= MAX_EMPTY_REPLAYS)) {
+      this.#replaysWithoutProgress = 0;
+    } else if (
+      failure !== undefined &&
+      (isStartInsideFrameError(failure) || ++this.#replaysWithoutProgress >= MAX_REPLAYS_WITHOUT_PROGRESS)
+    ) {
       throw failure;
     }
     if (failure !== undefined) {
@@ -367,7 +373,7 @@ export class RecordingFollower {
     return isNear() && positionQuery.poll(this.#nowNs) && isNear();
   }
 
-  #tryJoinLive(image: Image | undefined): void {
+  #setLiveImage(image: Image | undefined): void {
     if (image !== this.#stream.live) {
       this.joinDifference = image && image.position - this.#stream.position;
       this.#stream.live = image;
@@ -386,15 +392,15 @@ export class RecordingFollower {
       if (image === undefined) {
         return;
       }
-      live.ignoreOthers();
+      live.stopWatchingOtherImages();
       livePosition = image.position;
       if (this.#stream.position === FROM_LIVE || this.#stream.position === livePosition) {
         this.#stream.position = livePosition;
-        this.#tryJoinLive(image);
+        this.#setLiveImage(image);
         return yield* this.#readLive();
       }
     } finally {
-      this.#tryJoinLive(undefined);
+      this.#setLiveImage(undefined);
       live.close();
     }
     yield* this.#recording.awaitExtension(session, descriptor, livePosition);
@@ -407,17 +413,17 @@ export class RecordingFollower {
     live: LiveStream,
   ): Task<Image | undefined, FollowState> {
     const { position } = this.#stream;
-    const change = this.#recording.awaitChange(session, descriptor);
-    while (!change.next().done) {
+    const recordingChangeTask = this.#recording.awaitChange(session, descriptor);
+    while (!recordingChangeTask.next().done) {
       const image = live.findImage();
       if (image !== undefined && skipTo(image, position)) {
         return image;
       }
-      const other = this.#options.isJavaCompatible ? live.findOtherImage() : undefined;
-      if (other !== undefined) {
-        throw replacedError(descriptor, other, position);
+      const otherPublisherImage = this.#options.isJavaCompatible ? live.findOtherImage() : undefined;
+      if (otherPublisherImage !== undefined) {
+        throw publisherReplacedError(descriptor, otherPublisherImage, position);
       }
-      this.#reportIfMissing(live);
+      this.#warnIfLiveImageMissing(live);
       yield 'AWAIT_LIVE';
     }
     return undefined;
@@ -434,8 +440,12 @@ export class RecordingFollower {
   }
 }
 
-function replacedError({ recordingId }: RecordingDescriptor, other: Image, position: number): FollowError {
-  const { sessionId, joinPosition } = other;
+function publisherReplacedError(
+  { recordingId }: RecordingDescriptor,
+  otherPublisherImage: Image,
+  position: number,
+): FollowError {
+  const { sessionId, joinPosition } = otherPublisherImage;
   const problem =
     'another publisher replaced the recorded publisher on the live channel, but did not extend the recording';
   const details = withFields`recordingId=${recordingId} position=${position} liveSessionId=${sessionId} livePosition=${joinPosition}`;

@@ -60,7 +60,7 @@ export interface FollowOptions {
 }
 
 /** A recording, and the position up to which it is written. */
-interface Extent {
+interface RecordingExtent {
   readonly descriptor: RecordingDescriptor;
   readonly endPosition: number;
 }
@@ -76,7 +76,7 @@ export class FollowedRecording {
   #startTimestamp: number | undefined;
   #firstSession: ArchiveSession | undefined;
   /** The last control session during which the recording contained the reader's position. */
-  #intactSession: ArchiveSession | undefined;
+  #lastVerifiedSession: ArchiveSession | undefined;
 
   constructor(options: FollowOptions, stream: SplicedStream, onStalled: (error: Error) => void) {
     this.#options = options;
@@ -102,7 +102,7 @@ export class FollowedRecording {
     this.#firstSession ??= session;
     this.#startTimestamp ??= startTimestamp;
     if (startTimestamp !== this.#startTimestamp) {
-      throw this.rewritten(withFields`startTimestamp=${startTimestamp} expected=${this.#startTimestamp}`);
+      throw this.rewrittenError(withFields`startTimestamp=${startTimestamp} expected=${this.#startTimestamp}`);
     }
     return descriptor;
   }
@@ -117,20 +117,20 @@ export class FollowedRecording {
     if (stream.position === FROM_START) {
       stream.position = extent.descriptor.startPosition;
     }
-    const readEnd = stream.fingerprint.spans.at(-1)?.[1];
-    const position = readEnd ?? stream.position;
+    const lastMessageEnd = stream.fingerprint.spans.at(-1)?.[1];
+    const position = lastMessageEnd ?? stream.position;
     if (extent.endPosition < position) {
-      const isStart = readEnd === undefined && this.#intactSession === undefined;
-      const isTruncated = session === this.#intactSession && extent.endPosition < this.recordedPosition;
-      extent = isStart || isTruncated ? extent : yield* this.#awaitGrowth(session, extent, position);
+      const isFirstRead = lastMessageEnd === undefined && this.#lastVerifiedSession === undefined;
+      const isTruncated = session === this.#lastVerifiedSession && extent.endPosition < this.recordedPosition;
+      extent = isFirstRead || isTruncated ? extent : yield* this.#awaitGrowth(session, extent, position);
     }
     if (extent.endPosition < position) {
       throw this.#prematureEndError(extent);
     }
     if (stream.position >= 0 && stream.position < extent.descriptor.startPosition) {
-      throw this.#invalidPosition(extent, 'Retention or a purge may have deleted that position');
+      throw this.#invalidPositionError(extent, 'Retention or a purge may have deleted that position');
     }
-    this.#intactSession = session;
+    this.#lastVerifiedSession = session;
     this.recordedPosition = extent.endPosition;
     return extent.descriptor;
   }
@@ -140,7 +140,7 @@ export class FollowedRecording {
     const { stopPosition } = descriptor;
     const extent = yield* this.#awaitGrowth(session, { descriptor, endPosition: stopPosition }, stopPosition + 1);
     if (extent.descriptor.stopPosition === stopPosition) {
-      throw this.#notRecorded(extent, livePosition);
+      throw this.#notRecordedError(extent, livePosition);
     }
   }
 
@@ -152,7 +152,7 @@ export class FollowedRecording {
     }
   }
 
-  rewritten(details: MessageText): FollowError {
+  rewrittenError(details: MessageText): FollowError {
     const { recordingId, advice = REREAD_ADVICE } = this.#options;
     return recordingRewritten(
       withFields`recordingId=${recordingId} position=${this.#stream.position} ${details}`,
@@ -160,21 +160,21 @@ export class FollowedRecording {
     );
   }
 
-  *#queryExtent(session: ArchiveSession): QueryTask<Extent> {
+  *#queryExtent(session: ArchiveSession): QueryTask<RecordingExtent> {
     const descriptor = yield* this.describe(session, QUERY_STATE);
     if (descriptor.stopPosition !== ACTIVE_STOP_POSITION) {
       return { descriptor, endPosition: descriptor.stopPosition };
     }
-    const recorded = new RecordedPosition(session, descriptor.recordingId);
-    yield* until(QUERY_STATE, () => recorded.poll(session.config.platform.clock.nanoTime()) || undefined);
-    return { descriptor, endPosition: recorded.position };
+    const positionQuery = new RecordedPosition(session, descriptor.recordingId);
+    yield* until(QUERY_STATE, () => positionQuery.poll(session.config.platform.clock.nanoTime()) || undefined);
+    return { descriptor, endPosition: positionQuery.position };
   }
 
   /** Waits until the recording reaches `position`, or has not changed for the time that `#maxWaitNs` returns. */
-  *#awaitGrowth(session: ArchiveSession, first: Extent, position: number): QueryTask<Extent> {
+  *#awaitGrowth(session: ArchiveSession, first: RecordingExtent, position: number): QueryTask<RecordingExtent> {
     const { clock } = session.config.platform;
     let extent = first;
-    let changedNs = clock.nanoTime();
+    let lastChangeNs = clock.nanoTime();
     let isReported = false;
     for (let idleNs = 0; extent.endPosition < position && idleNs < this.#maxWaitNs(session, extent); ) {
       if (idleNs >= EXPECTED_EXTENSION_DELAY_NS && !isReported) {
@@ -187,37 +187,37 @@ export class FollowedRecording {
       const requestedNs = clock.nanoTime();
       const next = yield* this.#queryExtent(session);
       if (next.endPosition !== extent.endPosition || next.descriptor.stopPosition !== extent.descriptor.stopPosition) {
-        changedNs = requestedNs;
+        lastChangeNs = requestedNs;
       }
-      idleNs = requestedNs - changedNs;
+      idleNs = requestedNs - lastChangeNs;
       extent = next;
     }
     return extent;
   }
 
-  #maxWaitNs(session: ArchiveSession, { descriptor }: Extent): number {
+  #maxWaitNs(session: ArchiveSession, { descriptor }: RecordingExtent): number {
     const hasStoppedWithoutRestart = descriptor.stopPosition !== ACTIVE_STOP_POSITION && session === this.#firstSession;
     return this.#options.isJavaCompatible && hasStoppedWithoutRestart
       ? EXPECTED_EXTENSION_DELAY_NS
       : session.config.settings.reconnectTimeoutNs;
   }
 
-  #prematureEndError(extent: Extent): FollowError {
+  #prematureEndError(extent: RecordingExtent): FollowError {
     const { fingerprint, position } = this.#stream;
     // If the last message came from the live stream, the stored fingerprint has the same session id as the recording.
     const wasLive = this.hasReadLive || fingerprint.sessionId === extent.descriptor.sessionId;
     if (wasLive && extent.endPosition >= this.recordedPosition) {
-      return this.#notRecorded(extent, position);
+      return this.#notRecordedError(extent, position);
     }
     return fingerprint.spans.length > 0
-      ? this.rewritten(withFields`endPosition=${extent.endPosition}`)
-      : this.#invalidPosition(
+      ? this.rewrittenError(withFields`endPosition=${extent.endPosition}`)
+      : this.#invalidPositionError(
           extent,
           'The position may belong to another recording, or the recording was truncated or restored since the position was saved',
         );
   }
 
-  #notRecorded(extent: Extent, livePosition: number): FollowError {
+  #notRecordedError(extent: RecordingExtent, livePosition: number): FollowError {
     const problem =
       'the live stream is ahead of the end of the recording, and no publisher resent the missing messages';
     const { advice = 'A recorded publication resends missing messages if its autoRecover option is set.' } =
@@ -226,13 +226,13 @@ export class FollowedRecording {
     return new FollowError('INVALID_START_POSITION', withFields`${problem}: ${details}. ${advice}`);
   }
 
-  #invalidPosition(extent: Extent, cause: string): FollowError {
+  #invalidPositionError(extent: RecordingExtent, cause: string): FollowError {
     const { advice = 'Choose another position.' } = this.#options;
     const problem = withFields`the recording does not contain this position: ${this.#details(extent)}`;
     return new FollowError('INVALID_START_POSITION', withFields`${problem}. ${cause}. ${advice}`);
   }
 
-  #details({ descriptor: { recordingId, startPosition }, endPosition }: Extent): MessageText {
+  #details({ descriptor: { recordingId, startPosition }, endPosition }: RecordingExtent): MessageText {
     return withFields`recordingId=${recordingId} position=${this.#stream.position} startPosition=${startPosition} endPosition=${endPosition}`;
   }
 }

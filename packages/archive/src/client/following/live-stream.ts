@@ -20,26 +20,26 @@ export interface LiveChannel {
 /**
  * If the live channel carries only other publications for this long, the recorded publication is considered replaced.
  */
-const TAKEOVER_NS = 2_000_000_000;
+const PUBLISHER_TAKEOVER_DELAY_NS = 2_000_000_000;
 
 export class LiveStream {
   readonly #aeron: Aeron;
   readonly #clock: Clock;
-  readonly #timeoutNs: number;
+  readonly #messageTimeoutNs: number;
   readonly #reconnectTimeoutNs: number;
   readonly #channel: string;
   readonly #descriptor: RecordingDescriptor;
-  readonly #recordedSession: PendingResource<Subscription>;
+  readonly #recordedSessionSubscription: PendingResource<Subscription>;
   /** A subscription to all sessions of the live channel, used by `findOtherImage`. */
-  #allSessions: PendingResource<Subscription> | undefined;
-  #otherSinceNs: number | undefined;
+  #allSessionsSubscription: PendingResource<Subscription> | undefined;
+  #onlyOtherImagesSinceNs: number | undefined;
   /** When the live image went missing. Set to infinity after the warning, so that the warning is not repeated. */
   #missingSinceNs: number;
 
   constructor({ aeron, config }: ArchiveSession, { channel }: LiveChannel, descriptor: RecordingDescriptor) {
     this.#aeron = aeron;
     this.#clock = config.platform.clock;
-    this.#timeoutNs = config.settings.messageTimeoutNs;
+    this.#messageTimeoutNs = config.settings.messageTimeoutNs;
     this.#reconnectTimeoutNs = config.settings.reconnectTimeoutNs;
     this.#channel = channel;
     this.#descriptor = descriptor;
@@ -48,15 +48,15 @@ export class LiveStream {
     if (!uri.hasControlModeResponse && !uri.containsKey('session-id')) {
       uri.put('session-id', String(descriptor.sessionId));
     }
-    this.#recordedSession = addSubscription(aeron, uri.toString(), descriptor.streamId);
+    this.#recordedSessionSubscription = addSubscription(aeron, uri.toString(), descriptor.streamId);
   }
 
   /** Finds the image of the recorded publication. @throws RegistrationError if the media driver rejects the channel. */
   findImage(): Image | undefined {
-    const images = this.#imagesOf(this.#recordedSession);
-    const recordedImage = images.find((image) => this.#hasRecordedPositions(image));
+    const images = this.#imagesOf(this.#recordedSessionSubscription);
+    const recordedImage = images.find((image) => this.#matchesRecording(image));
     // A channel with an explicit session id can also match a publication of another recording.
-    skipAll(images.filter((image) => image !== recordedImage));
+    discardAvailableData(images.filter((image) => image !== recordedImage));
     if (recordedImage !== undefined) {
       this.#missingSinceNs = this.#clock.nanoTime();
     }
@@ -64,39 +64,39 @@ export class LiveStream {
   }
 
   /**
-   * Finds a publication that has replaced the recorded one on the live channel. Call `ignoreOthers` afterwards to close
-   * the subscription that this method adds.
+   * Finds a publication that has replaced the recorded one on the live channel. Call `stopWatchingOtherImages`
+   * afterwards to close the subscription that this method adds.
    */
   findOtherImage(): Image | undefined {
-    this.#allSessions ??= addSubscription(this.#aeron, this.#channel, this.#descriptor.streamId);
-    const images = this.#imagesOf(this.#allSessions);
-    skipAll(images);
+    this.#allSessionsSubscription ??= addSubscription(this.#aeron, this.#channel, this.#descriptor.streamId);
+    const images = this.#imagesOf(this.#allSessionsSubscription);
+    discardAvailableData(images);
     const nowNs = this.#clock.nanoTime();
     const isRecorded = (image: Image): boolean =>
-      image.sessionId === this.#descriptor.sessionId && this.#hasRecordedPositions(image);
-    const hasOnlyOthers = images.length > 0 && !images.some(isRecorded);
-    this.#otherSinceNs = hasOnlyOthers ? (this.#otherSinceNs ?? nowNs) : undefined;
+      image.sessionId === this.#descriptor.sessionId && this.#matchesRecording(image);
+    const hasOnlyOtherImages = images.length > 0 && !images.some(isRecorded);
+    this.#onlyOtherImagesSinceNs = hasOnlyOtherImages ? (this.#onlyOtherImagesSinceNs ?? nowNs) : undefined;
     // Waits longer for a publication with the recording's initial term id, which may be about to extend the recording.
-    const maxWaitNs = images.some((image) => this.#hasRecordedPositions(image))
+    const maxWaitNs = images.some((image) => this.#matchesRecording(image))
       ? this.#reconnectTimeoutNs
-      : TAKEOVER_NS;
-    return nowNs - (this.#otherSinceNs ?? nowNs) >= maxWaitNs ? images[0] : undefined;
+      : PUBLISHER_TAKEOVER_DELAY_NS;
+    return nowNs - (this.#onlyOtherImagesSinceNs ?? nowNs) >= maxWaitNs ? images[0] : undefined;
   }
 
-  ignoreOthers(): void {
-    this.#allSessions?.cancel();
-    this.#allSessions = undefined;
+  stopWatchingOtherImages(): void {
+    this.#allSessionsSubscription?.cancel();
+    this.#allSessionsSubscription = undefined;
   }
 
   /** Returns a warning if the image has been missing for longer than `messageTimeoutNs`. Warns only once per outage. */
   pollWarning(): AeronError | undefined {
-    if (this.#clock.nanoTime() - this.#missingSinceNs < this.#timeoutNs) {
+    if (this.#clock.nanoTime() - this.#missingSinceNs < this.#messageTimeoutNs) {
       return undefined;
     }
     this.#missingSinceNs = Number.POSITIVE_INFINITY;
     const { recordingId, sessionId, originalChannel } = this.#descriptor;
     // The first words are Java Aeron's, because applications match on them.
-    const problem = `No image became available on the live subscription within ${this.#timeoutNs / NS_PER_MS} ms`;
+    const problem = `No image became available on the live subscription within ${this.#messageTimeoutNs / NS_PER_MS} ms`;
     const details = withFields`recordingId=${recordingId} sessionId=${sessionId} liveChannel=${this.#channel} recordedChannel=${originalChannel}`;
     const advice = `The recorded publisher may be down${connectionAdvice(this.#channel, 'subscription')}`;
     return new AeronError(
@@ -106,8 +106,8 @@ export class LiveStream {
   }
 
   close(): void {
-    this.ignoreOthers();
-    this.#recordedSession.cancel();
+    this.stopWatchingOtherImages();
+    this.#recordedSessionSubscription.cancel();
   }
 
   #imagesOf(pending: PendingResource<Subscription>): Image[] {
@@ -118,12 +118,12 @@ export class LiveStream {
    * Whether the image may belong to the recorded stream. The initial term id identifies that stream, because the id is
    * random and does not change when a recording is extended.
    */
-  #hasRecordedPositions({ initialTermId, termBufferLength }: Image): boolean {
+  #matchesRecording({ initialTermId, termBufferLength }: Image): boolean {
     return initialTermId === this.#descriptor.initialTermId && termBufferLength === this.#descriptor.termBufferLength;
   }
 }
 
-function skipAll(images: readonly Image[]): void {
+function discardAvailableData(images: readonly Image[]): void {
   for (const image of images) {
     skipTo(image, Number.MAX_SAFE_INTEGER);
   }

@@ -7,7 +7,7 @@
  * @source aeron-archive/PersistentSubscription
  */
 import { Aeron, type Counter, type FragmentHandler } from '@aeron/client';
-import { addCounter, checkPoll, type PendingResource } from '@aeron/client/internal';
+import { addCounter, checkPollArguments, type PendingResource } from '@aeron/client/internal';
 import {
   ControlledAction,
   type ControlledFragmentHandler,
@@ -19,7 +19,7 @@ import {
   type ArchiveCounterName,
   archiveEvents,
   ChannelUri,
-  findEvents,
+  createEventSource,
   MAX_POSITION,
 } from '@aeron/codecs/internal';
 import {
@@ -40,7 +40,7 @@ import {
 } from '../control/archive-client-options.ts';
 import { ArchiveLink } from '../control/archive-link.ts';
 import { FROM_START } from '../control/replay-params.ts';
-import { FollowError, fatalFailure } from './follow-error.ts';
+import { FollowError, toFatalFollowError } from './follow-error.ts';
 import {
   FOLLOW_STATES,
   type FollowListener,
@@ -48,7 +48,7 @@ import {
   FROM_LIVE,
   RecordingFollower,
 } from './follow-recording.ts';
-import { FOLLOW_LISTENER } from './recording-messages.ts';
+import { FOLLOW_LISTENER_TYPES } from './recording-messages.ts';
 import { checkReplayChannel } from './replay-channel.ts';
 import { PolledStream } from './spliced-stream.ts';
 
@@ -69,7 +69,7 @@ export class PersistentSubscription {
   readonly #counters;
   readonly #events: ArchiveEvents;
   /** The options that are included in every logged event. */
-  readonly #info;
+  readonly #eventFields;
   #state: FollowState = 'AWAIT_ARCHIVE_CONNECTION';
   #failure: FollowError | undefined;
   #joinDifference: number | undefined;
@@ -86,19 +86,19 @@ export class PersistentSubscription {
     // reconnects.
     this.#link = new ArchiveLink(aeron, { ...config, aeron }, { onConnectError: this.#onError });
     this.#stream = new PolledStream(startPosition);
-    this.#events = findEvents(archiveEvents, config.platform);
+    this.#events = createEventSource(archiveEvents, config.platform);
     const { recordingId, replayChannel, replayStreamId } = recording;
-    this.#info = { recordingId, replayChannel, replayStreamId, liveChannel, liveStreamId };
+    this.#eventFields = { recordingId, replayChannel, replayStreamId, liveChannel, liveStreamId };
     this.#counters = {
-      state: new PersistentCounter(aeron, 'PERSISTENT_SUBSCRIPTION_STATE', options),
-      joinDifference: new PersistentCounter(
+      state: new SubscriptionCounter(aeron, 'PERSISTENT_SUBSCRIPTION_STATE', options),
+      joinDifference: new SubscriptionCounter(
         aeron,
         'PERSISTENT_SUBSCRIPTION_JOIN_DIFFERENCE',
         options,
         NO_JOIN_DIFFERENCE,
       ),
-      liveLeft: new PersistentCounter(aeron, 'PERSISTENT_SUBSCRIPTION_LIVE_LEFT_COUNT', options),
-      liveJoined: new PersistentCounter(aeron, 'PERSISTENT_SUBSCRIPTION_LIVE_JOINED_COUNT', options),
+      liveLeft: new SubscriptionCounter(aeron, 'PERSISTENT_SUBSCRIPTION_LIVE_LEFT_COUNT', options),
+      liveJoined: new SubscriptionCounter(aeron, 'PERSISTENT_SUBSCRIPTION_LIVE_JOINED_COUNT', options),
     };
     const link = this.#link;
     const client = {
@@ -124,7 +124,7 @@ export class PersistentSubscription {
    */
   static create(options: PersistentSubscriptionOptions): PersistentSubscription {
     checkOptions('options', options, PERSISTENT_OPTIONS);
-    checkListener(options.listener, FOLLOW_LISTENER);
+    checkListener(options.listener, FOLLOW_LISTENER_TYPES);
     const config = resolveArchiveClientOptions(options.archive);
     checkPersistentOptions(options, config);
     const { aeronDirectoryName } = config.settings;
@@ -173,7 +173,7 @@ export class PersistentSubscription {
    * Runs the subscription's state machine, and delivers reassembled messages. @returns the number of fragments read.
    */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
-    checkPoll(handler, 'fragmentLimit', fragmentLimit);
+    checkPollArguments(handler, 'fragmentLimit', fragmentLimit);
     return this.controlledPoll((buffer, offset, length, header) => {
       handler(buffer, offset, length, header);
       return ControlledAction.CONTINUE;
@@ -182,12 +182,12 @@ export class PersistentSubscription {
 
   /** Like `poll`, but the handler returns a `ControlledAction`, with which it can stop the poll. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
-    checkPoll(handler, 'fragmentLimit', fragmentLimit);
+    checkPollArguments(handler, 'fragmentLimit', fragmentLimit);
     if (this.hasFailed || this.#isClosed) {
       return 0;
     }
     const stateBefore = this.#state;
-    this.#work();
+    this.#runStateMachine();
     // Delivers only if the state did not change, so that the state tells the caller where the messages came from.
     return this.#state === stateBefore && !this.#isClosed ? this.#stream.poll(handler, fragmentLimit) : 0;
   }
@@ -207,14 +207,14 @@ export class PersistentSubscription {
     this.close();
   }
 
-  #work(): void {
+  #runStateMachine(): void {
     this.#isPolling = true;
     try {
       this.#pollConnections();
       this.#setState(this.#task.next().value ?? 'FAILED');
-      this.#countJoinDifference();
+      this.#updateJoinDifferenceCounter();
     } catch (error) {
-      this.#fail(fatalFailure(error) ?? new FollowError('GENERIC', toError(error).message, { cause: error }));
+      this.#fail(toFatalFollowError(error) ?? new FollowError('GENERIC', toError(error).message, { cause: error }));
     } finally {
       this.#isPolling = false;
       if (this.#isClosed) {
@@ -237,7 +237,7 @@ export class PersistentSubscription {
     }
   }
 
-  #countJoinDifference(): void {
+  #updateJoinDifferenceCounter(): void {
     if (this.#joinDifference !== this.#follower.joinDifference) {
       this.#joinDifference = this.#follower.joinDifference;
       this.#counters.joinDifference.set(this.#joinDifference ?? NO_JOIN_DIFFERENCE);
@@ -248,7 +248,7 @@ export class PersistentSubscription {
     this.#failure = failure;
     this.#setState('FAILED');
     this.#task.return();
-    this.#countJoinDifference();
+    this.#updateJoinDifferenceCounter();
     this.#link.close();
     this.#onError(failure);
   }
@@ -270,7 +270,7 @@ export class PersistentSubscription {
     if (state !== this.#state) {
       if (this.#events.isOn.PERSISTENT_SUBSCRIPTION_STATE_CHANGE) {
         const transition = { oldState: this.#state, newState: state };
-        this.#events.log('PERSISTENT_SUBSCRIPTION_STATE_CHANGE', { ...transition, ...this.#info });
+        this.#events.log('PERSISTENT_SUBSCRIPTION_STATE_CHANGE', { ...transition, ...this.#eventFields });
       }
       this.#state = state;
       this.#counters.state.set(FOLLOW_STATES[state]);
@@ -281,12 +281,12 @@ export class PersistentSubscription {
     return {
       onLiveJoined: (joinDifference) => {
         this.#setState('LIVE');
-        this.#countJoinDifference();
+        this.#updateJoinDifferenceCounter();
         this.#counters.liveJoined.increment();
         if (this.#events.isOn.PERSISTENT_SUBSCRIPTION_JOINED_LIVE) {
           const { live, position } = this.#stream;
           const joined = { liveSessionId: live?.sessionId ?? 0, joinPosition: position };
-          this.#events.log('PERSISTENT_SUBSCRIPTION_JOINED_LIVE', { ...this.#info, ...joined });
+          this.#events.log('PERSISTENT_SUBSCRIPTION_JOINED_LIVE', { ...this.#eventFields, ...joined });
         }
         listener.onLiveJoined?.(joinDifference);
       },
@@ -295,7 +295,7 @@ export class PersistentSubscription {
         this.#counters.liveLeft.increment();
         if (this.#events.isOn.PERSISTENT_SUBSCRIPTION_LEFT_LIVE) {
           const livePosition = this.#stream.position;
-          this.#events.log('PERSISTENT_SUBSCRIPTION_LEFT_LIVE', { ...this.#info, livePosition });
+          this.#events.log('PERSISTENT_SUBSCRIPTION_LEFT_LIVE', { ...this.#eventFields, livePosition });
         }
         listener.onLiveLeft?.();
       },
@@ -311,7 +311,7 @@ const NO_KEY = new Uint8Array(0);
 /** The value of the join difference counter while the subscription has no live image. */
 const NO_JOIN_DIFFERENCE = -(2n ** 63n);
 
-class PersistentCounter {
+class SubscriptionCounter {
   readonly #pending: PendingResource<Counter>;
   #counter: Counter | undefined;
   #value: bigint;

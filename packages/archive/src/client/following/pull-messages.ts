@@ -40,8 +40,8 @@ export async function* pullMessages(
 ): AsyncGenerator<Message, undefined> {
   const waiter = new Waiter(client.aeron.waitSchedule.anyEventSource);
   const { platform } = client.config;
-  const backoffNs = new Backoff(INITIAL_BACKOFF_NS, MAX_BACKOFF_NS);
-  let pauseEndNs = platform.clock.nanoTime() + backoffNs.next();
+  const backoff = new Backoff(INITIAL_BACKOFF_NS, MAX_BACKOFF_NS);
+  let backoffEndNs = platform.clock.nanoTime() + backoff.next();
   const removeListener = onAbort(signal, () => waiter.wake());
   try {
     await client.aeron.waitSchedule.yielder.yieldIfDue();
@@ -56,7 +56,7 @@ export async function* pullMessages(
       if (!isIdle) {
         waiter.recordWork(fragmentsRead);
       }
-      if (isIdle || waiter.isSliceOver) {
+      if (isIdle || waiter.isTimeSliceExpired) {
         client.poll();
         const { isClosed, failure } = client;
         if (failure !== undefined && !isClosed && !source.isLive) {
@@ -66,11 +66,11 @@ export async function* pullMessages(
           return undefined;
         }
         const nowNs = platform.clock.nanoTime();
-        if (nowNs >= pauseEndNs) {
-          pauseEndNs = nowNs + backoffNs.next();
+        if (nowNs >= backoffEndNs) {
+          backoffEndNs = nowNs + backoff.next();
         }
         waiter.source = client.aeron.waitSchedule.anyEventSource;
-        waiter.wakeAt(pauseEndNs);
+        waiter.wakeAt(backoffEndNs);
         await nextIteration(
           waiter,
           isIdle,

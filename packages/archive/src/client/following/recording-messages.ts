@@ -52,7 +52,7 @@ export interface RecordingMessagesOptions extends FollowListener, ReplayAddress 
   readonly signal?: AbortSignal | undefined;
 }
 
-export const FOLLOW_LISTENER: OptionKinds<FollowListener> = {
+export const FOLLOW_LISTENER_TYPES: OptionKinds<FollowListener> = {
   onLiveJoined: Expect.function,
   onLiveLeft: Expect.function,
   onError: Expect.function,
@@ -60,7 +60,7 @@ export const FOLLOW_LISTENER: OptionKinds<FollowListener> = {
 
 /** The options that a replay and a consumer share. */
 export const READ_OPTIONS = {
-  ...FOLLOW_LISTENER,
+  ...FOLLOW_LISTENER_TYPES,
   replayChannel: Expect.ascii,
   replayStreamId: Expect.int32,
   live: Expect.record,
@@ -98,7 +98,7 @@ export async function* recordingMessages(
   const stream = new MessageStream(await startPosition(client, recordingId, { ...options, live }));
   const end = await resolveEndPosition(client, recordingId, options);
   const target = { recordingId, ...address, live, end };
-  const task = new RecordingFollower(client, target, stream, options).run();
+  const followerTask = new RecordingFollower(client, target, stream, options).run();
   const source = {
     read: () => stream.read({ copy, assemble: true, fragmentLimit: FRAGMENT_LIMIT }),
     get isLive() {
@@ -107,8 +107,8 @@ export async function* recordingMessages(
     get fragmentsRead() {
       return stream.fragmentsRead;
     },
-    work: () => !task.next().done,
-    close: () => void task.return(),
+    work: () => !followerTask.next().done,
+    close: () => void followerTask.return(),
   };
   return yield* pullMessages(client, source, signal);
 }

@@ -8,13 +8,15 @@ import {
 } from '@aeron/client/low-level';
 import { type Fingerprint, hashOfPayload, RunningFingerprint } from './fingerprint.ts';
 
-const SKIP_LIMIT = 100;
+const MAX_SKIPPED_PER_POLL = 100;
 const skipFragment = (): void => undefined;
 
-/** Skips up to `SKIP_LIMIT` fragments before `position`. @returns whether the image has reached `position`. */
+/**
+ * Skips up to `MAX_SKIPPED_PER_POLL` fragments before `position`. @returns whether the image has reached `position`.
+ */
 export function skipTo(image: Image, position: number): boolean {
   if (image.position < position) {
-    image.boundedPoll(skipFragment, position, SKIP_LIMIT);
+    image.boundedPoll(skipFragment, position, MAX_SKIPPED_PER_POLL);
   }
   return image.position >= position;
 }
@@ -57,7 +59,7 @@ export class SplicedStream {
 export class PolledStream extends SplicedStream {
   #handler: ControlledFragmentHandler = () => ControlledAction.ABORT;
   /** The position at which the first read started. Later reads can begin in the middle of a message. */
-  #firstPosition = -1;
+  #firstReadPosition = -1;
   readonly #assembler = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
     const hash = hashOfPayload(buffer, offset, length);
     let action: ReturnType<ControlledFragmentHandler> | undefined;
@@ -67,7 +69,7 @@ export class PolledStream extends SplicedStream {
     } finally {
       // A message whose handler throws counts as read, too.
       if (action !== ControlledAction.ABORT) {
-        this.fingerprint.add(header.context as Image, this.#firstPosition, header.position, hash);
+        this.fingerprint.add(header.context as Image, this.#firstReadPosition, header.position, hash);
       }
     }
   });
@@ -79,11 +81,12 @@ export class PolledStream extends SplicedStream {
       return 0;
     }
     this.#handler = handler;
-    if (this.#firstPosition < 0) {
-      this.#firstPosition = image.position;
+    if (this.#firstReadPosition < 0) {
+      this.#firstReadPosition = image.position;
     }
-    const isBounded = this.replay !== undefined && this.live !== undefined && this.live.position > this.position;
-    const fragmentsRead = isBounded
+    const shouldStopAtLivePosition =
+      this.replay !== undefined && this.live !== undefined && this.live.position > this.position;
+    const fragmentsRead = shouldStopAtLivePosition
       ? image.boundedControlledPoll(this.#assembler.onFragment, this.live?.position ?? 0, fragmentLimit)
       : image.controlledPoll(this.#assembler.onFragment, fragmentLimit);
     this.position = image.position;

@@ -7,7 +7,7 @@
 import { delay, type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { AeronError, Backoff, type MessageText, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
-import { type PositionReport, TRUNCATED } from '../../common/position-report.ts';
+import { type PositionReport, TRUNCATED_MESSAGE } from '../../common/position-report.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -32,11 +32,11 @@ interface Waiter extends PendingCall {
 }
 
 /** For each session, whether its archive supports `AwaitPositionRequest`. */
-const supportBySession = new WeakMap<ArchiveSession, boolean>();
+const supportsAwaitBySession = new WeakMap<ArchiveSession, boolean>();
 
 /** The highest durability level that an archive supports. Assumed to be `durable` until a probe shows otherwise. */
-export function strongestLevel(session: ArchiveSession | undefined): DurabilityLevel {
-  return session !== undefined && supportBySession.get(session) === false ? 'recorded' : 'durable';
+export function highestDurabilityLevel(session: ArchiveSession | undefined): DurabilityLevel {
+  return session !== undefined && supportsAwaitBySession.get(session) === false ? 'recorded' : 'durable';
 }
 
 export function positionTimeoutError(
@@ -52,7 +52,7 @@ export function positionTimeoutError(
 /**
  * Waits for positions of one recording by querying the archive. Each instance serves one session and `DurabilityLevel`.
  */
-export class QueriedRecording {
+export class QueriedPositionWaits {
   readonly #client: ArchiveAccess;
   readonly #recordingId: number;
   readonly #durability: DurabilityLevel;
@@ -131,13 +131,13 @@ export class QueriedRecording {
    */
   async #sendRequest(position: number): Promise<void> {
     const waiters = this.#waiters.all();
-    const outcome = await this.#whileRequested(position, this.#query(position));
-    const count = this.#waiters.size;
+    const outcome = await this.#trackAsPending(position, this.#query(position));
+    const waiterCountBefore = this.#waiters.size;
     for (const waiter of waiters) {
       this.#settle(waiter, outcome);
     }
-    if (count > 0 && this.#waiters.size === count) {
-      await this.#whileRequested(
+    if (waiterCountBefore > 0 && this.#waiters.size === waiterCountBefore) {
+      await this.#trackAsPending(
         position,
         delay(this.#client.config.platform.scheduler, this.#backoffMs.next(), this.#idleAbortController.signal),
       );
@@ -149,7 +149,7 @@ export class QueriedRecording {
     );
   }
 
-  async #whileRequested<T>(position: number, step: Promise<T>): Promise<PromiseSettledResult<T>> {
+  async #trackAsPending<T>(position: number, step: Promise<T>): Promise<PromiseSettledResult<T>> {
     this.#pendingPositions.push(position);
     const [outcome] = await Promise.allSettled([step]);
     this.#pendingPositions.splice(this.#pendingPositions.indexOf(position), 1);
@@ -157,7 +157,7 @@ export class QueriedRecording {
   }
 
   #settle(waiter: Waiter, outcome: PromiseSettledResult<PositionAck>): void {
-    const problem = this.#problemOf(waiter, outcome);
+    const problem = this.#findWaitError(waiter, outcome);
     if (problem !== undefined) {
       this.#waiters.fail(waiter, problem);
     } else if (outcome.status === 'fulfilled' && outcome.value.position >= waiter.position) {
@@ -165,7 +165,7 @@ export class QueriedRecording {
     }
   }
 
-  #problemOf(waiter: Waiter, outcome: PromiseSettledResult<PositionAck>): unknown {
+  #findWaitError(waiter: Waiter, outcome: PromiseSettledResult<PositionAck>): unknown {
     const details = (): MessageText => withFields`recordingId=${this.#recordingId} position=${waiter.position}`;
     // Fail if the session is lost, because a restarted archive may have different data at the same position.
     if (this.#isSessionLost) {
@@ -180,7 +180,7 @@ export class QueriedRecording {
     const { stopPosition, truncationCount } = outcome.value;
     waiter.truncationCount ??= truncationCount;
     if (waiter.truncationCount !== truncationCount) {
-      return new AeronError('ARCHIVE', withFields`${TRUNCATED}: ${details()}`);
+      return new AeronError('ARCHIVE', withFields`${TRUNCATED_MESSAGE}: ${details()}`);
     }
     if (stopPosition !== NULL_VALUE && stopPosition < waiter.position) {
       const problem = withFields`the recording stopped before this position: stopPosition=${stopPosition} ${details()}`;
@@ -201,7 +201,7 @@ export class QueriedRecording {
     if (this.#isSessionLost) {
       throw new AeronError('ARCHIVE_DISCONNECTED', 'lost the connection to the archive');
     }
-    if ((this.#session && supportBySession.get(this.#session)) ?? (await this.#probe())) {
+    if ((this.#session && supportsAwaitBySession.get(this.#session)) ?? (await this.#probeAwaitSupport())) {
       const timeoutMs = MAX_LONG_POLL_MS + client.config.settings.messageTimeoutNs / NS_PER_MS;
       const fields = { recordingId, position, isDurable: this.#durability === 'durable' };
       return (await client.request('AwaitPositionRequest', fields, { signal, timeoutMs }))
@@ -222,10 +222,10 @@ export class QueriedRecording {
    * Tests whether the archive supports `AwaitPositionRequest`. If not, the archive ignores that request, so the
    * response to the `ArchiveIdRequest` that follows arrives first.
    */
-  async #probe(): Promise<boolean> {
+  async #probeAwaitSupport(): Promise<boolean> {
     const client = this.#client;
-    const completed = new AbortController();
-    const signal = AbortSignal.any([completed.signal, this.#idleAbortController.signal]);
+    const probeAbortController = new AbortController();
+    const signal = AbortSignal.any([probeAbortController.signal, this.#idleAbortController.signal]);
     const fields = { recordingId: this.#recordingId, position: 0, isDurable: false };
     try {
       const isSupported = await Promise.race([
@@ -233,11 +233,11 @@ export class QueriedRecording {
         client.request('ArchiveIdRequest', {}, { signal }).then(() => false),
       ]);
       if (!this.#isSessionLost && this.#session !== undefined) {
-        supportBySession.set(this.#session, isSupported);
+        supportsAwaitBySession.set(this.#session, isSupported);
       }
       return isSupported;
     } finally {
-      completed.abort();
+      probeAbortController.abort();
     }
   }
 }

@@ -9,9 +9,9 @@ import type { RecordingCorruption } from '../../common/recording-corruption.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 
-const MAX_LISTED_COUNT = 100;
+const MAX_LISTED_CORRUPTIONS = 100;
 
-const supportBySession = new WeakMap<ArchiveSession, boolean>();
+const supportsIntegrityBySession = new WeakMap<ArchiveSession, boolean>();
 
 /**
  * Protects all later recordings and replications of the session: they get frame checksums, and are synced unless the
@@ -20,13 +20,13 @@ const supportBySession = new WeakMap<ArchiveSession, boolean>();
  * @returns the sync level of these recordings; undefined if the archive can't protect them.
  */
 export function* protectRecordings(session: ArchiveSession): Task<number | undefined> {
-  return yield* probe(session, () => session.request('ProtectRecordingsRequest', {}));
+  return yield* requestIfSupported(session, () => session.request('ProtectRecordingsRequest', {}));
 }
 
 /** Lists the corruption that the archive has found so far, newest recordings first. */
 export function* listCorruption(session: ArchiveSession): Task<readonly RecordingCorruption[]> {
   return (yield* canVerify(session))
-    ? (yield* awaitRequest(session.request('ListCorruptionRequest', { maxCount: MAX_LISTED_COUNT }))).descriptors
+    ? (yield* awaitRequest(session.request('ListCorruptionRequest', { maxCount: MAX_LISTED_CORRUPTIONS }))).descriptors
     : [];
 }
 
@@ -55,10 +55,10 @@ export function* verifyRecording(
 
 /** Whether the archive verifies recordings. A Java archive does not. */
 export function* canVerify(session: ArchiveSession): Task<boolean> {
-  if (!supportBySession.has(session)) {
-    yield* probe(session, () => session.request('ListCorruptionRequest', { maxCount: 0 }));
+  if (!supportsIntegrityBySession.has(session)) {
+    yield* requestIfSupported(session, () => session.request('ListCorruptionRequest', { maxCount: 0 }));
   }
-  return supportBySession.get(session) === true;
+  return supportsIntegrityBySession.get(session) === true;
 }
 
 /**
@@ -66,7 +66,10 @@ export function* canVerify(session: ArchiveSession): Task<boolean> {
  * ignored it.
  * @returns the response's `relevantId`; undefined if the request is unsupported.
  */
-function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<Descriptor>): Task<number | undefined> {
+function* requestIfSupported<Descriptor>(
+  session: ArchiveSession,
+  send: () => ArchiveRequest<Descriptor>,
+): Task<number | undefined> {
   if (session.archiveId === -1n) {
     return undefined; // the archive is too old even for `ArchiveIdRequest`
   }
@@ -76,7 +79,7 @@ function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<
   if (request.error !== undefined) {
     throw request.error;
   }
-  supportBySession.set(session, request.isDone);
+  supportsIntegrityBySession.set(session, request.isDone);
   return request.isDone ? request.relevantId : undefined;
 }
 

@@ -5,9 +5,9 @@ import { Expect, type OptionKinds, WAIT_OPTIONS } from '@aeron/core/internal';
 import type { ArchiveAccess, RecordingFilter } from '../control/archive-access.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 
-const PAGE_LENGTH = 100;
+const RECORDINGS_PER_PAGE = 100;
 
-export const RECORDING_FILTER: OptionKinds<RecordingFilter> = {
+export const RECORDING_FILTER_TYPES: OptionKinds<RecordingFilter> = {
   ...WAIT_OPTIONS,
   fromRecordingId: Expect.nonNegativeInteger,
   streamId: Expect.int32,
@@ -24,16 +24,16 @@ export async function* listRecordings(
   for (;;) {
     const page =
       streamId === undefined
-        ? await client.listRecordings(nextId, PAGE_LENGTH, options)
-        : await client.listRecordingsForUri(nextId, PAGE_LENGTH, channel, streamId, options);
+        ? await client.listRecordings(nextId, RECORDINGS_PER_PAGE, options)
+        : await client.listRecordingsForUri(nextId, RECORDINGS_PER_PAGE, channel, streamId, options);
     for (const recording of page) {
-      const isWanted = sessionId === undefined || recording.sessionId === sessionId;
-      if (isWanted && recording.originalChannel.includes(channel)) {
+      const matchesSessionId = sessionId === undefined || recording.sessionId === sessionId;
+      if (matchesSessionId && recording.originalChannel.includes(channel)) {
         yield recording;
       }
       nextId = recording.recordingId + 1;
     }
-    if (page.length < PAGE_LENGTH) {
+    if (page.length < RECORDINGS_PER_PAGE) {
       return undefined;
     }
   }

@@ -46,8 +46,8 @@ it.each([
     publication.isClosed = true;
     open[a].commit();
     open[b].commit();
-    expect([claims.hasOpen, claims.unsentPosition]).toEqual([false, 0]);
-    claims.discardLate();
+    expect([claims.hasOpenClaims, claims.unsentPosition]).toEqual([false, 0]);
+    claims.clearLatePosition();
     expect(claims.unsentPosition).toBe(NONE);
   },
 );
@@ -58,9 +58,9 @@ it('a claim is unsent until its commit has copied it to the log', () => {
   open[0].putInt32(0, 42);
   open[0].commit();
   expect([log.getInt32(0), log.getInt32(HEADER_LENGTH)]).toEqual([FRAME_LENGTH, 42]);
-  expect([claims.hasOpen, claims.unsentPosition]).toEqual([true, FRAME_LENGTH]);
+  expect([claims.hasOpenClaims, claims.unsentPosition]).toEqual([true, FRAME_LENGTH]);
   open[1].commit();
-  expect([claims.hasOpen, claims.unsentPosition]).toEqual([false, NONE]);
+  expect([claims.hasOpenClaims, claims.unsentPosition]).toEqual([false, NONE]);
 });
 
 it.each([FRAME_LENGTH, 0])(
@@ -82,5 +82,5 @@ it('a failed claim is not open, and a finished claim is reused', () => {
   publication.isBackPressured = true;
   expect(tryClaim(new BufferClaim())).toBe(-2);
   open[0].commit();
-  expect(claims.hasOpen).toBe(false);
+  expect(claims.hasOpenClaims).toBe(false);
 });

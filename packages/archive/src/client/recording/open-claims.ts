@@ -12,14 +12,14 @@ import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_TYPE_OFFSET, PADDING_FRAME_TYPE }
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { commitFrame, type UnackedMessages } from './unacked-messages.ts';
 
-const NONE = Number.POSITIVE_INFINITY;
+const NO_POSITION = Number.POSITIVE_INFINITY;
 
 export class OpenClaims {
   /**
    * The start position of the first late claim. A claim is late if it was committed after its log buffer was closed, or
    * after the driver replaced it with padding.
    */
-  latePosition = NONE;
+  latePosition = NO_POSITION;
   readonly #messages: UnackedMessages;
   /** A pool of slots, so that a claim allocates nothing. */
   readonly #slots: ClaimSlot[] = [];
@@ -28,7 +28,7 @@ export class OpenClaims {
     this.#messages = messages;
   }
 
-  get hasOpen(): boolean {
+  get hasOpenClaims(): boolean {
     return this.#slots.some(({ isOpen }) => isOpen);
   }
 
@@ -40,10 +40,10 @@ export class OpenClaims {
 
   /** Like `publication.tryClaim`. `startPosition` must be the publication's current position. */
   tryClaim(publication: ExclusivePublication, startPosition: number, length: number, claim: BufferClaim): number {
-    const slot = this.#freeSlot(publication);
-    const result = publication.tryClaim(length, slot.inLog);
+    const slot = this.#acquireSlot(publication);
+    const result = publication.tryClaim(length, slot.logBufferClaim);
     if (result > 0) {
-      slot.frameOffset = this.#messages.addFrame(slot.inLog, result);
+      slot.frameOffset = this.#messages.addFrame(slot.logBufferClaim, result);
       slot.copy = this.#messages.newestBuffer;
       slot.publication = publication;
       slot.startPosition = startPosition;
@@ -55,11 +55,11 @@ export class OpenClaims {
   }
 
   /** Clears `latePosition`, so that late messages are resent. The recording must end before that position. */
-  discardLate(): void {
-    this.latePosition = NONE;
+  clearLatePosition(): void {
+    this.latePosition = NO_POSITION;
   }
 
-  #freeSlot(publication: ExclusivePublication): ClaimSlot {
+  #acquireSlot(publication: ExclusivePublication): ClaimSlot {
     const slots = this.#slots;
     for (let i = 0; i < slots.length; i++) {
       const slot = slots[i] as ClaimSlot;
@@ -75,9 +75,9 @@ export class OpenClaims {
 
 /** Links the application's claim to its frame in the log. */
 class ClaimSlot {
-  readonly inLog = new BufferClaim();
+  readonly logBufferClaim = new BufferClaim();
   publication: ExclusivePublication;
-  copy: AtomicBuffer = this.inLog.uncheckedBuffer;
+  copy: AtomicBuffer = this.logBufferClaim.uncheckedBuffer;
   /** The offset of the frame in `copy`. */
   frameOffset = 0;
   startPosition = 0;
@@ -91,12 +91,12 @@ class ClaimSlot {
 
   /** Called by the application's `BufferClaim` after its commit or abort. Commits the frame in the log buffer. */
   signal(): void {
-    const { copy, frameOffset, inLog } = this;
+    const { copy, frameOffset, logBufferClaim } = this;
     this.isOpen = false;
     // A claimed frame has a negative length. A positive length means that the driver has replaced it with padding.
-    const lengthOffset = inLog.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH;
-    if (!this.publication.isClosed && inLog.uncheckedBuffer.getInt32(lengthOffset) < 0) {
-      commitFrame(inLog, copy, frameOffset);
+    const lengthOffset = logBufferClaim.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH;
+    if (!this.publication.isClosed && logBufferClaim.uncheckedBuffer.getInt32(lengthOffset) < 0) {
+      commitFrame(logBufferClaim, copy, frameOffset);
     } else if (copy.getUint16(frameOffset + DATA_HEADER_TYPE_OFFSET) !== PADDING_FRAME_TYPE) {
       this.#claims.latePosition = Math.min(this.#claims.latePosition, this.startPosition);
     }

@@ -78,7 +78,7 @@ export async function addRecordedPublication(
   checkNotControlStream(client.config, channel, streamId);
   // Wait for an archive session first: while there is none, the media driver may be down too.
   const session = await client.awaitSession(options);
-  checkReachable(session, channel);
+  checkChannelRecordable(session, channel);
   const publication = await client.aeron.addExclusivePublication(withArchiveAsSubscriber(session, channel), streamId);
   options.onAdded?.(publication);
   try {
@@ -100,7 +100,7 @@ export async function addRecordedPublication(
 }
 
 /** Rejects an IPC channel if the archive uses another driver. The check needs archive protocol 1.12 or later. */
-function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channel: string): void {
+function checkChannelRecordable({ sharesDriver, archiveVersion }: ArchiveSession, channel: string): void {
   if (!sharesDriver && archiveVersion >= composeVersion(1, 12, 0) && ChannelUri.parse(channel).isIpc) {
     const problem = withFields`the archive uses another media driver, so it cannot record this client's IPC channel: channel=${channel}`;
     const advice =
@@ -119,8 +119,8 @@ function withArchiveAsSubscriber({ sharesDriver }: ArchiveSession, channel: stri
   if (uri.isUdp && !uri.containsKey('ssc')) {
     uri.put('ssc', 'true');
   }
-  const hasManyReceivers = uri.containsKey('control') || MULTICAST_ENDPOINT.test(uri.get('endpoint') ?? '');
-  if (hasManyReceivers && !sharesDriver && !uri.containsKey('fc') && !uri.containsKey('gtag')) {
+  const isMultiReceiver = uri.containsKey('control') || MULTICAST_ENDPOINT.test(uri.get('endpoint') ?? '');
+  if (isMultiReceiver && !sharesDriver && !uri.containsKey('fc') && !uri.containsKey('gtag')) {
     uri.put('fc', `tagged,g:${ARCHIVE_GROUP_TAG}`);
     uri.put('gtag', String(ARCHIVE_GROUP_TAG));
   }
@@ -128,7 +128,7 @@ function withArchiveAsSubscriber({ sharesDriver }: ArchiveSession, channel: stri
 }
 
 /** @returns the id of the newest recording of a stream, or undefined if it has none. */
-export async function findRecordingOf(
+export async function findLatestRecordingId(
   client: ArchiveAccess,
   channel: string,
   streamId: number,
@@ -166,7 +166,7 @@ export async function addExtendingPublication(
  * Waits until a recording has stopped. The default timeout exceeds the message timeout, because the recording of a
  * crashed remote publisher stops only after the image liveness timeout.
  */
-export async function awaitStopped(
+export async function awaitRecordingStopped(
   client: ArchiveAccess,
   recordingId: number,
   options: ArchiveWaitOptions,

@@ -31,7 +31,7 @@ import { type PositionWait, RecoveringPublication } from './recovering-publicati
 import type { RecordingEnd } from './start-recording.ts';
 
 /** The maximum number of recordings for which the last publication is remembered. Only finished ones are evicted. */
-const MAX_COUNT = 1000;
+const MAX_TRACKED_RECORDINGS = 1000;
 const DEFAULT_MAX_UNACKED_BYTES = 64 * 1024 * 1024;
 
 /** The options that make a recorded publication a {@link RecoveringPublication}. */
@@ -70,7 +70,7 @@ export function checkPositionWait(recordingId: number, position: number, options
   checkOptions('options', options, POSITION_WAIT_OPTIONS);
 }
 
-interface Entry {
+interface PublicationEntry {
   readonly publication: Publication;
   readonly session: ArchiveSession | undefined;
   /** The highest position that the archive has acknowledged in response to a wait. */
@@ -102,8 +102,8 @@ export class RecordedPublications {
   readonly #client: ArchiveAccess;
   readonly #waits: RecordedWaits;
   /** Both maps are keyed by recording id. A recording is in at most one of them. */
-  readonly #lastEntries = new Map<number, Entry>();
-  readonly #recovering = new Map<number, RecoveringPublication>();
+  readonly #lastPublicationEntries = new Map<number, PublicationEntry>();
+  readonly #recoveringPublications = new Map<number, RecoveringPublication>();
   readonly #durableEntries = new WeakMap<object, DurableEntry>();
 
   constructor(client: ArchiveAccess, waits: RecordedWaits) {
@@ -111,22 +111,22 @@ export class RecordedPublications {
     this.#waits = waits;
   }
 
-  /** @param open adds the publication, once the options have been checked. */
+  /** @param openPublication adds the publication, once the options have been checked. */
   async add(
     { autoRecover, maxUnackedBytes: maxUnacked }: Partial<AutoRecoverOptions>,
-    open: () => Promise<AddedPublication>,
+    openPublication: () => Promise<AddedPublication>,
   ): Promise<RecordedPublication<ExclusivePublication | RecoveringPublication>> {
     const maxUnackedBytes = toByteCount('maxUnackedBytes', maxUnacked) ?? DEFAULT_MAX_UNACKED_BYTES;
-    const added = await open();
+    const added = await openPublication();
     const { publication, recording } = added;
     const { recordingId } = recording;
-    evictEntries(this.#lastEntries, recordingId, (entry) => entry.publication.isClosed);
-    evictEntries(this.#recovering, recordingId, ({ hasEnded }) => hasEnded);
+    evictEntries(this.#lastPublicationEntries, recordingId, (entry) => entry.publication.isClosed);
+    evictEntries(this.#recoveringPublications, recordingId, ({ hasEnded }) => hasEnded);
     if (autoRecover) {
       const wait: PositionWait = (durability, position, options) =>
         this.#waitAndVerify(durability, recordingId, position, options);
       const recovering = new RecoveringPublication(this.#client, added, maxUnackedBytes, wait);
-      this.#recovering.set(recordingId, recovering);
+      this.#recoveringPublications.set(recordingId, recovering);
       return { publication: recovering, recording };
     }
     const entry = {
@@ -135,26 +135,26 @@ export class RecordedPublications {
       ackedPosition: recording.position,
       hasEnded: false,
     };
-    this.#lastEntries.set(recordingId, entry);
+    this.#lastPublicationEntries.set(recordingId, entry);
     void added.ended.then((end) => this.#onEnded(recordingId, entry, end));
     return { publication, recording };
   }
 
   /** The recovering publications that are open, or still have unacknowledged messages. */
   get recovering(): RecoveringPublication[] {
-    return [...this.#recovering.values()].filter(({ hasEnded }) => !hasEnded);
+    return [...this.#recoveringPublications.values()].filter(({ hasEnded }) => !hasEnded);
   }
 
   /** Closes the publications, because the closing client can no longer monitor their recordings. */
   close(): void {
-    for (const { publication } of this.#lastEntries.values()) {
+    for (const { publication } of this.#lastPublicationEntries.values()) {
       publication.close();
     }
   }
 
   /** The publications without `autoRecover` whose recordings are still active, as far as this client knows. */
   get watched(): WatchedPublication[] {
-    return [...this.#lastEntries]
+    return [...this.#lastPublicationEntries]
       .filter(([, { publication, hasEnded }]) => !hasEnded && !publication.isRevokeRequested)
       .map(([recordingId, entry]) => ({
         recordingId,
@@ -170,13 +170,13 @@ export class RecordedPublications {
     position: number,
     options: PositionWaitOptions,
   ): Promise<number> {
-    const publication = options.publication ?? this.#recovering.get(recordingId);
+    const publication = options.publication ?? this.#recoveringPublications.get(recordingId);
     return publication instanceof RecoveringPublication && publication.recordingId === recordingId
       ? publication.awaitPosition(durability, position, options)
       : this.#waitAndVerify(durability, recordingId, position, options);
   }
 
-  #onEnded(recordingId: number, entry: Entry, end: RecordingEnd): void {
+  #onEnded(recordingId: number, entry: PublicationEntry, end: RecordingEnd): void {
     const { publication, ackedPosition } = entry;
     const { stopPosition = ackedPosition, cause } = end;
     const error = notRecordedError(recordingId, stopPosition, finalPosition(publication), cause);
@@ -193,34 +193,37 @@ export class RecordedPublications {
     position: number,
     options: PositionWaitOptions,
   ): Promise<number> {
-    const last = this.#lastEntries.get(recordingId);
-    const { publication = last?.publication } = options;
-    const durable = publication && this.#durableEntries.get(publication);
-    if (durable?.recordingId === recordingId && position <= durable.position) {
-      return await this.#recheckDurable(durable, position, options);
+    const lastEntry = this.#lastPublicationEntries.get(recordingId);
+    const { publication = lastEntry?.publication } = options;
+    const durableEntry = publication && this.#durableEntries.get(publication);
+    if (durableEntry?.recordingId === recordingId && position <= durableEntry.position) {
+      return await this.#recheckDurable(durableEntry, position, options);
     }
     const ack = await this.#waits.wait(durability, recordingId, position, pickWaitOptions(options));
     const ackSessionId = typeof ack === 'number' ? undefined : ack.sessionId;
     if (publication !== undefined && ackSessionId !== undefined) {
-      this.#checkIsLast(recordingId, publication, ackSessionId);
+      this.#checkIsLastPublication(recordingId, publication, ackSessionId);
     } else if (publication !== undefined && !this.#isUninterrupted(recordingId, publication)) {
-      this.#checkIsLast(
+      this.#checkIsLastPublication(
         recordingId,
         publication,
         (await this.#client.listRecording(recordingId, pickWaitOptions(options)))?.sessionId,
       );
     }
     const ackedPosition = typeof ack === 'number' ? ack : ack.position;
-    if (last !== undefined && last.publication === publication) {
-      last.ackedPosition = Math.max(last.ackedPosition, ackedPosition);
+    if (lastEntry !== undefined && lastEntry.publication === publication) {
+      lastEntry.ackedPosition = Math.max(lastEntry.ackedPosition, ackedPosition);
     }
-    if (durability === 'durable' && typeof ack !== 'number' && last && last.publication === publication) {
-      const { sessionId } = last.publication;
-      const highest = Math.max(ackedPosition, this.#durableEntries.get(last.publication)?.position ?? 0);
-      this.#durableEntries.set(last.publication, {
+    if (durability === 'durable' && typeof ack !== 'number' && lastEntry && lastEntry.publication === publication) {
+      const { sessionId } = lastEntry.publication;
+      const highestDurablePosition = Math.max(
+        ackedPosition,
+        this.#durableEntries.get(lastEntry.publication)?.position ?? 0,
+      );
+      this.#durableEntries.set(lastEntry.publication, {
         recordingId,
         sessionId,
-        position: highest,
+        position: highestDurablePosition,
         truncationCount: ack.truncationCount,
       });
     }
@@ -231,26 +234,30 @@ export class RecordedPublications {
    * Rechecks a position that was acknowledged as durable. The check fails only after a truncation or data loss, not
    * because the archive is unreachable.
    */
-  async #recheckDurable(durable: DurableEntry, position: number, options: PositionWaitOptions): Promise<number> {
+  async #recheckDurable(durableEntry: DurableEntry, position: number, options: PositionWaitOptions): Promise<number> {
     options.signal?.throwIfAborted();
     if (this.#client.session === undefined) {
-      return durable.position;
+      return durableEntry.position;
     }
     try {
-      const response = await this.#waits.wait('durable', durable.recordingId, position, pickWaitOptions(options));
+      const response = await this.#waits.wait('durable', durableEntry.recordingId, position, pickWaitOptions(options));
       const { truncationCount, sessionId } = response as PositionAck;
-      if (truncationCount !== 0 && truncationCount !== durable.truncationCount) {
-        this.#checkIsLast(durable.recordingId, durable, sessionId);
+      if (truncationCount !== 0 && truncationCount !== durableEntry.truncationCount) {
+        this.#checkIsLastPublication(durableEntry.recordingId, durableEntry, sessionId);
       }
     } catch (error) {
       if (!isAeronError(error, 'ARCHIVE_DISCONNECTED') && !isAeronError(error, 'TIMEOUT')) {
         throw error;
       }
     }
-    return durable.position;
+    return durableEntry.position;
   }
 
-  #checkIsLast(recordingId: number, publication: Pick<Publication, 'sessionId'>, sessionId: number | undefined): void {
+  #checkIsLastPublication(
+    recordingId: number,
+    publication: Pick<Publication, 'sessionId'>,
+    sessionId: number | undefined,
+  ): void {
     if (sessionId !== publication.sessionId) {
       const details = withFields`recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
       throw new AeronError(
@@ -262,16 +269,16 @@ export class RecordedPublications {
 
   /** Whether a publication is known to have been recorded without interruption. */
   #isUninterrupted(recordingId: number, publication: Pick<Publication, 'sessionId'>): boolean {
-    const recovering = this.#recovering.get(recordingId);
+    const recovering = this.#recoveringPublications.get(recordingId);
     if (recovering !== undefined) {
       return recovering.isConnected && recovering.sessionId === publication.sessionId;
     }
-    const last = this.#lastEntries.get(recordingId);
+    const lastEntry = this.#lastPublicationEntries.get(recordingId);
     return (
-      last?.publication === publication &&
-      last.session === this.#client.session &&
-      last.publication.failure === undefined &&
-      (last.publication.isConnected || last.publication.isClosed)
+      lastEntry?.publication === publication &&
+      lastEntry.session === this.#client.session &&
+      lastEntry.publication.failure === undefined &&
+      (lastEntry.publication.isConnected || lastEntry.publication.isClosed)
     );
   }
 }
@@ -288,7 +295,7 @@ function evictEntries<Value>(
 ): void {
   entries.delete(recordingId);
   for (const [id, value] of entries) {
-    if (entries.size < MAX_COUNT) {
+    if (entries.size < MAX_TRACKED_RECORDINGS) {
       return;
     }
     if (isFinished(value)) {

@@ -10,7 +10,12 @@ import { counterWaitQueue, NS_PER_MS, toMilliseconds, type Watch } from '@aeron/
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import { type DurabilityLevel, type PositionAck, positionTimeoutError, QueriedRecording } from './await-recorded.ts';
+import {
+  type DurabilityLevel,
+  type PositionAck,
+  positionTimeoutError,
+  QueriedPositionWaits,
+} from './await-recorded.ts';
 import { RecordingPos } from './recording-pos.ts';
 
 export class RecordedWaits {
@@ -19,9 +24,9 @@ export class RecordedWaits {
   readonly #client: ArchiveAccess;
   readonly #pollSoon: () => void;
   /** The recordings of `#session` whose position counters are watched, keyed by recording id. */
-  readonly #recordings = new Map<number, CounterRecording>();
+  readonly #counterWaitsByRecordingId = new Map<number, CounterPositionWaits>();
   /** The recordings of `#session` whose positions are queried, keyed by durability level and recording id. */
-  #queriedRecordings = new Map<string, QueriedRecording>();
+  #queriedRecordings = new Map<string, QueriedPositionWaits>();
   #session: ArchiveSession | undefined;
 
   constructor(client: ArchiveAccess, pollSoon: () => void) {
@@ -45,7 +50,9 @@ export class RecordedWaits {
       this.#session = this.#client.session;
     }
     const recording =
-      durability === 'recorded' ? (this.#recordings.get(recordingId) ?? this.#find(recordingId)) : undefined;
+      durability === 'recorded'
+        ? (this.#counterWaitsByRecordingId.get(recordingId) ?? this.#findCounterWaits(recordingId))
+        : undefined;
     // Query the archive if there is no counter. Also do so for a negative or NaN position, which the sorted list of
     // waiters cannot hold.
     if (recording === undefined || !(position >= 0)) {
@@ -60,10 +67,10 @@ export class RecordedWaits {
   poll(): number {
     let workCount = 0;
     this.isAwaited = false;
-    for (const [recordingId, recording] of this.#recordings) {
+    for (const [recordingId, recording] of this.#counterWaitsByRecordingId) {
       const count = recording.poll();
       if (count === undefined) {
-        this.#recordings.delete(recordingId);
+        this.#counterWaitsByRecordingId.delete(recordingId);
         recording.close();
       }
       workCount += count ?? 1;
@@ -73,10 +80,10 @@ export class RecordedWaits {
   }
 
   close(): void {
-    for (const recording of this.#recordings.values()) {
+    for (const recording of this.#counterWaitsByRecordingId.values()) {
       recording.close();
     }
-    this.#recordings.clear();
+    this.#counterWaitsByRecordingId.clear();
   }
 
   #sendRequest(
@@ -92,12 +99,14 @@ export class RecordedWaits {
     const key = `${durability} ${recordingId}`;
     const recording =
       queriedRecordings.get(key) ??
-      new QueriedRecording(this.#client, this.#session, recordingId, durability, () => queriedRecordings.delete(key));
+      new QueriedPositionWaits(this.#client, this.#session, recordingId, durability, () =>
+        queriedRecordings.delete(key),
+      );
     queriedRecordings.set(key, recording);
     return recording.wait(position, options);
   }
 
-  #find(recordingId: number): CounterRecording | undefined {
+  #findCounterWaits(recordingId: number): CounterPositionWaits | undefined {
     const session = this.#session;
     if (session === undefined || session.aeron.isClosed || this.#client.isClosed || !session.sharesDriver) {
       return undefined;
@@ -110,12 +119,12 @@ export class RecordedWaits {
     if (counterId !== NULL_COUNTER_ID) {
       const sendRequest: PositionQuery = (position, options) =>
         this.#sendRequest('recorded', recordingId, position, options);
-      this.#recordings.set(
+      this.#counterWaitsByRecordingId.set(
         recordingId,
-        new CounterRecording(this.#client, session, { recordingId, counterId }, sendRequest),
+        new CounterPositionWaits(this.#client, session, { recordingId, counterId }, sendRequest),
       );
     }
-    return this.#recordings.get(recordingId);
+    return this.#counterWaitsByRecordingId.get(recordingId);
   }
 }
 
@@ -125,13 +134,13 @@ interface Waiter extends PendingCall {
   readonly position: number;
   readonly options: ArchiveWaitOptions;
   /** Whether the waiter is still in `#waiters`, the list that is sorted by position. */
-  isListed: boolean;
+  isInSortedList: boolean;
   resolve(position: number | Promise<PositionAck>): void;
 }
 
 type PositionQuery = (position: number, options: ArchiveWaitOptions) => Promise<PositionAck>;
 
-class CounterRecording {
+class CounterPositionWaits {
   readonly #client: ArchiveAccess;
   readonly #session: ArchiveSession;
   readonly #recordingId: number;
@@ -159,7 +168,7 @@ class CounterRecording {
     const timeoutError = ({ position, options }: Waiter) =>
       positionTimeoutError('recorded', recordingId, position, options);
     const onRemoved = (waiter: Waiter): void => {
-      const index = waiter.isListed ? this.#waiters.indexOf(waiter) : -1;
+      const index = waiter.isInSortedList ? this.#waiters.indexOf(waiter) : -1;
       if (index >= 0) {
         this.#waiters.splice(index, 1);
       }
@@ -181,7 +190,16 @@ class CounterRecording {
         timeoutMs === undefined
           ? Number.POSITIVE_INFINITY
           : clock.nanoTime() + toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
-      const waiter: Waiter = { key: resolve, position, options, deadlineNs, signal, isListed: true, resolve, reject };
+      const waiter: Waiter = {
+        key: resolve,
+        position,
+        options,
+        deadlineNs,
+        signal,
+        isInSortedList: true,
+        resolve,
+        reject,
+      };
       const waiters = this.#waiters;
       let index = waiters.length;
       for (; index > 0 && (waiters[index - 1] as Waiter).position > position; index--) {
@@ -201,15 +219,19 @@ class CounterRecording {
     if (aeron.isClosed || this.#client.session !== this.#session) {
       return undefined;
     }
-    const recorded = aeron.countersReader.getCounterValue(this.#counterId);
+    const recordedPosition = aeron.countersReader.getCounterValue(this.#counterId);
     // After reading the value, check that the counter was not freed and reused in the meantime.
     if (!RecordingPos.isActive(aeron.countersReader, this.#counterId, this.#recordingId)) {
       return undefined;
     }
     let count = 0;
-    for (let waiter = this.#waiters[0]; waiter && waiter.position <= recorded; waiter = this.#waiters[++count]) {
-      waiter.isListed = false;
-      this.#pending.take(waiter.key)?.resolve(recorded);
+    for (
+      let waiter = this.#waiters[0];
+      waiter && waiter.position <= recordedPosition;
+      waiter = this.#waiters[++count]
+    ) {
+      waiter.isInSortedList = false;
+      this.#pending.take(waiter.key)?.resolve(recordedPosition);
     }
     this.#waiters.splice(0, count);
     if (this.isAwaited) {

@@ -13,10 +13,10 @@ import {
   BACK_PRESSURED,
   type BufferClaim,
   CLOSED,
-  checkBatch,
+  checkBatchArguments,
   checkClaim,
   checkMessageAndRange,
-  checkPacked,
+  checkPackedMessages,
   type DirectBufferVector,
   delay,
   type ExclusivePublication,
@@ -43,23 +43,23 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import { type DurabilityLevel, positionTimeoutError, strongestLevel } from './await-recorded.ts';
+import { type DurabilityLevel, highestDurabilityLevel, positionTimeoutError } from './await-recorded.ts';
 import { OpenClaims } from './open-claims.ts';
 import {
   type AddedPublication,
   addExtendingPublication,
-  awaitStopped,
+  awaitRecordingStopped,
   notRecordedError,
 } from './recorded-publication.ts';
-import { AckedPositions, findConflict, type InterruptedStream, PADDED_CLAIM } from './recovery-rules.ts';
+import { AckedPositions, findConflict, type InterruptedStream, PADDED_CLAIM_MESSAGE } from './recovery-rules.ts';
 import { framedLengthOf, UnackedMessages } from './unacked-messages.ts';
 
 /**
- * Each ack costs the archive a disk sync. So an ack is requested only at this interval, or when `ACK_FRACTION` of
- * `maxUnackedBytes` has been published.
+ * Each ack costs the archive a disk sync. So an ack is requested only at this interval, or when `ACK_TRIGGER_FRACTION`
+ * of `maxUnackedBytes` has been published.
  */
 const ACK_INTERVAL_MS = 500;
-const ACK_FRACTION = 1 / 4;
+const ACK_TRIGGER_FRACTION = 1 / 4;
 const RETRY_DELAY_MS = 200;
 const NEVER = Number.POSITIVE_INFINITY;
 
@@ -87,20 +87,20 @@ export class RecoveringPublication {
   readonly recordingId: number;
 
   readonly #client: ArchiveAccess;
-  readonly #wait: PositionWait;
+  readonly #waitForPosition: PositionWait;
   readonly #maxUnackedBytes: number;
-  readonly #messages: UnackedMessages;
+  readonly #unackedMessages: UnackedMessages;
   readonly #claims: OpenClaims;
-  readonly #offers: OfferQueue;
-  readonly #text = new MessageEncoder();
+  readonly #offerQueue: OfferQueue;
+  readonly #textEncoder = new MessageEncoder();
   readonly #ackedPositions: AckedPositions;
   readonly #sessionIds: Set<number>;
-  readonly #previous: InterruptedStream['previous'];
+  readonly #previousRecordingState: InterruptedStream['previous'];
   /** Aborted when the publication fails, or when it is closed and all its messages are acknowledged. */
-  readonly #end = new AbortController();
+  readonly #endController = new AbortController();
   #publication: ExclusivePublication;
   /** Whether `#publication` is being recorded, and has caught up with `#position`. */
-  #isRecorded = true;
+  #isBeingRecorded = true;
   #position: number;
   /** The archive's recording subscription for the most recently recorded publication. */
   #lastSubscription: { readonly sessionId: number; readonly subscriptionId: number } | undefined;
@@ -108,31 +108,39 @@ export class RecoveringPublication {
   #ackTriggerPosition: number;
   #ackTimer: unknown;
   /** The deadline for recovering from an interruption. */
-  #deadlineNs = NEVER;
-  /** The control session for which `#deadlineNs` was set; undefined if there was none. */
+  #recoveryDeadlineNs = NEVER;
+  /** The control session for which `#recoveryDeadlineNs` was set; undefined if there was none. */
   #deadlineSession: ArchiveSession | undefined;
   #isClosed = false;
 
   /** @internal */
-  constructor(client: ArchiveAccess, first: AddedPublication, maxUnackedBytes: number, wait: PositionWait) {
-    const { publication, recording } = first;
+  constructor(
+    client: ArchiveAccess,
+    initialPublication: AddedPublication,
+    maxUnackedBytes: number,
+    wait: PositionWait,
+  ) {
+    const { publication, recording } = initialPublication;
     this.channel = publication.channel;
     this.streamId = publication.streamId;
     this.maxMessageLength = publication.maxMessageLength;
     this.maxPayloadLength = publication.maxPayloadLength;
     this.#client = client;
     this.recordingId = recording.recordingId;
-    this.#wait = wait;
+    this.#waitForPosition = wait;
     this.#maxUnackedBytes = maxUnackedBytes;
-    this.#messages = new UnackedMessages(recording.position);
-    this.#claims = new OpenClaims(this.#messages);
-    this.#offers = new OfferQueue(this, client.config.platform, client.aeron.waitSchedule.anyEventSource);
+    this.#unackedMessages = new UnackedMessages(recording.position);
+    this.#claims = new OpenClaims(this.#unackedMessages);
+    this.#offerQueue = new OfferQueue(this, client.config.platform, client.aeron.waitSchedule.anyEventSource);
     this.#sessionIds = new Set([publication.sessionId]);
-    this.#previous = { sessionId: first.previousSessionId, stopPosition: recording.position };
+    this.#previousRecordingState = {
+      sessionId: initialPublication.previousSessionId,
+      stopPosition: recording.position,
+    };
     this.#publication = publication;
     this.#ackedPositions = new AckedPositions(recording.position);
     this.#position = this.#ackTriggerPosition = recording.position;
-    this.#watch(first);
+    this.#watchRecording(initialPublication);
   }
 
   /** The session id of the stream. It changes each time that the recording is extended. */
@@ -152,7 +160,7 @@ export class RecoveringPublication {
 
   /** Whether the stream is being recorded, as far as this client knows. */
   get isConnected(): boolean {
-    return this.#isRecorded && this.#publication.isConnected;
+    return this.#isBeingRecorded && this.#publication.isConnected;
   }
 
   /** Whether the publication was closed, or has failed. */
@@ -162,7 +170,7 @@ export class RecoveringPublication {
 
   /** @internal */
   get hasEnded(): boolean {
-    return this.#end.signal.aborted;
+    return this.#endController.signal.aborted;
   }
 
   /**
@@ -176,7 +184,7 @@ export class RecoveringPublication {
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
     // The fast path for common argument types skips `checkMessageAndRange`. The publication still checks the range.
-    if (this.#offerError() === 0) {
+    if (this.#offerPrecheckResult() === 0) {
       if (typeof length === 'number' && message instanceof AtomicBuffer) {
         return this.#offerRange(message, offset as number, length);
       }
@@ -193,14 +201,16 @@ export class RecoveringPublication {
    * @returns the number of messages that were published, or a negative result as from `offer`.
    */
   offerBatch(messages: MessageParts, from = 0): number {
-    checkBatch(messages, from);
-    return this.#offerError() || this.#retainBatch(this.#publication.offerBatch(messages, from), messages, from);
+    checkBatchArguments(messages, from);
+    return (
+      this.#offerPrecheckResult() || this.#retainBatch(this.#publication.offerBatch(messages, from), messages, from)
+    );
   }
 
   /** Like `offerBatch`, for messages of the same length that follow each other in one buffer. */
   offerPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): number {
-    checkPacked(buffer, offset, messageLength, count);
-    const offerError = this.#offerError();
+    checkPackedMessages(buffer, offset, messageLength, count);
+    const offerError = this.#offerPrecheckResult();
     if (offerError < 0) {
       return offerError;
     }
@@ -213,7 +223,9 @@ export class RecoveringPublication {
 
   /** @internal Lets the pending calls of `offerAsync` be published in batches. */
   offerNext(messages: MessageParts, from: number): number {
-    return this.#offerError() || this.#retainBatch(this.#publication.offerNext(messages, from), messages, from);
+    return (
+      this.#offerPrecheckResult() || this.#retainBatch(this.#publication.offerNext(messages, from), messages, from)
+    );
   }
 
   /** @internal The stream position after the last batch that `offerNext` published. */
@@ -229,7 +241,7 @@ export class RecoveringPublication {
    * @returns the stream position after the message, or a negative result as from `offer`.
    */
   tryClaim(length: number, claim: BufferClaim): number {
-    const offerError = this.#offerError();
+    const offerError = this.#offerPrecheckResult();
     checkClaim(claim);
     if (offerError < 0) {
       checkPayloadLength(this, length);
@@ -244,7 +256,7 @@ export class RecoveringPublication {
    * @throws AeronError NOT_RECORDED if the recording can't be continued.
    */
   offerAsync(message: MessageBytes | MessageParts, options?: WaitOptions): Promise<number> {
-    return this.#publication.yielder.settleFairly(this.#offers.offer(message, options));
+    return this.#publication.yielder.settleFairly(this.#offerQueue.offer(message, options));
   }
 
   /**
@@ -253,14 +265,14 @@ export class RecoveringPublication {
    */
   close(): void {
     this.#isClosed = true;
-    this.#offers.close();
-    if (this.#offers.failure !== undefined || this.#ackedPositions.position === this.#position) {
-      this.#isRecorded = false;
+    this.#offerQueue.close();
+    if (this.#offerQueue.failure !== undefined || this.#ackedPositions.position === this.#position) {
+      this.#isBeingRecorded = false;
       this.#cancelTimer();
       this.#publication.close();
-      this.#messages.clear();
-      this.#end.abort();
-    } else if (this.#isRecorded && this.#ackTriggerPosition !== NEVER) {
+      this.#unackedMessages.clear();
+      this.#endController.abort();
+    } else if (this.#isBeingRecorded && this.#ackTriggerPosition !== NEVER) {
       void this.#requestAck();
     }
   }
@@ -273,7 +285,7 @@ export class RecoveringPublication {
   /** @internal Lets pending offers and acks finish within the close timeout, and then closes the publication. */
   async finish(): Promise<void> {
     await this.#client.aeron.deliveries.until(() => {
-      if (this.#offers.isEmpty) {
+      if (this.#offerQueue.isEmpty) {
         this.close();
       }
       return this.hasEnded;
@@ -291,8 +303,8 @@ export class RecoveringPublication {
   async awaitPosition(durability: DurabilityLevel, position: number, options: ArchiveWaitOptions): Promise<number> {
     const deadlineNs = this.#nowNs + (toMilliseconds('timeoutMs', options.timeoutMs) ?? NEVER) * NS_PER_MS;
     const limits = () => ({ signal: options.signal, timeoutMs: Math.max(deadlineNs - this.#nowNs, 0) / NS_PER_MS });
-    const isConfirmed = (): boolean => position <= this.#ackedPositions.settled[durability];
-    const canContinue = (): true | undefined => this.#isRecorded || this.hasEnded || isConfirmed() || undefined;
+    const isAcknowledged = (): boolean => position <= this.#ackedPositions.settled[durability];
+    const canContinue = (): true | undefined => this.#isBeingRecorded || this.hasEnded || isAcknowledged() || undefined;
     options.signal?.throwIfAborted();
     for (;;) {
       while (!canContinue()) {
@@ -300,23 +312,23 @@ export class RecoveringPublication {
           positionTimeoutError(durability, this.recordingId, position, options),
         );
       }
-      if (isConfirmed()) {
+      if (isAcknowledged()) {
         return this.#ackedPositions.settled[durability];
       }
-      if (this.#offers.failure !== undefined) {
-        throw this.#offers.failure;
+      if (this.#offerQueue.failure !== undefined) {
+        throw this.#offerQueue.failure;
       }
       const publication = this.#publication;
       const { hasEnded } = this;
       try {
-        return await this.#waitOn(publication, durability, position, limits());
+        return await this.#awaitAck(publication, durability, position, limits());
       } catch (error) {
-        if (isConfirmed()) {
+        if (isAcknowledged()) {
           return this.#ackedPositions.settled[durability];
         }
-        const isOver = hasEnded || options.signal?.aborted || this.#nowNs >= deadlineNs;
+        const shouldGiveUp = hasEnded || options.signal?.aborted || this.#nowNs >= deadlineNs;
         const isArchiveGone = isAeronError(error, 'ARCHIVE_DISCONNECTED') || isAeronError(error, 'TIMEOUT');
-        if (isOver || !(isArchiveGone || publication.isClosed)) {
+        if (shouldGiveUp || !(isArchiveGone || publication.isClosed)) {
           throw error;
         }
         this.#interrupt(publication, toError(error));
@@ -329,8 +341,8 @@ export class RecoveringPublication {
   }
 
   /** @returns 0 if a message may be published, and else the negative result of the offer. */
-  #offerError(): number {
-    if (this.#isClosed || !this.#isRecorded) {
+  #offerPrecheckResult(): number {
+    if (this.#isClosed || !this.#isBeingRecorded) {
       return this.#isClosed ? CLOSED : NOT_CONNECTED;
     }
     return this.#position - this.#ackedPositions.position < this.#maxUnackedBytes ? 0 : BACK_PRESSURED;
@@ -338,7 +350,7 @@ export class RecoveringPublication {
 
   #offerAnyForm(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
     checkMessageAndRange(message, offset, length);
-    const offerError = this.#offerError();
+    const offerError = this.#offerPrecheckResult();
     if (offerError < 0) {
       return offerError;
     }
@@ -346,8 +358,8 @@ export class RecoveringPublication {
       return this.#offerRange(message, offset ?? 0, length ?? message.capacity);
     }
     if (typeof message === 'string' && offset === undefined) {
-      const textLength = this.#text.encode(message);
-      return this.#offerRange(this.#text.buffer, 0, textLength);
+      const textLength = this.#textEncoder.encode(message);
+      return this.#offerRange(this.#textEncoder.buffer, 0, textLength);
     }
     const bytes = message instanceof Uint8Array ? message : Buffer.concat([message].flat().map(partToBytes));
     return this.#offerRange(bytes, offset ?? 0, length ?? bytes.length);
@@ -360,7 +372,7 @@ export class RecoveringPublication {
   /** Retains a message if its offer succeeded. @returns the result for the application. */
   #retain(result: number, source: AtomicBuffer | Uint8Array, offset: number, length: number): number {
     if (result > 0) {
-      this.#messages.add(source, offset, length, result);
+      this.#unackedMessages.add(source, offset, length, result);
     }
     return this.#updatePosition(result);
   }
@@ -384,7 +396,7 @@ export class RecoveringPublication {
   /** Retains the next message of a batch. There is no padding between them, because a batch never spans two terms. */
   #retainNext(source: AtomicBuffer | Uint8Array, offset: number, length: number): void {
     this.#position += framedLengthOf(length, this.maxPayloadLength);
-    this.#messages.add(source, offset, length, this.#position);
+    this.#unackedMessages.add(source, offset, length, this.#position);
   }
 
   /** Updates the position after an offer or a claim. @returns the result for the application. */
@@ -412,19 +424,19 @@ export class RecoveringPublication {
   }
 
   /** The position beyond which an ack is requested immediately, without waiting for the interval. */
-  get #duePosition(): number {
-    return this.#ackedPositions.position + Math.ceil(this.#maxUnackedBytes * ACK_FRACTION);
+  get #immediateAckPosition(): number {
+    return this.#ackedPositions.position + Math.ceil(this.#maxUnackedBytes * ACK_TRIGGER_FRACTION);
   }
 
   #scheduleAckRequest(): void {
-    const duePosition = this.#duePosition;
+    const immediateAckPosition = this.#immediateAckPosition;
     if (this.#position === this.#ackedPositions.position) {
       this.#ackTriggerPosition = this.#position;
-    } else if (this.#position > duePosition || this.#ackTimer !== undefined) {
+    } else if (this.#position > immediateAckPosition || this.#ackTimer !== undefined) {
       void this.#requestAck();
     } else {
       const { scheduler } = this.#client.config.platform;
-      this.#ackTriggerPosition = duePosition;
+      this.#ackTriggerPosition = immediateAckPosition;
       this.#ackTimer = scheduler.after(ACK_INTERVAL_MS, () => void this.#requestAck(), true);
     }
   }
@@ -439,42 +451,50 @@ export class RecoveringPublication {
   async #requestAck(): Promise<void> {
     const publication = this.#publication;
     const { session } = this.#client;
-    const durability = strongestLevel(session);
+    const durability = highestDurabilityLevel(session);
     this.#cancelTimer();
     this.#ackTriggerPosition = NEVER;
     try {
-      // Request an ack only up to `#duePosition`, so that an archive that lags behind a fast stream still syncs and
-      // responds.
-      const position = Math.min(this.#position, this.#duePosition);
-      await this.#waitOn(publication, durability, position, { signal: this.#end.signal });
+      // Request an ack only up to `#immediateAckPosition`, so that an archive that lags behind a fast stream still
+      // syncs and responds.
+      const position = Math.min(this.#position, this.#immediateAckPosition);
+      await this.#awaitAck(publication, durability, position, { signal: this.#endController.signal });
       if (!publication.isClosed) {
         this.#onAcked();
       }
     } catch (error) {
-      if (durability === strongestLevel(session) || publication.isClosed) {
+      if (durability === highestDurabilityLevel(session) || publication.isClosed) {
         this.#interrupt(publication, toError(error));
       } else {
-        await this.#requestAck(); // This archive turned out not to report durable positions, so retry with `recorded`.
+        // This archive turned out not to report durable positions, so retry with `lastSubscription`.
+        await this.#requestAck();
       }
     }
   }
 
-  async #waitOn(
+  async #awaitAck(
     publication: ExclusivePublication,
     durability: DurabilityLevel,
     position: number,
     options: ArchiveWaitOptions,
   ): Promise<number> {
-    const ackedPosition = await this.#wait(durability, position, { ...options, publication });
+    const ackedPosition = await this.#waitForPosition(durability, position, { ...options, publication });
     if (ackedPosition > this.#claims.unsentPosition) {
-      const error = new AeronError('ARCHIVE', withFields`${PADDED_CLAIM}: position=${this.#claims.unsentPosition}`);
+      const error = new AeronError(
+        'ARCHIVE',
+        withFields`${PADDED_CLAIM_MESSAGE}: position=${this.#claims.unsentPosition}`,
+      );
       this.#interrupt(publication, error);
       throw error;
     }
-    const response = { durability, position: ackedPosition, strongestLevel: strongestLevel(this.#client.session) };
+    const response = {
+      durability,
+      position: ackedPosition,
+      strongestLevel: highestDurabilityLevel(this.#client.session),
+    };
     if (this.#ackedPositions.onAck({ ...response, isInterrupted: publication.isClosed })) {
-      this.#deadlineNs = NEVER;
-      this.#messages.release(ackedPosition);
+      this.#recoveryDeadlineNs = NEVER;
+      this.#unackedMessages.release(ackedPosition);
     }
     return ackedPosition;
   }
@@ -484,19 +504,19 @@ export class RecoveringPublication {
     if (this.#isClosed) {
       this.close();
     } else {
-      this.#offers.retry();
+      this.#offerQueue.retry();
     }
   }
 
-  #watch({ publication, recording, ended }: AddedPublication): void {
+  #watchRecording({ publication, recording, ended }: AddedPublication): void {
     this.#lastSubscription = { sessionId: publication.sessionId, subscriptionId: recording.subscriptionId };
     void ended.then(({ cause }) => this.#interrupt(publication, cause));
   }
 
   #interrupt(publication: ExclusivePublication, cause: Error): void {
     this.#abandon(publication, cause);
-    if (publication === this.#publication && this.#isRecorded) {
-      this.#isRecorded = false;
+    if (publication === this.#publication && this.#isBeingRecorded) {
+      this.#isBeingRecorded = false;
       this.#cancelTimer();
       void this.#resume(cause);
       const text = withFields`offers are blocked until the recording is extended: recordingId=${this.recordingId}: ${cause.message}`;
@@ -506,32 +526,32 @@ export class RecoveringPublication {
 
   #abandon(publication: ExclusivePublication, cause: Error): void {
     // Revoke the publication. After a normal close, the driver would pad the uncommitted claim and keep sending.
-    if (this.#claims.hasOpen) {
+    if (this.#claims.hasOpenClaims) {
       publication.revokeOnClose();
     }
     publication.fail(cause);
   }
 
   /** Returns the time left for recovery. The timeout restarts on each disconnect and reconnect. */
-  #remainingMs(): number {
+  #remainingRecoveryMs(): number {
     const { config, session } = this.#client;
-    if (this.#deadlineNs === NEVER || session !== this.#deadlineSession) {
+    if (this.#recoveryDeadlineNs === NEVER || session !== this.#deadlineSession) {
       this.#deadlineSession = session;
-      this.#deadlineNs = this.#nowNs + config.settings.reconnectTimeoutNs;
+      this.#recoveryDeadlineNs = this.#nowNs + config.settings.reconnectTimeoutNs;
     }
-    return Math.max(this.#deadlineNs - this.#nowNs, 0) / NS_PER_MS;
+    return Math.max(this.#recoveryDeadlineNs - this.#nowNs, 0) / NS_PER_MS;
   }
 
   async #resume(cause: Error): Promise<void> {
     const { config } = this.#client;
     let problem = cause;
-    while (!this.hasEnded && !isFinal(problem) && !config.aeron?.isClosed && this.#remainingMs() > 0) {
+    while (!this.hasEnded && !isNonRetryable(problem) && !config.aeron?.isClosed && this.#remainingRecoveryMs() > 0) {
       try {
-        await delay(config.platform.scheduler, RETRY_DELAY_MS, this.#end.signal);
+        await delay(config.platform.scheduler, RETRY_DELAY_MS, this.#endController.signal);
         return await this.#extend();
       } catch (error) {
         // If the request only timed out at the recovery deadline, keep the previous error, which is more informative.
-        problem = isAeronError(error, 'TIMEOUT') && this.#remainingMs() === 0 ? problem : toError(error);
+        problem = isAeronError(error, 'TIMEOUT') && this.#remainingRecoveryMs() === 0 ? problem : toError(error);
         this.#publication.fail(problem);
       }
     }
@@ -540,48 +560,55 @@ export class RecoveringPublication {
 
   async #extend(): Promise<void> {
     const client = this.#client;
-    const { signal } = this.#end;
-    await client.awaitSession({ signal, timeoutMs: this.#remainingMs() });
-    if (this.#claims.hasOpen) {
+    const { signal } = this.#endController;
+    await client.awaitSession({ signal, timeoutMs: this.#remainingRecoveryMs() });
+    if (this.#claims.hasOpenClaims) {
       const problem =
         'a buffer claim (tryClaim) was neither committed nor aborted, so the messages after it cannot be resent';
       throw new AeronError('ARCHIVE', withFields`${problem}: claimPosition=${this.#claims.unsentPosition}`);
     }
-    await this.#stopOwnRecording();
-    const descriptor = await awaitStopped(client, this.recordingId, { signal, timeoutMs: this.#remainingMs() });
+    await this.#stopPreviousRecording();
+    const descriptor = await awaitRecordingStopped(client, this.recordingId, {
+      signal,
+      timeoutMs: this.#remainingRecoveryMs(),
+    });
     const conflict = findConflict(this.#interruptedStream, descriptor);
     if (conflict !== undefined) {
       const isSameRecording = descriptor.initialTermId === this.#publication.initialTermId;
-      this.#ackedPositions.onLostAfter(isSameRecording ? descriptor.stopPosition : -1);
+      this.#ackedPositions.onDataLostAfter(isSameRecording ? descriptor.stopPosition : -1);
       return this.#fail(new AeronError('ARCHIVE', withFields`${conflict}: stopPosition=${descriptor.stopPosition}`));
     }
-    this.#claims.discardLate();
+    this.#claims.clearLatePosition();
     const onAdded = (publication: ExclusivePublication): void => {
       this.#publication = publication;
       this.#sessionIds.add(publication.sessionId);
     };
     const added = await addExtendingPublication(client, descriptor, { channel: this.channel, signal, onAdded });
-    this.#watch(added);
+    this.#watchRecording(added);
     const { publication } = added;
-    const task = this.#messages.resend(publication, this.#position);
-    const closed = (): Error =>
+    const task = this.#unackedMessages.resend(publication, this.#position);
+    const createClosedError = (): Error =>
       publication.failure ?? new AeronError('CLOSED', 'lost the connection to the media driver');
-    await client.until(() => publication.isClosed || task.next().done || undefined, { timeoutMs: NEVER }, closed);
+    await client.until(
+      () => publication.isClosed || task.next().done || undefined,
+      { timeoutMs: NEVER },
+      createClosedError,
+    );
     if (publication.isClosed) {
-      throw closed();
+      throw createClosedError();
     }
-    this.#isRecorded = true;
+    this.#isBeingRecorded = true;
     void this.#requestAck();
-    this.#offers.moveTo(client.aeron.waitSchedule.anyEventSource);
+    this.#offerQueue.switchWakeSource(client.aeron.waitSchedule.anyEventSource);
   }
 
   /** Stops the old recording if it is still active, because a stalled archive may have missed the end of stream. */
-  async #stopOwnRecording(): Promise<void> {
-    const limits = { signal: this.#end.signal, timeoutMs: this.#remainingMs() };
+  async #stopPreviousRecording(): Promise<void> {
+    const limits = { signal: this.#endController.signal, timeoutMs: this.#remainingRecoveryMs() };
     const { sessionId, stopPosition = 0 } = (await this.#client.listRecording(this.recordingId, limits)) ?? {};
-    const recorded = this.#lastSubscription;
-    if (recorded !== undefined && sessionId === recorded.sessionId && stopPosition < 0) {
-      await this.#client.tryStopRecording(recorded.subscriptionId, limits).catch((error) => {
+    const lastSubscription = this.#lastSubscription;
+    if (lastSubscription !== undefined && sessionId === lastSubscription.sessionId && stopPosition < 0) {
+      await this.#client.tryStopRecording(lastSubscription.subscriptionId, limits).catch((error) => {
         // Ignore the archive's rejection, because the recording also ends when its image times out.
         if (!(error instanceof ArchiveError)) {
           throw error;
@@ -594,8 +621,8 @@ export class RecoveringPublication {
     return {
       initialTermId: this.#publication.initialTermId,
       sessionIds: this.#sessionIds,
-      previous: this.#previous,
-      retainedPosition: this.#messages.startPosition,
+      previous: this.#previousRecordingState,
+      retainedPosition: this.#unackedMessages.startPosition,
       latePosition: this.#claims.latePosition,
       position: this.#position,
     };
@@ -604,7 +631,7 @@ export class RecoveringPublication {
   #fail(cause: Error): void {
     if (!this.hasEnded) {
       const failure = notRecordedError(this.recordingId, this.#ackedPositions.position, this.#position, cause);
-      this.#offers.failure = failure;
+      this.#offerQueue.failure = failure;
       this.#abandon(this.#publication, failure);
       this.close();
       this.#client.config.errorHandler(failure);
@@ -612,7 +639,7 @@ export class RecoveringPublication {
   }
 }
 
-function isFinal(error: Error): boolean {
+function isNonRetryable(error: Error): boolean {
   return error instanceof ArchiveError && ['UNKNOWN_RECORDING', 'UNAUTHORISED_ACTION'].includes(error.errorCode);
 }
 

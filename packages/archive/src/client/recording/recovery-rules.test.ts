@@ -29,9 +29,9 @@ describe('a response about position 128', () => {
     for (const position of [128, 64]) {
       confirmed.onAck({ durability: 'durable', position, strongestLevel: 'durable', isInterrupted: false });
     }
-    confirmed.onLostAfter(192);
+    confirmed.onDataLostAfter(192);
     expect(confirmed).toMatchObject({ position: 128, settled: { recorded: 128, durable: 128 } });
-    confirmed.onLostAfter(32);
+    confirmed.onDataLostAfter(32);
     expect(confirmed.settled).toEqual({ recorded: 32, durable: 32 });
   });
 });

@@ -6,7 +6,7 @@
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import type { DurabilityLevel } from './await-recorded.ts';
 
-export const PADDED_CLAIM =
+export const PADDED_CLAIM_MESSAGE =
   'the media driver replaced an uncommitted buffer claim (tryClaim) with padding because the publisher stalled';
 
 /** The archive's acknowledgement that a recording has reached a position. */
@@ -35,17 +35,17 @@ export class AckedPositions {
    * not interrupted.
    */
   onAck({ durability, position, strongestLevel, isInterrupted }: AckResult): boolean {
-    const isCurrent = !isInterrupted && durability === strongestLevel;
-    if (isCurrent || durability === 'durable') {
+    const canReleaseMessages = !isInterrupted && durability === strongestLevel;
+    if (canReleaseMessages || durability === 'durable') {
       this.position = Math.max(this.position, position);
       this.settled[durability] = Math.max(this.settled[durability], position);
       this.settled.recorded = Math.max(this.settled.recorded, position);
     }
-    return isCurrent;
+    return canReleaseMessages;
   }
 
   /** Lowers the acknowledged positions after the archive truncated or lost data. */
-  onLostAfter(position: number): void {
+  onDataLostAfter(position: number): void {
     const { recorded, durable } = this.settled;
     this.settled = { recorded: Math.min(recorded, position), durable: Math.min(durable, position) };
   }
@@ -80,9 +80,9 @@ export function findConflict(
     return 'the archive lost messages that the publication no longer buffers';
   }
   if (stopPosition > stream.latePosition && stream.sessionIds.has(sessionId)) {
-    return PADDED_CLAIM;
+    return PADDED_CLAIM_MESSAGE;
   }
-  const isOwn = stream.sessionIds.has(sessionId) && stopPosition <= stream.position;
+  const endsWithOurMessages = stream.sessionIds.has(sessionId) && stopPosition <= stream.position;
   const isUnchanged = sessionId === stream.previous.sessionId && stopPosition === stream.previous.stopPosition;
-  return isOwn || isUnchanged ? undefined : 'another publication extended the recording';
+  return endsWithOurMessages || isUnchanged ? undefined : 'another publication extended the recording';
 }

@@ -63,7 +63,7 @@ export async function startRecording(
   const { clock } = config.platform;
   const timeoutMs = toMilliseconds('timeoutMs', options.timeoutMs) ?? config.settings.messageTimeoutNs / NS_PER_MS;
   const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
-  let start: RecordingSignalEvent | undefined;
+  let startSignal: RecordingSignalEvent | undefined;
   let failure: Error | undefined;
   let hasStarted = false;
   const session = await client.awaitSession(options);
@@ -74,7 +74,7 @@ export async function startRecording(
     {
       ...options,
       onSignal: (signal) => {
-        start ??= signal;
+        startSignal ??= signal;
         if (signal.signal === 'STOP') {
           client.session?.abandon({ correlationId: Number(signal.correlationId) });
           const cause = failure ?? new AeronError('ARCHIVE', 'the archive stopped the recording');
@@ -104,7 +104,7 @@ export async function startRecording(
         if (client.session !== requestSession) {
           throw notStartedError(client, false, target, timeoutMs);
         }
-        return start;
+        return startSignal;
       },
       { signal: options.signal, timeoutMs: (deadlineNs - clock.nanoTime()) / NS_PER_MS },
       () => notStartedError(client, client.isConnected, target, timeoutMs),
@@ -182,7 +182,7 @@ export const SOURCE_LOCATION = Expect.oneOf('LOCAL', 'REMOTE');
 export const RECORD_OPTIONS: OptionKinds<RecordOptions> = { ...WAIT_OPTIONS, autoStop: Expect.boolean };
 
 /** Validates a channel and stream id up front, for methods that do other work before they send their request. */
-export function checkStream(channel: string, streamId: number): void {
+export function checkChannelAndStreamId(channel: string, streamId: number): void {
   checkArgument('channel', channel, Expect.ascii);
   checkArgument('streamId', streamId, Expect.int32);
 }

@@ -20,14 +20,14 @@ import {
   DATA_HEADER_RESERVED_VALUE_OFFSET,
   DATA_HEADER_VERSION_OFFSET,
 } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, copyLongs, type Task, withFields } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, copyInt64Words, type Task, withFields } from '@aeron/core/internal';
 
 const CHUNK_LENGTH = 256 * 1024;
 const LENGTH_OFFSET = 8;
 const KIND_OFFSET = 12;
 const BYTES_OFFSET = 16;
-const PAYLOAD = 0;
-const FRAME = 1;
+const ENTRY_KIND_PAYLOAD = 0;
+const ENTRY_KIND_FRAME = 1;
 /** Up to this length, a loop copies or clears memory faster than a native call. */
 const MAX_LOOP_BYTES = 512;
 
@@ -45,9 +45,9 @@ export class UnackedMessages {
   /** The chunk to which the next message is appended. */
   newestBuffer = AtomicBuffer.allocate(CHUNK_LENGTH);
   /** The bytes of `newestBuffer` that are in use. */
-  #length = 0;
+  #usedLength = 0;
   /** The offset of the last entry in `newestBuffer`. */
-  #lastOffset = 0;
+  #lastEntryOffset = 0;
   /** The chunks that are full, oldest first. */
   readonly #fullChunks: FullChunk[] = [];
   readonly #spareBuffers: AtomicBuffer[] = [];
@@ -59,9 +59,14 @@ export class UnackedMessages {
 
   /** Stores a copy of a message. The caller must have checked that `offset` and `length` are within `source`. */
   add(source: AtomicBuffer | Uint8Array, offset: number, length: number, endPosition: number): void {
-    const bytesOffset = this.#addEntry(PAYLOAD, length, endPosition);
-    if (source instanceof AtomicBuffer && length <= MAX_LOOP_BYTES && (offset & 7) === 0 && source.wordCapacity > 0) {
-      copyLongs(this.newestBuffer, bytesOffset, source, offset, length);
+    const bytesOffset = this.#addEntry(ENTRY_KIND_PAYLOAD, length, endPosition);
+    if (
+      source instanceof AtomicBuffer &&
+      length <= MAX_LOOP_BYTES &&
+      (offset & 7) === 0 &&
+      source.orderedAccessCapacity > 0
+    ) {
+      copyInt64Words(this.newestBuffer, bytesOffset, source, offset, length);
     } else {
       copyPayload(this.newestBuffer, bytesOffset, source, offset, length);
     }
@@ -73,12 +78,14 @@ export class UnackedMessages {
    */
   addFrame(claim: BufferClaim, endPosition: number): number {
     const frameLength = DATA_HEADER_BLOCK_LENGTH + claim.length;
-    const frameOffset = this.#addEntry(FRAME, frameLength, endPosition);
+    const frameOffset = this.#addEntry(ENTRY_KIND_FRAME, frameLength, endPosition);
     const buffer = this.newestBuffer;
     // Zeroes the frame as in a log buffer, so that unwritten bytes do not leak an earlier message.
     clear(buffer, frameOffset + DATA_HEADER_RESERVED_VALUE_OFFSET, frameOffset + frameLength);
-    const typeWord = (claim.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH + DATA_HEADER_VERSION_OFFSET) >> 2;
-    buffer.int32[(frameOffset + DATA_HEADER_VERSION_OFFSET) >> 2] = claim.uncheckedBuffer.int32[typeWord] as number;
+    const versionAndTypeIndex = (claim.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH + DATA_HEADER_VERSION_OFFSET) >> 2;
+    buffer.int32[(frameOffset + DATA_HEADER_VERSION_OFFSET) >> 2] = claim.uncheckedBuffer.int32[
+      versionAndTypeIndex
+    ] as number;
     return frameOffset;
   }
 
@@ -103,7 +110,7 @@ export class UnackedMessages {
     this.#fullChunks.length = 0;
     this.#spareBuffers.length = 0;
     this.newestBuffer = AtomicBuffer.allocate(0);
-    this.#length = 0;
+    this.#usedLength = 0;
   }
 
   /**
@@ -116,7 +123,7 @@ export class UnackedMessages {
   *resend(publication: ExclusivePublication, endPosition: number): Task<void> {
     for (const { buffer, length: chunkLength } of [
       ...this.#fullChunks,
-      { buffer: this.newestBuffer, length: this.#length },
+      { buffer: this.newestBuffer, length: this.#usedLength },
     ]) {
       for (let at = 0, length = 0; at < chunkLength; at += entryLengthOf(length)) {
         length = buffer.getInt32(at + LENGTH_OFFSET);
@@ -124,7 +131,7 @@ export class UnackedMessages {
         if (end <= publication.position) {
           continue;
         }
-        yield* buffer.getInt32(at + KIND_OFFSET) === FRAME
+        yield* buffer.getInt32(at + KIND_OFFSET) === ENTRY_KIND_FRAME
           ? resendFrame(publication, buffer.slice(at + BYTES_OFFSET, length), end)
           : resendMessage(publication, buffer.subarray(at + BYTES_OFFSET, length), end);
       }
@@ -135,27 +142,31 @@ export class UnackedMessages {
   /** Appends an entry header. @returns the offset of the entry's bytes in the newest chunk. */
   #addEntry(kind: number, length: number, endPosition: number): number {
     const entryLength = entryLengthOf(length);
-    if (this.#length + entryLength > this.newestBuffer.capacity) {
+    if (this.#usedLength + entryLength > this.newestBuffer.capacity) {
       this.#beginChunk(entryLength);
     }
     const { float64, int32 } = this.newestBuffer;
-    const at = this.#length;
+    const at = this.#usedLength;
     float64[at >> 3] = endPosition;
     int32[(at + LENGTH_OFFSET) >> 2] = length;
     int32[(at + KIND_OFFSET) >> 2] = kind;
-    this.#lastOffset = at;
-    this.#length = at + entryLength;
+    this.#lastEntryOffset = at;
+    this.#usedLength = at + entryLength;
     return at + BYTES_OFFSET;
   }
 
   #beginChunk(entryLength: number): void {
     const buffer = this.newestBuffer;
-    if (this.#length > 0) {
-      this.#fullChunks.push({ buffer, length: this.#length, endPosition: buffer.getFloat64(this.#lastOffset) });
+    if (this.#usedLength > 0) {
+      this.#fullChunks.push({
+        buffer,
+        length: this.#usedLength,
+        endPosition: buffer.getFloat64(this.#lastEntryOffset),
+      });
     }
     const spare = entryLength > CHUNK_LENGTH ? undefined : this.#spareBuffers.pop();
     this.newestBuffer = spare ?? AtomicBuffer.allocate(Math.max(entryLength, CHUNK_LENGTH));
-    this.#length = 0;
+    this.#usedLength = 0;
   }
 }
 
@@ -186,8 +197,8 @@ export function framedLengthOf(length: number, maxPayloadLength: number): number
 export function commitFrame(claim: BufferClaim, source: AtomicBuffer, sourceOffset: number): void {
   const term = claim.uncheckedBuffer;
   const frameOffset = claim.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH;
-  const typeWord = (sourceOffset + DATA_HEADER_VERSION_OFFSET) >> 2;
-  term.int32[(frameOffset + DATA_HEADER_VERSION_OFFSET) >> 2] = source.int32[typeWord] as number;
+  const versionAndTypeIndex = (sourceOffset + DATA_HEADER_VERSION_OFFSET) >> 2;
+  term.int32[(frameOffset + DATA_HEADER_VERSION_OFFSET) >> 2] = source.int32[versionAndTypeIndex] as number;
   const from = DATA_HEADER_RESERVED_VALUE_OFFSET;
   term.putBytes(frameOffset + from, source, sourceOffset + from, DATA_HEADER_BLOCK_LENGTH - from + claim.length);
   claim.commit();
@@ -197,7 +208,7 @@ function* resendFrame(publication: ExclusivePublication, frame: AtomicBuffer, en
   const start = end - alignFrame(frame.capacity);
   yield* padTo(publication, start);
   if (publication.position !== start) {
-    throw endsWithinFrame(publication);
+    throw endsInsideFrameError(publication);
   }
   const claim = new BufferClaim();
   yield* retryOffer(() => publication.tryClaim(frame.capacity - DATA_HEADER_BLOCK_LENGTH, claim));
@@ -221,11 +232,11 @@ function* resendMessage(publication: ExclusivePublication, message: Uint8Array, 
       claim.putBytes(message, offset, length).commit();
     }
   } else {
-    throw endsWithinFrame(publication);
+    throw endsInsideFrameError(publication);
   }
 }
 
-function endsWithinFrame({ position }: ExclusivePublication): AeronError {
+function endsInsideFrameError({ position }: ExclusivePublication): AeronError {
   return new AeronError('ARCHIVE', withFields`the recording ends in the middle of a frame: stopPosition=${position}`);
 }
 

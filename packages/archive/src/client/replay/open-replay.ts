@@ -37,7 +37,7 @@ export interface ReplayTarget {
   readonly replayStreamId: number;
   readonly params: ReplayParams;
   /** Whether to keep the driver's defaults for `reliable` and `tether`. Otherwise both default to true. */
-  readonly trustsDriverDefaults?: boolean;
+  readonly usesDriverDefaults?: boolean;
   /** Called if the replay fails after it was opened. Default: the listener of the session. */
   readonly onError?: (error: ArchiveError) => void;
 }
@@ -49,21 +49,21 @@ export interface ReplayTarget {
  * @throws ArchiveError if the archive rejects it; RegistrationError; AeronError TIMEOUT if the replay does not arrive.
  */
 export function* openReplay(session: ArchiveSession, target: ReplayTarget): Task<Replay, OpenReplayStep> {
-  const opening = new ReplayOpening(session, target);
+  const opener = new ReplayOpener(session, target);
   let replay: Replay | undefined;
   try {
-    replay = yield* opening.run();
+    replay = yield* opener.run();
     return replay;
   } finally {
-    opening.finish(replay === undefined);
+    opener.finish(replay === undefined);
   }
 }
 
-class ReplayOpening {
+class ReplayOpener {
   readonly #session: ArchiveSession;
   readonly #target: ReplayTarget;
   readonly #cancelActions: (() => void)[] = [];
-  #requestStream: ArchiveProxy | undefined;
+  #requestProxy: ArchiveProxy | undefined;
   /** Set once the replay is open. */
   #onReplayError: ((error: ArchiveError) => void) | undefined;
   #asyncError: AeronError | undefined;
@@ -86,14 +86,17 @@ class ReplayOpening {
     if (!uri.hasControlModeResponse) {
       return yield* this.#awaitImage(yield* this.#startReplay(channel, params), subscription);
     }
-    this.#requestStream = yield* openRequestStream(this.#session, subscription, 'AWAIT_REQUEST_PUBLICATION');
-    const token = yield* awaitDone('AWAIT_REPLAY_TOKEN', this.#session.request('ReplayTokenRequest', { recordingId }));
-    const request = yield* this.#startReplay(channel, { ...params, replayToken: token.relevantIdExact });
+    this.#requestProxy = yield* openRequestStream(this.#session, subscription, 'AWAIT_REQUEST_PUBLICATION');
+    const tokenRequest = yield* awaitDone(
+      'AWAIT_REPLAY_TOKEN',
+      this.#session.request('ReplayTokenRequest', { recordingId }),
+    );
+    const request = yield* this.#startReplay(channel, { ...params, replayToken: tokenRequest.relevantIdExact });
     return yield* this.#awaitImage(request, subscription);
   }
 
   finish(isCancelled: boolean): void {
-    this.#requestStream?.publication.close();
+    this.#requestProxy?.publication.close();
     if (isCancelled) {
       for (const cancel of this.#cancelActions) {
         cancel();
@@ -107,7 +110,7 @@ class ReplayOpening {
   *#subscribe(uri: ChannelUri): Task<Subscription, OpenReplayStep> {
     const { aeron, config } = this.#session;
     uri.put('rejoin', 'false');
-    const channel = this.#target.trustsDriverDefaults ? uri.toString() : losslessChannel(uri.toString());
+    const channel = this.#target.usesDriverDefaults ? uri.toString() : losslessChannel(uri.toString());
     const pending = addSubscription(aeron, channel, this.#target.replayStreamId);
     this.#cancelActions.push(() => pending.cancel());
     return yield* until('AWAIT_REPLAY_SUBSCRIPTION', () => pending.poll(config.platform.clock.nanoTime()));
@@ -117,7 +120,7 @@ class ReplayOpening {
     const { recordingId, replayStreamId } = this.#target;
     const fields = replayFields(recordingId, replayChannel, replayStreamId, params);
     const request = this.#session.request(replayRequestName(fields), fields, {
-      proxy: this.#requestStream,
+      proxy: this.#requestProxy,
       onAsyncError: (error) => {
         this.#asyncError = error;
         this.#onReplayError?.(error);
@@ -202,8 +205,8 @@ export function* openRequestStream<Step extends string>(
   let proxy: ArchiveProxy | undefined;
   try {
     const publication = yield* until(step, () => {
-      const added = pending.poll(config.platform.clock.nanoTime());
-      return added?.isConnected && added.availableWindow > 0 ? added : undefined;
+      const addedPublication = pending.poll(config.platform.clock.nanoTime());
+      return addedPublication?.isConnected && addedPublication.availableWindow > 0 ? addedPublication : undefined;
     });
     proxy = new ArchiveProxy(publication);
     proxy.controlSessionId = controlSessionId;
@@ -227,10 +230,10 @@ export function* startResponseReplay(session: ArchiveSession, target: ReplayTarg
     const problem = 'a replay over a response channel requires the subscriptionRegistrationId parameter';
     throw new ArchiveError('GENERIC', withFields`${problem}: replayChannel=${replayChannel}`);
   }
-  const token = yield* awaitDone('AWAIT_REPLAY_TOKEN', session.request('ReplayTokenRequest', { recordingId }));
+  const tokenRequest = yield* awaitDone('AWAIT_REPLAY_TOKEN', session.request('ReplayTokenRequest', { recordingId }));
   const proxy = yield* openRequestStream(session, { registrationId }, 'AWAIT_REQUEST_PUBLICATION');
   try {
-    const replayToken = token.relevantIdExact;
+    const replayToken = tokenRequest.relevantIdExact;
     const fields = replayFields(recordingId, replayChannel, replayStreamId, { ...params, replayToken });
     const request = session.request(replayRequestName(fields), fields, { proxy });
     return (yield* awaitDone('AWAIT_REPLAY_RESPONSE', request)).relevantIdExact;

@@ -9,7 +9,7 @@
  * ```
  */
 import type { FragmentHandler, Image, Subscription } from '@aeron/client';
-import { checkPoll } from '@aeron/client/internal';
+import { checkPollArguments } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
 import {
   AeronError,
@@ -87,14 +87,14 @@ export class ReplayMerge {
   #progressDeadlineNs: number;
   #hasProgressed = false;
   #lastPosition = -1;
-  #replay: ArchiveRequest | undefined;
+  #replayRequest: ArchiveRequest | undefined;
   #replayError: AeronError | undefined;
   #image: Image | undefined;
   #isLiveAdded = false;
   /** The deadline for the live stream to arrive. */
   #liveDeadlineNs = Number.POSITIVE_INFINITY;
   /** Whether both the replay and the live stream were arriving when the recorded position was last requested. */
-  #isLiveActive = false;
+  #wasLiveActiveAtLastQuery = false;
 
   /** @throws AeronError INVALID_ARGUMENT for IPC, or if `control-mode=manual` or the `session-id` is missing. */
   constructor(options: ReplayMergeOptions) {
@@ -146,7 +146,7 @@ export class ReplayMerge {
    * @throws the errors of `doWork`.
    */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
-    checkPoll(handler, 'fragmentLimit', fragmentLimit);
+    checkPollArguments(handler, 'fragmentLimit', fragmentLimit);
     this.doWork();
     return this.#image?.poll(handler, fragmentLimit) ?? 0;
   }
@@ -219,10 +219,10 @@ export class ReplayMerge {
         }
         break;
       case 'REPLAY':
-        if (this.#replay?.error !== undefined) {
-          throw this.#replay.error;
+        if (this.#replayRequest?.error !== undefined) {
+          throw this.#replayRequest.error;
         }
-        if (this.#replay?.isDone) {
+        if (this.#replayRequest?.isDone) {
           this.#hasProgressed = true;
           this.#state.transition('CATCHUP');
         }
@@ -258,7 +258,7 @@ export class ReplayMerge {
       position: startPosition,
       fileIoMaxLength,
     });
-    this.#replay = session.request('ReplayRequest', fields, {
+    this.#replayRequest = session.request('ReplayRequest', fields, {
       onAsyncError: (error) => {
         this.#replayError = error;
       },
@@ -273,18 +273,18 @@ export class ReplayMerge {
     if (this.#image === undefined || this.#image.position < this.#positionQuery.position) {
       return;
     }
-    if (this.#isLiveActive && this.#hasLiveTransport) {
+    if (this.#wasLiveActiveAtLastQuery && this.#hasLiveTransport) {
       this.#endReplay();
       this.#state.transition('MERGED');
     } else {
-      this.#isLiveActive = this.#isLiveAdded && this.#hasLiveTransport;
+      this.#wasLiveActiveAtLastQuery = this.#isLiveAdded && this.#hasLiveTransport;
       // Entering ATTEMPT_LIVE_JOIN makes the merge ask the archive for the recorded position again.
       this.#state.transition('ATTEMPT_LIVE_JOIN');
     }
   }
 
   #findImage(): Image | undefined {
-    const sessionId = Number(BigInt.asIntN(32, this.#replay?.relevantIdExact ?? 0n));
+    const sessionId = Number(BigInt.asIntN(32, this.#replayRequest?.relevantIdExact ?? 0n));
     const image = this.subscription.imageBySessionId(sessionId);
     const { startPosition } = this.#options;
     if (image !== undefined && startPosition !== FROM_START && image.joinPosition !== startPosition) {
@@ -302,17 +302,17 @@ export class ReplayMerge {
    */
   #attemptLiveJoin(nowNs: number): void {
     const image = this.#image;
-    const missingLength =
+    const replayLagBytes =
       image === undefined ? Number.POSITIVE_INFINITY : this.#positionQuery.position - image.position;
-    const addWindow = Math.min((image?.termBufferLength ?? 0) >> 2, LIVE_ADD_MAX_WINDOW);
-    if (!this.#isLiveAdded && missingLength <= addWindow) {
+    const maxLagToAddLive = Math.min((image?.termBufferLength ?? 0) >> 2, LIVE_ADD_MAX_WINDOW);
+    if (!this.#isLiveAdded && replayLagBytes <= maxLagToAddLive) {
       this.subscription.asyncAddDestination(this.#options.liveDestination);
       this.#isLiveAdded = true;
       this.#hasProgressed = true;
     }
     // The timeout for the live stream runs only while the replay is near the end of the recording, because the driver
     // ignores live data that is far ahead of the image.
-    if (this.#hasLiveTransport || missingLength > addWindow) {
+    if (this.#hasLiveTransport || replayLagBytes > maxLagToAddLive) {
       this.#liveDeadlineNs = Number.POSITIVE_INFINITY;
     } else if (nowNs >= this.#liveDeadlineNs) {
       throw new AeronError(
@@ -328,13 +328,18 @@ export class ReplayMerge {
   /** Advice for a timeout error. Empty unless the merge is waiting for the live stream. */
   get #liveAdvice(): MessageText {
     const { liveDestination } = this.#options;
-    const otherIds = this.subscription.images.flatMap((image) => (image === this.#image ? [] : image.sessionId));
+    const otherSessionIds = this.subscription.images.flatMap((image) => (image === this.#image ? [] : image.sessionId));
     if (!this.#isLiveAdded || this.#hasLiveTransport) {
       return '';
     }
     const noDataText = withFields`. No data with session-id=${this.#image?.sessionId} arrived at liveDestination=${liveDestination}`;
     return joinMessages(
-      [noDataText, otherIds.length > 0 ? `. Data arrived for sessions ${otherIds}` : connectionAdvice(liveDestination)],
+      [
+        noDataText,
+        otherSessionIds.length > 0
+          ? `. Data arrived for sessions ${otherSessionIds}`
+          : connectionAdvice(liveDestination),
+      ],
       '',
     );
   }
@@ -347,8 +352,8 @@ export class ReplayMerge {
     if (!this.subscription.isClosed) {
       this.subscription.asyncRemoveDestination(this.#options.replayDestination);
     }
-    if (this.#replay !== undefined) {
-      stopReplay(this.#options.session, this.#replay);
+    if (this.#replayRequest !== undefined) {
+      stopReplay(this.#options.session, this.#replayRequest);
     }
   }
 

@@ -38,18 +38,22 @@ const HEADER_LENGTH = 8192;
 const LOCK_MARK_OFFSET = 120;
 
 /** The layout that Java Aeron wrote before release 1.48. The mark file had no message header then. */
-const OLD_LAYOUT = layoutFrom(0);
-export const MARK_FILE_LAYOUT: MarkFileLayout = layoutFrom(ARCHIVE_MARK_SCHEMA.header.length);
+const OLD_LAYOUT = layoutAtOffset(0);
+export const MARK_FILE_LAYOUT: MarkFileLayout = layoutAtOffset(ARCHIVE_MARK_SCHEMA.header.length);
 
 type LaunchOptions = Pick<MarkFileOptions, 'logger' | 'signal'>;
 
 /**
  * The options for opening the archive's mark file.
  *
- * @param isOwnVersion whether other files show that the directory has this implementation's version. If so, a different
- * version in the mark file counts as corruption, not as an incompatible directory.
+ * @param isKnownCurrentVersion whether other files show that the directory has this implementation's version. If so, a
+ *   different version in the mark file counts as corruption, not as an incompatible directory.
  */
-export function markFileOptions(config: ArchiveConfig, launch: LaunchOptions, isOwnVersion = false): MarkFileOptions {
+export function markFileOptions(
+  config: ArchiveConfig,
+  launch: LaunchOptions,
+  isKnownCurrentVersion = false,
+): MarkFileOptions {
   const { markFileDirectoryName, errorBufferLength } = config;
   return {
     ...launch,
@@ -58,7 +62,7 @@ export function markFileOptions(config: ArchiveConfig, launch: LaunchOptions, is
     layout: MARK_FILE_LAYOUT,
     length: Math.ceil((HEADER_LENGTH + errorBufferLength) / PAGE_LENGTH) * PAGE_LENGTH,
     writeMessageHeader: (buffer) => void new MarkFileHeaderFlyweight().wrapAndApplyHeader(buffer, 0),
-    checkExisting: (buffer) => checkExisting(buffer, isOwnVersion),
+    checkExisting: (buffer) => checkMarkFileVersion(buffer, isKnownCurrentVersion),
   };
 }
 
@@ -77,7 +81,7 @@ export function writeMarkFileHeader({ buffer }: MarkFile, config: ArchiveConfig,
   header.aeronDirectory = config.aeronDirectoryName;
 }
 
-function layoutFrom(offset: number): MarkFileLayout {
+function layoutAtOffset(offset: number): MarkFileLayout {
   return {
     version: offset + MARK_FILE_HEADER_VERSION_OFFSET,
     activityTimestamp: offset + MARK_FILE_HEADER_ACTIVITY_TIMESTAMP_OFFSET,
@@ -94,10 +98,10 @@ export function existingLayout(buffer: AtomicBuffer): MarkFileLayout {
 }
 
 /** Checks a mark file's version. @returns `OLD_LAYOUT` if the file uses it, else undefined. @throws ArchiveError. */
-function checkExisting(buffer: AtomicBuffer, isOwnVersion: boolean): MarkFileLayout | undefined {
+function checkMarkFileVersion(buffer: AtomicBuffer, isKnownCurrentVersion: boolean): MarkFileLayout | undefined {
   const layout = existingLayout(buffer);
   const version = buffer.getInt32(layout.version);
-  if (!isOwnVersion && version !== 0 && majorVersion(version) !== majorVersion(ARCHIVE_FILES_VERSION)) {
+  if (!isKnownCurrentVersion && version !== 0 && majorVersion(version) !== majorVersion(ARCHIVE_FILES_VERSION)) {
     const versions = withFields`version=${formatVersion(version)} expected=${formatVersion(ARCHIVE_FILES_VERSION)}`;
     throw new ArchiveError(
       'GENERIC',

@@ -115,7 +115,7 @@ it('does not let a sync from before a truncation acknowledge the data that is wr
   confirmed();
   catalog.setDurablePosition(0, 1024);
   durability.onTruncated(0);
-  expect(durability.lastResult(recording())).toBe(0);
+  expect(durability.lastAckedPosition(recording())).toBe(0);
   reply(8192, 0);
   expect(confirmed()).toBe(1024);
   reply(2048, durability.describe(recording()).revision);
@@ -148,7 +148,11 @@ it('forgets a purged recording', () => {
   confirmed();
   durability.onSyncFailed(0);
   durability.onPurged(0);
-  const state = [durability.revisionOf(0), durability.lastResult(recording()), durability.pollExtendable(recording())];
+  const state = [
+    durability.revisionOf(0),
+    durability.lastAckedPosition(recording()),
+    durability.pollExtendable(recording()),
+  ];
   expect(state).toEqual([0, 0, true]);
 });
 

@@ -25,7 +25,7 @@ export class Durability {
   /** The revision of each recording, which counts its truncations. See `SyncedRecording`. */
   readonly #revisions = new Map<number, number>();
   /** Recordings with a failed sync. A plain retry could succeed although the OS has dropped the data. */
-  readonly #failedIds = new Set<number>();
+  readonly #syncFailedIds = new Set<number>();
   /**
    * The last result of `poll` for each recording. `poll` keeps returning this position until a newer one has been
    * synced to the catalog.
@@ -60,9 +60,9 @@ export class Durability {
 
   /** Asks the recorder to sync the recording up to `position`, unless it is already durable or a sync has failed. */
   request(recording: RecordingDescriptor, position: number): void {
-    const synced = this.describe(recording);
-    if (synced.durablePosition < position && !this.#failedIds.has(recording.recordingId)) {
-      this.#dependencies.recorder.send({ type: 'syncRecording', ...synced, position });
+    const syncState = this.describe(recording);
+    if (syncState.durablePosition < position && !this.#syncFailedIds.has(recording.recordingId)) {
+      this.#dependencies.recorder.send({ type: 'syncRecording', ...syncState, position });
     }
   }
 
@@ -76,7 +76,7 @@ export class Durability {
     const { catalog } = this.#dependencies;
     const { recordingId } = recording;
     const position = catalog.durablePosition(recordingId);
-    if (position < targetPosition && this.#failedIds.has(recordingId)) {
+    if (position < targetPosition && this.#syncFailedIds.has(recordingId)) {
       const details = withFields`recordingId=${recordingId} durablePosition=${position}`;
       throw new ArchiveError(
         'GENERIC',
@@ -84,20 +84,20 @@ export class Durability {
       );
     }
     if (catalog.pollDurable(recordingId)) {
-      assert(position >= this.lastResult(recording), 'only a truncation may lower an acknowledged position');
+      assert(position >= this.lastAckedPosition(recording), 'only a truncation may lower an acknowledged position');
       this.#ackedPositions.set(recordingId, position);
     }
-    return this.lastResult(recording);
+    return this.lastAckedPosition(recording);
   }
 
   /** The position that `poll` last returned. */
-  lastResult({ recordingId, startPosition }: RecordingDescriptor): number {
+  lastAckedPosition({ recordingId, startPosition }: RecordingDescriptor): number {
     return Math.max(startPosition, this.#ackedPositions.get(recordingId) ?? 0);
   }
 
   onDurable({ recordingId, position, revision }: RecordingDurableReply): void {
     const { catalog } = this.#dependencies;
-    if (revision === this.revisionOf(recordingId) && !this.#failedIds.has(recordingId)) {
+    if (revision === this.revisionOf(recordingId) && !this.#syncFailedIds.has(recordingId)) {
       catalog.setDurablePosition(recordingId, Math.max(position, catalog.durablePosition(recordingId)));
       catalog.pollDurable(recordingId);
     }
@@ -106,7 +106,7 @@ export class Durability {
   /** Records a failed sync, in memory and in the catalog, so that it is still known after a restart. */
   onSyncFailed(recordingId: number): void {
     const { catalog } = this.#dependencies;
-    this.#failedIds.add(recordingId);
+    this.#syncFailedIds.add(recordingId);
     this.#truncatedIds.add(recordingId); // The recorder discards the unsynced frames, and that may fail too.
     catalog.setDurablePosition(recordingId, catalog.durablePosition(recordingId), FAILED_SYNC_BOOT);
   }
@@ -122,7 +122,7 @@ export class Durability {
     this.#revisions.delete(recordingId);
     this.#truncatedIds.delete(recordingId);
     this.#ackedPositions.delete(recordingId);
-    this.#failedIds.delete(recordingId);
+    this.#syncFailedIds.delete(recordingId);
   }
 
   /**
@@ -136,7 +136,7 @@ export class Durability {
   pollExtendable(recording: RecordingDescriptor): boolean {
     const { catalog, sessions, store } = this.#dependencies;
     const { recordingId, stopPosition } = recording;
-    if (this.#failedIds.has(recordingId)) {
+    if (this.#syncFailedIds.has(recordingId)) {
       this.pollRewritten(recording);
       return false;
     }
@@ -171,22 +171,22 @@ export class Durability {
   pollRewritten(recording: RecordingDescriptor): boolean {
     const { catalog, sessions, store } = this.#dependencies;
     const { recordingId, stopPosition } = recording;
-    const hasFailed = this.#failedIds.has(recordingId);
+    const hasSyncFailed = this.#syncFailedIds.has(recordingId);
     const isDurable = catalog.durablePosition(recordingId) >= stopPosition;
-    if ((isDurable && !hasFailed) || !sessions.tryAcquireSyncPermit()) {
-      return isDurable && !hasFailed;
+    if ((isDurable && !hasSyncFailed) || !sessions.tryAcquireSyncPermit()) {
+      return isDurable && !hasSyncFailed;
     }
     if (isDurable) {
-      store.removeFollowing(recording, stopPosition);
+      store.removeSegmentsAfter(recording, stopPosition);
       catalog.setDurablePosition(recordingId, stopPosition);
-      this.#failedIds.delete(recordingId);
+      this.#syncFailedIds.delete(recordingId);
     } else {
-      this.#rewriteSegment(recording, hasFailed);
+      this.#rewriteSegment(recording, hasSyncFailed);
     }
     return false;
   }
 
-  #rewriteSegment(recording: RecordingDescriptor, hasFailed: boolean): void {
+  #rewriteSegment(recording: RecordingDescriptor, hasSyncFailed: boolean): void {
     const { catalog, store } = this.#dependencies;
     const { recordingId, segmentFileLength, stopPosition } = recording;
     const from = catalog.durablePosition(recordingId);
@@ -198,11 +198,11 @@ export class Durability {
       );
     }
     const to = Math.min(segmentBasePosition(recording, from) + segmentFileLength, stopPosition);
-    this.#failedIds.add(recordingId); // so that the recording counts as failed if the rewrite throws
+    this.#syncFailedIds.add(recordingId); // so that the recording counts as failed if the rewrite throws
     store.rewrite(recording, from, to);
-    catalog.setDurablePosition(recordingId, to, hasFailed ? FAILED_SYNC_BOOT : undefined);
-    if (!hasFailed) {
-      this.#failedIds.delete(recordingId);
+    catalog.setDurablePosition(recordingId, to, hasSyncFailed ? FAILED_SYNC_BOOT : undefined);
+    if (!hasSyncFailed) {
+      this.#syncFailedIds.delete(recordingId);
     }
   }
 

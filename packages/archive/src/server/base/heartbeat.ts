@@ -18,26 +18,26 @@ export class Heartbeat {
   readonly close: () => void;
   readonly #platform: Platform;
   readonly #counter: AtomicCounter;
-  #hasSyncEnded = true;
+  #hasSyncEndedSinceBeat = true;
   #lastDiskProgressNs = 0;
 
   constructor(platform: Platform, { valuesBuffer }: CountersReader, counterId: number) {
     this.#platform = platform;
     this.#counter = new AtomicCounter(valuesBuffer, counterId);
     this.close = platform.files.onSyncEnd(() => {
-      this.#hasSyncEnded = true;
+      this.#hasSyncEndedSinceBeat = true;
     });
   }
 
   /** Adds a job that updates the heartbeat, for an agent that has no regular tick. */
   addBeatJob(schedule: Schedule): void {
-    let dueNs = 0;
+    let nextBeatNs = 0;
     const doWork = ({ ns }: CycleTime): number => {
-      if (ns >= dueNs) {
-        dueNs = ns + HEARTBEAT_INTERVAL_NS;
+      if (ns >= nextBeatNs) {
+        nextBeatNs = ns + HEARTBEAT_INTERVAL_NS;
         this.beat(ns);
       }
-      job.wakeAt(dueNs, HEARTBEAT_INTERVAL_NS);
+      job.wakeAt(nextBeatNs, HEARTBEAT_INTERVAL_NS);
       return 0;
     };
     const job = schedule.add({ doWork });
@@ -45,8 +45,8 @@ export class Heartbeat {
 
   beat(nowNs: number): void {
     const { clock, files } = this.#platform;
-    if (this.#hasSyncEnded || files.pendingSyncCount === 0) {
-      this.#hasSyncEnded = false;
+    if (this.#hasSyncEndedSinceBeat || files.pendingSyncCount === 0) {
+      this.#hasSyncEndedSinceBeat = false;
       this.#lastDiskProgressNs = nowNs;
     }
     if (nowNs - this.#lastDiskProgressNs <= SYNC_WAIT_MAX_NS) {
@@ -56,7 +56,7 @@ export class Heartbeat {
 }
 
 /** A thread counts as stalled after this many missed heartbeats. The health probes use the same threshold. */
-const MAX_MISSED_COUNT = 5;
+const MAX_MISSED_HEARTBEATS = 5;
 
 /** Logs when the heartbeat of an archive thread stops, and when it resumes. */
 export class StallReporter {
@@ -65,7 +65,7 @@ export class StallReporter {
   readonly #logger: ComponentLogger;
   #lastBeatMs = 0;
   #missedCount = 0;
-  #resolve: ((message: string) => void) | undefined;
+  #logRecovery: ((message: string) => void) | undefined;
 
   constructor(name: string, counter: AtomicCounter, logger: ComponentLogger) {
     this.#name = name;
@@ -79,12 +79,12 @@ export class StallReporter {
     if (beatMs !== this.#lastBeatMs) {
       this.#lastBeatMs = beatMs;
       this.#missedCount = 0;
-      this.#resolve?.(`archive-${this.#name} is making progress again`);
-      this.#resolve = undefined;
-    } else if (beatMs > 0 && ++this.#missedCount === MAX_MISSED_COUNT) {
+      this.#logRecovery?.(`archive-${this.#name} is making progress again`);
+      this.#logRecovery = undefined;
+    } else if (beatMs > 0 && ++this.#missedCount === MAX_MISSED_HEARTBEATS) {
       const text = `archive-${this.#name} is making no progress, because its thread or its disk is hung`;
       this.#logger.log('ARCHIVE_STALLED', text);
-      this.#resolve = this.#logger.beginProblem('ARCHIVE_STALLED');
+      this.#logRecovery = this.#logger.beginProblem('ARCHIVE_STALLED');
     }
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { archiveEvents, findEvents } from '@aeron/codecs/internal';
+import { archiveEvents, createEventSource } from '@aeron/codecs/internal';
 import { SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import { segmentFileName } from '../../common/segment-files.ts';
 import { resolveArchiveConfig } from '../../config/archive-config.ts';
@@ -32,7 +32,7 @@ function start(world: SimulatedWorld) {
   platform.files.createDirectories(DIRECTORY);
   const notices: string[] = [];
   const config = resolveArchiveConfig({ options: { archiveDirectoryName: DIRECTORY } }, platform);
-  const events = findEvents(archiveEvents, platform);
+  const events = createEventSource(archiveEvents, platform);
   const storage = openStorage(platform, config, { logger: testLogger((text) => notices.push(text)), events });
   return { ...storage, files: platform.files, notices };
 }

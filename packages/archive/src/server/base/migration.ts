@@ -37,7 +37,7 @@ export function planMigration(source: RecordingDescriptor, destination: Recordin
   for (let base = segmentBasePosition(source, startPosition); base < stopPosition; base += segmentFileLength) {
     renames.push([segmentFileName(source.recordingId, base), segmentFileName(destination.recordingId, base)]);
   }
-  const joined =
+  const mergedRange =
     stopPosition === destination.startPosition
       ? { startPosition, stopPosition: destination.stopPosition }
       : { startPosition: destination.startPosition, stopPosition };
@@ -45,7 +45,7 @@ export function planMigration(source: RecordingDescriptor, destination: Recordin
     type: 'migrate',
     renames,
     recordings: [
-      { recordingId: destination.recordingId, before: rangeOf(destination), after: joined },
+      { recordingId: destination.recordingId, before: rangeOf(destination), after: mergedRange },
       {
         recordingId: source.recordingId,
         before: rangeOf(source),
@@ -56,7 +56,7 @@ export function planMigration(source: RecordingDescriptor, destination: Recordin
 }
 
 /** @throws ArchiveError unless every file can be moved. */
-export function checkFiles({ renames }: PendingMigration, { files, directory }: SegmentStore): void {
+export function checkFilesMovable({ renames }: PendingMigration, { files, directory }: SegmentStore): void {
   for (const [from, to] of renames) {
     if (files.kind(`${directory}/${from}`) !== 'file') {
       throw new ArchiveError('GENERIC', `missing src segment file ${directory}/${from}`);
@@ -102,11 +102,11 @@ export function undoMigration(
 /** Finishes a migration that a crash interrupted. @returns a log message that says what was done. */
 export function finishMigration(migration: PendingMigration, dependencies: MigrationDependencies): MessageText {
   const ids = migration.recordings.map(({ recordingId }) => recordingId).join(', ');
-  const isExpected = migration.recordings.every(({ recordingId, before, after }) => {
+  const hasExpectedRanges = migration.recordings.every(({ recordingId, before, after }) => {
     const recording = dependencies.catalog.find(recordingId);
     return recording !== undefined && (isSameRange(recording, before) || isSameRange(recording, after));
   });
-  if (!isExpected) {
+  if (!hasExpectedRanges) {
     return withFields`abandoned an interrupted segment migration because its recordings changed: recordingIds=${ids}`;
   }
   applyMigration(migration, dependencies);

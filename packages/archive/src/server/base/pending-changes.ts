@@ -163,23 +163,23 @@ export class PendingChanges {
       this.#deleteFile();
       return;
     }
-    const writing = this.#backgroundWrite ?? {
+    const currentWrite = this.#backgroundWrite ?? {
       version: this.#version,
       steps: replaceFileInBackground(this.#store.files, this.#path, this.#encodeFile()),
       sync: undefined,
     };
-    if (writing.sync?.state === 'pending') {
+    if (currentWrite.sync?.state === 'pending') {
       return;
     }
     this.#backgroundWrite = undefined; // after an error, the next task starts over
-    if (writing.sync?.error !== undefined) {
-      throw writing.sync.error;
+    if (currentWrite.sync?.error !== undefined) {
+      throw currentWrite.sync.error;
     }
-    const step = writing.steps.next();
+    const step = currentWrite.steps.next();
     if (step.done === true) {
-      this.#storedVersion = writing.version;
+      this.#storedVersion = currentWrite.version;
     } else {
-      this.#backgroundWrite = { ...writing, sync: step.value };
+      this.#backgroundWrite = { ...currentWrite, sync: step.value };
     }
   }
 
@@ -224,12 +224,12 @@ function isInUse(name: string, catalog: Catalog): boolean {
 
 function isPendingChange(value: Partial<PendingDeletion> | Partial<PendingMigration> | null): value is PendingChange {
   if (value?.type === 'delete') {
-    return isNames(value.fileNames);
+    return isFileNameList(value.fileNames);
   }
   return (
     value?.type === 'migrate' &&
     Array.isArray(value.renames) &&
-    value.renames.every((names) => isNames(names) && names.length === 2) &&
+    value.renames.every((names) => isFileNameList(names) && names.length === 2) &&
     Array.isArray(value.recordings) &&
     value.recordings.every(
       (each) => Number.isSafeInteger(each.recordingId) && isRange(each.before) && isRange(each.after),
@@ -238,10 +238,10 @@ function isPendingChange(value: Partial<PendingDeletion> | Partial<PendingMigrat
 }
 
 /** Matches the file names of segments and time indexes. It rules out path traversal. */
-const FILE_NAMES = /^\d+(-\d+\.rec(\.del)?|\.time)$/;
+const FILE_NAME_PATTERN = /^\d+(-\d+\.rec(\.del)?|\.time)$/;
 
-function isNames(value: unknown): value is readonly string[] {
-  return Array.isArray(value) && value.every((name) => typeof name === 'string' && FILE_NAMES.test(name));
+function isFileNameList(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.every((name) => typeof name === 'string' && FILE_NAME_PATTERN.test(name));
 }
 
 function isRange(value: Partial<RecordingRange> | undefined): value is RecordingRange {

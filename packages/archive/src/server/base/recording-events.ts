@@ -18,9 +18,9 @@ import type { Session } from './sessions.ts';
 /** Enough for three strings of the maximum channel URI length. */
 const BUFFER_LENGTH = 16 * 1024;
 /** The memory limit for queued events (about 10,000 typical ones). Further events are dropped. */
-const MAX_WAITING_LENGTH = 4 * 1024 * 1024;
+const MAX_BACKLOG_BYTES = 4 * 1024 * 1024;
 /** The memory that a queued event takes in addition to its bytes. */
-const EVENT_LENGTH = 256;
+const EVENT_OVERHEAD_BYTES = 256;
 
 const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
 const startedEvent = new RecordingStartedFlyweight();
@@ -32,7 +32,7 @@ export class RecordingEvents implements Session {
   readonly isDormant = true;
   readonly #publication: ExclusivePublication;
   readonly #backlog: Uint8Array[] = [];
-  #waitingLength = 0;
+  #backlogBytes = 0;
 
   constructor(publication: ExclusivePublication) {
     this.#publication = publication;
@@ -61,7 +61,7 @@ export class RecordingEvents implements Session {
     let count = 0;
     for (let next = this.#backlog[0]; next !== undefined && this.#offer(next, next.length); next = this.#backlog[0]) {
       this.#backlog.shift();
-      this.#waitingLength -= EVENT_LENGTH + next.length;
+      this.#backlogBytes -= EVENT_OVERHEAD_BYTES + next.length;
       count++;
     }
     return count;
@@ -73,8 +73,8 @@ export class RecordingEvents implements Session {
 
   #send(length: number): void {
     const isSent = this.#backlog.length === 0 && this.#offer(buffer, length);
-    if (!isSent && this.#waitingLength < MAX_WAITING_LENGTH) {
-      this.#waitingLength += EVENT_LENGTH + length;
+    if (!isSent && this.#backlogBytes < MAX_BACKLOG_BYTES) {
+      this.#backlogBytes += EVENT_OVERHEAD_BYTES + length;
       this.#backlog.push(buffer.subarray(0, length).slice());
     }
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Counters with the state of the whole archive. They belong to its Aeron client, and are freed when that closes. */
 import type { Aeron, Counter } from '@aeron/client';
-import { addDescribedCounter, addLimitCounters, allKeyed, type LimitCounters } from '@aeron/client/internal';
+import { addDescribedCounter, addLimitCounters, awaitAllValues, type LimitCounters } from '@aeron/client/internal';
 import { ARCHIVE_COUNTERS, type ArchiveCounterName, histogramLabels } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import { AtomicCounter, COMMIT, DutyCycleTracker, formatDurationNs, VERSION } from '@aeron/core/internal';
@@ -42,17 +42,17 @@ export async function addServerCounters(
 ): Promise<ServerCounters> {
   const add = (details: ArchiveCounterDetails): Promise<Counter> => addDescribedCounter(aeron, details);
   const addNamed = (name: ArchiveCounterName): Promise<Counter> => add(archiveCounter(name, archiveId));
-  const addId = async (details: ArchiveCounterDetails): Promise<number> => (await add(details)).id;
-  const cycles = (agent: ArchiveThread) => addCycleCounters(addId, agent, archiveId, config);
+  const addAndGetId = async (details: ArchiveCounterDetails): Promise<number> => (await add(details)).id;
+  const cycles = (agent: ArchiveThread) => addCycleCounters(addAndGetId, agent, archiveId, config);
   const fileIo = (kind: 'WRITE' | 'READ'): Promise<FileIoCounterIds> =>
-    allKeyed({
-      maxTime: addId(archiveCounter(`MAX_${kind}_TIME`, archiveId)),
-      totalBytes: addId(archiveCounter(`TOTAL_${kind}_BYTES`, archiveId)),
-      totalTime: addId(archiveCounter(`TOTAL_${kind}_TIME`, archiveId)),
+    awaitAllValues({
+      maxTime: addAndGetId(archiveCounter(`MAX_${kind}_TIME`, archiveId)),
+      totalBytes: addAndGetId(archiveCounter(`TOTAL_${kind}_BYTES`, archiveId)),
+      totalTime: addAndGetId(archiveCounter(`TOTAL_${kind}_TIME`, archiveId)),
     });
   const isDedicated = config.threadingMode === 'DEDICATED';
   const errorDetails = archiveCounter('ERRORS', archiveId);
-  const { conductor, recorder, replayer, writes, reads, syncLatency, ...counters } = await allKeyed({
+  const { conductor, recorder, replayer, writes, reads, syncLatency, ...counters } = await awaitAllValues({
     errors: add({ ...errorDetails, label: `${errorDetails.label} version=${VERSION} commit=${COMMIT}` }),
     controlSessions: addNamed('CONTROL_SESSIONS'),
     recordingSessions: addNamed('RECORDING_SESSIONS'),
@@ -68,7 +68,7 @@ export async function addServerCounters(
     storageLow: addNamed('STORAGE_LOW'),
     syncLatency: Promise.all(
       histogramLabels(ARCHIVE_COUNTERS.SYNC_LATENCY.label).map((label) =>
-        addId(archiveCounter('SYNC_LATENCY', archiveId, label)),
+        addAndGetId(archiveCounter('SYNC_LATENCY', archiveId, label)),
       ),
     ),
   });
@@ -89,7 +89,7 @@ function addCycleCounters(
   const { MAX_CYCLE_TIME, CYCLE_TIME_THRESHOLD_EXCEEDED, HEARTBEAT } = ARCHIVE_COUNTERS;
   const threshold = formatDurationNs(config[`${agent}CycleThresholdNs`]);
   const exceededLabel = `archive-${agent} ${CYCLE_TIME_THRESHOLD_EXCEEDED.label}: threshold=${threshold} ${threadingMode}`;
-  return allKeyed({
+  return awaitAllValues({
     maxCycleTime: add(
       archiveCounter('MAX_CYCLE_TIME', archiveId, `archive-${agent} ${MAX_CYCLE_TIME.label}: ${threadingMode}`),
     ),

@@ -31,7 +31,7 @@ export class Sessions {
     this.#onError = onError;
   }
 
-  get areDormant(): boolean {
+  get areAllDormant(): boolean {
     return this.#sessions.every((session) => session.isDormant === true);
   }
 
@@ -45,9 +45,9 @@ export class Sessions {
    * a slow disk can't starve other agents.
    */
   tryAcquireSyncPermit(): boolean {
-    const isFree = this.#hasSyncPermit;
+    const wasPermitAvailable = this.#hasSyncPermit;
     this.#hasSyncPermit = false;
-    return isFree;
+    return wasPermitAvailable;
   }
 
   *acquireSyncPermit(): Task<void> {
@@ -82,7 +82,7 @@ export class Sessions {
         workCount += session.doWork(nowNs);
       } catch (thrown) {
         hasFailed = true;
-        this.#report(thrown);
+        this.#reportError(thrown);
         this.#runSafely(() => session.fail?.(toError(thrown)));
       }
       if (hasFailed || session.isDone) {
@@ -104,12 +104,12 @@ export class Sessions {
     try {
       step();
     } catch (thrown) {
-      this.#report(thrown);
+      this.#reportError(thrown);
     }
   }
 
   /** Reports a session's error. Rethrows an AgentTerminationError, which must stop the whole archive. */
-  #report(thrown: unknown): void {
+  #reportError(thrown: unknown): void {
     if (isAeronError(thrown, 'TERMINATED')) {
       throw thrown;
     }

@@ -108,14 +108,14 @@ export function threadQueues(
   cycles: ServerCounters['cycles'],
   { wakeFile, counters }: Pick<AgentDependencies, 'wakeFile' | 'counters'>,
 ): AgentQueues<ArchiveQueueContents> {
-  const receivers = {
+  const receiverCounters = {
     'to-recorder': cycles.recorder,
     'to-replayer': cycles.replayer,
     'from-recorder': cycles.conductor,
     'from-replayer': cycles.conductor,
   };
   const waitQueueOf = (name: keyof ArchiveQueueContents): WaitQueue => {
-    const counterId = receivers[name]?.maxCycleTime;
+    const counterId = receiverCounters[name]?.maxCycleTime;
     return counterId === undefined ? NO_WAIT_QUEUE : signallingCounterWaitQueue(wakeFile, counters, counterId);
   };
   return new RingQueues<ArchiveQueueContents>(memory, waitQueueOf);

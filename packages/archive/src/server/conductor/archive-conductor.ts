@@ -47,20 +47,20 @@ export class ArchiveConductor implements Agent {
   readonly #onRecorderReply = (reply: RecorderReply): void => this.#archive.recordings.onReply(reply);
   readonly #onReplayerReply = (reply: ReplayerReply): void => this.#archive.replays.onReply(reply);
   readonly #ownsThread: boolean;
-  readonly #tickSlackNs: number;
-  #tickDeadlineNs = Number.NEGATIVE_INFINITY;
-  #activityDeadlineNs = Number.NEGATIVE_INFINITY;
+  readonly #maxTickDelayNs: number;
+  #nextTickNs = Number.NEGATIVE_INFINITY;
+  #nextHeartbeatNs = Number.NEGATIVE_INFINITY;
 
   constructor(
     archive: ServerOperations,
     controlSessions: ControlSessions,
     queues: Pick<AgentQueues<ArchiveQueueContents>, 'inbox'>,
-    threadUse: ThreadSharing | undefined,
+    threadSharing: ThreadSharing | undefined,
   ) {
     const { config, counters, aeron, platform, sessions, recorder, replayer, logger } = archive.dependencies;
     this.roleName = conductorThreadName(config);
-    this.#ownsThread = threadUse === 'owner' && config.threadingMode === 'SHARED';
-    this.#tickSlackNs = maxParkNs(aeron.waitSchedule.file !== undefined);
+    this.#ownsThread = threadSharing === 'owner' && config.threadingMode === 'SHARED';
+    this.#maxTickDelayNs = maxParkNs(aeron.waitSchedule.file !== undefined);
     this.#archive = archive;
     this.#controlSessions = controlSessions;
     this.#recorderReplies = queues.inbox('from-recorder');
@@ -91,7 +91,7 @@ export class ArchiveConductor implements Agent {
   /** Drains the replies, which have the final positions of recordings and replays, and closes all sessions. */
   onClose(): void {
     this.#heartbeat.close();
-    while (this.#takeReplies() > 0) {
+    while (this.#drainReplies() > 0) {
       // one call handles only a limited number of replies
     }
     this.#archive.dependencies.sessions.closeAll();
@@ -99,23 +99,23 @@ export class ArchiveConductor implements Agent {
 
   #runCycle(nowNs: number): number {
     const { aeron, sessions, recorder, replayer } = this.#archive.dependencies;
-    let workCount = nowNs >= this.#tickDeadlineNs || aeron.hasDriverEvents ? this.#onTick(nowNs) : 0;
+    let workCount = nowNs >= this.#nextTickNs || aeron.hasDriverEvents ? this.#onTick(nowNs) : 0;
     workCount += recorder.flush() + replayer.flush();
-    workCount += this.#takeReplies();
+    workCount += this.#drainReplies();
     workCount += this.#controlSessions.poll();
     workCount += sessions.doWork(nowNs);
     // This is not in `#onTick`, because the thread may park for a long time before the next tick.
     this.#controlSessions.announceStorageSpace(nowNs);
     this.isIdle = workCount === 0 && this.#ownsThread;
-    if (sessions.areDormant) {
-      this.#job.wakeAt(this.#tickDeadlineNs, this.#tickSlackNs);
+    if (sessions.areAllDormant) {
+      this.#job.wakeAt(this.#nextTickNs, this.#maxTickDelayNs);
     } else {
       this.#job.poll();
     }
     return workCount;
   }
 
-  #takeReplies(): number {
+  #drainReplies(): number {
     return (
       this.#recorderReplies.drain(this.#onRecorderReply, REPLIES_PER_CYCLE) +
       this.#replayerReplies.drain(this.#onReplayerReply, REPLIES_PER_CYCLE)
@@ -125,7 +125,7 @@ export class ArchiveConductor implements Agent {
   #onTick(nowNs: number): number {
     const { dependencies, recordings, replays } = this.#archive;
     const { aeron, events, counters, markFile, platform } = dependencies;
-    this.#tickDeadlineNs = nowNs + TICK_NS;
+    this.#nextTickNs = nowNs + TICK_NS;
     events.refresh();
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
@@ -134,8 +134,8 @@ export class ArchiveConductor implements Agent {
     counters.controlSessions.set(this.#controlSessions.count);
     counters.recordingSessions.set(recordings.activeCount);
     counters.replaySessions.set(replays.activeCount);
-    if (nowNs > this.#activityDeadlineNs) {
-      this.#activityDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
+    if (nowNs > this.#nextHeartbeatNs) {
+      this.#nextHeartbeatNs = nowNs + HEARTBEAT_INTERVAL_NS;
       this.#heartbeat.beat(nowNs);
       for (const reporter of this.#stallReporters) {
         reporter.check();

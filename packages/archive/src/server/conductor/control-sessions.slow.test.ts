@@ -111,7 +111,7 @@ describe('authentication', () => {
 
   it('passes the old connect request through the authenticator', async () => {
     const client = await RawArchiveClient.open(await ArchiveFixture.open({ authenticator }));
-    expect(await client.sendPlainConnect(1)).toMatchObject({ errorMessage: 'authentication rejected' });
+    expect(await client.sendLegacyConnect(1)).toMatchObject({ errorMessage: 'authentication rejected' });
   });
 
   it.each<[string, (fixture: () => ArchiveFixture) => Partial<Authenticator>]>([
@@ -288,7 +288,7 @@ it.each([2n ** 53n + 1n, 2n ** 63n - 1n, 1n - 2n ** 63n])(
   async (correlationId) => {
     const fixture = await ArchiveFixture.open();
     const client = await RawArchiveClient.open(fixture);
-    client.controlSessionId = (await client.sendPlainConnect(correlationId)).controlSessionId;
+    client.controlSessionId = (await client.sendLegacyConnect(correlationId)).controlSessionId;
     const { recordingId } = await recordStream(fixture, client, { messageCount: 1 });
     client.send('ListRecordingRequest', { correlationId, recordingId });
     expect(await client.messageFor('RecordingDescriptor', correlationId)).toMatchObject({ recordingId });

@@ -36,7 +36,13 @@ import { ControlSession } from '../control/control-session.ts';
 import { tokenOf } from '../replay/replay-tokens.ts';
 import { requesterParameters, strippedChannel } from '../rules/channels.ts';
 import { Permissions } from '../rules/permissions.ts';
-import { actionIdsOf, checkPermissions, REQUIREMENTS, subjectsOf, type TargetFields } from './request-permissions.ts';
+import {
+  actionIdsOf,
+  authorisationSubjectsOf,
+  checkPermissions,
+  REQUIREMENTS,
+  type TargetFields,
+} from './request-permissions.ts';
 import { DEFERRED, REQUESTS, type RequestName } from './request-table.ts';
 import type { ServerOperations } from './server-operations.ts';
 
@@ -49,9 +55,9 @@ const NO_RESULT = 0;
 /** Maximum control sessions per client publication. A client needs several only if it retries its connect request. */
 const MAX_SESSIONS_PER_IMAGE = 10;
 /** Matches the names of the requests that delete, move or copy recorded data. These requests are logged. */
-const CHANGE_REQUESTS = /Truncate|Purge|Segments|Replicate|Retention/;
+const LOGGED_REQUEST_PATTERN = /Truncate|Purge|Segments|Replicate|Retention/;
 /** Maximum sessions per peer that exist only to deliver a "too many sessions" rejection. */
-const REJECTED_SESSIONS_MAX = 16;
+const MAX_REJECTED_SESSIONS = 16;
 
 /**
  * Maximum request length, enough for four channels and credentials. A limit is needed because listings and replications
@@ -63,7 +69,7 @@ const MAX_REQUEST_LENGTH = 32 * 1024;
  * The template ids of stop requests. They are served even after the response channel has closed, because clients send
  * them just before closing.
  */
-const STOP_REQUESTS: ReadonlySet<number> = new Set(
+const STOP_REQUEST_TEMPLATE_IDS: ReadonlySet<number> = new Set(
   Object.entries(ARCHIVE_SCHEMA.messages)
     .filter(([name]) => /^Stop(Recording|Replay|AllReplays|Replication)/.test(name))
     .map(([, { templateId }]) => templateId),
@@ -79,10 +85,10 @@ interface SessionMessage extends SbeFlyweight, TargetFields {
 
 export class ControlSessions {
   readonly #archive: ServerOperations;
-  readonly #hasKeys: boolean;
+  readonly #hasTransportSecurity: boolean;
   readonly #sessions = new Map<number, ControlSession>();
-  readonly #lastEnded = new WeakMap<Image, ControlSession>();
-  #announcedSpace: StorageSpace | undefined;
+  readonly #lastClosedSessionByImage = new WeakMap<Image, ControlSession>();
+  #lastAnnouncedStorageSpace: StorageSpace | undefined;
   #nextAnnouncementNs = 0;
   readonly #router: SbeRouter<Messages, Image, ControlledAction>;
   readonly #inputs: readonly { readonly subscription: Subscription; readonly reader: PeerReader }[];
@@ -93,19 +99,19 @@ export class ControlSessions {
   /** @param subscriptions the subscriptions to which clients send their requests. */
   constructor(archive: ServerOperations, subscriptions: readonly Subscription[]) {
     this.#archive = archive;
-    this.#hasKeys = hasTransportSecurity(archive.dependencies.aeron.countersReader);
+    this.#hasTransportSecurity = hasTransportSecurity(archive.dependencies.aeron.countersReader);
     this.#router = new SbeRouter(ARCHIVE_SCHEMA, this.#createHandlers());
     const { config, counters, onError } = archive.dependencies;
     const bounds = { perPeer: config.peerMaxSessions, allPeers: config.allPeersMaxSessions };
     this.#quotas = new PeerQuotas('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, bounds);
-    const rejectedBounds = { perPeer: REJECTED_SESSIONS_MAX, allPeers: config.allPeersMaxSessions };
+    const rejectedBounds = { perPeer: MAX_REJECTED_SESSIONS, allPeers: config.allPeersMaxSessions };
     this.#rejectionQuotas = new PeerQuotas('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, rejectedBounds);
-    const assembly = new PeerQuotas('ARCHIVE_ASSEMBLY', counters.limits.ARCHIVE_ASSEMBLY);
+    const reassemblyQuotas = new PeerQuotas('ARCHIVE_ASSEMBLY', counters.limits.ARCHIVE_ASSEMBLY);
     this.#inputs = subscriptions.map((subscription) => ({
       subscription,
       reader: new PeerReader(
         (buffer, offset, length, header) => this.#onMessage(buffer, offset, length, header.context as Image),
-        assembly,
+        reassemblyQuotas,
         onError,
       ),
     }));
@@ -135,13 +141,13 @@ export class ControlSessions {
   announceStorageSpace(nowNs: number): void {
     const { recordings, dependencies } = this.#archive;
     const space = recordings.storageSpace;
-    if (space === undefined || (space === this.#announcedSpace && nowNs < this.#nextAnnouncementNs)) {
+    if (space === undefined || (space === this.#lastAnnouncedStorageSpace && nowNs < this.#nextAnnouncementNs)) {
       return;
     }
-    this.#announcedSpace = space;
+    this.#lastAnnouncedStorageSpace = space;
     this.#nextAnnouncementNs = nowNs + dependencies.config.sessionLivenessCheckIntervalNs;
     for (const session of this.#sessions.values()) {
-      if (session.isAccepted) {
+      if (session.isAuthenticated) {
         session.responses.storageSpace(space);
       }
     }
@@ -164,7 +170,7 @@ export class ControlSessions {
 
   #onMessage(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
     try {
-      return this.#router.route(buffer, offset, length, image) ?? this.#onUnknown(buffer, offset, length, image);
+      return this.#router.route(buffer, offset, length, image) ?? this.#onUnknownMessage(buffer, offset, length, image);
     } catch (error) {
       this.#warn(`invalid request: ${toError(error).message}`, image);
       return ControlledAction.CONTINUE;
@@ -175,7 +181,7 @@ export class ControlSessions {
    * Sends an error response to an unknown request from a newer release. The request is decoded as a `KeepAliveRequest`,
    * because both start with the same fields.
    */
-  #onUnknown(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
+  #onUnknownMessage(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
     const error = newerMessageError(ARCHIVE_SCHEMA, buffer, offset, length);
     if (error === undefined) {
       return ControlledAction.CONTINUE;
@@ -205,7 +211,7 @@ export class ControlSessions {
     }
     logRequest(this.#archive.dependencies.events, message);
     if (session === undefined) {
-      this.#rejectUnknown(message, image, templateId);
+      this.#rejectUnknownSession(message, image, templateId);
       return ControlledAction.CONTINUE;
     }
     if (name !== 'KeepAliveRequest') {
@@ -224,7 +230,7 @@ export class ControlSessions {
       checkPermissions(REQUIREMENTS[name], message, request.permissions, this.#archive.dependencies.catalog);
       const result = handle(message, this.#archive, request);
       // Don't log the requests of a cluster member, which logs its own retention and repair actions.
-      if (!session.protectsRecordings && CHANGE_REQUESTS.test(name)) {
+      if (!session.shouldProtectRecordings && LOGGED_REQUEST_PATTERN.test(name)) {
         this.#logChange(name, message, image);
       }
       if (result !== DEFERRED) {
@@ -254,14 +260,15 @@ export class ControlSessions {
 
   /** Finds the session of a request, which must arrive on the image that opened the session. */
   #sessionOf({ controlSessionId }: SessionMessage, image: Image, templateId: number): ControlSession | undefined {
-    const session = this.#sessions.get(controlSessionId) ?? this.#lastEnded.get(image);
-    const isOwn = session?.sessionId === controlSessionId && session.info.image === image;
-    return isOwn && (session.isAccepted || (session.isClosedByClient && STOP_REQUESTS.has(templateId)))
+    const session = this.#sessions.get(controlSessionId) ?? this.#lastClosedSessionByImage.get(image);
+    const isSessionOfImage = session?.sessionId === controlSessionId && session.info.image === image;
+    return isSessionOfImage &&
+      (session.isAuthenticated || (session.isClosedByClient && STOP_REQUEST_TEMPLATE_IDS.has(templateId)))
       ? session
       : undefined;
   }
 
-  #rejectUnknown(message: SessionMessage, image: Image, templateId: number): void {
+  #rejectUnknownSession(message: SessionMessage, image: Image, templateId: number): void {
     const { controlSessionId, correlationId } = message;
     const token = tokenOf(message);
     if (token === undefined) {
@@ -279,7 +286,7 @@ export class ControlSessions {
     if (authorisationService === ALLOW_ALL) {
       return;
     }
-    const subjects = subjectsOf(message, catalog);
+    const subjects = authorisationSubjectsOf(message, catalog);
     for (const actionId of actionIdsOf(name)) {
       if (!subjects.every((subject) => session.isAuthorised(actionId, subject))) {
         throw new ArchiveError('UNAUTHORISED_ACTION', 'unauthorised action');
@@ -296,10 +303,10 @@ export class ControlSessions {
       return ControlledAction.CONTINUE;
     }
     const { identity } = image;
-    const rejectionBy = (each: PeerQuotas) => each.rejection(identity, each.usedBy(identity) + 1, each.total + 1);
-    const rejection = rejectionBy(this.#quotas);
+    const quotaRejectionOf = (each: PeerQuotas) => each.rejection(identity, each.usedBy(identity) + 1, each.total + 1);
+    const rejection = quotaRejectionOf(this.#quotas);
     const quotas = rejection === undefined ? this.#quotas : this.#rejectionQuotas;
-    if (rejection !== undefined && rejectionBy(quotas) !== undefined) {
+    if (rejection !== undefined && quotaRejectionOf(quotas) !== undefined) {
       return ControlledAction.CONTINUE;
     }
     const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
@@ -308,7 +315,7 @@ export class ControlSessions {
       this.#warn(`the clientInfo of a connect request exceeds ${MAX_CLIENT_INFO_LENGTH} characters`, image);
       return ControlledAction.CONTINUE;
     }
-    const permissions = new Permissions(identity, this.#hasKeys, dependencies.config.grants);
+    const permissions = new Permissions(identity, this.#hasTransportSecurity, dependencies.config.grants);
     const controlSessionId = dependencies.nextSessionId();
     const session = new ControlSession(
       dependencies,
@@ -324,7 +331,7 @@ export class ControlSessions {
       },
       (closed) => {
         this.#sessions.delete(closed.sessionId);
-        this.#lastEnded.set(image, closed);
+        this.#lastClosedSessionByImage.set(image, closed);
         quotas.release(identity);
       },
     );

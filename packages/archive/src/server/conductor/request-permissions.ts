@@ -21,7 +21,7 @@ import { requireRecording } from '../rules/recording-rules.ts';
  * - `readsAll`, `unlimited`, `local`: see `Permissions`.
  * - `readsFiles`: the permission to read service files, checked like `readsAll`. A grant can't give it.
  */
-type Requirement =
+type RequiredPermission =
   | 'session'
   | 'selects'
   | 'read'
@@ -87,7 +87,7 @@ export const REQUIREMENTS = {
 
   ShareFilesRequest: 'local',
   ReadFileRequest: 'readsFiles',
-} as const satisfies Record<string, Requirement>;
+} as const satisfies Record<string, RequiredPermission>;
 
 type RequestName = keyof typeof REQUIREMENTS;
 type Digit = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
@@ -103,7 +103,7 @@ type JavaRequestName = Exclude<RequestName, ExtensionRequestName>;
  * them is therefore authorised as the most similar Java requests. So it can neither bypass a deny-list nor be blocked
  * by an allow-list.
  */
-const NEAREST_JAVA_REQUESTS: Record<ExtensionRequestName, readonly [JavaRequestName, ...JavaRequestName[]]> = {
+const EQUIVALENT_JAVA_REQUESTS: Record<ExtensionRequestName, readonly [JavaRequestName, ...JavaRequestName[]]> = {
   ProtectRecordingsRequest: ['ArchiveIdRequest'], // Affects only the session, and records nothing.
   RetentionRequest: ['PurgeRecordingRequest', 'PurgeSegmentsRequest'],
   DurablePositionRequest: ['StopPositionRequest'],
@@ -118,7 +118,7 @@ const NEAREST_JAVA_REQUESTS: Record<ExtensionRequestName, readonly [JavaRequestN
 
 /** The ids of the actions that the authorisation service must allow for a request. */
 export function actionIdsOf(name: RequestName): number[] {
-  const names: readonly RequestName[] = NEAREST_JAVA_REQUESTS[name as ExtensionRequestName] ?? [name];
+  const names: readonly RequestName[] = EQUIVALENT_JAVA_REQUESTS[name as ExtensionRequestName] ?? [name];
   return names.map((each) => ARCHIVE_SCHEMA.messages[each].templateId);
 }
 
@@ -135,7 +135,7 @@ export interface TargetFields {
 }
 
 /** The local recording ids in a request. A replication's source id belongs to another archive, and is omitted. */
-function referencedIds({
+function referencedRecordingIds({
   recordingId,
   srcRecordingId,
   dstRecordingId,
@@ -148,7 +148,7 @@ function referencedIds({
 
 /** @throws ArchiveError UNAUTHORISED_ACTION, UNKNOWN_RECORDING. */
 export function checkPermissions(
-  requirement: Requirement,
+  requirement: RequiredPermission,
   message: TargetFields,
   permissions: Permissions,
   catalog: Catalog,
@@ -156,7 +156,7 @@ export function checkPermissions(
   if (requirement === 'local' && !permissions.isLocal) {
     permissions.reject("only a client on the archive's host may share service files");
   }
-  if (permissions.isUnlimited) {
+  if (permissions.isUnrestricted) {
     return;
   }
   if (requirement === 'unlimited') {
@@ -170,7 +170,7 @@ export function checkPermissions(
   } else if (requirement === 'record' && !permissions.mayRecord) {
     permissions.reject('a replica key is read-only');
   } else if (requirement === 'read' || requirement === 'change') {
-    for (const recordingId of referencedIds(message)) {
+    for (const recordingId of referencedRecordingIds(message)) {
       const resource = toOwnedResource(requireRecording(catalog, recordingId));
       if (!(requirement === 'read' ? permissions.mayRead(resource) : permissions.mayChange(resource))) {
         const advice = `The client needs a grant in aeron.archive.grants, such as ${permissions.name}:${requirement}:stream=ID`;
@@ -183,9 +183,9 @@ export function checkPermissions(
 }
 
 /** Returns one authorisation subject per recording in the request, or a single subject if there is none. */
-export function subjectsOf(message: TargetFields, catalog: Catalog): AuthorisationSubject[] {
+export function authorisationSubjectsOf(message: TargetFields, catalog: Catalog): AuthorisationSubject[] {
   const channel = message.channel ?? message.replayChannel ?? message.srcControlChannel;
   const streamId = message.applyStreamId === false ? undefined : message.streamId;
-  const recordings = referencedIds(message).flatMap((id) => catalog.find(Number(id)) ?? []);
+  const recordings = referencedRecordingIds(message).flatMap((id) => catalog.find(Number(id)) ?? []);
   return recordings.length === 0 ? [{ streamId, channel }] : recordings.map((each) => subjectOf(each, channel));
 }

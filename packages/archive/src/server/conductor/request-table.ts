@@ -22,14 +22,14 @@ import { type Task, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { clusterRetentionProblem } from '../../config/recording-settings.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
-import { positionAtTime, readTimes } from '../../storage/time-index.ts';
+import { positionAtTime, readTimeIndexEntries } from '../../storage/time-index.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { RequestedRecording } from '../recording/recordings.ts';
 import { tokenOf } from '../replay/replay-tokens.ts';
 import type { RequestedReplay } from '../replay/replays.ts';
-import { NO_REPLICATION_OPTIONS, type RequestedReplication } from '../replication/replication-plan.ts';
+import { DEFAULT_REPLICATION_OPTIONS, type RequestedReplication } from '../replication/replication-plan.ts';
 import { checkDescriptorFits, strippedChannel } from '../rules/channels.ts';
-import { checkIdRange, requireRecording } from '../rules/recording-rules.ts';
+import { checkRecordingIdRange, requireRecording } from '../rules/recording-rules.ts';
 import { startRetention } from './retention.ts';
 import type { ServerOperations } from './server-operations.ts';
 
@@ -54,7 +54,7 @@ export type RequestName = keyof typeof REQUESTS;
 
 /** The handler of each request. request-permissions.ts says which permissions each request needs. */
 export const REQUESTS = {
-  KeepAliveRequest: deferredResponses(() => undefined),
+  KeepAliveRequest: withDeferredResponse(() => undefined),
   ArchiveIdRequest: (_message, { dependencies }) => dependencies.archiveId,
 
   StartRecordingRequest: respondInOrder((message, { recordings }, request) =>
@@ -73,28 +73,28 @@ export const REQUESTS = {
       extendedRecordingId: message.recordingId,
     }),
   ),
-  StopRecordingRequest: deferredResponses(({ channel, streamId }, { recordings }, request) =>
+  StopRecordingRequest: withDeferredResponse(({ channel, streamId }, { recordings }, request) =>
     request.okWhen(recordings.stopChannel(request, channel, streamId)),
   ),
-  StopRecordingSubscriptionRequest: deferredResponses(({ subscriptionId }, { recordings }, request) =>
+  StopRecordingSubscriptionRequest: withDeferredResponse(({ subscriptionId }, { recordings }, request) =>
     request.okWhen(recordings.stopSubscription(request, subscriptionId)),
   ),
-  StopRecordingByIdentityRequest: deferredResponses(({ recordingId }, { recordings }, request) => {
-    const id = checkIdRange(recordingId);
+  StopRecordingByIdentityRequest: withDeferredResponse(({ recordingId }, { recordings }, request) => {
+    const id = checkRecordingIdRange(recordingId);
     const hadSubscription = recordings.stopRecording(id);
     request.okWhen(() => recordings.find(id) === undefined, Number(hadSubscription));
   }),
 
-  ReplayRequest: deferredResponses((message, { replays }, request) =>
+  ReplayRequest: withDeferredResponse((message, { replays }, request) =>
     replays.start(request, requestedReplay(message, request)),
   ),
-  BoundedReplayRequest: deferredResponses((message, { replays }, request) =>
+  BoundedReplayRequest: withDeferredResponse((message, { replays }, request) =>
     replays.start(request, { ...requestedReplay(message, request), limitCounterId: message.limitCounterId }),
   ),
-  StopReplayRequest: deferredResponses(({ replaySessionIdExact }, { replays }, request) =>
+  StopReplayRequest: withDeferredResponse(({ replaySessionIdExact }, { replays }, request) =>
     request.okWhen(replays.stop(request, replaySessionIdExact)),
   ),
-  StopAllReplaysRequest: deferredResponses(({ recordingId }, { replays }, request) =>
+  StopAllReplaysRequest: withDeferredResponse(({ recordingId }, { replays }, request) =>
     request.okWhen(replays.stopAll(request, recordingId)),
   ),
   ReplayTokenRequest: ({ recordingId }, { replayTokens }, { session }) => replayTokens.issue(session, recordingId),
@@ -104,21 +104,21 @@ export const REQUESTS = {
     replications.start(request, { ...requestedReplication(message), ...tagsOf(message) }),
   ReplicateRequest2: (message, { replications }, request) =>
     replications.start(request, { ...message.toObject(), encodedCredentials: message.encodedCredentials.slice() }),
-  StopReplicationRequest: deferredResponses(({ replicationId }, { replications }, request) =>
+  StopReplicationRequest: withDeferredResponse(({ replicationId }, { replications }, request) =>
     request.okWhen(replications.stop(replicationId)),
   ),
 
-  ListRecordingsRequest: deferredResponses(({ fromRecordingId, recordCount }, { listings }, request) =>
+  ListRecordingsRequest: withDeferredResponse(({ fromRecordingId, recordCount }, { listings }, request) =>
     listings.listRecordings(request, fromRecordingId, recordCount),
   ),
-  ListRecordingsForUriRequest: deferredResponses((message, { listings }, request) => {
+  ListRecordingsForUriRequest: withDeferredResponse((message, { listings }, request) => {
     const { fromRecordingId, recordCount, streamId, channel } = message;
     listings.listRecordings(request, fromRecordingId, recordCount, { streamId, channelFragment: channel });
   }),
-  ListRecordingRequest: deferredResponses(({ recordingId }, { listings }, request) =>
+  ListRecordingRequest: withDeferredResponse(({ recordingId }, { listings }, request) =>
     listings.listRecording(request, recordingId),
   ),
-  ListRecordingSubscriptionsRequest: deferredResponses((message, { listings }, request) => {
+  ListRecordingSubscriptionsRequest: withDeferredResponse((message, { listings }, request) => {
     const { pseudoIndex, subscriptionCount, applyStreamId, streamId, channel } = message;
     const filter = { streamId: applyStreamId ? streamId : undefined, channelFragment: channel };
     listings.listSubscriptions(request, pseudoIndex, subscriptionCount, filter);
@@ -126,32 +126,32 @@ export const REQUESTS = {
   FindLastMatchingRecordingRequest: findLastMatching,
 
   TruncateRecordingRequest: respondInOrder(({ recordingId, position }, { segments }, request) =>
-    segments.truncate(request, checkIdRange(recordingId), position),
+    segments.truncate(request, checkRecordingIdRange(recordingId), position),
   ),
-  RetentionRequest: deferredResponses(startRetention),
+  RetentionRequest: withDeferredResponse(startRetention),
   PurgeRecordingRequest: respondInOrder(({ recordingId }, { segments }, request) =>
-    segments.purge(request, checkIdRange(recordingId)),
+    segments.purge(request, checkRecordingIdRange(recordingId)),
   ),
   DetachSegmentsRequest: respondInOrder(({ recordingId, newStartPosition }, { segments }, request) =>
-    segments.detach(request, checkIdRange(recordingId), newStartPosition),
+    segments.detach(request, checkRecordingIdRange(recordingId), newStartPosition),
   ),
   DeleteDetachedSegmentsRequest: respondInOrder(({ recordingId }, { segments }, request) =>
-    segments.deleteDetached(request, checkIdRange(recordingId)),
+    segments.deleteDetached(request, checkRecordingIdRange(recordingId)),
   ),
   PurgeSegmentsRequest: respondInOrder(({ recordingId, newStartPosition }, { segments }, request) =>
-    segments.purgeSegments(request, checkIdRange(recordingId), newStartPosition),
+    segments.purgeSegments(request, checkRecordingIdRange(recordingId), newStartPosition),
   ),
   AttachSegmentsRequest: respondInOrder(({ recordingId }, { segments }, request) =>
-    segments.attach(request, checkIdRange(recordingId)),
+    segments.attach(request, checkRecordingIdRange(recordingId)),
   ),
   MigrateSegmentsRequest: respondInOrder(({ srcRecordingId, dstRecordingId }, { segments, dependencies }, request) =>
     segments.migrate(
       request,
       requireRecording(dependencies.catalog, srcRecordingId).recordingId,
-      checkIdRange(dstRecordingId),
+      checkRecordingIdRange(dstRecordingId),
     ),
   ),
-  UpdateChannelRequest: deferredResponses(updateChannel),
+  UpdateChannelRequest: withDeferredResponse(updateChannel),
 
   StartPositionRequest: ({ recordingId }, { dependencies }) =>
     requireRecording(dependencies.catalog, recordingId).startPosition,
@@ -159,19 +159,19 @@ export const REQUESTS = {
     requireRecording(dependencies.catalog, recordingId).stopPosition,
   RecordingPositionRequest: ({ recordingId }, { dependencies, recordings }) => {
     requireRecording(dependencies.catalog, recordingId);
-    return recordings.find(checkIdRange(recordingId))?.position ?? NULL_POSITION;
+    return recordings.find(checkRecordingIdRange(recordingId))?.position ?? NULL_POSITION;
   },
   MaxRecordedPositionRequest: ({ recordingId }, { dependencies, recordings }) => {
     const { stopPosition } = requireRecording(dependencies.catalog, recordingId);
-    return recordings.find(checkIdRange(recordingId))?.position ?? stopPosition;
+    return recordings.find(checkRecordingIdRange(recordingId))?.position ?? stopPosition;
   },
   DurablePositionRequest: ({ recordingId }, { recordings }) => recordings.durablePosition(recordingId),
-  AwaitPositionRequest: deferredResponses(({ recordingId, position, isDurable }, { positionWaits }, request) =>
+  AwaitPositionRequest: withDeferredResponse(({ recordingId, position, isDurable }, { positionWaits }, request) =>
     positionWaits.add(request, recordingId, position, isDurable),
   ),
   ReadTimesRequest: ({ recordingId, position }, { dependencies }, { session, correlationId }) => {
     requireRecording(dependencies.catalog, recordingId);
-    session.responses.fileChunk(correlationId, readTimes(dependencies.store, recordingId, position));
+    session.responses.fileChunk(correlationId, readTimeIndexEntries(dependencies.store, recordingId, position));
   },
   ProtectRecordingsRequest: (_message, { dependencies }, { session }) => {
     // Check the retention settings here, because a member or backup in another process can't see them.
@@ -179,12 +179,12 @@ export const REQUESTS = {
     if (problem !== undefined) {
       throw new ArchiveError('GENERIC', problem);
     }
-    session.protectsRecordings = true;
+    session.shouldProtectRecordings = true;
     dependencies.warnWeakSettings();
     return dependencies.config.protectedSyncLevel;
   },
   VerifyRecordingRequest: ({ recordingId, position }, { integrity }, request) =>
-    integrity.verifyFor(request, recordingId, position),
+    integrity.verifyForClient(request, recordingId, position),
   ListCorruptionRequest: ({ maxCount }, { integrity }, request) => integrity.list(request, maxCount),
   PositionAtTimeRequest: ({ recordingId, timestamp }, { dependencies, recordings }) => {
     const recording = requireRecording(dependencies.catalog, recordingId);
@@ -197,16 +197,18 @@ export const REQUESTS = {
   ReadFileRequest: (message, { sharedFiles }, request) => sharedFiles.read(request, message.toObject()),
 } satisfies RequestTable;
 
-function deferredResponses<Message>(handle: RequestHandler<Message, void>): RequestHandler<Message, typeof DEFERRED> {
+function withDeferredResponse<Message>(
+  handle: RequestHandler<Message, void>,
+): RequestHandler<Message, typeof DEFERRED> {
   return (message, archive, request) => {
     handle(message, archive, request);
     return DEFERRED;
   };
 }
 
-/** Like `deferredResponses`, but blocks the client's next request until this one has its response. */
+/** Like `withDeferredResponse`, but blocks the client's next request until this one has its response. */
 function respondInOrder<Message>(handle: RequestHandler<Message, void>): RequestHandler<Message, typeof DEFERRED> {
-  return deferredResponses((message, archive, request) => {
+  return withDeferredResponse((message, archive, request) => {
     handle(message, archive, request);
     request.session.order.waitFor(() => request.hasResponded);
   });
@@ -225,7 +227,7 @@ function requestedReplay(
   { image }: ControlRequest,
 ): RequestedReplay {
   const { recordingId, position, length, replayStreamId, replayChannel, fileIoMaxLength } = message;
-  const requested = {
+  const replayRequest = {
     recordingId,
     position,
     length,
@@ -233,7 +235,9 @@ function requestedReplay(
     channel: replayChannel,
     fileIoMaxLength,
   };
-  return tokenOf(message) === undefined ? requested : { ...requested, responseCorrelationId: image.correlationId };
+  return tokenOf(message) === undefined
+    ? replayRequest
+    : { ...replayRequest, responseCorrelationId: image.correlationId };
 }
 
 /** Parses a replication request in the format of older clients. The fields that it lacks get their defaults. */
@@ -242,7 +246,7 @@ function requestedReplication(
 ): RequestedReplication {
   const { srcRecordingId, dstRecordingId, srcControlChannel, srcControlStreamId, liveDestination } = message;
   return {
-    ...NO_REPLICATION_OPTIONS,
+    ...DEFAULT_REPLICATION_OPTIONS,
     srcRecordingId,
     dstRecordingId,
     srcControlChannel,
@@ -280,13 +284,13 @@ function updateChannel(
   }
   const stripped = strippedChannel(ChannelUri.parse(channel));
   checkDescriptorFits(stripped, channel);
-  function* change(id: number): Task<void> {
+  function* updateChannelInCatalog(id: number): Task<void> {
     yield* sessions.acquireSyncPermit(); // A longer channel may force a rewrite of the catalog.
     catalog.updateWithoutSync(id, { originalChannel: channel, strippedChannel: stripped });
     yield* catalog.awaitDurable(id);
   }
   sessions.run(
-    change(recordingId),
+    updateChannelInCatalog(recordingId),
     () => request.ok(),
     (error) => request.fail(error),
   );

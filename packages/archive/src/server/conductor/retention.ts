@@ -52,10 +52,12 @@ interface RetentionOutcome extends RetentionDeletion {
 }
 
 /** Yielded by a step that is waiting for the disk. */
-const WAITING = 'WAITING';
+const WAITING_FOR_DISK = 'WAITING';
 
-/** One retention run over all recordings. Each step yields the outcome of a deletion, `WAITING` or undefined. */
-type RetentionPass = Generator<RetentionOutcome | typeof WAITING | undefined, undefined>;
+/**
+ * One retention run over all recordings. Each step yields the outcome of a deletion, `WAITING_FOR_DISK` or undefined.
+ */
+type RetentionPass = Generator<RetentionOutcome | typeof WAITING_FOR_DISK | undefined, undefined>;
 
 function* retentionPass(archive: ServerOperations, rules: RetentionRules): RetentionPass {
   const { catalog } = archive.dependencies;
@@ -97,12 +99,12 @@ function effectiveLimits(
   recordings: readonly RetainedRecording[],
 ): RetentionLimits {
   const writtenMs = recordings.flatMap(({ segments }) => segments.map(({ modifiedMs }) => modifiedMs));
-  const gapMs = limits.maxAgeMs === undefined ? 0 : segmentTimes.suspectGapMs(writtenMs);
+  const gapMs = limits.maxAgeMs === undefined ? 0 : segmentTimes.suspectedClockJumpMs(writtenMs);
   if (gapMs === 0) {
     return limits;
   }
-  if (!segmentTimes.isPauseReported) {
-    segmentTimes.isPauseReported = true;
+  if (!segmentTimes.isSuspensionLogged) {
+    segmentTimes.isSuspensionLogged = true;
     dependencies.logger.log(
       'RETENTION_DELAYED',
       withFields`age-based retention is suspended for one hour after startup. The system clock may be ahead: it shows that no data was recorded for more than a day: gapMs=${gapMs}. If the clock is ahead, correct it now. Otherwise no action is needed`,
@@ -118,7 +120,7 @@ function effectiveLimits(
 function* applyDeletion(
   { segments }: ServerOperations,
   deletion: RetentionDeletion,
-): Generator<typeof WAITING, RetentionOutcome> {
+): Generator<typeof WAITING_FOR_DISK, RetentionOutcome> {
   let outcome: RetentionOutcome | undefined;
   const client: DeletionClient = {
     ok: () => {
@@ -139,7 +141,7 @@ function* applyDeletion(
     client.fail(error);
   }
   while (outcome === undefined) {
-    yield WAITING;
+    yield WAITING_FOR_DISK;
   }
   return outcome;
 }
@@ -155,8 +157,8 @@ export class Retention implements Session {
   readonly #archive: ServerOperations;
   readonly #logger: ComponentLogger;
   /** The last log message per recording id, used to suppress duplicates. */
-  readonly #notices = new Map<number, string>();
-  #nextNs: number | undefined;
+  readonly #lastLogMessages = new Map<number, string>();
+  #nextPassNs: number | undefined;
   #pass: RetentionPass | undefined;
 
   constructor(archive: ServerOperations, logger: ComponentLogger) {
@@ -173,21 +175,21 @@ export class Retention implements Session {
    * data is deleted.
    */
   doWork(nowNs: number): number {
-    this.#nextNs ??= nowNs + RETENTION_INTERVAL_NS;
-    if (this.#pass === undefined && nowNs < this.#nextNs) {
+    this.#nextPassNs ??= nowNs + RETENTION_INTERVAL_NS;
+    if (this.#pass === undefined && nowNs < this.#nextPassNs) {
       return 0;
     }
     this.#pass ??= retentionPass(this.#archive, retentionRules(this.#archive.dependencies.config));
     try {
       const { value, done } = this.#pass.next();
-      if (value === WAITING) {
+      if (value === WAITING_FOR_DISK) {
         return 0;
       }
       if (value !== undefined) {
-        this.#notify(
+        this.#logOnce(
           value.recordingId,
           value.problem === undefined ? 'RETENTION' : 'RETENTION_DELAYED',
-          formatNotice(value),
+          formatOutcome(value),
         );
       }
       if (done !== true) {
@@ -199,7 +201,7 @@ export class Retention implements Session {
       this.#archive.dependencies.onError(toError(error));
     }
     this.#pass = undefined;
-    this.#nextNs = nowNs + RETENTION_INTERVAL_NS;
+    this.#nextPassNs = nowNs + RETENTION_INTERVAL_NS;
     return 1;
   }
 
@@ -223,18 +225,18 @@ export class Retention implements Session {
       if (recording === undefined || streamIds?.includes(recording.streamId) === false) {
         continue;
       }
-      const overduePosition = positionInIndex(store, recording, platform.clock.epochMs() - maxAgeMs);
-      if (overduePosition > Math.max(segmentBasePosition(recording, position), recording.startPosition)) {
+      const expiredUpToPosition = positionInIndex(store, recording, platform.clock.epochMs() - maxAgeMs);
+      if (expiredUpToPosition > Math.max(segmentBasePosition(recording, position), recording.startPosition)) {
         const problem = withFields`retention cannot delete expired data because it is in the last segment of an active recording: recordingId=${recordingId}`;
         const advice = 'Have the publisher start a new recording regularly, or use a topic from @aeron/topics';
-        this.#notify(recordingId, 'RETENTION_DELAYED', withFields`${problem}. ${advice}`);
+        this.#logOnce(recordingId, 'RETENTION_DELAYED', withFields`${problem}. ${advice}`);
       }
     }
   }
 
-  #notify(recordingId: number, code: LogCode, text: MessageText): void {
-    if (this.#notices.get(recordingId) !== plainText(text)) {
-      this.#notices.set(recordingId, plainText(text));
+  #logOnce(recordingId: number, code: LogCode, text: MessageText): void {
+    if (this.#lastLogMessages.get(recordingId) !== plainText(text)) {
+      this.#lastLogMessages.set(recordingId, plainText(text));
       this.#logger.log(code, text);
     }
   }
@@ -250,7 +252,7 @@ function retentionRules(config: ArchiveConfig): RetentionRules {
   };
 }
 
-function formatNotice({
+function formatOutcome({
   recordingId,
   newStartPosition,
   deletedBytes,
@@ -292,11 +294,11 @@ export function startRetention(
     isDryRun: message.isDryRun,
     mayDelete,
   });
-  archive.dependencies.sessions.add(new RequestedRetention(request, pass));
+  archive.dependencies.sessions.add(new RetentionRequestSession(request, pass));
 }
 
 /** Runs a client's retention pass. Pauses under back pressure, and stops when the client disconnects. */
-class RequestedRetention implements Session {
+class RetentionRequestSession implements Session {
   readonly #request: ControlRequest;
   readonly #pass: RetentionPass;
   #unsentOutcome: RetentionOutcome | undefined;
@@ -317,12 +319,12 @@ class RequestedRetention implements Session {
       return 0;
     }
     const { value, done } = this.#pass.next();
-    this.#unsentOutcome = value === WAITING ? undefined : value;
+    this.#unsentOutcome = value === WAITING_FOR_DISK ? undefined : value;
     if (done === true) {
       this.#isComplete = true;
       this.#request.ok();
     }
-    return value === WAITING ? 0 : 1;
+    return value === WAITING_FOR_DISK ? 0 : 1;
   }
 
   fail(error: Error): void {

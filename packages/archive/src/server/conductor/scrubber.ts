@@ -10,45 +10,45 @@ import type { ServerOperations } from './server-operations.ts';
 
 /** The delay before each pass over all recordings. */
 const PASS_DELAY_NS = 10e9;
-const STEP_INTERVAL_NS = 1e9;
+const BUDGET_REFILL_INTERVAL_NS = 1e9;
 /** The maximum number of bytes to read in one duty cycle. */
-const READ_LENGTH = 256 * 1024;
+const MAX_READ_LENGTH = 256 * 1024;
 /** The I/O budget, in bytes, that is charged for opening a recording's files. */
-const RECORDING_COST = 16 * 1024;
+const OPEN_RECORDING_COST_BYTES = 16 * 1024;
 
 export class Scrubber implements Session {
   readonly isDone = false;
   readonly #archive: ServerOperations;
   /** The current pass over the recordings. Each step yields the number of bytes that it has read. */
   #pass: Generator<number, void> | undefined;
-  #nextStepNs: number;
+  #nextRefillNs: number;
   /** Bytes that may still be read in this second. */
-  #budget = 0;
+  #budgetBytes = 0;
 
   constructor(archive: ServerOperations) {
     this.#archive = archive;
-    this.#nextStepNs = archive.dependencies.platform.clock.nanoTime() + PASS_DELAY_NS;
+    this.#nextRefillNs = archive.dependencies.platform.clock.nanoTime() + PASS_DELAY_NS;
   }
 
   get isDormant(): boolean {
-    return this.#budget <= 0;
+    return this.#budgetBytes <= 0;
   }
 
   doWork(nowNs: number): number {
     const { config } = this.#archive.dependencies;
-    if (nowNs >= this.#nextStepNs) {
-      this.#nextStepNs = nowNs + STEP_INTERVAL_NS;
-      this.#budget = Math.min(this.#budget, 0) + config.scrubBytesPerSecond;
+    if (nowNs >= this.#nextRefillNs) {
+      this.#nextRefillNs = nowNs + BUDGET_REFILL_INTERVAL_NS;
+      this.#budgetBytes = Math.min(this.#budgetBytes, 0) + config.scrubBytesPerSecond;
     }
-    if (this.#budget <= 0) {
+    if (this.#budgetBytes <= 0) {
       return 0;
     }
     this.#pass ??= this.#scrubAll();
     const { done, value } = this.#pass.next();
-    this.#budget = done ? 0 : this.#budget - value;
+    this.#budgetBytes = done ? 0 : this.#budgetBytes - value;
     if (done) {
       this.#pass = undefined;
-      this.#nextStepNs = nowNs + PASS_DELAY_NS;
+      this.#nextRefillNs = nowNs + PASS_DELAY_NS;
     }
     return done ? 0 : 1;
   }
@@ -60,9 +60,9 @@ export class Scrubber implements Session {
   *#scrubAll(): Generator<number, void> {
     const { catalog, onError } = this.#archive.dependencies;
     const recordingIds = catalog.commitRecords.all.map(({ descriptor }) => descriptor.recordingId);
-    yield* this.#restore('the catalog', () => recordingIds.length > 0 && catalog.restoreFile());
+    yield* this.#repairIfCorrupt('the catalog', () => recordingIds.length > 0 && catalog.restoreFile());
     for (const recordingId of recordingIds) {
-      yield* this.#restore(withFields`the commit file of recordingId=${recordingId}`, () =>
+      yield* this.#repairIfCorrupt(withFields`the commit file of recordingId=${recordingId}`, () =>
         catalog.commitRecords.restoreFile(recordingId),
       );
       try {
@@ -83,13 +83,13 @@ export class Scrubber implements Session {
     const end = recordings.find(recordingId)?.position ?? catalog.find(recordingId)?.stopPosition ?? 0;
     for (let position = 0; position >= 0 && position < end; ) {
       const recording = catalog.find(recordingId);
-      const outcome = recording && integrity.verify(recording, position, READ_LENGTH);
-      yield Math.min(end - position + RECORDING_COST, READ_LENGTH);
+      const outcome = recording && integrity.verify(recording, position, MAX_READ_LENGTH);
+      yield Math.min(end - position + OPEN_RECORDING_COST_BYTES, MAX_READ_LENGTH);
       position = typeof outcome === 'number' ? outcome : end;
     }
   }
 
-  *#restore(name: MessageText, restore: () => boolean): Generator<number, void> {
+  *#repairIfCorrupt(name: MessageText, restore: () => boolean): Generator<number, void> {
     const { onError, sessions } = this.#archive.dependencies;
     while (!sessions.tryAcquireSyncPermit()) {
       yield 0;

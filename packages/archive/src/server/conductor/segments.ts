@@ -11,7 +11,7 @@ import {
   type Clock,
   DELETION_DELAY_MS,
   elapsedNs,
-  LARGE_STEP_MS,
+  LARGE_CLOCK_STEP_MS,
   type MessageText,
   NS_PER_MS,
   type OpenFile,
@@ -23,22 +23,28 @@ import {
 } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { parseSegmentFileName, segmentBasePosition } from '../../common/segment-files.ts';
-import { adoptEpochs } from '../../storage/commit-record-changes.ts';
+import { copyEpochsToDestination } from '../../storage/commit-record-changes.ts';
 import { frameProblem } from '../../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { SegmentStore } from '../../storage/segment-store.ts';
 import { timeIndexFileName } from '../../storage/time-index.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
-import { applyMigration, checkFiles, type PendingMigration, planMigration, undoMigration } from '../base/migration.ts';
+import {
+  applyMigration,
+  checkFilesMovable,
+  type PendingMigration,
+  planMigration,
+  undoMigration,
+} from '../base/migration.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { DeletionClient, Deletions } from '../recording/deletions.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import type { ActiveReplay } from '../replay/active-replay.ts';
 import type { Replays } from '../replay/replays.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
-import { checkMigration, checkNewStart, checkStopped, checkTruncate } from '../rules/segment-rules.ts';
+import { checkMigration, checkNewStartPosition, checkStopped, checkTruncate } from '../rules/segment-rules.ts';
 
-export interface SegmentsDependencies {
+export interface SegmentsCollaborators {
   readonly recordings: Recordings;
   readonly replays: Replays;
   readonly deletions: Deletions;
@@ -46,9 +52,9 @@ export interface SegmentsDependencies {
 
 export class Segments {
   readonly #dependencies: ConductorDependencies;
-  readonly #operations: SegmentsDependencies;
+  readonly #operations: SegmentsCollaborators;
 
-  constructor(dependencies: ConductorDependencies, operations: SegmentsDependencies) {
+  constructor(dependencies: ConductorDependencies, operations: SegmentsCollaborators) {
     this.#dependencies = dependencies;
     this.#operations = operations;
   }
@@ -63,24 +69,24 @@ export class Segments {
     const { catalog, durability, sessions, store } = this.#dependencies;
     const recording = requireRecording(catalog, recordingId);
     checkTruncate(recording, position);
-    deletions.checkIdle(recordingId);
+    deletions.checkNoDeletionOrMove(recordingId);
     const { startPosition, stopPosition } = recording;
     const basePosition = segmentBasePosition(recording, position);
-    const keepsSegment = position !== startPosition && position !== basePosition;
+    const keepsPartOfSegment = position !== startPosition && position !== basePosition;
     const isAtCorruption = position === catalog.commitRecords.get(recordingId)?.corruption?.position;
-    const truncatesSegment = keepsSegment && (position !== stopPosition || isAtCorruption);
+    const truncatesSegment = keepsPartOfSegment && (position !== stopPosition || isAtCorruption);
     if (truncatesSegment && !isAtCorruption && frameProblem(store, recording, position) !== undefined) {
       throw new ArchiveError('GENERIC', `${position} position not aligned to a data header`);
     }
-    const fileNames = this.#fileNames(
+    const fileNames = this.#segmentFileNames(
       recordingId,
-      (base) => position === startPosition || base > basePosition || (base === basePosition && !keepsSegment),
+      (base) => position === startPosition || base > basePosition || (base === basePosition && !keepsPartOfSegment),
     );
     const clearTail = (): void => this.#clearTail(recording, position);
     let stoppedReplays: readonly ActiveReplay[] = [];
     deletions.start(request, {
       recordingId,
-      isAtEnd: true,
+      removesRecordingEnd: true,
       fileNames,
       count: fileNames.length,
       check: () => checkTruncate(requireRecording(catalog, recordingId), position),
@@ -125,14 +131,14 @@ export class Segments {
       }
     };
     check();
-    deletions.checkIdle(recordingId);
-    const segments = this.#fileNames(recordingId, () => true);
-    const timeIndex = [timeIndexFileName(recordingId)].filter(
+    deletions.checkNoDeletionOrMove(recordingId);
+    const segments = this.#segmentFileNames(recordingId, () => true);
+    const timeIndexFileNames = [timeIndexFileName(recordingId)].filter(
       (name) => store.files.kind(`${store.directory}/${name}`) === 'file',
     );
     deletions.start(request, {
       recordingId,
-      fileNames: [...segments, ...timeIndex],
+      fileNames: [...segments, ...timeIndexFileNames],
       count: segments.length,
       check,
       apply: () => catalog.updateWithoutSync(recordingId, { state: RecordingState.DELETED }),
@@ -145,31 +151,34 @@ export class Segments {
 
   /** Detaches the segments before a position from the recording, without deleting their files. @throws ArchiveError. */
   detach(request: ControlRequest, recordingId: number, newStartPosition: number): void {
-    this.#checkNewStart(recordingId, newStartPosition);
+    this.#checkNewStartPosition(recordingId, newStartPosition);
     this.#operations.deletions.checkNoPendingChange(recordingId);
-    this.#moveStart(request, recordingId, newStartPosition, 0);
+    this.#setStartPosition(request, recordingId, newStartPosition, 0);
   }
 
   /** Deletes detached segment files, and responds with the count. @throws ArchiveError UNKNOWN_RECORDING, GENERIC. */
   deleteDetached(request: ControlRequest, recordingId: number): void {
     const recording = requireRecording(this.#dependencies.catalog, recordingId);
-    this.#operations.deletions.checkIdle(recordingId);
-    const firstBase = segmentBasePosition(recording, recording.startPosition);
-    const fileNames = this.#fileNames(recordingId, (base) => base < firstBase);
+    this.#operations.deletions.checkNoDeletionOrMove(recordingId);
+    const firstBasePosition = segmentBasePosition(recording, recording.startPosition);
+    const fileNames = this.#segmentFileNames(recordingId, (base) => base < firstBasePosition);
     this.#operations.deletions.start(request, { recordingId, fileNames, count: fileNames.length });
   }
 
   /** Detaches and deletes the segments before a position, and responds with the count. @throws ArchiveError. */
   purgeSegments(request: DeletionClient, recordingId: number, newStartPosition: number): void {
-    const recording = this.#checkNewStart(recordingId, newStartPosition);
-    this.#operations.deletions.checkIdle(recordingId);
-    const firstBase = segmentBasePosition(recording, recording.startPosition);
-    const fileNames = this.#fileNames(recordingId, (base) => base >= firstBase && base < newStartPosition);
+    const recording = this.#checkNewStartPosition(recordingId, newStartPosition);
+    this.#operations.deletions.checkNoDeletionOrMove(recordingId);
+    const firstBasePosition = segmentBasePosition(recording, recording.startPosition);
+    const fileNames = this.#segmentFileNames(
+      recordingId,
+      (base) => base >= firstBasePosition && base < newStartPosition,
+    );
     this.#operations.deletions.start(request, {
       recordingId,
       fileNames,
       count: fileNames.length,
-      check: () => void this.#checkNewStart(recordingId, newStartPosition),
+      check: () => void this.#checkNewStartPosition(recordingId, newStartPosition),
       apply: () => this.#dependencies.catalog.updateWithoutSync(recordingId, { startPosition: newStartPosition }),
     });
   }
@@ -178,9 +187,9 @@ export class Segments {
   attach(request: ControlRequest, recordingId: number): void {
     const { catalog, store } = this.#dependencies;
     const recording = requireRecording(catalog, recordingId);
-    this.#operations.deletions.checkIdle(recordingId);
+    this.#operations.deletions.checkNoDeletionOrMove(recordingId);
     const { startPosition, segmentCount } = findDetached(store, recording);
-    this.#moveStart(request, recordingId, startPosition, segmentCount);
+    this.#setStartPosition(request, recordingId, startPosition, segmentCount);
   }
 
   /**
@@ -193,14 +202,19 @@ export class Segments {
     const { deletions } = this.#operations;
     const { stopPosition } = requireRecording(this.#dependencies.catalog, sourceId);
     const recordingIds = [sourceId, destinationId];
-    recordingIds.forEach((recordingId) => void deletions.checkIdle(recordingId));
+    recordingIds.forEach((recordingId) => void deletions.checkNoDeletionOrMove(recordingId));
     const migration = this.#checkMigration(sourceId, destinationId);
-    const releases = recordingIds.map((recordingId) => deletions.reserve(recordingId));
-    const release = (): void => releases.forEach((each) => void each());
+    const releaseReservations = recordingIds.map((recordingId) => deletions.reserve(recordingId));
+    const release = (): void => releaseReservations.forEach((each) => void each());
     const deleteEmptySegments = (): void => {
       release();
-      const fileNames = this.#fileNames(sourceId, (base) => base >= stopPosition);
-      deletions.start(request, { recordingId: sourceId, isAtEnd: true, fileNames, count: migration.renames.length });
+      const fileNames = this.#segmentFileNames(sourceId, (base) => base >= stopPosition);
+      deletions.start(request, {
+        recordingId: sourceId,
+        removesRecordingEnd: true,
+        fileNames,
+        count: migration.renames.length,
+      });
     };
     const task = this.#migrate(migration, sourceId, destinationId);
     this.#dependencies.sessions.run(task, deleteEmptySegments, (error) => {
@@ -214,9 +228,9 @@ export class Segments {
     const source = requireRecording(catalog, sourceId);
     const destination = requireRecording(catalog, destinationId);
     checkMigration(source, destination);
-    checkNotInUse(this.#operations.replays.of(sourceId), 'invalid migrate: replay in progress');
+    checkNoReplays(this.#operations.replays.of(sourceId), 'invalid migrate: replay in progress');
     const migration = planMigration(source, destination);
-    checkFiles(migration, store);
+    checkFilesMovable(migration, store);
     return migration;
   }
 
@@ -225,7 +239,7 @@ export class Segments {
     const source = requireRecording(catalog, sourceId);
     yield* until('REWRITE_SOURCE', () => durability.pollRewritten(source) || undefined);
     yield* sessions.acquireSyncPermit();
-    adoptEpochs(catalog, source, requireRecording(catalog, destinationId));
+    copyEpochsToDestination(catalog, source, requireRecording(catalog, destinationId));
     yield* catalog.awaitDurable(destinationId);
     yield* pendingChanges.add(migration);
     yield* sessions.acquireSyncPermit();
@@ -255,7 +269,7 @@ export class Segments {
     yield* pendingChanges.remove(migration);
   }
 
-  #moveStart(request: ControlRequest, recordingId: number, startPosition: number, response: number): void {
+  #setStartPosition(request: ControlRequest, recordingId: number, startPosition: number, response: number): void {
     const { catalog, sessions } = this.#dependencies;
     catalog.updateWithoutSync(recordingId, { startPosition });
     sessions.run(
@@ -292,17 +306,17 @@ export class Segments {
   }
 
   /** @throws ArchiveError unless the start of the recording may be moved to `newStartPosition`. */
-  #checkNewStart(recordingId: number, newStartPosition: number): RecordingDescriptor {
+  #checkNewStartPosition(recordingId: number, newStartPosition: number): RecordingDescriptor {
     const recording = requireRecording(this.#dependencies.catalog, recordingId);
     const endPosition = this.#operations.recordings.find(recordingId)?.position ?? recording.stopPosition;
-    checkNewStart(recording, newStartPosition, endPosition);
+    checkNewStartPosition(recording, newStartPosition, endPosition);
     const replays = this.#operations.replays.of(recordingId).filter(({ position }) => position < newStartPosition);
-    checkNotInUse(replays, withFields`invalid detach: replay in progress - newStartPosition=${newStartPosition}`);
+    checkNoReplays(replays, withFields`invalid detach: replay in progress - newStartPosition=${newStartPosition}`);
     return recording;
   }
 
   /** Lists the segment files of a recording, including those renamed to `.del` for deletion. */
-  #fileNames(recordingId: number, isWanted: (basePosition: number) => boolean): readonly string[] {
+  #segmentFileNames(recordingId: number, isWanted: (basePosition: number) => boolean): readonly string[] {
     const { store } = this.#dependencies;
     const prefix = `${recordingId}-`;
     return store.files.list(store.directory).filter((name) => {
@@ -313,7 +327,7 @@ export class Segments {
 }
 
 /** @throws ArchiveError if there are any replays. The message lists them. */
-function checkNotInUse(replays: readonly ActiveReplay[], problem: MessageText): void {
+function checkNoReplays(replays: readonly ActiveReplay[], problem: MessageText): void {
   if (replays.length > 0) {
     throw new ArchiveError('GENERIC', withFields`${problem}: ${replays.join('; ')}`);
   }
@@ -328,7 +342,7 @@ function checkNotInUse(replays: readonly ActiveReplay[], problem: MessageText): 
 
 interface SegmentObservation {
   /** When the file was last checked. Any write that is not yet in `write` happened after this time. */
-  seenMs: number;
+  lastCheckedMs: number;
   /** The file's wall-clock modification time, and the monotonic time range in which the write happened. */
   write?: { readonly modifiedMs: number; readonly earliestMs: number; readonly latestMs: number };
 }
@@ -336,18 +350,18 @@ interface SegmentObservation {
 export class SegmentTimes {
   readonly #store: SegmentStore;
   readonly #clock: Clock;
-  readonly #startOffsetMs: number;
+  readonly #startupWallClockOffsetMs: number;
   #observations = new Map<string, SegmentObservation>();
-  #listedMs = Number.NEGATIVE_INFINITY;
-  readonly #startMs: number;
+  #lastListedMs = Number.NEGATIVE_INFINITY;
+  readonly #startupMs: number;
   /** Whether the suspension of age-based retention was logged. */
-  isPauseReported = false;
+  isSuspensionLogged = false;
 
   constructor(store: SegmentStore, clock: Clock) {
     this.#store = store;
     this.#clock = clock;
-    this.#startMs = this.nowMs;
-    this.#startOffsetMs = clock.epochMs() - this.#startMs;
+    this.#startupMs = this.nowMs;
+    this.#startupWallClockOffsetMs = clock.epochMs() - this.#startupMs;
     this.list();
   }
 
@@ -362,17 +376,17 @@ export class SegmentTimes {
    * @param writtenMs the last write time of each segment.
    * @returns the gap while age-based retention must be suspended, and otherwise 0.
    */
-  suspectGapMs(writtenMs: readonly number[]): number {
-    const startMs = this.#startMs;
+  suspectedClockJumpMs(writtenMs: readonly number[]): number {
+    const startMs = this.#startupMs;
     if (this.nowMs >= startMs + DELETION_DELAY_MS) {
       return 0;
     }
-    const lastOldMs = writtenMs.reduce(
+    const lastWriteBeforeStartMs = writtenMs.reduce(
       (last, each) => (each < startMs - DELETION_DELAY_MS ? Math.max(last, each) : last),
       Number.NEGATIVE_INFINITY,
     );
-    const gapMs = Math.round(startMs - lastOldMs);
-    return Number.isFinite(gapMs) && gapMs > LARGE_STEP_MS ? gapMs : 0;
+    const gapMs = Math.round(startMs - lastWriteBeforeStartMs);
+    return Number.isFinite(gapMs) && gapMs > LARGE_CLOCK_STEP_MS ? gapMs : 0;
   }
 
   /** Lists the segments like `SegmentStore.list`, and starts tracking new ones. */
@@ -381,9 +395,9 @@ export class SegmentTimes {
     const segments = this.#store.list();
     const names = [...segments].flatMap(([recordingId, bases]) => bases.map((base) => `${recordingId}-${base}`));
     this.#observations = new Map(
-      names.map((name) => [name, this.#observations.get(name) ?? { seenMs: this.#listedMs }]),
+      names.map((name) => [name, this.#observations.get(name) ?? { lastCheckedMs: this.#lastListedMs }]),
     );
-    this.#listedMs = nowMs;
+    this.#lastListedMs = nowMs;
     return segments;
   }
 
@@ -396,7 +410,7 @@ export class SegmentTimes {
    * @returns wall-clock times, by recording id.
    */
   notBeforeMs(recordings: readonly RecordingDescriptor[]): ReadonlyMap<number, number> {
-    const wallMs = Math.min(this.#clock.epochMs(), this.nowMs + this.#startOffsetMs);
+    const wallMs = Math.min(this.#clock.epochMs(), this.nowMs + this.#startupWallClockOffsetMs);
     const timesMs = new Map<number, number>();
     let latestMs = 0;
     for (const { recordingId, startTimestamp } of recordings) {
@@ -410,13 +424,13 @@ export class SegmentTimes {
   writtenMs(recordingId: number, basePosition: number, notBeforeMs = 0): number {
     const { nowMs } = this;
     const modifiedMs = this.#store.modifiedMs(recordingId, basePosition);
-    const observation = this.#observations.get(`${recordingId}-${basePosition}`) ?? { seenMs: nowMs };
+    const observation = this.#observations.get(`${recordingId}-${basePosition}`) ?? { lastCheckedMs: nowMs };
     if (observation.write?.modifiedMs !== modifiedMs) {
-      observation.write = { modifiedMs, earliestMs: observation.seenMs, latestMs: nowMs };
+      observation.write = { modifiedMs, earliestMs: observation.lastCheckedMs, latestMs: nowMs };
     }
-    observation.seenMs = nowMs;
+    observation.lastCheckedMs = nowMs;
     // If the wall clock has jumped since the start, use whichever offset makes the data look younger.
-    const offsetMs = Math.min(this.#startOffsetMs, this.#clock.epochMs() - nowMs);
+    const offsetMs = Math.min(this.#startupWallClockOffsetMs, this.#clock.epochMs() - nowMs);
     const wallMs = Math.max(modifiedMs, notBeforeMs);
     return Math.min(Math.max(wallMs - offsetMs, observation.write.earliestMs), observation.write.latestMs);
   }

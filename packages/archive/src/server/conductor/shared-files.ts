@@ -13,10 +13,10 @@ import type { ControlRequest } from '../control/control-request.ts';
 const MAX_READ_LENGTH = 512 * 1024;
 /** A chunk of this length, with its header, fits into one message even at the minimum term length. */
 const CHUNK_LENGTH = 8000;
-const MAX_SHARE_COUNT = 100;
-const MAX_REPORT_COUNT = 64;
+const MAX_SHARED_DIRECTORIES = 100;
+const MAX_CORRUPTION_REPORTS = 64;
 /** A valid file name has no path separator, so it can't lead out of the directory. */
-const FILE_NAME = /^[\w.+-]{1,200}\.dat$/;
+const FILE_NAME_PATTERN = /^[\w.+-]{1,200}\.dat$/;
 
 /** The file in each service's directory that lists reported corruption, with one `<file name> <position>` per line. */
 export const CORRUPTION_REPORTS_NAME = 'reported';
@@ -27,7 +27,7 @@ export class SharedFiles {
    * The shared directories by cluster id. Entries outlive the member's session, so files stay readable while it
    * restarts.
    */
-  readonly #shares = new Map<number, { directory: string; readNs?: number }>();
+  readonly #sharedDirectories = new Map<number, { directory: string; lastReadNs?: number }>();
 
   constructor(platform: Pick<Platform, 'clock' | 'files'>) {
     this.#platform = platform;
@@ -46,15 +46,17 @@ export class SharedFiles {
         withFields`only a directory named service-files can be shared: directory=${directory}`,
       );
     }
-    const share = { ...this.#shares.get(clusterId), directory };
-    if (!this.#shares.has(clusterId) && this.#shares.size >= MAX_SHARE_COUNT) {
+    const share = { ...this.#sharedDirectories.get(clusterId), directory };
+    if (!this.#sharedDirectories.has(clusterId) && this.#sharedDirectories.size >= MAX_SHARED_DIRECTORIES) {
       throw new ArchiveError(
         'GENERIC',
-        withFields`too many clusters share service files through this archive: clusterId=${clusterId} max=${MAX_SHARE_COUNT}`,
+        withFields`too many clusters share service files through this archive: clusterId=${clusterId} max=${MAX_SHARED_DIRECTORIES}`,
       );
     }
-    this.#shares.set(clusterId, share);
-    return share.readNs === undefined ? -1 : Math.floor((this.#platform.clock.nanoTime() - share.readNs) / NS_PER_MS);
+    this.#sharedDirectories.set(clusterId, share);
+    return share.lastReadNs === undefined
+      ? -1
+      : Math.floor((this.#platform.clock.nanoTime() - share.lastReadNs) / NS_PER_MS);
   }
 
   /**
@@ -73,12 +75,15 @@ export class SharedFiles {
   #readRange({ clusterId, serviceId, fileName, position, length }: ReadFileRequestFields): Uint8Array {
     const { clock, files } = this.#platform;
     const details = withFields`serviceId=${serviceId} fileName=${JSON.stringify(fileName.slice(0, 300))} position=${position} length=${length}`;
-    const isRange = Number.isSafeInteger(position) && position >= 0 && length >= 0 && length <= MAX_READ_LENGTH;
-    if (!isRange || serviceId < 0 || !FILE_NAME.test(fileName)) {
+    const isValidRange = Number.isSafeInteger(position) && position >= 0 && length >= 0 && length <= MAX_READ_LENGTH;
+    if (!isValidRange || serviceId < 0 || !FILE_NAME_PATTERN.test(fileName)) {
       throw new ArchiveError('GENERIC', withFields`invalid file request: ${details}`);
     }
     // If only one cluster shares a directory, ignore the cluster id, so that a backup need not know it.
-    const share = this.#shares.size === 1 ? [...this.#shares.values()][0] : this.#shares.get(clusterId);
+    const share =
+      this.#sharedDirectories.size === 1
+        ? [...this.#sharedDirectories.values()][0]
+        : this.#sharedDirectories.get(clusterId);
     if (share === undefined) {
       throw new ArchiveError(
         'GENERIC',
@@ -90,7 +95,7 @@ export class SharedFiles {
     try {
       const path = `${share.directory}/${serviceId}/${fileName}`;
       if (files.kind(path) !== 'none' && length === 0) {
-        this.#report(`${share.directory}/${serviceId}/${CORRUPTION_REPORTS_NAME}`, fileName, position);
+        this.#appendCorruptionReport(`${share.directory}/${serviceId}/${CORRUPTION_REPORTS_NAME}`, fileName, position);
       } else if (files.kind(path) !== 'none') {
         readLength = withOpenFile(files, path, 'read', (file) => readAroundBadSectors(file, position, bytes));
       }
@@ -98,7 +103,7 @@ export class SharedFiles {
       throw new ArchiveError('GENERIC', withFields`cannot read the file: ${details}: ${toError(error).message}`);
     }
     if (readLength > 0) {
-      share.readNs = clock.nanoTime();
+      share.lastReadNs = clock.nanoTime();
     }
     return bytes.subarray(0, readLength);
   }
@@ -107,12 +112,12 @@ export class SharedFiles {
    * Appends a corruption report to the report file. The cluster's service that owns the corrupt file reads the report,
    * and then verifies the file itself. See docs/internals/recovery.md#service-files.
    */
-  #report(path: string, fileName: string, position: number): void {
+  #appendCorruptionReport(path: string, fileName: string, position: number): void {
     const { files } = this.#platform;
     const text = files.kind(path) === 'none' ? '' : Buffer.from(files.read(path)).toString();
     const line = `${fileName} ${position}`;
     const lines = text.split('\n');
-    if (lines.length <= MAX_REPORT_COUNT && !lines.includes(line)) {
+    if (lines.length <= MAX_CORRUPTION_REPORTS && !lines.includes(line)) {
       files.write(path, Buffer.from(`${text}${line}\n`));
     }
   }

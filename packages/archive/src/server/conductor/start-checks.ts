@@ -13,7 +13,7 @@ import type { Session } from '../base/sessions.ts';
 // restart until the driver had freed the dead process's counters.
 
 /** How long to wait for a dead archive's counters to be freed: several times the default client liveness timeout. */
-const GRACE_NS = 60e9;
+const COUNTER_RELEASE_TIMEOUT_NS = 60e9;
 
 export class ArchiveIdCheck implements Session {
   isDone: boolean;
@@ -23,8 +23,8 @@ export class ArchiveIdCheck implements Session {
 
   constructor(dependencies: ConductorDependencies) {
     this.#dependencies = dependencies;
-    this.#deadlineNs = dependencies.platform.clock.nanoTime() + GRACE_NS;
-    this.isDone = !this.#isIdShared();
+    this.#deadlineNs = dependencies.platform.clock.nanoTime() + COUNTER_RELEASE_TIMEOUT_NS;
+    this.isDone = !this.#isIdDuplicated();
   }
 
   doWork(nowNs: number): number {
@@ -32,7 +32,7 @@ export class ArchiveIdCheck implements Session {
       return 0;
     }
     this.isDone = true;
-    if (this.#isIdShared()) {
+    if (this.#isIdDuplicated()) {
       const problem =
         'another archive on this media driver has the same id: give each archive a unique aeron.archive.id';
       throw new AeronError('ARCHIVE', withFields`${problem}: archiveId=${this.#dependencies.archiveId}`);
@@ -42,7 +42,7 @@ export class ArchiveIdCheck implements Session {
 
   close(): void {}
 
-  #isIdShared(): boolean {
+  #isIdDuplicated(): boolean {
     const { aeron, archiveId } = this.#dependencies;
     const counters = aeron.countersReader;
     const ids = readCounters(counters, ARCHIVE_COUNTERS.MAX_WRITE_TIME.typeId, (id) =>
@@ -56,7 +56,7 @@ export class ArchiveIdCheck implements Session {
 // noticed only at the first replication, which is often during a failover. Problems are only warnings, because the
 // archive can still record and replay.
 
-const PROPERTIES = {
+const CHANNEL_PROPERTY_NAMES = {
   replicationChannel: 'aeron.archive.replication.channel',
   replicationResponseChannel: 'aeron.archive.control.response.channel',
 } as const;
@@ -67,19 +67,19 @@ const MULTICAST_PATTERN = /^((22[4-9]|23\d)(\.\d+){3}$|\[ff)/i;
 export function checkEndpoints(dependencies: ConductorDependencies, logger: ComponentLogger): void {
   const { config, sessions } = dependencies;
   const controlHost = config.controlChannelEnabled ? hostOf(config.controlChannel) : undefined;
-  const isPublic = controlHost !== undefined && !isLoopback(controlHost);
+  const acceptsRemoteClients = controlHost !== undefined && !isLoopback(controlHost);
   for (const name of ['replicationChannel', 'replicationResponseChannel'] as const) {
     const host = hostOf(config[name]) ?? '';
-    const setting = `${PROPERTIES[name]}=${config[name]}`;
-    const isLocal = isLoopback(host) || WILDCARD_PATTERN.test(host);
-    if (isLocal && isPublic) {
+    const setting = `${CHANNEL_PROPERTY_NAMES[name]}=${config[name]}`;
+    const isLoopbackOrWildcard = isLoopback(host) || WILDCARD_PATTERN.test(host);
+    if (isLoopbackOrWildcard && acceptsRemoteClients) {
       logger.log(
         'SETTINGS',
         `to replicate from a remote archive, set an address at which the remote archive can reach this host: ${setting}`,
       );
     }
     // The host of the control channel needs no check, because the driver has already bound it.
-    if (!isLocal && host !== '' && host !== controlHost && !MULTICAST_PATTERN.test(host)) {
+    if (!isLoopbackOrWildcard && host !== '' && host !== controlHost && !MULTICAST_PATTERN.test(host)) {
       sessions.add(new BindCheck(dependencies, host, setting));
     }
   }

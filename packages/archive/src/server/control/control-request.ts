@@ -48,13 +48,13 @@ export class ControlRequest {
    */
   okWhen(isComplete: Completion, relevantId = 0): void {
     this.session.order.waitFor(isComplete);
-    this.session.order.afterWait(() => this.ok(relevantId));
+    this.session.order.runWhenComplete(() => this.ok(relevantId));
   }
 
   /** Sends the client an error for this request. This is allowed even after a success response. */
   fail(error: unknown): void {
     this.#hasResponded = true;
-    this.session.order.afterWait(() => this.session.responses.error(this.correlationId, error));
+    this.session.order.runWhenComplete(() => this.session.responses.error(this.correlationId, error));
   }
 
   /** Sends a recording signal that results from the request. */
@@ -64,7 +64,7 @@ export class ControlRequest {
     { subscriptionId = -1, position = -1 } = {},
   ): void {
     const { correlationId, session } = this;
-    session.order.afterWait(() =>
+    session.order.runWhenComplete(() =>
       session.responses.signal({ correlationId, recordingId, subscriptionId, position, signal }),
     );
   }

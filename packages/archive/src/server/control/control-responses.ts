@@ -39,7 +39,7 @@ const DISCONNECT_REASONS: ReadonlyMap<number, DisconnectReason> = new Map([
 
 class ResponseChannel {
   readonly #publication: ExclusivePublication;
-  readonly #queue: Uint8Array[] = [];
+  readonly #unsentMessages: Uint8Array[] = [];
   #disconnectReason: DisconnectReason | undefined;
 
   constructor(publication: ExclusivePublication) {
@@ -53,7 +53,7 @@ class ResponseChannel {
 
   /** Whether messages are queued because the client is back-pressuring the response channel. */
   get isBlocked(): boolean {
-    return this.#queue.length > 0;
+    return this.#unsentMessages.length > 0;
   }
 
   /** Whether flow control allows more than 16 KiB (a quarter of the minimum term length) to be sent now. */
@@ -64,7 +64,7 @@ class ResponseChannel {
   /** Sends the message now or, if back pressured, later. */
   send(message: AtomicBuffer, length: number): void {
     if (!this.offer(message, length)) {
-      this.#queue.push(message.subarray(0, length).slice());
+      this.#unsentMessages.push(message.subarray(0, length).slice());
     }
   }
 
@@ -89,8 +89,12 @@ class ResponseChannel {
   /** Sends queued messages until back pressured. @returns the number of messages sent. */
   flush(): number {
     let count = 0;
-    for (let next = this.#queue[0]; next !== undefined && this.#tryOffer(next, next.length); next = this.#queue[0]) {
-      this.#queue.shift();
+    for (
+      let next = this.#unsentMessages[0];
+      next !== undefined && this.#tryOffer(next, next.length);
+      next = this.#unsentMessages[0]
+    ) {
+      this.#unsentMessages.shift();
       count++;
     }
     return count;
@@ -125,7 +129,7 @@ export interface RecordingSignalInfo {
 }
 
 /** The encoding buffer, shared by all sessions. Each message is sent or copied before the next is encoded. */
-const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
+const encodeBuffer = AtomicBuffer.allocate(BUFFER_LENGTH);
 const response = new ControlResponseFlyweight();
 const signalEvent = new RecordingSignalEventFlyweight();
 const challengeMessage = new ChallengeFlyweight();
@@ -146,24 +150,24 @@ export class ControlResponses extends ResponseChannel {
 
   /** Sends a success response. @param relevantId the result; 0 if there is none. */
   ok(correlationId: number | bigint, relevantId: number | bigint = 0): void {
-    this.send(buffer, this.#encodeResponse(correlationId, 'OK', relevantId));
+    this.send(encodeBuffer, this.#encodeResponse(correlationId, 'OK', relevantId));
   }
 
   /** Like `ok`, but never queues the response. @returns false if back pressured. */
   tryOk(correlationId: number | bigint, relevantId: number | bigint): boolean {
-    return this.offer(buffer, this.#encodeResponse(correlationId, 'OK', relevantId));
+    return this.offer(encodeBuffer, this.#encodeResponse(correlationId, 'OK', relevantId));
   }
 
   /** Sends an error response. Errors without a specific code are GENERIC. */
   error(correlationId: number | bigint, thrown: unknown): void {
     const { message } = toError(thrown);
     const code = thrown instanceof ArchiveError ? thrown.errorCodeValue : 0;
-    this.send(buffer, this.#encodeResponse(correlationId, 'ERROR', code, message));
+    this.send(encodeBuffer, this.#encodeResponse(correlationId, 'ERROR', code, message));
   }
 
   /** Sends an error response if that is possible now, and never queues it. @returns whether the response was sent. */
   tryError(correlationId: number | bigint, relevantId: number, message: string): boolean {
-    return this.offer(buffer, this.#encodeResponse(correlationId, 'ERROR', relevantId, message));
+    return this.offer(encodeBuffer, this.#encodeResponse(correlationId, 'ERROR', relevantId, message));
   }
 
   /**
@@ -172,47 +176,47 @@ export class ControlResponses extends ResponseChannel {
    * @param recordingId the id that was not found, or the id at which the listing would continue.
    */
   recordingUnknown(correlationId: number | bigint, recordingId: number | bigint): void {
-    this.send(buffer, this.#encodeResponse(correlationId, 'RECORDING_UNKNOWN', recordingId));
+    this.send(encodeBuffer, this.#encodeResponse(correlationId, 'RECORDING_UNKNOWN', recordingId));
   }
 
   /** Responds that a listing of recording subscriptions is complete. */
   subscriptionUnknown(correlationId: number | bigint): void {
-    this.send(buffer, this.#encodeResponse(correlationId, 'SUBSCRIPTION_UNKNOWN', 0));
+    this.send(encodeBuffer, this.#encodeResponse(correlationId, 'SUBSCRIPTION_UNKNOWN', 0));
   }
 
   signal({ signal, ...info }: RecordingSignalInfo): void {
     const values = { controlSessionId: this.#controlSessionId, ...info, signal: RecordingSignal[signal] };
-    const length = signalEvent.wrapAndApplyHeader(buffer, 0).set(values).encodedLength;
+    const length = signalEvent.wrapAndApplyHeader(encodeBuffer, 0).set(values).encodedLength;
     if (this.#events.isOn.RECORDING_SIGNAL) {
-      this.#events.logMessage('RECORDING_SIGNAL', buffer, 0, length);
+      this.#events.logMessage('RECORDING_SIGNAL', encodeBuffer, 0, length);
     }
-    this.send(buffer, length);
+    this.send(encodeBuffer, length);
   }
 
   positionReport(correlationId: number | bigint, report: PositionReport): void {
     reportMessage
-      .wrapAndApplyHeader(buffer, 0)
+      .wrapAndApplyHeader(encodeBuffer, 0)
       .set({ controlSessionId: this.#controlSessionId, correlationId, ...report });
-    this.send(buffer, reportMessage.encodedLength);
+    this.send(encodeBuffer, reportMessage.encodedLength);
   }
 
   /** Sends a chunk of a file. @param payload at most 8,000 bytes, to fit a message at the minimum term length. */
   fileChunk(correlationId: number | bigint, payload: Uint8Array): void {
     chunkMessage
-      .wrapAndApplyHeader(buffer, 0)
+      .wrapAndApplyHeader(encodeBuffer, 0)
       .set({ controlSessionId: this.#controlSessionId, correlationId, payload });
-    this.send(buffer, chunkMessage.encodedLength);
+    this.send(encodeBuffer, chunkMessage.encodedLength);
   }
 
   /** Sends an authentication challenge. @returns false if back pressured. */
   tryChallenge(correlationId: number | bigint, encodedChallenge: Uint8Array): boolean {
-    challengeMessage.wrapAndApplyHeader(buffer, 0).set({
+    challengeMessage.wrapAndApplyHeader(encodeBuffer, 0).set({
       controlSessionId: this.#controlSessionId,
       correlationId,
       version: PROTOCOL_VERSION,
       encodedChallenge,
     });
-    return this.offer(buffer, challengeMessage.encodedLength);
+    return this.offer(encodeBuffer, challengeMessage.encodedLength);
   }
 
   /**
@@ -221,8 +225,8 @@ export class ControlResponses extends ResponseChannel {
    */
   ping(): void {
     if (this.hasSpareCapacity) {
-      pingMessage.wrapAndApplyHeader(buffer, 0).set({ controlSessionId: this.#controlSessionId });
-      this.offer(buffer, pingMessage.encodedLength);
+      pingMessage.wrapAndApplyHeader(encodeBuffer, 0).set({ controlSessionId: this.#controlSessionId });
+      this.offer(encodeBuffer, pingMessage.encodedLength);
     }
   }
 
@@ -233,8 +237,8 @@ export class ControlResponses extends ResponseChannel {
    */
   storageSpace(space: StorageSpace): void {
     if (this.hasSpareCapacity) {
-      spaceEvent.wrapAndApplyHeader(buffer, 0).set({ controlSessionId: this.#controlSessionId, ...space });
-      this.offer(buffer, spaceEvent.encodedLength);
+      spaceEvent.wrapAndApplyHeader(encodeBuffer, 0).set({ controlSessionId: this.#controlSessionId, ...space });
+      this.offer(encodeBuffer, spaceEvent.encodedLength);
     }
   }
 
@@ -242,7 +246,7 @@ export class ControlResponses extends ResponseChannel {
    * Offers a descriptor. `encode` writes the whole message and returns its length. @returns false if back pressured.
    */
   tryDescriptor(encode: (target: AtomicBuffer, controlSessionId: number) => number): boolean {
-    return this.offer(buffer, encode(buffer, this.#controlSessionId));
+    return this.offer(encodeBuffer, encode(encodeBuffer, this.#controlSessionId));
   }
 
   #encodeResponse(
@@ -251,7 +255,7 @@ export class ControlResponses extends ResponseChannel {
     relevantId: number | bigint,
     errorMessage = '',
   ): number {
-    response.wrapAndApplyHeader(buffer, 0).set({
+    response.wrapAndApplyHeader(encodeBuffer, 0).set({
       controlSessionId: this.#controlSessionId,
       correlationId,
       relevantId,
@@ -261,7 +265,7 @@ export class ControlResponses extends ResponseChannel {
     });
     const length = response.encodedLength;
     if (this.#events.isOn.CMD_OUT_RESPONSE) {
-      this.#events.logMessage('CMD_OUT_RESPONSE', buffer, 0, length);
+      this.#events.logMessage('CMD_OUT_RESPONSE', encodeBuffer, 0, length);
     }
     return length;
   }

@@ -51,7 +51,7 @@ const TRANSITIONS: Transitions<State> = {
 
 /** The interval at which the connect response is resent, until the client sends its first request. */
 const RESEND_INTERVAL_NS = 200_000_000;
-const NOT_CONNECTED = 'response channel is not connected';
+const NOT_CONNECTED_REASON = 'response channel is not connected';
 const NEVER = Number.POSITIVE_INFINITY;
 const NO_PRINCIPAL = new Uint8Array(0);
 
@@ -64,11 +64,11 @@ export class ControlSession implements Session, SessionProxy {
   /** Whether a listing request, such as `listRecordings`, is in progress. A client may have only one at a time. */
   isListing = false;
   /** Whether the client requested frame checksums and syncs. */
-  protectsRecordings = false;
+  shouldProtectRecordings = false;
   /** Whether the session closed because an authenticated client closed its response channel. */
   isClosedByClient = false;
   readonly #dependencies: ConductorDependencies;
-  readonly #link: ClientLink;
+  readonly #clientResources: ClientResources;
   readonly #onClosed: (session: ControlSession) => void;
   readonly #state: StateMachine<State>;
   #responses: ControlResponses | undefined;
@@ -93,7 +93,7 @@ export class ControlSession implements Session, SessionProxy {
     this.#dependencies = dependencies;
     this.#onClosed = onClosed;
     this.#correlationId = info.correlationId;
-    this.#link = new ClientLink(dependencies, info);
+    this.#clientResources = new ClientResources(dependencies, info);
     this.#deadlineNs = platform.clock.nanoTime() + config.connectTimeoutNs;
     this.#state = new StateMachine(
       `control-session-${info.controlSessionId}`,
@@ -129,7 +129,7 @@ export class ControlSession implements Session, SessionProxy {
   }
 
   /** Whether the client may send requests. */
-  get isAccepted(): boolean {
+  get isAuthenticated(): boolean {
     return this.#state.current === 'AUTHENTICATED' || this.#state.current === 'ACTIVE';
   }
 
@@ -163,7 +163,7 @@ export class ControlSession implements Session, SessionProxy {
   /** Closes the session. If `isClientError`, also rejects the client's request image and logs the reason. */
   end(reason: MessageText, isClientError = false): void {
     if (!this.isDone) {
-      this.isClosedByClient = this.isAccepted && reason === NOT_CONNECTED;
+      this.isClosedByClient = this.isAuthenticated && reason === NOT_CONNECTED_REASON;
       this.#endReason = reason;
       this.#isClientError = isClientError;
       this.#state.transition('DONE');
@@ -193,18 +193,18 @@ export class ControlSession implements Session, SessionProxy {
       this.end(`response channel is ${disconnectReason}`, disconnectReason !== 'not connected');
       return 1;
     }
-    const sent = this.order.poll(nowNs) + this.responses.flush();
+    const sentCount = this.order.poll(nowNs) + this.responses.flush();
     if (nowNs > this.#deadlineNs) {
       this.#onTimeout();
       return 1;
     }
     switch (this.#state.current) {
       case 'CONNECTING':
-        return sent + this.#awaitConnection();
+        return sentCount + this.#awaitConnection();
       case 'ACTIVE':
-        return sent + this.#checkLiveness(nowNs);
+        return sentCount + this.#checkLiveness(nowNs);
       default:
-        return sent + this.#respondToConnectRequest(nowNs);
+        return sentCount + this.#respondToConnectRequest(nowNs);
     }
   }
 
@@ -234,7 +234,7 @@ export class ControlSession implements Session, SessionProxy {
   close(): void {
     this.end('archive is closing');
     this.order.end();
-    this.#link.close();
+    this.#clientResources.close();
     this.#onClosed(this);
     if (this.#isClientError) {
       this.#reportClientError();
@@ -242,7 +242,7 @@ export class ControlSession implements Session, SessionProxy {
   }
 
   #open(nowNs: number): number {
-    this.#responses = this.#link.open(nowNs);
+    this.#responses = this.#clientResources.open(nowNs);
     if (this.#responses === undefined) {
       return 0;
     }
@@ -252,7 +252,7 @@ export class ControlSession implements Session, SessionProxy {
   }
 
   #awaitConnection(): number {
-    if (!this.#link.isConnected) {
+    if (!this.#clientResources.isConnected) {
       return 0;
     }
     this.#state.transition('CONNECTED');
@@ -283,8 +283,8 @@ export class ControlSession implements Session, SessionProxy {
   }
 
   #checkLiveness(nowNs: number): number {
-    if (!this.#link.isConnected) {
-      this.end(NOT_CONNECTED);
+    if (!this.#clientResources.isConnected) {
+      this.end(NOT_CONNECTED_REASON);
       return 1;
     }
     if (!this.isBlocked) {
@@ -342,7 +342,7 @@ export interface ControlSessionInfo {
   readonly problem: MessageText | undefined;
 }
 
-class ClientLink {
+class ClientResources {
   readonly #dependencies: ConductorDependencies;
   readonly #controlSessionId: number;
   readonly #pendingPublication: PendingResource<ExclusivePublication>;
@@ -398,7 +398,7 @@ class ClientLink {
 // Until that response arrives, the archive defers the client's later requests, and the signals to that client.
 
 /** The maximum time for which requests are deferred, so that a stalled disk does not make them time out. */
-const MAX_WAIT_NS = 3_000_000_000;
+const MAX_DEFERRAL_NS = 3_000_000_000;
 
 /** Returns whether a request has taken effect. */
 export type Completion = () => boolean;
@@ -419,11 +419,11 @@ class RequestOrder {
 
   waitFor(isComplete: Completion): void {
     this.#isComplete = isComplete() ? undefined : isComplete;
-    this.#deadlineNs = this.#clock.nanoTime() + MAX_WAIT_NS;
+    this.#deadlineNs = this.#clock.nanoTime() + MAX_DEFERRAL_NS;
   }
 
   /** Calls `send` now, or defers it until the current request has completed. */
-  afterWait(send: () => void): void {
+  runWhenComplete(send: () => void): void {
     if (this.isWaiting) {
       this.#deferredSends.push(send);
     } else {

@@ -3,7 +3,7 @@
 import { Aeron } from '@aeron/client';
 import { type LimitName, limitLabel } from '@aeron/codecs/internal';
 import { ControlResponseCode, SourceLocation } from '@aeron/codecs/internal-archive';
-import { wokenPlatform } from '@aeron/core/internal-testing';
+import { wakeDrivenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { AERON_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
@@ -22,7 +22,7 @@ async function openFixture(options: Parameters<typeof ArchiveFixture.open>[0]) {
       (
         await MediaDriver.launch({
           ...place,
-          platform: wokenPlatform(fixture.world.platform(host)),
+          platform: wakeDrivenPlatform(fixture.world.platform(host)),
           threadingMode: 'INVOKER',
           environment: {},
         })

@@ -7,7 +7,7 @@
  */
 import type { Counter, Image } from '@aeron/client';
 import { addCounter, type PendingResource } from '@aeron/client/internal';
-import { RECORDING_FAILURE_MARK } from '@aeron/codecs/internal';
+import { RECORDING_FAILURE_PREFIX } from '@aeron/codecs/internal';
 import { counterReference, StateMachine, type Transitions, withFields } from '@aeron/core/internal';
 import { archiveCounter, recordingCounter } from '../../common/archive-counters.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
@@ -49,14 +49,14 @@ export class ActiveRecording implements Session {
   readonly #request: ControlRequest;
   readonly #info: ActiveRecordingInfo;
   readonly #state: StateMachine<State>;
-  #policy: SyncPolicy | undefined;
+  #syncPolicy: SyncPolicy | undefined;
   #pendingCounter: PendingResource<Counter> | undefined;
   #counter: Counter | undefined;
   /** Everything before this position is recorded. It is undefined until the recorder has finished. */
   #stopPosition: number | undefined;
   /** The position reported in the last progress event. */
   #announcedPosition: number;
-  #reason = '';
+  #stopReason = '';
   #elapsedMs = (): number => 0;
   #isStopRequested = false;
   #isDraining = false;
@@ -88,7 +88,7 @@ export class ActiveRecording implements Session {
 
   /** Whether the data up to `position` would survive a power failure. */
   get isPositionDurable(): boolean {
-    return this.#counter !== undefined && Boolean(this.#policy?.syncLevel);
+    return this.#counter !== undefined && Boolean(this.#syncPolicy?.syncLevel);
   }
 
   /** The counter that holds the recorded position. Undefined until the media driver has added the counter. */
@@ -102,7 +102,7 @@ export class ActiveRecording implements Session {
 
   /** Stops the recording at its current position. */
   stop(reason: string): void {
-    this.#reason = reason;
+    this.#stopReason = reason;
     if (this.#state.current === 'INIT') {
       // Let the recording start first, so that the client gets the start signal as well as the stop signal.
       this.#isStopRequested = true;
@@ -137,12 +137,12 @@ export class ActiveRecording implements Session {
   #publishFailure(message: string | undefined): void {
     const { archiveId, counters } = this.#dependencies;
     const { label } = archiveCounter('STORAGE_LOW', archiveId);
-    counters.storageLow.updateLabel(message === undefined ? label : label + RECORDING_FAILURE_MARK + message);
+    counters.storageLow.updateLabel(message === undefined ? label : label + RECORDING_FAILURE_PREFIX + message);
   }
 
   fail(error: Error): void {
     const { recordingId } = this;
-    this.#reason = error.message;
+    this.#stopReason = error.message;
     this.#request.fail(error);
     this.#dependencies.onError(
       new ArchiveError('GENERIC', withFields`recording failed: recordingId=${recordingId}: ${error.message}`, {
@@ -160,18 +160,18 @@ export class ActiveRecording implements Session {
       this.#drainIfImageIsGone();
       return this.#announceProgress();
     }
-    this.#policy ??= this.#prepare();
-    if (this.#policy === undefined) {
+    this.#syncPolicy ??= this.#prepareSyncPolicy();
+    if (this.#syncPolicy === undefined) {
       return 0;
     }
-    this.#pendingCounter ??= this.#isPrepared(this.#policy) ? this.#addCounter() : undefined;
+    this.#pendingCounter ??= this.#areInitialSyncsDone(this.#syncPolicy) ? this.#addCounter() : undefined;
     this.#counter = this.#pendingCounter?.poll(nowNs);
     if (this.#counter === undefined) {
       return 0;
     }
-    this.#start(this.#counter, this.#policy);
+    this.#start(this.#counter, this.#syncPolicy);
     if (this.#isStopRequested) {
-      this.stop(this.#reason);
+      this.stop(this.#stopReason);
     }
     return 1;
   }
@@ -199,7 +199,10 @@ export class ActiveRecording implements Session {
       replayer.send({ type: 'recordingEnded', recordingPosition, stopPosition });
       this.#signal('STOP', stopPosition);
       const details = withFields`recordingId=${this.recordingId} stopPosition=${stopPosition} durationMs=${this.#elapsedMs()}`;
-      logger.log('RECORDING_FINISHED', withFields`recording stopped: ${details}${this.#reason && `: ${this.#reason}`}`);
+      logger.log(
+        'RECORDING_FINISHED',
+        withFields`recording stopped: ${details}${this.#stopReason && `: ${this.#stopReason}`}`,
+      );
       recordingEvents?.stopped(this.recordingId, this.#info.image.joinPosition, stopPosition);
     }
     this.#pendingCounter?.cancel();
@@ -211,13 +214,13 @@ export class ActiveRecording implements Session {
    *
    * @returns the policy, or undefined if the caller must retry in a later duty cycle.
    */
-  #prepare(): SyncPolicy | undefined {
+  #prepareSyncPolicy(): SyncPolicy | undefined {
     const { catalog, config, durability, platform, replayer, sessions } = this.#dependencies;
     const { recordingId, position } = this;
     const recording = requireRecording(catalog, recordingId);
     const isProtected =
       config.protectRecordings ||
-      this.#request.session.protectsRecordings ||
+      this.#request.session.shouldProtectRecordings ||
       catalog.commitRecords.get(recordingId) !== undefined;
     if (isProtected && hasUnprotectedFrames(catalog, recording, position) && !sessions.tryAcquireSyncPermit()) {
       return undefined;
@@ -243,11 +246,11 @@ export class ActiveRecording implements Session {
    * Whether the recording's position counter may be added. Clients take the counter as a guarantee that the recording
    * exists and holds everything before its join position, so the required syncs must be done first.
    */
-  #isPrepared({ syncLevel, protection }: SyncPolicy): boolean {
+  #areInitialSyncsDone({ syncLevel, protection }: SyncPolicy): boolean {
     const { catalog, config, durability } = this.#dependencies;
-    const needsEntry = protection !== undefined || config.catalogFileSyncLevel > 0;
+    const needsDurableCatalogEntry = protection !== undefined || config.catalogFileSyncLevel > 0;
     return (
-      (!needsEntry || catalog.pollDurable(this.recordingId)) &&
+      (!needsDurableCatalogEntry || catalog.pollDurable(this.recordingId)) &&
       (syncLevel === 0 || durability.poll(this.#info.recording, this.position) >= this.position)
     );
   }
@@ -307,7 +310,13 @@ export class ActiveRecording implements Session {
     const { events } = this.#dependencies;
     if (events.isOn.RECORDING_SESSION_STATE_CHANGE) {
       const { recordingId, position } = this;
-      events.log('RECORDING_SESSION_STATE_CHANGE', { oldState, newState, recordingId, position, reason: this.#reason });
+      events.log('RECORDING_SESSION_STATE_CHANGE', {
+        oldState,
+        newState,
+        recordingId,
+        position,
+        reason: this.#stopReason,
+      });
     }
   }
 }
@@ -322,7 +331,7 @@ interface IndexedRecording {
   readonly isDone: boolean;
 }
 
-const INTERVAL_NS = 1e9;
+const TIME_INDEX_INTERVAL_NS = 1e9;
 
 class TimeIndexSession implements Session {
   readonly isDormant = true;
@@ -330,15 +339,15 @@ class TimeIndexSession implements Session {
   readonly #recording: IndexedRecording;
   /** When the index is opened, its entries beyond this position are discarded. */
   #joinPosition: number;
-  #hadCopiedTimes: boolean;
+  #wasCopyingTimeIndex: boolean;
   #index: TimeIndexWriter | undefined;
-  #nextNs = 0;
+  #nextEntryNs = 0;
 
   constructor(dependencies: ConductorDependencies, recording: IndexedRecording) {
     this.#dependencies = dependencies;
     this.#recording = recording;
     this.#joinPosition = recording.position;
-    this.#hadCopiedTimes = recording.hasCopiedTimes;
+    this.#wasCopyingTimeIndex = recording.hasCopiedTimes;
   }
 
   get isDone(): boolean {
@@ -346,10 +355,10 @@ class TimeIndexSession implements Session {
   }
 
   doWork(nowNs: number): number {
-    if (nowNs < this.#nextNs) {
+    if (nowNs < this.#nextEntryNs) {
       return 0;
     }
-    this.#nextNs = nowNs + INTERVAL_NS;
+    this.#nextEntryNs = nowNs + TIME_INDEX_INTERVAL_NS;
     return this.#recordTime();
   }
 
@@ -365,9 +374,9 @@ class TimeIndexSession implements Session {
     const { platform, config } = this.#dependencies;
     // Read the position before the time, so that the data before the position is never newer than the entry's time.
     const { position, recordingId } = this.#recording;
-    if (this.#hadCopiedTimes) {
+    if (this.#wasCopyingTimeIndex) {
       this.#joinPosition = position;
-      this.#hadCopiedTimes = this.#recording.hasCopiedTimes;
+      this.#wasCopyingTimeIndex = this.#recording.hasCopiedTimes;
     }
     if (position === this.#joinPosition) {
       return 0;

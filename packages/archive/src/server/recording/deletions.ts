@@ -21,7 +21,7 @@ export interface DeletionPlan {
   /** The file count to send in the response. */
   readonly count: number;
   /** Whether the deletion removes the end of the recording instead of its start. */
-  readonly isAtEnd?: boolean;
+  readonly removesRecordingEnd?: boolean;
   /**
    * Revalidates the plan just before `apply`, as other requests may have run. @throws ArchiveError if it is invalid.
    */
@@ -40,10 +40,10 @@ export class Deletions {
   /** The deletions in progress, by recording id. */
   readonly #activePlans = new Map<number, DeletionPlan>();
   /** The ids of the recordings that a pending truncation or migration has locked. */
-  readonly #lockedIds = new Set<number>();
+  readonly #lockedRecordingIds = new Set<number>();
   #nowNs = 0;
   /** The start time of the duty cycle that last began a file deletion. Each cycle may begin only one. */
-  #lastPermitNs = Number.NEGATIVE_INFINITY;
+  #lastDeletionCycleNs = Number.NEGATIVE_INFINITY;
   /** The latest file deletion. Only one runs at a time, because deletions share a thread pool with recording syncs. */
   #lastDeletion: FileSync | undefined;
 
@@ -53,22 +53,22 @@ export class Deletions {
 
   /** @throws ArchiveError while the end of the recording is being deleted or moved, which rules out extending it. */
   checkEndIdle(recordingId: number): void {
-    if (this.#activePlans.get(recordingId)?.isAtEnd || this.#lockedIds.has(recordingId)) {
+    if (this.#activePlans.get(recordingId)?.removesRecordingEnd || this.#lockedRecordingIds.has(recordingId)) {
       const text = `cannot extend recording ${recordingId} due to an outstanding delete operation`;
       throw new ArchiveError('GENERIC', text);
     }
   }
 
   /** @throws ArchiveError while segment files of the recording are being deleted or moved. */
-  checkIdle(recordingId: number): void {
-    if (this.#activePlans.has(recordingId) || this.#lockedIds.has(recordingId)) {
+  checkNoDeletionOrMove(recordingId: number): void {
+    if (this.#activePlans.has(recordingId) || this.#lockedRecordingIds.has(recordingId)) {
       throw busyError(recordingId);
     }
   }
 
   /** @throws ArchiveError while a truncation or migration of the recording is pending. */
   checkNoPendingChange(recordingId: number): void {
-    if (this.#lockedIds.has(recordingId)) {
+    if (this.#lockedRecordingIds.has(recordingId)) {
       throw busyError(recordingId);
     }
   }
@@ -76,11 +76,11 @@ export class Deletions {
   /** Locks the recording against other changes. @returns the unlock function. */
   reserve(recordingId: number): () => void {
     let isHeld = true;
-    this.#lockedIds.add(recordingId);
+    this.#lockedRecordingIds.add(recordingId);
     return () => {
       if (isHeld) {
         isHeld = false;
-        this.#lockedIds.delete(recordingId);
+        this.#lockedRecordingIds.delete(recordingId);
       }
     };
   }
@@ -90,8 +90,8 @@ export class Deletions {
    * files. The client gets a DELETE signal when they are gone. The syncs run in the background.
    */
   start(request: DeletionClient, plan: DeletionPlan): void {
-    const unreserve = plan.isAtEnd ? this.reserve(plan.recordingId) : () => undefined;
-    const task = this.#applyDeletion(request, plan, unreserve);
+    const unlock = plan.removesRecordingEnd ? this.reserve(plan.recordingId) : () => undefined;
+    const task = this.#applyDeletion(request, plan, unlock);
     const session = {
       isDone: false,
       doWork: (nowNs: number): number => {
@@ -102,8 +102,8 @@ export class Deletions {
       },
       fail: (error: Error) => request.fail(error),
       close: (): void => {
-        unreserve();
-        this.#release(plan);
+        unlock();
+        this.#removeActivePlan(plan);
       },
     };
     this.#activePlans.set(plan.recordingId, plan);
@@ -139,36 +139,37 @@ export class Deletions {
     return true;
   }
 
-  *#applyDeletion(request: DeletionClient, plan: DeletionPlan, unreserve: () => void): Task<void> {
+  *#applyDeletion(request: DeletionClient, plan: DeletionPlan, unlock: () => void): Task<void> {
     const change = { type: 'delete', fileNames: plan.fileNames } as const;
     if (!(yield* this.#changeCatalog(request, plan, change))) {
       return;
     }
     yield* plan.finish?.() ?? [];
-    unreserve();
+    unlock();
     request.ok(plan.count);
     for (const fileName of plan.fileNames) {
-      const hasPermit = (): boolean => this.#nowNs !== this.#lastPermitNs && this.#lastDeletion?.state !== 'pending';
-      yield* until('AWAIT_TURN', () => hasPermit() || undefined);
-      this.#lastPermitNs = this.#nowNs;
-      yield* this.#delete(request, fileName);
+      const canStartDeletion = (): boolean =>
+        this.#nowNs !== this.#lastDeletionCycleNs && this.#lastDeletion?.state !== 'pending';
+      yield* until('AWAIT_TURN', () => canStartDeletion() || undefined);
+      this.#lastDeletionCycleNs = this.#nowNs;
+      yield* this.#deleteFile(request, fileName);
       if (fileName !== plan.fileNames.at(-1)) {
         yield DELETED_FILE;
       }
     }
-    this.#release(plan);
+    this.#removeActivePlan(plan);
     request.signal('DELETE', plan.recordingId);
     yield* this.#dependencies.pendingChanges.remove(change);
   }
 
-  #release(plan: DeletionPlan): void {
+  #removeActivePlan(plan: DeletionPlan): void {
     if (this.#activePlans.get(plan.recordingId) === plan) {
       this.#activePlans.delete(plan.recordingId);
     }
   }
 
   /** Deletes one file. A failure is reported, and does not stop the deletion of the other files. */
-  *#delete(request: DeletionClient, fileName: string): Task<void> {
+  *#deleteFile(request: DeletionClient, fileName: string): Task<void> {
     const { store, onError } = this.#dependencies;
     const path = `${store.directory}/${fileName}`;
     const deletion = store.files.startDelete(path);

@@ -20,7 +20,7 @@ import { requireRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
 /** The number of bytes that one request verifies. That takes a few milliseconds. */
-const REQUEST_LENGTH = 2 * 1024 * 1024;
+const BYTES_VERIFIED_PER_REQUEST = 2 * 1024 * 1024;
 const MAX_REASON_LENGTH = 256;
 
 const message = new RecordingCorruptionFlyweight();
@@ -40,14 +40,14 @@ export class IntegrityChecker {
   /** Sends the client a list of the known corrupt recordings, newest first. */
   list(request: ControlRequest, maxCount: number): void {
     const { catalog } = this.#dependencies;
-    const corrupt = catalog.commitRecords.all
+    const corruptRecordings = catalog.commitRecords.all
       .flatMap(({ descriptor, corruption }) => {
         const recording = corruption && catalog.find(descriptor.recordingId);
         return corruption === undefined || recording === undefined ? [] : [{ recording, corruption }];
       })
       .filter(({ recording }) => request.permissions.mayRead(toOwnedResource(recording)))
       .sort((a, b) => b.recording.recordingId - a.recording.recordingId);
-    for (const { recording, corruption } of corrupt.slice(0, Math.max(maxCount, 0))) {
+    for (const { recording, corruption } of corruptRecordings.slice(0, Math.max(maxCount, 0))) {
       this.#send(request, recording, corruption);
     }
   }
@@ -58,10 +58,10 @@ export class IntegrityChecker {
    * @returns the position at which to continue; -1 at the end or after corruption was reported.
    * @throws ArchiveError.
    */
-  verifyFor(request: ControlRequest, recordingId: number, position: number): number {
+  verifyForClient(request: ControlRequest, recordingId: number, position: number): number {
     const { catalog } = this.#dependencies;
     const recording = requireRecording(catalog, recordingId);
-    const outcome = this.verify(recording, position, REQUEST_LENGTH);
+    const outcome = this.verify(recording, position, BYTES_VERIFIED_PER_REQUEST);
     if (outcome === undefined) {
       throw new ArchiveError(
         'INVALID_POSITION',
@@ -91,14 +91,14 @@ export class IntegrityChecker {
    */
   verify(recording: RecordingDescriptor, position: number, length: number): Corruption | number | undefined {
     const from = Math.max(position, recording.startPosition);
-    const end = this.#endOf(recording);
-    let range = this.#read(recording, from, Math.min(from + length, end));
+    const end = this.#endPositionOf(recording);
+    let range = this.#verifyWithRetries(recording, from, Math.min(from + length, end));
     if (range.problem === undefined) {
       return range.position < end ? range.position : NULL_POSITION;
     }
     if (range.position === from && !range.isUnreadable) {
       // The data may be intact if the position is not a frame boundary. Read from the start of the term to find out.
-      range = this.#read(recording, termStartOf(recording, from), from + 1);
+      range = this.#verifyWithRetries(recording, termStartOf(recording, from), from + 1);
     }
     return range.problem === undefined
       ? undefined
@@ -108,12 +108,12 @@ export class IntegrityChecker {
   /** Checks for corruption at the position where a replay failed. */
   onReplayFailed(recordingId: number, position: number): void {
     const recording = this.#dependencies.catalog.find(recordingId);
-    if (recording !== undefined && verifiedSpans(this.#dependencies, recordingId) !== undefined) {
+    if (recording !== undefined && epochSpansToVerify(this.#dependencies, recordingId) !== undefined) {
       this.verify(recording, position, FRAME_ALIGNMENT);
     }
   }
 
-  #read(recording: RecordingDescriptor, from: number, to: number): ReadRange {
+  #verifyWithRetries(recording: RecordingDescriptor, from: number, to: number): ReadRange {
     const { catalog, store } = this.#dependencies;
     for (let attempt = 1; ; attempt++) {
       try {
@@ -143,7 +143,7 @@ export class IntegrityChecker {
     return corruption;
   }
 
-  #endOf({ recordingId, stopPosition }: RecordingDescriptor): number {
+  #endPositionOf({ recordingId, stopPosition }: RecordingDescriptor): number {
     return this.#recordings.find(recordingId)?.position ?? stopPosition;
   }
 
@@ -153,7 +153,7 @@ export class IntegrityChecker {
       correlationId,
       recordingId: recording.recordingId,
       intactPosition: corruption.position,
-      ackedPosition: corruption.end === 'unknown' ? NULL_POSITION : this.#endOf(recording),
+      ackedPosition: corruption.end === 'unknown' ? NULL_POSITION : this.#endPositionOf(recording),
       reason: corruption.reason.slice(0, MAX_REASON_LENGTH),
     });
     session.responses.send(buffer, message.encodedLength);
@@ -161,7 +161,7 @@ export class IntegrityChecker {
 }
 
 /** The epoch spans needed to verify a recording's frames; undefined if the recording is unprotected. */
-export function verifiedSpans(
+export function epochSpansToVerify(
   { catalog, config }: ConductorDependencies,
   recordingId: number,
 ): readonly EpochSpan[] | undefined {

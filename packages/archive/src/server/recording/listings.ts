@@ -82,12 +82,14 @@ export class Listings {
   ): void {
     const onEnd = (): void => request.session.responses.subscriptionUnknown(request.correlationId);
     request.session.checkNotListing();
-    const visible = this.#recordings.subscriptions.filter(({ info }) => request.permissions.mayRead(info));
-    if (pseudoIndex < 0 || pseudoIndex >= visible.length || count <= 0) {
+    const readableSubscriptions = this.#recordings.subscriptions.filter(({ info }) =>
+      request.permissions.mayRead(info),
+    );
+    if (pseudoIndex < 0 || pseudoIndex >= readableSubscriptions.length || count <= 0) {
       onEnd();
       return;
     }
-    const matches = visible
+    const matches = readableSubscriptions
       .slice(pseudoIndex)
       .filter(({ info }) => streamId === undefined || info.streamId === streamId)
       .filter(({ info }) => info.channel.includes(channelFragment));

@@ -8,7 +8,7 @@ import { CounterWatch } from '@aeron/client/internal';
 import { PeerQuotas } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { type PositionReport, TRUNCATED } from '../../common/position-report.ts';
+import { type PositionReport, TRUNCATED_MESSAGE } from '../../common/position-report.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
@@ -19,7 +19,7 @@ import type { Recordings } from './recordings.ts';
 /**
  * The long-poll timeout. It also cleans up abandoned waits, because a client that gives up does not tell the archive.
  */
-const LONG_POLL_NS = 1_000_000_000;
+const LONG_POLL_TIMEOUT_NS = 1_000_000_000;
 /**
  * The maximum number of waits per recording, counted separately for durable and recorded positions. It also applies to
  * members and local clients. Further requests get an immediate response.
@@ -41,7 +41,7 @@ interface WaitTarget {
 export class PositionWaits {
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
-  readonly #byTarget = new Map<string, RecordingWaits>();
+  readonly #waitsByTarget = new Map<string, RecordingWaits>();
   readonly #quota: WaitQuota;
 
   constructor(dependencies: ConductorDependencies, recordings: Recordings) {
@@ -68,11 +68,11 @@ export class PositionWaits {
 
   #waitsFor(target: WaitTarget): RecordingWaits {
     const key = `${target.recordingId} ${target.isDurable}`;
-    let waits = this.#byTarget.get(key);
+    let waits = this.#waitsByTarget.get(key);
     if (waits === undefined) {
-      const onClosed = (): void => void this.#byTarget.delete(key);
+      const onClosed = (): void => void this.#waitsByTarget.delete(key);
       waits = new RecordingWaits(this.#dependencies, this.#recordings, this.#quota, target, onClosed);
-      this.#byTarget.set(key, waits);
+      this.#waitsByTarget.set(key, waits);
       this.#dependencies.sessions.add(waits);
     }
     return waits;
@@ -86,11 +86,11 @@ function positionReport(
   { catalog, durability }: ConductorDependencies,
   recordings: Recordings,
   { recordingId, isDurable }: WaitTarget,
-  startsSync = false,
+  shouldStartSync = false,
 ): PositionReport {
   const { stopPosition, sessionId } = requireRecording(catalog, recordingId);
   const position = isDurable
-    ? recordings.durablePosition(recordingId, startsSync)
+    ? recordings.durablePosition(recordingId, shouldStartSync)
     : (recordings.find(recordingId)?.position ?? stopPosition);
   return { position, stopPosition, truncationCount: durability.revisionOf(recordingId), sessionId };
 }
@@ -137,12 +137,12 @@ class RecordingWaits implements Session {
   readonly #target: WaitTarget;
   readonly #onClosed: () => void;
   readonly #deadlineNs: number;
-  readonly #stopListening: () => void;
+  readonly #removeSyncEndListener: () => void;
   readonly #counterWatch: CounterWatch;
   #waits: Wait[] = [];
-  #lowestPosition = Number.POSITIVE_INFINITY;
+  #lowestAwaitedPosition = Number.POSITIVE_INFINITY;
   /** The position up to which a sync was requested. */
-  #requestedPosition = -1;
+  #syncRequestedPosition = -1;
 
   constructor(
     dependencies: ConductorDependencies,
@@ -156,9 +156,9 @@ class RecordingWaits implements Session {
     this.#recordings = recordings;
     this.#target = target;
     this.#onClosed = onClosed;
-    this.#deadlineNs = dependencies.platform.clock.nanoTime() + LONG_POLL_NS;
+    this.#deadlineNs = dependencies.platform.clock.nanoTime() + LONG_POLL_TIMEOUT_NS;
     this.#counterWatch = new CounterWatch(dependencies.aeron, dependencies.sessions.job);
-    this.#stopListening = dependencies.platform.files.onSyncEnd(() => dependencies.sessions.job?.wake());
+    this.#removeSyncEndListener = dependencies.platform.files.onSyncEnd(() => dependencies.sessions.job?.wake());
   }
 
   get isDone(): boolean {
@@ -171,7 +171,7 @@ class RecordingWaits implements Session {
 
   add(wait: Wait): void {
     this.#waits.push(wait);
-    this.#lowestPosition = Math.min(this.#lowestPosition, wait.position);
+    this.#lowestAwaitedPosition = Math.min(this.#lowestAwaitedPosition, wait.position);
   }
 
   doWork(nowNs: number): number {
@@ -188,20 +188,23 @@ class RecordingWaits implements Session {
 
   #poll(nowNs: number): number {
     const { recordingId, isDurable } = this.#target;
-    const active = this.#recordings.find(recordingId);
-    this.#counterWatch.follow(active?.positionCounter?.id);
-    const recordedPosition = active?.position ?? requireRecording(this.#dependencies.catalog, recordingId).stopPosition;
+    const activeRecording = this.#recordings.find(recordingId);
+    this.#counterWatch.follow(activeRecording?.positionCounter?.id);
+    const recordedPosition =
+      activeRecording?.position ?? requireRecording(this.#dependencies.catalog, recordingId).stopPosition;
     const needsSync =
-      isDurable && recordedPosition >= this.#lowestPosition && this.#requestedPosition < this.#lowestPosition;
+      isDurable &&
+      recordedPosition >= this.#lowestAwaitedPosition &&
+      this.#syncRequestedPosition < this.#lowestAwaitedPosition;
     if (needsSync) {
-      this.#requestedPosition = recordedPosition;
+      this.#syncRequestedPosition = recordedPosition;
     }
     const report = positionReport(this.#dependencies, this.#recordings, this.#target, needsSync);
     const isTimedOut = nowNs >= this.#deadlineNs;
-    if (!isTimedOut && active !== undefined && report.position < this.#lowestPosition) {
+    if (!isTimedOut && activeRecording !== undefined && report.position < this.#lowestAwaitedPosition) {
       return needsSync ? 1 : 0;
     }
-    const endPosition = active === undefined ? recordedPosition : Number.POSITIVE_INFINITY;
+    const endPosition = activeRecording === undefined ? recordedPosition : Number.POSITIVE_INFINITY;
     return this.#respond(report, isTimedOut ? report.position : endPosition) + (needsSync ? 1 : 0);
   }
 
@@ -216,7 +219,7 @@ class RecordingWaits implements Session {
 
   close(): void {
     this.#counterWatch.close();
-    this.#stopListening();
+    this.#removeSyncEndListener();
     this.#onClosed();
   }
 
@@ -224,7 +227,7 @@ class RecordingWaits implements Session {
   #respond(report: PositionReport, endPosition: number): number {
     const waits = this.#waits;
     this.#waits = [];
-    this.#lowestPosition = Number.POSITIVE_INFINITY;
+    this.#lowestAwaitedPosition = Number.POSITIVE_INFINITY;
     for (const wait of waits) {
       if (wait.position > report.position && wait.position <= endPosition) {
         this.add(wait);
@@ -243,7 +246,9 @@ class RecordingWaits implements Session {
     if (truncationCount === report.truncationCount) {
       request.session.responses.positionReport(request.correlationId, report);
     } else {
-      request.fail(new ArchiveError('GENERIC', withFields`${TRUNCATED}: recordingId=${this.#target.recordingId}`));
+      request.fail(
+        new ArchiveError('GENERIC', withFields`${TRUNCATED_MESSAGE}: recordingId=${this.#target.recordingId}`),
+      );
     }
   }
 }

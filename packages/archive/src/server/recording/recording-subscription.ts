@@ -37,14 +37,14 @@ export class RecordingSubscription implements Session {
   readonly #dependencies: ConductorDependencies;
   readonly #request: ControlRequest;
   readonly #onClosed: (subscription: RecordingSubscription) => void;
-  readonly #pending: PendingResource<Subscription>;
+  readonly #pendingSubscription: PendingResource<Subscription>;
   /** New images, queued until the next duty cycle because an image handler must not call the Aeron client. */
-  readonly #images: Image[] = [];
+  readonly #newImages: Image[] = [];
   /** The active recordings of this subscription. */
   readonly #recordings = new Set<ActiveRecording>();
   #subscription: Subscription | undefined;
   #isStopped = false;
-  #isRetired = false;
+  #isDraining = false;
   #hasHadImage = false;
 
   constructor(
@@ -57,15 +57,15 @@ export class RecordingSubscription implements Session {
     this.#dependencies = dependencies;
     this.#request = request;
     this.#onClosed = onClosed;
-    this.#pending = addSubscription(dependencies.aeron, info.channel, info.streamId, {
-      availableImageHandler: (image) => this.#images.push(image),
+    this.#pendingSubscription = addSubscription(dependencies.aeron, info.channel, info.streamId, {
+      availableImageHandler: (image) => this.#newImages.push(image),
       unavailableImageHandler: null,
     });
   }
 
   /** The id by which clients refer to the subscription. */
   get registrationId(): number {
-    return this.#pending.registrationId;
+    return this.#pendingSubscription.registrationId;
   }
 
   /** The Aeron subscription; undefined until the media driver has added it. */
@@ -77,9 +77,9 @@ export class RecordingSubscription implements Session {
     return this.#recordings;
   }
 
-  /** Whether the subscription is stopped or draining (see `retire`). Clients can no longer see such a subscription. */
+  /** Whether the subscription is stopped or draining (see `drain`). Clients can no longer see such a subscription. */
   get isStopped(): boolean {
-    return this.#isStopped || this.#isRetired;
+    return this.#isStopped || this.#isDraining;
   }
 
   /** Whether the subscription and all its recordings have stopped. It stays open until then: they need its images. */
@@ -87,13 +87,13 @@ export class RecordingSubscription implements Session {
     return this.isStopped && this.#recordings.size === 0;
   }
 
-  get awaitsFirstImage(): boolean {
+  get isAwaitingFirstImage(): boolean {
     return !this.#hasHadImage && !this.#isStopped;
   }
 
   /** Closes the subscription after its last recording. New images are still recorded, so publishers don't block. */
-  retire(): void {
-    this.#isRetired = true;
+  drain(): void {
+    this.#isDraining = true;
   }
 
   /** Stops the subscription's recordings, and starts no new ones. */
@@ -110,7 +110,7 @@ export class RecordingSubscription implements Session {
   }
 
   get isDormant(): boolean {
-    return this.#subscription !== undefined && this.#images.length === 0;
+    return this.#subscription !== undefined && this.#newImages.length === 0;
   }
 
   doWork(nowNs: number): number {
@@ -118,22 +118,22 @@ export class RecordingSubscription implements Session {
       return 0;
     }
     if (this.#subscription === undefined) {
-      this.#subscription = this.#pending.poll(nowNs);
+      this.#subscription = this.#pendingSubscription.poll(nowNs);
       if (this.#subscription === undefined) {
         return 0;
       }
       this.#request.ok(this.registrationId);
     }
-    const { length } = this.#images;
-    for (let image = this.#images[0]; image !== undefined && !this.#isStopped; image = this.#images[0]) {
+    const { length } = this.#newImages;
+    for (let image = this.#newImages[0]; image !== undefined && !this.#isStopped; image = this.#newImages[0]) {
       this.#hasHadImage = true;
       image.dataWatch.close(); // the conductor needs no wake-ups for data, because the recorder watches the log
       if (!this.#tryToRecord(image)) {
         break;
       }
-      this.#images.shift();
+      this.#newImages.shift();
     }
-    return length - this.#images.length;
+    return length - this.#newImages.length;
   }
 
   close(): void {
@@ -142,7 +142,7 @@ export class RecordingSubscription implements Session {
         new ArchiveError('GENERIC', withFields`recording was stopped before it started: channel=${this.info.channel}`),
       );
     }
-    this.#pending.cancel();
+    this.#pendingSubscription.cancel();
     this.#onClosed(this);
   }
 

@@ -13,12 +13,12 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/control-session.ts';
 import { checkDescriptorFits, recordingKey, strippedChannel } from '../rules/channels.ts';
-import { checkIdRange, requireRecording } from '../rules/recording-rules.ts';
+import { checkRecordingIdRange, requireRecording } from '../rules/recording-rules.ts';
 import type { ActiveRecording } from './active-recording.ts';
 import type { Deletions } from './deletions.ts';
 import { RecordingSubscription } from './recording-subscription.ts';
 
-const CLUSTER_THRESHOLD_FRACTION = 1 / 16;
+const CLUSTER_LOW_SPACE_FRACTION = 1 / 16;
 
 export interface RequestedRecording {
   readonly channel: string;
@@ -38,7 +38,7 @@ export class Recordings {
   storageSpace: StorageSpace | undefined;
   readonly #problems = new ActiveProblems<'lowSpace'>();
   readonly #dependencies: ConductorDependencies;
-  readonly #owners = new WeakMap<RecordingSubscription, Identity>();
+  readonly #requesterIdentities = new WeakMap<RecordingSubscription, Identity>();
   readonly #quotas: PeerQuotas;
   readonly #deletions: Deletions;
   /** The subscriptions, in request order. */
@@ -77,18 +77,21 @@ export class Recordings {
    */
   start(request: ControlRequest, requested: RequestedRecording): RecordingSubscription {
     const { channel, streamId, isLocal, isAutoStop } = requested;
-    this.#checkLimit(request.identity, requested.extendedRecordingId === undefined ? 'reached' : 'reached at');
+    this.#checkRecordingLimits(
+      request.identity,
+      requested.extendedRecordingId === undefined ? 'reached' : 'reached at',
+    );
     const extendedRecordingId =
-      requested.extendedRecordingId === undefined ? undefined : checkIdRange(requested.extendedRecordingId);
+      requested.extendedRecordingId === undefined ? undefined : checkRecordingIdRange(requested.extendedRecordingId);
     if (extendedRecordingId !== undefined) {
       this.#checkExtendable(extendedRecordingId, streamId);
     }
-    this.#checkSpace(request.session.protectsRecordings);
+    this.#checkSpace(request.session.shouldProtectRecordings);
     const uri = ChannelUri.parse(channel);
     const { permissions, identity } = request;
     const owner = permissions.name;
     permissions.restrictChannel(uri);
-    if (isLocal && !permissions.isUnlimited) {
+    if (isLocal && !permissions.isUnrestricted) {
       permissions.reject(
         withFields`this client cannot use a spy subscription on the archive's media driver. Record with the source location REMOTE: channel=${channel}`,
       );
@@ -104,10 +107,10 @@ export class Recordings {
     }
     const stripped = strippedChannel(uri);
     checkDescriptorFits(stripped, channel);
-    const ownerChannel = permissions.isUnlimited ? stripped : strippedChannel(uri, { owner: identity });
-    const source = isLocal && uri.isUdp ? `aeron-spy:${stripped}` : ownerChannel;
+    const channelWithOwner = permissions.isUnrestricted ? stripped : strippedChannel(uri, { owner: identity });
+    const source = isLocal && uri.isUdp ? `aeron-spy:${stripped}` : channelWithOwner;
     // Replications and the recordings of a cluster must not skip lost data. Only a replication sets `requested.key`.
-    const isLossless = requested.key !== undefined || request.session.protectsRecordings;
+    const isLossless = requested.key !== undefined || request.session.shouldProtectRecordings;
     const info = {
       key,
       owner,
@@ -122,7 +125,7 @@ export class Recordings {
     const onClosed = (closed: RecordingSubscription): void => void this.#subscriptions.delete(closed);
     const subscription = new RecordingSubscription(this.#dependencies, request, info, onClosed);
     this.#subscriptions.add(subscription);
-    this.#owners.set(subscription, request.identity);
+    this.#requesterIdentities.set(subscription, request.identity);
     this.#dependencies.sessions.add(subscription);
     return subscription;
   }
@@ -164,7 +167,7 @@ export class Recordings {
   stopRecording(recordingId: number): boolean {
     requireRecording(this.#dependencies.catalog, recordingId);
     const subscription = this.subscriptions.find(({ recordings }) => hasRecording(recordings, recordingId));
-    subscription?.retire();
+    subscription?.drain();
     this.find(recordingId)?.stop('stop recording by identity');
     return subscription !== undefined;
   }
@@ -201,7 +204,7 @@ export class Recordings {
     // If the recorder has just stopped, return the previous result instead of a newer position. The stop is written to
     // the catalog only at the end of this duty cycle. Until then the newer durable position is in no file, so a power
     // failure would lose it.
-    return active?.isDone ? durability.lastResult(recording) : durability.poll(recording, position);
+    return active?.isDone ? durability.lastAckedPosition(recording) : durability.poll(recording, position);
   }
 
   onReply(reply: RecorderReply): void {
@@ -219,11 +222,11 @@ export class Recordings {
       if (reply.warning.kind === 'lowSpace') {
         this.#updateSpace({ isLow: reply.warning.isLow, usableBytes: reply.warning.usableBytes });
       }
-      this.#report(reply.warning);
+      this.#reportWarning(reply.warning);
     }
   }
 
-  #report(warning: RecordingWarning): void {
+  #reportWarning(warning: RecordingWarning): void {
     const { logger, onError } = this.#dependencies;
     const text = warningText(warning);
     if (warning.kind !== 'lowSpace') {
@@ -238,23 +241,28 @@ export class Recordings {
 
   #updateSpace(change: Partial<StorageSpace>): void {
     const thresholdBytes = this.#dependencies.config.lowStorageSpaceThreshold;
-    const before = this.storageSpace ?? { isLow: false, usableBytes: 0, thresholdBytes, failedRecordingCount: 0 };
-    this.storageSpace = { ...before, ...change };
+    const previousSpace = this.storageSpace ?? {
+      isLow: false,
+      usableBytes: 0,
+      thresholdBytes,
+      failedRecordingCount: 0,
+    };
+    this.storageSpace = { ...previousSpace, ...change };
   }
 
   /** Checks the limits on concurrent recordings. A subscription without its first image counts as one recording. */
-  #checkLimit(identity: Identity, wording: string): void {
+  #checkRecordingLimits(identity: Identity, limitPhrase: string): void {
     const { maxConcurrentRecordings } = this.#dependencies.config;
-    const countOf = (subscriptions: readonly RecordingSubscription[]): number =>
-      subscriptions.reduce((sum, each) => sum + (each.awaitsFirstImage ? 1 : each.recordings.size), 0);
+    const countRecordings = (subscriptions: readonly RecordingSubscription[]): number =>
+      subscriptions.reduce((sum, each) => sum + (each.isAwaitingFirstImage ? 1 : each.recordings.size), 0);
     const allSubscriptions = [...this.#subscriptions];
-    if (countOf(allSubscriptions) >= maxConcurrentRecordings) {
+    if (countRecordings(allSubscriptions) >= maxConcurrentRecordings) {
       this.#quotas.countRejection();
-      throw new ArchiveError('MAX_RECORDINGS', `max concurrent recordings ${wording} ${maxConcurrentRecordings}`);
+      throw new ArchiveError('MAX_RECORDINGS', `max concurrent recordings ${limitPhrase} ${maxConcurrentRecordings}`);
     }
     const rejection = this.#quotas.rejection(
       identity,
-      countOf(allSubscriptions.filter((each) => this.#owners.get(each) === identity)) + 1,
+      countRecordings(allSubscriptions.filter((each) => this.#requesterIdentities.get(each) === identity)) + 1,
     );
     if (rejection !== undefined) {
       throw new ArchiveError('MAX_RECORDINGS', rejection);
@@ -294,7 +302,7 @@ export class Recordings {
     const { archiveDirectoryName, lowStorageSpaceThreshold } = config;
     const usableSpace = platform.files.usableSpace(archiveDirectoryName);
     const threshold = isForCluster
-      ? Math.floor(CLUSTER_THRESHOLD_FRACTION * lowStorageSpaceThreshold)
+      ? Math.floor(CLUSTER_LOW_SPACE_FRACTION * lowStorageSpaceThreshold)
       : lowStorageSpaceThreshold;
     if (usableSpace <= threshold) {
       const details = withFields`threshold=${threshold} <= usableSpace=${usableSpace}`;

@@ -15,7 +15,7 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import { verifiedSpans } from '../recording/integrity-checker.ts';
+import { epochSpansToVerify } from '../recording/integrity-checker.ts';
 import type { ReplayRange } from '../rules/replay-range.ts';
 
 type State = 'INIT' | 'REPLAY' | 'INACTIVE' | 'DONE';
@@ -52,18 +52,18 @@ export class ActiveReplay implements Session {
   readonly info: ActiveReplayInfo;
   readonly #dependencies: ConductorDependencies;
   readonly #request: ControlRequest;
-  readonly #pending: PendingResource<ExclusivePublication>;
+  readonly #pendingPublication: PendingResource<ExclusivePublication>;
   readonly #state: StateMachine<State>;
   #publication: ExclusivePublication | undefined;
   #replaySessionId: bigint | undefined;
   #isComplete = false;
-  #reason = '';
+  #stopReason = '';
 
   constructor(dependencies: ConductorDependencies, request: ControlRequest, info: ActiveReplayInfo) {
     this.info = info;
     this.#dependencies = dependencies;
     this.#request = request;
-    this.#pending = addPublication(dependencies.aeron, info.channel, info.streamId);
+    this.#pendingPublication = addPublication(dependencies.aeron, info.channel, info.streamId);
     this.#state = new StateMachine<State>(`replay-${info.replayId}`, TRANSITIONS, 'INIT', (oldState, newState) =>
       this.#logTransition(oldState, newState),
     );
@@ -91,7 +91,7 @@ export class ActiveReplay implements Session {
     if (this.isDone) {
       return;
     }
-    this.#reason = reason;
+    this.#stopReason = reason;
     if (this.#replaySessionId === undefined) {
       this.#state.transition('DONE');
     } else if (this.#state.current === 'INIT' || this.#state.current === 'REPLAY') {
@@ -111,7 +111,7 @@ export class ActiveReplay implements Session {
 
   fail(error: Error): void {
     const { recordingId } = this.info.recording;
-    this.#reason = error.message;
+    this.#stopReason = error.message;
     const { events } = this.#dependencies;
     if (events.isOn.REPLAY_SESSION_ERROR) {
       events.log('REPLAY_SESSION_ERROR', {
@@ -132,7 +132,7 @@ export class ActiveReplay implements Session {
     if (this.#publication !== undefined || this.isDone || this.info.isRecordingStarting()) {
       return 0;
     }
-    this.#publication = this.#pending.poll(nowNs);
+    this.#publication = this.#pendingPublication.poll(nowNs);
     if (this.#publication === undefined) {
       return 0;
     }
@@ -143,8 +143,8 @@ export class ActiveReplay implements Session {
   /** Releases the publication. An incomplete replay normally revokes it, so that subscribers drop unread data. */
   close(): void {
     // Send no response if the archive is shutting down: the client retries after a disconnect, but not after an error.
-    const hasEnded = this.#reason !== '' || this.#isComplete;
-    if (hasEnded && !this.#request.hasResponded) {
+    const wasStoppedOrCompleted = this.#stopReason !== '' || this.#isComplete;
+    if (wasStoppedOrCompleted && !this.#request.hasResponded) {
       const { recordingId } = this.info.recording;
       this.#request.fail(
         new ArchiveError('GENERIC', withFields`replay was stopped before it started: recordingId=${recordingId}`),
@@ -152,17 +152,17 @@ export class ActiveReplay implements Session {
     }
     // Revoking a publication signals end-of-stream, so only close it if the client asked for no such signal. But do
     // revoke it if unsent data remains, because that data would otherwise go to the next subscriber at the endpoint.
-    if (this.#isComplete || !(this.info.signalsEndOfStream || this.#hasBacklog())) {
+    if (this.#isComplete || !(this.info.signalsEndOfStream || this.#hasUnsentData())) {
       this.#publication?.close();
     } else {
       this.#publication?.revoke();
     }
-    this.#pending.cancel();
+    this.#pendingPublication.cancel();
     this.info.onClosed(this);
   }
 
   /** Whether the publication has data beyond the sender's flow control limit. */
-  #hasBacklog(): boolean {
+  #hasUnsentData(): boolean {
     const counters = this.#dependencies.aeron.countersReader;
     const limit =
       this.#publication?.isClosed === false
@@ -191,7 +191,7 @@ export class ActiveReplay implements Session {
       segmentFileLength,
       termBufferLength,
       initialTermId,
-      spans: verifiedSpans(this.#dependencies, recordingId),
+      spans: epochSpansToVerify(this.#dependencies, recordingId),
     });
   }
 
@@ -215,7 +215,7 @@ export class ActiveReplay implements Session {
         sessionId: this.#replaySessionId ?? 0n,
         recordingId: recording.recordingId,
         position: range.replayPosition,
-        reason: this.#reason,
+        reason: this.#stopReason,
       });
     }
   }

@@ -57,7 +57,7 @@ export class ReplayTokens {
       }
       this.#issuedTokens.delete(token);
     }
-    const token = this.#unusedToken();
+    const token = this.#generateUniqueToken();
     this.#issuedTokens.set(token, { session, recordingId, deadlineNs: nowNs + this.#lifetimeNs });
     return token;
   }
@@ -72,9 +72,9 @@ export class ReplayTokens {
     return isValid ? issued.session : undefined;
   }
 
-  #unusedToken(): bigint {
+  #generateUniqueToken(): bigint {
     const { host } = this.#platform;
     const token = (BigInt(host.randomInt32()) << WORD_BITS) | BigInt(host.randomInt32() >>> 0);
-    return token === NO_REPLAY_TOKEN || this.#issuedTokens.has(token) ? this.#unusedToken() : token;
+    return token === NO_REPLAY_TOKEN || this.#issuedTokens.has(token) ? this.#generateUniqueToken() : token;
   }
 }

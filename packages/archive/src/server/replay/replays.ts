@@ -48,7 +48,7 @@ export class Replays {
   readonly #recordings: Recordings;
   readonly #integrity: IntegrityChecker;
   readonly #sessions = new Set<ActiveReplay>();
-  readonly #owners = new WeakMap<ActiveReplay, Identity>();
+  readonly #requesterIdentities = new WeakMap<ActiveReplay, Identity>();
   readonly #quotas: PeerQuotas;
   #nextReplayId = 1;
 
@@ -84,7 +84,7 @@ export class Replays {
    */
   start(request: ControlRequest, requested: RequestedReplay): void {
     const bound = requested.limitCounterId === undefined ? undefined : this.#readLimitCounter(requested.limitCounterId);
-    this.#checkLimit(request.identity);
+    this.#checkReplayLimits(request.identity);
     const recording = requireRecording(this.#dependencies.catalog, requested.recordingId);
     const limitPosition = (bound ?? this.#recordings.find(recording.recordingId))?.position;
     const range = replayRange(recording, requested, limitPosition);
@@ -92,7 +92,7 @@ export class Replays {
       replayId: this.#nextReplayId++,
       recording,
       range,
-      ...this.#channelOf(requested, recording, range.replayPosition, request),
+      ...this.#buildReplayChannel(requested, recording, range.replayPosition, request),
       streamId: requested.streamId,
       fileIoMaxLength: this.#fileIoMaxLength(requested.fileIoMaxLength),
       isRecordingStarting: () => {
@@ -103,7 +103,7 @@ export class Replays {
       onClosed: (closed) => void this.#sessions.delete(closed),
     });
     this.#sessions.add(session);
-    this.#owners.set(session, request.identity);
+    this.#requesterIdentities.set(session, request.identity);
     this.#dependencies.sessions.add(session);
   }
 
@@ -146,19 +146,20 @@ export class Replays {
   ): boolean {
     const { recording, channel } = replay.info;
     return (
-      (permissions.mayStopFor(this.#owners.get(replay)) || permissions.mayChange(toOwnedResource(recording))) &&
+      (permissions.mayStopReplayOf(this.#requesterIdentities.get(replay)) ||
+        permissions.mayChange(toOwnedResource(recording))) &&
       session.isAuthorised(ARCHIVE_SCHEMA.messages[name].templateId, subjectOf(recording, channel))
     );
   }
 
-  #checkLimit(identity: Identity): void {
+  #checkReplayLimits(identity: Identity): void {
     const { maxConcurrentReplays } = this.#dependencies.config;
     if (this.activeCount >= maxConcurrentReplays) {
       this.#quotas.countRejection();
       throw new ArchiveError('MAX_REPLAYS', `max concurrent replays reached ${maxConcurrentReplays}`);
     }
     const clientReplays = [...this.#sessions].filter(
-      (session) => !session.isDone && this.#owners.get(session) === identity,
+      (session) => !session.isDone && this.#requesterIdentities.get(session) === identity,
     );
     const rejection = this.#quotas.rejection(identity, clientReplays.length + 1);
     if (rejection !== undefined) {
@@ -197,7 +198,7 @@ export class Replays {
   }
 
   /** Builds the replay channel. @throws ArchiveError GENERIC for an invalid channel, UNAUTHORISED_ACTION. */
-  #channelOf(
+  #buildReplayChannel(
     requested: RequestedReplay,
     recording: RecordingDescriptor,
     position: number,

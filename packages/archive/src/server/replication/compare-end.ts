@@ -18,15 +18,15 @@ import type { RecordingDescriptor as SourceDescriptor } from '../../client/contr
 import {
   compareSpans,
   hashOfPayload,
-  isWithinFrame,
+  isStartInsideFrameError,
   type MessageSpan,
-  mix,
+  mixIntoHash,
 } from '../../client/following/fingerprint.ts';
 import { DEFAULT_REPLAY_STREAM_ID } from '../../client/following/recording-messages.ts';
 import { openReplay } from '../../client/replay/open-replay.ts';
 import type { Replay } from '../../client/replay/replay.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { isFrameOf } from '../../replayer/frame-search.ts';
+import { isFrameHeaderAt } from '../../replayer/frame-search.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { SegmentReader } from '../../storage/segment-store.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
@@ -34,7 +34,7 @@ import type { ReplicationPlan } from './replication-plan.ts';
 import type { ReplicationTask } from './source-archive.ts';
 
 /** The maximum number of trailing bytes to compare. It exceeds the length of any data frame. */
-const END_LENGTH = 64 * 1024;
+const MAX_COMPARED_BYTES = 64 * 1024;
 
 /**
  * Compares the last frames of the copy with the same range of the source.
@@ -91,7 +91,7 @@ function* matchesSource(
     const replay = yield* openReplay(source, target);
     return yield* compareAndClose(source, replay, span, isMultiDestination);
   } catch (error) {
-    if (isWithinFrame(error)) {
+    if (isStartInsideFrameError(error)) {
       return false;
     }
     throw error;
@@ -106,7 +106,7 @@ function* compareAndClose(
 ): Task<boolean | undefined> {
   const statusId = isMultiDestination ? replay.subscription.channelStatusId : NULL_COUNTER_ID;
   const counters = source.aeron.countersReader;
-  const status = statusId < 0 ? undefined : new GuardedCounter(counters, counterReference(counters, statusId));
+  const channelStatus = statusId < 0 ? undefined : new GuardedCounter(counters, counterReference(counters, statusId));
   let isSame: boolean | undefined;
   try {
     isSame = yield* compareSpans(replay.image, [span], 'fragment');
@@ -115,7 +115,7 @@ function* compareAndClose(
   }
   // Wait until the socket of this replay's subscription is closed. The replication may next add a destination with the
   // same endpoint, and the driver can't share one socket between a destination and a subscription.
-  while (status?.isOurs === true) {
+  while (channelStatus?.isStillAllocated === true) {
     yield 'CLOSE_SOCKET';
   }
   return isSame;
@@ -128,15 +128,20 @@ function lastFrames(
   sourceStart: number,
 ): MessageSpan | undefined {
   const { startPosition, stopPosition: end, termBufferLength } = copy;
-  const base = Math.max(startPosition, sourceStart, end - END_LENGTH, end - 1 - ((end - 1) % termBufferLength));
-  if (base >= end) {
+  const readStartPosition = Math.max(
+    startPosition,
+    sourceStart,
+    end - MAX_COMPARED_BYTES,
+    end - 1 - ((end - 1) % termBufferLength),
+  );
+  if (readStartPosition >= end) {
     return undefined;
   }
-  const buffer = AtomicBuffer.allocate(end - base);
+  const buffer = AtomicBuffer.allocate(end - readStartPosition);
   const reader = new SegmentReader(store, copy);
   try {
-    if (reader.open(base)) {
-      reader.read(base, buffer.bytes, 0, buffer.capacity);
+    if (reader.open(readStartPosition)) {
+      reader.read(readStartPosition, buffer.bytes, 0, buffer.capacity);
     }
   } finally {
     reader.close();
@@ -145,14 +150,17 @@ function lastFrames(
   let hash = 0;
   for (let offset = 0; offset < buffer.capacity; ) {
     const length = buffer.getInt32(offset);
-    const fits = length >= DATA_HEADER_BLOCK_LENGTH && offset + length <= buffer.capacity;
-    if (!fits || !isFrameOf(copy, base + offset, buffer, offset)) {
+    const isLengthValid = length >= DATA_HEADER_BLOCK_LENGTH && offset + length <= buffer.capacity;
+    if (!isLengthValid || !isFrameHeaderAt(copy, readStartPosition + offset, buffer, offset)) {
       offset += FRAME_ALIGNMENT;
       continue;
     }
-    start ??= base + offset;
+    start ??= readStartPosition + offset;
     if (!isPaddingFrame(buffer, offset)) {
-      hash = mix(hash, hashOfPayload(buffer, offset + DATA_HEADER_BLOCK_LENGTH, length - DATA_HEADER_BLOCK_LENGTH));
+      hash = mixIntoHash(
+        hash,
+        hashOfPayload(buffer, offset + DATA_HEADER_BLOCK_LENGTH, length - DATA_HEADER_BLOCK_LENGTH),
+      );
     }
     offset += alignFrame(length);
   }

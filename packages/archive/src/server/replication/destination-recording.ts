@@ -41,7 +41,7 @@ export function prepareDestination(
     throw new ArchiveError('ACTIVE_RECORDING', `cannot replicate to active recording ${dstRecordingId}`);
   }
   if (destination.startPosition === destination.stopPosition) {
-    const changes = isForMember ? { ...empty, ...recordingStart(destination) } : empty;
+    const changes = isForMember ? { ...empty, ...fieldsKeptForMember(destination) } : empty;
     checkContinuation({ ...destination, ...changes }, source);
     deleteEmptySegment(dependencies, destination);
     // No sync is needed yet: the catalog entry is empty, and is synced before any copied data counts as durable.
@@ -51,7 +51,7 @@ export function prepareDestination(
   return destination;
 }
 
-function recordingStart(empty: RecordingDescriptor): Partial<RecordingDescriptor> {
+function fieldsKeptForMember(empty: RecordingDescriptor): Partial<RecordingDescriptor> {
   const { startPosition, stopPosition, startTimestamp, stopTimestamp, originalChannel } = empty;
   return { startPosition, stopPosition, startTimestamp, stopTimestamp, originalChannel };
 }
@@ -67,9 +67,9 @@ function checkContinuation(destination: RecordingDescriptor, source: SourceDescr
     (name) => withFields`${name}=${source[name]} expected=${destination[name]}`,
   );
   const { stopPosition, recordingId } = destination;
-  const isMissing = stopPosition < source.startPosition;
-  const isAhead = source.stopPosition !== NULL_POSITION && stopPosition > source.stopPosition;
-  if (isMissing || isAhead) {
+  const isBeforeSourceStart = stopPosition < source.startPosition;
+  const isAfterSourceStop = source.stopPosition !== NULL_POSITION && stopPosition > source.stopPosition;
+  if (isBeforeSourceStart || isAfterSourceStop) {
     differences.push(
       withFields`startPosition=${source.startPosition} stopPosition=${source.stopPosition} wanted=${stopPosition}`,
     );

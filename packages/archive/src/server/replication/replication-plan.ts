@@ -31,7 +31,7 @@ export interface RequestedReplication {
 }
 
 /** Default values for the options that older clients do not send. */
-export const NO_REPLICATION_OPTIONS = {
+export const DEFAULT_REPLICATION_OPTIONS = {
   stopPosition: NULL_VALUE,
   channelTagId: BigInt(NULL_VALUE),
   subscriptionTagId: BigInt(NULL_VALUE),
@@ -95,9 +95,9 @@ export function recordingChannel(plan: ReplicationPlan, sessionId: number): stri
     uri.put('session-id', String(sessionId));
   }
   if (isMultiDestination) {
-    const tagOf = (tag: bigint): bigint => (tag === BigInt(NULL_VALUE) ? BigInt(replicationId) : tag);
+    const tagOrDefault = (tag: bigint): bigint => (tag === BigInt(NULL_VALUE) ? BigInt(replicationId) : tag);
     uri.remove('endpoint');
-    uri.put('tags', `${tagOf(channelTagId)},${tagOf(subscriptionTagId)}`);
+    uri.put('tags', `${tagOrDefault(channelTagId)},${tagOrDefault(subscriptionTagId)}`);
     uri.put('control-mode', 'manual');
   }
   return uri.toString();

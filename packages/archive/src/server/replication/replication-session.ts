@@ -55,10 +55,10 @@ export class ReplicationSession implements Session {
   #state: ReplicationState = 'CONNECT';
   #dstRecordingId: number;
   #source: ArchiveSession | undefined;
-  #recording: RecordingSubscription | undefined;
-  #replay: ArchiveRequest | undefined;
+  #recordingSubscription: RecordingSubscription | undefined;
+  #replayRequest: ArchiveRequest | undefined;
   #merge: ReplayMerge | undefined;
-  #times: TimeIndexCopier | undefined;
+  #timeIndexCopier: TimeIndexCopier | undefined;
   #replayError: AeronError | undefined;
 
   constructor(
@@ -86,14 +86,14 @@ export class ReplicationSession implements Session {
    * the live stream.
    */
   get isDone(): boolean {
-    return this.isEnding && (this.#merge?.isMerged === true || this.#recording?.isDone !== false);
+    return this.isEnding && (this.#merge?.isMerged === true || this.#recordingSubscription?.isDone !== false);
   }
 
   /** Stops the replication. The copied data stays. */
   stop(reason: string): void {
-    this.#enter('DONE', reason);
+    this.#transitionTo('DONE', reason);
     if (this.#merge?.isMerged !== true) {
-      this.#recording?.stop(reason);
+      this.#recordingSubscription?.stop(reason);
     } else {
       // After the merge, data is recorded as it is published, so use this archive's clock for timestamps.
       this.#request.timeSource = undefined;
@@ -113,11 +113,11 @@ export class ReplicationSession implements Session {
       if (done) {
         this.stop(value);
       } else if (value !== this.#state) {
-        this.#enter(value);
+        this.#transitionTo(value);
       }
     } catch (thrown) {
       const error = toError(thrown);
-      this.#report(error);
+      this.#reportFailure(error);
       this.stop(error.message);
     }
     return workCount;
@@ -127,8 +127,8 @@ export class ReplicationSession implements Session {
     this.stop('archive is closing');
     this.#task.return('');
     this.#merge?.close();
-    if (this.#source !== undefined && this.#replay !== undefined) {
-      stopReplay(this.#source, this.#replay);
+    if (this.#source !== undefined && this.#replayRequest !== undefined) {
+      stopReplay(this.#source, this.#replayRequest);
     }
     this.#source?.close();
     this.#request.end(this.#dstRecordingId);
@@ -136,8 +136,8 @@ export class ReplicationSession implements Session {
   }
 
   /** Reports a failure to the client. Also logs it, unless it is an ArchiveError from before the copying started. */
-  #report(error: Error): void {
-    if (this.#recording === undefined && error instanceof ArchiveError) {
+  #reportFailure(error: Error): void {
+    if (this.#recordingSubscription === undefined && error instanceof ArchiveError) {
       this.#request.fail(error);
     } else {
       // Send GENERIC, because the client would mistake the source archive's error code for this archive's.
@@ -158,14 +158,14 @@ export class ReplicationSession implements Session {
       this.#dependencies,
       plan.dstRecordingId,
       recording,
-      this.#request.session.protectsRecordings,
+      this.#request.session.shouldProtectRecordings,
     );
     const { recordingId, stopPosition } = destination;
     this.#dstRecordingId = recordingId;
     // If the source's session id differs from the copy's, the source has recorded another publication since, and its
     // data may have changed. In that case, compare the end of the copy with the source. Cluster members skip this
     // check, because they compare their logs by leadership terms.
-    if (destination.sessionId !== recording.sessionId && !this.#request.session.protectsRecordings) {
+    if (destination.sessionId !== recording.sessionId && !this.#request.session.shouldProtectRecordings) {
       yield* compareEnd(this.#dependencies, source, plan, { destination, recording });
     }
     if (plan.dstRecordingId === NULL_VALUE) {
@@ -175,17 +175,17 @@ export class ReplicationSession implements Session {
       throw new ArchiveError('GENERIC', 'cannot live merge without active source recording');
     }
     // Cluster members need no time index, because they find their log entries by leadership terms.
-    if (!this.#request.session.protectsRecordings) {
+    if (!this.#request.session.shouldProtectRecordings) {
       const copy = {
         srcRecordingId: recording.recordingId,
         dstRecordingId: recordingId,
         position: () => this.#position,
       };
-      this.#times = yield* TimeIndexCopier.open(this.#dependencies, source, copy, 'REPLICATE_DESCRIPTOR');
-      this.#request.timeSource = this.#times && recording;
+      this.#timeIndexCopier = yield* TimeIndexCopier.open(this.#dependencies, source, copy, 'REPLICATE_DESCRIPTOR');
+      this.#request.timeSource = this.#timeIndexCopier && recording;
     }
     if (stopPosition === recording.stopPosition) {
-      yield* this.#times?.finish('REPLICATE_DESCRIPTOR') ?? [];
+      yield* this.#timeIndexCopier?.finish('REPLICATE_DESCRIPTOR') ?? [];
       this.#signal('SYNC', stopPosition);
       return 'in sync';
     }
@@ -205,15 +205,16 @@ export class ReplicationSession implements Session {
       sessionId,
       position: stopPosition,
       subscription,
-      hasArrived: () => this.#recording?.isDone === true || this.#recording?.recordings.size !== 0,
+      isImageAvailable: () =>
+        this.#recordingSubscription?.isDone === true || this.#recordingSubscription?.recordings.size !== 0,
       onAsyncError: (error) => {
         this.#replayError = error;
       },
       onRequest: (request) => {
-        this.#replay = request;
+        this.#replayRequest = request;
       },
     });
-    return yield* this.#copy(recording, subscription, stopPosition);
+    return yield* this.#awaitCopyEnd(recording, subscription, stopPosition);
   }
 
   /** Starts recording the replication channel. @returns undefined on failure, which the client is notified of. */
@@ -226,13 +227,13 @@ export class ReplicationSession implements Session {
       extendedRecordingId: this.#dstRecordingId,
       key: `replication-${this.#plan.replicationId}`,
     });
-    this.#recording = recording;
+    this.#recordingSubscription = recording;
     yield* until('EXTEND', () => recording.subscription ?? (recording.isStopped || undefined));
     return recording.subscription;
   }
 
   /** Waits until the copy reaches the end of the source recording or the requested stop position. */
-  *#copy(
+  *#awaitCopyEnd(
     { stopPosition }: RecordingDescriptor,
     subscription: Subscription,
     replayPosition: number,
@@ -240,15 +241,16 @@ export class ReplicationSession implements Session {
     const { stopPosition: requestedStop } = this.#plan;
     const hasReached = (position: number): boolean => position !== NULL_VALUE && this.#position >= position;
     yield* until('REPLICATE', () => {
-      this.#times?.poll();
-      const isOver = hasReached(stopPosition) || hasReached(requestedStop) || this.#recording?.isDone === true;
-      return isOver || undefined;
+      this.#timeIndexCopier?.poll();
+      const isCopyFinished =
+        hasReached(stopPosition) || hasReached(requestedStop) || this.#recordingSubscription?.isDone === true;
+      return isCopyFinished || undefined;
     });
     const [image] = subscription.images;
-    yield* this.#times?.finish('REPLICATE') ?? [];
+    yield* this.#timeIndexCopier?.finish('REPLICATE') ?? [];
     const isSynced = hasReached(stopPosition);
     if (isSynced) {
-      this.#replay = undefined; // the replay ends automatically, so it need not be stopped
+      this.#replayRequest = undefined; // the replay ends automatically, so it need not be stopped
       this.#signal('SYNC', this.#position);
     }
     this.#logDone(image, { srcStopPosition: stopPosition, replayPosition, isSynced });
@@ -275,10 +277,10 @@ export class ReplicationSession implements Session {
     this.#merge = merge;
     while (!merge.isMerged) {
       merge.doWork();
-      this.#times?.poll();
+      this.#timeIndexCopier?.poll();
       yield merge.state === 'CATCHUP' || merge.state === 'ATTEMPT_LIVE_JOIN' ? merge.state : 'REPLAY';
     }
-    yield* this.#times?.finish('ATTEMPT_LIVE_JOIN') ?? [];
+    yield* this.#timeIndexCopier?.finish('ATTEMPT_LIVE_JOIN') ?? [];
     this.#request.signal('MERGE', this.#dstRecordingId, { position: this.#position });
     return 'merge';
   }
@@ -291,11 +293,11 @@ export class ReplicationSession implements Session {
   }
 
   #signal(signal: 'REPLICATE' | 'SYNC', position: number): void {
-    const subscriptionId = this.#recording?.registrationId ?? NULL_VALUE;
+    const subscriptionId = this.#recordingSubscription?.registrationId ?? NULL_VALUE;
     this.#request.signal(signal, this.#dstRecordingId, { subscriptionId, position });
   }
 
-  #enter(newState: ReplicationState, reason = ''): void {
+  #transitionTo(newState: ReplicationState, reason = ''): void {
     const { events } = this.#dependencies;
     const oldState = this.#state;
     this.#state = newState;

@@ -39,7 +39,7 @@ export function* connectToSource(
 ): ReplicationTask<ArchiveSession> {
   const { aeron, config, platform, onError } = dependencies;
   const { replicationId, srcControlChannel, srcControlStreamId, srcResponseChannel, encodedCredentials } = plan;
-  let connecting: AsyncConnect | undefined;
+  let pendingConnect: AsyncConnect | undefined;
   try {
     const options = resolveArchiveClientOptions({
       aeron,
@@ -54,13 +54,13 @@ export function* connectToSource(
       clientName: `archive replicationSessionId=${replicationId}`,
     });
     const attempt = new AsyncConnect(aeron, options);
-    connecting = attempt;
+    pendingConnect = attempt;
     return yield* until('CONNECT', () => attempt.poll());
   } catch (error) {
     const text = withFields`Replication connection failed=${toError(error).message}`;
     throw new ArchiveError('REPLICATION_CONNECTION_FAILURE', text, { cause: error });
   } finally {
-    connecting?.close(); // no-op if the connection succeeded
+    pendingConnect?.close(); // no-op if the connection succeeded
   }
 }
 
@@ -83,13 +83,13 @@ export function* describeSource(source: ArchiveSession, plan: ReplicationPlan): 
 }
 
 /** The source and the destination of the replay. */
-export interface ReplicationReplay {
+export interface SourceReplayParams {
   readonly recording: RecordingDescriptor;
   readonly sessionId: number;
   readonly position: number;
   readonly subscription: Subscription;
   /** Whether the replay's image has become available. */
-  readonly hasArrived: () => boolean;
+  readonly isImageAvailable: () => boolean;
   /** Called if the replay fails after it started. */
   readonly onAsyncError: (error: AeronError) => void;
   /** Called with the replay request as soon as it is made, so that the caller can stop the replay later. */
@@ -100,9 +100,9 @@ export interface ReplicationReplay {
 export function* replayFromSource(
   source: ArchiveSession,
   plan: ReplicationPlan,
-  replay: ReplicationReplay,
+  replay: SourceReplayParams,
 ): ReplicationTask<void> {
-  const { recording, sessionId, position, subscription, hasArrived, onAsyncError, onRequest } = replay;
+  const { recording, sessionId, position, subscription, isImageAvailable, onAsyncError, onRequest } = replay;
   const { stopPosition, fileIoMaxLength, replicationChannel } = plan;
   const { recordingId, streamId } = recording;
   const uri = ChannelUri.parse(replicationChannel);
@@ -130,7 +130,7 @@ export function* replayFromSource(
     onRequest(request);
     yield* awaitDone('REPLAY', request);
     const noDataError = withFields`no replay data received: can the source archive reach this channel? channel=${channel}`;
-    yield* untilTimeout(source, 'AWAIT_IMAGE', () => hasArrived() || undefined, noDataError);
+    yield* untilTimeout(source, 'AWAIT_IMAGE', () => isImageAvailable() || undefined, noDataError);
   } finally {
     requestStream?.publication.close();
   }

@@ -8,13 +8,13 @@ import { type Task, toError, until, withFields } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { appendTimes, lastIndexedPosition } from '../../storage/time-index.ts';
+import { appendTimeIndexEntries, lastIndexedPosition } from '../../storage/time-index.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 
 /** The interval at which the source is asked for new entries. The source adds an entry once a second. */
-const INTERVAL_NS = 1e9;
+const POLL_INTERVAL_NS = 1e9;
 
-interface ReplicaState {
+interface ReplicatedRecording {
   readonly srcRecordingId: number;
   readonly dstRecordingId: number;
   /** Returns the position up to which the destination recording is written. */
@@ -24,14 +24,14 @@ interface ReplicaState {
 export class TimeIndexCopier {
   readonly #dependencies: ConductorDependencies;
   readonly #source: ArchiveSession;
-  readonly #copy: ReplicaState;
+  readonly #copy: ReplicatedRecording;
   /** The position of the last entry in the local time index. */
   #indexedPosition: number;
   #request: ArchiveRequest<Uint8Array> | undefined;
-  #nextNs = 0;
+  #nextPollNs = 0;
   #hasFailed = false;
 
-  private constructor(dependencies: ConductorDependencies, source: ArchiveSession, copy: ReplicaState) {
+  private constructor(dependencies: ConductorDependencies, source: ArchiveSession, copy: ReplicatedRecording) {
     this.#dependencies = dependencies;
     this.#source = source;
     this.#copy = copy;
@@ -47,7 +47,7 @@ export class TimeIndexCopier {
   static *open<State extends string>(
     dependencies: ConductorDependencies,
     source: ArchiveSession,
-    copy: ReplicaState,
+    copy: ReplicatedRecording,
     state: State,
   ): Task<TimeIndexCopier | undefined, State> {
     const request = source.request('ReadTimesRequest', {
@@ -68,7 +68,7 @@ export class TimeIndexCopier {
    */
   poll(): boolean {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
-    if (this.#hasFailed || nowNs < this.#nextNs) {
+    if (this.#hasFailed || nowNs < this.#nextPollNs) {
       return true;
     }
     this.#request ??= this.#source.request('ReadTimesRequest', {
@@ -78,7 +78,7 @@ export class TimeIndexCopier {
     const request = this.#request;
     if (request.isDone) {
       this.#request = undefined;
-      this.#nextNs = this.#append(request) ? 0 : nowNs + INTERVAL_NS;
+      this.#nextPollNs = this.#append(request) ? 0 : nowNs + POLL_INTERVAL_NS;
     }
     return false;
   }
@@ -86,7 +86,7 @@ export class TimeIndexCopier {
   /** Copies the index entries for all data copied so far. */
   *finish<State extends string>(state: State): Task<void, State> {
     yield* until(state, () => this.poll() || undefined);
-    this.#nextNs = 0;
+    this.#nextPollNs = 0;
     yield* until(state, () => this.poll() || undefined);
   }
 
@@ -99,7 +99,10 @@ export class TimeIndexCopier {
       if (error !== undefined) {
         throw error;
       }
-      this.#indexedPosition = appendTimes(store, dstRecordingId, bytes, { position, endPosition: copiedPosition() });
+      this.#indexedPosition = appendTimeIndexEntries(store, dstRecordingId, bytes, {
+        position,
+        endPosition: copiedPosition(),
+      });
     } catch (thrown) {
       this.#hasFailed = true;
       const details = withFields`recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;

@@ -13,7 +13,7 @@ import { withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 
 /** The parameters that a stripped channel keeps. The others apply only to one publication or subscription. */
-const KEPT_PARAMETERS = [
+const STRIPPED_CHANNEL_PARAMETERS = [
   'endpoint',
   'networkInterface',
   'controlEndpoint',
@@ -44,7 +44,7 @@ const KEPT_PARAMETERS = [
  * The maximum combined length of a recording's two channels. It is the maximum message length at the minimum term
  * length (an eighth of the term), minus space for the other fields of a RecordingDescriptor.
  */
-const MAX_CHANNELS_LENGTH = 8192 - 256;
+const MAX_TOTAL_CHANNEL_LENGTH = 8192 - 256;
 
 /** Parameters that distinguish recorded streams. */
 const IDENTIFYING_PARAMETERS = ['endpoint', 'interface', 'control', 'session-id', 'tags'] as const;
@@ -58,9 +58,12 @@ type Parameters = Omit<ChannelUriOptions, 'media' | 'prefix'>;
  * @throws AeronError INVALID_URI for a parameter that can't be parsed.
  */
 export function strippedChannel(uri: ChannelUri, overrides: Parameters = {}): string {
-  const kept = KEPT_PARAMETERS.map((key) => [key, uriParameter(uri, key)]);
-  const added = Object.entries(overrides).filter(([, value]) => value !== undefined);
-  return channelUri({ media: uri.isIpc ? 'ipc' : 'udp', ...Object.fromEntries([...kept, ...added]) });
+  const retainedEntries = STRIPPED_CHANNEL_PARAMETERS.map((key) => [key, uriParameter(uri, key)]);
+  const overrideEntries = Object.entries(overrides).filter(([, value]) => value !== undefined);
+  return channelUri({
+    media: uri.isIpc ? 'ipc' : 'udp',
+    ...Object.fromEntries([...retainedEntries, ...overrideEntries]),
+  });
 }
 
 /**
@@ -75,10 +78,10 @@ export function requesterParameters(uri: ChannelUri, identity: Identity): Pick<P
 /** Checks that the recording's descriptor fits in one message at the minimum term length. @throws ArchiveError. */
 export function checkDescriptorFits(stripped: string, original: string): void {
   const length = stripped.length + original.length;
-  if (length > MAX_CHANNELS_LENGTH) {
+  if (length > MAX_TOTAL_CHANNEL_LENGTH) {
     throw new ArchiveError(
       'GENERIC',
-      withFields`channel is too long for a recording descriptor: length=${length} max=${MAX_CHANNELS_LENGTH}`,
+      withFields`channel is too long for a recording descriptor: length=${length} max=${MAX_TOTAL_CHANNEL_LENGTH}`,
     );
   }
 }

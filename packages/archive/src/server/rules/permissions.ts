@@ -8,7 +8,7 @@ import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { type ChannelUri, type Identity, keyNameOf, keyRoleOf, uriParameter } from '@aeron/codecs/internal';
 import { type MessageText, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { type Grant, KEYLESS, parseGrant } from '../../config/grants.ts';
+import { type Grant, KEYLESS_CLIENT_NAME, parseGrant } from '../../config/grants.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { ownerOf } from '../../storage/recording-owner.ts';
 
@@ -43,14 +43,14 @@ export class Permissions {
   /** @param hasKeys whether the archive's driver uses security keys. */
   constructor(identity: Identity, hasKeys: boolean, grants: readonly string[]) {
     const role = keyRoleOf(identity);
-    const isUnlimited = !hasKeys || role === 'member' || identity.startsWith('local:');
-    this.name = isUnlimited ? undefined : (keyNameOf(identity) ?? KEYLESS);
+    const isUnrestricted = !hasKeys || role === 'member' || identity.startsWith('local:');
+    this.name = isUnrestricted ? undefined : (keyNameOf(identity) ?? KEYLESS_CLIENT_NAME);
     this.#identity = identity;
     this.#isReplica = role === 'replica';
     this.#grants = grants.flatMap((text) => parseGrant(text) ?? []).filter(({ keyName }) => keyName === this.name);
   }
 
-  get isUnlimited(): boolean {
+  get isUnrestricted(): boolean {
     return this.name === undefined;
   }
 
@@ -61,7 +61,7 @@ export class Permissions {
 
   /** Whether the client may read every recording. Bounded replays also require this permission. */
   get readsAll(): boolean {
-    return this.isUnlimited || this.#isReplica;
+    return this.isUnrestricted || this.#isReplica;
   }
 
   get mayRecord(): boolean {
@@ -69,16 +69,16 @@ export class Permissions {
   }
 
   readonly mayRead = (resource: OwnedResource): boolean =>
-    this.readsAll || resource.owner === this.name || this.#grants.some((grant) => covers(grant, resource));
+    this.readsAll || resource.owner === this.name || this.#grants.some((grant) => grantCovers(grant, resource));
 
   readonly mayChange = (resource: OwnedResource): boolean =>
-    this.isUnlimited ||
+    this.isUnrestricted ||
     (this.mayRecord && resource.owner === this.name) ||
-    this.#grants.some((grant) => grant.mayChange && covers(grant, resource));
+    this.#grants.some((grant) => grant.mayChange && grantCovers(grant, resource));
 
   /** Whether this client may stop a replay that the client `starter` started. Anonymous clients match by address. */
-  mayStopFor(starter: Identity | undefined): boolean {
-    return this.isUnlimited || starter === this.#identity;
+  mayStopReplayOf(starter: Identity | undefined): boolean {
+    return this.isUnrestricted || starter === this.#identity;
   }
 
   /**
@@ -89,7 +89,7 @@ export class Permissions {
    * @throws ArchiveError UNAUTHORISED_ACTION.
    */
   restrictChannel(uri: ChannelUri): void {
-    if (this.isUnlimited) {
+    if (this.isUnrestricted) {
       return;
     }
     const reject = (problem: string): never => this.reject(withFields`${problem}: channel=${uri}`);
@@ -102,7 +102,7 @@ export class Permissions {
         `this client cannot refer to other channels of the archive's driver by ${sharingParameter ?? 'a session tag'}`,
       );
     }
-    const isKeyless = this.name === KEYLESS;
+    const isKeyless = this.name === KEYLESS_CLIENT_NAME;
     const security = uriParameter(uri, 'security');
     if (security !== undefined && (security === 'off') !== isKeyless) {
       reject(
@@ -121,7 +121,7 @@ export class Permissions {
   }
 }
 
-function covers({ owner, streamId }: Grant, resource: OwnedResource): boolean {
+function grantCovers({ owner, streamId }: Grant, resource: OwnedResource): boolean {
   return (
     (owner === undefined || owner === resource.owner) && (streamId === undefined || streamId === resource.streamId)
   );

@@ -7,7 +7,7 @@ import type { Catalog } from '../../storage/catalog.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
 /** @throws ArchiveError UNKNOWN_RECORDING for an id beyond 2^53, which no recording has. */
-export function checkIdRange(recordingId: number | bigint): number {
+export function checkRecordingIdRange(recordingId: number | bigint): number {
   if (typeof recordingId === 'bigint') {
     throw new ArchiveError('UNKNOWN_RECORDING', `unknown recording id: ${recordingId}`);
   }
@@ -26,7 +26,7 @@ export function requireRecording(catalog: Pick<Catalog, 'find'>, recordingId: nu
 type StreamInfo = Pick<Image, 'joinPosition' | 'initialTermId' | 'termBufferLength' | 'mtuLength'>;
 
 /** Maps each image field to the recording field that it must equal. */
-const RECORDED_NAMES: Readonly<Record<keyof StreamInfo, keyof RecordingDescriptor>> = {
+const IMAGE_TO_RECORDING_FIELD: Readonly<Record<keyof StreamInfo, keyof RecordingDescriptor>> = {
   joinPosition: 'stopPosition',
   initialTermId: 'initialTermId',
   termBufferLength: 'termBufferLength',
@@ -39,8 +39,8 @@ export function checkExtension(recording: RecordingDescriptor, image: StreamInfo
   if (recording.stopPosition === NULL_POSITION) {
     throw new ArchiveError('ACTIVE_RECORDING', `cannot extend active recording ${recordingId}`);
   }
-  const differences = (Object.keys(RECORDED_NAMES) as (keyof StreamInfo)[])
-    .map((name) => ({ name, recorded: RECORDED_NAMES[name] }))
+  const differences = (Object.keys(IMAGE_TO_RECORDING_FIELD) as (keyof StreamInfo)[])
+    .map((name) => ({ name, recorded: IMAGE_TO_RECORDING_FIELD[name] }))
     .filter(({ name, recorded: recordingField }) => image[name] !== recording[recordingField])
     .map(
       ({ name, recorded: recordingField }) =>

@@ -40,14 +40,14 @@ export function replayRange(
   const isLive = limitPosition !== undefined;
   const endPosition = limitPosition ?? stopPosition;
   const replayPosition = position === FROM_START ? startPosition : position;
-  const requested = withFields`requested replay start position=${replayPosition}`;
+  const requestedText = withFields`requested replay start position=${replayPosition}`;
   if (replayPosition % FRAME_ALIGNMENT !== 0) {
     const text = `is not a multiple of FRAME_ALIGNMENT (${FRAME_ALIGNMENT}) for recording ${recordingId}`;
-    throw new ArchiveError('GENERIC', withFields`${requested} ${text}`);
+    throw new ArchiveError('GENERIC', withFields`${requestedText} ${text}`);
   }
   if (replayPosition < startPosition) {
     const text = withFields`is less than recording start position=${startPosition} for recording ${recordingId}`;
-    throw new ArchiveError('INVALID_POSITION', withFields`${requested} ${text}`);
+    throw new ArchiveError('INVALID_POSITION', withFields`${requestedText} ${text}`);
   }
   // A replay may start at the end of a live recording, but not at the end of a stopped one. FROM_START always passes
   // this check, so it is the only way to replay an empty stopped recording.
@@ -57,7 +57,7 @@ export function replayRange(
   }
   if (isAtOrAfterStop || replayPosition > endPosition) {
     const text = withFields`must be less than the limit position=${isAtOrAfterStop ? stopPosition : endPosition} for recording ${recordingId}`;
-    throw new ArchiveError('INVALID_POSITION', withFields`${requested} ${text}`);
+    throw new ArchiveError('INVALID_POSITION', withFields`${requestedText} ${text}`);
   }
   if (length === REPLAY_ALL_AND_STOP && endPosition === replayPosition) {
     const text = withFields`when replaying and stopping the replay length must be non-zero, recordingId=${recordingId}`;
@@ -70,6 +70,9 @@ export function replayRange(
       withFields`replay length must be positive: ${details} for recording ${recordingId}`,
     );
   }
-  const lastPosition = isLive && length !== REPLAY_ALL_AND_STOP ? NO_LIMIT : endPosition;
-  return { replayPosition, replayLimit: length < 0 ? lastPosition : Math.min(replayPosition + length, lastPosition) };
+  const maxReplayLimit = isLive && length !== REPLAY_ALL_AND_STOP ? NO_LIMIT : endPosition;
+  return {
+    replayPosition,
+    replayLimit: length < 0 ? maxReplayLimit : Math.min(replayPosition + length, maxReplayLimit),
+  };
 }

@@ -43,21 +43,25 @@ export function checkTruncate(recording: RecordingDescriptor, position: number):
  * @param endPosition how far the recording has been written.
  * @throws ArchiveError GENERIC.
  */
-export function checkNewStart(recording: RecordingDescriptor, newStartPosition: number, endPosition: number): void {
+export function checkNewStartPosition(
+  recording: RecordingDescriptor,
+  newStartPosition: number,
+  endPosition: number,
+): void {
   const { startPosition, segmentFileLength } = recording;
-  const firstPosition = segmentBasePosition(recording, startPosition) + segmentFileLength;
-  const lastPosition = segmentBasePosition(recording, endPosition);
+  const lowerBound = segmentBasePosition(recording, startPosition) + segmentFileLength;
+  const upperBound = segmentBasePosition(recording, endPosition);
   const basePosition = segmentBasePosition(recording, newStartPosition);
-  const start = withFields`newStartPosition=${newStartPosition}`;
+  const newStartText = withFields`newStartPosition=${newStartPosition}`;
   if (newStartPosition !== basePosition) {
-    throw new ArchiveError('GENERIC', withFields`invalid segment start: ${start}`);
+    throw new ArchiveError('GENERIC', withFields`invalid segment start: ${newStartText}`);
   }
-  if (newStartPosition < firstPosition) {
-    throw new ArchiveError('GENERIC', withFields`invalid detach: ${start} lowerBound=${firstPosition}`);
+  if (newStartPosition < lowerBound) {
+    throw new ArchiveError('GENERIC', withFields`invalid detach: ${newStartText} lowerBound=${lowerBound}`);
   }
-  if (newStartPosition > lastPosition) {
-    const details = withFields`upperBound=${lastPosition}`;
-    throw new ArchiveError('GENERIC', withFields`invalid detach: in use, ${start} ${details}`);
+  if (newStartPosition > upperBound) {
+    const details = withFields`upperBound=${upperBound}`;
+    throw new ArchiveError('GENERIC', withFields`invalid detach: in use, ${newStartText} ${details}`);
   }
 }
 
@@ -71,21 +75,21 @@ export function checkMigration(source: RecordingDescriptor, destination: Recordi
   if (source.stopPosition === NULL_POSITION) {
     throw new ArchiveError('GENERIC', `recording ${source.recordingId} is still active`);
   }
-  const difference = (Object.keys(MATCHING_FIELDS) as (keyof typeof MATCHING_FIELDS)[]).find(
+  const mismatchedField = (Object.keys(MATCHING_FIELDS) as (keyof typeof MATCHING_FIELDS)[]).find(
     (name) => source[name] !== destination[name],
   );
-  if (difference !== undefined) {
-    const name = MATCHING_FIELDS[difference];
-    const values = `src${name}=${source[difference]} dst${name}=${destination[difference]}`;
+  if (mismatchedField !== undefined) {
+    const name = MATCHING_FIELDS[mismatchedField];
+    const values = `src${name}=${source[mismatchedField]} dst${name}=${destination[mismatchedField]}`;
     throw new ArchiveError('GENERIC', `invalid migrate: ${values}`);
   }
-  const isBefore = source.stopPosition === destination.startPosition;
-  if (!isBefore && source.startPosition !== destination.stopPosition) {
+  const isSourceBeforeDestination = source.stopPosition === destination.startPosition;
+  if (!isSourceBeforeDestination && source.startPosition !== destination.stopPosition) {
     const src = withFields`srcStartPosition=${source.startPosition} srcStopPosition=${source.stopPosition}`;
     const dst = withFields`dstStartPosition=${destination.startPosition} dstStopPosition=${destination.stopPosition}`;
     throw new ArchiveError('GENERIC', withFields`invalid migrate: src and dst are not contiguous ${src} ${dst}`);
   }
-  const joinPosition = isBefore ? source.stopPosition : source.startPosition;
+  const joinPosition = isSourceBeforeDestination ? source.stopPosition : source.startPosition;
   for (const [label, recording] of Object.entries({ src: source, dst: destination })) {
     if (segmentBasePosition(recording, joinPosition) !== joinPosition) {
       const problem = `join position is not on segment boundary of ${label} recording`;

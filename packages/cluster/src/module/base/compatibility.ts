@@ -11,7 +11,7 @@ import { enumNames } from '../../protocol/enum-names.ts';
 export type EntryFormat = Pick<ConsensusModuleConfig, 'appVersion' | 'appVersionValidator' | 'timeUnit'>;
 
 /** The application version and time unit, as encoded in a log entry, a snapshot or a message. */
-interface FoundFormat {
+interface EncodedFormat {
   readonly appVersion: number;
   readonly timeUnit: number;
 }
@@ -19,7 +19,10 @@ interface FoundFormat {
 const timeUnitName = enumNames(ClusterTimeUnit);
 
 /** Describes how the time unit or application version is incompatible, or returns undefined. */
-export function formatDifference(local: EntryFormat, { appVersion, timeUnit }: FoundFormat): MessageText | undefined {
+export function describeIncompatibility(
+  local: EntryFormat,
+  { appVersion, timeUnit }: EncodedFormat,
+): MessageText | undefined {
   if (timeUnit !== ClusterTimeUnit[local.timeUnit]) {
     return withFields`an incompatible time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${local.timeUnit}`;
   }
@@ -30,9 +33,9 @@ export function formatDifference(local: EntryFormat, { appVersion, timeUnit }: F
 }
 
 /** @throws AgentTerminationError if this member would misinterpret the log or a snapshot. */
-export function checkCompatible(local: EntryFormat, found: FoundFormat): void {
-  const difference = formatDifference(local, found);
-  if (difference !== undefined) {
-    throw new AgentTerminationError(withFields`the cluster has ${difference}`);
+export function checkCompatible(local: EntryFormat, found: EncodedFormat): void {
+  const incompatibility = describeIncompatibility(local, found);
+  if (incompatibility !== undefined) {
+    throw new AgentTerminationError(withFields`the cluster has ${incompatibility}`);
   }
 }

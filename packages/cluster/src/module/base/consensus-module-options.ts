@@ -7,7 +7,7 @@ import {
   type AuthorisationService,
   DENY_ALL,
 } from '@aeron/client/low-level';
-import { clusterEvents, missingAgentNotices } from '@aeron/codecs/internal';
+import { clusterEvents, missingAgentWarnings } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import {
@@ -19,7 +19,7 @@ import {
   nodePlatform,
   type OptionKinds,
   type Platform,
-  SERVER_DEPENDENCIES,
+  SERVER_DEPENDENCY_KINDS,
   splitOptions,
   standardLogger,
   type ThreadSharing,
@@ -56,8 +56,8 @@ export interface ConsensusModuleDependencies extends ServerDependencies {
   readonly appVersionValidator?: AppVersionValidator;
 }
 
-const DEPENDENCIES: OptionKinds<ConsensusModuleDependencies> = {
-  ...SERVER_DEPENDENCIES,
+const DEPENDENCY_VALIDATORS: OptionKinds<ConsensusModuleDependencies> = {
+  ...SERVER_DEPENDENCY_KINDS,
   callingThread: Expect.oneOf('cooperative', 'owner', 'invoked'),
   authenticator: ExpectObject.authenticator,
   authorisationService: ExpectObject.authorisationService,
@@ -104,7 +104,7 @@ const AUTHORISATION_SERVICES: ReadonlyMap<string, AuthorisationService> = new Ma
 
 /** Resolves the options. @throws ConfigurationError that lists all invalid settings. */
 export async function planConsensusModule(options: ConsensusModuleOptions): Promise<ConsensusModulePlan> {
-  const { settings } = splitOptions(options, consensusModuleSettings, DEPENDENCIES);
+  const { settings } = splitOptions(options, consensusModuleSettings, DEPENDENCY_VALIDATORS);
   const {
     logger: target = standardLogger({ logLevel: 'info' }),
     callingThread = 'cooperative',
@@ -122,7 +122,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
   const logger = new ComponentLogger('consensus', target, platform.clock);
   for (const text of [
     ...ignoredSettingNotices(consensusModuleSettings, config),
-    ...missingAgentNotices(clusterEvents, { environment, properties }, platform),
+    ...missingAgentWarnings(clusterEvents, { environment, properties }, platform),
   ]) {
     logger.log('SETTING_NOT_APPLIED', text);
   }

@@ -22,18 +22,18 @@ const ACTIONS: Readonly<Record<ControlAction, number>> = {
 
 export const CLUSTER_TOGGLE = { INACTIVE, NEUTRAL, ...ACTIONS };
 
-const NAMES: ReadonlyMap<number, ControlAction> = new Map(
+const ACTIONS_BY_VALUE: ReadonlyMap<number, ControlAction> = new Map(
   Object.entries(ACTIONS).map(([name, value]) => [value, name as ControlAction]),
 );
 
 export class ControlToggle {
   readonly #counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>;
 
-  #isHeld = false;
+  #isSnapshotInProgress = false;
   /**
    * The current request, if `takeOperatorRequest` must skip it: it was already returned, or the member made it itself.
    */
-  #seenAction: ControlAction | undefined;
+  #alreadyTakenAction: ControlAction | undefined;
 
   constructor(counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>) {
     this.#counter = counter;
@@ -41,20 +41,20 @@ export class ControlToggle {
 
   /** The requested action, if any. It remains set until `reset`. */
   get requested(): ControlAction | undefined {
-    return this.#isHeld ? undefined : NAMES.get(this.#counter.get());
+    return this.#isSnapshotInProgress ? undefined : ACTIONS_BY_VALUE.get(this.#counter.get());
   }
 
   /** Returns the action that a tool has requested. Each request is returned only once. */
   takeOperatorRequest(): ControlAction | undefined {
-    const action = this.requested === this.#seenAction ? undefined : this.requested;
-    this.#seenAction = action ?? this.#seenAction;
+    const action = this.requested === this.#alreadyTakenAction ? undefined : this.requested;
+    this.#alreadyTakenAction = action ?? this.#alreadyTakenAction;
     return action;
   }
 
   /** Readies the counter for the next request. Call it on becoming the leader, and when a request is done. */
   reset(): void {
-    if (!this.#isHeld) {
-      this.#seenAction = undefined;
+    if (!this.#isSnapshotInProgress) {
+      this.#alreadyTakenAction = undefined;
       this.#counter.set(NEUTRAL);
     }
   }
@@ -63,26 +63,26 @@ export class ControlToggle {
    * Keeps a snapshot request in the counter until `release`, so that tools see when the snapshot actually completes.
    */
   hold(): void {
-    this.#isHeld = this.#counter.get() === ACTIONS.SNAPSHOT;
+    this.#isSnapshotInProgress = this.#counter.get() === ACTIONS.SNAPSHOT;
   }
 
   release(): void {
-    if (this.#isHeld) {
-      this.#isHeld = false;
+    if (this.#isSnapshotInProgress) {
+      this.#isSnapshotInProgress = false;
       this.reset();
     }
   }
 
   /** Makes the counter reject requests. Call it when the member is no longer the leader. */
   deactivate(): void {
-    this.#isHeld = false;
+    this.#isSnapshotInProgress = false;
     this.#counter.set(INACTIVE);
   }
 
   /** Requests an action as a tool would. @returns false if the member is not the leader, or is busy. */
   tryRequest(action: ControlAction): boolean {
     const isAccepted = this.#counter.compareAndSet(NEUTRAL, ACTIONS[action]);
-    this.#seenAction = isAccepted ? action : this.#seenAction;
+    this.#alreadyTakenAction = isAccepted ? action : this.#alreadyTakenAction;
     return isAccepted;
   }
 }

@@ -43,7 +43,7 @@ export class CurrentMembership {
    * The ids of the members that count for a quorum during a repair: the other voters and this member. Even a standby
    * counts itself, because it may have been promoted, and may have voted, before it lost its disk.
    */
-  get repairIds(): readonly number[] {
+  get repairQuorumMemberIds(): readonly number[] {
     return [...this.voters.otherIds, this.memberId].sort((left, right) => left - right);
   }
 

@@ -33,8 +33,8 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import {
   BASELINE_POSITION,
   declaredVersions,
-  requireReadable,
-  requireReplayable,
+  requireReadableSnapshot,
+  requireReplayableLog,
   type SnapshotVersions,
 } from '../../config/snapshot-versions.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -48,7 +48,7 @@ import { isForeignMessage } from './consensus-module-extension.ts';
 import type { MarkerRequests } from './marker-requests.ts';
 import type { ServiceLog } from './service-link.ts';
 
-const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
+const NO_IMAGE_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 const closeReasonName = enumNames(CloseReason);
 
 interface ExtensionHostDependencies {
@@ -67,7 +67,7 @@ export class ExtensionHost {
   readonly #extension: ConsensusModuleExtension;
   readonly #dependencies: ExtensionHostDependencies;
   #subscription: PendingResource<Subscription> | undefined;
-  #ownLog: Image | undefined;
+  #leaderLogImage: Image | undefined;
   #archive: AeronArchive | undefined;
   /** The log position of a pending snapshot or termination. It is acknowledged once the extension has read up to it. */
   #ackPosition: number | undefined;
@@ -85,7 +85,7 @@ export class ExtensionHost {
         ),
       NewLeadershipTermEvent: ({ leadershipTermId }) =>
         requireSyncResult('onNewLeadershipTerm', extension.onNewLeadershipTerm?.(leadershipTermId)),
-      MinReaderMarker: (marker) => requireReplayable(marker, dependencies.config, dependencies.logger),
+      MinReaderMarker: (marker) => requireReplayableLog(marker, dependencies.config, dependencies.logger),
       ClusterActionRequest: ({ action, flags }, position) => {
         if (action === ClusterAction.SNAPSHOT && flags === 0) {
           this.#ackPosition = position;
@@ -128,7 +128,7 @@ export class ExtensionHost {
 
   /** @throws AeronError CLUSTER_APP_VERSION if the snapshot is too new for the extension. */
   onSnapshotLoaded(messages: readonly Buffer[], versions: SnapshotVersions): void {
-    requireReadable(versions, this.#dependencies.config, this.#dependencies.logger);
+    requireReadableSnapshot(versions, this.#dependencies.config, this.#dependencies.logger);
     this.#snapshot = Object.assign([...messages], { version: formatVersion(versions.appVersion) });
   }
 
@@ -143,7 +143,7 @@ export class ExtensionHost {
   *join({ role, channel, streamId, sessionId, position }: ServiceLog): Task<void> {
     if (role === 'LEADER') {
       const { aeron, platform } = this.#dependencies;
-      const pending = addSubscription(aeron, losslessChannel(channel), streamId, NO_HANDLERS);
+      const pending = addSubscription(aeron, losslessChannel(channel), streamId, NO_IMAGE_HANDLERS);
       this.#subscription = pending;
       const image = yield* until('JOIN_EXTENSION', () =>
         pending.poll(platform.clock.nanoTime())?.imageBySessionId(sessionId),
@@ -152,7 +152,7 @@ export class ExtensionHost {
         image.joinPosition === position,
         `the log advanced unexpectedly: joinPosition=${image.joinPosition} expected=${position}`,
       );
-      this.#ownLog = image;
+      this.#leaderLogImage = image;
     }
   }
 
@@ -163,17 +163,17 @@ export class ExtensionHost {
     } else if (effect.type === 'terminateServices') {
       this.#ackPosition = effect.logPosition;
     } else if (effect.type === 'closeLog') {
-      while (this.#readOwnLog(effect.commitPosition) > 0) {
+      while (this.#pollLeaderLog(effect.commitPosition) > 0) {
         // The rest of the committed log must be read now, because the next log begins at the commit position.
       }
-      const position = this.#ownLog?.position ?? effect.commitPosition;
+      const position = this.#leaderLogImage?.position ?? effect.commitPosition;
       assert(
         position === effect.commitPosition,
         `the extension lost the log image: position=${position} commitPosition=${effect.commitPosition}`,
       );
       this.#subscription?.cancel();
       this.#subscription = undefined;
-      this.#ownLog = undefined;
+      this.#leaderLogImage = undefined;
       requireSyncResult('onPrepareForNewLeadership', this.#extension.onPrepareForNewLeadership?.());
     }
   }
@@ -193,16 +193,16 @@ export class ExtensionHost {
 
   /** One duty cycle. @returns the work count. */
   work(nowNs: number, view: ConsensusView, submit: (input: Input) => void): number {
-    const fragments = this.#readOwnLog(view.commitPosition);
+    const fragments = this.#pollLeaderLog(view.commitPosition);
     const logPosition = this.#ackPosition;
-    if (logPosition !== undefined && (this.#ownLog?.position ?? view.commitPosition) >= logPosition) {
+    if (logPosition !== undefined && (this.#leaderLogImage?.position ?? view.commitPosition) >= logPosition) {
       this.#ackPosition = undefined;
       submit({ type: 'servicesAcknowledged', logPosition, snapshotRecordingIds: [] });
     }
     try {
-      const consensusCount =
+      const consensusWorkCount =
         view.electionState === 'CLOSED' ? workCountOf('consensusWork', this.#extension.consensusWork?.(nowNs)) : 0;
-      return fragments + consensusCount + workCountOf('doWork', this.#extension.doWork?.(nowNs));
+      return fragments + consensusWorkCount + workCountOf('doWork', this.#extension.doWork?.(nowNs));
     } catch (error) {
       throw extensionError(error);
     }
@@ -239,9 +239,13 @@ export class ExtensionHost {
     }
   }
 
-  #readOwnLog(commitPosition: number): number {
+  #pollLeaderLog(commitPosition: number): number {
     return (
-      this.#ownLog?.boundedPoll(this.onLogFragment, commitPosition, this.#dependencies.config.logFragmentLimit) ?? 0
+      this.#leaderLogImage?.boundedPoll(
+        this.onLogFragment,
+        commitPosition,
+        this.#dependencies.config.logFragmentLimit,
+      ) ?? 0
     );
   }
 }

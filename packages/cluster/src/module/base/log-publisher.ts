@@ -22,7 +22,7 @@ import { type ClusterMessageFields, MessageWriter } from '../../protocol/message
 import { SessionBatch } from '../../protocol/session-batch.ts';
 import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 
-const ATTEMPTS = 3;
+const MAX_OFFER_ATTEMPTS = 3;
 
 export interface NewTermEntry {
   readonly leadershipTermId: number;
@@ -64,7 +64,7 @@ export class LogPublisher {
     header.clusterSessionId = ids.clusterSessionId;
     header.timestamp = ids.timestamp;
     let result = ADMIN_ACTION;
-    for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
+    for (let attempt = 0; result === ADMIN_ACTION && attempt < MAX_OFFER_ATTEMPTS; attempt++) {
       result = publication.offer(this.#headerBuffer, 0, SESSION_HEADER_LENGTH, payload, offset, length);
     }
     return this.#onResult(result);
@@ -154,7 +154,7 @@ export class LogPublisher {
   /** Claims space for an entry. @returns the entry's end position, which some entry types store as a field. */
   #tryClaim(length: number): number | undefined {
     let result = ADMIN_ACTION;
-    for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
+    for (let attempt = 0; result === ADMIN_ACTION && attempt < MAX_OFFER_ATTEMPTS; attempt++) {
       result = this.publication?.tryClaim(length, this.#claim) ?? 0;
     }
     this.eventCount += Number(result > 0);
@@ -163,7 +163,7 @@ export class LogPublisher {
 
   #offer(length: number, bytes: AtomicBuffer | Uint8Array = this.#writer.buffer): number | undefined {
     let result = ADMIN_ACTION;
-    for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
+    for (let attempt = 0; result === ADMIN_ACTION && attempt < MAX_OFFER_ATTEMPTS; attempt++) {
       result = this.publication?.offer(bytes, 0, length) ?? 0;
     }
     this.eventCount += Number(result > 0);
@@ -173,7 +173,7 @@ export class LogPublisher {
   /** Records the result of an append. A closed publication counts as back pressure; `LogMonitor` detects it. */
   #onResult(result: number): number | undefined {
     if (result === MAX_POSITION_EXCEEDED) {
-      throwUnusable();
+      throwMaxPositionExceeded();
     }
     if (result <= 0) {
       return undefined;
@@ -185,7 +185,7 @@ export class LogPublisher {
 }
 
 /** @cold */
-function throwUnusable(): never {
+function throwMaxPositionExceeded(): never {
   throw new AeronError(
     'MAX_POSITION_EXCEEDED',
     'the log reached its maximum position. To start a new log from the newest snapshot (this discards all later entries), ' +

@@ -4,7 +4,7 @@
  * log. See docs/internals/recovery.md#rollback.
  */
 import type { MinReaderMarkerFields } from '@aeron/codecs/internal-cluster';
-import { BASELINE_POSITION, FIRST_VERSION } from '../../config/snapshot-versions.ts';
+import { BASELINE_POSITION, DEFAULT_APP_VERSION } from '../../config/snapshot-versions.ts';
 
 export interface MarkerLog {
   /** The oldest app version among the members, or 0 while the version of a member is unknown. */
@@ -24,14 +24,14 @@ export class MarkerRequests {
    */
   readonly #baselines = new Map<number, MinReaderMarkerFields>();
   /** The markers to append in the current term. */
-  #requests: MinReaderMarkerFields[] = [];
+  #pendingMarkers: MinReaderMarkerFields[] = [];
   #leadershipTermId: number | undefined;
   /** The log position after the last marker of the current term. */
-  #endPosition = 0;
+  #lastMarkerEndPosition = 0;
 
   add(marker: MinReaderMarkerFields): void {
     if (marker.logPosition !== BASELINE_POSITION) {
-      this.#requests.push(marker);
+      this.#pendingMarkers.push(marker);
       return;
     }
     this.#baselines.set(marker.serviceId, marker);
@@ -42,14 +42,14 @@ export class MarkerRequests {
   poll(leadershipTermId: number, log: MarkerLog): number {
     this.#enterTerm(leadershipTermId);
     let count = 0;
-    for (let index = 0; index < this.#requests.length; index++) {
-      const marker = this.#requests[index] as MinReaderMarkerFields;
+    for (let index = 0; index < this.#pendingMarkers.length; index++) {
+      const marker = this.#pendingMarkers[index] as MinReaderMarkerFields;
       // A service repeats its request in each term, so requests of earlier terms are dropped.
       const isStale = marker.leadershipTermId !== leadershipTermId;
-      const endPosition = !isStale && isDue(marker, log.oldestAppVersion()) ? log.append(marker) : undefined;
+      const endPosition = !isStale && canAppendMarker(marker, log.oldestAppVersion()) ? log.append(marker) : undefined;
       if (isStale || endPosition !== undefined) {
-        this.#requests.splice(index--, 1);
-        this.#endPosition = endPosition ?? this.#endPosition;
+        this.#pendingMarkers.splice(index--, 1);
+        this.#lastMarkerEndPosition = endPosition ?? this.#lastMarkerEndPosition;
         count += isStale ? 0 : 1;
       }
     }
@@ -57,26 +57,29 @@ export class MarkerRequests {
   }
 
   /** Whether the leader has a marker that is ready to append, or appended but not committed yet. */
-  hasUncommitted({ leadershipTermId, commitPosition }: LeaderState, oldestAppVersion: number): boolean {
+  hasUncommittedMarker({ leadershipTermId, commitPosition }: LeaderState, oldestAppVersion: number): boolean {
     this.#enterTerm(leadershipTermId);
-    return this.#endPosition > commitPosition || this.#requests.some((marker) => isDue(marker, oldestAppVersion));
+    return (
+      this.#lastMarkerEndPosition > commitPosition ||
+      this.#pendingMarkers.some((marker) => canAppendMarker(marker, oldestAppVersion))
+    );
   }
 
   /** Queues the baseline markers again in each new term, because an election may truncate an uncommitted marker. */
   #enterTerm(leadershipTermId: number): void {
     if (leadershipTermId !== this.#leadershipTermId) {
       const baselines = [...this.#baselines.values()].filter(
-        ({ minReaderVersion }) => minReaderVersion > FIRST_VERSION,
+        ({ minReaderVersion }) => minReaderVersion > DEFAULT_APP_VERSION,
       );
-      const rises = this.#requests.filter(({ logPosition }) => logPosition !== BASELINE_POSITION);
-      this.#requests = [...baselines.map((marker) => ({ ...marker, leadershipTermId })), ...rises];
+      const nonBaselineMarkers = this.#pendingMarkers.filter(({ logPosition }) => logPosition !== BASELINE_POSITION);
+      this.#pendingMarkers = [...baselines.map((marker) => ({ ...marker, leadershipTermId })), ...nonBaselineMarkers];
       this.#leadershipTermId = leadershipTermId;
-      this.#endPosition = 0;
+      this.#lastMarkerEndPosition = 0;
     }
   }
 }
 
 /** A baseline marker must wait until a rolling upgrade is complete, because it stops members with an older version. */
-function isDue({ logPosition, minReaderVersion }: MinReaderMarkerFields, oldestAppVersion: number): boolean {
+function canAppendMarker({ logPosition, minReaderVersion }: MinReaderMarkerFields, oldestAppVersion: number): boolean {
   return logPosition !== BASELINE_POSITION || oldestAppVersion >= minReaderVersion;
 }

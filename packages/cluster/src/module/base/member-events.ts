@@ -91,7 +91,7 @@ interface RuleEventDependencies extends EventOrigin {
 }
 
 /** Logs what the consensus rules decide. The rules themselves don't depend on the event log. */
-export class RuleEvents {
+export class ConsensusEventLogger {
   readonly #dependencies: RuleEventDependencies;
   readonly #view: ConsensusView;
   #role: Role = 'FOLLOWER';
@@ -105,7 +105,7 @@ export class RuleEvents {
   constructor(dependencies: RuleEventDependencies, view: ConsensusView) {
     this.#dependencies = dependencies;
     this.#view = view;
-    logEvent(dependencies, 'NEW_ELECTION', { ...this.#positions(), reason: 'node started' });
+    logEvent(dependencies, 'NEW_ELECTION', { ...this.#termAndPositionFields(), reason: 'node started' });
   }
 
   onMessage(message: MemberMessage): void {
@@ -120,7 +120,7 @@ export class RuleEvents {
     const dependencies = this.#dependencies;
     switch (effect.type) {
       case 'electionStarted':
-        logEvent(dependencies, 'NEW_ELECTION', { ...this.#positions(), reason: plainText(effect.reason) });
+        logEvent(dependencies, 'NEW_ELECTION', { ...this.#termAndPositionFields(), reason: plainText(effect.reason) });
         break;
       case 'electionStateChanged':
         this.#onElectionState(effect);
@@ -131,7 +131,7 @@ export class RuleEvents {
       case 'closeLog':
         if (effect.truncatePosition !== NULL_VALUE) {
           logEvent(dependencies, 'TRUNCATE_LOG_ENTRY', {
-            ...this.#positions(),
+            ...this.#termAndPositionFields(),
             state: this.#state,
             commitPosition: effect.commitPosition,
             oldPosition: dependencies.recording.position,
@@ -148,7 +148,7 @@ export class RuleEvents {
     const { leaderMemberId, role } = this.#view;
     this.#state = to;
     logEvent(this.#dependencies, 'ELECTION_STATE_CHANGE', {
-      ...this.#positions(),
+      ...this.#termAndPositionFields(),
       oldState: from,
       newState: to,
       leaderId: leaderMemberId,
@@ -161,7 +161,7 @@ export class RuleEvents {
     }
   }
 
-  #positions() {
+  #termAndPositionFields() {
     const { memberFiles, recording } = this.#dependencies;
     return {
       candidateTermId: memberFiles.candidateTermId,

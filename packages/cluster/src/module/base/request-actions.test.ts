@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
-import { mayRequest } from './request-actions.ts';
+import { isRequestAuthorised } from './request-actions.ts';
 
 const { AdminRequest, BackupQuery } = CLUSTER_SCHEMA.messages;
 const isSnapshot = (actionId: number, type: unknown) =>
@@ -18,5 +18,5 @@ it.each<[string, typeof isSnapshot, string[]]>([
 ])('a policy for Java Aeron that %s lets no client change the members by accident', (_, allows, expected) => {
   const service = { isAuthorised: (_protocolId: number, actionId: number, type: unknown) => allows(actionId, type) };
   const names = ['AdminRequest', 'MemberRequest', 'MemberJoinRequest'] as const;
-  expect(names.filter((name) => mayRequest(service, name, new Uint8Array(0)))).toEqual(expected);
+  expect(names.filter((name) => isRequestAuthorised(service, name, new Uint8Array(0)))).toEqual(expected);
 });

@@ -20,7 +20,7 @@ export interface ServiceAck {
 }
 
 /** An acknowledgement that all services have sent. */
-export interface CommonAck {
+export interface AllServicesAck {
   readonly logPosition: number;
   /** Indexed by service id. */
   readonly relevantIds: readonly number[];
@@ -34,7 +34,7 @@ export interface WrittenSnapshot {
 }
 
 /** The number of written snapshots retained per service. A service is at most two snapshots ahead of another. */
-const KEPT_SNAPSHOTS = 4;
+const MAX_SNAPSHOTS_PER_SERVICE = 4;
 
 export class ServiceAcks {
   /** For each service, the last snapshots that it has written in the background, oldest first. */
@@ -58,7 +58,7 @@ export class ServiceAcks {
       const details = withFields`serviceId=${snapshot.serviceId} serviceCount=${this.#writtenSnapshots.length}`;
       throw new AgentTerminationError(withFields`an unknown service wrote a snapshot: ${details}`);
     }
-    if (written.push(snapshot) > KEPT_SNAPSHOTS) {
+    if (written.push(snapshot) > MAX_SNAPSHOTS_PER_SERVICE) {
       written.shift();
     }
   }
@@ -92,7 +92,7 @@ export class ServiceAcks {
   /**
    * Takes the next acknowledgement once all services have sent it. @throws AgentTerminationError if positions differ.
    */
-  take(): CommonAck | undefined {
+  take(): AllServicesAck | undefined {
     let ack = this.#takeNext();
     while (ack !== undefined && this.#abandonedCount > 0) {
       this.#abandonedCount--;
@@ -101,7 +101,7 @@ export class ServiceAcks {
     return ack;
   }
 
-  #takeNext(): CommonAck | undefined {
+  #takeNext(): AllServicesAck | undefined {
     if (this.#queues[0]?.length === 0) {
       return undefined; // the common case, which allocates nothing
     }
@@ -111,9 +111,12 @@ export class ServiceAcks {
     if (first === undefined || acks.length < heads.length) {
       return undefined;
     }
-    const other = acks.find(({ logPosition }) => logPosition !== first.logPosition);
-    if (other !== undefined) {
-      throw invalidAckError(other, withFields`service ${first.serviceId} is at logPosition=${first.logPosition}`);
+    const mismatchedAck = acks.find(({ logPosition }) => logPosition !== first.logPosition);
+    if (mismatchedAck !== undefined) {
+      throw invalidAckError(
+        mismatchedAck,
+        withFields`service ${first.serviceId} is at logPosition=${first.logPosition}`,
+      );
     }
     for (const queue of this.#queues) {
       queue.shift();

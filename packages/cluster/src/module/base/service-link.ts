@@ -76,7 +76,7 @@ export class ServiceLink {
   /** The service's capabilities. With several services, both stay false, because a client message names no service. */
   capabilities = { validates: false, hasTypedCalls: false };
   /** The recent duration of each kind of typed call, in ns. */
-  readonly callCosts = new Map<number, number>();
+  readonly callDurationsNs = new Map<number, number>();
   /**
    * By service id, the log position of the oldest file that the service deleted, but that stays on disk until
    * `ReleaseFiles`.
@@ -96,9 +96,9 @@ export class ServiceLink {
   );
   /** The messages that `post` has queued and that have not been sent yet, in order. */
   readonly #offerQueue: (() => boolean)[] = [];
-  readonly #queryServiceIds = new Set<number>();
-  readonly #readerServiceIds = new Set<number>();
-  readonly #costServiceIds = new Set<number>();
+  readonly #idsAcceptingQueries = new Set<number>();
+  readonly #idsAcceptingReaders = new Set<number>();
+  readonly #idsReportingCosts = new Set<number>();
   readonly #serviceCount: number;
 
   private constructor(publication: ExclusivePublication, subscription: Subscription, serviceCount: number) {
@@ -132,14 +132,14 @@ export class ServiceLink {
         ...handlers,
         AcceptQueries: ({ serviceId, servesClients, servesReaders }) => {
           if (servesClients) {
-            this.#queryServiceIds.add(serviceId);
+            this.#idsAcceptingQueries.add(serviceId);
           }
           if (servesReaders) {
-            this.#readerServiceIds.add(serviceId);
+            this.#idsAcceptingReaders.add(serviceId);
           }
         },
         AcceptAdmission: ({ serviceId, validates, hasTypedCalls }) => {
-          this.reportsCosts = this.#costServiceIds.add(serviceId).size === this.#serviceCount;
+          this.reportsCosts = this.#idsReportingCosts.add(serviceId).size === this.#serviceCount;
           this.capabilities = this.#serviceCount === 1 ? { validates, hasTypedCalls } : this.capabilities;
         },
         RewriteRequest: (request) => void this.rewriteRequests.push(request.toObject()),
@@ -152,7 +152,7 @@ export class ServiceLink {
           }
         },
         ServiceCosts: (costs) => clients?.costListener.onCosts(costs.toObject()),
-        CallCost: ({ kind, durationNs }) => void this.callCosts.set(kind, Math.max(durationNs, 0)),
+        CallCost: ({ kind, durationNs }) => void this.callDurationsNs.set(kind, Math.max(durationNs, 0)),
         ValidationResult: ({ clusterSessionId, queryId, isAdmitted }) =>
           clients?.costListener.onValidated(clusterSessionId, queryId, isAdmitted),
         CloseSession: (request) =>
@@ -181,7 +181,7 @@ export class ServiceLink {
 
   /** Whether all services implement `onQuery`. All of them must, because a query does not name its service. */
   get acceptsQueries(): boolean {
-    return this.#serviceCount > 0 && this.#queryServiceIds.size === this.#serviceCount;
+    return this.#serviceCount > 0 && this.#idsAcceptingQueries.size === this.#serviceCount;
   }
 
   /** Sends a query. @returns false if the stream is back pressured, or messages from `post` are still queued. */
@@ -202,7 +202,7 @@ export class ServiceLink {
 
   /** Whether all services implement `onStandbyQuery`, so that this standby can serve read-only sessions. */
   get acceptsReaders(): boolean {
-    return this.#serviceCount > 0 && this.#readerServiceIds.size === this.#serviceCount;
+    return this.#serviceCount > 0 && this.#idsAcceptingReaders.size === this.#serviceCount;
   }
 
   /** Sends a message for a read-only session. Returns false while messages are queued or the stream is nearly full. */
@@ -234,7 +234,7 @@ export class ServiceLink {
   }
 
   /** Wakes the job whenever a service sends a request. */
-  wakes(job: Job): void {
+  wakeJobOnRequest(job: Job): void {
     this.#subscription.wakeSource.registerJob(job);
   }
 

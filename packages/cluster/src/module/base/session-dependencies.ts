@@ -31,7 +31,7 @@ export interface ClientDependencies extends SessionDependencies {
  * The dependencies of the components that open and close sessions. For read-only sessions, a standby passes its own
  * implementations of `view`, `state` and `publisher`.
  */
-export interface HostDependencies extends Omit<ClientDependencies, 'publisher' | 'state' | 'view'> {
+export interface SessionHostDependencies extends Omit<ClientDependencies, 'publisher' | 'state' | 'view'> {
   readonly view: Pick<ConsensusView, 'commitPosition' | 'isAppending' | 'leaderMemberId' | 'leadershipTermId' | 'role'>;
   readonly state: Pick<ReplicatedState, 'sessions'>;
   readonly publisher: Pick<LogPublisher, 'publication' | 'appendSessionClose' | 'appendSessionOpen'>;
@@ -42,7 +42,7 @@ type SessionEventFields = ClusterMessageFields<'SessionEvent'>;
 
 /** Builds a SessionEvent from `fields`, and adds the fields that are the same in every such event. */
 export function sessionEvent(
-  { config, view }: Pick<HostDependencies, 'config' | 'view'>,
+  { config, view }: Pick<SessionHostDependencies, 'config' | 'view'>,
   fields: Pick<SessionEventFields, 'clusterSessionId' | 'correlationId' | 'code' | 'detail'>,
 ): SessionEventFields {
   return {
@@ -55,7 +55,7 @@ export function sessionEvent(
 }
 
 /** The incarnation id in the string form that clients see. Undefined in a cluster with Java members. */
-export function ownIncarnationId({ memberFiles }: Pick<HostDependencies, 'memberFiles'>): string | undefined {
+export function ownIncarnationId({ memberFiles }: Pick<SessionHostDependencies, 'memberFiles'>): string | undefined {
   const { incarnationId = NO_INCARNATION } = memberFiles.record;
   return incarnationId === NO_INCARNATION ? undefined : incarnationText(incarnationId);
 }
@@ -64,7 +64,7 @@ export function ownIncarnationId({ memberFiles }: Pick<HostDependencies, 'member
  * The string that gives a client the ingress endpoints of the voters, and the incarnation id. A Java client gets only
  * the endpoints, because it can't parse more.
  */
-export function clusterInfo(dependencies: HostDependencies, correlationId: number | bigint): string {
+export function clusterInfo(dependencies: SessionHostDependencies, correlationId: number | bigint): string {
   const endpoints = formatIngressEndpoints(dependencies.membership.votingMembers);
   return isSessionSecret(correlationId) ? withIncarnationId(endpoints, ownIncarnationId(dependencies)) : endpoints;
 }
@@ -72,14 +72,14 @@ export function clusterInfo(dependencies: HostDependencies, correlationId: numbe
 /**
  * The per-peer limits assume at least this many sessions, as even a small cluster must reject or replace many clients.
  */
-const MIN_PLANNED_SESSIONS = 100;
+const PEER_LIMIT_SESSION_BASE = 100;
 
 /**
  * The per-peer limit on images and on concurrent connect requests. It allows two per session, because a client's old
  * connection is still counted for some seconds after it reconnects.
  */
-export function peerLimits({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
-  return 2 * Math.max(peerMaxSessions, MIN_PLANNED_SESSIONS);
+export function peerConnectionLimit({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
+  return 2 * Math.max(peerMaxSessions, PEER_LIMIT_SESSION_BASE);
 }
 
 /** The per-peer session quota: `peerMaxSessions` if set, otherwise a share of min(cluster session limit, 100). */
@@ -87,5 +87,5 @@ export function sessionQuotaBounds({
   peerMaxSessions,
   maxConcurrentSessions,
 }: SessionDependencies['config']): PeerQuotaBounds {
-  return quotaBoundsOf(Math.min(maxConcurrentSessions, MIN_PLANNED_SESSIONS), peerMaxSessions);
+  return quotaBoundsOf(Math.min(maxConcurrentSessions, PEER_LIMIT_SESSION_BASE), peerMaxSessions);
 }

@@ -2,14 +2,14 @@
 import { AeronError, isAeronError, type Task, toError } from '@aeron/core/internal';
 
 /** Receives the result of a task. */
-export interface Outcome<Result> {
+export interface TaskResultHandler<Result> {
   resolve?(result: Result): void;
   reject(error: Error): void;
 }
 
 /** Runs tasks one after the other. */
 export class TaskQueue {
-  readonly #jobs: { readonly task: Task<unknown>; readonly outcome: Outcome<unknown> }[] = [];
+  readonly #jobs: { readonly task: Task<unknown>; readonly outcome: TaskResultHandler<unknown> }[] = [];
   #isClosed = false;
 
   get isClosed(): boolean {
@@ -20,7 +20,7 @@ export class TaskQueue {
     return this.#jobs.length === 0;
   }
 
-  add<Result>(task: Task<Result>, outcome: Outcome<Result>): void {
+  add<Result>(task: Task<Result>, outcome: TaskResultHandler<Result>): void {
     this.#jobs.push({ task, outcome });
     if (this.#isClosed) {
       this.close();

@@ -9,14 +9,14 @@ import type { StartCatchupReplay } from '../../consensus/effects.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { catchupReplayChannel } from './log-channels.ts';
 
-interface Contacts {
+interface MemberContactLookup {
   lastContact(memberId: number): { readonly hasStopped: boolean } | undefined;
 }
 
 export class CatchupReplays {
   readonly #dependencies: ModuleDependencies;
   readonly #archive: ArchiveSession;
-  readonly #inbox: Contacts;
+  readonly #inbox: MemberContactLookup;
   readonly #onFailed: (memberId: number) => void;
   readonly #requests = new Map<number, ArchiveRequest>();
   /**
@@ -27,7 +27,7 @@ export class CatchupReplays {
   /** @param onFailed called when a replay can't start yet, or fails. */
   constructor(
     dependencies: ModuleDependencies,
-    { archive, inbox }: { readonly archive: ArchiveSession; readonly inbox: Contacts },
+    { archive, inbox }: { readonly archive: ArchiveSession; readonly inbox: MemberContactLookup },
     onFailed: (memberId: number) => void,
   ) {
     this.#inbox = inbox;
@@ -42,7 +42,10 @@ export class CatchupReplays {
     log: { readonly recordingId: number; readonly logSessionId: number },
   ): void {
     this.stop(memberId);
-    if (this.#stoppedRequests.get(memberId)?.isDone === false || this.#isDraining(catchupEndpoint, log.logSessionId)) {
+    if (
+      this.#stoppedRequests.get(memberId)?.isDone === false ||
+      this.#hasLingeringReplay(catchupEndpoint, log.logSessionId)
+    ) {
       this.#onFailed(memberId); // the follower retries its request
       return;
     }
@@ -99,7 +102,7 @@ export class CatchupReplays {
    * Whether the driver still has the publication of an earlier replay to this endpoint. All replays of a term use the
    * log's session id, so the driver would reject a second replay to the same endpoint.
    */
-  #isDraining(endpoint: string, sessionId: number): boolean {
+  #hasLingeringReplay(endpoint: string, sessionId: number): boolean {
     const counters = this.#dependencies.aeron.countersReader;
     const labels = readCounters(counters, DRIVER_COUNTERS.SENDER_POSITION.typeId, (id) =>
       readStreamCounterKey(counters.getCounterKey(id))?.sessionId === sessionId

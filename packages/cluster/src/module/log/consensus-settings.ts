@@ -19,7 +19,7 @@ export function consensusSettings(
 ): ConsensusSettings {
   return {
     memberId: config.clusterMemberId,
-    memberIds: membership.repairIds,
+    memberIds: membership.repairQuorumMemberIds,
     appointedLeaderId: config.appointedLeaderId,
     startupCanvassTimeoutMs: config.startupCanvassTimeoutNs / NS_PER_MS,
     restartCanvassTimeoutMs: config.restartCanvassTimeoutNs / NS_PER_MS,

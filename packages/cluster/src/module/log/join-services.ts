@@ -2,12 +2,12 @@
 /** Tells the services to read a log, and waits until all of them have joined it. */
 import { AeronError, type Task, until, withFields } from '@aeron/core/internal';
 import { ROLES } from '../../consensus/states.ts';
-import type { CommonAck, ServiceAcks } from '../base/service-acks.ts';
+import type { AllServicesAck, ServiceAcks } from '../base/service-acks.ts';
 import type { ServiceLog } from '../base/service-link.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
 /** The `maxPosition` of a log whose end is unknown. */
-export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
+export const NO_MAX_POSITION = Number.MAX_SAFE_INTEGER;
 
 /** Makes the services join a log. @throws AeronError if a service acknowledges a different position. */
 export function* joinServices(
@@ -29,15 +29,15 @@ export function* joinServices(
     logChannel: log.channel,
   };
   yield* until('JOIN_SERVICES', () => serviceLink.send('JoinLog', request) || undefined);
-  const { logPosition } = yield* awaitServices(serviceAcks);
+  const { logPosition } = yield* awaitServiceAcks(serviceAcks);
   if (logPosition !== log.position) {
     const details = withFields`logPosition=${logPosition} expected=${log.position}`;
     throw new AeronError('CLUSTER', withFields`the services joined the log at an unexpected position: ${details}`);
   }
 }
 
-export function* awaitServices(serviceAcks: ServiceAcks): Task<CommonAck> {
-  let ack: CommonAck | undefined;
+export function* awaitServiceAcks(serviceAcks: ServiceAcks): Task<AllServicesAck> {
+  let ack: AllServicesAck | undefined;
   serviceAcks.isAwaited = true;
   try {
     ack = yield* until('AWAIT_SERVICES', () => serviceAcks.take());

@@ -5,8 +5,8 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import { assert, type Task, until } from '@aeron/core/internal';
 import type { AppendTermEvent, JoinLogAsLeader, OpenLogPublication } from '../../consensus/effects.ts';
 import type { LogJoined, LogPublicationOpened, TermEventAppended } from '../../consensus/inputs.ts';
-import { joinServices, NO_LIMIT } from './join-services.ts';
-import { hasDestinations, localLogChannel, publicationChannel } from './log-channels.ts';
+import { joinServices, NO_MAX_POSITION } from './join-services.ts';
+import { isMultiDestinationLog, localLogChannel, publicationChannel } from './log-channels.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
 /** Adds the log publication at the position where the log ends, with all other members as its destinations. */
@@ -17,10 +17,10 @@ export function* openLogPublication(
   const { aeron, config, platform, publisher, recording, streams } = dependencies;
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
   const channel = publicationChannel(dependencies, tags, position, recording.format);
-  const pending = addPublication(aeron, channel, config.logStreamId);
+  const pendingPublication = addPublication(aeron, channel, config.logStreamId);
   let isOpen = false;
   try {
-    const publication = yield* until('ADD_LOG_PUBLICATION', () => pending.poll(platform.clock.nanoTime()));
+    const publication = yield* until('ADD_LOG_PUBLICATION', () => pendingPublication.poll(platform.clock.nanoTime()));
     isOpen = true;
     [streams.channelTag] = tags;
     streams.publication = publication;
@@ -30,7 +30,7 @@ export function* openLogPublication(
     return { type: 'logPublicationOpened', logSessionId: publication.sessionId };
   } finally {
     if (!isOpen) {
-      pending.cancel();
+      pendingPublication.cancel();
     }
   }
 }
@@ -38,7 +38,7 @@ export function* openLogPublication(
 /** On a leader, updates the log publication's destinations, because a follower's address can change during a term. */
 export function updateLogDestinations({ config, membership, streams }: LogDependencies): void {
   const { logEndpoints: old, publication } = streams;
-  if (publication === undefined || publication.isClosed || !hasDestinations(config)) {
+  if (publication === undefined || publication.isClosed || !isMultiDestinationLog(config)) {
     return;
   }
   streams.logEndpoints = membership.others.map(({ logEndpoint }) => logEndpoint);
@@ -66,7 +66,7 @@ export function* joinLogAsLeader(
     streamId,
     sessionId,
     position,
-    maxPosition: NO_LIMIT,
+    maxPosition: NO_MAX_POSITION,
     isStartup,
     role: 'LEADER',
   });

@@ -14,13 +14,13 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const RETRY_DELAY_NS = 20_000_000;
 /** How long to retry opening a socket, while the driver may still be closing the previous log's socket on that port. */
-const RETRY_LIMIT_NS = 1_000_000_000;
+const OPEN_RETRY_TIMEOUT_NS = 1_000_000_000;
 
 /**
  * A follower's default `rcv-backlog`: how many unread bytes of the log it may buffer. Services read only committed
  * entries, so without this buffer each commit could advance by at most one receiver window.
  */
-const LOG_BACKLOG = '4m';
+const DEFAULT_RECEIVE_BACKLOG = '4m';
 
 /** The stream parameters of the log. They must be the same for the whole log, on all members. */
 export interface LogFormat {
@@ -35,10 +35,10 @@ export function formatOf({ initialTermId, termBufferLength, mtuLength }: LogForm
 }
 
 /** The channel parameters that make a new cluster's log start at position 0. */
-const FIRST_TERM = { 'init-term-id': '0', 'term-id': '0', 'term-offset': '0' } as const;
+const NEW_LOG_POSITION_PARAMETERS = { 'init-term-id': '0', 'term-id': '0', 'term-offset': '0' } as const;
 
 /** Whether the leader sends to each member separately, and not to a multicast group. */
-export function hasDestinations({ logChannel }: Pick<ConsensusModuleConfig, 'logChannel'>): boolean {
+export function isMultiDestinationLog({ logChannel }: Pick<ConsensusModuleConfig, 'logChannel'>): boolean {
   const uri = ChannelUri.parse(logChannel);
   return uri.isUdp && !uri.containsKey('endpoint');
 }
@@ -61,7 +61,7 @@ export function publicationChannel(
   uri.remove('session-id'); // The driver must choose a random id, which backups use to tell leadership terms apart.
   if (uri.isUdp) {
     uri.put('ssc', String(membership.voters.quorum === 1));
-    if (hasDestinations(config)) {
+    if (isMultiDestinationLog(config)) {
       uri.put('control-mode', 'manual');
       const control = ChannelUri.replacePortWithWildcard(config.member.logEndpoint);
       if (config.enableControlOnLogControl && control !== undefined) {
@@ -70,7 +70,7 @@ export function publicationChannel(
     }
   }
   if (format === undefined) {
-    for (const [key, value] of Object.entries(FIRST_TERM)) {
+    for (const [key, value] of Object.entries(NEW_LOG_POSITION_PARAMETERS)) {
       uri.put(key, value);
     }
   } else {
@@ -105,14 +105,14 @@ export function followerChannel(
       uri.put(key, value);
     }
   }
-  uri.put('rcv-backlog', log.get('rcv-backlog', LOG_BACKLOG));
+  uri.put('rcv-backlog', log.get('rcv-backlog', DEFAULT_RECEIVE_BACKLOG));
   uri.put('alias', 'log-cm');
   return uri.toString();
 }
 
 /** The destination channel on which a follower receives the leader's live log. */
 export function liveDestination(config: ConsensusModuleConfig): string {
-  return hasDestinations(config)
+  return isMultiDestinationLog(config)
     ? ChannelUri.createDestinationUri(config.logChannel, config.member.logEndpoint)
     : config.logChannel;
 }
@@ -151,7 +151,7 @@ export class LogDestinations {
   /** Adds a destination, and waits for its socket. @throws RegistrationError if it can't be opened within a second. */
   *open(subscription: Subscription, channel: string): Task<void> {
     this.#subscription = subscription;
-    const limitNs = this.#clock.nanoTime() + RETRY_LIMIT_NS;
+    const deadlineNs = this.#clock.nanoTime() + OPEN_RETRY_TIMEOUT_NS;
     for (;;) {
       try {
         this.#channels.add(channel);
@@ -160,7 +160,7 @@ export class LogDestinations {
       } catch (error) {
         this.#channels.delete(channel);
         const nowNs = this.#clock.nanoTime();
-        if (nowNs >= limitNs) {
+        if (nowNs >= deadlineNs) {
           throw error;
         }
         yield* until('ADD_LOG_DESTINATION', () => this.#clock.nanoTime() >= nowNs + RETRY_DELAY_NS || undefined);

@@ -13,20 +13,20 @@ import type { LogDependencies } from './log-dependencies.ts';
  * The minimum interval between gap checks. An idle driver updates the receiver position late, which looks like a gap.
  */
 const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
-const LOG_ENDED = 'log disconnected from leader';
+const LOG_DISCONNECTED_REASON = 'log disconnected from leader';
 
 export class LogMonitor {
-  /** When the archive last resumed recording after a stall that `pollLaggingPosition` reported. */
-  lagEndNs: number | undefined;
+  /** When the archive last resumed recording after a stall that `pollStalledPosition` reported. */
+  recordingResumedNs: number | undefined;
   readonly #dependencies: LogDependencies;
   readonly #counterWatch: CounterWatch;
   #recordedPosition = -1;
   #polledPosition: number;
   #publishedPosition = 0;
-  #checkedPosition = -1;
-  #isLagging = false;
-  #statusAtNs: number | undefined;
-  #gapCheckedNs = Number.NEGATIVE_INFINITY;
+  #lastCheckedPosition = -1;
+  #isRecordingStalled = false;
+  #lastStatusNs: number | undefined;
+  #lastGapCheckNs = Number.NEGATIVE_INFINITY;
   /** The position of the gap that the last check found in the image, if any. */
   #gapPosition: number | undefined;
 
@@ -51,9 +51,9 @@ export class LogMonitor {
     if (recordedPosition === this.#recordedPosition && polledPosition === this.#polledPosition) {
       return undefined;
     }
-    if (this.#isLagging && recordedPosition !== this.#checkedPosition) {
-      this.#isLagging = false;
-      this.lagEndNs = this.#dependencies.platform.clock.nanoTime();
+    if (this.#isRecordingStalled && recordedPosition !== this.#lastCheckedPosition) {
+      this.#isRecordingStalled = false;
+      this.recordingResumedNs = this.#dependencies.platform.clock.nanoTime();
     }
     this.#recordedPosition = recordedPosition;
     this.#polledPosition = polledPosition;
@@ -76,8 +76,8 @@ export class LogMonitor {
   ): LocalStatus {
     const { image } = this.#dependencies.reader;
     const { publication } = this.#dependencies.streams;
-    const intervalMs = (nowNs - (this.#statusAtNs ?? nowNs)) / NS_PER_MS;
-    this.#statusAtNs = nowNs;
+    const intervalMs = (nowNs - (this.#lastStatusNs ?? nowNs)) / NS_PER_MS;
+    this.#lastStatusNs = nowNs;
     return {
       type: 'localStatus',
       intervalMs,
@@ -91,18 +91,18 @@ export class LogMonitor {
   /**
    * Returns the recorded position if it has not advanced since the last call, although there is more data to record.
    */
-  pollLaggingPosition(): number | undefined {
+  pollStalledPosition(): number | undefined {
     const { reader, recording, streams } = this.#dependencies;
     const { image } = reader;
     const { position } = recording;
-    if (position !== this.#checkedPosition) {
-      this.#checkedPosition = position;
+    if (position !== this.#lastCheckedPosition) {
+      this.#lastCheckedPosition = position;
       return undefined; // returning early also avoids `image.lag`, which iterates over the frames of the image
     }
     const endPosition = streams.publication?.position ?? (image === undefined ? 0 : image.position + image.lag);
-    this.#isLagging = position < endPosition;
-    this.lagEndNs = undefined;
-    return this.#isLagging ? position : undefined;
+    this.#isRecordingStalled = position < endPosition;
+    this.recordingResumedNs = undefined;
+    return this.#isRecordingStalled ? position : undefined;
   }
 
   /** Makes `poll` report the positions again, because the consensus rules ignore reports during a log operation. */
@@ -116,8 +116,12 @@ export class LogMonitor {
     const { image } = reader;
     if (recording.failure !== undefined) {
       // The end of the stream also stops its recording. That is not a fault of the archive or the disk.
-      const hasEnded = streams.subscription !== undefined && (image?.isClosed || image?.isEndOfStream);
-      return { type: 'logFailed', reason: hasEnded ? LOG_ENDED : recording.failure, isEndOfStream: false };
+      const hasImageEnded = streams.subscription !== undefined && (image?.isClosed || image?.isEndOfStream);
+      return {
+        type: 'logFailed',
+        reason: hasImageEnded ? LOG_DISCONNECTED_REASON : recording.failure,
+        isEndOfStream: false,
+      };
     }
     if (streams.publication?.isClosed === true) {
       return { type: 'logFailed', reason: 'the log publication was closed', isEndOfStream: false };
@@ -132,7 +136,7 @@ export class LogMonitor {
         : undefined;
     }
     const isEndOfStream = image.isEndOfStream && recording.position >= image.endOfStreamPosition;
-    return { type: 'logFailed', reason: LOG_ENDED, isEndOfStream };
+    return { type: 'logFailed', reason: LOG_DISCONNECTED_REASON, isEndOfStream };
   }
 
   close(): void {
@@ -147,9 +151,9 @@ export class LogMonitor {
   #hasPersistentGap(image: Image, nowNs: number, view: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
     const isUnrecoverable =
-      isBeyondRetransmit(view, recording.position, image.termBufferLength) && this.#areReadersWaiting(image, view);
+      isBeyondRetransmit(view, recording.position, image.termBufferLength) && this.#areReadersCaughtUp(image, view);
     const maxWaitNs = isUnrecoverable ? 0 : config.leaderHeartbeatTimeoutNs;
-    if (nowNs - this.#gapCheckedNs < Math.max(maxWaitNs, MIN_GAP_CHECK_INTERVAL_NS)) {
+    if (nowNs - this.#lastGapCheckNs < Math.max(maxWaitNs, MIN_GAP_CHECK_INTERVAL_NS)) {
       return false;
     }
     const [position = 0, highestPosition = 0] = [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM].map(
@@ -160,7 +164,7 @@ export class LogMonitor {
     const hasGap = isUnrecoverable || position < highestPosition;
     const isPersistent = hasGap && position === this.#gapPosition;
     this.#gapPosition = hasGap && !isPersistent ? position : undefined;
-    this.#gapCheckedNs = nowNs;
+    this.#lastGapCheckNs = nowNs;
     return isPersistent;
   }
 
@@ -168,13 +172,13 @@ export class LogMonitor {
    * Whether the archive and the services have read all available data. A catch-up would fail while one of them is
    * blocked.
    */
-  #areReadersWaiting(image: Image, { commitPosition }: ConsensusView): boolean {
+  #areReadersCaughtUp(image: Image, { commitPosition }: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
     const counters = aeron.countersReader;
     const positions = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => {
       const stream = readStreamCounterKey(counters.getCounterKey(id));
-      const readsLog = stream?.sessionId === image.sessionId && stream.streamId === config.logStreamId;
-      return readsLog ? counters.getCounterValue(id) : undefined;
+      const isLogStream = stream?.sessionId === image.sessionId && stream.streamId === config.logStreamId;
+      return isLogStream ? counters.getCounterValue(id) : undefined;
     });
     return Math.min(...positions) >= commitPosition && recording.position >= image.position + image.lag;
   }

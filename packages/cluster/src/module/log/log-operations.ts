@@ -27,20 +27,20 @@ import type {
 } from '../../consensus/inputs.ts';
 import { memberSource, replicate } from '../../recordings/replicate.ts';
 import { logEvent } from '../base/member-events.ts';
-import { joinServices, NO_LIMIT } from './join-services.ts';
+import { joinServices, NO_MAX_POSITION } from './join-services.ts';
 import { appendTermEvent, joinLogAsLeader, openLogPublication } from './leader-log.ts';
 import { catchupDestination, followerChannel, liveDestination } from './log-channels.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
 // The log operations with which a follower receives the leader's log, in the order in which they run.
 
-const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
+const NO_IMAGE_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 /** A replay that has data left sends a heartbeat every 100 ms, so it produces an image within this time. */
 const REPLAY_IMAGE_WAIT_NS = 350_000_000;
 /** How long Java Aeron's driver keeps a finished replay (two ticks of a 1 s timer). That replay produces no image. */
 const REPLAY_LINGER_NS = 2_300_000_000;
 /** Wait for a lingering replay only if the follower was receiving a replay within this time. */
-const REPLAY_RECENT_NS = 10_000_000_000;
+const RECENT_REPLAY_WINDOW_NS = 10_000_000_000;
 const DISCARD_FRAGMENT_LIMIT = 10_000;
 
 /** Copies the log from the archive of the leader. */
@@ -74,8 +74,8 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
   const { config, platform, reader, recording, submit } = dependencies;
   const { logSessionId, position, isCatchup, isStartup } = effect;
   const destination = isCatchup ? catchupDestination(config) : liveDestination(config);
-  const open = effect.awaitsEarlierReplay ? listenAfterEarlierReplay : listen;
-  const subscription = yield* open(dependencies, logSessionId, destination);
+  const openSubscription = effect.awaitsEarlierReplay ? subscribeAfterEarlierReplay : openLogSubscription;
+  const subscription = yield* openSubscription(dependencies, logSessionId, destination);
   if (isCatchup) {
     const catchupEndpoint = yield* until('RESOLVE_CATCHUP_ENDPOINT', () =>
       boundEndpoint(config.member.catchupEndpoint, subscription),
@@ -97,7 +97,7 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
     return subscription.imageBySessionId(logSessionId);
   });
   if (!isCatchup && image.joinPosition > position) {
-    stopListening(dependencies);
+    closeLogSubscription(dependencies);
     return { type: 'liveLogMissed' };
   }
   if (image.joinPosition !== position) {
@@ -120,7 +120,7 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
     streamId,
     sessionId: logSessionId,
     position,
-    maxPosition: NO_LIMIT,
+    maxPosition: NO_MAX_POSITION,
     isStartup,
     role: 'FOLLOWER',
   });
@@ -147,45 +147,52 @@ function checkFormat(image: Image, { format, position }: LogDependencies['record
   }
 }
 
-function* listen(dependencies: LogDependencies, logSessionId: number, destination: string): Task<Subscription> {
+function* openLogSubscription(
+  dependencies: LogDependencies,
+  logSessionId: number,
+  destination: string,
+): Task<Subscription> {
   const subscription = yield* subscribe(dependencies, logSessionId);
   dependencies.streams.subscription = subscription;
   yield* dependencies.streams.destinations.open(subscription, destination);
   return subscription;
 }
 
-function stopListening({ streams }: LogDependencies): void {
+function closeLogSubscription({ streams }: LogDependencies): void {
   streams.destinations.closeAll();
   streams.subscription?.close();
   streams.subscription = undefined;
 }
 
 /**
- * Like `listen`, but first waits until all earlier replays to the destination have ended, and discards their data. All
- * replays of a term use the log's session id, and a stopped replay lingers for some seconds. A Java leader would log
- * errors if it started the next replay during that time.
+ * Like `openLogSubscription`, but first waits until all earlier replays to the destination have ended, and discards
+ * their data. All replays of a term use the log's session id, and a stopped replay lingers for some seconds. A Java
+ * leader would log errors if it started the next replay during that time.
  */
-function* listenAfterEarlierReplay(
+function* subscribeAfterEarlierReplay(
   dependencies: LogDependencies,
   logSessionId: number,
   destination: string,
 ): Task<Subscription> {
   const { clock } = dependencies.platform;
-  const limitNs = clock.nanoTime() + dependencies.config.leaderHeartbeatTimeoutNs;
+  const giveUpAtNs = clock.nanoTime() + dependencies.config.leaderHeartbeatTimeoutNs;
   for (;;) {
-    const subscription = yield* listen(dependencies, logSessionId, destination);
+    const subscription = yield* openLogSubscription(dependencies, logSessionId, destination);
     const startNs = clock.nanoTime();
-    const mayLinger = dependencies.streams.destinations.wasOpenWithin(destination, REPLAY_RECENT_NS);
+    const mayEarlierReplayLinger = dependencies.streams.destinations.wasOpenWithin(
+      destination,
+      RECENT_REPLAY_WINDOW_NS,
+    );
     yield* until('AWAIT_EARLIER_REPLAY', () => {
       subscription.poll(() => undefined, DISCARD_FRAGMENT_LIMIT);
-      const waitNs = mayLinger && subscription.imageCount === 0 ? REPLAY_LINGER_NS : REPLAY_IMAGE_WAIT_NS;
+      const waitNs = mayEarlierReplayLinger && subscription.imageCount === 0 ? REPLAY_LINGER_NS : REPLAY_IMAGE_WAIT_NS;
       return clock.nanoTime() - startNs >= waitNs || undefined;
     });
-    if (subscription.imageCount === 0 || startNs >= limitNs) {
+    if (subscription.imageCount === 0 || startNs >= giveUpAtNs) {
       return subscription;
     }
     // An image outlives its publication, so only a new subscription shows whether the earlier replay is still sending.
-    stopListening(dependencies);
+    closeLogSubscription(dependencies);
   }
 }
 
@@ -195,7 +202,7 @@ function* subscribe({ aeron, config, platform }: LogDependencies, logSessionId: 
     aeron,
     losslessChannel(followerChannel(config, tags, logSessionId)),
     config.logStreamId,
-    NO_HANDLERS,
+    NO_IMAGE_HANDLERS,
   );
   let subscription: Subscription | undefined;
   try {
@@ -293,7 +300,7 @@ function* closeLog(dependencies: LogDependencies, effect: CloseLog): Task<LogClo
   reader.image = undefined;
   streams.publication?.close();
   streams.publication = undefined;
-  stopListening(dependencies);
+  closeLogSubscription(dependencies);
   yield* recording.stop();
   if (truncatePosition >= 0) {
     yield* recording.truncate(truncatePosition);

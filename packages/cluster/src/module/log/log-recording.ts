@@ -14,7 +14,7 @@ export class LogRecording {
   readonly recordingId: number;
   readonly #archive: ArchiveSession;
   /** The active recording session that extends the log's recording, if any. */
-  #extension: Recording | undefined;
+  #activeRecording: Recording | undefined;
   #position: number;
   #format: LogFormat;
   #mayHaveNewFormat = false;
@@ -34,34 +34,34 @@ export class LogRecording {
 
   /** The position up to which the archive has recorded the log. */
   get position(): number {
-    this.#position = Math.max(this.#position, this.#extension?.position ?? 0);
+    this.#position = Math.max(this.#position, this.#activeRecording?.position ?? 0);
     return this.#position;
   }
 
   /** The id of the counter that holds the recorded position. Undefined while the log is not being recorded. */
   get counterId(): number | undefined {
-    return this.#extension?.counterId;
+    return this.#activeRecording?.counterId;
   }
 
   /** The reason why the recording stopped unexpectedly; undefined if it has not. */
   get failure(): string | undefined {
-    const failure = this.#extension?.failure;
+    const failure = this.#activeRecording?.failure;
     return failure && `failed to record the log: ${failure.message}`;
   }
 
   /** Extends the recording, and returns once it is active. */
   *start(source: RecordingSource): Task<void> {
-    this.#extension = new Recording(this.#archive, source, this.recordingId);
-    yield* this.#extension.started();
+    this.#activeRecording = new Recording(this.#archive, source, this.recordingId);
+    yield* this.#activeRecording.started();
   }
 
   /** Stops recording, and completes when nothing writes to the recording any more. */
   *stop(): Task<void> {
-    if (this.#extension !== undefined) {
-      yield* this.#extension.stopped();
+    if (this.#activeRecording !== undefined) {
+      yield* this.#activeRecording.stopped();
     }
     yield* this.refresh();
-    this.#extension = undefined;
+    this.#activeRecording = undefined;
   }
 
   /** Truncates the recording at `position`. Call it only while recording is stopped. */

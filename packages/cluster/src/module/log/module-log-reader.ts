@@ -40,25 +40,25 @@ export class ModuleLogReader {
   readonly #onFragment: ControlledFragmentHandler;
 
   /**
-   * @param onRemaining called with the end position of an entry if only its last fragments were read. That happens if
-   * this member appended the first fragments itself, as leader.
-   * @param toExtension the extension's assembler, which also gets each fragment. Entries whose schema is not the
-   * cluster's are handled only by that assembler.
+   * @param onPartialEntryEnd called with the end position of an entry if only its last fragments were read. That
+   *   happens if this member appended the first fragments itself, as leader.
+   * @param forwardToExtension the extension's assembler, which also gets each fragment. Entries whose schema is not the
+   *   cluster's are handled only by that assembler.
    */
   constructor(
     handlers: LogEntryHandlers,
-    onRemaining: (logPosition: number) => void,
+    onPartialEntryEnd: (logPosition: number) => void,
     fragmentLimit: number,
-    toExtension?: FragmentHandler,
+    forwardToExtension?: FragmentHandler,
   ) {
     const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
     const batch = newSessionBatchReader();
     let wasAssembled = false;
-    let skipsPayload = false;
+    let shouldSkipPayload = false;
     // Use one assembler for all images, because the next image starts at the commit position, possibly mid-message.
     const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
       wasAssembled = true;
-      const cause = skipsPayload ? undefined : newerMessageError(CLUSTER_SCHEMA, buffer, offset, length);
+      const cause = shouldSkipPayload ? undefined : newerMessageError(CLUSTER_SCHEMA, buffer, offset, length);
       if (cause !== undefined) {
         throw new AgentTerminationError(
           withFields`failed to apply a log entry: logPosition=${header.position}: ${cause.message}`,
@@ -67,24 +67,29 @@ export class ModuleLogReader {
           },
         );
       }
-      return toExtension !== undefined && isForeignMessage(buffer, offset, length)
+      return forwardToExtension !== undefined && isForeignMessage(buffer, offset, length)
         ? ControlledAction.CONTINUE
         : (router.route(buffer, offset, length, header.position) ?? ControlledAction.CONTINUE);
     });
     this.#fragmentLimit = fragmentLimit;
     this.#onFragment = (buffer, offset, length, header) => {
       const { flags } = header;
-      const isFirst = (flags & DATA_HEADER_BEGIN_FLAG) !== 0;
+      const isFirstFragment = (flags & DATA_HEADER_BEGIN_FLAG) !== 0;
       wasAssembled = false;
       // The payload of a client's message is only for the services, so the module assembles just its header.
-      skipsPayload = isFirst ? isSessionMessage(buffer, offset, length) : skipsPayload;
-      const action = onFragment(buffer, offset, skipsPayload ? (isFirst ? SESSION_HEADER_LENGTH : 0) : length, header);
+      shouldSkipPayload = isFirstFragment ? isSessionMessage(buffer, offset, length) : shouldSkipPayload;
+      const action = onFragment(
+        buffer,
+        offset,
+        shouldSkipPayload ? (isFirstFragment ? SESSION_HEADER_LENGTH : 0) : length,
+        header,
+      );
       if (!wasAssembled && (flags & DATA_HEADER_END_FLAG) !== 0) {
-        onRemaining(header.position);
+        onPartialEntryEnd(header.position);
       }
-      if (toExtension !== undefined) {
-        toExtension(buffer, offset, length, header);
-      } else if (skipsPayload) {
+      if (forwardToExtension !== undefined) {
+        forwardToExtension(buffer, offset, length, header);
+      } else if (shouldSkipPayload) {
         // Skip any further messages with an identical session header, because they would not change the module's state.
         batch.consume(header, batch.scan(header, length));
       }

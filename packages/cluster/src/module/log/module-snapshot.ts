@@ -24,7 +24,7 @@ import { checkCompatible, type EntryFormat } from '../base/compatibility.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 /** The `closeReason` value that is stored for a session that is still open. */
-const NO_REASON = -(2 ** 31);
+const NO_CLOSE_REASON = -(2 ** 31);
 /** The placeholder timestamp for service messages that have not been appended to the log yet. */
 const NO_TIMESTAMP = 2n ** 63n - 1n;
 const CLOSE_REASON_NAMES = new Map<number, SessionCloseReason>(
@@ -39,7 +39,11 @@ interface ServiceMessages {
 }
 
 /** Copies the module's state into snapshot entries, so that the state can keep changing while they are written. */
-export function moduleEntries(state: ReplicatedState, leadershipTermId: number, logPosition: number): SnapshotEntry[] {
+export function moduleSnapshotEntries(
+  state: ReplicatedState,
+  leadershipTermId: number,
+  logPosition: number,
+): SnapshotEntry[] {
   const { nextSessionId, sessions } = state.sessions.snapshot(logPosition);
   const serviceMessages = state.serviceMessages.map((messages) => messages.snapshot());
   const { nextServiceSessionId = 0n, logServiceSessionId = 0n } = serviceMessages[0] ?? {};
@@ -47,7 +51,7 @@ export function moduleEntries(state: ReplicatedState, leadershipTermId: number, 
     ['ConsensusModule', { nextSessionId, nextServiceSessionId, logServiceSessionId, pendingMessageCapacity: 0 }],
   ];
   for (const { lastActivityMs: timeOfLastActivity, closeReason: name, ...session } of sessions) {
-    const closeReason = name === undefined ? NO_REASON : CloseReason[name];
+    const closeReason = name === undefined ? NO_CLOSE_REASON : CloseReason[name];
     entries.push(['ClusterSession', { ...session, timeOfLastActivity, closeReason }]);
   }
   for (const timer of state.timers.snapshot()) {
@@ -133,7 +137,7 @@ export class SnapshotProgress {
   readonly #dependencies: ModuleDependencies;
   /** The subscriber positions at the last check, by counter id. */
   #positions = new Map<number, number>();
-  #checkAtNs = 0;
+  #nextCheckNs = 0;
 
   constructor(dependencies: ModuleDependencies) {
     this.#dependencies = dependencies;
@@ -141,14 +145,14 @@ export class SnapshotProgress {
 
   /** Whether a snapshot or replay stream advanced since the last check. Checks at most once per `CHECK_INTERVAL_NS`. */
   hasAdvanced(nowNs: number): boolean {
-    if (nowNs < this.#checkAtNs) {
+    if (nowNs < this.#nextCheckNs) {
       return false;
     }
-    this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
+    this.#nextCheckNs = nowNs + CHECK_INTERVAL_NS;
     const { aeron, config } = this.#dependencies;
     const counters = aeron.countersReader;
     const streamIds = [...snapshotStreamIds(config), config.replayStreamId];
-    const before = this.#positions;
+    const previousPositions = this.#positions;
     this.#positions = new Map(
       readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => {
         const stream = readStreamCounterKey(counters.getCounterKey(id));
@@ -156,6 +160,6 @@ export class SnapshotProgress {
         return isWatched ? ([id, counters.getCounterValue(id)] as const) : undefined;
       }),
     );
-    return [...this.#positions].some(([id, position]) => position !== before.get(id));
+    return [...this.#positions].some(([id, position]) => position !== previousPositions.get(id));
   }
 }

@@ -10,7 +10,7 @@ import type { Readiness } from '../../status/readiness.ts';
 const CHECKS_PER_TIMEOUT = 20;
 const HANG_CHECK_INTERVAL_NS = 1e9;
 /** A stuck service is reported after this many seconds. That is before the driver times out its client, after 10 s. */
-const HANG_SECONDS = 5;
+const HANG_THRESHOLD_SECONDS = 5;
 
 interface ServiceClient {
   readonly serviceId: number;
@@ -72,12 +72,12 @@ export class ServiceMonitor {
  * Reads the log position of the entry that a service is handling, and its progress counter. Both are 0 for a Java
  * service.
  */
-function readEntry(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
-  const readOwn = (id: number) =>
+function readEntryProgress(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
+  const readIfOwnedByClient = (id: number) =>
     counters.getCounterOwnerId(id) === clientId ? counters.getCounterValue(id) : undefined;
   return {
-    position: readCounters(counters, CLUSTER_COUNTERS.CONTAINER_ENTRY.typeId, readOwn).at(-1) ?? 0,
-    stepCount: readCounters(counters, CLUSTER_COUNTERS.CONTAINER_ENTRY_STEPS.typeId, readOwn).at(-1) ?? 0,
+    position: readCounters(counters, CLUSTER_COUNTERS.CONTAINER_ENTRY.typeId, readIfOwnedByClient).at(-1) ?? 0,
+    stepCount: readCounters(counters, CLUSTER_COUNTERS.CONTAINER_ENTRY_STEPS.typeId, readIfOwnedByClient).at(-1) ?? 0,
   };
 }
 
@@ -92,7 +92,7 @@ export class HangDetector {
   readonly #counters: CountersReader;
   readonly #services: { readonly clientId: number; progressKey: string; checkCount: number }[];
   readonly #targets: HangTargets;
-  #checkAtNs = 0;
+  #nextCheckNs = 0;
 
   constructor(counters: CountersReader, clientIds: readonly number[], targets: HangTargets) {
     this.#counters = counters;
@@ -101,22 +101,22 @@ export class HangDetector {
   }
 
   check(nowNs: number): void {
-    if (nowNs < this.#checkAtNs) {
+    if (nowNs < this.#nextCheckNs) {
       return;
     }
-    this.#checkAtNs = nowNs + HANG_CHECK_INTERVAL_NS;
+    this.#nextCheckNs = nowNs + HANG_CHECK_INTERVAL_NS;
     const { platform, readiness, onError } = this.#targets;
     this.#services.forEach((service, serviceId) => {
-      const { position, stepCount } = readEntry(this.#counters, service.clientId);
+      const { position, stepCount } = readEntryProgress(this.#counters, service.clientId);
       const progressKey = `${position} ${stepCount}`;
       service.checkCount = position > 0 && progressKey === service.progressKey ? service.checkCount + 1 : 0;
       service.progressKey = progressKey;
       if (service.checkCount === 0) {
         readiness.clear(`hang ${serviceId}`);
-      } else if (service.checkCount === HANG_SECONDS) {
+      } else if (service.checkCount === HANG_THRESHOLD_SECONDS) {
         const problem = withFields`a service is stuck on a log entry: serviceId=${serviceId} logPosition=${position}`;
-        const breakpoint = platform.host.isDebugged() ? 'Ignore this if the service is paused in a debugger. ' : '';
-        const advice = withFields`${breakpoint}If no member ever finishes the entry, start all members with aeron.cluster.service.skip.positions=${position}`;
+        const debuggerHint = platform.host.isDebugged() ? 'Ignore this if the service is paused in a debugger. ' : '';
+        const advice = withFields`${debuggerHint}If no member ever finishes the entry, start all members with aeron.cluster.service.skip.positions=${position}`;
         readiness.report(`hang ${serviceId}`, 'SERVICE_STALLED', problem);
         onError(new AeronError('SERVICE_STALLED', withFields`${problem}. ${advice}`));
       }
@@ -134,12 +134,12 @@ interface LogStream {
  * and thus the whole cluster. The service's position is read from the counters of the media driver, so this also works
  * for Java services.
  */
-export class ServiceProgress {
+export class ServiceStallDetector {
   readonly #counters: CountersReader;
   readonly #clientIds: readonly number[];
   readonly #timeoutNs: number;
   readonly #onWarning: ErrorHandler;
-  #checkAtNs = 0;
+  #nextCheckNs = 0;
   #position = -1;
   #stepCount = 0;
   /**
@@ -161,12 +161,12 @@ export class ServiceProgress {
 
   /** Warns after half the timeout without progress. @throws AgentTerminationError after the whole timeout. */
   check(nowNs: number, log: LogStream, commitPosition: number): void {
-    if (this.#timeoutNs === 0 || nowNs < this.#checkAtNs || this.#position >= commitPosition) {
+    if (this.#timeoutNs === 0 || nowNs < this.#nextCheckNs || this.#position >= commitPosition) {
       return;
     }
-    this.#checkAtNs = nowNs + this.#timeoutNs / CHECKS_PER_TIMEOUT;
+    this.#nextCheckNs = nowNs + this.#timeoutNs / CHECKS_PER_TIMEOUT;
     const { serviceId, position } = this.#slowestService(log, commitPosition);
-    const { stepCount } = readEntry(this.#counters, this.#clientIds[serviceId] ?? -1);
+    const { stepCount } = readEntryProgress(this.#counters, this.#clientIds[serviceId] ?? -1);
     this.#stalledChecks = position === this.#position && stepCount === this.#stepCount ? this.#stalledChecks + 1 : 0;
     this.#stepCount = stepCount;
     this.#position = position;
@@ -185,10 +185,13 @@ export class ServiceProgress {
     const services = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => {
       const serviceId = this.#clientIds.indexOf(counters.getCounterOwnerId(id));
       const stream = serviceId >= 0 ? readStreamCounterKey(counters.getCounterKey(id)) : undefined;
-      const readsLog = stream?.sessionId === log.sessionId && stream.streamId === log.streamId;
-      return readsLog ? { serviceId, position: counters.getCounterValue(id) } : undefined;
+      const isLogStream = stream?.sessionId === log.sessionId && stream.streamId === log.streamId;
+      return isLogStream ? { serviceId, position: counters.getCounterValue(id) } : undefined;
     });
-    const none = { serviceId: -1, position: commitPosition };
-    return services.reduce((slowest, service) => (service.position < slowest.position ? service : slowest), none);
+    const noLaggingService = { serviceId: -1, position: commitPosition };
+    return services.reduce(
+      (slowest, service) => (service.position < slowest.position ? service : slowest),
+      noLaggingService,
+    );
   }
 }

@@ -98,7 +98,7 @@ export interface MemberProgress {
   readonly timeNs: number;
 }
 
-const UNKNOWN: MemberProgress = { leadershipTermId: -1, logPosition: -1, timeNs: 0 };
+const UNKNOWN_PROGRESS: MemberProgress = { leadershipTermId: -1, logPosition: -1, timeNs: 0 };
 
 /** The log positions that the other members reported, for tools. The consensus rules track them separately. */
 export class MemberPositions {
@@ -115,7 +115,7 @@ export class MemberPositions {
   }
 
   get(memberId: number): MemberProgress {
-    return this.#byMember.get(memberId) ?? UNKNOWN;
+    return this.#byMember.get(memberId) ?? UNKNOWN_PROGRESS;
   }
 }
 

@@ -13,8 +13,8 @@ export interface LogCapacity {
 
 export class BlockedLogDetector {
   readonly #timeoutNs: number;
-  #position: number | undefined;
-  #sinceNs = 0;
+  #blockedPosition: number | undefined;
+  #blockedSinceNs = 0;
 
   constructor(timeoutNs: number) {
     this.#timeoutNs = timeoutNs;
@@ -25,11 +25,11 @@ export class BlockedLogDetector {
    */
   poll(log: LogCapacity | undefined, nowNs: number): string | undefined {
     const position = log !== undefined && (log.availableWindow <= 0 || log.isMemoryStarved) ? log.position : undefined;
-    if (position !== this.#position) {
-      this.#position = position;
-      this.#sinceNs = nowNs;
+    if (position !== this.#blockedPosition) {
+      this.#blockedPosition = position;
+      this.#blockedSinceNs = nowNs;
     }
-    if (position === undefined || nowNs - this.#sinceNs < this.#timeoutNs) {
+    if (position === undefined || nowNs - this.#blockedSinceNs < this.#timeoutNs) {
       return undefined;
     }
     const cause = log?.isMemoryStarved

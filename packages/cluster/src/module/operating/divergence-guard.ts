@@ -15,20 +15,20 @@ import { DIFFERENCES, type Difference, findMismatch, findOpposingMajority } from
 import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
-import { requestInstall } from '../recovery/repair-member.ts';
+import { requestRepairAtRestart } from '../recovery/repair-member.ts';
 
 const READINESS_SUBJECT = 'divergence';
 /**
  * How long a snapshot waits for the members to agree on its digests. With too few members running, they never agree.
  */
-const VOTE_TIMEOUT_NS = 30e9;
-/** Replaces `VOTE_TIMEOUT_NS` if some members report no digest, or if the cluster is shutting down. */
+const DIGEST_VOTE_TIMEOUT_NS = 30e9;
+/** Replaces `DIGEST_VOTE_TIMEOUT_NS` if some members report no digest, or if the cluster is shutting down. */
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
 /** The minimum interval between snapshots caused by divergence, in case a member keeps diverging. */
-const SNAPSHOT_INTERVAL_NS = 10e9;
+const MIN_SNAPSHOT_INTERVAL_NS = 10e9;
 /** The minimum interval between sends of new digests, so that a burst of failures can't crowd out heartbeats. */
-const SEND_INTERVAL_NS = 5e6;
-const MAX_PAUSE_S = 30;
+const MIN_DIGEST_SEND_INTERVAL_NS = 5e6;
+const MAX_BACKOFF_SECONDS = 30;
 
 interface GuardedMember {
   readonly view: ConsensusView;
@@ -59,7 +59,7 @@ export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<vo
   const { code, message, fields } = divergenceError(finding, config.appVersion, otherVersion ?? config.appVersion);
   // If the versions were equal, omit the advice to roll back, because this start may already run the rolled-back code.
   readiness.report(READINESS_SUBJECT, code, otherVersion === undefined ? finding : { text: message, fields });
-  const pauseMs = Math.min(2 ** count - 2, MAX_PAUSE_S) * 1000;
+  const pauseMs = Math.min(2 ** count - 2, MAX_BACKOFF_SECONDS) * 1000;
   if (pauseMs > 0) {
     logger.log('WAITING', withFields`the member is backing off before it rebuilds its state again: pauseMs=${pauseMs}`);
   }
@@ -74,11 +74,11 @@ export class DivergenceGuard {
   readonly #reportedMismatches = new Map<string, number>();
   /** The log position up to which each service was allowed to send its delayed responses, by service id. */
   readonly #releasedPositions = new Map<number, number>();
-  #termination: Error | undefined;
+  #terminationError: Error | undefined;
   #wantsSnapshot = false;
   #nextSendNs = Number.NEGATIVE_INFINITY;
   #hasRequestedTransfer = false;
-  #snapshotAtNs = Number.NEGATIVE_INFINITY;
+  #nextSnapshotAllowedNs = Number.NEGATIVE_INFINITY;
 
   constructor(dependencies: ModuleDependencies, member: GuardedMember) {
     this.#dependencies = dependencies;
@@ -94,20 +94,20 @@ export class DivergenceGuard {
       return;
     }
     const { ownDigest: own, otherDigests: others } = comparison;
-    const all = [own, ...others];
-    const opposingVote = findOpposingMajority(own, all, digests.quorum);
+    const allDigests = [own, ...others];
+    const opposingVote = findOpposingMajority(own, allDigests, digests.quorum);
     if (opposingVote !== undefined) {
-      this.#termination ??= this.#rebuild(own, opposingVote.difference, opposingVote.majority);
-      throw this.#termination;
+      this.#terminationError ??= this.#prepareStateRebuild(own, opposingVote.difference, opposingVote.majority);
+      throw this.#terminationError;
     }
     this.#releaseResponses(comparison);
     for (const other of others) {
-      const opposition = findOpposingMajority(other, all, digests.quorum);
+      const opposition = findOpposingMajority(other, allDigests, digests.quorum);
       // Request a snapshot only if the diverged member will copy it. With each further snapshot, retention deletes more
       // of the log, which a rollback may need.
       this.#wantsSnapshot ||=
         opposition !== undefined && other.isRebuilding && otherVersionIn(opposition.majority, other) === undefined;
-      this.#report(own, other, opposition?.difference ?? findMismatch(own, other));
+      this.#reportMismatch(own, other, opposition?.difference ?? findMismatch(own, other));
     }
   }
 
@@ -116,19 +116,19 @@ export class DivergenceGuard {
     const { digests } = this.#member;
     if (digests.hasUnsentDigest && nowNs >= this.#nextSendNs) {
       digests.hasUnsentDigest = false;
-      this.#nextSendNs = nowNs + SEND_INTERVAL_NS;
+      this.#nextSendNs = nowNs + MIN_DIGEST_SEND_INTERVAL_NS;
       this.poll(nowNs);
     }
   }
 
   /** Must be called every few milliseconds. @throws the errors of `onMessage`. */
   poll(nowNs: number): void {
-    if (this.#termination !== undefined) {
-      throw this.#termination;
+    if (this.#terminationError !== undefined) {
+      throw this.#terminationError;
     }
     const { digests, links, view } = this.#member;
     const { current } = digests;
-    digests.requestMissing(current, nowNs, links);
+    digests.requestMissingDigests(current, nowNs, links);
     for (const comparison of current) {
       this.#releaseResponses(comparison);
     }
@@ -156,36 +156,42 @@ export class DivergenceGuard {
       this.#member.transferLeadership();
     }
     this.#wantsSnapshot &&= view.role === 'LEADER';
-    if (this.#wantsSnapshot && nowNs >= this.#snapshotAtNs && this.#member.trySnapshot()) {
+    if (this.#wantsSnapshot && nowNs >= this.#nextSnapshotAllowedNs && this.#member.trySnapshot()) {
       this.#wantsSnapshot = false;
-      this.#snapshotAtNs = nowNs + SNAPSHOT_INTERVAL_NS;
+      this.#nextSnapshotAllowedNs = nowNs + MIN_SNAPSHOT_INTERVAL_NS;
     }
   }
 
   /**
    * Waits until the members have compared the digests of their services' snapshots.
    *
-   * @param isLast returns whether the member stops after this snapshot. The result can change during the vote.
+   * @param isForShutdown returns whether the member stops after this snapshot. The result can change during the vote.
    * @returns whether the snapshots may be used.
    */
-  *approves(logPosition: number, isLast: () => boolean): Task<boolean> {
+  *awaitSnapshotApproval(logPosition: number, isForShutdown: () => boolean): Task<boolean> {
     const { digests, links } = this.#member;
     const { clock } = this.#dependencies.platform;
     const startNs = clock.nanoTime();
-    const needsNoVote = ({ isMismatched, hasInconclusive }: Comparison): boolean =>
-      !isMismatched && !digests.isRebuilding && (isLast() || hasInconclusive || this.#member.hasJavaPeer());
+    const needsNoVote = ({ isMismatched, hasInconclusiveResponse }: Comparison): boolean =>
+      !isMismatched &&
+      !digests.isRebuilding &&
+      (isForShutdown() || hasInconclusiveResponse || this.#member.hasJavaPeer());
     // Don't time out if the only missing digests are those of slow members, which will reach this position eventually.
     // Otherwise a member that is always ahead would discard all its snapshots, and its disk would fill up.
-    const awaitsSlowMember = ({ isMismatched, hasInconclusive }: Comparison): boolean =>
-      !isMismatched && !hasInconclusive && !digests.isRebuilding && !isLast() && digests.at(logPosition).length > 0;
+    const awaitsSlowMember = ({ isMismatched, hasInconclusiveResponse }: Comparison): boolean =>
+      !isMismatched &&
+      !hasInconclusiveResponse &&
+      !digests.isRebuilding &&
+      !isForShutdown() &&
+      digests.at(logPosition).length > 0;
     let undecided = digests.at(logPosition);
-    while (this.#termination === undefined) {
+    while (this.#terminationError === undefined) {
       const nowNs = clock.nanoTime();
-      digests.requestMissing(undecided, nowNs, links);
+      digests.requestMissingDigests(undecided, nowNs, links);
       undecided = undecided.filter(
         (each) => !each.isDecided && !(nowNs - startNs >= SHORT_VOTE_TIMEOUT_NS && needsNoVote(each)),
       );
-      const isTimedOut = nowNs - startNs >= (isLast() ? SHORT_VOTE_TIMEOUT_NS : VOTE_TIMEOUT_NS);
+      const isTimedOut = nowNs - startNs >= (isForShutdown() ? SHORT_VOTE_TIMEOUT_NS : DIGEST_VOTE_TIMEOUT_NS);
       if (undecided.length === 0 || (isTimedOut && !undecided.every(awaitsSlowMember))) {
         return undecided.length === 0;
       }
@@ -199,14 +205,15 @@ export class DivergenceGuard {
    * digests, so in a cluster with Java members the responses are released immediately.
    */
   #releaseResponses({ ownDigest: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
-    const isNew = this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);
-    if (isNew && (isConfirmed || isComplete || this.#member.hasJavaPeer())) {
+    const hasUnreleasedResponses =
+      this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);
+    if (hasUnreleasedResponses && (isConfirmed || isComplete || this.#member.hasJavaPeer())) {
       this.#releasedPositions.set(serviceId, logPosition);
       this.#member.releaseResponses(serviceId, logPosition);
     }
   }
 
-  #report(own: MemberDigest, other: MemberDigest, difference: Difference | undefined): void {
+  #reportMismatch(own: MemberDigest, other: MemberDigest, difference: Difference | undefined): void {
     const key = `${own.serviceId} ${other.memberId}`;
     if (difference !== undefined && this.#reportedMismatches.get(key) !== own.startPosition) {
       this.#reportedMismatches.set(key, own.startPosition);
@@ -217,7 +224,7 @@ export class DivergenceGuard {
     }
   }
 
-  #rebuild(own: MemberDigest, difference: Difference, majority: readonly MemberDigest[]): Error {
+  #prepareStateRebuild(own: MemberDigest, difference: Difference, majority: readonly MemberDigest[]): Error {
     const { memberFiles, onError, readiness, recordingLog } = this.#dependencies;
     const { digests } = this.#member;
     const summary = `service ${own.serviceId} diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
@@ -238,7 +245,7 @@ export class DivergenceGuard {
       // version and no member of the majority is rebuilding. A majority must never discard its logs at the same time.
       const isCorrupt = digests.isRebuilding && otherVersion === undefined && previous?.otherVersion === undefined;
       if (isCorrupt && !majority.some(({ isRebuilding }) => isRebuilding)) {
-        return requestInstall(this.#dependencies, { kind: 'CORRUPT', reason: finding.text });
+        return requestRepairAtRestart(this.#dependencies, { kind: 'CORRUPT', reason: finding.text });
       }
     } catch (error) {
       onError(toError(error));

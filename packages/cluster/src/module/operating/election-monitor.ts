@@ -2,7 +2,7 @@
 /** Collects the input of `explainElection`, from the time at which the member stopped being leader or follower. */
 import { type MessageText, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
-import { type ElectionWait, explainElection } from '../../consensus/explain-election.ts';
+import { type ElectionWaitReason, explainElection } from '../../consensus/explain-election.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
 
@@ -14,10 +14,10 @@ const REPORT_DELAY_MS = 5000;
 /**
  * A new cause must persist this long before it replaces the reported one, so that brief retry steps are not reported.
  */
-const SETTLE_MS = 1500;
+const CAUSE_DEBOUNCE_MS = 1500;
 const POLL_INTERVAL_MS = 100;
 /** A longer gap between polls means that this process was paused. The excess does not count as time without contact. */
-const MAX_STEP_MS = 500;
+const MAX_POLL_GAP_MS = 500;
 
 export class ElectionMonitor {
   /** The voters from which nothing has arrived for `REPORT_DELAY_MS`. */
@@ -26,16 +26,16 @@ export class ElectionMonitor {
   readonly #view: ConsensusView;
   readonly #inbox: MemberInbox;
   readonly #peers = new Map<number, { readonly contact: Contact | undefined; readonly lastContactMs: number }>();
-  #polledNs: number | undefined;
+  #lastPollNs: number | undefined;
   /**
    * The time since the member was last leader or follower, excluding process pauses. All `…Ms` fields use this clock.
    */
   #waitedMs = 0;
-  #leader = { messageCount: 0, lastContactMs: 0 };
+  #leaderContact = { messageCount: 0, lastContactMs: 0 };
   #rejection: { readonly reason: MessageText; readonly lastContactMs: number } | undefined;
-  #hasServed = false;
-  #next: { readonly text: string; readonly sinceMs: number } | undefined;
-  #wait: ElectionWait | undefined;
+  #hasLedOrFollowed = false;
+  #latestCause: { readonly text: string; readonly sinceMs: number } | undefined;
+  #reportedCause: ElectionWaitReason | undefined;
 
   constructor(dependencies: ModuleDependencies, view: ConsensusView, inbox: MemberInbox) {
     this.#dependencies = dependencies;
@@ -44,21 +44,21 @@ export class ElectionMonitor {
   }
 
   /** Returns what the election is waiting for. Undefined outside elections, and in the first seconds of an election. */
-  poll(nowNs: number): ElectionWait | undefined {
+  poll(nowNs: number): ElectionWaitReason | undefined {
     const { electionState, leaderMemberId: leaderId, voters } = this.#view;
     if (electionState === 'CLOSED') {
       this.#reset();
       return undefined;
     }
-    this.#polledNs ??= nowNs;
-    const stepMs = (nowNs - this.#polledNs) / NS_PER_MS;
-    if (stepMs < POLL_INTERVAL_MS) {
-      return this.#wait;
+    this.#lastPollNs ??= nowNs;
+    const elapsedMs = (nowNs - this.#lastPollNs) / NS_PER_MS;
+    if (elapsedMs < POLL_INTERVAL_MS) {
+      return this.#reportedCause;
     }
-    this.#polledNs = nowNs;
-    this.#waitedMs += Math.min(stepMs, MAX_STEP_MS);
+    this.#lastPollNs = nowNs;
+    this.#waitedMs += Math.min(elapsedMs, MAX_POLL_GAP_MS);
     this.#recordContacts();
-    if (this.#waitedMs >= REPORT_DELAY_MS + MAX_STEP_MS) {
+    if (this.#waitedMs >= REPORT_DELAY_MS + MAX_POLL_GAP_MS) {
       const { addresses, config, memberFiles, membership } = this.#dependencies;
       const isRejoining = (id: number): boolean | undefined =>
         id === membership.memberId
@@ -71,28 +71,28 @@ export class ElectionMonitor {
           voters,
           leaderId,
           appointedLeaderId: config.appointedLeaderId,
-          hasLeaderContact: this.#isRecent(this.#leader),
+          hasLeaderContact: this.#isRecent(this.#leaderContact),
           unreachableIds: this.unreachableIds,
           rejoiningIds: voters.ids.filter((id) => !this.unreachableIds.includes(id) && isRejoining(id)),
           rejection: this.#isRecent(this.#rejection) ? this.#rejection?.reason : undefined,
           addressError: addresses.firstError,
-          hasServed: this.#hasServed,
+          hasLedOrFollowed: this.#hasLedOrFollowed,
         }),
       );
     }
-    return this.#wait;
+    return this.#reportedCause;
   }
 
   #reset(): void {
-    this.#hasServed = true;
-    if (this.#polledNs !== undefined) {
-      this.#polledNs = undefined;
+    this.#hasLedOrFollowed = true;
+    if (this.#lastPollNs !== undefined) {
+      this.#lastPollNs = undefined;
       this.#waitedMs = 0;
       this.#peers.clear();
-      this.#leader.lastContactMs = 0;
+      this.#leaderContact.lastContactMs = 0;
       this.#rejection = undefined;
-      this.#next = undefined;
-      this.#wait = undefined;
+      this.#latestCause = undefined;
+      this.#reportedCause = undefined;
     }
   }
 
@@ -104,8 +104,8 @@ export class ElectionMonitor {
         this.#peers.set(id, { contact, lastContactMs });
       }
     }
-    if (this.#inbox.leaderMessageCount !== this.#leader.messageCount) {
-      this.#leader = { messageCount: this.#inbox.leaderMessageCount, lastContactMs };
+    if (this.#inbox.leaderMessageCount !== this.#leaderContact.messageCount) {
+      this.#leaderContact = { messageCount: this.#inbox.leaderMessageCount, lastContactMs };
     }
     const reason = this.#inbox.takeRejection();
     if (reason !== undefined) {
@@ -117,13 +117,13 @@ export class ElectionMonitor {
     return contact !== undefined && this.#waitedMs - contact.lastContactMs < REPORT_DELAY_MS;
   }
 
-  #debounce(wait: ElectionWait): void {
+  #debounce(wait: ElectionWaitReason): void {
     const text = `${wait.text}`;
-    if (this.#next?.text !== text) {
-      this.#next = { text, sinceMs: this.#waitedMs };
+    if (this.#latestCause?.text !== text) {
+      this.#latestCause = { text, sinceMs: this.#waitedMs };
     }
-    if (this.#wait === undefined || this.#waitedMs - this.#next.sinceMs >= SETTLE_MS) {
-      this.#wait = wait;
+    if (this.#reportedCause === undefined || this.#waitedMs - this.#latestCause.sinceMs >= CAUSE_DEBOUNCE_MS) {
+      this.#reportedCause = wait;
     }
   }
 }

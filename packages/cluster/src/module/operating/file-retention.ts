@@ -21,7 +21,7 @@ const LOW_DISK_RETRY_NS = 5e9;
 export class FileRetention {
   readonly #dependencies: LogDependencies;
   readonly #trySnapshot: () => boolean;
-  #checkAtNs = Number.NEGATIVE_INFINITY;
+  #nextCheckNs = Number.NEGATIVE_INFINITY;
   /**
    * Tracks the wait for a snapshot newer than `snapshotPosition`. `sinceNs` is the start of the wait, or the time of
    * the last snapshot request.
@@ -44,17 +44,19 @@ export class FileRetention {
     const { config, memberFiles, recordingLog, serviceLink } = this.#dependencies;
     // Remove no file while recording.log is being synced. After a power failure, recording.log could again list a
     // purged snapshot that needs the file.
-    if (nowNs < this.#checkAtNs || memberFiles.isStoring) {
+    if (nowNs < this.#nextCheckNs || memberFiles.isStoring) {
       return;
     }
-    this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
+    this.#nextCheckNs = nowNs + CHECK_INTERVAL_NS;
     const deletedPosition = Math.min(...serviceLink.deletedFilePositions.values());
-    const positions = [...new Set(recordingLog.snapshots.map(({ logPosition }) => logPosition))];
-    const oldestPosition = Math.min(...positions);
-    if (positions.length > 0 && oldestPosition >= deletedPosition) {
+    const snapshotPositions = [...new Set(recordingLog.snapshots.map(({ logPosition }) => logPosition))];
+    const oldestPosition = Math.min(...snapshotPositions);
+    if (snapshotPositions.length > 0 && oldestPosition >= deletedPosition) {
       serviceLink.send('ReleaseFiles', { logPosition: oldestPosition }); // if the send fails, the next check retries it
-    } else if (positions.filter((position) => position >= deletedPosition).length < config.retentionSnapshotCount) {
-      this.#requestSnapshot(nowNs, Math.max(0, ...positions), reserve);
+    } else if (
+      snapshotPositions.filter((position) => position >= deletedPosition).length < config.retentionSnapshotCount
+    ) {
+      this.#requestSnapshot(nowNs, Math.max(0, ...snapshotPositions), reserve);
     }
   }
 
@@ -64,7 +66,7 @@ export class FileRetention {
     }
     const lowDiskWaitNs = this.#snapshotWait.hasRequested ? LOW_DISK_RETRY_NS : 0;
     const baseWaitNs = reserve.lowMemberIds.length > 0 ? LOW_DISK_RETRY_NS : SNAPSHOT_INTERVAL_NS;
-    const isDiskLow = reserve.isNear || reserve.clusterLevel !== DISK_OK;
+    const isDiskLow = reserve.isNearReserve || reserve.clusterLevel !== DISK_OK;
     if (nowNs - this.#snapshotWait.sinceNs >= (isDiskLow ? lowDiskWaitNs : baseWaitNs) && this.#trySnapshot()) {
       this.#snapshotWait = { snapshotPosition, sinceNs: nowNs, hasRequested: true };
     }

@@ -32,8 +32,8 @@ export class LeaderMetrics {
   readonly #dependencies: LogDependencies;
   readonly #sources: MetricSources;
   readonly #followers = new Map<number, FollowerCounters>();
-  #publishAtNs = 0;
-  #endPosition = 0;
+  #nextPublishNs = 0;
+  #lastEndPosition = 0;
   /** The end position of the entry whose commit latency is being measured, or 0. */
   #samplePosition = 0;
   #sampleStartNs = 0;
@@ -44,30 +44,30 @@ export class LeaderMetrics {
   }
 
   /** Samples the commit latency of one entry at a time. Call it whenever the member advances. */
-  timeCommit(nowNs: number, commitPosition: number): void {
+  sampleCommitLatency(nowNs: number, commitPosition: number): void {
     const { counters, publisher } = this.#dependencies;
     if (this.#samplePosition > 0 && commitPosition >= this.#samplePosition) {
       counters.commitLatency.record(nowNs - this.#sampleStartNs);
       this.#samplePosition = 0;
     }
-    if (this.#samplePosition === 0 && publisher.endPosition !== this.#endPosition) {
+    if (this.#samplePosition === 0 && publisher.endPosition !== this.#lastEndPosition) {
       this.#samplePosition = publisher.endPosition;
       this.#sampleStartNs = nowNs;
     }
-    this.#endPosition = publisher.endPosition;
+    this.#lastEndPosition = publisher.endPosition;
   }
 
   /** Cancels the latency measurement, because the next leader may truncate the entry. */
   onElection(): void {
     this.#samplePosition = 0;
-    this.#endPosition = this.#dependencies.publisher.endPosition;
+    this.#lastEndPosition = this.#dependencies.publisher.endPosition;
   }
 
   publish(nowNs: number): void {
-    if (nowNs < this.#publishAtNs) {
+    if (nowNs < this.#nextPublishNs) {
       return;
     }
-    this.#publishAtNs = nowNs + PUBLISH_INTERVAL_NS;
+    this.#nextPublishNs = nowNs + PUBLISH_INTERVAL_NS;
     const { counters, membership, publisher } = this.#dependencies;
     const { queries, view } = this.#sources;
     counters.requests.set(publisher.entryCount - publisher.eventCount + queries.count);
@@ -96,8 +96,8 @@ export class LeaderMetrics {
     };
     this.#followers.set(memberId, follower);
     const { logPosition, timeNs } = progresses.get(memberId);
-    const isCurrent = logPosition >= 0 && timeNs / NS_PER_MS >= follower.sinceMs;
-    const lagBytes = view.commitPosition - (isCurrent ? logPosition : follower.sincePosition);
+    const hasReportedPosition = logPosition >= 0 && timeNs / NS_PER_MS >= follower.sinceMs;
+    const lagBytes = view.commitPosition - (hasReportedPosition ? logPosition : follower.sincePosition);
     const lastContactAgeMs = nowMs - Math.max(view.lastContactMs(memberId), follower.sinceMs);
     follower.lag.poll(nowNs)?.set(Math.max(0, lagBytes));
     follower.contactAge.poll(nowNs)?.set(Math.max(0, Math.round(lastContactAgeMs)));

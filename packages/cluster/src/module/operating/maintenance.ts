@@ -23,16 +23,16 @@ import { decodeMemberRequest } from '../../protocol/member-request.ts';
 import { shareFiles } from '../../recordings/file-sources.ts';
 import { logCommand } from '../base/module-dependencies.ts';
 import type { ServiceLink, ToolRequestHandlers } from '../base/service-link.ts';
-import { type Outcome, TaskQueue } from '../base/task-queue.ts';
+import { TaskQueue, type TaskResultHandler } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import { RecoveryMonitor } from '../recovery/recovery-monitor.ts';
 import type { StartedMember } from '../recovery/start-member.ts';
 import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
 
 /** Another member is assumed to be still copying the service files for this long after its last read. */
-const COPY_PAUSE_MS = 5000;
+const COPY_IDLE_TIMEOUT_MS = 5000;
 /** The maximum time that retention waits for members that copy files, so that they can't block it forever. */
-const MAX_COPY_HOLD_NS = 600e9;
+const MAX_RETENTION_DELAY_NS = 600e9;
 const LOW_DISK_RETENTION_INTERVAL_NS = 1e9;
 /** The maximum number of consecutive disk syncs between a leadership transfer request and the new term. */
 const TRANSFER_SYNC_COUNT = 12;
@@ -44,14 +44,14 @@ export class Maintenance {
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
   readonly #startedMember: StartedMember;
-  readonly #transfers = new TaskQueue();
+  readonly #termEndingTasks = new TaskQueue();
   readonly #diskTasks = new TaskQueue();
   #transferFailure: MessageText | undefined;
   #lastRetentionNs = Number.NEGATIVE_INFINITY;
   /** When retention started to wait for another member's copy of the service files. */
   #deferredSinceNs: number | undefined;
   /** The snapshot count at the last retention run that did not have to retain log for a lagging member. */
-  #purgedSnapshotCount = -1;
+  #snapshotCountAtLastPurge = -1;
 
   constructor(dependencies: LogDependencies, view: ConsensusView, started: StartedMember) {
     this.#dependencies = dependencies;
@@ -61,11 +61,11 @@ export class Maintenance {
   }
 
   get isLeader(): boolean {
-    return this.#view.role === 'LEADER' && !this.#transfers.isClosed;
+    return this.#view.role === 'LEADER' && !this.#termEndingTasks.isClosed;
   }
 
   get isIdle(): boolean {
-    return this.#transfers.isEmpty && this.#diskTasks.isEmpty;
+    return this.#termEndingTasks.isEmpty && this.#diskTasks.isEmpty;
   }
 
   get hasTransferee(): boolean {
@@ -74,7 +74,7 @@ export class Maintenance {
 
   /** Whether a leadership transfer or a membership change is in progress. */
   get isEndingTerm(): boolean {
-    return !this.#transfers.isEmpty;
+    return !this.#termEndingTasks.isEmpty;
   }
 
   /**
@@ -82,15 +82,17 @@ export class Maintenance {
    * To see whether it worked, the caller checks the current membership.
    */
   changeMembers(configuration: Configuration): void {
-    this.#transfers.add(this.#changeMembers(configuration, this.#view.leadershipTermId), { reject: this.#report });
+    this.#termEndingTasks.add(this.#changeMembers(configuration, this.#view.leadershipTermId), {
+      reject: this.#reportError,
+    });
   }
 
   /** Transfers leadership. @param outcome receives the id of the new leader. */
-  transferLeadership(transfereeId: number, outcome: Outcome<number>): void {
-    this.#transfers.add(this.#transferLeadership(transfereeId), outcome);
+  transferLeadership(transfereeId: number, outcome: TaskResultHandler<number>): void {
+    this.#termEndingTasks.add(this.#transferLeadership(transfereeId), outcome);
   }
 
-  purge(options: PurgeOptions, outcome: Outcome<PurgeResult>): void {
+  purge(options: PurgeOptions, outcome: TaskResultHandler<PurgeResult>): void {
     const { snapshotCount = this.#dependencies.config.retentionSnapshotCount, isDryRun = false } = options;
     if (Number.isInteger(snapshotCount) && snapshotCount >= 1) {
       const { inbox, recoveryProbe } = this.#startedMember;
@@ -113,7 +115,7 @@ export class Maintenance {
   /** Runs the periodic maintenance. Must be called every few milliseconds. */
   poll(nowNs: number): void {
     this.recovery.poll(nowNs);
-    this.#transfers.poll();
+    this.#termEndingTasks.poll();
     if (!this.#diskTasks.isEmpty) {
       this.#diskTasks.poll();
     } else if (this.#view.electionState === 'CLOSED') {
@@ -123,7 +125,7 @@ export class Maintenance {
 
   close(): void {
     this.recovery.close();
-    this.#transfers.close();
+    this.#termEndingTasks.close();
     this.#diskTasks.close();
   }
 
@@ -161,8 +163,8 @@ export class Maintenance {
     while (!isDone()) {
       const syncNs = Math.round(memberFiles.syncTimer.syncMs) * NS_PER_MS;
       // Allow extra time for syncs, unless one takes longer than the heartbeat timeout, which means a stalled disk.
-      const diskNs = syncNs < config.leaderHeartbeatTimeoutNs ? TRANSFER_SYNC_COUNT * syncNs : 0;
-      if (platform.clock.nanoTime() - startNs > config.leadershipTransferTimeoutNs + diskNs) {
+      const syncAllowanceNs = syncNs < config.leaderHeartbeatTimeoutNs ? TRANSFER_SYNC_COUNT * syncNs : 0;
+      if (platform.clock.nanoTime() - startNs > config.leadershipTransferTimeoutNs + syncAllowanceNs) {
         const details = withFields`step=${step} timeout=${formatDurationNs(config.leadershipTransferTimeoutNs)}`;
         throw new AeronError('TIMEOUT', withFields`timed out waiting for the leadership transfer: ${details}`);
       }
@@ -175,8 +177,8 @@ export class Maintenance {
     const view = this.#view;
     this.#transferFailure = undefined;
     submit({ type: 'changeMembers', configuration, leadershipTermId, logPosition: streams.publication?.position ?? 0 });
-    const hasEnded = (): boolean => view.role !== 'LEADER' || view.leadershipTermId > leadershipTermId;
-    yield* until('END_TERM', () => hasEnded() || this.#transferFailure);
+    const hasTermEnded = (): boolean => view.role !== 'LEADER' || view.leadershipTermId > leadershipTermId;
+    yield* until('END_TERM', () => hasTermEnded() || this.#transferFailure);
   }
 
   #runRetention(nowNs: number): void {
@@ -187,7 +189,7 @@ export class Maintenance {
       : config.retentionIntervalNs;
     if (
       config.retentionSnapshotCount === 0 ||
-      snapshotCount === this.#purgedSnapshotCount ||
+      snapshotCount === this.#snapshotCountAtLastPurge ||
       nowNs < this.#lastRetentionNs + intervalNs
     ) {
       return;
@@ -195,7 +197,7 @@ export class Maintenance {
     this.#lastRetentionNs = nowNs;
     const resolve = (result: PurgeResult): void => {
       if (result.awaitedMemberIds.length === 0) {
-        this.#purgedSnapshotCount = snapshotCount;
+        this.#snapshotCountAtLastPurge = snapshotCount;
       }
       if (result.deletedSnapshotPositions.length > 0 || result.deletedLogBytes > 0) {
         logger.log('RETENTION', {
@@ -209,7 +211,7 @@ export class Maintenance {
         });
       }
     };
-    const run = (): void => this.purge({}, { resolve, reject: this.#report });
+    const run = (): void => this.purge({}, { resolve, reject: this.#reportError });
     if (
       this.isDiskLow ||
       syncLevel === undefined ||
@@ -217,22 +219,22 @@ export class Maintenance {
     ) {
       run();
     } else {
-      this.#diskTasks.add(this.#unlessBeingCopied(nowNs, run), { reject: this.#report });
+      this.#diskTasks.add(this.#runUnlessFilesAreCopied(nowNs, run), { reject: this.#reportError });
     }
   }
 
   /** Calls `run`, unless another member is copying a snapshot's files, and so needs them and the later log. */
-  *#unlessBeingCopied(nowNs: number, run: () => void): Task<void> {
+  *#runUnlessFilesAreCopied(nowNs: number, run: () => void): Task<void> {
     const { archive, config } = this.#dependencies;
     const { relevantId: pauseMs } = yield* awaitDone('ASK_FOR_COPIES', shareFiles(archive, config));
     this.#deferredSinceNs ??= nowNs;
-    if (pauseMs < 0 || pauseMs >= COPY_PAUSE_MS || nowNs - this.#deferredSinceNs >= MAX_COPY_HOLD_NS) {
+    if (pauseMs < 0 || pauseMs >= COPY_IDLE_TIMEOUT_MS || nowNs - this.#deferredSinceNs >= MAX_RETENTION_DELAY_NS) {
       this.#deferredSinceNs = undefined;
       run();
     }
   }
 
-  readonly #report = (error: Error): void => {
+  readonly #reportError = (error: Error): void => {
     if (!isAeronError(error, 'CLOSED')) {
       this.#dependencies.onError(error);
     }
@@ -321,7 +323,7 @@ function respond<Result>(
   link: ServiceLink,
   correlationId: number,
   textOf: (result: Result) => string,
-): Outcome<Result> {
+): TaskResultHandler<Result> {
   const post = (isDone: boolean, text: string): void =>
     link.post('OperatorResponse', { correlationId, isDone, text: text.replace(/\P{ASCII}/gu, '?') });
   return { resolve: (result) => post(true, textOf(result)), reject: ({ message }) => post(false, message) };

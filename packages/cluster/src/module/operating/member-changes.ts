@@ -24,7 +24,7 @@ import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { isSecure } from '../../protocol/client-security.ts';
 import {
   type ClusterMemberInfo,
-  checkLength,
+  checkMemberRequestLength,
   decodeMemberRequest,
   type MemberRequest,
   type MemberResult,
@@ -34,11 +34,11 @@ import {
 } from '../../protocol/member-request.ts';
 import { CONSENSUS_SUBJECT } from '../../status/readiness.ts';
 import type { MarkerRequests } from '../base/marker-requests.ts';
-import { mayRequest } from '../base/request-actions.ts';
+import { isRequestAuthorised } from '../base/request-actions.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { MemberPositions } from '../log/service-requests.ts';
 import type { ConfigurationExchange } from '../peers/configuration-exchange.ts';
-import type { ChangeMessage, Origin } from '../peers/member-inbox.ts';
+import type { ChangeMessage, MessageOrigin } from '../peers/member-inbox.ts';
 import { settingsDifference } from '../peers/peer-gate.ts';
 import type { Peers } from '../recovery/start-dependencies.ts';
 import type { Maintenance } from './maintenance.ts';
@@ -54,13 +54,13 @@ const OUTCOME_TIMEOUT_NS = 3e9;
 /** How long a member retries a join request. It can be short, because the joining member retries too. */
 const JOIN_TIMEOUT_NS = 2e9;
 /** A change is rejected only if it stays unsafe for this long, because a follower may lag only briefly. */
-const UNSAFE_LIMIT_NS = 3e9;
+const UNSAFE_CHANGE_TIMEOUT_NS = 3e9;
 /** The interval at which a follower resends its build information to the leader. */
-const BUILD_INTERVAL_NS = 5e9;
+const BUILD_REPORT_INTERVAL_NS = 5e9;
 const BUILD_PATTERN = /^[\w.+-]{1,64}$/;
 const UNKNOWN_BUILD = { build: '', newestLevel: 0, appVersion: 0 };
-const ELECTION_TEXT = 'an election is in progress';
-const NEEDS_LEADER =
+const ELECTION_IN_PROGRESS_TEXT = 'an election is in progress';
+const NEEDS_LEADER_ADVICE =
   'A membership change requires a leader. Start the members that are down. The troubleshooting guide has further steps';
 const NO_LEADER = { leaderId: NULL_VALUE, inSyncIds: [] };
 
@@ -94,23 +94,23 @@ export class MemberChanges {
   readonly #dependencies: SessionDependencies;
   readonly #peers: ChangePeers;
   readonly #maintenance: Maintenance;
-  readonly #progresses: MemberPositions;
+  readonly #memberPositions: MemberPositions;
   /** The requests that this member retries for tools and new members, by correlation id. */
-  readonly #pending = new Map<number, PendingChange>();
+  readonly #pendingChanges = new Map<number, PendingChange>();
   /** The requests that the leader can't execute yet, because it is waiting for followers. */
   readonly #attempts = new Map<string, Attempt>();
   readonly #builds = new Map<number, typeof UNKNOWN_BUILD>();
   /** When this member last reported its build to a leader. */
-  #buildSent = { leadershipTermId: NULL_VALUE, atNs: 0 };
+  #lastBuildReport = { leadershipTermId: NULL_VALUE, atNs: 0 };
   #retryAtNs = 0;
 
   constructor(
     dependencies: SessionDependencies,
     peers: ChangePeers,
     maintenance: Maintenance,
-    progresses: MemberPositions,
+    memberPositions: MemberPositions,
   ) {
-    this.#progresses = progresses;
+    this.#memberPositions = memberPositions;
     this.#dependencies = dependencies;
     this.#peers = peers;
     this.#maintenance = maintenance;
@@ -118,7 +118,7 @@ export class MemberChanges {
 
   /** The members and their states, as this member sees them. Call it on a leader. */
   get members(): ClusterMemberInfo[] {
-    return this.#membersWith(this.#memberStates()) as ClusterMemberInfo[];
+    return this.#membersWithStates(this.#memberStates()) as ClusterMemberInfo[];
   }
 
   /** The oldest app version among the members, or 0 while the version of a member is unknown. Call it on a leader. */
@@ -140,9 +140,9 @@ export class MemberChanges {
       return;
     }
     this.#retryAtNs = nowNs + RETRY_INTERVAL_NS;
-    for (const [correlationId, pending] of this.#pending) {
+    for (const [correlationId, pending] of this.#pendingChanges) {
       if (nowNs >= pending.deadlineNs) {
-        this.#stop(pending, 'timed out');
+        this.#stopRetrying(pending, 'timed out');
       }
       const outcome = pending.stop === undefined ? undefined : this.#outcome(pending, pending.stop, nowNs);
       if (outcome !== undefined) {
@@ -164,19 +164,19 @@ export class MemberChanges {
    */
   runForTool(request: MemberRequest, toolId: number, onEnd: PendingChange['onEnd']): void {
     if (request.action === 'withdraw') {
-      for (const pending of this.#pending.values()) {
+      for (const pending of this.#pendingChanges.values()) {
         if (pending.toolId === toolId) {
-          this.#stop(pending, 'interrupted');
+          this.#stopRetrying(pending, 'interrupted');
         }
       }
     } else if (request.action === 'list') {
       const onList = ({ states }: MemberResult): void =>
-        onEnd({ code: 'DONE', text: JSON.stringify(this.#membersWith(states ?? this.#memberStates())) });
-      this.#run(request, onList, LIST_TIMEOUT_NS, toolId);
+        onEnd({ code: 'DONE', text: JSON.stringify(this.#membersWithStates(states ?? this.#memberStates())) });
+      this.#startRetrying(request, onList, LIST_TIMEOUT_NS, toolId);
     } else if (request.action === 'remove') {
       this.#runRemoval(request, toolId, onEnd);
     } else {
-      this.#run(request, onEnd, TOOL_TIMEOUT_NS, toolId);
+      this.#startRetrying(request, onEnd, TOOL_TIMEOUT_NS, toolId);
     }
   }
 
@@ -185,19 +185,22 @@ export class MemberChanges {
     const { config, membership, view } = this.#dependencies;
     if (view.role !== 'LEADER' || !view.isConfigurationCommitted) {
       const problem = this.#dependencies.readiness.textOf(CONSENSUS_SUBJECT);
-      return { code: 'RETRY', text: problem === undefined ? ELECTION_TEXT : `${problem}. ${NEEDS_LEADER}` };
+      return {
+        code: 'RETRY',
+        text: problem === undefined ? ELECTION_IN_PROGRESS_TEXT : `${problem}. ${NEEDS_LEADER_ADVICE}`,
+      };
     }
     const info = { leaderId: membership.memberId, inSyncIds: view.inSyncFollowerIds };
     const plan = planChange(membership.configuration, request, info);
     if (plan.type === 'done') {
       return { ...plan, code: 'DONE', ...(request.action === 'list' && { states: this.#memberStates() }) };
     }
-    const unsupportedReason = this.#unsupportedReason() ?? this.#keyProblem(request);
+    const unsupportedReason = this.#unsupportedReason() ?? this.#replicaKeyProblem(request);
     if (unsupportedReason !== undefined || plan.type === 'invalid') {
       return { code: 'REJECTED', text: unsupportedReason ?? plan.text };
     }
     // Space out changes, because each one briefly pauses the clients.
-    if (view.settledMs < config.electionTimeoutNs / NS_PER_MS / 2 || this.#maintenance.isEndingTerm) {
+    if (view.timeSinceElectionMs < config.electionTimeoutNs / NS_PER_MS / 2 || this.#maintenance.isEndingTerm) {
       return { code: 'RETRY', text: 'the leader is busy with another membership change' };
     }
     if (view.moduleState === 'SNAPSHOT') {
@@ -207,7 +210,7 @@ export class MemberChanges {
   }
 
   /** @throws AeronError INVALID_MESSAGE. */
-  onMessage(message: ChangeMessage, { identity }: Origin): void {
+  onMessage(message: ChangeMessage, { identity }: MessageOrigin): void {
     if (message.type === 'MemberBuild') {
       const { appVersion, build, memberId, newestLevel } = message;
       this.#builds.set(memberId, BUILD_PATTERN.test(build) ? { appVersion, build, newestLevel } : UNKNOWN_BUILD);
@@ -216,7 +219,7 @@ export class MemberChanges {
     const { correlationId, memberId } = message;
     if (message.type === 'MemberResponse') {
       const { code, states, targetId, text } = message;
-      const pending = this.#pending.get(Number(correlationId));
+      const pending = this.#pendingChanges.get(Number(correlationId));
       if (pending !== undefined) {
         pending.unackedCount--;
       }
@@ -241,7 +244,7 @@ export class MemberChanges {
         withFields`a node with a client key cannot join the cluster as a member: sender=${identity}`,
       );
     }
-    checkLength(endpoints);
+    checkMemberRequestLength(endpoints);
     const joining = memberFromEndpoints({ id: 0, endpoints });
     const listedMember = findByEndpoint(this.#dependencies.membership.configuration.members, joining);
     const onEnd = (response: MemberResult): void => {
@@ -250,25 +253,34 @@ export class MemberChanges {
       }
     };
     const text =
-      this.#findMismatch(message) ??
-      (listedMember === undefined ? this.#denialReason(identity, joining, isStandby) : undefined);
-    const targets = Array.from(this.#pending.values(), ({ request }) => request.target);
+      this.#findSettingsMismatch(message) ??
+      (listedMember === undefined ? this.#joinDenialReason(identity, joining, isStandby) : undefined);
+    const targets = Array.from(this.#pendingChanges.values(), ({ request }) => request.target);
     if (text !== undefined) {
       onEnd({ code: 'REJECTED', text });
     } else if (listedMember !== undefined) {
       configurations.sendTo(listedMember.id, message.joinId);
     } else if (!targets.includes(endpoints) && targets.length < MAX_MEMBER_COUNT) {
-      this.#run({ action: isStandby ? 'addStandby' : 'add', target: endpoints, address: '' }, onEnd, JOIN_TIMEOUT_NS);
+      this.#startRetrying(
+        { action: isStandby ? 'addStandby' : 'add', target: endpoints, address: '' },
+        onEnd,
+        JOIN_TIMEOUT_NS,
+      );
     }
   }
 
   /** Starts retrying a request. If it times out or is withdrawn before the change is made, `onEnd` gets RETRY. */
-  #run(request: MemberRequest, onEnd: PendingChange['onEnd'], timeoutNs: number, toolId?: number): PendingChange {
+  #startRetrying(
+    request: MemberRequest,
+    onEnd: PendingChange['onEnd'],
+    timeoutNs: number,
+    toolId?: number,
+  ): PendingChange {
     const { aeron, platform } = this.#dependencies;
     const deadlineNs = platform.clock.nanoTime() + timeoutNs;
     const progress = { lastText: 'no response from the leader', unackedCount: 0, isStarted: false };
     const pending = { request, deadlineNs, onEnd, toolId, ...progress };
-    this.#pending.set(aeron.nextCorrelationId(), pending);
+    this.#pendingChanges.set(aeron.nextCorrelationId(), pending);
     this.#retryAtNs = 0;
     return pending;
   }
@@ -280,20 +292,20 @@ export class MemberChanges {
         return;
       }
       const text = found.text.replace(/ is a \w+:/, ' was removed:');
-      const removal = this.#run(
+      const removal = this.#startRetrying(
         { ...request, target: String(found.memberId) },
         (response) => onEnd(response.code === 'DONE' ? { ...response, text } : response),
         lookup.deadlineNs - this.#dependencies.platform.clock.nanoTime(),
         toolId,
       );
       if (lookup.stop !== undefined) {
-        this.#stop(removal, lookup.stop.cause);
+        this.#stopRetrying(removal, lookup.stop.cause);
       }
     };
-    const lookup = this.#run({ ...request, action: 'find' }, onFound, TOOL_TIMEOUT_NS, toolId);
+    const lookup = this.#startRetrying({ ...request, action: 'find' }, onFound, TOOL_TIMEOUT_NS, toolId);
   }
 
-  #stop(pending: PendingChange, cause: string): void {
+  #stopRetrying(pending: PendingChange, cause: string): void {
     const waitNs = pending.toolId === undefined ? 0 : OUTCOME_TIMEOUT_NS;
     pending.stop ??= { cause, untilNs: this.#dependencies.platform.clock.nanoTime() + waitNs };
   }
@@ -302,8 +314,8 @@ export class MemberChanges {
   #outcome(pending: PendingChange, stop: NonNullable<PendingChange['stop']>, nowNs: number): MemberResult | undefined {
     const { membership, view } = this.#dependencies;
     const { request, isStarted, lastText, unackedCount } = pending;
-    const onlyReads = request.action === 'list' || request.action === 'find';
-    if (onlyReads || (!isStarted && unackedCount <= 0)) {
+    const isReadOnly = request.action === 'list' || request.action === 'find';
+    if (isReadOnly || (!isStarted && unackedCount <= 0)) {
       const text = `${stop.cause}. The change was withdrawn, and the membership is unchanged. The change had been waiting because: ${lastText}`;
       return { code: 'RETRY', text };
     }
@@ -324,9 +336,10 @@ export class MemberChanges {
     const { membership, view } = this.#dependencies;
     const { leadershipTermId } = view;
     const isDue =
-      leadershipTermId !== this.#buildSent.leadershipTermId || nowNs >= this.#buildSent.atNs + BUILD_INTERVAL_NS;
+      leadershipTermId !== this.#lastBuildReport.leadershipTermId ||
+      nowNs >= this.#lastBuildReport.atNs + BUILD_REPORT_INTERVAL_NS;
     if (isDue && view.role === 'FOLLOWER' && view.electionState === 'CLOSED') {
-      this.#buildSent = { leadershipTermId, atNs: nowNs };
+      this.#lastBuildReport = { leadershipTermId, atNs: nowNs };
       this.#peers.links.send(view.leaderMemberId, {
         type: 'MemberBuild',
         memberId: membership.memberId,
@@ -339,8 +352,9 @@ export class MemberChanges {
     const { build, newestLevel } = SUPPORTED_LEVELS;
     const { config, view } = this.#dependencies;
     // Hide the new version until its marker is committed: operators enable feature flags once all members show it.
-    const isPending = view.role === 'LEADER' && this.#peers.markers.hasUncommitted(view, this.oldestAppVersion);
-    return { build, newestLevel, appVersion: isPending ? 0 : config.appVersion };
+    const isMarkerUncommitted =
+      view.role === 'LEADER' && this.#peers.markers.hasUncommittedMarker(view, this.oldestAppVersion);
+    return { build, newestLevel, appVersion: isMarkerUncommitted ? 0 : config.appVersion };
   }
 
   #memberStates(): MemberState[] {
@@ -355,8 +369,9 @@ export class MemberChanges {
       const isReachable = inSyncFollowerIds.includes(id) || lastContactAgeMs <= maxContactAgeMs;
       // Report `lastContactAgeMs` only if it is meaningful. A new leader's last contact with a member may date from an
       // old election, and a follower normally has contact only with its leader.
-      const isCurrent = isReachable || (role === 'LEADER' && lastContactAgeMs <= view.settledMs + maxContactAgeMs);
-      const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
+      const isContactAgeMeaningful =
+        isReachable || (role === 'LEADER' && lastContactAgeMs <= view.timeSinceElectionMs + maxContactAgeMs);
+      const position = isSelf || isLeader ? commitPosition : this.#memberPositions.get(id).logPosition;
       const isInSync = isLeader || inSyncFollowerIds.includes(id);
       // A former leader's reports are stale, and it can't tell whether its rollback marker was committed.
       const reportedBuild = role === 'LEADER' ? this.#builds.get(id) : undefined;
@@ -366,15 +381,18 @@ export class MemberChanges {
         isLeader,
         isReachable,
         isInSync,
-        lastContactAgeMs: isCurrent ? lastContactAgeMs : NULL_VALUE,
-        lagBytes: role === 'LEADER' && isCurrent && position >= 0 ? Math.max(0, commitPosition - position) : NULL_VALUE,
+        lastContactAgeMs: isContactAgeMeaningful ? lastContactAgeMs : NULL_VALUE,
+        lagBytes:
+          role === 'LEADER' && isContactAgeMeaningful && position >= 0
+            ? Math.max(0, commitPosition - position)
+            : NULL_VALUE,
       };
     });
-    const hasLeader = role !== 'LEADER' && leaderMemberId !== NULL_VALUE;
-    return hasLeader ? states.filter(({ isLeader, isReachable }) => isLeader || isReachable) : states;
+    const hasOtherLeader = role !== 'LEADER' && leaderMemberId !== NULL_VALUE;
+    return hasOtherLeader ? states.filter(({ isLeader, isReachable }) => isLeader || isReachable) : states;
   }
 
-  #membersWith(states: readonly MemberState[]): Partial<ClusterMemberInfo>[] {
+  #membersWithStates(states: readonly MemberState[]): Partial<ClusterMemberInfo>[] {
     return this.#dependencies.membership.configuration.members.map((member) => {
       const { id, role } = member;
       return { id, address: addressOf(memberFromEndpoints(member)), role, ...states.find((each) => each.id === id) };
@@ -405,7 +423,7 @@ export class MemberChanges {
   }
 
   #onResponse(correlationId: number, response: MemberResult | undefined): void {
-    const pending = this.#pending.get(correlationId);
+    const pending = this.#pendingChanges.get(correlationId);
     if (pending === undefined || response === undefined) {
       return;
     }
@@ -418,8 +436,8 @@ export class MemberChanges {
   }
 
   #completeChange(correlationId: number, response: MemberResult): void {
-    const pending = this.#pending.get(correlationId);
-    this.#pending.delete(correlationId);
+    const pending = this.#pendingChanges.get(correlationId);
+    this.#pendingChanges.delete(correlationId);
     pending?.onEnd(response);
   }
 
@@ -429,7 +447,7 @@ export class MemberChanges {
     const nowNs = platform.clock.nanoTime();
     const { firstNs, lastContactMs } = this.#recordAttempt(key, nowNs);
     if (plan.type === 'unsafe') {
-      return { code: nowNs - firstNs >= UNSAFE_LIMIT_NS ? 'REJECTED' : 'RETRY', text: plan.text };
+      return { code: nowNs - firstNs >= UNSAFE_CHANGE_TIMEOUT_NS ? 'REJECTED' : 'RETRY', text: plan.text };
     }
     // Count only followers with contact since the request, because one that just stopped still appears in sync.
     const inSyncIds = view.inSyncFollowerIds.filter((id) => view.lastContactMs(id) > lastContactMs);
@@ -449,7 +467,7 @@ export class MemberChanges {
   #recordAttempt(key: string, nowNs: number): Attempt {
     const { view } = this.#dependencies;
     for (const [other, { lastNs }] of this.#attempts) {
-      if (nowNs - lastNs > UNSAFE_LIMIT_NS / 2) {
+      if (nowNs - lastNs > UNSAFE_CHANGE_TIMEOUT_NS / 2) {
         this.#attempts.delete(other);
       }
     }
@@ -475,14 +493,14 @@ export class MemberChanges {
       : 'a cluster with an appointed leader cannot change its membership: unset aeron.cluster.appointed.leader.id';
   }
 
-  #keyProblem({ action, target }: MemberRequest): string | undefined {
+  #replicaKeyProblem({ action, target }: MemberRequest): string | undefined {
     const member = action === 'promote' ? findMember(this.#dependencies.membership.configuration, target) : undefined;
     return member !== undefined && this.#peers.inbox.replicas.has(member.id)
       ? `the standby has a replica key, which cannot vote: memberId=${member.id}. Give that key the member role in the peers files, and restart the standby`
       : undefined;
   }
 
-  #findMismatch(message: MemberJoinRequestFields): string | undefined {
+  #findSettingsMismatch(message: MemberJoinRequestFields): string | undefined {
     const { config, policy } = this.#dependencies;
     const difference =
       message.serviceCount === config.serviceCount
@@ -499,13 +517,13 @@ export class MemberChanges {
    * present credentials. With keys, the new member needs a member's key, because the ingress may also be open to
    * anonymous senders.
    */
-  #denialReason(identity: Identity, joining: ClusterMember, isStandby: boolean): string | undefined {
+  #joinDenialReason(identity: Identity, joining: ClusterMember, isStandby: boolean): string | undefined {
     const { aeron, authenticator, authorisationService } = this.#dependencies;
     const isAllowed =
       identity.startsWith('member:') ||
       (!isSecure(aeron) &&
         authenticator === ALLOW_ALL_AUTHENTICATOR &&
-        mayRequest(authorisationService, 'MemberJoinRequest', new Uint8Array(0)));
+        isRequestAuthorised(authorisationService, 'MemberJoinRequest', new Uint8Array(0)));
     const advice = `On a member, first run: cluster-tool CLUSTER_DIR add-member ${addressOf(joining)}${isStandby ? ' standby' : ''}`;
     return isAllowed ? undefined : `the new member is not authorised to add itself. ${advice}`;
   }

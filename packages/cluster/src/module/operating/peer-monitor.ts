@@ -11,7 +11,7 @@ import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
 
 const POLL_INTERVAL_MS = 100;
 /** Caps the time counted per poll. A longer gap means that this member paused, not that its peers were silent. */
-const MAX_STEP_MS = 500;
+const MAX_POLL_GAP_MS = 500;
 const MIN_CONTACT_TIMEOUT_MS = 3000;
 const MISSED_HEARTBEAT_COUNT = 10;
 /** Limits consecutive grace periods (one per stop and per start), so that a crash-looping member is reported. */
@@ -35,7 +35,7 @@ export class PeerMonitor {
   readonly #view: ConsensusView;
   readonly #inbox: MemberInbox;
   readonly #peers = new Map<number, PeerLiveness>();
-  #nowMs = Number.NEGATIVE_INFINITY;
+  #lastPollMs = Number.NEGATIVE_INFINITY;
 
   constructor(dependencies: ModuleDependencies, view: ConsensusView, inbox: MemberInbox) {
     this.#dependencies = dependencies;
@@ -44,18 +44,18 @@ export class PeerMonitor {
   }
 
   poll(nowNs: number): void {
-    const stepMs = Math.min(nowNs / NS_PER_MS - this.#nowMs, MAX_STEP_MS);
-    if (stepMs < POLL_INTERVAL_MS) {
+    const elapsedMs = Math.min(nowNs / NS_PER_MS - this.#lastPollMs, MAX_POLL_GAP_MS);
+    if (elapsedMs < POLL_INTERVAL_MS) {
       return;
     }
-    this.#nowMs = nowNs / NS_PER_MS;
+    this.#lastPollMs = nowNs / NS_PER_MS;
     for (const { id } of this.#dependencies.membership.others) {
       const peer = this.#peers.get(id) ?? new PeerLiveness();
       this.#peers.set(id, peer);
-      peer.graceMs -= stepMs;
+      peer.graceMs -= elapsedMs;
       const contact = this.#inbox.lastContact(id);
       if (contact === undefined || contact === peer.contact) {
-        this.#onNoContact(id, peer, stepMs);
+        this.#onNoContact(id, peer, elapsedMs);
       } else if (contact.hasStopped) {
         this.#onStopped(id, peer);
       } else {
@@ -69,7 +69,7 @@ export class PeerMonitor {
     return this.#view.role === 'LEADER' && this.#view.electionState === 'CLOSED';
   }
 
-  #startGrace(peer: PeerLiveness): void {
+  #startGracePeriod(peer: PeerLiveness): void {
     peer.graceCount = this.#isLeader ? peer.graceCount + 1 : 0;
     if (peer.graceCount <= MAX_GRACE_COUNT) {
       peer.graceMs = EXPECTED_WAIT_MS;
@@ -79,17 +79,17 @@ export class PeerMonitor {
   #onContact(id: number, peer: PeerLiveness, { imageId }: Contact): void {
     const { inSyncFollowerIds, leaderMemberId } = this.#view;
     if (peer.state !== 'REACHABLE') {
-      const details = withFields`peerId=${id} durationMs=${Math.round(this.#nowMs - peer.unreachableSinceMs)}`;
+      const details = withFields`peerId=${id} durationMs=${Math.round(this.#lastPollMs - peer.unreachableSinceMs)}`;
       this.#dependencies.logger.log('MEMBER_REACHABLE', withFields`member ${id} is reachable again: ${details}`);
     }
     // A new image means a restart. Grant a grace period, because the member sends nothing while it loads its snapshot.
     if (imageId !== peer.contact?.imageId) {
-      peer.startMs = this.#nowMs;
-      this.#startGrace(peer);
+      peer.startMs = this.#lastPollMs;
+      this.#startGracePeriod(peer);
     } else if (
       id === leaderMemberId ||
       inSyncFollowerIds.includes(id) ||
-      this.#nowMs - peer.startMs >= EXPECTED_WAIT_MS
+      this.#lastPollMs - peer.startMs >= EXPECTED_WAIT_MS
     ) {
       peer.graceMs = 0;
       peer.graceCount = 0;
@@ -106,18 +106,18 @@ export class PeerMonitor {
       );
     }
     peer.state = 'STOPPED';
-    this.#startGrace(peer);
-    peer.unreachableSinceMs = this.#nowMs;
+    this.#startGracePeriod(peer);
+    peer.unreachableSinceMs = this.#lastPollMs;
   }
 
-  #onNoContact(id: number, peer: PeerLiveness, stepMs: number): void {
+  #onNoContact(id: number, peer: PeerLiveness, elapsedMs: number): void {
     const { config, logger } = this.#dependencies;
-    const limitMs = Math.max(
+    const contactTimeoutMs = Math.max(
       MIN_CONTACT_TIMEOUT_MS,
       (MISSED_HEARTBEAT_COUNT * config.leaderHeartbeatIntervalNs) / NS_PER_MS,
     );
-    peer.lastContactAgeMs = this.#isLeader ? peer.lastContactAgeMs + stepMs : 0;
-    if (peer.state === 'UNREACHABLE' || peer.lastContactAgeMs < limitMs || peer.graceMs > 0) {
+    peer.lastContactAgeMs = this.#isLeader ? peer.lastContactAgeMs + elapsedMs : 0;
+    if (peer.state === 'UNREACHABLE' || peer.lastContactAgeMs < contactTimeoutMs || peer.graceMs > 0) {
       return;
     }
     const text =
@@ -125,12 +125,12 @@ export class PeerMonitor {
         ? 'did not return after its shutdown'
         : 'is unreachable. It may be down, paused or partitioned';
     if (peer.state === 'REACHABLE') {
-      peer.unreachableSinceMs = this.#nowMs - peer.lastContactAgeMs;
+      peer.unreachableSinceMs = this.#lastPollMs - peer.lastContactAgeMs;
     }
     peer.state = 'UNREACHABLE';
     logger.log(
       'MEMBER_UNREACHABLE',
-      withFields`member ${id} ${text}: peerId=${id} lastContactAgeMs=${Math.round(this.#nowMs - peer.unreachableSinceMs)}`,
+      withFields`member ${id} ${text}: peerId=${id} lastContactAgeMs=${Math.round(this.#lastPollMs - peer.unreachableSinceMs)}`,
     );
   }
 }

@@ -11,8 +11,8 @@ import {
   memberFromEndpoints,
 } from '../../config/cluster-members.ts';
 import {
+  type AddressedMember,
   findByEndpoint,
-  type ListedMember,
   type MemberConfiguration,
   withNewAddress,
 } from '../../consensus/addresses.ts';
@@ -23,7 +23,7 @@ export const MAX_MEMBER_COUNT = 32;
 /** The maximum total length of all endpoints, so that a configuration fits one message at any term length. */
 const MAX_ENDPOINTS_LENGTH = 7000;
 /** The maximum length, in characters, of the member list in an error message. */
-const MAX_LIST_LENGTH = 1000;
+const MAX_MEMBER_LIST_LENGTH = 1000;
 
 export interface LeaderInfo {
   readonly leaderId: number;
@@ -43,7 +43,7 @@ export type ChangePlan = { readonly text: string } & (
 
 export function planChange(current: MemberConfiguration, request: MemberRequest, info: LeaderInfo): ChangePlan {
   try {
-    const plan = planGoal(current, request, info);
+    const plan = planRequestedChange(current, request, info);
     return plan.type === 'change' ? (checkSafety(current, plan.configuration, info) ?? plan) : plan;
   } catch (error) {
     if (isAeronError(error, 'CONFIGURATION')) {
@@ -53,7 +53,7 @@ export function planChange(current: MemberConfiguration, request: MemberRequest,
   }
 }
 
-function planGoal(
+function planRequestedChange(
   current: MemberConfiguration,
   { action, address, target }: MemberRequest,
   info: LeaderInfo,
@@ -73,16 +73,16 @@ function planGoal(
   const moved = action === 'move' ? memberFromAddress(0, address) : undefined;
   // After a move, no member has the old address. So a retried request finds the member by its new address.
   const member =
-    findMember(current, target) ?? (isId(target) ? undefined : moved && findByEndpoint(current.members, moved));
+    findMember(current, target) ?? (isMemberId(target) ? undefined : moved && findByEndpoint(current.members, moved));
   if (member === undefined) {
-    const wasMember = isId(target) && Number(target) < current.nextMemberId;
+    const wasMember = isMemberId(target) && Number(target) < current.nextMemberId;
     const known = current.members.map((each) => `${each.id}=${addressOf(memberFromEndpoints(each))}`).join(' ');
-    const text = `the cluster has no such member: ${isId(target) ? 'memberId' : 'address'}=${target}`;
+    const text = `the cluster has no such member: ${isMemberId(target) ? 'memberId' : 'address'}=${target}`;
     return wasMember && action === 'remove'
       ? { type: 'done', text: `member ${target} was removed` }
       : {
           type: 'invalid',
-          text: `${text}${wasMember ? ', it was removed' : ''}. Its members are ${known.slice(0, MAX_LIST_LENGTH)}`,
+          text: `${text}${wasMember ? ', it was removed' : ''}. Its members are ${known.slice(0, MAX_MEMBER_LIST_LENGTH)}`,
         };
   }
   const { id } = member;
@@ -108,7 +108,7 @@ function planGoal(
 
 function planMove(
   current: MemberConfiguration,
-  member: ListedMember,
+  member: AddressedMember,
   moved: ClusterMember,
   address: string,
 ): ChangePlan {
@@ -157,12 +157,12 @@ function checkSafety(
     next.members.some(
       (each) => each.id === id && current.members.some((old) => old.id === id && old.endpoints === each.endpoints),
     );
-  const changed = next.members.find(({ id }) => !keepsAddress(id));
+  const addedOrMovedMember = next.members.find(({ id }) => !keepsAddress(id));
   const problem =
-    changed &&
+    addedOrMovedMember &&
     addressProblem(
-      memberFromEndpoints(changed),
-      next.members.filter((each) => each !== changed).map(memberFromEndpoints),
+      memberFromEndpoints(addedOrMovedMember),
+      next.members.filter((each) => each !== addedOrMovedMember).map(memberFromEndpoints),
     );
   if (problem !== undefined) {
     return { type: 'invalid', text: problem };
@@ -195,41 +195,41 @@ function checkSafety(
 
 /** Checks that each endpoint of a new address is unused and reachable. @returns the problem, or undefined. */
 function addressProblem(member: ClusterMember, others: readonly ClusterMember[]): string | undefined {
-  const socketOf = (endpoint: string): string => endpoint.toLowerCase().replace(/^localhost:/, '127.0.0.1:');
-  const usedEndpoints = others.flatMap(boundEndpoints).map(socketOf);
-  const mayBeLoopback = usedEndpoints.length === 0 || usedEndpoints.some(isLoopbackEndpoint);
+  const normalizeEndpoint = (endpoint: string): string => endpoint.toLowerCase().replace(/^localhost:/, '127.0.0.1:');
+  const usedEndpoints = others.flatMap(boundEndpoints).map(normalizeEndpoint);
+  const isLoopbackAllowed = usedEndpoints.length === 0 || usedEndpoints.some(isLoopbackEndpoint);
   // Only the catch-up endpoint may have port 0, because only its bound port is announced to the others.
   const { archiveEndpoint, consensusEndpoint, ingressEndpoint, logEndpoint } = member;
-  const portless = [ingressEndpoint, consensusEndpoint, logEndpoint, archiveEndpoint].filter((each) =>
+  const wildcardPortEndpoints = [ingressEndpoint, consensusEndpoint, logEndpoint, archiveEndpoint].filter((each) =>
     each.endsWith(':0'),
   );
-  for (const endpoint of [...portless, ...boundEndpoints(member)]) {
+  for (const endpoint of [...wildcardPortEndpoints, ...boundEndpoints(member)]) {
     const problem =
       endpointProblem(endpoint) ??
-      (isLoopbackEndpoint(endpoint) && !mayBeLoopback
+      (isLoopbackEndpoint(endpoint) && !isLoopbackAllowed
         ? 'the other members cannot reach a loopback address'
         : undefined) ??
-      (usedEndpoints.includes(socketOf(endpoint)) ? 'the endpoint is in use' : undefined);
+      (usedEndpoints.includes(normalizeEndpoint(endpoint)) ? 'the endpoint is in use' : undefined);
     if (problem !== undefined) {
       return `${problem}: endpoint=${endpoint}`;
     }
-    usedEndpoints.push(socketOf(endpoint));
+    usedEndpoints.push(normalizeEndpoint(endpoint));
   }
   return undefined;
 }
 
-function donePlan(member: ListedMember): ChangePlan {
+function donePlan(member: AddressedMember): ChangePlan {
   const text = `member ${member.id} is a ${member.role}: address=${addressOf(memberFromEndpoints(member))}`;
   return { type: 'done', text, memberId: member.id };
 }
 
-function isId(target: string): boolean {
+function isMemberId(target: string): boolean {
   return /^\d{1,9}$/.test(target);
 }
 
 /** Finds a member by its id, its address or its ingress endpoint. @throws ConfigurationError for any other string. */
-export function findMember({ members }: MemberConfiguration, target: string): ListedMember | undefined {
-  if (isId(target)) {
+export function findMember({ members }: MemberConfiguration, target: string): AddressedMember | undefined {
+  if (isMemberId(target)) {
     return members.find(({ id }) => id === Number(target));
   }
   return (

@@ -4,7 +4,7 @@
 import { segmentBasePosition } from '@aeron/archive/internal';
 import { assert, type MessageText, type Task, withFields } from '@aeron/core/internal';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
-import { usableSets } from '../../consensus/plan-recovery.ts';
+import { usableSnapshotSets } from '../../consensus/plan-recovery.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { planRetention } from '../../consensus/plan-retention.ts';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
@@ -44,7 +44,7 @@ interface PurgeRequest {
 }
 
 /** The maximum number of positions that the printed result lists, because it must fit in one message. */
-const LISTED_MAX = 20;
+const MAX_LISTED_POSITIONS = 20;
 
 export function* purge(
   dependencies: LogDependencies,
@@ -56,20 +56,20 @@ export function* purge(
   const log = yield* describeRecording(archive, recordingId);
   assert(log !== undefined, `log recording not found in the archive: recordingId=${recordingId}`);
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
-  const positions = yield* usablePositions(dependencies, snapshots, log.startPosition);
+  const positions = yield* usableSnapshotPositions(dependencies, snapshots, log.startPosition);
   const reports = yield* recoveryProbe.queryMembers(membership.others.map(({ id }) => id));
   // A Java member does not respond to the recovery probe, and can't install a snapshot. So a cluster with Java members
   // keeps its whole log while a voter is unreachable.
-  const isMixed =
+  const hasJavaMembers =
     hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION || reports.some((each) => each.hasJavaPeer);
   const unreachableIds = membership.voters.otherIds.filter(
     (id) => !reports.some((each) => each.memberId === id && each.diskId !== 0),
   );
-  const keepsLog = (isMixed || !config.rejoinEnabled) && unreachableIds.length > 0;
+  const shouldKeepWholeLog = (hasJavaMembers || !config.rejoinEnabled) && unreachableIds.length > 0;
   // If this member is low on disk space, it retains no log for lagging members that can install a snapshot.
   const awaitedReports =
-    isMixed || !config.rejoinEnabled || dependencies.counters.diskLevel.get() === DISK_OK ? reports : [];
-  const neededPosition = keepsLog ? 'all' : Math.min(...awaitedReports.map(({ logPosition }) => logPosition));
+    hasJavaMembers || !config.rejoinEnabled || dependencies.counters.diskLevel.get() === DISK_OK ? reports : [];
+  const neededPosition = shouldKeepWholeLog ? 'all' : Math.min(...awaitedReports.map(({ logPosition }) => logPosition));
   const plan = planRetention(positions, snapshotCount, neededPosition, log.startPosition);
   const [oldestKeptPosition = 0] = positions.slice(-snapshotCount);
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
@@ -93,7 +93,7 @@ export function* purge(
     keptSnapshotPositions: plan.keptPositions,
     deletedLogBytes: newStartPosition - log.startPosition,
     logStartPosition: newStartPosition,
-    awaitedMemberIds: keepsLog
+    awaitedMemberIds: shouldKeepWholeLog
       ? unreachableIds
       : awaitedReports.filter(({ logPosition }) => logPosition < oldestKeptPosition).map(({ memberId }) => memberId),
   };
@@ -102,7 +102,7 @@ export function* purge(
 export function purgeLines(result: PurgeResult, isDryRun: boolean): MessageText[] {
   const verb = isDryRun ? 'would delete' : 'deleted';
   const sets = (positions: readonly number[]): MessageText =>
-    withFields`count=${positions.length} logPositions=[${positions.slice(0, LISTED_MAX)}${positions.length > LISTED_MAX ? ',...' : ''}]`;
+    withFields`count=${positions.length} logPositions=[${positions.slice(0, MAX_LISTED_POSITIONS)}${positions.length > MAX_LISTED_POSITIONS ? ',...' : ''}]`;
   return [
     withFields`${verb} snapshot sets: ${sets(result.deletedSnapshotPositions)}`,
     withFields`${verb} log: length=${result.deletedLogBytes} newStartPosition=${result.logStartPosition}`,
@@ -114,7 +114,7 @@ export function purgeLines(result: PurgeResult, isDryRun: boolean): MessageText[
 }
 
 /** Returns the positions of the valid snapshot sets that are in the archive and at or before the commit position. */
-function* usablePositions(
+function* usableSnapshotPositions(
   dependencies: LogDependencies,
   snapshots: readonly RecordingLogEntry[],
   logStartPosition: number,
@@ -128,7 +128,7 @@ function* usablePositions(
       recorded.push(entry);
     }
   }
-  const sets = usableSets(recorded, undefined, dependencies.config.serviceCount);
+  const sets = usableSnapshotSets(recorded, undefined, dependencies.config.serviceCount);
   return [...new Set(sets.map(({ logPosition }) => logPosition))];
 }
 

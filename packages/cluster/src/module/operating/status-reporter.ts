@@ -16,15 +16,18 @@ import { BlockedLogDetector } from './blocked-log.ts';
 import { ElectionMonitor } from './election-monitor.ts';
 import { PeerMonitor } from './peer-monitor.ts';
 
-/** The leader warns at `WARN_FRACTION` of the session limit, and again only after falling below `CLEAR_FRACTION`. */
-const WARN_FRACTION = 0.9;
-const CLEAR_FRACTION = 0.8;
+/**
+ * The leader warns at `SESSION_WARN_FRACTION` of the session limit, and again only after falling below
+ * `SESSION_CLEAR_FRACTION`.
+ */
+const SESSION_WARN_FRACTION = 0.9;
+const SESSION_CLEAR_FRACTION = 0.8;
 /** This many client timeouts within one period cause a warning, because they suggest a network problem or overload. */
 const TIMEOUT_WARN_COUNT = 20;
 const TIMEOUT_PERIOD_NS = 10e9;
-/** Errors less than `FAILURE_GAP_NS` apart form a series. It is reported once it lasts `FAILING_NS`. */
+/** Errors less than `FAILURE_GAP_NS` apart form a series. It is reported once it lasts `MIN_FAILING_DURATION_NS`. */
 const FAILURE_GAP_NS = 15e9;
-const FAILING_NS = 1e9;
+const MIN_FAILING_DURATION_NS = 1e9;
 
 export class StatusReporter {
   readonly #dependencies: LogDependencies;
@@ -34,23 +37,23 @@ export class StatusReporter {
   readonly #election: ElectionMonitor;
   readonly #blockedLog: BlockedLogDetector;
   /** The leader of the last term in which this member took part. */
-  #leaderId = -1;
-  #electionMs: () => number;
-  #suspensionMs: (() => number) | undefined;
+  #lastLeaderId = -1;
+  #electionElapsedMs: () => number;
+  #suspensionElapsedMs: (() => number) | undefined;
   #snapshotStartNs = 0;
   /** The position at which the archive's recording has stalled, and since when. */
   #laggingPosition: number | undefined;
   #laggingSinceNs = 0;
-  #reportedAtNs: number | undefined;
+  #lastPauseCheckNs: number | undefined;
   #catchupPosition: number | undefined;
   #endSessionWarning: ((message: string) => void) | undefined;
   /**
    * The value of the client timeout counter when the current period began. A period begins with the first timeout after
    * the previous period has ended.
    */
-  #timeoutCount: number;
-  #timeoutsSinceNs: number | undefined;
-  #failures: { readonly message: string; readonly firstNs: number; readonly lastNs: number } | undefined;
+  #timeoutCountAtPeriodStart: number;
+  #timeoutPeriodStartNs: number | undefined;
+  #failureSeries: { readonly message: string; readonly firstNs: number; readonly lastNs: number } | undefined;
 
   constructor(dependencies: LogDependencies, view: ConsensusView, inbox: MemberInbox) {
     this.#dependencies = dependencies;
@@ -59,8 +62,8 @@ export class StatusReporter {
     this.#peers = new PeerMonitor(dependencies, view, inbox);
     this.#election = new ElectionMonitor(dependencies, view, inbox);
     this.#blockedLog = new BlockedLogDetector(dependencies.config.leaderHeartbeatTimeoutNs / 2);
-    this.#electionMs = dependencies.logger.startTimer();
-    this.#timeoutCount = dependencies.counters.clientTimeouts.get();
+    this.#electionElapsedMs = dependencies.logger.startTimer();
+    this.#timeoutCountAtPeriodStart = dependencies.counters.clientTimeouts.get();
     dependencies.counters.electionCount.increment(); // a member starts with an election
   }
 
@@ -76,18 +79,18 @@ export class StatusReporter {
   reportPauses(nowNs: number, logMonitor: LogMonitor): void {
     const { config, pauses, syncLevel } = this.#dependencies;
     // Detects a thread that woke up late. That delay is outside any duty cycle, so the cycle time does not show it.
-    const lateNs = nowNs - Math.max(this.#reportedAtNs ?? nowNs, pauses.stallEndNs) - maxParkNs(config);
-    if (lateNs > config.cycleThresholdNs) {
-      pauses.onStall(lateNs);
+    const wakeUpDelayNs = nowNs - Math.max(this.#lastPauseCheckNs ?? nowNs, pauses.stallEndNs) - maxParkNs(config);
+    if (wakeUpDelayNs > config.cycleThresholdNs) {
+      pauses.onStall(wakeUpDelayNs);
     }
-    this.#reportedAtNs = nowNs;
+    this.#lastPauseCheckNs = nowNs;
     pauses.poll(nowNs);
-    const position = this.#view.electionState === 'CLOSED' ? logMonitor.pollLaggingPosition() : undefined;
+    const position = this.#view.electionState === 'CLOSED' ? logMonitor.pollStalledPosition() : undefined;
     if (position === this.#laggingPosition) {
       return;
     }
     // A stall of this thread is reported separately, so its time is not counted against the archive.
-    const durationNs = (logMonitor.lagEndNs ?? nowNs) - Math.max(this.#laggingSinceNs, pauses.stallEndNs);
+    const durationNs = (logMonitor.recordingResumedNs ?? nowNs) - Math.max(this.#laggingSinceNs, pauses.stallEndNs);
     if (this.#laggingPosition !== undefined && durationNs > config.cycleThresholdNs) {
       const work = syncLevel ? 'write and sync' : 'write';
       pauses.report(
@@ -101,28 +104,28 @@ export class StatusReporter {
 
   /** Records an error that aborted a duty cycle. */
   onFailure(error: Error, nowNs: number): void {
-    const { message = error.message, firstNs = nowNs } = this.#failures ?? {};
-    this.#failures = { message, firstNs, lastNs: nowNs };
+    const { message = error.message, firstNs = nowNs } = this.#failureSeries ?? {};
+    this.#failureSeries = { message, firstNs, lastNs: nowNs };
     // Report the problem now, because a recurring error may prevent the periodic report.
     this.reportProblem(nowNs);
   }
 
   reportProblem(nowNs: number): void {
     this.#peers.poll(nowNs);
-    if (this.#failures !== undefined && nowNs - this.#failures.lastNs > FAILURE_GAP_NS) {
-      this.#failures = undefined;
+    if (this.#failureSeries !== undefined && nowNs - this.#failureSeries.lastNs > FAILURE_GAP_NS) {
+      this.#failureSeries = undefined;
     }
     const { readiness } = this.#dependencies;
     const { electionState } = this.#view;
-    const wait = this.#election.poll(nowNs);
-    const problem = this.#view.problem ?? wait;
-    const failures = this.#failures;
+    const electionWaitProblem = this.#election.poll(nowNs);
+    const problem = this.#view.problem ?? electionWaitProblem;
+    const failures = this.#failureSeries;
     const log = electionState === 'CLOSED' ? this.#dependencies.publisher.publication : undefined;
     const blockage = this.#blockedLog.poll(log, nowNs);
     // Report internal errors first, because they also make the other members look unreachable.
     if (
       failures !== undefined &&
-      failures.lastNs - failures.firstNs >= FAILING_NS &&
+      failures.lastNs - failures.firstNs >= MIN_FAILING_DURATION_NS &&
       (problem !== undefined || electionState !== 'CLOSED')
     ) {
       const text = `the member keeps failing with an internal error; see its error log for the stack trace: ${failures.message}`;
@@ -139,7 +142,7 @@ export class StatusReporter {
 
   /** Whether the problem is explained by members that shut down gracefully or have not started yet. */
   #isExpectedProblem(code: ProblemCode): boolean {
-    const hasNoQuorum = this.#isExplainedByStops() && this.#inbox.isQuorumUnreachable(this.#view.voters);
+    const hasNoQuorum = this.#isCausedByGracefulStops() && this.#inbox.isQuorumUnreachable(this.#view.voters);
     if (code === 'NO_LEADER' || code === 'WAITING_FOR_MEMBERS') {
       return (
         hasNoQuorum || this.#election.unreachableIds.every((id) => this.#inbox.lastContact(id)?.hasStopped ?? true)
@@ -153,10 +156,10 @@ export class StatusReporter {
     const fraction = sessionCount / config.maxConcurrentSessions;
     counters.openSessions.set(sessionCount);
     counters.relayedSessions.set(relayedCount);
-    if (fraction < CLEAR_FRACTION) {
+    if (fraction < SESSION_CLEAR_FRACTION) {
       this.#endSessionWarning?.(`the cluster has session capacity again: sessionCount=${sessionCount}`);
       this.#endSessionWarning = undefined;
-    } else if (fraction >= WARN_FRACTION && this.#endSessionWarning === undefined && this.#view.isAppending) {
+    } else if (fraction >= SESSION_WARN_FRACTION && this.#endSessionWarning === undefined && this.#view.isAppending) {
       this.#endSessionWarning = logger.beginProblem('SESSIONS_NEAR_LIMIT');
       const details = withFields`sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
       onError(new AeronError('SESSIONS_NEAR_LIMIT', withFields`the cluster is near its session limit: ${details}`));
@@ -166,13 +169,13 @@ export class StatusReporter {
   /** Summarises client timeouts, because a log message for each would flood the log. */
   reportTimeouts(nowNs: number, sessionCount: number): void {
     const { counters, logger } = this.#dependencies;
-    const count = counters.clientTimeouts.get() - this.#timeoutCount;
-    this.#timeoutsSinceNs ??= count > 0 ? nowNs : undefined;
-    if (nowNs - (this.#timeoutsSinceNs ?? nowNs) < TIMEOUT_PERIOD_NS) {
+    const count = counters.clientTimeouts.get() - this.#timeoutCountAtPeriodStart;
+    this.#timeoutPeriodStartNs ??= count > 0 ? nowNs : undefined;
+    if (nowNs - (this.#timeoutPeriodStartNs ?? nowNs) < TIMEOUT_PERIOD_NS) {
       return;
     }
-    this.#timeoutCount += count;
-    this.#timeoutsSinceNs = undefined;
+    this.#timeoutCountAtPeriodStart += count;
+    this.#timeoutPeriodStartNs = undefined;
     if (count >= TIMEOUT_WARN_COUNT) {
       const details = withFields`count=${count} periodMs=${TIMEOUT_PERIOD_NS / 1e6} sessionCount=${sessionCount}`;
       logger.log('SESSIONS_LOST', withFields`many clients timed out: ${details}`);
@@ -204,24 +207,24 @@ export class StatusReporter {
   }
 
   /** Whether graceful shutdowns explain the loss of the leader: the leader stopped, or a majority did. */
-  #isExplainedByStops(): boolean {
-    const leader = this.#inbox.lastContact(this.#leaderId);
+  #isCausedByGracefulStops(): boolean {
+    const leader = this.#inbox.lastContact(this.#lastLeaderId);
     if (leader === undefined) {
       return this.#inbox.isQuorumUnreachable(this.#view.voters);
     }
     // Followers talk only to their leader. So a lack of messages from another follower does not show that it has
     // stopped.
-    return leader.hasStopped || this.#inbox.isQuorumStopped(this.#view.voters);
+    return leader.hasStopped || this.#inbox.isQuorumLostToShutdown(this.#view.voters);
   }
 
-  #onElectionStarted({ isPlanned, reason }: ElectionStarted): void {
+  #onElectionStarted({ isLeadershipTransfer, reason }: ElectionStarted): void {
     const { config, counters, logger, onError } = this.#dependencies;
     counters.electionCount.increment();
     if (counters.electionState.get() === ELECTION_STATES.CLOSED) {
-      this.#electionMs = logger.startTimer();
+      this.#electionElapsedMs = logger.startTimer();
     }
-    const text = this.#leaderId < 0 ? reason : withFields`${reason} (lastLeaderId=${this.#leaderId})`;
-    if (isPlanned || (this.#leaderId >= 0 && this.#isExplainedByStops())) {
+    const text = this.#lastLeaderId < 0 ? reason : withFields`${reason} (lastLeaderId=${this.#lastLeaderId})`;
+    if (isLeadershipTransfer || (this.#lastLeaderId >= 0 && this.#isCausedByGracefulStops())) {
       logger.log('TERM_LEFT', withFields`member ${config.clusterMemberId} left its leadership term: ${text}`);
     } else {
       onError(new AeronError('CLUSTER_ELECTION', withFields`election started: ${text}`, { category: 'WARN' }));
@@ -233,8 +236,8 @@ export class StatusReporter {
     counters.electionState.set(ELECTION_STATES[to]);
     if (to === 'CLOSED') {
       const { commitPosition, leaderMemberId, leadershipTermId } = this.#view;
-      const details = withFields`leadershipTermId=${leadershipTermId} leaderId=${leaderMemberId} logPosition=${commitPosition} durationMs=${this.#electionMs()}`;
-      this.#leaderId = leaderMemberId;
+      const details = withFields`leadershipTermId=${leadershipTermId} leaderId=${leaderMemberId} logPosition=${commitPosition} durationMs=${this.#electionElapsedMs()}`;
+      this.#lastLeaderId = leaderMemberId;
       logger.log('TERM_JOINED', withFields`member ${config.clusterMemberId} ${reason}: ${details}`);
     }
   }
@@ -242,12 +245,12 @@ export class StatusReporter {
   #logModuleState({ to }: ModuleStateChanged): void {
     const { logger } = this.#dependencies;
     // Don't log suspensions during an election, which replays old suspensions from the log.
-    if (to === 'SUSPENDED' && this.#suspensionMs === undefined && this.#view.electionState === 'CLOSED') {
-      this.#suspensionMs = logger.startTimer();
+    if (to === 'SUSPENDED' && this.#suspensionElapsedMs === undefined && this.#view.electionState === 'CLOSED') {
+      this.#suspensionElapsedMs = logger.startTimer();
       logger.log('SUSPENDED', 'the cluster is suspended and accepts no messages');
-    } else if (to === 'ACTIVE' && this.#suspensionMs !== undefined) {
-      logger.log('RESUMED', withFields`the cluster accepts messages again: durationMs=${this.#suspensionMs()}`);
-      this.#suspensionMs = undefined;
+    } else if (to === 'ACTIVE' && this.#suspensionElapsedMs !== undefined) {
+      logger.log('RESUMED', withFields`the cluster accepts messages again: durationMs=${this.#suspensionElapsedMs()}`);
+      this.#suspensionElapsedMs = undefined;
     }
   }
 

@@ -22,18 +22,18 @@ import type { LogDependencies } from '../log/log-dependencies.ts';
 
 const CHECK_INTERVAL_NS = 100e6;
 /** The check interval when free space is near the disk reserve. Shorter, since writes between checks use it up. */
-const NEAR_CHECK_INTERVAL_NS = 10e6;
+const LOW_SPACE_CHECK_INTERVAL_NS = 10e6;
 /** The member warns when the free space is less than this multiple of the disk reserve. */
 const WARNING_FACTOR = 2;
 /**
  * If the other members have space, a leader keeps appending until its free space falls to this fraction of the disk
  * reserve. That leaves time for a leadership transfer.
  */
-const LEADER_FRACTION = 3 / 4;
+const LEADER_MIN_FREE_FRACTION = 3 / 4;
 /** How long a member's low-disk report stays valid. The member resends the report before that time. */
 const REPORT_TTL_NS = 5e9;
 /** While disks are low, the leader takes a snapshot each time the log grows by this fraction of the disk reserve. */
-const SNAPSHOT_FRACTION = 1 / 64;
+const SNAPSHOT_LOG_GROWTH_FRACTION = 1 / 64;
 /**
  * While disks are low, the leader also takes a snapshot after this delay, which doubles with each such snapshot. A
  * follower that missed a snapshot needs a later one to free space.
@@ -50,7 +50,7 @@ interface ReserveDependencies {
 
 export class StorageReserve {
   /** Whether the free space of this member is less than twice the disk reserve. */
-  isNear = false;
+  isNearReserve = false;
   ownLevel: DiskLevel = DISK_OK;
   /** The disk space level of the cluster. Only the leader knows it. */
   clusterLevel: DiskLevel = DISK_OK;
@@ -59,16 +59,16 @@ export class StorageReserve {
   /** While true, a leader reads no ingress, and appends no timers. */
   isClosed = false;
   /** While true, a leader must call `decide` before it appends anything. */
-  isUndecided = true;
+  needsLevelDecision = true;
   readonly #dependencies: LogDependencies;
   readonly #parts: ReserveDependencies;
   readonly #label: string;
   /** When each member last reported in a recovery probe that it is low on disk space. */
-  readonly #reportedNsById = new Map<number, number>();
+  readonly #lowDiskReportNsById = new Map<number, number>();
   readonly #problems = new ActiveProblems<'member' | 'cluster'>();
   #usableBytes = Number.POSITIVE_INFINITY;
-  #loggedLevel: DiskLevel = DISK_OK;
-  #checkAtNs = Number.NEGATIVE_INFINITY;
+  #levelInLog: DiskLevel = DISK_OK;
+  #nextCheckNs = Number.NEGATIVE_INFINITY;
   #wantsSnapshot = false;
   #lastSnapshot = { logPosition: 0, timeNs: Number.NEGATIVE_INFINITY, waitNs: FIRST_SNAPSHOT_WAIT_NS };
 
@@ -79,7 +79,7 @@ export class StorageReserve {
   }
 
   poll(nowNs: number): void {
-    if (nowNs < this.#checkAtNs) {
+    if (nowNs < this.#nextCheckNs) {
       return;
     }
     if (this.#dependencies.config.storageReserveBytes > 0) {
@@ -89,24 +89,24 @@ export class StorageReserve {
       this.decide(nowNs);
     }
     this.#requestSnapshot(nowNs);
-    this.#checkAtNs = nowNs + (this.isNear ? NEAR_CHECK_INTERVAL_NS : CHECK_INTERVAL_NS);
+    this.#nextCheckNs = nowNs + (this.isNearReserve ? LOW_SPACE_CHECK_INTERVAL_NS : CHECK_INTERVAL_NS);
   }
 
   /** Handles a follower's low-disk report. If it is new, `decide` must run before the next append. */
   onLowFollower(memberId: number): void {
-    this.isUndecided ||= !this.lowMemberIds.includes(memberId) && this.#parts.view.voters.ids.includes(memberId);
+    this.needsLevelDecision ||= !this.lowMemberIds.includes(memberId) && this.#parts.view.voters.ids.includes(memberId);
   }
 
   /** Records whether a probe's sender is low on disk. Only voters count, so a standby can't trigger snapshots. */
   onLogStateQuery({ memberId, isStorageLow }: LogStateQuery, nowNs: number): void {
     const isLow = isStorageLow && this.#parts.view.voters.ids.includes(memberId);
-    this.#reportedNsById.set(memberId, isLow ? nowNs : Number.NEGATIVE_INFINITY);
+    this.#lowDiskReportNsById.set(memberId, isLow ? nowNs : Number.NEGATIVE_INFINITY);
   }
 
   /** Resets the disk level at an election. The services likewise assume DISK_OK at the start of each term. */
   onElection(): void {
-    this.#loggedLevel = DISK_OK;
-    this.isUndecided = true;
+    this.#levelInLog = DISK_OK;
+    this.needsLevelDecision = true;
     this.isClosed = false;
     // Keep a reported problem open until the election ends, because only then is it known to be resolved.
     this.#dependencies.readiness.transfer(READINESS_SUBJECT, CONSENSUS_SUBJECT);
@@ -118,14 +118,14 @@ export class StorageReserve {
     const { config, readiness, membership } = this.#dependencies;
     const { admission, view } = this.#parts;
     const disks = [{ memberId: membership.memberId, level: this.ownLevel }, ...view.followerDisks];
-    const isLocalCritical = this.#usableBytes < LEADER_FRACTION * config.storageReserveBytes;
+    const isLocalCritical = this.#usableBytes < LEADER_MIN_FREE_FRACTION * config.storageReserveBytes;
     const majorityLevel = majorityDiskLevel(disks, view.voters.quorum) ?? Math.max(this.clusterLevel, this.ownLevel);
     const level = Math.max(majorityLevel, isLocalCritical ? this.ownLevel : DISK_OK) as DiskLevel;
     const isIngressClosed = level !== DISK_OK && !admission.validatesCalls();
-    this.#reportLevel(level, this.#lowIdsOf(disks, nowNs), isIngressClosed);
-    this.isUndecided = !this.#tryAppendLevel(isIngressClosed ? DISK_OK : level);
-    this.isClosed = isIngressClosed || this.isUndecided;
-    admission.isDiskFull = this.#loggedLevel !== DISK_OK;
+    this.#reportLevel(level, this.#lowDiskMemberIds(disks, nowNs), isIngressClosed);
+    this.needsLevelDecision = !this.#tryAppendLevel(isIngressClosed ? DISK_OK : level);
+    this.isClosed = isIngressClosed || this.needsLevelDecision;
+    admission.isDiskFull = this.#levelInLog !== DISK_OK;
     if (isIngressClosed) {
       const problem = 'the cluster accepts no messages while members have less free disk space than';
       readiness.report(
@@ -142,8 +142,8 @@ export class StorageReserve {
     const { config, counters, onError, logger, membership } = this.#dependencies;
     const usableBytes = usableDiskBytes(this.#dependencies);
     const level = diskLevelOf(usableBytes, config.storageReserveBytes, this.ownLevel);
-    const isNear = usableBytes < WARNING_FACTOR * config.storageReserveBytes;
-    if (level > this.ownLevel || (isNear && !this.isNear)) {
+    const isNearReserve = usableBytes < WARNING_FACTOR * config.storageReserveBytes;
+    if (level > this.ownLevel || (isNearReserve && !this.isNearReserve)) {
       const problem = ['the disk is filling up', 'the disk is nearly full', 'the disk is full'][level];
       const details = withFields`usableSpace=${usableBytes} aeron.cluster.storage.reserve.bytes=${config.storageReserveBytes}`;
       const category = level === DISK_OK ? 'WARN' : 'ERROR';
@@ -154,7 +154,7 @@ export class StorageReserve {
       );
       this.#problems.begin('member', logger, 'STORAGE_SPACE');
       this.#wantsSnapshot = true;
-    } else if (level === DISK_OK && (this.ownLevel !== DISK_OK || (this.isNear && !isNear))) {
+    } else if (level === DISK_OK && (this.ownLevel !== DISK_OK || (this.isNearReserve && !isNearReserve))) {
       this.#problems.end(
         'member',
         withFields`member ${membership.memberId} has enough disk space again: usableSpace=${usableBytes}`,
@@ -162,18 +162,18 @@ export class StorageReserve {
     }
     this.#usableBytes = usableBytes;
     this.ownLevel = level;
-    this.isNear = isNear;
+    this.isNearReserve = isNearReserve;
     counters.diskLevel.set(level);
     if (this.#parts.view.role !== 'LEADER') {
       this.#publishLevel(DISK_OK, level === DISK_OK ? [] : [membership.memberId]);
     }
   }
 
-  #lowIdsOf(disks: readonly MemberDisk[], nowNs: number): number[] {
+  #lowDiskMemberIds(disks: readonly MemberDisk[], nowNs: number): number[] {
     const ids = disks.filter(({ level }) => level !== DISK_OK).map(({ memberId }) => memberId);
-    for (const [id, reportedNs] of this.#reportedNsById) {
+    for (const [id, reportedNs] of this.#lowDiskReportNsById) {
       if (nowNs > reportedNs + REPORT_TTL_NS || disks.some(({ memberId }) => memberId === id)) {
-        this.#reportedNsById.delete(id);
+        this.#lowDiskReportNsById.delete(id);
       } else {
         ids.push(id);
       }
@@ -184,8 +184,8 @@ export class StorageReserve {
   #reportLevel(level: DiskLevel, lowIds: readonly number[], isIngressClosed: boolean): void {
     const { logger, onError } = this.#dependencies;
     if (level > this.clusterLevel) {
-      const typedEffect = level === DISK_LOW ? 'rejects commands that need space' : 'can only read and delete';
-      const problem = `disk space is low, so the cluster ${isIngressClosed ? 'accepts no messages' : typedEffect}`;
+      const typedServiceImpact = level === DISK_LOW ? 'rejects commands that need space' : 'can only read and delete';
+      const problem = `disk space is low, so the cluster ${isIngressClosed ? 'accepts no messages' : typedServiceImpact}`;
       const advice = isIngressClosed
         ? 'Give these members more disk space'
         : 'Delete data, or give these members more disk space';
@@ -210,13 +210,13 @@ export class StorageReserve {
 
   /** Appends the disk level to the log if it has changed. @returns false if the log is back pressured. */
   #tryAppendLevel(level: DiskLevel): boolean {
-    if (level !== this.#loggedLevel) {
+    if (level !== this.#levelInLog) {
       const { clusterClock, publisher } = this.#dependencies;
       const { leadershipTermId } = this.#parts.view;
       const entry = { leadershipTermId, correlationId: DISK_LEVEL_TIMER_IDS[level], timestamp: clusterClock.time() };
-      this.#loggedLevel = publisher.appendTimer(entry) === undefined ? this.#loggedLevel : level;
+      this.#levelInLog = publisher.appendTimer(entry) === undefined ? this.#levelInLog : level;
     }
-    return level === this.#loggedLevel;
+    return level === this.#levelInLog;
   }
 
   /** Requests a snapshot if disk space is low, because retention can delete only the log before a snapshot. */
@@ -225,13 +225,13 @@ export class StorageReserve {
     const { trySnapshot, view } = this.#parts;
     const { logPosition, timeNs, waitNs } = this.#lastSnapshot;
     const hasWaitExpired = nowNs > timeNs + waitNs;
-    const isDue =
-      this.#loggedLevel !== DISK_OK &&
+    const isSnapshotDue =
+      this.#levelInLog !== DISK_OK &&
       (view.commitPosition >
-        logPosition + SNAPSHOT_FRACTION * (config.storageReserveBytes || Number.POSITIVE_INFINITY) ||
+        logPosition + SNAPSHOT_LOG_GROWTH_FRACTION * (config.storageReserveBytes || Number.POSITIVE_INFINITY) ||
         hasWaitExpired);
-    this.#wantsSnapshot &&= this.isNear || this.lowMemberIds.length > 0;
-    if ((isDue || this.#wantsSnapshot) && config.retentionSnapshotCount > 0 && trySnapshot()) {
+    this.#wantsSnapshot &&= this.isNearReserve || this.lowMemberIds.length > 0;
+    if ((isSnapshotDue || this.#wantsSnapshot) && config.retentionSnapshotCount > 0 && trySnapshot()) {
       const nextWaitNs = hasWaitExpired && !this.#wantsSnapshot ? 2 * waitNs : FIRST_SNAPSHOT_WAIT_NS;
       this.#wantsSnapshot = false;
       this.#lastSnapshot = { logPosition: view.commitPosition, timeNs: nowNs, waitNs: nextWaitNs };

@@ -20,7 +20,7 @@ import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { ServiceAcks } from '../base/service-acks.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
-import { moduleEntries } from '../log/module-snapshot.ts';
+import { moduleSnapshotEntries } from '../log/module-snapshot.ts';
 import type { ServiceMonitor } from '../log/service-monitor.ts';
 import { repairServiceMessages } from '../log/service-requests.ts';
 import type { DivergenceGuard } from './divergence-guard.ts';
@@ -31,7 +31,7 @@ const CHECK_INTERVAL_NS = 100_000_000;
  */
 const REPLAY_TIME_PER_SNAPSHOT_TIME = 3;
 
-export interface SetDependencies {
+export interface SnapshotSetDependencies {
   readonly state: ReplicatedState;
   readonly divergence: DivergenceGuard;
   /** Whether the member stops after this snapshot. */
@@ -44,9 +44,9 @@ export interface SetDependencies {
  * @returns a task that writes the copy, and then adds it and the snapshots of the services to recording.log. The
  *   snapshots are valid only as a complete set, and only if all of them can be read back.
  */
-export function freezeSnapshotSet(
+export function captureSnapshotSet(
   dependencies: LogDependencies,
-  parts: SetDependencies,
+  parts: SnapshotSetDependencies,
   effect: TakeSnapshot,
 ): Task<void> {
   const { clusterClock, config, extension, recordingLog } = dependencies;
@@ -60,7 +60,7 @@ export function freezeSnapshotSet(
   repairServiceMessages(dependencies, parts.state);
   const { termBaseLogPosition } = term;
   const snapshotPoint = { leadershipTermId, termBaseLogPosition, logPosition, timestamp: clusterClock.time() };
-  const entries = moduleEntries(parts.state, leadershipTermId, logPosition);
+  const entries = moduleSnapshotEntries(parts.state, leadershipTermId, logPosition);
   const body = Array.from(extension?.takeSnapshot() ?? [], (message) => cloneMessage(message));
   const snapshot: NewSnapshot = {
     owner: 'module',
@@ -81,10 +81,14 @@ export function freezeSnapshotSet(
       }
     },
   };
-  return storeSet(dependencies, parts, { snapshotPoint, snapshot, acknowledgedIds: effect.snapshotRecordingIds });
+  return storeSnapshotSet(dependencies, parts, {
+    snapshotPoint,
+    snapshot,
+    acknowledgedIds: effect.snapshotRecordingIds,
+  });
 }
 
-interface FrozenSet {
+interface CapturedSnapshotSet {
   readonly snapshotPoint: Pick<
     RecordingLogEntry,
     'leadershipTermId' | 'termBaseLogPosition' | 'logPosition' | 'timestamp'
@@ -95,14 +99,14 @@ interface FrozenSet {
   readonly acknowledgedIds: readonly number[];
 }
 
-function* storeSet(
+function* storeSnapshotSet(
   dependencies: LogDependencies,
-  { divergence, isLast }: SetDependencies,
-  { snapshotPoint, snapshot, acknowledgedIds }: FrozenSet,
+  { divergence, isLast }: SnapshotSetDependencies,
+  { snapshotPoint, snapshot, acknowledgedIds }: CapturedSnapshotSet,
 ): Task<void> {
   const { archive, config, counters, memberFiles, recordingLog, serviceAcks } = dependencies;
   const { logPosition } = snapshotPoint;
-  const serviceRecordingIds = yield* awaitWritten(serviceAcks, logPosition, acknowledgedIds);
+  const serviceRecordingIds = yield* awaitServiceSnapshots(serviceAcks, logPosition, acknowledgedIds);
   const moduleRecordingId = yield* writeSnapshot(archive, snapshot);
   const recordingIds = [moduleRecordingId, ...serviceRecordingIds];
   for (const [index, recordingId] of recordingIds.entries()) {
@@ -115,7 +119,7 @@ function* storeSet(
   // The log is made durable first. Otherwise a power failure could leave a snapshot of log entries that no longer
   // exist.
   yield* makeDurable(archive, dependencies.recording.recordingId, logPosition);
-  if (!(yield* divergence.approves(logPosition, isLast))) {
+  if (!(yield* divergence.awaitSnapshotApproval(logPosition, isLast))) {
     for (const recordingId of recordingIds) {
       yield* purgeRecording(archive, recordingId);
     }
@@ -132,7 +136,11 @@ function* storeSet(
 }
 
 /** Waits until all services have written their snapshots. @returns the recording ids, indexed by service id. */
-function* awaitWritten(acks: ServiceAcks, logPosition: number, acknowledgedIds: readonly number[]): Task<number[]> {
+function* awaitServiceSnapshots(
+  acks: ServiceAcks,
+  logPosition: number,
+  acknowledgedIds: readonly number[],
+): Task<number[]> {
   const recordingIds: number[] = [];
   for (const [serviceId, id] of acknowledgedIds.entries()) {
     const isWritten = id !== WRITTEN_IN_BACKGROUND;
@@ -154,7 +162,7 @@ export class SnapshotSchedule {
   readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
   readonly #trySnapshot: () => boolean;
-  #checkAtNs = Number.NEGATIVE_INFINITY;
+  #nextCheckNs = Number.NEGATIVE_INFINITY;
   #storingSinceNs: number | undefined;
   /**
    * Replay time triggers no snapshot before this time. The cool-down lasts as long as storing the last snapshot took.
@@ -180,23 +188,25 @@ export class SnapshotSchedule {
     const { clusterClock, config, recordingLog } = this.#dependencies;
     const { snapshotLogBytes, snapshotIntervalNs, snapshotReplayTimeNs } = config;
     const isDisabled = snapshotLogBytes === 0 && snapshotIntervalNs === 0 && snapshotReplayTimeNs === 0;
-    if (isDisabled || nowNs < this.#checkAtNs || !this.#view.isAppending) {
+    if (isDisabled || nowNs < this.#nextCheckNs || !this.#view.isAppending) {
       return;
     }
-    this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
+    this.#nextCheckNs = nowNs + CHECK_INTERVAL_NS;
     // The last snapshot is looked up in the recording log, so that elections and restarts do not postpone the next one.
-    const last = recordingLog.snapshots.at(-1);
+    const lastSnapshot = recordingLog.snapshots.at(-1);
     const now = { logPosition: this.#view.commitPosition, timestamp: clusterClock.time() };
-    const length = now.logPosition - Math.max(last?.logPosition ?? 0, this.#lastAttempt.logPosition);
-    const age = now.timestamp - Math.max((last ?? recordingLog.terms[0])?.timestamp ?? 0, this.#lastAttempt.timestamp);
+    const length = now.logPosition - Math.max(lastSnapshot?.logPosition ?? 0, this.#lastAttempt.logPosition);
+    const age =
+      now.timestamp - Math.max((lastSnapshot ?? recordingLog.terms[0])?.timestamp ?? 0, this.#lastAttempt.timestamp);
     const isLogLarge = snapshotLogBytes > 0 && length >= snapshotLogBytes;
-    const isOld = snapshotIntervalNs > 0 && (age / UNITS_PER_MS[config.timeUnit]) * NS_PER_MS >= snapshotIntervalNs;
+    const hasIntervalElapsed =
+      snapshotIntervalNs > 0 && (age / UNITS_PER_MS[config.timeUnit]) * NS_PER_MS >= snapshotIntervalNs;
     const minReplayNs = REPLAY_TIME_PER_SNAPSHOT_TIME * services.totalNs('CONTAINER_SNAPSHOT_TIME');
-    const isCostly =
+    const isReplayTooSlow =
       snapshotReplayTimeNs > 0 &&
       nowNs > this.#cooldownUntilNs &&
       services.totalNs('CONTAINER_REPLAY_TIME') >= Math.max(snapshotReplayTimeNs, minReplayNs);
-    if ((isLogLarge || ((isOld || isCostly) && length > 0)) && this.#trySnapshot()) {
+    if ((isLogLarge || ((hasIntervalElapsed || isReplayTooSlow) && length > 0)) && this.#trySnapshot()) {
       this.#lastAttempt = now;
     }
   }

@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The two clocks of a member: cluster time, which is recorded in the log, and the clock of the consensus rules. */
 
-import { ActiveProblems, AeronError, elapsedNs, LARGE_STEP_MS, NS_PER_MS, withFields } from '@aeron/core/internal';
+import {
+  ActiveProblems,
+  AeronError,
+  elapsedNs,
+  LARGE_CLOCK_STEP_MS,
+  NS_PER_MS,
+  withFields,
+} from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import {
-  type ClockFinding,
+  type ClockSkewChange,
   MAX_SKEW_MS,
   SlewedClock,
   TIME_AHEAD_TIMER_ID,
@@ -14,13 +21,13 @@ import {
 } from '../../state/cluster-clock.ts';
 import type { LogPublisher } from '../base/log-publisher.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
-import type { Origin } from './member-inbox.ts';
+import type { MessageOrigin } from './member-inbox.ts';
 
 /** Cluster time counts as correct again once it is less than this far ahead. Slewing stops at `MAX_SKEW_MS` / 2. */
-const CLOCK_RECOVERED_MS = 0.75 * MAX_SKEW_MS;
+const RECOVERED_OFFSET_MS = 0.75 * MAX_SKEW_MS;
 /** The services are notified when the offset between cluster time and the wall clocks changes by this much. */
-const AHEAD_PRECISION_MS = 500;
-const AHEAD_ADVICE =
+const OFFSET_CHANGE_THRESHOLD_MS = 500;
+const CLUSTER_TIME_AHEAD_ADVICE =
   'If that clock is correct, the cluster previously ran with a clock that was ahead, and cluster time never moves backwards. ' +
   'To correct cluster time, stop all members for as long as it is ahead, or restore an earlier backup. Otherwise check time synchronisation (NTP)';
 
@@ -34,7 +41,7 @@ export class ClockSynchroniser {
   #isStarting = true;
   /** How far cluster time is ahead of the wall clocks, as last measured. */
   #aheadMs = 0;
-  #loggedAhead = { leadershipTermId: -1, aheadMs: 0 };
+  #lastAppendedOffset = { leadershipTermId: -1, aheadMs: 0 };
 
   constructor(dependencies: ModuleDependencies, view: ConsensusView, hasJavaPeer: () => boolean) {
     this.#dependencies = dependencies;
@@ -45,7 +52,7 @@ export class ClockSynchroniser {
     membership.onChange(() => this.#clocks.setVoters(membership.voters));
   }
 
-  onMessage(message: MemberMessage, { memberId, wallMs }: Origin): void {
+  onMessage(message: MemberMessage, { memberId, wallMs }: MessageOrigin): void {
     const { clusterClock, platform } = this.#dependencies;
     if (memberId !== undefined && wallMs !== undefined) {
       this.#clocks.onReading(memberId, wallMs, elapsedNs(platform.clock) / NS_PER_MS);
@@ -76,12 +83,12 @@ export class ClockSynchroniser {
     // At startup, cluster time must jump over the downtime before the first entry is appended. A later jump would make
     // new timers and idempotency keys expire early.
     const wasStarting = this.#isStarting;
-    const beforeMs = clusterClock.timeMs();
-    const loggedMs = wasStarting ? beforeMs : undefined;
+    const previousTimeMs = clusterClock.timeMs();
+    const loggedMs = wasStarting ? previousTimeMs : undefined;
     this.#isStarting &&= this.#view.electionState !== 'CLOSED';
-    clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasJavaPeer(), loggedMs) : undefined);
+    clusterClock.follow(isLeader ? this.#clocks.quorumTimeMs(nowMs, this.#hasJavaPeer(), loggedMs) : undefined);
     if (isLeader && !this.#isStarting) {
-      this.#reportStep(wasStarting ? clusterClock.loggedMs : beforeMs, clusterClock.timeMs());
+      this.#reportLargeTimeJump(wasStarting ? clusterClock.loggedMs : previousTimeMs, clusterClock.timeMs());
     }
     const aheadMs = this.#clocks.aheadMs(clusterClock.timeMs(), nowMs, this.#hasJavaPeer());
     if (aheadMs !== undefined && this.#view.electionState === 'CLOSED') {
@@ -90,7 +97,7 @@ export class ClockSynchroniser {
     }
     const finding = isLeader ? this.#clocks.check(clusterClock.timeMs(), nowMs) : undefined;
     if (finding !== undefined) {
-      this.#report(finding, aheadMs);
+      this.#reportClockSkew(finding, aheadMs);
     }
     counters.skewedClocks.set(isLeader ? this.#clocks.skewedCount : 0);
   }
@@ -99,21 +106,22 @@ export class ClockSynchroniser {
    * Appends to the log how far cluster time is ahead of the wall clocks, so that services can correct user-supplied
    * times. Call it only on a leader that is appending and runs a typed service.
    */
-  logTimeAhead(publisher: LogPublisher): void {
+  appendClockOffset(publisher: LogPublisher): void {
     const { clusterClock } = this.#dependencies;
     const { leadershipTermId } = this.#view;
-    const loggedMs = this.#loggedAhead.leadershipTermId === leadershipTermId ? this.#loggedAhead.aheadMs : 0;
-    const aheadMs = this.#aheadMs < (loggedMs === 0 ? MAX_SKEW_MS : CLOCK_RECOVERED_MS) ? 0 : this.#aheadMs;
-    if (Math.abs(aheadMs - loggedMs) >= AHEAD_PRECISION_MS) {
+    const loggedMs =
+      this.#lastAppendedOffset.leadershipTermId === leadershipTermId ? this.#lastAppendedOffset.aheadMs : 0;
+    const aheadMs = this.#aheadMs < (loggedMs === 0 ? MAX_SKEW_MS : RECOVERED_OFFSET_MS) ? 0 : this.#aheadMs;
+    if (Math.abs(aheadMs - loggedMs) >= OFFSET_CHANGE_THRESHOLD_MS) {
       const entry = { leadershipTermId, correlationId: TIME_AHEAD_TIMER_ID - aheadMs, timestamp: clusterClock.time() };
       if (publisher.appendTimer(entry) !== undefined) {
-        this.#loggedAhead = { leadershipTermId, aheadMs };
+        this.#lastAppendedOffset = { leadershipTermId, aheadMs };
       }
     }
   }
 
-  #reportStep(fromMs: number, toMs: number): void {
-    if (fromMs > 0 && toMs - fromMs > LARGE_STEP_MS) {
+  #reportLargeTimeJump(fromMs: number, toMs: number): void {
+    if (fromMs > 0 && toMs - fromMs > LARGE_CLOCK_STEP_MS) {
       const [from, to] = [fromMs, toMs].map((timeMs) => new Date(timeMs).toISOString());
       this.#dependencies.logger.log(
         'CLUSTER_CLOCK',
@@ -132,14 +140,14 @@ export class ClockSynchroniser {
     const wasAhead = timeAhead !== undefined && timeAhead.endPosition === undefined;
     if (aheadMs >= (wasAhead ? timeAhead.aheadMs : 0) + MAX_SKEW_MS) {
       memberFiles.changeWithOneSync({ timeAhead: { aheadMs } });
-    } else if (wasAhead && aheadMs < CLOCK_RECOVERED_MS) {
+    } else if (wasAhead && aheadMs < RECOVERED_OFFSET_MS) {
       memberFiles.changeWithOneSync({ timeAhead: { ...timeAhead, endPosition: this.#view.commitPosition } });
     }
   }
 
-  #report({ memberId, offsetMs, isWrong }: ClockFinding, aheadMs = 0): void {
+  #reportClockSkew({ memberId, offsetMs, isSkewed }: ClockSkewChange, aheadMs = 0): void {
     const { config, logger, onError } = this.#dependencies;
-    if (isWrong) {
+    if (isSkewed) {
       // A delayed message carries an old clock reading, so the sender's clock appears to be behind.
       const caveat =
         offsetMs < 0 && memberId !== config.clusterMemberId
@@ -147,7 +155,7 @@ export class ClockSynchroniser {
           : '';
       const text =
         offsetMs < 0 && aheadMs >= MAX_SKEW_MS
-          ? withFields`cluster time is ahead of the wall clock of member ${memberId}: aheadMs=${-offsetMs}. ${AHEAD_ADVICE}`
+          ? withFields`cluster time is ahead of the wall clock of member ${memberId}: aheadMs=${-offsetMs}. ${CLUSTER_TIME_AHEAD_ADVICE}`
           : withFields`the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time synchronisation (NTP)${caveat}`;
       this.#problems.begin(memberId, logger, 'CLUSTER_CLOCK');
       onError(new AeronError('CLUSTER_CLOCK', text, { category: 'WARN' }));

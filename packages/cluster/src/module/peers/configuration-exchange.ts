@@ -20,18 +20,18 @@ import { markRemoved } from '../../files/removal-marker.ts';
 import { configurationMessage, decodeConfiguration, senderOf } from '../../protocol/configuration-message.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
-import type { ConfigurationMessage, Origin } from './member-inbox.ts';
+import type { ConfigurationMessage, MessageOrigin } from './member-inbox.ts';
 import type { MemberLinks } from './member-links.ts';
 import { configurationHashes } from './peer-gate.ts';
 
 const RETRY_INTERVAL_NS = 250_000_000;
 /** The minimum interval between responses to one member, because configuration mismatches arrive in bursts. */
-const MIN_INTERVAL_NS = 20_000_000;
+const MIN_SEND_INTERVAL_NS = 20_000_000;
 /** A member that must stop waits this long, so that it can respond to the tool that requested the change. */
 const STOP_DELAY_NS = 200_000_000;
 /** A member whose address has changed logs a warning if it has reached no other member after this time. */
-const NOTICE_DELAY_NS = 5e9;
-const MOVED_SUBJECT = 'moved';
+const ISOLATION_WARNING_DELAY_NS = 5e9;
+const MOVED_READINESS_SUBJECT = 'moved';
 
 /** The component that manages the configuration: the startup code at first, and the consensus rules afterwards. */
 export interface ConfigurationOwner {
@@ -62,11 +62,11 @@ export class ExchangeState {
   /** Whether the member has led or followed since it started. */
   hasLedOrFollowed = false;
   /** When a member with a new address warns that it can reach no other member. Infinity once it has reached one. */
-  noticeAtNs: number;
+  isolationWarningAtNs: number;
 
   constructor(nowNs: number) {
     this.retryAtNs = nowNs + RETRY_INTERVAL_NS;
-    this.noticeAtNs = nowNs + NOTICE_DELAY_NS;
+    this.isolationWarningAtNs = nowNs + ISOLATION_WARNING_DELAY_NS;
   }
 }
 
@@ -110,7 +110,7 @@ export class ConfigurationExchange {
     }
     if (!this.#state.hasLedOrFollowed && this.#owner.isCommitted()) {
       this.#state.hasLedOrFollowed = true;
-      this.#dependencies.readiness.clear(MOVED_SUBJECT);
+      this.#dependencies.readiness.clear(MOVED_READINESS_SUBJECT);
     }
     if (nowNs >= this.#state.retryAtNs) {
       this.#state.retryAtNs = nowNs + RETRY_INTERVAL_NS;
@@ -128,14 +128,14 @@ export class ConfigurationExchange {
   sendTo(memberId: number, joinId = NULL_VALUE): void {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
     const isMember = this.#dependencies.membership.members.some(({ id }) => id === memberId);
-    if (isMember && nowNs >= (this.#state.sentAtNs.get(memberId) ?? Number.NEGATIVE_INFINITY) + MIN_INTERVAL_NS) {
+    if (isMember && nowNs >= (this.#state.sentAtNs.get(memberId) ?? Number.NEGATIVE_INFINITY) + MIN_SEND_INTERVAL_NS) {
       this.#state.sentAtNs.set(memberId, nowNs);
       this.#links.send(memberId, { ...this.#createMessage(false), joinId });
     }
   }
 
   /** @throws AeronError INVALID_MESSAGE. */
-  onMessage(message: ConfigurationMessage, { hasIncarnation, identity }: Origin): void {
+  onMessage(message: ConfigurationMessage, { hasIncarnation, identity }: MessageOrigin): void {
     const { config, memberFiles, membership } = this.#dependencies;
     const received = decodeConfiguration(message);
     // A restored member keeps the configuration that the operator's command gave it, until it has an incarnation id.
@@ -166,8 +166,8 @@ export class ConfigurationExchange {
     ) {
       return;
     }
-    this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
-    this.#dependencies.readiness.clear(MOVED_SUBJECT);
+    this.#state.isolationWarningAtNs = Number.POSITIVE_INFINITY;
+    this.#dependencies.readiness.clear(MOVED_READINESS_SUBJECT);
     const committedTermId = this.#committedTermId();
     const isAt = (endpoints: string): boolean =>
       memberFromEndpoints({ id: membership.memberId, endpoints }).consensusEndpoint === config.member.consensusEndpoint;
@@ -202,7 +202,7 @@ export class ConfigurationExchange {
    * Responds with this member's configuration. The response goes to the address that the sender gave, so that removed
    * and moved members get it too.
    */
-  #respond(sender: ClusterMember, owner?: Origin['identity']): void {
+  #respond(sender: ClusterMember, owner?: MessageOrigin['identity']): void {
     const { configuration } = this.#dependencies.membership;
     const senderId = sender.id;
     if (findByEndpoint(configuration.members, sender)?.id === senderId) {
@@ -223,10 +223,10 @@ export class ConfigurationExchange {
       for (const configured of config.members.filter((each) => findByEndpoint(members, each) === undefined)) {
         this.#links.sendToUnknownPeer(configured.consensusEndpoint, this.#createMessage(false));
       }
-      if (nowNs >= this.#state.noticeAtNs && !this.#state.hasLedOrFollowed) {
-        this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
+      if (nowNs >= this.#state.isolationWarningAtNs && !this.#state.hasLedOrFollowed) {
+        this.#state.isolationWarningAtNs = Number.POSITIVE_INFINITY;
         const problem = withFields`this member changed its address and cannot reach any other member: addresses=${membership.others.map(addressOf).join(' ')}`;
-        readiness.report(MOVED_SUBJECT, 'MOVED_MEMBER_ISOLATED', problem);
+        readiness.report(MOVED_READINESS_SUBJECT, 'MOVED_MEMBER_ISOLATED', problem);
         onError(new AeronError('MOVED_MEMBER_ISOLATED', withFields`${problem}. ${FIXES.LIST_NEW_ADDRESSES}`));
       }
     }
@@ -244,8 +244,8 @@ export class ConfigurationExchange {
     const { members } = configuration;
     const { config, memberFiles, platform, membership } = this.#dependencies;
     const { memberId } = membership;
-    const ownEntry = members.find(({ id }) => id === memberId);
-    const address = ownEntry && addressOf(memberFromEndpoints(ownEntry));
+    const localMemberEntry = members.find(({ id }) => id === memberId);
+    const address = localMemberEntry && addressOf(memberFromEndpoints(localMemberEntry));
     let cause: string | Rejection;
     if (memberFiles.record.incarnationId === undefined && config.join.length === 0) {
       // The member knows its id only from its own settings, and the cluster may have given that id to another member.

@@ -28,7 +28,7 @@ import { ClusterTrailer, hasTrailer, OTHER_CONFIGURATION } from './peer-gate.ts'
 
 const FRAGMENT_LIMIT = 10;
 const RETRY_INTERVAL_NS = 100_000_000;
-const NOTICE_DELAY_NS = 5e9;
+const WAIT_WARNING_DELAY_NS = 5e9;
 
 interface JoinDependencies {
   readonly aeron: Aeron;
@@ -63,9 +63,9 @@ export async function joinCluster(
     );
   });
   const joinId = platform.host.randomInt32() >>> 1;
-  const readResponse = responseReader(plan, dependencies, joinId);
+  const readResponse = createJoinResponsePoller(plan, dependencies, joinId);
   let retryAtNs = platform.clock.nanoTime();
-  let noticeAtNs = retryAtNs + NOTICE_DELAY_NS;
+  let waitWarningAtNs = retryAtNs + WAIT_WARNING_DELAY_NS;
   const step = (): StoredMembership | undefined => {
     const nowNs = platform.clock.nanoTime();
     if (aeron.isClosed) {
@@ -91,8 +91,8 @@ export async function joinCluster(
         });
       }
     }
-    if (nowNs >= noticeAtNs) {
-      noticeAtNs = Number.POSITIVE_INFINITY;
+    if (nowNs >= waitWarningAtNs) {
+      waitWarningAtNs = Number.POSITIVE_INFINITY;
       const advice =
         "The cluster needs a leader that is not a Java member, must be able to reach this address, and must trust this member's key if it uses keys";
       logger.log(
@@ -112,14 +112,14 @@ export async function joinCluster(
 }
 
 /** Returns a function that polls for the response to the join request. It throws if the request was rejected. */
-function responseReader(
+function createJoinResponsePoller(
   { config, platform, policy }: ConsensusModulePlan,
   { consensusSubscription, onError }: JoinDependencies,
   joinId: number,
 ) {
   let membership: StoredMembership | undefined;
   let rejection: MessageText | undefined;
-  let foreignNoticeAtNs = platform.clock.nanoTime() + NOTICE_DELAY_NS;
+  let unlistedSenderWarningAtNs = platform.clock.nanoTime() + WAIT_WARNING_DELAY_NS;
   const trailer = new ClusterTrailer(config, policy);
   const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, boolean>(CLUSTER_SCHEMA, {
     MemberResponse: ({ text }) => {
@@ -132,27 +132,31 @@ function responseReader(
       // Accept a response to this join request from any sender. Accept an unsolicited configuration, which members send
       // during an election, only from a sender listed in `join`.
       if (fields.joinId !== joinId && !config.join.includes(sender.ingressEndpoint)) {
-        if (platform.clock.nanoTime() >= foreignNoticeAtNs) {
-          foreignNoticeAtNs = Number.POSITIVE_INFINITY;
+        if (platform.clock.nanoTime() >= unlistedSenderWarningAtNs) {
+          unlistedSenderWarningAtNs = Number.POSITIVE_INFINITY;
           const details = withFields`address=${addressOf(sender)} join=${config.join}`;
           const problem = withFields`the new member is waiting for the cluster, and ignores a member that is not listed in aeron.cluster.join: ${details}`;
           onError(new AeronError('JOIN_UNKNOWN_MEMBER', withFields`${problem}. ${FIXES.UPDATE_JOIN}`));
         }
         return;
       }
-      const ownEntry = findByEndpoint(configuration.members, config.member);
+      const localMemberEntry = findByEndpoint(configuration.members, config.member);
       // The assigned id is final only once the configuration is committed. A voter got its id in an earlier, committed
       // change.
-      if (isCompatible && ownEntry !== undefined && (message.isCommitted || ownEntry.role === 'voter')) {
+      if (
+        isCompatible &&
+        localMemberEntry !== undefined &&
+        (message.isCommitted || localMemberEntry.role === 'voter')
+      ) {
         // A member that is set up as a standby rejects the role of learner, because a learner becomes a voter
         // automatically. It accepts the role of voter, because it may have been promoted on purpose.
-        if (config.isStandby && ownEntry.role === 'learner') {
+        if (config.isStandby && localMemberEntry.role === 'learner') {
           const advice = 'Remove this member, and add it again as a standby, or unset aeron.cluster.standby';
-          rejection = withFields`it is configured as a standby, but was added as a voting member: memberId=${ownEntry.id}. ${advice}`;
+          rejection = withFields`it is configured as a standby, but was added as a voting member: memberId=${localMemberEntry.id}. ${advice}`;
         } else {
           membership = {
-            memberId: ownEntry.id,
-            configuration: withNewAddress(configuration, { ...config.member, id: ownEntry.id }),
+            memberId: localMemberEntry.id,
+            configuration: withNewAddress(configuration, { ...config.member, id: localMemberEntry.id }),
           };
         }
       }

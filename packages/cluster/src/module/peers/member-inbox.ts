@@ -69,7 +69,7 @@ export type ChangeMessage =
   | (MemberRequestFields & { readonly type: 'MemberRequest' })
   | (MemberResponseFields & { readonly type: 'MemberResponse' });
 
-interface OwnedMessages {
+interface MessagesByComponent {
   readonly rules: MemberMessage;
   readonly reads: ReadMessage | ReadPositionRequest;
   readonly readers: ReadPosition;
@@ -83,9 +83,9 @@ interface OwnedMessages {
 }
 
 /** The messages that members send to each other. */
-export type PeerMessage = OwnedMessages[Exclude<keyof OwnedMessages, 'backups'>];
+export type PeerMessage = MessagesByComponent[Exclude<keyof MessagesByComponent, 'backups'>];
 
-export interface Origin {
+export interface MessageOrigin {
   /** Correlation id of the image. */
   readonly imageId: number;
   readonly identity: Identity;
@@ -98,13 +98,13 @@ export interface Origin {
 }
 
 /** The message handlers, keyed by the component that handles the message. Messages without a handler are dropped. */
-type Owners = {
-  readonly [Owner in keyof OwnedMessages]?: (message: OwnedMessages[Owner], origin: Origin) => void;
+type HandlersByComponent = {
+  readonly [Owner in keyof MessagesByComponent]?: (message: MessagesByComponent[Owner], origin: MessageOrigin) => void;
 };
 
 /** The handlers for one poll. A member uses one set during startup, and another once it is active. */
 export interface InboxHandlers {
-  readonly owners: Owners;
+  readonly owners: HandlersByComponent;
   /** Called instead of the handler in `owners` if the sender's configuration differs from this member's. */
   readonly onOtherConfiguration: (memberId: number) => void;
   /** Returns the latest term that this member knows. A standby's message with a later term is dropped. */
@@ -112,13 +112,13 @@ export interface InboxHandlers {
 }
 
 type ClusterMessages = typeof CLUSTER_SCHEMA.messages;
-type MessageName = OwnedMessages[keyof OwnedMessages]['type'];
+type MessageName = MessagesByComponent[keyof MessagesByComponent]['type'];
 
 /** @param senderId the member id of the sender; omitted if the message does not name its sender. */
-type Deliver = <Owner extends keyof OwnedMessages>(
+type Deliver = <Owner extends keyof MessagesByComponent>(
   header: Header,
   owner: Owner,
-  message: OwnedMessages[Owner],
+  message: MessagesByComponent[Owner],
   senderId?: number,
 ) => void;
 
@@ -219,9 +219,9 @@ export class MemberInbox {
   #wallMs: number | undefined;
   #hasIncarnation = false;
 
-  constructor(subscription: Subscription, dependencies: GateDependencies, assembly: PeerQuotas) {
+  constructor(subscription: Subscription, dependencies: GateDependencies, reassemblyQuotas: PeerQuotas) {
     const router = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, routes(this.#deliver));
-    const listRouter = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, {
+    const memberListRouter = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, {
       MemberConfiguration: (m, header) => this.#gate.onMemberList(decodeConfiguration(m.toObject()), header),
     });
     this.#subscription = subscription;
@@ -231,7 +231,7 @@ export class MemberInbox {
      * The images for which a FORMAT_TOO_NEW error was reported. It is reported once, as it may recur with each
      * heartbeat.
      */
-    const newerSenders = new WeakSet<object>();
+    const tooNewFormatImages = new WeakSet<object>();
     const onMessage: ControlledFragmentHandler = (buffer, offset, length, header) => {
       const isAdmitted = this.#gate.admitsSender(buffer, offset, length, header);
       if (!isAdmitted && !(this.#gate.awaitsMemberList(header) && isConfigurationMessage(buffer, offset, length))) {
@@ -240,21 +240,21 @@ export class MemberInbox {
       this.#wallMs = hasTrailer(buffer, offset, length) ? wallMsOfTrailer(buffer, offset, length) : undefined;
       this.#hasIncarnation = incarnationIdOfTrailer(buffer, offset, length) !== NO_INCARNATION;
       try {
-        routeRequest(isAdmitted ? router : listRouter, buffer, offset, length, header);
+        routeRequest(isAdmitted ? router : memberListRouter, buffer, offset, length, header);
       } catch (error) {
         if (isAeronError(error, 'INVALID_MESSAGE')) {
           // Report instead of throwing, so that invalid messages can't abort duty cycles and delay heartbeats.
           dependencies.onError(error);
         } else if (!isAeronError(error, 'FORMAT_TOO_NEW')) {
           throw error;
-        } else if (!newerSenders.has(header.context as object)) {
-          newerSenders.add(header.context as object);
+        } else if (!tooNewFormatImages.has(header.context as object)) {
+          tooNewFormatImages.add(header.context as object);
           dependencies.onError(error);
         }
       }
       return ControlledAction.CONTINUE;
     };
-    this.#reader = new PeerReader(onMessage, assembly, dependencies.onError);
+    this.#reader = new PeerReader(onMessage, reassemblyQuotas, dependencies.onError);
   }
 
   static open(
@@ -282,11 +282,11 @@ export class MemberInbox {
   }
 
   /** Whether so many voters announced a graceful shutdown that the rest are not a quorum. */
-  isQuorumStopped(voters: Voters): boolean {
+  isQuorumLostToShutdown(voters: Voters): boolean {
     return losesQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped === true);
   }
 
-  /** Like `isQuorumStopped`, but a voter without any contact so far counts as stopped too. */
+  /** Like `isQuorumLostToShutdown`, but a voter without any contact so far counts as stopped too. */
   isQuorumUnreachable(voters: Voters): boolean {
     return losesQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped ?? true);
   }
@@ -295,14 +295,17 @@ export class MemberInbox {
     this.#reader.registerJob(job, this.#subscription);
   }
 
-  /** Reads messages. @param mustPause stops the poll when it returns true. @returns the number of fragments read. */
-  poll(handlers: InboxHandlers, mustPause?: () => boolean): number {
+  /**
+   * Reads messages. @param shouldStopPolling stops the poll when it returns true. @returns the number of fragments
+   * read.
+   */
+  poll(handlers: InboxHandlers, shouldStopPolling?: () => boolean): number {
     this.#handlers = handlers;
-    if (mustPause === undefined) {
+    if (shouldStopPolling === undefined) {
       return this.#reader.poll(this.#subscription, FRAGMENT_LIMIT);
     }
     let count = 0;
-    while (count < FRAGMENT_LIMIT && !mustPause() && this.#reader.poll(this.#subscription, 1) > 0) {
+    while (count < FRAGMENT_LIMIT && !shouldStopPolling() && this.#reader.poll(this.#subscription, 1) > 0) {
       count++;
     }
     return count;

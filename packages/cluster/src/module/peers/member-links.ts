@@ -15,8 +15,8 @@ import { ClusterTrailer } from './peer-gate.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
 /** Sending a commit position is deferred for at most this time, and at most this fraction of the heartbeat interval. */
-const HOLD_NS = 50_000_000;
-const HOLD_FRACTION = 1 / 4;
+const MAX_COMMIT_DELAY_NS = 50_000_000;
+const MAX_COMMIT_DELAY_FRACTION = 1 / 4;
 /**
  * A commit position that advanced by more than this many bytes is sent immediately, because uncommitted entries fill
  * the follower's receiver window.
@@ -27,7 +27,7 @@ const MAX_UNKNOWN_PEERS = 8;
 const UNKNOWN_PEER_TTL_NS = 5e9;
 
 export class MemberLinks {
-  /** The time at which `sendDue` must be called to send deferred commit positions. */
+  /** The time at which `flushDeferredCommits` must be called to send deferred commit positions. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #links = new Map<number, MemberLink>();
   readonly #unknownPeerLinks = new Map<string, { readonly link: MemberLink; readonly endNs: number }>();
@@ -96,7 +96,7 @@ export class MemberLinks {
 
   /**
    * Sends a message without waiting. Messages keep their order, and a message that can't be sent is dropped. A commit
-   * position may be deferred until `sendDue` is called.
+   * position may be deferred until `flushDeferredCommits` is called.
    */
   send(memberId: number, message: PeerMessage): void {
     const link = this.#links.get(memberId);
@@ -107,29 +107,29 @@ export class MemberLinks {
     this.#trailer.setWallMs(this.#clock.epochMs());
     this.#trailer.setIncarnation(this.#memberFiles.record);
     if (message.type === 'CommitPosition') {
-      link.commits.offer(message, nowNs);
+      link.commitCoalescer.offer(message, nowNs);
     } else {
-      link.commits.flush();
+      link.commitCoalescer.flush();
       link.send(message);
     }
-    this.#updateDue();
+    this.#updateFlushDeadline();
   }
 
   /** Sends the commit positions that were deferred long enough. @returns the work count. */
-  sendDue(nowNs: number): number {
+  flushDeferredCommits(nowNs: number): number {
     if (nowNs < this.dueNs) {
       return 0;
     }
-    for (const { commits } of this.#links.values()) {
-      commits.flush();
+    for (const { commitCoalescer } of this.#links.values()) {
+      commitCoalescer.flush();
     }
-    this.#updateDue();
+    this.#updateFlushDeadline();
     return 1;
   }
 
   close(): void {
     for (const link of this.#links.values()) {
-      link.commits.flush();
+      link.commitCoalescer.flush();
       link.close();
     }
     for (const { link } of this.#unknownPeerLinks.values()) {
@@ -137,10 +137,10 @@ export class MemberLinks {
     }
   }
 
-  #updateDue(): void {
+  #updateFlushDeadline(): void {
     this.dueNs = Number.POSITIVE_INFINITY;
-    for (const { commits } of this.#links.values()) {
-      this.dueNs = Math.min(this.dueNs, commits.dueNs);
+    for (const { commitCoalescer } of this.#links.values()) {
+      this.dueNs = Math.min(this.dueNs, commitCoalescer.dueNs);
     }
   }
 }
@@ -153,7 +153,7 @@ export class RetriedPublication {
   readonly #streamId: number;
   #pending: PendingResource<ExclusivePublication> | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
-  #hasFailed = false;
+  #hasReportedError = false;
 
   constructor(dependencies: Pick<ModuleDependencies, 'aeron' | 'onError'>, channel: string, streamId: number) {
     this.#dependencies = dependencies;
@@ -171,13 +171,13 @@ export class RetriedPublication {
       this.publication = this.#pending.poll(nowNs);
       if (this.publication !== undefined) {
         this.#pending = undefined;
-        this.#hasFailed = false;
+        this.#hasReportedError = false;
       }
     } catch (error) {
       this.#pending = undefined;
       this.#retryAtNs = nowNs + RETRY_DELAY_NS;
-      if (!this.#hasFailed) {
-        this.#hasFailed = true; // reported once, not every second
+      if (!this.#hasReportedError) {
+        this.#hasReportedError = true; // reported once, not every second
         onError(toError(error));
       }
     }
@@ -191,15 +191,18 @@ export class RetriedPublication {
 
 class MemberLink extends RetriedPublication {
   readonly endpoint: string;
-  readonly commits: CommitCoalescer;
+  readonly commitCoalescer: CommitCoalescer;
   readonly #writer: MessageWriter;
 
   constructor(dependencies: ModuleDependencies, endpoint: string, writer: MessageWriter, owner: Identity | undefined) {
     super(dependencies, channelTo(dependencies, endpoint, owner), dependencies.config.consensusStreamId);
     this.endpoint = endpoint;
     this.#writer = writer;
-    const holdNs = Math.min(HOLD_NS, HOLD_FRACTION * dependencies.config.leaderHeartbeatIntervalNs);
-    this.commits = new CommitCoalescer((message) => this.send(message), holdNs);
+    const maxDelayNs = Math.min(
+      MAX_COMMIT_DELAY_NS,
+      MAX_COMMIT_DELAY_FRACTION * dependencies.config.leaderHeartbeatIntervalNs,
+    );
+    this.commitCoalescer = new CommitCoalescer((message) => this.send(message), maxDelayNs);
   }
 
   send(message: PeerMessage): void {
@@ -229,22 +232,23 @@ export class CommitCoalescer {
   /** The time at which `flush` must be called; Infinity while nothing is deferred. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #send: (message: CommitPosition) => void;
-  readonly #holdNs: number;
+  readonly #maxDelayNs: number;
   #deferredCommit: CommitPosition | undefined;
   #sentCommit: CommitPosition | undefined;
 
-  constructor(send: (message: CommitPosition) => void, holdNs: number) {
+  constructor(send: (message: CommitPosition) => void, maxDelayNs: number) {
     this.#send = send;
-    this.#holdNs = holdNs;
+    this.#maxDelayNs = maxDelayNs;
   }
 
   /** Sends the message, or defers it. It replaces any previously deferred message. */
   offer(message: CommitPosition, nowNs: number): void {
     const sent = this.#sentCommit;
-    const length = sent?.leadershipTermId === message.leadershipTermId ? message.logPosition - sent.logPosition : 0;
+    const advancedBytes =
+      sent?.leadershipTermId === message.leadershipTermId ? message.logPosition - sent.logPosition : 0;
     this.#deferredCommit = message;
-    this.dueNs = Math.min(this.dueNs, nowNs + this.#holdNs);
-    if (nowNs >= this.dueNs || length <= 0 || length > MAX_DEFERRED_LENGTH) {
+    this.dueNs = Math.min(this.dueNs, nowNs + this.#maxDelayNs);
+    if (nowNs >= this.dueNs || advancedBytes <= 0 || advancedBytes > MAX_DEFERRED_LENGTH) {
       this.flush();
     }
   }

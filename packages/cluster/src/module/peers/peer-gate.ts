@@ -12,13 +12,13 @@ import { FNV_OFFSET_BASIS, fnv1a, type MessageText, printable, withFields } from
 import { memberFromEndpoints } from '../../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type MemberPolicy, POLICY_NAMES, policyDifference } from '../../config/member-policy.ts';
-import { MEMBER_PROTOCOL_VERSION, mayComputeDifferently } from '../../config/versions.ts';
-import { isFixed, type MemberConfiguration } from '../../consensus/addresses.ts';
+import { canResultsDiffer, MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import { isInitialConfiguration, type MemberConfiguration } from '../../consensus/addresses.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { incarnationText, NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { awaitsIncarnation, type StartRecord } from '../../consensus/plan-start.ts';
 import { FIXES } from '../../consensus/start-rejections.ts';
-import { formatDifference } from '../base/compatibility.ts';
+import { describeIncompatibility } from '../base/compatibility.ts';
 import type { CurrentMembership } from '../base/current-membership.ts';
 
 export interface GateDependencies {
@@ -35,9 +35,9 @@ const RECOVERY_PROBE_TEMPLATE_IDS: readonly number[] = [
   CLUSTER_SCHEMA.messages.LogStateReport.templateId,
 ];
 
-const OTHER_IDS =
+const DIFFERENT_IDS_REASON =
   'different ids in its member list (aeron.cluster.members); to add a member to a running cluster, use aeron.cluster.join';
-const OTHER_ENDPOINTS =
+const DIFFERENT_ENDPOINTS_REASON =
   'different consensus endpoints in its member list (aeron.cluster.members). Give all members the same list, or set aeron.cluster.members.check=ids if the difference is intended';
 /** At most this many differing entries are printed per member list, so that the error fits into a counter label. */
 const MAX_PRINTED_ENTRIES = 3;
@@ -64,7 +64,7 @@ export class PeerGate {
    */
   foreignMemberAddress: string | undefined;
   #rejection: MessageText | undefined;
-  #takenRejection: MessageText | undefined;
+  #lastReportedRejection: MessageText | undefined;
   readonly #membership: GateDependencies['membership'];
   readonly #memberFiles: GateDependencies['memberFiles'];
   readonly #config: TrailerSettings;
@@ -80,10 +80,10 @@ export class PeerGate {
   /**
    * The peers that were rejected because the hash of their member list differs, and have not sent the list itself yet.
    */
-  readonly #awaitingList = new WeakSet<Image>();
+  readonly #imagesAwaitingMemberList = new WeakSet<Image>();
 
   /** The images of peers from another incarnation that were already reported, with the error message. */
-  readonly #foreignImages = new WeakMap<Image, MessageText>();
+  readonly #otherIncarnationImages = new WeakMap<Image, MessageText>();
   /** The images of peers whose policy settings differ from this member's, and that were already reported. */
   readonly #policyMismatches = new WeakSet<Image>();
 
@@ -116,7 +116,7 @@ export class PeerGate {
       this.foreignMemberAddress = (header.context as Image).sourceIdentity;
     }
     return (
-      (this.hasOtherConfiguration || this.#evaluate(difference, header)) &&
+      (this.hasOtherConfiguration || this.#admitOrReject(difference, header)) &&
       this.#admitsIncarnation(buffer, offset, length, header)
     );
   }
@@ -124,21 +124,21 @@ export class PeerGate {
   /** If a peer's message was dropped since the last call, returns the reason and clears it. */
   takeRejection(): MessageText | undefined {
     const rejection = this.#rejection;
-    this.#takenRejection = rejection ?? this.#takenRejection;
+    this.#lastReportedRejection = rejection ?? this.#lastReportedRejection;
     this.#rejection = undefined;
     return rejection;
   }
 
   /** Records a rejection. It prefers the last reported reason, so that reports do not alternate between two peers. */
   #recordRejection(reason: MessageText | undefined): void {
-    if (this.#rejection === undefined || String(reason) === String(this.#takenRejection)) {
+    if (this.#rejection === undefined || String(reason) === String(this.#lastReportedRejection)) {
       this.#rejection = reason;
     }
   }
 
   /** Whether the sender was rejected for its member list, and `onMemberList` has not been called for it yet. */
   awaitsMemberList(header: Header): boolean {
-    return this.#awaitingList.has(header.context as Image);
+    return this.#imagesAwaitingMemberList.has(header.context as Image);
   }
 
   /** Reports how a rejected peer's member list differs, once the peer has sent the list. */
@@ -152,11 +152,11 @@ export class PeerGate {
         .slice(0, MAX_PRINTED_ENTRIES)
         .join('|') || 'none';
     const values = withFields`found=${printable(entriesNotIn(found, own))} own=${entriesNotIn(own, found)}`;
-    this.#evaluate(
+    this.#admitOrReject(
       withFields`different entries in its member list (aeron.cluster.members): ${values}. Give all members the same list`,
       header,
     );
-    this.#awaitingList.delete(header.context as Image);
+    this.#imagesAwaitingMemberList.delete(header.context as Image);
   }
 
   /** Whether a decoded message may pass. @param senderId undefined if the message does not name its sender. */
@@ -170,7 +170,7 @@ export class PeerGate {
       !carriesTrailer && this.#hasChangedMembers
         ? 'no extension trailer in its messages, so it is probably a Java member, which cannot join a cluster whose membership has changed'
         : this.#findMismatch(message, senderId);
-    return this.#evaluate(difference, header);
+    return this.#admitOrReject(difference, header);
   }
 
   /**
@@ -214,16 +214,16 @@ export class PeerGate {
       return true;
     }
     const image = header.context as Image;
-    if (!this.#foreignImages.has(image)) {
+    if (!this.#otherIncarnationImages.has(image)) {
       const problem = withFields`it belongs to another cluster: foundIncarnationId=${incarnationText(found)} ownIncarnationId=${incarnationText(own)}`;
       const advice = `If most members have the peer's incarnation id, this member was started with the wrong data volume. ${FIXES.OWN_DIRECTORIES}`;
       const text = withFields`the peer at ${image.sourceIdentity} was rejected: ${problem}. ${advice}`;
-      this.#foreignImages.set(image, text);
+      this.#otherIncarnationImages.set(image, text);
       this.#onError(new AeronError('CLUSTER_PEER_REJECTED', text));
     }
     const isProbe = RECOVERY_PROBE_TEMPLATE_IDS.includes(CLUSTER_SCHEMA.header.templateId(buffer, offset));
     if (!isProbe) {
-      this.#recordRejection(this.#foreignImages.get(image));
+      this.#recordRejection(this.#otherIncarnationImages.get(image));
     }
     return isProbe;
   }
@@ -242,7 +242,7 @@ export class PeerGate {
     if (message.appVersion !== undefined) {
       // The message carries no time unit, so pass the local one and compare only the application version.
       const timeUnit = ClusterTimeUnit[this.#config.timeUnit];
-      return formatDifference(this.#config, { appVersion: message.appVersion, timeUnit });
+      return describeIncompatibility(this.#config, { appVersion: message.appVersion, timeUnit });
     }
     // Old releases send no version, which reads as 0.
     const { protocolVersion = 0 } = message;
@@ -252,14 +252,14 @@ export class PeerGate {
     return undefined;
   }
 
-  #evaluate(difference: MessageText | undefined, header: Header): boolean {
+  #admitOrReject(difference: MessageText | undefined, header: Header): boolean {
     if (difference !== undefined) {
       const image = header.context as Image;
       const text = withFields`the peer at ${image.sourceIdentity} was rejected: it has ${difference}`;
       this.#rejectedImages.set(image, text);
       this.#recordRejection(text);
-      if (difference === OTHER_IDS || difference === OTHER_ENDPOINTS) {
-        this.#awaitingList.add(image);
+      if (difference === DIFFERENT_IDS_REASON || difference === DIFFERENT_ENDPOINTS_REASON) {
+        this.#imagesAwaitingMemberList.add(image);
       }
       this.#onError(new AeronError('CLUSTER_PEER_REJECTED', text));
     }
@@ -288,7 +288,7 @@ export type TrailerSettings = Pick<
  * The layout of the trailer. The clock and the incarnation id are int64, and the other fields are int32. The marker
  * fills two fields, so that the end of an ordinary message is not mistaken for a trailer.
  */
-const OFFSETS = {
+const TRAILER_OFFSETS = {
   clusterId: 0,
   appVersion: 4,
   timeUnit: 8,
@@ -326,33 +326,36 @@ export class ClusterTrailer {
   constructor(config: TrailerSettings, policy: MemberPolicy) {
     this.#policy = policy;
     for (const [index, name] of POLICY_NAMES.entries()) {
-      this.buffer.putInt32(OFFSETS.policy + index * Int32Array.BYTES_PER_ELEMENT, policy[name]);
+      this.buffer.putInt32(TRAILER_OFFSETS.policy + index * Int32Array.BYTES_PER_ELEMENT, policy[name]);
     }
     const { appVersion, clusterId, timeUnit } = config;
     this.#config = config;
-    this.buffer.putInt32(OFFSETS.clusterId, clusterId);
-    this.buffer.putInt32(OFFSETS.appVersion, appVersion);
-    this.buffer.putInt32(OFFSETS.timeUnit, ClusterTimeUnit[timeUnit]);
-    this.buffer.putInt32(OFFSETS.marker, TRAILER_MARKER);
-    this.buffer.putInt32(OFFSETS.markerEnd, TRAILER_MARKER);
+    this.buffer.putInt32(TRAILER_OFFSETS.clusterId, clusterId);
+    this.buffer.putInt32(TRAILER_OFFSETS.appVersion, appVersion);
+    this.buffer.putInt32(TRAILER_OFFSETS.timeUnit, ClusterTimeUnit[timeUnit]);
+    this.buffer.putInt32(TRAILER_OFFSETS.marker, TRAILER_MARKER);
+    this.buffer.putInt32(TRAILER_OFFSETS.markerEnd, TRAILER_MARKER);
   }
 
   setConfiguration(configuration: MemberConfiguration): void {
     const [ids, endpoints] = configurationHashes(configuration);
-    this.buffer.putInt32(OFFSETS.ids, ids);
-    this.buffer.putInt32(OFFSETS.endpoints, ids < 0 && this.#config.membersCheck === 'ids' ? ANY_ENDPOINTS : endpoints);
+    this.buffer.putInt32(TRAILER_OFFSETS.ids, ids);
+    this.buffer.putInt32(
+      TRAILER_OFFSETS.endpoints,
+      ids < 0 && this.#config.membersCheck === 'ids' ? ANY_ENDPOINTS : endpoints,
+    );
   }
 
   /** Sets the sender's wall clock time, so that a new leader knows a quorum's clocks before it appends an entry. */
   setWallMs(wallMs: number): void {
-    this.buffer.putInt64Unaligned(OFFSETS.wallMs, Math.floor(wallMs));
+    this.buffer.putInt64Unaligned(TRAILER_OFFSETS.wallMs, Math.floor(wallMs));
   }
 
   /** Sets the incarnation id, and whether the member is new. It is new until it knows its cluster's incarnation. */
   setIncarnation(record: StartRecord): void {
-    this.buffer.view.setInt32(OFFSETS.isNew, record.incarnationId === undefined ? 1 : 0, true);
+    this.buffer.view.setInt32(TRAILER_OFFSETS.isNew, record.incarnationId === undefined ? 1 : 0, true);
     this.buffer.putInt64Unaligned(
-      OFFSETS.incarnationId,
+      TRAILER_OFFSETS.incarnationId,
       awaitsIncarnation(record) ? AWAITED_INCARNATION : (record.incarnationId ?? NO_INCARNATION),
     );
   }
@@ -360,15 +363,19 @@ export class ClusterTrailer {
   /** Describes how the sender's policy differs. Undefined if it is equal, or the message has no trailer. */
   policyDifference(buffer: AtomicBuffer, offset: number, length: number): MessageText | undefined {
     const start = offset + length - TRAILER_LENGTH;
-    let isSame = true;
-    for (let at = OFFSETS.policy; start >= offset && at < OFFSETS.marker; at += Int32Array.BYTES_PER_ELEMENT) {
-      isSame &&= buffer.view.getInt32(start + at, true) === this.buffer.view.getInt32(at, true);
+    let isSamePolicy = true;
+    for (
+      let at = TRAILER_OFFSETS.policy;
+      start >= offset && at < TRAILER_OFFSETS.marker;
+      at += Int32Array.BYTES_PER_ELEMENT
+    ) {
+      isSamePolicy &&= buffer.view.getInt32(start + at, true) === this.buffer.view.getInt32(at, true);
     }
-    if (isSame || !hasTrailer(buffer, offset, length)) {
+    if (isSamePolicy || !hasTrailer(buffer, offset, length)) {
       return undefined;
     }
     const valueAt = (index: number): number =>
-      buffer.getInt32(start + OFFSETS.policy + index * Int32Array.BYTES_PER_ELEMENT);
+      buffer.getInt32(start + TRAILER_OFFSETS.policy + index * Int32Array.BYTES_PER_ELEMENT);
     const found = Object.fromEntries(POLICY_NAMES.map((name, index) => [name, valueAt(index)]));
     return policyDifference(this.#policy, found as MemberPolicy);
   }
@@ -379,24 +386,24 @@ export class ClusterTrailer {
     if (!hasTrailer(buffer, offset, length)) {
       return undefined;
     }
-    for (let at = 0; at < OFFSETS.wallMs; at += Int32Array.BYTES_PER_ELEMENT) {
+    for (let at = 0; at < TRAILER_OFFSETS.wallMs; at += Int32Array.BYTES_PER_ELEMENT) {
       if (buffer.view.getInt32(start + at, true) !== this.buffer.view.getInt32(at, true)) {
-        return this.#compare(buffer, start);
+        return this.#describeDifference(buffer, start);
       }
     }
     return undefined;
   }
 
-  #compare(buffer: AtomicBuffer, start: number): MessageText | undefined {
-    const found = (field: keyof typeof OFFSETS): number => buffer.getInt32(start + OFFSETS[field]);
+  #describeDifference(buffer: AtomicBuffer, start: number): MessageText | undefined {
+    const found = (field: keyof typeof TRAILER_OFFSETS): number => buffer.getInt32(start + TRAILER_OFFSETS[field]);
     const settings = { clusterId: found('clusterId'), appVersion: found('appVersion'), timeUnit: found('timeUnit') };
     return settingsDifference(this.#config, settings) ?? this.membersDifference(buffer, start);
   }
 
   /** Describes how the members in the trailer at offset `start` differ, or returns undefined. */
   membersDifference(buffer: AtomicBuffer, start: number): string | undefined {
-    const found = (field: keyof typeof OFFSETS): number => buffer.getInt32(start + OFFSETS[field]);
-    const own = (field: keyof typeof OFFSETS): number => this.buffer.getInt32(OFFSETS[field]);
+    const found = (field: keyof typeof TRAILER_OFFSETS): number => buffer.getInt32(start + TRAILER_OFFSETS[field]);
+    const own = (field: keyof typeof TRAILER_OFFSETS): number => this.buffer.getInt32(TRAILER_OFFSETS[field]);
     if (found('ids') === own('ids') && found('endpoints') === own('endpoints')) {
       return undefined;
     }
@@ -404,9 +411,11 @@ export class ClusterTrailer {
       return OTHER_CONFIGURATION;
     }
     if (found('ids') !== own('ids')) {
-      return OTHER_IDS;
+      return DIFFERENT_IDS_REASON;
     }
-    return found('endpoints') === ANY_ENDPOINTS || own('endpoints') === ANY_ENDPOINTS ? undefined : OTHER_ENDPOINTS;
+    return found('endpoints') === ANY_ENDPOINTS || own('endpoints') === ANY_ENDPOINTS
+      ? undefined
+      : DIFFERENT_ENDPOINTS_REASON;
   }
 }
 
@@ -418,8 +427,8 @@ export function settingsDifference(
   if (found.clusterId !== own.clusterId) {
     return withFields`a different cluster id (aeron.cluster.id): found=${found.clusterId} own=${own.clusterId}`;
   }
-  const difference = formatDifference(own, found);
-  if (difference === undefined && mayComputeDifferently(own, found.appVersion)) {
+  const difference = describeIncompatibility(own, found);
+  if (difference === undefined && canResultsDiffer(own, found.appVersion)) {
     const versions = withFields`found=${formatVersion(found.appVersion)} own=${formatVersion(own.appVersion)}`;
     return withFields`a different minor app version (aeron.cluster.app.version): ${versions}; to upgrade, start all members on the old version, and then run on the leader: cluster-tool CLUSTER_DIR shutdown`;
   }
@@ -435,30 +444,32 @@ export function settingsDifference(
  */
 export function configurationHashes(configuration: MemberConfiguration): [ids: number, endpoints: number] {
   const { changeTermId, members } = configuration;
-  if (isFixed(configuration)) {
+  if (isInitialConfiguration(configuration)) {
     const endpoints = members.map((member) => memberFromEndpoints(member).consensusEndpoint);
     return [hashValues(members.map(({ id }) => id)) | SIGN_BIT, hashValues(endpoints)];
   }
-  const moves = members.flatMap(({ endpoints, id, moveCount }) => (moveCount > 0 ? [id, moveCount, endpoints] : [id]));
-  return [(changeTermId + 1) & ~SIGN_BIT, hashValues(moves)];
+  const memberIdsAndMoves = members.flatMap(({ endpoints, id, moveCount }) =>
+    moveCount > 0 ? [id, moveCount, endpoints] : [id],
+  );
+  return [(changeTermId + 1) & ~SIGN_BIT, hashValues(memberIdsAndMoves)];
 }
 
 export function hasTrailer(buffer: AtomicBuffer, offset: number, length: number): boolean {
   const start = offset + length - TRAILER_LENGTH;
   return (
     start >= offset &&
-    buffer.view.getInt32(start + OFFSETS.marker, true) === TRAILER_MARKER &&
-    buffer.view.getInt32(start + OFFSETS.markerEnd, true) === TRAILER_MARKER
+    buffer.view.getInt32(start + TRAILER_OFFSETS.marker, true) === TRAILER_MARKER &&
+    buffer.view.getInt32(start + TRAILER_OFFSETS.markerEnd, true) === TRAILER_MARKER
   );
 }
 
 function isFromNewMember(buffer: AtomicBuffer, offset: number, length: number): boolean {
-  return buffer.getInt32(offset + length - TRAILER_LENGTH + OFFSETS.isNew) !== 0;
+  return buffer.getInt32(offset + length - TRAILER_LENGTH + TRAILER_OFFSETS.isNew) !== 0;
 }
 
 /** Reads the sender's wall clock time from the trailer of a message. The message must have a trailer. */
 export function wallMsOfTrailer(buffer: AtomicBuffer, offset: number, length: number): number {
-  return buffer.getInt64Unaligned(offset + length - TRAILER_LENGTH + OFFSETS.wallMs);
+  return buffer.getInt64Unaligned(offset + length - TRAILER_LENGTH + TRAILER_OFFSETS.wallMs);
 }
 
 /** Returns the sender's incarnation id, or `NO_INCARNATION` if it has none or the message has no trailer. */
@@ -467,7 +478,7 @@ export function incarnationIdOfTrailer(buffer: AtomicBuffer, offset: number, len
 }
 
 function incarnationFieldOf(buffer: AtomicBuffer, offset: number, length: number): number {
-  const at = offset + length - TRAILER_LENGTH + OFFSETS.incarnationId;
+  const at = offset + length - TRAILER_LENGTH + TRAILER_OFFSETS.incarnationId;
   return hasTrailer(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_INCARNATION;
 }
 

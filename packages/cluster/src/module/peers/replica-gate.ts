@@ -18,7 +18,7 @@ interface Message {
 }
 
 /** The messages that any replica may send. They are read-only, and the response is encrypted for the sender's key. */
-const OPEN_MESSAGES: ReadonlySet<string> = new Set([
+const UNRESTRICTED_MESSAGES: ReadonlySet<string> = new Set([
   'BackupQuery',
   'HeartbeatRequest',
   'ChallengeResponse',
@@ -72,7 +72,7 @@ export class ReplicaGate {
       return true;
     }
     const { type, logLeadershipTermId = -1, leadershipTermId = -1 } = message;
-    if (OPEN_MESSAGES.has(type)) {
+    if (UNRESTRICTED_MESSAGES.has(type)) {
       // A configuration without a trailer is dropped. Its sender would count as a Java member, which would block all
       // membership changes.
       return hasTrailer || type !== 'MemberConfiguration';

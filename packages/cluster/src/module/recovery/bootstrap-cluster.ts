@@ -19,36 +19,36 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
  */
 const MAX_POLL_GAP_NS = 200_000_000;
 /** A voter counts as running for this many election timeouts after its last `LogStateQuery`. */
-const PEER_LIVENESS_TIMEOUTS = 10;
+const PEER_LIVENESS_MULTIPLIER = 10;
 
 export class ClusterBootstrap {
   readonly #dependencies: ModuleDependencies;
   /** The remaining time for which the member listens for an existing cluster that it may have belonged to. */
-  #listenNs: number;
-  #polledNs: number;
+  #remainingListenNs: number;
+  #lastPollNs: number;
   /** When each of the other voters last queried this member's log state. */
-  readonly #probedNsById = new Map<number, number>();
+  readonly #lastProbeNsByMemberId = new Map<number, number>();
 
   constructor(dependencies: ModuleDependencies) {
     this.#dependencies = dependencies;
-    this.#listenNs = dependencies.config.bootstrapDelayNs;
-    this.#polledNs = dependencies.platform.clock.nanoTime();
+    this.#remainingListenNs = dependencies.config.bootstrapDelayNs;
+    this.#lastPollNs = dependencies.platform.clock.nanoTime();
   }
 
   /** Whether the member has listened long enough to be contacted by any cluster that lists its address. */
   get hasListened(): boolean {
-    return this.#listenNs <= 0;
+    return this.#remainingListenNs <= 0;
   }
 
   /** Call this after each read of the member's inbox. */
   onInboxRead(nowNs: number): void {
-    this.#listenNs -= Math.min(nowNs - this.#polledNs, MAX_POLL_GAP_NS);
-    this.#polledNs = nowNs;
+    this.#remainingListenNs -= Math.min(nowNs - this.#lastPollNs, MAX_POLL_GAP_NS);
+    this.#lastPollNs = nowNs;
   }
 
   onLogStateQuery({ memberId }: LogStateQuery): void {
     if (this.#dependencies.membership.voters.otherIds.includes(memberId)) {
-      this.#probedNsById.set(memberId, this.#polledNs);
+      this.#lastProbeNsByMemberId.set(memberId, this.#lastPollNs);
     }
   }
 
@@ -76,9 +76,11 @@ export class ClusterBootstrap {
   /** Returns the inputs that `planStart` needs to decide on a bootstrap. */
   info(): Pick<StartInfo, 'probingIds' | 'randomId' | 'hasListened'> {
     const { config, memberFiles, platform } = this.#dependencies;
-    const recentNs = this.#polledNs - PEER_LIVENESS_TIMEOUTS * config.electionTimeoutNs;
+    const livenessCutoffNs = this.#lastPollNs - PEER_LIVENESS_MULTIPLIER * config.electionTimeoutNs;
     return {
-      probingIds: [...this.#probedNsById].flatMap(([id, requestedNs]) => (requestedNs >= recentNs ? [id] : [])),
+      probingIds: [...this.#lastProbeNsByMemberId].flatMap(([id, requestedNs]) =>
+        requestedNs >= livenessCutoffNs ? [id] : [],
+      ),
       randomId: awaitsIncarnation(memberFiles.record) ? randomId(platform.host) : NO_INCARNATION,
       hasListened: this.hasListened,
     };

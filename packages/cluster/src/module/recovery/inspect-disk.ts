@@ -36,7 +36,7 @@ import { corruptionText, ownerAt, verifySnapshot } from '../../recordings/snapsh
 
 const TERM_EVENT_LENGTH = alignFrame(DATA_HEADER_BLOCK_LENGTH + NewLeadershipTermEventFlyweight.computeLength());
 
-interface Range extends LogExtent {
+interface RecordingRange extends LogExtent {
   readonly recordingId: number;
 }
 
@@ -87,8 +87,8 @@ export function* inspectDisk(disk: DiskView): Task<InspectedDisk> {
     const reason = typeof lists === 'string' ? lists : found?.incompleteFiles?.reason;
     files ??= found;
     if (reason === undefined) {
-      const tail = { startPosition: base.logPosition, stopPosition: log?.stopPosition ?? 0 };
-      const logInfo = recordingId !== undefined && (yield* checkLog(disk, { ...tail, recordingId }));
+      const logAfterSnapshot = { startPosition: base.logPosition, stopPosition: log?.stopPosition ?? 0 };
+      const logInfo = recordingId !== undefined && (yield* checkLog(disk, { ...logAfterSnapshot, recordingId }));
       return { ...info, ...files, base, ...logInfo };
     }
     unusable.push({ logPosition: base.logPosition, reason });
@@ -139,7 +139,7 @@ function* checkFiles(
 }
 
 /** Verifies the log. @param log the part of the log after the snapshots that the member would load. */
-export function* checkLog(disk: DiskView, log: Range): Task<Partial<DiskInfo>> {
+export function* checkLog(disk: DiskView, log: RecordingRange): Task<Partial<DiskInfo>> {
   const { recordingId, startPosition } = log;
   try {
     const found =
@@ -161,19 +161,19 @@ export function* checkLog(disk: DiskView, log: Range): Task<Partial<DiskInfo>> {
 }
 
 /** Returns the last non-empty term in recording.log, with the term event that the log has at its start. */
-function* readTermStart(disk: DiskView, log: Range): Task<DiskInfo['terms']> {
+function* readTermStart(disk: DiskView, log: RecordingRange): Task<DiskInfo['terms']> {
   const stored = disk.recordingLog.terms.findLast((term) => term.termBaseLogPosition < log.stopPosition);
   if (stored === undefined || stored.termBaseLogPosition < log.startPosition) {
     return [];
   }
   const range = { ...log, startPosition: stored.termBaseLogPosition };
   const { terms, fragmentCount } = yield* readTerms(disk, range, 1);
-  const isPadding = fragmentCount === 0 && range.stopPosition - range.startPosition < TERM_EVENT_LENGTH;
-  return isPadding ? [] : [{ stored, logged: terms[0] }];
+  const hasOnlyPadding = fragmentCount === 0 && range.stopPosition - range.startPosition < TERM_EVENT_LENGTH;
+  return hasOnlyPadding ? [] : [{ stored, logged: terms[0] }];
 }
 
 /** Finds the last term event in the log after the stored commit position. recording.log may not list that term. */
-function* readLastTerm(disk: DiskView, log: Range): Task<DiskInfo['terms']> {
+function* readLastTerm(disk: DiskView, log: RecordingRange): Task<DiskInfo['terms']> {
   const startPosition = Math.max(log.startPosition, disk.memberFiles.record.commitPosition);
   const logged = (yield* readTerms(disk, { ...log, startPosition })).terms.at(-1);
   const stored =
@@ -182,7 +182,7 @@ function* readLastTerm(disk: DiskView, log: Range): Task<DiskInfo['terms']> {
 }
 
 /** Finds the terms that begin in a range of the log, at most `maxCount` of them. */
-function* readTerms({ archive, config }: DiskView, range: Range, maxCount = Number.POSITIVE_INFINITY) {
+function* readTerms({ archive, config }: DiskView, range: RecordingRange, maxCount = Number.POSITIVE_INFINITY) {
   const terms: LogTerm[] = [];
   const router = new SbeRouter(CLUSTER_SCHEMA, {
     NewLeadershipTermEvent: ({ leadershipTermId, termBaseLogPosition }) =>

@@ -23,7 +23,7 @@ import { copySnapshots, memberSource } from '../../recordings/replicate.ts';
 import { readFileLists } from '../../recordings/snapshot-format.ts';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
 import { snapshotStreamIds } from '../log/module-snapshot.ts';
-import { joinIncarnationWith } from './join-incarnation.ts';
+import { joinIncarnationInBackground } from './join-incarnation.ts';
 import type { RepairSpace } from './repair-space.ts';
 import type { DiskAccess } from './start-dependencies.ts';
 import type { StartupFileRepair } from './startup-file-repair.ts';
@@ -37,7 +37,7 @@ interface SnapshotInstall {
   readonly files: StartupFileRepair;
   readonly space: RepairSpace;
   /** Whether the old data may be deleted before the new data is complete. */
-  readonly mayDiscard: boolean;
+  readonly canDeleteOldDataFirst: boolean;
 }
 
 /** The local copies of the snapshots, and the empty log recording that begins at their position. */
@@ -49,15 +49,15 @@ interface InstalledSnapshots {
 /** Copies and installs the snapshots that `plan` selects. @returns false if no member delivered them. */
 export function* installSnapshot(disk: DiskAccess, installation: SnapshotInstall): Task<boolean> {
   const { memberFiles, platform, recordingLog } = disk;
-  const { repairCause, plan, incarnationId, space, mayDiscard } = installation;
+  const { repairCause, plan, incarnationId, space, canDeleteOldDataFirst } = installation;
   if (repairCause.kind !== 'EMPTY') {
     // Store the repair cause first. An archive that has lost recordings may reuse their ids for the copies, so after a
     // crash the disk could wrongly look intact.
     yield* memberFiles.storeInBackground({ repairCause });
   }
-  const oldIds = [...memberFiles.record.retiredRecordingIds, ...listedRecordingIds(disk)];
-  const retiredRecordingIds = repairCause.isForeign ? [] : yield* filterClusterRecordings(disk, oldIds);
-  space.spareRecordingIds = mayDiscard && !repairCause.isForeign ? retiredRecordingIds : undefined;
+  const oldRecordingIds = [...memberFiles.record.retiredRecordingIds, ...listedRecordingIds(disk)];
+  const retiredRecordingIds = repairCause.isForeign ? [] : yield* filterClusterRecordings(disk, oldRecordingIds);
+  space.deletableRecordingIds = canDeleteOldDataFirst && !repairCause.isForeign ? retiredRecordingIds : undefined;
   const start = yield* fetchSnapshots(disk, installation);
   if (start === undefined) {
     return false;
@@ -71,24 +71,29 @@ export function* installSnapshot(disk: DiskAccess, installation: SnapshotInstall
     logOrigin: undefined,
     commitPosition: 0,
   };
-  if (recordingLog.entries.length > 0 && repairCause.kind !== 'EMPTY' && !space.hasDiscarded) {
+  if (recordingLog.entries.length > 0 && repairCause.kind !== 'EMPTY' && !space.hasDeletedOldData) {
     disk.logger.log(
       'DATA_DISCARDED',
       withFields`member ${disk.membership.memberId} is discarding its log and snapshots to copy the other members' data: logPosition=${plan.logPosition}`,
     );
   }
-  yield* joinIncarnationWith(disk, incarnationId, { ...clearedFields, vote, isRejoining, retiredRecordingIds }, () => {
-    const { snapshots, logRecordingId: recordingId } = start;
-    recordingLog.truncate(NULL_VALUE, 0);
-    memberFiles.summary.removeFrom(0);
-    for (const snapshot of snapshots) {
-      recordingLog.appendSnapshot(snapshot);
-    }
-    if (snapshots[0] !== undefined && recordingId !== undefined) {
-      const { leadershipTermId, termBaseLogPosition, timestamp } = snapshots[0];
-      recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp });
-    }
-  });
+  yield* joinIncarnationInBackground(
+    disk,
+    incarnationId,
+    { ...clearedFields, vote, isRejoining, retiredRecordingIds },
+    () => {
+      const { snapshots, logRecordingId: recordingId } = start;
+      recordingLog.truncate(NULL_VALUE, 0);
+      memberFiles.summary.removeFrom(0);
+      for (const snapshot of snapshots) {
+        recordingLog.appendSnapshot(snapshot);
+      }
+      if (snapshots[0] !== undefined && recordingId !== undefined) {
+        const { leadershipTermId, termBaseLogPosition, timestamp } = snapshots[0];
+        recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp });
+      }
+    },
+  );
   return true;
 }
 
@@ -108,24 +113,24 @@ function* fetchSnapshots(
   if (!(yield* space.freeForSnapshots(logPosition))) {
     return undefined;
   }
-  let newerCount = 0;
+  let formatTooNewCount = 0;
   for (const source of sources) {
     const { memberId } = source;
-    const set = source.snapshots.filter((snapshot) => snapshot.logPosition === logPosition);
+    const snapshotSet = source.snapshots.filter((snapshot) => snapshot.logPosition === logPosition);
     let snapshots: ReportedSnapshot[];
     let lists: FileLists;
     try {
       snapshots = yield* copySnapshots(
         archive,
         memberSource(config, archive, membership.get(memberId)),
-        set,
+        snapshotSet,
         disk.memberFiles,
       );
       lists = yield* readFileLists(archive, config, snapshots);
     } catch (cause) {
       // FORMAT_TOO_NEW is fatal only if the copy from every member fails with it, because corruption in a recording
       // without checksums can look like a newer format.
-      if (isAeronError(cause, 'FORMAT_TOO_NEW') && ++newerCount === sources.length) {
+      if (isAeronError(cause, 'FORMAT_TOO_NEW') && ++formatTooNewCount === sources.length) {
         throw cause;
       }
       const text = `failed to copy the snapshots of member ${memberId}, retrying: ${toError(cause).message}`;
@@ -155,9 +160,15 @@ function* fetchSnapshots(
 export function* createLog(disk: DiskAccess, position: number, format: LogFormat | undefined): Task<number> {
   const { aeron, archive, config, platform } = disk;
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
-  const pending = addPublication(aeron, publicationChannel(disk, tags, position, format), config.logStreamId);
+  const pendingPublication = addPublication(
+    aeron,
+    publicationChannel(disk, tags, position, format),
+    config.logStreamId,
+  );
   try {
-    const { sessionId, streamId } = yield* until('CREATE_LOG', () => pending.poll(platform.clock.nanoTime()));
+    const { sessionId, streamId } = yield* until('CREATE_LOG', () =>
+      pendingPublication.poll(platform.clock.nanoTime()),
+    );
     const channel = localLogChannel(config, tags[0], sessionId);
     return yield* new Recording(archive, { channel, streamId, sourceLocation: 'LOCAL' }).started();
   } catch (cause) {
@@ -172,12 +183,12 @@ export function* createLog(disk: DiskAccess, position: number, format: LogFormat
     }
     throw cause;
   } finally {
-    pending.cancel();
+    pendingPublication.cancel();
   }
 }
 
 /** Deletes the recordings that installed snapshots replaced. Call it once the new log is caught up and durable. */
-export function* purgeRetired(disk: DiskAccess): Task<void> {
+export function* purgeRetiredRecordings(disk: DiskAccess): Task<void> {
   const { retiredRecordingIds } = disk.memberFiles.record;
   for (const id of yield* filterClusterRecordings(disk, retiredRecordingIds)) {
     if (!listedRecordingIds(disk).includes(id)) {

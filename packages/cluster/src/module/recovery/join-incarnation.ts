@@ -63,16 +63,22 @@ export function joinIncarnation(
   }
 }
 
-/** Like `joinIncarnation`, but does not block, and stores `extraChanges` and `editLog` even if the id is the same. */
-export function* joinIncarnationWith(
+/**
+ * Like `joinIncarnation`, but does not block, and stores `extraChanges` and `editRecordingLog` even if the id is the
+ * same.
+ */
+export function* joinIncarnationInBackground(
   dependencies: ModuleDependencies,
   incarnationId: number,
   extraChanges: Changes,
-  editLog: () => void,
+  editRecordingLog: () => void,
 ): Task<void> {
   const { memberFiles } = dependencies;
   const isNew = incarnationId !== memberFiles.record.incarnationId;
-  yield* memberFiles.storeInBackground(isNew ? joiningChanges(incarnationId, extraChanges) : extraChanges, editLog);
+  yield* memberFiles.storeInBackground(
+    isNew ? joiningChanges(incarnationId, extraChanges) : extraChanges,
+    editRecordingLog,
+  );
   if (isNew) {
     logJoined(dependencies, incarnationId);
   }

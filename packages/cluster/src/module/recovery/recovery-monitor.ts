@@ -23,7 +23,7 @@ import { type DiskInfo, recoveryBases } from '../../consensus/plan-recovery.ts';
 import {
   canStartRepair,
   chooseIncarnation,
-  findPurgedGap,
+  findPeerThatPurgedLog,
   isRepairSlot,
   NO_INCARNATION,
 } from '../../consensus/plan-rejoin.ts';
@@ -35,10 +35,10 @@ import { ControlToggle } from '../base/control-toggle.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { TaskQueue } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
-import { purgeRetired } from './install-snapshot.ts';
+import { purgeRetiredRecordings } from './install-snapshot.ts';
 import { joinIncarnation } from './join-incarnation.ts';
 import type { RecoveryProbe } from './recovery-probe.ts';
-import { canRepair, requestInstall } from './repair-member.ts';
+import { canRepair, requestRepairAtRestart } from './repair-member.ts';
 import { handleRewriteRequests } from './rewrite-files.ts';
 import { DISK_FULL_REASON, REPAIR_SUBJECT } from './start-dependencies.ts';
 import { otherArchives } from './startup-file-repair.ts';
@@ -88,15 +88,15 @@ export class RecoveryMonitor {
   readonly #tasks = new TaskQueue();
   /** Callbacks that log the end of a repair. */
   readonly #resolutionLoggers: (() => void)[] = [];
-  #checkAtNs = 0;
-  #scrubAtNs = 0;
+  #nextCheckNs = 0;
+  #nextScrubNs = 0;
   /** The end of the log when the member last completed an election. */
-  #joinedPosition = 0;
+  #logEndAtLastElection = 0;
   /** The end of the log at the last check, if the member was in an election. */
-  #electionPosition: number | undefined;
-  #lastReason = '';
+  #logEndAtLastCheck: number | undefined;
+  #lastReportedReason = '';
   /** The last file rewrite request that `poll` has seen. A new request triggers a check immediately. */
-  #seenRequest: object | undefined;
+  #lastRewriteRequest: object | undefined;
 
   constructor(dependencies: LogDependencies, view: ConsensusView, recoveryProbe: RecoveryProbe, isHelloSent: boolean) {
     this.#dependencies = dependencies;
@@ -108,9 +108,9 @@ export class RecoveryMonitor {
   /** Must be called every few milliseconds. @throws the error from `restartRequest`, to restart the member. */
   poll(nowNs: number): void {
     const request = this.#dependencies.serviceLink.rewriteRequests[0];
-    if (this.#tasks.isEmpty && (nowNs >= this.#checkAtNs || request !== this.#seenRequest)) {
-      this.#seenRequest = request;
-      this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
+    if (this.#tasks.isEmpty && (nowNs >= this.#nextCheckNs || request !== this.#lastRewriteRequest)) {
+      this.#lastRewriteRequest = request;
+      this.#nextCheckNs = nowNs + CHECK_INTERVAL_NS;
       this.#tasks.add(this.#check(nowNs), {
         reject: (error) =>
           isAeronError(error, 'CLOSED') || isAeronError(error, 'TERMINATED') || this.#dependencies.onError(error),
@@ -127,9 +127,9 @@ export class RecoveryMonitor {
     this.#resolutionLoggers.push(...readiness.remove(REPAIR_SUBJECT));
     this.#logIfRepaired();
     this.hasRejectedLeader = false;
-    this.#joinedPosition = recording.position;
-    this.#electionPosition = undefined;
-    this.#scrubAtNs = 0;
+    this.#logEndAtLastElection = recording.position;
+    this.#logEndAtLastCheck = undefined;
+    this.#nextScrubNs = 0;
   }
 
   close(): void {
@@ -154,22 +154,22 @@ export class RecoveryMonitor {
     if (corruptions.length > 0) {
       yield* this.#onCorruption(corruptions);
     }
-    const reason = this.#seenRequest && (yield* handleRewriteRequests(this.#dependencies));
+    const reason = this.#lastRewriteRequest && (yield* handleRewriteRequests(this.#dependencies));
     if (reason !== undefined) {
       yield* this.#transferLeadership();
       throw restartRequest(reason);
     }
     // Don't scrub while a change is being stored in the background, because the scrub would block until that change is
     // synced.
-    const isScrubDue = nowNs >= this.#scrubAtNs && !memberFiles.isStoring;
+    const isScrubDue = nowNs >= this.#nextScrubNs && !memberFiles.isStoring;
     if (isScrubDue) {
-      this.#scrubAtNs = nowNs + SCRUB_INTERVAL_NS;
+      this.#nextScrubNs = nowNs + SCRUB_INTERVAL_NS;
       while (!memberFiles.isStoring && memberFiles.scrub()) {
         yield 'RESTORE_FILE';
       }
     }
     if (this.#view.electionState !== 'CLOSED') {
-      yield* this.#checkPurgedGap();
+      yield* this.#checkForPurgedLog();
     } else if (isScrubDue || memberFiles.record.retiredRecordingIds.length > 0) {
       yield* this.#checkDurable();
     }
@@ -183,9 +183,9 @@ export class RecoveryMonitor {
     const { commitPosition } = this.#view;
     const position = yield* durablePosition(archive, recording.recordingId);
     memberFiles.recordCommit(Math.min(commitPosition, position ?? 0));
-    const isDurable = position === undefined || position >= this.#joinedPosition;
+    const isDurable = position === undefined || position >= this.#logEndAtLastElection;
     if (isDurable && memberFiles.record.retiredRecordingIds.length > 0) {
-      yield* purgeRetired(this.#dependencies);
+      yield* purgeRetiredRecordings(this.#dependencies);
     }
   }
 
@@ -193,15 +193,15 @@ export class RecoveryMonitor {
    * Checks whether the other members deleted a part of the log that this member needs. The symptom is an election
    * during which the log does not grow.
    */
-  *#checkPurgedGap(): Task<void> {
+  *#checkForPurgedLog(): Task<void> {
     const { onError, recording, recordingLog } = this.#dependencies;
     const logPosition = recording.position;
-    const hasStalled = logPosition === this.#electionPosition;
-    this.#electionPosition = logPosition;
+    const hasStalled = logPosition === this.#logEndAtLastCheck;
+    this.#logEndAtLastCheck = logPosition;
     const probeReplies = hasStalled ? yield* this.#recoveryProbe.queryMembers() : [];
     const end = { logLeadershipTermId: recordingLog.terms.at(-1)?.leadershipTermId ?? -1, logPosition };
-    const purgedPeer = findPurgedGap(probeReplies, end, this.#view);
-    if (recording.position !== this.#electionPosition || this.hasRejectedLeader) {
+    const purgedPeer = findPeerThatPurgedLog(probeReplies, end, this.#view);
+    if (recording.position !== this.#logEndAtLastCheck || this.hasRejectedLeader) {
       return;
     }
     if (purgedPeer === undefined) {
@@ -211,10 +211,10 @@ export class RecoveryMonitor {
     const details = withFields`logStartPosition=${purgedPeer.logStartPosition} needed=${logPosition}`;
     const reason = withFields`member ${purgedPeer.memberId} deleted a part of the log that this member needs: ${details}`;
     if (canRepair(this.#dependencies) && purgedPeer.snapshots.length > 0) {
-      throw requestInstall(this.#dependencies, { kind: 'OUTDATED', reason: reason.text });
+      throw requestRepairAtRestart(this.#dependencies, { kind: 'OUTDATED', reason: reason.text });
     }
-    if (reason.text !== this.#lastReason) {
-      this.#lastReason = reason.text;
+    if (reason.text !== this.#lastReportedReason) {
+      this.#lastReportedReason = reason.text;
       onError(
         new AeronError(
           'CLUSTER',
@@ -233,15 +233,15 @@ export class RecoveryMonitor {
     const isBehindSnapshot = probeReplies.some(({ snapshots }) =>
       snapshots.some(({ logPosition }) => logPosition > endPosition),
     );
-    const isMixed =
+    const hasJavaMembers =
       dependencies.memberFiles.record.incarnationId === NO_INCARNATION || probeReplies.some((each) => each.hasJavaPeer);
     if (
       isBehindSnapshot &&
-      !isMixed &&
+      !hasJavaMembers &&
       dependencies.counters.diskLevel.get() === DISK_EXHAUSTED &&
       canRepair(dependencies)
     ) {
-      throw requestInstall(dependencies, { kind: 'OUTDATED', reason: DISK_FULL_REASON });
+      throw requestRepairAtRestart(dependencies, { kind: 'OUTDATED', reason: DISK_FULL_REASON });
     }
   }
 
@@ -253,7 +253,7 @@ export class RecoveryMonitor {
       yield 'AWAIT_EARLIER_CHANGE'; // Otherwise the change below would block on the earlier change's syncs.
     }
     const incarnationId =
-      chooseIncarnation(memberFiles.record, membership.repairIds.length, probeResult) ?? NO_INCARNATION;
+      chooseIncarnation(memberFiles.record, membership.repairQuorumMemberIds.length, probeResult) ?? NO_INCARNATION;
     joinIncarnation(this.#dependencies, incarnationId);
     if (incarnationId !== NO_INCARNATION && this.#isHelloSent) {
       sendServiceHello(this.#dependencies);
@@ -282,26 +282,26 @@ export class RecoveryMonitor {
   }
 
   /**
-   * Handles corrupt recordings. @param isNeeded whether this member needs the data to start, or only its peers may need
-   * it.
+   * Handles corrupt recordings. @param isNeededAtStartup whether this member needs the data to start, or only its peers
+   * may need it.
    */
-  *#repair(reason: MessageText, isNeeded: boolean): Task<void> {
+  *#repair(reason: MessageText, isNeededAtStartup: boolean): Task<void> {
     const { clusterClock, counters, onError, readiness, membership } = this.#dependencies;
-    const isNew = plainText(reason) !== this.#lastReason;
-    this.#lastReason = plainText(reason);
-    if (isNew) {
+    const isNewReason = plainText(reason) !== this.#lastReportedReason;
+    this.#lastReportedReason = plainText(reason);
+    if (isNewReason) {
       onError(new AeronError('CLUSTER', reason));
     }
-    if (!isNeeded) {
-      if (isNew) {
+    if (!isNeededAtStartup) {
+      if (isNewReason) {
         yield* this.#transferLeadership();
       }
-      const { memberId, repairIds: ids } = membership;
-      const mayProbe =
+      const { memberId, repairQuorumMemberIds: ids } = membership;
+      const canProbeNow =
         canRepair(this.#dependencies) && isRepairSlot(ids.indexOf(memberId), ids.length, clusterClock.timeMs());
-      const probeReplies = mayProbe ? yield* this.#recoveryProbe.queryMembers() : undefined;
-      if (probeReplies !== undefined && canStartRepair(membership.repairIds.length, probeReplies)) {
-        throw requestInstall(this.#dependencies, { kind: 'CORRUPT', reason: plainText(reason) });
+      const probeReplies = canProbeNow ? yield* this.#recoveryProbe.queryMembers() : undefined;
+      if (probeReplies !== undefined && canStartRepair(membership.repairQuorumMemberIds.length, probeReplies)) {
+        throw requestRepairAtRestart(this.#dependencies, { kind: 'CORRUPT', reason: plainText(reason) });
       }
     } else if (membership.voters.otherIds.length === 0 && this.#view.electionState === 'CLOSED') {
       // A sole voter can't be repaired by others, so it takes a snapshot of its services' intact state.

@@ -6,16 +6,16 @@ import { MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import { MAX_BALLOT_DOUBLINGS } from '../../consensus/backoff.ts';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { type LogStateQuery, type LogStateReport, type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
-import { usableSets } from '../../consensus/plan-recovery.ts';
+import { usableSnapshotSets } from '../../consensus/plan-recovery.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 
 /** How many of the newest snapshot sets a report lists. With ten services, the report still fits one message. */
-const NEWEST_SETS = 10;
+const MAX_REPORTED_SNAPSHOT_SETS = 10;
 /** The maximum wait for replies, as a multiple of the election timeout. The wait doubles up to this limit. */
-const MAX_WAIT_TIMEOUTS = 2 ** MAX_BALLOT_DOUBLINGS;
+const MAX_WAIT_MULTIPLIER = 2 ** MAX_BALLOT_DOUBLINGS;
 
 const EMPTY_LOG_STATE: Omit<LogStateReport, 'correlationId' | 'memberId'> = {
   type: 'LogStateReport',
@@ -43,7 +43,7 @@ export function filterByIncarnation(
   incarnationId = NO_INCARNATION,
 ): LogStateReport[] {
   return probeReplies.filter(
-    (disk) => incarnationId === NO_INCARNATION || [incarnationId, NO_INCARNATION].includes(disk.incarnationId),
+    (reply) => incarnationId === NO_INCARNATION || [incarnationId, NO_INCARNATION].includes(reply.incarnationId),
   );
 }
 
@@ -53,13 +53,13 @@ export class RecoveryProbe {
   /** For each running probe, the queried members and their replies. Replies from other members do not count. */
   readonly #probes = new Map<number, { probedIds: readonly number[]; reports: Map<number, LogStateReport> }>();
   /** The latest probes that timed out with replies missing, and how long they waited. */
-  #expiredProbe: { correlationId: number; reports: ReadonlyMap<number, LogStateReport>; waitNs: number }[] = [];
-  #waitNs: number;
+  #expiredProbes: { correlationId: number; reports: ReadonlyMap<number, LogStateReport>; waitNs: number }[] = [];
+  #replyTimeoutNs: number;
 
   constructor(dependencies: ModuleDependencies, links: MemberLinks) {
     this.#dependencies = dependencies;
     this.#links = links;
-    this.#waitNs = dependencies.config.electionTimeoutNs;
+    this.#replyTimeoutNs = dependencies.config.electionTimeoutNs;
   }
 
   /**
@@ -82,7 +82,7 @@ export class RecoveryProbe {
     }
   }
 
-  *#probeOnce(others: readonly number[]): Task<readonly LogStateReport[]> {
+  *#probeOnce(probedMemberIds: readonly number[]): Task<readonly LogStateReport[]> {
     const { config, memberFiles, platform, membership } = this.#dependencies;
     const { clusterMemberId: memberId, electionStatusIntervalNs } = config;
     const { changeTermId } = membership.configuration;
@@ -91,18 +91,18 @@ export class RecoveryProbe {
     const isStorageLow = this.#dependencies.counters.diskLevel.get() !== DISK_OK;
     const reports = new Map<number, LogStateReport>();
     let sendAtNs = platform.clock.nanoTime();
-    const waitNs = this.#waitNs;
+    const waitNs = this.#replyTimeoutNs;
     const deadlineNs = sendAtNs + waitNs;
-    this.#probes.set(correlationId, { probedIds: others, reports });
+    this.#probes.set(correlationId, { probedIds: probedMemberIds, reports });
     try {
       while (
-        reports.size < others.length &&
+        reports.size < probedMemberIds.length &&
         platform.clock.nanoTime() < deadlineNs &&
         membership.configuration.changeTermId === changeTermId
       ) {
         if (platform.clock.nanoTime() >= sendAtNs) {
           sendAtNs = platform.clock.nanoTime() + electionStatusIntervalNs;
-          for (const id of others.filter((other) => !reports.has(other))) {
+          for (const id of probedMemberIds.filter((other) => !reports.has(other))) {
             this.#links.send(id, { type: 'LogStateQuery', correlationId, memberId, isStorageLow });
           }
         }
@@ -111,8 +111,8 @@ export class RecoveryProbe {
     } finally {
       this.#probes.delete(correlationId);
     }
-    if (reports.size < others.length) {
-      this.#expiredProbe = [...this.#expiredProbe.slice(1 - MAX_WAIT_TIMEOUTS), { correlationId, reports, waitNs }];
+    if (reports.size < probedMemberIds.length) {
+      this.#expiredProbes = [...this.#expiredProbes.slice(1 - MAX_WAIT_MULTIPLIER), { correlationId, reports, waitNs }];
     }
     return filterByIncarnation([...reports.values()], memberFiles.record.incarnationId);
   }
@@ -120,10 +120,10 @@ export class RecoveryProbe {
   onMessage(message: LogStateReport | MemberMessage): void {
     if (message.type === 'LogStateReport') {
       this.#recordReport(message);
-      const expired = this.#expiredProbe.find(({ correlationId }) => correlationId === message.correlationId);
+      const expired = this.#expiredProbes.find(({ correlationId }) => correlationId === message.correlationId);
       if (expired?.reports.has(message.memberId) === false) {
-        const maxWaitNs = MAX_WAIT_TIMEOUTS * this.#dependencies.config.electionTimeoutNs;
-        this.#waitNs = Math.min(Math.max(this.#waitNs, 2 * expired.waitNs), maxWaitNs);
+        const maxWaitNs = MAX_WAIT_MULTIPLIER * this.#dependencies.config.electionTimeoutNs;
+        this.#replyTimeoutNs = Math.min(Math.max(this.#replyTimeoutNs, 2 * expired.waitNs), maxWaitNs);
       }
     } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {
       // A Java member does not reply to the probe, so use its `CanvassPosition` message as the reply.
@@ -163,8 +163,12 @@ export class RecoveryProbe {
     const send = (startPosition: number): void => {
       const { entries, terms } = recordingLog;
       const { isRejoining } = memberFiles.record;
-      const snapshots = usableSets(entries, { startPosition, stopPosition: recording.position }, config.serviceCount)
-        .filter((_, index, sets) => index === 0 || index >= sets.length - NEWEST_SETS)
+      const snapshots = usableSnapshotSets(
+        entries,
+        { startPosition, stopPosition: recording.position },
+        config.serviceCount,
+      )
+        .filter((_, index, sets) => index === 0 || index >= sets.length - MAX_REPORTED_SNAPSHOT_SETS)
         .flatMap(({ moduleRecordingId, serviceRecordingIds }) => [...serviceRecordingIds, moduleRecordingId])
         .flatMap((id) => recordingLog.snapshots.filter(({ recordingId }) => recordingId === id));
       this.respond(query, {

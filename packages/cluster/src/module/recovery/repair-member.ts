@@ -17,7 +17,7 @@ import {
 } from '@aeron/core/internal';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { NO_LOG_REASON, type RepairCause } from '../../consensus/plan-recovery.ts';
-import { mayDiscardEarly, planRejoin } from '../../consensus/plan-rejoin.ts';
+import { canDeleteDataBeforeCopy, planRejoin } from '../../consensus/plan-rejoin.ts';
 import type { LogEnd } from '../../consensus/quorum.ts';
 import { FIXES, reject, startRejectionError } from '../../consensus/start-rejections.ts';
 import { fileFix, isFileCorruption } from '../../files/service-file-list.ts';
@@ -33,14 +33,17 @@ import type { DiskAccess } from './start-dependencies.ts';
 import type { StartingMember } from './starting-member.ts';
 import { StartupFileRepair } from './startup-file-repair.ts';
 
-const ANY_FORMAT: LogFormat = { initialTermId: 0, termBufferLength: 0, mtuLength: 0 };
+const PLACEHOLDER_LOG_FORMAT: LogFormat = { initialTermId: 0, termBufferLength: 0, mtuLength: 0 };
 
 export function canRepair({ config, membership }: ModuleDependencies): boolean {
   return config.rejoinEnabled && membership.voters.otherIds.length > 0;
 }
 
 /** Requests a repair at the next start. @returns the error that the caller throws to restart the member. */
-export function requestInstall(dependencies: ModuleDependencies, repairCause: RepairCause): AgentTerminationError {
+export function requestRepairAtRestart(
+  dependencies: ModuleDependencies,
+  repairCause: RepairCause,
+): AgentTerminationError {
   try {
     if (canRepair(dependencies)) {
       dependencies.memberFiles.change({ repairCause });
@@ -74,9 +77,9 @@ export function* repairMember(
   const localState = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
   const nextProbe = member.beginProbes({ hasLostData: repairCause.kind !== 'EMPTY' }, repairCause);
   for (;;) {
-    checkDirectory(disk, repairCause);
+    checkArchiveDirectory(disk, repairCause);
     const probeResult = yield* nextProbe();
-    checkHasSource(disk, repairCause);
+    requireRepairSource(disk, repairCause);
     // A member that is missing only service files tries to copy just those files. That works even if all members wait
     // for repairs: none of them offers snapshots then, but their archives still serve the files.
     const isMissingOnlyFiles =
@@ -89,35 +92,47 @@ export function* repairMember(
     ) {
       return true;
     }
-    const settings = consensusSettings(disk, { format: ANY_FORMAT }, () => 0);
+    const settings = consensusSettings(disk, { format: PLACEHOLDER_LOG_FORMAT }, () => 0);
     const { incarnationId } = member.decide(probeResult, repairCause.kind) ?? {};
     const probeReplies = filterByIncarnation(probeResult.probeReplies, incarnationId);
     // Another member that is still bootstrapping the cluster has data, but does not offer it yet. So the repair waits
     // for that member.
     if (incarnationId !== undefined && !probeReplies.some(({ isBootstrapping }) => isBootstrapping)) {
       const plan = planRejoin(settings, { ...probeResult, probeReplies }, localState);
-      const mayDiscard =
-        plan !== undefined && mayDiscardEarly(settings, { ...probeResult, probeReplies }, localState, plan);
+      const canDeleteOldDataFirst =
+        plan !== undefined && canDeleteDataBeforeCopy(settings, { ...probeResult, probeReplies }, localState, plan);
       if (plan !== undefined) {
         member.endWait();
       }
       if (
         plan &&
-        (yield* installSnapshot(disk, { repairCause, plan, probeReplies, incarnationId, files, space, mayDiscard }))
+        (yield* installSnapshot(disk, {
+          repairCause,
+          plan,
+          probeReplies,
+          incarnationId,
+          files,
+          space,
+          canDeleteOldDataFirst,
+        }))
       ) {
         return true;
       }
     }
     // Give up only after an election timeout, because the streams to the other members may not be connected during the
     // first recovery probe.
-    if (repairCause.kind === 'OUTDATED' && !space.hasDiscarded && probeResult.waitedMs >= settings.electionTimeoutMs) {
+    if (
+      repairCause.kind === 'OUTDATED' &&
+      !space.hasDeletedOldData &&
+      probeResult.waitedMs >= settings.electionTimeoutMs
+    ) {
       return false;
     }
   }
 }
 
 /** Terminates the member if the directory of its archive is gone. Only a restart of the archive creates it again. */
-function checkDirectory({ config, platform }: DiskAccess, { kind }: RepairCause): void {
+function checkArchiveDirectory({ config, platform }: DiskAccess, { kind }: RepairCause): void {
   const path = config.storageDirectoryName;
   if (kind !== 'EMPTY' && path !== undefined && platform.files.kind(path) === 'none') {
     const text = withFields`the archive directory is missing; the next start repairs the member: path=${path}`;
@@ -126,7 +141,7 @@ function checkDirectory({ config, platform }: DiskAccess, { kind }: RepairCause)
 }
 
 /** Refuses to start a sole voter that lost its data after a membership change, because no member can repair it. */
-export function checkHasSource(dependencies: ModuleDependencies, cause: RepairCause): void {
+export function requireRepairSource(dependencies: ModuleDependencies, cause: RepairCause): void {
   const { membership } = dependencies;
   const { kind } = cause;
   if (

@@ -16,22 +16,22 @@ import { type ModuleDependencies, usableDiskBytes } from '../base/module-depende
 
 const READINESS_SUBJECT = 'room';
 /** The free space that a deletion needs, because the archive first writes the pending deletion to disk. */
-const DELETION_LENGTH = 16 * 1024;
+const BYTES_NEEDED_TO_DELETE = 16 * 1024;
 
 type DiskAccess = ModuleDependencies & { readonly archive: ArchiveSession };
 
 export class RepairSpace {
   /** Whether old recordings were deleted. If so, the member can't fall back on its old data. */
-  hasDiscarded = false;
+  hasDeletedOldData = false;
   /**
    * The member's old recordings, which may be deleted to free disk space. Undefined while the cluster may need the old
    * data.
    */
-  spareRecordingIds: readonly number[] | undefined;
+  deletableRecordingIds: readonly number[] | undefined;
   readonly #disk: DiskAccess;
   /** The snapshot set whose service files did not fit on the disk at the last attempt. */
-  #tooLarge: { readonly logPosition: number; readonly lists: FileLists } | undefined;
-  #isWaiting = false;
+  #oversizedSnapshots: { readonly logPosition: number; readonly lists: FileLists } | undefined;
+  #isWaitingForSpace = false;
 
   constructor(disk: DiskAccess) {
     this.#disk = disk;
@@ -39,8 +39,8 @@ export class RepairSpace {
 
   /** Frees space for the snapshots at this position. @returns false if their service files are known not to fit. */
   *freeForSnapshots(logPosition: number): Task<boolean> {
-    if (this.#tooLarge?.logPosition === logPosition) {
-      return yield* this.freeForFiles(logPosition, this.#tooLarge.lists);
+    if (this.#oversizedSnapshots?.logPosition === logPosition) {
+      return yield* this.freeForFiles(logPosition, this.#oversizedSnapshots.lists);
     }
     const { storageReserveBytes } = this.#disk.config;
     if (storageReserveBytes > 0 && usableDiskBytes(this.#disk) < storageReserveBytes) {
@@ -56,8 +56,12 @@ export class RepairSpace {
    * never deletes a whole service file, because only the snapshots can tell which files are still needed.
    */
   *onFailedCopy(error: unknown): Task<void> {
-    if (error instanceof ArchiveError && error.errorCode === 'STORAGE_SPACE' && this.spareRecordingIds !== undefined) {
-      if (this.hasDiscarded) {
+    if (
+      error instanceof ArchiveError &&
+      error.errorCode === 'STORAGE_SPACE' &&
+      this.deletableRecordingIds !== undefined
+    ) {
+      if (this.hasDeletedOldData) {
         this.#truncateLargestFile();
       }
       yield* this.#discardRecordings();
@@ -69,25 +73,25 @@ export class RepairSpace {
     const disk = this.#disk;
     const { storageReserveBytes } = disk.config;
     const missingLength = this.#missingLengthOf(lists);
-    if (usableDiskBytes(disk) < missingLength + storageReserveBytes && this.spareRecordingIds !== undefined) {
+    if (usableDiskBytes(disk) < missingLength + storageReserveBytes && this.deletableRecordingIds !== undefined) {
       yield* this.#discardRecordings();
-      this.#deleteOtherFiles(lists);
+      this.#deleteUnlistedFiles(lists);
     }
     // The files may use a part of the disk reserve. The other members may be low on space too, and may need this member
     // for a quorum before they can delete anything.
     const neededBytes = Math.ceil(missingLength + 2 * EXHAUSTED_FRACTION * storageReserveBytes);
-    const fits = usableDiskBytes(disk) >= neededBytes;
-    this.#tooLarge = fits ? undefined : { logPosition, lists };
-    this.#report(fits, neededBytes);
-    return fits;
+    const hasEnoughSpace = usableDiskBytes(disk) >= neededBytes;
+    this.#oversizedSnapshots = hasEnoughSpace ? undefined : { logPosition, lists };
+    this.#report(hasEnoughSpace, neededBytes);
+    return hasEnoughSpace;
   }
 
-  #report(fits: boolean, neededBytes: number): void {
+  #report(hasEnoughSpace: boolean, neededBytes: number): void {
     const { counters, onError, readiness, membership } = this.#disk;
-    counters.diskLevel.set(fits ? DISK_OK : DISK_LOW);
-    if (fits) {
+    counters.diskLevel.set(hasEnoughSpace ? DISK_OK : DISK_LOW);
+    if (hasEnoughSpace) {
       readiness.clear(READINESS_SUBJECT);
-    } else if (!this.#isWaiting) {
+    } else if (!this.#isWaitingForSpace) {
       const problem = `the disk of member ${membership.memberId} has insufficient space for the cluster's data`;
       const details = withFields`neededBytes=${neededBytes} usableSpace=${usableDiskBytes(this.#disk)}`;
       const advice =
@@ -95,7 +99,7 @@ export class RepairSpace {
       readiness.report(READINESS_SUBJECT, 'STORAGE_SPACE', problem);
       onError(new AeronError('STORAGE_SPACE', withFields`${problem}: ${details}. ${advice}`));
     }
-    this.#isWaiting = !fits;
+    this.#isWaitingForSpace = !hasEnoughSpace;
   }
 
   #missingLengthOf(lists: FileLists): number {
@@ -113,20 +117,20 @@ export class RepairSpace {
   /** Deletes the old recordings. Invalidates their snapshots first, so that a restart after a crash can't load them. */
   *#discardRecordings(): Task<void> {
     const { archive, logger, recordingLog, membership } = this.#disk;
-    if (this.hasDiscarded || !this.spareRecordingIds?.length) {
+    if (this.hasDeletedOldData || !this.deletableRecordingIds?.length) {
       return;
     }
-    this.hasDiscarded = true;
+    this.hasDeletedOldData = true;
     logger.log(
       'DATA_DISCARDED',
       withFields`member ${membership.memberId} is deleting its log and snapshots to free space for the other members' data: usableSpace=${usableDiskBytes(this.#disk)}`,
     );
     recordingLog.invalidate(({ type }) => type === 'SNAPSHOT');
     yield* this.#disk.memberFiles.storeInBackground();
-    if (usableDiskBytes(this.#disk) < DELETION_LENGTH) {
+    if (usableDiskBytes(this.#disk) < BYTES_NEEDED_TO_DELETE) {
       this.#truncateLargestFile();
     }
-    for (const recordingId of this.spareRecordingIds.toSorted((a, b) => b - a)) {
+    for (const recordingId of this.deletableRecordingIds.toSorted((a, b) => b - a)) {
       const log =
         recordingId === recordingLog.terms.at(-1)?.recordingId && (yield* describeRecording(archive, recordingId));
       if (!log) {
@@ -149,12 +153,13 @@ export class RepairSpace {
       .map((path) => ({ path, length: files.length(path) }))
       .sort((a, b) => b.length - a.length);
     if (largest !== undefined) {
-      const keptLength = largest.length - Math.ceil(DELETION_LENGTH + EXHAUSTED_FRACTION * config.storageReserveBytes);
+      const keptLength =
+        largest.length - Math.ceil(BYTES_NEEDED_TO_DELETE + EXHAUSTED_FRACTION * config.storageReserveBytes);
       withOpenFile(files, largest.path, 'read-write', (file) => file.truncate(Math.max(0, keptLength)));
     }
   }
 
-  #deleteOtherFiles(lists: FileLists): void {
+  #deleteUnlistedFiles(lists: FileLists): void {
     const { config, platform } = this.#disk;
     for (const [serviceId, list] of lists.entries()) {
       const directory = serviceFilesDirectory(config.servicesDirectoryName, serviceId);

@@ -15,7 +15,7 @@ import type { LogDependencies } from '../log/log-dependencies.ts';
 import { checkLog, checkSnapshots } from './inspect-disk.ts';
 import type { DiskAccess } from './start-dependencies.ts';
 
-function lengthIn(lists: FileLists, serviceId: number, name: string): number {
+function listedFileLength(lists: FileLists, serviceId: number, name: string): number {
   return lists[serviceId]?.find((file) => file.name === name)?.length ?? 0;
 }
 
@@ -35,12 +35,17 @@ export function* snapshotsToSkip(
     if (typeof lists !== 'object') {
       continue;
     }
-    const rewritten = incomplete.flatMap(({ serviceId, file, missing }) =>
-      missing.flatMap((range) => subtractRanges(range, [{ from: 0, to: lengthIn(lists, serviceId, file.name) }])),
+    const rewrittenRanges = incomplete.flatMap(({ serviceId, file, missing }) =>
+      missing.flatMap((range) =>
+        subtractRanges(range, [{ from: 0, to: listedFileLength(lists, serviceId, file.name) }]),
+      ),
     );
-    const tail = { recordingId, startPosition: base.logPosition, stopPosition: log.stopPosition };
-    if (lengthOfRanges(rewritten) > best.length && (yield* checkLog(disk, tail)).logCorruption === undefined) {
-      best = { index, length: lengthOfRanges(rewritten) };
+    const logAfterSnapshot = { recordingId, startPosition: base.logPosition, stopPosition: log.stopPosition };
+    if (
+      lengthOfRanges(rewrittenRanges) > best.length &&
+      (yield* checkLog(disk, logAfterSnapshot)).logCorruption === undefined
+    ) {
+      best = { index, length: lengthOfRanges(rewrittenRanges) };
     }
   }
   return bases.slice(0, best.index).map(({ logPosition }) => logPosition);
@@ -57,10 +62,10 @@ export function* handleRewriteRequests(dependencies: LogDependencies): Task<stri
   const startPosition = (yield* describeRecording(archive, recording.recordingId))?.startPosition ?? 0;
   const log = { startPosition, stopPosition: recording.position };
   const oldest = recoveryBases(recordingLog.entries, log, config.serviceCount).at(-1);
-  const set = oldest?.recordingIds.map((recordingId, index) => ({ serviceId: index - 1, recordingId }));
-  const lists = set && (yield* readFileLists(archive, config, set));
+  const oldestSnapshotSet = oldest?.recordingIds.map((recordingId, index) => ({ serviceId: index - 1, recordingId }));
+  const lists = oldestSnapshotSet && (yield* readFileLists(archive, config, oldestSnapshotSet));
   for (const { serviceId, name, end } of serviceLink.rewriteRequests.splice(0)) {
-    if (lists !== undefined && end > lengthIn(lists, serviceId, name)) {
+    if (lists !== undefined && end > listedFileLength(lists, serviceId, name)) {
       const directory = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
       return fileCorruptionText(
         directory,

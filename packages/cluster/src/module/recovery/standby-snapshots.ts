@@ -12,10 +12,10 @@ import { readFileLists } from '../../recordings/snapshot-format.ts';
 import { logEvent } from '../base/member-events.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
-const MAX_WAITING = 64;
+const MAX_PENDING_NOTIFICATIONS = 64;
 /** How often and how many times to check for a service's files. A running service flushes them only every 2 s. */
-const WRITE_WAIT_NS = 1e9;
-const WRITE_WAIT_COUNT = 10;
+const FILE_CHECK_INTERVAL_NS = 1e9;
+const MAX_FILE_CHECK_COUNT = 10;
 /** An endpoint is inserted into a channel URI, so it must not be able to inject further URI parameters. */
 const ENDPOINT_PATTERN = /^[\w.:%[\]-]{1,255}:\d{1,5}$/;
 
@@ -44,8 +44,8 @@ export class StandbyNotifications {
     if (snapshots.length === 0 || !snapshots.every(isWellFormed)) {
       return 'invalid StandbySnapshot: each entry needs a recording id, a term, positions and an endpoint host:port';
     }
-    if (this.#pendingNotifications.size >= MAX_WAITING) {
-      return `too many standby snapshots are pending: max=${MAX_WAITING}`;
+    if (this.#pendingNotifications.size >= MAX_PENDING_NOTIFICATIONS) {
+      return `too many standby snapshots are pending: max=${MAX_PENDING_NOTIFICATIONS}`;
     }
     this.#pendingNotifications.add({ snapshots, dueNs: undefined });
     return undefined;
@@ -99,7 +99,7 @@ export function* fetchStandbySnapshots(
     try {
       const source = standbySource(dependencies, archive, archiveEndpoint);
       copies = yield* copySnapshots(archive, source, set, dependencies.memberFiles);
-      yield* completeFiles(dependencies, archive, copies, isStarting ? source : undefined);
+      yield* ensureServiceFiles(dependencies, archive, copies, isStarting ? source : undefined);
     } catch (cause) {
       const text = withFields`failed to copy standby snapshots: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
       onError(new AeronError('COPY_FAILED', text, { cause }));
@@ -120,7 +120,7 @@ export function* fetchStandbySnapshots(
  * @param source where to copy the files from; undefined while the services run. Running services write the same bytes
  * themselves, so the member only waits for those bytes and syncs them.
  */
-function* completeFiles(
+function* ensureServiceFiles(
   { config, platform, recordingLog }: ModuleDependencies,
   archive: ArchiveSession,
   set: readonly RecordingLogEntry[],
@@ -132,11 +132,11 @@ function* completeFiles(
   }
   const storedLists = yield* readFileLists(archive, config, latestSnapshots(recordingLog.entries) ?? []);
   const copier = new FileCopier(platform, config.servicesDirectoryName, storedLists);
-  for (let count = 0; source === undefined && count < WRITE_WAIT_COUNT; count++) {
+  for (let count = 0; source === undefined && count < MAX_FILE_CHECK_COUNT; count++) {
     if ((yield* ignoreErrorCode('SNAPSHOT_UNUSABLE', copier.copy(wantedLists, []))) !== undefined) {
       return;
     }
-    const endNs = platform.clock.nanoTime() + WRITE_WAIT_NS;
+    const endNs = platform.clock.nanoTime() + FILE_CHECK_INTERVAL_NS;
     yield* until('AWAIT_FILES', () => platform.clock.nanoTime() >= endNs || undefined);
   }
   yield* copier.copy(

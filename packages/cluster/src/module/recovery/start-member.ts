@@ -43,18 +43,18 @@ import {
 import { describeRecording, restartOnCorruption, stopRecording } from '../../recordings/archive-calls.ts';
 import { incompleteText } from '../../recordings/copy-files.ts';
 import { shareFiles } from '../../recordings/file-sources.ts';
-import { CONNECT_LIMIT_NS } from '../../recordings/repair-blocks.ts';
+import { SOURCE_CONNECT_TIMEOUT_NS } from '../../recordings/repair-blocks.ts';
 import { deleteOrphanedCopies } from '../../recordings/replicate.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { ServiceAcks } from '../base/service-acks.ts';
 import type { ServiceLink } from '../base/service-link.ts';
-import { awaitServices } from '../log/join-services.ts';
+import { awaitServiceAcks } from '../log/join-services.ts';
 import { formatOf, type LogFormat } from '../log/log-channels.ts';
 import { LogRecording } from '../log/log-recording.ts';
 import { loadModuleSnapshot } from '../log/module-snapshot.ts';
-import { HangDetector, ServiceMonitor, ServiceProgress } from '../log/service-monitor.ts';
+import { HangDetector, ServiceMonitor, ServiceStallDetector } from '../log/service-monitor.ts';
 import { ExchangeState } from '../peers/configuration-exchange.ts';
 import { MemberInbox } from '../peers/member-inbox.ts';
 import { MemberLinks } from '../peers/member-links.ts';
@@ -63,7 +63,7 @@ import { createLog } from './install-snapshot.ts';
 import { findIncarnation } from './join-incarnation.ts';
 import { invalidateSnapshots, sendServiceHello } from './recovery-monitor.ts';
 import { RecoveryProbe } from './recovery-probe.ts';
-import { canRepair, checkHasSource, noSourceError, repairMember } from './repair-member.ts';
+import { canRepair, noSourceError, repairMember, requireRepairSource } from './repair-member.ts';
 import { snapshotsToSkip } from './rewrite-files.ts';
 import { fetchStandbySnapshots } from './standby-snapshots.ts';
 import { DISK_FULL_REASON, type DiskAccess, type Peers, REPAIR_SUBJECT } from './start-dependencies.ts';
@@ -72,7 +72,7 @@ import { StartupFileRepair } from './startup-file-repair.ts';
 
 /** Limits snapshot installations per start. Otherwise a disk that corrupts every copy would fill up with them. */
 const MAX_INSTALL_COUNT = 3;
-const UNPROTECTED_WARNING =
+const NO_CHECKSUMS_WARNING =
   'this archive does not verify the log with checksums. A power failure can lose acknowledged messages, unless the archive has ' +
   'aeron.archive.file.sync.level=1 and aeron.archive.catalog.file.sync.level=1';
 
@@ -85,7 +85,7 @@ export interface StartedMember extends Peers {
   readonly serviceMonitor: ServiceMonitor;
   /** A member that runs an extension has neither `hangDetector` nor `serviceProgress`. */
   readonly hangDetector?: HangDetector;
-  readonly serviceProgress?: ServiceProgress;
+  readonly serviceProgress?: ServiceStallDetector;
   /** Whether the services were sent `ModuleHello`. Java services don't understand it, so they never get it. */
   readonly isHelloSent: boolean;
 }
@@ -107,7 +107,7 @@ export function* startMember(
   const archive = yield* until('CONNECT_ARCHIVE', connect);
   const syncLevel = yield* withPolling(archive, protectRecordings(archive));
   if (syncLevel === undefined) {
-    dependencies.logger.log('WEAK_DURABILITY', UNPROTECTED_WARNING);
+    dependencies.logger.log('WEAK_DURABILITY', NO_CHECKSUMS_WARNING);
   } else {
     // Serve the service files to other members before this member's repair starts. That repair may wait for another
     // member that needs these files.
@@ -119,9 +119,9 @@ export function* startMember(
   }
   const links = new MemberLinks(dependencies);
   const disk = { ...dependencies, archive };
-  const assembly = new PeerQuotas('CONSENSUS_ASSEMBLY', counters.limits.CONSENSUS_ASSEMBLY);
+  const reassemblyQuotas = new PeerQuotas('CONSENSUS_ASSEMBLY', counters.limits.CONSENSUS_ASSEMBLY);
   const peers = {
-    inbox: new MemberInbox(consensusSubscription, disk, assembly),
+    inbox: new MemberInbox(consensusSubscription, disk, reassemblyQuotas),
     links,
     recoveryProbe: new RecoveryProbe(disk, links),
     exchangeState: new ExchangeState(platform.clock.nanoTime()),
@@ -167,20 +167,25 @@ export function* startMember(
   }
   const counter = yield* addRecoveryCounter(dependencies, plan);
   try {
-    const { logPosition, relevantIds } = yield* withPolling(archive, awaitServices(serviceAcks));
+    const { logPosition, relevantIds } = yield* withPolling(archive, awaitServiceAcks(serviceAcks));
     if (logPosition !== recovered.commitPosition) {
       const details = withFields`logPosition=${logPosition} expected=${recovered.commitPosition}`;
       throw new AeronError('CLUSTER', withFields`the services loaded a snapshot at an unexpected position: ${details}`);
     }
     const serviceMonitor = new ServiceMonitor(aeron.countersReader, relevantIds);
-    const isHelloSent = state.timers.expiries.hasPositions;
+    const isHelloSent = state.timers.expiries.doServicesReportPositions;
     if (isHelloSent) {
       const sendHello = (): void => sendServiceHello({ ...disk, serviceLink });
       sendHello();
       membership.onChange(sendHello);
     }
     const timeoutNs = config.serviceStallTimeoutNs;
-    const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, dependencies.onError);
+    const serviceProgress = new ServiceStallDetector(
+      aeron.countersReader,
+      relevantIds,
+      timeoutNs,
+      dependencies.onError,
+    );
     const hangDetector = new HangDetector(aeron.countersReader, relevantIds, dependencies);
     return { ...started, serviceMonitor, serviceProgress, hangDetector, isHelloSent };
   } finally {
@@ -201,11 +206,12 @@ function* recoverDisk(disk: DiskAccess, member: StartingMember): Task<void> {
       if (disk.membership.voters.otherIds.length === 0 && repairCause.kind !== 'EMPTY') {
         yield* withPolling(member, member.listen()); // other voters that can repair this member may contact it
       }
-      checkHasSource(disk, repairCause);
+      requireRepairSource(disk, repairCause);
     }
     // A member that is still empty after one repair does not retry, because the others have no snapshots.
-    const mayInstall = canRepair(disk) && installCount < (repairCause?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
-    if (repairCause !== undefined && mayInstall) {
+    const canInstallSnapshots =
+      canRepair(disk) && installCount < (repairCause?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
+    if (repairCause !== undefined && canInstallSnapshots) {
       if (repairCause.reason === DISK_FULL_REASON) {
         const text = withFields`${DISK_FULL_REASON}: memberId=${disk.membership.memberId}. Add disk space. Until then, the member tries to replace its log with newer snapshots`;
         readiness.report(REPAIR_SUBJECT, 'STORAGE_SPACE', text);
@@ -223,8 +229,8 @@ function* recoverDisk(disk: DiskAccess, member: StartingMember): Task<void> {
         yield* memberFiles.storeInBackground({ repairCause });
       }
       const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
-      const isEndKnown = ['CORRUPT', 'OUTDATED'].includes(repairCause.kind) && !memberFiles.record.isRejoining;
-      const logEnd = isEndKnown ? { logLeadershipTermId, logPosition: info.log?.stopPosition ?? 0 } : undefined;
+      const isLogEndKnown = ['CORRUPT', 'OUTDATED'].includes(repairCause.kind) && !memberFiles.record.isRejoining;
+      const logEnd = isLogEndKnown ? { logLeadershipTermId, logPosition: info.log?.stopPosition ?? 0 } : undefined;
       if (yield* withPolling(member, repairMember(disk, member, repairCause, logEnd, info))) {
         continue;
       }
@@ -248,11 +254,11 @@ function checkServiceCount(
   { entries, base }: InspectedDisk,
   { row }: DiskAssessment,
 ): void {
-  const neededCount = snapshotServiceCount(entries.filter(({ isValid }) => isValid)) ?? 0;
-  if (neededCount > config.serviceCount) {
+  const validSnapshotServiceCount = snapshotServiceCount(entries.filter(({ isValid }) => isValid)) ?? 0;
+  if (validSnapshotServiceCount > config.serviceCount) {
     throw new ConfigurationError(
       joinMessages([
-        withFields`the member has fewer services than its newest snapshot: aeron.cluster.service.count=${config.serviceCount} snapshotServiceCount=${neededCount}.`,
+        withFields`the member has fewer services than its newest snapshot: aeron.cluster.service.count=${config.serviceCount} snapshotServiceCount=${validSnapshotServiceCount}.`,
         'The state of the missing services would be lost. Start the member with all its services. To retire a service,',
         'see "Add a service" in the guide to clustered services',
       ]),
@@ -288,7 +294,7 @@ function* repairFiles(disk: DiskAccess, { intactFiles: lists, incompleteFiles, l
   }
   disk.readiness.report(REPAIR_SUBJECT, 'REPAIR_NEEDED', `it is being repaired: ${reason}`);
   try {
-    const { incomplete } = yield* new StartupFileRepair(disk, lists).copy(lists, undefined, CONNECT_LIMIT_NS);
+    const { incomplete } = yield* new StartupFileRepair(disk, lists).copy(lists, undefined, SOURCE_CONNECT_TIMEOUT_NS);
     if (incomplete[0] !== undefined) {
       const text = `${incompleteText(incomplete[0])}; replaying the earlier log recreates the corrupt blocks`;
       const positions = yield* snapshotsToSkip(disk, log, incomplete);
@@ -373,19 +379,19 @@ function* acceptDisk(
  * recording.
  *
  * @param clusterFormat the format for a new recording. If it is undefined, the member's settings decide.
- * @param keepsOrigin whether to store the origin of the recording. False for a Java archive, whose replication replaces
- * the catalog entry of an empty recording.
+ * @param shouldStoreOrigin whether to store the origin of the recording. False for a Java archive, whose replication
+ *   replaces the catalog entry of an empty recording.
  */
 function* openLog(
   disk: DiskAccess,
   clusterFormat: LogFormat | undefined,
-  keepsOrigin: boolean,
+  shouldStoreOrigin: boolean,
 ): Task<{ readonly recording: LogRecording; readonly startPosition: number }> {
   const { archive, memberFiles, recordingLog } = disk;
   const recordingId = recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(disk, 0, clusterFormat));
   const descriptor = yield* describeRecording(archive, recordingId);
   assert(descriptor !== undefined, `log recording not found in the archive: recordingId=${recordingId}`);
-  const logOrigin = keepsOrigin ? { recordingId, origin: recordingIdentity(descriptor) } : undefined;
+  const logOrigin = shouldStoreOrigin ? { recordingId, origin: recordingIdentity(descriptor) } : undefined;
   if (JSON.stringify(logOrigin) !== JSON.stringify(memberFiles.record.logOrigin)) {
     yield* memberFiles.storeInBackground({ logOrigin });
   }

@@ -29,9 +29,9 @@ import type { DiskAccess, Peers } from './start-dependencies.ts';
 import { WaitReporter } from './wait-reporter.ts';
 
 /** A voter that has not replied within this many election timeouts is assumed to be down. */
-const PROBE_TIMEOUTS = 2;
+const PROBE_TIMEOUT_MULTIPLIER = 2;
 
-type Decision = Extract<StartPlan, { readonly incarnationId: number }>;
+type StartDecision = Extract<StartPlan, { readonly incarnationId: number }>;
 
 /** The local state that the member reports in addition to its member record. */
 type LocalReport = Partial<Pick<LogStateReport, 'isBootstrapping' | 'hasLostData'>>;
@@ -48,15 +48,15 @@ export class StartingMember {
   readonly #bootstrap: ClusterBootstrap;
   readonly #waitReporter: WaitReporter;
   /** The last unanswered query of each member. Replies are deferred until the bootstrap delay has elapsed. */
-  readonly #openQueries = new Map<number, LogStateQuery>();
+  readonly #unansweredQueries = new Map<number, LogStateQuery>();
   #localReport: LocalReport = {};
   /** The replies to the last recovery probe. */
-  #reports: readonly LogStateReport[] = [];
+  #lastProbeReplies: readonly LogStateReport[] = [];
   /** The latest term in which a message from a leader was received. */
   #leadershipTermId = NULL_VALUE;
   #leaderContactNs = Number.NEGATIVE_INFINITY;
   /** The rule of `planStart` that produced the most recent startup decision. */
-  #row: StartRule | undefined;
+  #lastStartRule: StartRule | undefined;
 
   constructor(disk: DiskAccess, peers: Peers) {
     const { membership } = disk;
@@ -73,7 +73,7 @@ export class StartingMember {
 
   /** The format of the newest non-empty log that another member reported. Java members report no format. */
   get logFormat(): LogFormat | undefined {
-    return filterByIncarnation(this.#reports, this.#disk.memberFiles.record.incarnationId)
+    return filterByIncarnation(this.#lastProbeReplies, this.#disk.memberFiles.record.incarnationId)
       .filter(({ logPosition, termBufferLength }) => logPosition > 0 && termBufferLength > 0)
       .sort(compareLogs)
       .at(-1);
@@ -127,7 +127,7 @@ export class StartingMember {
     const { inbox, recoveryProbe } = this.#peers;
     this.#localReport = localReport;
     const startNs = platform.clock.nanoTime();
-    let requestedNs = Number.NEGATIVE_INFINITY;
+    let lastProbeNs = Number.NEGATIVE_INFINITY;
     let probeReplies: readonly LogStateReport[] = [];
     return function* (this: StartingMember) {
       // A restored member withholds its disk id during the bootstrap delay, and may decide only on replies that arrive
@@ -137,23 +137,23 @@ export class StartingMember {
       }
       // If the member waits for disk space, `RepairSpace` has reported that already.
       const waitsForSpace = counters.diskLevel.get() !== DISK_OK && probeReplies.length > 0;
-      if (requestedNs >= startNs && !waitsForSpace) {
-        const hasLeader = requestedNs - this.#leaderContactNs < PROBE_TIMEOUTS * config.electionTimeoutNs;
+      if (lastProbeNs >= startNs && !waitsForSpace) {
+        const hasLeader = lastProbeNs - this.#leaderContactNs < PROBE_TIMEOUT_MULTIPLIER * config.electionTimeoutNs;
         this.#waitReporter.onProbe({
           probeReplies,
           hasLeader,
           rejection: inbox.takeRejection(),
           repairCause,
-          row: this.#row,
+          row: this.#lastStartRule,
         });
       }
       yield* until(
         'PROBE_MEMBERS',
-        () => platform.clock.nanoTime() >= requestedNs + config.electionTimeoutNs || undefined,
+        () => platform.clock.nanoTime() >= lastProbeNs + config.electionTimeoutNs || undefined,
       );
-      requestedNs = platform.clock.nanoTime();
+      lastProbeNs = platform.clock.nanoTime();
       probeReplies = yield* recoveryProbe.queryMembers();
-      this.#reports = probeReplies;
+      this.#lastProbeReplies = probeReplies;
       if (
         memberFiles.record.incarnationId === undefined &&
         probeReplies.every(({ incarnationId }) => incarnationId === NO_INCARNATION)
@@ -162,13 +162,13 @@ export class StartingMember {
       }
       this.hasAwaitedMembers = probeReplies.length < membership.voters.otherIds.length;
       const hasJavaMember = inbox.hasJavaPeer || probeReplies.some(({ hasJavaPeer }) => hasJavaPeer);
-      const waitedMs = (requestedNs - startNs) / NS_PER_MS;
+      const waitedMs = (lastProbeNs - startNs) / NS_PER_MS;
       return { probeReplies, waitedMs, hasJavaMember, leadershipTermId: this.#leadershipTermId };
     }.bind(this);
   }
 
   /** Runs `planStart`. @returns undefined while the member must wait. @throws ConfigurationError if it can't start. */
-  decide(probeResult: ProbeResult<LogStateReport>, missingData: StartInfo['missingData']): Decision | undefined {
+  decide(probeResult: ProbeResult<LogStateReport>, missingData: StartInfo['missingData']): StartDecision | undefined {
     const { config, memberFiles, membership } = this.#disk;
     const plan = planStart({
       ...memberFiles.record,
@@ -178,9 +178,9 @@ export class StartingMember {
       configuration: membership.configuration,
       missingData,
       isRejoinEnabled: config.rejoinEnabled,
-      hasWaited: probeResult.waitedMs * NS_PER_MS >= PROBE_TIMEOUTS * config.electionTimeoutNs,
+      hasWaitedForReplies: probeResult.waitedMs * NS_PER_MS >= PROBE_TIMEOUT_MULTIPLIER * config.electionTimeoutNs,
     });
-    this.#row = plan.row;
+    this.#lastStartRule = plan.row;
     if (plan.action === 'reject') {
       throw startRejectionError(plan, config.clusterDirectoryName);
     }
@@ -200,7 +200,7 @@ export class StartingMember {
       recoveryProbe: (message) => {
         if (message.type === 'LogStateQuery') {
           this.#bootstrap.onLogStateQuery(message);
-          this.#openQueries.set(message.memberId, message);
+          this.#unansweredQueries.set(message.memberId, message);
         } else {
           this.#peers.recoveryProbe.onMessage(message);
         }
@@ -214,10 +214,10 @@ export class StartingMember {
     const diskId = this.#bootstrap.diskIdForResponse();
     if (diskId !== undefined) {
       const hasLostData = this.#localReport.hasLostData === true || this.#disk.memberFiles.record.isRejoining;
-      for (const query of this.#openQueries.values()) {
+      for (const query of this.#unansweredQueries.values()) {
         this.#peers.recoveryProbe.respond(query, { ...this.#localReport, diskId, hasLostData });
       }
-      this.#openQueries.clear();
+      this.#unansweredQueries.clear();
     }
   }
 

@@ -35,29 +35,29 @@ export class StartupFileRepair {
    */
   #lastMissingData: string | undefined;
 
-  /** @param intact the files that are known to be intact on this member. */
-  constructor(disk: DiskAccess, intact: FileLists) {
+  /** @param intactFiles the files that are known to be intact on this member. */
+  constructor(disk: DiskAccess, intactFiles: FileLists) {
     this.#disk = disk;
-    this.#copier = new FileCopier(disk.platform, disk.config.servicesDirectoryName, intact);
+    this.#copier = new FileCopier(disk.platform, disk.config.servicesDirectoryName, intactFiles);
   }
 
   /**
    * Copies as much of the wanted files as the other members have. Any member can serve as a source, even one that is
    * waiting for a repair itself, because the copied data is verified against the snapshot.
    *
-   * @param firstId the member to try first.
+   * @param preferredMemberId the member to try first.
    * @throws Error if the disk of this member fails.
    */
   *copy(
     wantedLists: FileLists,
-    firstId?: number,
-    connectLimitNs?: number,
-  ): Task<CopiedFiles & { hasFirstResponded: boolean }> {
+    preferredMemberId?: number,
+    connectTimeoutNs?: number,
+  ): Task<CopiedFiles & { hasPreferredResponded: boolean }> {
     const { archive, config, logger, platform } = this.#disk;
     const sources = otherArchives(this.#disk)
-      .sort((a, b) => Number(b.memberId === firstId) - Number(a.memberId === firstId))
+      .sort((a, b) => Number(b.memberId === preferredMemberId) - Number(a.memberId === preferredMemberId))
       .map((each) => new ArchiveFileSource(archive, each, config.clusterId));
-    const pool = new SourcePool(platform.clock, sources, connectLimitNs);
+    const pool = new SourcePool(platform.clock, sources, connectTimeoutNs);
     try {
       const copied = yield* this.#copier.copyAvailable(wantedLists, pool);
       if (copied.fileCount > 0) {
@@ -66,7 +66,7 @@ export class StartupFileRepair {
           withFields`member ${config.clusterMemberId} copied service files: ${copiedText(copied)}`,
         );
       }
-      return { ...copied, hasFirstResponded: copied.incomplete.length === 0 || sources[0]?.poll() === true };
+      return { ...copied, hasPreferredResponded: copied.incomplete.length === 0 || sources[0]?.poll() === true };
     } finally {
       pool.close();
     }
@@ -74,32 +74,32 @@ export class StartupFileRepair {
 
   /**
    * Copies the wanted files, and decides whether the snapshots are usable. Missing blocks are accepted only if the
-   * services can run without them, and if two attempts show that the member `firstId` is missing them too. One attempt
-   * is not enough, because that member's retention may just have deleted the snapshots with their files.
+   * services can run without them, and if two attempts show that the member `preferredMemberId` is missing them too.
+   * One attempt is not enough, because that member's retention may just have deleted the snapshots with their files.
    *
    * @returns whether the member may use the snapshots.
    * @throws the errors of `copy`.
    */
-  *complete(wantedLists: FileLists, firstId?: number): Task<boolean> {
+  *complete(wantedLists: FileLists, preferredMemberId?: number): Task<boolean> {
     const { config, onError, platform } = this.#disk;
-    const { incomplete, hasFirstResponded } = yield* this.copy(wantedLists, firstId);
+    const { incomplete, hasPreferredResponded } = yield* this.copy(wantedLists, preferredMemberId);
     const neededFile = incomplete.find(
       ({ directory, file }) => platform.files.kind(filePath(directory, file.name, 'needed')) !== 'none',
     );
-    const first = neededFile ?? incomplete[0];
+    const incompleteFile = neededFile ?? incomplete[0];
     // Summarise the missing data, to compare attempts. Range ends are omitted, because a growing file's length varies.
     const missingData = incomplete.map(({ file, missing }) => `${file.name} ${missing[0]?.from}`).join();
     if (
-      first === undefined ||
-      (neededFile === undefined && hasFirstResponded && missingData === this.#lastMissingData)
+      incompleteFile === undefined ||
+      (neededFile === undefined && hasPreferredResponded && missingData === this.#lastMissingData)
     ) {
       return true;
     }
-    this.#lastMissingData = hasFirstResponded ? missingData : undefined;
-    const failure = plainText(incompleteText(first)).replace(/correlationId=\d+/g, '');
+    this.#lastMissingData = hasPreferredResponded ? missingData : undefined;
+    const failure = plainText(incompleteText(incompleteFile)).replace(/correlationId=\d+/g, '');
     if (failure !== this.#lastFailure) {
       const fix = neededFile === undefined ? '' : `. ${fileFix(config.clusterDirectoryName)}`;
-      const text = withFields`${incompleteText(first)}. The member keeps retrying, including with newer snapshots${fix}`;
+      const text = withFields`${incompleteText(incompleteFile)}. The member keeps retrying, including with newer snapshots${fix}`;
       onError(new AeronError('COPY_FAILED', text));
     }
     this.#lastFailure = failure;

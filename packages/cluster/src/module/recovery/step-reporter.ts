@@ -17,7 +17,7 @@ const WAIT_DESCRIPTIONS: Readonly<Record<string, string>> = {
 export class StepReporter {
   readonly #readiness: ModuleDependencies['readiness'];
   #step: string | undefined;
-  #sinceNs = 0;
+  #stepStartNs = 0;
 
   constructor(readiness: ModuleDependencies['readiness']) {
     this.#readiness = readiness;
@@ -27,9 +27,9 @@ export class StepReporter {
   onStep(step: string | undefined, nowNs: number): void {
     if (step !== this.#step || this.#readiness.hasFault) {
       this.#step = step;
-      this.#sinceNs = nowNs;
+      this.#stepStartNs = nowNs;
       this.#readiness.clear(READINESS_SUBJECT);
-    } else if (step !== undefined && nowNs - this.#sinceNs >= REPORT_DELAY_NS) {
+    } else if (step !== undefined && nowNs - this.#stepStartNs >= REPORT_DELAY_NS) {
       this.#readiness.report(READINESS_SUBJECT, 'WAITING', describeStep(step));
     }
   }

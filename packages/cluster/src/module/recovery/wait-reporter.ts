@@ -3,7 +3,7 @@
 
 import { AeronError, joinMessages, plainText } from '@aeron/core/internal';
 import { addressOf } from '../../config/cluster-members.ts';
-import { explainWait, type Wait, type WaitInfo } from '../../consensus/explain-wait.ts';
+import { explainWait, type StartupWaitInfo, type StartupWaitReason } from '../../consensus/explain-wait.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import { awaitsIncarnation } from '../../consensus/plan-start.ts';
 import { FIXES, fixText } from '../../consensus/start-rejections.ts';
@@ -13,12 +13,12 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const READINESS_SUBJECT = 'wait';
 /** A cause is reported only after this many consecutive probes find it, because one probe is not a consistent view. */
-const PROBE_COUNT = 3;
+const REQUIRED_MATCHING_PROBES = 3;
 
 export class WaitReporter {
   readonly #dependencies: ModuleDependencies;
-  #code: Wait['code'] | undefined;
-  #probeCount = 0;
+  #code: StartupWaitReason['code'] | undefined;
+  #matchingProbeCount = 0;
   #reportedText = '';
 
   constructor(dependencies: ModuleDependencies) {
@@ -26,18 +26,18 @@ export class WaitReporter {
   }
 
   /** Must be called after each recovery probe that did not end the wait. */
-  onProbe(info: Pick<WaitInfo, 'probeReplies' | 'hasLeader' | 'rejection' | 'repairCause' | 'row'>): void {
+  onProbe(info: Pick<StartupWaitInfo, 'probeReplies' | 'hasLeader' | 'rejection' | 'repairCause' | 'row'>): void {
     const { addresses, memberFiles, membership, onError, readiness } = this.#dependencies;
     const { memberId, voters } = membership;
     const sourceId = awaitsIncarnation(memberFiles.record) ? memberFiles.record.origin?.sourceId : undefined;
     const { code, text } = explainWait({ ...info, addressError: addresses.firstError, memberId, sourceId, voters });
-    this.#probeCount = code === this.#code ? this.#probeCount + 1 : 1;
+    this.#matchingProbeCount = code === this.#code ? this.#matchingProbeCount + 1 : 1;
     this.#code = code;
-    if (this.#probeCount < PROBE_COUNT) {
+    if (this.#matchingProbeCount < REQUIRED_MATCHING_PROBES) {
       return;
     }
-    const isIntact = info.repairCause === undefined || info.repairCause.kind === 'EMPTY';
-    readiness.report(READINESS_SUBJECT, code, text, code === 'WAITING_FOR_MEMBERS' && isIntact);
+    const hasNoCorruption = info.repairCause === undefined || info.repairCause.kind === 'EMPTY';
+    readiness.report(READINESS_SUBJECT, code, text, code === 'WAITING_FOR_MEMBERS' && hasNoCorruption);
     if (plainText(text) === this.#reportedText) {
       return;
     }
@@ -66,7 +66,7 @@ export class WaitReporter {
   }
 
   /** Returns the advice for a cause of waiting. The fixes that lose no data come first. */
-  #adviceFor(code: Wait['code'], repairCause: RepairCause | undefined): string[] {
+  #adviceFor(code: StartupWaitReason['code'], repairCause: RepairCause | undefined): string[] {
     const { config, membership } = this.#dependencies;
     switch (code) {
       case 'WAITING_FOR_RESTORE':

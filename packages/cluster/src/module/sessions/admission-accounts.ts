@@ -3,7 +3,7 @@
 import { CallerAccount, SessionAccount } from './fair-scheduler.ts';
 
 /** Each byte of an invalid request in the log adds this many bytes to the caller's penalty. */
-const INVALID_BYTE_WEIGHT = 16;
+const PENALTY_PER_INVALID_BYTE = 16;
 const PENALTY_DECAY_BYTES = 16 * 1024;
 const MAX_PENALTY_BYTES = 64 * 1024 * 1024;
 /** The minimum penalty after a rejection. It ensures that the caller's messages are validated for several seconds. */
@@ -27,7 +27,7 @@ export class AdmissionCaller extends CallerAccount {
   /** Increases the penalty when a service finds `length` bytes of this caller's invalid requests in the log. */
   onInvalidRequests(length: number): void {
     this.#hasNewPenalty ||= length > 0;
-    this.penaltyBytes = Math.min(this.penaltyBytes + INVALID_BYTE_WEIGHT * Math.max(length, 0), MAX_PENALTY_BYTES);
+    this.penaltyBytes = Math.min(this.penaltyBytes + PENALTY_PER_INVALID_BYTE * Math.max(length, 0), MAX_PENALTY_BYTES);
   }
 
   /** Must be called when validation rejects a message from this caller before it enters the log. */
@@ -62,7 +62,7 @@ export class AdmissionSession extends SessionAccount {
   validationQueryId = 0;
   /** For a batch that is being split: the number of calls not yet appended, and the offset of the first of them. */
   remainingCount = 0;
-  remainingOffset = 0;
+  nextCallOffset = 0;
   /** Whether the disks were full when admission started to handle the message. */
-  isAtFullDisk = false;
+  wasDiskFullAtStart = false;
 }

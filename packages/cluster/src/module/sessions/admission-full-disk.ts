@@ -8,7 +8,7 @@
 import { batchCallCount, batchHeaderLength, callEnd } from '@aeron/core/internal';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { AdmissionSession } from './admission-accounts.ts';
-import type { Validation } from './admission-validation.ts';
+import type { MessageValidator } from './admission-validation.ts';
 import { BatchWriter } from './batch-splitter.ts';
 import type { FairAdmission } from './fair-admission.ts';
 import { appendToLog, type IngressMessage } from './ingress-message.ts';
@@ -16,10 +16,10 @@ import { appendToLog, type IngressMessage } from './ingress-message.ts';
 export class FullDiskAdmission {
   readonly #dependencies: SessionDependencies;
   readonly #fairness: FairAdmission;
-  readonly #validation: Validation;
+  readonly #validation: MessageValidator;
   readonly #writer = new BatchWriter();
 
-  constructor(dependencies: SessionDependencies, fairness: FairAdmission, validation: Validation) {
+  constructor(dependencies: SessionDependencies, fairness: FairAdmission, validation: MessageValidator) {
     this.#dependencies = dependencies;
     this.#fairness = fairness;
     this.#validation = validation;
@@ -38,24 +38,26 @@ export class FullDiskAdmission {
     const end = incoming.offset + incoming.length;
     while (session.validation !== 'pending') {
       const { remainingCount } = session;
-      const start = incoming.offset + session.remainingOffset;
-      const partEnd = remainingCount > 1 ? callEnd(bytes, start, end) : end;
+      const start = incoming.offset + session.nextCallOffset;
+      const callEndOffset = remainingCount > 1 ? callEnd(bytes, start, end) : end;
       const part =
-        remainingCount === 0 ? incoming : { ...incoming, ...this.#writer.write(bytes.subarray(start, partEnd), 1) };
+        remainingCount === 0
+          ? incoming
+          : { ...incoming, ...this.#writer.write(bytes.subarray(start, callEndOffset), 1) };
       if (session.validation === 'none') {
         this.#validation.begin(session, part, isDiskFull);
         return false;
       }
-      const count = remainingCount === 0 ? batchCallCount(bytes, incoming.offset, end) : 1;
+      const callCount = remainingCount === 0 ? batchCallCount(bytes, incoming.offset, end) : 1;
       const isAccepted = session.validation === 'accepted';
-      if (isAccepted && count > 1) {
-        session.remainingCount = count;
-        session.remainingOffset = batchHeaderLength(bytes, incoming.offset);
+      if (isAccepted && callCount > 1) {
+        session.remainingCount = callCount;
+        session.nextCallOffset = batchHeaderLength(bytes, incoming.offset);
       } else if (isAccepted && !this.#appendCall(session, part)) {
         return false;
       } else {
-        session.remainingCount = partEnd < end ? remainingCount - 1 : 0;
-        session.remainingOffset = partEnd - incoming.offset;
+        session.remainingCount = callEndOffset < end ? remainingCount - 1 : 0;
+        session.nextCallOffset = callEndOffset - incoming.offset;
       }
       session.validation = 'none';
       if (session.remainingCount === 0) {

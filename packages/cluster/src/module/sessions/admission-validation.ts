@@ -16,7 +16,7 @@ import type { FairAdmission } from './fair-admission.ts';
 import type { IngressMessage } from './ingress-message.ts';
 import type { Queries } from './queries.ts';
 
-export class Validation {
+export class MessageValidator {
   readonly #dependencies: SessionDependencies;
   readonly #serviceLink: ServiceLink;
   readonly #queries: Queries;
@@ -71,7 +71,7 @@ export class Validation {
     }
     session.validation = isAccepted ? 'accepted' : 'rejected';
     // While the disks are full, the service also rejects valid calls, so the caller is not penalised.
-    if (!isAccepted && !session.isAtFullDisk) {
+    if (!isAccepted && !session.wasDiskFullAtStart) {
       session.caller.onRejected();
       this.#dependencies.counters.rejectedMessages.increment();
     }

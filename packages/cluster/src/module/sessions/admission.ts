@@ -7,8 +7,8 @@
  *     ingress ─▶ validation, if needed ─▶ the fair scheduler ─▶ the log, or the read barrier ─▶ services
  *                                                 ▲──────────────────── cost reports ──────────────┘
  *
- * This file only chooses the route of a message. `FairAdmission`, `Validation`, `FullDiskAdmission` and `BatchSplitter`
- * do the work.
+ * This file only chooses the route of a message. `FairAdmission`, `MessageValidator`, `FullDiskAdmission` and
+ * `BatchSplitter` do the work.
  */
 
 import type { Header } from '@aeron/client';
@@ -19,8 +19,8 @@ import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import type { CostListener, ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import { FullDiskAdmission } from './admission-full-disk.ts';
-import { Validation } from './admission-validation.ts';
-import { BatchSplitter, costAt } from './batch-splitter.ts';
+import { MessageValidator } from './admission-validation.ts';
+import { BatchSplitter, estimateCallCostNs } from './batch-splitter.ts';
 import { FairAdmission } from './fair-admission.ts';
 import { appendToLog, type IngressMessage } from './ingress-message.ts';
 import type { DiversionListener, Queries } from './queries.ts';
@@ -33,8 +33,8 @@ export class Admission implements CostListener, DiversionListener {
   readonly #queries: Queries;
   readonly #ingressJob: Job;
   readonly #fairness: FairAdmission;
-  readonly #validation: Validation;
-  readonly #fullDisk: FullDiskAdmission;
+  readonly #validation: MessageValidator;
+  readonly #fullDiskAdmission: FullDiskAdmission;
   readonly #splitter: BatchSplitter;
   readonly #batchReader = newSessionBatchReader();
 
@@ -45,8 +45,8 @@ export class Admission implements CostListener, DiversionListener {
     this.#queries = queries;
     this.#ingressJob = ingressJob;
     this.#fairness = new FairAdmission(dependencies, serviceLink);
-    this.#validation = new Validation(dependencies, serviceLink, queries, this.#fairness);
-    this.#fullDisk = new FullDiskAdmission(dependencies, this.#fairness, this.#validation);
+    this.#validation = new MessageValidator(dependencies, serviceLink, queries, this.#fairness);
+    this.#fullDiskAdmission = new FullDiskAdmission(dependencies, this.#fairness, this.#validation);
     this.#splitter = new BatchSplitter(dependencies, serviceLink, this.#fairness);
   }
 
@@ -77,10 +77,10 @@ export class Admission implements CostListener, DiversionListener {
       return appendToLog(this.#dependencies, incoming.clusterSessionId, incoming) !== undefined;
     }
     if (session.validation === 'none' && session.remainingCount === 0) {
-      session.isAtFullDisk = this.isDiskFull;
+      session.wasDiskFullAtStart = this.isDiskFull;
     }
-    if (session.isAtFullDisk) {
-      return this.#fullDisk.offer(session, incoming, this.isDiskFull);
+    if (session.wasDiskFullAtStart) {
+      return this.#fullDiskAdmission.offer(session, incoming, this.isDiskFull);
     }
     if (session.validation === 'rejected') {
       session.validation = 'none';
@@ -115,9 +115,9 @@ export class Admission implements CostListener, DiversionListener {
       return true;
     }
     const maxCount = this.#fairness.scheduler.maxBatchSize(session);
-    const foundCount = this.#batchReader.scan(header, SESSION_HEADER_LENGTH + incoming.length, maxCount);
+    const batchableCount = this.#batchReader.scan(header, SESSION_HEADER_LENGTH + incoming.length, maxCount);
     const startPosition = publisher.endPosition;
-    const callCount = foundCount > 0 ? publisher.appendBatch(header.buffer, this.#batchReader, foundCount) : 0;
+    const callCount = batchableCount > 0 ? publisher.appendBatch(header.buffer, this.#batchReader, batchableCount) : 0;
     this.#batchReader.consume(header, callCount);
     if (callCount > 0) {
       const load = { callCount, estimatedNs: 0, length: publisher.endPosition - startPosition, isBatch: true };
@@ -161,7 +161,7 @@ export class Admission implements CostListener, DiversionListener {
    * that message has arrived. Call it when the commit position may have moved, and after releasing queries.
    */
   checkDelay(nowNs: number): void {
-    this.#fairness.checkDelay(nowNs, this.#queries.releasedId);
+    this.#fairness.checkDelay(nowNs, this.#queries.lastReleasedQueryId);
   }
 
   review(nowNs: number, isOpen: (clusterSessionId: number) => boolean): void {
@@ -169,7 +169,7 @@ export class Admission implements CostListener, DiversionListener {
   }
 
   /** @param send returns the id of the query, or undefined on back pressure. */
-  #offerQuery(incoming: IngressMessage, hasBarrier: boolean, send: () => number | undefined): boolean {
+  #offerQuery(incoming: IngressMessage, usesReadBarrier: boolean, send: () => number | undefined): boolean {
     const { buffer, offset, length } = incoming;
     const session = this.#fairness.sessionOf(incoming);
     if (session === undefined) {
@@ -181,7 +181,7 @@ export class Admission implements CostListener, DiversionListener {
     const { scheduler } = this.#fairness;
     const load = {
       callCount: 1,
-      estimatedNs: costAt(this.#serviceLink, buffer.bytes, offset, offset + length),
+      estimatedNs: estimateCallCostNs(this.#serviceLink, buffer.bytes, offset, offset + length),
       length,
     };
     const queryId = scheduler.mayAdmit(session, load) ? send() : undefined;
@@ -189,7 +189,7 @@ export class Admission implements CostListener, DiversionListener {
       this.#fairness.countAsThrottled(session);
       return scheduler.throttle(session);
     }
-    this.#fairness.onAdmitted(session, load, 'queries', queryId, hasBarrier);
+    this.#fairness.onAdmitted(session, load, 'queries', queryId, usesReadBarrier);
     return true;
   }
 }

@@ -11,18 +11,18 @@ import { type BackupSummaryFields, CLUSTER_SCHEMA, EventCode } from '@aeron/code
 import { NS_PER_MS, toError, withFields } from '@aeron/core/internal';
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
-import { isSeed } from '../../consensus/plan-recovery.ts';
+import { isSeedSnapshot } from '../../consensus/plan-recovery.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { snapshotsForQuery } from '../../files/recording-log-entry.ts';
 import { configurationMessage } from '../../protocol/configuration-message.ts';
 import { type SessionDependencies, sessionEvent } from '../base/session-dependencies.ts';
-import type { BackupMessage, Origin } from '../peers/member-inbox.ts';
+import type { BackupMessage, MessageOrigin } from '../peers/member-inbox.ts';
 import { StandbyNotifications } from '../recovery/standby-snapshots.ts';
 import { ConnectingClient } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
 
 /** The maximum number of pending requests, each of which holds a publication. Further requests are dropped. */
-const MAX_PENDING = 16;
+const MAX_PENDING_REQUESTS = 16;
 
 interface RequestFields {
   readonly type: PendingBackupRequest['name'];
@@ -42,7 +42,7 @@ interface PendingBackupRequest {
 
 export class BackupRequests {
   readonly #dependencies: SessionDependencies;
-  readonly #standby: StandbyNotifications;
+  readonly #standbyNotifications: StandbyNotifications;
   #pending: PendingBackupRequest[] = [];
   /**
    * The next request's session id. The authenticator needs unique ids, so these are negative, unlike those of clients.
@@ -53,10 +53,10 @@ export class BackupRequests {
 
   constructor(dependencies: SessionDependencies) {
     this.#dependencies = dependencies;
-    this.#standby = new StandbyNotifications(dependencies);
+    this.#standbyNotifications = new StandbyNotifications(dependencies);
   }
 
-  onMessage(message: BackupMessage, origin: Origin): void {
+  onMessage(message: BackupMessage, origin: MessageOrigin): void {
     switch (message.type) {
       case 'BackupQuery': {
         const logPosition = message.logPosition >= 0 ? message.logPosition : Number.POSITIVE_INFINITY;
@@ -71,7 +71,7 @@ export class BackupRequests {
         break;
       case 'StandbySnapshot':
         this.#add(message, origin, (client) => {
-          const detail = this.#standby.add(
+          const detail = this.#standbyNotifications.add(
             message.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })),
           );
           client.rejection = detail === undefined ? undefined : { code: EventCode.ERROR, detail };
@@ -88,7 +88,7 @@ export class BackupRequests {
 
   /** Runs the periodic maintenance. Must be called every few milliseconds. */
   poll(nowNs: number): void {
-    this.#standby.poll(this.#dependencies.view.commitPosition, nowNs);
+    this.#standbyNotifications.poll(this.#dependencies.view.commitPosition, nowNs);
     if (this.#pending.length === 0) {
       return;
     }
@@ -99,7 +99,7 @@ export class BackupRequests {
       const isDone =
         stream.hasFailed ||
         this.#nowMs >= client.deadlineMs ||
-        (stream.reachesNewClient(nowNs) && this.#guard(client, () => this.#advanceRequest(request)));
+        (stream.canReachNewClient(nowNs) && this.#rejectOnError(client, () => this.#advanceRequest(request)));
       if (isDone) {
         stream.close();
       }
@@ -113,10 +113,10 @@ export class BackupRequests {
 
   #add(
     { type: name, ...fields }: RequestFields,
-    { imageId, identity }: Origin,
+    { imageId, identity }: MessageOrigin,
     serve: PendingBackupRequest['serve'],
   ): void {
-    if (this.#pending.length >= MAX_PENDING) {
+    if (this.#pending.length >= MAX_PENDING_REQUESTS) {
       return;
     }
     const { config } = this.#dependencies;
@@ -192,7 +192,7 @@ export class BackupRequests {
         correlationId,
         incarnationId: memberFiles.record.incarnationId ?? NO_INCARNATION,
         diskId: memberFiles.record.diskId,
-        isSeeded: recordingLog.entries.some(isSeed),
+        isSeeded: recordingLog.entries.some(isSeedSnapshot),
         directory: Buffer.from(config.servicesDirectoryName),
       }) &&
       stream.send('BackupSummary', { correlationId, ...this.#createSummary() }) &&
@@ -230,7 +230,7 @@ export class BackupRequests {
   }
 
   /** Runs an action for one request. If it throws, the error is reported and only this request is rejected. */
-  #guard<Result>(client: ConnectingClient, action: () => Result): Result | undefined {
+  #rejectOnError<Result>(client: ConnectingClient, action: () => Result): Result | undefined {
     try {
       return action();
     } catch (error) {

@@ -24,23 +24,23 @@ import { appendToLog, type IngressMessage, type Payload } from './ingress-messag
 /** The run time that is assumed for a kind of call that the service has not run yet. */
 const UNKNOWN_COST_NS = 50 * NS_PER_MS;
 /** A batch is split so that the service's estimated run time per log entry stays below this limit. */
-const MAX_PART_NS = 25 * NS_PER_MS;
+const MAX_ENTRY_RUN_TIME_NS = 25 * NS_PER_MS;
 
 /** Consecutive calls that go into one entry of the log. */
-interface Part extends WorkItem {
+interface BatchSlice extends WorkItem {
   /** The offset after the part's last call. */
   readonly end: number;
 }
 
 /** Returns the estimated run time of the call at this offset, in ns, or 0 if there is no estimate. */
-export function costAt(
-  { capabilities, callCosts }: ServiceLink,
+export function estimateCallCostNs(
+  { capabilities, callDurationsNs }: ServiceLink,
   bytes: Uint8Array,
   offset: number,
   end: number,
 ): number {
   const kind = capabilities.hasTypedCalls ? callKind(bytes, offset, end) : undefined;
-  return kind === undefined ? 0 : (callCosts.get(kind) ?? UNKNOWN_COST_NS);
+  return kind === undefined ? 0 : (callDurationsNs.get(kind) ?? UNKNOWN_COST_NS);
 }
 
 export class BatchSplitter {
@@ -73,25 +73,32 @@ export class BatchSplitter {
     const { clusterSessionId, buffer, offset, length } = incoming;
     const { bytes } = buffer;
     const end = offset + length;
-    const isStarted = session.remainingCount > 0;
-    const count =
+    const isPartlyAppended = session.remainingCount > 0;
+    const pendingCallCount =
       session.remainingCount || (this.#serviceLink.capabilities.hasTypedCalls ? batchCallCount(bytes, offset, end) : 0);
-    const start = offset + (isStarted ? session.remainingOffset : count > 0 ? batchHeaderLength(bytes, offset) : 0);
+    const start =
+      offset +
+      (isPartlyAppended ? session.nextCallOffset : pendingCallCount > 0 ? batchHeaderLength(bytes, offset) : 0);
     const part =
-      count > 1
-        ? this.#nextPart(session, bytes, start, end, count)
-        : { callCount: 1, estimatedNs: costAt(this.#serviceLink, bytes, start, end), length: end - start, end };
+      pendingCallCount > 1
+        ? this.#nextPart(session, bytes, start, end, pendingCallCount)
+        : {
+            callCount: 1,
+            estimatedNs: estimateCallCostNs(this.#serviceLink, bytes, start, end),
+            length: end - start,
+            end,
+          };
     if (!scheduler.mayAdmit(session, part)) {
       return false;
     }
-    const isWhole = !isStarted && part.end >= end;
-    const payload = isWhole ? incoming : this.#writer.write(bytes.subarray(start, part.end), part.callCount);
+    const isUnsplitMessage = !isPartlyAppended && part.end >= end;
+    const payload = isUnsplitMessage ? incoming : this.#writer.write(bytes.subarray(start, part.end), part.callCount);
     const position = appendToLog(this.#dependencies, clusterSessionId, payload);
     if (position === undefined) {
       return scheduler.throttle(session);
     }
-    session.remainingCount = part.end < end ? count - part.callCount : 0;
-    session.remainingOffset = part.end - offset;
+    session.remainingCount = part.end < end ? pendingCallCount - part.callCount : 0;
+    session.nextCallOffset = part.end - offset;
     session.caller.onAppended(part.length + ENTRY_OVERHEAD_LENGTH);
     this.#fairness.onAdmitted(session, part, 'log', position, true);
     return true;
@@ -101,22 +108,28 @@ export class BatchSplitter {
    * Chooses the calls for the next log entry. A malformed call extends to the end of the batch, and the service rejects
    * it.
    */
-  #nextPart(session: AdmissionSession, bytes: Uint8Array, start: number, end: number, count: number): Part {
+  #nextPart(
+    session: AdmissionSession,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+    pendingCallCount: number,
+  ): BatchSlice {
     const maxCount = Math.min(
-      count,
+      pendingCallCount,
       this.#fairness.scheduler.windowOf(session),
-      MAX_PART_NS / Math.max(session.callNs, 1),
+      MAX_ENTRY_RUN_TIME_NS / Math.max(session.callNs, 1),
     );
     let callCount = 0;
     let estimatedNs = 0;
     let position = start;
     do {
-      const costNs = costAt(this.#serviceLink, bytes, position, end);
-      if (callCount > 0 && estimatedNs + costNs > MAX_PART_NS) {
+      const costNs = estimateCallCostNs(this.#serviceLink, bytes, position, end);
+      if (callCount > 0 && estimatedNs + costNs > MAX_ENTRY_RUN_TIME_NS) {
         break;
       }
       estimatedNs += costNs;
-      position = ++callCount === count ? end : callEnd(bytes, position, end);
+      position = ++callCount === pendingCallCount ? end : callEnd(bytes, position, end);
     } while (callCount + 1 <= maxCount && position < end);
     return { callCount, estimatedNs, length: position - start, end: position };
   }

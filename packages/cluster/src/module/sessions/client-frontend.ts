@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Creates, opens and closes the components that serve clients: the ingress, authentication and the open sessions. */
 
-import { peerWarner } from '@aeron/client/internal';
+import { createPeerWarner } from '@aeron/client/internal';
 import { PeerQuotas } from '@aeron/codecs/internal';
 import { type Job, NS_PER_MS } from '@aeron/core/internal';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
@@ -38,7 +38,7 @@ export class ClientFrontend {
   constructor(shared: SessionDependencies, clientTargets: ClientTargets, trySnapshot: () => boolean) {
     const { queries, changes, ingressJob, ...links } = clientTargets;
     const warnings = new PeerQuotas('MODULE_WARNINGS', shared.counters.limits.MODULE_WARNINGS);
-    const dependencies = { ...shared, warn: peerWarner(warnings, shared.platform.clock, shared.onError) };
+    const dependencies = { ...shared, warn: createPeerWarner(warnings, shared.platform.clock, shared.onError) };
     this.#openClients = new OpenClients(dependencies);
     this.connectingClients = new ConnectingClients(dependencies, (client) => this.#openClients.add(client));
     const admission = new Admission(shared, links.serviceLink, queries, ingressJob);
@@ -93,7 +93,7 @@ export class ClientFrontend {
 
   /** Must be called every few milliseconds, on a leader that may append to the log. */
   pollSessions(nowNs: number): number {
-    this.#relayedClients.sendUnsent();
+    this.#relayedClients.retryUnsentEvents();
     return this.#openClients.poll(nowNs, this.ingress, this.#relayedClients);
   }
 

@@ -27,9 +27,9 @@ import { incarnationIdOf, isReaderInfo, replacedSession, sessionOwner } from '..
 import { logEvent, logSessionState, type SessionState } from '../base/member-events.ts';
 import {
   clusterInfo,
-  type HostDependencies,
   ownIncarnationId,
-  peerLimits,
+  peerConnectionLimit,
+  type SessionHostDependencies,
   sessionEvent,
   sessionQuotaBounds,
 } from '../base/session-dependencies.ts';
@@ -37,32 +37,35 @@ import { ResponseStream } from './response-stream.ts';
 
 const NO_SESSION = -1;
 /** How many clients beyond the session limit may wait to be sent a rejection. Each of them needs a publication. */
-const REJECTED_CLIENTS_MAX = 64;
-/** Like `REJECTED_CLIENTS_MAX`, but per identity, so that one identity can't block the responses to the others. */
+const MAX_REJECTED_CLIENTS = 64;
+/** Like `MAX_REJECTED_CLIENTS`, but per identity, so that one identity can't block the responses to the others. */
 const MAX_REJECTED_PER_PEER = 16;
 const MAX_DETAIL_LENGTH = 1000;
-const NOT_LOGGABLE: Rejection = { code: EventCode.ERROR, detail: 'the session cannot be written to the log' };
-const SESSION_LIMIT: Rejection = { code: EventCode.ERROR, detail: 'concurrent session limit' };
+const APPEND_FAILED_REJECTION: Rejection = {
+  code: EventCode.ERROR,
+  detail: 'the session cannot be written to the log',
+};
+const SESSION_LIMIT_REJECTION: Rejection = { code: EventCode.ERROR, detail: 'concurrent session limit' };
 /** The maximum length of a principal that fits into the log and the snapshots, both here and in Java Aeron. */
 const MAX_PRINCIPAL_LENGTH = 4096;
 
 export class ConnectingClients {
-  readonly #dependencies: HostDependencies;
+  readonly #dependencies: SessionHostDependencies;
   /** Called with each client whose session has been opened. */
   readonly #onOpened: (client: ConnectingClient) => void;
-  readonly #sessions: PeerQuotas;
-  readonly #requests: PeerQuotas;
+  readonly #sessionQuotas: PeerQuotas;
+  readonly #connectRequestQuotas: PeerQuotas;
   /** Used during `poll`: the number of response publications that the driver is still adding, per identity. */
-  readonly #addingCounts = new Map<Identity, number>();
+  readonly #pendingPublicationCounts = new Map<Identity, number>();
   #clients: ConnectingClient[] = [];
 
-  constructor(dependencies: HostDependencies, onOpened: (client: ConnectingClient) => void) {
+  constructor(dependencies: SessionHostDependencies, onOpened: (client: ConnectingClient) => void) {
     this.#dependencies = dependencies;
     this.#onOpened = onOpened;
     const { config, counters } = dependencies;
-    this.#sessions = new PeerQuotas('SESSIONS', counters.limits.SESSIONS, sessionQuotaBounds(config));
-    this.#requests = new PeerQuotas('CONNECT_REQUESTS', counters.limits.CONNECT_REQUESTS, {
-      perPeer: peerLimits(config),
+    this.#sessionQuotas = new PeerQuotas('SESSIONS', counters.limits.SESSIONS, sessionQuotaBounds(config));
+    this.#connectRequestQuotas = new PeerQuotas('CONNECT_REQUESTS', counters.limits.CONNECT_REQUESTS, {
+      perPeer: peerConnectionLimit(config),
       exemptsLoopback: config.peerMaxSessions === undefined,
     });
   }
@@ -98,20 +101,24 @@ export class ConnectingClients {
       duplicate.deadlineMs = duplicate.isChallenged ? duplicate.deadlineMs : deadlineMs;
       return;
     }
-    if (!this.#mayWait(request.identity)) {
+    if (!this.#canAcceptConnectRequest(request.identity)) {
       return;
     }
     const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
-    const rejection = this.#rejection(request, replacedId);
-    const isLimited = rejection?.code === EventCode.ERROR || this.#hasOtherOwners(request.identity);
-    if (isLimited) {
-      if (!this.#requests.consume(request.identity, nowMs)) {
+    const rejection = this.#findRejection(request, replacedId);
+    const isRateLimited = rejection?.code === EventCode.ERROR || this.#hasOtherIdentitySessions(request.identity);
+    if (isRateLimited) {
+      if (!this.#connectRequestQuotas.consume(request.identity, nowMs)) {
         return;
       }
-      this.#requests.forceAcquire(request.identity, weightOf(request.responseChannel) - 1);
+      this.#connectRequestQuotas.forceAcquire(request.identity, streamWeightOfChannel(request.responseChannel) - 1);
     }
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
-    const stream = this.#newStream(request, request.responseChannel, isLimited && this.#mustDefer(request.identity));
+    const stream = this.#newStream(
+      request,
+      request.responseChannel,
+      isRateLimited && this.#mustDeferPublication(request.identity),
+    );
     const client = new ConnectingClient(this.#dependencies, { ...request, clusterSessionId }, stream, deadlineMs);
     client.rejection = rejection;
     this.#clients.push(client);
@@ -135,7 +142,7 @@ export class ConnectingClients {
       return 0;
     }
     const { length } = this.#clients;
-    this.#addingCounts.clear();
+    this.#pendingPublicationCounts.clear();
     this.#clients = this.#clients.filter((client) => !this.#advanceClient(client, nowNs));
     return length - this.#clients.length;
   }
@@ -153,26 +160,26 @@ export class ConnectingClients {
     const { stream } = client;
     const nowMs = nowNs / NS_PER_MS;
     this.#pollStream(client, nowNs);
-    if (stream.failure !== undefined && this.#explainFailure(client, stream.failure, nowMs)) {
+    if (stream.failure !== undefined && this.#tryReportChannelFailure(client, stream.failure, nowMs)) {
       return false;
     }
     if (stream.hasFailed || nowMs >= client.deadlineMs) {
       if (client.rejection === undefined) {
         counters.clientTimeouts.increment();
       }
-      this.#enter(client, 'CLOSED', stream.hasFailed ? 'invalid response channel' : 'timed out');
+      this.#logStateChange(client, 'CLOSED', stream.hasFailed ? 'invalid response channel' : 'timed out');
       stream.close();
       return true;
     }
-    if (!stream.reachesNewClient(nowNs)) {
+    if (!stream.canReachNewClient(nowNs)) {
       return false;
     }
     if (client.rejection === undefined && client.principal === undefined) {
-      this.#enter(client, client.isChallenged ? 'CHALLENGED' : 'CONNECTED');
+      this.#logStateChange(client, client.isChallenged ? 'CHALLENGED' : 'CONNECTED');
       client.authentication.poll();
     }
     if (client.rejection !== undefined) {
-      this.#enter(client, 'REJECTED', client.rejection.detail);
+      this.#logStateChange(client, 'REJECTED', client.rejection.detail);
       return this.#reject(client, client.rejection);
     }
     try {
@@ -180,40 +187,40 @@ export class ConnectingClients {
     } catch (error) {
       // Reject the client, or the error would recur in each duty cycle. For example, the principal may be too long.
       this.#dependencies.onError(toError(error));
-      client.rejection = NOT_LOGGABLE;
+      client.rejection = APPEND_FAILED_REJECTION;
       return false;
     }
   }
 
   /** Whether the driver is adding so many publications for this identity that more would delay other identities. */
-  #mustDefer(identity: Identity): boolean {
-    const earlier = this.#clients.filter(
+  #mustDeferPublication(identity: Identity): boolean {
+    const pendingClients = this.#clients.filter(
       ({ request, stream }) => request.identity === identity && (stream.isAdding || stream.isDeferred),
     );
-    return earlier.length >= MAX_CONCURRENT_EGRESS_ADDS;
+    return pendingClients.length >= MAX_CONCURRENT_EGRESS_ADDS;
   }
 
   #pollStream({ request: { identity }, stream }: ConnectingClient, nowNs: number): void {
-    const addingCount = this.#addingCounts.get(identity) ?? 0;
+    const addingCount = this.#pendingPublicationCounts.get(identity) ?? 0;
     if (!stream.isDeferred || addingCount < MAX_CONCURRENT_EGRESS_ADDS) {
       stream.poll(nowNs);
     }
     if (stream.isAdding) {
-      this.#addingCounts.set(identity, addingCount + 1);
+      this.#pendingPublicationCounts.set(identity, addingCount + 1);
     }
   }
 
   /** Whether the limits on connecting clients allow one more client with this identity. */
-  #mayWait(identity: Identity): boolean {
-    const ownCount = this.#clients.filter(({ request }) => request.identity === identity).length;
+  #canAcceptConnectRequest(identity: Identity): boolean {
+    const identityCount = this.#clients.filter(({ request }) => request.identity === identity).length;
     return (
-      this.#clients.length < this.#dependencies.config.maxConcurrentSessions + REJECTED_CLIENTS_MAX &&
-      this.#sessions.rejection(identity, ownCount + 1 - MAX_REJECTED_PER_PEER) === undefined
+      this.#clients.length < this.#dependencies.config.maxConcurrentSessions + MAX_REJECTED_CLIENTS &&
+      this.#sessionQuotas.rejection(identity, identityCount + 1 - MAX_REJECTED_PER_PEER) === undefined
     );
   }
 
   /** Whether another identity has a session. Only then are this identity's connect requests rate limited. */
-  #hasOtherOwners(identity: Identity): boolean {
+  #hasOtherIdentitySessions(identity: Identity): boolean {
     return [...this.#dependencies.state.sessions].some((session) => sessionOwner(session) !== identity);
   }
 
@@ -232,12 +239,12 @@ export class ConnectingClients {
    *
    * @returns whether the client got such a stream.
    */
-  #explainFailure(client: ConnectingClient, failure: Error, nowMs: number): boolean {
+  #tryReportChannelFailure(client: ConnectingClient, failure: Error, nowMs: number): boolean {
     const { request } = client;
     const channel = withMinTermLength(request.responseChannel);
     if (
       client.hasRetriedStream ||
-      !this.#requests.consume(request.identity, nowMs) ||
+      !this.#connectRequestQuotas.consume(request.identity, nowMs) ||
       channel === request.responseChannel
     ) {
       return false;
@@ -251,7 +258,7 @@ export class ConnectingClients {
     return true;
   }
 
-  #enter(client: ConnectingClient, state: SessionState, reason = ''): void {
+  #logStateChange(client: ConnectingClient, state: SessionState, reason = ''): void {
     if (state !== client.loggedState) {
       logSessionState(this.#dependencies, client.sessionId, [client.loggedState, state], reason);
       client.loggedState = state;
@@ -274,12 +281,12 @@ export class ConnectingClients {
     const { clusterClock, publisher, state, view } = this.#dependencies;
     const { correlationId, request } = client;
     const { clusterSessionId, responseStreamId, clientInfo } = request;
-    this.#enter(client, 'AUTHENTICATED');
+    this.#logStateChange(client, 'AUTHENTICATED');
     if (!view.isAppending) {
       return false;
     }
     if (!this.#freeSessionSlot(clientInfo, encodedPrincipal)) {
-      client.rejection = SESSION_LIMIT;
+      client.rejection = SESSION_LIMIT_REJECTION;
       return false;
     }
     const session = {
@@ -299,7 +306,7 @@ export class ConnectingClients {
       sessionId: clusterSessionId,
       logPosition: openedLogPosition,
     });
-    this.#enter(client, 'OPEN');
+    this.#logStateChange(client, 'OPEN');
     state.sessions.onOpened({ ...session, openedLogPosition }, nowMs);
     this.#onOpened(client);
     return true;
@@ -315,11 +322,11 @@ export class ConnectingClients {
       return true;
     }
     // A session that was loaded from a snapshot has no principal. Then the session's secret alone proves ownership.
-    const isOwn = old.encodedPrincipal === undefined || Buffer.compare(old.encodedPrincipal, principal) === 0;
-    return isOwn ? sessions.close(old.clusterSessionId, 'TIMEOUT') : sessions.hasCapacity(0);
+    const isSamePrincipal = old.encodedPrincipal === undefined || Buffer.compare(old.encodedPrincipal, principal) === 0;
+    return isSamePrincipal ? sessions.close(old.clusterSessionId, 'TIMEOUT') : sessions.hasCapacity(0);
   }
 
-  #rejection(
+  #findRejection(
     {
       version,
       identity,
@@ -341,15 +348,17 @@ export class ConnectingClients {
     }
     const pending = this.#clients.filter(({ rejection }) => rejection === undefined);
     if (!state.sessions.hasCapacity(pending.length, replacedId)) {
-      this.#sessions.countRejection();
-      return SESSION_LIMIT;
+      this.#sessionQuotas.countRejection();
+      return SESSION_LIMIT_REJECTION;
     }
-    const ownCount =
+    const identityCount =
       pending.filter(({ request }) => request.identity === identity).length +
       [...state.sessions].filter((each) => sessionOwner(each) === identity && each.clusterSessionId !== replacedId)
         .length;
-    const reason = this.#sessions.rejection(identity, ownCount + 1);
-    return reason === undefined ? undefined : { code: EventCode.ERROR, detail: `${SESSION_LIMIT.detail}: ${reason}` };
+    const reason = this.#sessionQuotas.rejection(identity, identityCount + 1);
+    return reason === undefined
+      ? undefined
+      : { code: EventCode.ERROR, detail: `${SESSION_LIMIT_REJECTION.detail}: ${reason}` };
   }
 }
 
@@ -364,7 +373,7 @@ function withMinTermLength(responseChannel: string): string {
   }
 }
 
-function weightOf(responseChannel: string): number {
+function streamWeightOfChannel(responseChannel: string): number {
   try {
     return streamWeight(uriParameter(ChannelUri.parse(responseChannel), 'termLength') ?? 0);
   } catch {

@@ -16,7 +16,7 @@ import type { IngressMessage } from './ingress-message.ts';
  */
 const MAX_IN_FLIGHT_NS = 100e6;
 const REVIEW_INTERVAL_NS = 1e9;
-const MAX_NAMED_CALLERS = 4;
+const MAX_CALLERS_IN_LABEL = 4;
 
 export class FairAdmission {
   /** The state of the fairness rules. It is replaced in each leadership term. */
@@ -26,25 +26,27 @@ export class FairAdmission {
   readonly #sessions = new Map<number, AdmissionSession>();
   readonly #callers = new Map<string, AdmissionCaller>();
   /** The last log position and the last query id that each service has processed, indexed by service id. */
-  readonly #logPositions: number[];
-  readonly #queryIds: number[];
+  readonly #doneLogPositions: number[];
+  readonly #doneQueryIds: number[];
   /** The callers that were throttled since the last call of `review`. */
   readonly #throttledSinceReview = new Set<AdmissionCaller>();
-  readonly #label: string;
-  #labelNames = '';
-  #reviewAtNs = 0;
+  readonly #baseCounterLabel: string;
+  #callerNamesInLabel = '';
+  #nextReviewNs = 0;
   /** Whether the services were asked for their next cost report. */
-  #hasRequested = false;
+  #hasRequestedCosts = false;
   /** The sampled message, whose delay from admission to the services is being measured. */
-  #probe: { readonly route: ServiceRoute; readonly positionOrQueryId: number; readonly startNs: number } | undefined;
+  #delaySample:
+    | { readonly route: ServiceRoute; readonly positionOrQueryId: number; readonly startNs: number }
+    | undefined;
 
   constructor(dependencies: SessionDependencies, serviceLink: ServiceLink) {
     const { config, counters } = dependencies;
     this.#dependencies = dependencies;
     this.#serviceLink = serviceLink;
-    this.#logPositions = Array(config.serviceCount).fill(0);
-    this.#queryIds = Array(config.serviceCount).fill(0);
-    this.#label = counters.throttledCallers.label;
+    this.#doneLogPositions = Array(config.serviceCount).fill(0);
+    this.#doneQueryIds = Array(config.serviceCount).fill(0);
+    this.#baseCounterLabel = counters.throttledCallers.label;
   }
 
   /** Discards all accounts, and all messages in flight to the services. */
@@ -52,8 +54,8 @@ export class FairAdmission {
     this.scheduler = new FairScheduler(MAX_IN_FLIGHT_NS);
     this.#sessions.clear();
     this.#callers.clear();
-    this.#probe = undefined;
-    this.#hasRequested = false;
+    this.#delaySample = undefined;
+    this.#hasRequestedCosts = false;
   }
 
   /** Finds or creates the sender's account. @returns undefined if a service, such as a Java one, reports no costs. */
@@ -82,31 +84,33 @@ export class FairAdmission {
    * Adds an admitted message to the session's in-flight work.
    *
    * @param positionOrQueryId the log position after the message, or the id of the query.
-   * @param canProbe whether `checkDelay` can see when this message reaches the services.
+   * @param canSampleDelay whether `checkDelay` can see when this message reaches the services.
    */
   onAdmitted(
     session: AdmissionSession,
     load: WorkItem,
     route: ServiceRoute,
     positionOrQueryId: number,
-    canProbe: boolean,
+    canSampleDelay: boolean,
   ): void {
     // Measure the delay only while a session is throttled, because it is not needed otherwise.
-    if (canProbe && this.#probe === undefined && this.scheduler.throttledAccounts.size > 0) {
-      this.#probe = { route, positionOrQueryId, startNs: this.#dependencies.platform.clock.nanoTime() };
+    if (canSampleDelay && this.#delaySample === undefined && this.scheduler.throttledAccounts.size > 0) {
+      this.#delaySample = { route, positionOrQueryId, startNs: this.#dependencies.platform.clock.nanoTime() };
     }
     this.scheduler.onAdmitted(session, load, route, positionOrQueryId);
   }
 
   /** Records the sampled message's delay once it has reached the services. */
   checkDelay(nowNs: number, releasedQueryId: number): void {
-    const probe = this.#probe;
-    if (probe === undefined) {
+    const sample = this.#delaySample;
+    if (sample === undefined) {
       return;
     }
-    if ((probe.route === 'log' ? this.#dependencies.view.commitPosition : releasedQueryId) >= probe.positionOrQueryId) {
-      this.scheduler.onDelay(Math.max(nowNs - probe.startNs, 0));
-      this.#probe = undefined;
+    if (
+      (sample.route === 'log' ? this.#dependencies.view.commitPosition : releasedQueryId) >= sample.positionOrQueryId
+    ) {
+      this.scheduler.onDelay(Math.max(nowNs - sample.startNs, 0));
+      this.#delaySample = undefined;
     }
   }
 
@@ -118,12 +122,12 @@ export class FairAdmission {
     if (fragmentCount === 0) {
       this.scheduler.removeInactive();
     }
-    this.#hasRequested ||= this.#serviceLink.send('CostsRequest', {});
+    this.#hasRequestedCosts ||= this.#serviceLink.send('CostsRequest', {});
   }
 
   /** Records the work that a service completed. @returns whether a waiting session may be able to continue now. */
   onCosts({ serviceId, logPosition, queryId, sessions }: ServiceCostsFields): boolean {
-    if (this.#logPositions[serviceId] === undefined) {
+    if (this.#doneLogPositions[serviceId] === undefined) {
       return false;
     }
     for (const { clusterSessionId, durationNs, rejectedLength } of sessions) {
@@ -133,19 +137,19 @@ export class FairAdmission {
         session.caller.onInvalidRequests(rejectedLength);
       }
     }
-    this.#hasRequested = false;
-    this.#logPositions[serviceId] = logPosition;
-    this.#queryIds[serviceId] = queryId;
-    this.scheduler.onDone(Math.min(...this.#logPositions), Math.min(...this.#queryIds));
+    this.#hasRequestedCosts = false;
+    this.#doneLogPositions[serviceId] = logPosition;
+    this.#doneQueryIds[serviceId] = queryId;
+    this.scheduler.onDone(Math.min(...this.#doneLogPositions), Math.min(...this.#doneQueryIds));
     return this.scheduler.throttledAccounts.size > 0;
   }
 
   /** Once a second, updates the counters and removes unused accounts. */
   review(nowNs: number, isOpen: (clusterSessionId: number) => boolean): void {
-    if (nowNs < this.#reviewAtNs) {
+    if (nowNs < this.#nextReviewNs) {
       return;
     }
-    this.#reviewAtNs = nowNs + REVIEW_INTERVAL_NS;
+    this.#nextReviewNs = nowNs + REVIEW_INTERVAL_NS;
     this.#updateCounters();
     const activeCallers = new Set<AdmissionCaller>();
     for (const [clusterSessionId, session] of this.#sessions) {
@@ -172,14 +176,16 @@ export class FairAdmission {
     const { throttledCallers, admittedWork } = this.#dependencies.counters;
     const heaviest = [...this.#throttledSinceReview]
       .sort((a, b) => b.inFlightNs - a.inFlightNs)
-      .slice(0, MAX_NAMED_CALLERS);
+      .slice(0, MAX_CALLERS_IN_LABEL);
     const names = heaviest
       .map(({ identity }) => identity)
       .sort()
       .join();
-    if (names !== this.#labelNames) {
-      this.#labelNames = names;
-      throttledCallers.updateLabel(names === '' ? this.#label : `${this.#label} callers=${names}`);
+    if (names !== this.#callerNamesInLabel) {
+      this.#callerNamesInLabel = names;
+      throttledCallers.updateLabel(
+        names === '' ? this.#baseCounterLabel : `${this.#baseCounterLabel} callers=${names}`,
+      );
     }
     throttledCallers.set(this.#throttledSinceReview.size);
     admittedWork.set(this.scheduler.inFlightNs);

@@ -24,7 +24,7 @@ const FAIR_SHARE_SLACK_NS = 2 * NS_PER_MS;
 const SLACK_PER_SESSION_NS = 0.2 * NS_PER_MS;
 const MAX_SLACK_NS = 50 * NS_PER_MS;
 /** An account (a caller or a session) is overdue when it has waited this long without any in-flight work. */
-const OVERDUE_NS = 1000 * NS_PER_MS;
+const OVERDUE_AFTER_NS = 1000 * NS_PER_MS;
 /** The fraction of processing time that the overdue accounts of one queue may get by skipping it (aging). */
 const AGING_FRACTION = 0.25;
 /**
@@ -33,21 +33,21 @@ const AGING_FRACTION = 0.25;
  */
 const AGING_BURST_NS = 200 * NS_PER_MS;
 /** The estimated processing time per call, for a session whose calls have not been measured yet. */
-const INITIAL_CALL_NS = 5 * NS_PER_MS;
+const INITIAL_CALL_COST_NS = 5 * NS_PER_MS;
 const INITIAL_WINDOW = 2;
 /**
  * The lower bounds of the window (the limit on in-flight calls) of a measured session and of a caller. A service
  * reports progress only after several messages, so a smaller window would stall.
  */
-const SESSION_WINDOW = 16;
-const CALLER_WINDOW = 32;
+const MIN_SESSION_WINDOW = 16;
+const MIN_CALLER_WINDOW = 32;
 /** An in-flight window shrinks if it was not fully used for this long. */
 const WINDOW_PERIOD_NS = 250 * NS_PER_MS;
 /**
  * To keep a service busy, a session's in-flight calls must add up to this much processing time, not counting calls that
  * are still in transit through the log.
  */
-const BUSY_NS = 10 * NS_PER_MS;
+const TARGET_IN_FLIGHT_NS = 10 * NS_PER_MS;
 /**
  * The in-flight window covers this many times the measured delay from admission to the services, to allow for the
  * return path and both wake-ups.
@@ -56,7 +56,7 @@ const DELAYS_PER_WINDOW = 4;
 const PEAK_DECAY = 0.9;
 const MAX_DELAY_NS = 500 * NS_PER_MS;
 /** The processing time charged per message byte, which models network and disk at 250 MB/s. */
-const BYTE_NS = 4;
+const COST_PER_BYTE_NS = 4;
 const MAX_IN_FLIGHT_BYTES = 4 * 1024 * 1024;
 
 /** Tracks the processing time and the in-flight calls of one caller or one session. */
@@ -67,7 +67,7 @@ class Account {
   inFlightCount = 0;
   inFlightNs = 0;
   /** The estimated processing time of the waiting message. For a caller, that of its first waiting session. */
-  pendingNs = 0;
+  pendingCostNs = 0;
   /** The processing time by which the account may exceed its fair share before it must let others go first. */
   slackNs = FAIR_SHARE_SLACK_NS;
   /** From this time on, the account is overdue and may skip the queue (aging). Each admission resets this time. */
@@ -90,15 +90,15 @@ class Account {
   }
 
   onAdmitted(callCount: number, length: number): void {
-    this.spentNs += length * BYTE_NS;
+    this.spentNs += length * COST_PER_BYTE_NS;
     this.inFlightCount += callCount;
     this.overdueAtNs = Number.POSITIVE_INFINITY;
     this.isPromoted = false;
   }
 
   onDone(count: number): void {
-    const grownCount = Math.max(this.#peakCount, this.#previousPeakCount) + 2 * count;
-    this.#peakCount = Math.max(this.#peakCount, Math.min(this.inFlightCount, grownCount));
+    const maxPeakCount = Math.max(this.#peakCount, this.#previousPeakCount) + 2 * count;
+    this.#peakCount = Math.max(this.#peakCount, Math.min(this.inFlightCount, maxPeakCount));
     this.inFlightCount -= count;
   }
 }
@@ -106,31 +106,31 @@ class Account {
 /** A fair queue of callers, or of the sessions of one caller. */
 class FairQueue {
   /** The queue's virtual time: the lower bound for the `spentNs` of every account in the queue. */
-  clockNs = 0;
+  virtualTimeNs = 0;
   /** The lowest virtual finish time among the waiting accounts: the time used, including the next message. */
   minFinishNs = Number.POSITIVE_INFINITY;
-  #lowestNs = Number.POSITIVE_INFINITY;
+  #minSpentNs = Number.POSITIVE_INFINITY;
   /** The queue's aging budget is exhausted until this time. Each queue has its own budget. */
   #nextAgingAtNs = Number.NEGATIVE_INFINITY;
 
   clear(): void {
     this.minFinishNs = Number.POSITIVE_INFINITY;
-    this.#lowestNs = Number.POSITIVE_INFINITY;
+    this.#minSpentNs = Number.POSITIVE_INFINITY;
   }
 
   /** Adds a waiting account. @returns whether it goes before all accounts that were added so far. */
-  add({ spentNs, inFlightNs, pendingNs }: Account): boolean {
-    const isFirst = spentNs + inFlightNs + pendingNs < this.minFinishNs;
-    this.minFinishNs = Math.min(this.minFinishNs, spentNs + inFlightNs + pendingNs);
-    this.#lowestNs = Math.min(this.#lowestNs, spentNs);
+  add({ spentNs, inFlightNs, pendingCostNs }: Account): boolean {
+    const isFirst = spentNs + inFlightNs + pendingCostNs < this.minFinishNs;
+    this.minFinishNs = Math.min(this.minFinishNs, spentNs + inFlightNs + pendingCostNs);
+    this.#minSpentNs = Math.min(this.#minSpentNs, spentNs);
     return isFirst;
   }
 
-  isEligible(account: Account, pendingNs: number): boolean {
-    const lowestNs = this.#lowestNs === Number.POSITIVE_INFINITY ? account.spentNs : this.#lowestNs;
-    this.clockNs = Math.max(this.clockNs, lowestNs);
-    account.spentNs = Math.max(account.spentNs, this.clockNs);
-    return account.isPromoted || pendingNs <= this.remainingNsOf(account);
+  isEligible(account: Account, pendingCostNs: number): boolean {
+    const minSpentNs = this.#minSpentNs === Number.POSITIVE_INFINITY ? account.spentNs : this.#minSpentNs;
+    this.virtualTimeNs = Math.max(this.virtualTimeNs, minSpentNs);
+    account.spentNs = Math.max(account.spentNs, this.virtualTimeNs);
+    return account.isPromoted || pendingCostNs <= this.remainingNsOf(account);
   }
 
   /** The processing time that an account may still use before it must let other accounts go first. */
@@ -145,13 +145,16 @@ class FairQueue {
    */
   promoteIfOverdue(account: Account, nowNs: number): void {
     if (account.inFlightCount === 0) {
-      account.overdueAtNs = Math.min(account.overdueAtNs, nowNs + OVERDUE_NS);
+      account.overdueAtNs = Math.min(account.overdueAtNs, nowNs + OVERDUE_AFTER_NS);
     }
-    if (nowNs >= Math.max(account.overdueAtNs, this.#nextAgingAtNs) && !this.isEligible(account, account.pendingNs)) {
+    if (
+      nowNs >= Math.max(account.overdueAtNs, this.#nextAgingAtNs) &&
+      !this.isEligible(account, account.pendingCostNs)
+    ) {
       const excessNs = Math.max(-this.remainingNsOf(account), 0);
       account.spentNs -= excessNs;
       account.isPromoted = true;
-      const grantedNs = Math.max(excessNs, account.pendingNs);
+      const grantedNs = Math.max(excessNs, account.pendingCostNs);
       this.#nextAgingAtNs = Math.max(this.#nextAgingAtNs, nowNs - AGING_BURST_NS) + grantedNs / AGING_FRACTION;
     }
   }
@@ -171,30 +174,30 @@ export class SessionAccount extends Account {
   /** The total estimated run time of the session's in-flight calls. */
   estimatedNs = 0;
   /** The last pass over the ingress in which the session was throttled. */
-  throttledPass = 0;
+  lastThrottledPass = 0;
   /** The processing time and the number of calls that the services reported since the last estimate. */
-  newNs = 0;
-  newCount = 0;
-  #pastNs = 0;
-  #pastCount = 0;
+  reportedCostNs = 0;
+  reportedCallCount = 0;
+  #decayedCostNs = 0;
+  #decayedCallCount = 0;
 
   constructor(caller: CallerAccount) {
     super();
     this.caller = caller;
-    this.callNs = Math.max(INITIAL_CALL_NS, caller.callNs);
+    this.callNs = Math.max(INITIAL_CALL_COST_NS, caller.callNs);
   }
 
   get isMeasured(): boolean {
-    return this.#pastCount > 0;
+    return this.#decayedCallCount > 0;
   }
 
   /** Updates the average processing time per call. Each update halves the weight of the earlier reports. */
   updateEstimate(): void {
-    this.#pastNs = this.#pastNs / 2 + this.newNs;
-    this.#pastCount = this.#pastCount / 2 + this.newCount;
-    this.newNs = 0;
-    this.newCount = 0;
-    this.callNs = this.#pastNs / this.#pastCount;
+    this.#decayedCostNs = this.#decayedCostNs / 2 + this.reportedCostNs;
+    this.#decayedCallCount = this.#decayedCallCount / 2 + this.reportedCallCount;
+    this.reportedCostNs = 0;
+    this.reportedCallCount = 0;
+    this.callNs = this.#decayedCostNs / this.#decayedCallCount;
     this.caller.callNs = this.callNs;
   }
 }
@@ -243,7 +246,7 @@ export class FairScheduler {
   };
   #inFlightBytes = 0;
   #nowNs = 0;
-  #pass = 0;
+  #passNumber = 0;
   /** The delay until a message reaches the services. It is added to the in-flight limit, to cover work in transit. */
   #delayNs = 0;
   #lastDelayNs = 0;
@@ -260,7 +263,7 @@ export class FairScheduler {
   /** Starts a pass over the ingress, and decides which session goes next. Call it before the ingress is read. */
   beginPass(nowNs: number): void {
     this.#nowNs = nowNs;
-    this.#pass++;
+    this.#passNumber++;
     if (this.throttledAccounts.size > 0 || this.#queuedCallers.size > 0) {
       this.#rebuildQueue();
       this.#promoteOverdue();
@@ -270,7 +273,7 @@ export class FairScheduler {
   /** Removes the throttled sessions that offered no message in this pass, so that they don't block others. */
   removeInactive(): void {
     for (const session of this.throttledAccounts) {
-      if (session.throttledPass !== this.#pass) {
+      if (session.lastThrottledPass !== this.#passNumber) {
         this.throttledAccounts.delete(session);
       }
     }
@@ -282,9 +285,9 @@ export class FairScheduler {
       return INITIAL_WINDOW;
     }
     // Add the other sessions' in-flight work, or this session would get less processing time than they do.
-    const targetNs = BUSY_NS + DELAYS_PER_WINDOW * this.#peakDelayNs + this.inFlightNs - session.inFlightNs;
+    const targetNs = TARGET_IN_FLIGHT_NS + DELAYS_PER_WINDOW * this.#peakDelayNs + this.inFlightNs - session.inFlightNs;
     const adaptive = session.adaptiveWindow(this.#nowNs, this.#periodNs());
-    return Math.max(SESSION_WINDOW, Math.min(adaptive, Math.ceil(targetNs / Math.max(session.callNs, 1))));
+    return Math.max(MIN_SESSION_WINDOW, Math.min(adaptive, Math.ceil(targetNs / Math.max(session.callNs, 1))));
   }
 
   /**
@@ -293,7 +296,7 @@ export class FairScheduler {
    */
   maxBatchSize(session: SessionAccount): number {
     const { caller } = session;
-    const callerWindow = Math.max(CALLER_WINDOW, caller.adaptiveWindow(this.#nowNs, this.#periodNs()));
+    const callerWindow = Math.max(MIN_CALLER_WINDOW, caller.adaptiveWindow(this.#nowNs, this.#periodNs()));
     const capacityNs = this.#hasCapacity() ? this.#maxInFlightNs + this.#delayNs - this.inFlightNs : 0;
     const remainingNs = Math.min(
       capacityNs,
@@ -314,7 +317,7 @@ export class FairScheduler {
       this.throttledAccounts.has(session) &&
       !(this.#hasCapacity() && this.#isWithinWindows(session));
     if (staysThrottled) {
-      session.throttledPass = this.#pass;
+      session.lastThrottledPass = this.#passNumber;
     }
     return staysThrottled;
   }
@@ -322,17 +325,17 @@ export class FairScheduler {
   /** Whether the session's message may be admitted now. If not, the session is throttled until `onAdmitted`. */
   mayAdmit(session: SessionAccount, { callCount, estimatedNs, length }: WorkItem): boolean {
     const { caller } = session;
-    session.pendingNs = Math.max(callCount * session.callNs, estimatedNs) + length * BYTE_NS;
+    session.pendingCostNs = Math.max(callCount * session.callNs, estimatedNs) + length * COST_PER_BYTE_NS;
     // Exclude a promoted session's cost from the caller check. The caller's allowance is sized for its first waiting
     // session, and might never cover this cost. The caller is still charged for it afterwards.
-    const isCallerEligible = this.#fairQueue.isEligible(caller, session.isPromoted ? 0 : session.pendingNs);
-    const isSessionEligible = caller.fairQueue.isEligible(session, session.pendingNs) && isCallerEligible;
+    const isCallerEligible = this.#fairQueue.isEligible(caller, session.isPromoted ? 0 : session.pendingCostNs);
+    const isSessionEligible = caller.fairQueue.isEligible(session, session.pendingCostNs) && isCallerEligible;
     return (isSessionEligible && this.#hasCapacity() && this.#isWithinWindows(session)) || this.throttle(session);
   }
 
   /** Marks the session as waiting, for example because the route to the services is back pressured. */
   throttle(session: SessionAccount): false {
-    session.throttledPass = this.#pass;
+    session.lastThrottledPass = this.#passNumber;
     this.throttledAccounts.add(session);
     return false;
   }
@@ -363,7 +366,7 @@ export class FairScheduler {
   onCost(session: SessionAccount, durationNs: number): void {
     session.spentNs += durationNs;
     session.caller.spentNs += durationNs;
-    session.newNs += durationNs;
+    session.reportedCostNs += durationNs;
   }
 
   /** Records that all services have finished the work up to this position and this query. Call it after `onCost`. */
@@ -372,8 +375,8 @@ export class FairScheduler {
     this.#removeCompleted('log', logPosition, sessions);
     this.#removeCompleted('queries', queryId, sessions);
     for (const session of sessions) {
-      session.onDone(session.newCount);
-      session.caller.onDone(session.newCount);
+      session.onDone(session.reportedCallCount);
+      session.caller.onDone(session.reportedCallCount);
       session.updateEstimate();
       this.#updateInFlightCost(session);
     }
@@ -398,7 +401,7 @@ export class FairScheduler {
     const { caller } = session;
     return (
       (session.inFlightCount < INITIAL_WINDOW || session.inFlightCount < this.windowOf(session)) &&
-      (caller.inFlightCount < CALLER_WINDOW ||
+      (caller.inFlightCount < MIN_CALLER_WINDOW ||
         caller.inFlightCount < caller.adaptiveWindow(this.#nowNs, this.#periodNs()))
     );
   }
@@ -412,17 +415,17 @@ export class FairScheduler {
       caller.slackNs = FAIR_SHARE_SLACK_NS;
     }
     callers.clear();
-    const slackPerSessionNs = this.inFlightNs < BUSY_NS + this.#delayNs ? SLACK_PER_SESSION_NS : 0;
+    const slackPerSessionNs = this.inFlightNs < TARGET_IN_FLIGHT_NS + this.#delayNs ? SLACK_PER_SESSION_NS : 0;
     for (const session of this.throttledAccounts) {
-      const { caller, pendingNs } = session;
+      const { caller, pendingCostNs } = session;
       if (session.inFlightCount < this.windowOf(session)) {
-        caller.pendingNs = caller.fairQueue.add(session) ? pendingNs : caller.pendingNs;
+        caller.pendingCostNs = caller.fairQueue.add(session) ? pendingCostNs : caller.pendingCostNs;
         caller.slackNs = Math.min(caller.slackNs + slackPerSessionNs, MAX_SLACK_NS);
         callers.add(caller);
       }
     }
     for (const caller of callers) {
-      if (caller.inFlightCount < Math.max(CALLER_WINDOW, caller.adaptiveWindow(this.#nowNs, this.#periodNs()))) {
+      if (caller.inFlightCount < Math.max(MIN_CALLER_WINDOW, caller.adaptiveWindow(this.#nowNs, this.#periodNs()))) {
         this.#fairQueue.add(caller);
       }
     }
@@ -446,10 +449,10 @@ export class FairScheduler {
       const { session } = item;
       const count = doneCountOf(item, position) - item.doneCount;
       if (count > 0) {
-        if (session.newCount === 0) {
+        if (session.reportedCallCount === 0) {
           sessions.push(session);
         }
-        session.newCount += count;
+        session.reportedCallCount += count;
         item.doneCount += count;
       }
       if (item.position > position) {

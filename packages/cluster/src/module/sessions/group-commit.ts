@@ -7,7 +7,7 @@
 import { NS_PER_MS } from '@aeron/core/internal';
 
 /** The leader pauses its ingress only once a batch has at least this many uncommitted entries. */
-const MIN_ENTRY_COUNT = 128;
+const MIN_BATCH_ENTRY_COUNT = 128;
 /** The ingress is not paused if this many bytes are uncommitted, because a larger batch would gain little. */
 const FULL_BATCH_LENGTH = 1024 ** 2;
 /**
@@ -30,14 +30,14 @@ export class GroupCommit {
    * The start of the current batch, as a position and an entry count. Both are reset when the commit position passes
    * this position.
    */
-  #startPosition = 0;
-  #startCount = 0;
+  #batchStartPosition = 0;
+  #batchStartEntryCount = 0;
 
   /** Whether the leader must postpone reading its ingress. */
   mustWait(nowNs: number, commitPosition: number, log: AppendedLog): boolean {
-    if (commitPosition > this.#startPosition || commitPosition >= log.endPosition) {
-      this.#startPosition = log.endPosition;
-      this.#startCount = log.entryCount;
+    if (commitPosition > this.#batchStartPosition || commitPosition >= log.endPosition) {
+      this.#batchStartPosition = log.endPosition;
+      this.#batchStartEntryCount = log.entryCount;
     }
     if (commitPosition >= this.#awaitedPosition || nowNs >= this.deadlineNs) {
       this.#awaitedPosition = 0;
@@ -55,9 +55,9 @@ export class GroupCommit {
    * everything from its ingress.
    */
   onIngressDrained(nowNs: number, commitPosition: number, { endPosition, entryCount }: AppendedLog): void {
-    if (entryCount - this.#startCount >= MIN_ENTRY_COUNT) {
-      this.#startPosition = endPosition;
-      this.#startCount = entryCount;
+    if (entryCount - this.#batchStartEntryCount >= MIN_BATCH_ENTRY_COUNT) {
+      this.#batchStartPosition = endPosition;
+      this.#batchStartEntryCount = entryCount;
       this.#awaitedPosition = endPosition - commitPosition < FULL_BATCH_LENGTH ? endPosition : 0;
       this.deadlineNs = nowNs + MAX_WAIT_NS;
     }

@@ -12,14 +12,14 @@
 const MIN_LAG_LENGTH = 4 * 1024 ** 2;
 /** The leader does not wait for a voter that has recorded nothing for this long. */
 const STALL_TIMEOUT_NS = 250_000_000;
-/** One wait of the leader lasts at most `MAX_WAIT_NS`. On average, it waits at most `WAIT_FRACTION` of the time. */
+/** One wait of the leader lasts at most `MAX_WAIT_NS`. On average, it waits at most `MAX_WAIT_FRACTION` of the time. */
 const MAX_WAIT_NS = 1_000_000_000;
-const WAIT_FRACTION = 0.25;
+const MAX_WAIT_FRACTION = 0.25;
 
 export class IngressThrottle {
-  #creditNs = MAX_WAIT_NS;
-  #lastNs = 0;
-  #position = -1;
+  #waitBudgetNs = MAX_WAIT_NS;
+  #lastCheckNs = 0;
+  #lastSlowestPosition = -1;
   #lastProgressNs = 0;
   #isWaiting = false;
   /** Whether a voter used up the waiting budget. The leader then stops waiting until that voter has caught up. */
@@ -32,18 +32,18 @@ export class IngressThrottle {
    * @param termLength the term length of the log. A follower can lag by about one and a half term lengths.
    */
   mustWait(nowNs: number, commitPosition: number, slowestPosition: number, termLength: number): boolean {
-    const elapsedNs = nowNs - this.#lastNs;
+    const elapsedNs = nowNs - this.#lastCheckNs;
     const isLagging = commitPosition - slowestPosition > Math.max(termLength / 2, MIN_LAG_LENGTH);
-    this.#lastNs = nowNs;
-    this.#creditNs = Math.min(
-      this.#creditNs + WAIT_FRACTION * elapsedNs - (this.#isWaiting ? elapsedNs : 0),
+    this.#lastCheckNs = nowNs;
+    this.#waitBudgetNs = Math.min(
+      this.#waitBudgetNs + MAX_WAIT_FRACTION * elapsedNs - (this.#isWaiting ? elapsedNs : 0),
       MAX_WAIT_NS,
     );
-    if (slowestPosition !== this.#position) {
-      this.#position = slowestPosition;
+    if (slowestPosition !== this.#lastSlowestPosition) {
+      this.#lastSlowestPosition = slowestPosition;
       this.#lastProgressNs = nowNs;
     }
-    this.#isDisabled = isLagging && (this.#isDisabled || this.#creditNs <= 0);
+    this.#isDisabled = isLagging && (this.#isDisabled || this.#waitBudgetNs <= 0);
     this.#isWaiting = isLagging && !this.#isDisabled && nowNs - this.#lastProgressNs < STALL_TIMEOUT_NS;
     return this.#isWaiting;
   }

@@ -26,11 +26,11 @@ import { isSecure, withSecurity } from '../../protocol/client-security.ts';
 import { decodeMemberRequest, type MemberReport } from '../../protocol/member-request.ts';
 import { routeRequest } from '../../protocol/route-request.ts';
 import { isSessionMessage, QUERY_MARK, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
-import { gatewayIdOf, isReaderId, isReaderInfo, mayContinue } from '../../state/session-owner.ts';
+import { gatewayIdOf, isReaderId, isReaderInfo, mayResumeSession } from '../../state/session-owner.ts';
 import { isForeignMessage } from '../base/consensus-module-extension.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
-import { CHANGE_MEMBERS, type IngressRequestName, mayRequest } from '../base/request-actions.ts';
-import { type ClientDependencies, peerLimits } from '../base/session-dependencies.ts';
+import { CHANGE_MEMBERS, type IngressRequestName, isRequestAuthorised } from '../base/request-actions.ts';
+import { type ClientDependencies, peerConnectionLimit } from '../base/session-dependencies.ts';
 import type { MemberChanges } from '../operating/member-changes.ts';
 import type { Admission } from './admission.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
@@ -44,7 +44,7 @@ import type { UnusedStreams } from './unused-streams.ts';
  * The total memory limit for message reassembly exceeds the per-peer limit by at least this much, because a peer may
  * exceed its own limit by one message of this size.
  */
-const MAX_BUFFER_BYTES = 32 * 1024 * 1024;
+const REASSEMBLY_HEADROOM_BYTES = 32 * 1024 * 1024;
 const READINESS_SUBJECT = 'ingress';
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
@@ -76,7 +76,10 @@ export class Ingress {
   open(isLeader: boolean): void {
     this.close();
     const { aeron, config, counters, onError } = this.#dependencies;
-    const allPeers = Math.max(aeron.platform.host.heapBytes / 4, LIMITS.INGRESS_ASSEMBLY.perPeer + MAX_BUFFER_BYTES);
+    const allPeers = Math.max(
+      aeron.platform.host.heapBytes / 4,
+      LIMITS.INGRESS_ASSEMBLY.perPeer + REASSEMBLY_HEADROOM_BYTES,
+    );
     for (const channel of ingressChannels(config, isLeader)) {
       const reader = new PeerReader(
         (buffer, offset, length, header) => this.#requests.onMessage(buffer, offset, length, header),
@@ -104,7 +107,7 @@ export class Ingress {
     for (let i = 0; i < this.#streams.length; i++) {
       const stream = this.#streams[i] as IngressStream;
       if (stream.subscription === undefined) {
-        this.#await(stream, nowNs);
+        this.#pollPendingSubscription(stream, nowNs);
         this.#job.poll();
       } else {
         count += stream.reader.poll(stream.subscription, ingressFragmentLimit, nowNs);
@@ -138,7 +141,7 @@ export class Ingress {
   }
 
   /** @cold */
-  #await(stream: IngressStream, nowNs: number): void {
+  #pollPendingSubscription(stream: IngressStream, nowNs: number): void {
     if (nowNs < stream.retryAtNs) {
       return;
     }
@@ -171,16 +174,16 @@ export class Ingress {
  */
 function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): readonly string[] {
   const uri = ChannelUri.parse(config.ingressChannel);
-  const isGroup = MULTICAST_ENDPOINT.test(uri.get('endpoint', ''));
+  const isMulticast = MULTICAST_ENDPOINT.test(uri.get('endpoint', ''));
   const channels: string[] = [];
-  if (isLeader || !isGroup) {
+  if (isLeader || !isMulticast) {
     if (uri.isUdp) {
       if (!uri.containsKey('endpoint')) {
         uri.put('endpoint', config.member.ingressEndpoint);
       }
       uri.put('rejoin', 'false');
       uri.put('reliable', 'true');
-      uri.put('peer-images', uri.get('peer-images', String(peerLimits(config))));
+      uri.put('peer-images', uri.get('peer-images', String(peerConnectionLimit(config))));
     }
     channels.push(uri.toString());
   }
@@ -215,9 +218,9 @@ export class ClientRequests {
   readonly #header = new SessionMessageHeaderFlyweight();
   readonly #trySnapshot: () => boolean;
   /** Whether the request that was routed last must be delivered again. */
-  #isDeferred = false;
+  #isLastRequestDeferred = false;
   /** Whether any message was deferred in the current pass over the ingress. */
-  #hasDeferred = false;
+  #hasDeferredInPass = false;
   /** Whether a throttled image may still have unread messages. */
   #hasBacklog = false;
 
@@ -258,14 +261,14 @@ export class ClientRequests {
       SessionCloseRequest: ({ leadershipTermId, clusterSessionId }, header) => {
         if (isReaderId(clusterSessionId)) {
           readers.onCloseRequest(clusterSessionId, header.context as Image);
-        } else if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+        } else if (this.#canUseSession(leadershipTermId, clusterSessionId, header)) {
           dependencies.state.sessions.close(clusterSessionId, 'CLIENT_ACTION');
         }
       },
       SessionKeepAlive: ({ leadershipTermId, clusterSessionId }, header) => {
         if (isReaderId(clusterSessionId)) {
           readers.onActivity(clusterSessionId, header.context as Image);
-        } else if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+        } else if (this.#canUseSession(leadershipTermId, clusterSessionId, header)) {
           dependencies.state.sessions.onActivity(clusterSessionId, nowMs());
         }
       },
@@ -273,12 +276,12 @@ export class ClientRequests {
         const connector = isReaderId(message.clusterSessionId) ? readers.connecting : connecting;
         connector.onChallengeResponse(message, message.toObject().encodedCredentials, imageIdOf(header));
         // The client of an open session also uses this message to present the session's secret to a new leader.
-        this.#tryBind(message.clusterSessionId, header.context as Image, message.correlationId);
+        this.#tryBindSession(message.clusterSessionId, header.context as Image, message.correlationId);
       },
       RelayRequest: (message, header) => {
-        if (this.#isOpen(message.leadershipTermId, message.clusterSessionId, header)) {
+        if (this.#canUseSession(message.leadershipTermId, message.clusterSessionId, header)) {
           dependencies.state.sessions.onActivity(message.clusterSessionId, nowMs());
-          this.#isDeferred = !relayed.onRequest(message.toObject(), header.context as Image);
+          this.#isLastRequestDeferred = !relayed.onRequest(message.toObject(), header.context as Image);
         }
       },
       AdminRequest: (message, header) => this.#onAdminRequest(message, header),
@@ -293,7 +296,7 @@ export class ClientRequests {
   /** Starts an ingress pass, and offers the gateways' queued messages. @returns how many were admitted. */
   beginPass(nowNs: number): number {
     this.#admission.beginPass(nowNs);
-    return this.#relayedClients.busyQueues.size > 0 ? this.#relayedClients.pollQueues() : 0;
+    return this.#relayedClients.nonEmptyQueues.size > 0 ? this.#relayedClients.pollQueues() : 0;
   }
 
   /** Ends an ingress pass. @returns whether a message is waiting, in which case the caller must keep polling. */
@@ -302,8 +305,8 @@ export class ClientRequests {
       this.#hasBacklog = this.#openClients.onIngressRead();
     }
     this.#admission.endPass(fragmentCount);
-    const isWaiting = this.#hasDeferred || this.#relayedClients.busyQueues.size > 0;
-    this.#hasDeferred = false;
+    const isWaiting = this.#hasDeferredInPass || this.#relayedClients.nonEmptyQueues.size > 0;
+    this.#hasDeferredInPass = false;
     return isWaiting;
   }
 
@@ -317,15 +320,15 @@ export class ClientRequests {
         ? extension.onIngressMessage(buffer, offset, length, header)
         : ControlledAction.CONTINUE;
     }
-    this.#isDeferred = false;
+    this.#isLastRequestDeferred = false;
     try {
       routeRequest(this.#router, buffer, offset, length, header);
     } catch (error) {
       // A bad request must not abort the duty cycle, or a client could keep the member from sending its heartbeats.
       this.#dependencies.warn((header.context as Image).identity, () => toError(error));
     }
-    this.#hasDeferred ||= this.#isDeferred;
-    return this.#isDeferred ? ControlledAction.ABORT : ControlledAction.CONTINUE;
+    this.#hasDeferredInPass ||= this.#isLastRequestDeferred;
+    return this.#isLastRequestDeferred ? ControlledAction.ABORT : ControlledAction.CONTINUE;
   }
 
   onIngressLost(imageId: number): void {
@@ -345,9 +348,9 @@ export class ClientRequests {
     if (relayQueue !== undefined && !state.sessions.isOpen(clusterSessionId)) {
       return ControlledAction.CONTINUE;
     }
-    if (!this.#isOpen(leadershipTermId, senderId, header)) {
+    if (!this.#canUseSession(leadershipTermId, senderId, header)) {
       const isConsumed = this.#readers.onSessionMessage(incoming, timestamp);
-      this.#hasDeferred ||= !isConsumed;
+      this.#hasDeferredInPass ||= !isConsumed;
       return isConsumed ? ControlledAction.CONTINUE : ControlledAction.ABORT;
     }
     if (!view.isAppending) {
@@ -368,7 +371,7 @@ export class ClientRequests {
       isConsumed = this.#admission.offerBatch(incoming, header);
     }
     if (!isConsumed) {
-      this.#hasDeferred = true;
+      this.#hasDeferredInPass = true;
       this.#hasBacklog = true;
       this.#openClients.onThrottled(image);
     }
@@ -384,7 +387,7 @@ export class ClientRequests {
     onError(new AeronError('REQUEST_REJECTED', text));
   }
 
-  #isOpen(leadershipTermId: number, clusterSessionId: number, header: Header): boolean {
+  #canUseSession(leadershipTermId: number, clusterSessionId: number, header: Header): boolean {
     const { platform, state, view } = this.#dependencies;
     if (view.role !== 'LEADER') {
       return false;
@@ -408,7 +411,7 @@ export class ClientRequests {
     const image = header.context as Image;
     if (
       this.#openClients.get(clusterSessionId)?.imageId === image.correlationId ||
-      this.#tryBind(clusterSessionId, image)
+      this.#tryBindSession(clusterSessionId, image)
     ) {
       return true;
     }
@@ -419,10 +422,14 @@ export class ClientRequests {
   }
 
   /** Binds a session that an earlier leader opened to this ingress image, if the sender may resume the session. */
-  #tryBind(clusterSessionId: number, image: Image, presentedSecret?: number | bigint): boolean {
+  #tryBindSession(clusterSessionId: number, image: Image, presentedSecret?: number | bigint): boolean {
     const session = this.#dependencies.state.sessions.get(clusterSessionId);
     const isUnbound = session !== undefined && this.#openClients.get(clusterSessionId)?.imageId === undefined;
-    if (!isUnbound || gatewayIdOf(session) !== undefined || !mayContinue(session, image.identity, presentedSecret)) {
+    if (
+      !isUnbound ||
+      gatewayIdOf(session) !== undefined ||
+      !mayResumeSession(session, image.identity, presentedSecret)
+    ) {
       return false;
     }
     this.#openClients.bind(clusterSessionId, image.correlationId);
@@ -432,7 +439,7 @@ export class ClientRequests {
   #onAdminRequest(message: AdminRequestFlyweight, header: Header): void {
     const { leadershipTermId, clusterSessionId, correlationId, requestType } = message;
     const client = this.#openClients.get(clusterSessionId);
-    if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+    if (client === undefined || !this.#canUseSession(leadershipTermId, clusterSessionId, header)) {
       return;
     }
     const [responseCode, text] = this.#respondToAdminRequest(requestType, client.principal, header);
@@ -452,7 +459,7 @@ export class ClientRequests {
   #onMemberRequest(message: MemberRequestFields, header: Header, changes: MemberChanges): void {
     const { leadershipTermId, clusterSessionId, correlationId } = message;
     const client = this.#openClients.get(clusterSessionId);
-    if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+    if (client === undefined || !this.#canUseSession(leadershipTermId, clusterSessionId, header)) {
       return;
     }
     const request = decodeMemberRequest(message);
@@ -502,7 +509,7 @@ export class ClientRequests {
     if (principal === undefined && authorisationService !== ALLOW_ALL) {
       return 'The leader loaded this session from a snapshot, which does not store the authenticated principal. Reconnect the client';
     }
-    return mayRequest(authorisationService, request, principal ?? NO_PRINCIPAL)
+    return isRequestAuthorised(authorisationService, request, principal ?? NO_PRINCIPAL)
       ? undefined
       : `Execution of the ${name} request was not authorised`;
   }

@@ -23,12 +23,12 @@ import {
 } from '../../state/session-owner.ts';
 import type { SessionRecord } from '../../state/session-table.ts';
 import { logEvent, logSessionState } from '../base/member-events.ts';
-import { clusterInfo, type HostDependencies, sessionEvent } from '../base/session-dependencies.ts';
+import { clusterInfo, type SessionHostDependencies, sessionEvent } from '../base/session-dependencies.ts';
 import type { ConnectingClient, ConnectRequest } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
 
 /** How long the leader keeps trying to tell a client that its session was closed. */
-const CLOSE_NOTICE_MS = 5_000;
+const CLOSE_NOTICE_TIMEOUT_MS = 5_000;
 const IPC_CHANNEL = 'aeron:ipc';
 const KEY_LENGTH = 12;
 const SESSION_ID_OFFSET = 4;
@@ -43,7 +43,7 @@ const ALREADY_RESPONDED = {
  * Roughly how long a stream takes to detect a dead sender. A client whose event loop is blocked gets extra time only if
  * the session timeout is at least this long, because otherwise that client can't be distinguished from a dead one.
  */
-const STREAM_TIMEOUT_NS = 10e9;
+const DEAD_SENDER_DETECTION_NS = 10e9;
 
 /** Limits the memory for the responses to clients that send requests but never read. */
 const MAX_UNSENT_RESPONSES = 1024;
@@ -79,7 +79,7 @@ interface Backlog {
 }
 
 /** Manages the relayed sessions, which have no separate streams. */
-export interface SessionWatcher {
+export interface RelayedSessionManager {
   isKeptAlive(clusterSessionId: number): boolean;
   onClosed(session: SessionRecord): void;
 }
@@ -90,12 +90,12 @@ export interface IngressImages {
 }
 
 export class OpenClients {
-  readonly #dependencies: HostDependencies;
+  readonly #dependencies: SessionHostDependencies;
   readonly #clients = new Map<number, OpenClient>();
   /** Clients with an unsent session event. */
   readonly #pendingEvents = new Map<number, OpenClient>();
   /** Clients whose publication or counter the media driver has not added yet. */
-  readonly #pendingLinks = new Map<number, OpenClient>();
+  readonly #pendingRegistrations = new Map<number, OpenClient>();
   #closeNotices: CloseNotice[] = [];
   readonly #unsentResponses: AdminResponseFields[] = [];
   /** The ingress images in which a message was throttled since the last poll. */
@@ -109,7 +109,7 @@ export class OpenClients {
   readonly #backlogs = new Map<Image, Backlog>();
   #firstTermId: number | undefined;
 
-  constructor(dependencies: HostDependencies) {
+  constructor(dependencies: SessionHostDependencies) {
     this.#dependencies = dependencies;
   }
 
@@ -118,7 +118,7 @@ export class OpenClients {
     return (
       this.#pendingEvents.size === 0 &&
       this.#closeNotices.length === 0 &&
-      this.#pendingLinks.size <= MAX_CONCURRENT_EGRESS_ADDS
+      this.#pendingRegistrations.size <= MAX_CONCURRENT_EGRESS_ADDS
     );
   }
 
@@ -182,7 +182,7 @@ export class OpenClients {
         this.#add(clusterSessionId, client);
       }
     }
-    this.#link(nowMs * NS_PER_MS);
+    this.#pollRegistrations(nowMs * NS_PER_MS);
   }
 
   /** Binds the session to the image on which the client sent its message. The session closes when that image closes. */
@@ -226,7 +226,7 @@ export class OpenClients {
 
   /** Resends the close notice to a client that still uses a closed session. */
   onClosedSessionUsed(clusterSessionId: number, sender: Identity, nowMs: number): void {
-    const session = this.#dependencies.state.sessions.former(clusterSessionId);
+    const session = this.#dependencies.state.sessions.findRecentlyClosed(clusterSessionId);
     const hasNotice = (): boolean =>
       this.#closeNotices.some((notice) => notice.session.clusterSessionId === clusterSessionId);
     // The notice counts towards the limits of the session's owner, so only the owner may trigger the notice.
@@ -236,7 +236,7 @@ export class OpenClients {
         session,
         stream,
         detail: 'the session is already closed',
-        untilMs: nowMs + CLOSE_NOTICE_MS,
+        untilMs: nowMs + CLOSE_NOTICE_TIMEOUT_MS,
       });
     }
   }
@@ -258,22 +258,23 @@ export class OpenClients {
    *
    * @param ingress the ingress images. If they are given, a client whose event loop is blocked keeps its session for
    * longer.
-   * @param watcher manages relayed sessions. It is needed only if gateways relay sessions.
+   * @param relayManager manages relayed sessions. It is needed only if gateways relay sessions.
    * @returns the work count.
    */
-  poll(nowNs: number, ingress?: IngressImages, watcher?: SessionWatcher): number {
+  poll(nowNs: number, ingress?: IngressImages, relayManager?: RelayedSessionManager): number {
     const nowMs = nowNs / NS_PER_MS;
-    this.#link(nowNs);
-    this.#exemptThrottled(nowMs);
+    this.#pollRegistrations(nowNs);
+    this.#keepThrottledSessionsAlive(nowMs);
     this.sendPendingEvents();
     for (const response of this.#unsentResponses.splice(0)) {
       this.sendAdminResponse(response);
     }
     let workCount = 0;
-    const isExempt = (session: SessionRecord, lastContactAgeMs: number): boolean =>
-      this.#keepAlive(session, lastContactAgeMs, watcher) || this.#isBlocked(session, lastContactAgeMs, ingress);
-    for (const session of this.#dependencies.state.sessions.closing(nowMs, isExempt)) {
-      workCount += this.#close(session, nowMs, watcher) ? 1 : 0;
+    const isExemptFromTimeout = (session: SessionRecord, lastContactAgeMs: number): boolean =>
+      this.#keepAliveIfRelayed(session, lastContactAgeMs, relayManager) ||
+      this.#isEventLoopBlocked(session, lastContactAgeMs, ingress);
+    for (const session of this.#dependencies.state.sessions.closing(nowMs, isExemptFromTimeout)) {
+      workCount += this.#close(session, nowMs, relayManager) ? 1 : 0;
     }
     this.#sendCloseNotices(nowNs);
     return workCount;
@@ -302,7 +303,7 @@ export class OpenClients {
     }
     this.#clients.clear();
     this.#pendingEvents.clear();
-    this.#pendingLinks.clear();
+    this.#pendingRegistrations.clear();
     this.#throttledImages.clear();
     this.#backlogs.clear();
     for (const { stream } of this.#closeNotices.splice(0)) {
@@ -311,9 +312,13 @@ export class OpenClients {
   }
 
   /** Counts an inactive session as active if its gateway keeps it alive. @returns whether it did so. */
-  #keepAlive(session: SessionRecord, lastContactAgeMs: number, watcher: SessionWatcher | undefined): boolean {
+  #keepAliveIfRelayed(
+    session: SessionRecord,
+    lastContactAgeMs: number,
+    relayManager: RelayedSessionManager | undefined,
+  ): boolean {
     const { clusterSessionId, lastActivityMs } = session;
-    if (watcher?.isKeptAlive(clusterSessionId)) {
+    if (relayManager?.isKeptAlive(clusterSessionId)) {
       this.#dependencies.state.sessions.onActivity(clusterSessionId, lastActivityMs + lastContactAgeMs);
       return true;
     }
@@ -324,15 +329,17 @@ export class OpenClients {
    * Whether an inactive client is alive, but has blocked its event loop. Its keep-alives stop then, but its media
    * driver still sends the heartbeats of its stream.
    */
-  #isBlocked(
+  #isEventLoopBlocked(
     { clusterSessionId, correlationId }: SessionRecord,
     lastContactAgeMs: number,
     ingress?: IngressImages,
   ): boolean {
     const { sessionTimeoutNs, sessionBlockedTimeoutNs } = this.#dependencies.config;
     const imageId = this.#clients.get(clusterSessionId)?.imageId;
-    const mayWait = sessionTimeoutNs >= STREAM_TIMEOUT_NS && lastContactAgeMs * NS_PER_MS <= sessionBlockedTimeoutNs;
-    const image = mayWait && mayBlock(correlationId) && imageId !== undefined ? ingress?.imageOf(imageId) : undefined;
+    const canExtendTimeout =
+      sessionTimeoutNs >= DEAD_SENDER_DETECTION_NS && lastContactAgeMs * NS_PER_MS <= sessionBlockedTimeoutNs;
+    const image =
+      canExtendTimeout && mayBlock(correlationId) && imageId !== undefined ? ingress?.imageOf(imageId) : undefined;
     return image !== undefined && (image.activeTransportCount > 0 || image.sourceIdentity === IPC_CHANNEL);
   }
 
@@ -341,7 +348,7 @@ export class OpenClients {
    * message. This also covers sessions that are not bound to an image yet, if they may be using a throttled one. But if
    * the sender of an image has died, its sessions are closed, because no client waits for the responses.
    */
-  #exemptThrottled(nowMs: number): void {
+  #keepThrottledSessionsAlive(nowMs: number): void {
     if (this.#throttledImages.size === 0) {
       return;
     }
@@ -383,9 +390,9 @@ export class OpenClients {
    * Gets the publications and counters of the sessions from the media driver. A session does not time out until its
    * publication exists, because until then its client can't discover this leader.
    */
-  #link(nowNs: number): void {
+  #pollRegistrations(nowNs: number): void {
     let addingCount = 0;
-    for (const [clusterSessionId, { counter, stream }] of this.#pendingLinks) {
+    for (const [clusterSessionId, { counter, stream }] of this.#pendingRegistrations) {
       if (stream.publicationId === undefined) {
         this.#dependencies.state.sessions.onActivity(clusterSessionId, nowNs / NS_PER_MS);
       }
@@ -393,7 +400,7 @@ export class OpenClients {
         counter.start();
         stream.poll(nowNs);
         if (counter.link(stream.publicationId) || stream.hasFailed) {
-          this.#pendingLinks.delete(clusterSessionId);
+          this.#pendingRegistrations.delete(clusterSessionId);
         } else {
           addingCount++;
         }
@@ -402,7 +409,7 @@ export class OpenClients {
   }
 
   #add(clusterSessionId: number, client: OpenClient): void {
-    this.#pendingLinks.set(clusterSessionId, client);
+    this.#pendingRegistrations.set(clusterSessionId, client);
     this.#clients.set(clusterSessionId, client);
     if (client.pendingEvent !== undefined) {
       this.#pendingEvents.set(clusterSessionId, client);
@@ -445,7 +452,7 @@ export class OpenClients {
     );
   }
 
-  #close(session: SessionRecord, nowMs: number, watcher: SessionWatcher | undefined): boolean {
+  #close(session: SessionRecord, nowMs: number, relayManager: RelayedSessionManager | undefined): boolean {
     const { clusterClock, counters, publisher, state, view } = this.#dependencies;
     const { clusterSessionId, closeReason = 'TIMEOUT' } = session;
     const entry = { leadershipTermId: view.leadershipTermId, timestamp: clusterClock.time() };
@@ -460,13 +467,13 @@ export class OpenClients {
     logEvent(this.#dependencies, 'APPEND_SESSION_CLOSE', { ...entry, sessionId: clusterSessionId, closeReason });
     logSessionState(this.#dependencies, clusterSessionId, ['OPEN', 'CLOSED'], closeReason);
     state.sessions.onClosed(clusterSessionId, position);
-    watcher?.onClosed(session);
+    relayManager?.onClosed(session);
     if (closeReason === 'TIMEOUT') {
       counters.clientTimeouts.increment();
     }
     const client = this.#clients.get(clusterSessionId);
     this.#clients.delete(clusterSessionId);
-    this.#pendingLinks.delete(clusterSessionId);
+    this.#pendingRegistrations.delete(clusterSessionId);
     client?.counter.close();
     // A cluster that was restored to new addresses sends no close notice for a restored session. The client may still
     // have that session with the original cluster.
@@ -477,7 +484,7 @@ export class OpenClients {
         session,
         stream: client.stream,
         detail: closeReason,
-        untilMs: nowMs + CLOSE_NOTICE_MS,
+        untilMs: nowMs + CLOSE_NOTICE_TIMEOUT_MS,
       });
     } else {
       client?.stream.close();

@@ -48,13 +48,13 @@ export interface DiversionListener {
 
 export class Queries {
   /** The id of the last query that was given to the services. */
-  releasedId = 0;
+  lastReleasedQueryId = 0;
   /** How many client queries have been queued. */
   count = 0;
   readonly rules: ReadRules<WaitingQuery>;
   readonly #dependencies: SessionDependencies;
   readonly #links: QueryLinks;
-  #lastId = 0;
+  #lastQueryId = 0;
 
   constructor(dependencies: SessionDependencies, settings: ConsensusSettings, links: QueryLinks) {
     this.#dependencies = dependencies;
@@ -73,7 +73,7 @@ export class Queries {
   }
 
   takeId(): number {
-    return ++this.#lastId;
+    return ++this.#lastQueryId;
   }
 
   /** Whether a query with this many bytes can bypass the log. Otherwise it is appended like any message. */
@@ -124,14 +124,14 @@ export class Queries {
 
   /** This is a separate method so that `poll` allocates no closure while the member is idle. */
   #pollWaiting(nowNs: number, listener: DiversionListener): number {
-    return this.rules.poll(nowNs / NS_PER_MS, this.#release, (query) => this.#divert(query, listener));
+    return this.rules.poll(nowNs / NS_PER_MS, this.#release, (query) => this.#divertToLog(query, listener));
   }
 
   readonly #release = (query: WaitingQuery): boolean => {
     if (!('request' in query)) {
       const { serviceLink } = this.#links;
       const isSent = query.purpose === 'query' ? serviceLink.sendQuery(query) : serviceLink.sendValidation(query);
-      this.releasedId = isSent ? query.queryId : this.releasedId;
+      this.lastReleasedQueryId = isSent ? query.queryId : this.lastReleasedQueryId;
       return isSent;
     }
     const { request, logPosition } = query;
@@ -145,7 +145,7 @@ export class Queries {
    * heartbeats. Queries go through the log instead. Validations proceed without a quorum, which is safe because a
    * client does not treat a failed validation as final if it also sent the request to another leader.
    */
-  #divert(query: WaitingQuery, listener: DiversionListener): boolean {
+  #divertToLog(query: WaitingQuery, listener: DiversionListener): boolean {
     const { clusterClock, publisher, state, view } = this.#dependencies;
     if (!this.#links.hasJavaPeer()) {
       return false;
@@ -164,7 +164,7 @@ export class Queries {
       !state.sessions.isOpen(clusterSessionId) ||
       (view.isAppending && publisher.appendMessage(ids, new AtomicBuffer(payload), 0, payload.length) !== undefined);
     if (isConsumed) {
-      this.releasedId = queryId;
+      this.lastReleasedQueryId = queryId;
       listener.onDiverted(queryId);
     }
     return isConsumed;

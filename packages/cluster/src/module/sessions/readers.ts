@@ -13,7 +13,7 @@ import { QUERY_MARK } from '../../protocol/session-header.ts';
 import { firstReaderId, isReaderId } from '../../state/session-owner.ts';
 import { SessionTable } from '../../state/session-table.ts';
 import type { ServiceLink } from '../base/service-link.ts';
-import type { ClientDependencies, HostDependencies } from '../base/session-dependencies.ts';
+import type { ClientDependencies, SessionHostDependencies } from '../base/session-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import type { Admission } from './admission.ts';
 import { ConnectingClients } from './connecting-clients.ts';
@@ -21,7 +21,7 @@ import type { IngressMessage } from './ingress-message.ts';
 import { OpenClients } from './open-clients.ts';
 
 /** The maximum number of pending read position requests. One is sent per heartbeat interval. */
-const MAX_OPEN_ROUNDS = 64;
+const MAX_PENDING_READ_REQUESTS = 64;
 
 export interface ReaderLinks {
   readonly links: MemberLinks;
@@ -41,15 +41,15 @@ export class Readers {
   readonly #sessions: SessionTable;
   readonly #rejectedImages = new WeakSet<Image>();
   /** When each recent request for a read position was sent, by its round number. */
-  readonly #sentAtMs = new Map<number, number>();
+  readonly #sentAtMsByRound = new Map<number, number>();
   /** The last request's round number. Its start is random, so late responses to an earlier process don't match. */
   #round = 0;
-  #requestAtNs = Number.NEGATIVE_INFINITY;
+  #nextRequestNs = Number.NEGATIVE_INFINITY;
   /**
    * The first read position that a leader reported. It covers everything that readers may have seen before this member
    * restarted. Sessions open only once this member has committed that position, so that no reader sees an older state.
    */
-  #firstPosition = Number.POSITIVE_INFINITY;
+  #firstReadPosition = Number.POSITIVE_INFINITY;
 
   constructor(dependencies: ClientDependencies, links: ReaderLinks) {
     const { maxConcurrentSessions, sessionTimeoutNs } = dependencies.config;
@@ -63,7 +63,7 @@ export class Readers {
 
   /** Starts serving readers if this member is a standby. Call it after each election, as roles change only then. */
   onElectionCompleted(): void {
-    if (!this.isServing && this.#mayServe) {
+    if (!this.isServing && this.#canServeReaders) {
       const { host } = this.#dependencies.platform;
       this.#sessions.load({ nextSessionId: firstReaderId(host), sessions: [] }, 0);
       this.#round = firstReaderId(host);
@@ -74,7 +74,7 @@ export class Readers {
 
   /** Must be called every few milliseconds, while the member serves readers or is busy with them. */
   poll(nowNs: number): void {
-    if (this.isServing && !this.#mayServe) {
+    if (this.isServing && !this.#canServeReaders) {
       this.isServing = false;
       this.connecting.clear();
       for (const { clusterSessionId } of this.#sessions) {
@@ -93,9 +93,9 @@ export class Readers {
    * back pressure is safe, because the services then only overestimate their staleness.
    */
   onReadPosition({ round, logPosition }: ReadPosition): void {
-    const timeMs = this.#sentAtMs.get(round);
+    const timeMs = this.#sentAtMsByRound.get(round);
     if (timeMs !== undefined && this.#links.serviceLink.send('StandbyMark', { logPosition, timeMs })) {
-      this.#firstPosition = Math.min(this.#firstPosition, logPosition);
+      this.#firstReadPosition = Math.min(this.#firstReadPosition, logPosition);
     }
   }
 
@@ -137,11 +137,11 @@ export class Readers {
       this.#rejectIfUnknown(clusterSessionId, image);
       return false;
     }
-    const isOwn = this.open.get(clusterSessionId)?.imageId === image.correlationId;
-    if (isOwn) {
+    const isSessionImage = this.open.get(clusterSessionId)?.imageId === image.correlationId;
+    if (isSessionImage) {
       this.#sessions.onActivity(clusterSessionId, nowMs);
     }
-    return isOwn;
+    return isSessionImage;
   }
 
   onCloseRequest(clusterSessionId: number, image: Image): void {
@@ -156,7 +156,7 @@ export class Readers {
     this.open.clear();
   }
 
-  get #mayServe(): boolean {
+  get #canServeReaders(): boolean {
     const { membership } = this.#dependencies;
     return (
       membership.configuration.members.some(({ id, role }) => id === membership.memberId && role === 'standby') &&
@@ -172,8 +172,9 @@ export class Readers {
    * ordinary client.
    */
   #rejectIfUnknown(clusterSessionId: number, image: Image): void {
-    const isUnknown = (this.#sessions.get(clusterSessionId) ?? this.#sessions.former(clusterSessionId)) === undefined;
-    if (this.#mayServe && isReaderId(clusterSessionId) && isUnknown && !this.#rejectedImages.has(image)) {
+    const isUnknown =
+      (this.#sessions.get(clusterSessionId) ?? this.#sessions.findRecentlyClosed(clusterSessionId)) === undefined;
+    if (this.#canServeReaders && isReaderId(clusterSessionId) && isUnknown && !this.#rejectedImages.has(image)) {
       const reason = `unknown reader session, the client must reconnect: clusterSessionId=${clusterSessionId}`;
       this.#rejectedImages.add(image);
       image.reject(reason).catch((error) => this.#dependencies.warn(image.identity, () => toError(error)));
@@ -184,20 +185,22 @@ export class Readers {
   #requestReadPosition(nowNs: number): void {
     const { config, platform, membership, view } = this.#dependencies;
     const { leaderMemberId, leadershipTermId } = view;
-    if (this.isServing && nowNs >= this.#requestAtNs && leaderMemberId >= 0) {
+    if (this.isServing && nowNs >= this.#nextRequestNs && leaderMemberId >= 0) {
       const round = ++this.#round;
-      this.#requestAtNs = nowNs + config.leaderHeartbeatIntervalNs;
+      this.#nextRequestNs = nowNs + config.leaderHeartbeatIntervalNs;
       // Use `elapsedNs`, because staleness must include pauses of this process, which `nowNs` excludes.
-      this.#sentAtMs.set(round, Math.floor(elapsedNs(platform.clock) / NS_PER_MS)).delete(round - MAX_OPEN_ROUNDS);
+      this.#sentAtMsByRound
+        .set(round, Math.floor(elapsedNs(platform.clock) / NS_PER_MS))
+        .delete(round - MAX_PENDING_READ_REQUESTS);
       const { memberId } = membership;
       this.#links.links.send(leaderMemberId, { type: 'ReadPositionRequest', leadershipTermId, round, memberId });
     }
   }
 
-  #hostDependencies(): HostDependencies {
+  #hostDependencies(): SessionHostDependencies {
     const { membership, view } = this.#dependencies;
     const { serviceLink } = this.#links;
-    const mayOpen = (): boolean => this.#firstPosition <= view.commitPosition;
+    const canOpenSessions = (): boolean => this.#firstReadPosition <= view.commitPosition;
     return {
       ...this.#dependencies,
       isForReaders: true,
@@ -210,7 +213,7 @@ export class Readers {
           return view.leadershipTermId;
         },
         get isAppending() {
-          return mayOpen();
+          return canOpenSessions();
         },
       },
       // Session events bypass the log and go to the services. Position 0 makes them count as committed at once.

@@ -21,20 +21,20 @@ import type { SessionRecord } from '../../state/session-table.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { Admission } from './admission.ts';
 import type { IngressMessage } from './ingress-message.ts';
-import type { OpenClients, SessionWatcher } from './open-clients.ts';
+import type { OpenClients, RelayedSessionManager } from './open-clients.ts';
 
 /** The number of relayed sessions is limited, because every snapshot contains them all. */
 const MAX_SESSION_COUNT = 50_000;
 const MAX_CALLER_SESSION_COUNT = 20_000;
 /** The heap memory that a queued message uses in addition to its payload. */
-const WAITING_OVERHEAD_LENGTH = 1024;
+const QUEUED_OVERHEAD_BYTES = 1024;
 /** The gateway throttles a caller whose queued bytes exceed the high water mark, and resumes it at the low one. */
 const HIGH_WATER_BYTES = 1024 ** 2;
 const LOW_WATER_BYTES = 512 * 1024;
 /** A session is closed if its caller's queued bytes exceed this, because the gateway failed to throttle it in time. */
-const MAX_CALLER_LENGTH = 32 * 1024 ** 2;
+const MAX_CALLER_QUEUED_BYTES = 32 * 1024 ** 2;
 /** The limit on the total size of all queued messages. Beyond it, messages stay in their gateway's stream. */
-const MAX_WAITING_LENGTH = 128 * 1024 ** 2;
+const MAX_TOTAL_QUEUED_BYTES = 128 * 1024 ** 2;
 
 interface Gateway {
   readonly clusterSessionId: number;
@@ -42,7 +42,7 @@ interface Gateway {
   /** The ids of the gateway's relayed sessions by connection id, including sessions from earlier terms. */
   readonly sessionIds: Map<number, number>;
   readonly callers: Map<string, CallerQueue>;
-  readonly unsent: RelayEventFields[];
+  readonly unsentEvents: RelayEventFields[];
 }
 
 /** The memory used by one caller's queued messages at one gateway, and whether the caller is throttled. */
@@ -60,16 +60,16 @@ export interface RelayQueue {
   readonly waiting: { readonly incoming: IngressMessage; readonly isQuery: boolean }[];
 }
 
-export class RelayedClients implements SessionWatcher {
+export class RelayedClients implements RelayedSessionManager {
   /** The queues by session id: one per session that a gateway requested in this term, and one per gateway. */
   readonly relayQueues = new Map<number, RelayQueue>();
-  readonly busyQueues = new Set<RelayQueue>();
+  readonly nonEmptyQueues = new Set<RelayQueue>();
   readonly #dependencies: SessionDependencies;
   readonly #openClients: OpenClients;
   readonly #admission: Admission;
   readonly #gateways = new Map<number, Gateway>();
-  readonly #queueCounts = new Map<string, number>();
-  #waitingLength = 0;
+  readonly #sessionCountsByCaller = new Map<string, number>();
+  #totalQueuedBytes = 0;
 
   constructor(dependencies: SessionDependencies, open: OpenClients, admission: Admission) {
     this.#dependencies = dependencies;
@@ -96,13 +96,13 @@ export class RelayedClients implements SessionWatcher {
       return true;
     }
     const caller = Buffer.from(request.caller).toString();
-    const isKnown = sessions.isOpen(knownId);
-    const rejection = this.#nameRejection(caller) ?? (isKnown ? undefined : this.#limitRejection(caller));
+    const isAlreadyOpen = sessions.isOpen(knownId);
+    const rejection = this.#nameRejection(caller) ?? (isAlreadyOpen ? undefined : this.#limitRejection(caller));
     if (rejection !== undefined) {
       this.#send(gateway, { ...rejection, connectionId });
       return true;
     }
-    const relayedSessionId = isKnown ? knownId : this.#append(gateway, connectionId, caller);
+    const relayedSessionId = isAlreadyOpen ? knownId : this.#appendSessionOpen(gateway, connectionId, caller);
     if (relayedSessionId === undefined) {
       return false;
     }
@@ -118,13 +118,13 @@ export class RelayedClients implements SessionWatcher {
     if (relayQueue.waiting.length === 0 && this.#offer(incoming, isQuery)) {
       return true;
     }
-    if (this.#waitingLength > MAX_WAITING_LENGTH) {
+    if (this.#totalQueuedBytes > MAX_TOTAL_QUEUED_BYTES) {
       return false;
     }
     const buffer = new AtomicBuffer(cloneMessage(incoming.buffer.bytes, incoming.offset, incoming.length));
     relayQueue.waiting.push({ incoming: { ...incoming, buffer, offset: 0 }, isQuery });
-    this.busyQueues.add(relayQueue);
-    if (this.#addBytes(relayQueue, WAITING_OVERHEAD_LENGTH + incoming.length) > MAX_CALLER_LENGTH) {
+    this.nonEmptyQueues.add(relayQueue);
+    if (this.#adjustQueuedBytes(relayQueue, QUEUED_OVERHEAD_BYTES + incoming.length) > MAX_CALLER_QUEUED_BYTES) {
       this.#dependencies.state.sessions.close(incoming.clusterSessionId, 'SERVICE_ACTION');
     }
     return true;
@@ -133,7 +133,7 @@ export class RelayedClients implements SessionWatcher {
   /** Offers the waiting messages. Call it in each pass over the ingress. @returns how many were admitted. */
   pollQueues(): number {
     let admittedCount = 0;
-    for (const relayQueue of this.#dependencies.view.isAppending ? this.busyQueues : []) {
+    for (const relayQueue of this.#dependencies.view.isAppending ? this.nonEmptyQueues : []) {
       const throttledIndex = relayQueue.waiting.findIndex(({ incoming, isQuery }) => !this.#offer(incoming, isQuery));
       const count = throttledIndex < 0 ? relayQueue.waiting.length : throttledIndex;
       if (count > 0) {
@@ -145,7 +145,7 @@ export class RelayedClients implements SessionWatcher {
   }
 
   /** Retries the events for gateways that could not be sent earlier because of back pressure. */
-  sendUnsent(): void {
+  retryUnsentEvents(): void {
     for (const gateway of this.#gateways.values()) {
       this.#flush(gateway);
     }
@@ -184,15 +184,15 @@ export class RelayedClients implements SessionWatcher {
   /** Drops all queues at the end of a term. The clients resend their pending messages to the next leader. */
   clear(): void {
     this.relayQueues.clear();
-    this.busyQueues.clear();
+    this.nonEmptyQueues.clear();
     this.#gateways.clear();
-    this.#queueCounts.clear();
-    this.#waitingLength = 0;
+    this.#sessionCountsByCaller.clear();
+    this.#totalQueuedBytes = 0;
   }
 
   #tryAddGateway({ clusterSessionId, connectionId }: RelayRequestFields, image: Image): Gateway | undefined {
     const { sessions } = this.#dependencies.state;
-    const gateway: Gateway = { clusterSessionId, image, sessionIds: new Map(), callers: new Map(), unsent: [] };
+    const gateway: Gateway = { clusterSessionId, image, sessionIds: new Map(), callers: new Map(), unsentEvents: [] };
     const isMember = this.#isMember(clusterSessionId, image.identity);
     if (isMember === undefined) {
       sessions.close(clusterSessionId, 'TIMEOUT'); // the gateway reconnects, and this leader then authenticates it
@@ -220,21 +220,21 @@ export class RelayedClients implements SessionWatcher {
       return role === 'member';
     }
     if (this.#dependencies.authenticator === ALLOW_ALL_AUTHENTICATOR) {
-      return this.#isOpenToAll;
+      return this.#isUnauthenticatedCluster;
     }
     const principal = this.#openClients.get(clusterSessionId)?.principal;
     return principal && Buffer.from(principal).toString() === MEMBER_PRINCIPAL;
   }
 
   /** Whether every peer counts as a member, because the cluster has neither security keys nor an authenticator. */
-  get #isOpenToAll(): boolean {
+  get #isUnauthenticatedCluster(): boolean {
     const { aeron, authenticator } = this.#dependencies;
     return authenticator === ALLOW_ALL_AUTHENTICATOR && !isSecure(aeron);
   }
 
   #nameRejection(caller: string): RelayNotice | undefined {
     const isClient = isValidName(caller) && caller !== MEMBER_PRINCIPAL && !caller.startsWith('hex:');
-    if (caller === '' ? this.#isOpenToAll : isClient) {
+    if (caller === '' ? this.#isUnauthenticatedCluster : isClient) {
       return undefined;
     }
     const text = `a gateway cannot act on behalf of this caller: caller=${JSON.stringify(caller.slice(0, 255))}`;
@@ -243,16 +243,16 @@ export class RelayedClients implements SessionWatcher {
 
   #limitRejection(caller: string): RelayNotice | undefined {
     const { relayedCount } = this.#dependencies.state.sessions;
-    const ownCount = this.#queueCounts.get(caller) ?? 0;
-    if (relayedCount < MAX_SESSION_COUNT && ownCount < MAX_CALLER_SESSION_COUNT) {
+    const callerSessionCount = this.#sessionCountsByCaller.get(caller) ?? 0;
+    if (relayedCount < MAX_SESSION_COUNT && callerSessionCount < MAX_CALLER_SESSION_COUNT) {
       return undefined;
     }
-    const details = `caller=${caller} own=${ownCount}/${MAX_CALLER_SESSION_COUNT} all=${relayedCount}/${MAX_SESSION_COUNT}`;
+    const details = `caller=${caller} own=${callerSessionCount}/${MAX_CALLER_SESSION_COUNT} all=${relayedCount}/${MAX_SESSION_COUNT}`;
     return { code: RelayCode.FULL, text: `the cluster accepts no more connections through gateways: ${details}` };
   }
 
   /** Opens a relayed session in the log. @returns its id, or undefined on back pressure. */
-  #append(gateway: Gateway, connectionId: number, caller: string): number | undefined {
+  #appendSessionOpen(gateway: Gateway, connectionId: number, caller: string): number | undefined {
     const { clusterClock, platform, publisher, state, view } = this.#dependencies;
     if (!view.isAppending) {
       return undefined;
@@ -278,7 +278,7 @@ export class RelayedClients implements SessionWatcher {
     if (!this.relayQueues.has(clusterSessionId)) {
       const identity = relayedOwnerOf(caller) ?? gateway.image.identity;
       this.relayQueues.set(clusterSessionId, { gateway, caller, identity, waiting: [] });
-      this.#queueCounts.set(caller, (this.#queueCounts.get(caller) ?? 0) + 1);
+      this.#sessionCountsByCaller.set(caller, (this.#sessionCountsByCaller.get(caller) ?? 0) + 1);
     }
   }
 
@@ -289,11 +289,11 @@ export class RelayedClients implements SessionWatcher {
     }
     this.relayQueues.delete(clusterSessionId);
     this.#dequeue(relayQueue, relayQueue.waiting.length);
-    const count = (this.#queueCounts.get(relayQueue.caller) ?? 0) - 1;
+    const count = (this.#sessionCountsByCaller.get(relayQueue.caller) ?? 0) - 1;
     if (count > 0) {
-      this.#queueCounts.set(relayQueue.caller, count);
+      this.#sessionCountsByCaller.set(relayQueue.caller, count);
     } else {
-      this.#queueCounts.delete(relayQueue.caller);
+      this.#sessionCountsByCaller.delete(relayQueue.caller);
     }
   }
 
@@ -304,22 +304,22 @@ export class RelayedClients implements SessionWatcher {
   /** Removes the first `count` messages of a queue. */
   #dequeue(relayQueue: RelayQueue, count: number): void {
     const removed = relayQueue.waiting.splice(0, count);
-    this.#addBytes(
+    this.#adjustQueuedBytes(
       relayQueue,
-      -removed.reduce((sum, { incoming }) => sum + WAITING_OVERHEAD_LENGTH + incoming.length, 0),
+      -removed.reduce((sum, { incoming }) => sum + QUEUED_OVERHEAD_BYTES + incoming.length, 0),
     );
     if (relayQueue.waiting.length === 0) {
-      this.busyQueues.delete(relayQueue);
+      this.nonEmptyQueues.delete(relayQueue);
     }
   }
 
   /**
    * Updates the caller's queued bytes, and tells the gateway to throttle or resume the caller. @returns the new total.
    */
-  #addBytes({ gateway, caller }: RelayQueue, changeLength: number): number {
+  #adjustQueuedBytes({ gateway, caller }: RelayQueue, deltaBytes: number): number {
     const queue = gateway.callers.get(caller) ?? { length: 0, isHeld: false };
-    queue.length += changeLength;
-    this.#waitingLength += changeLength;
+    queue.length += deltaBytes;
+    this.#totalQueuedBytes += deltaBytes;
     const isHeld = queue.length > (queue.isHeld ? LOW_WATER_BYTES : HIGH_WATER_BYTES);
     if (isHeld !== queue.isHeld) {
       queue.isHeld = isHeld;
@@ -337,14 +337,14 @@ export class RelayedClients implements SessionWatcher {
     const { leadershipTermId } = this.#dependencies.view;
     const { clusterSessionId } = gateway;
     const detail = new TextEncoder().encode(text);
-    gateway.unsent.push({ leadershipTermId, clusterSessionId, connectionId, relayedSessionId, code, detail });
+    gateway.unsentEvents.push({ leadershipTermId, clusterSessionId, connectionId, relayedSessionId, code, detail });
     this.#flush(gateway);
   }
 
-  #flush({ clusterSessionId, unsent }: Gateway): void {
+  #flush({ clusterSessionId, unsentEvents }: Gateway): void {
     const stream = this.#openClients.get(clusterSessionId)?.stream;
-    while (unsent[0] !== undefined && stream?.send('RelayEvent', unsent[0])) {
-      unsent.shift();
+    while (unsentEvents[0] !== undefined && stream?.send('RelayEvent', unsentEvents[0])) {
+      unsentEvents.shift();
     }
   }
 }

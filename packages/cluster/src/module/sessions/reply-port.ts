@@ -23,26 +23,26 @@ export class ReplyPort {
   readonly #dependencies: ModuleDependencies;
   readonly #endpoint: string;
   #pending: PendingResource<Publication> | undefined;
-  #pollAtNs = Number.NEGATIVE_INFINITY;
+  #nextPollNs = Number.NEGATIVE_INFINITY;
 
   constructor(dependencies: ModuleDependencies, endpoint: string) {
     this.#dependencies = dependencies;
     this.#endpoint = endpoint;
-    this.#pending = this.#add();
+    this.#pending = this.#addPublication();
   }
 
   poll(nowNs: number): void {
-    if (nowNs < this.#pollAtNs) {
+    if (nowNs < this.#nextPollNs) {
       return;
     }
     try {
-      this.#pending ??= this.#add();
+      this.#pending ??= this.#addPublication();
       if (this.#pending.poll(nowNs) !== undefined) {
-        this.#pollAtNs = Number.POSITIVE_INFINITY;
+        this.#nextPollNs = Number.POSITIVE_INFINITY;
       }
     } catch (cause) {
       this.#pending = undefined;
-      this.#pollAtNs = nowNs + RETRY_DELAY_NS;
+      this.#nextPollNs = nowNs + RETRY_DELAY_NS;
       const problem = 'clients behind NAT or a firewall receive no responses until the reply endpoint can be opened';
       const text = withFields`${problem}: replyEndpoint=${this.#endpoint}: ${toError(cause).message}`;
       this.#dependencies.onError(new AeronError('ENDPOINT_UNAVAILABLE', text, { cause }));
@@ -52,10 +52,10 @@ export class ReplyPort {
   close(): void {
     this.#pending?.cancel();
     this.#pending = undefined;
-    this.#pollAtNs = Number.POSITIVE_INFINITY;
+    this.#nextPollNs = Number.POSITIVE_INFINITY;
   }
 
-  #add(): PendingResource<Publication> {
+  #addPublication(): PendingResource<Publication> {
     const { aeron, config } = this.#dependencies;
     const uri = ChannelUri.parse(KEEP_OPEN_CHANNEL);
     uri.put('control', this.#endpoint);

@@ -44,7 +44,7 @@ type ChannelRequester =
  * The channel parameters that a client may choose if the driver has security keys. With `control`, `interface` or
  * `tags`, a client could occupy one of the member's UDP ports or sockets.
  */
-const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alias', 'path-id'];
+const ALLOWED_CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alias', 'path-id'];
 /** No requester may set `RESERVED_PARAMETERS`. Remote clients may not set `MEMORY_PARAMETERS`, which can pin memory. */
 const RESERVED_PARAMETERS = ['security', OWNER_PARAMETER, GATEWAY_PARAMETER, 'accepts-paths'];
 const MEMORY_PARAMETERS = ['sparse', 'linger', 'so-sndbuf', 'so-rcvbuf'];
@@ -60,11 +60,11 @@ export class ResponseStream {
    */
   readonly channel: string;
   readonly #onError: ErrorHandler;
-  #add: (() => PendingResource<Publication>) | undefined;
+  #deferredAdd: (() => PendingResource<Publication>) | undefined;
   #pending: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
   #failure: Error | undefined;
-  #joinedAtNs = Number.POSITIVE_INFINITY;
+  #newClientJoinedAtNs = Number.POSITIVE_INFINITY;
 
   constructor(
     dependencies: ModuleDependencies,
@@ -80,7 +80,7 @@ export class ResponseStream {
       const isRestricted = requester !== 'member' && isSecure(aeron);
       const identity = typeof requester === 'object' ? requester.identity : undefined;
       const isRemote = identity?.startsWith('local:') === false;
-      this.channel = responseChannel(config, requestedChannel(channel, isRestricted, isRemote));
+      this.channel = responseChannel(config, stripForbiddenParameters(channel, isRestricted, isRemote));
       if (isRestricted && isRemote) {
         checkRemoteReplies(config, this.channel, streamId);
       }
@@ -91,10 +91,10 @@ export class ResponseStream {
       // A backup's channel keeps the security level that applies between members, because a backup's key meets that
       // level.
       const isForBackup = requester === 'member' || (typeof requester === 'object' && requester.isBackup === true);
-      const secured = isForBackup ? this.channel : withSecurity(aeron, this.channel, 'clients');
-      const add = () => addConcurrentPublication(aeron, secured, streamId);
+      const securedChannel = isForBackup ? this.channel : withSecurity(aeron, this.channel, 'clients');
+      const add = () => addConcurrentPublication(aeron, securedChannel, streamId);
       if (requester === 'inherited' || (typeof requester === 'object' && requester.isDeferred === true)) {
-        this.#add = add;
+        this.#deferredAdd = add;
       } else {
         this.#pending = add();
       }
@@ -105,7 +105,7 @@ export class ResponseStream {
 
   /** Whether the next poll will request the publication from the media driver. */
   get isDeferred(): boolean {
-    return this.#add !== undefined;
+    return this.#deferredAdd !== undefined;
   }
 
   /** Whether the publication was requested from the media driver, and the response is pending. */
@@ -119,8 +119,8 @@ export class ResponseStream {
   }
 
   /** Whether a message would reach a client that has only just subscribed. See `JOIN_DELAY_NS`. */
-  reachesNewClient(nowNs: number): boolean {
-    return this.isConnected && nowNs >= this.#joinedAtNs;
+  canReachNewClient(nowNs: number): boolean {
+    return this.isConnected && nowNs >= this.#newClientJoinedAtNs;
   }
 
   /** Registration id of the publication; undefined until the media driver has added it. */
@@ -138,8 +138,8 @@ export class ResponseStream {
   }
 
   poll(nowNs: number): void {
-    const add = this.#add;
-    this.#add = undefined;
+    const add = this.#deferredAdd;
+    this.#deferredAdd = undefined;
     try {
       this.#pending ??= add?.();
       if (this.#pending === undefined) {
@@ -147,7 +147,7 @@ export class ResponseStream {
       }
       this.#publication = this.#pending.poll(nowNs);
       if (this.#publication !== undefined) {
-        this.#joinedAtNs = this.#publication.isOriginal ? nowNs : nowNs + JOIN_DELAY_NS;
+        this.#newClientJoinedAtNs = this.#publication.isOriginal ? nowNs : nowNs + JOIN_DELAY_NS;
         this.#pending = undefined;
       }
     } catch (error) {
@@ -167,7 +167,7 @@ export class ResponseStream {
   }
 
   close(): void {
-    this.#add = undefined;
+    this.#deferredAdd = undefined;
     this.#pending?.cancel();
     this.#pending = undefined;
     this.#publication?.close();
@@ -181,13 +181,13 @@ export class ResponseStream {
 }
 
 /** Returns the channel without the parameters that the requester is not allowed to set. */
-function requestedChannel(channel: string, isRestricted: boolean, isRemote: boolean): string {
+function stripForbiddenParameters(channel: string, isRestricted: boolean, isRemote: boolean): string {
   const uri = ChannelUri.parse(channel);
   const removed: string[] = [];
   uri.forEachParameter((key) => {
     const isForbidden =
       RESERVED_PARAMETERS.includes(key) || (isRemote && [...MEMORY_PARAMETERS, ...POSITION_PARAMETERS].includes(key));
-    if (isForbidden || (isRestricted && !CLIENT_PARAMETERS.includes(key))) {
+    if (isForbidden || (isRestricted && !ALLOWED_CLIENT_PARAMETERS.includes(key))) {
       removed.push(key);
     }
   });

@@ -13,9 +13,9 @@ import type { OpenClients } from './open-clients.ts';
 import type { Readers } from './readers.ts';
 
 /** This must exceed a Java client's connect attempt, which opens streams to all members but uses one at a time. */
-const TIMEOUT_NS = 10e9;
+const UNUSED_STREAM_TIMEOUT_NS = 10e9;
 const REVIEW_INTERVAL_NS = 1e9;
-const UNUSED_STREAM_REASON = `the stream has no cluster session, so the client must reconnect: timeoutMs=${TIMEOUT_NS / NS_PER_MS}`;
+const UNUSED_STREAM_REASON = `the stream has no cluster session, so the client must reconnect: timeoutMs=${UNUSED_STREAM_TIMEOUT_NS / NS_PER_MS}`;
 
 interface StreamUsage {
   /** The time at which the image is rejected as unused. Infinity once it has been rejected. */
@@ -30,7 +30,7 @@ export class UnusedStreams {
   readonly #readers: Readers;
   readonly #usageByImage = new WeakMap<Image, StreamUsage>();
   readonly #requestingImages = new WeakSet<Image>();
-  #reviewAtNs = Number.NEGATIVE_INFINITY;
+  #nextReviewNs = Number.NEGATIVE_INFINITY;
 
   constructor(dependencies: ClientDependencies, open: OpenClients, connecting: ConnectingClients, readers: Readers) {
     this.#dependencies = dependencies;
@@ -45,29 +45,32 @@ export class UnusedStreams {
   }
 
   review(nowNs: number, ingress: { readonly images: readonly Image[] }): void {
-    if (nowNs < this.#reviewAtNs) {
+    if (nowNs < this.#nextReviewNs) {
       return;
     }
-    this.#reviewAtNs = nowNs + REVIEW_INTERVAL_NS;
+    this.#nextReviewNs = nowNs + REVIEW_INTERVAL_NS;
     const readers = this.#readers;
     const sessionSets = [this.#openClients, this.#connectingClients, readers.open, readers.connecting];
-    const usedIds = new Set(sessionSets.flatMap(({ imageIds }) => imageIds));
+    const usedImageIds = new Set(sessionSets.flatMap(({ imageIds }) => imageIds));
     // A follower has no sessions, so any message counts as use. Clients send keep-alives to followers, and on a
     // multi-destination channel they send all their messages to them.
-    const countsMessages = this.#dependencies.view.role !== 'LEADER' && !readers.isServing;
-    const unbound = this.#openClients.unboundSessions;
+    const doMessagesCountAsUse = this.#dependencies.view.role !== 'LEADER' && !readers.isServing;
+    const unboundSessions = this.#openClients.unboundSessions;
     for (const image of ingress.images) {
-      const usage = this.#usageByImage.get(image) ?? { deadlineNs: nowNs + TIMEOUT_NS, position: image.position };
+      const usage = this.#usageByImage.get(image) ?? {
+        deadlineNs: nowNs + UNUSED_STREAM_TIMEOUT_NS,
+        position: image.position,
+      };
       this.#usageByImage.set(image, usage);
       if (usage.deadlineNs === Number.POSITIVE_INFINITY || isTrusted(image.identity)) {
         continue;
       }
-      const hasMessages = countsMessages && image.position !== usage.position;
+      const hasMessages = doMessagesCountAsUse && image.position !== usage.position;
       usage.position = image.position;
-      if (this.#requestingImages.delete(image) || hasMessages || usedIds.has(image.correlationId)) {
-        usage.deadlineNs = nowNs + TIMEOUT_NS;
-      } else if (nowNs >= usage.deadlineNs && !unbound.some((session) => mayBeOwner(session, image.identity))) {
-        this.#closeIfRead(image, usage);
+      if (this.#requestingImages.delete(image) || hasMessages || usedImageIds.has(image.correlationId)) {
+        usage.deadlineNs = nowNs + UNUSED_STREAM_TIMEOUT_NS;
+      } else if (nowNs >= usage.deadlineNs && !unboundSessions.some((session) => mayBeOwner(session, image.identity))) {
+        this.#rejectIfFullyRead(image, usage);
       }
     }
   }
@@ -76,7 +79,7 @@ export class UnusedStreams {
    * Rejects the image unless it has unread messages, which may include a connect request delayed by load or a full
    * disk.
    */
-  #closeIfRead(image: Image, usage: StreamUsage): void {
+  #rejectIfFullyRead(image: Image, usage: StreamUsage): void {
     if (!image.isClosed && !image.hasUnread) {
       usage.deadlineNs = Number.POSITIVE_INFINITY;
       image.reject(UNUSED_STREAM_REASON).catch((error) => {

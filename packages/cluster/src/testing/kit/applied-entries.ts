@@ -3,7 +3,7 @@
  * Records what one service does with each log entry. The first member that applies an entry creates its record. All
  * other members, and all replays after a restart, must match that record.
  */
-import { versionsDivergedError } from '../../divergence/divergence-error.ts';
+import { versionsDivergedText } from '../../divergence/divergence-error.ts';
 import type { ObservedEntry, OutputKind, ServiceObserver } from '../../service/service-observer.ts';
 
 const EXCERPT_LENGTH = 160;
@@ -37,7 +37,7 @@ export class AppliedEntries {
   readonly #checksDeterminism: boolean;
   readonly #fail: (error: Error) => void;
   /** The newest record, initially a sentinel for the empty log. */
-  #last: EntryRecord = {
+  #lastRecord: EntryRecord = {
     author: '',
     appVersion: 0,
     lines: [],
@@ -47,11 +47,11 @@ export class AppliedEntries {
     previous: undefined,
     next: [],
   };
-  readonly #termEntries = new Set<string>();
+  readonly #newTermEntries = new Set<string>();
   /** The first snapshot that each application version took, by log position. Snapshot formats may differ by version. */
   readonly #snapshots = new Map<number, { readonly after: EntryRecord; readonly actionLogs: ActionLog[] }>();
   /** The last entry that each member has applied or restored from a snapshot, by member id. */
-  readonly #applied = new Map<number, EntryRecord>();
+  readonly #lastAppliedByMember = new Map<number, EntryRecord>();
 
   constructor(serviceId: number, checksDeterminism: boolean, fail: (error: Error) => void) {
     this.#serviceId = serviceId;
@@ -60,11 +60,11 @@ export class AppliedEntries {
   }
 
   get entryCount(): number {
-    return this.#last.count;
+    return this.#lastRecord.count;
   }
 
   appliedCount(memberId: number): number {
-    return this.#applied.get(memberId)?.count ?? 0;
+    return this.#lastAppliedByMember.get(memberId)?.count ?? 0;
   }
 
   /** Creates the observer that records a service's actions on one member, until the service restarts. */
@@ -74,12 +74,12 @@ export class AppliedEntries {
     let entry = '';
     let lines: string[] = [];
     let snapshotLines: string[] = [];
-    let after = this.#last;
-    this.#applied.delete(memberId);
+    let after = this.#lastRecord;
+    this.#lastAppliedByMember.delete(memberId);
     return {
       onStart: (position) => {
         author += position > 0 ? ` (started from the snapshot at ${position})` : '';
-        this.#applied.set(memberId, this.#snapshots.get(position)?.after ?? this.#recordAt(position));
+        this.#lastAppliedByMember.set(memberId, this.#snapshots.get(position)?.after ?? this.#recordAt(position));
       },
       onEntry: (observed) => {
         logPosition = observed.logPosition;
@@ -90,7 +90,7 @@ export class AppliedEntries {
       onEntryEnd: () => this.#onEntry(memberId, { author, appVersion, logPosition, entry, lines }),
       onSnapshotBegin: () => {
         snapshotLines = [];
-        after = this.#appliedBy(memberId);
+        after = this.#lastAppliedBy(memberId);
       },
       onSnapshotMessage: (payload) => snapshotLines.push(describeBytes(payload)),
       onSnapshotEnd: (position) => this.#onSnapshot(position, after, { author, appVersion, lines: snapshotLines }),
@@ -98,39 +98,39 @@ export class AppliedEntries {
   }
 
   #recordAt(logPosition: number): EntryRecord {
-    let record = this.#last;
+    let record = this.#lastRecord;
     while (record.logPosition > logPosition && record.previous !== undefined) {
       record = record.previous;
     }
     return record;
   }
 
-  #appliedBy(memberId: number): EntryRecord {
-    return this.#applied.get(memberId) ?? this.#recordAt(0);
+  #lastAppliedBy(memberId: number): EntryRecord {
+    return this.#lastAppliedByMember.get(memberId) ?? this.#recordAt(0);
   }
 
   #add(previous: EntryRecord, record: EntryActionLog): void {
     const [replaced] = previous.next;
-    const isTerm = record.entry.startsWith('onNewLeadershipTerm');
-    const isDuplicate = isTerm && this.#termEntries.has(record.entry);
-    if (isDuplicate || (replaced !== undefined && !(this.permitsLoss && isTerm))) {
+    const isNewTermEntry = record.entry.startsWith('onNewLeadershipTerm');
+    const isDuplicate = isNewTermEntry && this.#newTermEntries.has(record.entry);
+    if (isDuplicate || (replaced !== undefined && !(this.permitsLoss && isNewTermEntry))) {
       const finding = this.permitsLoss || isDuplicate ? 'members diverged' : 'the cluster lost part of its log';
       const other = { ...record, author: replaced?.author ?? 'others', lines: replaced ? [replaced.entry] : [] };
-      this.#compare(`service ${this.#serviceId} received different entries, so ${finding}`, other, {
+      this.#failIfDifferent(`service ${this.#serviceId} received different entries, so ${finding}`, other, {
         ...record,
         lines: [record.entry],
       });
     }
-    if (isTerm) {
-      this.#termEntries.add(record.entry);
+    if (isNewTermEntry) {
+      this.#newTermEntries.add(record.entry);
     }
     const { author, appVersion, lines, logPosition, entry } = record;
-    this.#last = { author, appVersion, lines, logPosition, entry, count: previous.count + 1, previous, next: [] };
-    previous.next.push(this.#last);
+    this.#lastRecord = { author, appVersion, lines, logPosition, entry, count: previous.count + 1, previous, next: [] };
+    previous.next.push(this.#lastRecord);
   }
 
   #onEntry(memberId: number, record: EntryActionLog): void {
-    const previous = this.#appliedBy(memberId);
+    const previous = this.#lastAppliedBy(memberId);
     const existing = previous.next.find(({ entry }) => entry === record.entry);
     if (existing === undefined) {
       this.#add(previous, record);
@@ -138,32 +138,32 @@ export class AppliedEntries {
       const finding =
         existing.appVersion === record.appVersion
           ? `service ${this.#serviceId} is not deterministic`
-          : `${versionsDivergedError(existing.appVersion, record.appVersion)}: service ${this.#serviceId} acts differently`;
-      this.#compare(`${finding} in ${excerpt(existing.entry, 0)}`, existing, record);
+          : `${versionsDivergedText(existing.appVersion, record.appVersion)}: service ${this.#serviceId} acts differently`;
+      this.#failIfDifferent(`${finding} in ${excerpt(existing.entry, 0)}`, existing, record);
     }
-    this.#applied.set(memberId, existing ?? this.#last);
+    this.#lastAppliedByMember.set(memberId, existing ?? this.#lastRecord);
   }
 
   #onSnapshot(logPosition: number, after: EntryRecord, actionLog: ActionLog): void {
     const existing = this.#snapshots.get(logPosition);
-    const sameVersion = existing?.actionLogs.find(({ appVersion }) => appVersion === actionLog.appVersion);
+    const sameVersionSnapshot = existing?.actionLogs.find(({ appVersion }) => appVersion === actionLog.appVersion);
     if (existing === undefined || (this.permitsLoss && existing.after !== after)) {
       this.#snapshots.set(logPosition, { after, actionLogs: [actionLog] });
-    } else if (sameVersion === undefined) {
+    } else if (sameVersionSnapshot === undefined) {
       existing.actionLogs.push(actionLog);
     } else if (this.#checksDeterminism) {
-      this.#compare(
+      this.#failIfDifferent(
         `service ${this.#serviceId} is not deterministic: its snapshots differ: logPosition=${logPosition}`,
-        sameVersion,
+        sameVersionSnapshot,
         actionLog,
       );
     }
   }
 
-  #compare(title: string, a: ActionLog, b: ActionLog): void {
-    const index = firstDifference(a.lines, b.lines);
+  #failIfDifferent(title: string, a: ActionLog, b: ActionLog): void {
+    const index = indexOfFirstDifference(a.lines, b.lines);
     if (index >= 0) {
-      const column = firstDifference(a.lines[index] ?? '', b.lines[index] ?? '');
+      const column = indexOfFirstDifference(a.lines[index] ?? '', b.lines[index] ?? '');
       const excerpts = [a, b].map(({ author, lines }) => `  ${author}: ${excerpt(lines[index] ?? 'nothing', column)}`);
       this.#fail(new Error([title, ...excerpts].join('\n')));
     }
@@ -171,7 +171,7 @@ export class AppliedEntries {
 }
 
 /** Returns the index of the first difference, or -1. */
-function firstDifference(a: ArrayLike<string>, b: ArrayLike<string>): number {
+function indexOfFirstDifference(a: ArrayLike<string>, b: ArrayLike<string>): number {
   for (let i = 0; i < Math.max(a.length, b.length); i++) {
     if (a[i] !== b[i]) {
       return i;

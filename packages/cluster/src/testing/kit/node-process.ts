@@ -18,9 +18,14 @@ import {
   NS_PER_MS,
   toError,
 } from '@aeron/core/internal';
-import { invokeWithSyncLimit, type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
+import {
+  invokeWithSyncLimit,
+  type SimulatedPlatform,
+  testLogger,
+  wakeDrivenPlatform,
+} from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
-import { rejectNewerNode, withNodeDefaults } from '../../launcher/node-defaults.ts';
+import { rejectNewerFileFormats, withNodeDefaults } from '../../launcher/node-defaults.ts';
 import {
   type Component,
   closeInReverse,
@@ -46,7 +51,7 @@ import type { Timeline } from './timeline.ts';
 /** The period in which Linux enforces a CPU limit. */
 const CPU_PERIOD_MS = 100;
 
-export type PartName = 'driver' | 'archive' | 'module' | 'service';
+export type ComponentName = 'driver' | 'archive' | 'module' | 'service';
 
 /** The user's code for one start of the consensus module and the services. */
 export interface MemberCode {
@@ -54,7 +59,7 @@ export interface MemberCode {
   readonly module: ConsensusModuleDependencies | undefined;
 }
 
-type InvokedPart = Component & { readonly invoker: AgentInvoker };
+type ComponentWithInvoker = Component & { readonly invoker: AgentInvoker };
 type CommonOptions = Pick<ConsensusModuleOptions, 'errorHandler' | 'logger' | 'platform' | 'properties'>;
 
 export interface NodeProcessPlan {
@@ -69,7 +74,7 @@ export interface NodeProcessPlan {
 }
 
 export class NodeProcess {
-  readonly paused = new Set<PartName>();
+  readonly paused = new Set<ComponentName>();
   /** An Aeron client for test scripts. Undefined until the media driver runs. */
   aeron: Aeron | undefined;
   /** Reads the counters directly from the CnC file, because the `aeron` client can time out while the node runs. */
@@ -77,13 +82,13 @@ export class NodeProcess {
   readonly #timeline: Timeline;
   readonly #plan: NodeProcessPlan;
   readonly #platform: SimulatedPlatform;
-  readonly #parts: Component[] = [];
-  readonly #counters = new Map<ClusterCounterName, { counter: AtomicCounter; isCurrent: () => boolean }>();
+  readonly #components: Component[] = [];
+  readonly #counters = new Map<ClusterCounterName, { counter: AtomicCounter; isStillAllocated: () => boolean }>();
   /** Per component, the number of duty cycles that did work. A driver cycle counts only if it sent or received data. */
-  readonly #busyCounts = { driver: 0, archive: 0, module: 0, service: 0 };
+  readonly #busyCycleCounts = { driver: 0, archive: 0, module: 0, service: 0 };
   #notificationCount = 0;
   #traffic: DriverTraffic | undefined;
-  #isEnding = false;
+  #isStopping = false;
   /** Whether the main thread waits for a blocking sync. */
   #isBlocked = false;
   #cpuPeriodStartMs = 0;
@@ -92,8 +97,8 @@ export class NodeProcess {
     this.#timeline = timeline;
     this.#plan = plan;
     this.#platform = timeline.world.platform(plan.hostName);
-    this.#platform.process.onBlockingSync = () => this.#block();
-    this.#launch(plan.createCode()).catch((error) => this.#end(toError(error)));
+    this.#platform.process.onBlockingSync = () => this.#simulateBlockingSync();
+    this.#launch(plan.createCode()).catch((error) => this.#onComponentExit(toError(error)));
   }
 
   get isAlive(): boolean {
@@ -104,7 +109,7 @@ export class NodeProcess {
   counter(name: ClusterCounterName): AtomicCounter | undefined {
     const cached = this.#counters.get(name);
     const counters = this.countersReader;
-    if (counters === undefined || cached?.isCurrent()) {
+    if (counters === undefined || cached?.isStillAllocated()) {
       return cached?.counter;
     }
     const id = findClusterCounter(counters, name, Number(this.#plan.properties['aeron.cluster.id'] ?? 0))?.counterId;
@@ -115,7 +120,8 @@ export class NodeProcess {
     const counter = new AtomicCounter(counters.valuesBuffer, id);
     this.#counters.set(name, {
       counter,
-      isCurrent: () => counters.nextAllocated(id) === id && counters.getCounterRegistrationId(id) === registrationId,
+      isStillAllocated: () =>
+        counters.nextAllocated(id) === id && counters.getCounterRegistrationId(id) === registrationId,
     });
     return counter;
   }
@@ -126,10 +132,10 @@ export class NodeProcess {
 
   /** Closes the components gracefully. */
   async stop(): Promise<void> {
-    if (!this.#isEnding && this.isAlive) {
-      this.#isEnding = true;
+    if (!this.#isStopping && this.isAlive) {
+      this.#isStopping = true;
       this.paused.clear();
-      void closeInReverse(this.#parts).then(() => this.kill());
+      void closeInReverse(this.#components).then(() => this.kill());
     }
     await this.#timeline.when(() => !this.isAlive);
   }
@@ -140,11 +146,16 @@ export class NodeProcess {
     const errorHandler = (error: Error): void => (this.isAlive ? onError(error) : undefined);
     const platform = this.#platform;
     const logger = testLogger((line) => this.isAlive && this.#timeline.note(`${hostName}: ${line}`));
-    const common = { platform: wokenPlatform(platform, this.#timeline.world.seed), properties, errorHandler, logger };
+    const common = {
+      platform: wakeDrivenPlatform(platform, this.#timeline.world.seed),
+      properties,
+      errorHandler,
+      logger,
+    };
     const { member, aeronDirectoryName } = (await planConsensusModule({ ...common, ...firstCode.module })).config;
-    rejectNewerNode(platform.files, { properties, environment: {} });
+    rejectNewerFileFormats(platform.files, { properties, environment: {} });
     const driver = await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' });
-    this.#add(flushBeforeClose(this.#schedulePart('driver', driver), driver.invoker));
+    this.#add(flushBeforeClose(this.#scheduleComponent('driver', driver), driver.invoker));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });
     this.aeron = aeron;
     const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName));
@@ -153,24 +164,24 @@ export class NodeProcess {
     this.#schedule('driver', clientInvoker(aeron, platform), () => this.#notificationCount);
     const controlChannel = `aeron:udp?endpoint=${member.archiveEndpoint}`;
     this.#add(
-      this.#schedulePart('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' })),
+      this.#scheduleComponent('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' })),
     );
     let startCount = 0;
-    const planStart = (): (() => Promise<Component>)[] => {
+    const createStarters = (): (() => Promise<Component>)[] => {
       // A process that was killed during a restart must not replace the next process's services.
       platform.process.assertAlive();
-      return this.#memberStarts(common, startCount++ === 0 ? firstCode : createCode());
+      return this.#createMemberStarters(common, startCount++ === 0 ? firstCode : createCode());
     };
-    this.#add(await startRestartable(planStart));
+    this.#add(await startRestartable(createStarters));
   }
 
-  #memberStarts(common: CommonOptions, { module, services }: MemberCode): (() => Promise<Component>)[] {
+  #createMemberStarters(common: CommonOptions, { module, services }: MemberCode): (() => Promise<Component>)[] {
     const modulePlan = planConsensusModule({ ...common, ...module });
     const serviceCount = Number(common.properties?.['aeron.cluster.service.count'] ?? services.length);
     return [
       async () => {
         const server = await assembleModule(await modulePlan);
-        const part = this.#schedulePart('module', invokeServer(server));
+        const part = this.#scheduleComponent('module', invokeServer(server));
         return { ...part, onServiceFailed: () => server.agent.onServiceFailed() };
       },
       ...services.slice(0, serviceCount).map(({ service, observer }, serviceId) => async () => {
@@ -186,7 +197,7 @@ export class NodeProcess {
         });
         const container = invokeServer(await assembleContainer({ ...plan, observer }));
         return ignoreCleanExit(
-          this.#schedulePart('service', container, {
+          this.#scheduleComponent('service', container, {
             invoke: () => thread.run(container.invoker),
             get isClosed() {
               return container.invoker.isClosed;
@@ -197,9 +208,9 @@ export class NodeProcess {
     ];
   }
 
-  #schedulePart(
-    name: PartName,
-    part: InvokedPart,
+  #scheduleComponent(
+    name: ComponentName,
+    part: ComponentWithInvoker,
     invoker: Pick<AgentInvoker, 'invoke' | 'isClosed'> = part.invoker,
   ): Component {
     this.#platform.process.assertAlive();
@@ -209,15 +220,15 @@ export class NodeProcess {
   }
 
   #add(part: Component): void {
-    this.#parts.push(part);
+    this.#components.push(part);
     part.closed.then(
-      () => this.#end(undefined),
-      (error) => this.#end(toError(error)),
+      () => this.#onComponentExit(undefined),
+      (error) => this.#onComponentExit(toError(error)),
     );
   }
 
-  #activityCounterOf(name: PartName): () => number {
-    const busy = this.#busyCounts;
+  #activityCounterOf(name: ComponentName): () => number {
+    const busy = this.#busyCycleCounts;
     const { files, process } = this.#platform;
     const clientActivity = (): number => busy.archive + busy.module + busy.service + this.#notificationCount;
     if (name === 'driver') {
@@ -228,7 +239,7 @@ export class NodeProcess {
 
   /** Adds the component to the agents that the timeline polls. @returns a function that removes it again. */
   #schedule(
-    name: PartName,
+    name: ComponentName,
     invoker: Pick<AgentInvoker, 'invoke' | 'isClosed'> | undefined,
     activityCount: () => number,
   ): () => void {
@@ -248,9 +259,9 @@ export class NodeProcess {
     return this.#platform.process.own(() => polledAgents.delete(polledAgent));
   }
 
-  #countWork(name: PartName): void {
-    if (name !== 'driver' || this.#traffic?.hasMovedData()) {
-      this.#busyCounts[name]++;
+  #countWork(name: ComponentName): void {
+    if (name !== 'driver' || this.#traffic?.hasTransferredData()) {
+      this.#busyCycleCounts[name]++;
     }
     if (name === 'driver' && this.#traffic?.hasNotifiedClients()) {
       this.#notificationCount++;
@@ -274,7 +285,7 @@ export class NodeProcess {
    * Simulates a blocking disk sync, which stalls the main thread: driver, archive, consensus module and timers. The
    * caller's clock advances immediately, and its messages are sent after the sync.
    */
-  #block(): void {
+  #simulateBlockingSync(): void {
     const { process } = this.#platform;
     const { faults } = process.host.disk;
     const { world } = this.#timeline;
@@ -283,11 +294,11 @@ export class NodeProcess {
       // Subtracts 1 ms, which the duty cycle itself already takes.
       process.blockedUntilNs = Math.max(process.blockedUntilNs, world.nowNs) + (faults.syncMs - 1) * NS_PER_MS;
     }
-    const isOver = (): boolean => !this.isAlive || (!isStalled() && world.nowNs >= process.blockedUntilNs);
-    if (!this.#isBlocked && !isOver()) {
+    const hasSyncEnded = (): boolean => !this.isAlive || (!isStalled() && world.nowNs >= process.blockedUntilNs);
+    if (!this.#isBlocked && !hasSyncEnded()) {
       this.#isBlocked = true;
       const resume = this.#platform.block();
-      void this.#timeline.when(isOver).then(() => {
+      void this.#timeline.when(hasSyncEnded).then(() => {
         this.#isBlocked = false;
         this.#notificationCount++; // wakes all components
         resume();
@@ -296,8 +307,8 @@ export class NodeProcess {
   }
 
   /** Stops all components when one component exits, as a real node does. */
-  #end(failure: Error | undefined): void {
-    if (!this.#isEnding && this.isAlive) {
+  #onComponentExit(failure: Error | undefined): void {
+    if (!this.#isStopping && this.isAlive) {
       this.#plan.onEnd(failure);
       void this.stop();
     }
@@ -317,7 +328,7 @@ class DriverTraffic {
   }
 
   /** Whether the driver has sent or received data since the last call. */
-  hasMovedData(): boolean {
+  hasTransferredData(): boolean {
     const { BYTES_SENT, BYTES_RECEIVED, HEARTBEATS_SENT, HEARTBEATS_RECEIVED } = SystemCounterId;
     const heartbeatLength = this.#sum(HEARTBEATS_SENT, HEARTBEATS_RECEIVED) * DATA_HEADER_BLOCK_LENGTH;
     const before = this.#dataLength;

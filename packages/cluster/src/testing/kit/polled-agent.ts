@@ -3,7 +3,7 @@
 
 /** The maximum time for which an idle driver or archive sleeps. */
 const MAX_SLEEP_MS = 20;
-const SLEEP_FACTOR = 4;
+const SLEEP_BACKOFF_FACTOR = 4;
 
 export interface PolledAgentDependencies {
   /** One duty cycle. @returns the work count. */
@@ -14,27 +14,27 @@ export interface PolledAgentDependencies {
 
 export class PolledAgent {
   readonly #dependencies: PolledAgentDependencies;
-  #seenActivityCount = 0;
+  #lastActivityCount = 0;
   #sleepMs = 0;
-  #dueMs = 0;
+  #wakeTimeMs = 0;
 
   constructor(dependencies: PolledAgentDependencies) {
     this.#dependencies = dependencies;
   }
 
   isDue(nowMs: number): boolean {
-    return nowMs >= this.#dueMs || this.#dependencies.activityCount() !== this.#seenActivityCount;
+    return nowMs >= this.#wakeTimeMs || this.#dependencies.activityCount() !== this.#lastActivityCount;
   }
 
   run(nowMs: number, stepMs: number): number {
     const workCount = this.#dependencies.work();
     const activityCount = this.#dependencies.activityCount();
-    const lastSleepMs = activityCount === this.#seenActivityCount ? Math.max(stepMs, this.#sleepMs) : stepMs;
-    this.#seenActivityCount = activityCount;
-    this.#sleepMs = workCount > 0 ? 0 : SLEEP_FACTOR * Math.min(lastSleepMs, MAX_SLEEP_MS);
+    const lastSleepMs = activityCount === this.#lastActivityCount ? Math.max(stepMs, this.#sleepMs) : stepMs;
+    this.#lastActivityCount = activityCount;
+    this.#sleepMs = workCount > 0 ? 0 : SLEEP_BACKOFF_FACTOR * Math.min(lastSleepMs, MAX_SLEEP_MS);
     // Aligns the wake-up times of all agents, so that an idle cluster needs few steps.
     const alignmentMs = MAX_SLEEP_MS * Math.min(stepMs, 2);
-    this.#dueMs = Math.min(nowMs + this.#sleepMs, (Math.floor(nowMs / alignmentMs) + 1) * alignmentMs);
+    this.#wakeTimeMs = Math.min(nowMs + this.#sleepMs, (Math.floor(nowMs / alignmentMs) + 1) * alignmentMs);
     return workCount;
   }
 }

@@ -8,7 +8,7 @@ import type { ClusterClient } from '../../client/cluster-client.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
 /** The subset of `SimulatedCluster` that fault injection and load generation use. */
-interface FaultedCluster {
+interface ClusterUnderTest {
   readonly nodes: readonly SimulatedNode[];
   readonly leader: SimulatedNode | undefined;
   readonly random: SeededRandom;
@@ -54,7 +54,7 @@ export interface FaultOptions {
   readonly faults?: readonly FaultName[];
 }
 
-export const FAULTS: Readonly<Record<FaultName, (cluster: FaultedCluster, victim: SimulatedNode) => unknown>> = {
+export const FAULTS: Readonly<Record<FaultName, (cluster: ClusterUnderTest, victim: SimulatedNode) => unknown>> = {
   kill: (_, victim) => victim.kill(),
   stop: (_, victim) => victim.stop(),
   move: (_, victim) => victim.move(),
@@ -73,26 +73,26 @@ export const FAULTS: Readonly<Record<FaultName, (cluster: FaultedCluster, victim
   'slow-service': (_, victim) => victim.pause('service'),
 };
 
-export const FAULT_NAME = Expect.oneOf(...Object.keys(FAULTS));
+export const EXPECT_FAULT_NAME = Expect.oneOf(...Object.keys(FAULTS));
 export const FAULT_OPTIONS: OptionKinds<FaultOptions> = {
   message: Expect.function,
   clients: Expect.nonNegativeInteger,
   durationMs: Expect.duration,
-  faults: Expect.listOf(FAULT_NAME),
+  faults: Expect.listOf(EXPECT_FAULT_NAME),
 };
 
 export const DEFAULT_DURATION_MS = 15_000;
-const MAX_FAULT_MS = 3500;
+const MAX_FAULT_DURATION_MS = 3500;
 const MAX_FAULT_FREE_MS = 2500;
 const MAX_SEND_PAUSE_MS = 100;
-const LAST_LOAD_MS = 500;
+const FAULT_FREE_LOAD_MS = 500;
 
 /**
  * @param concurrently a task that runs during the faults, once the clients are connected. The final checks wait for
  *   this task to finish.
  */
 export async function runFaults(
-  cluster: FaultedCluster,
+  cluster: ClusterUnderTest,
   options: FaultOptions,
   concurrently?: () => Promise<void>,
 ): Promise<void> {
@@ -115,15 +115,15 @@ export async function runFaults(
     await cluster.recover();
     await restartFromSnapshot(cluster);
     await cluster.until(() => clients.every((client) => client.isConnected));
-    await cluster.advance(LAST_LOAD_MS);
+    await cluster.advance(FAULT_FREE_LOAD_MS);
     isOver = true;
   };
-  await Promise.all([degradeNetwork(), message && send(cluster, clients, message, () => isOver)]);
+  await Promise.all([degradeNetwork(), message && sendRandomMessages(cluster, clients, message, () => isOver)]);
   await cluster.snapshot();
 }
 
 /** Runs a fault-free period, injects one or two faults, and heals them without waiting for recovery. */
-async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): Promise<void> {
+async function runRound(cluster: ClusterUnderTest, faults: readonly FaultName[]): Promise<void> {
   const { random, nodes } = cluster;
   await cluster.advance(random.nextBetween(1, MAX_FAULT_FREE_MS));
   if (random.chance(0.4) && cluster.requestSnapshot()) {
@@ -133,7 +133,7 @@ async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): 
   for (let i = 0; i < faultCount; i++) {
     const victim = (random.chance(0.5) ? cluster.leader : undefined) ?? random.pick(nodes);
     await FAULTS[random.pick(faults)](cluster, victim);
-    await cluster.advance(random.nextInt(MAX_FAULT_MS / faultCount));
+    await cluster.advance(random.nextInt(MAX_FAULT_DURATION_MS / faultCount));
   }
   cluster.heal();
   for (const node of nodes) {
@@ -143,15 +143,15 @@ async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): 
 }
 
 /** Restarts one follower from a new snapshot, so that any state missing from the snapshot causes a divergence. */
-async function restartFromSnapshot(cluster: FaultedCluster): Promise<void> {
-  await cluster.advance(LAST_LOAD_MS);
+async function restartFromSnapshot(cluster: ClusterUnderTest): Promise<void> {
+  await cluster.advance(FAULT_FREE_LOAD_MS);
   await cluster.snapshot();
   cluster.nodes.find(({ role }) => role === 'FOLLOWER')?.kill();
   await cluster.recover();
 }
 
-async function send(
-  cluster: FaultedCluster,
+async function sendRandomMessages(
+  cluster: ClusterUnderTest,
   clients: readonly ClusterClient[],
   message: NonNullable<FaultOptions['message']>,
   isOver: () => boolean,

@@ -15,20 +15,22 @@ const ROLLOUT_PAUSE_MS = 500;
 export async function runUpgrade(cluster: SimulatedCluster, release: Release, options: FaultOptions): Promise<void> {
   const { nodes, random } = cluster;
   const durationMs = toMilliseconds('durationMs', options.durationMs ?? DEFAULT_DURATION_MS);
-  const halfOptions = { ...options, durationMs: Math.ceil(durationMs / 2) };
+  const halfDurationOptions = { ...options, durationMs: Math.ceil(durationMs / 2) };
   // The first half of the run creates a snapshot with the earlier release, which the new release must load.
-  await cluster.runFaults(halfOptions);
+  await cluster.runFaults(halfDurationOptions);
   if (nodes.some(({ appVersion }) => appVersion >> 8 !== cluster.appVersionOf(release) >> 8)) {
     await cluster.shutdown();
     for (const node of nodes) {
       cluster.deploy(node, release);
     }
     await cluster.settle();
-    return cluster.runFaults(halfOptions);
+    return cluster.runFaults(halfDurationOptions);
   }
-  await runFaults(cluster, halfOptions, async () => {
+  await runFaults(cluster, halfDurationOptions, async () => {
     for (const node of random.shuffle([...nodes])) {
-      await cluster.advance(ROLLOUT_PAUSE_MS + random.nextInt(Math.ceil(halfOptions.durationMs / nodes.length) + 1));
+      await cluster.advance(
+        ROLLOUT_PAUSE_MS + random.nextInt(Math.ceil(halfDurationOptions.durationMs / nodes.length) + 1),
+      );
       cluster.deploy(node, release);
     }
   });

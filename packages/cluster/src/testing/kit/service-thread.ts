@@ -12,7 +12,7 @@ let currentThread: ServiceThread | undefined;
  */
 export function simulateWork(durationMs: number): void {
   checkArgument('durationMs', durationMs, Expect.number(0, Number.MAX_SAFE_INTEGER));
-  currentThread?.spend(durationMs * NS_PER_MS);
+  currentThread?.addBusyTime(durationMs * NS_PER_MS);
 }
 
 /**
@@ -29,7 +29,7 @@ export class ServiceThread {
     this.clock = { ...clock, nanoTime: () => Math.max(clock.nanoTime(), this.#busyUntilNs) };
   }
 
-  spend(durationNs: number): void {
+  addBusyTime(durationNs: number): void {
     this.#busyUntilNs = this.clock.nanoTime() + durationNs;
   }
 

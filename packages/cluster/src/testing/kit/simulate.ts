@@ -97,7 +97,7 @@ export async function simulate(
   }
 }
 
-const OPTIONS: OptionKinds<SimulationOptions & FaultOptions> = {
+const SIMULATION_OPTION_TYPES: OptionKinds<SimulationOptions & FaultOptions> = {
   ...FAULT_OPTIONS,
   ...RELEASE_OPTIONS,
   upgradeFrom: Expect.record,
@@ -118,7 +118,7 @@ const OPTIONS: OptionKinds<SimulationOptions & FaultOptions> = {
 };
 
 function validate(options: SimulationOptions & FaultOptions): void {
-  checkOptions('options', options, OPTIONS);
+  checkOptions('options', options, SIMULATION_OPTION_TYPES);
   checkArgument('stepMs', toMilliseconds('stepMs', options.stepMs ?? 1), Expect.integer(1));
   if ([options.service].flat().length === 0 && options.module === undefined) {
     throw new ConfigurationError('a simulation needs a service, or a module option that returns an extension');

@@ -19,7 +19,7 @@ import {
   type SimulatedHost,
   type SimulatedWorld,
   testLogger,
-  wokenPlatform,
+  wakeDrivenPlatform,
 } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { ClusterClient } from '../../client/cluster-client.ts';
@@ -31,17 +31,17 @@ import { ControlToggle } from '../../module/base/control-toggle.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import { AppliedEntries } from './applied-entries.ts';
 import { PolledAgent } from './polled-agent.ts';
-import { FAULT_NAME, FAULTS, type FaultName, type FaultOptions, runFaults } from './random-faults.ts';
+import { EXPECT_FAULT_NAME, FAULTS, type FaultName, type FaultOptions, runFaults } from './random-faults.ts';
 import { type NodeSetup, SimulatedNode } from './simulated-node.ts';
 import {
-  APP_VERSION,
+  APP_VERSION_PROPERTY,
   appVersionIn,
   type ModuleFactory,
   RELEASE_OPTIONS,
   type Release,
   SIMULATION_PROPERTIES,
 } from './simulation-options.ts';
-import { reportText, type Timeline } from './timeline.ts';
+import { formatErrorForTrace, type Timeline } from './timeline.ts';
 
 /** The options of `simulate`. */
 export interface SimulationOptions<Service extends ClusteredService = ClusteredService> extends Release<Service> {
@@ -99,10 +99,10 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
 
 const CLIENT_HOST = 'clients';
 const EXPECT_NODE = Expect.object('a cluster node', 'host', 'disk');
-const NODE_OR_CLIENTS = Expect.either(EXPECT_NODE, Expect.oneOf(CLIENT_HOST));
-const DELAY_MS = Expect.number(0, Number.MAX_SAFE_INTEGER);
+const EXPECT_NODE_OR_CLIENTS = Expect.either(EXPECT_NODE, Expect.oneOf(CLIENT_HOST));
+const EXPECT_DELAY_MS = Expect.number(0, Number.MAX_SAFE_INTEGER);
 const POLL_INTERVAL_MS = 100;
-const DEFAULT_WAIT_MS = 60_000;
+const DEFAULT_WAIT_TIMEOUT_MS = 60_000;
 
 /** A cluster in virtual time. Time passes whenever the script waits for the cluster or for one of its clients. */
 export class SimulatedCluster<Service extends ClusteredService = ClusteredService> {
@@ -152,13 +152,13 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     };
     this.#nodes = hostNames.map((hostName, id) => new SimulatedNode(id, hostName, this.#setup));
     this.#release = { service, appVersion: options.appVersion };
-    this.#check('options', this.#release);
+    this.#validateRelease('options', this.#release);
     if (options.upgradeFrom !== undefined) {
-      this.#check('upgradeFrom', options.upgradeFrom);
+      this.#validateRelease('upgradeFrom', options.upgradeFrom);
       this.#release = options.upgradeFrom;
     }
     for (const node of this.#nodes) {
-      this.#install(node, this.#release);
+      this.#installRelease(node, this.#release);
     }
   }
 
@@ -179,7 +179,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     const join = this.#members.map(({ ingressEndpoint }) => ingressEndpoint).join();
     const node = new SimulatedNode<Service>(id, `node${id}`, this.#setup);
     this.#nodes.push(node);
-    this.#install(node, this.#release);
+    this.#installRelease(node, this.#release);
     Object.assign(node.properties, {
       'aeron.cluster.members': formatClusterMembers(this.#members.slice(id)),
       'aeron.cluster.join': join,
@@ -264,7 +264,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /**
    * Like `until`, for a condition that has to query the cluster. It is tested every 100 ms. @throws AeronError TIMEOUT.
    */
-  async poll(condition: () => Promise<boolean>, limitMs: Duration = DEFAULT_WAIT_MS): Promise<void> {
+  async poll(condition: () => Promise<boolean>, limitMs: Duration = DEFAULT_WAIT_TIMEOUT_MS): Promise<void> {
     checkArgument('condition', condition, Expect.function);
     checkArgument('limitMs', limitMs, Expect.timeout);
     for (
@@ -285,7 +285,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * @throws AeronError TIMEOUT after a minute of virtual time.
    */
   settle(): Promise<void> {
-    const goals = this.#setup.services.map(({ appliedEntries }) => ({
+    const catchUpTargets = this.#setup.services.map(({ appliedEntries }) => ({
       appliedEntries,
       count: appliedEntries.entryCount,
     }));
@@ -294,7 +294,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       const isCaughtUp = ({ id, role, leadershipTermId }: SimulatedNode): boolean =>
         role !== undefined &&
         leadershipTermId === termId &&
-        goals.every(
+        catchUpTargets.every(
           ({ appliedEntries, count }) => appliedEntries.appliedCount(id) >= Math.min(count, appliedEntries.entryCount),
         );
       return termId !== undefined && this.nodes.every((node) => !node.isRunning || isCaughtUp(node));
@@ -311,13 +311,13 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     const common = {
       platform: this.world.platform(CLIENT_HOST, { minTimerMs: () => this.#timeline.tickMs }),
       properties: this.#setup.properties,
-      errorHandler: (error: Error) => this.note(`${CLIENT_HOST} ${reportText(error)}`),
+      errorHandler: (error: Error) => this.note(`${CLIENT_HOST} ${formatErrorForTrace(error)}`),
     };
     const activityCount = (): number => common.platform.process.host.receivedCount + this.#timeline.resumeCount;
     this.#clientDriver ??= MediaDriver.launch({
       ...common,
       logger: testLogger((line) => this.note(`${CLIENT_HOST}: ${line}`)),
-      platform: wokenPlatform(this.world.platform(CLIENT_HOST), this.world.seed),
+      platform: wakeDrivenPlatform(this.world.platform(CLIENT_HOST), this.world.seed),
       threadingMode: 'INVOKER',
     }).then(({ invoker }) =>
       this.#timeline.polledAgents.add(new PolledAgent({ work: () => invokeWithSyncLimit(invoker), activityCount })),
@@ -338,7 +338,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * @returns false if there is no leader, or if it is busy with another request.
    */
   requestSnapshot(): boolean {
-    const isRequested = this.#request('SNAPSHOT');
+    const isRequested = this.#tryRequestAction('SNAPSHOT');
     if (isRequested) {
       this.note('a snapshot is requested');
     }
@@ -351,7 +351,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * @throws AeronError CLUSTER if a service has no `onTakeSnapshot`; TIMEOUT.
    */
   async snapshot(): Promise<void> {
-    const countOf = (node: SimulatedNode): number => node.counter('SNAPSHOT_COUNT')?.get() ?? 0;
+    const snapshotCountOf = (node: SimulatedNode): number => node.counter('SNAPSHOT_COUNT')?.get() ?? 0;
     await this.settle();
     if (this.leader?.services.some((service) => service.onTakeSnapshot === undefined)) {
       throw new AeronError(
@@ -360,9 +360,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       );
     }
     await this.#wait('a leader to accept the snapshot request', () => this.requestSnapshot());
-    const before = this.nodes.map(countOf);
+    const snapshotCountsBefore = this.nodes.map(snapshotCountOf);
     await this.#wait('the snapshot', () =>
-      this.nodes.every((node) => !node.isRunning || countOf(node) !== before[node.id]),
+      this.nodes.every((node) => !node.isRunning || snapshotCountOf(node) !== snapshotCountsBefore[node.id]),
     );
   }
 
@@ -373,12 +373,12 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    */
   deploy(node: SimulatedNode<Service>, release: Release<Service>): void {
     checkArgument('node', node, EXPECT_NODE);
-    this.#check('release', release);
+    this.#validateRelease('release', release);
     if (node.isRunning) {
       node.kill();
     }
     this.#release = release;
-    this.#install(node, release);
+    this.#installRelease(node, release);
     this.note(`${node.host.name} gets version ${formatVersion(node.appVersion)}`);
     node.start();
   }
@@ -390,7 +390,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    */
   async shutdown(): Promise<void> {
     await this.settle();
-    await this.#wait('a leader to accept the shutdown request', () => this.#request('SHUTDOWN'));
+    await this.#wait('a leader to accept the shutdown request', () => this.#tryRequestAction('SHUTDOWN'));
     this.note('a shutdown is requested');
     await this.#wait('all members to stop', () => this.nodes.every(({ isRunning }) => !isRunning));
   }
@@ -402,8 +402,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Drops all datagrams in one direction, until `heal`. */
   partitionOneWay(from: SimulatedNode | 'clients', to: SimulatedNode | 'clients'): void {
-    checkArgument('from', from, NODE_OR_CLIENTS);
-    checkArgument('to', to, NODE_OR_CLIENTS);
+    checkArgument('from', from, EXPECT_NODE_OR_CLIENTS);
+    checkArgument('to', to, EXPECT_NODE_OR_CLIENTS);
     this.note(`the network link is down: from=${this.#hostOf(from).name} to=${this.#hostOf(to).name}`);
     this.#partitionOneWay(this.#hostOf(from), this.#hostOf(to));
   }
@@ -452,14 +452,14 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Sets the one-way delay between all machines. `heal` does not reset this delay. */
   delay(delayMs: number): void {
-    checkArgument('delayMs', delayMs, DELAY_MS);
+    checkArgument('delayMs', delayMs, EXPECT_DELAY_MS);
     this.world.network.setDefaultLink({ delayNs: delayMs * NS_PER_MS });
   }
 
   /** Sets the one-way delay between this member and all other machines, until `heal`. */
   delayMember(node: SimulatedNode, delayMs: number): void {
     checkArgument('node', node, EXPECT_NODE);
-    checkArgument('delayMs', delayMs, DELAY_MS);
+    checkArgument('delayMs', delayMs, EXPECT_DELAY_MS);
     this.note(`${node.host.name} has high latency: delayMs=${delayMs}`);
     const others = [CLIENT_HOST, ...this.nodes.filter((other) => other !== node)] as const;
     for (const address of node.host.addresses) {
@@ -511,7 +511,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * @throws the errors of `until`, because some faults wait for a condition.
    */
   async inject(fault: FaultName, victim: SimulatedNode): Promise<void> {
-    checkArgument('fault', fault, FAULT_NAME);
+    checkArgument('fault', fault, EXPECT_FAULT_NAME);
     checkArgument('victim', victim, EXPECT_NODE);
     await FAULTS[fault](this, victim);
   }
@@ -538,12 +538,12 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.#timeline.note(text);
   }
 
-  #request(action: 'SNAPSHOT' | 'SHUTDOWN'): boolean {
+  #tryRequestAction(action: 'SNAPSHOT' | 'SHUTDOWN'): boolean {
     const toggle = this.leader?.counter('CONTROL_TOGGLE');
     return toggle !== undefined && new ControlToggle(toggle).tryRequest(action);
   }
 
-  #check(name: string, release: Release<Service>): void {
+  #validateRelease(name: string, release: Release<Service>): void {
     checkOptions(name, release, RELEASE_OPTIONS);
     const [count, expectedCount] = [[release.service].flat().length, this.#setup.services.length];
     if (count !== expectedCount) {
@@ -555,13 +555,13 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     }
   }
 
-  #install(node: SimulatedNode<Service>, { service, appVersion }: Release<Service>): void {
+  #installRelease(node: SimulatedNode<Service>, { service, appVersion }: Release<Service>): void {
     node.serviceFactories = typeof service === 'function' ? [service] : service;
-    const version = appVersion ?? this.#setup.properties[APP_VERSION];
+    const version = appVersion ?? this.#setup.properties[APP_VERSION_PROPERTY];
     if (version === undefined) {
-      delete node.properties[APP_VERSION];
+      delete node.properties[APP_VERSION_PROPERTY];
     } else {
-      node.properties[APP_VERSION] = String(version);
+      node.properties[APP_VERSION_PROPERTY] = String(version);
     }
   }
 
@@ -577,7 +577,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     }
   }
 
-  async #wait(what: string, condition: () => boolean, limitMs = DEFAULT_WAIT_MS): Promise<void> {
+  async #wait(description: string, condition: () => boolean, limitMs = DEFAULT_WAIT_TIMEOUT_MS): Promise<void> {
     const endMs = this.nowMs + limitMs;
     let isMet = false;
     await this.#timeline.when(() => {
@@ -586,7 +586,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     });
     if (!isMet) {
       const roles = this.nodes.map(({ isRunning, role }) => role ?? (isRunning ? 'ELECTING' : 'DOWN'));
-      throw new AeronError('TIMEOUT', `timed out waiting for ${what}: limitMs=${limitMs} members=${roles.join()}`);
+      throw new AeronError(
+        'TIMEOUT',
+        `timed out waiting for ${description}: limitMs=${limitMs} members=${roles.join()}`,
+      );
     }
   }
 }

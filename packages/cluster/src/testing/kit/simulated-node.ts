@@ -19,12 +19,12 @@ import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { AppliedEntries } from './applied-entries.ts';
 import { type MemberCode, NodeProcess } from './node-process.ts';
 import { appVersionIn, type ModuleFactory, type ServiceFactory } from './simulation-options.ts';
-import { reportText, type Timeline } from './timeline.ts';
+import { formatErrorForTrace, type Timeline } from './timeline.ts';
 
 /** Whether only the process crashes, or the machine loses power. */
 export type CrashKind = 'kill' | 'power';
 
-const CRASH_KIND = Expect.oneOf('kill', 'power');
+const EXPECT_CRASH_KIND = Expect.oneOf('kill', 'power');
 const electionStateName = enumNames(ELECTION_STATES);
 
 /** The setup that all nodes of a cluster share. */
@@ -59,7 +59,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   #failure: Error | undefined;
   #cpuShare = 1;
   /** Identifies the pending crash that `crashOnElectionState` scheduled. */
-  #electionCrash: object | undefined;
+  #pendingElectionCrash: object | undefined;
 
   /** @internal */
   constructor(id: number, hostName: string, setup: NodeSetup) {
@@ -155,13 +155,13 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
       cpuShare: () => this.#cpuShare,
       onError: (error) => {
         this.errors.push(error);
-        this.#note(reportText(error));
+        this.#note(formatErrorForTrace(error));
         if (isAeronError(error, 'CLUSTER_SERVICE') && !this.#setup.allowsServiceErrors) {
           const text = `member ${this.id}: ${error.message} (set allowsServiceErrors to continue, as a real cluster does)`;
           this.#setup.timeline.fail(new AeronError('CLUSTER_SERVICE', text, { cause: error }));
         }
       },
-      onEnd: (failure) => this.#onEnd(failure),
+      onEnd: (failure) => this.#onExit(failure),
     });
   }
 
@@ -193,7 +193,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
    */
   crashAtDiskCall(n: number, kind: CrashKind = 'power', pathIncludes = DATA_DIRECTORY): void {
     checkArgument('n', n, Expect.integer(1));
-    checkArgument('kind', kind, CRASH_KIND);
+    checkArgument('kind', kind, EXPECT_CRASH_KIND);
     checkArgument('pathIncludes', pathIncludes, Expect.text);
     const { disk } = this.host;
     let count = 0;
@@ -215,24 +215,24 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
    */
   crashOnElectionState(when: string | number, kind: CrashKind = 'power'): void {
     checkArgument('when', when, Expect.either(Expect.integer(1), Expect.oneOf(...Object.keys(ELECTION_STATES))));
-    checkArgument('kind', kind, CRASH_KIND);
+    checkArgument('kind', kind, EXPECT_CRASH_KIND);
     const crash = { state: this.electionState, changeCount: 0 };
-    this.#electionCrash = crash;
+    this.#pendingElectionCrash = crash;
     void this.#setup.timeline.when(() => {
       const state = this.electionState;
-      const hasChanged = this.#electionCrash === crash && state !== undefined && state !== crash.state;
+      const hasChanged = this.#pendingElectionCrash === crash && state !== undefined && state !== crash.state;
       crash.state = state;
       if (hasChanged && (state === when || ++crash.changeCount === when)) {
         this.#crash(kind, `electionState=${state}`);
       }
-      return this.#electionCrash !== crash;
+      return this.#pendingElectionCrash !== crash;
     });
   }
 
   /** Cancels the crashes that `crashAtDiskCall` and `crashOnElectionState` have scheduled. */
   cancelCrashes(): void {
     this.host.disk.faults.onCall = undefined;
-    this.#electionCrash = undefined;
+    this.#pendingElectionCrash = undefined;
   }
 
   /** Kills the process, and gives the machine an empty disk. */
@@ -301,9 +301,9 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.host.setClockBy(offsetMs);
   }
 
-  #crash(kind: CrashKind, where: string): void {
+  #crash(kind: CrashKind, details: string): void {
     this.cancelCrashes();
-    this.#note(`crashes: ${where}`);
+    this.#note(`crashes: ${details}`);
     if (kind === 'kill') {
       this.kill();
     } else {
@@ -320,7 +320,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return { services, module: this.#setup.module?.(this.id) };
   }
 
-  #onEnd(failure: Error | undefined): void {
+  #onExit(failure: Error | undefined): void {
     this.#failure = failure;
     this.#note(failure === undefined ? 'ends' : `fails: ${failure.message}`);
     if (failure !== undefined && !this.#setup.allowsNodeFailures) {
@@ -394,11 +394,11 @@ export class NodeDisk {
     checkArgument('offset', offset, Expect.nonNegativeInteger);
     checkArgument('bit', bit, Expect.integer(0, 7));
     const file = this.#disk.file('write', path);
-    const where = `path=${path} offset=${offset} bit=${bit}`;
+    const details = `path=${path} offset=${offset} bit=${bit}`;
     if (offset >= file.length) {
-      throw new RangeError(`the bit is beyond the end of the file: ${where} length=${file.length}`);
+      throw new RangeError(`the bit is beyond the end of the file: ${details} length=${file.length}`);
     }
-    this.#note(`has a flipped bit: ${where}`);
+    this.#note(`has a flipped bit: ${details}`);
     file.flip(offset, 1 << bit);
   }
 

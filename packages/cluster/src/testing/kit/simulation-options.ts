@@ -25,7 +25,7 @@ export interface Release<Service extends ClusteredService = ClusteredService> {
   readonly appVersion?: string | number | undefined;
 }
 
-export const APP_VERSION = 'aeron.cluster.app.version';
+export const APP_VERSION_PROPERTY = 'aeron.cluster.app.version';
 
 /**
  * Returns the configured application version, or the default if it is invalid. The node itself reports an invalid
@@ -33,7 +33,7 @@ export const APP_VERSION = 'aeron.cluster.app.version';
  */
 export function appVersionIn(properties: Readonly<Record<string, string>>): number {
   const { appVersion } = directorySettings.rows;
-  return appVersion.parse(properties[APP_VERSION] ?? '').value ?? appVersion.defaultValue;
+  return appVersion.parse(properties[APP_VERSION_PROPERTY] ?? '').value ?? appVersion.defaultValue;
 }
 
 export const RELEASE_OPTIONS: OptionKinds<Release> = {

@@ -7,10 +7,10 @@ import type { PolledAgent } from './polled-agent.ts';
 /** While no agent has work, the simulation's time step doubles, up to this length. */
 const MAX_STEP_MS = 16;
 /** The cluster is idle after this many steps without a `markActive`. */
-const ACTIVE_STEPS = 24;
+const STEPS_UNTIL_IDLE = 24;
 
 /** Formats an error for the trace. */
-export function reportText(error: Error): string {
+export function formatErrorForTrace(error: Error): string {
   return `reports: ${error.message}${isAeronError(error) ? ` [${error.code}]` : ''}`;
 }
 
@@ -26,7 +26,7 @@ export class Timeline {
   idleStepMs = 1;
   /** The length of the current step. No agent runs again before the step has ended. */
   tickMs = 1;
-  #activeMs = 0;
+  #lastActiveMs = 0;
   readonly #waiters = new Set<() => void>();
   readonly #log: ((line: string) => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
@@ -50,7 +50,7 @@ export class Timeline {
 
   /** Records an event whose timing matters. The timeline then keeps its next steps short. */
   markActive(): void {
-    this.#activeMs = this.nowMs;
+    this.#lastActiveMs = this.nowMs;
   }
 
   note(text: string): void {
@@ -110,7 +110,7 @@ export class Timeline {
     }
   }
 
-  #isAnyDue(): boolean {
+  #isAnyAgentReadyToRun(): boolean {
     const { nowMs } = this;
     for (const polledAgent of this.polledAgents) {
       if (polledAgent.isDue(nowMs)) {
@@ -129,11 +129,11 @@ export class Timeline {
       }
     }
     this.#stepMs = workCount > 0 ? this.#busyStepMs : Math.min(2 * this.#stepMs, MAX_STEP_MS);
-    const isIdle = nowMs > this.#activeMs + ACTIVE_STEPS * this.#busyStepMs;
+    const isIdle = nowMs > this.#lastActiveMs + STEPS_UNTIL_IDLE * this.#busyStepMs;
     this.tickMs = Math.max(this.#busyStepMs, isIdle ? this.idleStepMs : 0);
     do {
       this.world.step(this.tickMs * NS_PER_MS);
-    } while (this.nowMs < nowMs + this.#stepMs && !this.#isAnyDue());
+    } while (this.nowMs < nowMs + this.#stepMs && !this.#isAnyAgentReadyToRun());
     for (const check of this.#waiters) {
       check();
     }

@@ -24,9 +24,9 @@ export class BackgroundSyncs {
     const sync: MutableSync = { state: 'pending', error: undefined };
     const startSync = includesMetadata ? fs.fsync : fs.fdatasync;
     startSync(descriptor, (error) => this.#onSynced(descriptor, sync, error));
-    const syncing = this.#descriptors.get(descriptor) ?? { syncCount: 0, isClosing: false };
-    syncing.syncCount++;
-    this.#descriptors.set(descriptor, syncing);
+    const descriptorState = this.#descriptors.get(descriptor) ?? { syncCount: 0, isClosing: false };
+    descriptorState.syncCount++;
+    this.#descriptors.set(descriptor, descriptorState);
     this.pendingCount++;
     return sync;
   }
@@ -43,20 +43,20 @@ export class BackgroundSyncs {
 
   /** Closes the file once it has no pending sync. Closing earlier would let another file reuse the descriptor. */
   close(descriptor: number): void {
-    const syncing = this.#descriptors.get(descriptor);
-    if (syncing === undefined) {
+    const descriptorState = this.#descriptors.get(descriptor);
+    if (descriptorState === undefined) {
       fs.closeSync(descriptor);
     } else {
-      syncing.isClosing = true;
+      descriptorState.isClosing = true;
     }
   }
 
   #onSynced(descriptor: number, sync: MutableSync, error: Error | null): void {
     sync.error = error ?? undefined;
-    const syncing = this.#descriptors.get(descriptor);
-    if (syncing !== undefined && --syncing.syncCount === 0) {
+    const descriptorState = this.#descriptors.get(descriptor);
+    if (descriptorState !== undefined && --descriptorState.syncCount === 0) {
       this.#descriptors.delete(descriptor);
-      sync.error ??= syncing.isClosing ? closeError(descriptor) : undefined;
+      sync.error ??= descriptorState.isClosing ? tryClose(descriptor) : undefined;
     }
     this.#onEnded(sync);
   }
@@ -74,7 +74,7 @@ export class BackgroundSyncs {
  * Closes the file, and returns the error if that fails. On some network file systems, `close` is the call that reports
  * a failed write.
  */
-function closeError(descriptor: number): Error | undefined {
+function tryClose(descriptor: number): Error | undefined {
   try {
     fs.closeSync(descriptor);
     return undefined;

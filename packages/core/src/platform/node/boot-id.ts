@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Identifies the current boot of the machine. */
 import { readFileSync } from 'node:fs';
-import { bindKoffi, boundOnce } from './native/bind-koffi.ts';
+import { bindKoffi, lazyBinding } from './native/bind-koffi.ts';
 
 interface Koffi {
   load(path: null): { func(definition: string): (...values: unknown[]) => number };
@@ -10,7 +10,7 @@ interface Koffi {
 /** Enough bytes for a UUID string and its terminating NUL. */
 const TEXT_LENGTH = 64;
 
-const boundSysctl = boundOnce(() =>
+const boundSysctl = lazyBinding(() =>
   process.platform === 'darwin'
     ? bindKoffi((koffi: Koffi) =>
         koffi.load(null).func('int sysctlbyname(const char *, void *, void *, void *, size_t)'),

@@ -5,7 +5,7 @@ import * as os from 'node:os';
 import type { CgroupMemory } from '../memory-limit.ts';
 
 /** The file layouts of cgroup v1 and v2. If a machine has both, v1 has the memory controller, so v1 is tried first. */
-const VERSIONS = [
+const CGROUP_LAYOUTS = [
   {
     ownPath: /^\d+:(?:\w+,){0,32}memory(?:,\w+){0,32}:(.*)$/m,
     root: '/sys/fs/cgroup/memory',
@@ -39,19 +39,19 @@ export function cgroupMemory(): CgroupMemory | undefined {
  * @param readFile returns the content of a file, or an empty string if it can't be read.
  * @returns a function that reads the current values, because a limit can change while the process runs.
  */
-export function cgroupReader(readFile: (path: string) => string, machineBytes: number): CgroupReader {
+export function cgroupReader(readFile: (path: string) => string, totalMemoryBytes: number): CgroupReader {
   const lines = readFile('/proc/self/cgroup');
-  const version = VERSIONS.find(({ ownPath }) => ownPath.test(lines)) ?? VERSIONS[1];
-  const names = (version.ownPath.exec(lines)?.[1] ?? '').replace(/\/$/, '').split('/');
+  const version = CGROUP_LAYOUTS.find(({ ownPath }) => ownPath.test(lines)) ?? CGROUP_LAYOUTS[1];
+  const pathSegments = (version.ownPath.exec(lines)?.[1] ?? '').replace(/\/$/, '').split('/');
   const limitOf = (directory: string): number =>
     Math.min(
-      machineBytes,
-      ...version.limitFiles.map((name) => Number(readFile(`${directory}/${name}`)) || machineBytes),
+      totalMemoryBytes,
+      ...version.limitFiles.map((name) => Number(readFile(`${directory}/${name}`)) || totalMemoryBytes),
     );
-  const directory = names
-    .map((_, index) => version.root + names.slice(0, index + 1).join('/'))
+  const directory = pathSegments
+    .map((_, index) => version.root + pathSegments.slice(0, index + 1).join('/'))
     .reduce((lowest, each) => (limitOf(each) < limitOf(lowest) ? each : lowest));
-  if (limitOf(directory) === machineBytes) {
+  if (limitOf(directory) === totalMemoryBytes) {
     return () => undefined;
   }
   return () => {

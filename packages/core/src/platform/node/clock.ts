@@ -17,20 +17,20 @@ import type { Clock } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { isBunOrDeno } from './native/runtime.ts';
 
-const ZERO_KEY = 'aeron.clock.zero';
+const CLOCK_ORIGIN_KEY = 'aeron.clock.zero';
 const PAUSES_KEY = 'aeron.clock.pauses';
 /**
  * Indexes into the Int32Array that all threads share. Its times are in ticks of `TICK_NS`, and overflow after six
  * years.
  */
-const REQUEST_COUNT = 0;
-const LAST_READING = 1;
-const EXCLUDED_TICKS = 2;
+const EXCLUSION_COUNT_INDEX = 0;
+const LAST_READING_INDEX = 1;
+const EXCLUDED_TICKS_INDEX = 2;
 const TICK_NS = 100_000_000;
 /** If no thread reads the clock for more ticks than this, the gap counts as a pause. */
-const PAUSE_TICKS = 20;
+const PAUSE_THRESHOLD_TICKS = 20;
 /** This many ticks of a pause still count as elapsed time, so that heartbeat timers fire right after the pause. */
-const COUNTED_TICKS = 10;
+const TICKS_COUNTED_PER_PAUSE = 10;
 const TWO_POW_32 = 4294967296;
 /**
  * `nanoTime` starts beyond the range of int32. Otherwise V8 would optimise all timing code for small integers, and
@@ -50,19 +50,19 @@ function threadOriginNs(): bigint {
 }
 
 /** Returns this thread's `hrtime` value at which `nanoTime` is 0, as its low and signed high 32 bits. */
-function zeroWords(): Float64Array {
-  const inherited = getEnvironmentData(ZERO_KEY);
+function clockOriginWords(): Float64Array {
+  const inherited = getEnvironmentData(CLOCK_ORIGIN_KEY);
   const originNs = threadOriginNs();
   const nowNs = originNs + readClock();
   // Ignore an inherited origin in the future, which means the system time was set back. Timers need a positive time.
   const zero = typeof inherited === 'bigint' && inherited < nowNs ? inherited : nowNs - FIRST_READING_NS;
   // The cast is needed because `setEnvironmentData` accepts any cloneable value, although its type does not say so.
-  setEnvironmentData(ZERO_KEY, zero as unknown as number);
+  setEnvironmentData(CLOCK_ORIGIN_KEY, zero as unknown as number);
   const threadZero = zero - originNs;
   return Float64Array.of(Number(BigInt.asUintN(32, threadZero)), Number(threadZero >> 32n));
 }
 
-function pauseWords(): Int32Array {
+function sharedPauseState(): Int32Array {
   const inherited: unknown = getEnvironmentData(PAUSES_KEY);
   const memory = (inherited ?? new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT)) as SharedArrayBuffer;
   setEnvironmentData(PAUSES_KEY, memory as unknown as number);
@@ -75,8 +75,8 @@ function pauseWords(): Int32Array {
  * @source agrona/SystemNanoClock
  */
 export class NodeClock implements Clock {
-  readonly #zero = zeroWords();
-  readonly #pauses = pauseWords();
+  readonly #originWords = clockOriginWords();
+  readonly #pauseState = sharedPauseState();
   /**
    * Element 0 is the total duration of the pauses that `nanoTime` does not count. Element 1 is the real time at which
    * this thread next checks for a pause.
@@ -91,8 +91,8 @@ export class NodeClock implements Clock {
     const times = this.#times;
     // `elapsedNs` is inlined here to save a call.
     reading[0] = readClock();
-    const high = (readingWords[1] as number) - (this.#zero[1] as number);
-    const realNs = high * TWO_POW_32 + ((readingWords[0] as number) - (this.#zero[0] as number));
+    const high = (readingWords[1] as number) - (this.#originWords[1] as number);
+    const realNs = high * TWO_POW_32 + ((readingWords[0] as number) - (this.#originWords[0] as number));
     if (realNs < (times[1] as number)) {
       return realNs - (times[0] as number);
     }
@@ -102,24 +102,29 @@ export class NodeClock implements Clock {
 
   excludePauses(): () => void {
     this.#detectPause(); // Record a clock reading, so that the time before this call is not mistaken for a pause.
-    Atomics.add(this.#pauses, REQUEST_COUNT, 1);
-    return () => void Atomics.sub(this.#pauses, REQUEST_COUNT, 1);
+    Atomics.add(this.#pauseState, EXCLUSION_COUNT_INDEX, 1);
+    return () => void Atomics.sub(this.#pauseState, EXCLUSION_COUNT_INDEX, 1);
   }
 
   #detectPause(): void {
-    const pauses = this.#pauses;
+    const pauses = this.#pauseState;
     for (;;) {
-      const excludedTicks = Atomics.load(pauses, EXCLUDED_TICKS);
+      const excludedTicks = Atomics.load(pauses, EXCLUDED_TICKS_INDEX);
       const realNs = this.elapsedNs();
       const now = (Math.floor(realNs / TICK_NS) - excludedTicks) | 0;
-      const last = Atomics.load(pauses, LAST_READING);
-      if (Atomics.load(pauses, EXCLUDED_TICKS) !== excludedTicks) {
+      const last = Atomics.load(pauses, LAST_READING_INDEX);
+      if (Atomics.load(pauses, EXCLUDED_TICKS_INDEX) !== excludedTicks) {
         // This thread was suspended between the loads, and another thread has accounted for the pause. Read again.
         continue;
       }
-      if (now - last > PAUSE_TICKS && Atomics.load(pauses, REQUEST_COUNT) > 0) {
-        Atomics.compareExchange(pauses, EXCLUDED_TICKS, excludedTicks, excludedTicks + now - last - COUNTED_TICKS);
-      } else if (now <= last || Atomics.compareExchange(pauses, LAST_READING, last, now) === last) {
+      if (now - last > PAUSE_THRESHOLD_TICKS && Atomics.load(pauses, EXCLUSION_COUNT_INDEX) > 0) {
+        Atomics.compareExchange(
+          pauses,
+          EXCLUDED_TICKS_INDEX,
+          excludedTicks,
+          excludedTicks + now - last - TICKS_COUNTED_PER_PAUSE,
+        );
+      } else if (now <= last || Atomics.compareExchange(pauses, LAST_READING_INDEX, last, now) === last) {
         this.#times[0] = excludedTicks * TICK_NS;
         this.#times[1] = realNs + TICK_NS;
         return;
@@ -129,8 +134,8 @@ export class NodeClock implements Clock {
 
   elapsedNs(): number {
     reading[0] = readClock();
-    const low = (readingWords[0] as number) - (this.#zero[0] as number);
-    const high = (readingWords[1] as number) - (this.#zero[1] as number);
+    const low = (readingWords[0] as number) - (this.#originWords[0] as number);
+    const high = (readingWords[1] as number) - (this.#originWords[1] as number);
     return high * TWO_POW_32 + low;
   }
 }

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ConfigurationError } from '@aeron/base/internal';
 
-const FILE_PATH = /^(\.{0,2}[\\/]|[a-z]:[\\/])/i;
+const FILE_PATH_PATTERN = /^(\.{0,2}[\\/]|[a-z]:[\\/])/i;
 
 type Importer = (specifier: string) => Promise<Readonly<Record<string, unknown>>>;
 
@@ -30,7 +30,7 @@ export async function importConfigured(
   exportName: string,
   load: Importer = (specifier) => import(/* webpackIgnore: true */ specifier),
 ): Promise<unknown> {
-  const specifier = FILE_PATH.test(module) ? pathToFileURL(resolve(module)).href : module;
+  const specifier = FILE_PATH_PATTERN.test(module) ? pathToFileURL(resolve(module)).href : module;
   let loaded: Readonly<Record<string, unknown>>;
   hasImported = true;
   try {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Advisory file locks through flock(2), for which Node has no API. */
-import { bindKoffi, boundOnce } from './native/bind-koffi.ts';
+import { bindKoffi, lazyBinding } from './native/bind-koffi.ts';
 import { win32 } from './native/win32.ts';
 
 const LOCK_EXCLUSIVE = 2;
@@ -14,7 +14,7 @@ interface Koffi {
 
 type Lock = (descriptor: number) => 'locked' | 'busy' | 'unsupported';
 
-const lockFunction = boundOnce(load);
+const lockFunction = lazyBinding(load);
 
 export function tryLock(descriptor: number): ReturnType<Lock> {
   return lockFunction()(descriptor);

@@ -12,7 +12,7 @@ import {
   isOwnedByOtherUser,
   modesFor,
   openForWriting,
-  rejectForeignLinks,
+  rejectUntrustedSymlinks,
 } from './native/file-access.ts';
 import { NodeOpenFile } from './open-file.ts';
 import { blockingSync } from './thread-watch.ts';
@@ -81,8 +81,8 @@ export class NodeFiles implements Files {
   // recursive mkdir never returns (Node 20).
   createDirectories(name: string): void {
     const absolute = path.resolve(name);
-    rejectForeignLinks(absolute);
-    const existing = nearestExisting(absolute);
+    rejectUntrustedSymlinks(absolute);
+    const existing = nearestExistingAncestor(absolute);
     let directory = existing;
     for (const part of path.relative(existing, absolute).split(path.sep)) {
       directory = path.join(directory, part);
@@ -106,7 +106,7 @@ export class NodeFiles implements Files {
     try {
       fs.rmSync(name, { recursive: true, force: true });
     } catch (error) {
-      if (!isBelowFile(error)) {
+      if (!isNotDirectoryError(error)) {
         throw error;
       }
     } finally {
@@ -180,14 +180,14 @@ export class NodeFiles implements Files {
 
   canonical(name: string): string {
     const absolute = path.resolve(name);
-    rejectForeignLinks(absolute);
-    const existing = nearestExisting(absolute);
+    rejectUntrustedSymlinks(absolute);
+    const existing = nearestExistingAncestor(absolute);
     return path.join(fs.realpathSync.native(existing), path.relative(existing, absolute)).replaceAll(path.sep, '/');
   }
 }
 
 function fileSystemOf(name: string) {
-  const { type, blocks, bavail, bsize } = fs.statfsSync(nearestExisting(path.resolve(name)));
+  const { type, blocks, bavail, bsize } = fs.statfsSync(nearestExistingAncestor(path.resolve(name)));
   const totalBytes = blocks === 0 ? Number.POSITIVE_INFINITY : blocks * bsize;
   return { isInMemory: type === TMPFS_TYPE, totalBytes, freeBytes: bavail * bsize };
 }
@@ -219,7 +219,7 @@ function statsOf(name: string): fs.BigIntStats | undefined {
   try {
     return fs.statSync(name, { bigint: true, throwIfNoEntry: false });
   } catch (error) {
-    if (isBelowFile(error)) {
+    if (isNotDirectoryError(error)) {
       return undefined;
     }
     throw error;
@@ -230,7 +230,7 @@ function statsOf(name: string): fs.BigIntStats | undefined {
  * Whether the error indicates that a parent in the path is a file instead of a directory, so the path does not exist.
  * Only some versions of Node throw an error for such a path.
  */
-function isBelowFile(error: unknown): boolean {
+function isNotDirectoryError(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'ENOTDIR';
 }
 
@@ -239,7 +239,7 @@ function createDirectory(directory: string, access: FileAccess | undefined): voi
   try {
     fs.mkdirSync(directory, modes.directory);
   } catch (error) {
-    rejectForeignLinks(directory); // another user may have just put a link at this path
+    rejectUntrustedSymlinks(directory); // another user may have just put a link at this path
     const exists = fs.statSync(directory, { bigint: true, throwIfNoEntry: false })?.isDirectory() ?? false;
     if (!exists) {
       throw error;
@@ -251,7 +251,7 @@ function createDirectory(directory: string, access: FileAccess | undefined): voi
   }
 }
 
-function nearestExisting(absolute: string): string {
+function nearestExistingAncestor(absolute: string): string {
   let existing = absolute;
   while (!fs.existsSync(existing) && path.dirname(existing) !== existing) {
     existing = path.dirname(existing);

@@ -50,7 +50,7 @@ export class NodeHost implements Host {
   readonly pageSize = pageSize();
   readonly canFreePages = canFreePages();
   readonly threadId = threadId();
-  readonly pidNamespace = linkedNumber('/proc/self/ns/pid', /\[(\d+)\]$/);
+  readonly pidNamespace = numberFromSymlink('/proc/self/ns/pid', /\[(\d+)\]$/);
 
   readonly bootId = bootId();
   readonly runWithTimeout = runWithTimeout;
@@ -58,9 +58,9 @@ export class NodeHost implements Host {
   get heapBytes(): number {
     // V8's `heap_size_limit` includes the young generation, which matters when the heap is small. So the configured
     // size of the old generation is taken into account, too.
-    const oldLength =
+    const oldGenerationBytes =
       (heapOptionMiB() || resourceLimits?.maxOldGenerationSizeMb || Number.POSITIVE_INFINITY) * 1024 ** 2;
-    return Math.floor(Math.min(oldLength, getHeapStatistics().heap_size_limit, this.memoryBytes / 2));
+    return Math.floor(Math.min(oldGenerationBytes, getHeapStatistics().heap_size_limit, this.memoryBytes / 2));
   }
 
   get memoryBytes(): number {
@@ -170,11 +170,11 @@ function runExitCallbacks(): void {
 
 /** Returns the id of this thread. On Linux, this is the kernel's thread id, which can be used like a process id. */
 function threadId(): number {
-  return linkedNumber('/proc/thread-self', /\/(\d+)$/) || portableThreadId();
+  return numberFromSymlink('/proc/thread-self', /\/(\d+)$/) || portableThreadId();
 }
 
 /** Extracts a number from the target of a symbolic link; 0 if there is no such link. */
-function linkedNumber(path: string, pattern: RegExp): number {
+function numberFromSymlink(path: string, pattern: RegExp): number {
   try {
     return Number(pattern.exec(fs.readlinkSync(path))?.[1] ?? 0);
   } catch {

@@ -41,14 +41,14 @@ class NonBlockingOutput {
     this.#writer = mayBlock ? this.#startWriter() : undefined;
   }
 
-  /** Queues a line. @param describeLoss formats the notice to write first if earlier lines were dropped. */
-  write(line: string, describeLoss: (count: number) => string): void {
+  /** Queues a line. @param formatDropNotice formats the notice to write first if earlier lines were dropped. */
+  write(line: string, formatDropNotice: (count: number) => string): void {
     if (this.#queuedBytes >= MAX_QUEUED_BYTES) {
       this.#droppedCount++;
       return;
     }
     const lineEnd = this.#isMidLine && this.#queue.length === 0 ? '\n' : '';
-    const loss = this.#droppedCount === 0 ? '' : `${describeLoss(this.#droppedCount)}\n`;
+    const loss = this.#droppedCount === 0 ? '' : `${formatDropNotice(this.#droppedCount)}\n`;
     const bytes = new TextEncoder().encode(`${lineEnd}${loss}${line}\n`);
     this.#queue.push({ bytes, lineCount: this.#droppedCount + 1 });
     this.#queuedBytes += bytes.length;
@@ -112,7 +112,7 @@ class NonBlockingOutput {
       if (
         !this.#onResult(
           first,
-          attempt(() => writeSync(this.#descriptor, bytes)),
+          resultOrError(() => writeSync(this.#descriptor, bytes)),
         )
       ) {
         return false;
@@ -159,7 +159,7 @@ function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): NonBlockingO
   // On Linux, reopen a pipe or terminal, to get a private descriptor that other processes can't switch back to blocking
   // mode.
   const flags = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
-  const reopenedFd = isFile ? undefined : attempt(() => openSync(`/proc/self/fd/${descriptor}`, flags));
+  const reopenedFd = isFile ? undefined : resultOrError(() => openSync(`/proc/self/fd/${descriptor}`, flags));
   // If reopening failed, rely on Node, which makes a pipe or a socket non-blocking when it creates the stream.
   const isNonBlocking = (): boolean =>
     isPipe && process.platform !== 'win32' && process[descriptor === 1 ? 'stdout' : 'stderr'] !== undefined;
@@ -171,7 +171,7 @@ function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): NonBlockingO
   return output;
 }
 
-function attempt(call: () => number): number | NodeJS.ErrnoException {
+function resultOrError(call: () => number): number | NodeJS.ErrnoException {
   try {
     return call();
   } catch (error) {

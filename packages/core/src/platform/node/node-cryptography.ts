@@ -74,7 +74,7 @@ function base64Url(bytes: Uint8Array): string {
 function usableOpenSsl(): OpenSsl | undefined {
   if (openSsl === undefined) {
     const loaded = loadOpenSsl();
-    openSsl = loaded instanceof Error || !agreesWithNode(loaded) ? 'unusable' : loaded;
+    openSsl = loaded instanceof Error || !matchesNodeCipher(loaded) ? 'unusable' : loaded;
   }
   return openSsl === 'unusable' ? undefined : openSsl;
 }
@@ -83,7 +83,7 @@ function usableOpenSsl(): OpenSsl | undefined {
  * Checks that the native functions give the same results as Node's cipher. The native functions were found by name, so
  * they could belong to another library.
  */
-function agreesWithNode(ssl: OpenSsl): boolean {
+function matchesNodeCipher(ssl: OpenSsl): boolean {
   const key = crypto.randomBytes(32);
   const plaintext = crypto.randomBytes(100);
   const encrypted = Buffer.alloc(plaintext.length + AEAD_TAG_LENGTH);

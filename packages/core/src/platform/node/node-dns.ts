@@ -6,7 +6,7 @@ import { isIP } from 'node:net';
 import type { Dns, NameLookup } from '../platform.ts';
 
 /** The number of concurrent DNS lookups in Node: half of its default thread pool. Further lookups are queued. */
-const PARALLEL_LOOKUPS = 2;
+const MAX_CONCURRENT_LOOKUPS = 2;
 const HOSTS_FILE = '/etc/hosts';
 
 class NodeNameLookup implements NameLookup {
@@ -39,7 +39,7 @@ export class NodeDns implements Dns {
 
   lookup(host: string): NameLookup {
     const result = new NodeNameLookup();
-    const localAddresses = this.#knownAddresses(host);
+    const localAddresses = this.#resolveWithoutDns(host);
     if (localAddresses.length > 0) {
       result.resolve(localAddresses);
       return result;
@@ -64,12 +64,12 @@ export class NodeDns implements Dns {
    * Resolves a numeric address immediately. If all lookup threads are busy, this method also reads the hosts file, so
    * that a name such as `localhost` does not wait behind lookups that need a name server.
    */
-  #knownAddresses(host: string): readonly LookupAddress[] {
+  #resolveWithoutDns(host: string): readonly LookupAddress[] {
     const family = isIP(host);
     if (family !== 0) {
       return [{ address: host, family }];
     }
-    return this.#pending.size < PARALLEL_LOOKUPS ? [] : addressesInHostsFile(host);
+    return this.#pending.size < MAX_CONCURRENT_LOOKUPS ? [] : addressesInHostsFile(host);
   }
 }
 

@@ -15,9 +15,9 @@ import { isBunOrDeno } from './native/runtime.ts';
 
 const WRITE_BITS = 0o222;
 /** The Int32Array indexes of three `struct pollfd` records. `revents` is the upper half of a record's second int. */
-const PIPE = 0;
-const SOCKETS = 2;
-const EVENT_LOOP = 4;
+const PIPE_POLLFD_INDEX = 0;
+const SOCKETS_POLLFD_INDEX = 2;
+const EVENT_LOOP_POLLFD_INDEX = 4;
 /** A descriptor value that `ppoll` ignores. */
 const NO_DESCRIPTOR = -1;
 
@@ -55,8 +55,8 @@ class NodeWakePipes implements WakePipes {
       return false;
     }
     // Grant read permission only to users who may also write, because any reader can consume a wake-up signal.
-    const writers = (ignoresUmask ? file : Number(statSync(path, { bigint: true }).mode)) & WRITE_BITS;
-    chmodSync(path, writers | (writers << 1));
+    const writeBits = (ignoresUmask ? file : Number(statSync(path, { bigint: true }).mode)) & WRITE_BITS;
+    chmodSync(path, writeBits | (writeBits << 1));
     return true;
   }
 
@@ -80,30 +80,30 @@ class NodeWakePipes implements WakePipes {
   readonly wait = (wakePipe: WakePipe | undefined, timeoutNs: number): WaitResult => {
     const fifo = wakePipe as Fifo | undefined;
     const pollFds = this.#pollFds;
-    pollFds[PIPE] = fifo?.descriptor ?? NO_DESCRIPTOR;
-    pollFds[SOCKETS] = this.#sockets?.prepareWait() ?? NO_DESCRIPTOR;
+    pollFds[PIPE_POLLFD_INDEX] = fifo?.descriptor ?? NO_DESCRIPTOR;
+    pollFds[SOCKETS_POLLFD_INDEX] = this.#sockets?.prepareWait() ?? NO_DESCRIPTOR;
     this.#timespec[0] = timeoutNs / NS_PER_SECOND;
     this.#timespec[2] = timeoutNs % NS_PER_SECOND;
     const count = this.#native.ppoll(pollFds, 3, this.#timespec, null);
     if (this.#sockets !== undefined) {
-      this.#sockets.isIdle = count >= 0 && pollFds[SOCKETS + 1] === POLLIN;
+      this.#sockets.isIdle = count >= 0 && pollFds[SOCKETS_POLLFD_INDEX + 1] === POLLIN;
     }
     if (count <= 0) {
       return count === 0 ? 'timeout' : 'event-loop'; // a signal interrupted `ppoll`; the event loop must deliver it
     }
-    if (pollFds[PIPE + 1] !== POLLIN) {
+    if (pollFds[PIPE_POLLFD_INDEX + 1] !== POLLIN) {
       fifo?.drain();
     }
-    return pollFds[EVENT_LOOP + 1] === POLLIN ? 'woken' : 'event-loop';
+    return pollFds[EVENT_LOOP_POLLFD_INDEX + 1] === POLLIN ? 'woken' : 'event-loop';
   };
 }
 
 /** A FIFO is always opened for both reading and writing, so opening never blocks, and writing never raises SIGPIPE. */
 const OPEN_FLAGS = constants.O_RDWR | constants.O_NONBLOCK | constants.O_NOFOLLOW | constants.O_NOCTTY;
 const F_DUPFD_CLOEXEC = 1030;
-const CLOSED = -1;
+const CLOSED_DESCRIPTOR = -1;
 /** The buffer for writing to and draining FIFOs. Its content does not matter. */
-const BYTES = new Uint8Array(1024);
+const SCRATCH_BUFFER = new Uint8Array(1024);
 
 class Fifo implements WakePipe, WakePipeWriter {
   descriptor: number;
@@ -138,11 +138,11 @@ class Fifo implements WakePipe, WakePipeWriter {
    * wakes the thread too.
    */
   wake(): void {
-    this.#native.write(this.descriptor, BYTES, 1);
+    this.#native.write(this.descriptor, SCRATCH_BUFFER, 1);
   }
 
   drain(): void {
-    this.#native.read(this.descriptor, BYTES, BYTES.length);
+    this.#native.read(this.descriptor, SCRATCH_BUFFER, SCRATCH_BUFFER.length);
   }
 
   listen(listener: () => void): void {
@@ -153,7 +153,7 @@ class Fifo implements WakePipe, WakePipeWriter {
       listener();
       return true;
     };
-    const options = { fd, readable: true, writable: false, onread: { buffer: BYTES, callback } };
+    const options = { fd, readable: true, writable: false, onread: { buffer: SCRATCH_BUFFER, callback } };
     this.#socket = new Socket(options).resume().unref();
   }
 
@@ -166,11 +166,11 @@ class Fifo implements WakePipe, WakePipeWriter {
   }
 
   close(): void {
-    if (this.descriptor !== CLOSED) {
+    if (this.descriptor !== CLOSED_DESCRIPTOR) {
       this.#socket?.destroy();
       this.#socket = undefined;
       closeSync(this.descriptor);
-      this.descriptor = CLOSED;
+      this.descriptor = CLOSED_DESCRIPTOR;
     }
   }
 }

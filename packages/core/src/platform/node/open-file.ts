@@ -5,7 +5,7 @@ import type { FileSync, OpenFile } from '../platform.ts';
 import type { BackgroundSyncs } from './background-syncs.ts';
 import { tryLock } from './file-lock.ts';
 import { hasFallocate, reserveSpace } from './mapping/reserve-space.ts';
-import { bindKoffi, boundOnce } from './native/bind-koffi.ts';
+import { bindKoffi, lazyBinding } from './native/bind-koffi.ts';
 import { MemoryAddresses } from './native/memory-addresses.ts';
 import { blockingSync } from './thread-watch.ts';
 
@@ -43,7 +43,7 @@ export class NodeOpenFile implements OpenFile {
   }
 
   dropCache(): void {
-    const advise = boundAdvise();
+    const advise = getFadvise();
     if (typeof advise === 'function') {
       advise(this.#descriptor, 0, 0, POSIX_FADV_DONTNEED); // a length of 0 represents the whole file
     }
@@ -124,10 +124,12 @@ interface Koffi {
  * The minimum buffer size for writing through the C library. Such a write requires a one-time lookup of the buffer's
  * address, which is worthwhile for term buffers, but not for small buffers that are written only once.
  */
-const SOURCE_LENGTH_MIN = 64 * 1024;
-const IS_SUPPORTED = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
+const MIN_DIRECT_WRITE_BUFFER = 64 * 1024;
+const IS_64_BIT_LINUX = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
 
-const directWrite = boundOnce(() => (IS_SUPPORTED ? bindKoffi(bind) : new Error('this platform has no direct write')));
+const directWrite = lazyBinding(() =>
+  IS_64_BIT_LINUX ? bindKoffi(bind) : new Error('this platform has no direct write'),
+);
 
 /**
  * Writes through the C library. Writes nothing and returns 0 if that call is not available, or if `source` is small.
@@ -135,7 +137,7 @@ const directWrite = boundOnce(() => (IS_SUPPORTED ? bindKoffi(bind) : new Error(
  * @throws RangeError if the range is not inside of `source`.
  */
 const tryDirectWrite: DirectWrite = (descriptor, source, offset, length, position) => {
-  if (!IS_SUPPORTED || source.length < SOURCE_LENGTH_MIN) {
+  if (!IS_64_BIT_LINUX || source.length < MIN_DIRECT_WRITE_BUFFER) {
     return 0;
   }
   const write = directWrite();
@@ -148,10 +150,10 @@ function bind(koffi: Koffi): DirectWrite {
   // bytes at a time.
   const pwrite = library.func('int pwrite(int, uintptr_t, size_t, int64_t)');
   const addresses = new MemoryAddresses({ addressOf: library.func('uintptr_t memset(void *, int, size_t)') });
-  const register = new Float64Array(1);
+  const addressSlot = new Float64Array(1);
   return (descriptor, source, offset, length, position) => {
-    addresses.locate(source, offset, length, register, 0);
-    return Math.max(0, pwrite(descriptor, register[0], length, position));
+    addresses.storeAddressOf(source, offset, length, addressSlot, 0);
+    return Math.max(0, pwrite(descriptor, addressSlot[0], length, position));
   };
 }
 
@@ -171,16 +173,16 @@ const WHENCE_BY_PLATFORM: Readonly<Record<string, { readonly data: number; reado
   darwin: { data: 4, hole: 3 },
 };
 /** The size in bytes of the blocks that `fs.Stats.blocks` counts. */
-const BLOCK_LENGTH = 512;
+const STAT_BLOCK_BYTES = 512;
 
-const boundSeek = boundOnce((): Seek | Error =>
+const getLseek = lazyBinding((): Seek | Error =>
   bindKoffi((koffi: SeekingKoffi) => koffi.load(null).func('int64_t lseek(int, int64_t, int)')),
 );
 
 const POSIX_FADV_DONTNEED = 4;
 
-const boundAdvise = boundOnce(() =>
-  IS_SUPPORTED
+const getFadvise = lazyBinding(() =>
+  IS_64_BIT_LINUX
     ? bindKoffi((koffi: Koffi) => koffi.load(null).func('int posix_fadvise(int, int64_t, int64_t, int)'))
     : new Error('posix_fadvise is used only on Linux for x64 and arm64'),
 );
@@ -190,9 +192,9 @@ const boundAdvise = boundOnce(() =>
  *
  * @returns undefined if the platform or the file system does not report holes.
  */
-function seekInFile(descriptor: number, position: number, what: 'data' | 'hole'): number | undefined {
+function seekInFile(descriptor: number, position: number, seekTarget: 'data' | 'hole'): number | undefined {
   const whence = WHENCE_BY_PLATFORM[process.platform];
-  const seek = boundSeek();
+  const seek = getLseek();
   if (whence === undefined || seek instanceof Error) {
     return undefined;
   }
@@ -200,9 +202,9 @@ function seekInFile(descriptor: number, position: number, what: 'data' | 'hole')
   const size = Number(stats.size);
   // Detect a file system that does not report holes: the seek finds no hole, although the allocated blocks cover less
   // than the file's length.
-  if (Number(stats.blocks) * BLOCK_LENGTH < size && Number(seek(descriptor, 0, whence.hole)) >= size) {
+  if (Number(stats.blocks) * STAT_BLOCK_BYTES < size && Number(seek(descriptor, 0, whence.hole)) >= size) {
     return undefined;
   }
-  const offset = position >= size ? -1 : Number(seek(descriptor, position, whence[what]));
+  const offset = position >= size ? -1 : Number(seek(descriptor, position, whence[seekTarget]));
   return offset < 0 ? size : offset;
 }

@@ -12,8 +12,8 @@ import { MemoryAddresses } from './native/memory-addresses.ts';
 const GET_TAG = 0x10;
 const SET_TAG = 0x11;
 const KEY_LENGTH = 32;
-const INPUT = 0;
-const OUTPUT = 1;
+const INPUT_ADDRESS_SLOT = 0;
+const OUTPUT_ADDRESS_SLOT = 1;
 
 interface Koffi {
   load(path: string | null): { func(definition: string): unknown };
@@ -30,19 +30,20 @@ export function loadOpenSsl(): OpenSsl | Error {
 /** @cold */
 function bind(koffi: Koffi) {
   const library = koffi.load(null);
-  const call = (definition: string) => library.func(definition) as (...values: (number | Uint8Array)[]) => number;
-  const addressOf = call('uintptr_t memset(void *, int, size_t)');
+  const bindFunction = (definition: string) =>
+    library.func(definition) as (...values: (number | Uint8Array)[]) => number;
+  const addressOf = bindFunction('uintptr_t memset(void *, int, size_t)');
   const scratch = new Uint8Array(new ArrayBuffer(128));
   const address = addressOf(scratch, 0, 0);
   return {
-    cipher: call('uintptr_t EVP_aes_256_gcm()')(),
-    create: call('uintptr_t EVP_CIPHER_CTX_new()'),
-    free: call('void EVP_CIPHER_CTX_free(uintptr_t)'),
-    setKey: call('int EVP_CipherInit_ex(uintptr_t, uintptr_t, uintptr_t, void *, uintptr_t, int)'),
-    start: call('int EVP_CipherInit_ex(uintptr_t, uintptr_t, uintptr_t, uintptr_t, uintptr_t, int)'),
-    update: call('int EVP_CipherUpdate(uintptr_t, uintptr_t, uintptr_t, uintptr_t, int)'),
-    finish: call('int EVP_CipherFinal_ex(uintptr_t, uintptr_t, uintptr_t)'),
-    control: call('int EVP_CIPHER_CTX_ctrl(uintptr_t, int, int, uintptr_t)'),
+    cipher: bindFunction('uintptr_t EVP_aes_256_gcm()')(),
+    create: bindFunction('uintptr_t EVP_CIPHER_CTX_new()'),
+    free: bindFunction('void EVP_CIPHER_CTX_free(uintptr_t)'),
+    setKey: bindFunction('int EVP_CipherInit_ex(uintptr_t, uintptr_t, uintptr_t, void *, uintptr_t, int)'),
+    start: bindFunction('int EVP_CipherInit_ex(uintptr_t, uintptr_t, uintptr_t, uintptr_t, uintptr_t, int)'),
+    update: bindFunction('int EVP_CipherUpdate(uintptr_t, uintptr_t, uintptr_t, uintptr_t, int)'),
+    finish: bindFunction('int EVP_CipherFinal_ex(uintptr_t, uintptr_t, uintptr_t)'),
+    control: bindFunction('int EVP_CIPHER_CTX_ctrl(uintptr_t, int, int, uintptr_t)'),
     addresses: new MemoryAddresses({ addressOf }),
     registers: new Float64Array(2),
     nonce: new DataView(scratch.buffer, 0, 12),
@@ -66,18 +67,25 @@ export class OpenSslAead implements Aead {
     }
   }
 
-  encrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
+  encrypt(
+    counter: number,
+    source: Uint8Array,
+    offset: number,
+    length: number,
+    target: Uint8Array,
+    targetOffset: number,
+  ): void {
     const ssl = this.#ssl;
     const context = this.#context;
     const { addresses, registers, lengthAddress } = ssl;
-    addresses.locate(source, offset, length, registers, INPUT);
-    addresses.locate(target, at, length + AEAD_TAG_LENGTH, registers, OUTPUT);
-    const output = registers[OUTPUT] as number;
+    addresses.storeAddressOf(source, offset, length, registers, INPUT_ADDRESS_SLOT);
+    addresses.storeAddressOf(target, targetOffset, length + AEAD_TAG_LENGTH, registers, OUTPUT_ADDRESS_SLOT);
+    const output = registers[OUTPUT_ADDRESS_SLOT] as number;
     ssl.nonce.setUint32(8, counter);
     const isEncrypted =
       context !== 0 &&
       ssl.start(context, 0, 0, 0, ssl.nonceAddress, 1) === 1 &&
-      ssl.update(context, output, lengthAddress, registers[INPUT] as number, length) === 1 &&
+      ssl.update(context, output, lengthAddress, registers[INPUT_ADDRESS_SLOT] as number, length) === 1 &&
       ssl.finish(context, output, lengthAddress) === 1 &&
       ssl.control(context, GET_TAG, AEAD_TAG_LENGTH, output + length) === 1;
     if (!isEncrypted) {
@@ -93,17 +101,17 @@ export class OpenSslAead implements Aead {
     if (plainLength < 0) {
       return false;
     }
-    addresses.locate(source, offset, length, registers, INPUT);
-    addresses.locate(target, 0, plainLength, registers, OUTPUT);
-    const input = registers[INPUT] as number;
-    const output = registers[OUTPUT] as number;
+    addresses.storeAddressOf(source, offset, length, registers, INPUT_ADDRESS_SLOT);
+    addresses.storeAddressOf(target, 0, plainLength, registers, OUTPUT_ADDRESS_SLOT);
+    const input = registers[INPUT_ADDRESS_SLOT] as number;
+    const output = registers[OUTPUT_ADDRESS_SLOT] as number;
     ssl.nonce.setUint32(8, counter);
-    const isRead =
+    const isInputAccepted =
       context !== 0 &&
       ssl.start(context, 0, 0, 0, ssl.nonceAddress, 0) === 1 &&
       ssl.update(context, output, lengthAddress, input, plainLength) === 1 &&
       ssl.control(context, SET_TAG, AEAD_TAG_LENGTH, input + plainLength) === 1;
-    if (!isRead) {
+    if (!isInputAccepted) {
       throwFailed('decrypt');
     }
     return ssl.finish(context, output, lengthAddress) === 1;

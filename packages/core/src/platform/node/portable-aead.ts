@@ -7,15 +7,20 @@ const ALGORITHM = 'aes-256-gcm';
 const OPTIONS = { authTagLength: AEAD_TAG_LENGTH } as const;
 const EMPTY = new Uint8Array(0);
 
-export function encrypt(key: Uint8Array, counter: number, associated: Uint8Array, plaintext: Uint8Array): Uint8Array {
-  const cipher = createCipheriv(ALGORITHM, key, nonceOf(counter), OPTIONS).setAAD(associated);
+export function encrypt(
+  key: Uint8Array,
+  counter: number,
+  associatedData: Uint8Array,
+  plaintext: Uint8Array,
+): Uint8Array {
+  const cipher = createCipheriv(ALGORITHM, key, nonceOf(counter), OPTIONS).setAAD(associatedData);
   return Buffer.concat([cipher.update(plaintext), cipher.final(), cipher.getAuthTag()]);
 }
 
 export function decrypt(
   key: Uint8Array,
   counter: number,
-  associated: Uint8Array,
+  associatedData: Uint8Array,
   encrypted: Uint8Array,
 ): Uint8Array | undefined {
   const length = encrypted.length - AEAD_TAG_LENGTH;
@@ -24,7 +29,7 @@ export function decrypt(
   }
   const decipher = createDecipheriv(ALGORITHM, key, nonceOf(counter), OPTIONS);
   const plaintext = decipher
-    .setAAD(associated)
+    .setAAD(associatedData)
     .setAuthTag(encrypted.subarray(length))
     .update(encrypted.subarray(0, length));
   try {
@@ -42,12 +47,19 @@ export class PortableAead implements Aead {
     this.#key = Uint8Array.from(key);
   }
 
-  encrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
-    target.set(encrypt(this.#usableKey(), counter, EMPTY, rangeOf(source, offset, length)), at);
+  encrypt(
+    counter: number,
+    source: Uint8Array,
+    offset: number,
+    length: number,
+    target: Uint8Array,
+    targetOffset: number,
+  ): void {
+    target.set(encrypt(this.#requireKey(), counter, EMPTY, checkedSubarray(source, offset, length)), targetOffset);
   }
 
   decrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean {
-    const plaintext = decrypt(this.#usableKey(), counter, EMPTY, rangeOf(source, offset, length));
+    const plaintext = decrypt(this.#requireKey(), counter, EMPTY, checkedSubarray(source, offset, length));
     target.set(plaintext ?? EMPTY);
     return plaintext !== undefined;
   }
@@ -57,7 +69,7 @@ export class PortableAead implements Aead {
     this.#key = undefined;
   }
 
-  #usableKey(): Uint8Array {
+  #requireKey(): Uint8Array {
     if (this.#key === undefined) {
       throw new Error('the cipher is closed');
     }
@@ -65,7 +77,7 @@ export class PortableAead implements Aead {
   }
 }
 
-function rangeOf(source: Uint8Array, offset: number, length: number): Uint8Array {
+function checkedSubarray(source: Uint8Array, offset: number, length: number): Uint8Array {
   if (!(offset >= 0 && length >= 0 && offset + length <= source.length)) {
     throw new RangeError(`memory range out of bounds: offset=${offset} length=${length} available=${source.length}`);
   }

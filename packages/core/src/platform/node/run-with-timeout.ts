@@ -22,7 +22,7 @@ export function runWithTimeout<Result>(limitMs: number, run: () => Result): { re
   // The `node:vm` timeout is wall-clock time, which includes waiting for a CPU. So a run that got little CPU time is
   // retried with a longer timeout.
   for (let timeout = Math.ceil(limitMs); ; timeout *= 2) {
-    const startMs = cpuTimeMs();
+    const startCpuTimeMs = cpuTimeMs();
     context['run'] = run;
     try {
       return { result: script.runInContext(context, { timeout, displayErrors: false }) };
@@ -33,7 +33,7 @@ export function runWithTimeout<Result>(limitMs: number, run: () => Result): { re
     } finally {
       context['run'] = undefined;
     }
-    if (cpuTimeMs() - startMs >= MIN_CPU_FRACTION * limitMs || timeout >= MAX_TIMEOUT_FACTOR * limitMs) {
+    if (cpuTimeMs() - startCpuTimeMs >= MIN_CPU_FRACTION * limitMs || timeout >= MAX_TIMEOUT_FACTOR * limitMs) {
       return undefined;
     }
   }

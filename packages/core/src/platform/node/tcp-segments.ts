@@ -6,8 +6,8 @@ import { nativeSockets } from './native/native-sockets.ts';
 const IPPROTO_TCP = 6;
 const TCP_INFO = 11;
 /** The offset of `tcpi_segs_in` in `struct tcp_info`, and the length of the struct up to the end of that field. */
-const SEGMENTS_OFFSET = 140;
-const INFO_LENGTH = 144;
+const SEGMENTS_IN_OFFSET = 140;
+const TCP_INFO_LENGTH = 144;
 
 let scratch: NativeBlock | undefined;
 
@@ -22,10 +22,16 @@ export function receivedSegmentCount(socket: object): number | undefined {
   if (native instanceof Error || typeof descriptor !== 'number') {
     return undefined;
   }
-  scratch ??= new NativeBlock(native, INFO_LENGTH + Int32Array.BYTES_PER_ELEMENT);
-  scratch.putInt32(INFO_LENGTH, INFO_LENGTH);
-  const result = native.getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, scratch.address, scratch.address + INFO_LENGTH);
-  const isKnown = result === 0 && scratch.getInt32(INFO_LENGTH) === INFO_LENGTH;
+  scratch ??= new NativeBlock(native, TCP_INFO_LENGTH + Int32Array.BYTES_PER_ELEMENT);
+  scratch.putInt32(TCP_INFO_LENGTH, TCP_INFO_LENGTH);
+  const result = native.getsockopt(
+    descriptor,
+    IPPROTO_TCP,
+    TCP_INFO,
+    scratch.address,
+    scratch.address + TCP_INFO_LENGTH,
+  );
+  const hasSegmentCount = result === 0 && scratch.getInt32(TCP_INFO_LENGTH) === TCP_INFO_LENGTH;
   // Sandboxes that imitate Linux leave the field at 0.
-  return (isKnown && scratch.getInt32(SEGMENTS_OFFSET)) || undefined;
+  return (hasSegmentCount && scratch.getInt32(SEGMENTS_IN_OFFSET)) || undefined;
 }

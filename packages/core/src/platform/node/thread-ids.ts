@@ -12,22 +12,22 @@ import { getEnvironmentData, isMainThread, setEnvironmentData, threadId, type Wo
 
 const TABLE_KEY = 'aeron.threads';
 /** The lowest id of a worker thread. It is above all process ids, so thread ids and process ids can't collide. */
-const FIRST_ID = 2 ** 31;
+const MIN_WORKER_ID = 2 ** 31;
 /**
  * The table index of a random base for thread ids, which keeps them distinct across processes. The rest of the table
  * holds (thread id, parent id) pairs.
  */
 const ID_BASE_INDEX = 0;
 const MAX_THREADS = 512;
-const FREE = 0;
+const FREE_SLOT = 0;
 
-const table = sharedTable();
+const workerTable = sharedTable();
 
 function sharedTable(): Uint32Array {
   const inherited = getEnvironmentData(TABLE_KEY) as unknown as SharedArrayBuffer | undefined;
   const words = new Uint32Array(inherited ?? new SharedArrayBuffer((1 + 2 * MAX_THREADS) * 4));
   if (inherited === undefined) {
-    words[ID_BASE_INDEX] = FIRST_ID + randomInt(2 ** 30);
+    words[ID_BASE_INDEX] = MIN_WORKER_ID + randomInt(2 ** 30);
     // The cast is needed because `setEnvironmentData` accepts any cloneable value, although its type does not say so.
     setEnvironmentData(TABLE_KEY, words.buffer as unknown as number);
   }
@@ -36,12 +36,12 @@ function sharedTable(): Uint32Array {
 
 /** The id of the calling thread. The main thread has the id of its process. */
 export function portableThreadId(): number {
-  return isMainThread ? process.pid : (table[ID_BASE_INDEX] as number) + threadId;
+  return isMainThread ? process.pid : (workerTable[ID_BASE_INDEX] as number) + threadId;
 }
 
 /** Whether this is the id of a worker thread, of any process. The operating system does not know such an id. */
 export function isWorkerId(id: number): boolean {
-  return id >= FIRST_ID;
+  return id >= MIN_WORKER_ID;
 }
 
 /**
@@ -49,13 +49,13 @@ export function isWorkerId(id: number): boolean {
  * worker is alive.
  */
 export function trackWorker(worker: Worker): void {
-  const id = (table[ID_BASE_INDEX] as number) + worker.threadId;
-  for (let index = 1; index < table.length; index += 2) {
-    if (Atomics.compareExchange(table, index, FREE, id) === FREE) {
-      Atomics.store(table, index + 1, portableThreadId());
+  const id = (workerTable[ID_BASE_INDEX] as number) + worker.threadId;
+  for (let index = 1; index < workerTable.length; index += 2) {
+    if (Atomics.compareExchange(workerTable, index, FREE_SLOT, id) === FREE_SLOT) {
+      Atomics.store(workerTable, index + 1, portableThreadId());
       worker.once('exit', () => {
-        Atomics.store(table, index + 1, FREE);
-        Atomics.store(table, index, FREE);
+        Atomics.store(workerTable, index + 1, FREE_SLOT);
+        Atomics.store(workerTable, index, FREE_SLOT);
       });
       return;
     }
@@ -64,10 +64,10 @@ export function trackWorker(worker: Worker): void {
 
 /** Whether this is the main thread of this process, or a tracked worker that is still running. */
 export function isRunningThread(id: number): boolean {
-  for (let index = 1; isWorkerId(id) && index < table.length; index += 2) {
-    if (Atomics.load(table, index) === id) {
+  for (let index = 1; isWorkerId(id) && index < workerTable.length; index += 2) {
+    if (Atomics.load(workerTable, index) === id) {
       // Check the parent too: terminating a parent also terminates its children, but leaves their entries in the table.
-      return isRunningThread(Atomics.load(table, index + 1));
+      return isRunningThread(Atomics.load(workerTable, index + 1));
     }
   }
   return id === process.pid;

@@ -12,7 +12,7 @@ const MIN_GC_MS = 1;
 const MAX_GC_ENTRIES = 64;
 
 /** The total time that this thread has spent in blocking file syncs. Each thread has its own copy of this variable. */
-let syncingMs = 0;
+let totalSyncMs = 0;
 
 /** Runs a file sync that blocks this thread, and records its duration. */
 export function blockingSync(sync: (descriptor: number) => void, descriptor: number): void {
@@ -20,20 +20,20 @@ export function blockingSync(sync: (descriptor: number) => void, descriptor: num
   try {
     sync(descriptor);
   } finally {
-    syncingMs += realTime.nowMs() - startMs;
+    totalSyncMs += realTime.nowMs() - startMs;
   }
 }
 
 export class NodeThreadWatch implements ThreadWatch {
-  readonly #text = Buffer.alloc(128);
+  readonly #schedstatBuffer = Buffer.alloc(128);
   readonly #gcEntries: { readonly startMs: number; readonly endMs: number }[] = [];
   readonly #observer: PerformanceObserver | undefined;
   /** The descriptor of the file with the Linux scheduler's statistics for this thread. Undefined on other systems. */
-  #descriptor: number | undefined;
+  #schedstatDescriptor: number | undefined;
 
   constructor() {
     try {
-      this.#descriptor = fs.openSync('/proc/thread-self/schedstat', 'r');
+      this.#schedstatDescriptor = fs.openSync('/proc/thread-self/schedstat', 'r');
     } catch {
       // Without this file, the scheduler's times are reported as unknown.
     }
@@ -53,11 +53,13 @@ export class NodeThreadWatch implements ThreadWatch {
 
   times(): ThreadTimes {
     const length =
-      this.#descriptor === undefined ? 0 : fs.readSync(this.#descriptor, this.#text, 0, this.#text.length, 0);
-    const [runningNs, runnableNs] = this.#text.toString('latin1', 0, length).split(' ').map(Number);
+      this.#schedstatDescriptor === undefined
+        ? 0
+        : fs.readSync(this.#schedstatDescriptor, this.#schedstatBuffer, 0, this.#schedstatBuffer.length, 0);
+    const [runningNs, runnableNs] = this.#schedstatBuffer.toString('latin1', 0, length).split(' ').map(Number);
     // A kernel that does not keep these statistics shows zeros.
     const scheduler = runningNs && runnableNs !== undefined ? { runningNs, runnableNs } : undefined;
-    return { scheduler, syncingNs: syncingMs * NS_PER_MS };
+    return { scheduler, syncingNs: totalSyncMs * NS_PER_MS };
   }
 
   gcNs(agoNs: number, durationNs: number): number {
@@ -72,9 +74,9 @@ export class NodeThreadWatch implements ThreadWatch {
 
   close(): void {
     this.#observer?.disconnect();
-    if (this.#descriptor !== undefined) {
-      fs.closeSync(this.#descriptor);
-      this.#descriptor = undefined;
+    if (this.#schedstatDescriptor !== undefined) {
+      fs.closeSync(this.#schedstatDescriptor);
+      this.#schedstatDescriptor = undefined;
     }
   }
 }

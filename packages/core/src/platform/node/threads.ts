@@ -9,7 +9,7 @@ import type { ThreadContext, ThreadHandle, Threads } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { heapOptionMiB, isDebugged } from './host.ts';
 import { bindAllNow } from './native/bind-koffi.ts';
-import { hasLinks, installedUrl } from './native/installed-file.ts';
+import { hasPackageSymlinks, installedUrl } from './native/installed-file.ts';
 import { isBunOrDeno } from './native/runtime.ts';
 import { trackWorker } from './thread-ids.ts';
 
@@ -17,7 +17,7 @@ class NodeThread implements ThreadHandle {
   readonly name: string;
   readonly exited: Promise<number>;
   readonly #worker: Worker;
-  readonly #earlyErrors: Error[] = [];
+  readonly #errorsBeforeListener: Error[] = [];
   #onError: ((error: Error) => void) | undefined;
 
   constructor(name: string, module: string, data: unknown, heapMiB: number | undefined) {
@@ -53,7 +53,7 @@ class NodeThread implements ThreadHandle {
 
   onError(listener: (error: Error) => void): void {
     this.#onError = listener;
-    for (const error of this.#earlyErrors.splice(0)) {
+    for (const error of this.#errorsBeforeListener.splice(0)) {
       listener(error);
     }
   }
@@ -72,7 +72,7 @@ class NodeThread implements ThreadHandle {
 
   #deliver(error: Error): void {
     if (this.#onError === undefined) {
-      this.#earlyErrors.push(error);
+      this.#errorsBeforeListener.push(error);
     } else {
       this.#onError(error);
     }
@@ -85,7 +85,7 @@ function isWatchReport(message: unknown): boolean {
 }
 
 /** One object for each thread that is starting. While the set is not empty, `--max-old-space-size` is disabled. */
-const suspensions = new Set<object>();
+const heapOptionSuspensions = new Set<object>();
 
 /**
  * Turns `--max-old-space-size` off while a thread starts, because V8 prefers that option to the thread's own limit.
@@ -97,11 +97,11 @@ function suspendHeapOption(): () => void {
   const optionMiB = heapOptionMiB();
   const suspension = {};
   if (optionMiB !== undefined && !isBunOrDeno()) {
-    suspensions.add(suspension);
+    heapOptionSuspensions.add(suspension);
     setFlagsFromString('--max-old-space-size=0');
   }
   return () => {
-    if (suspensions.delete(suspension) && suspensions.size === 0) {
+    if (heapOptionSuspensions.delete(suspension) && heapOptionSuspensions.size === 0) {
       setFlagsFromString(`--max-old-space-size=${optionMiB}`);
     }
   };
@@ -153,14 +153,14 @@ export function nodeThreadContext(): ThreadContext {
 /** Implements `Threads` with worker threads. `park` is accurate to about 0.1 ms. */
 export class NodeThreads implements Threads {
   readonly mayBlock = !isMainThread;
-  readonly #word = new Int32Array(new SharedArrayBuffer(4));
+  readonly #parkWord = new Int32Array(new SharedArrayBuffer(4));
 
   spawn(name: string, module: string, data: unknown, heapMiB?: number): ThreadHandle {
     return new NodeThread(name, module, data, heapMiB);
   }
 
   park(durationNs: number): void {
-    Atomics.wait(this.#word, 0, 0, durationNs / NS_PER_MS);
+    Atomics.wait(this.#parkWord, 0, 0, durationNs / NS_PER_MS);
   }
 }
 
@@ -188,5 +188,5 @@ export function threadModule(name: string, sourceDirectory: string, callerUrl: s
  * after bundling with esbuild, or if the module would be unable to import its dependencies.
  */
 export function isModulePresent(url: string): boolean {
-  return url.startsWith('file:') && existsSync(new URL(url)) && hasLinks(url);
+  return url.startsWith('file:') && existsSync(new URL(url)) && hasPackageSymlinks(url);
 }

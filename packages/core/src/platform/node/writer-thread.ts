@@ -6,21 +6,21 @@
 import { Worker } from 'node:worker_threads';
 
 /** The states of the current write. A compare-and-swap decides whether the writer thread or the caller performs it. */
-const WRITE = { NONE: 0, POSTED: 1, RUNNING: 2 } as const;
+const WRITE_STATE = { NONE: 0, POSTED: 1, RUNNING: 2 } as const;
 
 /** The source is an inline string, because a bundler could not find a separate file. It imports no project code. */
 const WORKER_SOURCE = `
 const { parentPort, workerData: { descriptor, state } } = require('node:worker_threads');
 const { writeSync } = require('node:fs');
 parentPort.on('message', (bytes) => {
-  if (Atomics.compareExchange(state, 0, ${WRITE.POSTED}, ${WRITE.RUNNING}) !== ${WRITE.POSTED}) return;
+  if (Atomics.compareExchange(state, 0, ${WRITE_STATE.POSTED}, ${WRITE_STATE.RUNNING}) !== ${WRITE_STATE.POSTED}) return;
   let result;
   try {
     result = writeSync(descriptor, bytes);
   } catch ({ code }) {
     result = { code };
   }
-  Atomics.store(state, 0, ${WRITE.NONE});
+  Atomics.store(state, 0, ${WRITE_STATE.NONE});
   Atomics.notify(state, 0);
   parentPort.postMessage(result);
 });`;
@@ -55,7 +55,7 @@ export class WriterThread {
 
   /** Starts a write, and keeps the process alive until the write completes. Only one write may run at a time. */
   write(bytes: Uint8Array): void {
-    Atomics.store(this.#state, 0, WRITE.POSTED);
+    Atomics.store(this.#state, 0, WRITE_STATE.POSTED);
     this.#worker.ref();
     this.#worker.postMessage(bytes);
   }
@@ -67,10 +67,10 @@ export class WriterThread {
    * @returns true if the write was cancelled, so that the caller must do the write itself.
    */
   reclaimWrite(timeoutMs: number): boolean {
-    if (Atomics.compareExchange(this.#state, 0, WRITE.POSTED, WRITE.NONE) === WRITE.POSTED) {
+    if (Atomics.compareExchange(this.#state, 0, WRITE_STATE.POSTED, WRITE_STATE.NONE) === WRITE_STATE.POSTED) {
       return true;
     }
-    Atomics.wait(this.#state, 0, WRITE.RUNNING, timeoutMs);
+    Atomics.wait(this.#state, 0, WRITE_STATE.RUNNING, timeoutMs);
     return false;
   }
 }

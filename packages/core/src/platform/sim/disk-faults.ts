@@ -42,7 +42,7 @@ interface Fault {
   failuresLeft: number;
 }
 
-const WRITE_OPERATIONS: ReadonlySet<DiskOperation> = new Set([
+const MUTATING_OPERATIONS: ReadonlySet<DiskOperation> = new Set([
   'write',
   'truncate',
   'allocate',
@@ -53,7 +53,7 @@ const WRITE_OPERATIONS: ReadonlySet<DiskOperation> = new Set([
 
 /** Whether an operation of this kind can change the state of the disk after a crash. */
 export function changesDisk(operation: DiskOperation): boolean {
-  return operation === 'sync' || WRITE_OPERATIONS.has(operation);
+  return operation === 'sync' || MUTATING_OPERATIONS.has(operation);
 }
 
 /** The injected faults of one disk. They affect all processes of its host. */
@@ -111,10 +111,10 @@ export class DiskFaults {
   }
 
   /** @throws SystemError EACCES if the permissions of the path or of a directory above it forbid the operation. */
-  checkPermission(operation: DiskOperation, path: string, writes = WRITE_OPERATIONS.has(operation)): void {
+  checkPermission(operation: DiskOperation, path: string, isWrite = MUTATING_OPERATIONS.has(operation)): void {
     for (let prefix = path; ; prefix = prefix.slice(0, prefix.lastIndexOf('/'))) {
       const permission = this.#permissions.get(prefix === '' ? '/' : prefix);
-      if (permission === 'none' || (permission === 'read-only' && writes)) {
+      if (permission === 'none' || (permission === 'read-only' && isWrite)) {
         throw systemError('EACCES', operation, path);
       }
       if (prefix === '' || prefix === '/') {
@@ -126,18 +126,18 @@ export class DiskFaults {
   /**
    * Throws the fault that is scheduled for this disk operation, if there is one.
    *
-   * @param tear a function that writes the first bytes of a torn write.
+   * @param writeTornPrefix a function that writes the first bytes of a torn write.
    * @throws SystemError if this call is to fail.
    */
-  injectFault(operation: DiskOperation, path: string, tear?: (keptLength: number) => void): void {
+  injectFault(operation: DiskOperation, path: string, writeTornPrefix?: (keptLength: number) => void): void {
     this.onCall?.(operation, path);
     const isReadOnly = this.readOnlyDirectory !== undefined && `${path}/`.startsWith(`${this.readOnlyDirectory}/`);
     if (isReadOnly && changesDisk(operation)) {
       throw systemError('EROFS', operation, path);
     }
-    const fault = this.#next(operation, path);
+    const fault = this.#takeMatchingFault(operation, path);
     if (fault !== undefined) {
-      tear?.(fault.keptLength);
+      writeTornPrefix?.(fault.keptLength);
       throw systemError(fault.code, operation, path);
     }
     if (this.#random.chance(this.errorRate)) {
@@ -150,7 +150,7 @@ export class DiskFaults {
     this.#faults.push({ target, code, keptLength, successesLeft, failuresLeft });
   }
 
-  #next(operation: DiskOperation, path: string): Fault | undefined {
+  #takeMatchingFault(operation: DiskOperation, path: string): Fault | undefined {
     const fault = this.#faults.find(
       ({ target }) => (target.operation ?? operation) === operation && path.includes(target.pathIncludes ?? ''),
     );

@@ -13,7 +13,7 @@ import { parentPath } from './sim-path.ts';
 import { systemError } from './system-error.ts';
 import { Volume, type VolumeOptions } from './volume.ts';
 
-const DIRECTORIES = ['/', '/dev', '/dev/shm', '/home', '/tmp', '/var'];
+const INITIAL_DIRECTORIES = ['/', '/dev', '/dev/shm', '/home', '/tmp', '/var'];
 const GIB = 2 ** 30;
 /** A large persistent volume, and an in-memory volume for /dev/shm. */
 const DEFAULT_VOLUMES: readonly VolumeOptions[] = [
@@ -24,7 +24,7 @@ const DEFAULT_VOLUMES: readonly VolumeOptions[] = [
 export type { UnsyncedOutcome };
 
 type Node = Inode | 'directory';
-type NameAndNode = readonly [path: string, node: Node | undefined];
+type PathAndNode = readonly [path: string, node: Node | undefined];
 
 /** The disk of a simulated host. All paths that are passed to it must be canonical. */
 export class SimulatedDisk {
@@ -46,7 +46,7 @@ export class SimulatedDisk {
     this.faults = new DiskFaults(random);
     // Sort by descending root length, so that the first volume that matches a path is the one that contains it.
     this.volumes = volumes.map((each) => new Volume(each, memory)).sort((a, b) => b.root.length - a.root.length);
-    for (const path of [...DIRECTORIES, ...volumes.map(({ root }) => root)]) {
+    for (const path of [...INITIAL_DIRECTORIES, ...volumes.map(({ root }) => root)]) {
       this.#nodes.set(path, 'directory');
     }
   }
@@ -67,7 +67,7 @@ export class SimulatedDisk {
   file(operation: DiskOperation, path: string): Inode {
     const node = this.#nodes.get(path);
     if (node === undefined) {
-      throw systemError(this.#missingCode(path), operation, path);
+      throw systemError(this.#errorCodeForMissingPath(path), operation, path);
     }
     if (node === 'directory') {
       throw systemError('EISDIR', operation, path);
@@ -94,7 +94,7 @@ export class SimulatedDisk {
       const node = this.#nodes.get(prefix);
       if (node === undefined) {
         this.faults.checkPermission('create', prefix);
-        this.#setNames([[prefix, 'directory']]);
+        this.#setDirectoryEntries([[prefix, 'directory']]);
       } else if (node !== 'directory') {
         throw systemError(prefix === path ? 'EEXIST' : 'ENOTDIR', 'mkdir', path);
       }
@@ -109,10 +109,10 @@ export class SimulatedDisk {
     this.faults.injectFault('list', path);
     const node = this.#nodes.get(path);
     if (node !== 'directory') {
-      throw systemError(node === undefined ? this.#missingCode(path) : 'ENOTDIR', 'scandir', path);
+      throw systemError(node === undefined ? this.#errorCodeForMissingPath(path) : 'ENOTDIR', 'scandir', path);
     }
     return this.#pathsBelow(path)
-      .map((each) => each.slice(prefixOf(path).length))
+      .map((each) => each.slice(withTrailingSlash(path).length))
       .filter((each) => !each.includes('/'))
       .sort();
   }
@@ -121,7 +121,7 @@ export class SimulatedDisk {
     const inode = this.file('delete', path);
     this.faults.checkPermission('delete', path);
     this.faults.injectFault('delete', path);
-    this.#setNames([[path, undefined]]);
+    this.#setDirectoryEntries([[path, undefined]]);
     inode.unlink();
   }
 
@@ -134,7 +134,7 @@ export class SimulatedDisk {
     for (const each of deepestFirst) {
       this.faults.checkPermission('delete', each);
       const node = this.#nodes.get(each);
-      this.#setNames([[each, undefined]]);
+      this.#setDirectoryEntries([[each, undefined]]);
       if (node instanceof Inode) {
         node.unlink();
       }
@@ -153,8 +153,8 @@ export class SimulatedDisk {
       return;
     }
     const moved = [from, ...(node === 'directory' ? this.#pathsBelow(from) : [])];
-    const targets = moved.map((path): NameAndNode => [to + path.slice(from.length), this.#nodes.get(path)]);
-    this.#setNames([...moved.map((path): NameAndNode => [path, undefined]), ...targets]);
+    const targets = moved.map((path): PathAndNode => [to + path.slice(from.length), this.#nodes.get(path)]);
+    this.#setDirectoryEntries([...moved.map((path): PathAndNode => [path, undefined]), ...targets]);
     if (replaced instanceof Inode) {
       replaced.unlink();
     }
@@ -169,7 +169,7 @@ export class SimulatedDisk {
   startDirectorySync(path: string): () => void {
     const node = this.#nodes.get(path);
     if (node !== 'directory') {
-      throw systemError(node === undefined ? this.#missingCode(path) : 'ENOTDIR', 'fsync', path);
+      throw systemError(node === undefined ? this.#errorCodeForMissingPath(path) : 'ENOTDIR', 'fsync', path);
     }
     return this.#journal.startSync(path);
   }
@@ -217,7 +217,7 @@ export class SimulatedDisk {
       return copies.get(node);
     };
     for (const [path, node] of [...source.#nodes].filter(([each]) => isWanted(each))) {
-      this.#setName(path, cloneNode(path, node));
+      this.#setDirectoryEntry(path, cloneNode(path, node));
     }
     for (const changes of source.#journal.unsyncedChanges.filter((all) => all.every(({ path }) => isWanted(path)))) {
       const copied = changes.map(({ path, before }) => ({ path, before: cloneNode(path, before) }));
@@ -244,7 +244,7 @@ export class SimulatedDisk {
 
   /** Applies a power failure to the disk. Call this method after all processes of the host have exited. */
   losePower(outcome: UnsyncedOutcome): void {
-    this.#undoNames(this.#journal.takeLost(outcome, this.#random, this.#epochMs()));
+    this.#undoDirectoryChanges(this.#journal.takeLostChanges(outcome, this.#random, this.#epochMs()));
     for (const [path, node] of [...this.#nodes]) {
       const volume = this.volumeOf(path);
       if (volume.isVolatile && path !== volume.root) {
@@ -269,10 +269,10 @@ export class SimulatedDisk {
   #create(path: string): Inode {
     const parent = this.#nodes.get(parentPath(path));
     if (parent !== 'directory') {
-      throw systemError(this.#missingCode(path), 'open', path);
+      throw systemError(this.#errorCodeForMissingPath(path), 'open', path);
     }
     const inode = new Inode(this.volumeOf(path), this.#epochMs());
-    this.#setNames([[path, inode]]);
+    this.#setDirectoryEntries([[path, inode]]);
     return inode;
   }
 
@@ -280,17 +280,17 @@ export class SimulatedDisk {
    * Atomically binds several paths to nodes, or deletes a path whose node is undefined. All paths must be on the same
    * volume.
    */
-  #setNames(names: readonly NameAndNode[]): void {
+  #setDirectoryEntries(names: readonly PathAndNode[]): void {
     const changes = names.map(([path]) => ({ path, before: this.#nodes.get(path) }));
     for (const [path, node] of names) {
-      this.#setName(path, node);
+      this.#setDirectoryEntry(path, node);
     }
     if (names.some(([path]) => !this.volumeOf(path).isVolatile)) {
       this.#journal.add(changes, this.#epochMs());
     }
   }
 
-  #setName(path: string, node: Node | undefined): void {
+  #setDirectoryEntry(path: string, node: Node | undefined): void {
     if (node === undefined) {
       this.#nodes.delete(path);
     } else {
@@ -298,11 +298,11 @@ export class SimulatedDisk {
     }
   }
 
-  #undoNames(changes: readonly DirectoryChange<Node>[]): void {
+  #undoDirectoryChanges(changes: readonly DirectoryChange<Node>[]): void {
     const affected = new Set<Node | undefined>();
     for (const { path, before } of changes) {
       affected.add(this.#nodes.get(path)).add(before);
-      this.#setName(path, before);
+      this.#setDirectoryEntry(path, before);
     }
     for (const path of [...this.#nodes.keys()].sort((a, b) => a.length - b.length)) {
       if (path !== '/' && this.#nodes.get(parentPath(path)) !== 'directory') {
@@ -328,7 +328,7 @@ export class SimulatedDisk {
     };
     for (const path of [from, to]) {
       if (this.#nodes.get(parentPath(path)) !== 'directory') {
-        fail(this.#missingCode(path));
+        fail(this.#errorCodeForMissingPath(path));
       }
     }
     if (this.volumeOf(from) !== this.volumeOf(to)) {
@@ -337,10 +337,10 @@ export class SimulatedDisk {
     if (node === undefined) {
       fail('ENOENT');
     }
-    if (to.startsWith(prefixOf(from))) {
+    if (to.startsWith(withTrailingSlash(from))) {
       fail('EINVAL');
     }
-    if (from.startsWith(prefixOf(to))) {
+    if (from.startsWith(withTrailingSlash(to))) {
       fail('ENOTEMPTY');
     }
     if (node === 'directory' && replaced instanceof Inode) {
@@ -354,7 +354,7 @@ export class SimulatedDisk {
     }
   }
 
-  #missingCode(path: string): 'ENOENT' | 'ENOTDIR' {
+  #errorCodeForMissingPath(path: string): 'ENOENT' | 'ENOTDIR' {
     for (let parent = parentPath(path); parent !== '/'; parent = parentPath(parent)) {
       if (this.#nodes.get(parent) instanceof Inode) {
         return 'ENOTDIR';
@@ -364,12 +364,12 @@ export class SimulatedDisk {
   }
 
   #pathsBelow(path: string): string[] {
-    const prefix = prefixOf(path);
+    const prefix = withTrailingSlash(path);
     return [...this.#nodes.keys()].filter((each) => each.startsWith(prefix) && each !== path);
   }
 }
 
-function prefixOf(path: string): string {
+function withTrailingSlash(path: string): string {
   return path === '/' ? path : `${path}/`;
 }
 
@@ -402,7 +402,7 @@ class DirectoryJournal<Node> {
   }
 
   add(changes: readonly DirectoryChange<Node>[], nowMs: number): void {
-    this.#commitOld(nowMs);
+    this.#commitAgedEntries(nowMs);
     const directories = [...new Set(changes.map(({ path }) => parentPath(path)))];
     this.#entries.push({ timeMs: nowMs, directories, changes });
   }
@@ -430,8 +430,12 @@ class DirectoryJournal<Node> {
   }
 
   /** Empties the journal. @returns the changes that a power failure undoes, newest first. */
-  takeLost(outcome: 'random' | 'lost' | 'kept', random: SeededRandom, nowMs: number): readonly DirectoryChange<Node>[] {
-    this.#commitOld(nowMs);
+  takeLostChanges(
+    outcome: 'random' | 'lost' | 'kept',
+    random: SeededRandom,
+    nowMs: number,
+  ): readonly DirectoryChange<Node>[] {
+    this.#commitAgedEntries(nowMs);
     const entries = this.#entries;
     this.#entries = [];
     if (outcome === 'kept') {
@@ -444,7 +448,7 @@ class DirectoryJournal<Node> {
       .reverse();
   }
 
-  #commitOld(nowMs: number): void {
+  #commitAgedEntries(nowMs: number): void {
     const firstRecent = this.#entries.findIndex(({ timeMs }) => nowMs - timeMs < COMMIT_INTERVAL_MS);
     this.#entries.splice(0, firstRecent < 0 ? this.#entries.length : firstRecent);
   }

@@ -9,7 +9,7 @@ import type { MemoryPool } from './memory.ts';
 interface Extent {
   readonly start: number;
   bytes: Uint8Array;
-  pins: number;
+  pinCount: number;
 }
 
 /** Memory of a mapped range. */
@@ -79,7 +79,7 @@ export class FileContent {
   pin(offset: number, length: number, memory?: MemoryPool): PinnedRange | undefined {
     const end = offset + length;
     if (memory !== undefined && this.#extents.length === 0) {
-      this.#extents.push({ start: 0, bytes: memory.take(this.#length), pins: 0 });
+      this.#extents.push({ start: 0, bytes: memory.take(this.#length), pinCount: 0 });
     }
     this.#reserve(this.#length);
     const parts = this.#extents.filter((extent) => extent.start < end && extent.start + extent.bytes.length > offset);
@@ -87,20 +87,20 @@ export class FileContent {
     if (extent === undefined) {
       return undefined;
     }
-    const isInside = parts.length === 1 && extent.pins > 0;
-    if (!isInside) {
-      if (parts.some(({ pins }) => pins > 0)) {
+    const isWithinPinnedExtent = parts.length === 1 && extent.pinCount > 0;
+    if (!isWithinPinnedExtent) {
+      if (parts.some(({ pinCount }) => pinCount > 0)) {
         return undefined;
       }
       extent = this.#merge(parts);
     }
     const pinned = extent;
-    pinned.pins++;
+    pinned.pinCount++;
     return {
       memory: pinned.bytes.buffer as ArrayBuffer,
       memoryOffset: offset - pinned.start,
       release: () => {
-        pinned.pins--;
+        pinned.pinCount--;
       },
     };
   }
@@ -117,7 +117,7 @@ export class FileContent {
         bytes.set(part.bytes.subarray(0, end - part.start), part.start - first.start);
       }
     }
-    const merged: Extent = { start: first.start, bytes, pins: 0 };
+    const merged: Extent = { start: first.start, bytes, pinCount: 0 };
     this.#extents.splice(this.#extents.indexOf(first), parts.length, merged);
     return merged;
   }
@@ -128,8 +128,8 @@ export class FileContent {
     if (length <= capacity) {
       return;
     }
-    if (last === undefined || last.pins > 0) {
-      this.#extents.push({ start: capacity, bytes: new Uint8Array(length - capacity), pins: 0 });
+    if (last === undefined || last.pinCount > 0) {
+      this.#extents.push({ start: capacity, bytes: new Uint8Array(length - capacity), pinCount: 0 });
       return;
     }
     // Doubling the length avoids a copy for each append.

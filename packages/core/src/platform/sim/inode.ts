@@ -30,7 +30,7 @@ interface Sector {
 }
 
 const HOLE: Sector = { bytes: EMPTY_SECTOR, isWritten: false };
-const ZEROS: Sector = { bytes: EMPTY_SECTOR, isWritten: true };
+const WRITTEN_ZERO_SECTOR: Sector = { bytes: EMPTY_SECTOR, isWritten: true };
 
 /** A simulated file. It uses disk space as long as a name, an open file or a mapping refers to it. */
 export class Inode {
@@ -41,14 +41,14 @@ export class Inode {
   allocated = 0;
   isLinked = true;
   readonly #writableRanges = new Set<{ readonly offset: number; readonly length: number }>();
-  #references = 0;
+  #referenceCount = 0;
   #startedSyncCount = 0;
   /** The sequence number of the latest sync that has completed. */
-  #completedSync = 0;
+  #lastCompletedSyncNumber = 0;
   #lockHolder: object | undefined;
   #durableLength = 0;
   /** The on-disk content of each dirty sector, by sector number. */
-  readonly #durableSectors = new Map<number, Sector>();
+  readonly #onDiskOfDirtySectors = new Map<number, Sector>();
   /**
    * The on-disk content of each sector whose new data a failed sync dropped. A later sync stores such a sector only
    * after it was written again.
@@ -76,7 +76,7 @@ export class Inode {
 
   /** Whether a power failure may change the file. @internal */
   get hasUnsynced(): boolean {
-    return this.#durableSectors.size > 0 || this.#durableLength !== this.length;
+    return this.#onDiskOfDirtySectors.size > 0 || this.#durableLength !== this.length;
   }
 
   /** Copies the file, including which of its changes are still unsynced. @internal */
@@ -89,7 +89,7 @@ export class Inode {
     copy.#durableLength = this.#durableLength;
     copy.#reservedLength = this.#reservedLength;
     copy.#writtenSectors = this.#writtenSectors.slice();
-    this.#durableSectors.forEach((durable, sector) => void copy.#durableSectors.set(sector, durable));
+    this.#onDiskOfDirtySectors.forEach((durable, sector) => void copy.#onDiskOfDirtySectors.set(sector, durable));
     this.#droppedSectors.forEach((durable, sector) => void copy.#droppedSectors.set(sector, durable));
     this.#badSectors.forEach((sector) => void copy.#badSectors.add(sector));
     return copy;
@@ -97,11 +97,11 @@ export class Inode {
 
   /** Increments the reference count, for an open file or a mapping. A referenced file survives being unlinked. */
   retain(): void {
-    this.#references++;
+    this.#referenceCount++;
   }
 
   release(): void {
-    this.#references--;
+    this.#referenceCount--;
     this.#freeIfUnused();
   }
 
@@ -135,9 +135,9 @@ export class Inode {
   write(position: number, source: Uint8Array, nowMs: number): number {
     const end = position + source.length;
     const targetSize = Math.max(this.allocated, Math.min(end, this.allocated + source.length));
-    const missing = Math.max(0, targetSize - this.allocated - this.volume.free);
-    const length = Math.max(0, source.length - missing);
-    this.allocate(targetSize - missing);
+    const missingSpaceBytes = Math.max(0, targetSize - this.allocated - this.volume.free);
+    const length = Math.max(0, source.length - missingSpaceBytes);
+    this.allocate(targetSize - missingSpaceBytes);
     this.#saveDurableRange(position, length);
     this.content.write(position, source.subarray(0, length));
     this.#markWritten(position, length);
@@ -239,29 +239,29 @@ export class Inode {
   startSync(): () => void {
     const number = ++this.#startedSyncCount;
     const length = this.length;
-    const sectors = [...this.#durableSectors.keys()].map((sector) => [sector, this.#readSector(sector)] as const);
+    const sectors = [...this.#onDiskOfDirtySectors.keys()].map((sector) => [sector, this.#readSector(sector)] as const);
     return () => {
-      if (this.#completedSync > number) {
+      if (this.#lastCompletedSyncNumber > number) {
         return; // a later sync has already completed, and it covered newer data
       }
-      this.#completedSync = number;
+      this.#lastCompletedSyncNumber = number;
       this.#durableLength = length;
       for (const [sector, durable] of sectors) {
         if (this.#droppedSectors.has(sector)) {
           continue;
         }
         if (this.#writableRanges.size === 0 && this.#hasContent(sector, durable)) {
-          this.#durableSectors.delete(sector);
+          this.#onDiskOfDirtySectors.delete(sector);
         } else {
-          this.#durableSectors.set(sector, durable);
+          this.#onDiskOfDirtySectors.set(sector, durable);
         }
       }
     };
   }
 
   sync(): void {
-    this.#completedSync = ++this.#startedSyncCount;
-    this.#durableSectors.clear();
+    this.#lastCompletedSyncNumber = ++this.#startedSyncCount;
+    this.#onDiskOfDirtySectors.clear();
     this.#durableLength = this.length;
     for (const range of this.#writableRanges) {
       // The simulation can't see stores to mapped memory, so it assumes that the whole range changes after this sync.
@@ -275,10 +275,10 @@ export class Inode {
    */
   dropUnsynced(): void {
     if (this.#writableRanges.size === 0) {
-      for (const [sector, durable] of this.#durableSectors) {
+      for (const [sector, durable] of this.#onDiskOfDirtySectors) {
         this.#droppedSectors.set(sector, durable);
       }
-      this.#durableSectors.clear();
+      this.#onDiskOfDirtySectors.clear();
     }
   }
 
@@ -290,9 +290,9 @@ export class Inode {
     const start = sector * SECTOR_LENGTH;
     this.content.write(start, flipped(this.#readSector(sector)).subarray(0, this.length - start));
     this.#markWritten(position, 1);
-    const durable = this.#durableSectors.get(sector);
+    const durable = this.#onDiskOfDirtySectors.get(sector);
     if (durable !== undefined) {
-      this.#durableSectors.set(sector, { bytes: flipped(durable), isWritten: true });
+      this.#onDiskOfDirtySectors.set(sector, { bytes: flipped(durable), isWritten: true });
     }
   }
 
@@ -305,7 +305,7 @@ export class Inode {
 
   /** Moves an unreferenced file's content to new memory, so that a dead process's stale mappings can't change it. */
   detach(): void {
-    if (this.#references === 0) {
+    if (this.#referenceCount === 0) {
       const content = new FileContent();
       content.resize(this.length);
       content.write(0, this.readData());
@@ -335,12 +335,12 @@ export class Inode {
 
   /** Replaces the content by what is on the disk. Call this method after all processes have exited. */
   losePower(outcome: UnsyncedOutcome, random: SeededRandom): void {
-    const keeps = (): boolean => outcome === 'kept' || (outcome === 'random' && random.chance(0.5));
-    const length = this.length === this.#durableLength || keeps() ? this.length : this.#durableLength;
-    this.#references = 0;
+    const survivesPowerLoss = (): boolean => outcome === 'kept' || (outcome === 'random' && random.chance(0.5));
+    const length = this.length === this.#durableLength || survivesPowerLoss() ? this.length : this.#durableLength;
+    this.#referenceCount = 0;
     this.detach();
     this.content.resize(length);
-    const lost = [...this.#durableSectors].filter(() => !keeps());
+    const lost = [...this.#onDiskOfDirtySectors].filter(() => !survivesPowerLoss());
     for (const [sector, durable] of [...lost, ...this.#droppedSectors]) {
       const position = sector * SECTOR_LENGTH;
       if (position < length) {
@@ -366,8 +366,8 @@ export class Inode {
     }
     const last = Math.floor((position + length - 1) / SECTOR_LENGTH);
     for (let sector = Math.floor(position / SECTOR_LENGTH); sector <= last; sector++) {
-      if (!this.#durableSectors.has(sector)) {
-        this.#durableSectors.set(sector, this.#droppedSectors.get(sector) ?? this.#readSector(sector));
+      if (!this.#onDiskOfDirtySectors.has(sector)) {
+        this.#onDiskOfDirtySectors.set(sector, this.#droppedSectors.get(sector) ?? this.#readSector(sector));
         this.#droppedSectors.delete(sector);
       }
     }
@@ -379,7 +379,7 @@ export class Inode {
     }
     const bytes = this.#viewSector(sector);
     return Buffer.compare(bytes, EMPTY_SECTOR) === 0
-      ? ZEROS
+      ? WRITTEN_ZERO_SECTOR
       : { bytes: pooledCopy(bytes, 0, SECTOR_LENGTH), isWritten: true };
   }
 
@@ -424,7 +424,7 @@ export class Inode {
   }
 
   #freeIfUnused(): void {
-    if (!this.isLinked && this.#references === 0) {
+    if (!this.isLinked && this.#referenceCount === 0) {
       this.allocate(0);
     }
   }

@@ -11,8 +11,8 @@ const MAX_HEAP_ARRAY_LENGTH = 64;
  * The length of the largest array that is reused. Larger files stay mostly untouched, so zeroing their memory would
  * cost more than getting new pages.
  */
-const MAX_POOLED_LENGTH = 16 * 1024 * 1024;
-const MAX_POOL_LENGTH = 512 * 1024 * 1024;
+const MAX_POOLED_ARRAY_LENGTH = 16 * 1024 * 1024;
+const MAX_TOTAL_POOL_BYTES = 512 * 1024 * 1024;
 
 let slab = new ArrayBuffer(0);
 let slabOffset = 0;
@@ -39,17 +39,17 @@ export class MemoryPool {
   /** The free arrays, by their length. */
   readonly #free = new Map<number, Uint8Array[]>();
   readonly #taken: Uint8Array[] = [];
-  #length = 0;
+  #totalBytes = 0;
 
   /** Takes a zeroed array with its own ArrayBuffer from the pool, or allocates one. */
   take(length: number): Uint8Array {
     let bytes = this.#free.get(length)?.pop()?.fill(0);
     if (bytes === undefined) {
       bytes = new Uint8Array(length);
-      if (length > MAX_POOLED_LENGTH || this.#length + length > MAX_POOL_LENGTH) {
+      if (length > MAX_POOLED_ARRAY_LENGTH || this.#totalBytes + length > MAX_TOTAL_POOL_BYTES) {
         return bytes;
       }
-      this.#length += length;
+      this.#totalBytes += length;
     }
     this.#taken.push(bytes);
     return bytes;
@@ -57,10 +57,10 @@ export class MemoryPool {
 
   /** Returns all arrays to the pool. The simulated worlds that used them must not run again. */
   reclaim(): void {
-    if (this.#length + MAX_POOLED_LENGTH > MAX_POOL_LENGTH) {
+    if (this.#totalBytes + MAX_POOLED_ARRAY_LENGTH > MAX_TOTAL_POOL_BYTES) {
       // The pool is almost full, so drop its free arrays. Their lengths may no longer be needed.
       this.#free.clear();
-      this.#length = this.#taken.reduce((sum, { length }) => sum + length, 0);
+      this.#totalBytes = this.#taken.reduce((sum, { length }) => sum + length, 0);
     }
     for (const bytes of this.#taken.splice(0)) {
       const free = this.#free.get(bytes.length) ?? [];

@@ -63,11 +63,11 @@ export interface NetworkCounts {
   overflowed: number;
 }
 
-const MULTICAST = /^(22[4-9]\.|23\d\.|ff)/i;
+const MULTICAST_PATTERN = /^(22[4-9]\.|23\d\.|ff)/i;
 
 /** Whether a numeric address is a multicast group. */
 export function isMulticast(address: string): boolean {
-  return (address[0] === '2' || address[0] === 'f' || address[0] === 'F') && MULTICAST.test(address);
+  return (address[0] === '2' || address[0] === 'f' || address[0] === 'F') && MULTICAST_PATTERN.test(address);
 }
 
 /** Whether a numeric address is the wildcard address. */

@@ -150,7 +150,7 @@ export class SimulatedNetwork {
 
   /** Sends a datagram. @returns the bytes sent, or 0 if there is one target host and the link to it is congested. */
   send(socket: SimulatedSocket, content: Uint8Array, destination: SocketAddress): number {
-    const sourceAddress = sourceFor(socket, destination);
+    const sourceAddress = sourceAddressFor(socket, destination);
     const isRouted = this.routers.length > 0 && !isLoopback(destination.address) && !isMulticast(destination.address);
     const route = isRouted ? this.#route({ address: sourceAddress, port: socket.boundPort }, destination) : undefined;
     if (route === 'dropped') {
@@ -309,7 +309,7 @@ function addressOfSameFamily(host: SimulatedHost, datagram: DatagramInFlight): s
 }
 
 /** Returns a datagram's source address: the socket's bound address, or else the host's address towards the target. */
-function sourceFor(socket: SimulatedSocket, target: SocketAddress): string {
+function sourceAddressFor(socket: SimulatedSocket, target: SocketAddress): string {
   if (!socket.isOnWildcard) {
     return socket.options.bind.address;
   }
@@ -334,7 +334,7 @@ class NetworkLink {
   model: LinkModel;
   readonly #random: SeededRandom;
   readonly #counts: NetworkCounts;
-  #freeAtNs = 0;
+  #busyUntilNs = 0;
   #lastArrivalNs = 0;
 
   constructor(model: LinkModel, random: SeededRandom, counts: NetworkCounts) {
@@ -346,7 +346,7 @@ class NetworkLink {
   /** Number of bytes queued for the link. */
   backlog(nowNs: number): number {
     const { bandwidth } = this.model;
-    return bandwidth === 0 ? 0 : (Math.max(0, this.#freeAtNs - nowNs) * bandwidth) / NS_PER_SECOND / BITS_PER_BYTE;
+    return bandwidth === 0 ? 0 : (Math.max(0, this.#busyUntilNs - nowNs) * bandwidth) / NS_PER_SECOND / BITS_PER_BYTE;
   }
 
   /**
@@ -378,8 +378,8 @@ class NetworkLink {
       return -1;
     }
     const sendNs = (length * BITS_PER_BYTE * NS_PER_SECOND) / bandwidth;
-    this.#freeAtNs = Math.max(this.#freeAtNs, nowNs) + sendNs;
-    return this.#freeAtNs - nowNs;
+    this.#busyUntilNs = Math.max(this.#busyUntilNs, nowNs) + sendNs;
+    return this.#busyUntilNs - nowNs;
   }
 
   #delayNs(queueNs: number, nowNs: number): number {
@@ -412,16 +412,16 @@ class SocketTable {
   bind(socket: SimulatedSocket): number | undefined {
     const requestedPort = socket.options.bind.port;
     const port = requestedPort === 0 ? this.#freePort(socket) : requestedPort;
-    if (port === undefined || this.#isTaken(socket, port)) {
+    if (port === undefined || this.#isPortInUse(socket, port)) {
       return undefined;
     }
-    const bound = this.#at(socket.host, port);
+    const bound = this.#socketsAt(socket.host, port);
     bound.push(socket);
     return port;
   }
 
   unbind(socket: SimulatedSocket): void {
-    const bound = this.#at(socket.host, socket.boundPort);
+    const bound = this.#socketsAt(socket.host, socket.boundPort);
     const index = bound.indexOf(socket);
     if (index >= 0) {
       bound.splice(index, 1);
@@ -436,11 +436,11 @@ class SocketTable {
   unicastReceiver(host: SimulatedHost, datagram: DatagramInFlight): readonly SimulatedSocket[] {
     let best: SimulatedSocket | undefined;
     let bestRank = 0;
-    for (const socket of this.#at(host, datagram.targetPort)) {
+    for (const socket of this.#socketsAt(host, datagram.targetPort)) {
       const { address } = socket.options.bind;
       const matchesAddress =
         address === datagram.targetAddress || (socket.isOnWildcard && sameFamily(socket, datagram));
-      const rank = matchesAddress && acceptsSource(socket, datagram) ? rankOf(socket) : 0;
+      const rank = matchesAddress && acceptsSource(socket, datagram) ? receivePriorityOf(socket) : 0;
       if (rank > 0 && rank >= bestRank) {
         best = socket;
         bestRank = rank;
@@ -449,18 +449,28 @@ class SocketTable {
     return best === undefined ? [] : [best];
   }
 
-  multicastReceivers(host: SimulatedHost, datagram: DatagramInFlight, all: boolean): readonly SimulatedSocket[] {
-    const bound = this.#at(host, datagram.targetPort);
+  multicastReceivers(
+    host: SimulatedHost,
+    datagram: DatagramInFlight,
+    isMulticastAll: boolean,
+  ): readonly SimulatedSocket[] {
+    const bound = this.#socketsAt(host, datagram.targetPort);
     const isJoined = (socket: SimulatedSocket): boolean => {
       const { group, interfaceAddress = '' } = socket.options.multicast ?? {};
-      return group?.address === datagram.targetAddress && reaches(host, datagram.sourceAddress, interfaceAddress);
+      return (
+        group?.address === datagram.targetAddress && arrivesAtInterface(host, datagram.sourceAddress, interfaceAddress)
+      );
     };
     const isJoinedByHost = [...this.#portsOf(host).values()].some((sockets) => sockets.some(isJoined));
     return bound.filter((socket) => {
       const { address } = socket.options.bind;
       const acceptsGroup = address === datagram.targetAddress || (socket.isOnWildcard && sameFamily(socket, datagram));
       const isMember = socket.options.multicast?.group?.address === datagram.targetAddress;
-      return acceptsGroup && acceptsSource(socket, datagram) && (isMember ? isJoined(socket) : all && isJoinedByHost);
+      return (
+        acceptsGroup &&
+        acceptsSource(socket, datagram) &&
+        (isMember ? isJoined(socket) : isMulticastAll && isJoinedByHost)
+      );
     });
   }
 
@@ -473,7 +483,7 @@ class SocketTable {
     return ports;
   }
 
-  #at(host: SimulatedHost, port: number): SimulatedSocket[] {
+  #socketsAt(host: SimulatedHost, port: number): SimulatedSocket[] {
     const ports = this.#portsOf(host);
     let bound = ports.get(port);
     if (bound === undefined) {
@@ -483,9 +493,9 @@ class SocketTable {
     return bound;
   }
 
-  #isTaken(socket: SimulatedSocket, port: number): boolean {
+  #isPortInUse(socket: SimulatedSocket, port: number): boolean {
     const { address, family } = socket.options.bind;
-    return this.#at(socket.host, port).some((other) => {
+    return this.#socketsAt(socket.host, port).some((other) => {
       const { bind, reuseAddress = false } = other.options;
       const conflicts =
         bind.family === family && (bind.address === address || other.isOnWildcard || isWildcard(address));
@@ -498,7 +508,7 @@ class SocketTable {
     const count = PORT_MAX - EPHEMERAL_PORT_MIN + 1;
     for (let i = 0; i < count; i++) {
       const port = EPHEMERAL_PORT_MIN + ((first - EPHEMERAL_PORT_MIN + i) % count);
-      if (this.#at(socket.host, port).length === 0) {
+      if (this.#socketsAt(socket.host, port).length === 0) {
         this.#nextPorts.set(socket.host, port + 1);
         return port;
       }
@@ -516,12 +526,12 @@ function acceptsSource(socket: SimulatedSocket, datagram: DatagramInFlight): boo
   return peer === undefined || (peer.address === datagram.sourceAddress && peer.port === datagram.sourcePort);
 }
 
-function rankOf(socket: SimulatedSocket): number {
+function receivePriorityOf(socket: SimulatedSocket): number {
   return 1 + (socket.isOnWildcard ? 0 : 1) + (socket.peer === undefined ? 0 : 2);
 }
 
 /** Whether a datagram from `source` arrives at the host's interface that has `interfaceAddress`. */
-function reaches(host: SimulatedHost, source: string, interfaceAddress: string): boolean {
+function arrivesAtInterface(host: SimulatedHost, source: string, interfaceAddress: string): boolean {
   if (isWildcard(interfaceAddress) || interfaceAddress === '') {
     return true;
   }

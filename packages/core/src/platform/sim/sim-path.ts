@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Paths of simulated disks: POSIX, without symbolic links. The working directory is `/`. */
 
-const CANONICAL = /^(\/[^./][^/]*)+$/;
+const CANONICAL_PATH_PATTERN = /^(\/[^./][^/]*)+$/;
 
 /** Removes `.`, `..`, and superfluous slashes. */
 export function canonicalPath(path: string): string {
-  if (CANONICAL.test(path)) {
+  if (CANONICAL_PATH_PATTERN.test(path)) {
     return path;
   }
   const parts: string[] = [];

@@ -7,11 +7,11 @@ import type { SimulatedDisk } from './disk.ts';
 import type { Inode } from './inode.ts';
 import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
-import { noteBlockingSync } from './sync-limit.ts';
+import { recordBlockingSync } from './sync-limit.ts';
 import { systemError } from './system-error.ts';
 
 /** The interval at which a pending sync re-reads `syncMs`, which a test may have lowered. */
-const SYNC_CHECK_MS = 20;
+const SYNC_CHECK_INTERVAL_MS = 20;
 
 /** The files of one simulated process. Calls throw once the process has exited. */
 export class SimulatedFiles implements Files {
@@ -88,7 +88,7 @@ export class SimulatedFiles implements Files {
   }
 
   syncDirectory(path: string): void {
-    noteBlockingSync(path);
+    recordBlockingSync(path);
     this.#disk.syncDirectory(canonicalPath(path));
     this.#process.onBlockingSync?.();
   }
@@ -98,7 +98,7 @@ export class SimulatedFiles implements Files {
   }
 
   read(path: string): Uint8Array {
-    return this.#with(path, 'read', (file) => {
+    return this.#withOpenFile(path, 'read', (file) => {
       const content = new Uint8Array(file.length());
       file.read(0, content, 0, content.length);
       return content;
@@ -106,14 +106,14 @@ export class SimulatedFiles implements Files {
   }
 
   write(path: string, content: Uint8Array): void {
-    this.#with(path, 'replace', (file) => {
+    this.#withOpenFile(path, 'replace', (file) => {
       file.truncate(0);
       file.write(0, content, 0, content.length);
     });
   }
 
   append(path: string, content: Uint8Array): void {
-    this.#with(path, 'append', (file) => file.write(file.length(), content, 0, content.length));
+    this.#withOpenFile(path, 'append', (file) => file.write(file.length(), content, 0, content.length));
   }
 
   open(path: string, mode: FileMode): OpenFile {
@@ -174,13 +174,13 @@ export class SimulatedFiles implements Files {
 
   #afterSyncTime(waitedMs: number, finish: () => void): void {
     const { faults } = this.#disk;
-    const delayMs = Math.min(faults.syncMs - waitedMs, SYNC_CHECK_MS);
+    const delayMs = Math.min(faults.syncMs - waitedMs, SYNC_CHECK_INTERVAL_MS);
     const totalMs = waitedMs + delayMs;
     const check = (): void => (totalMs >= faults.syncMs ? finish() : this.#afterSyncTime(totalMs, finish));
     this.#scheduler.after(delayMs, check, true);
   }
 
-  #with<T>(path: string, mode: FileMode | 'replace' | 'append', use: (file: OpenFile) => T): T {
+  #withOpenFile<T>(path: string, mode: FileMode | 'replace' | 'append', use: (file: OpenFile) => T): T {
     const file = this.#open(path, mode);
     try {
       return use(file);
@@ -234,11 +234,11 @@ class SimulatedOpenFile implements OpenFile {
   }
 
   dropCache(): void {
-    this.#use('read').dropCache();
+    this.#inodeFor('read').dropCache();
   }
 
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number {
-    const inode = this.#use('read');
+    const inode = this.#inodeFor('read');
     this.#process.host.disk.faults.injectFault('read', this.path);
     if (!inode.isReadable(position, length)) {
       throw systemError('EIO', 'read', this.path);
@@ -247,7 +247,7 @@ class SimulatedOpenFile implements OpenFile {
   }
 
   write(position: number, source: Uint8Array, sourceOffset: number, length: number): void {
-    const inode = this.#use('write');
+    const inode = this.#inodeFor('write');
     const bytes = source.subarray(sourceOffset, sourceOffset + length);
     const nowMs = this.#process.host.epochMs();
     this.#process.host.disk.faults.injectFault('write', this.path, (keptLength) => {
@@ -262,13 +262,13 @@ class SimulatedOpenFile implements OpenFile {
   }
 
   truncate(length: number): void {
-    const inode = this.#use('write');
+    const inode = this.#inodeFor('write');
     this.#process.host.disk.faults.injectFault('truncate', this.path);
     inode.resize(length, this.#process.host.epochMs());
   }
 
   allocate(length: number): void {
-    const inode = this.#use('write');
+    const inode = this.#inodeFor('write');
     this.#process.host.disk.faults.injectFault('allocate', this.path);
     if (!inode.reserve(length, this.#process.host.epochMs())) {
       throw systemError('ENOSPC', 'fallocate', this.path);
@@ -280,20 +280,20 @@ class SimulatedOpenFile implements OpenFile {
   }
 
   sync(): void {
-    const inode = this.#use('read');
-    noteBlockingSync(this.path);
+    const inode = this.#inodeFor('read');
+    recordBlockingSync(this.path);
     this.#process.host.disk.injectSyncFault(this.path, inode);
     this.#process.onBlockingSync?.();
     inode.sync();
   }
 
   startSync(): FileSync {
-    this.#use('read');
+    this.#inodeFor('read');
     return this.#startSync();
   }
 
   tryLock(): 'locked' | 'busy' {
-    return this.#use('read').tryLock(this) ? 'locked' : 'busy';
+    return this.#inodeFor('read').tryLock(this) ? 'locked' : 'busy';
   }
 
   startClose(): void {
@@ -306,12 +306,12 @@ class SimulatedOpenFile implements OpenFile {
   }
 
   #stat(): Inode {
-    const inode = this.#use('read');
+    const inode = this.#inodeFor('read');
     this.#process.host.disk.faults.injectFault('stat', this.path);
     return inode;
   }
 
-  #use(access: 'read' | 'write'): Inode {
+  #inodeFor(access: 'read' | 'write'): Inode {
     this.#process.assertAlive();
     if (this.#release === undefined || (access === 'write' && this.#isReadOnly)) {
       throw systemError('EBADF', access, this.path);

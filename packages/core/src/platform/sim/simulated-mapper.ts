@@ -2,12 +2,12 @@
 /** The mapping API of a simulated process. All mappings of a file on a host share its memory. */
 import { AeronError, withFields } from '@aeron/base/internal';
 
-import { asFileError, checkedMapRange, checkNewLength, isInside } from '../map-range.ts';
+import { asFileError, checkedMapRange, checkNewFileLength, isWithinMapping } from '../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../platform.ts';
 import type { Inode } from './inode.ts';
 import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
-import { noteBlockingSync } from './sync-limit.ts';
+import { recordBlockingSync } from './sync-limit.ts';
 import { systemError } from './system-error.ts';
 
 /** Length of a memory page in bytes. */
@@ -32,7 +32,7 @@ export class SimulatedMapper implements FileMapper {
       if (!inode.isReadable(offset, length)) {
         throw systemError('EIO', 'mmap', path); // a real process would get SIGBUS a little later
       }
-      return this.#mapped(path, inode, { ...options, offset, length });
+      return this.#createMapping(path, inode, { ...options, offset, length });
     } catch (error) {
       throw asFileError(error, 'map', path);
     }
@@ -40,7 +40,7 @@ export class SimulatedMapper implements FileMapper {
 
   create(path: string, length: number, options: { readonly sparse: boolean }): MappedFile {
     this.#process.assertAlive();
-    checkNewLength(path, length);
+    checkNewFileLength(path, length);
     const { disk } = this.#process.host;
     const canonical = canonicalPath(path);
     try {
@@ -52,13 +52,13 @@ export class SimulatedMapper implements FileMapper {
         disk.deleteFile(canonical);
         throw systemError('ENOSPC', 'fallocate', path);
       }
-      return this.#mapped(path, inode, { access: 'read-write', offset: 0, length });
+      return this.#createMapping(path, inode, { access: 'read-write', offset: 0, length });
     } catch (error) {
       throw asFileError(error, 'create', path, length);
     }
   }
 
-  #mapped(path: string, inode: Inode, range: Required<MapOptions>): MappedFile {
+  #createMapping(path: string, inode: Inode, range: Required<MapOptions>): MappedFile {
     const { offset, length } = range;
     const pinned = inode.pin(offset, length, range.access === 'read-write');
     if (pinned === undefined) {
@@ -76,7 +76,7 @@ export class SimulatedMapper implements FileMapper {
       } catch (error) {
         throw asFileError(error, 'sync', path);
       }
-      noteBlockingSync(path);
+      recordBlockingSync(path);
       this.#process.onBlockingSync?.();
       inode.sync();
     };
@@ -123,7 +123,7 @@ class SimulatedMappedFile implements MappedFile {
 
   discard(offset: number, length: number): boolean {
     const isWholePages = offset % SIMULATED_PAGE_SIZE === 0 && length % SIMULATED_PAGE_SIZE === 0;
-    if (this.#calls === undefined || !isWholePages || !isInside(this, offset, length)) {
+    if (this.#calls === undefined || !isWholePages || !isWithinMapping(this, offset, length)) {
       return false;
     }
     new Uint8Array(this.#memory, this.#memoryOffset + offset, length).fill(0);

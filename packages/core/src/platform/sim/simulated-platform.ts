@@ -145,7 +145,7 @@ class SimulatedScheduler implements Scheduler {
   readonly #shared: SharedDependencies;
   readonly #minTimerMs: (() => number) | undefined;
   /** The callbacks that became due while the event loop was blocked. */
-  readonly #overdue = new Map<unknown, () => void>();
+  readonly #deferredCallbacks = new Map<unknown, () => void>();
   #isBlocked = false;
 
   constructor(owner: SimulatedProcess, shared: SharedDependencies, minTimerMs: (() => number) | undefined) {
@@ -166,7 +166,7 @@ class SimulatedScheduler implements Scheduler {
   cancel(handle: unknown): void {
     if (handle !== undefined) {
       this.#shared.events.cancel(handle as SimulatedEvent);
-      this.#overdue.delete(handle);
+      this.#deferredCallbacks.delete(handle);
     }
   }
 
@@ -174,8 +174,8 @@ class SimulatedScheduler implements Scheduler {
     this.#isBlocked = true;
     return () => {
       this.#isBlocked = false;
-      for (const [handle, callback] of this.#overdue) {
-        this.soon(() => this.#overdue.delete(handle) && callback());
+      for (const [handle, callback] of this.#deferredCallbacks) {
+        this.soon(() => this.#deferredCallbacks.delete(handle) && callback());
       }
     };
   }
@@ -183,7 +183,7 @@ class SimulatedScheduler implements Scheduler {
   #add(delayNs: number, callback: () => void): SimulatedEvent {
     const event = this.#shared.events.add(delayNs, () => {
       if (this.#isBlocked) {
-        this.#overdue.set(event, callback);
+        this.#deferredCallbacks.set(event, callback);
       } else if (this.#process.isAlive) {
         callback();
       }

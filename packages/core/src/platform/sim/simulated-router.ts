@@ -39,8 +39,8 @@ const PORT_COUNT = 40_000;
 /** A simulated router. To use it, add it to the `routers` of the network. */
 export class SimulatedRouter {
   readonly #model: RouterModel;
-  readonly #byInner = new Map<string, NatMapping>();
-  readonly #byOuter = new Map<string, NatMapping>();
+  readonly #mappingsByInside = new Map<string, NatMapping>();
+  readonly #mappingsByOutside = new Map<string, NatMapping>();
   #address: string | undefined;
   #flowCount = 0;
 
@@ -52,8 +52,8 @@ export class SimulatedRouter {
   /** Drops all NAT mappings, so that each flow gets a new port. @param address a new outside address. */
   restart(address = this.#address): void {
     this.#address = address;
-    this.#byInner.clear();
-    this.#byOuter.clear();
+    this.#mappingsByInside.clear();
+    this.#mappingsByOutside.clear();
   }
 
   isInside(address: string): boolean {
@@ -63,8 +63,8 @@ export class SimulatedRouter {
   /** Handles a datagram that leaves the inside network. @returns the source address that outside hosts see. */
   routeOutbound(source: RouterEndpoint, target: RouterEndpoint, nowNs: number): RouterEndpoint {
     const flow =
-      this.#live(this.#byInner.get(flowKey(source, target)), nowNs) ??
-      this.#open(source, this.#newOuter(source), target, nowNs);
+      this.#unlessExpired(this.#mappingsByInside.get(flowKey(source, target)), nowNs) ??
+      this.#createMapping(source, this.#allocateOutsideEndpoint(source), target, nowNs);
     flow.usedNs = nowNs;
     return flow.outer;
   }
@@ -79,27 +79,27 @@ export class SimulatedRouter {
       return target;
     }
     const published = target.address === this.#address ? this.#model.published?.get(target.port) : undefined;
-    const flow = this.#live(this.#byOuter.get(flowKey(target, source)), nowNs);
-    return (flow ?? (published && this.#open(published, target, source, nowNs)))?.inner;
+    const flow = this.#unlessExpired(this.#mappingsByOutside.get(flowKey(target, source)), nowNs);
+    return (flow ?? (published && this.#createMapping(published, target, source, nowNs)))?.inner;
   }
 
-  #newOuter(inner: RouterEndpoint): RouterEndpoint {
+  #allocateOutsideEndpoint(inner: RouterEndpoint): RouterEndpoint {
     const address = this.#address;
     return address === undefined ? inner : { address, port: FIRST_PORT + (this.#flowCount++ % PORT_COUNT) };
   }
 
-  #open(inner: RouterEndpoint, outer: RouterEndpoint, remote: RouterEndpoint, nowNs: number): NatMapping {
+  #createMapping(inner: RouterEndpoint, outer: RouterEndpoint, remote: RouterEndpoint, nowNs: number): NatMapping {
     const flow = { inner, outer, usedNs: nowNs };
-    this.#byInner.set(flowKey(inner, remote), flow);
-    this.#byOuter.set(flowKey(outer, remote), flow);
+    this.#mappingsByInside.set(flowKey(inner, remote), flow);
+    this.#mappingsByOutside.set(flowKey(outer, remote), flow);
     return flow;
   }
 
-  #live(flow: NatMapping | undefined, nowNs: number): NatMapping | undefined {
+  #unlessExpired(flow: NatMapping | undefined, nowNs: number): NatMapping | undefined {
     return flow !== undefined && nowNs - flow.usedNs < (this.#model.timeoutNs ?? DEFAULT_TIMEOUT_NS) ? flow : undefined;
   }
 }
 
-function flowKey(near: RouterEndpoint, far: RouterEndpoint): string {
-  return `${near.address} ${near.port} ${far.address} ${far.port}`;
+function flowKey(local: RouterEndpoint, remote: RouterEndpoint): string {
+  return `${local.address} ${local.port} ${remote.address} ${remote.port}`;
 }

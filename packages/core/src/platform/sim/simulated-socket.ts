@@ -20,7 +20,7 @@ import { systemError } from './system-error.ts';
  */
 const receiveBuffer = new Uint8Array(64 * 1024);
 
-interface Received {
+interface ReceivedDatagram {
   readonly content: Uint8Array;
   readonly sourceAddress: string;
   readonly sourcePort: number;
@@ -57,9 +57,9 @@ export class SimulatedSocket implements DatagramSocket {
   /** The address that the socket is connected to, if any. */
   peer: SocketAddress | undefined = undefined;
   readonly #network: SocketNetwork;
-  readonly #waiting: Received[] = [];
-  #waitingLength = 0;
-  #isRefused = false;
+  readonly #receiveQueue: ReceivedDatagram[] = [];
+  #receiveQueueBytes = 0;
+  #hasPendingRefusal = false;
   #release: () => void = () => {};
 
   get maxBatchSize(): number {
@@ -111,7 +111,7 @@ export class SimulatedSocket implements DatagramSocket {
     let bytesReceived = 0;
     // The queue is checked again in each iteration. The queue can grow during the poll, because a simulated attacker
     // responds immediately.
-    for (let count = 0; count < limit && this.#waiting.length > 0 && this.state === 'open'; count++) {
+    for (let count = 0; count < limit && this.#receiveQueue.length > 0 && this.state === 'open'; count++) {
       const batchLength =
         onBatch !== undefined && this.maxBatchSize > 1 && this.options.isBulkReceiver
           ? this.#offerBatch(onBatch, context)
@@ -120,8 +120,8 @@ export class SimulatedSocket implements DatagramSocket {
         bytesReceived += batchLength;
         continue;
       }
-      const { content, sourceAddress, sourcePort } = this.#waiting.shift() as Received;
-      this.#waitingLength -= content.length;
+      const { content, sourceAddress, sourcePort } = this.#receiveQueue.shift() as ReceivedDatagram;
+      this.#receiveQueueBytes -= content.length;
       bytesReceived += content.length;
       receiveBuffer.set(content);
       handler(receiveBuffer, 0, content.length, sourceAddress, sourcePort, context);
@@ -133,8 +133,8 @@ export class SimulatedSocket implements DatagramSocket {
     if (length > this.#network.datagramLengthMax) {
       throw systemError('EMSGSIZE', 'send', `length=${length}`);
     }
-    if (this.state !== 'open' || this.#isRefused) {
-      this.#isRefused = false;
+    if (this.state !== 'open' || this.#hasPendingRefusal) {
+      this.#hasPendingRefusal = false;
       return 0;
     }
     const to = this.peer ?? target;
@@ -155,7 +155,7 @@ export class SimulatedSocket implements DatagramSocket {
     }
     this.reconnectError = undefined;
     this.peer = target;
-    this.#isRefused = false;
+    this.#hasPendingRefusal = false;
   }
 
   close(): void {
@@ -163,20 +163,20 @@ export class SimulatedSocket implements DatagramSocket {
       this.#network.sockets.unbind(this);
     }
     this.state = 'closed';
-    this.#waiting.length = 0;
-    this.#waitingLength = 0;
+    this.#receiveQueue.length = 0;
+    this.#receiveQueueBytes = 0;
     this.#release();
   }
 
   /** Adds an arriving datagram to the receive buffer. @returns false if the buffer is full. */
   accept(content: Uint8Array, sourceAddress: string, sourcePort: number): boolean {
-    if (this.#waitingLength + content.length > this.receiveBufferLength) {
+    if (this.#receiveQueueBytes + content.length > this.receiveBufferLength) {
       return false;
     }
     this.host.receivedCount++;
-    this.#waiting.push({ content, sourceAddress, sourcePort });
-    this.#waitingLength += content.length;
-    if (this.#waiting.length === 1) {
+    this.#receiveQueue.push({ content, sourceAddress, sourcePort });
+    this.#receiveQueueBytes += content.length;
+    if (this.#receiveQueue.length === 1) {
       this.options.onReadable?.();
     }
     return true;
@@ -186,7 +186,7 @@ export class SimulatedSocket implements DatagramSocket {
    * Called when a sent datagram finds no socket at its target. Only a connected socket notices that, at its next send.
    */
   onRejected(address: string, port: number): void {
-    this.#isRefused ||= this.peer?.address === address && this.peer.port === port;
+    this.#hasPendingRefusal ||= this.peer?.address === address && this.peer.port === port;
   }
 
   /**
@@ -196,10 +196,10 @@ export class SimulatedSocket implements DatagramSocket {
    * @returns the bytes that the handler consumed.
    */
   #offerBatch(onBatch: DatagramBatchHandler, context: number): number {
-    const { content: first, sourceAddress, sourcePort } = this.#waiting[0] as Received;
+    const { content: first, sourceAddress, sourcePort } = this.#receiveQueue[0] as ReceivedDatagram;
     let count = 0;
     let length = 0;
-    for (const { content, ...source } of this.#waiting.slice(0, this.maxBatchSize)) {
+    for (const { content, ...source } of this.#receiveQueue.slice(0, this.maxBatchSize)) {
       const isSameSource = source.sourceAddress === sourceAddress && source.sourcePort === sourcePort;
       const fits =
         content.length > 0 && content.length <= first.length && length + content.length <= receiveBuffer.length;
@@ -213,8 +213,8 @@ export class SimulatedSocket implements DatagramSocket {
     if (count < 2 || !onBatch(receiveBuffer, 0, length, sourceAddress, sourcePort, context, first.length)) {
       return 0;
     }
-    this.#waiting.splice(0, count);
-    this.#waitingLength -= length;
+    this.#receiveQueue.splice(0, count);
+    this.#receiveQueueBytes -= length;
     return length;
   }
 

@@ -14,18 +14,18 @@ import type { SeededRandom } from './seeded-random.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 
 /** The probability that an agent is preempted just before a stage of its duty cycle that has work to do. */
-const LAG_RATE = 0.08;
+const PREEMPTION_PROBABILITY = 0.08;
 /**
  * The probability that a simulated preemption lasts several duty cycles. A preemption that lasts a single cycle swaps
  * the order of two agents. A longer preemption lets other agents complete a request and its response in the meantime.
  */
-const LONG_LAG_RATE = 0.25;
-const MAX_LAG_PASSES = 8;
+const LONG_PREEMPTION_PROBABILITY = 0.25;
+const MAX_PREEMPTED_CYCLES = 8;
 /**
  * The maximum virtual time for which an agent is preempted. Without this limit, simulations with long intervals between
  * duty cycles would hit timeouts.
  */
-const MAX_LAG_NS = 20 * NS_PER_MS;
+const MAX_PREEMPTION_NS = 20 * NS_PER_MS;
 
 /** The argument of a thread's function. `onExit` callbacks also run if the thread is terminated. */
 export interface SimulatedThreadContext extends ThreadContext {
@@ -45,9 +45,9 @@ class SimulatedThread implements ThreadHandle {
   readonly name: string;
   readonly exited: Promise<number>;
   readonly #scheduler: Scheduler;
-  readonly #toThread: Listener[] = [];
-  readonly #toSpawner: Listener[] = [];
-  readonly #onExit: (() => void)[] = [];
+  readonly #threadListeners: Listener[] = [];
+  readonly #parentListeners: Listener[] = [];
+  readonly #exitListeners: (() => void)[] = [];
   readonly #errorListeners: ((error: Error) => void)[] = [];
   #error: Error | undefined;
   #resolveExited: (code: number) => void = () => {};
@@ -65,11 +65,11 @@ class SimulatedThread implements ThreadHandle {
     const context: SimulatedThreadContext = {
       name: this.name,
       data,
-      post: (message) => this.#deliver(message, this.#toSpawner),
-      onMessage: (listener) => this.#toThread.push(listener),
-      onExit: (listener) => this.#onExit.push(listener),
-      close: () => this.#scheduler.soon(() => this.#end(0)),
-      exit: (code) => this.#end(code),
+      post: (message) => this.#deliver(message, this.#parentListeners),
+      onMessage: (listener) => this.#threadListeners.push(listener),
+      onExit: (listener) => this.#exitListeners.push(listener),
+      close: () => this.#scheduler.soon(() => this.#exit(0)),
+      exit: (code) => this.#exit(code),
       fail: (error) => this.#fail(error),
     };
     this.#scheduler.soon(() => {
@@ -82,11 +82,11 @@ class SimulatedThread implements ThreadHandle {
   }
 
   post(message: unknown): void {
-    this.#deliver(message, this.#toThread);
+    this.#deliver(message, this.#threadListeners);
   }
 
   onMessage(listener: Listener): void {
-    this.#toSpawner.push(listener);
+    this.#parentListeners.push(listener);
   }
 
   onError(listener: (error: Error) => void): void {
@@ -101,7 +101,7 @@ class SimulatedThread implements ThreadHandle {
   }
 
   async terminate(): Promise<void> {
-    this.#end(1);
+    this.#exit(1);
   }
 
   #deliver(message: unknown, listeners: readonly Listener[]): void {
@@ -120,13 +120,13 @@ class SimulatedThread implements ThreadHandle {
     for (const listener of this.#errorListeners) {
       listener(error);
     }
-    this.#end(1);
+    this.#exit(1);
   }
 
-  #end(code: number): void {
+  #exit(code: number): void {
     if (this.#isRunning) {
       this.#isRunning = false;
-      for (const listener of this.#onExit) {
+      for (const listener of this.#exitListeners) {
         listener();
       }
       this.#resolveExited(code);
@@ -142,8 +142,8 @@ export class SimulatedLag implements Lag {
   readonly #random: SeededRandom;
   readonly #clock: Pick<Clock, 'nanoTime'>;
   /** The remaining duty cycles of the current pause, including this one. */
-  #passesLeft = 0;
-  #endNs = 0;
+  #pausedCyclesLeft = 0;
+  #pauseEndNs = 0;
 
   constructor(random: SeededRandom, clock: Pick<Clock, 'nanoTime'>) {
     this.#random = random;
@@ -152,13 +152,15 @@ export class SimulatedLag implements Lag {
 
   isStopped(): boolean {
     const random = this.#random;
-    if (this.#passesLeft > 0) {
-      this.#passesLeft = this.#clock.nanoTime() < this.#endNs ? this.#passesLeft - 1 : 0;
-    } else if (random.chance(LAG_RATE)) {
-      this.#passesLeft = random.chance(LONG_LAG_RATE) ? random.nextBetween(2, MAX_LAG_PASSES) : 1;
-      this.#endNs = this.#clock.nanoTime() + MAX_LAG_NS;
+    if (this.#pausedCyclesLeft > 0) {
+      this.#pausedCyclesLeft = this.#clock.nanoTime() < this.#pauseEndNs ? this.#pausedCyclesLeft - 1 : 0;
+    } else if (random.chance(PREEMPTION_PROBABILITY)) {
+      this.#pausedCyclesLeft = random.chance(LONG_PREEMPTION_PROBABILITY)
+        ? random.nextBetween(2, MAX_PREEMPTED_CYCLES)
+        : 1;
+      this.#pauseEndNs = this.#clock.nanoTime() + MAX_PREEMPTION_NS;
     }
-    return this.#passesLeft > 0;
+    return this.#pausedCyclesLeft > 0;
   }
 }
 

@@ -36,8 +36,8 @@ export class SimulatedWakePipes implements WakePipes {
     let listener: (() => void) | undefined;
     pipe.onWake = () => this.#scheduler.soon(() => listener?.());
     return {
-      listen: (added) => {
-        listener = added;
+      listen: (newListener) => {
+        listener = newListener;
       },
       setKeepAlive: () => undefined,
       close: this.#process.own(() => {

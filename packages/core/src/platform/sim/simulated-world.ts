@@ -61,7 +61,7 @@ export class SimulatedWorld {
   readonly names: SimulatedDns;
   readonly nonces = new UsedNonces();
   readonly #events = new EventQueue();
-  readonly #shared: SharedDependencies;
+  readonly #sharedDependencies: SharedDependencies;
   readonly #platformRandom: SeededRandom;
   readonly #hosts = new Map<string, SimulatedHost>();
   readonly #threadFunctions = new Map<string, SimulatedThreadFunction>();
@@ -79,15 +79,15 @@ export class SimulatedWorld {
     this.names = new SimulatedDns(this.#events);
     // Preemption has its own random generator, so that disabling it with `hasFixedOrder` changes no other random
     // decision.
-    const lagRandom = new SeededRandom(-seed - 1);
+    const preemptionRandom = new SeededRandom(-seed - 1);
     const clock = { nanoTime: () => this.#events.nowNs };
-    this.#shared = {
+    this.#sharedDependencies = {
       events: this.#events,
       network: this.network,
       names: this.names,
       nonces: this.nonces,
       threadFunctions: this.#threadFunctions,
-      newLag: options.hasFixedOrder ? undefined : () => new SimulatedLag(lagRandom.fork(), clock),
+      newLag: options.hasFixedOrder ? undefined : () => new SimulatedLag(preemptionRandom.fork(), clock),
       socketBuffers: options.socketBuffers ?? DEFAULT_SOCKET_BUFFERS,
       loopIterationNs: options.loopIterationNs ?? DEFAULT_LOOP_ITERATION_NS,
     };
@@ -106,7 +106,7 @@ export class SimulatedWorld {
   /** Starts a process on the host. @returns its platform. */
   platform(hostName: string, options: SimulatedProcessOptions = {}): SimulatedPlatform {
     const started = this.host(hostName).startProcess();
-    return new SimulatedPlatform(started, this.#shared, this.#platformRandom.fork(), options);
+    return new SimulatedPlatform(started, this.#sharedDependencies, this.#platformRandom.fork(), options);
   }
 
   /** Registers the function that runs instead of `module` when `threads.spawn` is called with that module. */
@@ -156,8 +156,8 @@ export class SimulatedWorld {
   }
 
   #addHost(name: string, options: SimulatedHostOptions): SimulatedHost {
-    const assigned = this.#nextAddresses();
-    const addresses = options.addresses ?? assigned;
+    const defaultAddresses = this.#nextAddresses();
+    const addresses = options.addresses ?? defaultAddresses;
     const clock = { skewMs: options.clockSkewMs ?? 0 };
     const epochMs = (): number => this.#startEpochMs + clock.skewMs + Math.floor(this.#events.nowNs / NS_PER_MS);
     const host = new SimulatedHost({

@@ -4,24 +4,24 @@
  * cycle would block other agents for longer than their timeouts. See docs/internals/testing.md#simulation.
  */
 
-const MAX_SYNC_COUNT = 2;
+const MAX_SYNCS_PER_CYCLE = 2;
 
 /** The paths that the current duty cycle has synced with blocking calls; undefined between duty cycles. */
-let syncs: string[] | undefined;
+let currentCycleSyncs: string[] | undefined;
 
 /** Called by the simulated disk for each blocking sync. */
-export function noteBlockingSync(path: string): void {
-  syncs?.push(path);
+export function recordBlockingSync(path: string): void {
+  currentCycleSyncs?.push(path);
 }
 
 /** Runs `act` without counting its syncs against the current duty cycle, for example to verify a disk copy. */
 export function outsideDutyCycle<Result>(act: () => Result): Result {
-  const outer = syncs;
-  syncs = undefined;
+  const outerCycleSyncs = currentCycleSyncs;
+  currentCycleSyncs = undefined;
   try {
     return act();
   } finally {
-    syncs = outer;
+    currentCycleSyncs = outerCycleSyncs;
   }
 }
 
@@ -33,17 +33,17 @@ export function outsideDutyCycle<Result>(act: () => Result): Result {
  * @throws Error if the cycle has blocked for more than two syncs.
  */
 export function invokeWithSyncLimit(invoker: { invoke(): number; readonly isClosed?: boolean }): number {
-  const outer = syncs;
+  const outerCycleSyncs = currentCycleSyncs;
   const cycleSyncs: string[] = [];
-  syncs = cycleSyncs;
+  currentCycleSyncs = cycleSyncs;
   let workCount: number;
   try {
     workCount = invoker.invoke();
   } finally {
-    syncs = outer;
+    currentCycleSyncs = outerCycleSyncs;
   }
-  if (cycleSyncs.length > MAX_SYNC_COUNT && invoker.isClosed !== true) {
-    throw new Error(`one duty cycle blocked on more than ${MAX_SYNC_COUNT} syncs, for these paths: ${cycleSyncs}`);
+  if (cycleSyncs.length > MAX_SYNCS_PER_CYCLE && invoker.isClosed !== true) {
+    throw new Error(`one duty cycle blocked on more than ${MAX_SYNCS_PER_CYCLE} syncs, for these paths: ${cycleSyncs}`);
   }
   return workCount;
 }

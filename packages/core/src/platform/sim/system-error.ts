@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Simulated operating system errors, with the real error codes. */
 
-const TEXTS: Readonly<Record<string, string>> = {
+const MESSAGES_BY_CODE: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
   EADDRINUSE: 'address already in use',
   EADDRNOTAVAIL: 'address not available',
@@ -26,7 +26,7 @@ export interface SystemError extends Error {
 }
 
 /** Creates an error like those of Node's system calls. */
-export function systemError(code: string, syscall: string, about: string): SystemError {
-  const error = new Error(`${code}: ${TEXTS[code] ?? 'simulated failure'}, ${syscall} '${about}'`);
+export function systemError(code: string, syscall: string, pathOrAddress: string): SystemError {
+  const error = new Error(`${code}: ${MESSAGES_BY_CODE[code] ?? 'simulated failure'}, ${syscall} '${pathOrAddress}'`);
   return Object.assign(error, { code, syscall });
 }

@@ -16,12 +16,12 @@ import { GatewayQuotas, OpenRateLimiter, type QuotaHolder, SerialQueues } from '
 import { RejectedTokens } from './rejected-tokens.ts';
 import { type OnError, rejection, rejectionMessage } from './rejection.ts';
 import { networkOf, type SocketState, Sockets } from './sockets.ts';
-import { type Bearer, familyOf, Tokens, type VerifiedToken } from './tokens.ts';
-import { headBytesOf, Unauthenticated } from './unauthenticated.ts';
+import { type Bearer, ipFamilyOf, Tokens, type VerifiedToken } from './tokens.ts';
+import { headBytesOf, UnauthenticatedLimiter } from './unauthenticated.ts';
 
 const WARNING_INTERVAL_MS = 60_000;
 /** The bytes of HTTP headers per request that are not charged to the caller. The connection limit bounds them. */
-const FREE_HEAD_BYTES = 4096;
+const UNCHARGED_HEADER_BYTES = 4096;
 const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip'];
 
 export class AccessControl {
@@ -30,16 +30,16 @@ export class AccessControl {
   readonly tokens: Tokens;
   readonly rejectedTokens: RejectedTokens;
   readonly sockets: Sockets;
-  readonly unauthenticated: Unauthenticated;
-  readonly connections: GatewayQuotas;
+  readonly unauthenticated: UnauthenticatedLimiter;
+  readonly connectionQuotas: GatewayQuotas;
   readonly buffers = new GatewayQuotas('bufferLength', GATEWAY_LIMITS.bufferLength);
   readonly openLimiter: OpenRateLimiter;
   /** Schedules the CPU time for encoding and writing JSON fairly among callers. */
-  readonly slices: TimeSlices;
-  readonly conversions = new SerialQueues();
-  readonly accesses = new Set<ClientAccess>();
+  readonly timeSlices: TimeSlices;
+  readonly conversionQueues = new SerialQueues();
+  readonly activeClients = new Set<ClientAccess>();
   readonly #proxies = new BlockList();
-  #warnedMs = Number.NEGATIVE_INFINITY;
+  #lastWarningMs = Number.NEGATIVE_INFINITY;
 
   /** @throws ConfigurationError. */
   constructor(config: GatewayConfig, onError: OnError, logger?: ComponentLogger) {
@@ -48,11 +48,11 @@ export class AccessControl {
     this.tokens = new Tokens(config, onError);
     this.rejectedTokens = new RejectedTokens(logger);
     this.sockets = new Sockets(config.maxConnections);
-    this.connections = new GatewayQuotas('maxConnections', config.maxConnections);
-    this.slices = new TimeSlices(threadHost(onError));
+    this.connectionQuotas = new GatewayQuotas('maxConnections', config.maxConnections);
+    this.timeSlices = new TimeSlices(threadHost(onError));
     this.openLimiter = new OpenRateLimiter(config.maxConnections);
-    this.unauthenticated = new Unauthenticated(config.tls !== undefined, (network) =>
-      this.warnIfFull(withFields`unauthenticatedBytes=${GATEWAY_LIMITS.unauthenticatedBytes} network=${network}`),
+    this.unauthenticated = new UnauthenticatedLimiter(config.tls !== undefined, (network) =>
+      this.warnGatewayFull(withFields`unauthenticatedBytes=${GATEWAY_LIMITS.unauthenticatedBytes} network=${network}`),
     );
     config.proxies.forEach((network) => void this.#proxies.addSubnet(...network));
   }
@@ -64,9 +64,9 @@ export class AccessControl {
     this.openLimiter.onSecond();
   }
 
-  warnIfFull(details: MessageText): void {
-    if (performance.now() > this.#warnedMs + WARNING_INTERVAL_MS) {
-      this.#warnedMs = performance.now();
+  warnGatewayFull(details: MessageText): void {
+    if (performance.now() > this.#lastWarningMs + WARNING_INTERVAL_MS) {
+      this.#lastWarningMs = performance.now();
       this.onError(
         new AeronError('LIMIT_REACHED', withFields`the gateway is full and is closing unused connections: ${details}`),
       );
@@ -121,7 +121,7 @@ export class AccessControl {
   }
 
   #isProxy(address = ''): boolean {
-    return this.#proxies.check(address, familyOf(address));
+    return this.#proxies.check(address, ipFamilyOf(address));
   }
 }
 
@@ -144,10 +144,10 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
     this.address = request.socket.remoteAddress ?? '';
     this.network = accessControl.networkOf(request, socketState);
     socketState.requests.add(this);
-    accessControl.accesses.add(this);
+    accessControl.activeClients.add(this);
     this.headBytes = headBytesOf(request);
     this.#trailerBytes = 'transfer-encoding' in request.headers ? GATEWAY_LIMITS.headBytes : 0;
-    accessControl.unauthenticated.onArrival(socketState);
+    accessControl.unauthenticated.onFirstRequest(socketState);
     accessControl.unauthenticated.addRequest(this, request);
   }
 
@@ -166,11 +166,11 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
       throw rejection('UNAVAILABLE', 'the connection closed');
     }
     if (this.caller === undefined) {
-      this.accessControl.connections.add(verified.caller, this, 1);
-      this.accessControl.sockets.use(this.#socketState);
+      this.accessControl.connectionQuotas.add(verified.caller, this, 1);
+      this.accessControl.sockets.markInUse(this.#socketState);
       this.caller = verified.caller;
       this.accessControl.unauthenticated.remove(this);
-      this.chargeBytes(Math.max(0, this.headBytes - FREE_HEAD_BYTES) + this.#trailerBytes);
+      this.chargeBytes(Math.max(0, this.headBytes - UNCHARGED_HEADER_BYTES) + this.#trailerBytes);
     }
     return verified;
   }
@@ -193,10 +193,10 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
   onClose(): void {
     this.hasEnded = true;
     this.accessControl.tokens.release(this);
-    this.accessControl.accesses.delete(this);
+    this.accessControl.activeClients.delete(this);
     this.accessControl.unauthenticated.remove(this);
     if (this.#socketState.requests.delete(this) && this.caller !== undefined) {
-      this.accessControl.connections.release(this.caller, this);
+      this.accessControl.connectionQuotas.release(this.caller, this);
       this.accessControl.buffers.release(this.caller, this);
       this.accessControl.sockets.release(this.#socketState);
     }

@@ -11,9 +11,9 @@ import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { rejection } from './rejection.ts';
 
 /** A caller may use at most three times the capacity that is still free. A lone caller thus gets 3/4 of the limit. */
-const USED_PER_FREE = 3;
+const MAX_USED_TO_FREE_RATIO = 3;
 /** The fraction of capacity that is kept free, so that new connections can authenticate. */
-const FREE_FRACTION = 1 / 16;
+const MIN_FREE_FRACTION = 1 / 16;
 
 /** A WebSocket or an HTTP request that uses a part of its caller's quota. */
 export interface QuotaHolder {
@@ -21,7 +21,7 @@ export interface QuotaHolder {
   evict(reason: CallError): void;
 }
 
-interface Account {
+interface CallerUsage {
   readonly caller: string;
   readonly amounts: Map<QuotaHolder, number>;
   usedAmount: number;
@@ -30,7 +30,7 @@ interface Account {
 export class GatewayQuotas {
   readonly #name: string;
   readonly #limit: number;
-  readonly #accounts = new Map<string, Account>();
+  readonly #accounts = new Map<string, CallerUsage>();
   #freeAmount: number;
 
   constructor(name: string, limit: number) {
@@ -66,9 +66,9 @@ export class GatewayQuotas {
     this.add(caller, holder, Number.NEGATIVE_INFINITY);
   }
 
-  #evictForCapacity(account: Account, amount: number): void {
+  #evictForCapacity(account: CallerUsage, amount: number): void {
     const usedAmount = account.usedAmount + amount;
-    while (this.#freeAmount - amount < Math.max(usedAmount / USED_PER_FREE, FREE_FRACTION * this.#limit)) {
+    while (this.#freeAmount - amount < Math.max(usedAmount / MAX_USED_TO_FREE_RATIO, MIN_FREE_FRACTION * this.#limit)) {
       const largest = largestOf(this.#accounts.values(), (each) => each.usedAmount);
       if (largest === undefined || largest.usedAmount <= usedAmount) {
         break;
@@ -81,12 +81,12 @@ export class GatewayQuotas {
       this.release(largest.caller, holder);
       holder.evict(reason);
     }
-    if (usedAmount > USED_PER_FREE * (this.#freeAmount - amount)) {
+    if (usedAmount > MAX_USED_TO_FREE_RATIO * (this.#freeAmount - amount)) {
       throw this.#rejection('the caller exceeded its quota on this gateway', account);
     }
   }
 
-  #rejection(text: string, { caller, usedAmount }: Account): CallError {
+  #rejection(text: string, { caller, usedAmount }: CallerUsage): CallError {
     return rejection('LIMIT_REACHED', `${text}: caller=${caller} held=${usedAmount} ${this.#name}=${this.#limit}`);
   }
 }
@@ -132,13 +132,13 @@ export class OpenRateLimiter {
 
 /** One serial task queue per name, so that a flood of tasks delays only the tasks with the same name. */
 export class SerialQueues {
-  readonly #lastCalls = new Map<string, Promise<unknown>>();
+  readonly #lastTaskByName = new Map<string, Promise<unknown>>();
 
   run<Result>(name: string, task: () => Promise<Result>): Promise<Result> {
-    const result: Promise<Result> = (this.#lastCalls.get(name) ?? Promise.resolve())
+    const result: Promise<Result> = (this.#lastTaskByName.get(name) ?? Promise.resolve())
       .then(task, task)
-      .finally(() => this.#lastCalls.get(name) === result && this.#lastCalls.delete(name));
-    this.#lastCalls.set(name, result);
+      .finally(() => this.#lastTaskByName.get(name) === result && this.#lastTaskByName.delete(name));
+    this.#lastTaskByName.set(name, result);
     return result;
   }
 }

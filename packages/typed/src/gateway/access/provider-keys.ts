@@ -16,11 +16,11 @@ import { isUrl } from '../config/gateway-config.ts';
 import { type OnError, TransientRejection } from './rejection.ts';
 import { WatchedFiles } from './watched-files.ts';
 
-const REFRESH_MS = 60_000;
+const JWKS_REFRESH_INTERVAL_MS = 60_000;
 /** The minimum interval between JWKS fetches, so that tokens with unknown keys can't flood the provider. */
 const COOLDOWN_MS = 2000;
 /** How long token verification waits for a JWKS fetch. It is short, since thin clients drop a slow gateway. */
-const MAX_WAIT_MS = 3000;
+const JWKS_FETCH_TIMEOUT_MS = 3000;
 
 export interface ProviderKeys {
   /** Looks up a key in the cached JWKS, without waiting for the provider. */
@@ -53,7 +53,7 @@ export function providerKeys(jwks: string, onError: OnError): ProviderKeys {
  *
  * @throws TransientRejection if none of them signed the token; also the errors of the `jose` library.
  */
-export async function verifyWithAny(
+export async function verifyWithMatchingKeys(
   token: string,
   find: JWTVerifyGetKey,
   options: JWTVerifyOptions,
@@ -85,12 +85,12 @@ class FetchedKeys implements ProviderKeys {
   readonly #url: string;
   readonly #onError: OnError;
   readonly #keys: ReturnType<typeof createRemoteJWKSet>;
-  #fetchedMs = Number.NEGATIVE_INFINITY;
+  #lastFetchStartMs = Number.NEGATIVE_INFINITY;
   #fetchPromise: Promise<boolean> | undefined;
   /** The next fetch, which has not started yet. All waiting verifications share it. */
   #nextFetch: Promise<boolean> | undefined;
-  #isDown = false;
-  #checkedText: string | undefined;
+  #isProviderDown = false;
+  #lastCheckedJwksJson: string | undefined;
 
   constructor(url: string, onError: OnError) {
     const never = Number.POSITIVE_INFINITY;
@@ -103,7 +103,7 @@ class FetchedKeys implements ProviderKeys {
     this.#keys.fresh ? this.#keys(header, token) : Promise.reject(new errors.JWKSNoMatchingKey());
 
   refresh(): Promise<boolean> {
-    const timeout = () => sleep(MAX_WAIT_MS, false, { ref: false });
+    const timeout = () => sleep(JWKS_FETCH_TIMEOUT_MS, false, { ref: false });
     // At startup, wait for the fetch in progress, so that clients connecting together are not delayed by `COOLDOWN_MS`.
     if (!this.#keys.fresh && this.#fetchPromise !== undefined) {
       return Promise.race([this.#fetchPromise, timeout()]);
@@ -113,19 +113,19 @@ class FetchedKeys implements ProviderKeys {
   }
 
   check(): boolean {
-    if (performance.now() >= this.#fetchedMs + REFRESH_MS) {
+    if (performance.now() >= this.#lastFetchStartMs + JWKS_REFRESH_INTERVAL_MS) {
       void this.refresh();
     }
-    const before = this.#checkedText;
-    this.#checkedText = JSON.stringify(this.#keys.jwks());
-    return this.#checkedText !== before;
+    const before = this.#lastCheckedJwksJson;
+    this.#lastCheckedJwksJson = JSON.stringify(this.#keys.jwks());
+    return this.#lastCheckedJwksJson !== before;
   }
 
   async #fetchSerially(): Promise<boolean> {
     await this.#fetchPromise;
-    await sleep(Math.max(0, this.#fetchedMs + COOLDOWN_MS - performance.now()), undefined, { ref: false });
+    await sleep(Math.max(0, this.#lastFetchStartMs + COOLDOWN_MS - performance.now()), undefined, { ref: false });
     this.#nextFetch = undefined;
-    this.#fetchedMs = performance.now();
+    this.#lastFetchStartMs = performance.now();
     this.#fetchPromise = this.#fetch();
     return this.#fetchPromise;
   }
@@ -133,17 +133,17 @@ class FetchedKeys implements ProviderKeys {
   async #fetch(): Promise<boolean> {
     try {
       await this.#keys.reload();
-      this.#isDown = false;
+      this.#isProviderDown = false;
     } catch (error) {
-      if (!this.#isDown) {
+      if (!this.#isProviderDown) {
         const details = withFields`jwks=${this.#url}: ${errorMessageOf((error as Error).cause ?? error)}`;
         this.#onError(
           new AeronError('GATEWAY_KEYS', withFields`the gateway cannot fetch the identity provider's keys: ${details}`),
         );
       }
-      this.#isDown = true;
+      this.#isProviderDown = true;
     }
     this.#fetchPromise = undefined;
-    return !this.#isDown;
+    return !this.#isProviderDown;
   }
 }

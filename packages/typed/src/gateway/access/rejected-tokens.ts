@@ -6,7 +6,7 @@
 import { type ComponentLogger, joinMessages, printable, withFields } from '@aeron/core/internal';
 
 const REPORT_INTERVAL_MS = 60_000;
-const MAX_NETWORK_COUNT = 1024;
+const MAX_TRACKED_NETWORKS = 1024;
 const MAX_REPORTED_NETWORKS = 10;
 const MAX_REASON_LENGTH = 200;
 
@@ -24,7 +24,7 @@ export class RejectedTokens {
   add(network: string, reason: string): void {
     this.#count++;
     const previous = this.#byNetwork.get(network);
-    if (previous !== undefined || this.#byNetwork.size < MAX_NETWORK_COUNT) {
+    if (previous !== undefined || this.#byNetwork.size < MAX_TRACKED_NETWORKS) {
       this.#byNetwork.set(network, { count: (previous?.count ?? 0) + 1, reason: reason.slice(0, MAX_REASON_LENGTH) });
     }
   }

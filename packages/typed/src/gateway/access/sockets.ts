@@ -72,7 +72,7 @@ export class Sockets {
     return this.#states.get(socketKeyOf(socket));
   }
 
-  use(socketState: SocketState): void {
+  markInUse(socketState: SocketState): void {
     socketState.useCount++;
     this.#removeUnused(socketState);
   }

@@ -22,7 +22,7 @@ import { CallError, errorMessageOf, MAX_TOKEN_LENGTH } from '@aeron/service-prot
 import { decodeJwt, decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
 import { type GatewayConfig, TOKEN_ADVICE } from '../config/gateway-config.ts';
 import { SerialQueues } from './gateway-quotas.ts';
-import { type ProviderKeys, providerKeys, verifyWithAny } from './provider-keys.ts';
+import { type ProviderKeys, providerKeys, verifyWithMatchingKeys } from './provider-keys.ts';
 import { asCallError, type OnError, rejection, TransientRejection } from './rejection.ts';
 import { WatchedFiles } from './watched-files.ts';
 
@@ -37,18 +37,18 @@ const CLOCK_TOLERANCE_S = 60;
 /**
  * The maximum concurrent signature checks per client network. More than 1, because many clients may share an address.
  */
-const CHECKS_PER_NETWORK = 8;
+const MAX_CHECKS_PER_NETWORK = 8;
 /**
  * The maximum number of JSON values in a JWT header. The header is parsed before the token is verified, and parsed
  * values take far more memory than their text.
  */
 const MAX_HEADER_VALUES = 32;
-const MAX_CACHED_COUNT = 1024;
+const MAX_CACHED_TOKENS = 1024;
 /**
  * The maximum number of tokens with an unknown key that may wait for the keys to be reloaded. The limit is needed
  * because any client can send such a token and then disconnect.
  */
-const MAX_WAITING_COUNT = 256;
+const MAX_TOKENS_AWAITING_KEYS = 256;
 /** The claims that can name the audience, in order of precedence. Some providers' access tokens have no `aud`. */
 const AUDIENCE_CLAIMS = ['aud', 'client_id', 'azp'];
 
@@ -77,7 +77,7 @@ const ANONYMOUS: VerifiedToken = { token: '', caller: '', expiresMs: Number.POSI
 
 const EXPIRED_REASON = 'the token has expired';
 
-function unauthenticated(problem: string, caller?: string): CallError {
+function unauthenticatedError(problem: string, caller?: string): CallError {
   const text = caller === undefined ? problem : `${problem}: caller=${caller}`;
   return problem === EXPIRED_REASON ? new TransientRejection('expired', text) : rejection('UNAUTHENTICATED', text);
 }
@@ -90,7 +90,7 @@ class UnknownPeerRejection extends CallError {
   }
 }
 
-export const familyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
+export const ipFamilyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
 
 export class Tokens {
   readonly #config: GatewayConfig;
@@ -102,9 +102,9 @@ export class Tokens {
   /** Signature checks are queued per network, so that a flood of forged tokens delays only its own network. */
   readonly #verificationQueues = new SerialQueues();
   #checkCount = 0;
-  #waitingCount = 0;
+  #awaitingKeysCount = 0;
   /** Resumes the verifications that wait for `check` to reload the files. */
-  readonly #awaitingFiles: (() => void)[] = [];
+  readonly #fileReloadWaiters: (() => void)[] = [];
   /** The cluster name in the member's key file or, if the member has no key, in the peers file as first loaded. */
   #cluster: string | undefined;
   /** The tokens whose signatures have been verified. The map is replaced with an empty one when the keys change. */
@@ -143,22 +143,22 @@ export class Tokens {
       return ANONYMOUS;
     }
     if (this.#peers === undefined && this.#providerKeys === undefined) {
-      throw unauthenticated(
+      throw unauthenticatedError(
         `the cluster authenticates its clients, but no token issuer is configured. ${TOKEN_ADVICE}`,
       );
     }
     if (!token || token.length > MAX_TOKEN_LENGTH) {
       const advice = 'Get a token with `aeron-key token`, or from the identity provider';
-      throw unauthenticated(`the gateway needs a token of at most ${MAX_TOKEN_LENGTH} characters. ${advice}`);
+      throw unauthenticatedError(`the gateway needs a token of at most ${MAX_TOKEN_LENGTH} characters. ${advice}`);
     }
-    const verified = this.#cache.get(token) ?? (await this.#withCurrentKeys(bearer, token));
+    const verified = this.#cache.get(token) ?? (await this.#verifyWithKeyReload(bearer, token));
     const { caller } = this.#bearers.get(bearer) ?? verified;
     const problem =
       caller === verified.caller
-        ? this.#problemOf(verified, bearer)
+        ? this.#rejectionReasonOf(verified, bearer)
         : 'the new token is for a different caller than the previous token';
     if (problem !== undefined) {
-      throw unauthenticated(problem, verified.caller);
+      throw unauthenticatedError(problem, verified.caller);
     }
     if (!bearer.hasEnded) {
       this.#bearers.set(bearer, verified);
@@ -177,11 +177,11 @@ export class Tokens {
     if (this.#peers?.check(this.#onError) || hasNewProviderKeys) {
       this.#cache = new Map();
     }
-    this.#awaitingFiles.splice(0).forEach((resolve) => void resolve());
+    this.#fileReloadWaiters.splice(0).forEach((resolve) => void resolve());
     for (const [bearer, verified] of this.#bearers) {
-      const problem = this.#problemOf(verified, bearer);
+      const problem = this.#rejectionReasonOf(verified, bearer);
       if (problem !== undefined) {
-        bearer.end(unauthenticated(problem, verified.caller));
+        bearer.end(unauthenticatedError(problem, verified.caller));
       } else if (hasNewProviderKeys && verified.key === undefined) {
         this.#enqueueVerification(bearer, verified.token, 'the gateway').catch((error) => {
           if (this.#bearers.get(bearer)?.token === verified.token) {
@@ -195,7 +195,10 @@ export class Tokens {
   /**
    * Returns why a verified token is not valid now, for example expiry or revocation. Returns undefined if it is valid.
    */
-  #problemOf({ token, caller, expiresMs, id = '', key }: VerifiedToken, { address }: Bearer): string | undefined {
+  #rejectionReasonOf(
+    { token, caller, expiresMs, id = '', key }: VerifiedToken,
+    { address }: Bearer,
+  ): string | undefined {
     if (Date.now() >= expiresMs) {
       return EXPIRED_REASON;
     }
@@ -224,7 +227,7 @@ export class Tokens {
    * Verifies a token. If its key is unknown, reloads the keys and retries. The wait happens outside the verification
    * queues, so that it does not delay valid tokens from the same network.
    */
-  async #withCurrentKeys(bearer: Bearer, token: string): Promise<VerifiedToken> {
+  async #verifyWithKeyReload(bearer: Bearer, token: string): Promise<VerifiedToken> {
     let refresh: Promise<boolean> | undefined;
     try {
       return await this.#enqueueVerification(bearer, token);
@@ -237,16 +240,17 @@ export class Tokens {
         throw error;
       }
     }
-    if (this.#waitingCount >= MAX_WAITING_COUNT) {
+    if (this.#awaitingKeysCount >= MAX_TOKENS_AWAITING_KEYS) {
       throw rejection(
         'UNAVAILABLE',
-        `too many tokens with unknown keys are awaiting verification: count=${this.#waitingCount}`,
+        `too many tokens with unknown keys are awaiting verification: count=${this.#awaitingKeysCount}`,
       );
     }
-    this.#waitingCount++;
-    const isCurrent = await (refresh ?? new Promise((resolve) => this.#awaitingFiles.push(() => resolve(true))));
-    this.#waitingCount--;
-    if (!isCurrent) {
+    this.#awaitingKeysCount++;
+    const hasReloadedKeys = await (refresh ??
+      new Promise((resolve) => this.#fileReloadWaiters.push(() => resolve(true))));
+    this.#awaitingKeysCount--;
+    if (!hasReloadedKeys) {
       throw rejection('UNAVAILABLE', "the gateway cannot fetch the identity provider's keys");
     }
     return this.#enqueueVerification(bearer, token);
@@ -259,7 +263,7 @@ export class Tokens {
         const verified = cache.get(token) ?? (await this.#verify(token));
         // If the cache was replaced during the check, the token's key may have been removed, so the loop checks again.
         if (cache === this.#cache) {
-          if (cache.size >= MAX_CACHED_COUNT) {
+          if (cache.size >= MAX_CACHED_TOKENS) {
             cache.clear();
           }
           cache.set(token, verified);
@@ -268,7 +272,7 @@ export class Tokens {
       }
       throw rejection('ABORTED', 'the connection closed');
     };
-    return this.#verificationQueues.run(`${network} ${this.#checkCount++ % CHECKS_PER_NETWORK}`, verify);
+    return this.#verificationQueues.run(`${network} ${this.#checkCount++ % MAX_CHECKS_PER_NETWORK}`, verify);
   }
 
   async #verify(token: string): Promise<VerifiedToken> {
@@ -281,7 +285,7 @@ export class Tokens {
         throw error;
       }
       const hasExpired = (error as { code?: string }).code === 'ERR_JWT_EXPIRED';
-      throw unauthenticated(
+      throw unauthenticatedError(
         hasExpired ? EXPIRED_REASON : `the token is invalid: ${errorMessageOf(error).slice(0, 200)}`,
       );
     }
@@ -306,23 +310,23 @@ export class Tokens {
 
   async #verifyByProvider(token: string): Promise<VerifiedToken> {
     if (this.#config.provider === undefined || this.#providerKeys === undefined) {
-      throw unauthenticated('the token is not from `aeron-key token`, and the gateway has no identity provider');
+      throw unauthenticatedError('the token is not from `aeron-key token`, and the gateway has no identity provider');
     }
     const { issuer, audience, claim = 'sub' } = this.#config.provider;
     const expected = { issuer, algorithms: ALGORITHMS, clockTolerance: CLOCK_TOLERANCE_S };
-    const payload = await verifyWithAny(token, this.#providerKeys.find, expected);
+    const payload = await verifyWithMatchingKeys(token, this.#providerKeys.find, expected);
     const audienceClaim = AUDIENCE_CLAIMS.find((each) => payload[each] !== undefined) ?? 'aud';
     if (![payload[audienceClaim]].flat().includes(audience)) {
       const claimText = `${audienceClaim}=${JSON.stringify(payload[audienceClaim])}`.slice(0, 200);
-      throw unauthenticated(`the token is for a different audience: ${claimText} audience=${audience}`);
+      throw unauthenticatedError(`the token is for a different audience: ${claimText} audience=${audience}`);
     }
     const name = payload[claim];
     // Reject a name that could not be written as one line of the revocation file or of a log.
     if (typeof name !== 'string' || !isValidName(USER_PREFIX + name) || /^$|\p{Cc}|\s$/u.test(name)) {
-      throw unauthenticated(`the token has no usable caller name in its claim: claim=${claim}`);
+      throw unauthenticatedError(`the token has no usable caller name in its claim: claim=${claim}`);
     }
     if (claim === 'email' && String(payload['email_verified']) !== 'true') {
-      throw unauthenticated("the token's email address is not marked as verified (email_verified): claim=email");
+      throw unauthenticatedError("the token's email address is not marked as verified (email_verified): claim=email");
     }
     return toVerifiedToken(token, USER_PREFIX + name, payload);
   }
@@ -364,7 +368,7 @@ function rejectNamedCluster(token: string | undefined): void {
     return; // the string is not a token, so there is no cluster name to check
   }
   if (typeof audience === 'string' && audience !== audienceOf('')) {
-    throw unauthenticated(
+    throw unauthenticatedError(
       `the token is for another cluster: it was signed with the key of a named cluster, and this cluster has no keys: aud=${audience.slice(0, 64)}`,
     );
   }
@@ -392,7 +396,7 @@ function signedPartOf(token: string): string {
 function toVerifiedToken(token: string, caller: string, { exp, jti }: JWTPayload): VerifiedToken {
   const expiresMs = Math.floor(1000 * (exp ?? Number.NaN));
   if (!Number.isSafeInteger(expiresMs)) {
-    throw unauthenticated(`a token must have an expiry time: exp=${exp}`);
+    throw unauthenticatedError(`a token must have an expiry time: exp=${exp}`);
   }
   return { token, caller, expiresMs, id: jti === undefined ? undefined : String(jti) };
 }
@@ -400,7 +404,7 @@ function toVerifiedToken(token: string, caller: string, { exp, jti }: JWTPayload
 function includesAddress(addresses: readonly string[], address: string): boolean {
   const list = new BlockList();
   for (const each of addresses) {
-    list.addAddress(each, familyOf(each));
+    list.addAddress(each, ipFamilyOf(each));
   }
-  return list.check(address, familyOf(address));
+  return list.check(address, ipFamilyOf(address));
 }

@@ -12,29 +12,29 @@ import { FairQueue } from '../relay/fair-queue.ts';
 /** The memory charged per connection: its objects, plus incomplete headers or an incomplete frame. */
 const CONNECTION_BYTES = 2 * GATEWAY_LIMITS.headBytes;
 /** The memory charged for an accepted socket that is not being read yet. */
-const ACCEPTED_BYTES = 2048;
+const UNREAD_SOCKET_BYTES = 2048;
 const TLS_BYTES = 32 * 1024;
 /** Extra memory charged during a TLS handshake, because OpenSSL buffers a ClientHello of up to 128 KiB. */
 const HANDSHAKE_BYTES = 64 * 1024;
 /** The size of one socket read in Node. */
-const READ_BYTES = 64 * 1024;
+const SOCKET_READ_BYTES = 64 * 1024;
 const STRING_OVERHEAD_BYTES = 32;
 /** Once this many new connections have sent a request in one event loop iteration, the other new ones are paused. */
-const ARRIVALS_PER_ITERATION = 2;
+const FIRST_REQUESTS_PER_ITERATION = 2;
 /**
  * One socket read can contain 10,000 HTTP chunks or WebSocket frames, and parsing them can't be interrupted. So a
  * client network is throttled if one of its new connections sends more than the header limit and that event loop
  * iteration takes at least this long. The throttling lasts for a multiple of the iteration's duration.
  */
 const LONG_ITERATION_MS = 4;
-const PAUSE_PER_WORK = 3;
-const MAX_PAUSE_MS = 200;
+const THROTTLE_DURATION_FACTOR = 3;
+const MAX_THROTTLE_MS = 200;
 /**
  * A network with this many pending connections is congested. While new connections keep arriving, the gateway reads
  * from that network only once every `ACCEPT_ITERATION_COUNT` event loop iterations. The other iterations drain the
  * kernel's accept queue, which all networks share, and from which Node takes only one connection per iteration.
  */
-const CONGESTED_COUNT = 32;
+const CONGESTION_THRESHOLD = 32;
 const ACCEPT_ITERATION_COUNT = 16;
 
 /** A connection that has not sent a request yet, or a request that is not authenticated yet. */
@@ -42,7 +42,7 @@ interface PendingConnection {
   readonly network: string;
 }
 
-interface Network {
+interface NetworkUsage {
   bytes: number;
   /** The network's pending connections and the memory charged to each, oldest first. */
   readonly holders: Map<PendingConnection, { readonly socket: Socket; readonly bytes: number }>;
@@ -54,30 +54,30 @@ export function headBytesOf({ url = '', rawHeaders }: IncomingMessage): number {
   return rawHeaders.reduce((sum, text, index) => sum + charBytes(text, index), url.length);
 }
 
-export class Unauthenticated {
+export class UnauthenticatedLimiter {
   readonly #connectionBytes: number;
   readonly #handshakeBytes: number;
-  readonly #onFull: (network: string) => void;
-  readonly #networks = new Map<string, Network>();
+  readonly #onEvicted: (network: string) => void;
+  readonly #networks = new Map<string, NetworkUsage>();
   #bytes = 0;
   /** The connections that have not sent a request yet, and are not paused. */
-  readonly #reading = new Map<PendingConnection, Socket>();
+  readonly #unpausedSockets = new Map<PendingConnection, Socket>();
   /** The paused connections of each client network. Networks are resumed round-robin, in the order of this map. */
   readonly #pausedSockets = new Map<string, Map<PendingConnection, Socket>>();
   /** The deferred TLS handshakes of congested networks, as functions that start them. */
-  readonly #handshakes = new FairQueue<() => void>();
-  #hasAccepted = false;
+  readonly #deferredHandshakes = new FairQueue<() => void>();
+  #hasNewConnections = false;
   #iterationCount = 0;
   readonly #throttledNetworks = new Set<string>();
   /** The first connection in this event loop iteration that sent more than the header limit. */
-  #oversizedArrival: { readonly network: string; readonly startMs: number } | undefined;
-  #arrivalCount = 0;
+  #oversizedFirstRequest: { readonly network: string; readonly startMs: number } | undefined;
+  #firstRequestCount = 0;
   #immediate: NodeJS.Immediate | undefined;
 
-  constructor(hasTls: boolean, onFull: (network: string) => void) {
+  constructor(hasTls: boolean, onEvicted: (network: string) => void) {
     this.#connectionBytes = CONNECTION_BYTES + (hasTls ? TLS_BYTES : 0);
     this.#handshakeBytes = hasTls ? HANDSHAKE_BYTES : 0;
-    this.#onFull = onFull;
+    this.#onEvicted = onEvicted;
   }
 
   /**
@@ -87,21 +87,21 @@ export class Unauthenticated {
   addConnection(connection: PendingConnection, socket: Socket, beginHandshake?: () => void): void {
     const { network } = connection;
     const begin = (): void => {
-      this.#handshakes.delete(network, begin);
+      this.#deferredHandshakes.delete(network, begin);
       if (!socket.destroyed) {
         beginHandshake?.();
-        this.#add(connection, socket, this.#connectionBytes + this.#handshakeBytes);
+        this.#chargeMemory(connection, socket, this.#connectionBytes + this.#handshakeBytes);
       }
     };
     socket.on('close', () => {
-      this.#handshakes.delete(network, begin);
+      this.#deferredHandshakes.delete(network, begin);
       this.remove(connection);
     });
-    this.#hasAccepted = true;
+    this.#hasNewConnections = true;
     this.#scheduleIteration();
     if (beginHandshake !== undefined && this.#isCongested(network)) {
-      this.#handshakes.add(network, begin);
-      this.#add(connection, socket, ACCEPTED_BYTES);
+      this.#deferredHandshakes.add(network, begin);
+      this.#chargeMemory(connection, socket, UNREAD_SOCKET_BYTES);
     } else {
       begin();
     }
@@ -109,33 +109,35 @@ export class Unauthenticated {
 
   /** Waits for the first request on `socket`, which the HTTP parser reads. With TLS, call it after the handshake. */
   awaitRequest(connection: PendingConnection, socket: Socket): void {
-    this.#reading.set(connection, socket);
+    this.#unpausedSockets.set(connection, socket);
     if (this.#throttledNetworks.has(connection.network)) {
       // Pause in the next tick, because the HTTP server starts reading then, even if the socket is already paused.
-      process.nextTick(() => this.#reading.has(connection) && this.#pause(connection, socket));
+      process.nextTick(() => this.#unpausedSockets.has(connection) && this.#pause(connection, socket));
     }
   }
 
   addRequest(access: PendingConnection & { readonly headBytes: number }, { headers, socket }: IncomingMessage): void {
-    const isUnbounded = 'transfer-encoding' in headers;
-    const bodyBytes = isUnbounded ? READ_BYTES : Math.min(READ_BYTES, Number(headers['content-length']) || 0);
-    this.#add(access, socket, this.#connectionBytes + access.headBytes + bodyBytes);
+    const isChunked = 'transfer-encoding' in headers;
+    const bodyBytes = isChunked
+      ? SOCKET_READ_BYTES
+      : Math.min(SOCKET_READ_BYTES, Number(headers['content-length']) || 0);
+    this.#chargeMemory(access, socket, this.#connectionBytes + access.headBytes + bodyBytes);
   }
 
   /**
    * Records a connection's first request, valid or not. In a burst of new connections, only one proceeds per event loop
    * iteration, so that parsing them does not stall authenticated callers.
    */
-  onArrival(connection: PendingConnection & { readonly socket: Socket }): void {
+  onFirstRequest(connection: PendingConnection & { readonly socket: Socket }): void {
     if (!this.remove(connection)) {
       return;
     }
     if (connection.socket.bytesRead > GATEWAY_LIMITS.headBytes) {
-      this.#oversizedArrival ??= { network: connection.network, startMs: performance.now() };
+      this.#oversizedFirstRequest ??= { network: connection.network, startMs: performance.now() };
     }
     this.#scheduleIteration();
-    if (++this.#arrivalCount >= ARRIVALS_PER_ITERATION) {
-      this.#reading.forEach((socket, each) => void this.#pause(each, socket));
+    if (++this.#firstRequestCount >= FIRST_REQUESTS_PER_ITERATION) {
+      this.#unpausedSockets.forEach((socket, each) => void this.#pause(each, socket));
     }
   }
 
@@ -143,7 +145,7 @@ export class Unauthenticated {
   remove(holder: PendingConnection): boolean {
     const network = this.#networks.get(holder.network);
     const charge = network?.holders.get(holder);
-    this.#reading.delete(holder);
+    this.#unpausedSockets.delete(holder);
     if (network === undefined || charge === undefined) {
       return false;
     }
@@ -162,7 +164,7 @@ export class Unauthenticated {
    * Sets the memory charged to `holder` to `bytes`. While the total exceeds the limit, closes the oldest connection of
    * the network that uses the most memory.
    */
-  #add(holder: PendingConnection, socket: Socket, bytes: number): void {
+  #chargeMemory(holder: PendingConnection, socket: Socket, bytes: number): void {
     const network = this.#networks.get(holder.network) ?? { bytes: 0, holders: new Map() };
     this.#networks.set(holder.network, network);
     const addedBytes = bytes - (network.holders.get(holder)?.bytes ?? 0);
@@ -176,28 +178,28 @@ export class Unauthenticated {
       const [oldest = holder] = holders.keys();
       holders.get(oldest)?.socket.destroy();
       this.remove(oldest);
-      this.#onFull(oldest.network);
+      this.#onEvicted(oldest.network);
     }
   }
 
   #isCongested(network: string): boolean {
-    return (this.#networks.get(network)?.holders.size ?? 0) >= CONGESTED_COUNT;
+    return (this.#networks.get(network)?.holders.size ?? 0) >= CONGESTION_THRESHOLD;
   }
 
   #pause(connection: PendingConnection, socket: Socket): void {
     const { network } = connection;
-    this.#reading.delete(connection);
+    this.#unpausedSockets.delete(connection);
     this.#pausedSockets.set(network, (this.#pausedSockets.get(network) ?? new Map()).set(connection, socket.pause()));
   }
 
-  #throttleAfter(network: string, workMs: number): void {
+  #throttleIfSlow(network: string, workMs: number): void {
     if (workMs >= LONG_ITERATION_MS && !this.#throttledNetworks.has(network)) {
       this.#throttledNetworks.add(network);
       const onThrottleEnd = (): void => {
         this.#throttledNetworks.delete(network);
         this.#scheduleIteration();
       };
-      setTimeout(onThrottleEnd, Math.min(MAX_PAUSE_MS, PAUSE_PER_WORK * workMs)).unref();
+      setTimeout(onThrottleEnd, Math.min(MAX_THROTTLE_MS, THROTTLE_DURATION_FACTOR * workMs)).unref();
     }
   }
 
@@ -206,22 +208,25 @@ export class Unauthenticated {
   }
 
   #onIteration(): void {
-    if (this.#oversizedArrival !== undefined) {
-      this.#throttleAfter(this.#oversizedArrival.network, performance.now() - this.#oversizedArrival.startMs);
-      this.#oversizedArrival = undefined;
+    if (this.#oversizedFirstRequest !== undefined) {
+      this.#throttleIfSlow(
+        this.#oversizedFirstRequest.network,
+        performance.now() - this.#oversizedFirstRequest.startMs,
+      );
+      this.#oversizedFirstRequest = undefined;
     }
-    const isAccepting = this.#hasAccepted && ++this.#iterationCount % ACCEPT_ITERATION_COUNT !== 0;
+    const isAccepting = this.#hasNewConnections && ++this.#iterationCount % ACCEPT_ITERATION_COUNT !== 0;
     const mayRead = (network: string) =>
       !(this.#throttledNetworks.has(network) || (isAccepting && this.#isCongested(network)));
     const next = [...this.#pausedSockets].find(([network]) => mayRead(network));
-    this.#hasAccepted = false;
-    this.#arrivalCount = 0;
+    this.#hasNewConnections = false;
+    this.#firstRequestCount = 0;
     this.#immediate = undefined;
-    if (isAccepting || next !== undefined || !this.#handshakes.isEmpty) {
+    if (isAccepting || next !== undefined || !this.#deferredHandshakes.isEmpty) {
       this.#scheduleIteration();
     }
     if (!isAccepting) {
-      const [, [begin]] = this.#handshakes.nextCaller();
+      const [, [begin]] = this.#deferredHandshakes.nextCaller();
       begin?.();
     }
     if (next === undefined) {

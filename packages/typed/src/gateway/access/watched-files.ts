@@ -16,8 +16,8 @@ export class WatchedFiles<Value> {
   value: Value;
   readonly #paths: readonly string[];
   readonly #parse: (...texts: string[]) => Value;
-  #text: string;
-  #problem: string | undefined;
+  #loadedText: string;
+  #lastReportedProblem: string | undefined;
 
   /** @throws ConfigurationError. */
   constructor(paths: readonly string[], parse: (...texts: string[]) => Value) {
@@ -25,10 +25,10 @@ export class WatchedFiles<Value> {
     this.#parse = parse;
     try {
       const texts = paths.map(readText);
-      this.#text = texts.join();
+      this.#loadedText = texts.join();
       this.value = parse(...texts);
     } catch (cause) {
-      throw new ConfigurationError(this.#describe(cause), { cause });
+      throw new ConfigurationError(this.#describeLoadFailure(cause), { cause });
     }
   }
 
@@ -38,24 +38,24 @@ export class WatchedFiles<Value> {
       const texts = this.#paths.map(readText);
       const text = texts.join();
       // Read the files twice. If the two reads differ, the files are still being written, so ignore the change for now.
-      const hasChanged = text !== this.#text && text === this.#paths.map(readText).join();
+      const hasChanged = text !== this.#loadedText && text === this.#paths.map(readText).join();
       if (hasChanged) {
         this.value = this.#parse(...texts);
-        this.#text = text;
+        this.#loadedText = text;
       }
-      this.#problem = undefined;
+      this.#lastReportedProblem = undefined;
       return hasChanged;
     } catch (cause) {
-      const problem = this.#describe(cause);
-      if (plainText(problem) !== this.#problem) {
+      const problem = this.#describeLoadFailure(cause);
+      if (plainText(problem) !== this.#lastReportedProblem) {
         onError(new AeronError('GATEWAY_KEYS', withFields`${problem}. Continuing with the previously loaded contents`));
       }
-      this.#problem = plainText(problem);
+      this.#lastReportedProblem = plainText(problem);
       return false;
     }
   }
 
-  #describe(cause: unknown): MessageText {
+  #describeLoadFailure(cause: unknown): MessageText {
     return withFields`the gateway cannot load a file: file=${this.#paths.join()}: ${errorMessageOf(cause)}`;
   }
 }

@@ -34,7 +34,7 @@ export interface GatewayConfig extends Pick<GatewayOptions, 'tls' | 'peersFile' 
   readonly connectsAtStart: boolean;
   readonly needsTokens: boolean;
   readonly cluster: MemberInfo['cluster'];
-  readonly proxies: readonly Network[];
+  readonly proxies: readonly Subnet[];
   readonly origins: readonly string[];
   readonly maxConnections: number;
   readonly service: ServiceDescription;
@@ -42,11 +42,11 @@ export interface GatewayConfig extends Pick<GatewayOptions, 'tls' | 'peersFile' 
   readonly checkChannel: string;
 }
 
-type Network = readonly [address: string, prefixLength: number, family: 'ipv4' | 'ipv6'];
+type Subnet = readonly [address: string, prefixLength: number, family: 'ipv4' | 'ipv6'];
 
-const STRING = Expect.required(Expect.name);
+const REQUIRED_STRING = Expect.required(Expect.name);
 
-const OPTIONS: OptionKinds<GatewayOptions> = {
+const GATEWAY_OPTION_TYPES: OptionKinds<GatewayOptions> = {
   address: Expect.name,
   tls: Expect.record,
   proxies: Expect.listOf(Expect.name),
@@ -68,36 +68,39 @@ export const TOKEN_ADVICE =
  */
 export function resolveGatewayConfig(option: true | string | GatewayOptions, info: MemberInfo): GatewayConfig {
   const options: GatewayOptions = option === true ? {} : typeof option === 'string' ? { address: option } : option;
-  check(Expect.record.accepts(options), withFields`expected true, host:port or an object: gateway=${option}`);
+  requireValid(Expect.record.accepts(options), withFields`expected true, host:port or an object: gateway=${option}`);
   // Reject unknown options. Otherwise a misspelled option could silently disable a feature such as revocation.
-  checkDeclaration('gateway', options, OPTIONS);
+  checkDeclaration('gateway', options, GATEWAY_OPTION_TYPES);
   const { tls, provider, revokedFile, proxies = [], origins = [], peersFile = info.securityPeersFile } = options;
   const { address = `localhost:${info.defaultPort > PORT_MAX ? 0 : info.defaultPort}` } = options;
   const [, host = '', port] = /^(\[[\da-f:.]+\]|[\w.-]+):(\d{1,5})$/i.exec(address) ?? [];
-  check(Number(port) <= PORT_MAX, withFields`the gateway address must be host:port: address=${address}`);
+  requireValid(Number(port) <= PORT_MAX, withFields`the gateway address must be host:port: address=${address}`);
   if (tls !== undefined) {
-    checkDeclaration('gateway.tls', tls, { certFile: STRING, keyFile: STRING });
-    check(!`${tls.certFile}${tls.keyFile}`.includes('-----'), 'gateway.tls must name files, but it contains PEM text');
+    checkDeclaration('gateway.tls', tls, { certFile: REQUIRED_STRING, keyFile: REQUIRED_STRING });
+    requireValid(
+      !`${tls.certFile}${tls.keyFile}`.includes('-----'),
+      'gateway.tls must name files, but it contains PEM text',
+    );
   }
   if (provider !== undefined) {
     checkProvider(provider);
   }
   const hasIssuer = peersFile !== undefined || provider !== undefined;
   const needsTokens = hasIssuer || info.hasAuthenticator || info.securityKeyFile !== undefined;
-  check(
+  requireValid(
     hasIssuer || (allowsPlaintext(host) && proxies.length === 0),
     withFields`a gateway on a non-loopback address or behind a proxy requires tokens, but no token issuer is configured: address=${address}. ${TOKEN_ADVICE}`,
   );
-  check(
+  requireValid(
     allowsPlaintext(host) || tls !== undefined || proxies.length > 0,
     withFields`a gateway on a non-loopback address requires TLS to protect its tokens: address=${address}. Set tls (--gateway-cert and --gateway-key), or list the proxies that terminate TLS (--gateway-proxies)`,
   );
-  check(
+  requireValid(
     hasIssuer || revokedFile === undefined,
     withFields`revokedFile is set, but the gateway does not use tokens: revokedFile=${revokedFile}`,
   );
   for (const origin of origins) {
-    check(
+    requireValid(
       origin !== '*' || needsTokens,
       `allowing all origins requires token authentication, because otherwise any web page could use the gateway: origins=*`,
     );
@@ -105,8 +108,8 @@ export function resolveGatewayConfig(option: true | string | GatewayOptions, inf
       checkOrigin(origin);
     }
   }
-  check(
-    !allowsPlaintext(host) || proxies.length === 0 || proxies.map(networkOf).some(hasLoopback),
+  requireValid(
+    !allowsPlaintext(host) || proxies.length === 0 || proxies.map(parseProxySubnet).some(includesLoopback),
     withFields`no proxy can reach a gateway that listens on loopback: address=${address} proxies=${proxies}. Use a different address (--gateway)`,
   );
   return {
@@ -117,7 +120,7 @@ export function resolveGatewayConfig(option: true | string | GatewayOptions, inf
     needsTokens,
     cluster: info.cluster,
     tls,
-    proxies: proxies.map(networkOf),
+    proxies: proxies.map(parseProxySubnet),
     origins,
     peersFile,
     provider,
@@ -134,18 +137,18 @@ export function isUrl(text: string): boolean {
 
 /** Checks that an origin is written exactly as a browser sends it, because origins are compared as strings. */
 function checkOrigin(origin: string): void {
-  check(
+  requireValid(
     !origin.includes('*'),
     withFields`an origin cannot be a pattern: origin=${origin}. List each origin, or allow all with *`,
   );
   const { protocol = '', host = '' } = URL.canParse(origin) ? new URL(origin) : {};
-  check(
+  requireValid(
     /^[\w.:[\]-]+$/.test(host) && !/^(wss?|file):/.test(protocol) && origin === `${protocol}//${host}`,
     withFields`expected the origin of a page, in lower case and without a path or a default port, such as https://app.example.com or capacitor://localhost: origin=${origin}`,
   );
 }
 
-function hasLoopback(network: Network): boolean {
+function includesLoopback(network: Subnet): boolean {
   const list = new BlockList();
   list.addSubnet(...network);
   return allowsPlaintext(network[0]) || list.check('127.0.0.1') || list.check('::1', 'ipv6');
@@ -153,41 +156,41 @@ function hasLoopback(network: Network): boolean {
 
 function checkProvider(provider: IdentityProvider): void {
   checkDeclaration('gateway.provider', provider, {
-    jwks: STRING,
-    issuer: STRING,
-    audience: STRING,
+    jwks: REQUIRED_STRING,
+    issuer: REQUIRED_STRING,
+    audience: REQUIRED_STRING,
     claim: Expect.name,
   });
   const { jwks, issuer, audience, claim = 'sub' } = provider;
   for (const [name, value] of Object.entries({ issuer, audience, claim })) {
-    check(
+    requireValid(
       !/^\s|\s$|\*/.test(value),
       `claims are matched exactly, so a wildcard or surrounding whitespace never matches: gateway.provider.${name}=${JSON.stringify(value)}`,
     );
   }
   const url = URL.canParse(jwks) ? new URL(jwks) : undefined;
-  check(
+  requireValid(
     !isUrl(jwks) || url?.protocol === 'https:' || (url?.protocol === 'http:' && allowsPlaintext(url.hostname)),
     withFields`an identity provider's keys must be loaded over https or from a file: jwks=${jwks}`,
   );
 }
 
-function networkOf(text: string): Network {
+function parseProxySubnet(text: string): Subnet {
   const [, address = '', length] = /^([^/]+)(?:\/(\d+))?$/.exec(text) ?? [];
   const [family, bitCount] = isIP(address) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const);
   const prefixLength = Number(length ?? bitCount);
-  check(
+  requireValid(
     isIP(address) !== 0 && prefixLength <= bitCount,
     withFields`a proxy must be an IP address, or a network such as 10.0.0.0/8: proxy=${text}`,
   );
-  check(
+  requireValid(
     prefixLength < bitCount || /[^0.:]/.test(address),
     withFields`a proxy address cannot be a wildcard address: proxy=${text}. Specify the address or the network from which the proxy connects`,
   );
   return [address, prefixLength, family];
 }
 
-function check(isValid: boolean, problem: MessageText): void {
+function requireValid(isValid: boolean, problem: MessageText): void {
   if (!isValid) {
     throw new ConfigurationError(problem);
   }

@@ -39,13 +39,13 @@ export function serveInputChecks({ checkChannel }: { readonly checkChannel: stri
   channel.onmessage = (event) => {
     const [id, request] = (event as { data: [string, InputCheckRequest] }).data;
     const startMs = performance.now();
-    channel.postMessage([id, { ...responseOf(rules, request), durationMs: performance.now() - startMs }]);
+    channel.postMessage([id, { ...checkInput(rules, request), durationMs: performance.now() - startMs }]);
   };
   channel.unref();
   return () => channel.close();
 }
 
-function responseOf(
+function checkInput(
   rules: Rules,
   { version, name, input, hasKey }: InputCheckRequest,
 ): Omit<InputCheckResponse, 'durationMs'> {

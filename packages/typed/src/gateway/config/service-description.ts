@@ -27,7 +27,7 @@ interface SchemaExtensions {
 
 const JSON_SCHEMA_DIALECT = 'draft-2020-12';
 
-const tagged = (tag: string, text: object) => ({
+const taggedObjectSchema = (tag: string, text: object) => ({
   type: 'object' as const,
   properties: { [tag]: { type: 'string' as const, ...text } },
   required: [tag],
@@ -39,9 +39,9 @@ const tagged = (tag: string, text: object) => ({
  * `expects` field of a Valibot schema.
  */
 const TAGGED_TYPE_SCHEMAS = new Map([
-  ['bigint', tagged('$bigint', { pattern: '^-?[0-9]+$' })],
-  ['Date', tagged('$date', { format: 'date-time' })],
-  ['Uint8Array', tagged('$bytes', { contentEncoding: 'base64' })],
+  ['bigint', taggedObjectSchema('$bigint', { pattern: '^-?[0-9]+$' })],
+  ['Date', taggedObjectSchema('$date', { format: 'date-time' })],
+  ['Uint8Array', taggedObjectSchema('$bytes', { contentEncoding: 'base64' })],
 ]);
 
 export function describeService(rules: Rules): ServiceDescription {

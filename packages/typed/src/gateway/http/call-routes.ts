@@ -13,7 +13,7 @@ import {
   SET_LIMIT,
   STATUS,
 } from '@aeron/service-protocol/internal';
-import { BATCH_LENGTH, type TopicLink } from '@aeron/thin-client/internal';
+import { DEFAULT_BATCH_LENGTH, type TopicLink } from '@aeron/thin-client/internal';
 import type { CallDescription, ServiceDescription } from '../config/service-description.ts';
 import { JSON_TYPE } from './exchange.ts';
 import type { InputChecker } from './input-checker.ts';
@@ -26,7 +26,7 @@ import { ANY_VALUE } from './topic-routes.ts';
  * `reader` field have no route either. Sessions are unreliable over HTTP: all requests of a caller share one session,
  * which exists on only one gateway. The topic and work routes use these calls internally.
  */
-const WITHOUT_ROUTE: readonly string[] = [
+const CALLS_WITHOUT_ROUTE: readonly string[] = [
   'hello',
   'announce',
   'aeron.publish',
@@ -40,9 +40,9 @@ const WITHOUT_ROUTE: readonly string[] = [
 ];
 const REQUEST_TYPES: Partial<Record<BuiltInName, number>> = { status: STATUS, activate: ACTIVATE, setLimit: SET_LIMIT };
 /** The defaults for omitted request fields. Only fields with a harmless default are listed. */
-const DEFAULTS: Readonly<Record<string, unknown>> = {
+const FIELD_DEFAULTS: Readonly<Record<string, unknown>> = {
   after: '',
-  maxBytes: BATCH_LENGTH,
+  maxBytes: DEFAULT_BATCH_LENGTH,
   settings: {},
   fromId: 0,
   isRedriven: false,
@@ -54,14 +54,14 @@ const DEFAULTS: Readonly<Record<string, unknown>> = {
  */
 const MIN_PRECHECKED_LENGTH = 1024;
 /** How long to cache the active service version. Only commands that need no permission use the cached value. */
-const VERSION_LIFETIME_MS = 1000;
-const knownVersions = new WeakMap<TopicLink, { readonly version: number; readonly untilMs: number }>();
-const KEY = idempotencyKey(
+const VERSION_CACHE_TTL_MS = 1000;
+const cachedServiceVersions = new WeakMap<TopicLink, { readonly version: number; readonly untilMs: number }>();
+const IDEMPOTENCY_KEY_PARAMETER = idempotencyKey(
   'Commands from this caller with the same idempotency key run only once, and all return the first result.',
 );
 
 export const BUILT_IN_ROUTES = Object.entries<CallRow>(BUILT_IN_CALLS)
-  .filter(([name, { fields }]) => !WITHOUT_ROUTE.includes(name) && !('reader' in fields))
+  .filter(([name, { fields }]) => !CALLS_WITHOUT_ROUTE.includes(name) && !('reader' in fields))
   .map(([name, row]) => builtInRoute(name as BuiltInName, row));
 
 function builtInRoute(name: BuiltInName, { kind, doc, fields, result, permission }: CallRow): Route {
@@ -69,7 +69,7 @@ function builtInRoute(name: BuiltInName, { kind, doc, fields, result, permission
     .filter(([field]) => !(kind === 'request' && field === 'id'))
     .map(([field, kind]): [string, Parameter] => [
       field,
-      { in: 'body', kind, ...(field in DEFAULTS && { default: DEFAULTS[field] }) },
+      { in: 'body', kind, ...(field in FIELD_DEFAULTS && { default: FIELD_DEFAULTS[field] }) },
     ]);
   return {
     id: name,
@@ -97,8 +97,8 @@ export function serviceRoutes(
 ): Route[] {
   const commandRoute = (description: CallDescription) =>
     route({
-      ...infoOf('commands', description),
-      parameters: KEY,
+      ...routeInfoOf('commands', description),
+      parameters: IDEMPOTENCY_KEY_PARAMETER,
       maxInputValues,
       async run(call, { 'idempotency-key': idempotencyKey }) {
         const { link, signal, exchange } = call;
@@ -111,7 +111,7 @@ export function serviceRoutes(
     });
   const queryRoute = (description: CallDescription) =>
     route({
-      ...infoOf('queries', description),
+      ...routeInfoOf('queries', description),
       parameters: {},
       maxInputValues,
       async run(call) {
@@ -124,7 +124,7 @@ export function serviceRoutes(
   return [...commands.map(commandRoute), ...queries.map(queryRoute)];
 }
 
-function infoOf(kind: 'commands' | 'queries', { name, input }: CallDescription) {
+function routeInfoOf(kind: 'commands' | 'queries', { name, input }: CallDescription) {
   return {
     id: `${kind}.${name}`,
     method: 'POST',
@@ -174,13 +174,13 @@ async function precheck({ link, signal, exchange }: RouteCall, name: string, key
 async function precheckCommand(call: RouteCall, command: CallDescription, key: string | undefined): Promise<number> {
   const { link } = call;
   const { name, isUnguarded } = command;
-  const cachedVersion = knownVersions.get(link);
+  const cachedVersion = cachedServiceVersions.get(link);
   if (isUnguarded && cachedVersion !== undefined && link.nowMs() < cachedVersion.untilMs) {
     return cachedVersion.version;
   }
   const version = await precheck(call, name, key);
   if (version > 0) {
-    knownVersions.set(link, { version, untilMs: link.nowMs() + VERSION_LIFETIME_MS });
+    cachedServiceVersions.set(link, { version, untilMs: link.nowMs() + VERSION_CACHE_TTL_MS });
     return version;
   }
   // Wait for an active service version by registering, which completes only once there is one.

@@ -14,11 +14,11 @@ import {
 import { type OnError, rejection } from '../access/rejection.ts';
 import type { RelayAcceptor } from '../relay/relay-dependencies.ts';
 
-const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
+const [OPEN_FRAME_TYPE] = encodeControlFrame({ type: 'open', token: null });
 /** The timeout for connecting. It is longer than an election takes. */
-const CONNECT_MS = 15_000;
-const IDLE_MS = 60_000;
-const MAX_IDLE_COUNT = 1000;
+const CONNECT_TIMEOUT_MS = 15_000;
+const IDLE_TIMEOUT_MS = 60_000;
+const MAX_IDLE_CLIENTS = 1000;
 
 export interface Client {
   readonly link: TopicLink;
@@ -36,7 +36,7 @@ export class Clients {
   readonly #host: ClientHost;
   readonly #entries = new Map<string, Entry>();
   /** For each caller without a running request, the time at which it became idle. Oldest first. */
-  readonly #idleMs = new Map<string, number>();
+  readonly #idleSinceMs = new Map<string, number>();
 
   constructor(acceptor: RelayAcceptor, onError: OnError) {
     this.#acceptor = acceptor;
@@ -49,7 +49,7 @@ export class Clients {
   async use<Result>(caller: string, run: (client: Client) => Promise<Result>): Promise<Result> {
     const entry = this.#entries.get(caller) ?? this.#open(caller);
     entry.useCount++;
-    this.#idleMs.delete(caller);
+    this.#idleSinceMs.delete(caller);
     try {
       return await run(await entry.opened);
     } catch (error) {
@@ -60,14 +60,14 @@ export class Clients {
       throw error;
     } finally {
       if (--entry.useCount === 0 && this.#entries.get(caller) === entry) {
-        this.#idleMs.set(caller, performance.now());
+        this.#idleSinceMs.set(caller, performance.now());
       }
     }
   }
 
   onSecond(): void {
-    for (const [caller, idleMs] of this.#idleMs) {
-      if (this.#idleMs.size > MAX_IDLE_COUNT || performance.now() > idleMs + IDLE_MS) {
+    for (const [caller, idleSinceMs] of this.#idleSinceMs) {
+      if (this.#idleSinceMs.size > MAX_IDLE_CLIENTS || performance.now() > idleSinceMs + IDLE_TIMEOUT_MS) {
         this.#remove(caller);
       }
     }
@@ -80,13 +80,13 @@ export class Clients {
   #remove(caller: string): void {
     this.#entries.get(caller)?.closing.abort();
     this.#entries.delete(caller);
-    this.#idleMs.delete(caller);
+    this.#idleSinceMs.delete(caller);
   }
 
   #open(caller: string): Entry {
     const closing = new AbortController();
     const { signal } = closing;
-    const config = { open: pipeTo(this.#acceptor, caller), host: this.#host, timeoutMs: CONNECT_MS, signal };
+    const config = { open: pipeTo(this.#acceptor, caller), host: this.#host, timeoutMs: CONNECT_TIMEOUT_MS, signal };
     const opened = openGatewayTransport(config).then(
       (transport) => {
         signal.addEventListener('abort', () => void transport.close());
@@ -113,7 +113,7 @@ function pipeTo(acceptor: RelayAcceptor, caller: string): OpenFrameSocket {
   return (listener) => {
     const socket = {
       bufferedLength: 0,
-      send: (frame: Uint8Array) => frame[0] === OPEN_KIND || connection.onFrame(frame),
+      send: (frame: Uint8Array) => frame[0] === OPEN_FRAME_TYPE || connection.onFrame(frame),
       close: () => connection.close(),
     };
     listener.onOpen();

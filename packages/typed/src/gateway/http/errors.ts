@@ -5,9 +5,9 @@ import { rejectionMessage } from '../access/rejection.ts';
 import { toJson } from './json.ts';
 
 /** The HTTP status for the errors that a service declares. */
-export const DECLARED_STATUS = 422;
+export const SERVICE_ERROR_STATUS = 422;
 
-export const STATUSES: Readonly<Record<CallErrorCode, number>> = {
+export const HTTP_STATUS_BY_CODE: Readonly<Record<CallErrorCode, number>> = {
   INVALID_INPUT: 400,
   INVALID_MESSAGE: 400,
   FORMAT_TOO_NEW: 400,
@@ -55,7 +55,9 @@ export function statusOf(error: CallError): number {
   if (error instanceof RequestError) {
     return error.status;
   }
-  return Object.hasOwn(STATUSES, error.code) ? STATUSES[error.code as CallErrorCode] : DECLARED_STATUS;
+  return Object.hasOwn(HTTP_STATUS_BY_CODE, error.code)
+    ? HTTP_STATUS_BY_CODE[error.code as CallErrorCode]
+    : SERVICE_ERROR_STATUS;
 }
 
 export function errorBodyOf(error: CallError): string {

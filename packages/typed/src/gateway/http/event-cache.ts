@@ -5,15 +5,15 @@
  */
 import { type RecordBatch, recordEndOf } from '@aeron/service-protocol/internal';
 import { batchToJson } from './messages.ts';
-import { JSON_GROWTH, type Steps } from './packed-json.ts';
+import { MAX_JSON_EXPANSION_RATIO, type Steps } from './packed-json.ts';
 
 /** The memory limits in bytes: for all cache entries, and for those that no SSE connection currently uses. */
-const MAX_LENGTH = 32 * 1024 ** 2;
-const MAX_UNUSED_LENGTH = 8 * 1024 ** 2;
+const MAX_CACHE_BYTES = 32 * 1024 ** 2;
+const MAX_UNUSED_BYTES = 8 * 1024 ** 2;
 const ENTRY_OVERHEAD_LENGTH = 2048;
 const MESSAGE_OVERHEAD_LENGTH = 512;
 
-export interface EventUser {
+export interface EventCacheUser {
   /**
    * Called when the cache evicts an entry that this SSE connection has yet to send. The entry's memory then counts
    * against the quota of the connection's caller.
@@ -25,7 +25,7 @@ export interface EventUser {
 export interface Events {
   readonly key: string;
   readonly records: Uint8Array;
-  readonly users: Set<EventUser>;
+  readonly users: Set<EventCacheUser>;
   /** The encoded events or, until encoding finishes, a generator that any user of the entry can advance. */
   value: Uint8Array | Steps<Uint8Array>;
   length: number;
@@ -35,30 +35,30 @@ export class EventCache {
   /** `#entries` and `#unused` are both ordered oldest first. */
   readonly #entries = new Map<string, Events>();
   readonly #unused = new Set<Events>();
-  #length = 0;
-  #unusedLength = 0;
+  #totalBytes = 0;
+  #unusedBytes = 0;
 
   /** Returns the entry for a batch, and creates it if needed. Call `trim` once you have stored the returned entry. */
-  acquire(topic: string, batch: RecordBatch, user: EventUser): Events {
+  acquire(topic: string, batch: RecordBatch, user: EventCacheUser): Events {
     const key = `${batch.offset} ${batch.timeMs} ${batch.fingerprint} ${batch.records.length} ${topic}`;
     let entry = this.#entries.get(key);
     if (entry === undefined || Buffer.compare(entry.records, batch.records) !== 0) {
       this.#drop(entry);
       const records = new Uint8Array(batch.records);
-      const length = encodingLengthOf(records);
+      const length = peakEncodingBytes(records);
       entry = { key, records, users: new Set(), value: encode(topic, { ...batch, records }), length };
       this.#entries.set(key, entry);
-      this.#length += length;
+      this.#totalBytes += length;
     }
-    this.#unusedLength -= this.#unused.delete(entry) ? entry.length : 0;
+    this.#unusedBytes -= this.#unused.delete(entry) ? entry.length : 0;
     entry.users.add(user);
     return entry;
   }
 
-  release(entry: Events, user: EventUser): void {
+  release(entry: Events, user: EventCacheUser): void {
     if (entry.users.delete(user) && entry.users.size === 0 && this.#entries.get(entry.key) === entry) {
       this.#unused.add(entry);
-      this.#unusedLength += entry.length;
+      this.#unusedBytes += entry.length;
     }
   }
 
@@ -72,7 +72,7 @@ export class EventCache {
       return undefined;
     }
     const length = ENTRY_OVERHEAD_LENGTH + entry.records.length + next.value.length;
-    this.#length += this.#entries.get(entry.key) === entry ? length - entry.length : 0;
+    this.#totalBytes += this.#entries.get(entry.key) === entry ? length - entry.length : 0;
     entry.length = length;
     entry.value = next.value;
     return next.value;
@@ -80,9 +80,12 @@ export class EventCache {
 
   /** Evicts the oldest entries, unused ones first, until the cache is within its limits. */
   trim(): void {
-    if (this.#unusedLength > MAX_UNUSED_LENGTH || this.#length > MAX_LENGTH) {
-      this.#dropWhile(this.#unused, () => this.#unusedLength > MAX_UNUSED_LENGTH / 2 || this.#length > MAX_LENGTH);
-      this.#dropWhile(this.#entries.values(), () => this.#length > MAX_LENGTH);
+    if (this.#unusedBytes > MAX_UNUSED_BYTES || this.#totalBytes > MAX_CACHE_BYTES) {
+      this.#dropWhile(
+        this.#unused,
+        () => this.#unusedBytes > MAX_UNUSED_BYTES / 2 || this.#totalBytes > MAX_CACHE_BYTES,
+      );
+      this.#dropWhile(this.#entries.values(), () => this.#totalBytes > MAX_CACHE_BYTES);
     }
   }
 
@@ -98,16 +101,16 @@ export class EventCache {
   #drop(entry: Events | undefined): void {
     if (entry !== undefined) {
       this.#entries.delete(entry.key);
-      this.#length -= entry.length;
-      this.#unusedLength -= this.#unused.delete(entry) ? entry.length : 0;
+      this.#totalBytes -= entry.length;
+      this.#unusedBytes -= this.#unused.delete(entry) ? entry.length : 0;
       entry.users.forEach((user) => void user.onDropped(entry.length));
     }
   }
 }
 
 /** The peak memory that an entry takes while it is being encoded. */
-function encodingLengthOf(records: Uint8Array): number {
-  let length = ENTRY_OVERHEAD_LENGTH + (1 + JSON_GROWTH) * records.length;
+function peakEncodingBytes(records: Uint8Array): number {
+  let length = ENTRY_OVERHEAD_LENGTH + (1 + MAX_JSON_EXPANSION_RATIO) * records.length;
   for (let start = 0; start < records.length; start = recordEndOf(records, start)) {
     length += MESSAGE_OVERHEAD_LENGTH;
   }

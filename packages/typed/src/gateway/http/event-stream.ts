@@ -30,18 +30,18 @@ import { DEFAULT_TIMEOUT_MS, resultOf } from '@aeron/thin-client/internal';
 import { rejection } from '../access/rejection.ts';
 import type { Connection, Peer, RelayAcceptor } from '../relay/relay-dependencies.ts';
 import type { Task, TimeSlices } from '../relay/time-slices.ts';
-import type { EventCache, Events, EventUser } from './event-cache.ts';
+import type { EventCache, EventCacheUser, Events } from './event-cache.ts';
 import type { Exchange } from './exchange.ts';
 import type { ReadSelection } from './route.ts';
 
 /** The maximum size of one read. This is small, because small messages grow many times larger as JSON. */
-const READ_LENGTH = 32 * 1024;
+const MAX_READ_BYTES = 32 * 1024;
 /**
  * The maximum size of one write. The caller's quota is charged only for the current write, not for the cached events.
  */
-const WRITE_LENGTH = 64 * 1024;
+const MAX_WRITE_BYTES = 64 * 1024;
 /** A read result of up to this many bytes is sent immediately. A larger one waits for a time slice. */
-const INLINE_LENGTH = 1024;
+const MAX_IMMEDIATE_SEND_BYTES = 1024;
 /** The interval between heartbeats, which keep proxies from closing a response that has been idle for a minute. */
 const HEARTBEAT_MS = 15_000;
 const RECONNECT_MS = 1000;
@@ -54,7 +54,7 @@ export interface StreamDependencies {
   readonly cache: EventCache;
 }
 
-export class EventStream implements Peer, Task, EventUser {
+export class EventStream implements Peer, Task, EventCacheUser {
   readonly caller: string;
   readonly topic: string;
   readonly bufferedLength = 0;
@@ -70,12 +70,12 @@ export class EventStream implements Peer, Task, EventUser {
   #isPaused = false;
   #ageMs = 0;
   /** The cache entries for the last read, and how many of them are encoded. */
-  #events: Events[] = [];
+  #cacheEntries: Events[] = [];
   #encodedCount = 0;
   /** The encoded parts of the last read that are not written yet. */
   #unsentChunks: Uint8Array[] = [];
   /** The bytes charged to the caller for entries that the cache evicted before this stream had sent them. */
-  #droppedLength = 0;
+  #evictedBytes = 0;
 
   constructor(exchange: Exchange, dependencies: StreamDependencies, caller: string, selection: ReadSelection) {
     this.caller = caller;
@@ -124,7 +124,7 @@ export class EventStream implements Peer, Task, EventUser {
   onDropped(length: number): void {
     try {
       this.#exchange.chargeBytes(length);
-      this.#droppedLength += length;
+      this.#evictedBytes += length;
     } catch (error) {
       this.#exchange.fail(error);
     }
@@ -132,13 +132,13 @@ export class EventStream implements Peer, Task, EventUser {
 
   step(): boolean {
     try {
-      const events = this.#events[this.#encodedCount];
+      const events = this.#cacheEntries[this.#encodedCount];
       const bytes = events && this.#dependencies.cache.advance(events);
       if (bytes !== undefined) {
         this.#unsentChunks.push(bytes);
         this.#encodedCount++;
       }
-      if (this.#encodedCount < this.#events.length) {
+      if (this.#encodedCount < this.#cacheEntries.length) {
         return true;
       }
       this.#write();
@@ -151,20 +151,20 @@ export class EventStream implements Peer, Task, EventUser {
   #write(): void {
     const unsent = this.#unsentChunks;
     const parts: Uint8Array[] = [];
-    let capacity = WRITE_LENGTH;
-    while (capacity > 0 && unsent.length > 0) {
+    let remainingBytes = MAX_WRITE_BYTES;
+    while (remainingBytes > 0 && unsent.length > 0) {
       const bytes = unsent.shift() as Uint8Array;
-      if (bytes.length > capacity) {
-        unsent.unshift(bytes.subarray(capacity));
+      if (bytes.length > remainingBytes) {
+        unsent.unshift(bytes.subarray(remainingBytes));
       }
-      parts.push(bytes.length > capacity ? bytes.subarray(0, capacity) : bytes);
-      capacity -= bytes.length;
+      parts.push(bytes.length > remainingBytes ? bytes.subarray(0, remainingBytes) : bytes);
+      remainingBytes -= bytes.length;
     }
     // Normally copy the bytes, because a subarray keeps its entire cache entry in memory. A subarray is safe if the
     // write ends in the middle of an event: a failure at that point destroys the socket, which frees the subarray.
-    const view = capacity < 0 && parts.length === 1 ? parts[0] : undefined;
+    const view = remainingBytes < 0 && parts.length === 1 ? parts[0] : undefined;
     if (parts.length > 0 && !this.#exchange.hasEnded) {
-      this.#exchange.stream(view ?? Buffer.concat(parts), capacity >= 0, this.#onSent);
+      this.#exchange.stream(view ?? Buffer.concat(parts), remainingBytes >= 0, this.#onSent);
     }
   }
 
@@ -178,14 +178,14 @@ export class EventStream implements Peer, Task, EventUser {
   };
 
   #release(): void {
-    for (const events of this.#events) {
+    for (const events of this.#cacheEntries) {
       this.#dependencies.cache.release(events, this);
     }
-    this.#exchange.chargeBytes(-this.#droppedLength);
-    this.#events = [];
+    this.#exchange.chargeBytes(-this.#evictedBytes);
+    this.#cacheEntries = [];
     this.#unsentChunks = [];
     this.#encodedCount = 0;
-    this.#droppedLength = 0;
+    this.#evictedBytes = 0;
   }
 
   #onFrame(frame: Uint8Array): void {
@@ -214,7 +214,7 @@ export class EventStream implements Peer, Task, EventUser {
     const cursor = this.#cursor;
     // The first read does not wait for new messages, so that an error can still be sent as an HTTP status. It also
     // requests little data, because the gateway does not share that read with other readers.
-    const [reader, maxBytes] = cursor === undefined ? [null, 0] : [1, READ_LENGTH];
+    const [reader, maxBytes] = cursor === undefined ? [null, 0] : [1, MAX_READ_BYTES];
     const input = { topic, from: cursor ?? from, maxBytes, only, reader, consumer: null, epoch: 0 };
     const fields = requestFields({
       type: QUERY,
@@ -243,17 +243,17 @@ export class EventStream implements Peer, Task, EventUser {
         `the event stream lost its position and must be resumed: offset=${this.#cursor.offset}`,
       );
     }
-    const head = this.#cursor === undefined ? `retry: ${RECONNECT_MS}\n` : '';
+    const retryField = this.#cursor === undefined ? `retry: ${RECONNECT_MS}\n` : '';
     this.#cursor = result.next;
     // If there are no messages, send an event id anyway. Otherwise a client that started at "now", and disconnects
     // before its first message, would resume at a later position and miss messages.
-    const text = result.batches.length === 0 ? `${head}id: ${formatCheckpoint(result.next)}\n\n` : head;
+    const text = result.batches.length === 0 ? `${retryField}id: ${formatCheckpoint(result.next)}\n\n` : retryField;
     const { cache, slices } = this.#dependencies;
     this.#unsentChunks = text === '' ? [] : [Buffer.from(text)];
-    this.#events = result.batches.map((batch) => cache.acquire(this.#selection.topic, batch, this));
+    this.#cacheEntries = result.batches.map((batch) => cache.acquire(this.#selection.topic, batch, this));
     cache.trim();
     const length = result.batches.reduce((sum, { records }) => sum + records.length, 0);
-    slices[length > INLINE_LENGTH ? 'queue' : 'run'](this);
+    slices[length > MAX_IMMEDIATE_SEND_BYTES ? 'queue' : 'run'](this);
   }
 
   #onHeartbeat(): void {

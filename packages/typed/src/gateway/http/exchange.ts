@@ -7,7 +7,7 @@ import { asCallError, rejection, rejectionMessage } from '../access/rejection.ts
 import type { SocketState } from '../access/sockets.ts';
 import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { errorBodyOf, RequestError, statusOf } from './errors.ts';
-import { JSON_GROWTH, type Steps } from './packed-json.ts';
+import { MAX_JSON_EXPANSION_RATIO, type Steps } from './packed-json.ts';
 
 export const JSON_TYPE = 'application/json';
 export const STREAM_TYPE = 'text/event-stream';
@@ -15,7 +15,7 @@ export const STREAM_TYPE = 'text/event-stream';
  * A response up to this length does not count against the caller's quota, so a caller whose quota is full can still
  * learn the outcome of its request.
  */
-const FREE_LENGTH = 4096;
+const MAX_UNCHARGED_BYTES = 4096;
 /** The memory overhead per body chunk. */
 const CHUNK_OVERHEAD_LENGTH = 256;
 const CLIENT_DISCONNECTED = rejection('ABORTED', 'the client disconnected');
@@ -31,9 +31,9 @@ export class Exchange extends ClientAccess {
   #isClosed = false;
   #mayHaveApplied = false;
   /** Whether the stream has sent only a part of an event. */
-  #isInEvent = false;
+  #hasSentPartialEvent = false;
   /** Destroys the socket if the client does not read the written data in time. */
-  #timer: NodeJS.Timeout | undefined;
+  #drainTimer: NodeJS.Timeout | undefined;
 
   constructor(
     accessControl: AccessControl,
@@ -68,7 +68,7 @@ export class Exchange extends ClientAccess {
   /**
    * Call this before an operation that changes state. If the request is aborted after that, its outcome is `unknown`.
    */
-  beginChange(): void {
+  markMayHaveApplied(): void {
     this.signal.throwIfAborted();
     this.#mayHaveApplied = true;
   }
@@ -84,7 +84,7 @@ export class Exchange extends ClientAccess {
     this.hasEnded = true;
     this.#isClosed = true;
     this.source?.close();
-    clearTimeout(this.#timer);
+    clearTimeout(this.#drainTimer);
     if (this.#isRunning) {
       this.#abortController.abort(CLIENT_DISCONNECTED);
     } else {
@@ -97,14 +97,14 @@ export class Exchange extends ClientAccess {
     const { request, signal } = this;
     const chunks: Buffer[] = [];
     let length = 0;
-    requireWithinLimit(Number(request.headers['content-length'] ?? 0));
+    requireBodyWithinLimit(Number(request.headers['content-length'] ?? 0));
     return new Promise((done, fail) => {
       signal.throwIfAborted();
       signal.addEventListener('abort', () => fail(signal.reason));
       const onData = (chunk: Buffer): void => {
         try {
           length += chunk.length;
-          requireWithinLimit(length);
+          requireBodyWithinLimit(length);
           this.chargeBytes(CHUNK_OVERHEAD_LENGTH + chunk.length);
           chunks.push(chunk);
         } catch (error) {
@@ -128,7 +128,7 @@ export class Exchange extends ClientAccess {
     }
     const length = Buffer.byteLength(json);
     try {
-      this.chargeBytes(length > FREE_LENGTH ? length : 0);
+      this.chargeBytes(length > MAX_UNCHARGED_BYTES ? length : 0);
     } catch (error) {
       this.end(asCallError(error, this.accessControl.onError));
       return;
@@ -160,18 +160,18 @@ export class Exchange extends ClientAccess {
             return false;
           }
         };
-        accessControl.slices.run({ caller, step });
+        accessControl.timeSlices.run({ caller, step });
       });
     try {
-      if (length <= FREE_LENGTH) {
+      if (length <= MAX_UNCHARGED_BYTES) {
         return this.respond(200, await finish());
       }
       // Build only one large response per caller at a time, because building one takes much memory.
       this.chargeBytes(length);
-      await accessControl.conversions.run(caller, async () => {
-        this.chargeBytes(this.hasEnded ? 0 : JSON_GROWTH * length);
+      await accessControl.conversionQueues.run(caller, async () => {
+        this.chargeBytes(this.hasEnded ? 0 : MAX_JSON_EXPANSION_RATIO * length);
         const json = await finish();
-        this.chargeBytes(-(1 + JSON_GROWTH) * length);
+        this.chargeBytes(-(1 + MAX_JSON_EXPANSION_RATIO) * length);
         this.respond(200, json);
       });
     } catch (error) {
@@ -187,14 +187,14 @@ export class Exchange extends ClientAccess {
     if (!response.headersSent) {
       response.writeHead(200, { 'content-type': STREAM_TYPE, 'x-accel-buffering': 'no' }).flushHeaders();
     }
-    this.#timer = this.#deadline();
-    this.#isInEvent = !isEndOfEvent;
+    this.#drainTimer = this.#startDrainTimer();
+    this.#hasSentPartialEvent = !isEndOfEvent;
     // Uncork to write now instead of in the next tick, so that the CPU time counts towards the caller's time slice.
     response.cork();
     response.write(bytes, () => {
       if (!this.hasEnded) {
-        clearTimeout(this.#timer);
-        this.#timer = undefined;
+        clearTimeout(this.#drainTimer);
+        this.#drainTimer = undefined;
         this.chargeBytes(-length);
         onSent();
       }
@@ -208,7 +208,7 @@ export class Exchange extends ClientAccess {
     if (this.hasEnded) {
       return;
     }
-    if (this.#isInEvent) {
+    if (this.#hasSentPartialEvent) {
       // Destroy the socket instead of sending an error event. That event would terminate the partly sent event, and the
       // client would then resume after a message that it never fully received.
       this.#finish('');
@@ -231,8 +231,8 @@ export class Exchange extends ClientAccess {
 
   #finish(text: string): void {
     this.hasEnded = true;
-    clearTimeout(this.#timer);
-    this.#timer = this.#deadline();
+    clearTimeout(this.#drainTimer);
+    this.#drainTimer = this.#startDrainTimer();
     this.source?.close();
     if (this.caller !== undefined) {
       this.dropBody(); // with pipelining, this response may have to wait for an earlier one
@@ -240,12 +240,12 @@ export class Exchange extends ClientAccess {
     this.response.end(text);
   }
 
-  #deadline(): NodeJS.Timeout {
+  #startDrainTimer(): NodeJS.Timeout {
     return setTimeout(() => this.request.socket.destroy(), GATEWAY_LIMITS.drainMs);
   }
 }
 
-function requireWithinLimit(length: number): void {
+function requireBodyWithinLimit(length: number): void {
   if (length > GATEWAY_LIMITS.bodyLength) {
     throw new RequestError(413, `the body is too large: length=${length} maxLength=${GATEWAY_LIMITS.bodyLength}`);
   }

@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { unescape as unescapeQuery } from 'node:querystring';
 import { FORMATS } from '@aeron/core/internal';
-import { DROPPED_UPGRADE } from '@aeron/service-protocol/internal';
+import { UPGRADE_NOT_FORWARDED_TEXT } from '@aeron/service-protocol/internal';
 import { TrieRouter } from 'hono/router/trie-router';
 import type { AccessControl } from '../access/access-control.ts';
 import { rejection, versionRejection } from '../access/rejection.ts';
@@ -17,7 +17,7 @@ import { EventCache } from './event-cache.ts';
 import { EventStream, type StreamDependencies } from './event-stream.ts';
 import { Exchange, JSON_TYPE, STREAM_TYPE } from './exchange.ts';
 import { InputChecker } from './input-checker.ts';
-import { parsedBytesOf, parseJson } from './json.ts';
+import { estimateParsedHeapBytes, parseJson } from './json.ts';
 import { openApiOf } from './openapi.ts';
 import { hasCapacityFor, headRejectionOf } from './request.ts';
 import { checkParameters, type Route } from './route.ts';
@@ -27,11 +27,11 @@ import { WORK_ROUTES } from './work-routes.ts';
 const TOKEN_PARAMETER = 'access_token';
 const NO_BODY = Buffer.alloc(0);
 /** The maximum bytes of heap per received byte, for a string that is decoded from a URL or from JSON. */
-const DECODED_GROWTH = 2;
+const HEAP_BYTES_PER_INPUT_BYTE = 2;
 
 export class HttpApi {
   readonly clients: Clients;
-  readonly #checker: InputChecker;
+  readonly #inputChecker: InputChecker;
   readonly #accessControl: AccessControl;
   readonly #acceptor: RelayAcceptor;
   readonly #router = new TrieRouter<Route>();
@@ -39,13 +39,13 @@ export class HttpApi {
   readonly #streams: StreamDependencies;
 
   constructor(accessControl: AccessControl, acceptor: RelayAcceptor) {
-    this.#checker = new InputChecker(accessControl.config.checkChannel);
-    const serviceCallRoutes = serviceRoutes(accessControl.config.service, this.#checker);
+    this.#inputChecker = new InputChecker(accessControl.config.checkChannel);
+    const serviceCallRoutes = serviceRoutes(accessControl.config.service, this.#inputChecker);
     const routes = [...serviceCallRoutes, ...TOPIC_ROUTES, ...WORK_ROUTES, ...BUILT_IN_ROUTES];
     this.clients = new Clients(acceptor, accessControl.onError);
     this.#accessControl = accessControl;
     this.#acceptor = acceptor;
-    this.#streams = { acceptor, slices: accessControl.slices, cache: new EventCache() };
+    this.#streams = { acceptor, slices: accessControl.timeSlices, cache: new EventCache() };
     this.#openApi = JSON.stringify(openApiOf(routes, accessControl.config));
     for (const each of routes) {
       this.#router.add('ALL', each.path.replace(/\{(\w+)\}/g, ':$1'), each);
@@ -54,7 +54,7 @@ export class HttpApi {
 
   close(): void {
     this.clients.close();
-    this.#checker.close();
+    this.#inputChecker.close();
   }
 
   onRequest(request: IncomingMessage, response: ServerResponse): void {
@@ -81,9 +81,9 @@ export class HttpApi {
       throw rejected;
     }
     if ('sec-websocket-key' in request.headers) {
-      throw new RequestError(426, DROPPED_UPGRADE);
+      throw new RequestError(426, UPGRADE_NOT_FORWARDED_TEXT);
     }
-    if (allowOrigin(exchange) === 'preflight') {
+    if (setCorsHeaders(exchange) === 'preflight') {
       return exchange.respond(200, '{}');
     }
     checkVersion(String(request.headers['aeron-version'] ?? 1));
@@ -93,16 +93,18 @@ export class HttpApi {
     if (path === '/openapi.json' && request.method === 'GET') {
       return exchange.respond(200, this.#openApi);
     }
-    exchange.chargeBytes(DECODED_GROWTH * (path.length + search.length));
-    const [route, headValues] = this.#route(exchange, path, search);
+    exchange.chargeBytes(HEAP_BYTES_PER_INPUT_BYTE * (path.length + search.length));
+    const [route, nonBodyParameters] = this.#resolveRoute(exchange, path, search);
     const body = route.method === 'POST' ? await exchange.body() : NO_BODY;
     exchange.dropBody();
     const mediaType = mediaTypeOf(route, request, body);
     exchange.chargeBytes(
-      mediaType === JSON_TYPE ? DECODED_GROWTH * body.length + parsedBytesOf(body, route.maxInputValues) : 0,
+      mediaType === JSON_TYPE
+        ? HEAP_BYTES_PER_INPUT_BYTE * body.length + estimateParsedHeapBytes(body, route.maxInputValues)
+        : 0,
     );
     const input = {
-      ...headValues,
+      ...nonBodyParameters,
       ...checkParameters(
         route.parameters,
         'body',
@@ -121,7 +123,7 @@ export class HttpApi {
     const { signal } = exchange;
     return this.clients.use(caller, async (client) => {
       if (!route.isQuery) {
-        exchange.beginChange();
+        exchange.markMayHaveApplied();
       }
       const result = await route.run({ ...client, exchange, signal, body, mediaType }, input);
       exchange.respond(200, JSON.stringify(result ?? null));
@@ -129,8 +131,8 @@ export class HttpApi {
   }
 
   /** @returns the route, and the validated values of its path, query and header parameters. */
-  #route(exchange: Exchange, path: string, search: string): [Route, object] {
-    const [route, names] = this.#find(exchange, path);
+  #resolveRoute(exchange: Exchange, path: string, search: string): [Route, object] {
+    const [route, names] = this.#findRoute(exchange, path);
     const values = {
       ...checkParameters(route.parameters, 'path', names),
       ...checkParameters(route.parameters, 'query', queryValuesOf(route, search)),
@@ -140,7 +142,7 @@ export class HttpApi {
   }
 
   /** Finds the route for a request. @returns the route, and the values of its path parameters. */
-  #find({ request: { method }, response }: Exchange, path: string): [Route, object] {
+  #findRoute({ request: { method }, response }: Exchange, path: string): [Route, object] {
     const parts = splitUrlPart(path, '/', 'path').map((part) => encodeSegment(decodeSegment(part)));
     const [matches] = this.#router.match('ALL', parts.join('/'));
     const [route, names = {}] = matches.find(([each]) => each.method === method) ?? [];
@@ -160,7 +162,7 @@ export class HttpApi {
 }
 
 /** Sets the CORS headers for an accepted origin. They never allow credentials, since the gateway ignores cookies. */
-function allowOrigin({ request: { method, headers }, response }: Exchange): 'preflight' | 'request' {
+function setCorsHeaders({ request: { method, headers }, response }: Exchange): 'preflight' | 'request' {
   if (headers.origin === undefined) {
     return 'request';
   }
@@ -182,8 +184,8 @@ function allowOrigin({ request: { method, headers }, response }: Exchange): 'pre
  */
 function tokenOf({ method, headers }: IncomingMessage, search: string): string | undefined {
   const mayBeInUrl = method === 'GET' && headers.accept?.includes(STREAM_TYPE);
-  const inUrl = () => parseQuery(search).find(([name]) => name === TOKEN_PARAMETER)?.[1];
-  return /^bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? (mayBeInUrl ? inUrl() : undefined);
+  const tokenFromUrl = () => parseQuery(search).find(([name]) => name === TOKEN_PARAMETER)?.[1];
+  return /^bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? (mayBeInUrl ? tokenFromUrl() : undefined);
 }
 
 /** Splits the URL's path or query. The number of pieces is limited, because each has a large memory overhead. */

@@ -14,7 +14,7 @@ import type { Exchange } from './exchange.ts';
  * After a check, the checker pauses for this multiple of its duration, so checks use at most a quarter of the service
  * thread's time. They need their own limit because they bypass the cluster's admission control.
  */
-const PAUSE_PER_WORK = 3;
+const PAUSE_TO_CHECK_TIME_RATIO = 3;
 const MIN_PAUSE_MS = 4;
 /** The longest pause that a slow check imposes on all callers. Only the caller that caused it pauses for longer. */
 const MAX_SHARED_PAUSE_MS = 250;
@@ -81,11 +81,13 @@ export class InputChecker {
       };
       this.#channel.postMessage([id, request]);
     });
-    const fullPauseMs = PAUSE_PER_WORK * durationMs;
+    const fullPauseMs = PAUSE_TO_CHECK_TIME_RATIO * durationMs;
     this.#throttledUntilMs = Math.min(startMs + durationMs + fullPauseMs, performance.now() + MAX_SHARED_PAUSE_MS);
     if (fullPauseMs > MAX_SHARED_PAUSE_MS) {
-      const resumed = pause(fullPauseMs, undefined, { ref: false }).then(() => this.#throttledCallers.delete(caller));
-      this.#throttledCallers.set(caller, resumed);
+      const throttleEnded = pause(fullPauseMs, undefined, { ref: false }).then(() =>
+        this.#throttledCallers.delete(caller),
+      );
+      this.#throttledCallers.set(caller, throttleEnded);
     }
     if (failure !== undefined) {
       throw rejection(failure.code, `${request.name}: ${failure.text.slice(0, MAX_ERROR_MESSAGE_LENGTH)}`);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { parsedBytesOf, parseJson, toJson } from './json.ts';
+import { estimateParsedHeapBytes, parseJson, toJson } from './json.ts';
 
 const parse = (text: string) => parseJson(Buffer.from(text));
 
@@ -15,7 +15,8 @@ it.each(['', '{"$bigint":1}', '{"$bytes":"?"}', '{"$date":"2030-01-01T00:00"}', 
 );
 
 it('counts values without parsing them, and no characters of strings', () => {
-  const countOf = (text: string) => parsedBytesOf(Buffer.from(text)) / parsedBytesOf(Buffer.from('0'));
+  const countOf = (text: string) =>
+    estimateParsedHeapBytes(Buffer.from(text)) / estimateParsedHeapBytes(Buffer.from('0'));
   expect(countOf('{ "a": [1, { }, "\\",[{"], "b": [] }')).toBe(6);
   expect(() => countOf('['.repeat(81))).toThrow('maxDepth=80');
   for (const item of ['{"1000":0}', '{"2500":0,"1030":0,"0":0}', '{"\\u0031000" :0}', `[${Array(70).fill(0)}]`]) {

@@ -19,7 +19,7 @@ const TAG_PATTERN = /^\$+(bytes|bigint|date|number)$/;
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /** The parser for each tag. A parser returns undefined for a malformed string. */
-const PARSERS: Readonly<Record<string, (text: string) => unknown>> = {
+const PARSERS_BY_TAG: Readonly<Record<string, (text: string) => unknown>> = {
   $bytes: (text) => (/^[A-Za-z\d+/]*={0,2}$/.test(text) ? Buffer.from(text, 'base64') : undefined),
   $bigint: (text) => (/^-?\d{1,1000}$/.test(text) ? BigInt(text) : undefined),
   $date: parseTime,
@@ -63,28 +63,28 @@ export function toJson(value: unknown, depth = 0): unknown {
  *   number.
  * @throws CallError INVALID_INPUT as soon as the text has too many values, or is nested too deeply.
  */
-export function parsedBytesOf(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): number {
+export function estimateParsedHeapBytes(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): number {
   /** A stack with one entry per unclosed array or object: its property names that are integers. */
   const names: string[][] = [];
-  let [count, slotCount, textStart] = [1, 0, 0];
-  let isOpened = false;
+  let [count, slotCount, stringStart] = [1, 0, 0];
+  let isAfterOpeningBracket = false;
   for (let at = 0; at < bytes.length; at++) {
     const byte = bytes[at] as number;
     if (byte <= SPACE) {
       continue;
     }
     const isClosing = byte === CLOSE_BRACE || byte === CLOSE_BRACKET;
-    count += byte === COMMA || (isOpened && !isClosing) ? 1 : 0;
-    isOpened = byte === OPEN_BRACE || byte === OPEN_BRACKET;
-    if (isOpened) {
+    count += byte === COMMA || (isAfterOpeningBracket && !isClosing) ? 1 : 0;
+    isAfterOpeningBracket = byte === OPEN_BRACE || byte === OPEN_BRACKET;
+    if (isAfterOpeningBracket) {
       names.push([]);
     } else if (isClosing) {
       slotCount += slotCountOf(names.pop() ?? []);
     } else if (byte === QUOTE) {
-      textStart = at + 1;
-      at = stringEndOf(bytes, textStart);
+      stringStart = at + 1;
+      at = stringEndOf(bytes, stringStart);
     } else if (byte === COLON) {
-      addName(names.at(-1), digitsAt(bytes, textStart), count);
+      addIntegerName(names.at(-1), digitsAt(bytes, stringStart), count);
     }
     checkValueLimits(count, slotCount, names.length, maxInputValues);
   }
@@ -92,7 +92,7 @@ export function parsedBytesOf(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): 
 }
 
 /** Records an integer property name. Keeps at most `valueCount` names: only malformed JSON can have more. */
-function addName(names: string[] | undefined, digits: string, valueCount: number): void {
+function addIntegerName(names: string[] | undefined, digits: string, valueCount: number): void {
   if (digits !== '' && names !== undefined && names.length < valueCount) {
     names.push(digits);
   }
@@ -158,7 +158,7 @@ function fromJson(value: unknown, depth: number): unknown {
   if (tag.startsWith('$$')) {
     return mapItems({ [tag.slice(1)]: item }, depth, fromJson);
   }
-  const parsed = typeof item === 'string' ? PARSERS[tag]?.(item) : undefined;
+  const parsed = typeof item === 'string' ? PARSERS_BY_TAG[tag]?.(item) : undefined;
   if (parsed === undefined) {
     throw new RangeError(
       `a tagged JSON value is malformed: ${tag}=${typeof item === 'string' ? item.slice(0, 40) : typeof item}`,
@@ -173,13 +173,13 @@ function tagOf(value: object): string | undefined {
 }
 
 function mapItems(value: object, depth: number, map: (item: unknown, depth: number) => unknown): unknown {
-  requireDepth(depth);
+  checkNestingDepth(depth);
   return Array.isArray(value)
     ? value.map((item) => map(item, depth + 1))
     : Object.fromEntries(Object.entries(value).map(([name, item]) => [name, map(item, depth + 1)]));
 }
 
-export function requireDepth(depth: number): void {
+export function checkNestingDepth(depth: number): void {
   if (depth >= MAX_DECODED_DEPTH) {
     throw new RangeError(`the value is nested too deeply: maxDepth=${MAX_DECODED_DEPTH}`);
   }

@@ -56,7 +56,7 @@ export function* messageToJson(
 ): Steps<string> {
   const { key, id, headers } = record;
   const head = JSON.stringify({ offset, timeMs, key, id, headers, dueMs: dueMsOf(record, timeMs) });
-  const contents = yield* contentsOf(topic, record);
+  const contents = yield* valueFieldsToJson(topic, record);
   yield;
   return `${head.slice(0, -1)},${contents},${JSON.stringify(more).slice(1)}`;
 }
@@ -66,7 +66,7 @@ export function* messageToJson(
  * so a value can be malformed. It is then returned as bytes with a `problem` field, so that it does not block every
  * reader.
  */
-function* contentsOf(topic: string, { value: bytes, isPacked }: DecodedRecord): Steps<string> {
+function* valueFieldsToJson(topic: string, { value: bytes, isPacked }: DecodedRecord): Steps<string> {
   if (!isPacked) {
     const value = toJson(bytes);
     return JSON.stringify({ value, text: isUtf8(bytes) ? bufferOf(bytes).toString() : undefined }).slice(1, -1);

@@ -2,13 +2,13 @@
 /** Generates a gateway's OpenAPI document from its routes. */
 import { CALL_ERRORS, type CallErrorCode, type JsonSchema } from '@aeron/service-protocol/internal';
 import type { GatewayConfig } from '../config/gateway-config.ts';
-import { DECLARED_STATUS, STATUSES } from './errors.ts';
+import { HTTP_STATUS_BY_CODE, SERVICE_ERROR_STATUS } from './errors.ts';
 import { JSON_TYPE, STREAM_TYPE } from './exchange.ts';
 import { objectOf, type Parameter, type Route } from './route.ts';
 
 const DESCRIPTION =
   'Types that JSON does not support are written as {"$bytes": base64}, {"$bigint": digits}, {"$date": ISO 8601} and {"$number": "NaN"}.';
-const STREAM = {
+const EVENT_STREAM_SCHEMA = {
   type: 'string',
   description:
     'Each event has a message as its data, and the checkpoint as its id. The event "failure" carries an error.',
@@ -69,7 +69,7 @@ function operationOf(route: Route, hoistSchema: (schema: JsonSchema) => JsonSche
         description: 'The call succeeded.',
         content: {
           [JSON_TYPE]: { schema: route.result },
-          ...(route.streamOf && { [STREAM_TYPE]: { schema: STREAM } }),
+          ...(route.streamOf && { [STREAM_TYPE]: { schema: EVENT_STREAM_SCHEMA } }),
         },
       },
       default: { $ref: '#/components/responses/Error' },
@@ -81,10 +81,12 @@ function schemaOf({ kind, doc = kind.doc, default: value }: Parameter): JsonSche
   return { ...kind.schema, description: doc, default: value };
 }
 
-function errorSchemaOf(declared: readonly string[]): JsonSchema {
+function errorSchemaOf(declaredErrorCodes: readonly string[]): JsonSchema {
   const lines = [
-    ...declared.map((code) => `- ${code} (${DECLARED_STATUS}): An error declared by the service.`),
-    ...Object.entries(STATUSES).map(([code, status]) => `- ${code} (${status}): ${CALL_ERRORS[code as CallErrorCode]}`),
+    ...declaredErrorCodes.map((code) => `- ${code} (${SERVICE_ERROR_STATUS}): An error declared by the service.`),
+    ...Object.entries(HTTP_STATUS_BY_CODE).map(
+      ([code, status]) => `- ${code} (${status}): ${CALL_ERRORS[code as CallErrorCode]}`,
+    ),
   ];
   const properties = {
     code: { type: 'string', description: lines.join('\n') },

@@ -5,7 +5,7 @@
  */
 import { skipPackedValues } from '@aeron/base/internal';
 import { decode } from '@aeron/service-protocol/internal';
-import { isTag, requireDepth, toJson } from './json.ts';
+import { checkNestingDepth, isTag, toJson } from './json.ts';
 
 /** One step decodes about this many bytes. A longer string is still decoded in a single step. */
 const STEP_LENGTH = 1024;
@@ -17,7 +17,7 @@ const NIL = 0xc0;
 const MALFORMED_REASON = 'the stored value is not valid MessagePack';
 
 /** The approximate maximum ratio of JSON length to record length, for large records. */
-export const JSON_GROWTH = 8;
+export const MAX_JSON_EXPANSION_RATIO = 8;
 
 /** Work that can be interrupted at each `yield`. */
 export type Steps<Result> = Generator<void, Result, void>;
@@ -30,7 +30,7 @@ export function* packedToJson(bytes: Uint8Array, depth = 0): Steps<string> {
   if (bytes.length <= STEP_LENGTH || !(isArray || isMap)) {
     return JSON.stringify(toJson(decodeOrThrow(bytes), depth));
   }
-  requireDepth(depth);
+  checkNestingDepth(depth);
   if (depth === 0 && endOf(bytes, 0) !== bytes.length) {
     throw new Error(MALFORMED_REASON);
   }
@@ -64,23 +64,23 @@ function* mapToJson(items: Uint8Array, depth: number): Steps<string> {
   const parts: string[] = [];
   const fields: string[] = [];
   /** The key of the fields seen so far, if they all have the same key; otherwise the empty string. */
-  let onlyName: string | undefined;
+  let commonKey: string | undefined;
   for (let start = 0, end = 0; start < items.length; start = end) {
     const keyEnd = endOf(items, start);
-    const name = nameOf(items.subarray(start, keyEnd));
+    const name = decodeMapKey(items.subarray(start, keyEnd));
     end = endOf(items, keyEnd);
-    onlyName = (onlyName ?? name) === name ? name : '';
+    commonKey = (commonKey ?? name) === name ? name : '';
     if (fields.length === JOIN_GROUP_SIZE) {
       parts.push(fields.splice(0).join());
     }
     fields.push(`${JSON.stringify(name)}:${yield* packedToJson(items.subarray(keyEnd, end), depth + 1)}`);
     yield;
   }
-  return isTag(onlyName ?? '') ? `{"$${fields.at(-1)?.slice(1)}}` : `{${[...parts, ...fields].join()}}`;
+  return isTag(commonKey ?? '') ? `{"$${fields.at(-1)?.slice(1)}}` : `{${[...parts, ...fields].join()}}`;
 }
 
 /** Decodes a map key. Accepts the same keys as `decode`, but rejects a long non-string key without reading it. */
-function nameOf(key: Uint8Array): string {
+function decodeMapKey(key: Uint8Array): string {
   const isLongString = key[0] === STRING_16 || key[0] === STRING_32;
   const name = key.length <= STEP_LENGTH || isLongString ? decode(key) : undefined;
   if ((typeof name !== 'string' && typeof name !== 'number') || name === '__proto__') {

@@ -6,13 +6,13 @@ import { headBytesOf } from '../access/unauthenticated.ts';
 import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { RequestError } from './errors.ts';
 
-const MAX_EARLY_CHUNK_COUNT = 32;
+const MAX_UNREAD_CHUNK_COUNT = 32;
 
 export class Request extends IncomingMessage {
   /** Uses `declare`, because Node sets this field in the base constructor, and an initializer would overwrite it. */
   declare offersUpgrade: boolean;
   /** The body chunks that arrived before the gateway started reading the body. */
-  #earlyChunks: Buffer[] = [];
+  #unreadChunks: Buffer[] = [];
 
   /**
    * Ignores offers to upgrade to anything but a WebSocket. Java's HTTP client offers an HTTP/2 upgrade with each
@@ -38,8 +38,8 @@ export class Request extends IncomingMessage {
       this.#flush();
       return super.push(chunk);
     }
-    if (this.#earlyChunks.push(chunk) > MAX_EARLY_CHUNK_COUNT) {
-      this.#earlyChunks = [Buffer.concat(this.#earlyChunks)];
+    if (this.#unreadChunks.push(chunk) > MAX_UNREAD_CHUNK_COUNT) {
+      this.#unreadChunks = [Buffer.concat(this.#unreadChunks)];
     }
     return Number(this.headers['content-length']) <= GATEWAY_LIMITS.headBytes;
   }
@@ -50,21 +50,21 @@ export class Request extends IncomingMessage {
   }
 
   #flush(): void {
-    if (this.#earlyChunks.length > 0) {
-      super.push(Buffer.concat(this.#earlyChunks.splice(0)));
+    if (this.#unreadChunks.length > 0) {
+      super.push(Buffer.concat(this.#unreadChunks.splice(0)));
     }
   }
 }
 
 /** Whether the connection's limits allow one more pipelined request. */
 export function hasCapacityFor({ requests }: SocketState, request: IncomingMessage): boolean {
-  let waitingBytes = 0;
+  let unauthenticatedHeadBytes = 0;
   for (const { caller, headBytes } of requests) {
-    waitingBytes += caller === undefined ? headBytes : 0;
+    unauthenticatedHeadBytes += caller === undefined ? headBytes : 0;
   }
   return (
     requests.size < GATEWAY_LIMITS.pipelinedCount &&
-    (waitingBytes === 0 || waitingBytes + headBytesOf(request) <= GATEWAY_LIMITS.headBytes)
+    (unauthenticatedHeadBytes === 0 || unauthenticatedHeadBytes + headBytesOf(request) <= GATEWAY_LIMITS.headBytes)
   );
 }
 

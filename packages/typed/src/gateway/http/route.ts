@@ -91,10 +91,10 @@ export const parseMs = (rawValue: number | string): number =>
   typeof rawValue === 'string' ? (parseDurationMs(rawValue) ?? Number.NaN) : rawValue;
 
 export function duration(minMs: number, maxMs: number): Field<number | string> {
-  const fits = (ms: unknown): boolean => COUNT.accepts(ms) && ms >= minMs && ms <= maxMs;
+  const isInRange = (ms: unknown): boolean => COUNT.accepts(ms) && ms >= minMs && ms <= maxMs;
   return field(
     `from ${minMs} to ${maxMs} ms, as a number or as a string such as "30s"`,
-    (value) => fits(typeof value === 'string' && /\D$/.test(value) ? parseMs(value) : value),
+    (value) => isInRange(typeof value === 'string' && /\D$/.test(value) ? parseMs(value) : value),
     {
       anyOf: [
         { type: 'integer', minimum: minMs, maximum: maxMs },
@@ -151,7 +151,7 @@ export async function longPoll<Result>(
   poll: (reader: number, pollOptions: LongPollOptions) => Promise<Result>,
 ): Promise<Result | undefined> {
   signal.throwIfAborted();
-  const reader = link.nextReader();
+  const reader = link.nextReaderId();
   const controller = new AbortController();
   const end = (): void => controller.abort();
   const timer = setTimeout(end, waitMs);

@@ -11,9 +11,9 @@ import {
   MAX_DURATION_MS,
   NAME,
   type OpenedTopic,
-  PLAIN_NAME,
   type ReadResult,
   type Schema,
+  SIMPLE_NAME,
   stringUpTo,
   TOPIC_NAME,
 } from '@aeron/service-protocol/internal';
@@ -38,8 +38,8 @@ import {
   WAIT,
 } from './route.ts';
 
-const MAX_PAGE_COUNT = 1000;
-const REOPEN_MS = 1000;
+const MAX_MESSAGES_PER_PAGE = 1000;
+const TOPIC_CACHE_TTL_MS = 1000;
 /**
  * A schema that accepts any value. The gateway need not check these values: the readers of a topic apply their own
  * schemas, and the leader checks the input of a query.
@@ -61,7 +61,7 @@ export const TOPIC_PARAMETERS = {
 } as const;
 
 /** Caches the topic that each client opened last, so that consecutive publishes to it need only one call each. */
-const lastOpened = new WeakMap<TopicLink, { readonly opened: OpenedTopic; readonly untilMs: number }>();
+const lastOpenedTopicByLink = new WeakMap<TopicLink, { readonly opened: OpenedTopic; readonly untilMs: number }>();
 
 const publish = route({
   id: 'publish',
@@ -96,7 +96,7 @@ const publish = route({
     });
     // Parse the body lazily, only after the leader has opened the topic and thereby checked the caller's permission.
     let record: Uint8Array | undefined;
-    const build = (): Uint8Array => {
+    const encodeRecordOnce = (): Uint8Array => {
       record ??= isJson
         ? encodeMessage(ANY_VALUE, parseJson(body), optionsOf())
         : encodeMessage(undefined, body, optionsOf());
@@ -111,13 +111,13 @@ const publish = route({
           `the topic accepts only structured values, not raw bytes: topic=${topic} content-type=${mediaType}. Send ${JSON_TYPE}`,
         );
       }
-      const validatedRecord = build();
+      const validatedRecord = encodeRecordOnce();
       const records = encoding === 'bytes' && isJson ? encodeMessage(undefined, body, optionsOf()) : validatedRecord;
       const { offset, duplicates } = await link.command('aeron.publish', { topic, records }, { signal });
       return { offset: duplicates[0]?.offset ?? offset, isDuplicate: duplicates.length > 0 };
     };
-    const openAndSend = async () => send(await open(call, topic, owner === undefined, build));
-    const last = lastOpened.get(link);
+    const openAndSend = async () => send(await openOrCreateTopic(call, topic, owner === undefined, encodeRecordOnce));
+    const last = lastOpenedTopicByLink.get(link);
     if (last?.opened.info.name !== topic || link.nowMs() > last.untilMs) {
       return openAndSend();
     }
@@ -129,20 +129,20 @@ const publish = route({
 });
 
 /** Opens or creates a topic. `checkMessage` runs before a creation, so that an invalid message creates no topic. */
-async function open(
+async function openOrCreateTopic(
   { link, signal }: RouteCall,
   topic: string,
   mayCreate: boolean,
   checkMessage: () => unknown,
 ): Promise<OpenedTopic> {
   const opened = await link.query('aeron.topic', { topic }, { signal }).catch((error) => {
-    if (!(mayCreate && PLAIN_NAME.accepts(topic) && hasCode(error, 'UNKNOWN_TOPIC'))) {
+    if (!(mayCreate && SIMPLE_NAME.accepts(topic) && hasCode(error, 'UNKNOWN_TOPIC'))) {
       throw error;
     }
     checkMessage();
     return link.command('aeron.create', { topic, settings: {} }, { signal });
   });
-  lastOpened.set(link, { opened, untilMs: link.nowMs() + REOPEN_MS });
+  lastOpenedTopicByLink.set(link, { opened, untilMs: link.nowMs() + TOPIC_CACHE_TTL_MS });
   return opened;
 }
 
@@ -164,8 +164,8 @@ const read = route({
     ),
     limit: optional(
       'query',
-      between(1, MAX_PAGE_COUNT),
-      `Maximum number of messages per page; default ${MAX_PAGE_COUNT}.`,
+      between(1, MAX_MESSAGES_PER_PAGE),
+      `Maximum number of messages per page; default ${MAX_MESSAGES_PER_PAGE}.`,
     ),
     wait: optional('query', WAIT, 'Maximum time to wait for messages at the end of the topic; default 0.'),
     only: optional('query', LONG_STRING, 'For $events: a comma-separated list of event names.'),
@@ -180,15 +180,15 @@ const read = route({
     }
     return readSelectionOf(topic, cursor, only);
   },
-  async run(call, { topic, from, 'last-event-id': cursor = from, limit = MAX_PAGE_COUNT, wait = 0, only }) {
+  async run(call, { topic, from, 'last-event-id': cursor = from, limit = MAX_MESSAGES_PER_PAGE, wait = 0, only }) {
     const input = { ...readSelectionOf(topic, cursor, only), maxBytes: 0, reader: null, consumer: null, epoch: 0 };
-    call.link.loopCount++;
+    call.link.readLoopCount++;
     try {
       const page = await readPage(call, input, parseMs(wait));
       const length = page.batches.reduce((sum, { records }) => sum + records.length, 0);
       await call.exchange.respondInSteps(length, pageToJson(topic, page, limit));
     } finally {
-      call.link.loopCount--;
+      call.link.readLoopCount--;
     }
   },
 });

@@ -21,9 +21,9 @@ import {
   MAX_ERROR_LENGTH,
   matching,
   oneOf,
-  PLAIN_NAME,
   REDELIVERY_REASONS,
   recordEndOf,
+  SIMPLE_NAME,
   stringUpTo,
   type WorkReport,
 } from '@aeron/service-protocol/internal';
@@ -44,18 +44,18 @@ import {
 } from './route.ts';
 import { TOPIC_PARAMETERS } from './topic-routes.ts';
 
-const MAX_COUNT = 1000;
+const MAX_MESSAGES_PER_REQUEST = 1000;
 /** The receipts in one request may come from at most this many `take` requests, since each needs its own command. */
-const MAX_REPORTED_TAKES = 100;
+const MAX_TAKES_PER_REPORT = 100;
 /** The minimum wait of a `take`. Even if messages are available, the leader may first have to replicate the lease. */
 const MIN_WAIT_MS = 250;
-const PATH = '/topics/{topic}/consumers/{consumer}';
+const CONSUMER_PATH = '/topics/{topic}/consumers/{consumer}';
 const ANY_DURATION = duration(0, MAX_DURATION_MS);
 const RECEIPT = matching('the receipt of a message', /^([0-9]{1,16}-){3}[0-9]{1,10}$/);
-const CONSUMER_PARAMETERS = { ...TOPIC_PARAMETERS, consumer: { in: 'path', kind: PLAIN_NAME } } as const;
+const CONSUMER_PARAMETERS = { ...TOPIC_PARAMETERS, consumer: { in: 'path', kind: SIMPLE_NAME } } as const;
 const RECEIPT_PARAMETERS = {
   ...CONSUMER_PARAMETERS,
-  receipts: { in: 'body', kind: listOf(MAX_COUNT, RECEIPT) },
+  receipts: { in: 'body', kind: listOf(MAX_MESSAGES_PER_REQUEST, RECEIPT) },
 } as const;
 const DEADLINE = {
   in: 'body',
@@ -65,10 +65,10 @@ const DEADLINE = {
 } as const;
 
 /** The input of a worker's final `aeron.take`, which stops it without requesting messages or renewing a lease. */
-const LAST_TAKE = {
+const FINAL_TAKE_INPUT = {
   received: 0,
   isStopping: true,
-  concurrency: MAX_COUNT,
+  concurrency: MAX_MESSAGES_PER_REQUEST,
   prefetchCount: 0,
   keyBatchLength: 1,
   maxBytes: 0,
@@ -89,19 +89,19 @@ type LeasedReceipt = { readonly lease: number; readonly id: number };
  * and incarnations. Without this hash, a receipt that is sent to the wrong consumer or incarnation could complete an
  * unrelated message.
  */
-function scopeOf({ transport }: RouteCall, { topic, consumer }: ConsumerRef): number {
+function receiptScopeHashOf({ transport }: RouteCall, { topic, consumer }: ConsumerRef): number {
   return mixHashString(0, `${transport.incarnationId()} ${topic} ${consumer}`) >>> 0;
 }
 
 const take = route({
   id: 'take',
   method: 'POST',
-  path: `${PATH}/take`,
+  path: `${CONSUMER_PATH}/take`,
   doc: 'Fetches messages from a shared consumer, at most one per key, and creates the consumer if it does not exist.',
   isQuery: false,
   parameters: {
     ...CONSUMER_PARAMETERS,
-    limit: { in: 'body', kind: between(1, MAX_COUNT), default: 1, doc: 'Maximum number of messages.' },
+    limit: { in: 'body', kind: between(1, MAX_MESSAGES_PER_REQUEST), default: 1, doc: 'Maximum number of messages.' },
     wait: { in: 'body', kind: WAIT, default: '10s', doc: 'Maximum time to wait for the first message.' },
     deadline: DEADLINE,
     from: { in: 'body', kind: POSITION, default: 'start', doc: 'Where a new consumer starts.' },
@@ -138,11 +138,17 @@ const take = route({
     await link.withStart(topic, parsePosition(from) ?? fail('position was not validated'), signal, (start) =>
       link.command('aeron.join', { ...joinInput, from: start }),
     );
-    const scope = scopeOf(call, worker);
-    const credit = { ...LAST_TAKE, isStopping: false, concurrency: limit, maxBytes: link.batchLength, leaseMs };
+    const scope = receiptScopeHashOf(call, worker);
+    const fetchInput = {
+      ...FINAL_TAKE_INPUT,
+      isStopping: false,
+      concurrency: limit,
+      maxBytes: link.batchLength,
+      leaseMs,
+    };
     let leased: Leased | undefined;
     try {
-      await link.command('aeron.take', { ...worker, ...credit });
+      await link.command('aeron.take', { ...worker, ...fetchInput });
       leased = await longPoll(call, Math.max(MIN_WAIT_MS, parseMs(wait)), async (reader, pollOptions) => {
         for (;;) {
           const received = await link.query(
@@ -153,15 +159,15 @@ const take = route({
           if (received.leased !== null || received.isUnknown) {
             return received.leased ?? undefined;
           }
-          await link.command('aeron.take', { ...worker, ...credit });
+          await link.command('aeron.take', { ...worker, ...fetchInput });
         }
       });
     } finally {
       if (leased === undefined) {
-        await link.command('aeron.take', { ...worker, ...LAST_TAKE });
+        await link.command('aeron.take', { ...worker, ...FINAL_TAKE_INPUT });
       }
     }
-    const messages = leased === undefined ? [] : await confirm(call, worker, leased, leaseMs, scope);
+    const messages = leased === undefined ? [] : await confirmLease(call, worker, leased, leaseMs, scope);
     await exchange.respondInSteps(leased?.records.length ?? 0, takenToJson(messages));
   },
 });
@@ -175,13 +181,13 @@ function* takenToJson(messages: readonly Steps<string>[]): Steps<string> {
 }
 
 /** Sends one `aeron.take` that confirms and extends the lease, and stops the worker. @returns the leased messages. */
-async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leaseMs: number, scope: number) {
+async function confirmLease({ link }: RouteCall, worker: Worker, leased: Leased, leaseMs: number, scope: number) {
   const { lease, ids, hidden, unread, offsets, timesMs, maxDeliveries } = leased;
   const redeliveries = new Map(leased.redeliveries.map((redelivery) => [redelivery.index, redelivery]));
   const visibleIds = [...ids.entries()].filter(([index]) => !hidden.includes(index));
   const { lost } = await link.command('aeron.take', {
     ...worker,
-    ...LAST_TAKE,
+    ...FINAL_TAKE_INPUT,
     received: lease,
     done: [{ lease, ids: ids.filter((_, index) => hidden.includes(index)) }],
     released: [{ lease, ids: unread }],
@@ -202,13 +208,13 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
     const { deliveryCount = 1, isLast = maxDeliveries === 1, reason = null } = redeliveries.get(index) ?? {};
     start = recordEndOf(records, start);
     const cursor = { offset: offsets[index] as number, timeMs: timesMs[index] as number };
-    const more = {
+    const extraFields = {
       receipt: [worker.instance, lease, id, scope].join('-'),
       deliveryCount,
       isLastDelivery: isLast,
       redeliveryReason: reason,
     };
-    return lost.includes(id) ? [] : [messageToJson(worker.topic, record, cursor, more)];
+    return lost.includes(id) ? [] : [messageToJson(worker.topic, record, cursor, extraFields)];
   });
 }
 
@@ -224,20 +230,20 @@ async function report(
   reportOf: (leases: LeasedReceipt[]) => Partial<WorkReport>,
 ): Promise<string[]> {
   const byWorker = new Map<number, Map<string, LeasedReceipt>>();
-  const ownScope = scopeOf(call, { topic, consumer });
+  const expectedScopeHash = receiptScopeHashOf(call, { topic, consumer });
   for (const receipt of receipts) {
     const [instance = 0, lease = 0, id = 0, scope] = receipt.split('-').map(Number);
-    if (scope !== ownScope) {
+    if (scope !== expectedScopeHash) {
       throw rejection('FENCED', `the receipt is from another consumer, or from before a restore: receipt=${receipt}`);
     }
     byWorker.set(instance, (byWorker.get(instance) ?? new Map()).set(receipt, { lease, id }));
   }
-  if (byWorker.size > MAX_REPORTED_TAKES) {
-    const details = `count=${byWorker.size} maxCount=${MAX_REPORTED_TAKES}`;
+  if (byWorker.size > MAX_TAKES_PER_REPORT) {
+    const details = `count=${byWorker.size} maxCount=${MAX_TAKES_PER_REPORT}`;
     throw rejection('INVALID_INPUT', `the receipts are from too many different take requests: ${details}`);
   }
   const reports = Array.from(byWorker, async ([instance, leases]) => {
-    const input = { topic, consumer, instance, ...LAST_TAKE, ...reportOf([...leases.values()]) };
+    const input = { topic, consumer, instance, ...FINAL_TAKE_INPUT, ...reportOf([...leases.values()]) };
     const { lost } = await call.link.command('aeron.take', input);
     return [...leases].filter(([, { id }]) => lost.includes(id)).map(([receipt]) => receipt);
   });
@@ -257,7 +263,7 @@ export const WORK_ROUTES = [
   route({
     id: 'ack',
     method: 'POST',
-    path: `${PATH}/ack`,
+    path: `${CONSUMER_PATH}/ack`,
     doc: 'Acknowledges messages, even after their deadline. The call is idempotent.',
     isQuery: false,
     parameters: RECEIPT_PARAMETERS,
@@ -270,7 +276,7 @@ export const WORK_ROUTES = [
   route({
     id: 'fail',
     method: 'POST',
-    path: `${PATH}/fail`,
+    path: `${CONSUMER_PATH}/fail`,
     doc: 'Reports that messages failed. They are redelivered or become dead letters. The call is idempotent.',
     isQuery: false,
     parameters: {
@@ -294,7 +300,7 @@ export const WORK_ROUTES = [
   route({
     id: 'extend',
     method: 'POST',
-    path: `${PATH}/extend`,
+    path: `${CONSUMER_PATH}/extend`,
     doc: 'Extends the deadline of messages, counting from now. Stop processing the messages that the response reports as lost.',
     isQuery: false,
     parameters: { ...RECEIPT_PARAMETERS, deadline: DEADLINE },

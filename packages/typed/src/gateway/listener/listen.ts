@@ -25,10 +25,10 @@ import { WebSocketPeer } from './web-socket.ts';
 
 const CHECK_INTERVAL_MS = 1000;
 /** When the gateway shuts down, clients get this long to read the notice before their sockets are closed. */
-const CLOSE_MS = 500;
+const SHUTDOWN_GRACE_MS = 500;
 /** The length of the TCP accept queue. It is large, because all clients connect together after a restart. */
-const BACKLOG = 4096;
-const PROCESS_LIMITS = '/proc/self/limits';
+const LISTEN_BACKLOG = 4096;
+const PROCESS_LIMITS_PATH = '/proc/self/limits';
 
 const SERVER_OPTIONS = {
   IncomingMessage: Request as typeof IncomingMessage,
@@ -68,9 +68,9 @@ export async function listen(
   onError: OnError,
   logger?: ComponentLogger,
 ): Promise<{ url: string; close(): Promise<void> }> {
-  const maxConnections = Math.min(config.maxConnections, Math.floor(descriptorLimit() / 2));
+  const maxConnections = Math.min(config.maxConnections, Math.floor(fileDescriptorLimit() / 2));
   const accessControl = new AccessControl({ ...config, maxConnections }, onError, logger);
-  const { server, renewCertificate } = serverOf(config, onError);
+  const { server, reloadCertificate } = serverOf(config, onError);
   const webSockets = new WebSocketServer(WEB_SOCKET_OPTIONS);
   const api = new HttpApi(accessControl, acceptor);
   server.maxHeadersCount = GATEWAY_LIMITS.headerCount + 1; // Node drops further headers; +1 lets us detect too many
@@ -80,7 +80,7 @@ export async function listen(
   server.on('clientError', ({ code, message }: NodeJS.ErrnoException, socket: Socket) => {
     const socketState = accessControl.sockets.find(socket);
     if (socketState !== undefined) {
-      accessControl.unauthenticated.onArrival(socketState);
+      accessControl.unauthenticated.onFirstRequest(socketState);
     }
     // Respond only to HTTP parser errors, and only if no earlier request is pending. Otherwise the client would mistake
     // the error response for the response to that earlier request.
@@ -97,7 +97,7 @@ export async function listen(
     if (socketState === undefined || socket.destroyed || socketState.requests.size > 0) {
       socket.destroy();
     } else if (rejected !== undefined) {
-      accessControl.unauthenticated.onArrival(socketState);
+      accessControl.unauthenticated.onFirstRequest(socketState);
       rejectOnSocket(socket, rejected);
     } else {
       webSockets.handleUpgrade(
@@ -113,7 +113,7 @@ export async function listen(
   const timer = setInterval(() => {
     accessControl.onSecond();
     api.clients.onSecond();
-    renewCertificate();
+    reloadCertificate();
   }, CHECK_INTERVAL_MS);
   const host = ['0.0.0.0', '[::]'].includes(config.host) ? 'localhost' : config.host;
   return {
@@ -122,9 +122,9 @@ export async function listen(
       clearInterval(timer);
       const closed = new Promise((resolve) => server.close(resolve));
       const reason = rejection('UNAVAILABLE', 'the gateway is shutting down');
-      accessControl.accesses.forEach((access) => void access.end(reason));
+      accessControl.activeClients.forEach((access) => void access.end(reason));
       accessControl.sockets.expire(Number.POSITIVE_INFINITY);
-      const closeTimer = setTimeout(() => accessControl.sockets.close(), CLOSE_MS);
+      const closeTimer = setTimeout(() => accessControl.sockets.close(), SHUTDOWN_GRACE_MS);
       await closed;
       clearTimeout(closeTimer);
       api.close();
@@ -143,7 +143,9 @@ function watchConnections(server: Server, accessControl: AccessControl): void {
   }
   server.on('connection', (socket: Socket) => {
     if (!sockets.add(socket)) {
-      accessControl.warnIfFull(withFields`maxConnections=${config.maxConnections} address=${socket.remoteAddress}`);
+      accessControl.warnGatewayFull(
+        withFields`maxConnections=${config.maxConnections} address=${socket.remoteAddress}`,
+      );
     }
     const socketState = sockets.find(socket);
     if (socketState !== undefined) {
@@ -158,9 +160,9 @@ function watchConnections(server: Server, accessControl: AccessControl): void {
   });
 }
 
-function serverOf({ tls }: GatewayConfig, onError: OnError): { server: Server; renewCertificate(): void } {
+function serverOf({ tls }: GatewayConfig, onError: OnError): { server: Server; reloadCertificate(): void } {
   if (tls === undefined) {
-    return { server: createServer(SERVER_OPTIONS), renewCertificate: () => undefined };
+    return { server: createServer(SERVER_OPTIONS), reloadCertificate: () => undefined };
   }
   const files = new WatchedFiles([tls.certFile, tls.keyFile], (cert, key) => {
     // A certificate renewal writes the two files one after the other, so certificate and key may not match yet.
@@ -172,14 +174,14 @@ function serverOf({ tls }: GatewayConfig, onError: OnError): { server: Server; r
     return { cert, key, secureOptions: constants.SSL_OP_NO_RENEGOTIATION };
   });
   const server = createSecureServer({ ...SERVER_OPTIONS, pauseOnConnect: true, ...files.value });
-  return { server, renewCertificate: () => files.check(onError) && server.setSecureContext(files.value) };
+  return { server, reloadCertificate: () => files.check(onError) && server.setSecureContext(files.value) };
 }
 
 /** Binds the server, falling back to a free port if the default one is taken. @returns the port. */
 async function bind(server: Server, config: GatewayConfig, onError: OnError): Promise<number> {
   const { host, port, isDefaultPort } = config;
   try {
-    await once(server.listen({ host: await resolveHost(host), port, backlog: BACKLOG }), 'listening');
+    await once(server.listen({ host: await resolveHost(host), port, backlog: LISTEN_BACKLOG }), 'listening');
     return (server.address() as AddressInfo).port;
   } catch (cause) {
     const address = `${host}:${port}`;
@@ -199,8 +201,8 @@ async function bind(server: Server, config: GatewayConfig, onError: OnError): Pr
 }
 
 /** The process's file descriptor limit, which the gateway shares with the member. Only Linux reports it cheaply. */
-function descriptorLimit(): number {
-  const text = existsSync(PROCESS_LIMITS) ? readFileSync(PROCESS_LIMITS, 'latin1') : '';
+function fileDescriptorLimit(): number {
+  const text = existsSync(PROCESS_LIMITS_PATH) ? readFileSync(PROCESS_LIMITS_PATH, 'latin1') : '';
   const fallback = process.platform === 'darwin' ? 10_240 : Number.POSITIVE_INFINITY;
   return Number(/^Max open files +(\d+)/m.exec(text)?.[1] ?? fallback);
 }

@@ -7,10 +7,10 @@
 
 export const LIVENESS_INTERVAL_MS = 1000;
 /** After this many checks without data, the client gets a ping. A browser responds even if its page is asleep. */
-const PING_CHECK_COUNT = 3;
-export const DEAD_CHECK_COUNT = 10;
+const CHECKS_BEFORE_PING = 3;
+export const CHECKS_BEFORE_DEAD = 10;
 /**
- * An idle client counts as alive if at least this many of the last `DEAD_CHECK_COUNT` checks saw new TCP segments. A
+ * An idle client counts as alive if at least this many of the last `CHECKS_BEFORE_DEAD` checks saw new TCP segments. A
  * few segments prove nothing, because a tunnel may send ACKs and occasional keep-alives for a dead client.
  */
 const MIN_KEEPALIVE_COUNT = 5;
@@ -27,11 +27,11 @@ export interface WatchedSocket {
 
 export class Liveness {
   readonly #socket: WatchedSocket;
-  #idleCount = 0;
+  #checksWithoutData = 0;
   #segmentCount: number | undefined;
   #wasPaused = false;
-  /** The values of `#idleCount` at those recent checks that saw new TCP segments. */
-  #keepalives: number[] = [];
+  /** The values of `#checksWithoutData` at those recent checks that saw new TCP segments. */
+  #checksWithNewSegments: number[] = [];
 
   constructor(socket: WatchedSocket) {
     this.#socket = socket;
@@ -41,7 +41,7 @@ export class Liveness {
     // Data that was buffered in the kernel while reading was paused does not prove liveness, because the client may
     // have died since it sent that data.
     if (!this.#wasPaused || this.#segmentCount === undefined || this.#segmentCount !== this.#socket.segmentCount()) {
-      this.#idleCount = 0;
+      this.#checksWithoutData = 0;
       this.#wasPaused = false;
     }
   }
@@ -49,27 +49,27 @@ export class Liveness {
   /** Checks the client. Call it every LIVENESS_INTERVAL_MS. @returns false if the client is considered dead. */
   check(): boolean {
     const socket = this.#socket;
-    const count = ++this.#idleCount;
+    const count = ++this.#checksWithoutData;
     const isPaused = socket.isPaused();
-    if (count === PING_CHECK_COUNT || (this.#wasPaused && !isPaused)) {
+    if (count === CHECKS_BEFORE_PING || (this.#wasPaused && !isPaused)) {
       socket.ping();
     }
     this.#wasPaused = isPaused;
-    if (count < PING_CHECK_COUNT && !isPaused) {
+    if (count < CHECKS_BEFORE_PING && !isPaused) {
       return true;
     }
-    const before = this.#segmentCount;
+    const previousSegmentCount = this.#segmentCount;
     this.#segmentCount = socket.segmentCount();
-    const hasNewSegments = this.#segmentCount !== before;
-    if (count <= PING_CHECK_COUNT) {
-      this.#keepalives = [];
-    } else if (isPaused && (hasNewSegments || before === undefined)) {
-      this.#idleCount = PING_CHECK_COUNT; // reading is paused, so the kernel may hold client data
-      this.#keepalives = [];
+    const hasNewSegments = this.#segmentCount !== previousSegmentCount;
+    if (count <= CHECKS_BEFORE_PING) {
+      this.#checksWithNewSegments = [];
+    } else if (isPaused && (hasNewSegments || previousSegmentCount === undefined)) {
+      this.#checksWithoutData = CHECKS_BEFORE_PING; // reading is paused, so the kernel may hold client data
+      this.#checksWithNewSegments = [];
     } else if (hasNewSegments && !socket.isProxied) {
-      this.#keepalives.push(count);
+      this.#checksWithNewSegments.push(count);
     }
-    this.#keepalives = this.#keepalives.filter((each) => each > count - DEAD_CHECK_COUNT);
-    return this.#idleCount <= DEAD_CHECK_COUNT || this.#keepalives.length >= MIN_KEEPALIVE_COUNT;
+    this.#checksWithNewSegments = this.#checksWithNewSegments.filter((each) => each > count - CHECKS_BEFORE_DEAD);
+    return this.#checksWithoutData <= CHECKS_BEFORE_DEAD || this.#checksWithNewSegments.length >= MIN_KEEPALIVE_COUNT;
   }
 }

@@ -22,7 +22,7 @@ import { asCallError, rejection, rejectionMessage, TransientRejection } from '..
 import type { SocketState } from '../access/sockets.ts';
 import { GATEWAY_LIMITS } from '../config/limits.ts';
 import type { Connection, Peer, RelayAcceptor } from '../relay/relay-dependencies.ts';
-import { DEAD_CHECK_COUNT, LIVENESS_INTERVAL_MS, Liveness } from './liveness.ts';
+import { CHECKS_BEFORE_DEAD, LIVENESS_INTERVAL_MS, Liveness } from './liveness.ts';
 
 const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
 const [SPLIT_KIND] = encodeControlFrame({ type: 'split' });
@@ -54,23 +54,23 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   readonly #acceptor: RelayAcceptor;
   #connection: Connection | undefined;
   /** The number of `open` frames whose responses are not sent yet. It is limited, in case the client never reads. */
-  #openCount = 0;
+  #pendingOpenCount = 0;
   #openPromise: Promise<void> | undefined;
   #unauthenticatedLength = 0;
   /**
    * The bytes received since the last complete message. Pings and pongs count too, because they can arrive in the same
    * chunk as a fragment, and a buffered fragment keeps its whole chunk in memory.
    */
-  #partLength = 0;
+  #incompleteFrameBytes = 0;
   /** The total length on the wire of the messages that ended in the current chunk from the socket. */
-  #completedLength = 0;
-  #unsentCount = 0;
-  #wantsParts = false;
+  #completedBytesInChunk = 0;
+  #unsentFrameCount = 0;
+  #wantsSplitResponses = false;
   /** Whether part of a large frame has arrived, and nothing has been sent to the client since. */
   #needsPong = false;
   readonly #liveness: Liveness;
   #livenessTimer: NodeJS.Timeout | undefined;
-  readonly #onSent = (): unknown => this.#unsentCount--;
+  readonly #onSent = (): unknown => this.#unsentFrameCount--;
 
   constructor(
     accessControl: AccessControl,
@@ -97,12 +97,12 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   }
 
   get bufferedLength(): number {
-    return this.#webSocket.bufferedAmount + FRAME_OVERHEAD_LENGTH * this.#unsentCount;
+    return this.#webSocket.bufferedAmount + FRAME_OVERHEAD_LENGTH * this.#unsentFrameCount;
   }
 
   send(frame: Uint8Array): void {
     this.#needsPong = false;
-    if (!this.#wantsParts || frame[0] !== RESPONSE_FRAME || frame.length <= RESPONSE_PART_LENGTH) {
+    if (!this.#wantsSplitResponses || frame[0] !== RESPONSE_FRAME || frame.length <= RESPONSE_PART_LENGTH) {
       this.#write(frame);
       return;
     }
@@ -114,7 +114,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
 
   #write(frame: Uint8Array): void {
     this.#cork();
-    this.#unsentCount++;
+    this.#unsentFrameCount++;
     this.#webSocket.send(frame, this.#onSent);
   }
 
@@ -156,9 +156,9 @@ export class WebSocketPeer extends ClientAccess implements Peer {
     this.#connection?.close();
   }
 
-  #check(): void {
+  #checkLiveness(): void {
     if (!this.#liveness.check()) {
-      const durationMs = DEAD_CHECK_COUNT * LIVENESS_INTERVAL_MS;
+      const durationMs = CHECKS_BEFORE_DEAD * LIVENESS_INTERVAL_MS;
       this.end(rejection('UNAVAILABLE', `the client stalled or lost its connection: durationMs=${durationMs}`));
     } else if (this.#needsPong && !this.hasEnded && this.#webSocket.bufferedAmount === 0) {
       this.send(PONG); // the client's own pings are stuck behind its large frame
@@ -166,7 +166,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   }
 
   #onMessage(frame: Buffer, isBinary: boolean): void {
-    this.#completedLength += wireLengthOf(frame);
+    this.#completedBytesInChunk += wireLengthOf(frame);
     if (this.hasEnded) {
       return;
     }
@@ -178,7 +178,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
       if (!isBinary || frame[0] === OPEN_KIND || this.#openPromise === undefined) {
         this.#onOpen(frame, isBinary);
       } else if (frame[0] === SPLIT_KIND) {
-        this.#wantsParts = true;
+        this.#wantsSplitResponses = true;
       } else {
         // A frame that arrives before the token is accepted is dropped. Nothing is lost, because the client resends all
         // pending requests once it gets `ready`.
@@ -197,8 +197,8 @@ export class WebSocketPeer extends ClientAccess implements Peer {
         `frames must be binary, and the first one must be a valid "open" frame: kind=${frame[0]}`,
       );
     }
-    if (++this.#openCount > GATEWAY_LIMITS.pipelinedCount) {
-      throw rejection('LIMIT_REACHED', `too many tokens are awaiting verification: count=${this.#openCount}`);
+    if (++this.#pendingOpenCount > GATEWAY_LIMITS.pipelinedCount) {
+      throw rejection('LIMIT_REACHED', `too many tokens are awaiting verification: count=${this.#pendingOpenCount}`);
     }
     this.#openPromise = Promise.resolve(this.#openPromise)
       .then(() => this.#open(open.token ?? undefined))
@@ -209,9 +209,9 @@ export class WebSocketPeer extends ClientAccess implements Peer {
     const { caller, expiresMs } = await this.admit(token);
     this.accessControl.openLimiter.count(caller);
     const expiresInMs = Number.isFinite(expiresMs) ? Math.max(0, expiresMs - Date.now()) : null;
-    this.#webSocket.send(encodeControlFrame({ type: 'accepted', caller, expiresInMs }), () => this.#openCount--);
+    this.#webSocket.send(encodeControlFrame({ type: 'accepted', caller, expiresInMs }), () => this.#pendingOpenCount--);
     this.#connection ??= this.#acceptor.accept(caller, this);
-    this.#livenessTimer ??= setInterval(() => this.#check(), LIVENESS_INTERVAL_MS);
+    this.#livenessTimer ??= setInterval(() => this.#checkLiveness(), LIVENESS_INTERVAL_MS);
   }
 
   /**
@@ -227,13 +227,13 @@ export class WebSocketPeer extends ClientAccess implements Peer {
 
   /** Charges an incomplete frame to the caller's quota. The `ws` library limits each frame, but not their total. */
   #afterChunk(length: number): void {
-    const pendingLength = Math.max(0, this.#partLength + length - this.#completedLength);
+    const pendingLength = Math.max(0, this.#incompleteFrameBytes + length - this.#completedBytesInChunk);
     // `pendingLength` can be too high, because fragment headers are not subtracted. Cap it at the chunk length after
     // each complete message, so that the error does not accumulate.
-    const partLength = this.#completedLength > 0 ? Math.min(pendingLength, length) : pendingLength;
-    this.#completedLength = 0;
+    const incompleteFrameBytes = this.#completedBytesInChunk > 0 ? Math.min(pendingLength, length) : pendingLength;
+    this.#completedBytesInChunk = 0;
     this.#liveness.onData();
-    this.#needsPong ||= partLength > 0 && length > MAX_PING_LENGTH;
+    this.#needsPong ||= incompleteFrameBytes > 0 && length > MAX_PING_LENGTH;
     if (this.#connection === undefined || this.hasEnded) {
       this.#unauthenticatedLength += CHUNK_OVERHEAD_LENGTH + length;
       if (this.#unauthenticatedLength > MAX_UNAUTHENTICATED_LENGTH) {
@@ -248,11 +248,11 @@ export class WebSocketPeer extends ClientAccess implements Peer {
       return;
     }
     try {
-      if (partLength > 2 * MAX_FRAME_LENGTH) {
-        throw rejection('INVALID_MESSAGE', `the fragments of a frame are too large: length=${partLength}`);
+      if (incompleteFrameBytes > 2 * MAX_FRAME_LENGTH) {
+        throw rejection('INVALID_MESSAGE', `the fragments of a frame are too large: length=${incompleteFrameBytes}`);
       }
-      this.chargeBytes(partLength - this.#partLength);
-      this.#partLength = partLength;
+      this.chargeBytes(incompleteFrameBytes - this.#incompleteFrameBytes);
+      this.#incompleteFrameBytes = incompleteFrameBytes;
     } catch (error) {
       this.#fail(error);
     }

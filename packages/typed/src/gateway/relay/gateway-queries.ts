@@ -11,7 +11,7 @@ import type { Task } from './time-slices.ts';
 /** The maximum number of unacknowledged queries. Any response acknowledges its query and all earlier ones. */
 const MAX_UNACKED_QUERIES = 64;
 /** Every this many unacknowledged queries, send a no-op to get a response. A long-poll read may not get one soon. */
-const CONFIRM_COUNT = 16;
+const ACK_REQUEST_INTERVAL = 16;
 /** An unused reader id, which makes `aeron.stop` a no-op. */
 const NO_READER = 0;
 
@@ -23,14 +23,14 @@ export class GatewayQueries {
    */
   readonly #queuedTasks = new FairQueue<Task>();
   #sentCount = 0;
-  #confirmedCount = 0;
+  #ackedCount = 0;
 
   constructor(sessions: Sessions) {
     this.#sessions = sessions;
   }
 
   get hasCapacity(): boolean {
-    return this.#sentCount - this.#confirmedCount < MAX_UNACKED_QUERIES;
+    return this.#sentCount - this.#ackedCount < MAX_UNACKED_QUERIES;
   }
 
   /** Queues a task. One step of it runs once another query may be sent and it is its caller's turn. */
@@ -47,7 +47,7 @@ export class GatewayQueries {
     const count = this.#sentCount + 1;
     const cancel = this.#sessions.sendQuery(this.#sessions.ownSession, 'aeron.read', input, (outcome) => {
       onOutcome(outcome);
-      this.#onConfirmed(count);
+      this.#onAcked(count);
     });
     this.#onSent();
     return cancel;
@@ -73,20 +73,20 @@ export class GatewayQueries {
   /** Discards all waiting and pending queries. Call it when the leader is lost. */
   reset(): void {
     this.#queuedTasks.clear();
-    this.#confirmedCount = this.#sentCount;
+    this.#ackedCount = this.#sentCount;
   }
 
   #onSent(): void {
     const count = ++this.#sentCount;
-    if (count % CONFIRM_COUNT === 0 && count - this.#confirmedCount >= CONFIRM_COUNT) {
+    if (count % ACK_REQUEST_INTERVAL === 0 && count - this.#ackedCount >= ACK_REQUEST_INTERVAL) {
       this.#sessions.sendQuery(this.#sessions.ownSession, 'aeron.stop', { reader: NO_READER }, () =>
-        this.#onConfirmed(count),
+        this.#onAcked(count),
       );
     }
   }
 
-  #onConfirmed(count: number): void {
-    this.#confirmedCount = Math.max(this.#confirmedCount, count);
+  #onAcked(count: number): void {
+    this.#ackedCount = Math.max(this.#ackedCount, count);
     while (this.hasCapacity && !this.#queuedTasks.isEmpty) {
       const [caller, [task]] = this.#queuedTasks.nextCaller();
       this.#queuedTasks.delete(caller, task as Task);

@@ -15,10 +15,10 @@ import {
 import type { RelayHost } from './relay-dependencies.ts';
 import type { Session, Sessions } from './sessions.ts';
 
-const MAX_LENGTH = 16 * 1024 ** 2;
+const MAX_CACHE_BYTES = 16 * 1024 ** 2;
 const ENTRY_OVERHEAD_LENGTH = 1024;
 /** How long other callers wait for a fetch before one of them fetches too. The leader may be throttling the first. */
-const FETCH_MS = 100;
+const FETCH_RETRY_DELAY_MS = 100;
 /** After waiting this long, a caller fetches the messages itself, even if other callers' fetches are pending. */
 const MAX_WAIT_MS = 2000;
 
@@ -49,7 +49,7 @@ export class ReadCache {
    */
   read(session: Session, input: CallInput<'aeron.read'>, onOutcome: OnOutcome): () => void {
     const resolve = (reference: ReadResult, deadlineMs: number): void => {
-      const entry = this.#entryOf(cacheKeyOf(input, reference));
+      const entry = this.#getOrCreateEntry(cacheKeyOf(input, reference));
       const nowMs = this.#host.nowMs();
       if (entry.result !== undefined && entry.result.next.offset <= reference.next.offset) {
         onOutcome({ code: null, result: READ_RESULT.pack(entry.result) }, true);
@@ -57,10 +57,10 @@ export class ReadCache {
         // the cached result extends past the reference, and the caller may lack permission for the rest
         cancel = this.read(session, input, onOutcome);
       } else if (nowMs >= Math.min(entry.nextFetchMs, deadlineMs)) {
-        entry.nextFetchMs = nowMs + FETCH_MS;
+        entry.nextFetchMs = nowMs + FETCH_RETRY_DELAY_MS;
         cancel = this.#fetch(session, input, reference, onOutcome);
       } else {
-        cancel = this.#await(entry, () => resolve(reference, deadlineMs));
+        cancel = this.#waitForEntry(entry, () => resolve(reference, deadlineMs));
       }
     };
     let cancel = this.#sessions.sendQuery(session, 'aeron.read', input, (outcome) => {
@@ -93,7 +93,7 @@ export class ReadCache {
         entry.result === undefined
       ) {
         entry.result = result;
-        this.#grow(
+        this.#addSizeAndEvict(
           entry,
           result.batches.reduce((sum, { records }) => sum + BATCH_OVERHEAD_LENGTH + records.length, 0),
         );
@@ -104,7 +104,7 @@ export class ReadCache {
     });
   }
 
-  #await({ waiting }: Entry, onWake: () => void): () => void {
+  #waitForEntry({ waiting }: Entry, onWake: () => void): () => void {
     const cancel = (): void => {
       waiting.delete(wake);
       cancelTimer();
@@ -113,26 +113,26 @@ export class ReadCache {
       cancel();
       onWake();
     };
-    const cancelTimer = this.#host.after(FETCH_MS, wake);
+    const cancelTimer = this.#host.after(FETCH_RETRY_DELAY_MS, wake);
     waiting.add(wake);
     return cancel;
   }
 
-  #entryOf(key: string): Entry {
+  #getOrCreateEntry(key: string): Entry {
     let entry = this.#entries.get(key);
     if (entry === undefined) {
       entry = { result: undefined, length: 0, nextFetchMs: 0, waiting: new Set() };
       this.#entries.set(key, entry);
-      this.#grow(entry, ENTRY_OVERHEAD_LENGTH);
+      this.#addSizeAndEvict(entry, ENTRY_OVERHEAD_LENGTH);
     }
     return entry;
   }
 
-  #grow(entry: Entry, length: number): void {
+  #addSizeAndEvict(entry: Entry, length: number): void {
     entry.length += length;
     this.#length += length;
     for (const [key, oldest] of this.#entries) {
-      if (this.#length <= MAX_LENGTH) {
+      if (this.#length <= MAX_CACHE_BYTES) {
         return;
       }
       this.#entries.delete(key);

@@ -8,7 +8,7 @@ import {
 } from '@aeron/service-protocol/internal';
 import { encodeRecord } from '@aeron/service-protocol/wire/records';
 import fc from 'fast-check';
-import { chooseEvicted, Relay } from './relay.ts';
+import { chooseConnectionsToEvict, Relay } from './relay.ts';
 import type { UpstreamListener } from './relay-dependencies.ts';
 import { TopicTail } from './topic-tail.ts';
 
@@ -133,8 +133,8 @@ it('bounds the memory of empty requests that wait', () => {
 it('evicts from the caller that holds most, although another has the largest connection', () => {
   const many = [3, 4, 5, 6].map((heldBytes) => ({ caller: 'many', heldBytes }));
   const all = [{ caller: 'one', heldBytes: 8 }, ...many];
-  expect(chooseEvicted(all, 26)).toEqual([]);
-  expect(chooseEvicted(all, 16)).toEqual([many[3], many[2]]);
+  expect(chooseConnectionsToEvict(all, 26)).toEqual([]);
+  expect(chooseConnectionsToEvict(all, 16)).toEqual([many[3], many[2]]);
 });
 
 it('a tail gives each record once, from any cursor and in responses of any length', () => {

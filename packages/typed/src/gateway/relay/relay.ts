@@ -45,15 +45,15 @@ const TIMEOUT_CHECK_COUNT = 10;
  */
 const IDLE_CHECK_COUNT = 300;
 /** The relay stops reading a client's requests while more than this many bytes of its responses are unread. */
-const PAUSE_LENGTH = 1024 ** 2;
+const PAUSE_THRESHOLD_BYTES = 1024 ** 2;
 /** The memory limit for unread responses and unsent requests, for one connection and for all connections together. */
-const MAX_CONNECTION_LENGTH = 32 * 1024 ** 2;
-const MAX_TOTAL_LENGTH = 128 * 1024 ** 2;
+const MAX_CONNECTION_BYTES = 32 * 1024 ** 2;
+const MAX_TOTAL_BYTES = 128 * 1024 ** 2;
 /** The relay adds up the memory of all connections whenever the sum may have grown by this many bytes. */
-const CHECK_LENGTH = 16 * 1024 ** 2;
+const MEMORY_CHECK_INTERVAL_BYTES = 16 * 1024 ** 2;
 /** Longer queries are forwarded to the leader instead of using a shared read, which would keep them in memory. */
-const MAX_FOLLOW_LENGTH = 1024;
-const MAX_TEXT_LENGTH = 1000;
+const MAX_SHARED_QUERY_LENGTH = 1024;
+const MAX_REASON_LENGTH = 1000;
 const READ_INPUT = mapOf(BUILT_IN_CALLS['aeron.read'].fields);
 const STOP_INPUT = mapOf(BUILT_IN_CALLS['aeron.stop'].fields);
 
@@ -63,7 +63,7 @@ export class Relay implements RelayAcceptor {
   readonly #connections = new Set<RelayedConnection>();
   #dependencies: RelayDependencies | undefined;
   #cancelCheck: (() => void) | undefined;
-  #uncheckedLength = 0;
+  #growthSinceMemoryCheck = 0;
   #hasWarned = false;
 
   /** @param connect opens the gateway's cluster session. Called once: by `connect()`, or for the first client. */
@@ -73,16 +73,16 @@ export class Relay implements RelayAcceptor {
   }
 
   get unavailableReason(): string | undefined {
-    return this.#start().sessions.upstream.unavailableReason;
+    return this.#ensureStarted().sessions.upstream.unavailableReason;
   }
 
   /** Starts to open the gateway's session with the cluster, without waiting for a client. */
   connect(): void {
-    this.#start();
+    this.#ensureStarted();
   }
 
   accept(caller: string, peer: Peer): Connection {
-    const connection = new RelayedConnection(this.#start(), caller, peer);
+    const connection = new RelayedConnection(this.#ensureStarted(), caller, peer);
     this.#connections.add(connection);
     return connection;
   }
@@ -97,7 +97,7 @@ export class Relay implements RelayAcceptor {
     await this.#dependencies?.sessions.upstream.close();
   }
 
-  #start(): RelayDependencies {
+  #ensureStarted(): RelayDependencies {
     if (this.#dependencies === undefined) {
       const sessions = new Sessions(this.#host, this.#connect);
       const slices = new TimeSlices(this.#host);
@@ -106,17 +106,17 @@ export class Relay implements RelayAcceptor {
         sessions,
         slices,
         reads: new SharedReads(sessions, this.#host, slices),
-        onGrowth: (connection, length) => this.#onGrowth(connection, length),
+        onGrowth: (connection, length) => this.#enforceMemoryLimits(connection, length),
         onEnd: (connection) => this.#connections.delete(connection),
       };
-      this.#check(this.#dependencies);
+      this.#runPeriodicCheck(this.#dependencies);
     }
     return this.#dependencies;
   }
 
-  #check(dependencies: RelayDependencies): void {
+  #runPeriodicCheck(dependencies: RelayDependencies): void {
     const { unavailableReason } = dependencies.sessions.upstream;
-    this.#cancelCheck = this.#host.after(CHECK_INTERVAL_MS, () => this.#check(dependencies));
+    this.#cancelCheck = this.#host.after(CHECK_INTERVAL_MS, () => this.#runPeriodicCheck(dependencies));
     this.#hasWarned = false;
     if (unavailableReason !== undefined) {
       dependencies.sessions.interrupt();
@@ -127,14 +127,14 @@ export class Relay implements RelayAcceptor {
     }
   }
 
-  #onGrowth(connection: RelayedConnection, length: number): void {
-    if (connection.heldBytes > MAX_CONNECTION_LENGTH) {
+  #enforceMemoryLimits(connection: RelayedConnection, length: number): void {
+    if (connection.heldBytes > MAX_CONNECTION_BYTES) {
       this.#evict(connection);
     }
-    this.#uncheckedLength += length;
-    if (this.#uncheckedLength > CHECK_LENGTH) {
-      this.#uncheckedLength = 0;
-      for (const each of chooseEvicted([...this.#connections], MAX_TOTAL_LENGTH)) {
+    this.#growthSinceMemoryCheck += length;
+    if (this.#growthSinceMemoryCheck > MEMORY_CHECK_INTERVAL_BYTES) {
+      this.#growthSinceMemoryCheck = 0;
+      for (const each of chooseConnectionsToEvict([...this.#connections], MAX_TOTAL_BYTES)) {
         this.#evict(each);
       }
     }
@@ -156,7 +156,7 @@ export class Relay implements RelayAcceptor {
  * Chooses connections to close until the rest fit in `maxLength` bytes. Each choice is the largest connection of the
  * caller that uses the most memory.
  */
-export function chooseEvicted<Holder extends { readonly caller: string; readonly heldBytes: number }>(
+export function chooseConnectionsToEvict<Holder extends { readonly caller: string; readonly heldBytes: number }>(
   connections: readonly Holder[],
   maxLength: number,
 ): Holder[] {
@@ -164,12 +164,12 @@ export function chooseEvicted<Holder extends { readonly caller: string; readonly
   if (excess <= 0) {
     return [];
   }
-  const sums = new Map<string, number>();
+  const bytesByCaller = new Map<string, number>();
   const ranked = connections
     .toSorted((a, b) => a.heldBytes - b.heldBytes)
     .map((connection) => {
-      const callerLength = (sums.get(connection.caller) ?? 0) + connection.heldBytes;
-      sums.set(connection.caller, callerLength);
+      const callerLength = (bytesByCaller.get(connection.caller) ?? 0) + connection.heldBytes;
+      bytesByCaller.set(connection.caller, callerLength);
       return { connection, callerLength };
     });
   const evicted: Holder[] = [];
@@ -206,11 +206,11 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   #inboxLength = 0;
   /** `ready`: the relay has sent a `ready` frame and awaits `begin`. This handshake repeats with each new leader. */
   #state: 'leaderless' | 'ready' | 'running' | 'closed' = 'leaderless';
-  #round = 0;
+  #handshakeRound = 0;
   #maxRequestBytes = 0;
   #isPaused = false;
-  #leaderlessCount = 0;
-  #idleCount = 0;
+  #leaderlessCheckCount = 0;
+  #idleCheckCount = 0;
 
   constructor(dependencies: RelayDependencies, caller: string, peer: Peer) {
     this.caller = caller;
@@ -224,7 +224,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   }
 
   onFrame(frame: Uint8Array): void {
-    this.#idleCount = 0;
+    this.#idleCheckCount = 0;
     if (this.#state === 'closed') {
       return;
     }
@@ -280,15 +280,15 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   check(unavailableReason: string | undefined): void {
     if (this.#state === 'leaderless') {
       const cause =
-        unavailableReason?.slice(0, MAX_TEXT_LENGTH) ?? 'no response from the leader to the session request';
-      if (++this.#leaderlessCount === UNAVAILABLE_CHECK_COUNT) {
+        unavailableReason?.slice(0, MAX_REASON_LENGTH) ?? 'no response from the leader to the session request';
+      if (++this.#leaderlessCheckCount === UNAVAILABLE_CHECK_COUNT) {
         this.#send(encodeControlFrame({ type: 'unavailable', cause }));
-      } else if (this.#leaderlessCount === TIMEOUT_CHECK_COUNT) {
+      } else if (this.#leaderlessCheckCount === TIMEOUT_CHECK_COUNT) {
         this.onClosed('UNAVAILABLE', cause);
       }
     } else if (this.session.waitingLength > 0) {
       this.#send(encodeControlFrame({ type: 'pong' }));
-    } else if (++this.#idleCount > IDLE_CHECK_COUNT) {
+    } else if (++this.#idleCheckCount > IDLE_CHECK_COUNT) {
       this.onClosed('UNAVAILABLE', `no heartbeat from the client: durationMs=${IDLE_CHECK_COUNT * CHECK_INTERVAL_MS}`);
     }
   }
@@ -297,10 +297,16 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
     const { incarnationId = null, maxRequestBytes: upstreamLength } = this.#dependencies.sessions.upstream;
     const maxRequestBytes = Math.min(upstreamLength, MAX_MESSAGE_LENGTH);
     this.#state = 'ready';
-    this.#leaderlessCount = 0;
+    this.#leaderlessCheckCount = 0;
     this.#maxRequestBytes = maxRequestBytes;
     this.#send(
-      encodeControlFrame({ type: 'ready', round: ++this.#round, isNewSession, incarnationId, maxRequestBytes }),
+      encodeControlFrame({
+        type: 'ready',
+        round: ++this.#handshakeRound,
+        isNewSession,
+        incarnationId,
+        maxRequestBytes,
+      }),
     );
   }
 
@@ -337,7 +343,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   #onControl(frame: ControlFrame | undefined): void {
     if (frame?.type === 'ping') {
       this.#send(encodeControlFrame({ type: 'pong' }));
-    } else if (frame?.type === 'begin' && frame.round === this.#round && this.#state === 'ready') {
+    } else if (frame?.type === 'begin' && frame.round === this.#handshakeRound && this.#state === 'ready') {
       this.#state = 'running';
     }
   }
@@ -349,7 +355,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
       return;
     }
     const { waitingLength } = this.session;
-    if (!(isQuery && this.#tryFollow(message))) {
+    if (!(isQuery && this.#tryServeFromSharedRead(message))) {
       this.#dependencies.sessions.send(this.session, message, isQuery);
     }
     if (this.session.waitingLength > 0) {
@@ -359,9 +365,9 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   }
 
   /** Tries to serve a query from a shared read. @returns false if it must be forwarded to the leader. */
-  #tryFollow(message: Uint8Array): boolean {
+  #tryServeFromSharedRead(message: Uint8Array): boolean {
     const { reads } = this.#dependencies;
-    const request = message.length <= MAX_FOLLOW_LENGTH ? decodeRequest(decode(message)) : undefined;
+    const request = message.length <= MAX_SHARED_QUERY_LENGTH ? decodeRequest(decode(message)) : undefined;
     if (request?.type !== QUERY) {
       return false;
     }
@@ -401,7 +407,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
     if (this.#state === 'closed') {
       return;
     }
-    const isCongested = this.#peer.bufferedLength > PAUSE_LENGTH;
+    const isCongested = this.#peer.bufferedLength > PAUSE_THRESHOLD_BYTES;
     if (isCongested && !this.awaitsDrain) {
       this.awaitsDrain = true;
       this.#dependencies.host.after(DRAIN_INTERVAL_MS, () => {

@@ -26,15 +26,15 @@ export const WAITING_OVERHEAD_LENGTH = 256;
  * The rate limit: the messages that one caller may send per period. It bounds what the leader must buffer until its
  * request to throttle the caller reaches the gateway.
  */
-const PERIOD_MESSAGE_COUNT = 256;
-const PERIOD_MS = 4;
+const MAX_MESSAGES_PER_PERIOD = 256;
+const RATE_LIMIT_PERIOD_MS = 4;
 /** The limit on a caller's pending `aeron.follow` requests. The leader would accept hundreds, which delays others. */
-const MAX_FOLLOW_COUNT = 16;
+const MAX_PENDING_FOLLOWS = 16;
 /**
  * The ids of the gateway's own queries start here. MessagePack encodes such a large id with the marker `UINT_64`. So a
  * response without that marker must be for a client, and can be passed on without being decoded.
  */
-const FIRST_OWN_ID = 2 ** 52;
+const FIRST_GATEWAY_QUERY_ID = 2 ** 52;
 const UINT_64 = 0xcf;
 
 export interface SessionListener {
@@ -55,15 +55,15 @@ class CallerSessions {
   readonly busySessions = new Set<Session>();
   sessionCount = 0;
   periodEndMs = 0;
-  periodCount = 0;
-  followCount = 0;
+  sentInPeriodCount = 0;
+  pendingFollowCount = 0;
 
   constructor(caller: string) {
     this.caller = caller;
   }
 }
 
-interface Queued {
+interface QueuedMessage {
   readonly message: Uint8Array;
   readonly isQuery: boolean;
   readonly followId: number | undefined;
@@ -79,13 +79,13 @@ export interface Session {
   readonly callerSessions: CallerSessions;
   /** Undefined for the gateway's own session. */
   readonly listener: SessionListener | undefined;
-  readonly waiting: Set<Queued>;
+  readonly waiting: Set<QueuedMessage>;
   /** The callbacks of the pending queries that the gateway itself sent in this session, by request id. */
   readonly pendingQueries: Map<number, (outcome: Outcome) => void>;
   /** The ids of the `aeron.follow` requests that are pending, including cancelled ones. */
   readonly followIds: number[];
   /** Whether any leader was asked to open this session. */
-  wasAnnounced: boolean;
+  wasOpenRequested: boolean;
   /** The memory that the messages in `waiting` take, in bytes. */
   waitingLength: number;
   /** The id of the session in the cluster. Undefined until the current leader has reported it. */
@@ -106,7 +106,7 @@ export class Sessions implements UpstreamListener {
   readonly #busyCallers = new Set<CallerSessions>();
   readonly #throttledCallers = new Set<string>();
   /** The connections for which the request to open or close a session has not been sent yet. */
-  readonly #unannouncedIds = new Set<number>();
+  readonly #idsToOpenOrClose = new Set<number>();
   #nextConnectionId = 0;
   #cancelRetry: (() => void) | undefined;
 
@@ -120,7 +120,7 @@ export class Sessions implements UpstreamListener {
   open(caller: string, listener: SessionListener): Session {
     const session = this.#newSession(caller, listener);
     this.#byConnection.set(session.connectionId, session);
-    this.#announce(session.connectionId);
+    this.#requestOpenOrClose(session.connectionId);
     return session;
   }
 
@@ -129,10 +129,10 @@ export class Sessions implements UpstreamListener {
     const { connectionId, callerSessions } = session;
     if (this.#byConnection.delete(connectionId)) {
       this.#detach(session);
-      if (session.wasAnnounced) {
-        this.#announce(connectionId);
+      if (session.wasOpenRequested) {
+        this.#requestOpenOrClose(connectionId);
       } else {
-        this.#unannouncedIds.delete(connectionId);
+        this.#idsToOpenOrClose.delete(connectionId);
       }
       if (--callerSessions.sessionCount === 0) {
         this.#byCaller.delete(callerSessions.caller);
@@ -145,7 +145,7 @@ export class Sessions implements UpstreamListener {
    *
    * @returns its entry in the queue, if it has to wait.
    */
-  send(session: Session, message: Uint8Array, isQuery: boolean, followId?: number): Queued | undefined {
+  send(session: Session, message: Uint8Array, isQuery: boolean, followId?: number): QueuedMessage | undefined {
     const { callerSessions } = session;
     if (
       session.id === undefined ||
@@ -189,7 +189,7 @@ export class Sessions implements UpstreamListener {
 
   /** Returns a random id for a query or a reader of the gateway, so that no client can guess it. */
   newOwnId(): number {
-    return FIRST_OWN_ID + (this.#host.randomInt32() >>> 12) * 2 ** 32 + (this.#host.randomInt32() >>> 0);
+    return FIRST_GATEWAY_QUERY_ID + (this.#host.randomInt32() >>> 12) * 2 ** 32 + (this.#host.randomInt32() >>> 0);
   }
 
   /** Handles the loss of the leader: detaches all sessions, and sends nothing until `onLeader`. */
@@ -198,7 +198,7 @@ export class Sessions implements UpstreamListener {
     this.#cancelRetry?.();
     this.#cancelRetry = undefined;
     this.#throttledCallers.clear();
-    this.#unannouncedIds.clear();
+    this.#idsToOpenOrClose.clear();
     for (const session of openSessions) {
       this.#detach(session);
     }
@@ -214,9 +214,9 @@ export class Sessions implements UpstreamListener {
     this.#byId.set(ownSessionId, this.ownSession);
     for (const session of this.#byConnection.values()) {
       session.lastId = isNewSession ? undefined : session.lastId;
-      this.#unannouncedIds.add(session.connectionId);
+      this.#idsToOpenOrClose.add(session.connectionId);
     }
-    this.#sendAnnouncements();
+    this.#sendOpenCloseRequests();
   }
 
   onOpened(connectionId: number, sessionId: number): void {
@@ -239,7 +239,7 @@ export class Sessions implements UpstreamListener {
       this.#throttledCallers.add(caller);
     } else {
       this.#throttledCallers.delete(caller);
-      this.#sendWaiting();
+      this.#sendQueuedMessages();
     }
   }
 
@@ -247,7 +247,7 @@ export class Sessions implements UpstreamListener {
     const session = this.#byId.get(sessionId);
     // Copy the message first, because the outcome holds views into it, which the receiver may keep.
     const response = message[1] === UINT_64 ? decodeResponse(decode(new Uint8Array(message))) : undefined;
-    if (response === undefined || response.id < FIRST_OWN_ID) {
+    if (response === undefined || response.id < FIRST_GATEWAY_QUERY_ID) {
       session?.listener?.onResponse(message);
       return;
     }
@@ -255,13 +255,13 @@ export class Sessions implements UpstreamListener {
     session?.pendingQueries.delete(response.id);
     if (session?.followIds.includes(response.id)) {
       session.followIds.splice(session.followIds.indexOf(response.id), 1);
-      this.#endFollows(session.callerSessions, 1);
+      this.#releaseFollowSlots(session.callerSessions, 1);
     }
     onOutcome?.(response.outcome);
   }
 
-  #endFollows(callerSessions: CallerSessions, count: number): void {
-    callerSessions.followCount -= count;
+  #releaseFollowSlots(callerSessions: CallerSessions, count: number): void {
+    callerSessions.pendingFollowCount -= count;
     if (count > 0 && callerSessions.busySessions.size > 0) {
       this.#retrySoon();
     }
@@ -279,7 +279,7 @@ export class Sessions implements UpstreamListener {
       waiting: new Set(),
       pendingQueries: new Map(),
       followIds: [],
-      wasAnnounced: false,
+      wasOpenRequested: false,
       waitingLength: 0,
       id: undefined,
       lastId: undefined,
@@ -295,10 +295,10 @@ export class Sessions implements UpstreamListener {
     session.pendingQueries.clear();
     session.waitingLength = 0;
     this.#markIdle(session);
-    this.#endFollows(session.callerSessions, session.followIds.splice(0).length);
+    this.#releaseFollowSlots(session.callerSessions, session.followIds.splice(0).length);
   }
 
-  #dequeue(session: Session, queued: Queued): void {
+  #dequeue(session: Session, queued: QueuedMessage): void {
     if (session.waiting.delete(queued)) {
       session.waitingLength -= WAITING_OVERHEAD_LENGTH + queued.message.length;
       if (session.waiting.size === 0) {
@@ -319,25 +319,25 @@ export class Sessions implements UpstreamListener {
    * Asks the leader to open or to close the session of a connection. While there is no leader, the request is dropped.
    * That is safe, because a new leader closes all sessions that are not requested again.
    */
-  #announce(connectionId: number): void {
+  #requestOpenOrClose(connectionId: number): void {
     if (this.ownSession.id !== undefined) {
-      this.#unannouncedIds.add(connectionId);
-      this.#sendAnnouncements();
+      this.#idsToOpenOrClose.add(connectionId);
+      this.#sendOpenCloseRequests();
     }
   }
 
-  #sendAnnouncements(): void {
+  #sendOpenCloseRequests(): void {
     const { upstream } = this;
-    for (const connectionId of this.#unannouncedIds) {
+    for (const connectionId of this.#idsToOpenOrClose) {
       const session = this.#byConnection.get(connectionId);
       const caller = session?.callerSessions.caller;
       if (!(caller === undefined ? upstream.closeSession(connectionId) : upstream.openSession(connectionId, caller))) {
         this.#retrySoon();
         return;
       }
-      this.#unannouncedIds.delete(connectionId);
+      this.#idsToOpenOrClose.delete(connectionId);
       if (session !== undefined) {
-        session.wasAnnounced = true;
+        session.wasOpenRequested = true;
       }
     }
   }
@@ -345,13 +345,13 @@ export class Sessions implements UpstreamListener {
   #retrySoon(): void {
     this.#cancelRetry ??= this.#host.after(RETRY_DELAY_MS, () => {
       this.#cancelRetry = undefined;
-      this.#sendAnnouncements();
-      this.#sendWaiting();
+      this.#sendOpenCloseRequests();
+      this.#sendQueuedMessages();
     });
   }
 
   /** Sends the queued messages round-robin. A caller with messages left is re-added, so the loop visits it again. */
-  #sendWaiting(): void {
+  #sendQueuedMessages(): void {
     for (const callerSessions of this.#busyCallers) {
       if (
         this.#sendQuantum(callerSessions) > 0 &&
@@ -396,22 +396,22 @@ export class Sessions implements UpstreamListener {
     if (
       id === undefined ||
       this.#throttledCallers.has(callerSessions.caller) ||
-      callerSessions.followCount >= MAX_FOLLOW_COUNT
+      callerSessions.pendingFollowCount >= MAX_PENDING_FOLLOWS
     ) {
       return 'held';
     }
     const nowMs = this.#host.nowMs();
     if (nowMs >= callerSessions.periodEndMs) {
-      callerSessions.periodEndMs = nowMs + PERIOD_MS;
-      callerSessions.periodCount = 0;
+      callerSessions.periodEndMs = nowMs + RATE_LIMIT_PERIOD_MS;
+      callerSessions.sentInPeriodCount = 0;
     }
-    if (callerSessions.periodCount === PERIOD_MESSAGE_COUNT || !this.upstream.offer(id, message, isQuery)) {
+    if (callerSessions.sentInPeriodCount === MAX_MESSAGES_PER_PERIOD || !this.upstream.offer(id, message, isQuery)) {
       return 'later';
     }
-    callerSessions.periodCount++;
+    callerSessions.sentInPeriodCount++;
     if (followId !== undefined) {
       followIds.push(followId);
-      callerSessions.followCount++;
+      callerSessions.pendingFollowCount++;
     }
     return 'sent';
   }

@@ -24,7 +24,7 @@ import { GatewayQueries } from './gateway-queries.ts';
 import { ReadCache } from './read-cache.ts';
 import type { RelayHost } from './relay-dependencies.ts';
 import type { Session, Sessions } from './sessions.ts';
-import { ITERATION_MS, type Task, type TimeSlices } from './time-slices.ts';
+import { ITERATION_BUDGET_MS, type Task, type TimeSlices } from './time-slices.ts';
 import { TopicTail } from './topic-tail.ts';
 
 /** The maximum number of pending requests per follower. The leader has the same limit. */
@@ -37,19 +37,19 @@ const MAX_REQUESTS_PER_FOLLOWER = 8;
 const MAX_FOLLOWER_COUNT = 40_000;
 const MAX_CALLER_FOLLOWER_COUNT = 20_000;
 /** The approximate heap per follower, and the overhead per event name in its filter. */
-const FOLLOWER_LENGTH = 1024;
-const NAME_LENGTH = 32;
+const FOLLOWER_HEAP_BYTES = 1024;
+const EVENT_NAME_OVERHEAD_BYTES = 32;
 const MAX_READ_LENGTH = 256 * 1024;
 const MIN_READ_LENGTH = 4 * 1024;
 /** The memory budget for all responses. Divided by the follower count, it gives the approximate limit for one. */
-const RESPONSES_LENGTH = 16 * 1024 ** 2;
+const RESPONSE_BUDGET_BYTES = 16 * 1024 ** 2;
 /** The memory limit for the cached messages of all shared reads, and how long a message stays cached. */
-const TAILS_LENGTH = 32 * 1024 ** 2;
-const TAIL_AGE_MS = 3000;
+const MAX_TAIL_CACHE_BYTES = 32 * 1024 ** 2;
+const MAX_TAIL_AGE_MS = 3000;
 /** The maximum age of a cached message while followers wait for a time slice, so that they need not refetch it. */
-const BUSY_TAIL_AGE_MS = 30_000;
-/** A follower that lags by more messages than this pipelines its reads, if they fit into `RESPONSES_LENGTH`. */
-const BACKLOG_COUNT = 1000;
+const MAX_BUSY_TAIL_AGE_MS = 30_000;
+/** A follower that lags by more messages than this pipelines its reads, if they fit into `RESPONSE_BUDGET_BYTES`. */
+const BACKLOG_THRESHOLD = 1000;
 
 export type FollowInput = Pick<CallInput<'aeron.read'>, 'topic' | 'maxBytes' | 'only'> & { readonly from: Start };
 
@@ -100,19 +100,19 @@ export class SharedReads {
   readonly #host: RelayHost;
   readonly #reads = new Map<string, SharedRead>();
   readonly #slices: TimeSlices;
-  readonly #ownQueries: GatewayQueries;
+  readonly #gatewayQueries: GatewayQueries;
   readonly #cache: ReadCache;
-  readonly #callerCounts = new WeakMap<Session['callerSessions'], number>();
+  readonly #followerCountByCaller = new WeakMap<Session['callerSessions'], number>();
   #followerCount = 0;
 
   constructor(sessions: Sessions, host: RelayHost, slices: TimeSlices) {
     this.#sessions = sessions;
     this.#host = host;
     this.#slices = slices;
-    this.#ownQueries = new GatewayQueries(sessions);
+    this.#gatewayQueries = new GatewayQueries(sessions);
     this.#cache = new ReadCache(sessions, host);
     sessions.onInterrupted = () => {
-      this.#ownQueries.reset();
+      this.#gatewayQueries.reset();
       this.#cache.clear();
     };
   }
@@ -121,13 +121,14 @@ export class SharedReads {
   tryAdd(owner: FollowerOwner, id: number, requestId: number, input: FollowInput): boolean {
     let follower = owner.followers.get(id);
     if (follower === undefined) {
-      const isFull = this.#followerCount >= MAX_FOLLOWER_COUNT || this.#countOf(owner) >= MAX_CALLER_FOLLOWER_COUNT;
+      const isFull =
+        this.#followerCount >= MAX_FOLLOWER_COUNT || this.#callerFollowerCountOf(owner) >= MAX_CALLER_FOLLOWER_COUNT;
       if (isFull && (owner.followers.size > 0 || input.only !== null)) {
         return false;
       }
       follower = this.#newFollower(owner, id, input);
       owner.followers.set(id, follower);
-      this.#count(owner, weightOf(input));
+      this.#adjustFollowerCounts(owner, weightOf(input));
     }
     if (follower.requestIds.length === MAX_REQUESTS_PER_FOLLOWER) {
       const text = `too many pending reads for one read loop: limit=${MAX_REQUESTS_PER_FOLLOWER}`;
@@ -145,11 +146,11 @@ export class SharedReads {
     const { owner } = follower;
     const requestIds = follower.requestIds.splice(0);
     if (owner.followers.delete(follower.id)) {
-      this.#count(owner, -weightOf(follower.input));
+      this.#adjustFollowerCounts(owner, -weightOf(follower.input));
       this.#slices.cancel(follower);
-      this.#ownQueries.cancel(follower);
+      this.#gatewayQueries.cancel(follower);
       follower.cancelQuery?.();
-      this.#leave(follower);
+      this.#leaveSharedRead(follower);
     }
     if (outcome !== undefined) {
       for (const requestId of requestIds) {
@@ -188,11 +189,11 @@ export class SharedReads {
         this.#fetch(shared, follower, cursor);
         return;
       } else {
-        const sharingCount = Math.max(shared.followers.size, this.#countOf(follower.owner));
-        const maxBytes = Math.min(follower.input.maxBytes, readLengthFor(sharingCount));
+        const sharingCount = Math.max(shared.followers.size, this.#callerFollowerCountOf(follower.owner));
+        const maxBytes = Math.min(follower.input.maxBytes, maxReadLengthFor(sharingCount));
         const result = shared.tail.read(cursor, maxBytes);
-        const backlogEndOffset = shared.tail.end.offset - BACKLOG_COUNT;
-        const hasCapacity = sharingCount * MAX_REQUESTS_PER_FOLLOWER * maxBytes <= RESPONSES_LENGTH;
+        const backlogEndOffset = shared.tail.end.offset - BACKLOG_THRESHOLD;
+        const hasCapacity = sharingCount * MAX_REQUESTS_PER_FOLLOWER * maxBytes <= RESPONSE_BUDGET_BYTES;
         if (result !== undefined) {
           this.#deliver(follower, result);
         } else if (cursor.offset < backlogEndOffset && hasCapacity) {
@@ -214,14 +215,14 @@ export class SharedReads {
 
   #requestFollow(follower: Follower): void {
     const { topic, from, only } = follower.input;
-    this.#requestFor(follower, 'aeron.follow', { topic, from: follower.cursor ?? from }, (result) => {
+    this.#sendFollowerQuery(follower, 'aeron.follow', { topic, from: follower.cursor ?? from }, (result) => {
       const { start, end, audience, hasSameVisibility } = result as CallResult<'aeron.follow'>;
       // Filtering is work for the leader, so a filtered read is shared only within one caller, who is charged for it.
       const caller = hasSameVisibility && only === null ? undefined : follower.caller;
       const key = JSON.stringify([topic, audience, caller, only]);
       // After a permission change, all followers rejoin at about the same position. Start the new shared read there, so
       // that they don't each fetch the gap separately.
-      const hasCaughtUp = follower.cursor !== undefined && end.offset - start.offset <= BACKLOG_COUNT;
+      const hasCaughtUp = follower.cursor !== undefined && end.offset - start.offset <= BACKLOG_THRESHOLD;
       const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, hasCaughtUp ? start : end);
       this.#reads.set(key, shared);
       shared.followers.add(follower);
@@ -278,7 +279,7 @@ export class SharedReads {
   #readSeparately(follower: Follower, from: TopicCursor, maxBytes: number): void {
     const { topic, only } = follower.input;
     const input = { topic, from, maxBytes, only, reader: null, consumer: null, epoch: 0 };
-    this.#requestFor(follower, 'aeron.read', input, (fields) => {
+    this.#sendFollowerQuery(follower, 'aeron.read', input, (fields) => {
       const result = READ_RESULT.unpack(fields);
       if (result.next.offset > from.offset) {
         this.#deliver(follower, result);
@@ -288,7 +289,7 @@ export class SharedReads {
     });
   }
 
-  #requestFor<Name extends 'aeron.follow' | 'aeron.read'>(
+  #sendFollowerQuery<Name extends 'aeron.follow' | 'aeron.read'>(
     follower: Follower,
     name: Name,
     input: CallInput<Name>,
@@ -310,8 +311,8 @@ export class SharedReads {
     if (shared.cancelQuery !== undefined) {
       return;
     }
-    if (shared.caller === undefined && !this.#ownQueries.hasCapacity) {
-      this.#ownQueries.wait(follower);
+    if (shared.caller === undefined && !this.#gatewayQueries.hasCapacity) {
+      this.#gatewayQueries.wait(follower);
       return;
     }
     if (from.offset > shared.tail.end.offset) {
@@ -327,7 +328,7 @@ export class SharedReads {
       startedBy: follower.caller,
     };
     const { id: reader, session } = shared.reader;
-    const maxBytes = readLengthFor(this.#reads.size);
+    const maxBytes = maxReadLengthFor(this.#reads.size);
     const input = { topic, from: tail.end, maxBytes, only, reader, consumer: null, epoch: audience };
     const onOutcome = (outcome: Outcome, isCached = false): void => {
       shared.cancelQuery = undefined;
@@ -340,7 +341,7 @@ export class SharedReads {
       }
     };
     shared.cancelQuery =
-      caller === undefined ? this.#ownQueries.read(input, onOutcome) : this.#cache.read(session, input, onOutcome);
+      caller === undefined ? this.#gatewayQueries.read(input, onOutcome) : this.#cache.read(session, input, onOutcome);
   }
 
   /** Handles a failed shared read. After a permission error, each follower retries in its own session instead. */
@@ -363,7 +364,7 @@ export class SharedReads {
     this.#wake(shared, { isDeferred: true });
   }
 
-  #leave(follower: Follower): void {
+  #leaveSharedRead(follower: Follower): void {
     const { shared, owner } = follower;
     follower.shared = undefined;
     shared?.followers.delete(follower);
@@ -383,7 +384,7 @@ export class SharedReads {
     shared.cancelQuery = undefined;
     shared.reader = undefined;
     if (reader !== undefined && shared.caller === undefined) {
-      this.#ownQueries.stop(reader.startedBy, reader.id);
+      this.#gatewayQueries.stop(reader.startedBy, reader.id);
     } else if (reader !== undefined) {
       this.#sessions.sendQuery(reader.session, 'aeron.stop', { reader: reader.id });
     }
@@ -392,7 +393,7 @@ export class SharedReads {
   /** Serves the followers that wait for new messages. `isDeferred` queues them instead, to avoid re-entrancy. */
   #wake(shared: SharedRead, { isDeferred = false } = {}): void {
     const { waiting, due } = shared;
-    const endMs = this.#host.nowMs() + ITERATION_MS;
+    const endMs = this.#host.nowMs() + ITERATION_BUDGET_MS;
     const woken = [...waiting];
     waiting.clear();
     for (const follower of woken) {
@@ -434,17 +435,17 @@ export class SharedReads {
     // single-follower reads can't starve a popular one.
     const share = (1 / this.#reads.size + followers.size / this.#followerCount) / 2;
     tail.trim(
-      keepsLength ? tail.length : share * TAILS_LENGTH,
-      this.#host.nowMs() - (due.size > 0 ? BUSY_TAIL_AGE_MS : TAIL_AGE_MS),
+      keepsLength ? tail.length : share * MAX_TAIL_CACHE_BYTES,
+      this.#host.nowMs() - (due.size > 0 ? MAX_BUSY_TAIL_AGE_MS : MAX_TAIL_AGE_MS),
     );
   }
 
-  #countOf({ session }: FollowerOwner): number {
-    return this.#callerCounts.get(session.callerSessions) ?? 0;
+  #callerFollowerCountOf({ session }: FollowerOwner): number {
+    return this.#followerCountByCaller.get(session.callerSessions) ?? 0;
   }
 
-  #count(owner: FollowerOwner, change: number): void {
-    this.#callerCounts.set(owner.session.callerSessions, this.#countOf(owner) + change);
+  #adjustFollowerCounts(owner: FollowerOwner, change: number): void {
+    this.#followerCountByCaller.set(owner.session.callerSessions, this.#callerFollowerCountOf(owner) + change);
     this.#followerCount += change;
   }
 }
@@ -469,10 +470,10 @@ function newSharedRead(
 
 /** How much a follower counts towards the follower limits. A filter adds weight for the memory that it takes. */
 function weightOf({ only }: FollowInput): number {
-  const length = only?.reduce((sum, name) => sum + NAME_LENGTH + 4 * name.length, 0) ?? 0;
-  return 1 + Math.ceil(length / FOLLOWER_LENGTH);
+  const length = only?.reduce((sum, name) => sum + EVENT_NAME_OVERHEAD_BYTES + 4 * name.length, 0) ?? 0;
+  return 1 + Math.ceil(length / FOLLOWER_HEAP_BYTES);
 }
 
-function readLengthFor(sharingCount: number): number {
-  return Math.max(MIN_READ_LENGTH, Math.min(MAX_READ_LENGTH, Math.floor(RESPONSES_LENGTH / sharingCount)));
+function maxReadLengthFor(sharingCount: number): number {
+  return Math.max(MIN_READ_LENGTH, Math.min(MAX_READ_LENGTH, Math.floor(RESPONSE_BUDGET_BYTES / sharingCount)));
 }

@@ -8,12 +8,12 @@ import { FairQueue } from './fair-queue.ts';
 import type { RelayHost } from './relay-dependencies.ts';
 
 /** The time budget for queued work per event loop iteration. */
-export const ITERATION_MS = 1;
+export const ITERATION_BUDGET_MS = 1;
 /** The length of one caller's time slice. */
 const SLICE_MS = 0.25;
-/** In each period of this length, a caller's tasks may run for `ITERATION_MS` before they are queued. */
+/** In each period of this length, a caller's tasks may run for `ITERATION_BUDGET_MS` before they are queued. */
 const PERIOD_MS = 4;
-const RANDOM_COUNT = 1024;
+const RANDOM_BATCH_SIZE = 1024;
 
 export interface Task {
   readonly caller: string;
@@ -36,7 +36,7 @@ export function threadHost(report: (error: Error) => void): RelayHost {
   // Random numbers are generated in batches, because each call of `getRandomValues` takes many microseconds.
   let randoms: number[] = [];
   const randomInt32 = (): number => {
-    randoms = randoms.length > 0 ? randoms : [...crypto.getRandomValues(new Int32Array(RANDOM_COUNT))];
+    randoms = randoms.length > 0 ? randoms : [...crypto.getRandomValues(new Int32Array(RANDOM_BATCH_SIZE))];
     return randoms.pop() as number;
   };
   return {
@@ -50,7 +50,7 @@ export class TimeSlices {
   readonly #host: RelayHost;
   readonly #queue = new FairQueue<Task>();
   readonly #byTopic = new FairQueue<Task>();
-  #isTopicNext = false;
+  #isSliceByTopic = false;
   /** The time that each caller's tasks have run immediately, without being queued, in the current period. */
   readonly #spentMs = new Map<string, number>();
   #periodEndMs = 0;
@@ -70,16 +70,16 @@ export class TimeSlices {
         this.#periodEndMs = startMs + PERIOD_MS;
         this.#spentMs.clear();
       }
-      const earlierMs = this.#spentMs.get(caller) ?? 0;
-      let spentMs = earlierMs;
-      while (hasMoreWork && spentMs < ITERATION_MS) {
+      const previouslySpentMs = this.#spentMs.get(caller) ?? 0;
+      let spentMs = previouslySpentMs;
+      while (hasMoreWork && spentMs < ITERATION_BUDGET_MS) {
         hasMoreWork = task.step();
-        spentMs = earlierMs + this.#host.nowMs() - startMs;
+        spentMs = previouslySpentMs + this.#host.nowMs() - startMs;
       }
       this.#spentMs.set(caller, spentMs);
-      if (spentMs >= ITERATION_MS) {
+      if (spentMs >= ITERATION_BUDGET_MS) {
         // Extend the period, so that a step that outlasts the period does not earn its caller a fresh budget.
-        this.#periodEndMs += spentMs - earlierMs;
+        this.#periodEndMs += spentMs - previouslySpentMs;
       }
     }
     if (hasMoreWork) {
@@ -103,7 +103,10 @@ export class TimeSlices {
     if (!(this.#isScheduled || this.#queue.isEmpty)) {
       this.#isScheduled = true;
       this.#host.after(0, () => {
-        for (const endMs = this.#host.nowMs() + ITERATION_MS; !this.#queue.isEmpty && this.#host.nowMs() < endMs; ) {
+        for (
+          const endMs = this.#host.nowMs() + ITERATION_BUDGET_MS;
+          !this.#queue.isEmpty && this.#host.nowMs() < endMs;
+        ) {
           this.#runSlice();
         }
         this.#isScheduled = false;
@@ -114,8 +117,8 @@ export class TimeSlices {
 
   #runSlice(): void {
     const endMs = this.#host.nowMs() + SLICE_MS;
-    this.#isTopicNext = !this.#isTopicNext && this.#byTopic.callerCount > 1;
-    const [, tasks] = (this.#isTopicNext ? this.#byTopic : this.#queue).nextCaller();
+    this.#isSliceByTopic = !this.#isSliceByTopic && this.#byTopic.callerCount > 1;
+    const [, tasks] = (this.#isSliceByTopic ? this.#byTopic : this.#queue).nextCaller();
     // Finish each task before starting the next, because partly done tasks hold much memory.
     for (const task of tasks) {
       while (task.step()) {

@@ -84,7 +84,7 @@ export class TopicTail {
 }
 
 /** Returns the records of a batch from `firstOffset` on, as many as fit into `capacity` bytes. */
-function sliceBatch(batch: RecordBatch, firstOffset: number, capacity: number, needsOne: boolean) {
+function sliceBatch(batch: RecordBatch, firstOffset: number, capacity: number, needsAtLeastOneRecord: boolean) {
   const { records } = batch;
   let { offset } = batch;
   let start = 0;
@@ -93,7 +93,10 @@ function sliceBatch(batch: RecordBatch, firstOffset: number, capacity: number, n
   }
   let end = start;
   let nextOffset = offset;
-  while (end < records.length && (recordEndOf(records, end) - start <= capacity || (needsOne && end === start))) {
+  while (
+    end < records.length &&
+    (recordEndOf(records, end) - start <= capacity || (needsAtLeastOneRecord && end === start))
+  ) {
     end = recordEndOf(records, end);
     nextOffset++;
   }

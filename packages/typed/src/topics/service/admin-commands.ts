@@ -13,7 +13,7 @@ import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import { SharedWork } from './shared-work.ts';
 
 /** The maximum number of topics that one command deletes. This limits the file deletions of one log entry. */
-const DELETED_TOPICS_PER_COMMAND = 200;
+const MAX_TOPIC_DELETES_PER_CALL = 200;
 
 export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'removeCaller' | 'acceptLoss' | 'holdFeatureLevel'}`> =
   {
@@ -64,21 +64,21 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
           'the caller to remove must be a single key name, and must be neither your own key nor the new owner';
         reject('INVALID_INPUT', `${rule}: caller=${caller} newOwner=${newOwner} ownName=${guard.caller}`);
       }
-      const all = [...topics.all.values()];
-      const ownedTopics = all.filter(({ owner }) => owner === caller);
+      const allTopics = [...topics.all.values()];
+      const ownedTopics = allTopics.filter(({ owner }) => owner === caller);
       if (newOwner === null && !isForced) {
         requireUnusedByOthers(topics, caller);
       }
       return () => {
         const consumerCount = topics.ownerUsage.consumerNames.amountOf(caller);
         const grantCount = revokeAllPermissions(topics, caller);
-        const removed = newOwner === null ? ownedTopics.slice(0, DELETED_TOPICS_PER_COMMAND) : ownedTopics;
+        const removed = newOwner === null ? ownedTopics.slice(0, MAX_TOPIC_DELETES_PER_CALL) : ownedTopics;
         if (newOwner === null) {
-          deleteOwned(topics, caller, removed, nowMs);
+          deleteTopicsAndConsumers(topics, caller, removed, nowMs);
         } else {
-          all.forEach((topic) => void topics.transferOwnership(topic, caller, newOwner));
+          allTopics.forEach((topic) => void topics.transferOwnership(topic, caller, newOwner));
         }
-        leaveRemainingTopics(call, caller, newOwner);
+        detachFromRemainingTopics(call, caller, newOwner);
         topics.ownerUsage.expireDeleted(({ owner }) => owner === caller);
         state.keys.delete({ owner: caller });
         state.clients.remove(caller);
@@ -90,7 +90,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
     'aeron.acceptLoss'(call, { topic: name, loss }) {
       const { topics } = call;
       const topic = topics.get(name);
-      if (!topic.log.covers(loss)) {
+      if (!topic.log.containsLostRange(loss)) {
         const details = `topic=${name} firstOffset=${loss.firstOffset} nextOffset=${loss.nextOffset}`;
         reject(
           'INVALID_INPUT',
@@ -101,7 +101,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
         topic.log.abandon(loss);
         for (const consumer of rootOf(topic).consumers.values()) {
           if (consumer.kind === 'shared') {
-            new SharedWork(call, consumer).onMove();
+            new SharedWork(call, consumer).onOffsetChanged();
           }
         }
         topics.onProgress(topic, call.entryContext.nowMs);
@@ -111,9 +111,9 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
 
 /** Checks that no other caller uses this caller's topics or consumers. @throws Rejection INVALID_INPUT. */
 function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
-  const others = new Grants();
+  const otherCallersGrants = new Grants();
   for (const grant of grants.all().filter((each) => each.caller !== caller && each.permissions.includes('read'))) {
-    others.set({ ...grant, caller: EVERY_CALLER });
+    otherCallersGrants.set({ ...grant, caller: EVERY_CALLER });
   }
   for (const topic of all.values()) {
     const consumer = [...topic.consumers.values()].find(
@@ -121,7 +121,7 @@ function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
     );
     if (
       consumer !== undefined ||
-      (topic.owner === caller && isUsedByOthers(topic, others.allows(EVERY_CALLER, 'read', topic.name)))
+      (topic.owner === caller && isUsedByOthers(topic, otherCallersGrants.allows(EVERY_CALLER, 'read', topic.name)))
     ) {
       const details = `topic=${topic.name}${consumer === undefined ? '' : ` consumer=${consumer.name}`} caller=${caller}`;
       const advice =
@@ -163,7 +163,7 @@ function revokeAllPermissions(topics: Topics, caller: string): number {
   return grants.length;
 }
 
-function deleteOwned(topics: Topics, caller: string, ownedTopics: readonly Topic[], nowMs: number): void {
+function deleteTopicsAndConsumers(topics: Topics, caller: string, ownedTopics: readonly Topic[], nowMs: number): void {
   for (const topic of topics.all.values()) {
     for (const consumer of topic.consumers.values()) {
       if (consumer.owner === caller) {
@@ -180,9 +180,13 @@ function deleteOwned(topics: Topics, caller: string, ownedTopics: readonly Topic
 }
 
 /** Detaches the caller from the remaining topics: evicts its workers, and moves its messages off its quota. */
-function leaveRemainingTopics(call: CommandCall<'aeron.removeCaller'>, caller: string, newOwner: string | null): void {
+function detachFromRemainingTopics(
+  call: CommandCall<'aeron.removeCaller'>,
+  caller: string,
+  newOwner: string | null,
+): void {
   const { state, topics } = call;
-  state.keys.transferIds(caller, newOwner ?? '');
+  state.keys.transferMessageIds(caller, newOwner ?? '');
   for (const topic of topics.all.values()) {
     if (topic.kind === 'messages') {
       topics.ownerUsage.transferPublished(topic, caller, newOwner);

@@ -39,9 +39,9 @@ export function applyBuiltIn(
 ): Execution {
   let hasRun = false;
   const execution = dependencies.executor.runBuiltIn(true, () => {
-    const change = prepare(dependencies, session, name, command, true);
+    const applyChange = prepare(dependencies, session, name, command, true);
     hasRun = true;
-    return { outcome: { code: null, result: resultCodecOf(name).pack(change()) }, length: 0, hasRun };
+    return { outcome: { code: null, result: resultCodecOf(name).pack(applyChange()) }, length: 0, hasRun };
   });
   // A failure from `runBuiltIn` lacks `hasRun`, so add it here.
   return execution.outcome.code === null ? execution : { hasRun, ...execution };

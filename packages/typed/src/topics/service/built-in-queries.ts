@@ -18,19 +18,19 @@ import {
   type TopicCursor,
 } from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
-import { timedInfoOf } from '../store/consumer-waits.ts';
+import { fullConsumerInfoOf } from '../store/consumer-waits.ts';
 import { consumerOf, type Topic, topicInfo } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Guard } from './guard.ts';
 import { inspectConsumer } from './inspect-consumer.ts';
-import { readFrom, responseLengthOf, verifyFrom } from './read-messages.ts';
+import { maxResponseBytesOf, readFrom, verifyFrom } from './read-messages.ts';
 import type { TopicDependencies } from './topic-host.ts';
-import { openedOf } from './topic-settings.ts';
+import { toOpenedTopic } from './topic-settings.ts';
 import { attemptQuery, type WaitingReaders } from './waiting-readers.ts';
 
 /** The maximum rows per page of a list. It is small, because computing each consumer's lag may need a disk read. */
-const MAX_PAGE_COUNT = 100;
-const WAITS = Symbol('waits');
+const MAX_ROWS_PER_PAGE = 100;
+const RESPONSE_DEFERRED = Symbol('waits');
 
 /** A query's session, and where a long poll waits: in `readers` on the leader, or in the container on a standby. */
 export type QueryOrigin = { readonly session: ClientSession } & (
@@ -46,7 +46,10 @@ interface QueryCall {
 }
 
 type QueryHandlers = {
-  readonly [Name in BuiltInQuery]: (call: QueryCall, input: CallInput<Name>) => CallResult<Name> | typeof WAITS;
+  readonly [Name in BuiltInQuery]: (
+    call: QueryCall,
+    input: CallInput<Name>,
+  ) => CallResult<Name> | typeof RESPONSE_DEFERRED;
 };
 
 const HANDLERS: QueryHandlers = {
@@ -57,24 +60,24 @@ const HANDLERS: QueryHandlers = {
   },
 
   'aeron.topic'({ topics, guard }, { topic: name }) {
-    return openedOf(guard, topics.get(name));
+    return toOpenedTopic(guard, topics.get(name));
   },
 
   'aeron.consumers'({ dependencies, topics, guard }, input) {
     const topic = topics.get(input.topic);
     const { nowMs } = dependencies.time;
     return pageOf(topic.consumers, input, (each) =>
-      guard.mayDescribeConsumer(topic, each.name) ? timedInfoOf(topics, topic, each, nowMs) : undefined,
+      guard.mayDescribeConsumer(topic, each.name) ? fullConsumerInfoOf(topics, topic, each, nowMs) : undefined,
     );
   },
 
   'aeron.inspect'({ dependencies, topics, origin }, input) {
     const topic = topics.get(input.topic);
     if (origin.at === 'standby') {
-      return rejectConsumer();
+      return rejectConsumerOnStandby();
     }
     const { nowMs } = dependencies.time;
-    const maxBytes = responseLengthOf(origin.session);
+    const maxBytes = maxResponseBytesOf(origin.session);
     return inspectConsumer(topics, topic, consumerOf(topic, input.consumer), { nowMs, maxBytes });
   },
 
@@ -84,8 +87,8 @@ const HANDLERS: QueryHandlers = {
       typeof requested === 'object' && 'ageMs' in requested
         ? { timeMs: Math.max(0, dependencies.time.nowMs - requested.ageMs) }
         : requested;
-    const isAhead = (cursorOf(from)?.offset ?? 0) > topic.log.nextOffset;
-    return isAhead && mayCatchUp(origin) ? WAITS : topics.readerOf(topic).locate(from);
+    const isBeyondTopicEnd = (cursorOf(from)?.offset ?? 0) > topic.log.nextOffset;
+    return isBeyondTopicEnd && shouldAwaitCatchUp(origin) ? RESPONSE_DEFERRED : topics.readerOf(topic).locate(from);
   },
 
   'aeron.follow'({ topics, guard, origin }, { topic: name, from }) {
@@ -105,7 +108,7 @@ const HANDLERS: QueryHandlers = {
     const readNow = (): ReadResult =>
       readFrom(topics.readerOf(topic), input, origin.session, guard.filterOf(topic, only, consumer));
     if (origin.at === 'standby') {
-      return consumer === null ? readAtStandby(origin.query, topic, input, readNow) : rejectConsumer();
+      return consumer === null ? readAtStandby(origin.query, topic, input, readNow) : rejectConsumerOnStandby();
     }
     if (reader === null) {
       return readNow();
@@ -119,18 +122,18 @@ const HANDLERS: QueryHandlers = {
       consumer,
       epoch,
     }));
-    return WAITS;
+    return RESPONSE_DEFERRED;
   },
 
   'aeron.await'({ topics, origin }, { topic, consumer, reader }) {
     if (origin.at === 'standby') {
-      return rejectConsumer();
+      return rejectConsumerOnStandby();
     }
     origin.readers.add({ ...origin, readerId: reader, topic: topics.get(topic) }, () => ({
       call: 'aeron.await',
       consumer,
     }));
-    return WAITS;
+    return RESPONSE_DEFERRED;
   },
 
   'aeron.receive'(
@@ -138,11 +141,11 @@ const HANDLERS: QueryHandlers = {
     { topic, consumer, reader, instance, received, isLimitKnown },
   ) {
     if (origin.at === 'standby') {
-      return rejectConsumer();
+      return rejectConsumerOnStandby();
     }
     const wait = { call: 'aeron.receive', consumer, caller, instance, received, isLimitKnown } as const;
     origin.readers.add({ ...origin, readerId: reader, topic: topics.get(topic) }, () => wait);
-    return WAITS;
+    return RESPONSE_DEFERRED;
   },
 
   'aeron.precheck'({ dependencies: { executor, state }, guard: { caller } }, { name, idempotencyKey }) {
@@ -185,17 +188,17 @@ export function respondToBuiltIn<Name extends BuiltInQuery>(
   const { topics } = dependencies.state;
   const outcome = attemptQuery(dependencies, origin.session, (guard) => {
     const result = HANDLERS[name]({ dependencies, topics, guard, origin }, guard.admit(name, input));
-    return result === WAITS ? undefined : { code: null, result: resultCodecOf(name).pack(result) };
+    return result === RESPONSE_DEFERRED ? undefined : { code: null, result: resultCodecOf(name).pack(result) };
   });
   const mayBeStale = outcome?.code === 'UNKNOWN_TOPIC' || outcome?.code === 'FORBIDDEN';
-  return mayBeStale && mayCatchUp(origin) ? undefined : outcome;
+  return mayBeStale && shouldAwaitCatchUp(origin) ? undefined : outcome;
 }
 
 /**
  * Whether a query on a standby should wait instead of failing. The standby may not yet have a topic, offset or grant
  * that the client has seen at the leader. The query fails only once the standby's state is newer than the query.
  */
-function mayCatchUp(origin: QueryOrigin): boolean {
+function shouldAwaitCatchUp(origin: QueryOrigin): boolean {
   return origin.at === 'standby' && origin.query.ageMs > 0 && origin.query.mayWait;
 }
 
@@ -204,20 +207,20 @@ function readAtStandby(
   { log }: Topic,
   { from, reader }: CallInput<'aeron.read'>,
   readNow: () => ReadResult,
-): ReadResult | typeof WAITS {
+): ReadResult | typeof RESPONSE_DEFERRED {
   const cursor = cursorOf(from);
   if (cursor !== undefined && cursor.offset > log.nextOffset && ageMs > 0) {
-    return mayWait ? WAITS : { batches: [], start: cursor, next: cursor };
+    return mayWait ? RESPONSE_DEFERRED : { batches: [], start: cursor, next: cursor };
   }
   const result = readNow();
-  return mayWait && reader !== null && cursor?.offset === log.nextOffset ? WAITS : result;
+  return mayWait && reader !== null && cursor?.offset === log.nextOffset ? RESPONSE_DEFERRED : result;
 }
 
 function cursorOf(from: Start | 'last'): TopicCursor | undefined {
   return typeof from === 'object' && 'offset' in from ? from : undefined;
 }
 
-function rejectConsumer(): never {
+function rejectConsumerOnStandby(): never {
   return reject('READ_ONLY', 'a standby does not serve named consumers');
 }
 
@@ -228,11 +231,11 @@ function pageOf<Item, Row>(
   describe: (item: Item) => Row | undefined,
 ): Row[] {
   const rows: Row[] = [];
-  let capacity = Math.min(maxBytes, MAX_VALUE_LENGTH);
+  let remainingBytes = Math.min(maxBytes, MAX_VALUE_LENGTH);
   for (const [, item] of [...items].filter(([name]) => name > after).sort(([a], [b]) => (a < b ? -1 : 1))) {
     const row = describe(item);
-    capacity -= row === undefined ? 0 : encode(row).length;
-    if (rows.length === MAX_PAGE_COUNT || (capacity < 0 && rows.length > 0)) {
+    remainingBytes -= row === undefined ? 0 : encode(row).length;
+    if (rows.length === MAX_ROWS_PER_PAGE || (remainingBytes < 0 && rows.length > 0)) {
       break;
     }
     if (row !== undefined) {

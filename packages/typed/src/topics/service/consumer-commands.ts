@@ -7,9 +7,9 @@
 import {
   type CallInput,
   type InstanceOrigin,
-  type KnownStart,
   MAX_TAKE_COUNT,
   RESOURCES,
+  type ResolvedStart,
   type RetryPolicy,
   rawIdOf,
   recordEndOf,
@@ -18,7 +18,7 @@ import { reject } from '../../machine/budgets.ts';
 import type { Usage } from '../../machine/caller-quotas.ts';
 import { Deliveries } from '../store/deliveries.ts';
 import { MessageIndex } from '../store/message-index.ts';
-import { wellFormed } from '../store/message-table.ts';
+import { toSnapshotSafeString } from '../store/message-table.ts';
 import {
   activeConsumerOf,
   type Consumer,
@@ -30,8 +30,8 @@ import {
   type ExclusiveConsumer,
   offsetOf,
   type RootTopic,
-  rejectEvicted,
-  rejectKind,
+  rejectIfEvicted,
+  rejectWrongConsumerKind,
   type SharedConsumer,
   sharedConsumerOf,
   type Topic,
@@ -43,16 +43,16 @@ import { TOPIC_COMMANDS } from './topic-commands.ts';
 type ConsumerCommand =
   `aeron.${'acquire' | 'commit' | 'commitLate' | 'join' | 'take' | 'finish' | 'reset' | 'dropConsumer' | 'redrive'}`;
 
-const NO_POLICY: RetryPolicy = { maxDeliveries: null, backoffMs: null, maxBackoffMs: null };
+const EMPTY_RETRY_POLICY: RetryPolicy = { maxDeliveries: null, backoffMs: null, maxBackoffMs: null };
 
 export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   'aeron.acquire'(call, { topic: topicName, consumer: name, from, instance, hasOwnCheckpoint, host, pid }) {
     const { topics, sessionId, entryContext } = call;
     const topic = topics.get(topicName);
-    rejectEvicted(topic, name, instance);
+    rejectIfEvicted(topic, name, instance);
     const existing = topic.consumers.get(name);
     if (existing?.kind === 'shared') {
-      return rejectKind(topic, existing);
+      return rejectWrongConsumerKind(topic, existing);
     }
     const consumer =
       existing ?? newExclusiveConsumer(checkNewConsumer(call, topic, name, from), topics.scalars.lastToken + 1);
@@ -90,10 +90,10 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       };
     }
     const consumer = activeConsumerOf(topic, name, epoch);
-    requireWithin(topic, offset);
+    requireOffsetInTopic(topic, offset);
     return () => {
-      const earlierError = offset === consumer.offset ? consumer.lastError : null;
-      consumer.lastError = error === null ? earlierError : wellFormed(error);
+      const previousErrorAtOffset = offset === consumer.offset ? consumer.lastError : null;
+      consumer.lastError = error === null ? previousErrorAtOffset : toSnapshotSafeString(error);
       consumer.offset = offset;
       // Bind the consumer to the current session, so that an instance that has reconnected stays the active one.
       topics.sessions.assign(consumer, isLast ? null : sessionId);
@@ -107,9 +107,9 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const topic = topics.get(topicName);
     const consumer = consumerOf(topic, name);
     if (consumer.kind === 'shared') {
-      return rejectKind(topic, consumer);
+      return rejectWrongConsumerKind(topic, consumer);
     }
-    requireWithin(topic, offset);
+    requireOffsetInTopic(topic, offset);
     return () => {
       // Store the offset in `lateOffset` only. Retention ignores that field, and so keeps earlier messages that the
       // active instance may still need.
@@ -129,7 +129,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
         `a shared consumer cannot consume dead letters; read them, use an exclusive consumer, or redrive them: topic=${topicName}`,
       );
     }
-    rejectEvicted(topic, name, id);
+    rejectIfEvicted(topic, name, id);
     const existing = topic.consumers.has(name) ? sharedConsumerOf(topic, name) : undefined;
     const info = existing ?? checkNewConsumer(call, topic, name, from);
     const knownWorker = existing?.deliveries.workers.instances.get(id);
@@ -145,7 +145,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       const consumer = existing ?? addSharedConsumer(call, topic, info);
       const { workers } = consumer.deliveries;
       // If a joining worker omits a retry option, the value that another current worker has set stays in effect.
-      const previousPolicy = workers.instances.size > 0 ? consumer.policy : NO_POLICY;
+      const previousPolicy = workers.instances.size > 0 ? consumer.policy : EMPTY_RETRY_POLICY;
       consumer.policy = {
         maxDeliveries: retryOptions.maxDeliveries ?? previousPolicy.maxDeliveries,
         backoffMs: retryOptions.backoffMs ?? previousPolicy.backoffMs,
@@ -155,15 +155,15 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
         workers.join({ id, caller: guard.caller, sessionId, ...originOf(host, pid) });
         ownerUsage.recountConsumer(consumer);
       }
-      new SharedWork(call, consumer).onMove();
+      new SharedWork(call, consumer).onOffsetChanged();
     };
   },
 
   'aeron.take'(call, input) {
     const consumer = sharedConsumerOf(call.topics.get(input.topic), input.consumer);
     const { caller } = call.guard;
-    requireWithinLimit('done', input.done);
-    requireWithinLimit('released', input.released);
+    requireIdCountWithinLimit('done', input.done);
+    requireIdCountWithinLimit('released', input.released);
     return () => {
       consumer.hasOtherUsers ||= caller !== consumer.owner;
       return new SharedWork(call, consumer).take(input, caller, call.sessionId);
@@ -196,7 +196,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       }
       deliveries.done(lease, id, entryContext.nowMs);
       deliveries.compactLease(lease);
-      topics.dueWork.add(consumer);
+      topics.consumersToDispatch.add(consumer);
     };
   },
 
@@ -221,9 +221,9 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
         consumer.skipped = [];
         consumer.lastError = null;
       } else {
-        keepRedriven(consumer);
+        revertUnfinishedRedrives(consumer);
         consumer.deliveries.reset();
-        new SharedWork(call, consumer).onMove();
+        new SharedWork(call, consumer).onOffsetChanged();
         topics.onProgress(consumer.dead, nowMs);
       }
       topics.onProgress(topic, nowMs);
@@ -237,7 +237,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const dead = deadLettersOf(topic, name);
     return () => {
       if (consumer?.kind === 'shared') {
-        keepRedriven(consumer);
+        revertUnfinishedRedrives(consumer);
         topics.onProgress(consumer.dead, nowMs);
       }
       if (consumer !== undefined) {
@@ -257,7 +257,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     return () => {
       const count = deadLetterCountOf(topic, name);
       dead.redriveOffset = dead.log.nextOffset;
-      new SharedWork(call, consumer).onMove();
+      new SharedWork(call, consumer).onOffsetChanged();
       return count;
     };
   },
@@ -270,7 +270,7 @@ function checkNewConsumer(
   { guard, topics, requireCapacity }: Omit<CommandCall<'aeron.acquire'>, 'state'>,
   topic: Topic,
   name: string,
-  from: KnownStart | null,
+  from: ResolvedStart | null,
 ): NewConsumer {
   if (from === null) {
     reject('UNKNOWN_CONSUMER', `a new consumer needs a start position: topic=${topic.name} consumer=${name}`);
@@ -287,7 +287,7 @@ function addSharedConsumer({ topics, entryContext }: CommandCall<'aeron.join'>, 
     kind: 'shared',
     ...info,
     dead,
-    policy: NO_POLICY,
+    policy: EMPTY_RETRY_POLICY,
     deliveries: new Deliveries(topics.keySeed, topics.scalars.lastToken + 1),
     dueMs: null,
     isAtLimit: false,
@@ -299,11 +299,11 @@ function addSharedConsumer({ topics, entryContext }: CommandCall<'aeron.join'>, 
 }
 
 function originOf(host: string, pid: number): InstanceOrigin {
-  return { host: wellFormed(host), pid };
+  return { host: toSnapshotSafeString(host), pid };
 }
 
 /** @throws Rejection INVALID_INPUT. */
-function requireWithin({ log: { nextOffset } }: Topic, offset: number): void {
+function requireOffsetInTopic({ log: { nextOffset } }: Topic, offset: number): void {
   if (offset > nextOffset) {
     reject('INVALID_INPUT', `the offset is past the end of the topic: offset=${offset} nextOffset=${nextOffset}`);
   }
@@ -328,7 +328,7 @@ function newExclusiveConsumer(info: NewConsumer, firstEpoch: number): ExclusiveC
 }
 
 /** Limits the message ids in a worker's report, since each costs a binary search. @throws Rejection INVALID_INPUT. */
-function requireWithinLimit(name: string, lists: CallInput<'aeron.take'>['done']): void {
+function requireIdCountWithinLimit(name: string, lists: CallInput<'aeron.take'>['done']): void {
   const count = lists.reduce((sum, { ids }) => sum + ids.length, 0);
   if (count > MAX_TAKE_COUNT) {
     reject(
@@ -351,7 +351,7 @@ function requireNoIds(records: Uint8Array): void {
 }
 
 /** Turns unfinished redriven messages back into dead letters. Call it when a consumer is reset or dropped. */
-function keepRedriven(consumer: SharedConsumer): void {
+function revertUnfinishedRedrives(consumer: SharedConsumer): void {
   const { dead } = consumer;
   consumer.deadOffset = dead.doneOffset;
   dead.redriveOffset = dead.doneOffset;

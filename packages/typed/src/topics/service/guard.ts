@@ -27,7 +27,7 @@ import {
 } from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import { identityOf, isMember, mayBeMember } from '../../machine/identity.ts';
-import { namesFor } from '../store/grants.ts';
+import { matchingNamesOf } from '../store/grants.ts';
 import { consumerOwnerOf, rootOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { TopicDependencies, TopicHost } from './topic-host.ts';
@@ -46,7 +46,7 @@ type PermissionOnTopic = Exclude<RequiredPermission, RolePermission>;
 
 /** The permissions that a service's `topics` permission function can give without a grant, if the topic has no ACL. */
 const SERVICE_GRANTED_PERMISSIONS: readonly TopicPermission[] = ['create', 'publish', 'read', 'consume'];
-const DEFAULT_PERMISSIONS =
+const PERMISSIONS_ADVICE =
   'For PERMISSIONS, use publish, read or read,consume, and add create if the caller creates the topic';
 
 /** Checks the permissions of one session for one call. A failed check throws a Rejection FORBIDDEN. */
@@ -131,7 +131,7 @@ export class Guard {
    * @returns undefined if the caller gets all records, so that the member need not decode them.
    */
   filterOf(topic: Topic, only: readonly string[] | null, consumer: string | null): RecordFilter | undefined {
-    if (rootOf(topic).kind === 'messages' || (only === null && !this.#areEventsGuarded())) {
+    if (rootOf(topic).kind === 'messages' || (only === null && !this.#hasEventPermissions())) {
       return undefined;
     }
     return (record) => {
@@ -139,8 +139,8 @@ export class Guard {
       if (only !== null && !only.includes(name)) {
         return false;
       }
-      const isAllowed = this.#allows(name, data, true);
-      if (!isAllowed && consumer !== null && !this.#owns(topic.name, consumer)) {
+      const isAllowed = this.#serviceAllows(name, data, true);
+      if (!isAllowed && consumer !== null && !this.#ownsConsumer(topic.name, consumer)) {
         const details = `consumer=${consumer} caller=${this.caller}`;
         reject(
           'FORBIDDEN',
@@ -157,10 +157,10 @@ export class Guard {
     if (rootOf(topic).kind === 'messages') {
       return !this.#isServiceManaged() && !permissions.has('*');
     }
-    return topic.kind !== 'deadLetters' && events.size > 0 && !this.#areEventsGuarded();
+    return topic.kind !== 'deadLetters' && events.size > 0 && !this.#hasEventPermissions();
   }
 
-  #areEventsGuarded(): boolean {
+  #hasEventPermissions(): boolean {
     const { events, permissions } = this.#host.rules;
     return permissions.has('*') || [...permissions.keys()].some((name) => events.has(name));
   }
@@ -182,7 +182,7 @@ export class Guard {
       case 'member':
         return mayBeMember(this.#session);
       case 'admin':
-        return !this.#isReplica() && this.#allows('admin', undefined, this.isMember);
+        return !this.#isReplica() && this.#serviceAllows('admin', undefined, this.isMember);
     }
   }
 
@@ -212,14 +212,14 @@ export class Guard {
         return isDeadLetters ? [] : [['publish']];
       case 'read':
       case 'consume':
-        return [consumer === null ? ['read'] : this.#permissionsToUse(name, consumer)];
+        return [consumer === null ? ['read'] : this.#permissionsToConsume(name, consumer)];
       case 'delete':
-        return isDeadLetters ? [['manage'], this.#permissionsToUse(name, null)] : [['manage']];
+        return isDeadLetters ? [['manage'], this.#permissionsToConsume(name, null)] : [['manage']];
     }
   }
 
-  #permissionsToUse(name: TopicName, consumer: string | null): readonly TopicPermission[] {
-    const ownsAll = consumersAffectedBy(name, consumer).every((each) => this.#owns(each.topic, each.consumer));
+  #permissionsToConsume(name: TopicName, consumer: string | null): readonly TopicPermission[] {
+    const ownsAll = consumersAffectedBy(name, consumer).every((each) => this.#ownsConsumer(each.topic, each.consumer));
     return ownsAll ? ['read', 'consume'] : ['read', 'consume', 'share'];
   }
 
@@ -248,7 +248,7 @@ export class Guard {
     const { events, permissions } = this.#host.rules;
     return (
       [...events.keys()].some((name) => permissions.has(name)) ||
-      (this.#allows('*', undefined, true) && events.size > 0)
+      (this.#serviceAllows('*', undefined, true) && events.size > 0)
     );
   }
 
@@ -256,9 +256,11 @@ export class Guard {
     const { events, limits } = this.#host.rules;
     // A caller needs no permission for its own consumer of events. There are two exceptions: a service without events,
     // and one with `whenEventsFull: 'reject'`, where a lagging consumer could make other callers' commands fail.
-    const isHarmless = limits.whenEventsFull === 'drop' && events.size > 0 && this.#owns(topic, consumer);
+    const isAllowedByDefault =
+      limits.whenEventsFull === 'drop' && events.size > 0 && this.#ownsConsumer(topic, consumer);
     return (
-      (!this.#isReplica() && this.#allows('consumers', consumer, this.isMember || isHarmless)) || this.#hasRole('admin')
+      (!this.#isReplica() && this.#serviceAllows('consumers', consumer, this.isMember || isAllowedByDefault)) ||
+      this.#hasRole('admin')
     );
   }
 
@@ -269,7 +271,7 @@ export class Guard {
     }
     const isPermitted =
       this.#isGranted(permission, name) || this.#isAllowedByService(permission, this.#topics.all.get(name));
-    return isPermitted && this.#allows('topics', { action: permission, topic: name }, true);
+    return isPermitted && this.#serviceAllows('topics', { action: permission, topic: name }, true);
   }
 
   #isGranted(permission: TopicPermission, name: string): boolean {
@@ -284,16 +286,16 @@ export class Guard {
     const list = topic.settings.access[permission];
     // A topic that a member created belongs to the members, even if a client has the same name or no name.
     const isOwner = topic.owner === this.caller && !rootOf(topic).isOwnerMember;
-    return isOwner || (list ? namesFor(this.caller).some((name) => list.includes(name)) : isServiceGranted);
+    return isOwner || (list ? matchingNamesOf(this.caller).some((name) => list.includes(name)) : isServiceGranted);
   }
 
   /** Whether the caller owns the consumer. Also true if no consumer has this name yet. */
-  #owns(topicName: string, consumer: string): boolean {
+  #ownsConsumer(topicName: string, consumer: string): boolean {
     const topic = this.#topics.all.get(topicName);
     return topic === undefined || (consumerOwnerOf(topic, consumer) ?? this.caller) === this.caller;
   }
 
-  #allows(name: string, value: unknown, fallback: boolean): boolean {
+  #serviceAllows(name: string, value: unknown, fallback: boolean): boolean {
     return this.#host.allows(this.caller, { name, value, fallback }, this.#isInLog);
   }
 
@@ -325,21 +327,21 @@ export class Guard {
     }
     const mayRead = this.#hasPermission('read', rootName);
     const missing = permissionSet.filter((each) => (mayRead ? !this.#hasPermission(each, rootName) : each !== 'share'));
-    if (missing.some((each) => !this.#allows('topics', { action: each, topic: rootName }, true))) {
+    if (missing.some((each) => !this.#serviceAllows('topics', { action: each, topic: rootName }, true))) {
       return "A permission function in the service's code denies this call";
     }
     if (this.caller === '') {
       return 'A caller needs a key or a principal before it can get a grant';
     }
-    const adviceOf = (permissions: string) =>
+    const grantAdviceOf = (permissions: string) =>
       `An operator can allow it with: aeron-topics grant ${this.caller} ${permissions} ${rootName}`;
     if (this.#isReplica()) {
-      return `A replica key is read-only. ${adviceOf('read')}`;
+      return `A replica key is read-only. ${grantAdviceOf('read')}`;
     }
     if (permission === 'see') {
-      return `${adviceOf('PERMISSIONS')}. ${DEFAULT_PERMISSIONS}`;
+      return `${grantAdviceOf('PERMISSIONS')}. ${PERMISSIONS_ADVICE}`;
     }
-    return `${adviceOf(missing.join())}${missing.includes('share') ? '. The grant covers all consumers of the topic' : ''}`;
+    return `${grantAdviceOf(missing.join())}${missing.includes('share') ? '. The grant covers all consumers of the topic' : ''}`;
   }
 }
 

@@ -22,7 +22,7 @@ import { isStored, storingTopicOf } from './shared-work.ts';
 type ListedMessage = Omit<WaitingMessage, 'timeMs' | 'key'>;
 
 const NOT_ATTEMPTED = { isRedriven: false, deliveryCount: 0, lastError: null, nextAttemptMs: null, instance: null };
-const STATES: Readonly<Record<number, WaitingMessage['state']>> = {
+const STATE_NAMES: Readonly<Record<number, WaitingMessage['state']>> = {
   [DELAYED]: 'delayed',
   [BEHIND]: 'behind',
   [RETRY]: 'retry',
@@ -38,16 +38,16 @@ export function inspectConsumer(
 ): Inspection {
   const listed =
     consumer.kind === 'exclusive'
-      ? nextOfExclusive(topic, consumer)
-      : oldestOfShared(consumer, nowMs, topics.scalars.timeAheadMs);
+      ? nextExclusiveMessages(topic, consumer)
+      : oldestSharedMessages(consumer, nowMs, topics.scalars.timeAheadMs);
   const messageReader = topics.readerOf(topic);
   const deadLetterReader = consumer.kind === 'exclusive' ? messageReader : topics.readerOf(consumer.dead);
   const described = listed
     .slice(0, MAX_INSPECTED_MESSAGES)
     .map((each) => ({ ...each, ...infoAt(each.isRedriven ? deadLetterReader : messageReader, each.offset) }));
   const messages = rowsThatFit(described, (3 * maxBytes) / 4);
-  const isHolder = ({ id }: InstanceInfo): number => Number(messages.some(({ instance }) => instance === id));
-  const instances = instancesOf(consumer).sort((a, b) => isHolder(b) - isHolder(a));
+  const inFlightRank = ({ id }: InstanceInfo): number => Number(messages.some(({ instance }) => instance === id));
+  const instances = instancesOf(consumer).sort((a, b) => inFlightRank(b) - inFlightRank(a));
   return {
     nowMs,
     instances: rowsThatFit(instances.slice(0, MAX_INSPECTED_INSTANCES), maxBytes / 4),
@@ -72,7 +72,7 @@ function instancesOf(consumer: Consumer): InstanceInfo[] {
     : [{ id, host: origin.host, pid: origin.pid, inFlightCount: null, isConnected: true }];
 }
 
-function nextOfExclusive(topic: Topic, consumer: ExclusiveConsumer): ListedMessage[] {
+function nextExclusiveMessages(topic: Topic, consumer: ExclusiveConsumer): ListedMessage[] {
   const { offset: first, sessionId, instance, origin, isReset } = consumer;
   const isLost = sessionId === null && origin !== null && !isReset;
   const lastError = consumer.lastError ?? (isLost ? 'its last instance disconnected or was evicted' : null);
@@ -89,7 +89,7 @@ function nextOfExclusive(topic: Topic, consumer: ExclusiveConsumer): ListedMessa
  * Lists the oldest unfinished messages of a shared consumer. The first non-delayed message of each key is listed first,
  * so that one key's backlog does not hide the other keys.
  */
-function oldestOfShared(consumer: SharedConsumer, nowMs: number, aheadMs: number): ListedMessage[] {
+function oldestSharedMessages(consumer: SharedConsumer, nowMs: number, aheadMs: number): ListedMessage[] {
   const { dead, deadOffset, messageIndex } = consumer;
   const { table } = consumer.deliveries;
   const { state } = table.columns;
@@ -100,27 +100,27 @@ function oldestOfShared(consumer: SharedConsumer, nowMs: number, aheadMs: number
       rows.push(row);
     }
   }
-  const unseen = (isRedriven: boolean, first: number, end: number): ListedMessage[] =>
+  const listUndispatched = (isRedriven: boolean, first: number, end: number): ListedMessage[] =>
     offsetsFrom(storingTopicOf(consumer, { isRedriven }), first, end).map((offset) => {
       const dueMs = isRedriven ? 0 : messageIndex.dueMsAt(offset, aheadMs);
       const wait = dueMs > nowMs ? { state: 'delayed' as const, nextAttemptMs: dueMs } : { state: 'ready' as const };
       return { ...NOT_ATTEMPTED, isRedriven, offset, ...wait };
     });
   return [
-    ...[...headRows, ...others].map((row) => listedOf(consumer, row, nowMs)),
-    ...unseen(true, deadOffset, dead.redriveOffset),
-    ...unseen(false, consumer.offset, dead.root.log.nextOffset),
+    ...[...headRows, ...others].map((row) => toListedMessage(consumer, row, nowMs)),
+    ...listUndispatched(true, deadOffset, dead.redriveOffset),
+    ...listUndispatched(false, consumer.offset, dead.root.log.nextOffset),
   ];
 }
 
-function listedOf({ deliveries }: SharedConsumer, row: number, nowMs: number): ListedMessage {
+function toListedMessage({ deliveries }: SharedConsumer, row: number, nowMs: number): ListedMessage {
   const { id, offset, state, mark, flags, deliveryCount } = deliveries.table.columns;
   const isWaiting = deliveries.table.queueOf(row) !== undefined && mark[row] > nowMs;
   const isLost = deliveries.reasonOf(row) === 'lost';
   return {
     offset: offset[row],
     isRedriven: (flags[row] & IS_REDRIVEN) !== 0,
-    state: STATES[state[row]] ?? (isWaiting ? 'retry' : 'ready'),
+    state: STATE_NAMES[state[row]] ?? (isWaiting ? 'retry' : 'ready'),
     deliveryCount: deliveryCount[row],
     lastError:
       (deliveries.pendingDeadLetters.get(id[row])?.error ?? deliveries.errorOf(row)) ||
@@ -147,9 +147,9 @@ function infoAt(reader: TopicReader, offset: number): Pick<WaitingMessage, 'time
 
 /** Returns the leading rows that fit into `length` encoded bytes, but at least one row. */
 function rowsThatFit<Row>(rows: readonly Row[], length: number): Row[] {
-  let capacity = length;
+  let remainingBytes = length;
   return rows.filter((row, index) => {
-    capacity -= encode(row).length;
-    return index === 0 || capacity >= 0;
+    remainingBytes -= encode(row).length;
+    return index === 0 || remainingBytes >= 0;
   });
 }

@@ -18,13 +18,13 @@ import { originOf } from './read-messages.ts';
 import {
   AHEAD_LENGTH,
   type DeadLetterPart,
-  deadLetterStartOf,
+  deadLetterBytesReadOf,
   isStored,
+  messagesToIndexOf,
   SharedWork,
   sourceOf,
   storingTopicOf,
   type WorkReads,
-  wantedCountOf,
 } from './shared-work.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
@@ -35,8 +35,8 @@ const LEADER_ENTRY_FIELDS_LENGTH = 1500;
 const DEAD_LETTER_FIELDS_LENGTH = 128;
 const MAX_DEAD_LETTER_COUNT = 128;
 /** The approximate number of messages that one leader entry describes. A larger backlog takes several entries. */
-const LEADER_ENTRY_ROW_COUNT = 700;
-const MAX_LEADING_COUNT = 7;
+const ROWS_PER_LEADER_ENTRY = 700;
+const MAX_NON_FINAL_PARTS = 7;
 
 interface LeaderReads extends Partial<WorkReads> {
   readonly retention?: { readonly topicId: number; readonly verifiedTimeMs: number; readonly trim: Trim | null };
@@ -51,7 +51,7 @@ type LeaderEntry = readonly [type: typeof LEADER_ENTRY, subject: object, finding
 
 const SUBJECT_CODEC = storedCodec<LeaderEntrySubject>({ owner: 'owner', topic: 'topic', consumer: 'consumer' });
 
-const LEADER_READS = storedCodec<LeaderReads>({
+const LEADER_READS_CODEC = storedCodec<LeaderReads>({
   retention: [
     'retention',
     {
@@ -89,25 +89,34 @@ export function isLeaderEntry(message: unknown): message is LeaderEntry {
 export function offerLeaderEntries({ cluster, executor, state: { topics }, time }: TopicDependencies): void {
   for (const subject of topics.leaderEntries.due.splice(0)) {
     // All members must offer the same number of leader entries, so that number depends only on the replicated state.
-    const { consumer } = find(topics, subject);
-    const wantedCount = consumer === undefined ? 0 : wantedCountOf(topics, consumer);
-    const leadingCount = Math.min(Math.max(0, Math.ceil(wantedCount / LEADER_ENTRY_ROW_COUNT) - 1), MAX_LEADING_COUNT);
+    const { consumer } = findTopicAndConsumer(topics, subject);
+    const wantedCount = consumer === undefined ? 0 : messagesToIndexOf(topics, consumer);
+    const nonFinalPartCount = Math.min(
+      Math.max(0, Math.ceil(wantedCount / ROWS_PER_LEADER_ENTRY) - 1),
+      MAX_NON_FINAL_PARTS,
+    );
     let leaderReads: LeaderReads[] = [];
     cluster.asQuery(() => {
       const capacity = Math.min(MAX_LEADER_ENTRY_LENGTH, cluster.maxOfferLength) - LEADER_ENTRY_FIELDS_LENGTH;
       leaderReads =
         consumer === undefined
-          ? [retentionOf(topics, subject, verifiedTimeMsOf(topics.scalars, executor.entryContext.nowMs, time.ownClock))]
-          : readForWork(topics, consumer, leadingCount, capacity);
+          ? [
+              readForRetention(
+                topics,
+                subject,
+                verifiedTimeMsOf(topics.scalars, executor.entryContext.nowMs, time.ownClock),
+              ),
+            ]
+          : readForWork(topics, consumer, nonFinalPartCount, capacity);
     });
-    const encodedReads = leaderReads.map(LEADER_READS.encode);
-    for (let index = 0; index <= leadingCount; index++) {
+    const encodedReads = leaderReads.map(LEADER_READS_CODEC.encode);
+    for (let index = 0; index <= nonFinalPartCount; index++) {
       cluster.offerFromLeader(
         encode([
           LEADER_ENTRY,
           SUBJECT_CODEC.encode(subject),
           encodedReads[index] ?? null,
-          index < leadingCount,
+          index < nonFinalPartCount,
         ] satisfies LeaderEntry),
       );
     }
@@ -118,38 +127,38 @@ export function onLeaderEntry(
   { executor: { entryContext, rules }, state }: TopicDependencies,
   leaderEntry: LeaderEntry,
 ): void {
-  const [, storedSubject, leaderReads, isLeading] = leaderEntry;
+  const [, storedSubject, leaderReads, hasMoreParts] = leaderEntry;
   const subject = SUBJECT_CODEC.decode(storedSubject);
   const { topics } = state;
-  const { topic, consumer } = find(topics, subject);
-  const { retention, messageIndex = null, deadLetters = [] } = LEADER_READS.decode(leaderReads ?? {});
+  const { topic, consumer } = findTopicAndConsumer(topics, subject);
+  const { retention, messageIndex = null, deadLetters = [] } = LEADER_READS_CODEC.decode(leaderReads ?? {});
   if (consumer !== undefined) {
     const work = new SharedWork({ state, entryContext, rules }, consumer);
     const mayReadMore = work.onLeaderEntry({ messageIndex, deadLetters });
-    if (!isLeading) {
+    if (!hasMoreParts) {
       // A large dead letter arrives over several leader entries. Its consumer keeps its queue position until the last
       // part, so that only a few consumers hold partial dead letters in memory.
       topics.leaderEntries.onLeaderEntry(subject, consumer.deadLetter !== null && consumer.owner === subject.owner);
       work.serve(mayReadMore);
     }
   }
-  if (consumer !== undefined || isLeading) {
+  if (consumer !== undefined || hasMoreParts) {
     return;
   }
   topics.leaderEntries.onLeaderEntry(subject, leaderReads === null);
   if (retention !== undefined && topic?.log.scalars.topicId === retention.topicId) {
-    topics.deleteOld(topic, retention.verifiedTimeMs, retention.trim, entryContext.nowMs);
+    topics.deleteExpired(topic, retention.verifiedTimeMs, retention.trim, entryContext.nowMs);
   }
 }
 
-function find({ all }: Topics, subject: LeaderEntrySubject) {
+function findTopicAndConsumer({ all }: Topics, subject: LeaderEntrySubject) {
   const topic = all.get(subject.topic);
   const consumer = subject.consumer === null ? undefined : topic?.consumers.get(subject.consumer);
   return { topic, consumer: consumer?.kind === 'shared' ? consumer : undefined };
 }
 
-function retentionOf(topics: Topics, subject: LeaderEntrySubject, verifiedTimeMs: number): LeaderReads {
-  const { topic } = find(topics, subject);
+function readForRetention(topics: Topics, subject: LeaderEntrySubject, verifiedTimeMs: number): LeaderReads {
+  const { topic } = findTopicAndConsumer(topics, subject);
   return topic === undefined || subject.consumer !== null
     ? {}
     : {
@@ -165,15 +174,20 @@ function retentionOf(topics: Topics, subject: LeaderEntrySubject, verifiedTimeMs
  * Reads what a shared consumer needs from the topic's files, and spreads the results over several leader entries. The
  * last entry is filled first, so it has no message index rows only if nothing could be read.
  */
-function readForWork(topics: Topics, consumer: SharedConsumer, leadingCount: number, capacity: number): LeaderReads[] {
+function readForWork(
+  topics: Topics,
+  consumer: SharedConsumer,
+  nonFinalPartCount: number,
+  capacity: number,
+): LeaderReads[] {
   const { topic, messageIndex } = sourceOf(consumer);
-  const partCount = Math.min(LEADER_ENTRY_ROW_COUNT, Math.floor(capacity / INDEX_ROW_LENGTH));
-  const lastCount = consumer.deliveries.pendingDeadLetters.size > 0 ? Math.ceil(partCount / 4) : partCount;
-  const count = Math.min(wantedCountOf(topics, consumer), leadingCount * partCount + lastCount);
+  const rowsPerPart = Math.min(ROWS_PER_LEADER_ENTRY, Math.floor(capacity / INDEX_ROW_LENGTH));
+  const rowsInLastPart = consumer.deliveries.pendingDeadLetters.size > 0 ? Math.ceil(rowsPerPart / 4) : rowsPerPart;
+  const count = Math.min(messagesToIndexOf(topics, consumer), nonFinalPartCount * rowsPerPart + rowsInLastPart);
   const rows = readIndexRows(topics, consumer, count);
   const parts: WorkReads['messageIndex'][] = [];
-  for (let end = rows.length / INDEX_ROW_LENGTH; parts.length <= leadingCount; ) {
-    const start = Math.max(0, end - (parts.length === 0 ? lastCount : partCount));
+  for (let end = rows.length / INDEX_ROW_LENGTH; parts.length <= nonFinalPartCount; ) {
+    const start = Math.max(0, end - (parts.length === 0 ? rowsInLastPart : rowsPerPart));
     const part = rows.subarray(start * INDEX_ROW_LENGTH, end * INDEX_ROW_LENGTH);
     parts.unshift({ topicId: topic.log.scalars.topicId, offset: messageIndex.nextOffset + start, rows: part });
     end = start;
@@ -186,7 +200,7 @@ function readForWork(topics: Topics, consumer: SharedConsumer, leadingCount: num
 function findTrim(topics: Topics, topic: Topic, nowMs: number): Trim | null {
   const reader = topics.readerOf(topic);
   const trims = reachedAgeLimitsOf(topic, nowMs).flatMap(
-    (each) => reader.trimBefore(each.timeMs, each.retainedOffset) ?? [],
+    (each) => reader.findTrimPoint(each.timeMs, each.retainedOffset) ?? [],
   );
   return trims.sort((a, b) => b.firstOffset - a.firstOffset)[0] ?? null;
 }
@@ -221,7 +235,7 @@ function readDeadLetters(topics: Topics, consumer: SharedConsumer, maxLength: nu
     }
     const { offset } = delivery;
     const storingTopic = storingTopicOf(consumer, delivery);
-    const start = isFirst ? deadLetterStartOf(consumer, delivery) : 0;
+    const start = isFirst ? deadLetterBytesReadOf(consumer, delivery) : 0;
     const batch = isStored(storingTopic, offset) ? topics.readerOf(storingTopic).batchAt(offset) : undefined;
     const origin = batch && originOf(batch, delivery);
     const found = origin && {

@@ -16,7 +16,7 @@ import {
   type ReadResult,
   type RecordBatch,
   type TopicCursor,
-  type Verified,
+  type VerifyStepResult,
 } from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { MessageLocation } from '../store/deliveries.ts';
@@ -25,18 +25,18 @@ import type { TopicReader } from '../store/topic-reader.ts';
 import type { RecordFilter } from './guard.ts';
 
 /** The maximum message length at the smallest term length. Used until a new leader has connected to the client. */
-const MIN_MESSAGE_LIMIT = 8 * 1024;
+const FALLBACK_MAX_MESSAGE_BYTES = 8 * 1024;
 /** The maximum number of records, and of bytes, that one read skips because of its filter. */
 const MAX_SKIPPED_COUNT = 2000;
 const MAX_SKIPPED_LENGTH = 1024 ** 2;
 /** The maximum number of bytes that one lease or one step of a verification reads from the disk. */
 export const MAX_READ_LENGTH = 4 * 1024 ** 2;
-/** The maximum number of corrupt ranges in one response. This many fit even into `MIN_MESSAGE_LIMIT` bytes. */
+/** The maximum number of corrupt ranges in one response. This many fit even into `FALLBACK_MAX_MESSAGE_BYTES` bytes. */
 const MAX_CORRUPTION_COUNT = 8;
 
 /** The maximum bytes of records in one response. Half of the maximum message length is left for the other fields. */
-export function responseLengthOf(session: ClientSession): number {
-  return Math.min(MAX_VALUE_LENGTH, (session.maxMessageLength ?? MIN_MESSAGE_LIMIT) / 2);
+export function maxResponseBytesOf(session: ClientSession): number {
+  return Math.min(MAX_VALUE_LENGTH, (session.maxMessageLength ?? FALLBACK_MAX_MESSAGE_BYTES) / 2);
 }
 
 /** The response to a read that found nothing new. */
@@ -62,7 +62,7 @@ export function readFrom(
   const start = reader.locate(from, consumer);
   const batches: RecordBatch[] = [];
   let next: TopicCursor = start;
-  let capacity = Math.min(maxBytes, responseLengthOf(session));
+  let capacity = Math.min(maxBytes, maxResponseBytesOf(session));
   let skippedCount = 0;
   let skippedLength = 0;
   while (next.offset < log.nextOffset) {
@@ -77,7 +77,7 @@ export function readFrom(
     }
     // Without a filter, a batch has as many records as fit. With a filter, each batch is a single record.
     for (let first = next.offset; first < batch.nextOffset; first = next.offset) {
-      const end = filter === undefined ? endWithin(batch, first, capacity - BATCH_OVERHEAD_LENGTH) : first + 1;
+      const end = filter === undefined ? endOffsetThatFits(batch, first, capacity - BATCH_OVERHEAD_LENGTH) : first + 1;
       const records = batch.records.subarray(batch.startOf(first), batch.startOf(end));
       const isOverCapacity = BATCH_OVERHEAD_LENGTH + records.length > capacity && batches.length > 0;
       if (isOverCapacity || skippedCount === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
@@ -97,7 +97,7 @@ export function readFrom(
 }
 
 /** Returns the end offset of the records that start at `first` and fit into `capacity` bytes. At least one counts. */
-function endWithin(batch: Batch, first: number, capacity: number): number {
+function endOffsetThatFits(batch: Batch, first: number, capacity: number): number {
   const limit = batch.startOf(first) + capacity;
   let end = batch.records.length <= limit ? batch.nextOffset : first + 1;
   while (end < batch.nextOffset && batch.startOf(end + 1) <= limit) {
@@ -149,7 +149,7 @@ export function originOf(batch: Batch, { offset, isRedriven }: Pick<MessageLocat
 }
 
 /** Verifies one part of a topic's files. This includes the bytes that retention has trimmed but not freed yet. */
-export function verifyFrom(reader: TopicReader, firstOffset: number | null): Verified {
+export function verifyFrom(reader: TopicReader, firstOffset: number | null): VerifyStepResult {
   const { log } = reader.topic;
   if (firstOffset === null) {
     reader.retryRepairs(); // an operator may have repaired another member's copy in the meantime

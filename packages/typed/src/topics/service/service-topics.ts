@@ -3,7 +3,7 @@
 import { AeronError } from '@aeron/core';
 import { fail, withFields } from '@aeron/core/internal';
 import type { EffectiveRules, Rules } from '@aeron/service-protocol/internal';
-import { encodeMessage, rejectUnknown } from '@aeron/thin-client/internal';
+import { encodeMessage, rejectUnknownOptions } from '@aeron/thin-client/internal';
 import { type Execution, Rejection } from '../../machine/budgets.ts';
 import { DEFAULT_SETTINGS, rootOf } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
@@ -60,7 +60,7 @@ export function serviceRecordOf(rules: Rules, topic: string, value: unknown, opt
       withFields`the topic is not declared in the publishes option of the service definition: topic=${topic}`,
     );
   }
-  rejectUnknown('publish', options, ['key', 'headers']);
+  rejectUnknownOptions('publish', options, ['key', 'headers']);
   return encodeMessage(schema === 'bytes' ? undefined : schema, value, options, false);
 }
 

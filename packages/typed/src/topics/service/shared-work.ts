@@ -16,7 +16,13 @@ import { INDEX_ROW_LENGTH, type MessageIndex } from '../store/message-index.ts';
 import { HAS_WALL_TIME, IS_REDRIVEN, NONE, ROW_LENGTH } from '../store/message-table.ts';
 import { isTopicFull, retainedOffsetOf } from '../store/retention.ts';
 import { SPAN_LENGTH } from '../store/segment-format.ts';
-import { type DeadLetters, inheritedAgeOf, type RootTopic, type SharedConsumer, type Topic } from '../store/topic.ts';
+import {
+  type DeadLetters,
+  inheritedMaxAgeMsOf,
+  type RootTopic,
+  type SharedConsumer,
+  type Topic,
+} from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Instance, Lease } from '../store/workers.ts';
 import type { CommandCall } from './command-handler.ts';
@@ -28,13 +34,13 @@ import type { TopicDependencies } from './topic-host.ts';
  */
 const MESSAGE_WORK = 16;
 const SPAN_WORK = 4096;
-const WORK_LIMIT = 128 * SPAN_WORK;
+const MAX_WORK_PER_ENTRY = 128 * SPAN_WORK;
 /**
  * A redriven dead letter that fails again may be stored up to this multiple of the quota. The old copies are freed only
  * when all redriven dead letters are done. So without this allowance, one dead letter that does not fit would keep the
  * old copies from ever being freed.
  */
-const REDRIVE_ALLOWANCE = 1.2;
+const REDRIVE_QUOTA_FACTOR = 1.2;
 /** How many bytes the leader reads ahead. They must still be in the leader's cache when workers take the messages. */
 export const AHEAD_LENGTH = 4 * 1024 ** 2;
 
@@ -78,7 +84,7 @@ export function isStored({ log }: Topic, offset: number): boolean {
 }
 
 /** The number of messages that the leader should read next and add to the consumer's message index. */
-export function wantedCountOf({ ownerUsage }: Topics, consumer: SharedConsumer): number {
+export function messagesToIndexOf({ ownerUsage }: Topics, consumer: SharedConsumer): number {
   const { topic, messageIndex, endOffset } = sourceOf(consumer);
   if (messageIndex.nextOffset >= endOffset || messageIndex.recordsLength >= AHEAD_LENGTH / 2) {
     return 0;
@@ -89,7 +95,7 @@ export function wantedCountOf({ ownerUsage }: Topics, consumer: SharedConsumer):
     : 0;
 }
 
-export function deadLetterStartOf({ deadLetter }: SharedConsumer, { id }: PendingDeadLetter): number {
+export function deadLetterBytesReadOf({ deadLetter }: SharedConsumer, { id }: PendingDeadLetter): number {
   return deadLetter?.id === id ? deadLetter.parts.reduce((sum, { length }) => sum + length, 0) : 0;
 }
 
@@ -98,15 +104,15 @@ export function subjectOf({ owner, dead, name }: SharedConsumer): LeaderEntrySub
 }
 
 /**
- * Dispatches messages for all consumers in `dueWork`. Call it at the end of each log entry, so that the entry that
- * publishes a message also assigns it to a worker.
+ * Dispatches messages for all consumers in `consumersToDispatch`. Call it at the end of each log entry, so that the
+ * entry that publishes a message also assigns it to a worker.
  */
 export function serveWorkers({ executor: { entryContext, rules }, state }: TopicDependencies): void {
-  const { dueWork } = state.topics;
-  const fraction = 1 / dueWork.size;
+  const { consumersToDispatch } = state.topics;
+  const fraction = 1 / consumersToDispatch.size;
   // The set can grow during this loop: a consumer's progress can trigger retention, which re-adds consumers.
-  for (const consumer of dueWork) {
-    dueWork.delete(consumer);
+  for (const consumer of consumersToDispatch) {
+    consumersToDispatch.delete(consumer);
     new SharedWork({ state, entryContext, rules }, consumer, fraction).serve();
   }
 }
@@ -114,18 +120,18 @@ export function serveWorkers({ executor: { entryContext, rules }, state }: Topic
 /** Updates one shared consumer while one log entry is applied, within that entry's work budget. */
 export class SharedWork implements MessageSource {
   readonly nowMs: number;
-  unseenCount = 0;
+  loadableCount = 0;
   readonly #topics: Topics;
   readonly #topic: RootTopic;
   readonly #deadLetters: DeadLetters;
   readonly #consumer: SharedConsumer;
   readonly #entryContext: EntryTime;
   readonly #work: WorkMeter;
-  readonly #workEnd: number;
+  readonly #maxTotalWork: number;
   readonly #deadLetterDiskBytes: number;
   #source: DeliverySource;
   /** The topic's average message size divided by `SPAN_LENGTH`. */
-  readonly #spanRatio: number;
+  readonly #spansPerMessage: number;
 
   /** @param workFraction the fraction of one log entry's work budget that this consumer gets. */
   constructor(
@@ -141,10 +147,10 @@ export class SharedWork implements MessageSource {
     this.#consumer = consumer;
     this.#entryContext = entryContext;
     this.#work = state.work;
-    this.#workEnd = state.work.total + Math.floor(workFraction * WORK_LIMIT);
+    this.#maxTotalWork = state.work.total + Math.floor(workFraction * MAX_WORK_PER_ENTRY);
     this.#deadLetterDiskBytes = rules.limits.deadLetterDiskBytes;
     this.#source = sourceOf(consumer);
-    this.#spanRatio = spanRatioOf(dead.root);
+    this.#spansPerMessage = spansPerMessageOf(dead.root);
   }
 
   get #deliveryContext(): DeliveryContext {
@@ -170,7 +176,7 @@ export class SharedWork implements MessageSource {
       }
       workers.refresh(instance);
     }
-    this.#topics.dueWork.add(this.#consumer);
+    this.#topics.consumersToDispatch.add(this.#consumer);
     return { lost, expired };
   }
 
@@ -178,9 +184,9 @@ export class SharedWork implements MessageSource {
    * Updates the consumer after a command has changed its offset. Missing messages are skipped immediately, because the
    * command's result contains the final offset.
    */
-  onMove(): void {
+  onOffsetChanged(): void {
     this.#skipMissing();
-    this.#topics.dueWork.add(this.#consumer);
+    this.#topics.consumersToDispatch.add(this.#consumer);
   }
 
   /**
@@ -191,8 +197,9 @@ export class SharedWork implements MessageSource {
     const consumer = this.#consumer;
     const { ownerUsage } = this.#topics;
     const { topic, messageIndex, endOffset } = this.#source;
-    const isCurrent = indexPart?.topicId === topic.log.scalars.topicId && indexPart.offset === messageIndex.nextOffset;
-    if (isCurrent) {
+    const isIndexPartUpToDate =
+      indexPart?.topicId === topic.log.scalars.topicId && indexPart.offset === messageIndex.nextOffset;
+    if (isIndexPartUpToDate) {
       const count = Math.min(
         ownerUsage.indexLimitOf(consumer) - messageIndex.count,
         endOffset - messageIndex.nextOffset,
@@ -203,7 +210,7 @@ export class SharedWork implements MessageSource {
     for (const part of deadLetters) {
       this.#onDeadLetterPart(part);
     }
-    return !isCurrent || indexPart.rows.length > 0;
+    return !isIndexPartUpToDate || indexPart.rows.length > 0;
   }
 
   evictWorkers(isTargeted: (instance: Instance) => boolean): void {
@@ -211,7 +218,7 @@ export class SharedWork implements MessageSource {
     for (const instance of deliveries.workers.instances.values()) {
       if (isTargeted(instance)) {
         deliveries.evict(instance, this.#deliveryContext);
-        this.#topics.dueWork.add(this.#consumer);
+        this.#topics.consumersToDispatch.add(this.#consumer);
       }
     }
   }
@@ -223,12 +230,12 @@ export class SharedWork implements MessageSource {
     const deliveryContext = this.#deliveryContext;
     consumer.dueMs = null;
     for (const instance of deliveries.workers.instances.values()) {
-      const mayContinue = this.#work.total <= this.#workEnd;
+      const mayContinue = this.#work.total <= this.#maxTotalWork;
       this.#work.total +=
         1 + (mayContinue && instance.untilMs <= this.nowMs ? MESSAGE_WORK * instance.inFlightCount : 0);
       this.#wakeAt(mayContinue ? deliveries.expire(instance, deliveryContext) : this.nowMs);
     }
-    this.#topics.dueWork.add(consumer);
+    this.#topics.consumersToDispatch.add(consumer);
   }
 
   /** Dispatches as many messages as possible, and updates everything that depends on the consumer's state. */
@@ -245,7 +252,7 @@ export class SharedWork implements MessageSource {
     this.#skipMissing();
     topics.ownerUsage.recountConsumer(consumer);
     if (workers.available.size > 0 && topics.ownerUsage.mayLease(consumer) && !scalars.isReset) {
-      this.#findUnseen();
+      this.#countLoadableMessages();
       dispatch(deliveries, this);
       this.#skipMissing();
     }
@@ -261,7 +268,7 @@ export class SharedWork implements MessageSource {
     const { messageIndex, endOffset } = sourceOf(consumer);
     consumer.isAtLimit = messageIndex.offset < endOffset && topics.ownerUsage.freeLengthOf(consumer) < ROW_LENGTH;
     topics.onProgress(this.#topic, this.nowMs);
-    if (deliveries.pendingDeadLetters.size > 0 || (mayReadMore && wantedCountOf(topics, consumer) > 0)) {
+    if (deliveries.pendingDeadLetters.size > 0 || (mayReadMore && messagesToIndexOf(topics, consumer) > 0)) {
       topics.leaderEntries.request(subjectOf(consumer));
     }
   }
@@ -282,9 +289,9 @@ export class SharedWork implements MessageSource {
     } else {
       consumer.offset = offset + 1;
     }
-    if (--this.unseenCount === 0 && isRedriven) {
+    if (--this.loadableCount === 0 && isRedriven) {
       this.#topics.ownerUsage.recountConsumer(consumer);
-      this.#findUnseen();
+      this.#countLoadableMessages();
     }
     // Drop the message if an operator has accepted its loss since it was added to the message index.
     if (!isStored(topic, offset)) {
@@ -303,7 +310,7 @@ export class SharedWork implements MessageSource {
     }
     // A message that retention deleted counts as expired. One that an operator deleted or declared lost does not.
     if (
-      (storingTopic === this.#topic || inheritedAgeOf(storingTopic) !== null) &&
+      (storingTopic === this.#topic || inheritedMaxAgeMsOf(storingTopic) !== null) &&
       offset[row] < storingTopic.log.firstOffset
     ) {
       deliveries.drop(row, this.nowMs);
@@ -314,12 +321,14 @@ export class SharedWork implements MessageSource {
   }
 
   spanOf(offset: number, isRedriven: boolean): number {
-    return isRedriven ? -1 - Math.floor(offset * spanRatioOf(this.#deadLetters)) : Math.floor(offset * this.#spanRatio);
+    return isRedriven
+      ? -1 - Math.floor(offset * spansPerMessageOf(this.#deadLetters))
+      : Math.floor(offset * this.#spansPerMessage);
   }
 
   mayContinue(): boolean {
     this.#work.total += MESSAGE_WORK;
-    return this.#work.total < this.#workEnd;
+    return this.#work.total < this.#maxTotalWork;
   }
 
   nextLease(): number {
@@ -334,13 +343,13 @@ export class SharedWork implements MessageSource {
     this.#wakeAt(untilMs);
   }
 
-  /** Sets `unseenCount` to the number of indexed messages that are not deleted and fit into the memory quota. */
-  #findUnseen(): void {
+  /** Sets `loadableCount` to the number of indexed messages that are not deleted and fit into the memory quota. */
+  #countLoadableMessages(): void {
     const consumer = this.#consumer;
     this.#source = sourceOf(consumer);
     const { topic, messageIndex } = this.#source;
     const freeCount = Math.max(0, Math.floor(this.#topics.ownerUsage.freeLengthOf(consumer) / ROW_LENGTH));
-    this.unseenCount = messageIndex.offset < topic.log.firstOffset ? 0 : Math.min(messageIndex.count, freeCount);
+    this.loadableCount = messageIndex.offset < topic.log.firstOffset ? 0 : Math.min(messageIndex.count, freeCount);
   }
 
   /** Skips the dead letters that were deleted, and all messages whose loss an operator accepted. */
@@ -348,7 +357,7 @@ export class SharedWork implements MessageSource {
     const consumer = this.#consumer;
     const { log, redriveOffset } = this.#deadLetters;
     const deletedCount = Math.min(log.firstOffset, redriveOffset) - consumer.deadOffset;
-    if (deletedCount > 0 && inheritedAgeOf(this.#deadLetters) !== null) {
+    if (deletedCount > 0 && inheritedMaxAgeMsOf(this.#deadLetters) !== null) {
       consumer.deliveries.countExpired(consumer.deadOffset, deletedCount);
     }
     consumer.offset = this.#topic.log.skipLost(consumer.offset);
@@ -393,7 +402,7 @@ export class SharedWork implements MessageSource {
     const pending = this.#nextDeadLetter();
     const isSameMessage =
       pending?.offset === offset && storingTopicOf(consumer, pending).log.scalars.topicId === topicId;
-    if (!isSameMessage || start !== deadLetterStartOf(consumer, pending)) {
+    if (!isSameMessage || start !== deadLetterBytesReadOf(consumer, pending)) {
       return;
     }
     const parts = consumer.deadLetter?.parts ?? [];
@@ -419,7 +428,7 @@ export class SharedWork implements MessageSource {
     const dead = this.#deadLetters;
     // A redriven dead letter that fails again gets extra quota, because its old copy will be deleted later.
     const hasAllowance = isRedriven && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
-    const limit = this.#deadLetterDiskBytes * (isRedriven ? REDRIVE_ALLOWANCE : 1);
+    const limit = this.#deadLetterDiskBytes * (isRedriven ? REDRIVE_QUOTA_FACTOR : 1);
     const isQuotaFull = this.#topics.ownerUsage.deadLetterBytes.isFull(dead.owner, limit);
     return this.#topics.scalars.diskLevel === DISK_OK && !isQuotaFull && (hasAllowance || !isTopicFull(dead));
   }
@@ -432,6 +441,6 @@ export class SharedWork implements MessageSource {
   }
 }
 
-function spanRatioOf({ log }: Topic): number {
+function spansPerMessageOf({ log }: Topic): number {
   return log.length / Math.max(1, log.nextOffset - (log.segments[0]?.firstOffset ?? 0)) / SPAN_LENGTH;
 }

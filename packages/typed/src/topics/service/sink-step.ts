@@ -24,7 +24,7 @@ const COMMIT = 'aeron.commit';
  * Runs the command if its message is the consumer's next one. The consumer advances if the command succeeds or the
  * service rejects it.
  */
-export function applyStep(
+export function applySinkStep(
   dependencies: TopicDependencies,
   session: ClientSession,
   step: SinkStep,

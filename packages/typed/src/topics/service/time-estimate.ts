@@ -2,8 +2,8 @@
 /** Estimates cluster time for queries, because cluster time advances only with new log entries. */
 import type { Cluster } from '@aeron/cluster';
 import { nowMsOf } from '@aeron/cluster/internal';
-import { elapsedNs, LARGE_STEP_MS, NS_PER_MS } from '@aeron/core/internal';
-import type { OwnClock } from '../store/wall-time.ts';
+import { elapsedNs, LARGE_CLOCK_STEP_MS, NS_PER_MS } from '@aeron/core/internal';
+import type { LeaderClock } from '../store/wall-time.ts';
 
 export class TimeEstimate {
   readonly #cluster: Cluster;
@@ -25,7 +25,7 @@ export class TimeEstimate {
     return Math.floor(Math.max(nowMsOf(this.#cluster), Math.min(advancedMs, clock.epochMs())));
   }
 
-  get ownClock(): OwnClock {
+  get ownClock(): LeaderClock {
     return { wallMs: this.#cluster.aeron.platform.clock.epochMs(), steadySinceMs: this.#steadySinceMs };
   }
 
@@ -33,7 +33,7 @@ export class TimeEstimate {
     const timeMs = nowMsOf(this.#cluster);
     if (timeMs !== this.#entryTimeMs) {
       const nowNs = elapsedNs(this.#cluster.aeron.platform.clock);
-      if (timeMs - this.#entryTimeMs - (nowNs - this.#appliedAtNs) / NS_PER_MS > LARGE_STEP_MS) {
+      if (timeMs - this.#entryTimeMs - (nowNs - this.#appliedAtNs) / NS_PER_MS > LARGE_CLOCK_STEP_MS) {
         this.#steadySinceMs = timeMs;
       }
       this.#entryTimeMs = timeMs;

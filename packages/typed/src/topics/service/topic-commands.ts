@@ -18,7 +18,7 @@ import {
 } from '@aeron/service-protocol/internal';
 import { reject, workOfBytes } from '../../machine/budgets.ts';
 import { requireCapacity } from '../../machine/caller-quotas.ts';
-import { isBeyondSize, isTopicFull } from '../store/retention.ts';
+import { exceedsMaxBytes, isTopicFull } from '../store/retention.ts';
 import { DEFAULT_SETTINGS, type Publisher, type Topic, topicInfo } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
@@ -27,9 +27,9 @@ import {
   declaredChangesOf,
   declaredEncodingOf,
   mergeSettings,
-  openedOf,
   requireEncoding,
   setEncoding,
+  toOpenedTopic,
   withOrigin,
 } from './topic-settings.ts';
 
@@ -42,7 +42,7 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
     const existing = topics.all.get(name);
     if (existing !== undefined) {
       guard.requirePermission('aeron.topic', { topic: name });
-      return () => openedOf(guard, existing);
+      return () => toOpenedTopic(guard, existing);
     }
     const { caller: owner, isMember: isOwnerMember } = guard;
     const settings = mergeSettings(DEFAULT_SETTINGS, supplied);
@@ -116,7 +116,7 @@ export function requireTopicCapacity(topics: Topics, topic: Topic, publisher: Pu
   }
   // Skip the quota check while the topic exceeds `maxBytes`, because a publish may be needed to free space: after
   // `maxBytes` is lowered, the newest segment can be deleted only once a publish starts the next one.
-  if (!isBeyondSize(topic)) {
+  if (!exceedsMaxBytes(topic)) {
     requireCapacity('topicDiskBytes', topics.ownerUsage.diskUsageOf(publisher, rules));
   }
 }
@@ -148,7 +148,10 @@ function changeSettings(
 }
 
 /** Creates or configures the events topic from the limits of a newly activated service version. */
-export function configureEvents({ executor: { entryContext, rules }, state: { topics } }: TopicDependencies): void {
+export function configureEventsTopic({
+  executor: { entryContext, rules },
+  state: { topics },
+}: TopicDependencies): void {
   const { eventDiskBytes, eventMaxAgeMs, whenEventsFull } = rules.limits;
   const settings = {
     ...DEFAULT_SETTINGS,

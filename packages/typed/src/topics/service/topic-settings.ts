@@ -24,22 +24,22 @@ const MAX_ACCESS_LENGTH = 4096;
 /**
  * The settings for which a higher value keeps more data. If applications declare different values, the highest wins.
  */
-const RETENTION_NAMES = ['maxAgeMs', 'maxBytes', 'keepUnread', 'duplicateWindowMs'];
+const RETENTION_SETTING_NAMES = ['maxAgeMs', 'maxBytes', 'keepUnread', 'duplicateWindowMs'];
 
 /** The result of opening an existing topic. */
-export function openedOf(guard: Guard, topic: Topic): OpenedTopic {
+export function toOpenedTopic(guard: Guard, topic: Topic): OpenedTopic {
   const opened = { info: topicInfo(topic), ownership: guard.ownershipOf(topic) };
   return guard.mayManage(topic) ? { ...opened, setBy: topic.setBy } : opened;
 }
 
 /** Applies changes to a topic's settings. @throws Rejection INVALID_INPUT if the ACLs become too large. */
 export function mergeSettings(settings: TopicSettings, changes: Changes): TopicSettings {
-  const lists = Object.entries({ ...settings.access, ...changes.access }).filter(([, callers]) => callers !== null);
-  const { length } = encode(lists);
+  const acls = Object.entries({ ...settings.access, ...changes.access }).filter(([, callers]) => callers !== null);
+  const { length } = encode(acls);
   if (length > MAX_ACCESS_LENGTH) {
     reject('INVALID_INPUT', `the topic's ACLs are too large: length=${length} maxLength=${MAX_ACCESS_LENGTH}`);
   }
-  return { ...settings, ...changes, access: Object.fromEntries(lists) };
+  return { ...settings, ...changes, access: Object.fromEntries(acls) };
 }
 
 export function withOrigin(
@@ -57,20 +57,20 @@ export function withOrigin(
 export function declaredChangesOf({ settings, setBy, log }: Topic, declared: Changes, nowMs: number): Changes {
   const { access, ...others } = declared;
   const amountOf = (value: unknown): number => (value === null ? Number.POSITIVE_INFINITY : Number(value));
-  const currentValues: Partial<Record<string, number>> = {
+  const minLosslessLimits: Partial<Record<string, number>> = {
     maxAgeMs: log.isEmpty ? 0 : nowMs - log.scalars.firstTimeMs,
     maxBytes: log.length,
   };
   const isAccepted = ([name, value]: [string, unknown]): boolean =>
     setBy[name] === undefined
-      ? !(amountOf(value) < (currentValues[name] ?? 0))
+      ? !(amountOf(value) < (minLosslessLimits[name] ?? 0))
       : setBy[name] === 'application' &&
-        RETENTION_NAMES.includes(name) &&
+        RETENTION_SETTING_NAMES.includes(name) &&
         amountOf(value) > amountOf(settings[name as keyof TopicSettings]);
-  const lists = Object.entries(access ?? {}).filter(([action]) => setBy[`access.${action}`] === undefined);
+  const acls = Object.entries(access ?? {}).filter(([action]) => setBy[`access.${action}`] === undefined);
   return {
     ...Object.fromEntries(Object.entries(others).filter(isAccepted)),
-    ...(access !== undefined && { access: Object.fromEntries(lists) }),
+    ...(access !== undefined && { access: Object.fromEntries(acls) }),
   };
 }
 

@@ -13,7 +13,7 @@ export const TOPICS_TIMER_ID = 0;
 /** Deadlines that are closer together than this are handled in one log entry. */
 const TIMER_INTERVAL_MS = 10;
 /** The maximum number of jobs per log entry. It is small, because each job may cost the leader a disk read. */
-const JOBS_PER_ENTRY = 32;
+const MAX_JOBS_PER_ENTRY = 32;
 
 /** Runs the due jobs, earliest first and round-robin by owner. Each gets an equal share of the entry's work budget. */
 export function onTopicsTimer({ executor: { entryContext, rules }, state }: TopicDependencies): void {
@@ -23,8 +23,8 @@ export function onTopicsTimer({ executor: { entryContext, rules }, state }: Topi
   }
   topics.wakeAt(topics.scalars.timeAheadUntilMs);
   const jobs = jobsOf(topics);
-  const due = jobs.filter((job) => dueOf(job) <= entryContext.nowMs).sort((a, b) => dueOf(a) - dueOf(b));
-  const selectedJobs = pickRoundRobin(due, JOBS_PER_ENTRY);
+  const due = jobs.filter((job) => dueMsOf(job) <= entryContext.nowMs).sort((a, b) => dueMsOf(a) - dueMsOf(b));
+  const selectedJobs = pickRoundRobin(due, MAX_JOBS_PER_ENTRY);
   topics.scalars.topicTimerMs = null;
   topics.ownerUsage.expireDeleted(({ untilMs }) => untilMs <= entryContext.nowMs);
   for (const job of selectedJobs) {
@@ -69,6 +69,6 @@ function jobsOf({ all }: Topics): (Topic | SharedConsumer)[] {
   return jobs;
 }
 
-function dueOf({ dueMs }: Topic | SharedConsumer): number {
+function dueMsOf({ dueMs }: Topic | SharedConsumer): number {
   return dueMs ?? Number.POSITIVE_INFINITY;
 }

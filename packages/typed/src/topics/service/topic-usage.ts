@@ -10,7 +10,7 @@ import type { TopicState } from './topic-host.ts';
 /** At most this many topics, and this many consumers, get metrics. Each metric value uses a media driver counter. */
 const MAX_REPORTED_COUNT = RESOURCES.consumerMetrics.limit;
 /** A consumer counts against the metrics limit only from this lag on, in messages. Below it, it is keeping up. */
-const NOTABLE_LAG_COUNT = 1000;
+const MIN_SIGNIFICANT_LAG = 1000;
 
 /** For each resource, the usage of the owner or the topic with the least free capacity. */
 export function topicUsage({ topics, keys }: TopicState, rules: EffectiveRules) {
@@ -20,8 +20,8 @@ export function topicUsage({ topics, keys }: TopicState, rules: EffectiveRules) 
   const namedUsage = ownerUsage.topicBytes.usage(limits.topicDiskBytes);
   const anonymous =
     anonymousDiskBytes < Number.MAX_SAFE_INTEGER ? [ownerUsage.anonymousBytes.usage(anonymousDiskBytes)] : [];
-  const fullest = all.reduce((a, b) => (b.consumers.size > a.consumers.size ? b : a));
-  const lagging = rankedConsumers(topics).filter(({ rank }) => rank >= NOTABLE_LAG_COUNT);
+  const topicWithMostConsumers = all.reduce((a, b) => (b.consumers.size > a.consumers.size ? b : a));
+  const lagging = rankedConsumers(topics).filter(({ rank }) => rank >= MIN_SIGNIFICANT_LAG);
   return {
     keyMemoryBytes: keys.quotas.usage(limits.keyMemoryBytes),
     eventDiskBytes: eventUsage(topics.get(EVENTS_TOPIC), limits.eventDiskBytes),
@@ -32,8 +32,8 @@ export function topicUsage({ topics, keys }: TopicState, rules: EffectiveRules) 
     topicNames: ownerUsage.topicNames.usage(RESOURCES.topicNames.limit),
     consumerNames: ownerUsage.consumerNames.usage(RESOURCES.consumerNames.limit),
     topicConsumers: {
-      ...fullest.consumerQuotas.usage(RESOURCES.topicConsumers.limit),
-      details: withFields`topic=${fullest.name}`,
+      ...topicWithMostConsumers.consumerQuotas.usage(RESOURCES.topicConsumers.limit),
+      details: withFields`topic=${topicWithMostConsumers.name}`,
     },
     grants: { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit },
     // The owner with the most lagging consumers is the owner of the last item in round-robin order.
@@ -47,9 +47,9 @@ export function topicUsage({ topics, keys }: TopicState, rules: EffectiveRules) 
 
 /** The topics that get metrics: the largest topics of each owner. */
 export function reportedTopics({ all }: Topics): Topic[] {
-  const used = [...all.values()].filter(({ log, consumers }) => log.nextOffset > 0 || consumers.size > 0);
+  const topicsInUse = [...all.values()].filter(({ log, consumers }) => log.nextOffset > 0 || consumers.size > 0);
   return pickRoundRobin(
-    used.sort((a, b) => b.log.length - a.log.length),
+    topicsInUse.sort((a, b) => b.log.length - a.log.length),
     MAX_REPORTED_COUNT,
   );
 }

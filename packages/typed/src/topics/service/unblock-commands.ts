@@ -14,13 +14,13 @@ import { SharedWork } from './shared-work.ts';
 /**
  * For `aeron.retryNow`: the maximum messages per log entry, the work per message, and the rows scanned per work unit.
  */
-const MAX_RETRY_COUNT = 10_000;
+const MAX_RETRIES_PER_ENTRY = 10_000;
 const RETRY_WORK = 16;
 const ROWS_PER_WORK = 4;
 /** How many evicted instances a consumer remembers. A few suffice, as each learns of its eviction in its next call. */
 const MAX_EVICTED_COUNT = 16;
 /** How many ranges of skipped offsets a consumer remembers. A range is needed until a checkpoint has passed it. */
-const MAX_SKIPPED_COUNT = 16;
+const MAX_SKIPPED_RANGES = 16;
 
 type Call = Pick<CommandCall<'aeron.skip'>, 'state'>;
 type MessageRef = CallInput<'aeron.skip'>;
@@ -32,16 +32,16 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
     const { deliveries } = consumer;
     const targetRow = offset === null ? NONE : rowOf(call, consumer, { ...target, offset });
     if (offset !== null && (targetRow === NONE || deliveries.table.queueOf(targetRow) === undefined)) {
-      fail('this message is neither delayed nor waiting for a retry', { ...target, offset });
+      rejectMessageRef('this message is neither delayed nor waiting for a retry', { ...target, offset });
     }
     return () => {
       const rows = offset === null ? retriesFrom(call, consumer, fromId, entryContext.nowMs) : [targetRow];
-      const nextId = rows.length === MAX_RETRY_COUNT ? deliveries.table.columns.id[rows.at(-1) ?? 0] + 1 : null;
+      const nextId = rows.length === MAX_RETRIES_PER_ENTRY ? deliveries.table.columns.id[rows.at(-1) ?? 0] + 1 : null;
       for (const row of rows) {
         deliveries.retryNow(row, entryContext.nowMs);
       }
       call.state.work.total += RETRY_WORK * rows.length;
-      topics.dueWork.add(consumer);
+      topics.consumersToDispatch.add(consumer);
       return { count: rows.length, nextId };
     };
   },
@@ -51,16 +51,17 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
     const { offset, isRedriven } = input;
     const topic = topics.get(input.topic);
     const consumer = consumerOf(topic, input.consumer);
-    const isNext = !isRedriven && offset === topic.log.skipLost(consumer.offset) && offset < topic.log.nextOffset;
-    const row = consumer.kind === 'exclusive' || isNext ? NONE : rowOf(call, consumer, input);
-    const isFirst = consumer.kind === 'shared' && row !== NONE && consumer.deliveries.isNext(row);
-    if (!isNext && !isFirst) {
-      const isAhead = !isRedriven && offset >= topic.log.nextOffset;
+    const isAtConsumerOffset =
+      !isRedriven && offset === topic.log.skipLost(consumer.offset) && offset < topic.log.nextOffset;
+    const row = consumer.kind === 'exclusive' || isAtConsumerOffset ? NONE : rowOf(call, consumer, input);
+    const hasNoPredecessor = consumer.kind === 'shared' && row !== NONE && consumer.deliveries.isUnblocked(row);
+    if (!isAtConsumerOffset && !hasNoPredecessor) {
+      const isBeyondTopicEnd = !isRedriven && offset >= topic.log.nextOffset;
       const isWaiting = row !== NONE || (!isRedriven && offset > consumer.offset);
       const waiting = isWaiting
         ? 'is waiting for an earlier message, which must be skipped first'
         : 'is already acknowledged';
-      fail(isAhead ? 'the topic has no such message yet' : `this message ${waiting}`, input);
+      rejectMessageRef(isBeyondTopicEnd ? 'the topic has no such message yet' : `this message ${waiting}`, input);
     }
     if (consumer.kind === 'exclusive') {
       const reset = CONSUMER_COMMANDS['aeron.reset'](
@@ -73,17 +74,17 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
         // Keep the initial offset and record the skip, because a checkpoint that the application stores itself may be
         // before the skipped message.
         if (consumer.hasOwnCheckpoint) {
-          Object.assign(consumer, { initialOffset, skipped: withOffset(skipped, offset) });
+          Object.assign(consumer, { initialOffset, skipped: withSkippedOffset(skipped, offset) });
         }
       };
     }
     return () => {
-      if (isNext) {
+      if (isAtConsumerOffset) {
         consumer.offset = offset + 1;
       } else {
         consumer.deliveries.skip(row, entryContext.nowMs);
       }
-      new SharedWork(call, consumer).onMove();
+      new SharedWork(call, consumer).onOffsetChanged();
     };
   },
 
@@ -111,11 +112,11 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
   },
 };
 
-function withOffset(ranges: Acquired['skipped'], offset: number): Acquired['skipped'] {
+function withSkippedOffset(ranges: Acquired['skipped'], offset: number): Acquired['skipped'] {
   const last = ranges.at(-1);
   return last?.[1] === offset
     ? [...ranges.slice(0, -1), [last[0], offset + 1]]
-    : [...ranges.slice(1 - MAX_SKIPPED_COUNT), [offset, offset + 1]];
+    : [...ranges.slice(1 - MAX_SKIPPED_RANGES), [offset, offset + 1]];
 }
 
 function rowOf({ state: { work } }: Call, { deliveries: { table } }: SharedConsumer, target: MessageRef): number {
@@ -135,7 +136,7 @@ function retriesFrom({ state: { work } }: Call, consumer: SharedConsumer, id: nu
   const { state, mark } = table.columns;
   const rows: number[] = [];
   work.total += Math.ceil(table.count / ROWS_PER_WORK);
-  for (let row = table.from(id); row < table.end && rows.length < MAX_RETRY_COUNT; row++) {
+  for (let row = table.from(id); row < table.end && rows.length < MAX_RETRIES_PER_ENTRY; row++) {
     if (state[row] !== DELAYED && table.queueOf(row) !== undefined && mark[row] > nowMs) {
       rows.push(row);
     }
@@ -143,6 +144,6 @@ function retriesFrom({ state: { work } }: Call, consumer: SharedConsumer, id: nu
   return rows;
 }
 
-function fail(problem: string, { topic, consumer, offset }: MessageRef): never {
+function rejectMessageRef(problem: string, { topic, consumer, offset }: MessageRef): never {
   return reject('INVALID_INPUT', `${problem}: topic=${topic} consumer=${consumer} offset=${offset}`);
 }

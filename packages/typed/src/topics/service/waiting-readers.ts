@@ -19,12 +19,12 @@ import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas, requireCapacity } from '../../machine/caller-quotas.ts';
 import { identityOf } from '../../machine/identity.ts';
 import { Multimap } from '../../machine/multimap.ts';
-import type { Disconnected } from '../store/consumer-sessions.ts';
+import type { DisconnectedInstance } from '../store/consumer-sessions.ts';
 import {
   activeConsumerOf,
   type Consumer,
   consumerOf,
-  rejectKind,
+  rejectWrongConsumerKind,
   rootOf,
   sharedConsumerOf,
   type Topic,
@@ -40,12 +40,12 @@ const MAX_REQUESTS_PER_READER = 8;
  * The maximum bytes sent to one caller's waiting reads per log entry. Above the limit, a read gets an empty response,
  * so the client resends it through admission control.
  */
-const SERVED_LENGTH = 4 * 1024 ** 2;
-const SERVED_READ_LENGTH = 16 * 1024;
+const MAX_CALLER_BYTES_PER_ENTRY = 4 * 1024 ** 2;
+const MIN_READ_COST_BYTES = 16 * 1024;
 /** Decoding one event for a filter is charged as this many sent bytes, whether or not the event is sent. */
-const FILTERED_EVENT_LENGTH = 1024;
+const FILTER_COST_BYTES = 1024;
 /** If a gateway was already sent the same messages and they exceed this many bytes, it gets a reference instead. */
-const MAX_COPIED_LENGTH = 4096;
+const MAX_RESENT_BYTES = 4096;
 const MAX_REFERENCE_COUNT = 32;
 const NO_RECORDS = new Uint8Array();
 const DONE: Outcome = { code: null, result: undefined };
@@ -89,12 +89,12 @@ interface Reader {
   /** The ids of the pending requests, oldest first. */
   readonly requestIds: number[];
   /** The approximate cost of the reader's responses so far, in bytes. */
-  servedLength: number;
+  servedCostBytes: number;
   isWoken: boolean;
 }
 
 /** The readers of a topic that wait for the same condition, oldest first. */
-interface Group {
+interface ReaderGroup {
   /** What the group's first reader waits for. */
   readonly wait: Reader['wait'];
   /** The state of the topic and the consumer when the group was last checked. */
@@ -136,16 +136,16 @@ export function attemptQuery(
     hasResponded = outcome !== undefined;
     return { outcome: outcome ?? DONE, length: 0 };
   });
-  return hasResponded ? dependencies.replies.track(execution, 'of a permission').outcome : undefined;
+  return hasResponded ? dependencies.replies.recordUndeclaredError(execution, 'of a permission').outcome : undefined;
 }
 
 export class WaitingReaders {
   readonly quotas = new CallerQuotas();
   readonly #dependencies: TopicDependencies;
   readonly #bySession = new Map<number, Map<number, Reader>>();
-  readonly #groupsByTopic = new Map<Topic, Map<string, Group>>();
+  readonly #groupsByTopic = new Map<Topic, Map<string, ReaderGroup>>();
   /** The groups that wait on a consumer, by worker id. The key is null for instances that wait to become active. */
-  readonly #byConsumer = new WeakMap<Consumer, Multimap<number | null, Group>>();
+  readonly #groupsByConsumer = new WeakMap<Consumer, Multimap<number | null, ReaderGroup>>();
   readonly #audiences = new WeakMap<Topic, Audience>();
   #lastAudienceId = 0;
 
@@ -153,13 +153,16 @@ export class WaitingReaders {
     this.#dependencies = dependencies;
   }
 
-  /** Adds a long-poll request. For a new reader, `begin` returns what it waits for. @throws Rejection LIMIT_REACHED. */
-  add({ session, requestId, readerId: id, topic }: WaitRequest, begin: () => Reader['wait']): void {
+  /**
+   * Adds a long-poll request. For a new reader, `createWait` returns what it waits for. @throws Rejection
+   * LIMIT_REACHED.
+   */
+  add({ session, requestId, readerId: id, topic }: WaitRequest, createWait: () => Reader['wait']): void {
     const readers = this.#bySession.get(session.id) ?? new Map<number, Reader>();
     let reader = readers.get(id);
     if (reader === undefined) {
       requireCapacity('readers', this.quotas.usageOf(identityOf(session), RESOURCES.readers.limit));
-      reader = { id, session, topic, wait: begin(), requestIds: [], servedLength: 0, isWoken: false };
+      reader = { id, session, topic, wait: createWait(), requestIds: [], servedCostBytes: 0, isWoken: false };
       this.#bySession.set(session.id, readers.set(id, reader));
       this.quotas.add(identityOf(session), 1);
     }
@@ -169,7 +172,7 @@ export class WaitingReaders {
       }
       reader.requestIds.push(requestId);
     }
-    const groups = this.#groupsByTopic.get(reader.topic) ?? new Map<string, Group>();
+    const groups = this.#groupsByTopic.get(reader.topic) ?? new Map<string, ReaderGroup>();
     const group = groups.get(groupKeyOf(reader)) ?? this.#newGroup(reader);
     group.readers.add(reader);
     this.#groupsByTopic.set(reader.topic, groups.set(groupKeyOf(reader), group));
@@ -208,7 +211,7 @@ export class WaitingReaders {
     const { changed, ownerUsage } = state.topics;
     if (ownerUsage.hasFreedMemory) {
       ownerUsage.hasFreedMemory = false;
-      this.#checkAll();
+      this.#markAllTopicsChanged();
     }
     if (changed.size > 0 && this.#groupsByTopic.size > 0) {
       cluster.asQuery(() => {
@@ -229,7 +232,7 @@ export class WaitingReaders {
    * used. That keeps a close cheap, which matters because admission control can't throttle session closes. The freed
    * memory is offered to workers after the next log entry.
    */
-  onSessionClose(sessionId: number, disconnected: readonly Disconnected[]): void {
+  onSessionClose(sessionId: number, disconnected: readonly DisconnectedInstance[]): void {
     for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
       this.#end(reader, undefined);
     }
@@ -237,7 +240,7 @@ export class WaitingReaders {
     // new session must be told to renew its credit.
     const { cluster, replies } = this.#dependencies;
     const groups = disconnected.flatMap(({ consumer, instance }) => [
-      ...(this.#byConsumer.get(consumer)?.get(instance) ?? []),
+      ...(this.#groupsByConsumer.get(consumer)?.get(instance) ?? []),
     ]);
     if (groups.length > 0) {
       cluster.asQuery(() => {
@@ -259,33 +262,33 @@ export class WaitingReaders {
     }
   }
 
-  #newGroup({ topic, wait }: Reader): Group {
+  #newGroup({ topic, wait }: Reader): ReaderGroup {
     const consumer = wait.call === 'aeron.read' ? undefined : topic.consumers.get(wait.consumer);
     const lastInfo = waitInfoOf(this.#dependencies.state.topics, topic, wait.consumer);
-    const group: Group = { wait, lastInfo, readers: new Set(), consumer: undefined };
+    const group: ReaderGroup = { wait, lastInfo, readers: new Set(), consumer: undefined };
     this.#indexByConsumer(group, consumer);
     return group;
   }
 
-  /** Files the group under `consumer` in `#byConsumer`, or removes the group if `consumer` is undefined. */
-  #indexByConsumer(group: Group, consumer: Consumer | undefined): void {
+  /** Files the group under `consumer` in `#groupsByConsumer`, or removes the group if `consumer` is undefined. */
+  #indexByConsumer(group: ReaderGroup, consumer: Consumer | undefined): void {
     const { wait } = group;
     if (wait.call === 'aeron.read' || consumer === group.consumer) {
       return;
     }
     const instance = wait.call === 'aeron.receive' ? wait.instance : null;
     if (group.consumer !== undefined) {
-      this.#byConsumer.get(group.consumer)?.delete(instance, group);
+      this.#groupsByConsumer.get(group.consumer)?.delete(instance, group);
     }
     if (consumer !== undefined) {
-      const groups = this.#byConsumer.get(consumer) ?? new Multimap();
+      const groups = this.#groupsByConsumer.get(consumer) ?? new Multimap();
       groups.add(instance, group);
-      this.#byConsumer.set(consumer, groups);
+      this.#groupsByConsumer.set(consumer, groups);
     }
     group.consumer = consumer;
   }
 
-  #checkAll(): void {
+  #markAllTopicsChanged(): void {
     for (const topic of this.#groupsByTopic.keys()) {
       this.#dependencies.state.topics.changed.add(topic);
     }
@@ -316,18 +319,18 @@ export class WaitingReaders {
     }
   }
 
-  #serveGroup({ readers }: Group, sent: CallerQuotas): void {
+  #serveGroup({ readers }: ReaderGroup, sent: CallerQuotas): void {
     for (const reader of readers) {
-      const { session, wait, servedLength } = reader;
+      const { session, wait, servedCostBytes } = reader;
       const identity = identityOf(session);
-      if (sent.isFull(identity, SERVED_LENGTH)) {
+      if (sent.isFull(identity, MAX_CALLER_BYTES_PER_ENTRY)) {
         // The caller has used its byte budget for this entry, so end the wait with an empty response. The client
         // retries.
         const wakeOutcome = wait.call === 'aeron.await' ? DONE : RETRY_TAKE;
         this.#end(reader, wait.call === 'aeron.read' ? emptyReadAt(wait.from) : wakeOutcome);
       } else {
         this.#serve(reader);
-        sent.add(identity, Math.max(SERVED_READ_LENGTH, reader.servedLength - servedLength));
+        sent.add(identity, Math.max(MIN_READ_COST_BYTES, reader.servedCostBytes - servedCostBytes));
       }
     }
   }
@@ -360,16 +363,17 @@ export class WaitingReaders {
     guard.requirePermission(wait.call, { topic: topic.name, consumer: wait.consumer });
     if (wait.call === 'aeron.await') {
       const consumer = consumerOf(topic, wait.consumer);
-      reader.isWoken = consumer.kind === 'exclusive' ? consumer.sessionId === null : rejectKind(topic, consumer);
+      reader.isWoken =
+        consumer.kind === 'exclusive' ? consumer.sessionId === null : rejectWrongConsumerKind(topic, consumer);
       return reader.isWoken ? DONE : undefined;
     }
     if (wait.call === 'aeron.receive') {
       const filter = guard.filterOf(topic, null, wait.consumer);
       const { nowMs } = this.#dependencies.executor.entryContext;
-      const info = { nowMs, session: reader.session, filter: filter && withCost(filter, reader) };
+      const info = { nowMs, session: reader.session, filter: filter && withCostAccounting(filter, reader) };
       const result = workerResponseOf(topics, sharedConsumerOf(topic, wait.consumer), wait, info);
       reader.isWoken = result !== undefined;
-      reader.servedLength += result?.leased?.records.length ?? 0;
+      reader.servedCostBytes += result?.leased?.records.length ?? 0;
       return result && { code: null, result };
     }
     if (wait.consumer !== null) {
@@ -404,11 +408,11 @@ export class WaitingReaders {
     }
     const { topics } = this.#dependencies.state;
     const filter = guard.filterOf(topic, wait.only, wait.consumer);
-    const result = readFrom(topics.readerOf(topic), wait, session, filter && withCost(filter, reader));
+    const result = readFrom(topics.readerOf(topic), wait, session, filter && withCostAccounting(filter, reader));
     const length = result.batches.reduce((sum, { records }) => sum + records.length, 0);
     wait.from = result.next;
-    reader.servedLength += Math.max(SERVED_READ_LENGTH, length);
-    if (audience?.hasSameVisibility === false && rootOf(topic).kind === 'messages' && length > MAX_COPIED_LENGTH) {
+    reader.servedCostBytes += Math.max(MIN_READ_COST_BYTES, length);
+    if (audience?.hasSameVisibility === false && rootOf(topic).kind === 'messages' && length > MAX_RESENT_BYTES) {
       const sent = { ...(result.batches[0] as RecordBatch), records: NO_RECORDS };
       audience.references = [sent, ...(audience.references ?? [])].slice(0, MAX_REFERENCE_COUNT);
     }
@@ -443,9 +447,9 @@ export class WaitingReaders {
   }
 }
 
-function withCost(filter: RecordFilter, reader: Reader): RecordFilter {
+function withCostAccounting(filter: RecordFilter, reader: Reader): RecordFilter {
   return (record) => {
-    reader.servedLength += FILTERED_EVENT_LENGTH + record.length;
+    reader.servedCostBytes += FILTER_COST_BYTES + record.length;
     return filter(record);
   };
 }

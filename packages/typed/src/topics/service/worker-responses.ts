@@ -9,7 +9,7 @@ import {
   type Received,
   type Redelivery,
 } from '@aeron/service-protocol/internal';
-import { hasDue } from '../store/dispatch.ts';
+import { hasDueMessage } from '../store/dispatch.ts';
 import { IS_POSSIBLE_POISON, IS_REDRIVEN, NONE, ROW_LENGTH } from '../store/message-table.ts';
 import { maxDeliveriesOf } from '../store/retry-policy.ts';
 import type { Batch } from '../store/segment-format.ts';
@@ -17,7 +17,7 @@ import { rejectDeleted, type SharedConsumer } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Instance, Lease } from '../store/workers.ts';
 import type { RecordFilter } from './guard.ts';
-import { MAX_READ_LENGTH, originOf, responseLengthOf } from './read-messages.ts';
+import { MAX_READ_LENGTH, maxResponseBytesOf, originOf } from './read-messages.ts';
 import { isStored, sourceOf, subjectOf } from './shared-work.ts';
 
 /** The fields of a worker's long-poll query for messages. */
@@ -36,7 +36,7 @@ export function mayHaveResponse(topics: Topics, consumer: SharedConsumer, wait: 
     instance === undefined ||
     (instance.unreceived !== undefined && instance.unreceived.number !== wait.received) ||
     needsTake(topics, consumer, instance, wait, nowMs) ||
-    isStuck(topics, consumer, instance)
+    isNextMessageUnavailable(topics, consumer, instance)
   );
 }
 
@@ -58,7 +58,7 @@ export function workerResponseOf(
   if (instance === undefined || needsTake(topics, consumer, instance, wait, nowMs)) {
     return received;
   }
-  if (!isStuck(topics, consumer, instance)) {
+  if (!isNextMessageUnavailable(topics, consumer, instance)) {
     return undefined;
   }
   const { topic, messageIndex } = sourceOf(consumer);
@@ -93,15 +93,18 @@ function needsTake(
     return false;
   }
   const { topic, messageIndex } = sourceOf(consumer);
-  const hasUnseen = messageIndex.count > 0 && messageIndex.offset >= topic.log.firstOffset;
-  return hasDue(deliveries, instance, nowMs) || (hasUnseen && ownerUsage.freeLengthOf(consumer) >= ROW_LENGTH);
+  const hasUnloadedMessages = messageIndex.count > 0 && messageIndex.offset >= topic.log.firstOffset;
+  return (
+    hasDueMessage(deliveries, instance, nowMs) ||
+    (hasUnloadedMessages && ownerUsage.freeLengthOf(consumer) >= ROW_LENGTH)
+  );
 }
 
 /**
  * Whether the worker has capacity but can't get its next message. That message is either deleted, or missing from the
  * message index although the leader has no pending request to index it.
  */
-function isStuck({ leaderEntries }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
+function isNextMessageUnavailable({ leaderEntries }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
   const { workers, scalars } = consumer.deliveries;
   const { topic, messageIndex, endOffset } = sourceOf(consumer);
   const needsLeaderEntry = (): boolean =>
@@ -129,8 +132,8 @@ function withRecords(
   const [offsets, timesMs, follows, hidden]: [number[], number[], number[], number[]] = [[], [], [], []];
   const redeliveries: Redelivery[] = [];
   const records = new RecordList();
-  const indexBefore = new Map<number, number>();
-  let capacity = responseLengthOf(session);
+  const predecessorIndexByRow = new Map<number, number>();
+  let capacity = maxResponseBytesOf(session);
   let batch: Batch | undefined;
   let reader = messageReader;
   // After a reset the per-key order is unknown, so send no records. The worker releases all messages as unread.
@@ -156,9 +159,9 @@ function withRecords(
     const origin = isRedriven ? originOf(batch, { offset, isRedriven }) : undefined;
     offsets.push(isVisible ? (origin?.offset ?? offset) : 0);
     timesMs.push(isVisible ? (origin ?? batch).timeMs : 0);
-    follows.push(indexBefore.size === 0 ? NONE : (indexBefore.get(row) ?? NONE));
+    follows.push(predecessorIndexByRow.size === 0 ? NONE : (predecessorIndexByRow.get(row) ?? NONE));
     if (next[row] !== NONE) {
-      indexBefore.set(next[row], index);
+      predecessorIndexByRow.set(next[row], index);
     }
     if (isVisible) {
       records.add(batch, batch.startOf(offset), length[row]);

@@ -10,7 +10,7 @@ import { Multimap } from '../../machine/multimap.ts';
 import type { Consumer, ExclusiveConsumer } from './topic.ts';
 
 /** A consumer instance whose session closed. */
-export interface Disconnected {
+export interface DisconnectedInstance {
   readonly consumer: Consumer;
   /** The id of the worker; null for the active instance of an exclusive consumer. */
   readonly instance: number | null;
@@ -40,8 +40,8 @@ export class ConsumerSessions {
     }
   }
 
-  close(sessionId: number): Disconnected[] {
-    return [...this.#consumers.get(sessionId)].flatMap((consumer): Disconnected[] => {
+  close(sessionId: number): DisconnectedInstance[] {
+    return [...this.#consumers.get(sessionId)].flatMap((consumer): DisconnectedInstance[] => {
       if (consumer.kind === 'shared') {
         return consumer.deliveries.workers.onSessionClose(sessionId).map(({ id }) => ({ consumer, instance: id }));
       }

@@ -9,21 +9,21 @@ import { type Consumer, consumerInfo, type SharedConsumer, type Topic } from './
 import type { Topics } from './topics.ts';
 
 /** Returns a complete `ConsumerInfo`, including the fields that need the current time or a read of the topic files. */
-export function timedInfoOf(topics: Topics, topic: Topic, consumer: Consumer, nowMs: number): ConsumerInfo {
+export function fullConsumerInfoOf(topics: Topics, topic: Topic, consumer: Consumer, nowMs: number): ConsumerInfo {
   const lagMs = topics.readerOf(topic).lagMsOf(consumer, nowMs);
   const info = { ...consumerInfo(topic, consumer), lagMs };
   if (consumer.kind === 'exclusive') {
     return { ...info, overdueMs: lagMs, retryingCount: 0, delayedCount: 0 };
   }
-  const { dueMs, ...counts } = waitsOf(topics, consumer, nowMs);
+  const { dueMs, ...counts } = waitStatsOf(topics, consumer, nowMs);
   return {
     ...info,
     ...counts,
-    overdueMs: Math.max(0, nowMs - Math.min(dueMs, unseenDueMsOf(topics, consumer, nowMs))),
+    overdueMs: Math.max(0, nowMs - Math.min(dueMs, earliestUnloadedDueMsOf(topics, consumer, nowMs))),
   };
 }
 
-function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer, nowMs: number) {
+function waitStatsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer, nowMs: number) {
   const { state, mark, flags, next, offset, failureCount } = table.columns;
   let dueMs = Number.POSITIVE_INFINITY;
   let oldestRow = NONE;
@@ -46,17 +46,17 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
       oldestRow = waitingRow !== NONE && (flags[waitingRow] & (IS_REDRIVEN | WAS_DELAYED)) === 0 ? waitingRow : NONE;
     }
   }
-  const oldestMs = oldestRow === NONE ? dueMs : topics.readerOf(dead.root).storedMsFrom(offset[oldestRow], table);
+  const oldestMs = oldestRow === NONE ? dueMs : topics.readerOf(dead.root).firstTimestampFrom(offset[oldestRow], table);
   return { retryingCount, delayedCount, dueMs: Math.min(dueMs, oldestMs) };
 }
 
 /** The earliest due time among the messages that the consumer has not loaded yet, because no worker has capacity. */
-function unseenDueMsOf(topics: Topics, consumer: SharedConsumer, nowMs: number): number {
+function earliestUnloadedDueMsOf(topics: Topics, consumer: SharedConsumer, nowMs: number): number {
   const { dead, deadOffset, messageIndex, deadLetterIndex } = consumer;
   const { offset, dueMs } = messageIndex.firstDue(nowMs, topics.scalars.timeAheadMs);
   const deadLetterMs =
     deadOffset < dead.redriveOffset
-      ? topics.readerOf(dead).storedMsFrom(deadOffset, deadLetterIndex)
+      ? topics.readerOf(dead).firstTimestampFrom(deadOffset, deadLetterIndex)
       : Number.POSITIVE_INFINITY;
-  return Math.min(deadLetterMs, Math.max(dueMs, topics.readerOf(dead.root).storedMsFrom(offset, messageIndex)));
+  return Math.min(deadLetterMs, Math.max(dueMs, topics.readerOf(dead.root).firstTimestampFrom(offset, messageIndex)));
 }

@@ -3,7 +3,7 @@ import { NO_KEY } from '@aeron/service-protocol/wire/records';
 import type { RetryPolicy } from '@aeron/service-protocol/wire/work-values';
 import fc from 'fast-check';
 import { Deliveries } from './deliveries.ts';
-import { hasDue } from './dispatch.ts';
+import { hasDueMessage } from './dispatch.ts';
 import { A, B, LEASE_MS, RUNS, range, start } from './fixtures/delivery-fixture.ts';
 import { WAS_DELAYED } from './message-table.ts';
 
@@ -437,7 +437,7 @@ describe('an operator', () => {
   it('skips the next message of a key or a delayed one, but the key stays with the worker that holds it', () => {
     const { take, deliveries, infoOf, nowMs } = start([A, A, B, B, { key: A, dueMs: 1e9 }]);
     const { table } = deliveries;
-    const nextAmong = (ids: number[]) => ids.filter((id) => deliveries.isNext(table.find(id)));
+    const nextAmong = (ids: number[]) => ids.filter((id) => deliveries.isUnblocked(table.find(id)));
     const { fail } = take();
     fail(2);
     expect(nextAmong(range(5))).toEqual([0, 2, 4]);
@@ -473,7 +473,10 @@ describe('a hand-out', () => {
     const { take, unseen, deliveries, instanceOf, nowMs } = start(Array(20).fill(NO_KEY));
     const first = take(1, { concurrency: 20 });
     first.ids.forEach((id) => void first.fail(id, { next: 0 }));
-    expect([take(1, { prefetchCount: 50 }).ids, hasDue(deliveries, instanceOf(1), nowMs)]).toEqual([range(5), false]);
+    expect([take(1, { prefetchCount: 50 }).ids, hasDueMessage(deliveries, instanceOf(1), nowMs)]).toEqual([
+      range(5),
+      false,
+    ]);
     unseen.push(NO_KEY, NO_KEY);
     const turns = range(4).flatMap(() => {
       const { ids, done } = take(2, { concurrency: 1 });

@@ -52,8 +52,8 @@ import {
   READY,
   RETRY,
   ROW_LENGTH,
+  toSnapshotSafeString,
   WAS_DELAYED,
-  wellFormed,
 } from './message-table.ts';
 import {
   type BackoffOptions,
@@ -120,7 +120,7 @@ export class Deliveries {
     isReset: boolean;
   };
   #errors: ErrorMessages;
-  #pendingDeadLetterLength = 0;
+  #pendingErrorBytes = 0;
   readonly #seed: number;
 
   /**
@@ -170,10 +170,7 @@ export class Deliveries {
   /** An estimate of the memory in bytes. It is the same on all members. */
   get memoryLength(): number {
     return (
-      ROW_LENGTH * this.table.count +
-      this.workers.memoryLength +
-      this.#errors.memoryLength +
-      this.#pendingDeadLetterLength
+      ROW_LENGTH * this.table.count + this.workers.memoryLength + this.#errors.memoryLength + this.#pendingErrorBytes
     );
   }
 
@@ -200,7 +197,7 @@ export class Deliveries {
 
   /** The ids of the messages that are still in flight under a lease. */
   idsOf({ ids, number }: Lease): number[] {
-    return ids.filter((id) => this.#isHeld(this.table.find(id), number));
+    return ids.filter((id) => this.#isInFlightUnder(this.table.find(id), number));
   }
 
   /** Adds the next message, and returns its row. The caller must then call `delay` or `enqueue`. */
@@ -246,7 +243,7 @@ export class Deliveries {
     mark[row] = lease.number;
     state[row] = HELD;
     deliveryCount[row]++;
-    this.#countRetry(row, lease.instance, 1);
+    this.#adjustWorkerRetryCounts(row, lease.instance, 1);
   }
 
   /** Removes a row from its lease, its queue or the pending dead letters, and sets its state to `BEHIND`. */
@@ -254,10 +251,10 @@ export class Deliveries {
     const { id, mark, state } = this.table.columns;
     if (state[row] === HELD) {
       const lease = this.workers.leases.get(mark[row]) ?? fail('a message is in flight without a lease');
-      this.#countRetry(row, lease.instance, -1);
+      this.#adjustWorkerRetryCounts(row, lease.instance, -1);
       this.workers.release(lease, id[row]);
     } else if (state[row] === DEAD_LETTERING) {
-      this.#pendingDeadLetterLength -= messageLength(this.pendingDeadLetters.get(id[row])?.error ?? '');
+      this.#pendingErrorBytes -= messageLength(this.pendingDeadLetters.get(id[row])?.error ?? '');
       this.pendingDeadLetters.delete(id[row]);
     } else {
       this.table.queueOf(row)?.remove(row);
@@ -416,12 +413,12 @@ export class Deliveries {
   }
 
   /** Whether a message is free to complete: it does not wait for an earlier, unfinished message with the same key. */
-  isNext(row: number): boolean {
+  isUnblocked(row: number): boolean {
     const { state, flags } = this.table.columns;
     return state[row] === DELAYED || (flags[row] & (IS_NEXT | IS_DONE)) === IS_NEXT;
   }
 
-  /** Completes a message at an operator's request, as if it were acknowledged late. Requires `isNext(row)`. */
+  /** Completes a message at an operator's request, as if it were acknowledged late. Requires `isUnblocked(row)`. */
   skip(row: number, nowMs: number): void {
     const { id, state } = this.table.columns;
     if (state[row] === DELAYED) {
@@ -506,8 +503,10 @@ export class Deliveries {
    */
   reset(): void {
     const { columns } = this.table;
-    const heldIds = [...this.workers.leases.values()].flatMap((lease) => this.idsOf(lease));
-    const rows = [...heldIds, ...this.pendingDeadLetters.keys()].sort((a, b) => a - b).map((id) => this.table.find(id));
+    const inFlightIds = [...this.workers.leases.values()].flatMap((lease) => this.idsOf(lease));
+    const rows = [...inFlightIds, ...this.pendingDeadLetters.keys()]
+      .sort((a, b) => a - b)
+      .map((id) => this.table.find(id));
     this.table = new MessageTable(this.#seed, rows.length);
     this.#errors = new ErrorMessages();
     this.scalars.redrivenCount = 0;
@@ -579,8 +578,8 @@ export class Deliveries {
     const { policy, nowMs, isMemoryLow } = deliveryContext;
     const { reason, error, next } = failure;
     const { id, offset, length, mark, state, flags, deliveryCount, failureCount } = this.table.columns;
-    const isLast = ++failureCount[row] >= maxDeliveriesOf(policy) || next === 'never';
-    if (isLast && (flags[row] & IS_DONE) === 0) {
+    const isLastAttempt = ++failureCount[row] >= maxDeliveriesOf(policy) || next === 'never';
+    if (isLastAttempt && (flags[row] & IS_DONE) === 0) {
       state[row] = DEAD_LETTERING;
       mark[row] = 0;
       this.#addPendingDeadLetter({
@@ -590,7 +589,7 @@ export class Deliveries {
         length: length[row],
         deliveryCount: deliveryCount[row],
         reason,
-        error: wellFormed(isMemoryLow ? error.slice(0, TRUNCATED_ERROR_LENGTH) : error),
+        error: toSnapshotSafeString(isMemoryLow ? error.slice(0, TRUNCATED_ERROR_LENGTH) : error),
       });
     } else {
       const waitMs = typeof next === 'number' ? next : this.#backoffMsOf(row, failureCount[row], policy);
@@ -611,7 +610,7 @@ export class Deliveries {
     const row = this.table.find(id);
     const isPossiblePoison =
       (flags[row] & (IS_POSSIBLE_POISON | IS_FIRST | IS_DONE)) === (IS_POSSIBLE_POISON | IS_FIRST);
-    if (lease === undefined || !this.#isHeld(row, number) || (isIsolated && !isPossiblePoison)) {
+    if (lease === undefined || !this.#isInFlightUnder(row, number) || (isIsolated && !isPossiblePoison)) {
       return false;
     }
     flags[row] |= isIsolated ? IS_ISOLATED : 0;
@@ -625,7 +624,7 @@ export class Deliveries {
     return backoffMsOf(policy, count, random);
   }
 
-  #isHeld(row: number, lease: number): boolean {
+  #isInFlightUnder(row: number, lease: number): boolean {
     const { state, mark } = this.table.columns;
     return row !== NONE && state[row] === HELD && mark[row] === lease;
   }
@@ -635,12 +634,12 @@ export class Deliveries {
    */
   #lastDeliveredBy(lease: number, id: number): number {
     const row = this.table.find(id);
-    return this.#isHeld(row, lease) || (row !== NONE && lease > 0 && this.table.columns.mark[row] === -lease)
+    return this.#isInFlightUnder(row, lease) || (row !== NONE && lease > 0 && this.table.columns.mark[row] === -lease)
       ? row
       : NONE;
   }
 
-  #countRetry(row: number, instance: Instance, change: 1 | -1): void {
+  #adjustWorkerRetryCounts(row: number, instance: Instance, change: 1 | -1): void {
     const { flags, failureCount } = this.table.columns;
     const isPossiblePoison = (flags[row] & IS_POSSIBLE_POISON) !== 0;
     instance.retryCount += isPossiblePoison || failureCount[row] > 0 ? change : 0;
@@ -654,11 +653,11 @@ export class Deliveries {
   #setError(row: number, text: string, isMemoryLow: boolean): void {
     const { error } = this.table.columns;
     this.#errors.remove(error[row]);
-    error[row] = this.#errors.add(wellFormed(text), !isMemoryLow);
+    error[row] = this.#errors.add(toSnapshotSafeString(text), !isMemoryLow);
   }
 
   #addPendingDeadLetter(pendingDeadLetters: PendingDeadLetter): void {
     this.pendingDeadLetters.set(pendingDeadLetters.id, pendingDeadLetters);
-    this.#pendingDeadLetterLength += messageLength(pendingDeadLetters.error);
+    this.#pendingErrorBytes += messageLength(pendingDeadLetters.error);
   }
 }

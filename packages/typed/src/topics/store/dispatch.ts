@@ -15,13 +15,13 @@ import { capacityOf, type Instance, type Lease } from './workers.ts';
 /** Retries pause while this many dead letters are pending, because each keeps its error message in memory. */
 const MAX_PENDING_DEAD_LETTERS = 1000;
 /** The maximum number of spans (the read units of a topic's file) that the leader should read for one lease. */
-const MAX_SPAN_COUNT = 48;
+const MAX_SPANS_PER_LEASE = 48;
 
 /** What the dispatcher needs from the topic. */
 export interface MessageSource {
   readonly nowMs: number;
   /** How many new messages `loadMessage` can add now. They are in the message index, and fit into memory. */
-  readonly unseenCount: number;
+  readonly loadableCount: number;
   /** Loads the next message. @returns its row, with the due time in `mark`; NONE if the message is no longer stored. */
   loadMessage(): number;
   /** Returns whether the row's message is still stored in its topic, and removes the row if not. */
@@ -39,12 +39,12 @@ export function dispatch(deliveries: Deliveries, source: MessageSource): void {
   let remainingWorkers = workers.available.size;
   for (const instance of workers.available) {
     const dueMs = Math.min(table.ready.dueMs, table.retries.dueMs, table.possiblePoisons.dueMs);
-    if (source.unseenCount === 0 && dueMs > source.nowMs) {
+    if (source.loadableCount === 0 && dueMs > source.nowMs) {
       return;
     }
     // Each worker gets at most an even share, so that a few messages are spread over all idle workers.
     new LeaseBuilder(deliveries, source, instance).fill(
-      Math.ceil((source.unseenCount + table.ready.size) / remainingWorkers--),
+      Math.ceil((source.loadableCount + table.ready.size) / remainingWorkers--),
     );
     if (!source.mayContinue()) {
       return;
@@ -53,7 +53,7 @@ export function dispatch(deliveries: Deliveries, source: MessageSource): void {
 }
 
 /** Whether any loaded message is due and could be dispatched to this worker. */
-export function hasDue(deliveries: Deliveries, instance: Instance, nowMs: number): boolean {
+export function hasDueMessage(deliveries: Deliveries, instance: Instance, nowMs: number): boolean {
   return deliveries.table.ready.dueMs <= nowMs || nextRetryOf(deliveries, instance, nowMs) !== NONE;
 }
 
@@ -79,10 +79,10 @@ class LeaseBuilder {
   readonly #retryIds: number[] = [];
   readonly #spans = new Set<number>();
   #lastSpan = Number.NaN;
-  #freeCount: number;
-  #freeLength: number;
+  #remainingMessageCount: number;
+  #remainingBytes: number;
   /** How many more keys the worker may get in this lease. */
-  #keyCount = 0;
+  #remainingKeyCount = 0;
   #isFirstStep = true;
 
   constructor(deliveries: Deliveries, source: MessageSource, instance: Instance) {
@@ -90,8 +90,8 @@ class LeaseBuilder {
     const { clockMs, leaseMs, maxBytes } = instance.credit;
     this.#deliveries = deliveries;
     this.#source = source;
-    this.#freeCount = Math.min(capacityOf(instance), MAX_TAKE_COUNT);
-    this.#freeLength = Math.min(maxBytes, MAX_VALUE_LENGTH);
+    this.#remainingMessageCount = Math.min(capacityOf(instance), MAX_TAKE_COUNT);
+    this.#remainingBytes = Math.min(maxBytes, MAX_VALUE_LENGTH);
     this.#lease = {
       number: source.nextLease(),
       instance,
@@ -108,12 +108,12 @@ class LeaseBuilder {
     const lease = this.#lease;
     const { instance } = lease;
     const { workers } = this.#deliveries;
-    this.#keyCount = keyCount;
+    this.#remainingKeyCount = keyCount;
     if (!instance.prefersNew) {
       this.#addRetries();
     }
     this.#addSameKeyMessages(this.#addReady());
-    this.#addUnseen();
+    this.#loadAndAddMessages();
     if (instance.prefersNew) {
       this.#addRetries();
     }
@@ -131,7 +131,7 @@ class LeaseBuilder {
   #mayContinue(): boolean {
     const mayContinue = this.#source.mayContinue() || this.#isFirstStep;
     this.#isFirstStep = false;
-    return mayContinue && this.#freeCount > 0;
+    return mayContinue && this.#remainingMessageCount > 0;
   }
 
   #addRetries(): void {
@@ -156,7 +156,7 @@ class LeaseBuilder {
     const { nowMs } = this.#source;
     const { ready, columns } = deliveries.table;
     const rows: number[] = [];
-    while (ready.dueMs <= nowMs && this.#keyCount > 0 && this.#mayContinue()) {
+    while (ready.dueMs <= nowMs && this.#remainingKeyCount > 0 && this.#mayContinue()) {
       const row = ready.rows[0];
       if (columns.state[row] === DELAYED) {
         deliveries.dequeue(row);
@@ -173,7 +173,7 @@ class LeaseBuilder {
   #addSameKeyMessages(rows: number[]): void {
     const { next, heapIndex: batchIndex, state, flags } = this.#deliveries.table.columns;
     const { keyBatchLength } = this.#lease.instance.credit;
-    for (let at = 0; at < rows.length && this.#freeCount > 0; at++) {
+    for (let at = 0; at < rows.length && this.#remainingMessageCount > 0; at++) {
       const before = rows[at] as number;
       const row = next[before];
       const mayFollow = row !== NONE && state[row] === BEHIND && (flags[row] & (IS_DONE | IS_POSSIBLE_POISON)) === 0;
@@ -188,16 +188,16 @@ class LeaseBuilder {
     }
   }
 
-  #addUnseen(): void {
+  #loadAndAddMessages(): void {
     const deliveries = this.#deliveries;
     const source = this.#source;
     const { number, ids, instance } = this.#lease;
     const { nowMs } = source;
     // Stop if a delayed message is due. It must enter the queue of its key before newer messages do.
     while (
-      source.unseenCount > 0 &&
+      source.loadableCount > 0 &&
       deliveries.table.ready.dueMs > nowMs &&
-      this.#keyCount > 0 &&
+      this.#remainingKeyCount > 0 &&
       this.#mayContinue()
     ) {
       const row = source.loadMessage();
@@ -231,19 +231,19 @@ class LeaseBuilder {
     const { id, offset, length, mark, reason, flags, heapIndex: batchIndex } = this.#deliveries.table.columns;
     const lease = this.#lease;
     const span = this.#source.spanOf(offset[row], (flags[row] & IS_REDRIVEN) !== 0);
-    const hasTooManySpans = span !== this.#lastSpan && this.#spans.add(span).size > MAX_SPAN_COUNT;
+    const hasTooManySpans = span !== this.#lastSpan && this.#spans.add(span).size > MAX_SPANS_PER_LEASE;
     this.#lastSpan = span;
-    this.#freeLength -= LEASED_LENGTH + length[row] + (reason[row] !== 0 || mark[row] < 0 ? REDELIVERY_LENGTH : 0);
-    if (hasTooManySpans || (this.#freeLength < 0 && lease.inFlightCount > 0)) {
-      this.#freeCount = 0;
+    this.#remainingBytes -= LEASED_LENGTH + length[row] + (reason[row] !== 0 || mark[row] < 0 ? REDELIVERY_LENGTH : 0);
+    if (hasTooManySpans || (this.#remainingBytes < 0 && lease.inFlightCount > 0)) {
+      this.#remainingMessageCount = 0;
       return false;
     }
     this.#deliveries.hold(row, lease);
     batchIndex[row] = indexInKeyBatch;
     ids.push(id[row]);
     lease.inFlightCount++;
-    this.#freeCount--;
-    this.#keyCount -= indexInKeyBatch === 1 && ids === lease.ids ? 1 : 0;
+    this.#remainingMessageCount--;
+    this.#remainingKeyCount -= indexInKeyBatch === 1 && ids === lease.ids ? 1 : 0;
     return true;
   }
 }

@@ -43,13 +43,13 @@ export class Grants {
 
   allows(caller: string, permission: TopicPermission, topic: string): boolean {
     const patterns = [topic, ...[...this.#prefixLengths].map((length) => `${topic.slice(0, length)}*`)];
-    return namesFor(caller).some((name) =>
+    return matchingNamesOf(caller).some((name) =>
       patterns.some((pattern) => this.permissionsOf(name, pattern).includes(permission)),
     );
   }
 }
 
 /** The names by which a grant or ACL can match a caller. Anonymous callers match nothing. */
-export function namesFor(caller: string): string[] {
+export function matchingNamesOf(caller: string): string[] {
   return caller === '' ? [] : [caller, EVERY_CALLER];
 }

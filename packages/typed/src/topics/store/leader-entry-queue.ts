@@ -5,7 +5,7 @@
  */
 
 /** The maximum number of leader entries in flight per owner. Each owner has its own queue, so none delays another. */
-const MAX_IN_FLIGHT_COUNT = 4;
+const MAX_IN_FLIGHT_PER_OWNER = 4;
 
 /**
  * The topic or consumer that a leader entry concerns. The subject may have been deleted before that entry is applied.
@@ -31,7 +31,7 @@ export class LeaderEntryQueue {
   }
 
   request(subject: LeaderEntrySubject): void {
-    if (!this.has(subject) && this.add(subject) <= MAX_IN_FLIGHT_COUNT) {
+    if (!this.has(subject) && this.add(subject) <= MAX_IN_FLIGHT_PER_OWNER) {
       this.due.push(subject);
     }
   }
@@ -46,9 +46,12 @@ export class LeaderEntryQueue {
     return queue.size;
   }
 
-  /** Handles an applied leader entry. Requests one for the owner's next subject, or for the same if `keepsPosition`. */
-  onLeaderEntry(subject: LeaderEntrySubject, keepsPosition: boolean): void {
-    if (keepsPosition) {
+  /**
+   * Handles an applied leader entry. Requests one for the owner's next subject, or for the same if
+   * `shouldRequestAgain`.
+   */
+  onLeaderEntry(subject: LeaderEntrySubject, shouldRequestAgain: boolean): void {
+    if (shouldRequestAgain) {
       this.due.push(subject);
       return;
     }
@@ -61,7 +64,7 @@ export class LeaderEntryQueue {
     }
     let count = 0;
     for (const each of queue.values()) {
-      if (++count === MAX_IN_FLIGHT_COUNT) {
+      if (++count === MAX_IN_FLIGHT_PER_OWNER) {
         this.due.push(each);
         return;
       }

@@ -8,7 +8,7 @@ import {
   bufferOf,
   decodeRecord,
   dueMsOf,
-  hasWaitAt,
+  hasDueTimeAt,
   keyHashOf,
   MAX_DURATION_MS,
   recordEndOf,
@@ -27,7 +27,7 @@ export function indexRowsOf(records: Uint8Array, count: number, timeMs: number):
   let at = 0;
   for (let start = 0; at < rows.length && start < records.length; at += INDEX_ROW_LENGTH) {
     const end = recordEndOf(records, start);
-    const record = hasWaitAt(records, start) ? decodeRecord(bufferOf(records), start) : undefined;
+    const record = hasDueTimeAt(records, start) ? decodeRecord(bufferOf(records), start) : undefined;
     const dueMs = Math.min((record && dueMsOf(record, timeMs)) ?? 0, timeMs + MAX_DURATION_MS);
     view.setFloat64(at, keyHashOf(records, start), true);
     view.setUint32(at + 8, end - start, true);

@@ -42,8 +42,8 @@ export const WAS_DELAYED = 64;
 export const HAS_WALL_TIME = 128;
 
 /** A table doubles up to this many rows. It then grows by this many rows or by an eighth, whichever is more. */
-const DOUBLING_COUNT = 8192;
-const MIN_SPARE_COUNT = 16;
+const MAX_DOUBLING_ROW_COUNT = 8192;
+const MIN_SPARE_ROW_COUNT = 16;
 const TWO_POW_32 = 2 ** 32;
 
 /** A typed array. Reads are never out of bounds, so its element type excludes `undefined`. */
@@ -183,17 +183,17 @@ export class MessageTable {
   readonly retries = new RowQueue(this);
   readonly possiblePoisons = new RowQueue(this);
   /** A hash table from each key to its last row. An `ENDED` row keeps its slot until the next compaction. */
-  #slots: Column;
+  #lastRowByKey: Column;
   /** Whether a snapshot shares the immutable columns, so that they must not be compacted in place. */
-  #isShared = false;
-  #lastFound = 0;
+  #isSharedWithSnapshot = false;
+  #lastFoundRow = 0;
   readonly #seed: number;
 
   /** @param seed the hash seed. It must be secret, or a publisher could choose keys that collide in the hash table. */
   constructor(seed: number, count = 0) {
     this.#seed = seed;
     this.columns = new Columns(capacityFor(count));
-    this.#slots = slotsFor(this.columns);
+    this.#lastRowByKey = slotsFor(this.columns);
   }
 
   /** Adds a row for a message, and returns it. The row is not yet in any queue. */
@@ -225,7 +225,7 @@ export class MessageTable {
     if (key[row] === NO_KEY) {
       return NONE;
     }
-    const slots = this.#slots;
+    const slots = this.#lastRowByKey;
     let slot = (mixHashWord(mixHashWord(this.#seed, key[row] >>> 0), key[row] / TWO_POW_32) >>> 1) % slots.length;
     while (slots[slot] !== NONE && key[slots[slot]] !== key[row]) {
       slot = slot + 1 === slots.length ? 0 : slot + 1;
@@ -254,8 +254,9 @@ export class MessageTable {
   find(id: number): number {
     const { id: ids, state } = this.columns;
     // Try the row after the last result first, because most reports name consecutive messages.
-    const row = this.#lastFound + 1 < this.end && ids[this.#lastFound + 1] === id ? this.#lastFound + 1 : this.from(id);
-    this.#lastFound = row;
+    const row =
+      this.#lastFoundRow + 1 < this.end && ids[this.#lastFoundRow + 1] === id ? this.#lastFoundRow + 1 : this.from(id);
+    this.#lastFoundRow = row;
     return row < this.end && ids[row] === id && state[row] !== ENDED ? row : NONE;
   }
 
@@ -274,13 +275,13 @@ export class MessageTable {
     return low;
   }
 
-  /** Adds `growthMs` to the due time of each message that still waits for a wall-clock time. */
-  moveWallTimes(growthMs: number): void {
+  /** Adds `shiftMs` to the due time of each message that still waits for a wall-clock time. */
+  shiftWallClockDueTimes(shiftMs: number): void {
     const { flags, mark, state } = this.columns;
     for (let row = 0; row < this.end; row++) {
       if (state[row] === DELAYED && (flags[row] & HAS_WALL_TIME) !== 0) {
         this.ready.remove(row);
-        mark[row] += growthMs;
+        mark[row] += shiftMs;
         this.ready.push(row);
       }
     }
@@ -295,7 +296,7 @@ export class MessageTable {
 
   /** Returns a copy of the rows for a snapshot, with `next` renumbered to skip the ended rows. */
   frozen(): Iterable<StoredRow> {
-    this.#isShared = true;
+    this.#isSharedWithSnapshot = true;
     return storedRowsOf(new Columns(this.end, this.columns));
   }
 
@@ -316,11 +317,11 @@ export class MessageTable {
   #compact(): void {
     const from = this.columns;
     const newCapacity = capacityFor(this.count);
-    const fits = 2 * from.id.length >= this.count + newCapacity && from.id.length <= 2 * newCapacity;
-    const to = fits && !this.#isShared ? from : new Columns(newCapacity);
+    const canKeepCapacity = 2 * from.id.length >= this.count + newCapacity && from.id.length <= 2 * newCapacity;
+    const to = canKeepCapacity && !this.#isSharedWithSnapshot ? from : new Columns(newCapacity);
     // The slots are rebuilt below. Until then, their array is reused to hold the new number of each row.
-    const newRows = this.#slots;
-    const end = numberRows(from.state, this.end, newRows);
+    const newRows = this.#lastRowByKey;
+    const end = assignNewRowNumbers(from.state, this.end, newRows);
     for (const name of Object.keys(to) as (keyof Columns)[]) {
       moveRows(from[name], to[name], newRows, this.end);
     }
@@ -334,8 +335,8 @@ export class MessageTable {
     this.columns = to;
     this.end = end;
     this.oldest = 0;
-    this.#isShared = false;
-    this.#slots = to === from ? newRows.fill(NONE) : slotsFor(to);
+    this.#isSharedWithSnapshot = false;
+    this.#lastRowByKey = to === from ? newRows.fill(NONE) : slotsFor(to);
     this.#indexAll();
   }
 
@@ -354,7 +355,7 @@ export class MessageTable {
 }
 
 /** Assigns consecutive numbers to the rows that have not ended, and NONE to the others. @returns their count. */
-function numberRows(state: Column, end: number, numbers: Column): number {
+function assignNewRowNumbers(state: Column, end: number, numbers: Column): number {
   let count = 0;
   for (let row = 0; row < end; row++) {
     numbers[row] = state[row] === ENDED ? NONE : count++;
@@ -377,7 +378,7 @@ function renumber(rows: Column, count: number, numbers: Column): void {
 }
 
 function capacityFor(count: number): number {
-  return count + Math.max(count >>> 3, Math.min(count, DOUBLING_COUNT)) + MIN_SPARE_COUNT;
+  return count + Math.max(count >>> 3, Math.min(count, MAX_DOUBLING_ROW_COUNT)) + MIN_SPARE_ROW_COUNT;
 }
 
 function slotsFor({ id: { length } }: Columns): Column {
@@ -387,7 +388,7 @@ function slotsFor({ id: { length } }: Columns): Column {
 function* storedRowsOf(columns: Columns): Generator<StoredRow> {
   const { id, offset, key, length, mark, deliveryCount, failureCount, next, state, flags, reason, error } = columns;
   const numbers: Column = new Int32Array(state.length);
-  numberRows(state, state.length, numbers);
+  assignNewRowNumbers(state, state.length, numbers);
   for (let row = 0; row < state.length; row++) {
     if (state[row] !== ENDED) {
       const counts = [deliveryCount[row], failureCount[row], next[row] === NONE ? NONE : numbers[next[row]]] as const;
@@ -456,6 +457,6 @@ export function messageLength({ length }: string): number {
 }
 
 /** Replaces lone surrogates and byte order marks with `?`, so that the string comes back unchanged from a snapshot. */
-export function wellFormed(text: string): string {
+export function toSnapshotSafeString(text: string): string {
   return text.replace(/[\p{Cs}\ufeff]/gu, '?');
 }

@@ -14,19 +14,19 @@ const IN_FLIGHT_MEMORY_BYTES = 80 * 1024 ** 2;
 /** The fraction of the memory quota that a large consumer must leave free for its owner's other consumers. */
 const HEADROOM_FRACTION = 1 / 16;
 /** Leases may use memory up to this multiple of the quota, so that messages already in memory can be dispatched. */
-const LEASE_ALLOWANCE = 1.25;
+const LEASE_QUOTA_FACTOR = 1.25;
 /** The row limits for a message index. A large index lasts for several leases, which hides the latency of refills. */
-const LONG_INDEX_ROW_COUNT = 16_384;
-const INDEX_ROW_COUNT = 1024;
+const LARGE_INDEX_ROW_LIMIT = 16_384;
+const NORMAL_INDEX_ROW_LIMIT = 1024;
 const GUARANTEED_INDEX_ROW_COUNT = 64;
 /**
  * How long deleted dead letters still count against their owner's quota, which is about how long their files stay on
  * disk (docs/internals/recovery.md#service-files). Otherwise a caller could fill the disk by repeatedly creating and
  * deleting large dead letters.
  */
-const DELETED_DEAD_LETTERS_MS = 600_000;
+const DELETED_QUOTA_CHARGE_MS = 600_000;
 /** Deletions within this time share one entry of `deletedDeadLetters`. */
-const DELETION_STEP_MS = 60_000;
+const DELETION_BUCKET_MS = 60_000;
 
 /** Dead letters that were deleted, but still count against their owner's disk quota. */
 export interface DeletedDeadLetters {
@@ -60,20 +60,20 @@ export class OwnerUsage {
   readonly #topicLengths = new Map<Topic, number>();
   readonly #consumerCharges = new Map<Consumer, Record<'inFlightBytes' | 'indexLength' | 'workerCount', number>>();
   readonly #indexMemory = new CallerQuotas();
-  readonly #info: DiskInfo;
+  readonly #diskInfo: DiskInfo;
 
   constructor(info: DiskInfo) {
-    this.#info = info;
+    this.#diskInfo = info;
   }
 
   /** The limit of the resource `inFlightMemoryBytes`. */
   get inFlightLimit(): number {
-    return Math.min(IN_FLIGHT_MEMORY_BYTES, snapshotBounds(this.#info).inFlightMemoryBytes);
+    return Math.min(IN_FLIGHT_MEMORY_BYTES, snapshotBounds(this.#diskInfo).inFlightMemoryBytes);
   }
 
   addTopic(topic: Topic): void {
     this.#topicLengths.set(topic, topic.log.diskBytes);
-    this.#countTopic(topic, 1);
+    this.#chargeTopic(topic, 1);
   }
 
   removeTopic(topic: Topic): void {
@@ -82,12 +82,12 @@ export class OwnerUsage {
       'a change in the size of a topic was not charged to a quota',
     );
     this.#topicLengths.delete(topic);
-    this.#countTopic(topic, -1);
+    this.#chargeTopic(topic, -1);
   }
 
   /** Call it after each append. Events count against no caller's quota, because `eventDiskBytes` limits them. */
   onAppend(topic: Topic, publisher: Publisher): void {
-    const growth = this.#growthOf(topic, topic.log.diskBytes);
+    const growth = this.#updateTopicLength(topic, topic.log.diskBytes);
     if (topic.kind === 'messages') {
       this.#addPublished(topic, publisher, growth);
     } else if (topic.kind === 'deadLetters') {
@@ -97,11 +97,11 @@ export class OwnerUsage {
 
   /** Must be called whenever messages may have been deleted. */
   onDeletion(topic: Topic, nowMs: number): void {
-    const length = -this.#growthOf(topic, topic.log.diskBytes);
+    const length = -this.#updateTopicLength(topic, topic.log.diskBytes);
     if (length > 0 && topic.kind === 'messages') {
       this.#releaseQuota(topic, length);
     } else if (length > 0 && topic.kind === 'deadLetters') {
-      const untilMs = Math.ceil(nowMs / DELETION_STEP_MS) * DELETION_STEP_MS + DELETED_DEAD_LETTERS_MS;
+      const untilMs = Math.ceil(nowMs / DELETION_BUCKET_MS) * DELETION_BUCKET_MS + DELETED_QUOTA_CHARGE_MS;
       this.deadLetterBytes.add(topic.owner, -length);
       this.addDeleted({ owner: topic.owner, length, untilMs });
     }
@@ -124,7 +124,7 @@ export class OwnerUsage {
     this.consumerNames.add(consumer.owner, -1);
     topic.consumerQuotas.add(consumer.owner, -1);
     if (consumer.kind === 'shared') {
-      this.#countWork(consumer, 0, 0, 0);
+      this.#updateConsumerCharge(consumer, 0, 0, 0);
       this.#consumerCharges.delete(consumer);
     }
   }
@@ -134,7 +134,7 @@ export class OwnerUsage {
       const { deliveries, messageIndex, deadLetterIndex } = consumer;
       const indexLength = messageIndex.memoryLength + deadLetterIndex.memoryLength;
       const inFlightBytes = Math.max(0, deliveries.memoryLength + indexLength - GUARANTEED_MEMORY_LENGTH);
-      this.#countWork(consumer, inFlightBytes, indexLength, deliveries.workers.instances.size);
+      this.#updateConsumerCharge(consumer, inFlightBytes, indexLength, deliveries.workers.instances.size);
     }
   }
 
@@ -148,9 +148,9 @@ export class OwnerUsage {
     this.deadLetterBytes.add(owner, length);
   }
 
-  expireDeleted(isOver: (deadLetters: DeletedDeadLetters) => boolean): void {
+  expireDeleted(hasChargeExpired: (deadLetters: DeletedDeadLetters) => boolean): void {
     for (const [key, deadLetters] of this.deletedDeadLetters) {
-      if (isOver(deadLetters)) {
+      if (hasChargeExpired(deadLetters)) {
         this.deletedDeadLetters.delete(key);
         this.deadLetterBytes.add(deadLetters.owner, -deadLetters.length);
       }
@@ -177,7 +177,8 @@ export class OwnerUsage {
   /** Whether the consumer has memory for another lease. One lease is always allowed, so that it can make progress. */
   mayLease({ deliveries, owner }: SharedConsumer): boolean {
     return (
-      deliveries.workers.inFlightCount === 0 || !this.inFlightMemory.isFull(owner, LEASE_ALLOWANCE * this.inFlightLimit)
+      deliveries.workers.inFlightCount === 0 ||
+      !this.inFlightMemory.isFull(owner, LEASE_QUOTA_FACTOR * this.inFlightLimit)
     );
   }
 
@@ -189,12 +190,12 @@ export class OwnerUsage {
   indexLimitOf(consumer: SharedConsumer): number {
     const limit = this.inFlightLimit;
     const length = this.#indexMemory.amountOf(consumer.owner);
-    if (this.#info.diskLevel !== DISK_OK || length >= limit / 2 || this.isMemoryLow(consumer)) {
+    if (this.#diskInfo.diskLevel !== DISK_OK || length >= limit / 2 || this.isMemoryLow(consumer)) {
       return GUARANTEED_INDEX_ROW_COUNT;
     }
     return length < HEADROOM_FRACTION * limit
-      ? Math.min(LONG_INDEX_ROW_COUNT, Math.floor(limit / 1024))
-      : INDEX_ROW_COUNT;
+      ? Math.min(LARGE_INDEX_ROW_LIMIT, Math.floor(limit / 1024))
+      : NORMAL_INDEX_ROW_LIMIT;
   }
 
   diskUsageOf(publisher: Publisher, { limits, anonymousDiskBytes }: EffectiveRules): Usage {
@@ -215,7 +216,7 @@ export class OwnerUsage {
   }
 
   /** @param factor 1 adds the topic to the quotas, and -1 takes it out. */
-  #countTopic(topic: Topic, factor: 1 | -1): void {
+  #chargeTopic(topic: Topic, factor: 1 | -1): void {
     this.topicNames.add(topic.owner, topic.kind === 'events' ? 0 : factor);
     if (topic.kind === 'deadLetters') {
       this.deadLetterBytes.add(topic.owner, factor * topic.log.diskBytes);
@@ -227,12 +228,12 @@ export class OwnerUsage {
   /** Subtracts deleted bytes from the publishers' usage, proportionally, because segments don't record publishers. */
   #releaseQuota(topic: RootTopic, deletedLength: number): void {
     let remainingLength = deletedLength;
-    let wholeLength = topic.log.diskBytes + deletedLength;
+    let unvisitedLength = topic.log.diskBytes + deletedLength;
     for (const [publisher, length] of topic.published) {
-      const part = Math.round(remainingLength * (length / wholeLength));
+      const part = Math.round(remainingLength * (length / unvisitedLength));
       this.#addPublished(topic, publisher, -part);
       remainingLength -= part;
-      wholeLength -= length;
+      unvisitedLength -= length;
     }
   }
 
@@ -250,7 +251,12 @@ export class OwnerUsage {
     (publisher === null ? this.anonymousBytes : this.topicBytes).add(publisher ?? '', length);
   }
 
-  #countWork(consumer: SharedConsumer, inFlightBytes: number, indexLength: number, workerCount: number): void {
+  #updateConsumerCharge(
+    consumer: SharedConsumer,
+    inFlightBytes: number,
+    indexLength: number,
+    workerCount: number,
+  ): void {
     const { owner } = consumer;
     const before = this.#consumerCharges.get(consumer) ?? { inFlightBytes: 0, indexLength: 0, workerCount: 0 };
     this.#consumerCharges.set(consumer, { inFlightBytes, indexLength, workerCount });
@@ -263,7 +269,7 @@ export class OwnerUsage {
   }
 
   /** Stores the topic's new length. @returns the increase in bytes, which is negative after a deletion. */
-  #growthOf(topic: Topic, length: number): number {
+  #updateTopicLength(topic: Topic, length: number): number {
     const growth = length - (this.#topicLengths.get(topic) ?? 0);
     this.#topicLengths.set(topic, length);
     return growth;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Which messages a topic deletes automatically, and when. */
-import { effectiveSettings, inheritedAgeOf, neededOffsetOf, type Topic } from './topic.ts';
+import { effectiveSettings, inheritedMaxAgeMsOf, oldestNeededOffsetOf, type Topic } from './topic.ts';
 import type { Trim } from './topic-log.ts';
 
 /** The fraction of the age limit by which deletion is delayed, so that one log entry deletes many messages. */
-const AGE_SLACK = 1 / 16;
+const DELETION_DELAY_FRACTION = 1 / 16;
 
 /** The first offset that is still needed. The topic's own retention settings delete nothing from that offset on. */
 export function retainedOffsetOf(topic: Topic): number {
@@ -13,24 +13,24 @@ export function retainedOffsetOf(topic: Topic): number {
     topic.kind === 'deadLetters' && (settings.keepUnread || topic.redriveOffset > topic.doneOffset);
   let offset = keepsDeadLetters ? topic.doneOffset : Number.POSITIVE_INFINITY;
   for (const consumer of settings.keepUnread ? consumers.values() : []) {
-    offset = Math.min(offset, neededOffsetOf(consumer));
+    offset = Math.min(offset, oldestNeededOffsetOf(consumer));
   }
   return offset;
 }
 
-export function isBeyondSize({ log, settings }: Topic): boolean {
+export function exceedsMaxBytes({ log, settings }: Topic): boolean {
   return log.length > (settings.maxBytes ?? log.length);
 }
 
 /** Whether the topic exceeds `maxBytes`, and can't delete its oldest segment because a consumer still needs it. */
 export function isTopicFull(topic: Topic): boolean {
-  return isBeyondSize(topic) && retainedOffsetOf(topic) < topic.log.oldestSegmentEnd;
+  return exceedsMaxBytes(topic) && retainedOffsetOf(topic) < topic.log.oldestSegmentEnd;
 }
 
 /** Deletes the oldest segments while the topic exceeds `maxBytes`. It never deletes the newest segment. */
 export function deleteBySize(topic: Topic): void {
   const { log } = topic;
-  while (isBeyondSize(topic) && log.oldestSegmentEnd < log.nextOffset && !isTopicFull(topic)) {
+  while (exceedsMaxBytes(topic) && log.oldestSegmentEnd < log.nextOffset && !isTopicFull(topic)) {
     log.deleteBefore(log.oldestSegmentEnd);
   }
 }
@@ -44,7 +44,7 @@ export interface AgeLimit {
 /** The age limits that the topic's oldest message has exceeded. */
 export function reachedAgeLimitsOf(topic: Topic, nowMs: number): AgeLimit[] {
   const { log, settings } = topic;
-  const inheritedMs = inheritedAgeOf(topic);
+  const inheritedMs = inheritedMaxAgeMsOf(topic);
   return [
     ...(inheritedMs === null ? [] : [{ timeMs: nowMs - inheritedMs, retainedOffset: Number.POSITIVE_INFINITY }]),
     ...(settings.maxAgeMs === null
@@ -75,15 +75,15 @@ export function checkAge(topic: Topic, nowMs: number): boolean {
 export function mayTrim(topic: Topic, { firstOffset, deletedTimeMs }: Trim, nowMs: number): boolean {
   const isAllowed = ({ timeMs, retainedOffset }: AgeLimit): boolean =>
     deletedTimeMs < timeMs && firstOffset <= retainedOffset;
-  const isInOldest = firstOffset > topic.log.firstOffset && firstOffset < topic.log.oldestSegmentEnd;
-  return isInOldest && reachedAgeLimitsOf(topic, nowMs).some(isAllowed);
+  const isInOldestSegment = firstOffset > topic.log.firstOffset && firstOffset < topic.log.oldestSegmentEnd;
+  return isInOldestSegment && reachedAgeLimitsOf(topic, nowMs).some(isAllowed);
 }
 
 /** Returns when retention by age should next run; null if no message will expire. */
 export function nextExpiryOf(topic: Topic, nowMs: number): number | null {
   const { log } = topic;
-  const ageMs = topic.isRetentionBlocked ? inheritedAgeOf(topic) : effectiveSettings(topic).maxAgeMs;
+  const ageMs = topic.isRetentionBlocked ? inheritedMaxAgeMsOf(topic) : effectiveSettings(topic).maxAgeMs;
   return ageMs === null || log.isEmpty
     ? null
-    : Math.max(log.scalars.firstTimeMs + ageMs, nowMs) + Math.ceil(AGE_SLACK * ageMs);
+    : Math.max(log.scalars.firstTimeMs + ageMs, nowMs) + Math.ceil(DELETION_DELAY_FRACTION * ageMs);
 }

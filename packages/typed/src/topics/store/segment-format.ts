@@ -93,7 +93,7 @@ export function spanStartOf(index: Buffer, at: number): Boundary {
 }
 
 /** Returns a copy of the index with a new entry if the batch starts a new span; otherwise the same index. */
-export function indexWith(index: Uint8Array, batchStart: Boundary): Uint8Array {
+export function indexWithBatch(index: Uint8Array, batchStart: Boundary): Uint8Array {
   if (index.length > 0 && batchStart.position - bufferOf(index).readUInt32LE(index.length - 8) < SPAN_LENGTH) {
     return index;
   }
@@ -111,11 +111,11 @@ export function itemAt<Item>(items: readonly Item[], at: number): Item {
 }
 
 /** A binary search. @returns the number of items at the start of a sorted list for which the test holds. */
-export function countWhile(count: number, holds: (at: number) => boolean): number {
+export function countWhile(count: number, predicate: (at: number) => boolean): number {
   let [low, high] = [0, count];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (holds(middle)) {
+    if (predicate(middle)) {
       low = middle + 1;
     } else {
       high = middle;

@@ -90,7 +90,7 @@ describe('the log of a topic', () => {
         const trim = Math.floor(deletedFraction * model.length);
         const cursor = reader().cursorAt(Math.max(firstOffset, trim));
         log.deleteBefore(trim);
-        log.trim(reader().trimBefore(nowMs + 1, trim) ?? log.scalars);
+        log.trim(reader().findTrimPoint(nowMs + 1, trim) ?? log.scalars);
         firstOffset = cursor.offset;
         expect(reader().cursorAt(log.firstOffset)).toEqual(cursor);
         log = index % 7 === 0 ? reloaded(log, files) : log;

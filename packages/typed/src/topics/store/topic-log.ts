@@ -8,17 +8,17 @@ import type { ServiceFiles } from '@aeron/cluster';
 import { type EntryTime, FILE_BLOCK_HEADER_BYTES } from '@aeron/cluster/internal';
 import { assert, fail, mixHashWord } from '@aeron/core/internal';
 import { type Loss, mergeLosses, type TopicCursor } from '@aeron/service-protocol/internal';
-import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWith, itemAt } from './segment-format.ts';
+import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWithBatch, itemAt } from './segment-format.ts';
 
 const FILE_PAGE_LENGTH = 4096;
 const MAX_SEGMENT_LENGTH = 32 * 1024 ** 2;
 /** Retention deletes only complete segments, so `maxBytes` or `maxAgeMs` should span about this many segments. */
 const SEGMENTS_PER_LIMIT = 8;
-const NO_INDEX: Uint8Array = new Uint8Array(0);
+const EMPTY_INDEX: Uint8Array = new Uint8Array(0);
 
-export type WrittenFiles = Pick<ServiceFiles, 'append' | 'delete' | 'abandon'>;
+export type TopicWriteFileOps = Pick<ServiceFiles, 'append' | 'delete' | 'abandon'>;
 
-export interface KnownCursor extends TopicCursor {
+export interface FingerprintedCursor extends TopicCursor {
   readonly fingerprint: number;
 }
 
@@ -66,10 +66,10 @@ export class TopicLog {
   readonly scalars: LogScalars;
   /** The total size of all segments, in bytes. */
   length = 0;
-  readonly #files: WrittenFiles;
+  readonly #files: TopicWriteFileOps;
   readonly #segments: Segment[] = [];
 
-  constructor(files: WrittenFiles, scalars: LogScalars, rows: readonly SegmentRow[] = []) {
+  constructor(files: TopicWriteFileOps, scalars: LogScalars, rows: readonly SegmentRow[] = []) {
     this.#files = files;
     this.scalars = scalars;
     for (const [firstOffset, firstTimeMs, fingerprint, lastTimeMs, length, indexLength] of rows) {
@@ -88,7 +88,7 @@ export class TopicLog {
       deletedTimeMs: -1,
       nextOffset: 0,
       nextFingerprint: fingerprint,
-      index: NO_INDEX,
+      index: EMPTY_INDEX,
       losses: [],
     };
   }
@@ -102,7 +102,7 @@ export class TopicLog {
   }
 
   /** The cursor after the newest message. */
-  get end(): KnownCursor {
+  get end(): FingerprintedCursor {
     return { offset: this.scalars.nextOffset, fingerprint: this.scalars.nextFingerprint };
   }
 
@@ -150,7 +150,7 @@ export class TopicLog {
       position: segment.length,
       fingerprint: scalars.nextFingerprint,
     };
-    scalars.index = indexWith(scalars.index, start);
+    scalars.index = indexWithBatch(scalars.index, start);
     // Don't hash the records: any caller can read fingerprints, and could use them to guess hidden events.
     const fingerprint = mixHashWord(mixHashWord(mixHashWord(scalars.nextFingerprint, nowMs), logPosition), count) >>> 0;
     const checksum = this.#files.append(this.fileNameOf(segment), batchHeaderOf(start, count, fingerprint), records);
@@ -176,15 +176,18 @@ export class TopicLog {
       scalars.firstOffset = segments[0]?.firstOffset ?? scalars.nextOffset;
       scalars.firstFingerprint = segments[0]?.fingerprint ?? scalars.nextFingerprint;
       scalars.firstTimeMs = segments[0]?.firstTimeMs ?? 0;
-      scalars.index = segments.length === 0 ? NO_INDEX : scalars.index;
+      scalars.index = segments.length === 0 ? EMPTY_INDEX : scalars.index;
       scalars.losses = scalars.losses.filter(({ segmentOffset }) => segmentOffset !== oldest.firstOffset);
     }
   }
 
   /** Makes the oldest messages unreadable. Their bytes stay on the disk until their segment is deleted. */
   trim(trim: Trim): void {
-    const isInOldest = trim.firstOffset >= this.firstOffset && trim.firstOffset <= this.oldestSegmentEnd;
-    assert(isInOldest, 'the new first offset must be in the oldest segment, and must not be below the current one');
+    const isInOldestSegment = trim.firstOffset >= this.firstOffset && trim.firstOffset <= this.oldestSegmentEnd;
+    assert(
+      isInOldestSegment,
+      'the new first offset must be in the oldest segment, and must not be below the current one',
+    );
     Object.assign(this.scalars, trim);
   }
 
@@ -200,7 +203,7 @@ export class TopicLog {
   }
 
   /** Whether the lost range lies within an existing segment, and has that segment's fingerprint. */
-  covers({ segmentOffset, segmentFingerprint, position, end, firstOffset, nextOffset }: Loss): boolean {
+  containsLostRange({ segmentOffset, segmentFingerprint, position, end, firstOffset, nextOffset }: Loss): boolean {
     const at = this.segmentNumberOf(segmentOffset);
     const segment = this.#segments[at];
     const endOffset = this.#segments[at + 1]?.firstOffset ?? this.nextOffset;
@@ -215,7 +218,10 @@ export class TopicLog {
     );
   }
 
-  /** Marks a range as lost, so that it is never read again, even from an intact copy. Requires `covers(loss)`. */
+  /**
+   * Marks a range as lost, so that it is never read again, even from an intact copy. Requires
+   * `containsLostRange(loss)`.
+   */
   abandon(loss: Loss): void {
     this.#files.abandon(this.fileNameOf({ firstOffset: loss.segmentOffset }), loss.position, loss.end);
     this.scalars.losses = mergeLosses([...this.scalars.losses, loss]);
@@ -264,7 +270,7 @@ export class TopicLog {
     const { nextOffset: firstOffset, nextFingerprint: fingerprint } = scalars;
     const segment = { firstOffset, firstTimeMs: nowMs, fingerprint, lastTimeMs: nowMs, length: 0, indexLength: 0 };
     this.#segments.push(segment);
-    scalars.index = NO_INDEX;
+    scalars.index = EMPTY_INDEX;
     return segment;
   }
 }

@@ -20,23 +20,23 @@ import {
   Batch,
   type Boundary,
   countWhile,
-  indexWith,
+  indexWithBatch,
   itemAt,
   spanCountOf,
   spanStartOf,
 } from './segment-format.ts';
-import { type Consumer, neededOffsetOf, offsetOf, rejectDeleted, type Topic } from './topic.ts';
-import type { KnownCursor, TopicLog, Trim } from './topic-log.ts';
+import { type Consumer, offsetOf, oldestNeededOffsetOf, rejectDeleted, type Topic } from './topic.ts';
+import type { FingerprintedCursor, TopicLog, Trim } from './topic-log.ts';
 
-const CACHE_LENGTH = 16 * 1024 ** 2;
+const MAX_CACHE_BYTES = 16 * 1024 ** 2;
 /** The heap overhead per cached batch, and per record in it. */
-const CACHED_BATCH_LENGTH = 200;
-const CACHED_RECORD_LENGTH = 8;
+const BATCH_OVERHEAD_BYTES = 200;
+const RECORD_OVERHEAD_BYTES = 8;
 /** The maximum number of consecutive corrupt spans that one error reports as a single range. */
 const MAX_MERGED_SPAN_COUNT = 32;
-const FOREIGN_PROBLEM = 'the bytes belong to another topic, or to another incarnation of the cluster';
+const FOREIGN_DATA_MESSAGE = 'the bytes belong to another topic, or to another incarnation of the cluster';
 
-export type ReadFiles = Pick<ServiceFiles, 'scan' | 'corruptionAt' | 'retryRepair'>;
+export type TopicReadFileOps = Pick<ServiceFiles, 'scan' | 'corruptionAt' | 'retryRepair'>;
 
 /** A range of batches that this member can't read. Its offsets are known from the batches around it. */
 interface Gap extends Pick<Batch, 'firstOffset' | 'nextOffset' | 'fingerprintBefore' | 'fingerprint'> {
@@ -78,8 +78,8 @@ export class SpanCache {
   set(key: string, cached: CacheEntry): void {
     this.#length += cached.memoryLength - (this.get(key)?.memoryLength ?? 0);
     this.#entries.set(key, cached);
-    for (const [oldestKey, oldest] of this.#length > CACHE_LENGTH ? this.#entries : []) {
-      if (this.#length <= CACHE_LENGTH || oldest === cached) {
+    for (const [oldestKey, oldest] of this.#length > MAX_CACHE_BYTES ? this.#entries : []) {
+      if (this.#length <= MAX_CACHE_BYTES || oldest === cached) {
         return;
       }
       this.#entries.delete(oldestKey);
@@ -88,8 +88,11 @@ export class SpanCache {
   }
 }
 
-/** Caches the last result of `storedMsFrom` per requester, so that metrics of a stalled consumer need no disk read. */
-const knownTimes = new WeakMap<object, { readonly offset: number; readonly timeMs: number }>();
+/**
+ * Caches the last result of `firstTimestampFrom` per requester, so that metrics of a stalled consumer need no disk
+ * read.
+ */
+const lastTimestampByRequester = new WeakMap<object, { readonly offset: number; readonly timeMs: number }>();
 
 /** Reads the messages of one topic. Use a reader for only one call, because its cached span would miss a repair. */
 export class TopicReader {
@@ -97,11 +100,11 @@ export class TopicReader {
   /** The number of bytes that this reader has read from disk. */
   readLength = 0;
   readonly #log: TopicLog;
-  readonly #files: ReadFiles;
+  readonly #files: TopicReadFileOps;
   readonly #cache: SpanCache;
   #lastParts: readonly SpanPart[] = [];
 
-  constructor(files: ReadFiles, cache: SpanCache, topic: Topic) {
+  constructor(files: TopicReadFileOps, cache: SpanCache, topic: Topic) {
     this.topic = topic;
     this.#log = topic.log;
     this.#files = files;
@@ -138,7 +141,7 @@ export class TopicReader {
   }
 
   /** Returns the cursor (offset and fingerprint) for an offset from `firstOffset` to `nextOffset`, inclusive. */
-  cursorAt(offset: number): KnownCursor {
+  cursorAt(offset: number): FingerprintedCursor {
     const { firstOffset, firstFingerprint, nextOffset, nextFingerprint } = this.#log.scalars;
     if (offset === nextOffset || offset === firstOffset) {
       return { offset, fingerprint: offset === nextOffset ? nextFingerprint : firstFingerprint };
@@ -152,13 +155,13 @@ export class TopicReader {
    *
    * @throws Rejection MESSAGES_DELETED, INCARNATION_CHANGED or INVALID_INPUT, and any error from `requireBatchAt`.
    */
-  locate(from: Start, consumer: string | null = null): KnownCursor {
+  locate(from: Start, consumer: string | null = null): FingerprintedCursor {
     const { topic } = this;
     if (typeof from === 'object' && 'timeMs' in from) {
       if (from.timeMs <= topic.log.scalars.deletedTimeMs) {
         rejectDeleted(topic, `timeMs=${from.timeMs}`, consumer);
       }
-      const offset = topic.log.skipLost(this.#offsetAt(from.timeMs));
+      const offset = topic.log.skipLost(this.#offsetForTime(from.timeMs));
       if (offset < topic.log.nextOffset) {
         // throws if the offset is in a corrupt range, where the first message at that time is unknown
         this.requireBatchAt(offset);
@@ -181,9 +184,9 @@ export class TopicReader {
    * @returns undefined if no message can be deleted, or if all of them can. The segments before the new start must be
    *   deleted first.
    */
-  trimBefore(timeMs: number, retainedOffset: number): Trim | undefined {
+  findTrimPoint(timeMs: number, retainedOffset: number): Trim | undefined {
     const { firstOffset, nextOffset } = this.#log;
-    const offset = Math.min(this.#offsetAt(timeMs), retainedOffset);
+    const offset = Math.min(this.#offsetForTime(timeMs), retainedOffset);
     const first = offset > firstOffset && offset < nextOffset ? this.#spanPartAt(offset) : undefined;
     if (first === undefined) {
       return undefined;
@@ -209,21 +212,21 @@ export class TopicReader {
   }
 
   /** The timestamp of the first retained message from `wantedOffset` on, or Infinity. Cached per `requester`. */
-  storedMsFrom(wantedOffset: number, requester: object): number {
+  firstTimestampFrom(wantedOffset: number, requester: object): number {
     const log = this.#log;
     const offset = log.skipLost(Math.max(wantedOffset, log.firstOffset));
     if (offset >= log.nextOffset) {
       return Number.POSITIVE_INFINITY;
     }
-    const known = knownTimes.get(requester);
+    const known = lastTimestampByRequester.get(requester);
     const timeMs = known?.offset === offset ? known.timeMs : this.timeMsAt(offset);
-    knownTimes.set(requester, { offset, timeMs });
+    lastTimestampByRequester.set(requester, { offset, timeMs });
     return timeMs;
   }
 
   /** The age of the oldest message that the consumer has not completed. */
   lagMsOf(consumer: Consumer, nowMs: number): number {
-    return Math.max(0, nowMs - this.storedMsFrom(neededOffsetOf(consumer), consumer));
+    return Math.max(0, nowMs - this.firstTimestampFrom(oldestNeededOffsetOf(consumer), consumer));
   }
 
   /** Requests the topic's corrupt blocks from the other members again, which marks them as being repaired. */
@@ -252,18 +255,18 @@ export class TopicReader {
     if (end.position === length && indexLength > 0 && this.#storedIndexOf(segmentNumber) === undefined) {
       gaps.push(gapBetween(segmentNumber, end, { ...end, position: length + indexLength }));
     }
-    const newGaps = gaps.flatMap((gap) => this.#withoutLosses(gap));
-    return { corruption: newGaps.map((gap) => this.#corruptionOf(gap)), nextOffset: end.offset };
+    const unacceptedGaps = gaps.flatMap((gap) => this.#withoutLosses(gap));
+    return { corruption: unacceptedGaps.map((gap) => this.#corruptionOf(gap)), nextOffset: end.offset };
   }
 
   /** Whether a cursor belongs to this incarnation of the topic. A cursor in a lost range is accepted unchecked. */
-  #isInIncarnation({ offset, fingerprint }: KnownCursor): boolean {
+  #isInIncarnation({ offset, fingerprint }: FingerprintedCursor): boolean {
     if (offset > this.#log.nextOffset) {
       return false;
     }
     this.#requireFingerprintAt(offset);
-    const isAmongLost = this.#log.lossAt(offset) !== undefined && this.#spanPartAt(offset).firstOffset < offset;
-    return isAmongLost || this.cursorAt(offset).fingerprint === fingerprint;
+    const isInLostRange = this.#log.lossAt(offset) !== undefined && this.#spanPartAt(offset).firstOffset < offset;
+    return isInLostRange || this.cursorAt(offset).fingerprint === fingerprint;
   }
 
   /** Throws if the offset is inside a gap, because only the two ends of a gap have a known fingerprint. */
@@ -312,12 +315,12 @@ export class TopicReader {
       nextOffset,
       fingerprint,
       mayHaveCopy: state?.mayHaveCopy ?? true,
-      problem: (state?.problem ?? FOREIGN_PROBLEM).slice(0, MAX_ERROR_MESSAGE_LENGTH),
+      problem: (state?.problem ?? FOREIGN_DATA_MESSAGE).slice(0, MAX_ERROR_MESSAGE_LENGTH),
     };
   }
 
   /** The first retained offset that may have been stored at or after `timeMs`; `nextOffset` if there is none. */
-  #offsetAt(timeMs: number): number {
+  #offsetForTime(timeMs: number): number {
     const log = this.#log;
     const segmentOffset = log.endOfSegmentsBefore(timeMs);
     if (segmentOffset === log.nextOffset) {
@@ -345,30 +348,33 @@ export class TopicReader {
     return findSpanPart(this.#lastParts, offset) ?? fail(`a topic was read past its end: offset=${offset}`);
   }
 
-  /** Reads one span of a segment: the last one whose start boundary satisfies `isReached`, or else the first one. */
+  /**
+   * Reads one span of a segment: the last one whose start boundary satisfies `startsAtOrBeforeTarget`, or else the
+   * first one.
+   */
   #spanOf(
     segmentNumber: number,
-    isReached: (start: Boundary) => boolean,
-    isUsable: (cached: readonly SpanPart[]) => boolean,
+    startsAtOrBeforeTarget: (start: Boundary) => boolean,
+    canUseCached: (cached: readonly SpanPart[]) => boolean,
   ): Span {
     const index = this.#indexOf(segmentNumber);
     const spanCount = spanCountOf(index);
-    const at = Math.max(0, countWhile(spanCount, (each) => isReached(spanStartOf(index, each))) - 1);
+    const at = Math.max(0, countWhile(spanCount, (each) => startsAtOrBeforeTarget(spanStartOf(index, each))) - 1);
     const start = spanStartOf(index, at);
     const end = at + 1 < spanCount ? spanStartOf(index, at + 1) : this.#endOf(segmentNumber);
     const key = `${this.#fileNameOf(segmentNumber)} ${start.position}`;
     const match = this.#cache.get(key)?.span;
     const cached =
-      match !== undefined && match.end.position <= end.position && isUsable(match.parts) ? match : undefined;
+      match !== undefined && match.end.position <= end.position && canUseCached(match.parts) ? match : undefined;
     if (cached?.end.position === end.position) {
       return cached;
     }
     // The last span of a topic grows with each append, so read only the part that is not cached yet.
     const parts = (cached?.parts ?? []).concat(this.#scan(segmentNumber, cached?.end ?? start, end));
-    const heapBytes = CACHED_BATCH_LENGTH * parts.length + CACHED_RECORD_LENGTH * (end.offset - start.offset);
+    const heapBytes = BATCH_OVERHEAD_BYTES * parts.length + RECORD_OVERHEAD_BYTES * (end.offset - start.offset);
     const span = { parts, end };
-    const bytesLength = parts.some((each) => each instanceof Batch) ? end.position - start.position : 0;
-    this.#cache.set(key, { span, memoryLength: bytesLength + Math.min(heapBytes, CACHE_LENGTH / 2) });
+    const batchBytes = parts.some((each) => each instanceof Batch) ? end.position - start.position : 0;
+    this.#cache.set(key, { span, memoryLength: batchBytes + Math.min(heapBytes, MAX_CACHE_BYTES / 2) });
     return span;
   }
 
@@ -388,7 +394,7 @@ export class TopicReader {
       if (!(mayPrecede(known, before) && mayPrecede(after, end))) {
         // The block is intact but out of sequence, so it is from another file with the same name. Treat the range as a
         // gap.
-        this.#reportForeign(segmentNumber, block.position);
+        this.#reportForeignBlock(segmentNumber, block.position);
         return [gapBetween(segmentNumber, start, end)];
       }
       if (known.position < before.position) {
@@ -405,7 +411,7 @@ export class TopicReader {
    * Starts the repair of a block from another incarnation. Its checksum is valid, so the whole file must be scanned to
    * find where the foreign blocks end and the file's own blocks begin.
    */
-  #reportForeign(segmentNumber: number, position: number): void {
+  #reportForeignBlock(segmentNumber: number, position: number): void {
     const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);
     const name = this.#fileNameOf(segmentNumber);
     if (this.#files.corruptionAt(name, position) === undefined) {
@@ -426,7 +432,7 @@ export class TopicReader {
     const stored = this.#storedIndexOf(segmentNumber);
     const key = stored === undefined ? `${name} rebuilt` : name;
     const index = stored ?? this.#cache.get(key)?.index ?? this.#rebuiltIndexOf(segmentNumber);
-    this.#cache.set(key, { index, memoryLength: CACHED_BATCH_LENGTH + index.length });
+    this.#cache.set(key, { index, memoryLength: BATCH_OVERHEAD_BYTES + index.length });
     return index;
   }
 
@@ -445,7 +451,7 @@ export class TopicReader {
     const start = { offset, timeMs, position: 0, fingerprint };
     const starts: Boundary[] = [start];
     const parts = this.#scan(segmentNumber, start, this.#endOf(segmentNumber), (each) => starts.push(each));
-    return bufferOf((parts.length > 1 ? starts : [start]).reduce<Uint8Array>(indexWith, new Uint8Array(0)));
+    return bufferOf((parts.length > 1 ? starts : [start]).reduce<Uint8Array>(indexWithBatch, new Uint8Array(0)));
   }
 
   #endOf(segmentNumber: number): Boundary {

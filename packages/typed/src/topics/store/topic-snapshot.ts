@@ -74,7 +74,7 @@ const TOPIC_CODEC = storedCodec<TopicRow>({
   published: 'published',
 });
 
-const WORKER_NAMES: StoredNames<StoredDeliveries['workers'][number]> = {
+const WORKER_FIELD_NAMES: StoredNames<StoredDeliveries['workers'][number]> = {
   id: 'id',
   caller: 'caller',
   host: 'host',
@@ -105,7 +105,7 @@ const WORKER_NAMES: StoredNames<StoredDeliveries['workers'][number]> = {
   ],
 };
 
-const DELIVERIES_NAMES: StoredNames<StoredDeliveries> = {
+const DELIVERIES_FIELD_NAMES: StoredNames<StoredDeliveries> = {
   scalars: [
     'scalars',
     {
@@ -121,7 +121,7 @@ const DELIVERIES_NAMES: StoredNames<StoredDeliveries> = {
     },
   ],
   count: 'count',
-  workers: ['workers', WORKER_NAMES],
+  workers: ['workers', WORKER_FIELD_NAMES],
   errors: 'errors',
   pendingDeadLetters: [
     'dead-lettering',
@@ -159,16 +159,22 @@ const CONSUMER_CODEC = storedCodec<ConsumerRow>({
   dueMs: 'dueMs',
   deadOffset: 'deadOffset',
   isAtLimit: 'isAtLimit',
-  deliveries: ['deliveries', DELIVERIES_NAMES],
+  deliveries: ['deliveries', DELIVERIES_FIELD_NAMES],
   messageIndex: 'messageIndex',
   deadLetterIndex: 'deadLetterIndex',
   deadLetter: ['deadLetter', { id: 'id', parts: 'parts' }],
 });
 
-const MESSAGES = storedCodec<MessagesRow>({ consumer: 'consumer', rows: 'rows' });
+const MESSAGES_CODEC = storedCodec<MessagesRow>({ consumer: 'consumer', rows: 'rows' });
 const GRANT_CODEC = storedCodec<Omit<Grant, 'caller'>>({ topics: 'topics', permissions: 'permissions' });
-const LEADER_ENTRY_SUBJECT = storedCodec<Omit<LeaderEntrySubject, 'owner'>>({ topic: 'topic', consumer: 'consumer' });
-const DELETED_LETTERS_CODEC = storedCodec<Omit<DeletedDeadLetters, 'owner'>>({ length: 'length', untilMs: 'untilMs' });
+const LEADER_ENTRY_SUBJECT_CODEC = storedCodec<Omit<LeaderEntrySubject, 'owner'>>({
+  topic: 'topic',
+  consumer: 'consumer',
+});
+const DELETED_DEAD_LETTERS_CODEC = storedCodec<Omit<DeletedDeadLetters, 'owner'>>({
+  length: 'length',
+  untilMs: 'untilMs',
+});
 
 /** Returns the snapshot sections of all topics, in creation order, so that a topic precedes its dead letters. */
 export function topicSections({ all, grants, ownerUsage, leaderEntries }: Topics): Section[] {
@@ -180,10 +186,16 @@ export function topicSections({ all, grants, ownerUsage, leaderEntries }: Topics
     [['consumers'], topics.flatMap(consumersOf)],
     [['messages'], messageRowsOf(topics)],
     [['grants'], grants.all().map((grant) => [grant.caller, GRANT_CODEC.encode(grant)])],
-    [['leaderEntries'], leaderEntries.all().map((subject) => [subject.owner, LEADER_ENTRY_SUBJECT.encode(subject)])],
+    [
+      ['leaderEntries'],
+      leaderEntries.all().map((subject) => [subject.owner, LEADER_ENTRY_SUBJECT_CODEC.encode(subject)]),
+    ],
     [
       ['deletedDeadLetters'],
-      Array.from(ownerUsage.deletedDeadLetters.values(), (each) => [each.owner, DELETED_LETTERS_CODEC.encode(each)]),
+      Array.from(ownerUsage.deletedDeadLetters.values(), (each) => [
+        each.owner,
+        DELETED_DEAD_LETTERS_CODEC.encode(each),
+      ]),
     ],
   ];
 }
@@ -196,13 +208,13 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
     case 'consumers':
       return (name, row) => loadConsumer(topics, requireLoaded(topics, name), CONSUMER_CODEC.decode(row));
     case 'messages':
-      return (name, row) => loadMessages(topics, requireLoaded(topics, name), MESSAGES.decode(row));
+      return (name, row) => loadMessages(topics, requireLoaded(topics, name), MESSAGES_CODEC.decode(row));
     case 'grants':
       return (caller, row) => topics.grants.set({ caller, ...GRANT_CODEC.decode(row) });
     case 'leaderEntries':
-      return (owner, row) => void topics.leaderEntries.add({ owner, ...LEADER_ENTRY_SUBJECT.decode(row) });
+      return (owner, row) => void topics.leaderEntries.add({ owner, ...LEADER_ENTRY_SUBJECT_CODEC.decode(row) });
     case 'deletedDeadLetters':
-      return (owner, row) => topics.ownerUsage.addDeleted({ owner, ...DELETED_LETTERS_CODEC.decode(row) });
+      return (owner, row) => topics.ownerUsage.addDeleted({ owner, ...DELETED_DEAD_LETTERS_CODEC.decode(row) });
     default:
       return undefined;
   }
@@ -236,8 +248,8 @@ function consumerRowOf(consumer: Consumer) {
   if (consumer.kind === 'exclusive') {
     const { kind, isReset, initialOffset, epoch, firstEpoch, lateOffset, instance, origin, sessionId } = consumer;
     const { hasOwnCheckpoint, skipped, lastError } = consumer;
-    const holder = { epoch, firstEpoch, instance, origin, sessionId, hasOwnCheckpoint };
-    return { kind, ...common, ...holder, isReset, initialOffset, lateOffset, skipped, lastError };
+    const activeInstanceFields = { epoch, firstEpoch, instance, origin, sessionId, hasOwnCheckpoint };
+    return { kind, ...common, ...activeInstanceFields, isReset, initialOffset, lateOffset, skipped, lastError };
   }
   const { kind, dueMs, deadOffset, isAtLimit, deliveries, messageIndex, deadLetterIndex, deadLetter } = consumer;
   return {
@@ -258,7 +270,7 @@ function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
   if (row.kind === 'exclusive') {
     topics.addConsumer(topic, row);
   } else {
-    const dead = deadLettersOf(topic, row.name) ?? throwMissing(deadLetterTopicOf(topic.name, row.name));
+    const dead = deadLettersOf(topic, row.name) ?? throwMissingTopic(deadLetterTopicOf(topic.name, row.name));
     topics.addConsumer(topic, {
       ...row,
       dead,
@@ -287,12 +299,12 @@ function messageRowsOf(topics: readonly Topic[]): Iterable<readonly [string, unk
       let rows: StoredRow[] = [];
       for (const row of frozen) {
         if (rows.length === MESSAGES_PER_ROW) {
-          yield [topic, MESSAGES.encode({ consumer, rows })];
+          yield [topic, MESSAGES_CODEC.encode({ consumer, rows })];
           rows = [];
         }
         rows.push(row);
       }
-      yield [topic, MESSAGES.encode({ consumer, rows })];
+      yield [topic, MESSAGES_CODEC.encode({ consumer, rows })];
     }
   }
   return chunks();
@@ -307,10 +319,10 @@ function loadMessages(topics: Topics, topic: Topic, { consumer: name, rows }: Me
 }
 
 function requireLoaded(topics: Topics, name: string): Topic {
-  return topics.all.get(name) ?? throwMissing(name);
+  return topics.all.get(name) ?? throwMissingTopic(name);
 }
 
-function throwMissing(name: string): never {
+function throwMissingTopic(name: string): never {
   throw new AeronError(
     'SNAPSHOT_UNUSABLE',
     withFields`the snapshot refers to a topic that it does not contain: topic=${name}`,

@@ -7,7 +7,7 @@ import type {
   Acquired,
   ConsumerProgress,
   InstanceOrigin,
-  KnownStart,
+  ResolvedStart,
   RetryPolicy,
   SettingOrigins,
   TopicInfo,
@@ -167,17 +167,17 @@ export function activeConsumerOf(topic: Topic, name: string, epoch: number): Exc
 /** @throws Rejection UNKNOWN_CONSUMER or INVALID_INPUT. */
 export function sharedConsumerOf(topic: Topic, name: string): SharedConsumer {
   const consumer = consumerOf(topic, name);
-  return consumer.kind === 'shared' ? consumer : rejectKind(topic, consumer);
+  return consumer.kind === 'shared' ? consumer : rejectWrongConsumerKind(topic, consumer);
 }
 
 /** @throws Rejection FENCED. */
-export function rejectEvicted(topic: Topic, name: string, instance: number): void {
+export function rejectIfEvicted(topic: Topic, name: string, instance: number): void {
   if (topic.consumers.get(name)?.evicted.includes(instance)) {
     reject('FENCED', `an operator evicted this instance: topic=${topic.name} consumer=${name} instance=${instance}`);
   }
 }
 
-export function rejectKind(topic: Topic, { kind, name }: Consumer): never {
+export function rejectWrongConsumerKind(topic: Topic, { kind, name }: Consumer): never {
   const origin = kind === 'exclusive' ? 'consume(), so it has no workers or dead letters' : 'work()';
   const details = `topic=${topic.name} consumer=${name}`;
   return reject(
@@ -187,7 +187,7 @@ export function rejectKind(topic: Topic, { kind, name }: Consumer): never {
 }
 
 /** The offset of the oldest message that the consumer may still need. */
-export function neededOffsetOf(consumer: Consumer): number {
+export function oldestNeededOffsetOf(consumer: Consumer): number {
   return consumer.kind === 'exclusive' || consumer.deliveries.scalars.isReset
     ? consumer.offset
     : Math.min(consumer.offset, consumer.deliveries.lowestOffset);
@@ -197,33 +197,33 @@ export function neededOffsetOf(consumer: Consumer): number {
  * The `maxAgeMs` that a dead-letter topic inherits from its source topic. Null if the source topic has `keepUnread`, or
  * if `topic` is not a dead-letter topic.
  */
-export function inheritedAgeOf(topic: Topic): number | null {
+export function inheritedMaxAgeMsOf(topic: Topic): number | null {
   return topic.kind === 'deadLetters' && !topic.root.settings.keepUnread ? topic.root.settings.maxAgeMs : null;
 }
 
 /** The settings of the topic. For a dead-letter topic, `maxAgeMs` is capped at the inherited value. */
 export function effectiveSettings(topic: Topic): TopicSettings {
   const { settings } = topic;
-  const ageMs = inheritedAgeOf(topic);
+  const ageMs = inheritedMaxAgeMsOf(topic);
   return ageMs === null ? settings : { ...settings, maxAgeMs: Math.min(ageMs, settings.maxAgeMs ?? ageMs) };
 }
 
 /** The number of a consumer's dead letters that have not been redriven. */
 export function deadLetterCountOf(topic: Topic, consumer: string): number {
   const dead = deadLettersOf(topic, consumer);
-  return dead === undefined ? 0 : countFrom(dead.log, Math.max(dead.log.firstOffset, dead.redriveOffset));
+  return dead === undefined ? 0 : messageCountFrom(dead.log, Math.max(dead.log.firstOffset, dead.redriveOffset));
 }
 
-function countFrom(log: TopicLog, offset: number): number {
+function messageCountFrom(log: TopicLog, offset: number): number {
   return log.nextOffset - offset - log.lostCountFrom(offset);
 }
 
 /** The number of messages that a consumer has not completed. */
 export function lagOf({ log }: Topic, consumer: Consumer): number {
-  const unseenCount = countFrom(log, consumer.offset);
+  const undeliveredCount = messageCountFrom(log, consumer.offset);
   return consumer.kind === 'exclusive'
-    ? unseenCount
-    : unseenCount + consumer.dead.redriveOffset - consumer.deadOffset + consumer.deliveries.table.count;
+    ? undeliveredCount
+    : undeliveredCount + consumer.dead.redriveOffset - consumer.deadOffset + consumer.deliveries.table.count;
 }
 
 export function topicInfo(topic: Topic): TopicInfo {
@@ -245,7 +245,7 @@ export function topicInfo(topic: Topic): TopicInfo {
 export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerProgress {
   const { log } = topic;
   const { name, owner, kind } = consumer;
-  const offset = neededOffsetOf(consumer);
+  const offset = oldestNeededOffsetOf(consumer);
   return {
     topic: topic.name,
     name,
@@ -264,7 +264,7 @@ export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerProgress
 }
 
 /** Resolves a start position to an offset. @throws Rejection MESSAGES_DELETED or INVALID_INPUT. */
-export function offsetOf(topic: Topic, from: KnownStart, consumer: string | null = null): number {
+export function offsetOf(topic: Topic, from: ResolvedStart, consumer: string | null = null): number {
   const { log, name } = topic;
   if (typeof from === 'string') {
     return from === 'start' ? log.firstOffset : log.nextOffset;

@@ -7,7 +7,7 @@ import { deadLetterTopicOf, type TopicSettings } from '@aeron/service-protocol/i
 import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
-import { ConsumerSessions, type Disconnected } from './consumer-sessions.ts';
+import { ConsumerSessions, type DisconnectedInstance } from './consumer-sessions.ts';
 import { Grants } from './grants.ts';
 import { LeaderEntryQueue } from './leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, indexRowsOf } from './message-index.ts';
@@ -23,16 +23,16 @@ import {
   type SharedConsumer,
   type Topic,
 } from './topic.ts';
-import { type LogScalars, type SegmentRow, TopicLog, type Trim, type WrittenFiles } from './topic-log.ts';
-import { type ReadFiles, SpanCache, TopicReader } from './topic-reader.ts';
+import { type LogScalars, type SegmentRow, TopicLog, type TopicWriteFileOps, type Trim } from './topic-log.ts';
+import { SpanCache, TopicReader, type TopicReadFileOps } from './topic-reader.ts';
 import { recordTimeAhead, type WallTimeScalars } from './wall-time.ts';
 
 /** The `maxBytes` for dead letters if their topic has no `maxBytes`. */
-const DEAD_LETTERS_LENGTH = 1024 ** 3;
+const DEFAULT_DEAD_LETTER_BYTES = 1024 ** 3;
 /** Caps the `maxBytes` used to size dead-letter segments. They stay small, as only complete segments are freed. */
-const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
+const DEAD_LETTER_SIZING_BYTES = 4 * 1024 ** 2;
 
-export type TopicFiles = WrittenFiles & ReadFiles;
+export type TopicFiles = TopicWriteFileOps & TopicReadFileOps;
 
 export interface TopicScalars extends WallTimeScalars {
   /** The cluster's feature level. Any replicated behaviour that has changed since the first release must check it. */
@@ -60,7 +60,7 @@ export class Topics {
   /** The topics that the current log entry has changed. */
   readonly changed = new Set<Topic>();
   /** The shared consumers whose messages must be dispatched at the end of the current log entry. */
-  readonly dueWork = new Set<SharedConsumer>();
+  readonly consumersToDispatch = new Set<SharedConsumer>();
   /**
    * The number of grant and ownership changes in this process. Each change rechecks the waiting readers' permissions.
    */
@@ -68,12 +68,12 @@ export class Topics {
   /** The earliest timer deadline that was requested while applying the current log entry. */
   wakeAtMs = Number.POSITIVE_INFINITY;
   readonly #files: TopicFiles;
-  readonly #keys: IdempotencyKeys;
+  readonly #idempotencyKeys: IdempotencyKeys;
   readonly #cache = new SpanCache();
 
   constructor(files: TopicFiles, keys: IdempotencyKeys, scalars: TopicScalars) {
     this.#files = files;
-    this.#keys = keys;
+    this.#idempotencyKeys = keys;
     this.scalars = scalars;
     this.ownerUsage = new OwnerUsage(scalars);
   }
@@ -106,7 +106,11 @@ export class Topics {
       kind: 'deadLetters',
       name: deadLetterTopicOf(root.name, consumerName),
       owner,
-      settings: { ...DEFAULT_SETTINGS, maxBytes: root.settings.maxBytes ?? DEAD_LETTERS_LENGTH, keepUnread: true },
+      settings: {
+        ...DEFAULT_SETTINGS,
+        maxBytes: root.settings.maxBytes ?? DEFAULT_DEAD_LETTER_BYTES,
+        keepUnread: true,
+      },
       ...this.#emptyState(entryContext),
       root,
       consumerName,
@@ -159,7 +163,7 @@ export class Topics {
       topic.deadLetters.forEach((dead) => void this.delete(dead, nowMs));
     }
     this.deleteBefore(topic, topic.log.nextOffset, nowMs);
-    this.#keys.delete({ owner: topic.owner, topicId: topic.log.scalars.topicId });
+    this.#idempotencyKeys.delete({ owner: topic.owner, topicId: topic.log.scalars.topicId });
     this.ownerUsage.removeTopic(topic);
     this.all.delete(topic.name);
   }
@@ -174,7 +178,7 @@ export class Topics {
         consumer.messageIndex.add(rows.subarray(0, INDEX_ROW_LENGTH * capacity));
         this.ownerUsage.recountConsumer(consumer);
         if (consumer.deliveries.workers.available.size > 0) {
-          this.dueWork.add(consumer);
+          this.consumersToDispatch.add(consumer);
         }
       }
     }
@@ -206,7 +210,7 @@ export class Topics {
    * @param verifiedTimeMs the time against which the age of messages is measured: see `verifiedTimeMsOf`.
    * @param trim the new start of the topic, if part of the oldest segment has expired.
    */
-  deleteOld(topic: Topic, verifiedTimeMs: number, trim: Trim | null, nowMs: number): void {
+  deleteExpired(topic: Topic, verifiedTimeMs: number, trim: Trim | null, nowMs: number): void {
     const { firstOffset } = topic.log;
     deleteByAge(topic, verifiedTimeMs);
     if (trim !== null && mayTrim(topic, trim, verifiedTimeMs)) {
@@ -221,12 +225,12 @@ export class Topics {
    * Records how far cluster time is ahead of the wall clock, and reschedules messages that wait for a wall-clock time.
    */
   setTimeAhead(aheadMs: number, nowMs: number): void {
-    const growthMs = recordTimeAhead(this.scalars, aheadMs, nowMs);
-    for (const topic of growthMs === 0 ? [] : this.all.values()) {
+    const aheadChangeMs = recordTimeAhead(this.scalars, aheadMs, nowMs);
+    for (const topic of aheadChangeMs === 0 ? [] : this.all.values()) {
       for (const consumer of topic.consumers.values()) {
         if (consumer.kind === 'shared') {
-          consumer.deliveries.table.moveWallTimes(growthMs);
-          this.dueWork.add(consumer);
+          consumer.deliveries.table.shiftWallClockDueTimes(aheadChangeMs);
+          this.consumersToDispatch.add(consumer);
         }
       }
     }
@@ -287,7 +291,7 @@ export class Topics {
   }
 
   /** Deactivates the consumer instances of a closed session, and resets the credits of its workers. */
-  onSessionClose(sessionId: number): Disconnected[] {
+  onSessionClose(sessionId: number): DisconnectedInstance[] {
     const disconnected = this.sessions.close(sessionId);
     for (const { consumer } of disconnected) {
       this.ownerUsage.recountConsumer(consumer);
@@ -313,7 +317,7 @@ export class Topics {
     topic.consumers.delete(consumer.name);
     this.sessions.remove(consumer);
     if (consumer.kind === 'shared') {
-      this.dueWork.delete(consumer);
+      this.consumersToDispatch.delete(consumer);
     }
     this.ownerUsage.removeConsumer(topic, consumer);
   }
@@ -330,7 +334,7 @@ export class Topics {
     if (topic.log.scalars.firstOffset !== firstOffset) {
       for (const consumer of topic.consumers.values()) {
         if (consumer.kind === 'shared' && consumer.deliveries.lowestOffset < topic.log.firstOffset) {
-          this.dueWork.add(consumer);
+          this.consumersToDispatch.add(consumer);
         }
       }
     }
@@ -338,8 +342,8 @@ export class Topics {
     this.changed.add(topic);
     const expiryMs = nextExpiryOf(topic, verifiedTimeMs);
     // While cluster time is far ahead of the verified time, recheck every hour, as the clocks may be corrected.
-    const maxMs = nowMs - verifiedTimeMs > DELETION_DELAY_MS ? DELETION_DELAY_MS : Number.POSITIVE_INFINITY;
-    const dueMs = expiryMs === null ? null : nowMs + Math.min(expiryMs - verifiedTimeMs, maxMs);
+    const maxDelayMs = nowMs - verifiedTimeMs > DELETION_DELAY_MS ? DELETION_DELAY_MS : Number.POSITIVE_INFINITY;
+    const dueMs = expiryMs === null ? null : nowMs + Math.min(expiryMs - verifiedTimeMs, maxDelayMs);
     if (dueMs !== null && (topic.dueMs === null || dueMs < topic.dueMs)) {
       topic.dueMs = dueMs;
       this.wakeAt(dueMs);
@@ -355,5 +359,5 @@ function segmentLimitsOf(topic: Topic): Pick<TopicSettings, 'maxAgeMs' | 'maxByt
     return topic.settings;
   }
   const { maxAgeMs, maxBytes } = effectiveSettings(topic);
-  return { maxAgeMs, maxBytes: Math.min(maxBytes ?? Number.POSITIVE_INFINITY, SMALL_TOPIC_LENGTH) };
+  return { maxAgeMs, maxBytes: Math.min(maxBytes ?? Number.POSITIVE_INFINITY, DEAD_LETTER_SIZING_BYTES) };
 }

@@ -7,10 +7,10 @@ import type { Credit, InstanceOrigin } from '@aeron/service-protocol/internal';
 import { Multimap } from '../../machine/multimap.ts';
 
 /** The heap bytes for one worker, one lease, one message in a lease, and one extension of a message's lease. */
-const INSTANCE_LENGTH = 768;
-const LEASE_LENGTH = 192;
-const HELD_LENGTH = 16;
-const EXTENSION_LENGTH = 64;
+const WORKER_HEAP_BYTES = 768;
+const LEASE_HEAP_BYTES = 192;
+const LEASED_MESSAGE_HEAP_BYTES = 16;
+const EXTENSION_HEAP_BYTES = 64;
 const NO_CREDIT: Credit = { concurrency: 0, prefetchCount: 0, keyBatchLength: 1, maxBytes: 0, leaseMs: 0, clockMs: 0 };
 
 export interface Instance extends InstanceOrigin {
@@ -70,7 +70,7 @@ export class Workers {
     for (const { leases, unreceived, openAt: _, ...fields } of rows) {
       const instance: Instance = { ...fields, unreceived: undefined, leases: new Set(), inFlightCount: 0 };
       this.instances.set(instance.id, instance);
-      this.#updateIndex('add', instance);
+      this.#updateSessionIndex('add', instance);
       for (const { extensions, ...lease } of leases) {
         this.addLease({ ...lease, instance, inFlightCount: lease.ids.length, extensions: new Map(extensions) });
         this.extensionCount += extensions.length;
@@ -85,8 +85,11 @@ export class Workers {
   /** The estimated memory usage in bytes. The estimate is the same on all members. */
   get memoryLength(): number {
     const { instances, leases, inFlightCount, extensionCount } = this;
-    const leasesLength = LEASE_LENGTH * leases.size + HELD_LENGTH * inFlightCount + EXTENSION_LENGTH * extensionCount;
-    return INSTANCE_LENGTH * instances.size + leasesLength;
+    const leaseBytes =
+      LEASE_HEAP_BYTES * leases.size +
+      LEASED_MESSAGE_HEAP_BYTES * inFlightCount +
+      EXTENSION_HEAP_BYTES * extensionCount;
+    return WORKER_HEAP_BYTES * instances.size + leaseBytes;
   }
 
   /** The number of workers that are connected and not stopping. */
@@ -96,7 +99,7 @@ export class Workers {
 
   /** Returns the workers and their leases for a snapshot. `idsOf` returns the ids that a lease still holds. */
   stored(idsOf: (lease: Lease) => number[]) {
-    const openIndexes = new Map(Array.from(this.available, (instance, at) => [instance, at]));
+    const availableIndexByWorker = new Map(Array.from(this.available, (instance, at) => [instance, at]));
     return Array.from(this.instances.values(), (instance) => {
       const { id, caller, host, pid, sessionId, takenMs, untilMs, isStopping, prefersNew } = instance;
       return {
@@ -113,7 +116,7 @@ export class Workers {
         retryCount: instance.retryCount,
         possiblePoisonCount: instance.possiblePoisonCount,
         unreceived: instance.unreceived?.number ?? 0,
-        openAt: openIndexes.get(instance) ?? -1,
+        openAt: availableIndexByWorker.get(instance) ?? -1,
         leases: Array.from(instance.leases, (lease) => ({
           number: lease.number,
           startMs: lease.startMs,
@@ -150,7 +153,7 @@ export class Workers {
       possiblePoisonCount: 0,
     };
     this.instances.set(id, instance);
-    this.#updateIndex('add', instance);
+    this.#updateSessionIndex('add', instance);
   }
 
   /** Handles a `take` request, which renews all leases of the worker and replaces its flow-control credit. */
@@ -161,9 +164,9 @@ export class Workers {
     nowMs: number,
   ): void {
     if (instance.sessionId !== sessionId) {
-      this.#updateIndex('delete', instance);
+      this.#updateSessionIndex('delete', instance);
       instance.sessionId = sessionId;
-      this.#updateIndex('add', instance);
+      this.#updateSessionIndex('add', instance);
     }
     instance.credit = creditOf(take);
     instance.takenMs = nowMs;
@@ -178,7 +181,7 @@ export class Workers {
   onSessionClose(sessionId: number): Instance[] {
     const instances = [...this.bySession.get(sessionId)];
     for (const instance of instances) {
-      this.#updateIndex('delete', instance);
+      this.#updateSessionIndex('delete', instance);
       instance.sessionId = null;
       instance.takenMs = null;
       this.refresh(instance);
@@ -225,11 +228,11 @@ export class Workers {
     }
     if (inFlightCount === 0 && (isStopping || sessionId === null)) {
       this.instances.delete(instance.id);
-      this.#updateIndex('delete', instance);
+      this.#updateSessionIndex('delete', instance);
     }
   }
 
-  #updateIndex(change: 'add' | 'delete', instance: Instance): void {
+  #updateSessionIndex(change: 'add' | 'delete', instance: Instance): void {
     if (instance.sessionId !== null) {
       this.bySession[change](instance.sessionId, instance);
       this.onSessionChange?.(instance.sessionId);

@@ -54,13 +54,13 @@ export class SourceAddressCache {
 
   #formatIPv6(block: NativeBlock, offset: number): string {
     const last = this.#lastIPv6;
-    const isSame =
+    const isSameAsLast =
       block.getInt32(offset + 4 * WORD_2) === last[0] &&
       block.getInt32(offset + 4 * WORD_3) === last[1] &&
       block.getInt32(offset + 4 * WORD_4) === last[2] &&
       block.getInt32(offset + 4 * WORD_5) === last[3] &&
       block.getInt32(offset + 4 * WORD_6) === last[4];
-    return isSame ? this.#lastIPv6Text : this.#changeIPv6(block, offset);
+    return isSameAsLast ? this.#lastIPv6Text : this.#lookUpIPv6(block, offset);
   }
 
   /** @cold */
@@ -74,7 +74,7 @@ export class SourceAddressCache {
   }
 
   /** @cold */
-  #changeIPv6(block: NativeBlock, offset: number): string {
+  #lookUpIPv6(block: NativeBlock, offset: number): string {
     const words = IPV6_WORDS.map((word) => block.getInt32(offset + 4 * word));
     const key = words.join();
     let text = this.#ipv6.get(key);
@@ -119,7 +119,7 @@ export class SockaddrCache {
    *
    * @throws Error unless the target's IP address is numeric.
    */
-  locate(target: SocketAddress, registers: Float64Array, register: number): void {
+  putAddressPointer(target: SocketAddress, registers: Float64Array, register: number): void {
     registers[register] = this.#block.address + (this.#offsets.get(target) ?? this.#add(target));
   }
 

@@ -6,7 +6,7 @@ import { describeUnless, itUnless, NOT_LINUX } from '../../../../../../tests/sup
 import { pattern, thrownCode } from '../../conformance/subjects.ts';
 import { type DatagramSocket, type SocketAddress, UNBOUNDED_BURST } from '../../platform.ts';
 import { type NativeSockets, nativeSockets } from '../native/native-sockets.ts';
-import { BURST_LENGTH } from './batch-socket.ts';
+import { MAX_BURST_LENGTH } from './batch-socket.ts';
 import { BatchTransport, type BatchTransportKind } from './batch-transport.ts';
 import { listInterfaces } from './interfaces.ts';
 
@@ -136,10 +136,10 @@ onLinux('a run that the kernel can not segment', () => {
 onLinux('a burst', () => {
   it.each(['batch', 'offload'] as const)('fits a receive buffer of the default length (%s)', (kind) => {
     const { sender, receiver, target, faults, sockets } = opened(kind);
-    expect(sender.burstLength).toBe(kind === 'batch' ? BURST_LENGTH : UNBOUNDED_BURST);
+    expect(sender.burstLength).toBe(kind === 'batch' ? MAX_BURST_LENGTH : UNBOUNDED_BURST);
     Object.assign(faults, { errno: EINVAL, count: 1, isForCuttingOnly: true });
     sender.sendBatch(pattern(RUN_LENGTH), 0, RUN, RUN.length, target);
-    expect(sender.burstLength).toBe(BURST_LENGTH); // without segmentation, each datagram arrives separately
+    expect(sender.burstLength).toBe(MAX_BURST_LENGTH); // without segmentation, each datagram arrives separately
     expect(lengthsAt(receiver)).toEqual([...RUN]);
     closeAll(sockets);
   });

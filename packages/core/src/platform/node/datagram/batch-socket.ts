@@ -51,7 +51,7 @@ const MAX_BATCH_SIZE = 64;
  * KiB. The kernel also delays the release of a quarter of that space. So a buffer of 128 KiB, which Linux doubles, may
  * hold as few as 85 datagrams of 1,408 bytes.
  */
-export const BURST_LENGTH = 64 * 1024;
+export const MAX_BURST_LENGTH = 64 * 1024;
 
 /** The error codes of a send if the kernel, the network path or the device does not support segmentation offload. */
 const { EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT } = os.constants.errno;
@@ -95,7 +95,7 @@ export class BatchSocket implements DatagramSocket {
 
   get burstLength(): number {
     const { segmentLengthMax } = this.#dependencies;
-    return segmentLengthMax > 0 && this.#segmentLengthMax === segmentLengthMax ? UNBOUNDED_BURST : BURST_LENGTH;
+    return segmentLengthMax > 0 && this.#segmentLengthMax === segmentLengthMax ? UNBOUNDED_BURST : MAX_BURST_LENGTH;
   }
 
   poll(handler: DatagramHandler, context: number, limit: number, onBatch?: DatagramBatchHandler): number {
@@ -117,7 +117,7 @@ export class BatchSocket implements DatagramSocket {
       return 0;
     }
     const { native, sendBatch } = this.#dependencies;
-    this.#prepare(source, offset, length, target);
+    this.#prepareSend(source, offset, length, target);
     return sendBatch.sendOne(this.#descriptor, length) ? length : this.#onSendError(native.errno(), length);
   }
 
@@ -126,12 +126,12 @@ export class BatchSocket implements DatagramSocket {
       return 0;
     }
     const { native, sendBatch } = this.#dependencies;
-    this.#prepare(source, offset, totalLength(lengths, count), target);
+    this.#prepareSend(source, offset, totalLength(lengths, count), target);
     let sentCount = 0;
     while (sentCount < count) {
       const sent = sendBatch.send(this.#descriptor, lengths, sentCount, count, this.#segmentLengthMax);
       sentCount += sent;
-      if (sent === 0 && !this.#mayRetry(native.errno(), lengths[sentCount] as number, sentCount > 0)) {
+      if (sent === 0 && !this.#shouldRetryBatch(native.errno(), lengths[sentCount] as number, sentCount > 0)) {
         break;
       }
     }
@@ -183,16 +183,16 @@ export class BatchSocket implements DatagramSocket {
   }
 
   /** Prepares a send: stores pointers to the payload and to the target address in `sendBatch.registers`. */
-  #prepare(source: Uint8Array, offset: number, length: number, target: SocketAddress | undefined): void {
+  #prepareSend(source: Uint8Array, offset: number, length: number, target: SocketAddress | undefined): void {
     const { addresses, targets, sendBatch } = this.#dependencies;
-    addresses.locate(source, offset, length, sendBatch.registers, CONTENT_REGISTER);
+    addresses.storeAddressOf(source, offset, length, sendBatch.registers, CONTENT_REGISTER);
     if (this.#isConnected) {
-      sendBatch.nameLength = 0;
+      sendBatch.sockaddrLength = 0;
     } else if (target === undefined) {
       throwNoTarget();
     } else {
-      targets.locate(target, sendBatch.registers, TARGET_REGISTER);
-      sendBatch.nameLength = target.family === 'IPv6' ? Sockaddr.IPV6_LENGTH : Sockaddr.IPV4_LENGTH;
+      targets.putAddressPointer(target, sendBatch.registers, TARGET_REGISTER);
+      sendBatch.sockaddrLength = target.family === 'IPv6' ? Sockaddr.IPV6_LENGTH : Sockaddr.IPV4_LENGTH;
     }
   }
 
@@ -219,7 +219,7 @@ export class BatchSocket implements DatagramSocket {
    * @returns whether to retry with fewer datagrams at a time.
    * @cold
    */
-  #mayRetry(errno: number, length: number, isPartial: boolean): boolean {
+  #shouldRetryBatch(errno: number, length: number, isPartial: boolean): boolean {
     if (this.#dependencies.sendBatch.unsentCount > 1 && SEGMENTATION_ERRORS.has(errno)) {
       // The kernel could not split the message: the path does not support packets of this length, or the device can't
       // compute their checksums. Both causes are permanent, so this socket lowers its maximum segment length.

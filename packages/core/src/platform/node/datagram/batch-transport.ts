@@ -103,9 +103,9 @@ const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 
 /** The maximum segment length for UDP_SEGMENT: half of 64 KiB, because a message needs at least two segments. */
 const SEGMENT_LENGTH_MAX = 32768;
 /** Lengths of the test datagrams. */
-const LENGTHS = Int32Array.of(64, 64, 32);
-const TOTAL_LENGTH = 160;
-const POLLS_MAX = 16;
+const TEST_DATAGRAM_LENGTHS = Int32Array.of(64, 64, 32);
+const TEST_TOTAL_LENGTH = 160;
+const MAX_SELF_TEST_POLLS = 16;
 
 /** Detects support for UDP_SEGMENT and UDP_GRO. @throws Error if the kernel supports neither. */
 function probeOffload({
@@ -135,13 +135,21 @@ function selfTest(dependencies: BatchDependencies): void {
     if (failure !== undefined || target === undefined) {
       throw failure ?? new Error('a socket has no address');
     }
-    const sentCount = sender.sendBatch(new Uint8Array(TOTAL_LENGTH), 0, LENGTHS, LENGTHS.length, target);
+    const sentCount = sender.sendBatch(
+      new Uint8Array(TEST_TOTAL_LENGTH),
+      0,
+      TEST_DATAGRAM_LENGTHS,
+      TEST_DATAGRAM_LENGTHS.length,
+      target,
+    );
     const received: number[] = [];
-    for (let i = 0; i < POLLS_MAX && received.length < sentCount; i++) {
-      receiver.poll((_bytes, _offset, length) => received.push(length), 0, LENGTHS.length);
+    for (let i = 0; i < MAX_SELF_TEST_POLLS && received.length < sentCount; i++) {
+      receiver.poll((_bytes, _offset, length) => received.push(length), 0, TEST_DATAGRAM_LENGTHS.length);
     }
-    if (received.join() !== LENGTHS.join()) {
-      throw new Error(`test datagrams did not arrive intact: sent=${LENGTHS.join()} received=${received.join()}`);
+    if (received.join() !== TEST_DATAGRAM_LENGTHS.join()) {
+      throw new Error(
+        `test datagrams did not arrive intact: sent=${TEST_DATAGRAM_LENGTHS.join()} received=${received.join()}`,
+      );
     }
   } finally {
     sender.close();

@@ -4,7 +4,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import type { SocketBufferLimits } from '../../platform.ts';
 
 const PROBE_BUFFER_BYTES = 0x7fffffff;
-const UNKNOWN: SocketBufferLimits = { defaultReceive: 0, maxReceive: 0, defaultSend: 0, maxSend: 0 };
+const UNKNOWN_LIMITS: SocketBufferLimits = { defaultReceive: 0, maxReceive: 0, defaultSend: 0, maxSend: 0 };
 
 let runningProbe: Promise<SocketBufferLimits> | undefined;
 
@@ -28,7 +28,7 @@ function probe(): Promise<SocketBufferLimits> {
       socket.close();
       resolve(limits);
     };
-    socket.once('error', () => finish(UNKNOWN));
+    socket.once('error', () => finish(UNKNOWN_LIMITS));
     socket.bind({ port: 0, address: '127.0.0.1', exclusive: true }, () => finish(measure(socket)));
   });
 }

@@ -25,18 +25,18 @@ export class DatagramRing {
 
   /**
    * @param length bytes for the datagrams, at least RING_LENGTH_MIN.
-   * @param countMax maximum number of datagrams, a power of two.
+   * @param maxDatagramCount maximum number of datagrams, a power of two.
    */
-  constructor(length: number, countMax: number) {
-    if (!(length >= RING_LENGTH_MIN && countMax > 0 && (countMax & (countMax - 1)) === 0)) {
-      throw new RangeError(`invalid length or count of a datagram ring: length=${length} countMax=${countMax}`);
+  constructor(length: number, maxDatagramCount: number) {
+    if (!(length >= RING_LENGTH_MIN && maxDatagramCount > 0 && (maxDatagramCount & (maxDatagramCount - 1)) === 0)) {
+      throw new RangeError(`invalid length or count of a datagram ring: length=${length} countMax=${maxDatagramCount}`);
     }
     this.#bytes = new Uint8Array(length);
-    this.#offsets = new Int32Array(countMax);
-    this.#lengths = new Int32Array(countMax);
-    this.#ports = new Int32Array(countMax);
-    this.#addresses = new Array<string>(countMax).fill('');
-    this.#mask = countMax - 1;
+    this.#offsets = new Int32Array(maxDatagramCount);
+    this.#lengths = new Int32Array(maxDatagramCount);
+    this.#ports = new Int32Array(maxDatagramCount);
+    this.#addresses = new Array<string>(maxDatagramCount).fill('');
+    this.#mask = maxDatagramCount - 1;
   }
 
   /** Number of waiting datagrams. */

@@ -70,7 +70,7 @@ export class DgramSocket implements DatagramSocket {
    * On platforms that don't call `connect`, the only sender whose datagrams are accepted. The address is normalised to
    * the form in which dgram reports senders.
    */
-  #peer: SocketAddress | undefined = undefined;
+  #acceptedSender: SocketAddress | undefined = undefined;
   #asyncError: Error | undefined = undefined;
   #hasTransientError = false;
   #onBindFailed: (() => void) | undefined = undefined;
@@ -162,9 +162,9 @@ export class DgramSocket implements DatagramSocket {
     }
   }
 
-  #sendSlot(content: Uint8Array, completion: Completion, target: SocketAddress | undefined): void {
-    if (this.#peer !== undefined) {
-      this.#socket.send(content, this.#peer.port, this.#peer.address, completion);
+  #sendSlot(content: Uint8Array, completion: SendCallback, target: SocketAddress | undefined): void {
+    if (this.#acceptedSender !== undefined) {
+      this.#socket.send(content, this.#acceptedSender.port, this.#acceptedSender.address, completion);
     } else if (this.#isConnected) {
       this.#socket.send(content, completion);
     } else if (target === undefined) {
@@ -257,7 +257,7 @@ export class DgramSocket implements DatagramSocket {
       return;
     }
     if (!CAN_CONNECT) {
-      this.#peer = normalizeAddress(target);
+      this.#acceptedSender = normalizeAddress(target);
       this.#onConnected(target, undefined);
       return;
     }
@@ -314,7 +314,10 @@ export class DgramSocket implements DatagramSocket {
   }
 
   #onDatagram(datagram: Uint8Array, address: string, port: number): void {
-    if (this.#peer !== undefined && (port !== this.#peer.port || address !== this.#peer.address)) {
+    if (
+      this.#acceptedSender !== undefined &&
+      (port !== this.#acceptedSender.port || address !== this.#acceptedSender.address)
+    ) {
       return;
     }
     const wasEmpty = this.#ring.count === 0;
@@ -395,14 +398,14 @@ function findFreePort(bind: SocketAddress, callback: (error: Error | undefined, 
 const SLOT_LENGTH_MIN = 2048;
 
 /** The callback that dgram calls when a send completes, with an error or null. */
-export type Completion = (error: Error | null) => void;
+export type SendCallback = (error: Error | null) => void;
 
 /**
  * Reusable slots for outgoing datagrams, at most `countMax` of them. Each slot grows to the length of the largest
  * datagram that it has held.
  */
 class SendPool {
-  readonly #freeSlots: Slot[] = [];
+  readonly #freeSlots: SendSlot[] = [];
   #createdCount = 0;
   readonly #countMax: number;
   readonly #onError: (error: Error) => void;
@@ -413,14 +416,14 @@ class SendPool {
   }
 
   /** Copies the datagram into a free slot. @returns undefined if no slot is free. */
-  take(source: Uint8Array, offset: number, length: number): Slot | undefined {
+  take(source: Uint8Array, offset: number, length: number): SendSlot | undefined {
     let slot = this.#freeSlots.pop();
     if (slot === undefined) {
       if (this.#createdCount >= this.#countMax) {
         return undefined;
       }
       this.#createdCount++;
-      slot = new Slot((finished, error) => {
+      slot = new SendSlot((finished, error) => {
         this.#freeSlots.push(finished);
         if (error !== null) {
           this.#onError(error);
@@ -432,18 +435,18 @@ class SendPool {
   }
 
   /** Releases a slot after dgram has rejected its datagram. */
-  releaseSlot(slot: Slot): void {
+  releaseSlot(slot: SendSlot): void {
     this.#freeSlots.push(slot);
   }
 }
 
 /** A buffer for one in-flight datagram. */
-class Slot {
-  readonly completion: Completion;
+class SendSlot {
+  readonly completion: SendCallback;
   content: Uint8Array = new Uint8Array(0);
   #memory = new ArrayBuffer(0);
 
-  constructor(onFinished: (slot: Slot, error: Error | null) => void) {
+  constructor(onFinished: (slot: SendSlot, error: Error | null) => void) {
     this.completion = (error) => onFinished(this, error);
   }
 

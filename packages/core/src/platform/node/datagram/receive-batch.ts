@@ -25,9 +25,9 @@ import { NativeBlock } from './native-block.ts';
 /** The maximum number of messages per `recvmmsg` call. */
 const RECEIVE_BATCH_MAX = 16;
 /** Maximum length of a message: one datagram, or several that the kernel coalesced. */
-const CONTENT_LENGTH = 65536;
+const MAX_MESSAGE_LENGTH = 65536;
 /** The offset at which the iovecs start, in the native block that holds the message headers. */
-const IOVECS = RECEIVE_BATCH_MAX * MessageHeader.LENGTH;
+const IOVECS_OFFSET = RECEIVE_BATCH_MAX * MessageHeader.LENGTH;
 
 const { min } = Math;
 
@@ -35,30 +35,30 @@ export class ReceiveBatch {
   readonly #native: NativeSockets;
   readonly #sources: SourceAddressCache;
   readonly #headers: NativeBlock;
-  readonly #names: NativeBlock;
-  readonly #controls: NativeBlock;
+  readonly #sockaddrs: NativeBlock;
+  readonly #controlMessages: NativeBlock;
   readonly #content: Uint8Array;
   readonly #segmentLengths: Int32Array;
 
   constructor(native: NativeSockets, sources: SourceAddressCache) {
-    const content = new NativeBlock(native, RECEIVE_BATCH_MAX * CONTENT_LENGTH);
-    const headers = new NativeBlock(native, IOVECS + RECEIVE_BATCH_MAX * Iovec.LENGTH);
+    const content = new NativeBlock(native, RECEIVE_BATCH_MAX * MAX_MESSAGE_LENGTH);
+    const headers = new NativeBlock(native, IOVECS_OFFSET + RECEIVE_BATCH_MAX * Iovec.LENGTH);
     this.#native = native;
     this.#sources = sources;
     this.#headers = headers;
-    this.#names = new NativeBlock(native, RECEIVE_BATCH_MAX * Sockaddr.LENGTH);
-    this.#controls = new NativeBlock(native, RECEIVE_BATCH_MAX * ControlMessage.LENGTH);
+    this.#sockaddrs = new NativeBlock(native, RECEIVE_BATCH_MAX * Sockaddr.LENGTH);
+    this.#controlMessages = new NativeBlock(native, RECEIVE_BATCH_MAX * ControlMessage.LENGTH);
     this.#content = content.bytes;
     this.#segmentLengths = new Int32Array(RECEIVE_BATCH_MAX);
     for (let i = 0; i < RECEIVE_BATCH_MAX; i++) {
       const header = i * MessageHeader.LENGTH;
-      const iovec = IOVECS + i * Iovec.LENGTH;
-      headers.putWord(iovec + Iovec.BASE, content.address + i * CONTENT_LENGTH);
-      headers.putWord(iovec + Iovec.BYTES, CONTENT_LENGTH);
-      headers.putWord(header + MessageHeader.NAME, this.#names.address + i * Sockaddr.LENGTH);
+      const iovec = IOVECS_OFFSET + i * Iovec.LENGTH;
+      headers.putWord(iovec + Iovec.BASE, content.address + i * MAX_MESSAGE_LENGTH);
+      headers.putWord(iovec + Iovec.BYTES, MAX_MESSAGE_LENGTH);
+      headers.putWord(header + MessageHeader.NAME, this.#sockaddrs.address + i * Sockaddr.LENGTH);
       headers.putWord(header + MessageHeader.IOVEC, headers.address + iovec);
       headers.putWord(header + MessageHeader.IOVEC_COUNT, 1);
-      headers.putWord(header + MessageHeader.CONTROL, this.#controls.address + i * ControlMessage.LENGTH);
+      headers.putWord(header + MessageHeader.CONTROL, this.#controlMessages.address + i * ControlMessage.LENGTH);
       this.#resetHeader(header);
     }
   }
@@ -85,10 +85,10 @@ export class ReceiveBatch {
     for (let i = 0; i < count; i++) {
       const length = this.#headers.view.getInt32(i * MessageHeader.LENGTH + MessageHeader.MSG_LEN, true);
       const name = i * Sockaddr.LENGTH;
-      const address = this.#sources.textOf(this.#names, name);
-      const port = this.#names.getUint16BigEndian(name + Sockaddr.PORT);
+      const address = this.#sources.textOf(this.#sockaddrs, name);
+      const port = this.#sockaddrs.getUint16BigEndian(name + Sockaddr.PORT);
       const segmentLength = this.#segmentLengths[i] as number;
-      const start = i * CONTENT_LENGTH;
+      const start = i * MAX_MESSAGE_LENGTH;
       bytesReceived += length;
       if (segmentLength <= 0 || segmentLength >= length) {
         handler(this.#content, start, length, address, port, context);
@@ -106,7 +106,7 @@ export class ReceiveBatch {
    * The last datagram can be shorter.
    */
   #segmentLengthAt(control: number): number {
-    const controls = this.#controls;
+    const controls = this.#controlMessages;
     const isSegmentLength =
       controls.getInt32(control + ControlMessage.LEVEL) === SOL_UDP &&
       controls.getInt32(control + ControlMessage.TYPE) === UDP_GRO;

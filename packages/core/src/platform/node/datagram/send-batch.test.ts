@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
-import { messageCountAt } from './send-batch.ts';
+import { datagramsInMessageAt } from './send-batch.ts';
 
 const NO_CUTTING = 0;
 const SEGMENT_LENGTH_MAX = 32768;
@@ -10,7 +10,7 @@ function split(lengths: readonly number[], segmentLengthMax: number): number[] {
   const run = Int32Array.from(lengths);
   const counts: number[] = [];
   for (let i = 0; i < run.length; i += counts.at(-1) ?? 0) {
-    counts.push(messageCountAt(run, i, run.length, segmentLengthMax));
+    counts.push(datagramsInMessageAt(run, i, run.length, segmentLengthMax));
   }
   return counts;
 }

@@ -45,32 +45,32 @@ export class SendBatch {
    */
   readonly registers: Float64Array;
   /** The length of the target's `sockaddr` record; 0 for a connected socket. */
-  nameLength = 0;
+  sockaddrLength = 0;
   /** Set by `send`: the number of datagrams in the first message that was not sent. */
   unsentCount = 0;
   readonly #native: NativeSockets;
   readonly #headers: NativeBlock;
   readonly #iovecs: NativeBlock;
-  readonly #controls: NativeBlock;
-  readonly #counts: Int32Array;
-  readonly #bytes: Int32Array;
+  readonly #controlMessages: NativeBlock;
+  readonly #datagramsPerMessage: Int32Array;
+  readonly #bytesPerMessage: Int32Array;
 
   constructor(native: NativeSockets) {
     this.registers = new Float64Array(2);
     this.#native = native;
     this.#headers = new NativeBlock(native, SEND_BATCH_MAX * MessageHeader.LENGTH);
     this.#iovecs = new NativeBlock(native, SEND_BATCH_MAX * Iovec.LENGTH);
-    this.#controls = new NativeBlock(native, SEND_BATCH_MAX * ControlMessage.LENGTH);
-    this.#counts = new Int32Array(SEND_BATCH_MAX);
-    this.#bytes = new Int32Array(SEND_BATCH_MAX);
+    this.#controlMessages = new NativeBlock(native, SEND_BATCH_MAX * ControlMessage.LENGTH);
+    this.#datagramsPerMessage = new Int32Array(SEND_BATCH_MAX);
+    this.#bytesPerMessage = new Int32Array(SEND_BATCH_MAX);
     for (let i = 0; i < SEND_BATCH_MAX; i++) {
       const control = i * ControlMessage.LENGTH;
       this.#headers.putWord(i * MessageHeader.LENGTH + MessageHeader.IOVEC, this.#iovecs.address + i * Iovec.LENGTH);
       this.#headers.putWord(i * MessageHeader.LENGTH + MessageHeader.IOVEC_COUNT, 1);
-      this.#headers.putWord(i * MessageHeader.LENGTH + MessageHeader.CONTROL, this.#controls.address + control);
-      this.#controls.putWord(control + ControlMessage.BYTES, SEGMENT_CONTROL_LENGTH);
-      this.#controls.putInt32(control + ControlMessage.LEVEL, SOL_UDP);
-      this.#controls.putInt32(control + ControlMessage.TYPE, UDP_SEGMENT);
+      this.#headers.putWord(i * MessageHeader.LENGTH + MessageHeader.CONTROL, this.#controlMessages.address + control);
+      this.#controlMessages.putWord(control + ControlMessage.BYTES, SEGMENT_CONTROL_LENGTH);
+      this.#controlMessages.putInt32(control + ControlMessage.LEVEL, SOL_UDP);
+      this.#controlMessages.putInt32(control + ControlMessage.TYPE, UDP_SEGMENT);
     }
   }
 
@@ -93,8 +93,8 @@ export class SendBatch {
     const start = this.registers[CONTENT_REGISTER] as number;
     let messageCount = 0;
     for (let i = from; i < to && messageCount < SEND_BATCH_MAX; messageCount++) {
-      const count = messageCountAt(lengths, i, to, segmentLengthMax);
-      this.#put(messageCount, lengths, i, count);
+      const count = datagramsInMessageAt(lengths, i, to, segmentLengthMax);
+      this.#addMessage(messageCount, lengths, i, count);
       i += count;
     }
     this.registers[CONTENT_REGISTER] = start;
@@ -103,7 +103,7 @@ export class SendBatch {
   }
 
   /** Adds one message to the batch, and advances `registers[CONTENT_REGISTER]` past its bytes. */
-  #put(index: number, lengths: Int32Array, from: number, count: number): void {
+  #addMessage(index: number, lengths: Int32Array, from: number, count: number): void {
     let bytes = 0;
     for (let i = from; i < from + count; i++) {
       bytes += lengths[i] as number;
@@ -112,10 +112,10 @@ export class SendBatch {
     const header = index * MessageHeader.LENGTH;
     this.#headers.view.setInt32(header + MessageHeader.CONTROL_LENGTH, count > 1 ? ControlMessage.LENGTH : 0, true);
     if (count > 1) {
-      this.#controls.putUint16(index * ControlMessage.LENGTH + ControlMessage.VALUE, lengths[from] as number);
+      this.#controlMessages.putUint16(index * ControlMessage.LENGTH + ControlMessage.VALUE, lengths[from] as number);
     }
-    this.#counts[index] = count;
-    this.#bytes[index] = bytes;
+    this.#datagramsPerMessage[index] = count;
+    this.#bytesPerMessage[index] = bytes;
     this.registers[CONTENT_REGISTER] = (this.registers[CONTENT_REGISTER] as number) + bytes;
   }
 
@@ -126,21 +126,21 @@ export class SendBatch {
     this.#iovecs.putWord(iovec + Iovec.BYTES, length);
     this.#headers.putWord(
       header + MessageHeader.NAME,
-      this.nameLength > 0 ? (this.registers[TARGET_REGISTER] as number) : 0,
+      this.sockaddrLength > 0 ? (this.registers[TARGET_REGISTER] as number) : 0,
     );
-    this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, this.nameLength, true);
+    this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, this.sockaddrLength, true);
   }
 
   #countSent(sentCount: number, messageCount: number): number {
     let datagramCount = 0;
     let bytesSent = 0;
     for (let i = 0; i < sentCount; i++) {
-      datagramCount += this.#counts[i] as number;
-      bytesSent += this.#bytes[i] as number;
+      datagramCount += this.#datagramsPerMessage[i] as number;
+      bytesSent += this.#bytesPerMessage[i] as number;
     }
     this.registers[CONTENT_REGISTER] = (this.registers[CONTENT_REGISTER] as number) + bytesSent;
     const firstUnsent = Math.max(sentCount, 0);
-    this.unsentCount = firstUnsent < messageCount ? (this.#counts[firstUnsent] as number) : 0;
+    this.unsentCount = firstUnsent < messageCount ? (this.#datagramsPerMessage[firstUnsent] as number) : 0;
     return datagramCount;
   }
 }
@@ -149,7 +149,7 @@ export class SendBatch {
  * Returns how many datagrams, starting at index `from`, fit into one message. A message holds datagrams of the same
  * length, and may end with one shorter datagram.
  */
-export function messageCountAt(lengths: Int32Array, from: number, to: number, segmentLengthMax: number): number {
+export function datagramsInMessageAt(lengths: Int32Array, from: number, to: number, segmentLengthMax: number): number {
   const segmentLength = lengths[from] as number;
   if (segmentLength > segmentLengthMax || segmentLength === 0) {
     return 1;

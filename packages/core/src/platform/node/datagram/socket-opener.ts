@@ -11,7 +11,7 @@ type Multicast = NonNullable<DatagramOptions['multicast']>;
 
 /** Length of the scratch buffer for socket options and addresses. */
 const SCRATCH_LENGTH = 128;
-const SECOND_ARG = 64;
+const SECOND_ARG_OFFSET = 64;
 const INT_LENGTH = 4;
 const IPV4_LENGTH = 4;
 const IPV6_LENGTH = 16;
@@ -38,7 +38,11 @@ export class SocketOpener {
   open(options: DatagramOptions, isCoalescing: boolean): number {
     const { bind, multicast } = options;
     const family = bind.family === 'IPv6' ? linux.AF_INET6 : linux.AF_INET;
-    const descriptor = this.#check('socket', this.#native.socket(family, linux.DATAGRAM_SOCKET, 0), bind.family);
+    const descriptor = this.#requireSuccess(
+      'socket',
+      this.#native.socket(family, linux.DATAGRAM_SOCKET, 0),
+      bind.family,
+    );
     try {
       this.#setCommonOptions(descriptor, options, isCoalescing);
       this.#callWithSockaddr(descriptor, 'bind', bind);
@@ -78,30 +82,34 @@ export class SocketOpener {
 
   localAddress(descriptor: number): SocketAddress {
     const { address } = this.#scratch;
-    this.#scratch.putInt32(SECOND_ARG, linux.Sockaddr.LENGTH);
-    this.#check('getsockname', this.#native.getsockname(descriptor, address, address + SECOND_ARG), 'own address');
+    this.#scratch.putInt32(SECOND_ARG_OFFSET, linux.Sockaddr.LENGTH);
+    this.#requireSuccess(
+      'getsockname',
+      this.#native.getsockname(descriptor, address, address + SECOND_ARG_OFFSET),
+      'own address',
+    );
     return this.#codec.decode(this.#scratch, 0, new NativeBlock(this.#native, SCRATCH_LENGTH));
   }
 
   /** Returns the length of a socket buffer. @param option SO_RCVBUF or SO_SNDBUF. */
   bufferLength(descriptor: number, option: number): number {
     const { address } = this.#scratch;
-    this.#scratch.putInt32(SECOND_ARG, INT_LENGTH);
-    const result = this.#native.getsockopt(descriptor, linux.SOL_SOCKET, option, address, address + SECOND_ARG);
-    this.#check('getsockopt', result, `option=${option}`);
+    this.#scratch.putInt32(SECOND_ARG_OFFSET, INT_LENGTH);
+    const result = this.#native.getsockopt(descriptor, linux.SOL_SOCKET, option, address, address + SECOND_ARG_OFFSET);
+    this.#requireSuccess('getsockopt', result, `option=${option}`);
     return this.#scratch.getInt32(0);
   }
 
   #setCommonOptions(descriptor: number, options: DatagramOptions, isCoalescing: boolean): void {
     const { reuseAddress, receiveBufferLength = 0, sendBufferLength = 0, bind } = options;
     if (reuseAddress) {
-      this.#set(descriptor, linux.SOL_SOCKET, linux.SO_REUSEADDR, 1);
+      this.#setIntOption(descriptor, linux.SOL_SOCKET, linux.SO_REUSEADDR, 1);
     }
     if (receiveBufferLength > 0) {
-      this.#set(descriptor, linux.SOL_SOCKET, linux.SO_RCVBUF, receiveBufferLength);
+      this.#setIntOption(descriptor, linux.SOL_SOCKET, linux.SO_RCVBUF, receiveBufferLength);
     }
     if (sendBufferLength > 0) {
-      this.#set(descriptor, linux.SOL_SOCKET, linux.SO_SNDBUF, sendBufferLength);
+      this.#setIntOption(descriptor, linux.SOL_SOCKET, linux.SO_SNDBUF, sendBufferLength);
     }
     if (isCoalescing) {
       this.trySetUdpOption(descriptor, linux.UDP_GRO, 1);
@@ -122,10 +130,10 @@ export class SocketOpener {
     select();
     join?.();
     if (ttl !== undefined) {
-      this.#set(descriptor, linux.IPPROTO_IP, linux.IP_MULTICAST_TTL, ttl);
+      this.#setIntOption(descriptor, linux.IPPROTO_IP, linux.IP_MULTICAST_TTL, ttl);
     }
     if (loopback !== undefined) {
-      this.#set(descriptor, linux.IPPROTO_IP, linux.IP_MULTICAST_LOOP, loopback ? 1 : 0);
+      this.#setIntOption(descriptor, linux.IPPROTO_IP, linux.IP_MULTICAST_LOOP, loopback ? 1 : 0);
     }
   }
 
@@ -135,10 +143,10 @@ export class SocketOpener {
     select();
     join?.();
     if (ttl !== undefined) {
-      this.#set(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_HOPS, ttl);
+      this.#setIntOption(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_HOPS, ttl);
     }
     if (loopback !== undefined) {
-      this.#set(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_LOOP, loopback ? 1 : 0);
+      this.#setIntOption(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_LOOP, loopback ? 1 : 0);
     }
   }
 
@@ -149,7 +157,7 @@ export class SocketOpener {
       this.#codec.encodeAddress(this.#scratch, 0, 'IPv4', groupAddress);
       this.#codec.encodeAddress(this.#scratch, IPV4_LENGTH, 'IPv4', interfaceAddress);
       const details = `${group === undefined ? '' : `group=${group.address} `}interface=${interfaceAddress}`;
-      this.#setFromScratch(descriptor, linux.IPPROTO_IP, option, 3 * IPV4_LENGTH, details);
+      this.#setOptionFromScratch(descriptor, linux.IPPROTO_IP, option, 3 * IPV4_LENGTH, details);
     };
     return {
       select: call(linux.IP_MULTICAST_IF, '0.0.0.0'),
@@ -166,12 +174,12 @@ export class SocketOpener {
       this.#codec.encodeAddress(this.#scratch, 0, 'IPv6', group?.address.split('%', 1)[0] ?? '');
       this.#scratch.putInt32(IPV6_LENGTH, index);
       const details = `group=${group?.address} interface=${interfaceAddress}`;
-      this.#setFromScratch(descriptor, linux.IPPROTO_IPV6, option, IPV6_LENGTH + INT_LENGTH, details);
+      this.#setOptionFromScratch(descriptor, linux.IPPROTO_IPV6, option, IPV6_LENGTH + INT_LENGTH, details);
     };
     return {
       select: () => {
         index = this.#codec.indexOfInterface(interfaceName ?? scope, address);
-        this.#set(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_IF, index);
+        this.#setIntOption(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_IF, index);
       },
       join: group && call(linux.IPV6_JOIN_GROUP),
       leave: call(linux.IPV6_LEAVE_GROUP),
@@ -181,21 +189,27 @@ export class SocketOpener {
   #callWithSockaddr(descriptor: number, call: 'bind' | 'connect', address: SocketAddress): void {
     const length = this.#codec.encode(this.#scratch, 0, address);
     const result = this.#native[call](descriptor, this.#scratch.address, length);
-    this.#check(call, result, `${address.address}:${address.port}`);
+    this.#requireSuccess(call, result, `${address.address}:${address.port}`);
   }
 
-  #set(descriptor: number, level: number, option: number, value: number): void {
-    this.#scratch.putInt32(SECOND_ARG, value);
-    const result = this.#native.setsockopt(descriptor, level, option, this.#scratch.address + SECOND_ARG, INT_LENGTH);
-    this.#check('setsockopt', result, `level=${level} option=${option} value=${value}`);
+  #setIntOption(descriptor: number, level: number, option: number, value: number): void {
+    this.#scratch.putInt32(SECOND_ARG_OFFSET, value);
+    const result = this.#native.setsockopt(
+      descriptor,
+      level,
+      option,
+      this.#scratch.address + SECOND_ARG_OFFSET,
+      INT_LENGTH,
+    );
+    this.#requireSuccess('setsockopt', result, `level=${level} option=${option} value=${value}`);
   }
 
-  #setFromScratch(descriptor: number, level: number, option: number, length: number, details: string): void {
+  #setOptionFromScratch(descriptor: number, level: number, option: number, length: number, details: string): void {
     const result = this.#native.setsockopt(descriptor, level, option, this.#scratch.address, length);
-    this.#check('setsockopt', result, details);
+    this.#requireSuccess('setsockopt', result, details);
   }
 
-  #check(call: string, result: number, details: string): number {
+  #requireSuccess(call: string, result: number, details: string): number {
     if (result < 0) {
       throw systemCallError(call, this.#native.errno(), details);
     }

@@ -14,16 +14,16 @@ import { NativeBlock } from './native-block.ts';
 /** EPOLL_CLOEXEC */
 const CLOSE_ON_EXEC = 0x80000;
 /** Offsets in the native block, which holds a `struct pollfd`, a `struct timespec` and a `struct epoll_event`. */
-const POLL_DESCRIPTOR = 0;
-const POLL_EVENTS = 4;
+const POLL_DESCRIPTOR_OFFSET = 0;
+const POLL_EVENTS_OFFSET = 4;
 const TIMEOUT_OFFSET = 8;
-const EPOLL_EVENT = 24;
+const EPOLL_EVENT_OFFSET = 24;
 const BLOCK_LENGTH = 40;
 const TIMEOUT_LENGTH = 16;
 
 /** `struct epoll_event` is packed on x64 only. */
-const EVENT_DATA = process.arch === 'x64' ? 4 : 8;
-const EVENT_LENGTH = EVENT_DATA + 8;
+const EVENT_DATA_OFFSET = process.arch === 'x64' ? 4 : 8;
+const EVENT_LENGTH = EVENT_DATA_OFFSET + 8;
 /**
  * The maximum number of sockets that one `epoll_wait` reports. If more are ready, successive calls report them
  * round-robin.
@@ -58,11 +58,11 @@ export class SocketSelector {
   /** The watched sockets, by descriptor. */
   readonly #watches = new Map<number, SocketWatch>();
   #epoll: number;
-  #scan = 0;
+  #scanNumber = 0;
   #isScanStale = true;
   #hasWaited = false;
   /** Whether the thread calls `scan`. If so, it already polls only the sockets that are readable. */
-  #isScanned = false;
+  #isScanCalledByThread = false;
   #nextYieldMs = 0;
 
   constructor(native: NativeSockets) {
@@ -78,12 +78,14 @@ export class SocketSelector {
     if (this.#epoll < 0) {
       this.#open();
     }
-    this.#block.putInt32(EPOLL_EVENT, EPOLLIN);
-    this.#block.putWord(EPOLL_EVENT + EVENT_DATA, descriptor);
-    if (this.#native.epollControl(this.#epoll, EPOLL_CTL_ADD, descriptor, this.#block.address + EPOLL_EVENT) < 0) {
+    this.#block.putInt32(EPOLL_EVENT_OFFSET, EPOLLIN);
+    this.#block.putWord(EPOLL_EVENT_OFFSET + EVENT_DATA_OFFSET, descriptor);
+    if (
+      this.#native.epollControl(this.#epoll, EPOLL_CTL_ADD, descriptor, this.#block.address + EPOLL_EVENT_OFFSET) < 0
+    ) {
       throw systemCallError('epoll_ctl', this.#native.errno(), `descriptor=${descriptor}`);
     }
-    const watch = { usedScan: this.#scan, readyScan: -1, onReadable };
+    const watch = { usedScan: this.#scanNumber, readyScan: -1, onReadable };
     this.#watches.set(descriptor, watch);
     return watch;
   }
@@ -99,23 +101,23 @@ export class SocketSelector {
    * `wait`, because there a missed datagram ends that sleep immediately.
    */
   isEmpty(watch: SocketWatch): boolean {
-    if (this.#isScanned || !this.#hasWaited || this.#watches.size <= DIRECT_POLL_MAX_SOCKETS) {
+    if (this.#isScanCalledByThread || !this.#hasWaited || this.#watches.size <= DIRECT_POLL_MAX_SOCKETS) {
       return false;
     }
-    if (this.#isScanStale || watch.usedScan === this.#scan) {
-      this.#takeScan();
+    if (this.#isScanStale || watch.usedScan === this.#scanNumber) {
+      this.#runScan();
     }
-    watch.usedScan = this.#scan;
-    return watch.readyScan !== this.#scan;
+    watch.usedScan = this.#scanNumber;
+    return watch.readyScan !== this.#scanNumber;
   }
 
   /** Calls `onReadable` for each socket that has a datagram. */
   readonly scan = (): void => {
-    this.#isScanned = true;
+    this.#isScanCalledByThread = true;
     if (this.isIdle) {
       this.isIdle = false;
     } else if (this.#epoll >= 0) {
-      this.#takeScan();
+      this.#runScan();
     }
   };
 
@@ -167,14 +169,14 @@ export class SocketSelector {
     }
   }
 
-  #takeScan(): void {
-    this.#scan = (this.#scan + 1) & SCAN_MASK;
+  #runScan(): void {
+    this.#scanNumber = (this.#scanNumber + 1) & SCAN_MASK;
     this.#isScanStale = false;
     const count = this.#native.epollWait(this.#epoll, this.#events.bytes, EVENTS_PER_SCAN, 0);
     for (let i = 0; i < count; i++) {
-      const watch = this.#watches.get(this.#events.view.getInt32(i * EVENT_LENGTH + EVENT_DATA, true));
+      const watch = this.#watches.get(this.#events.view.getInt32(i * EVENT_LENGTH + EVENT_DATA_OFFSET, true));
       if (watch !== undefined) {
-        watch.readyScan = this.#scan;
+        watch.readyScan = this.#scanNumber;
         watch.onReadable?.();
       }
     }
@@ -186,7 +188,7 @@ export class SocketSelector {
     if (this.#epoll < 0) {
       throw systemCallError('epoll_create1', this.#native.errno(), 'too many open files');
     }
-    this.#block.putInt32(POLL_DESCRIPTOR, this.#epoll);
-    this.#block.putInt32(POLL_EVENTS, POLLIN);
+    this.#block.putInt32(POLL_DESCRIPTOR_OFFSET, this.#epoll);
+    this.#block.putInt32(POLL_EVENTS_OFFSET, POLLIN);
   }
 }

@@ -16,7 +16,7 @@ export const TRANSIENT_CODES: ReadonlySet<string> = new Set([
   'ECANCELED',
 ]);
 
-const NUMBERS: ReadonlySet<number> = new Set(
+const TRANSIENT_ERRNOS: ReadonlySet<number> = new Set(
   Object.entries(os.constants.errno)
     .filter(([code]) => TRANSIENT_CODES.has(code))
     .map(([, number]) => number),
@@ -24,5 +24,5 @@ const NUMBERS: ReadonlySet<number> = new Set(
 
 /** Whether an error number of the C library represents one of the `TRANSIENT_CODES`. */
 export function isTransient(errno: number): boolean {
-  return NUMBERS.has(errno);
+  return TRANSIENT_ERRNOS.has(errno);
 }

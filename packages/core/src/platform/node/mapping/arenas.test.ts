@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { areAddressesScarce } from './arenas.ts';
+import { isAddressSpaceLimited } from './arenas.ts';
 
 it.each([
   ['unlimited', 0, false],
@@ -7,5 +7,5 @@ it.each([
   ['unlimited', 2, true],
 ])('with the address limit %s and overcommit mode %d, addresses are scarce: %s', (limit, mode, isScarce) => {
   const limits = `Max stack size  8388608  unlimited  bytes\nMax address space  ${limit}  unlimited  bytes\n`;
-  expect(areAddressesScarce((path) => (path.endsWith('limits') ? limits : `${mode}\n`))).toBe(isScarce);
+  expect(isAddressSpaceLimited((path) => (path.endsWith('limits') ? limits : `${mode}\n`))).toBe(isScarce);
 });

@@ -12,7 +12,7 @@ import { nativeMemory } from '../native/native-memory.ts';
 import { unmapAtThreadExit } from '../native/thread-exit.ts';
 
 /** The length of a narrow (ordinary) arena. It is below 2 GiB, so that offsets in it stay 32-bit integers. */
-const ARENA_LENGTH = 2 ** 31 - 2 ** 21;
+const NARROW_ARENA_LENGTH = 2 ** 31 - 2 ** 21;
 /**
  * The number of narrow (2 GiB) arenas after which a thread uses wide (64 GiB) arenas. A mapping that is too large for a
  * narrow arena also uses a wide one. This keeps a peer that opens many streams, or uses large terms, from causing a
@@ -29,7 +29,7 @@ const MAX_WIDE_ARENA_COUNT = 64;
  * on some Arm kernels).
  */
 const MIN_WIDE_ADDRESS = 2n ** 46n;
-const MIN_LENGTH = 8 * 1024 * 1024;
+const MIN_LARGE_MAPPING_LENGTH = 8 * 1024 * 1024;
 /**
  * The number of large mappings in a thread that get a separate ArrayBuffer before arenas are used. Most applications
  * therefore never reserve an arena.
@@ -39,7 +39,7 @@ const MAX_STANDALONE_MAPPINGS = 16;
  * A standalone mapping counts as one towards `MAX_STANDALONE_MAPPINGS` for every this many bytes of its length. The
  * value is V8's threshold for a full garbage collection.
  */
-const COUNTED_LENGTH = 64 * 1024 * 1024;
+const V8_FULL_GC_THRESHOLD_BYTES = 64 * 1024 * 1024;
 /** The alignment of slots. It is a multiple of all page sizes, including those of hugetlbfs. */
 const SLOT_ALIGNMENT = 2 * 1024 * 1024;
 
@@ -57,14 +57,19 @@ const finalizers = new FinalizationRegistry<() => void>((unmap) => unmap());
 let standaloneCount = 0;
 let narrowCount = 0;
 let wideArenas: WeakRef<ArrayBuffer>[] = [];
-let canBeWide: boolean | undefined;
+let canCreateWideArenas: boolean | undefined;
 /** The unallocated part of the newest arena. A slot is never reused, because old views of the slot may still exist. */
 let freeRange: Slot | undefined;
 
 /**
  * Unmaps the range once `memory` is garbage collected or the thread exits. @returns a function to unmap the range now.
  */
-export function unmapWith(memory: ArrayBuffer, native: NativeMemory, address: bigint, length: number): () => void {
+export function unmapWhenCollected(
+  memory: ArrayBuffer,
+  native: NativeMemory,
+  address: bigint,
+  length: number,
+): () => void {
   const unmap = unmapperOf(native, address, length);
   finalizers.register(memory, unmap, unmap);
   return cancellableUnmap(unmap);
@@ -89,7 +94,7 @@ function cancellableUnmap(unmap: () => void): () => void {
  * docs/internals/consensus.md#leadership-transfer.
  */
 export function preferArenas(): void {
-  if (!areAddressesScarce((path) => readFileSync(path, 'latin1'))) {
+  if (!isAddressSpaceLimited((path) => readFileSync(path, 'latin1'))) {
     standaloneCount = MAX_STANDALONE_MAPPINGS;
   }
 }
@@ -98,7 +103,7 @@ export function preferArenas(): void {
  * Whether address space is limited, which makes arenas costly. Under `ulimit -v`, an arena takes addresses that the
  * heap may need later. With strict overcommit, the released slots of an arena count as used memory.
  */
-export function areAddressesScarce(read: (path: string) => string): boolean {
+export function isAddressSpaceLimited(read: (path: string) => string): boolean {
   try {
     return (
       /^Max address space +\d/m.test(read('/proc/self/limits')) || read('/proc/sys/vm/overcommit_memory') === '2\n'
@@ -110,12 +115,17 @@ export function areAddressesScarce(read: (path: string) => string): boolean {
 
 /** Whether the next mapping of this length belongs in an arena. */
 export function needsArena(length: number): boolean {
-  return length >= MIN_LENGTH && standaloneCount >= MAX_STANDALONE_MAPPINGS && (fitsNarrow(length) || fitsWide(length));
+  return (
+    length >= MIN_LARGE_MAPPING_LENGTH &&
+    standaloneCount >= MAX_STANDALONE_MAPPINGS &&
+    (fitsNarrow(length) || fitsWide(length))
+  );
 }
 
 /** Records a mapping that has its own ArrayBuffer. */
 export function countStandalone(length: number): void {
-  standaloneCount += length >= MIN_LENGTH ? Math.max(Math.floor(length / COUNTED_LENGTH), 1) : 0;
+  standaloneCount +=
+    length >= MIN_LARGE_MAPPING_LENGTH ? Math.max(Math.floor(length / V8_FULL_GC_THRESHOLD_BYTES), 1) : 0;
 }
 
 /**
@@ -143,7 +153,7 @@ function newArenaFor(length: number): Slot | undefined {
     }
   }
   narrowCount++;
-  return fitsNarrow(length) ? newArena(ARENA_LENGTH, 0n) : undefined;
+  return fitsNarrow(length) ? newArena(NARROW_ARENA_LENGTH, 0n) : undefined;
 }
 
 function newArena(length: number, minAddress: bigint): Slot | undefined {
@@ -157,7 +167,7 @@ function newArena(length: number, minAddress: bigint): Slot | undefined {
     return undefined;
   }
   const memory = native.view(address, length);
-  unmapWith(memory, native, address, length);
+  unmapWhenCollected(memory, native, address, length);
   return advanceSlot({ address, memory, memoryOffset: 0 }, Number(-address & BigInt(SLOT_ALIGNMENT - 1)));
 }
 
@@ -166,11 +176,11 @@ function advanceSlot({ address, memory, memoryOffset }: Slot, length: number): S
 }
 
 function fitsNarrow(length: number): boolean {
-  return length <= ARENA_LENGTH / 4;
+  return length <= NARROW_ARENA_LENGTH / 4;
 }
 
 function fitsWide(length: number): boolean {
-  canBeWide ??=
-    constants.MAX_LENGTH >= WIDE_ARENA_LENGTH && !areAddressesScarce((path) => readFileSync(path, 'latin1'));
-  return canBeWide && length <= WIDE_ARENA_LENGTH / 4;
+  canCreateWideArenas ??=
+    constants.MAX_LENGTH >= WIDE_ARENA_LENGTH && !isAddressSpaceLimited((path) => readFileSync(path, 'latin1'));
+  return canCreateWideArenas && length <= WIDE_ARENA_LENGTH / 4;
 }

@@ -54,22 +54,26 @@ function firstLine(error: Error): string {
 /** Uses mmap-io for ranges below its limit. Uses koffi for all other ranges, and for ranges that belong in an arena. */
 class FallbackMapper implements FileMapper {
   readonly name: string;
-  readonly #small: FileMapper;
-  readonly #large: FileMapper;
+  readonly #mmapIoMapper: FileMapper;
+  readonly #koffiMapper: FileMapper;
 
-  constructor(small: FileMapper, large: FileMapper) {
-    this.name = `${small.name}, ${large.name}`;
-    this.#small = small;
-    this.#large = large;
+  constructor(small: FileMapper, koffiMapper: FileMapper) {
+    this.name = `${small.name}, ${koffiMapper.name}`;
+    this.#mmapIoMapper = small;
+    this.#koffiMapper = koffiMapper;
   }
 
   map(path: string, options: MapOptions): MappedFile {
     const length = requestedLength(path, options) ?? 0;
     const isSmall = length < MMAP_IO_LIMIT && (options.offset ?? 0) < MMAP_IO_LIMIT && !needsArena(length);
-    return (isSmall ? this.#small : this.#large).map(path, options);
+    return (isSmall ? this.#mmapIoMapper : this.#koffiMapper).map(path, options);
   }
 
   create(path: string, length: number, options: { readonly sparse: boolean }): MappedFile {
-    return (length < MMAP_IO_LIMIT && !needsArena(length) ? this.#small : this.#large).create(path, length, options);
+    return (length < MMAP_IO_LIMIT && !needsArena(length) ? this.#mmapIoMapper : this.#koffiMapper).create(
+      path,
+      length,
+      options,
+    );
   }
 }

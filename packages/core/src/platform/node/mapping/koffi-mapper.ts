@@ -9,13 +9,13 @@
  */
 
 import { AeronError, withFields } from '@aeron/base/internal';
-import { isInside } from '../../map-range.ts';
+import { isWithinMapping } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../platform.ts';
 import type { FileAccess } from '../native/file-access.ts';
 import type { NativeMemory } from '../native/memory-calls.ts';
 import { nativeMemory } from '../native/native-memory.ts';
-import { countStandalone, type Slot, takeSlot, unmapWith } from './arenas.ts';
-import { detach, type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
+import { countStandalone, type Slot, takeSlot, unmapWhenCollected } from './arenas.ts';
+import { detach, type FileRange, flushDriveCache, withExistingFile, withNewFile } from './mapped-path.ts';
 
 interface Region {
   readonly native: NativeMemory;
@@ -61,8 +61,8 @@ export class KoffiMapper implements FileMapper {
     const isWritable = access === 'read-write';
     const address = native.map(range.length, { isWritable }, range.descriptor, range.offset, slot?.address);
     if (address === undefined) {
-      const where = withFields`path=${path} offset=${range.offset} length=${range.length}`;
-      throw new AeronError('MAPPING', withFields`mmap failed: ${native.errorCode()} ${where}`);
+      const details = withFields`path=${path} offset=${range.offset} length=${range.length}`;
+      throw new AeronError('MAPPING', withFields`mmap failed: ${native.errorCode()} ${details}`);
     }
     try {
       return new KoffiMappedFile(path, { native, address, length: range.length }, slot);
@@ -93,7 +93,7 @@ class KoffiMappedFile implements MappedFile {
     this.#region = region;
     if (slot === undefined) {
       countStandalone(region.length);
-      this.#unmapMemory = unmapWith(this.#memory, region.native, region.address, region.length);
+      this.#unmapMemory = unmapWhenCollected(this.#memory, region.native, region.address, region.length);
     }
   }
 
@@ -116,12 +116,12 @@ class KoffiMappedFile implements MappedFile {
         withFields`failed to sync mapped pages to disk: ${region.native.errorCode()} path=${this.path}`,
       );
     }
-    flushDrive(this.path);
+    flushDriveCache(this.path);
   }
 
   discard(offset: number, length: number): boolean {
     const region = this.#region;
-    if (region === undefined || !isInside(this, offset, length)) {
+    if (region === undefined || !isWithinMapping(this, offset, length)) {
       return false;
     }
     return region.native.discard?.(region.address + BigInt(offset), length) ?? false;

@@ -2,7 +2,7 @@
 /** Opens, validates and creates the files for both mapping providers (koffi and mmap-io). Errors include the path. */
 import * as fs from 'node:fs';
 import { AeronError, withFields } from '@aeron/base/internal';
-import { asFileError, checkedMapRange, checkNewLength, type MapRange } from '../../map-range.ts';
+import { asFileError, checkedMapRange, checkNewFileLength, type MapRange } from '../../map-range.ts';
 import type { MapOptions } from '../../platform.ts';
 import { type FileAccess, openForWriting } from '../native/file-access.ts';
 import { pageSize } from '../native/native-memory.ts';
@@ -28,7 +28,7 @@ export function withExistingFile<T>(path: string, options: MapOptions, use: (ran
   } catch (error) {
     throw asFileError(error, 'map', path);
   } finally {
-    close(descriptor);
+    closeIfOpen(descriptor);
   }
 }
 
@@ -39,7 +39,7 @@ export function withNewFile<T>(
   { sparse, access }: { readonly sparse: boolean; readonly access: FileAccess | undefined },
   use: (range: FileRange) => T,
 ): T {
-  checkNewLength(path, length);
+  checkNewFileLength(path, length);
   let descriptor = -1;
   try {
     descriptor = openForWriting(path, O_RDWR | O_CREAT | O_EXCL, access);
@@ -55,7 +55,7 @@ export function withNewFile<T>(
     }
     throw asFileError(error, 'create', path, length);
   } finally {
-    close(descriptor);
+    closeIfOpen(descriptor);
   }
 }
 
@@ -63,7 +63,7 @@ export function withNewFile<T>(
  * Flushes the drive's write cache after a mapping was synced. On macOS and Windows, syncing a mapping leaves the data
  * in that cache. `fs.fsyncSync` flushes it, with F_FULLFSYNC or FlushFileBuffers.
  */
-export function flushDrive(path: string): void {
+export function flushDriveCache(path: string): void {
   if (process.platform === 'linux') {
     return;
   }
@@ -74,7 +74,7 @@ export function flushDrive(path: string): void {
   } catch (error) {
     throw asFileError(error, 'map', path);
   } finally {
-    close(descriptor);
+    closeIfOpen(descriptor);
   }
 }
 
@@ -89,7 +89,7 @@ export function requestedLength(path: string, options: MapOptions): number | und
   return stats === undefined ? undefined : Number(stats.size) - (options.offset ?? 0);
 }
 
-function close(descriptor: number): void {
+function closeIfOpen(descriptor: number): void {
   if (descriptor >= 0) {
     fs.closeSync(descriptor);
   }

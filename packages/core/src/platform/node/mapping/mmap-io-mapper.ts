@@ -6,20 +6,20 @@
 
 import { isMainThread } from 'node:worker_threads';
 import { AeronError, withFields } from '@aeron/base/internal';
-import { isInside } from '../../map-range.ts';
+import { isWithinMapping } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../platform.ts';
 import { loadOptionalModule } from '../native/bind-koffi.ts';
 import type { FileAccess } from '../native/file-access.ts';
 import { nativeMemory } from '../native/native-memory.ts';
 import { countStandalone } from './arenas.ts';
-import { detach, type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
+import { detach, type FileRange, flushDriveCache, withExistingFile, withNewFile } from './mapped-path.ts';
 
 /**
  * The key under which mmap-io's `sync` function is saved on its native add-on. Loading mmap-io removes `sync` from the
  * add-on, which the whole process shares. Without the saved function, `sync` would be broken when the package is loaded
  * a second time, as test runners do.
  */
-const ORIGINAL_SYNC = Symbol.for('aeron.mmap-io.sync');
+const ORIGINAL_SYNC_KEY = Symbol.for('aeron.mmap-io.sync');
 
 /** The parts of the mmap-io package that this file uses. */
 export interface MmapIo {
@@ -29,7 +29,7 @@ export interface MmapIo {
   readonly MAP_PRIVATE: number;
   map(length: number, protection: number, flags: number, descriptor: number, offset: number): Buffer;
   sync: Sync;
-  [ORIGINAL_SYNC]?: Sync;
+  [ORIGINAL_SYNC_KEY]?: Sync;
 }
 
 type Sync = (buffer: Buffer, blocking: boolean) => void;
@@ -55,7 +55,7 @@ export function loadMmapIo(module = 'mmap-io'): MmapIo | Error {
   if (typeof candidate.map !== 'function' || typeof candidate.sync !== 'function') {
     return new Error('mmap-io has no map function');
   }
-  candidate[ORIGINAL_SYNC] ??= candidate.sync;
+  candidate[ORIGINAL_SYNC_KEY] ??= candidate.sync;
   return candidate;
 }
 
@@ -100,16 +100,16 @@ export class MmapIoMapper implements FileMapper {
       countStandalone(range.length);
       return new MmapIoMappedFile(this.#mmapIo, path, buffer);
     } catch (cause) {
-      const where = withFields`path=${path} offset=${range.offset} length=${range.length}`;
-      throw new AeronError('MAPPING', withFields`${(cause as Error).message}: ${where}`, { cause });
+      const details = withFields`path=${path} offset=${range.offset} length=${range.length}`;
+      throw new AeronError('MAPPING', withFields`${(cause as Error).message}: ${details}`, { cause });
     }
   }
 }
 
 function assertWithinLimit(path: string, { offset, length }: Pick<FileRange, 'offset' | 'length'>): void {
   if (length >= MMAP_IO_LIMIT || offset >= MMAP_IO_LIMIT) {
-    const where = withFields`path=${path} offset=${offset} length=${length} limit=${MMAP_IO_LIMIT}`;
-    throw new AeronError('MAPPING', withFields`range is too large for provider=mmap-io: ${where}`);
+    const details = withFields`path=${path} offset=${offset} length=${length} limit=${MMAP_IO_LIMIT}`;
+    throw new AeronError('MAPPING', withFields`range is too large for provider=mmap-io: ${details}`);
   }
 }
 
@@ -139,18 +139,18 @@ class MmapIoMappedFile implements MappedFile {
       return;
     }
     try {
-      (this.#mmapIo[ORIGINAL_SYNC] ?? this.#mmapIo.sync)(this.#buffer, true);
+      (this.#mmapIo[ORIGINAL_SYNC_KEY] ?? this.#mmapIo.sync)(this.#buffer, true);
     } catch (cause) {
       throw new AeronError('FILE_ACCESS', withFields`failed to sync mapped pages to disk: path=${this.path}`, {
         cause,
       });
     }
-    flushDrive(this.path);
+    flushDriveCache(this.path);
   }
 
   discard(offset: number, length: number): boolean {
     const native = nativeMemory();
-    if (this.#buffer === undefined || native instanceof Error || !isInside(this, offset, length)) {
+    if (this.#buffer === undefined || native instanceof Error || !isWithinMapping(this, offset, length)) {
       return false;
     }
     return native.discard?.(this.#buffer.subarray(offset, offset + length), length) ?? false;

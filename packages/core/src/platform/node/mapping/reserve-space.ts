@@ -3,7 +3,7 @@
 import * as fs from 'node:fs';
 import { nativeMemory } from '../native/native-memory.ts';
 
-const ZEROS_LENGTH = 1024 * 1024;
+const ZERO_CHUNK_BYTES = 1024 * 1024;
 
 /**
  * Reserves disk space for the first `length` bytes of an open file, and extends the file if it is shorter. Uses
@@ -36,7 +36,7 @@ export function hasFallocate(): boolean {
 }
 
 function writeZeros(descriptor: number, start: number, end: number): void {
-  const zeros = new Uint8Array(Math.min(Math.max(end - start, 0), ZEROS_LENGTH));
+  const zeros = new Uint8Array(Math.min(Math.max(end - start, 0), ZERO_CHUNK_BYTES));
   for (let position = start; position < end; ) {
     position += fs.writeSync(descriptor, zeros, 0, Math.min(zeros.length, end - position), position);
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createRequire } from 'node:module';
-import { installedUrl, unlinkedPackage } from './installed-file.ts';
+import { findInPnpmStore, installedUrl } from './installed-file.ts';
 
 /**
  * Binds functions of the C library with koffi.
@@ -31,14 +31,14 @@ function loadKoffi(): OptionalModule {
     return koffi;
   }
   const name = `@koromix/koffi-${process.platform}-${process.arch}`;
-  const binary = loadOptionalModule(unlinkedPackage(name, installedUrl(import.meta.url)) ?? name);
+  const binary = loadOptionalModule(findInPnpmStore(name, installedUrl(import.meta.url)) ?? name);
   return binary.error === undefined ? binary : koffi;
 }
 
 const bindings: (() => unknown)[] = [];
 
 /** Memoises `load`, which runs once per thread: at the first call of the returned function, or in `bindAllNow`. */
-export function boundOnce<Bound extends object>(load: () => Bound): () => Bound {
+export function lazyBinding<Bound extends object>(load: () => Bound): () => Bound {
   let loaded: Bound | undefined;
   const get = (): Bound => {
     loaded ??= load();

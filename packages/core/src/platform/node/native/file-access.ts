@@ -25,10 +25,10 @@ const MODES: Readonly<Record<FileAccess, Modes>> = {
 };
 
 const SHARED_DIRECTORY_BITS = 0o2070;
-const GROUP_WRITES = 0o020;
-const ALL_WRITE = 0o002;
+const GROUP_WRITE_BIT = 0o020;
+const WORLD_WRITE_BIT = 0o002;
 /** The maximum number of symbolic links in a path, as in Linux. The operating system rejects a path with more. */
-const LINKS_MAX = 40;
+const MAX_SYMLINKS_PER_PATH = 40;
 const { O_CREAT, O_EXCL, O_NOFOLLOW = 0 } = fs.constants;
 
 /**
@@ -71,11 +71,11 @@ export function openForWriting(name: string, flags: number, access?: FileAccess)
     }
   }
   const directory = fs.statSync(path.dirname(name), { bigint: true });
-  if (isOwnedByOtherUser(directory) || (Number(directory.mode) & (GROUP_WRITES | ALL_WRITE)) !== 0) {
+  if (isOwnedByOtherUser(directory) || (Number(directory.mode) & (GROUP_WRITE_BIT | WORLD_WRITE_BIT)) !== 0) {
     const text = withFields`refusing to write through a symbolic link in a directory that other users can modify: path=${name}`;
     throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the link, or use the path of its target`);
   }
-  rejectForeignLinks(path.resolve(name));
+  rejectUntrustedSymlinks(path.resolve(name));
   return fs.openSync(name, flags, MODES.owner.file);
 }
 
@@ -99,15 +99,15 @@ function createFile(name: string, flags: number, { file, ignoresUmask }: Modes):
  *
  * @throws AeronError FILE_ACCESS if the path contains a link that another user owns, below a world-writable directory.
  */
-export function rejectForeignLinks(absolute: string, linkCount = 0): void {
-  let current = path.parse(absolute).root;
-  const parts = absolute.slice(current.length).split(path.sep);
+export function rejectUntrustedSymlinks(absolutePath: string, linkCount = 0): void {
+  let current = path.parse(absolutePath).root;
+  const parts = absolutePath.slice(current.length).split(path.sep);
   let isWorldWritable = false;
   for (const [index, part] of parts.entries()) {
     const directory = current;
     current = path.join(directory, part);
     const stats = tryLstat(current);
-    if (stats === undefined || linkCount > LINKS_MAX) {
+    if (stats === undefined || linkCount > MAX_SYMLINKS_PER_PATH) {
       return;
     }
     if (stats.isSymbolicLink()) {
@@ -115,10 +115,13 @@ export function rejectForeignLinks(absolute: string, linkCount = 0): void {
         const text = withFields`refusing to follow a symbolic link owned by another user: path=${current} uid=${stats.uid}`;
         throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the link, or use a different path`);
       }
-      rejectForeignLinks(path.resolve(directory, fs.readlinkSync(current), ...parts.slice(index + 1)), linkCount + 1);
+      rejectUntrustedSymlinks(
+        path.resolve(directory, fs.readlinkSync(current), ...parts.slice(index + 1)),
+        linkCount + 1,
+      );
       return;
     }
-    isWorldWritable ||= (Number(stats.mode) & ALL_WRITE) !== 0;
+    isWorldWritable ||= (Number(stats.mode) & WORLD_WRITE_BIT) !== 0;
   }
 }
 
@@ -144,7 +147,7 @@ export function findOwnedFileInParents(moduleUrl: string, name: string): FoundFi
     if (stats === undefined) {
       continue;
     }
-    if (isOwnedByOtherUser(stats) && (Number(tryLstat(directory)?.mode) & ALL_WRITE) !== 0) {
+    if (isOwnedByOtherUser(stats) && (Number(tryLstat(directory)?.mode) & WORLD_WRITE_BIT) !== 0) {
       const text = withFields`refusing to use a ${name} owned by another user, in a world-writable directory: path=${filePath} uid=${stats.uid}`;
       throw new AeronError(
         'FILE_ACCESS',

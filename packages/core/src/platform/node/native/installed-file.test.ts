@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { hasLinks, movedUrl, unlinkedPackage } from './installed-file.ts';
+import { findInPnpmStore, hasPackageSymlinks, relocatedModuleUrl } from './installed-file.ts';
 
 const NPM = 'node_modules/@aeron/core/dist/';
 const PNPM = `node_modules/.pnpm/@aeron+core@0.1.0/${NPM}`;
@@ -18,7 +18,7 @@ describe('the file of a module that webpack has bundled', () => {
     ['stays in a cache outside of the project', `/cache/core.zip/${NPM}`, [], `/cache/core.zip/${NPM}`],
     ['stays in a linked package', '/code/core/dist/', [`/srv/${NPM}`], '/code/core/dist/'],
   ])('%s', (_, built, directories: string[], expected) => {
-    const url = movedUrl(`file://${built}chunk.js`, BUNDLE, ({ pathname }) => directories.includes(pathname));
+    const url = relocatedModuleUrl(`file://${built}chunk.js`, BUNDLE, ({ pathname }) => directories.includes(pathname));
     expect(url).toBe(`file://${expected}chunk.js`);
   });
 });
@@ -29,15 +29,19 @@ it('a store of pnpm without links has its packages, but no threads', () => {
     const scope = join(directory, 'node_modules/.pnpm/@aeron+driver@0.1.0/node_modules/@aeron');
     const binary = join(directory, 'node_modules/.pnpm/@a+b@1.0.0/node_modules/@a/b');
     const url = pathToFileURL(join(scope, 'driver/dist/driver-thread.js')).href;
-    expect(unlinkedPackage('@a/b', url)).toBeUndefined();
+    expect(findInPnpmStore('@a/b', url)).toBeUndefined();
     mkdirSync(binary, { recursive: true });
-    expect([unlinkedPackage('@a/b', url), unlinkedPackage('@a/c', url), hasLinks(url)]).toEqual([
+    expect([findInPnpmStore('@a/b', url), findInPnpmStore('@a/c', url), hasPackageSymlinks(url)]).toEqual([
       binary,
       undefined,
       false,
     ]);
     mkdirSync(join(scope, 'core'), { recursive: true });
-    expect([hasLinks(url), hasLinks(BUNDLE), unlinkedPackage('@a/b', BUNDLE)]).toEqual([true, true, undefined]);
+    expect([hasPackageSymlinks(url), hasPackageSymlinks(BUNDLE), findInPnpmStore('@a/b', BUNDLE)]).toEqual([
+      true,
+      true,
+      undefined,
+    ]);
   } finally {
     rmSync(directory, { recursive: true });
   }

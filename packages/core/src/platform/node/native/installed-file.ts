@@ -19,9 +19,11 @@ export function installedUrl(moduleUrl: string | undefined): string {
     return pathToFileURL(__filename).href;
   }
   // An ES module has no `__filename`, and Turbopack sets `__filename` to a path that does not exist.
-  const isFile = typeof __filename === 'string' && isAbsolute(__filename) && existsSync(__filename);
-  const runningUrl = isFile ? pathToFileURL(__filename).href : import.meta.url;
-  return runningUrl === import.meta.url ? moduleUrl : movedUrl(moduleUrl, runningUrl, (url) => existsSync(url));
+  const isFilenameValid = typeof __filename === 'string' && isAbsolute(__filename) && existsSync(__filename);
+  const runningUrl = isFilenameValid ? pathToFileURL(__filename).href : import.meta.url;
+  return runningUrl === import.meta.url
+    ? moduleUrl
+    : relocatedModuleUrl(moduleUrl, runningUrl, (url) => existsSync(url));
 }
 
 /**
@@ -29,20 +31,24 @@ export function installedUrl(moduleUrl: string | undefined): string {
  * URL is wrong after a move. A deployment moves the bundle and `node_modules` together, so this function searches the
  * directories above the bundle, as Node does for a package.
  *
- * @returns the module's current URL, or `builtUrl` if the module's directory is not found.
+ * @returns the module's current URL, or `buildTimeUrl` if the module's directory is not found.
  */
-export function movedUrl(builtUrl: string, bundleUrl: string, exists: (directory: URL) => boolean): string {
-  const start = builtUrl.indexOf(NODE_MODULES);
+export function relocatedModuleUrl(
+  buildTimeUrl: string,
+  bundleUrl: string,
+  exists: (directory: URL) => boolean,
+): string {
+  const start = buildTimeUrl.indexOf(NODE_MODULES);
   if (start < 0) {
-    return builtUrl;
+    return buildTimeUrl;
   }
   for (let directory = new URL('.', bundleUrl); ; directory = new URL('..', directory)) {
-    const candidate = new URL(`.${builtUrl.slice(start)}`, directory);
+    const candidate = new URL(`.${buildTimeUrl.slice(start)}`, directory);
     if (exists(new URL('.', candidate))) {
       return candidate.href;
     }
     if (new URL('..', directory).href === directory.href) {
-      return builtUrl;
+      return buildTimeUrl;
     }
   }
 }
@@ -52,12 +58,12 @@ export function movedUrl(builtUrl: string, bundleUrl: string, exists: (directory
 const PNPM_STORE = '/node_modules/.pnpm/';
 
 /** Whether this module's package can import the other Aeron packages. False if pnpm's symlinks to them are missing. */
-export function hasLinks(moduleUrl: string): boolean {
+export function hasPackageSymlinks(moduleUrl: string): boolean {
   return !moduleUrl.includes(PNPM_STORE) || existsSync(new URL('../../core', moduleUrl));
 }
 
 /** Looks for a package in the pnpm store that holds this module. @returns the package's directory, or undefined. */
-export function unlinkedPackage(name: string, moduleUrl: string): string | undefined {
+export function findInPnpmStore(name: string, moduleUrl: string): string | undefined {
   const start = moduleUrl.indexOf(PNPM_STORE);
   const store = start < 0 ? undefined : fileURLToPath(moduleUrl.slice(0, start + PNPM_STORE.length));
   if (store === undefined || !existsSync(store)) {

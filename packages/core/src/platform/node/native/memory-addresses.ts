@@ -19,20 +19,26 @@ export class MemoryAddresses {
   }
 
   /**
-   * Writes the memory address of `source[offset]` to `registers[register]`. The address is not returned, because
+   * Writes the memory address of `source[offset]` to `addressSlots[slotIndex]`. The address is not returned, because
    * returning such a large number would allocate.
    *
    * @throws RangeError if the range is not inside of the view, for example after the memory was unmapped.
    */
-  locate(source: Uint8Array, offset: number, length: number, registers: Float64Array, register: number): void {
+  storeAddressOf(
+    source: Uint8Array,
+    offset: number,
+    length: number,
+    addressSlots: Float64Array,
+    slotIndex: number,
+  ): void {
     if (!(offset >= 0 && length >= 0 && offset + length <= source.length)) {
       throwOutOfBounds(source, offset, length);
     }
-    registers[register] = (this.#cache.get(source) ?? this.#find(source)) + offset;
+    addressSlots[slotIndex] = (this.#cache.get(source) ?? this.#lookUpAddress(source)) + offset;
   }
 
   /** @cold */
-  #find(source: Uint8Array): number {
+  #lookUpAddress(source: Uint8Array): number {
     const address = this.#native.addressOf(source, 0, 0);
     this.#cache.set(source, address);
     return address;

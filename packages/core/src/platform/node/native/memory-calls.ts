@@ -6,7 +6,7 @@ export interface NativeMemory {
   /**
    * Maps a range of a file into memory.
    *
-   * @param at an address from `reserveAddresses`. The mapping replaces the reserved pages at that address.
+   * @param fixedAddress an address from `reserveAddresses`. The mapping replaces the reserved pages at that address.
    * @returns the address of the mapping, or undefined after a failure. See `errorCode` for the reason.
    */
   map(
@@ -14,7 +14,7 @@ export interface NativeMemory {
     access: { readonly isWritable: boolean },
     descriptor: number,
     offset: number,
-    at?: bigint,
+    fixedAddress?: bigint,
   ): bigint | undefined;
   /**
    * Reserves an inaccessible address range that uses no memory. On platforms that can't do this, the method is absent

@@ -3,7 +3,7 @@
  * The functions of the C library for mapping files, called through koffi. They are loaded on first use, in each thread,
  * so that the mmap-io provider works without koffi.
  */
-import { bindKoffi, boundOnce } from './bind-koffi.ts';
+import { bindKoffi, lazyBinding } from './bind-koffi.ts';
 import type { NativeMemory } from './memory-calls.ts';
 import { win32 } from './win32.ts';
 
@@ -20,7 +20,7 @@ const INVALID_ADVICE = -1;
 const MAP_NO_RESERVE_LINUX = ['mips', 'mipsel', 'ppc', 'ppc64'].includes(process.arch) ? 0 : 0x4000;
 
 /** MAP_FIXED | MAP_ANONYMOUS by platform. It is 0 (not used) on the few architectures where Linux has other values. */
-const REPLACE_FLAGS_BY_PLATFORM: Readonly<Record<string, number>> = {
+const FIXED_ANONYMOUS_BY_PLATFORM: Readonly<Record<string, number>> = {
   linux: ['mips', 'mipsel'].includes(process.arch) ? 0 : 0x30,
   darwin: 0x1010,
   freebsd: 0x1010,
@@ -31,10 +31,10 @@ const MS_SYNC_BY_PLATFORM: Readonly<Record<string, number>> = { linux: 4, androi
 const UNSUPPORTED_CODES = new Set(['EOPNOTSUPP', 'ENOTSUP', 'ENOSYS', 'EINVAL']);
 const FALLBACK_PAGE_SIZE = process.platform === 'darwin' && process.arch === 'arm64' ? 16384 : 4096;
 
-type Call = (...values: unknown[]) => unknown;
+type NativeFunction = (...values: unknown[]) => unknown;
 
 interface Koffi {
-  load(path: string | null): { func(definition: string): Call };
+  load(path: string | null): { func(definition: string): NativeFunction };
   view(address: bigint, length: number): ArrayBuffer;
   errno(): number;
   sizeof(type: string): number;
@@ -42,7 +42,7 @@ interface Koffi {
 }
 
 /** Returns the native memory functions, or an Error if they can't be used on this machine. */
-export const nativeMemory = boundOnce(load);
+export const nativeMemory = lazyBinding(load);
 
 /** The length of a memory page in bytes. If the C library can't be called, this is the platform's usual length. */
 export function pageSize(): number {
@@ -67,7 +67,7 @@ function bind(koffi: Koffi): NativeMemory {
   const library = koffi.load(null);
   // Prefers the symbol with the suffix `64`, because the symbol without the suffix has 32-bit offsets on 32-bit
   // machines. On 64-bit machines, both are the same.
-  const find = (result: string, name: string, parameters: string): Call | undefined => {
+  const bindOptionalFunction = (result: string, name: string, parameters: string): NativeFunction | undefined => {
     for (const symbol of [`${name}64`, name]) {
       try {
         return library.func(`${result} ${symbol}(${parameters})`);
@@ -77,8 +77,8 @@ function bind(koffi: Koffi): NativeMemory {
     }
     return undefined;
   };
-  const mmap = find('void *', 'mmap', 'void *, size_t, int, int, int, int64_t');
-  const fallocate = find('int', 'posix_fallocate', 'int, int64_t, int64_t');
+  const mmap = bindOptionalFunction('void *', 'mmap', 'void *, size_t, int, int, int, int64_t');
+  const fallocate = bindOptionalFunction('int', 'posix_fallocate', 'int, int64_t, int64_t');
   const munmap = library.func('int munmap(void *, size_t)');
   const msync = library.func('int msync(void *, size_t, int)');
   const madvise = library.func('int madvise(void *, size_t, int)');
@@ -90,35 +90,38 @@ function bind(koffi: Koffi): NativeMemory {
     Object.entries(koffi.os.errno).find(([, value]) => value === number)?.[0] ?? `errno ${number}`;
   const addressBits = 8 * koffi.sizeof('void *');
   const syncFlag = MS_SYNC_BY_PLATFORM[process.platform] ?? 0;
-  const replaceFlags = REPLACE_FLAGS_BY_PLATFORM[process.platform] ?? 0;
+  const fixedAnonymousFlags = FIXED_ANONYMOUS_BY_PLATFORM[process.platform] ?? 0;
   const noReserve = process.platform === 'linux' ? MAP_NO_RESERVE_LINUX : 0;
   // Test `madvise` with invalid advice, which real Linux rejects. QEMU's user-mode emulation ignores all `madvise`
   // calls and reports success, so discarding pages there would leave old frames in a log buffer.
   const canDiscard = process.platform === 'linux' && madvise(null, 0, INVALID_ADVICE) !== 0;
-  const isFailed = (address: unknown): boolean =>
+  const isMapFailed = (address: unknown): boolean =>
     address === null || BigInt.asIntN(addressBits, address as bigint) === -1n;
   return {
-    map: (length, { isWritable }, descriptor, offset, at) => {
+    map: (length, { isWritable }, descriptor, offset, fixedAddress) => {
       const { protection, flags } = protectionAndFlags(isWritable);
       const address = mmap(
-        at ?? null,
+        fixedAddress ?? null,
         length,
         protection,
-        at === undefined ? flags : flags | MAP_FIXED,
+        fixedAddress === undefined ? flags : flags | MAP_FIXED,
         descriptor,
         offset,
       );
-      return isFailed(address) ? undefined : (address as bigint); // MAP_FAILED is -1
+      return isMapFailed(address) ? undefined : (address as bigint); // MAP_FAILED is -1
     },
     reserveAddresses: (length) => {
-      const flags = MAP_PRIVATE | (replaceFlags & ~MAP_FIXED) | noReserve;
-      const address = replaceFlags === 0 || addressBits < 64 ? null : mmap(null, length, 0, flags, -1, 0);
-      return isFailed(address) ? undefined : (address as bigint);
+      const flags = MAP_PRIVATE | (fixedAnonymousFlags & ~MAP_FIXED) | noReserve;
+      const address = fixedAnonymousFlags === 0 || addressBits < 64 ? null : mmap(null, length, 0, flags, -1, 0);
+      return isMapFailed(address) ? undefined : (address as bigint);
     },
     unmap: (address, length) => munmap(address, length) === 0,
     release: (memory, length) => {
-      const flags = MAP_PRIVATE | replaceFlags | noReserve;
-      return replaceFlags !== 0 && !isFailed(mmap(memory, length, PROTECTION_READ | PROTECTION_WRITE, flags, -1, 0));
+      const flags = MAP_PRIVATE | fixedAnonymousFlags | noReserve;
+      return (
+        fixedAnonymousFlags !== 0 &&
+        !isMapFailed(mmap(memory, length, PROTECTION_READ | PROTECTION_WRITE, flags, -1, 0))
+      );
     },
     ...(canDiscard && { discard: (memory, length) => madvise(memory, length, MADV_REMOVE) === 0 }),
     sync: (address, length) => msync(address, length, syncFlag) === 0,

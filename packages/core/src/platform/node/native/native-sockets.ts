@@ -5,7 +5,7 @@
  * functions take typed arrays instead, because V8 would allocate a heap number for each address.
  */
 import { getSystemErrorName } from 'node:util';
-import { bindKoffi, boundOnce } from './bind-koffi.ts';
+import { bindKoffi, lazyBinding } from './bind-koffi.ts';
 import { cancelCloseAtThreadExit, closeAtThreadExit } from './thread-exit.ts';
 
 /** Bindings of the C socket functions. A result of -1 means a failure: call `errno` directly afterwards. */
@@ -34,17 +34,17 @@ export interface NativeSockets {
   errno(): number;
 }
 
-type Call = (...values: unknown[]) => unknown;
+type NativeFunction = (...values: unknown[]) => unknown;
 
 interface Koffi {
-  load(path: string | null): { func(definition: string): Call };
+  load(path: string | null): { func(definition: string): NativeFunction };
   errno(): number;
 }
 
-const ARCHITECTURES: ReadonlySet<string> = new Set(['x64', 'arm64']);
+const SUPPORTED_ARCHITECTURES: ReadonlySet<string> = new Set(['x64', 'arm64']);
 
 /** Returns the native socket functions, or an Error if they can't be used on this machine. */
-export const nativeSockets = boundOnce(load);
+export const nativeSockets = lazyBinding(load);
 
 /** Returns the symbolic name of an errno value, such as `EINVAL` for 22. */
 function errorName(errno: number): string {
@@ -59,7 +59,7 @@ export function systemCallError(syscall: string, errno: number, details: string)
 
 function load(): NativeSockets | Error {
   const { platform, arch } = process;
-  if (platform !== 'linux' || !ARCHITECTURES.has(arch)) {
+  if (platform !== 'linux' || !SUPPORTED_ARCHITECTURES.has(arch)) {
     return new Error(`the batch transport requires Linux on x64 or arm64: platform=${platform} arch=${arch}`);
   }
   return bindKoffi(bind);
@@ -75,32 +75,32 @@ function trackDescriptor(descriptor: number): number {
 
 function bind(koffi: Koffi): NativeSockets {
   const library = koffi.load(null);
-  const call = <F>(definition: string): F => library.func(definition) as unknown as F;
-  const socket = call<NativeSockets['socket']>('int socket(int, int, int)');
-  const close = call<NativeSockets['close']>('int close(int)');
-  const epollCreate = call<NativeSockets['epollCreate']>('int epoll_create1(int)');
+  const bindFunction = <F>(definition: string): F => library.func(definition) as unknown as F;
+  const socket = bindFunction<NativeSockets['socket']>('int socket(int, int, int)');
+  const close = bindFunction<NativeSockets['close']>('int close(int)');
+  const epollCreate = bindFunction<NativeSockets['epollCreate']>('int epoll_create1(int)');
   return {
     socket: (family, type, protocol) => trackDescriptor(socket(family, type, protocol)),
     close: (descriptor) => {
       cancelCloseAtThreadExit(descriptor);
       return close(descriptor);
     },
-    bind: call('int bind(int, uintptr_t, uint32_t)'),
-    connect: call('int connect(int, uintptr_t, uint32_t)'),
-    getsockname: call('int getsockname(int, uintptr_t, uintptr_t)'),
-    setsockopt: call('int setsockopt(int, int, int, uintptr_t, uint32_t)'),
-    getsockopt: call('int getsockopt(int, int, int, uintptr_t, uintptr_t)'),
-    sendmmsg: call('int sendmmsg(int, void *, uint32_t, int)'),
-    recvmmsg: call('int recvmmsg(int, void *, uint32_t, int, void *)'),
+    bind: bindFunction('int bind(int, uintptr_t, uint32_t)'),
+    connect: bindFunction('int connect(int, uintptr_t, uint32_t)'),
+    getsockname: bindFunction('int getsockname(int, uintptr_t, uintptr_t)'),
+    setsockopt: bindFunction('int setsockopt(int, int, int, uintptr_t, uint32_t)'),
+    getsockopt: bindFunction('int getsockopt(int, int, int, uintptr_t, uintptr_t)'),
+    sendmmsg: bindFunction('int sendmmsg(int, void *, uint32_t, int)'),
+    recvmmsg: bindFunction('int recvmmsg(int, void *, uint32_t, int, void *)'),
     epollCreate: (flags) => trackDescriptor(epollCreate(flags)),
-    epollControl: call('int epoll_ctl(int, int, int, uintptr_t)'),
-    epollWait: call('int epoll_wait(int, void *, int, int)'),
-    schedYield: call('int sched_yield()'),
-    ppoll: call('int ppoll(void *, size_t, void *, void *)'),
-    inetPton: call('int inet_pton(int, const char *, uintptr_t)'),
-    inetNtop: call('const char *inet_ntop(int, uintptr_t, uintptr_t, uint32_t)'),
+    epollControl: bindFunction('int epoll_ctl(int, int, int, uintptr_t)'),
+    epollWait: bindFunction('int epoll_wait(int, void *, int, int)'),
+    schedYield: bindFunction('int sched_yield()'),
+    ppoll: bindFunction('int ppoll(void *, size_t, void *, void *)'),
+    inetPton: bindFunction('int inet_pton(int, const char *, uintptr_t)'),
+    inetNtop: bindFunction('const char *inet_ntop(int, uintptr_t, uintptr_t, uint32_t)'),
     // `memset` with length 0 writes nothing, and returns the address of its argument.
-    addressOf: call('uintptr_t memset(void *, int, size_t)'),
+    addressOf: bindFunction('uintptr_t memset(void *, int, size_t)'),
     errno: () => koffi.errno(),
   };
 }

@@ -6,18 +6,18 @@
  * docs/internals/transport.md#files-and-processes.
  */
 import { isMainThread } from 'node:worker_threads';
-import { bindKoffi, boundOnce } from './bind-koffi.ts';
+import { bindKoffi, lazyBinding } from './bind-koffi.ts';
 import { isBunOrDeno } from './runtime.ts';
 
-type Call = (...values: unknown[]) => unknown;
+type NativeFunction = (...values: unknown[]) => unknown;
 
 interface Koffi {
-  load(path: null): { func(...definition: unknown[]): Call; symbol(name: string): unknown };
+  load(path: null): { func(...definition: unknown[]): NativeFunction; symbol(name: string): unknown };
   struct(members: Readonly<Record<string, string>>): unknown;
   readonly node: { readonly env: unknown };
 }
 
-interface Hooks {
+interface ThreadExitHooks {
   addClose(descriptor: number): void;
   removeClose(descriptor: number): void;
   /** Registers a hook that unmaps the memory. @returns a function that removes the hook and unmaps immediately. */
@@ -31,7 +31,7 @@ interface Hooks {
 const NEW_BACKING_STORE = '_ZN2v811ArrayBuffer15NewBackingStoreEPvmPFvS1_mS1_ES1_';
 const DESTROY_BACKING_STORE = '_ZN2v812BackingStoreD1Ev';
 
-const loadHooks = boundOnce(load);
+const loadHooks = lazyBinding(load);
 
 /**
  * Closes the descriptor when this thread exits. Call `cancelCloseAtThreadExit` before closing the descriptor yourself.
@@ -58,12 +58,12 @@ export function unmapAtThreadExit(address: bigint, length: number): (() => void)
  * Returns the hooks, or undefined on platforms where they are not known to work. Also returns undefined on the main
  * thread, which needs no hooks because it exits with the process.
  */
-function hooks(): Hooks | undefined {
+function hooks(): ThreadExitHooks | undefined {
   const bindings = loadHooks();
   return bindings instanceof Error ? undefined : bindings;
 }
 
-function load(): Hooks | Error {
+function load(): ThreadExitHooks | Error {
   const { platform, arch, versions } = process;
   const isNode = !(isBunOrDeno() || 'electron' in versions);
   if (isMainThread || platform !== 'linux' || !['x64', 'arm64'].includes(arch) || !isNode) {
@@ -72,7 +72,7 @@ function load(): Hooks | Error {
   return bindKoffi(bind);
 }
 
-function bind(koffi: Koffi): Hooks {
+function bind(koffi: Koffi): ThreadExitHooks {
   const library = koffi.load(null);
   const { env } = koffi.node;
   const add = library.func('int napi_add_env_cleanup_hook(void *, void *, uintptr_t)');
@@ -80,8 +80,8 @@ function bind(koffi: Koffi): Hooks {
   const [close, munmap, destructor] = ['close', 'munmap', DESTROY_BACKING_STORE].map((name) => library.symbol(name));
   // `NewBackingStore` returns a unique_ptr, which C++ does through a hidden pointer argument. A struct that does not
   // fit into two registers is returned in the same way, so the result is declared as such a struct.
-  const result = koffi.struct({ store: 'uintptr_t', unused1: 'uintptr_t', unused2: 'uintptr_t' });
-  const newStore = library.func(NEW_BACKING_STORE, result, ['void *', 'size_t', 'void *', 'void *']);
+  const uniquePtrType = koffi.struct({ store: 'uintptr_t', unused1: 'uintptr_t', unused2: 'uintptr_t' });
+  const newStore = library.func(NEW_BACKING_STORE, uniquePtrType, ['void *', 'size_t', 'void *', 'void *']);
   const destroy = library.func(DESTROY_BACKING_STORE, 'void', ['uintptr_t']);
   const deleteObject = library.func('_ZdlPv', 'void', ['uintptr_t']);
   return {

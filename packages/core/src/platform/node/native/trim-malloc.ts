@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { bindKoffi, boundOnce } from './bind-koffi.ts';
+import { bindKoffi, lazyBinding } from './bind-koffi.ts';
 
 interface Koffi {
   load(path: null): { func(definition: string): (padLength: number) => number };
 }
 
-const mallocTrim = boundOnce(() =>
+const mallocTrim = lazyBinding(() =>
   process.platform === 'linux'
     ? bindKoffi((koffi: Koffi) => koffi.load(null).func('int malloc_trim(size_t)'))
     : new Error('only glibc has malloc_trim'),

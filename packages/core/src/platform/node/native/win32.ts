@@ -3,10 +3,10 @@
 import { bindKoffi } from './bind-koffi.ts';
 import type { NativeMemory } from './memory-calls.ts';
 
-type Call = (...values: unknown[]) => unknown;
+type NativeFunction = (...values: unknown[]) => unknown;
 
 interface Koffi {
-  load(path: string | null): { func(definition: string): Call };
+  load(path: string | null): { func(definition: string): NativeFunction };
   view(address: bigint, length: number): ArrayBuffer;
 }
 
@@ -43,18 +43,22 @@ export function win32(): Win32 | Error {
 
 function bind(koffi: Koffi): Win32 {
   const kernel = koffi.load('kernel32.dll');
-  const call = (result: string, name: string, parameters: string) =>
+  const bindKernelFunction = (result: string, name: string, parameters: string) =>
     kernel.func(`${result} __stdcall ${name}(${parameters})`);
   // Node has its own copy of the C library, so only a function of Node can convert a file descriptor to a Windows
   // handle.
   const handleOf = koffi.load(process.execPath).func('intptr_t uv_get_osfhandle(int)');
-  const createMapping = call('intptr_t', 'CreateFileMappingW', 'intptr_t, void *, uint32, uint32, uint32, void *');
-  const mapView = call('void *', 'MapViewOfFile', 'intptr_t, uint32, uint32, uint32, size_t');
-  const unmapView = call('int', 'UnmapViewOfFile', 'void *');
-  const flushView = call('int', 'FlushViewOfFile', 'void *, size_t');
-  const closeHandle = call('int', 'CloseHandle', 'intptr_t');
-  const lockFile = call('int', 'LockFileEx', 'intptr_t, uint32, uint32, uint32, uint32, void *');
-  const lastError = call('uint32', 'GetLastError', '');
+  const createMapping = bindKernelFunction(
+    'intptr_t',
+    'CreateFileMappingW',
+    'intptr_t, void *, uint32, uint32, uint32, void *',
+  );
+  const mapView = bindKernelFunction('void *', 'MapViewOfFile', 'intptr_t, uint32, uint32, uint32, size_t');
+  const unmapView = bindKernelFunction('int', 'UnmapViewOfFile', 'void *');
+  const flushView = bindKernelFunction('int', 'FlushViewOfFile', 'void *, size_t');
+  const closeHandle = bindKernelFunction('int', 'CloseHandle', 'intptr_t');
+  const lockFile = bindKernelFunction('int', 'LockFileEx', 'intptr_t, uint32, uint32, uint32, uint32, void *');
+  const lastError = bindKernelFunction('uint32', 'GetLastError', '');
   // Set the timer resolution to 1 ms. By default, each timer and each sleep takes a multiple of 15.6 ms.
   koffi.load('winmm.dll').func('uint32 __stdcall timeBeginPeriod(uint32)')(1);
   let error = 0;
@@ -75,13 +79,19 @@ function bind(koffi: Koffi): Win32 {
       if (!succeeded(mapping)) {
         return undefined;
       }
-      const skipped = offset % VIEW_ALIGNMENT;
-      const start = offset - skipped;
+      const alignmentBytes = offset % VIEW_ALIGNMENT;
+      const start = offset - alignmentBytes;
       const access = isWritable ? FILE_MAP_WRITE : FILE_MAP_READ;
-      const view = mapView(mapping, access, Math.floor(start / TWO_POW_32), start % TWO_POW_32, skipped + length);
+      const view = mapView(
+        mapping,
+        access,
+        Math.floor(start / TWO_POW_32),
+        start % TWO_POW_32,
+        alignmentBytes + length,
+      );
       const isMapped = succeeded(view);
       closeHandle(mapping); // the view keeps the mapping alive
-      return isMapped ? (view as bigint) + BigInt(skipped) : undefined;
+      return isMapped ? (view as bigint) + BigInt(alignmentBytes) : undefined;
     },
     unmap: (address) => succeeded(unmapView(address - (address % BigInt(VIEW_ALIGNMENT)))),
     release: () => false,
