@@ -23,7 +23,6 @@ import type { ClusteredService } from './clustered-service.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceFailures } from './service-failures.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
-import type { LoadedSnapshot } from './service-snapshots.ts';
 
 interface GuardDependencies {
   readonly service: ClusteredService;
@@ -67,7 +66,7 @@ export class RollbackGuard {
   }
 
   /** @throws AeronError CLUSTER_APP_VERSION if the snapshot has a pending marker that requires a newer version. */
-  onSnapshotLoad({ appVersion, leaderVersion, pendingRises }: LoadedSnapshot): void {
+  onSnapshotLoad(appVersion: number, leaderVersion: number, pendingRises: readonly VersionRise[]): void {
     const { config, logger, state } = this.#dependencies;
     for (const versionChange of pendingRises) {
       requireReplayableLog(versionChange, config, logger);

@@ -158,7 +158,7 @@ export class ServiceLifecycle {
     const { state, sessions, config, rollbackGuard } = this.#dependencies;
     const snapshot = yield* loadSnapshot(archive, { ...config, recordingId }, this.#dependencies.logger);
     try {
-      rollbackGuard.onSnapshotLoad(snapshot);
+      rollbackGuard.onSnapshotLoad(snapshot.appVersion, snapshot.leaderVersion, snapshot.pendingRises);
       for (const session of snapshot.sessions) {
         sessions.add(session);
       }
