@@ -12,20 +12,20 @@ const INTRODUCTION = `# Built-in calls
 
 ${GENERATED}
 
-Every typed service has these calls, and a topic server has no others.
+Every typed service has these calls, and a topic server has only these calls.
 [SERVICES](SERVICES.md#topics-in-the-envelope) describes how they are sent.
-The input of a command or a query is a map of its fields. A request has its fields in order, after its type.
+The input of a command or a query is a map of its fields. A call of the kind \`request\` is encoded as its type, followed by its fields in order.
 A call must have all of its fields, and no others.
 
-Anything that a call can grow is a [resource with an owner and a quota](LIMITS.md#typed-services). Each command also stores its response.
-The cost is in units of \`maxWork\`, and limits how many commands run in one log entry.
-Admission also charges each call for its execution time.`;
+The column "can grow" lists the memory or disk space that a call can use up. Each is a [resource with an owner and a quota](LIMITS.md#typed-services). Each command also stores its response.
+The column "price" is in the same units as \`maxWork\`, and limits how many commands run in one log entry.
+The leader's admission control also counts each call's execution time towards the caller's fair share.`;
 
 const PERMISSIONS = `## Required permissions
 
 [The guide](../guides/topics/operating.md#access-control) shows how a caller gets permissions on topics.
-For the events of a service, [its permissions](SERVICES.md#permissions) apply instead.
-A replica key cannot send any of the commands.`;
+For the events of a typed service, [the service's permissions](SERVICES.md#permissions) apply instead.
+A key with the replica role cannot send any built-in command.`;
 
 const code = (name: string): string => `\`${name}\``;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The page docs/reference/COUNTERS.md, generated from the tables of counters and of the layouts of their keys. */
 
-import { SERVICE_PREFIX } from '../../packages/cluster/src/launcher/node-health.ts';
+import { SERVICE_METRIC_PREFIX } from '../../packages/cluster/src/launcher/node-health.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../../packages/cluster/src/status/service-metrics.ts';
 import { type CounterFamily, findFamily } from '../../packages/codecs/src/metrics/counter-families.ts';
 import { prometheusName } from '../../packages/codecs/src/metrics/prometheus.ts';
@@ -40,14 +40,14 @@ ${GENERATED} Type ids, labels and keys are those of the Java and C drivers.
 
 Counters show what a driver does. They are 64-bit numbers in \`cnc.dat\`. Each has a type id, a label for humans, and a key of at most 112
 bytes for applications. [\`aeron-stat\`](TOOLS.md#aeron-stat) shows them live. Applications read them with \`aeron.countersReader\`.
-[Metrics](../guides/operating/monitoring.md#metrics-for-prometheus-and-opentelemetry) export them to Prometheus and OpenTelemetry, under the names in the last column.
+You can [export them as metrics](../guides/operating/monitoring.md#metrics-for-prometheus-and-opentelemetry) to Prometheus and OpenTelemetry, under the names in the column "metric".
 
 A \`count\` only increases. A \`gauge\` can also decrease. Metrics convert ns and ms to seconds. Two metrics do not come from counters: \`aeron_up\`, and
 \`aeron_driver_heartbeat_age_seconds\`.`;
 
 const SYSTEM = `## System counters
 
-Their type id is ${SYSTEM_COUNTER_TYPE_ID}. Each driver has one of each, and the id below is also the id of the counter. Some labels end with a version, a
+Their type id is ${SYSTEM_COUNTER_TYPE_ID}. Each driver has one instance of each system counter, whose counter id is in the column "id". Some labels end with a version, a
 threading mode or a threshold. These counters belong to no client.`;
 
 const DRIVER = `## Counters of streams, channels and clients
@@ -58,24 +58,24 @@ added the publication or subscription, or none (0 or -1).`;
 
 const OTHERS = `## Other counters of the driver
 
-Only this implementation has the first counter. The C driver also has the second.`;
+The first counter in this table exists only in this implementation. The second also exists in the C driver.`;
 
 const ARCHIVE = `## Archive
 
 The counters of archives, and those of clients with a \`PersistentSubscription\`. They are in the \`cnc.dat\` of the media driver that the archive uses. Labels end
-with the id of the archive, which is also the key, as an int64, unless the row specifies a different key.`;
+with the id of the archive. The key is the archive id as an int64, unless the row specifies a different key.`;
 
 const CLUSTER = `## Cluster
 
 The counters of consensus modules, services and backups. They are in the \`cnc.dat\` of the node's media driver. A key starts with the int32 cluster id,
-except that of the recovery counter. The int32 service id or the int64 session id follows.
+except the key of the recovery counter. For a service or a session, the int32 service id or the int64 session id follows the cluster id.
 
-A Java member has the counters below 10000, and gets the same metrics. They have the label \`cluster_id\`, and those of a service also \`service_id\`. \`aeron_cluster_up\` and \`aeron_cluster_ready\` are derived from the states.`;
+A Java member has the counters with type ids below 10000, which are exported as the same metrics. These metrics have the label \`cluster_id\`. The metrics of a service also have \`service_id\`. \`aeron_cluster_up\` and \`aeron_cluster_ready\` are derived from the state counters.`;
 
 const TYPED = `## Typed services
 
-A typed service has a counter with the type id ${SERVICE_METRIC_TYPE_ID} for each sample of these metrics. [\`/metrics\`](../guides/typed/operating.md#metrics) exports them, the system counters,
-the counters of [limits](LIMITS.md), and those of the cluster, except the sessions.
+A typed service has a counter with the type id ${SERVICE_METRIC_TYPE_ID} for each time series of the metrics below. [\`/metrics\`](../guides/typed/operating.md#metrics) exports these metrics, the system counters,
+the counters of [limits](LIMITS.md), and the cluster counters, except those of individual sessions.
 Every \`/metrics\` endpoint also has \`aeron_shared_memory_free_bytes\` and \`process_resident_memory_bytes\`. The endpoint of a member or an archive also has \`aeron_disk_free_bytes\`.`;
 
 /** How a row describes its key. The introduction names the usual one. */
@@ -150,7 +150,11 @@ export function countersPage(): string {
     TYPED,
     markdownTable(
       ['metric', 'type', 'meaning'],
-      Object.entries(SERVICE_METRICS).map(([name, [type, help]]) => [`\`${SERVICE_PREFIX}${name}\``, type, help]),
+      Object.entries(SERVICE_METRICS).map(([name, [type, help]]) => [
+        `\`${SERVICE_METRIC_PREFIX}${name}\``,
+        type,
+        help,
+      ]),
     ),
     KEYS,
     ...Object.values(keyLayouts).map(keyText),

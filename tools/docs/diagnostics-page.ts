@@ -10,11 +10,11 @@ ${GENERATED} To subscribe, see [diagnostics](../guides/operating/monitoring.md#d
 
 const CLIENT = `## Client channels
 
-Each message also has \`clientId\`, \`clientName\` and \`aeronDirectory\`. Types: \`ClientDiagnosticMessages\` of \`@aeron/client/low-level\`.`;
+Each message also has \`clientId\`, \`clientName\` and \`aeronDirectory\`. The TypeScript types are in \`ClientDiagnosticMessages\`, exported by \`@aeron/client/low-level\`.`;
 
 const DRIVER = `## Driver channels
 
-These are published in the thread that launched the driver. Each message also has \`aeronDirectory\`, \`pid\` and \`threadingMode\`. Types: \`DriverDiagnosticMessages\` of
+Messages on these channels are published in the thread that launched the driver. Each message also has \`aeronDirectory\`, \`pid\` and \`threadingMode\`. The TypeScript types are in \`DriverDiagnosticMessages\`, exported by
 \`@aeron/driver\`.`;
 
 export function diagnosticsPage(): string {

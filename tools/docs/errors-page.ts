@@ -29,18 +29,18 @@ const AERON_ERRORS = `## AeronError
 
 Operational failures are \`AeronError\`s. Their \`code\` never changes its meaning: check it with \`isAeronError(error, 'TIMEOUT')\`, not the
 class or message. \`message\` states what failed, with \`name=value\` pairs, and often what to do; \`cause\` is the underlying error. \`category\`
-is \`FATAL\` when the client or driver cannot continue, \`ERROR\`, or \`WARN\`. Some codes have a subclass with more fields.
+is \`FATAL\`, \`ERROR\` or \`WARN\`. \`FATAL\` means that the client or driver cannot continue. Some codes have a subclass with more fields.
 
 Wrong types and impossible states do not throw an \`AeronError\`: they are programming errors (\`TypeError\`, \`AssertionError\`).`;
 
 const WARNINGS = `## Warnings
 
-A warning is an \`AeronError\` too. Its code appears in [the log](../guides/operating/monitoring.md#logging), as does the code of each reason why a member is not ready.`;
+A warning is an \`AeronError\` too. Its code appears in [the log](../guides/operating/monitoring.md#logging). The reasons why a member is not ready are also logged with these codes.`;
 
 const DRIVER_ERRORS = `## Driver error codes
 
 A \`RegistrationError\` has the driver's error code: its name in \`errorCode\`, its number in \`errorCodeValue\`. The numbers are Aeron's. They are
-also used in error frames, with which a receiver tells a publisher that it was rejected.`;
+also used in error frames, which a receiver sends to tell a publisher that its stream was rejected.`;
 
 const ARCHIVE_ERRORS = `## Archive error codes
 
@@ -73,7 +73,7 @@ export function errorsPage(): string {
     conditionsTable(WARNING_CODES),
     '## State changes\n\nThese log messages have the level `info`.',
     conditionsTable(INFO_CODES),
-    '## Findings\n\n`aeron-stat --explain` and [`aeron-view`](../guides/operating/monitoring.md) report these.',
+    '## Findings\n\n`aeron-stat --explain` and [`aeron-view`](../guides/operating/monitoring.md) report these findings.',
     conditionsTable(FINDING_CODES),
     DRIVER_ERRORS,
     reasonsTable(ERROR_CODE_ROWS),

@@ -13,13 +13,13 @@ export function javaPage(): string {
 
 ${GENERATED}
 
-Search this page for a name of Aeron 1.51, of its agent 1.44, or of Agrona. [Coming from Java](../guides/aeron/coming-from-java.md) has examples. These rules apply everywhere:
+Search this page for a class or method name from Java Aeron 1.51, its logging agent 1.44, or Agrona. [Coming from Java](../guides/aeron/coming-from-java.md) has examples. These rules apply everywhere:
 
-- A member with Java's name is a method if it is shown with \`()\`, and otherwise a property or an option: \`publication.isConnected\`.
+- A class member that keeps its Java name is a method if it is shown with \`()\`. Otherwise it is a property or an option, such as \`publication.isConnected\`.
 - A method that blocks in Java returns a promise.
-- What Java's compiler rejects is rejected at run time, with \`INVALID_ARGUMENT\`: \`undefined\`, \`NaN\`, a string or a fraction for an integer, and an unknown option. An invalid or unknown setting of a \`connect\` or a \`launch\` has the code \`CONFIGURATION\`. \`AtomicBuffer\`, the flyweights and the descriptors of logs and frames do not check types.
-- A \`long\` is a number up to 2^53, and a bigint beyond. \`Infinity\` and any huge number stand for \`MAX_VALUE\` as a count, a poll limit, a replay length, a \`timeoutMs\` or a timer deadline.
-- A negative poll limit and a non-ASCII channel are rejected. Java reads nothing, and writes \`?\` for such characters.
+- Arguments that Java's compiler would reject fail at run time with \`INVALID_ARGUMENT\`. Examples are an unknown option, or \`undefined\`, \`NaN\`, a string or a fraction in place of an integer. An invalid or unknown setting passed to \`connect\` or \`launch\` fails with \`CONFIGURATION\`. \`AtomicBuffer\`, the flyweights and the descriptors of logs and frames do not check types.
+- A \`long\` is a number up to 2^53, and a bigint beyond. For a count, a poll limit, a replay length, a \`timeoutMs\` or a timer deadline, \`Infinity\` and any huge number mean \`MAX_VALUE\`.
+- A negative poll limit is rejected, whereas Java reads nothing. A channel with non-ASCII characters is rejected, whereas Java replaces them with \`?\`.
 - A \`Context\` is a plain object of [options](CONFIG.md).
 - \`(client)\` after a name means that \`@aeron/client\` exports it.
 
@@ -31,7 +31,7 @@ ${PACKAGES.map(packageSection).join('\n\n')}
 
 ## Methods and constants
 
-Each section starts with the members that keep their names. A list then names Java's other members, and their replacements.
+Each section starts with the methods and constants that keep their Java names. It then lists the others, with their replacements.
 
 ${CLASSES.map(classSection).join('\n\n')}
 `;
@@ -48,7 +48,7 @@ function classSection({ java, ours, same, other, differences = [] }: ClassMap): 
   const others = other.map(([names, advice]) => `- ${codeList(names)}: ${adviceText(advice)}`).join('\n');
   const list =
     differences.length > 0
-      ? ['It differs from Java in these ways:', differences.map((text) => `- ${text}`).join('\n')]
+      ? ['This class differs from Java in these ways:', differences.map((text) => `- ${text}`).join('\n')]
       : [];
   return [`### ${withoutPackage(java)}`, opening, ...(others === '' ? [] : [others]), ...list].join('\n\n');
 }

@@ -22,7 +22,7 @@ const INTRODUCTION = `# Resource limits
 ${GENERATED}
 
 Each limit is checked before the resource is allocated, and is counted per identity. An identity is the name of a [key](../guides/operating/security.md), or an IP address on a
-channel without keys. Addresses can be forged, so only keys reliably distinguish peers. Members with keys and local clients have no individual limits.
+channel without keys. Addresses can be forged, so only keys reliably distinguish peers. The per-identity limits do not apply to local clients, or to members that have keys.
 
 Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID}, which \`aeron-stat\` shows. A driver also has [fixed bounds](TRANSPORT.md#driver-limits).`;
 
@@ -32,35 +32,35 @@ A quota is the part of a limit that one peer or caller may use. Three mechanisms
 
 | class | what it limits | for whom | quota | replicated |
 | --- | --- | --- | --- | --- |
-| \`PeerQuotas\` | [streams, memory and sessions](#drivers-archives-and-members) of a driver, an archive or a consensus module | each identity of a peer | a fixed amount, as long as all peers together stay within their limit | no, each process counts separately |
-| \`CallerQuotas\` | [the resources of a typed service](#typed-services), such as the bytes of topics | each caller | the limit, minus half of what the others use | yes, except for \`readers\` and \`reserveLogBytes\`, which the responding member counts |
-| \`GatewayQuotas\` | [the connections and buffers of a gateway](GATEWAY.md#limits) | each caller that a token names | three quarters of what the others leave free; a full gateway reclaims from the caller that uses the most | no, each gateway counts separately |
+| \`PeerQuotas\` | [streams, memory and sessions](#drivers-archives-and-members) of a driver, an archive or a consensus module | each identity of a peer | a fixed amount, as long as the total for all peers stays within its limit | no, each process counts separately |
+| \`CallerQuotas\` | [the resources of a typed service](#typed-services), such as the bytes of topics | each caller | the resource's limit, minus half of what the other callers use | yes, except for \`readers\` and \`reserveLogBytes\`, which only the responding member counts |
+| \`GatewayQuotas\` | [the connections and buffers of a gateway](GATEWAY.md#limits) | each caller that a token names | three quarters of the capacity that other callers are not using; a full gateway reclaims capacity from the caller that uses the most | no, each gateway counts separately |
 
 ## Drivers, archives and members`;
 
 const TYPED = `## Typed services
 
-Everything that callers can grow belongs to one of the following resources.
-One owner may use the limit of a resource, minus half of what all other owners use together.
+All memory and storage that callers can consume counts against one of the following resources.
+One owner's quota is the limit of the resource, minus half of what all other owners use together.
 With a limit of 256 MiB, if one caller holds 100 MiB, another caller may hold 206 MiB.
-A resource whose owner is the service has one shared limit, and in \`consumerMetrics\` the slots are assigned to the owners round-robin.
+A resource whose owner is the service has one limit that all callers share. The slots of \`consumerMetrics\` are assigned to the consumers' owners round-robin.
 
-Each resource has the gauges \`aeron_service_used{name="…"}\` and \`aeron_service_limit{name="…"}\`, for the owner that is nearest to its limit.
-At 80 % of that limit, a member logs a warning that names the owner.
+Each resource has the gauges \`aeron_service_used{name="…"}\` and \`aeron_service_limit{name="…"}\`. They show the values of the owner that is closest to its limit.
+When an owner reaches 80 % of its limit, a member logs a warning that names the owner.
 Rejected calls are counted in \`aeron_service_errors_total{code="LIMIT_REACHED"}\`, unless the leader rejected them before appending them to the log.
-[SERVICES](SERVICES.md#limits) lists the limits you can change, and [CALLS](CALLS.md) lists the resources that each call can grow.`;
+[SERVICES](SERVICES.md#limits) lists the limits you can change, and [CALLS](CALLS.md) lists the resources that each call can consume.`;
 
 const TYPED_ROWS = [
   ['commands in one message', MAX_LIST_COUNT, 'The message is rejected.'],
   [
     'pending reads of one caller that are served per log entry',
     '256, or 4 MiB',
-    'The other reads return no messages, and their clients retry.',
+    'The reads beyond the limit return no messages, and their clients retry.',
   ],
   ['bytes of a message that has several commands', MAX_LIST_LENGTH, 'The message is rejected.'],
   [
     'bytes of memory for the loaded but unacknowledged messages of one shared consumer',
-    '4 MiB: 10,000 keys, or 250,000 messages queued behind them',
+    '4 MiB: 10,000 keys, or 250,000 messages that wait for an earlier message with the same key',
     'The consumer receives no newer messages until some are acknowledged.',
   ],
 ];

@@ -21,8 +21,8 @@ const INTRODUCTION = `# Settings
 
 ${GENERATED}
 
-Most applications run with the defaults. The basic settings are those that a team should know for production: directories, addresses, keys, health, memory, disks, retention and timeouts.
-\`--help\` of a server shows its basic settings, and \`--help-all\` shows all. On this page, the others are collapsed, [further down](#client).
+Most applications run with the defaults. The basic settings are those that you should review for production: directories, addresses, keys, health, memory, disks, retention and timeouts.
+\`--help\` of a server shows its basic settings, and \`--help-all\` shows all settings. The advanced settings are in collapsed sections [further down](#client).
 
 Each property is also an environment variable, in upper case and with underscores: \`aeron.dir\` is \`AERON_DIR\`. The tables list the exceptions.
 
@@ -31,10 +31,10 @@ Each property is also an environment variable, in upper case and with underscore
 const RULES = `## Precedence of options, environment variables and configuration files
 
 In code, an option overrides the environment, and the environment overrides \`properties\`. For a command such as \`aeronmd\`, a properties file
-overrides \`-D\`, and \`-D\` overrides the environment. The names are Aeron's. \`@null\` or an empty value unsets a setting: then the
+overrides \`-D\`, and \`-D\` overrides the environment. The property names are the same as in Aeron. \`@null\` or an empty value unsets a setting: then the
 default applies, regardless of lower-priority sources.
 
-Launchers such as \`aeron-cluster dev\`, \`serve\` and \`connect\` have some defaults of their own. Every source above overrides those. The exception is what a launcher assigns
+Launchers such as \`aeron-cluster dev\`, \`serve\` and \`connect\` have some defaults of their own. Options, environment variables and properties override these defaults. They do not override the values that a launcher assigns
 so that the nodes of one machine do not collide: the directories, the members and their ids, and the archive's control channel, which is the member's archive endpoint.
 
 ## Durations and sizes
@@ -46,18 +46,18 @@ Options in code, properties, environment variables, command lines and channel UR
 | duration | \`ns\`, \`us\`, \`ms\`, \`s\`, \`m\` (minutes), \`h\`, \`d\` | \`{ timeoutMs: '30s' }\`, \`--max-age 7d\`, \`aeron:ipc?linger=1m\` |
 | size | \`k\`, \`m\`, \`g\`, in steps of 1024 | \`{ maxBytes: '10g' }\`, \`AERON_MTU_LENGTH=8k\`, \`aeron:ipc?term-length=64k\` |
 
-A size without a unit is bytes. A duration without a unit depends on where it is set, so always write the unit:
+A size without a unit is bytes. The meaning of a duration without a unit depends on where it is set, so always write the unit:
 
 | where | \`5\` means |
 | --- | --- |
 | an option in code whose name ends in \`Ns\`, a property, an environment variable, a channel URI | 5 ns, as in Java Aeron |
-| any other option in code, \`aeron.driver.timeout\`, a command-line option that \`--help\` shows with \`<ms>\` | 5 ms |
+| an option in code whose name does not end in \`Ns\`, \`aeron.driver.timeout\`, a command-line option that \`--help\` shows with \`<ms>\` | 5 ms |
 | a command-line option that \`--help\` shows with \`<duration>\` | nothing: it is rejected |
 
-Java does not know the units \`m\`, \`h\` and \`d\`. Our clients therefore write them as seconds when they pass a channel to a driver, an archive or a cluster: \`linger=1m\` arrives as \`linger=60s\`.
+Java does not know the units \`m\`, \`h\` and \`d\`. Our clients therefore convert such durations to seconds when they pass a channel to a driver, an archive or a cluster: \`linger=1m\` arrives as \`linger=60s\`.
 Use seconds in a properties file that a Java process reads too.
 
-Booleans are \`true\` or \`false\`, also \`1\`/\`on\` and \`0\`/\`off\`. A number out of range is rejected. Where Aeron's C driver clamps a property or variable to the range instead, our driver does the same, and prints a warning.`;
+Booleans are \`true\` or \`false\`, also \`1\`/\`on\` and \`0\`/\`off\`. A number out of range is rejected. The exception is a property or environment variable that Aeron's C driver clamps to its range: our driver also clamps it, and prints a warning.`;
 
 interface Part {
   readonly title: string;
@@ -104,7 +104,7 @@ export const PARTS: readonly Part[] = [
   },
   {
     title: 'Event logging',
-    text: 'Settings of our servers if `@aeron/agent` is installed and of any process that was started with `--import @aeron/agent/register`, and options of `installEventLog`.',
+    text: 'Options of `installEventLog`. They are also settings of our servers if `@aeron/agent` is installed, and of any process started with `--import @aeron/agent/register`.',
     tables: [agentSettings],
   },
 ];

@@ -27,11 +27,14 @@ export const PACKAGES: readonly PackageMap[] = [
     other: [
       ['Aeron.Context Aeron.Configuration', '{client:AeronOptions}'],
       ['CommonContext CncFileDescriptor', '{client:DriverDirectory}'],
-      ['CommonContext.InferableBoolean', "Give the setting's value as a string."],
-      ['AeronCounters', '{client/low-level:DRIVER_COUNTERS}, and [the other type ids](COUNTERS.md).'],
+      ['CommonContext.InferableBoolean', 'Pass the value of such a setting as a string.'],
+      [
+        'AeronCounters',
+        '{client/low-level:DRIVER_COUNTERS}. [The counter reference](COUNTERS.md) lists the other type ids.',
+      ],
       ['AeronVersion', 'Run any command with `--version`.'],
       ['CounterProvider', '{client:Aeron.addCounter}'],
-      ['RethrowingErrorHandler', 'Throw in {client:AeronOptions.subscriberErrorHandler}.'],
+      ['RethrowingErrorHandler', 'Rethrow the error in {client:AeronOptions.subscriberErrorHandler}.'],
       ['ControlledFragmentHandler.Action', '{client/low-level:ControlledAction}'],
       [
         'AeronException AeronEvent ControlProtocolException StorageSpaceException TimeoutException',
@@ -44,27 +47,27 @@ export const PACKAGES: readonly PackageMap[] = [
       ['ConfigurationException', '{client:ConfigurationError}'],
       ['DriverTimeoutException', '{client:DriverTimeoutError}'],
       ['RegistrationException', '{client:RegistrationError}'],
-      ['ConcurrentConcludeException', 'Options can be reused, so this error does not exist.'],
+      ['ConcurrentConcludeException', 'This error does not exist, because an options object can be reused.'],
       ['HeartbeatTimestamp', '{client/low-level:findHeartbeatCounterId}, {client/low-level:isHeartbeatActive}'],
       ['LocalSocketAddressStatus', '{client/low-level:findLocalSocketAddresses}'],
       ['ResponseClient', '{client:Aeron.addRequester}'],
       ['ResponseServer.ResponseHandler ResponseServer', '{client:Aeron.addResponder}'],
-      ['DriverProxy', '{client:Aeron} sends the commands.'],
+      ['DriverProxy', '{client:Aeron} sends commands to the media driver for you.'],
       ['ControlProtocolEvents', '{codecs:CommandId}, {codecs:EventId}'],
-      ['RemoveMessageFlyweight', 'Use the flyweight of the command, such as {codecs:RemoveCounterFlyweight}.'],
+      ['RemoveMessageFlyweight', 'Use the flyweight of the specific command, such as {codecs:RemoveCounterFlyweight}.'],
       ['ResolutionEntryFlyweight', '{codecs:ResolutionEntryIpv4Flyweight}, {codecs:ResolutionEntryIpv6Flyweight}'],
       ['LogBuffers', '{client/low-level:mapLogBuffers}'],
       [
         'FrameDescriptor LogBufferDescriptor',
-        '{client/low-level:FrameDescriptor} and {client/low-level:LogBufferDescriptor} only read and compute. Write a frame with {codecs:DataHeaderFlyweight}.',
+        '{client/low-level:FrameDescriptor} and {client/low-level:LogBufferDescriptor} have only the functions that read or compute values. To write a frame, use {codecs:DataHeaderFlyweight}.',
       ],
       [
         'TermReader TermScanner TermGapScanner TermGapScanner.GapHandler',
-        'Create one with `new`. Its secondary result is in {client/low-level:TermReader.offset}, {client/low-level:TermScanner.padding} or {client/low-level:TermGapScanner.gapLength}.',
+        'Create an instance with `new`. After a call, read the additional result from {client/low-level:TermReader.offset}, {client/low-level:TermScanner.padding} or {client/low-level:TermGapScanner.gapLength}.',
       ],
       [
         'HeaderWriter LogBufferUnblocker TermGapFiller TermRebuilder TermUnblocker.Status TermUnblocker',
-        'These are internal, because only publications and the driver may write to a log.',
+        'These are internal, because only publications and the driver may write to a log buffer.',
       ],
       [
         `InternalApi Config.IsTimeValue Config.Type Config ConfigInfo ConfigProcessor DefaultType
@@ -86,7 +89,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ['AuthenticationException', '{client:AeronError} with the code `AUTHENTICATION_REJECTED`.'],
       [
         'AuthenticatorSupplier AuthorisationServiceSupplier',
-        'Pass the object itself, as in {archive:ArchiveOptions.authenticator}, or name its module in {archive:ArchiveOptions.authenticatorSupplier}.',
+        'Pass the authenticator or authorisation service itself, as in {archive:ArchiveOptions.authenticator}, or name its module in {archive:ArchiveOptions.authenticatorSupplier}.',
       ],
       ['DefaultAuthenticatorSupplier', '{client/low-level:ALLOW_ALL_AUTHENTICATOR}'],
       ['NullCredentialsSupplier', '{client/low-level:NULL_CREDENTIALS}'],
@@ -114,27 +117,30 @@ export const PACKAGES: readonly PackageMap[] = [
         DefaultMulticastFlowControlSupplier DefaultUnicastFlowControlSupplier
         MaxMulticastFlowControlSupplier MinMulticastFlowControlSupplier
         PreferredMulticastFlowControlSupplier TaggedMulticastFlowControlSupplier`,
-        'Choose with the [channel parameter](CHANNELS.md) `fc`, or write your own {driver:DriverSuppliers.flowControl}.',
+        'Select a flow control strategy with the [channel parameter](CHANNELS.md) `fc`, or write your own {driver:DriverSuppliers.flowControl}.',
       ],
       [
         `DefaultCongestionControlSupplier StaticWindowCongestionControl CubicCongestionControlConfiguration
         CubicCongestionControlSupplier`,
-        'Choose with the channel parameter `cc`, or write your own {driver:DriverSuppliers.congestionControl}.',
+        'Select a congestion control algorithm with the channel parameter `cc`, or write your own {driver:DriverSuppliers.congestionControl}.',
       ],
       [
         'DefaultAllowTerminationValidator DefaultDenyTerminationValidator',
-        'Pass this class name in {driver:MediaDriverOptions.terminationValidator}.',
+        'Pass the Java class name in {driver:MediaDriverOptions.terminationValidator}.',
       ],
-      ['DefaultNameResolver', 'This is the default unless you set {driver:DriverSuppliers.nameResolver}.'],
+      [
+        'DefaultNameResolver',
+        'The driver uses this resolver by default. To replace it, set {driver:DriverSuppliers.nameResolver}.',
+      ],
       [
         `DebugChannelEndpointConfiguration DebugReceiveChannelEndpoint DebugReceiveChannelEndpointSupplier
         DebugSendChannelEndpoint DebugSendChannelEndpointSupplier DefaultReceiveChannelEndpointSupplier
         DefaultSendChannelEndpointSupplier ReceiveChannelEndpointSupplier SendChannelEndpointSupplier`,
-        'Endpoints cannot be replaced. Inject loss with {driver:DriverSuppliers.sendEndpointLoss} and {driver:DriverSuppliers.receiveEndpointLoss}.',
+        'You cannot supply your own channel endpoints. To simulate packet loss, use {driver:DriverSuppliers.sendEndpointLoss} and {driver:DriverSuppliers.receiveEndpointLoss}.',
       ],
       [
         'FeedbackDelayGenerator OptimalMulticastDelayGenerator StaticDelayGenerator',
-        'Set delays such as {driver:MediaDriverOptions.nakUnicastDelayNs}.',
+        'Set the delay options, such as {driver:MediaDriverOptions.nakUnicastDelayNs}.',
       ],
       [
         'PortManager WildcardPortManager',
@@ -142,7 +148,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       [
         'ActiveDriverException InvalidChannelException UnknownSubscriptionException',
-        '{client:AeronError}. A client gets a {client:RegistrationError}.',
+        'The driver throws an {client:AeronError}. The client receives it as a {client:RegistrationError}.',
       ],
       [
         'LossReport.ReportEntry LossReport LossReportReader.EntryConsumer LossReportReader LossReportUtil',
@@ -254,7 +260,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ['MillisecondClusterClock NanosecondClusterClock', 'Set {cluster:ConsensusModuleOptions.timeUnit}.'],
       [
         'ClusterClock',
-        'Pass a {cluster:ClusterClock} in {cluster:ConsensusModuleOptions.clusterClock}, or name its module in {cluster:ConsensusModuleOptions.clusterClockSupplier}. Timeouts do not use it.',
+        'Pass a {cluster:ClusterClock} in {cluster:ConsensusModuleOptions.clusterClock}, or name its module in {cluster:ConsensusModuleOptions.clusterClockSupplier}. Timeouts do not use this clock.',
       ],
       ['ClusteredServiceContainer.Configuration ClusteredServiceContainer.Context', '{cluster:ContainerOptions}'],
       ['ConsensusModule.Configuration ConsensusModule.Context', '{cluster:ConsensusModuleOptions}'],
@@ -266,7 +272,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ['ClusterBackup.State', '{cluster:ClusterBackupState}'],
       [
         'ClusterBackupEventsListener',
-        '{cluster:ClusterBackupEvents}. `onBackupQuery` is the state BACKUP_QUERY. Members are passed as a string, and progress has no counter id.',
+        '{cluster:ClusterBackupEvents}. A change to the state BACKUP_QUERY replaces `onBackupQuery`. The member list is passed as a string, and progress events have no counter id.',
       ],
       [
         'ClusterBackupAgent ClusterBackupMediaDriver',
@@ -278,15 +284,15 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       [
         'AllowBackupAndStandbyAuthorisationService',
-        'This is the default unless you set {cluster:ConsensusModuleOptions.authorisationService}.',
+        'A member uses this authorisation service by default. To replace it, set {cluster:ConsensusModuleOptions.authorisationService}.',
       ],
       ['ClusterClientSession ConsensusControlState', 'An extension gets a {cluster:ConsensusModuleControl}.'],
-      ['ConsensusModuleProxy', 'A service calls its {cluster:Cluster}.'],
-      ['SnapshotTaker', 'Return the messages from {cluster:ClusteredService.onTakeSnapshot}.'],
+      ['ConsensusModuleProxy', 'A service calls the methods of its {cluster:Cluster} object instead.'],
+      ['SnapshotTaker', 'Return the snapshot messages from {cluster:ClusteredService.onTakeSnapshot}.'],
       [
         `PriorityHeapTimerServiceSupplier TimerService.TimerHandler TimerService.TimerSnapshotTaker
         TimerService TimerServiceSupplier WheelTimerServiceSupplier`,
-        'Call {cluster:Cluster.scheduleTimer}. Timers are always in a heap.',
+        'Call {cluster:Cluster.scheduleTimer}. The timer implementation is always a priority heap.',
       ],
       [
         'RecordingLog.Entry RecordingLog.Log RecordingLog.RecoveryPlan RecordingLog.Snapshot RecordingLog',
@@ -304,7 +310,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       [
         'ConsensusModuleSnapshotPendingServiceMessagesPatch',
-        'If your Java snapshots need this patch, apply it before you migrate them.',
+        'If your Java snapshots need this patch, apply it with Java Aeron before you migrate the snapshots.',
       ],
       ['ClusterCounters ConsensusModule.State ElectionState RecoveryState SnapshotDurationTracker', READ_COUNTERS],
     ],
@@ -339,7 +345,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       [
         'ExpandableArrayBuffer ExpandableDirectByteBuffer',
-        'Append to a {client/low-level:BufferBuilder}, or allocate a buffer for the largest message once. An `AtomicBuffer` never grows.',
+        'Append to a {client/low-level:BufferBuilder}, or allocate one buffer that fits the largest message. An `AtomicBuffer` never grows.',
       ],
       ['AgentInvoker', 'Call {client/low-level:Agent.doWork} from your own loop.'],
       [
@@ -348,8 +354,8 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       ['AgentTerminationException', '{client/low-level:AgentTerminationError}'],
       ['AtomicCounter CountersManager', '{client:Aeron.addCounter} returns a {client:Counter}.'],
-      ['CountedErrorHandler', 'Call {client:Counter.increment} in your handler.'],
-      ['DistinctErrorLog ErrorLogReader', "{client:DriverDirectory.errorLog} reads the driver's log."],
+      ['CountedErrorHandler', 'Call {client:Counter.increment} in your error handler.'],
+      ['DistinctErrorLog ErrorLogReader', "{client:DriverDirectory.errorLog} reads the driver's error log."],
       [
         `RingBuffer OneToOneRingBuffer ManyToOneRingBuffer BroadcastTransmitter BroadcastReceiver
         CopyBroadcastReceiver OneToOneConcurrentArrayQueue ManyToOneConcurrentArrayQueue`,

@@ -18,11 +18,11 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
       ['context', '{settings}'],
       [
         'addSubscription asyncAddSubscription',
-        'Both image handlers are optional, so they go into one object: {client:ImageHandlers}.',
+        'Both image handlers are optional, so you pass them in one object: {client:ImageHandlers}.',
       ],
       [
         'addCounter addStaticCounter asyncAddCounter asyncAddStaticCounter',
-        'Pass a label as in Java, or {client:CounterDetails} with a key.',
+        'Pass a label, as in Java. To give the counter a key, pass {client:CounterDetails} instead.',
       ],
     ],
   },
@@ -57,10 +57,10 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
         FALLBACK_LOGGER_PROP_NAME SECURE_RANDOM_ALGORITHM_PROP_NAME DEFAULT_DRIVER_TIMEOUT_MS
         DRIVER_TIMEOUT_MS aeronDirectoryName driverTimeoutMs enableExperimentalFeatures fallbackLogger
         shouldPrintConfigurationOnStart checkDebugTimeout setupErrorHandler`,
-        'Use {client:AeronOptions}, or the [property](CONFIG.md) as a string.',
+        'Use {client:AeronOptions}, or write the [property name](CONFIG.md) as a string.',
       ],
       ['NULL_SESSION_ID', '{client:Aeron.NULL_VALUE}'],
-      ['SECURE_RANDOM_ALGORITHM_DEFAULT getSecureRandomAlgorithm', 'Node chooses the algorithm.'],
+      ['SECURE_RANDOM_ALGORITHM_DEFAULT getSecureRandomAlgorithm', 'Node.js chooses the random number algorithm.'],
       [
         `IPC_MEDIA UDP_MEDIA IPC_CHANNEL UDP_CHANNEL SPY_PREFIX ENDPOINT_PARAM_NAME INTERFACE_PARAM_NAME
         INITIAL_TERM_ID_PARAM_NAME TERM_ID_PARAM_NAME TERM_OFFSET_PARAM_NAME TERM_LENGTH_PARAM_NAME
@@ -87,7 +87,7 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
       ['driverFilePageSize', '{client:Aeron.filePageSize}'],
       [
         'conclude isConcluded concludeAeronDirectory close',
-        'Omit these. The object knows its directory, and keeps no file open.',
+        'Omit these. A `DriverDirectory` needs no setup call, and keeps no file open.',
       ],
     ],
   },
@@ -142,17 +142,17 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
     ours: 'client:Header',
     same: `context position positionBitsToShift initialTermId offset buffer frameLength sessionId streamId
       termId termOffset nextTermOffset type flags reservedValue`,
-    other: [['fragmentedFrameLength', 'The assemblers set it. Read {position}.']],
+    other: [['fragmentedFrameLength', 'Only the fragment assemblers set this value. Read {position} instead.']],
   },
   {
     java: 'io.aeron.logbuffer.BufferClaim',
     ours: 'client:BufferClaim',
     same: 'length headerType flags reservedValue putBytes() commit() abort()',
     other: [
-      ['wrap', '{client:Publication.tryClaim} wraps the claim.'],
+      ['wrap', '{client:Publication.tryClaim} initialises the claim for you.'],
       [
         'buffer offset',
-        'Write with methods such as {putInt32} and {putUtf8}, which check the bounds, and count from the start of the message. {uncheckedBuffer} and {uncheckedOffset} are for encoders. That buffer is the whole term, and not only the frame.',
+        'Write with methods such as {putInt32} and {putUtf8}, which check the bounds and take offsets from the start of the message. {uncheckedBuffer} and {uncheckedOffset} are for encoders. The unchecked buffer spans the entire term, not only the claimed frame.',
       ],
     ],
   },
@@ -164,7 +164,7 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
       ['isDirectByteBuffer', 'There is only one kind of buffer.'],
       [
         'onFragment',
-        'A handler is a function, so write `subscription.poll(assembler.onFragment, 10)`, with each kind of assembler.',
+        'A handler is a function, so write `subscription.poll(assembler.onFragment, 10)`. This applies to every kind of assembler.',
       ],
     ],
   },
@@ -230,14 +230,17 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
     java: 'io.aeron.status.ReadableCounter',
     ours: 'client/low-level:ReadableCounter',
     same: 'registrationId counterId state label get() getPlain() close() isClosed',
-    other: [['getWeak', "{getPlain}, which is Agrona's newer name for this memory order."]],
+    other: [['getWeak', "{getPlain}, which is Agrona's newer name for the same method."]],
   },
   {
     java: 'io.aeron.status.ChannelEndpointStatus',
     ours: 'client/low-level:ChannelEndpointStatus',
     same: 'INITIALIZING ERRORED ACTIVE CLOSING',
     other: [
-      ['status', '{client/low-level:channelEndpointStatusName}, because this object holds only the states.'],
+      [
+        'status',
+        '{client/low-level:channelEndpointStatusName}, because `ChannelEndpointStatus` contains only the state constants.',
+      ],
       ['NO_ID_ALLOCATED', '{codecs:NO_CHANNEL_STATUS_ID}'],
       [
         'CHANNEL_OFFSET MAX_CHANNEL_LENGTH allocate',
@@ -283,19 +286,19 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
         'getByte getShort getChar getInt getFloat getDouble',
         'The names are those of `DataView`: {getInt8}, {getInt16}, {getUint16}, {getInt32}, {getFloat32}, {getFloat64}. For big-endian values, use {view}.',
       ],
-      ['getLong', '{getBigInt64}, or {getInt64Unaligned} for a number.'],
+      ['getLong', '{getBigInt64}, or {getInt64Unaligned} to get a `number` instead of a `bigint`.'],
       ['getStringWithoutLengthAscii getStringWithoutLengthUtf8', '{getAscii}, {getUtf8}'],
       [
         'parseNaturalIntAscii parseNaturalLongAscii parseIntAscii parseLongAscii',
         'Pass the result of {getAscii} to `Number` or `BigInt`.',
       ],
-      ['wrap', 'A buffer cannot be rewrapped. Create another one, or call {slice}.'],
+      ['wrap', 'A buffer cannot be pointed at different memory. Create a new buffer, or call {slice}.'],
       ['addressOffset byteArray byteBuffer wrapAdjustment', '{bytes}'],
-      ['STR_HEADER_LEN', 'Write 4.'],
+      ['STR_HEADER_LEN', 'Use the literal value 4.'],
       [
         `DISABLE_ARRAY_CONTENT_PRINTOUT_PROP_NAME DISABLE_BOUNDS_CHECKS_PROP_NAME SHOULD_BOUNDS_CHECK
         checkLimit`,
-        'Call {boundsCheck}. No property changes the checks.',
+        'Call {boundsCheck}. No property turns bounds checks on or off.',
       ],
     ],
   },
@@ -308,10 +311,10 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
         'putByte putShort putChar putInt putFloat putDouble',
         '{putInt8}, {putInt16}, {putUint16}, {putInt32}, {putFloat32}, {putFloat64}',
       ],
-      ['putLong', '{putBigInt64}, or {putInt64Unaligned} for a number.'],
+      ['putLong', '{putBigInt64}, or {putInt64Unaligned} to write a `number` instead of a `bigint`.'],
       [
         'putBytes',
-        '{putBytes} copies from an `AtomicBuffer`, and {putUint8Array} from an array. Each accepts only one type, which keeps both fast.',
+        '{putBytes} copies from an `AtomicBuffer`, and {putUint8Array} from an array. Each method accepts only one source type, for performance.',
       ],
       ['putStringWithoutLengthAscii putStringWithoutLengthUtf8', '{putAscii}, {putUtf8}'],
       [
@@ -408,13 +411,13 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
         'getFreeForReuseDeadline NOT_FREE_TO_REUSE',
         '{getFreeForReuseDeadlineMs}, because names of time values include their unit.',
       ],
-      ['DEFAULT_TYPE_ID DEFAULT_REGISTRATION_ID DEFAULT_OWNER_ID DEFAULT_REFERENCE_ID', 'Write 0.'],
+      ['DEFAULT_TYPE_ID DEFAULT_REGISTRATION_ID DEFAULT_OWNER_ID DEFAULT_REFERENCE_ID', 'Use the literal value 0.'],
       ['labelCharset', '{getCounterLabel} decodes the label.'],
       [
         `REGISTRATION_ID_OFFSET OWNER_ID_OFFSET REFERENCE_ID_OFFSET TYPE_ID_OFFSET
         FREE_FOR_REUSE_DEADLINE_OFFSET KEY_OFFSET LABEL_OFFSET FULL_LABEL_LENGTH MAX_LABEL_LENGTH
         MAX_KEY_LENGTH METADATA_LENGTH COUNTER_LENGTH counterOffset metaDataOffset`,
-        'Call {getCounterKey}. Writers share the layout, so it is exported separately: {core:counterOffset}, {core:counterMetadataOffset}, {core:COUNTER_KEY_OFFSET} and so on.',
+        'Call {getCounterKey}. The layout constants are exported separately, because counter writers also use them: {core:counterOffset}, {core:counterMetadataOffset}, {core:COUNTER_KEY_OFFSET} and so on.',
       ],
     ],
   },
@@ -442,10 +445,10 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
     ours: 'codecs/sbe:SbeFlyweight',
     same: '',
     other: [
-      ['limit', 'The message ends at {offset} plus {encodedLength}, which includes the header.'],
+      ['limit', 'The message ends at {offset} plus {encodedLength}. That length includes the message header.'],
       [
         'sbeBlockLength sbeTemplateId sbeSemanticType',
-        "Read {actingBlockLength}, or the message's row in the generated {codecs/sbe:SbeSchema}.",
+        "Read {actingBlockLength}, or the message's entry in the generated {codecs/sbe:SbeSchema}.",
       ],
     ],
   },

@@ -45,5 +45,5 @@ export function withoutPackage(javaName: string): string {
 export const LEAVE_OUT = 'Omit these. The component manages them internally.';
 export const READ_COUNTERS = 'Read these [counters](COUNTERS.md) with {client:Aeron.countersReader}.';
 export const CLOSE_YOUR_OWN =
-  'The client closes only an `Aeron` that it connected itself. Close your own with `await using`.';
-export const WAITING = 'Omit it. The client waits with promises, on the event loop.';
+  'The client closes an `Aeron` instance only if it created that instance. If you pass one in, close it yourself with `await using`.';
+export const WAITING = 'Omit this. The client returns promises instead of blocking.';

@@ -51,14 +51,14 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       [
         `retransmitUnicastDelayGenerator retransmitUnicastLingerGenerator unicastFeedbackDelayGenerator
         multicastFeedbackDelayGenerator`,
-        'Set delays such as {nakUnicastDelayNs}.',
+        'Set the delay options, such as {nakUnicastDelayNs}.',
       ],
       ['senderPortManager receiverPortManager', '{senderWildcardPortRange}, {receiverWildcardPortRange}'],
       [
         `countersMetaDataBuffer countersValuesBuffer countersManager systemCounters
         conductorDutyCycleTracker senderDutyCycleTracker receiverDutyCycleTracker nameResolverTimeTracker
         errorLog`,
-        'Read them with {client:DriverDirectory}.',
+        'Read the counters and the error log with {client:DriverDirectory}.',
       ],
       [
         `close conclude useWindowsHighResTimer epochClock nanoClock cachedEpochClock cachedNanoClock
@@ -87,7 +87,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     other: [
       ['main', 'Run `aeron-archive`.'],
       ['mediaDriver', '{driver}'],
-      ['launch', 'Both contexts go into {archive:ArchivingMediaDriverOptions}.'],
+      ['launch', 'Pass the driver options and the archive options in one {archive:ArchivingMediaDriverOptions}.'],
     ],
   },
   {
@@ -143,20 +143,20 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ['context', '{settings}'],
       [
         'state',
-        'It becomes DISCONNECTED without a call. A request then fails with `ARCHIVE_DISCONNECTED`, and later ones with `CLOSED`; neither is an {archive:ArchiveError}. A listener may make requests.',
+        'The state can become DISCONNECTED in the background. A request then fails with `ARCHIVE_DISCONNECTED`, and later requests fail with `CLOSED`. Neither error is an {archive:ArchiveError}. You may make requests from inside a listener.',
       ],
       [
         'addRecordedPublication addRecordedExclusivePublication',
-        'As in Java, offers can succeed after the recording stops. {archive:ArchiveClient} prevents that.',
+        'As in Java, offers can succeed after the recording stops. {archive:ArchiveClient} prevents such unrecorded offers.',
       ],
       [
         'asyncConnect',
-        'Poll an {archive/low-level:AsyncConnect}. It returns an {archive/low-level:ArchiveSession}, which needs no promises.',
+        'Poll an {archive/low-level:AsyncConnect}. It returns an {archive/low-level:ArchiveSession}, which you poll instead of awaiting promises.',
       ],
       [
         `archiveProxy lastCorrelationId controlResponsePoller recordingDescriptorPoller
         recordingSubscriptionDescriptorPoller`,
-        'Several requests can be pending concurrently, so {archive/low-level:ArchiveSession.request} returns an {archive/low-level:ArchiveRequest} for each.',
+        'Several requests can be pending concurrently, so {archive/low-level:ArchiveSession.request} returns an {archive/low-level:ArchiveRequest} for each request.',
       ],
       [
         'pollForErrorResponse checkForErrorResponse pollForRecordingSignals NOT_CONNECTED_MSG',
@@ -164,12 +164,12 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ],
       [
         'listRecording listRecordings listRecordingsForUri listRecordingSubscriptions',
-        'The promise resolves to the descriptors, so there is no consumer. Instead of `applyStreamId`, omit the stream id.',
+        'The promise resolves to the descriptors, so you pass no consumer callback. Instead of `applyStreamId`, omit the stream id.',
       ],
       ['replay', '{replay} waits for the image, so it takes no image handlers. Read {archive:Replay.subscription}.'],
       [
         'replicate taggedReplicate',
-        "{replicate} is Java's overload with {archive:ReplicationParams}, which covers all the others.",
+        "{replicate} is Java's overload with {archive:ReplicationParams}, and replaces all the other overloads.",
       ],
     ],
   },
@@ -191,14 +191,14 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     java: 'io.aeron.archive.client.ReplayParams',
     ours: 'archive:ReplayParams',
     same: 'position length boundingLimitCounterId fileIoMaxLength replayToken subscriptionRegistrationId',
-    other: [['reset isBounded', 'This is a plain object.']],
+    other: [['reset isBounded', '`ReplayParams` is a plain object without methods.']],
   },
   {
     java: 'io.aeron.archive.client.ReplicationParams',
     ours: 'archive:ReplicationParams',
     same: `stopPosition dstRecordingId liveDestination replicationChannel channelTagId subscriptionTagId
       fileIoMaxLength replicationSessionId encodedCredentials srcResponseChannel`,
-    other: [['reset', 'This is a plain object.']],
+    other: [['reset', '`ReplicationParams` is a plain object without methods.']],
   },
   {
     java: 'io.aeron.archive.client.ReplayMerge',
@@ -206,13 +206,13 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     same: 'LIVE_ADD_MAX_WINDOW close() subscription doWork() poll() isMerged hasFailed image isLiveAdded',
     differences: [
       'The constructor rejects a replay channel without a `session-id`. In Java, such a merge never completes.',
-      'The merge fails if the live stream does not arrive within the progress timeout, or if the image does not start at the start position. Java continues replaying.',
-      'It merges once both streams arrive, even while the publisher is busy. Merges can share a session.',
+      'The merge fails if the live stream does not arrive within the progress timeout, or if the image does not start at the start position. In both cases, Java continues replaying.',
+      'The merge completes once both the replay and the live stream arrive, even while the publisher is busy. Several merges can share one archive session.',
     ],
     other: [
       [
         'new',
-        '`new ReplayMerge` takes {archive/low-level:ReplayMergeOptions}, because three positional channel arguments are easily swapped. For `archive`, pass `session: archive.session`.',
+        '`new ReplayMerge` takes {archive/low-level:ReplayMergeOptions}, because three positional channel arguments are easily swapped. Instead of the Java argument `archive`, pass `session: archive.session`.',
       ],
     ],
   },
@@ -222,12 +222,12 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     same: `FROM_START FROM_LIVE create() poll() controlledPoll() isLive isReplaying hasFailed failureReason
       close()`,
     differences: [
-      '`poll` returns the number of fragments, and counts no other work. An error thrown by the handler goes to the error handler, even if the subscription has its own Aeron client.',
-      '`failureReason` is always a `FollowError`, with any other error as its `cause`. Most messages are worded differently. Without `onError`, errors go to the error handler.',
-      'The live subscription specifies the recorded session, so it never joins another publisher, or a successor that is not recorded. If another publisher is at an earlier position, it fails after 2 s instead of immediately.',
-      'If the live stream is ahead of a stopped recording, Java fails immediately. This implementation first waits for an extension: for 2 s, or for `reconnectTimeoutNs` after a reconnect.',
-      "Each subsequent replay rereads the last messages, and fails with `RECORDING_REWRITTEN` if they differ. A replay is reliable, regardless of the driver's default.",
-      'It retries after `MAX_REPLAYS`, where Java fails. It fails if no replay arrives from a connected archive within `reconnectTimeoutNs`, or if three consecutive replays end before their first message, where Java retries.',
+      '`poll` returns only the number of fragments read, and not a count of other work. An error thrown by the handler goes to the error handler, even if the subscription has its own Aeron client.',
+      '`failureReason` is always a `FollowError`. Any underlying error is its `cause`. Most error messages are worded differently than in Java. Without `onError`, errors go to the error handler.',
+      'The live subscription is restricted to the recorded session id. It therefore never joins another publisher, or a later publisher that is not being recorded. If another publisher is at an earlier position, the subscription fails after 2 s instead of immediately.',
+      'If the live stream is ahead of a stopped recording, Java fails immediately. This implementation first waits for the recording to be extended: for 2 s, or for `reconnectTimeoutNs` after a reconnect.',
+      "Each replay after the first rereads the last messages, and fails with `RECORDING_REWRITTEN` if they have changed. A replay always uses a reliable stream, regardless of the driver's default.",
+      'The subscription retries after a `MAX_REPLAYS` error, whereas Java fails. It fails in two cases in which Java retries: no replay arrives from a connected archive within `reconnectTimeoutNs`, or three consecutive replays end before their first message.',
       'The state counter skips the states `SEND_…` and `ADD_…`. The counters get their values during the first polls.',
     ],
     other: [],
@@ -271,16 +271,16 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     other: [
       [
         'connect',
-        'The listener is the first argument, because the options are shared with {cluster:ClusterClient}, which has none.',
+        'Pass the listener as the first argument. It is not an option, because {cluster:ClusterClient} uses the same options and has no listener.',
       ],
       ['context', '{config}'],
       [
         'asyncConnect',
-        'Poll an {cluster/low-level:AsyncConnect}, and pass its result to the constructor. It takes a connected `Aeron`, so that nothing blocks.',
+        'Poll an {cluster/low-level:AsyncConnect}, and pass its result to the constructor. `AsyncConnect` takes a connected `Aeron`, so that nothing blocks.',
       ],
       [
         'controlledPollEgress',
-        'It calls the same listener as {pollEgress}. Only this method interprets the result as a {client/low-level:ControlledAction}.',
+        'This method calls the same listener as {pollEgress}, but interprets the value that the listener returns as a {client/low-level:ControlledAction}.',
       ],
       [
         'egressListenerExtension controlledEgressListenerExtension',
@@ -288,20 +288,20 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ],
       [
         'onNewLeader',
-        '{pollEgress} calls it, with the event and its image. It does not wait for the new {ingressPublication}, which is undefined until then.',
+        '{pollEgress} calls this method with the event and its image. The method does not wait for the new {ingressPublication}, which is undefined until it has been added.',
       ],
       [
         'offer tryClaim',
-        'During a leader change they return `NOT_CONNECTED`, so `CLOSED` is final. An array of parts needs no free slot for the header.',
+        'During a leader change, these methods return `NOT_CONNECTED`. `CLOSED` therefore means that the session is permanently closed. If you offer an array of parts, you need not reserve an element for the session header.',
       ],
       ['tryClaim', 'The claim starts after the session header, so do not add {SESSION_HEADER_LENGTH} to an offset.'],
       [
         'sendKeepAlive sendAdminRequestToTakeASnapshot',
-        'They return false during a leader change and at the maximum position, where Java may throw.',
+        'These methods return false during a leader change, and if the publication has reached its maximum position. Java may throw in these cases.',
       ],
       [
         'isClosed',
-        'It is true as soon as the session closes, and not only after the next poll. {closeReason} gives the reason.',
+        'This property is true as soon as the session closes, without waiting for the next poll. {closeReason} gives the reason.',
       ],
     ],
   },
@@ -314,7 +314,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     other: [
       [
         'egressListener controlledEgressListener',
-        'Pass it as the first argument of {cluster/low-level:AeronCluster.connect}.',
+        'Pass the listener as the first argument of {cluster/low-level:AeronCluster.connect}.',
       ],
       ['ownsAeronClient', CLOSE_YOUR_OWN],
       ['idleStrategy', WAITING],
@@ -328,7 +328,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     other: [
       [
         'onSessionEvent onNewLeader onAdminResponse',
-        'These events are rare, so each is passed as one object with named fields. Compare its `code` with {cluster/low-level:EventCode} or {cluster/low-level:AdminResponseCode}.',
+        'These events are rare, so each is passed as one object with named fields. Compare the `code` field with {cluster/low-level:EventCode} or {cluster/low-level:AdminResponseCode}.',
       ],
     ],
   },
@@ -344,7 +344,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ],
       [
         'onSessionMessage',
-        'It receives copies of the message and of its header, so the session header is not in front of the message.',
+        'The callback receives copies of the message and of its header. The buffer therefore has no session header before the message.',
       ],
       ['onNewLeadershipTermEvent', '{onNewLeadershipTerm}'],
     ],
@@ -355,18 +355,18 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     same: 'memberId role logPosition aeron context time timeUnit scheduleTimer() cancelTimer() offer()',
     other: [
       ['getClientSession', '{session}'],
-      ['closeClientSession', '{closeSession} does nothing for a session that no longer exists, where Java throws.'],
+      ['closeClientSession', '{closeSession} does nothing if the session no longer exists, whereas Java throws.'],
       [
         'clientSessions forEachClientSession',
         '{sessions} can be iterated any number of times. Its size is {sessionCount}.',
       ],
       [
         'tryClaim',
-        '{claim} provides a temporary buffer for just the message, and copies it when the function returns.',
+        '{claim} provides a temporary buffer for just the message, and copies that buffer when your callback returns.',
       ],
       [
         'idleStrategy',
-        'Drop the retry loop. {offer}, {scheduleTimer} and {cancelTimer} queue their work, and return nothing.',
+        'You need no retry loop. {offer}, {scheduleTimer} and {cancelTimer} queue their work, and return nothing.',
       ],
     ],
   },
@@ -479,7 +479,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ['context conductorAgentInvoker', 'The backup runs on the event loop. Read {state} and {logPosition}.'],
       [
         'launch',
-        'A later query skips LIVE_LOG_RECORD and LIVE_LOG_REPLAY. A member that rejects the query or is unreachable is reported only if no other member can serve the backup. A stalled copy of the log is reported too.',
+        'Backup queries after the first skip the states LIVE_LOG_RECORD and LIVE_LOG_REPLAY. If a member rejects the query or is unreachable, the backup reports an error only if no other member can serve it. It also reports an error if copying the log stalls.',
       ],
     ],
   },
