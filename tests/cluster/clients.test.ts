@@ -74,11 +74,11 @@ it('a thin client names the URL that it cannot reach, with the error class of th
 });
 
 it('a client over UDP waits for a name that does not resolve yet, until its timeout @weekly', async () => {
-  const script = `const dns = require('node:dns/promises');
+  const script = `const dns = require('node:dns');
     const { lookup } = dns;
     const unknown = Object.assign(new Error('ENOTFOUND'), { syscall: 'getaddrinfo' });
     let failureCount = 3;
-    dns.lookup = (...values) => (failureCount-- > 0 ? Promise.reject(unknown) : lookup(...values));
+    dns.lookup = (...values) => (failureCount-- > 0 ? setImmediate(values.at(-1), unknown) : lookup(...values));
     import('@aeron/topics').then(async ({ connect }) => {
       const peers = ['${nodes.addresses[0]}'];
       console.log(await connect({ members: peers, connectTimeoutMs: 1 }).catch(({ code, message }) => code + message));
