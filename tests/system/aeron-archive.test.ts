@@ -134,7 +134,7 @@ describe('aeron-archive', () => {
     [['--help-all'], 0, /--existing-driver[\s\S]*aeron\.archive\.segment\.file\.length=128m/],
     [['-Daeron.archive.dri=/x', '-Daeron.archive.threading.mode=FAST'], 2, /aeron\.archive\.dir\?[\s\S]*mode=FAST/],
     [['-Daeron.theading.mode=SHARED', '-Daeron.mtu.length=soon'], 2, /aeron\.threading\.mode\?[\s\S]*length=soon/],
-    [['-Daeron.archive.threading.mode=INVOKER'], 2, /requires an embedding application that calls the agent invoker/],
+    [['-Daeron.archive.threading.mode=INVOKER'], 2, /requires an embedding application that polls the archive/],
     [['-Daeron.threading.mode=INVOKER'], 2, /aeron\.threading\.mode=INVOKER requires an embedding application/],
     [['--existing-driver', '-Daeron.dir=/nonexistent', '-Daeron.driver.timeout=100'], 1, /DRIVER_TIMEOUT/],
   ] as const)('responds to %j @weekly', (args, code, response) =>

@@ -191,7 +191,7 @@ describe('the log of a driver', () => {
       await until(() => existsSync(join(directory, 'events.dat')), 'the control file');
       expect(agent(directory, 'status')).toMatchObject({
         status: 0,
-        stdout: expect.stringContaining('no events are logged'),
+        stdout: expect.stringContaining('no events are enabled for logging'),
       });
       await runTraffic(fixture, directory);
       expect(countsOf(linesOf(path))).toEqual({});
@@ -215,7 +215,7 @@ describe('the log of a driver', () => {
       await until(() => countsOf(linesOf(path))['RECEIVE_CHANNEL_CREATION'] === 1, 'the other event');
       expect(countsOf(linesOf(path))['CMD_IN_ADD_COUNTER']).toBe(1);
 
-      expect(agent(directory, 'off').stdout).toContain('no events are logged');
+      expect(agent(directory, 'off').stdout).toContain('no events are enabled for logging');
       const length = readFileSync(path).length;
       await runTraffic(fixture, directory);
       expect(readFileSync(path).length).toBe(length);

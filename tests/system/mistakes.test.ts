@@ -59,7 +59,7 @@ describe('finding the driver', () => {
   mistake('client and driver use different directories', async () => {
     const aeronDirectoryName = join(loopback.directory, 'aeron-other');
     const said = await rejection(Aeron.connect({ aeronDirectoryName, driverTimeoutMs: SHORT_MS }));
-    expect(said).toContain('set the directory of the running one (aeronDirectoryName, AERON_DIR)');
+    expect(said).toContain('set aeronDirectoryName or AERON_DIR to the directory of a running driver');
     expect(said).toContain(`Other driver directories: ${directory}`);
   });
 
@@ -209,7 +209,7 @@ describe('publishing', () => {
     expect([errorString(result), isRetryable(result)]).toEqual(['BACK_PRESSURED', true]);
     const said = await rejection(publication.offerAsync('one more', { timeoutMs: SHORT_MS }));
     expect(said).toMatch(
-      /lastResult=BACK_PRESSURED .*streamId=104: usually a subscriber polls too slowly or not at all.*backlog-stat/,
+      /lastResult=BACK_PRESSURED .*streamId=104: the usual cause is a subscriber that polls too slowly or not at all.*backlog-stat/,
     );
     const { stdout } = await runTool('backlog-stat', directory, '--all');
     expect(stdout).toMatch(/streamId=104 [\s\S]*subscriber \d+ has \d{4,} backlog bytes/);

@@ -90,8 +90,8 @@ function pitchText(record: readonly Measurement[]): string {
   const [ipc, udp] = [compare(record, AGAINST_NATS.ipc), compare(record, AGAINST_NATS.udp)];
   return [
     `${rounded(ours.median, 2)} million 32-byte messages per second over shared memory,`,
-    `${rounded(ratio.median, 2)} times Java Aeron's throughput.`,
-    `A request takes ${rounded(ipc.ours.median)} µs over shared memory and ${rounded(udp.ours.median)} µs over loopback UDP,`,
+    `which is ${rounded(ratio.median, 2)} times Java Aeron's throughput.`,
+    `A round trip takes ${rounded(ipc.ours.median)} µs over shared memory and ${rounded(udp.ours.median)} µs over loopback UDP,`,
     `against ${rounded(udp.peer.median)} µs with NATS.`,
   ].join(' ');
 }

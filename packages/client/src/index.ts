@@ -1,9 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The main API: connect with `Aeron`, then publish and subscribe. The low-level API is in `./low-level`.
- *
- * @packageDocumentation
- */
+/** The main API: connect with `Aeron`, then publish and subscribe. See also `./low-level`. @packageDocumentation */
 
 // Do not use `export *` here: the build drops it for another package's exports when two entry points share a chunk.
 export { ChannelUri, channelUri, ErrorCode } from '@aeron/codecs';

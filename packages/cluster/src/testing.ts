@@ -1,9 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Tests a service on a simulated cluster, in any test runner. See the guide `aeron/cluster-testing.md`.
- *
- * @packageDocumentation
- */
+/** Tests a service on a simulated cluster, in any test runner. See `aeron/cluster-testing.md`. @packageDocumentation */
 
 export type { FaultName, FaultOptions } from './testing/kit/random-faults.ts';
 export { simulateWork } from './testing/kit/service-thread.ts';

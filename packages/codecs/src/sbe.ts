@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The public entry point for SBE messages: what generated code imports, and the router for received messages. It does
- * not depend on Node.
- */
+/** The public SBE entry point: what generated code imports, and the message router. It does not depend on Node. */
 export { AtomicBuffer } from '@aeron/core/internal-portable';
 export {
   checkAbsent,

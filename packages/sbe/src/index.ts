@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The public entry point: the code generator as a function. The `aeron-sbe` command also reads and writes the files.
- */
+/** The public entry point: the code generator as a function. The `aeron-sbe` command also reads and writes files. */
 
 export { type GenerateOptions, generateSbe } from './commands/generate.ts';
 export type { EmittedFile } from './emit/files.ts';

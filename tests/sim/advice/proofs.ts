@@ -126,7 +126,10 @@ export const OTHER_ADVICE: Readonly<Record<string, OtherTest>> = {
     'unless the operator accepts it',
   ),
   'to roll back, first disable the feature flag': by('tests/cluster/rollback.test.ts', 'all members together'),
-  'To run without it, delete this file first': by('tests/sim/cluster-nodes/policy.test.ts', 'lose its authenticator'),
+  'To run without this access check, delete this file first': by(
+    'tests/sim/cluster-nodes/policy.test.ts',
+    'lose its authenticator',
+  ),
   'Delete data, or add space': by('tests/sim/topics/log.slow.test.ts', 'at a full disk refuses to publish'),
   'send SIGTERM to that process': by('tests/system/aeronmd.test.ts', 'rejects a directory that is in use'),
 };

@@ -267,7 +267,7 @@ it('a single member restores files while it runs, falls back to an older snapsho
       node.disk.delete('/data/cluster/member-state-0.dat');
       node.disk.delete('/data/cluster/member-state-1.dat');
       await site.expectWhole();
-      expect(hasReported(node, 'not the snapshot listed in recording.log')).toBe(true);
+      expect(hasReported(node, 'does not contain the expected snapshot')).toBe(true);
 
       await node.stop();
       site.flipLog(node);

@@ -202,7 +202,7 @@ it('members whose entry needs a block without any copy wait, and continue after 
       node.disk.flipBit(pathOf('a'), 25_000);
     }
     site.call('check a').catch(() => undefined);
-    await cluster.until(() => site.reports(/newer snapshots. To repair it from a backup/).length >= 2);
+    await cluster.until(() => site.reports(/newer snapshots. To repair the file from a backup/).length >= 2);
     cluster.setIdleStep(50);
     await cluster.throughout(5000, () => expect(site.reports(/must restart/).length).toBeLessThanOrEqual(6));
     expect(site.reports(/force-new-cluster/)).toEqual([]);

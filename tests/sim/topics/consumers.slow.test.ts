@@ -80,7 +80,7 @@ describe('an exclusive consumer', () => {
       expect(await texts(orders.consume('books'), 1)).toEqual(['o1']);
       await expect(orders.work('books', () => undefined)).rejects.toThrow(/was created by consume/);
       const { checkpoint } = (await orders.last()) as { checkpoint: string };
-      expect(() => orders.consume('books', { from: checkpoint as never })).toThrow(/pass the option checkpoint/);
+      expect(() => orders.consume('books', { from: checkpoint as never })).toThrow(/with the option checkpoint/);
       await expect(texts(refunds.consume('books', { checkpoint: () => checkpoint }))).rejects.toMatchObject({
         code: 'INCARNATION_CHANGED',
       });

@@ -10,7 +10,7 @@ import { CONTROL_ACTIONS, type ControlAction, type ControlResponse } from '../co
 const settings = settingsTable({
   aeronDirectoryName: text({
     property: 'aeron.dir',
-    doc: 'Directory of a driver, an archive or a cluster member. Default: the current user’s driver directory.',
+    doc: 'Selects the process to control, by the directory of its driver, archive or cluster member. Default: the current user’s driver directory.',
   }),
   component: text({
     default: 'driver',
@@ -26,11 +26,11 @@ const COMMON_COMMAND_FIELDS = { usage: '[events]', options: ['aeronDirectoryName
 const COMMANDS = {
   on: {
     group: 'Switch',
-    doc: 'Enables these events, and keeps those that are already enabled.',
+    doc: 'Starts logging the given events, in addition to those that are already logged.',
     ...COMMON_COMMAND_FIELDS,
   },
-  set: { group: 'Switch', doc: 'Enables only these events.', ...COMMON_COMMAND_FIELDS },
-  off: { group: 'Switch', doc: 'Disables these events.', ...COMMON_COMMAND_FIELDS },
+  set: { group: 'Switch', doc: 'Logs only the given events, and stops logging all others.', ...COMMON_COMMAND_FIELDS },
+  off: { group: 'Switch', doc: 'Stops logging the given events.', ...COMMON_COMMAND_FIELDS },
   status: {
     group: 'Inspect',
     doc: 'Shows the enabled events of all components.',
@@ -56,7 +56,7 @@ void runProgram({
     'aeron-agent -d /dev/shm/aeron-me status',
     'aeron-agent -d /dev/shm/aeron-me on NAK_SENT,NAK_RECEIVED,RESEND',
     'aeron-agent -d /dev/shm/aeron-me set admin',
-    'aeron-agent -d /dev/shm/aeron-me off            all events of the driver',
+    'aeron-agent -d /dev/shm/aeron-me off            stops logging all events of the driver',
   ],
   run: async (context) => {
     const [action = 'status', events = 'all'] = context.arguments;
@@ -77,6 +77,6 @@ function statusText({ pid, components, droppedCount, failedCount, malformedCount
     .map(({ component, events }) => `${component}: ${events.join(' ')}`);
   return [
     `pid=${pid} output=${output} dropped=${droppedCount} failed=${failedCount} malformed=${malformedCount}`,
-    ...(lines.length === 0 ? ['no events are logged'] : lines),
+    ...(lines.length === 0 ? ['no events are enabled for logging'] : lines),
   ].join('\n');
 }

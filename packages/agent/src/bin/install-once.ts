@@ -93,10 +93,7 @@ function parseDefineArgs(args: readonly string[]): Record<string, string> {
   return properties;
 }
 
-/**
- * Finds the built script of the reader thread. It is next to this file, or one directory up if this file runs from a
- * subdirectory.
- */
+/** Finds the reader thread's built script: next to this file, or one level up if this file is in a subdirectory. */
 function findReaderScript(): string {
   const file = ['./reader-thread.js', '../reader-thread.js']
     .map((name) => fileURLToPath(new URL(name, import.meta.url)))

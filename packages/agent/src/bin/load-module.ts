@@ -3,10 +3,7 @@
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 
-/**
- * Loads a module by its path, which is relative to the working directory, or by the name of a package that is installed
- * in that directory.
- */
+/** Loads a module by its path or package name. Both are resolved from the working directory. */
 export function loadModule(specifier: string): unknown {
   const require = createRequire(`${process.cwd()}/`);
   return require(specifier.startsWith('.') ? resolve(specifier) : specifier);

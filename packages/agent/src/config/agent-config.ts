@@ -54,7 +54,7 @@ export function enabledEvents(
 export function fileMaxLength({ eventLogFileMaxLength: text }: AgentConfig, warn: (text: string) => void): number {
   const length = text === undefined ? Number.POSITIVE_INFINITY : parseSize(text);
   if (length === undefined || length <= 0) {
-    warn(`log files will not be rolled, invalid size: aeron.event.log.file.max.length=${text}`);
+    warn(`log files will not be rolled because of an invalid size: aeron.event.log.file.max.length=${text}`);
     return Number.POSITIVE_INFINITY;
   }
   return length;
@@ -75,12 +75,12 @@ const powerOfTwoProblem = (value: number): string | undefined =>
 const enabledEventsSetting = (property: string, component: string) =>
   text({
     property,
-    doc: `Events of ${component} to log: \`all\`, names and ids, separated by commas; the driver also accepts \`admin\` (all but frame events). Names are case-sensitive. Unknown events are reported and ignored.`,
+    doc: `Events of ${component} to log. Use \`all\`, or event names and ids separated by commas. For the driver, \`admin\` selects all events except those for network frames. Names are case-sensitive. Unknown events are reported and ignored.`,
   });
 const disabledEventsSetting = (property: string, component: string) =>
   text({
     property,
-    doc: `Events of ${component} to exclude from the enabled events: \`all\`, names and ids, separated by commas.`,
+    doc: `Events of ${component} not to log, even if they are enabled. Use \`all\`, or event names and ids separated by commas.`,
   });
 
 const selectionSettings = settingsTable(
@@ -113,26 +113,26 @@ const outputSettings = settingsTable(
   {
     eventLogFilename: text({
       property: 'aeron.event.log.filename',
-      doc: 'File to append to. Unset: standard output.',
+      doc: 'File to which logged events are appended. If unset, they go to standard output.',
     }),
     eventLogFileMaxLength: text({
       property: 'aeron.event.log.file.max.length',
-      doc: 'File size at which the file is renamed to `<file>.<n>` and a new one is started, such as `64m`. Unset or invalid: no limit.',
+      doc: 'Maximum size of the event log file, such as `64m`. A full file is renamed to `<file>.<n>`, and a new one is started. If the value is unset or invalid, there is no limit.',
     }),
     eventLogReader: text({
       property: 'aeron.event.log.reader.classname',
       default: 'default',
-      doc: "Event reader: `default` writes log lines, `collecting` keeps them in memory, `counting` only counts them. Also accepts Java Aeron's class names, or a module that exports `createEventWriter`.",
+      doc: "Selects how logged events are handled. The value `default` writes log lines, `collecting` keeps them in memory, `counting` only counts them. Also accepts Java Aeron's class names, or a module that exports `createEventWriter`.",
     }),
     eventLogRenderData: boolean({
       property: 'aeron.event.log.render.data',
       default: false,
-      doc: 'Whether to log payloads, and keys and labels of counters. Credentials and tokens are never logged.',
+      doc: 'Whether logged events include message payloads, counter keys and counter labels. Credentials and tokens are never logged.',
     }),
     eventLogThrowExceptions: boolean({
       property: 'aeron.event.log.throw.exceptions',
       default: false,
-      doc: 'For tests: throw when an event cannot be logged. By default, the failure is only counted.',
+      doc: 'Whether to throw an error when an event cannot be logged, which is useful in tests. By default, the failure is only counted.',
     }),
     eventBufferLength: size({
       property: 'aeron.event.buffer.length',
@@ -140,7 +140,7 @@ const outputSettings = settingsTable(
       min: '64k',
       max: '1g',
       check: powerOfTwoProblem,
-      doc: 'Length of the ring buffer between the driver and the event reader. Events that do not fit are dropped and counted.',
+      doc: 'Size of the ring buffer that holds events until they are written to the event log. Events that do not fit are dropped and counted.',
     }),
   },
   'Output',
@@ -157,7 +157,7 @@ const extensionSettings = settingsTable(
     eventLogExtensions: list({
       property: 'aeron.event.log.extensions',
       default: '',
-      doc: 'Modules that export `eventTables`, which define custom events. Paths or URLs. Each event table has its own setting that selects the events to log.',
+      doc: 'Paths or URLs of modules that add custom events. Each module exports the array `eventTables`. Each table in it names the setting that enables its events.',
     }),
   },
   'Our extensions',

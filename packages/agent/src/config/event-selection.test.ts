@@ -81,7 +81,9 @@ describe('settings of event logging', () => {
         (warning) => warnings.push(warning),
       );
     expect([lengthOf('64k'), lengthOf('lots')]).toEqual([65_536, Number.POSITIVE_INFINITY]);
-    expect(warnings).toEqual(['log files will not be rolled, invalid size: aeron.event.log.file.max.length=lots']);
+    expect(warnings).toEqual([
+      'log files will not be rolled because of an invalid size: aeron.event.log.file.max.length=lots',
+    ]);
   });
 
   it('select the content of records, and whether hooks throw', () => {

@@ -111,7 +111,7 @@ async function sleepOrTimeOut(
   if (platform.clock.epochMs() >= deadlineMs) {
     throw new AeronError(
       'TIMEOUT',
-      withFields`event control request timed out: aeron.dir=${aeronDirectory} timeoutMs=${timeoutMs}`,
+      withFields`event control request timed out because the target process did not respond: aeron.dir=${aeronDirectory} timeoutMs=${timeoutMs}`,
     );
   }
   await new Promise<void>((resolve) => {

@@ -53,11 +53,7 @@ export class ControlFile {
     this.#buffer = new AtomicBuffer(file.memory, file.memoryOffset, file.length);
   }
 
-  /**
-   * Creates the file of this process, and replaces an existing one.
-   *
-   * @throws AeronError STORAGE_SPACE, FILE_ACCESS, MAPPING.
-   */
+  /** Creates or replaces the file of this process. @throws AeronError STORAGE_SPACE, FILE_ACCESS, MAPPING. */
   static create({ files, mapper, host, clock }: Platform, aeronDirectory: string): ControlFile {
     const path = controlFilePath(aeronDirectory);
     if (files.kind(path) === 'file') {
@@ -87,7 +83,7 @@ export class ControlFile {
       file.unmap();
       throw new AeronError(
         'CONFIGURATION',
-        withFields`invalid event control file: path=${file.path} length=${file.length}`,
+        withFields`invalid event control file, its length is wrong: path=${file.path} length=${file.length}`,
       );
     }
     const control = new ControlFile(file);

@@ -49,7 +49,7 @@ export function parseResponse(text: string): ControlResponse {
   const fields = parseObject(text);
   const { components, problem } = fields;
   if (!Array.isArray(components)) {
-    throw new AeronError('INVALID_ARGUMENT', 'invalid reply: components are missing');
+    throw new AeronError('INVALID_ARGUMENT', 'invalid reply from the target process: the "components" list is missing');
   }
   return {
     ...(typeof problem === 'string' && { problem }),

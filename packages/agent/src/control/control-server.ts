@@ -131,11 +131,7 @@ export class ControlActions {
     return { problem, ...this.#status() };
   }
 
-  /**
-   * Changes the selection of events as requested.
-   *
-   * @returns the problem if the request is invalid. In that case nothing has changed.
-   */
+  /** Applies the request. @returns the problem if the request is invalid. In that case nothing has changed. */
   #changeEnabledEvents({ action, component, events }: ControlRequest): string | undefined {
     const { memory, catalogue } = this.#options;
     const table = catalogue.tables.find(({ context }) => context.toLowerCase() === component.toLowerCase());

@@ -116,7 +116,7 @@ describe('control of event logging', () => {
       await new Promise(setImmediate);
     }
     await expect(response).rejects.toThrow(
-      'event control request timed out: aeron.dir=/dev/shm/aeron-test timeoutMs=100',
+      'event control request timed out because the target process did not respond: aeron.dir=/dev/shm/aeron-test timeoutMs=100',
     );
   });
 

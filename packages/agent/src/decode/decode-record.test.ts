@@ -167,8 +167,8 @@ describe('a record', () => {
       return readValues(decodeRecord(catalogue, 50, new AtomicBuffer(bytes), 0, bytes.length));
     };
     expect(read(0, 0)).toEqual(written(values));
-    expect(() => read(0, 0, 0)).toThrow('unexpected bytes at the end of the record: length=3');
-    expect(() => read(0, 1)).toThrow('unexpected bytes at the end of the record: length=2');
+    expect(() => read(0, 0, 0)).toThrow('unexpected bytes at the end of the event record: length=3');
+    expect(() => read(0, 1)).toThrow('unexpected bytes at the end of the event record: length=2');
   });
 
   it('with random changes is decoded or rejected as malformed, and never causes another error', () => {

@@ -42,7 +42,7 @@ export function decodeRecord(
   const recordTypeId = Number(input.number());
   if (recordTypeId !== typeId) {
     throw new MalformedRecordError(
-      `type id mismatch between message and record: typeId=${typeId} record=${recordTypeId}`,
+      `type id mismatch between an event record and its ring buffer header: typeId=${typeId} record=${recordTypeId}`,
     );
   }
   const name = input.text();
@@ -92,7 +92,7 @@ class CborInput {
   expectEnd(): void {
     const trailingBytes = this.#buffer.subarray(this.#offset, this.#remaining);
     if (trailingBytes.length > NULL_ADDRESS_EXTRA_BYTES || trailingBytes.some((byte) => byte !== 0)) {
-      throw new MalformedRecordError(`unexpected bytes at the end of the record: length=${trailingBytes.length}`);
+      throw new MalformedRecordError(`unexpected bytes at the end of the event record: length=${trailingBytes.length}`);
     }
   }
 
@@ -117,7 +117,9 @@ class CborInput {
   bool(): boolean {
     this.#readInitialByte();
     if (this.#majorType !== MajorType.SIMPLE || (this.#additionalInfo !== TRUE && this.#additionalInfo !== FALSE)) {
-      throw new MalformedRecordError(`expected a boolean: major=${this.#majorType} extra=${this.#additionalInfo}`);
+      throw new MalformedRecordError(
+        `expected a boolean in the CBOR encoding of an event record: major=${this.#majorType} extra=${this.#additionalInfo}`,
+      );
     }
     return this.#additionalInfo === TRUE;
   }
@@ -154,12 +156,7 @@ class CborInput {
     return this.#end - this.#offset;
   }
 
-  /**
-   * Moves past `length` bytes.
-   *
-   * @returns the offset at which those bytes start.
-   * @throws MalformedRecordError if the record has fewer bytes left.
-   */
+  /** Moves past `length` bytes. @returns their start offset. @throws MalformedRecordError if fewer bytes are left. */
   #consume(length: number): number {
     if (!(length >= 0 && length <= this.#remaining)) {
       throw new MalformedRecordError(`record is truncated: needed=${length} available=${this.#remaining}`);
@@ -184,7 +181,9 @@ class CborInput {
       case NULL:
         return { kind: kind === 'enum' || kind === 'address' ? kind : 'text', value: null };
       default:
-        throw new MalformedRecordError(`unsupported simple value: extra=${this.#additionalInfo}`);
+        throw new MalformedRecordError(
+          `unsupported simple value in the CBOR encoding of an event record: extra=${this.#additionalInfo}`,
+        );
     }
   }
 
@@ -219,7 +218,9 @@ class CborInput {
     const { view } = this.#buffer;
     const width = this.#additionalInfo < 24 ? 0 : 1 << (this.#additionalInfo - 24);
     if (this.#additionalInfo > 27) {
-      throw new MalformedRecordError(`invalid length or number: extra=${this.#additionalInfo}`);
+      throw new MalformedRecordError(
+        `invalid length or number in an event record, its CBOR header has an unsupported size code: extra=${this.#additionalInfo}`,
+      );
     }
     const at = this.#consume(width);
     switch (width) {

@@ -12,7 +12,6 @@ type RequestWithoutId<R> = R extends unknown ? Omit<R, 'id'> : never;
 /** The dependencies of an event log. */
 export interface EventLogDependencies {
   readonly platform: Platform;
-  /** The reader thread. */
   readonly thread: ThreadHandle;
   readonly warn: (text: string) => void;
 }
@@ -124,11 +123,7 @@ export class EventLog {
     return (await this.#sendRequest({ kind: 'counts' })) as Readonly<Record<string, number>>;
   }
 
-  /**
-   * Writes all pending events and stops the reader. Blocks for up to `timeoutMs`.
-   *
-   * @returns whether the reader has stopped.
-   */
+  /** Writes all pending events and stops the reader. Blocks up to `timeoutMs`. @returns whether the reader stopped. */
   stop(timeoutMs = 2000): boolean {
     return this.#isReaderRunning && this.memory.stopReader(timeoutMs);
   }
@@ -142,7 +137,12 @@ export class EventLog {
         RESPONSE_TIMEOUT_MS,
         () => {
           this.#pendingRequests.delete(id);
-          reject(new AeronError('TIMEOUT', withFields`event reader timed out: timeoutMs=${RESPONSE_TIMEOUT_MS}`));
+          reject(
+            new AeronError(
+              'TIMEOUT',
+              withFields`event reader timed out, so the thread that writes the event log may be stalled: timeoutMs=${RESPONSE_TIMEOUT_MS}`,
+            ),
+          );
         },
         true,
       );

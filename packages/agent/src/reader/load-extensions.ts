@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Loads the user-defined event tables and event readers that the settings name. Each thread loads the modules that it
- * needs.
- */
+/** Loads the custom event tables and readers that the settings name. Each thread loads the modules that it needs. */
 import type { EventTable } from '@aeron/codecs/internal';
 import { ConfigurationError, withFields } from '@aeron/core/internal';
 

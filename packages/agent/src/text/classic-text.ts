@@ -19,10 +19,7 @@ import { classicAddress, formatBits, quoteString, timestamp } from './plain-text
 import { sbeText } from './sbe-text.ts';
 
 const INT32_BITS = 32n;
-/**
- * Java Aeron up to 1.52 captures at most this many bytes of an event: 4096, minus a line separator and the record
- * header.
- */
+/** The most bytes of an event that Java Aeron up to 1.52 captures: 4096 minus a line separator and record header. */
 const MAX_CLASSIC_CAPTURE_LENGTH = 4079;
 /**
  * The fixed number of bytes that each kind of value takes in a record of Java Aeron up to 1.52. A string or a byte

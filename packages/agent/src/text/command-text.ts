@@ -74,10 +74,7 @@ export function commandText(event: string, bytes: Uint8Array, isContentShown: bo
   return text.join(' ') + (event === 'CMD_IN_ADD_COUNTER' && isContentShown ? counterContent(fields) : '');
 }
 
-/**
- * Decodes the fields of a message, omits secrets, and replaces error codes by their names. Returns undefined if the
- * message is truncated.
- */
+/** Decodes a message, omits secrets, and replaces error codes by names. Returns undefined for a truncated message. */
 export function commandFields(event: string, bytes: Uint8Array): DissectedFields | undefined {
   const layout = LOGGED_MESSAGES.get(event)?.layout;
   if (layout === undefined || bytes.length < layout.minLength) {

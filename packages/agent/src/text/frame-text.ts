@@ -19,10 +19,7 @@ import { formatBits, modernAddress, quoteString, TRUNCATION_MARK } from './plain
 
 const DATA_HEADER_LENGTH = 32;
 
-/**
- * The name of each frame type, and the fields to print, in order. An item is `label=field`, or `field` if both are the
- * same.
- */
+/** Each frame type's name and its fields in print order. An item is `label=field`, or `field` if both are the same. */
 const FORMAT_BY_FRAME_TYPE: Readonly<Record<number, readonly [type: string, keys: string]>> = {
   [FrameType.DATA]: ['DATA', 'sessionId streamId termId termOffset'],
   [FrameType.PAD]: ['PAD', 'sessionId streamId termId termOffset'],

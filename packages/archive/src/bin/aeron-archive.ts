@@ -89,15 +89,11 @@ async function launch(context: ProgramContext<typeof settings>): Promise<Running
   }
 }
 
-/**
- * Rejects the threading mode INVOKER, because nothing in this process would call the invoker.
- *
- * @throws ConfigurationError for that mode.
- */
+/** @throws ConfigurationError for the mode INVOKER, because nothing in this process would call the invoker. */
 function rejectInvokerMode(property: string, threadingMode: string): void {
   if (threadingMode === 'INVOKER') {
     throw new ConfigurationError(
-      `${property}=INVOKER requires an embedding application that calls the agent invoker: use SHARED`,
+      `${property}=INVOKER requires an embedding application that polls the archive itself. To run the archive as its own process, use SHARED`,
     );
   }
 }

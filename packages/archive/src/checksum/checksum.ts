@@ -58,10 +58,7 @@ const BUILT_IN_CHECKSUMS: ReadonlyMap<string, Checksum> = new Map([
   ['org.agrona.checksum.crc32c', crc32c],
 ]);
 
-/**
- * Whether the checksum is built in. Protected recordings allow only built-in checksums, because the tools must be able
- * to verify them.
- */
+/** Protected recordings allow only built-in checksums, because the tools must be able to verify them. */
 export function isBuiltInChecksum(checksum: Checksum | undefined): boolean {
   return checksum === crc32 || checksum === crc32c;
 }

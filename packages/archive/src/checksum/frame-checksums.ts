@@ -85,9 +85,7 @@ export function spanAt(spans: readonly EpochSpan[], position: number): EpochSpan
   return spans.findLast((span) => span.position <= position) ?? singleEpochSpan(0, NO_EPOCH);
 }
 
-/**
- * Joins two lists of spans. The result has the spans of `before` up to `position`, and those of `after` from there on.
- */
+/** Returns the spans of `before` up to `position`, followed by those of `after` from there on. */
 export function mergeSpans(before: readonly EpochSpan[], position: number, after: readonly EpochSpan[]): EpochSpan[] {
   const spans = [
     ...before.filter((span) => span.position < position),

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Verifies frames that were read from a recording. Checks that each header matches the frame's position, and that each
- * checksum is valid.
- */
+/** Verifies that each frame read from a recording has a valid checksum, and a header that matches its position. */
 import {
   alignFrame,
   computeTermIdFromPosition,

@@ -15,10 +15,7 @@ import {
 import type { AtomicBuffer } from '@aeron/core/internal';
 import type { Checksum } from './checksum.ts';
 
-/**
- * Computes and stores the payload checksum of each frame in a block. The block holds complete frames, starting at
- * offset 0.
- */
+/** Computes and stores each frame's payload checksum. The block holds complete frames, starting at offset 0. */
 export function storePayloadChecksums(checksum: Checksum, block: AtomicBuffer, length: number): void {
   for (let offset = 0; offset < length; ) {
     const alignedLength = alignFrame(block.getInt32(offset));

@@ -64,9 +64,7 @@ export const SourceLocation = {
 /** The events of an {@link AeronArchive}, with the arguments of their listeners. */
 export interface AeronArchiveEvents {
   recordingSignal: [signal: RecordingSignalEvent];
-  /**
-   * The archive's disk is almost full, a recording stopped because the disk is full, or disk space is available again.
-   */
+  /** The archive's disk is almost full, a recording stopped for lack of space, or space is available again. */
   storageSpace: [space: StorageSpace];
   /**
    * An operation failed after the archive had accepted its request, such as a replay that finds corrupt data. Without a
@@ -151,10 +149,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return segmentBasePosition({ startPosition, termBufferLength, segmentFileLength }, position);
   }
 
-  /**
-   * CONNECTED, or DISCONNECTED after the connection is lost. CLOSED after `close`, or after a request was made while
-   * disconnected.
-   */
+  /** CONNECTED, or DISCONNECTED once the connection is lost. CLOSED after `close` or a request while disconnected. */
   get state(): ArchiveSession['state'] {
     return this.#session.state;
   }
@@ -233,11 +228,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return (await this.request('ExtendRecordingRequest2', fields, pickWaitOptions(options))).relevantId;
   }
 
-  /**
-   * Adds a publication and makes the archive record it.
-   *
-   * @throws ArchiveError if this client publishes to the stream already.
-   */
+  /** Adds a publication that the archive records. @throws ArchiveError if this client already publishes the stream. */
   async addRecordedPublication(
     channel: string,
     streamId: number,
@@ -249,7 +240,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
       publication.close();
       throw new ArchiveError(
         'GENERIC',
-        withFields`publication already added for channel=${channel} streamId=${streamId}`,
+        withFields`publication already added for channel=${channel} streamId=${streamId}. A recorded publication must be the first publication of its channel and stream`,
       );
     }
     return this.#recordPublication(publication, options);
@@ -411,9 +402,7 @@ type ReplayArgsWithParams = [
 ];
 type ReplayArgsWithRange = [position: number, length: number, channel: string, streamId: number];
 
-/**
- * Normalises and validates the arguments up front, because `replay` adds a subscription before it sends its request.
- */
+/** Normalises and validates the arguments up front, because `replay` subscribes before it sends its request. */
 function normalizeReplayArgs(
   recordingId: number,
   args: ReplayArgsWithParams | ReplayArgsWithRange,

@@ -97,15 +97,10 @@ export interface ArchiveClientEvents {
    * listener, the error handler gets an error instead.
    */
   disconnected: [];
-  /**
-   * An attempt to reconnect failed. The client retries automatically. If the event has no listener, the error goes to
-   * the error handler.
-   */
+  /** A reconnect attempt failed and will be retried. Without a listener, the error goes to the error handler. */
   connectError: [error: Error];
   recordingSignal: [signal: RecordingSignalEvent];
-  /**
-   * The archive's disk is almost full, a recording stopped because the disk is full, or disk space is available again.
-   */
+  /** The archive's disk is almost full, a recording stopped for lack of space, or space is available again. */
   storageSpace: [space: StorageSpace];
   /**
    * An operation failed after the archive had accepted its request, such as a replay that finds corrupt data. Without a
@@ -172,10 +167,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  /**
-   * The client of the media driver. After a restart of the media driver it is replaced by a new client, unless the
-   * application supplied it.
-   */
+  /** The media driver's client. It is replaced after a driver restart, unless the application supplied it. */
   get aeron(): Aeron {
     return this.#link.aeron;
   }
@@ -275,9 +267,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     streamId: number,
     options?: RecordedPublicationOptions & { readonly autoRecover?: false },
   ): Promise<RecordedPublication>;
-  /**
-   * Adds a recorded publication that continues its recording after a restart of the archive, without losing messages.
-   */
+  /** Adds a publication that continues its recording after a restart of the archive, without losing messages. */
   addRecordedPublication(
     channel: string,
     streamId: number,
@@ -495,10 +485,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  /**
-   * Waits until the recording's position counter reaches `end`, or until `isSettled` reports that the recording's stop
-   * signal has arrived.
-   */
+  /** Waits until the recording's position counter reaches `end`, or `isSettled` reports that the stop signal came. */
   async #awaitRecordingCounter(recordingId: number, end: number, isSettled: () => boolean): Promise<boolean> {
     const { aeron } = this.#link;
     const counterId = aeron.isClosed
@@ -518,10 +505,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     return isDone;
   }
 
-  /**
-   * Waits until the archive acknowledges the recording up to `end`. Also returns true if the recording has stopped or
-   * was deleted.
-   */
+  /** Waits until the archive acknowledges up to `end`. Also returns true if the recording stopped or was deleted. */
   #awaitAck(recordingId: number, end: number): Promise<boolean> {
     const timeoutMs = this.#link.aeron.deliveries.closeTimeoutNs / NS_PER_MS;
     return this.#positionWaits.wait('recorded', recordingId, end, { timeoutMs }).then(

@@ -100,10 +100,7 @@ export interface FileIoCounterIds {
   readonly syncLatency?: readonly number[];
 }
 
-/**
- * Accumulates file I/O statistics, and writes them to the counters only in `publish`. That saves three atomic stores
- * per read or write.
- */
+/** Accumulates file I/O statistics. Only `publish` writes the counters, which saves three atomic stores per I/O. */
 export class FileIoCounters {
   readonly syncLatency: LatencyHistogram | undefined;
   readonly #counters: Readonly<Record<'maxTime' | 'totalBytes' | 'totalTime', AtomicCounter>>;

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The reasons why an archive rejects or fails a request. The archive throws these errors, and sends them to its
- * clients.
- */
+/** The errors that an archive throws, and sends to its clients, when it rejects or fails a request. */
 import { AeronError, type AeronErrorOptions, type MessageText, widenStrings } from '@aeron/core/internal';
 
 interface ArchiveErrorRow {
@@ -39,16 +36,16 @@ export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenStrings({
   UNKNOWN_SUBSCRIPTION: {
     value: 4,
     doc: 'The archive is not recording the given channel and stream, or the given subscription.',
-    advice: 'listRecordingSubscriptions shows what is being recorded.',
+    advice: 'Call listRecordingSubscriptions to see what is being recorded.',
   },
   UNKNOWN_RECORDING: {
     value: 5,
     doc: 'No recording has this id.',
-    advice: "listRecordings shows the archive's recording ids and streams.",
+    advice: "Call listRecordings to see the archive's recording ids and streams.",
   },
   UNKNOWN_REPLAY: {
     value: 6,
-    doc: 'No replay has this id. Archives never send this code: stopping an unknown replay succeeds.',
+    doc: 'No replay has this id. Archives never send this code, because stopping an unknown replay succeeds.',
   },
   MAX_REPLAYS: {
     value: 7,
@@ -83,7 +80,7 @@ export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenStrings({
   UNAUTHORISED_ACTION: {
     value: 13,
     doc: 'The client is not authorised to perform this action.',
-    advice: "Permissions come from the client's key, and from the archive's grants and authorisation service.",
+    advice: "Check the role of the client's key, and the archive's grants and authorisation service.",
   },
   REPLICATION_CONNECTION_FAILURE: {
     value: 14,

@@ -13,4 +13,4 @@ export interface PositionReport {
 
 /** The error message if a recording is truncated while a client waits for one of its positions. */
 export const TRUNCATED_MESSAGE =
-  'the recording was truncated, so the position may hold other data than was published there';
+  'the recording was truncated, so the message that was published at this position may have been deleted or replaced';

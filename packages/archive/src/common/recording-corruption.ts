@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { RecordingCorruptionFlyweight } from '@aeron/codecs/internal-archive';
 
-/**
- * Describes acknowledged data that has become corrupt. The archive reports it until that data is truncated or purged.
- */
+/** Acknowledged data that has become corrupt. The archive reports it until that data is truncated or purged. */
 export interface RecordingCorruption {
   /** The corrupt recording. */
   readonly recordingId: number;

@@ -7,9 +7,6 @@ export interface StorageSpace {
   readonly usableBytes: number;
   /** The setting `aeron.archive.low.storage.space.threshold`. */
   readonly thresholdBytes: number;
-  /**
-   * The number of recordings that stopped because the disk was full, since the archive started. Their publishers may
-   * still be sending.
-   */
+  /** How many recordings a full disk has stopped since the archive started. Their publishers may still be sending. */
   readonly failedRecordingCount: number;
 }

@@ -33,10 +33,7 @@ export const archiveSettings = joinSettings(
   threadSettings,
 );
 
-/**
- * The settings that a user may give as options. Each setting can also be given by the same property and environment
- * variable as in Java Aeron.
- */
+/** The settings as options. Each can also be given by the same property or environment variable as in Java Aeron. */
 export type ArchiveSettingsOptions = SettingsOptions<typeof archiveSettings>;
 
 type Settings = SettingsConfig<typeof archiveSettings>;
@@ -49,7 +46,6 @@ interface Derived {
   readonly aeronDirectoryName: string;
   readonly protectRecordings: boolean;
   readonly fileSyncLevel: number;
-  /** The file sync level that applies to protected recordings. */
   readonly protectedSyncLevel: number;
   readonly catalogFileSyncLevel: number;
   readonly replicationChannel: string;
@@ -72,11 +68,7 @@ const ARCHIVE_RULES: readonly SettingsRule<Settings>[] = [
   ...IDLE_STRATEGY_RULES,
 ];
 
-/**
- * Resolves the settings of an archive.
- *
- * @throws ConfigurationError that lists all invalid settings.
- */
+/** Resolves the settings of an archive. @throws ConfigurationError that lists all invalid settings. */
 export function resolveArchiveConfig(
   sources: SettingsSources<typeof archiveSettings>,
   { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical'> },
@@ -141,10 +133,7 @@ function tryParse(channel: string): ChannelUri | string {
   }
 }
 
-/**
- * Rejects a catalog sync level below the file sync level, because a catalog entry on disk could then be older than its
- * data.
- */
+/** Rejects a catalog sync level below the file sync level, because an entry on disk could be older than its data. */
 function catalogSyncProblem({ catalogFileSyncLevel, fileSyncLevel = 0 }: Settings): string | undefined {
   return catalogFileSyncLevel === undefined || catalogFileSyncLevel >= fileSyncLevel
     ? undefined

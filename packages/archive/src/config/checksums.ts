@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Loads the payload checksum functions that the settings name. Each thread loads custom checksum modules separately.
- */
+/** Loads the payload checksums that the settings name. Each thread loads custom checksum modules separately. */
 import { type Checksum, loadChecksum } from '../checksum/checksum.ts';
 import type { ArchiveConfig } from './archive-config.ts';
 

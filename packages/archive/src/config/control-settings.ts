@@ -27,7 +27,7 @@ export const controlSettings = settingsTable(
     controlStreamId: integer({
       property: 'aeron.archive.control.stream.id',
       default: 10,
-      doc: 'Stream id on the control channel.',
+      doc: 'Stream id on which the archive receives client requests over UDP.',
     }),
     localControlChannel: text({
       property: 'aeron.archive.local.control.channel',
@@ -37,13 +37,13 @@ export const controlSettings = settingsTable(
     localControlStreamId: integer({
       property: 'aeron.archive.local.control.stream.id',
       default: 10,
-      doc: 'Stream id on the local control channel.',
+      doc: 'Stream id on which the archive receives client requests over IPC.',
     }),
     controlTermBufferLength: size({
       property: 'aeron.archive.control.term.buffer.length',
       default: '64k',
       check: uriParameterCheck('termLength'),
-      doc: "Term length of responses, unless set in the client's response channel URI.",
+      doc: "Term length (buffer size) of the streams that carry the archive's responses. A value in the client's response channel URI takes precedence.",
     }),
     controlTermBufferSparse: boolean({
       property: 'aeron.archive.control.term.buffer.sparse',
@@ -53,27 +53,27 @@ export const controlSettings = settingsTable(
     controlMtuLength: size({
       property: 'aeron.archive.control.mtu.length',
       check: uriParameterCheck('mtu'),
-      doc: "MTU of responses, unless set in the client's response channel URI. Unset: the media driver's MTU.",
+      doc: "MTU of the archive's responses. A value in the client's response channel URI takes precedence. Defaults to the media driver's MTU.",
     }),
     peerMaxSessions: integer({
       property: 'aeron.archive.peer.max.sessions',
       default: 256,
       min: 1,
-      doc: 'Maximum number of control sessions per client key or address.',
+      doc: 'Maximum number of client connections (control sessions) per client key or address.',
     }),
     allPeersMaxSessions: integer({
       property: 'aeron.archive.all.peers.max.sessions',
       default: 1024,
       min: 1,
-      doc: 'Maximum total number of control sessions. Local clients, and cluster members with keys, can still connect above this limit.',
+      doc: 'Maximum total number of client connections (control sessions). Local clients, and cluster members that authenticate with a key, can still connect above this limit.',
     }),
     connectTimeoutNs: duration({
       property: 'aeron.archive.connect.timeout',
       default: '5s',
       min: '1ms',
       doc:
-        'How long the archive waits for a client to be reachable during a connect, a response, or the start of a replay. ' +
-        'This value is also the lifetime of a replay token.',
+        'Timeout for reaching a client when the archive accepts its connection, sends it a response, or starts a replay. ' +
+        'Replay tokens, which authorise a replay over a response channel, also expire after this time.',
     }),
     sessionLivenessCheckIntervalNs: duration({
       property: 'aeron.archive.session.liveness.check.interval',
@@ -88,34 +88,34 @@ export const controlSettings = settingsTable(
     }),
     recordingEventsChannel: text({
       property: 'aeron.archive.recording.events.channel',
-      doc: 'Channel of the recording events.',
+      doc: 'Channel on which the archive publishes recording start, progress and stop events.',
     }),
     recordingEventsStreamId: integer({
       property: 'aeron.archive.recording.events.stream.id',
       default: 30,
-      doc: 'Stream id of the recording events.',
+      doc: 'Stream id on which the archive publishes recording start, progress and stop events.',
     }),
     authenticatorSupplier: text({
       property: 'aeron.archive.authenticator.supplier',
       default: 'io.aeron.security.DefaultAuthenticatorSupplier',
       doc:
-        'Authenticates clients: a module (package, URL or path) whose export `createAuthenticator` returns an ' +
+        'Module (package, URL or path) that authenticates clients. Its export `createAuthenticator` must return an ' +
         'Authenticator. The default accepts all clients.',
     }),
     authorisationServiceSupplier: text({
       property: 'aeron.archive.authorisation.service.supplier',
       default: 'ALLOW_ALL',
       doc:
-        'Authorises client requests: ALLOW_ALL, DENY_ALL, or a module (package, URL or path) whose export ' +
-        "`createAuthorisationService` returns an AuthorisationService. If the driver has keys, this service can restrict a key's permissions, but not extend them.",
+        'Decides which client requests are allowed. Use ALLOW_ALL, DENY_ALL, or a module (package, URL or path) whose export ' +
+        "`createAuthorisationService` returns an AuthorisationService. If the driver authenticates peers by key, this service can restrict a key's permissions, but not extend them.",
     }),
     grants: list({
       property: 'aeron.archive.grants',
       isBasic: true,
       default: '',
       doc:
-        'Grants a client key access to recordings that other keys own. Applies only if the driver has keys. Each grant is KEY:read:SCOPE or KEY:change:SCOPE, ' +
-        'where SCOPE is stream=ID, owner=KEY or all. As KEY, the literal (keyless) means all clients without a key.',
+        'Grants a client key access to recordings that other keys own. Applies only if the driver authenticates peers by key. Each grant is KEY:read:SCOPE or KEY:change:SCOPE, ' +
+        'where SCOPE is stream=ID, owner=KEY or all. To refer to all clients without a key, write `(keyless)` as KEY.',
     }),
   },
   'Control sessions',

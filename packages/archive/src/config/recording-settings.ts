@@ -44,12 +44,12 @@ export const recordingSettings = settingsTable(
       isBasic: true,
       min: 0,
       max: 2,
-      doc: 'Determines when data counts as recorded. 0: after the write. 1: after syncing the data. 2: after syncing data and metadata. Unset: 1 for protected recordings (see protectRecordings), otherwise 0.',
+      doc: 'Determines when data counts as recorded. With 0, it counts once it is written to the file. With 1, the data must also be synced to disk. With 2, the file metadata must be synced too. Unset: 1 for protected recordings (see protectRecordings), otherwise 0.',
     }),
     protectRecordings: boolean({
       property: 'aeron.archive.protect.recordings',
       isBasic: true,
-      doc: 'Whether to protect recordings: store a checksum with each frame and catalog entry, verify all reads, and sync at level 1. Recordings made by @aeron/cluster are always protected. Unset: true on macOS and Windows if fileSyncLevel is above 0 and recordChecksum is unset; otherwise false.',
+      doc: 'Protects recordings against data loss and undetected corruption. The archive stores a checksum with each frame and catalog entry, verifies all reads, and by default syncs data to disk before it counts as recorded. Recordings made by @aeron/cluster are always protected. The default is false, except on macOS and Windows when fileSyncLevel is above 0 and recordChecksum is unset.',
     }),
     scrubBytesPerSecond: size({
       property: 'aeron.archive.scrub.rate',
@@ -97,7 +97,7 @@ export const recordingSettings = settingsTable(
     replayLingerTimeoutNs: duration({
       property: 'aeron.archive.replay.linger.timeout',
       default: '5s',
-      doc: 'Time that a completed replay lingers to retransmit lost data, unless its channel sets `linger`.',
+      doc: 'How long a completed replay stays open to retransmit lost data. A `linger` parameter in the replay channel overrides this setting.',
     }),
     replayStallTimeoutNs: duration({
       property: 'aeron.archive.replay.stall.timeout',
@@ -107,7 +107,7 @@ export const recordingSettings = settingsTable(
     }),
     recordChecksum: text({
       property: 'aeron.archive.record.checksum',
-      doc: 'Payload checksum that is stored with each recorded frame, in the session id field: CRC-32, CRC-32C, or a module whose export `createChecksum` returns a Checksum. A protected recording normally has a checksum of header and payload. CRC-32 or CRC-32C replaces that checksum, but a custom module does not. Unset: none.',
+      doc: 'Stores a checksum of the payload with each recorded frame, in the session id field of its header. The value is CRC-32, CRC-32C, or a module whose export `createChecksum` returns a Checksum. Protected recordings (see protectRecordings) have their own checksum, which also covers the header. Setting CRC-32 or CRC-32C replaces their checksum, but setting a module does not. Unset: none.',
     }),
     replayChecksum: text({
       property: 'aeron.archive.replay.checksum',
@@ -124,7 +124,7 @@ export const recordingSettings = settingsTable(
     replicationResponseStreamId: integer({
       property: 'aeron.archive.control.response.stream.id',
       default: 20,
-      doc: 'Stream id on the replication response channel.',
+      doc: 'Stream id on which source archives respond during replication (see replicationResponseChannel).',
     }),
     replicationTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',
@@ -226,7 +226,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.archive.catalog.file.sync.level',
       min: 0,
       max: 2,
-      doc: 'Sync level for catalog changes, with the same values as fileSyncLevel. It must not be lower than fileSyncLevel. Default: the value of fileSyncLevel.',
+      doc: 'Determines how changes to the catalog (the list of recordings) are synced to disk. It takes the same values as fileSyncLevel. It must not be lower than fileSyncLevel. Default: the value of fileSyncLevel.',
     }),
     errorBufferLength: size({
       property: 'aeron.archive.error.buffer.length',
@@ -254,6 +254,6 @@ export function clusterRetentionProblem(
   const row = retentionSettings.rows[key];
   return (
     `${row.property}=${row.format(config[key])} would delete the cluster's log or snapshots. ` +
-    'Use aeron.cluster.retention.snapshots for the cluster, and list only other streams in aeron.archive.retention.stream.ids'
+    'To limit the disk usage of the cluster, use aeron.cluster.retention.snapshots. To apply archive retention to other streams, list only those streams in aeron.archive.retention.stream.ids'
   );
 }

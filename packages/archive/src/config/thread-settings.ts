@@ -19,7 +19,7 @@ const cycleThresholdSetting = (agent: string) =>
   duration({
     property: `aeron.archive.${agent}.cycle.threshold`,
     default: '100ms',
-    doc: `Duty cycle threshold of the ${agent}. A longer cycle is counted as a stall.`,
+    doc: `Time that one iteration of the archive ${agent}'s work loop may take before it is counted as a stall.`,
   });
 
 export const threadSettings = settingsTable(
@@ -28,13 +28,13 @@ export const threadSettings = settingsTable(
       property: 'aeron.archive.threading.mode',
       default: 'DEDICATED',
       doc:
-        'DEDICATED has a thread for each agent: conductor, recorder and replayer. SHARED runs all agents in one thread. INVOKER has no threads: ' +
-        'the application calls the invoker.',
+        'Determines which threads the archive uses. DEDICATED runs the conductor, the recorder and the replayer in one thread each. SHARED runs all three in one thread. INVOKER starts no threads, so ' +
+        'the application must run the archive by calling its invoker in a loop.',
     }),
     threadNaming: choice(['classic', 'new'], {
       property: 'aeron.thread.naming',
       default: 'classic',
-      doc: 'Names of the threads: classic (archive-conductor) or new (aeron-ar-cnd).',
+      doc: 'Naming style for the archive threads, either classic (such as archive-conductor) or new (such as aeron-ar-cnd).',
     }),
     idleStrategy: idleStrategySetting(IDLE_STRATEGY_PROPERTY, 'wake', 'the conductor thread (or the shared thread)'),
     idleStrategyInitArgs: idleStrategyArgsSetting(IDLE_STRATEGY_PROPERTY),

@@ -11,14 +11,10 @@ const ALLOCATION_STEP_LENGTH = 1024 * 1024;
 /** The maximum number of allocation steps per `reserve` call, so that one call never blocks for a whole segment. */
 const MAX_STEPS_PER_RESERVE = 8;
 /**
- * An allocation step that takes longer than this is slow. In-memory file systems have such steps
- * (docs/internals/archive.md#syncs).
+ * A longer allocation step counts as slow. In-memory file systems have such steps (docs/internals/archive.md#syncs).
  */
 const SLOW_STEP_THRESHOLD_NS = 150_000;
-/**
- * Preallocation stops after this many consecutive slow steps. One slow step may only mean that the thread was
- * preempted.
- */
+/** Preallocation stops after this many slow steps in a row. One alone may only mean that the thread was preempted. */
 const MAX_CONSECUTIVE_SLOW_STEPS = 3;
 
 const OUT_OF_SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'STORAGE_SPACE']);
@@ -48,10 +44,7 @@ export class NextSegment {
     return this.#file.linkCount() === 0;
   }
 
-  /**
-   * Reserves up to `length` bytes in total. Stops if the disk is full, if reserving is too slow, or if the file system
-   * can't reserve space.
-   */
+  /** Reserves up to `length` bytes in total. Stops if the disk is full, or if reserving is too slow or unsupported. */
   reserve(length: number, segmentFileLength: number): void {
     const end = Math.min(length, segmentFileLength);
     for (let steps = MAX_STEPS_PER_RESERVE; steps > 0 && this.#isReserving && this.#reservedLength < end; steps--) {
@@ -101,9 +94,7 @@ export class NextSegment {
     }
   }
 
-  /**
-   * Whether the disk has space for another step and still has one segment's length free, for example for a snapshot.
-   */
+  /** Whether another step would still leave one segment's length free on the disk, for example for a snapshot. */
   #hasSpaceForStep(segmentFileLength: number): boolean {
     const usableLength = this.#files.usableSpace(this.#preparedPath);
     this.isDiskNearlyFull = usableLength < segmentFileLength - this.#reservedLength;

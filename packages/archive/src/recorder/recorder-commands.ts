@@ -44,10 +44,7 @@ export interface StartRecordingCommand extends SyncedRecording, SyncPolicy {
   readonly recordingPosition: CounterReference;
 }
 
-/**
- * Stops a recording at the position written so far. The recorder replies `recordingStopped`. No-op for an unknown
- * recording.
- */
+/** Stops a recording at its written position. The recorder replies `recordingStopped`. No-op for an unknown id. */
 export interface StopRecordingCommand {
   readonly type: 'stopRecording';
   readonly recordingId: number;
@@ -113,10 +110,7 @@ export interface SyncFailedReply {
 
 /** A problem that operators must know about, although recordings continue. */
 export type RecordingWarning =
-  /**
-   * The usable space of the archive directory has fallen below the threshold or, if `isLow` is false, has risen above
-   * it again.
-   */
+  /** The archive directory's usable space fell below the threshold or, if `isLow` is false, rose above it again. */
   | {
       readonly kind: 'lowSpace';
       readonly usableBytes: number;

@@ -31,10 +31,7 @@ import { type RecordingDependencies, RecordingSession } from './recording-sessio
 import { RecordingSync, type SyncDependencies } from './recording-sync.ts';
 
 const COMMANDS_PER_CYCLE = 10;
-/**
- * The interval for checking disk space and segment files. It is short, since a fast recording can write a gigabyte in a
- * second.
- */
+/** The interval for checking disk space and segment files. It is short, since a recording can write 1 GB a second. */
 const DISK_CHECK_INTERVAL_NS = 100_000_000;
 /** The interval for checking disk space and segment files while nothing is written. */
 const IDLE_DISK_CHECK_INTERVAL_NS = 500_000_000;
@@ -63,10 +60,7 @@ export interface RecorderQueues {
   readonly replies: AgentOutbox<RecorderReply>;
 }
 
-/**
- * The recorder's state and job for one recording. It exists from the start or first sync request until the last sync
- * ends.
- */
+/** The state and job of one recording. It exists from the start or first sync request until the last sync ends. */
 interface RecordingEntry {
   readonly sync: RecordingSync;
   readonly job: Job;
@@ -353,10 +347,7 @@ export class Recorder implements Agent {
     this.#queues.replies.send({ type: 'recordingDurable', recordingId, position, revision });
   }
 
-  /**
-   * Ends a recording after a failed sync. The sync is not retried: a retry could succeed although the OS dropped the
-   * data.
-   */
+  /** Ends a recording after a failed sync. There is no retry, as one could succeed although the OS dropped the data. */
   #failSync(sync: RecordingSync, error: unknown): void {
     const { recordingId } = sync.recording;
     sync.resetSyncMarker();
@@ -410,8 +401,7 @@ export class Recorder implements Agent {
   }
 
   /**
-   * Warns immediately if a write failed for lack of space. Also postpones the next disk check, which could otherwise
-   * clear the warning at once.
+   * Warns if a write failed for lack of space. Postpones the next disk check, which could clear the warning at once.
    */
   #warnIfFull(failure: ArchiveFailure | undefined): void {
     if (failure?.code === 'STORAGE_SPACE') {
@@ -444,7 +434,6 @@ export class Recorder implements Agent {
     this.#queues.replies.send({ type: 'recordingWarning', warning });
   }
 
-  /** Runs a step, and reports its error instead of throwing it. */
   #runReportingErrors(step: () => void): void {
     try {
       step();

@@ -50,9 +50,7 @@ import type { OpenSegment, RecordingSync } from './recording-sync.ts';
 
 /** Minimum interval between end-of-stream checks, which allocate and contend for the publisher's cache line. */
 const END_CHECK_INTERVAL_NS = 50_000;
-/**
- * How long a recording must be idle before the recorder checks that its image still exists. Each write checks that too.
- */
+/** How long a recording must be idle before the recorder checks that its image exists. Each write checks that too. */
 const IMAGE_CHECK_DELAY_NS = 20_000_000;
 /** Maximum unsynced bytes at sync level 1 or 2. Beyond this, the recording back pressures the publisher. */
 const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
@@ -81,7 +79,6 @@ export class RecordingSession {
   isThrottled = false;
   /** The reason why the recording ends early, if it does. */
   failure: ArchiveFailure | undefined;
-  /** The time at which the last block was written. */
   lastWriteNs = Number.NEGATIVE_INFINITY;
   readonly #dependencies: RecordingDependencies;
   readonly #log: LogBuffers;
@@ -98,10 +95,7 @@ export class RecordingSession {
   #publishedPosition: number;
   #nextEndCheckNs = 0;
 
-  /**
-   * @throws AeronError if the segment length is not a multiple of the term length, or the first segment can't be
-   *   opened.
-   */
+  /** @throws AeronError if the segment length isn't a multiple of the term length, or the first segment won't open. */
   constructor(command: StartRecordingCommand, dependencies: RecordingDependencies, sync: RecordingSync, job: Job) {
     const { joinPosition, segmentFileLength } = command;
     const { counters, mapper, wakeFile } = dependencies;
@@ -244,15 +238,9 @@ export interface SegmentDependencies {
   readonly files: Files;
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly store: SegmentStore;
-  /**
-   * The payload checksum, as in Java Aeron. In a protected recording, CRC-32 or CRC-32C replaces the checksum of data
-   * frames.
-   */
+  /** The payload checksum, as in Java Aeron. In protected recordings, CRC-32 or CRC-32C replaces it for data frames. */
   readonly checksum: Checksum | undefined;
-  /**
-   * Returns a scratch buffer that fits the largest write. Checksums are added to a copy, because terms must not be
-   * modified.
-   */
+  /** Returns a scratch buffer that fits any write. Checksums are added to a copy, as terms must not be modified. */
   readonly copyBuffer: () => AtomicBuffer;
 }
 
@@ -390,7 +378,10 @@ class SegmentWriter implements OpenSegment {
     const isNew = this.position === this.#recording.startPosition;
     if (files.kind(path) === 'none') {
       if (!isNew && offset > 0) {
-        throw new AeronError('FILE_ACCESS', withFields`segment file to extend is missing: path=${path}`);
+        throw new AeronError(
+          'FILE_ACCESS',
+          withFields`cannot append to the recording, because the segment file to extend is missing: path=${path}`,
+        );
       }
       return this.#createSegmentFile(this.basePosition);
     }

@@ -45,13 +45,10 @@ export interface OpenSegment {
 }
 
 export class RecordingSync {
-  /** The position up to which frames have been written. */
   writtenPosition: number;
   /** Everything before this position is durable. */
   durablePosition: number;
-  /**
-   * The durable position to report to the conductor. Updates are rate-limited, because each one changes the catalog.
-   */
+  /** The durable position to report to the conductor. Updates are rate-limited, as each one changes the catalog. */
   checkpointPosition: number;
   recording: SyncedRecording;
   /** Whether nothing more will be written. */
@@ -104,7 +101,6 @@ export class RecordingSync {
     );
   }
 
-  /** Whether a sync is in progress. */
   get isSyncing(): boolean {
     return this.#runningSyncs !== undefined || this.#markerSync !== undefined;
   }
@@ -190,10 +186,7 @@ export class RecordingSync {
     this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition;
   }
 
-  /**
-   * Lowers the sync marker to the durable position. Otherwise truncating the recording after a failure would look like
-   * corruption.
-   */
+  /** Lowers the marker to the durable position, so that truncating after a failure does not look like corruption. */
   resetSyncMarker(): void {
     try {
       if (this.#highestMarkerPosition > this.durablePosition) {
@@ -298,7 +291,10 @@ export class RecordingSync {
       this.#markerSyncPosition = position;
       this.#markerSync = this.#writeSyncMarker(position, (file) => file.startSync());
     }
-    assert(this.durablePosition <= position && position <= this.writtenPosition, 'the positions must be in order');
+    assert(
+      this.durablePosition <= position && position <= this.writtenPosition,
+      'the position to sync must be between the durable position and the written position',
+    );
     return this.durablePosition > durablePosition || this.#storedPosition > storedPosition ? 1 : 0;
   }
 

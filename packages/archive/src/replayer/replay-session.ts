@@ -155,7 +155,7 @@ export class ReplaySession {
     // At the end of an active recording, the segment file may not exist until its first frame is written.
     const isAwaitingData = this.#limitCounter !== undefined && this.#position >= this.#readLimit;
     if (!isAwaitingData && !this.#reader.open(this.#position)) {
-      return this.#awaitUntilDeadline('recording segment file not created');
+      return this.#awaitUntilDeadline('recording segment file not created before the replay timed out');
     }
     const { startPosition } = this.#command;
     if (this.#position > startPosition && this.#position < this.#readLimit && !this.#isAtFrameStart()) {
@@ -167,7 +167,9 @@ export class ReplaySession {
 
   #connect(): number {
     if (!this.#publication.isConnected) {
-      return this.#awaitUntilDeadline('no connection established for replay');
+      return this.#awaitUntilDeadline(
+        'no connection established for replay: no subscriber connected to the replay channel in time',
+      );
     }
     this.#state = 'REPLAYING';
     return 1;

@@ -41,15 +41,9 @@ export interface ArchiveDependencies extends ServerDependencies {
    * recorder and the replayer still have their own threads.
    */
   readonly callingThread?: ThreadSharing;
-  /**
-   * Decides which clients may connect. Replaces the setting `authenticatorSupplier`. Needs `callingThread` or INVOKER
-   * mode.
-   */
+  /** Decides who may connect. Replaces the setting `authenticatorSupplier`. Needs `callingThread` or INVOKER mode. */
   readonly authenticator?: Authenticator;
-  /**
-   * Decides what clients may do. Replaces the setting `authorisationServiceSupplier`. Needs `callingThread` or INVOKER
-   * mode.
-   */
+  /** Decides what clients may do. Replaces `authorisationServiceSupplier`. Needs `callingThread` or INVOKER mode. */
   readonly authorisationService?: AuthorisationService;
   /**
    * The payload checksum of recordings and replays. Replaces the settings `recordChecksum` and `replayChecksum`. Needs
@@ -141,11 +135,14 @@ function checkThreadingOptions({ threadingMode }: ArchiveConfig, dependencies: A
   const sameThreadOption = SAME_THREAD_OPTIONS.find((name) => dependencies[name] !== undefined);
   if (sameThreadOption !== undefined && threadingMode !== 'INVOKER' && dependencies.callingThread === undefined) {
     const advice = 'set callingThread, or threadingMode=INVOKER';
-    throw new ConfigurationError(`${sameThreadOption} cannot be passed to the archive's thread: ${advice}`);
+    throw new ConfigurationError(
+      `${sameThreadOption} cannot be passed to the archive's thread, so the archive must run in the application's thread: ${advice}`,
+    );
   }
   checkSynchronous('checksum', dependencies.checksum);
   if (dependencies.checksum !== undefined && threadingMode === 'DEDICATED') {
-    const advice = 'specify its module in recordChecksum and replayChecksum, or set threadingMode=SHARED';
+    const advice =
+      'specify the module that creates the checksum in recordChecksum and replayChecksum, or set threadingMode=SHARED';
     throw new ConfigurationError(`checksum cannot be passed to the recorder and replayer threads: ${advice}`);
   }
   if (dependencies.driverAgentInvoker !== undefined && threadingMode !== 'INVOKER') {

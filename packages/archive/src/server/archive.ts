@@ -83,11 +83,7 @@ export class Archive implements AsyncDisposable {
     return this.#isClosed;
   }
 
-  /**
-   * In INVOKER mode, runs the archive's duty cycles when the application calls `invoke()`.
-   *
-   * @throws ConfigurationError in other modes.
-   */
+  /** Runs the archive's duty cycles when you call `invoke()`. @throws ConfigurationError unless in INVOKER mode. */
   get invoker(): AgentInvoker {
     const { invoker } = this.#runningArchive;
     if (invoker === undefined) {

@@ -58,7 +58,10 @@ describe('a custom checksum', () => {
   it.each([
     [{ checksum: (async () => 1) as never }, 'checksum must be synchronous'],
     [{ checksum: (() => 'text') as never }, 'must be a function that returns an integer'],
-    [{ checksum, threadingMode: 'DEDICATED', callingThread: 'cooperative' }, 'specify its module'],
+    [
+      { checksum, threadingMode: 'DEDICATED', callingThread: 'cooperative' },
+      'specify the module that creates the checksum',
+    ],
     [{ recordChecksum: 'CRC-33' }, 'aeron.archive.record.checksum=CRC-33'],
   ] as const)('is rejected at the start if it could not work: %j', async (options, problem) => {
     await expect(ArchiveFixture.open(options)).rejects.toThrow(problem);

@@ -113,7 +113,7 @@ describe('a disk that turns read-only', () => {
     await fixture.settle(client.purgeRecording(other));
     await restart();
     await expect(fixture.settle(client.purgeRecording(other))).rejects.toThrow(
-      /^purgeRecording: unknown.*listRecordings shows/,
+      /^purgeRecording: unknown.*Call listRecordings/,
     );
     expect(await fixture.settle(client.attachSegments(kept))).toBe(1);
   });

@@ -147,9 +147,10 @@ function weakSettingsWarner(
   logger: ComponentLogger,
 ): () => void {
   const warnings = [
-    config.protectedSyncLevel === 0 && 'aeron.archive.file.sync.level=0: a power failure can lose acknowledged data',
+    config.protectedSyncLevel === 0 &&
+      'aeron.archive.file.sync.level=0: a power failure can lose acknowledged data, because data is acknowledged before it is synced to disk',
     isBuiltInChecksum(checksum) &&
-      `aeron.archive.record.checksum=${config.recordChecksum} replaces the frame checksums, and does not cover frame headers`,
+      `aeron.archive.record.checksum=${config.recordChecksum} replaces the frame checksums of protected recordings with a weaker checksum, which does not cover frame headers`,
   ].filter((text) => text !== false);
   const warn = (): void => {
     for (const text of warnings.splice(0)) {

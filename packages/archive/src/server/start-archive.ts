@@ -39,10 +39,7 @@ export async function startArchive(
   return callingThread === undefined ? startInWorkerThread(setup) : startInCallingThread(setup, callingThread);
 }
 
-/**
- * Runs the archive in the calling thread. If recorder and replayer have dedicated threads, only the conductor runs in
- * the calling thread.
- */
+/** If the recorder and the replayer have dedicated threads, only the conductor runs in the calling thread. */
 export async function startInCallingThread(
   setup: ArchiveSetup,
   sharing: ThreadSharing,

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The catalog file, with a copy of its content in memory. Each change is applied to both the file and the copy, or to
- * neither.
- */
+/** The catalog file, with a copy of its content in memory. Each change is applied to both or to neither. */
 
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { CatalogHeaderFlyweight } from '@aeron/codecs/internal-archive';
@@ -50,10 +47,7 @@ export class CatalogFile {
   #file: OpenFile;
   #content: AtomicBuffer;
   readonly #onResize: OnCatalogResize | undefined;
-  /**
-   * The sequence number of the last change. It starts at 1, which forces a first sync, in case the previous process
-   * left unsynced data.
-   */
+  /** The number of the last change. Starting at 1 forces a sync, in case the previous process left unsynced data. */
   #changeCount = 1;
   #durableChangeCount = 0;
   #backgroundSync: { readonly syncs: readonly FileSync[]; readonly changeCount: number } | undefined;
@@ -145,10 +139,7 @@ export class CatalogFile {
     }
   }
 
-  /**
-   * Blocks until all changes are synced, whatever the sync level. Changes with the sync mode `never` don't trigger a
-   * sync.
-   */
+  /** Blocks until all changes are synced, at any sync level. Changes with sync mode `never` don't trigger a sync. */
   makeDurable(): void {
     if (this.#durableChangeCount < this.#changeCount) {
       this.#syncContent();
@@ -161,9 +152,7 @@ export class CatalogFile {
     return this.#changeCount;
   }
 
-  /**
-   * Syncs in the background. @returns whether the changes up to `changeCount` are durable. @throws if a sync failed.
-   */
+  /** Syncs in the background. @returns whether all changes up to `changeCount` are durable. @throws if a sync fails. */
   pollDurable(changeCount: number): boolean {
     const backgroundSync = this.#backgroundSync;
     if (backgroundSync?.syncs.every(({ state }) => state !== 'pending')) {
@@ -214,7 +203,7 @@ export class CatalogFile {
   /** Computes the capacity for `length` bytes, growing in steps of 50%. @throws AeronError INSUFFICIENT_CAPACITY. */
   capacityFor(length: number): number {
     if (length > MAX_CAPACITY) {
-      throw new AeronError('INSUFFICIENT_CAPACITY', `catalog is full, max capacity reached: ${MAX_CAPACITY}`);
+      throw new AeronError('INSUFFICIENT_CAPACITY', `catalog is full, max capacity reached: ${MAX_CAPACITY} bytes`);
     }
     let { capacity } = this.#content;
     while (capacity < length) {
@@ -331,9 +320,7 @@ export interface CatalogFilter {
 type IndexedFields = Pick<RecordingDescriptor, 'recordingId' | 'streamId' | 'sessionId' | 'originalChannel'>;
 type IndexEntry = IndexedFields & { readonly owner: string | undefined };
 
-/**
- * An index of the recordings, with one list for all streams and one per stream. Each list is sorted by recording id.
- */
+/** Indexes the recordings in one list for all streams and one per stream. Each list is sorted by recording id. */
 export class CatalogIndex {
   readonly #allRows: IndexEntry[] = [];
   readonly #byStream = new Map<number, IndexEntry[]>();

@@ -180,10 +180,7 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
   return gaps;
 }
 
-/**
- * Drops entries whose id breaks the ascending order. If an id is too high, only that entry is dropped, and not the
- * entries after it.
- */
+/** Drops entries whose id breaks the ascending order. If an id is too high, the entries after it are still kept. */
 function dropOutOfOrderEntries(entries: readonly CatalogEntry[]): CatalogEntry[] {
   let lastId = -1;
   return entries.filter(({ recordingId }, index) => {

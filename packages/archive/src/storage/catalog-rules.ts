@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Computes what a change to a catalog entry implies for its sync mode, recovery mark, epochs and known corruption. Pure
- * functions.
- */
+/** Pure functions for how a change affects a catalog entry's sync mode, recovery mark, epochs and known corruption. */
 import { withFields } from '@aeron/core/internal';
 import { mergeSpans, singleEpochSpan } from '../checksum/frame-checksums.ts';
 import { ArchiveError } from '../common/archive-error.ts';

@@ -82,10 +82,7 @@ export interface CatalogDependencies {
   readonly files: Files;
   /** If given, each descriptor is stored with a checksum that this function computes. */
   readonly checksum?: Checksum | undefined;
-  /**
-   * An id that changes when the machine restarts. It lets recovery tell a process crash from a power failure; see
-   * recovery.ts.
-   */
+  /** Changes when the machine restarts, so recovery can tell a process crash from a power failure; see recovery.ts. */
   readonly bootId?: string | undefined;
   /** Whether the directory is known to be in this implementation's format. See `CatalogFile.initialiseHeader`. */
   readonly isOwnVersion?: boolean;
@@ -239,10 +236,7 @@ export class Catalog {
     return descriptor;
   }
 
-  /**
-   * Writes a recording's entry and commit record, which makes the recording protected. Replaces a missing or corrupt
-   * entry.
-   */
+  /** Makes a recording protected by writing its entry and commit record. Replaces a missing or corrupt entry. */
   putProtected(commitRecord: CommitRecord, sync: CatalogSyncMode): void {
     const { descriptor, durablePosition } = commitRecord;
     this.nextRecordingId = descriptor.recordingId + 1;
@@ -374,10 +368,7 @@ export class Catalog {
     return Object.assign(readEntry(this.#file.content, offset), this.#unwrittenStops.get(recordingId));
   }
 
-  /**
-   * Reads only the start and stop positions. It avoids decoding strings, because it runs at each checkpoint of a
-   * recording.
-   */
+  /** Reads only the start and stop positions. It avoids decoding strings, because it runs at each checkpoint. */
   #positionsOf({ recordingId, offset }: CatalogEntry): { startPosition: number; stopPosition: number } {
     const fields = descriptorFlyweight.wrapWithoutHeader(this.#file.content, offset + ENTRY_HEADER_LENGTH);
     const stopPosition = this.#unwrittenStops.get(recordingId)?.stopPosition ?? fields.stopPosition;

@@ -27,9 +27,7 @@ import type { RecordingDescriptor } from './recording-descriptor.ts';
 
 /** A disk writes this many bytes atomically. */
 export const SECTOR_LENGTH = 512;
-/**
- * The offset of the first commit record. It starts a new disk block, so writing a sync marker never touches a record.
- */
+/** The first commit record starts a new disk block, so writing a sync marker never touches a record. */
 export const COMMIT_RECORDS_OFFSET = 4096;
 
 const syncMarkerJsonBuffer = AtomicBuffer.allocate(128);
@@ -39,10 +37,7 @@ const EPOCH_KEY = encoder.encode(',"epoch":');
 const BOOT_KEY = encoder.encode(',"boot":');
 const [LINE_FEED, SPACE, MINUS, ZERO, CLOSING_BRACE] = [0x0a, 0x20, 0x2d, 0x30, 0x7d];
 
-/**
- * The position up to which the recorder has synced an active recording. The marker is written before that position is
- * reported to any client.
- */
+/** The position up to which an active recording is synced. The marker is written before any client is told of it. */
 export interface SyncMarker {
   readonly position: number;
   readonly epoch: number;
@@ -54,20 +49,14 @@ export interface SyncMarker {
 export interface Corruption {
   /** The position of the first frame that is known to be corrupt. */
   readonly position: number;
-  /**
-   * Whether the end of the recording is corrupt too. `unknown`: acknowledged data may be missing after the stop
-   * position.
-   */
+  /** Whether the recording's end is corrupt too. `unknown`: acknowledged data may be missing past the stop position. */
   readonly end: 'intact' | 'corrupt' | 'unknown';
   readonly reason: string;
 }
 
 /** A second copy of a recording's catalog entry, plus the fields for which the catalog has no space. */
 export interface CommitRecord {
-  /**
-   * The version number of the entry. When the recording starts or is extended, this number becomes the epoch of the new
-   * frames.
-   */
+  /** The entry's version number. When the recording starts or is extended, it becomes the epoch of the new frames. */
   readonly generation: number;
   readonly descriptor: RecordingDescriptor;
   readonly durablePosition: number;

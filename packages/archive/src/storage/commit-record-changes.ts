@@ -26,9 +26,7 @@ export function beginEpoch(
   return { epoch: record.generation + 1, spans };
 }
 
-/**
- * Whether a recording has data before `position`, but no commit file. If so, `beginEpoch` blocks for two file syncs.
- */
+/** Whether a recording has data before `position`, but no commit file. If so, `beginEpoch` blocks for two syncs. */
 export function hasUnprotectedFrames(catalog: Catalog, descriptor: RecordingDescriptor, position: number): boolean {
   return commitRecordOf(catalog, descriptor).generation === 0 && position > descriptor.startPosition;
 }

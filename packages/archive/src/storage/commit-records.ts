@@ -42,10 +42,7 @@ export class CommitRecords {
     this.#durableRecords.add(record);
   }
 
-  /**
-   * Updates a commit record after a catalog change. Ignores write errors, because the catalog change has already taken
-   * effect.
-   */
+  /** Updates a record after a catalog change. Ignores write errors, because that change has already taken effect. */
   put(record: CommitRecord, shouldSync: boolean): void {
     const { recordingId, state } = record.descriptor;
     this.#records.set(recordingId, record);
@@ -105,9 +102,7 @@ export class CommitRecords {
     return syncs.every(({ state }) => state === 'done');
   }
 
-  /**
-   * Appends the current record if it is missing from the commit file. @returns true only if it had been written before.
-   */
+  /** Appends the current record if the commit file lacks it. @returns true only if it had been written before. */
   restoreFile(recordingId: number): boolean {
     const record = this.get(recordingId);
     const storedRecord = record && readCommitFile(this.#files, this.#directory, recordingId).record;
@@ -150,10 +145,7 @@ export class CommitRecords {
   }
 }
 
-/**
- * Builds the content of a new commit file. It always has a sync marker, so recovery can treat a missing marker as data
- * loss.
- */
+/** A new commit file always has a sync marker, so recovery can treat a missing marker as data loss. */
 function newFileContent(line: Uint8Array): Uint8Array {
   const head = putSyncMarker(new Uint8Array(COMMIT_RECORDS_OFFSET), { position: 0, epoch: 0, boot: 0 });
   return Buffer.concat([head, line]);

@@ -38,18 +38,14 @@ export class FrameCursor {
   /** The length of the frame in bytes, including its header, and not aligned. */
   frameLength = 0;
   isPadding = false;
-  /**
-   * Whether the frame was completely written. Undefined if the file system does not reliably report sparse file holes.
-   */
+  /** Whether the frame was fully written. Undefined if the file system does not reliably report sparse file holes. */
   isWritten: boolean | undefined;
   /** Why the iteration ended. Set only if the cursor found data that is not a frame of this recording. */
   problem: string | undefined;
   readonly buffer: AtomicBuffer;
   /** Offset of the frame in the buffer. */
   offset = 0;
-  /**
-   * Whether frames are read in bulk. If false, reading is slow, but it reaches every frame that precedes a bad sector.
-   */
+  /** Whether frames are read in bulk. If false, reading is slow, but it reaches every frame before a bad sector. */
   readsAhead = true;
   /**
    * Set this if the recording may grow during the iteration: the cursor then queries the next sparse file hole before
@@ -57,9 +53,7 @@ export class FrameCursor {
    * read can make a lost page look written.
    */
   mayGrow = false;
-  /**
-   * Set this after a power failure. `isWritten` is then true only if the file system reports sparse file holes exactly.
-   */
+  /** Set this after a power failure. `isWritten` is then true only if the file system reports file holes exactly. */
   needsExactHoles = false;
   readonly #info: FrameValidationFields;
   readonly #verifier: FrameVerifier;
@@ -136,9 +130,7 @@ export class FrameCursor {
     this.#reader.close();
   }
 
-  /**
-   * Ensures that the buffer holds `length` bytes from the current position. @returns false if they were never written.
-   */
+  /** Ensures that `length` bytes from the current position are buffered. @returns false if they were never written. */
   #load(length: number): boolean {
     const offsetInBuffer = this.position - this.#bufferPosition;
     if (offsetInBuffer < 0 || offsetInBuffer + length > this.#bufferLength) {

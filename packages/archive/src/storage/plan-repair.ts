@@ -22,9 +22,7 @@ import type {
 import { FAILED_SYNC_BOOT, UNKNOWN_BOOT } from './recovery-mark.ts';
 import type { VerifiedRange } from './verify-frames.ts';
 
-/**
- * The most unsynced data that recovery rewrites and syncs at startup. More is synced later, unless a sync has failed.
- */
+/** The most unsynced data that recovery rewrites and syncs at startup. More is synced later, unless a sync failed. */
 const MAX_STARTUP_REWRITE_BYTES = 128 * 1024 * 1024;
 /** The `generation` that a new recording has after its commit file was restored from the catalog. */
 const RESTORED_FIRST_GENERATION = 2;
@@ -44,9 +42,7 @@ const END_ROWS = {
   STOPPED: ({ descriptor }) => descriptor.stopPosition,
 } satisfies Record<string, (info: RecordingInspection) => number | undefined>;
 
-/**
- * Each rule detects one kind of corruption. If two find it at the same position, the first rule's reason is reported.
- */
+/** Each rule detects one kind of corruption. If two match at one position, the first rule's reason is reported. */
 const CORRUPTION_ROWS = {
   FILES_OUTDATED: ({ laterFramePosition: position }) =>
     position === undefined
@@ -72,9 +68,7 @@ interface RecordingEndState {
 }
 
 export interface UnprotectedPlan extends RecordingEndState {
-  /**
-   * The position from which data is rewritten and synced, up to the stop position. The killed archive never synced it.
-   */
+  /** The data from here to the stop position is rewritten and synced, because the killed archive never synced it. */
   readonly rewritePosition: number | undefined;
   /** Whether the catalog may record, after the repair, that the whole recording is durable. */
   readonly isDurable: boolean;
@@ -87,10 +81,7 @@ export interface ProtectedPlan extends RecordingEndState {
   readonly corruption: Corruption | undefined;
 }
 
-/**
- * Plans the repair of an unprotected recording. Such a recording can't be marked as corrupt, so it is truncated at the
- * first fault.
- */
+/** An unprotected recording can't be marked as corrupt, so the repair truncates it at the first fault. */
 export function planUnprotectedRepair(info: UnprotectedInspection): UnprotectedPlan {
   const { descriptor, mark, mayHaveMissingBlocks, lastSegmentPosition } = info;
   const end = decideStopPosition(info);
@@ -119,7 +110,7 @@ export function planProtectedRepair(info: ProtectedInspection): ProtectedPlan {
   assertNoDataLoss(info, end, info.durablePosition);
   assert(
     (info.laterFramePosition ?? end.stopPosition) === end.stopPosition,
-    'a repair must look for later frames where the recording ends',
+    'a repair must start its search for later frames at the stop position of the recording',
   );
   const hasCorruptFrame =
     info.lastAcked?.problem !== undefined || (info.tail.problem !== undefined && !info.isTailTorn);
@@ -137,7 +128,7 @@ function decideStopPosition(info: RecordingInspection): RecordingEndState {
       return { row, stopPosition } as RecordingEndState;
     }
   }
-  assert(false, 'the last row always applies');
+  assert(false, 'no repair rule matched the recording, although the last rule must always match');
 }
 
 /**

@@ -36,7 +36,7 @@ export function descriptorProblem(descriptor: RecordingDescriptorFields): string
   if (
     !(segmentFileLength <= SEGMENT_MAX_LENGTH && segmentFileLength > 0 && segmentFileLength % termBufferLength === 0)
   ) {
-    return `segmentFileLength=${segmentFileLength} does not hold whole terms of termBufferLength=${termBufferLength}`;
+    return `segmentFileLength=${segmentFileLength} is out of range, or is not a multiple of termBufferLength=${termBufferLength}`;
   }
   if (!(mtuLength > 0 && mtuLength <= MAX_UDP_PAYLOAD_LENGTH)) {
     return `mtuLength=${mtuLength} is out of range`;

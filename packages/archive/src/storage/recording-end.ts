@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Inspects the end of a recording after a restart. This file only reads. plan-repair.ts decides on the repair, and
- * recovery.ts applies it.
- */
+/** Only inspects a recording's end after a restart. plan-repair.ts plans the repair, and recovery.ts applies it. */
 
 import { alignFrame } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';

@@ -33,9 +33,7 @@ export const FAILED_SYNC_BOOT = 2;
 export interface RecoveryMark {
   /** All data before this position is certainly on the disk. */
   readonly durablePosition: number;
-  /**
-   * Identifies the machine boot (`bootTag`) during which the data after `durablePosition` was written. 0 if unknown.
-   */
+  /** The machine boot (`bootTag`) during which the data after `durablePosition` was written. 0 if unknown. */
   readonly boot: number;
   /** The version counter of the recording's `CommitRecord`. 0 unless the recording is protected. */
   readonly generation: number;

@@ -26,9 +26,7 @@ const CHANNEL_FIELDS = ['strippedChannel', 'originalChannel'] as const;
 
 /** The content of a commit file at startup, before any restore. */
 export interface FoundCommitFile extends CommitFileContent {
-  /**
-   * The losing copy of the entry. Set if both copies are intact, but come from different extensions of the recording.
-   */
+  /** The losing copy of the entry. Set if both copies are intact, but from different extensions of the recording. */
   readonly superseded?: RecordingDescriptor | undefined;
 }
 
@@ -140,7 +138,7 @@ function restoreEntry(
     return invalidateRecording(catalog, recordingId, entry);
   }
   catalog.putProtected(isIntact || entry === undefined ? record : withExternalChanges(store, record, entry), 'always');
-  return 'restored a catalog entry that was stale, corrupt, or changed by another implementation';
+  return 'restored a catalog entry that was stale, corrupt, or changed by another Aeron implementation';
 }
 
 /**

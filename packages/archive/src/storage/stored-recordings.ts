@@ -50,9 +50,7 @@ export interface StoredRecording {
 export interface ArchivedRecording extends StoredRecording, RecordingDescriptor {
   readonly startPosition: number;
   readonly stopPosition: number;
-  /**
-   * Like `messages`, but yields frames. If `onCorrected` is given, single-bit errors are repaired using the checksum.
-   */
+  /** Like `messages`, but yields frames. With `onCorrected`, single-bit errors are repaired using the checksum. */
   frames(from: number, to: number, onCorrected?: (position: number) => void): Generator<StoredFrame>;
 }
 

@@ -31,9 +31,7 @@ const POSITION_OFFSET = 8;
 /** A safety margin, because the modification time of a file may be a little earlier than its last write. */
 const MODIFIED_TIME_MARGIN_MS = 1000;
 
-/**
- * The maximum size in bytes of the index entries in one response. It fits in one message at the minimum term length.
- */
+/** The most bytes of index entries in one response. They fit in one message at the minimum term length. */
 const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
 
 const FORMAT_HEADER = encodeFormatHeaders(FORMATS.timeIndex);
@@ -57,9 +55,7 @@ export class TimeIndexWriter {
     this.#position = joinPosition;
   }
 
-  /**
-   * Adds an entry if the recording has grown. @returns whether an entry was added. @throws Error of the file system.
-   */
+  /** Adds an entry if the recording has grown. @returns whether one was added. @throws Error of the file system. */
   recordPosition(position: number, epochMs: number): boolean {
     if (position <= this.#position) {
       return false;

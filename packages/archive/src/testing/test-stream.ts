@@ -131,7 +131,6 @@ export class TestStream {
     return exclusivePosition(this.#log);
   }
 
-  /** The position of the subscriber. */
   get consumedPosition(): number {
     return this.#counters.getCounterValue(this.subscriberPosition.counterId);
   }

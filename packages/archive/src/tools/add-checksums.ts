@@ -27,11 +27,7 @@ export interface AddChecksumsOptions {
   readonly isComplete?: boolean;
 }
 
-/**
- * Computes the checksums of frames and descriptors, and stores them. The archive must be stopped.
- *
- * @throws the errors of `verify`.
- */
+/** Adds checksums to frames and descriptors. The archive must be stopped. @throws the errors of `verify`. */
 export async function addChecksums(context: ArchiveToolContext, options: AddChecksumsOptions): Promise<void> {
   checkToolContext(context);
   checkOptions('options', options, { ...FRAME_OPTION_TYPES, checksum: Expect.required(FRAME_OPTION_TYPES.checksum) });
@@ -46,7 +42,7 @@ export async function addChecksums(context: ArchiveToolContext, options: AddChec
       const lastSegmentBase = segments.get(recording.recordingId)?.at(-1);
       if (!isBuiltInChecksum(checksum) && isProtected(context, recording.recordingId)) {
         context.print(
-          `(recordingId=${recording.recordingId}) skipping: a protected recording keeps its frame checksums`,
+          `(recordingId=${recording.recordingId}) skipping: a protected recording keeps its frame checksums, which a custom checksum cannot replace`,
         );
       } else if (lastSegmentBase !== undefined) {
         const { startPosition } = recording;

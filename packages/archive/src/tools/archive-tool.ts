@@ -62,7 +62,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   dump: {
     group: 'Inspect',
     usage: '[limit]',
-    doc: 'Prints recordings with their data; after every [limit] fragments, asks whether to continue.',
+    doc: 'Prints recordings with their data. Asks whether to continue after every [limit] fragments.',
     options: ['yes'],
     run: (context, [limit]) => dump(context, limit === undefined ? undefined : parseId(limit)),
   },
@@ -82,7 +82,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   verify: {
     group: 'Check and repair',
     usage: '[recordingId]',
-    doc: 'Verifies the last segment of each recording, or all segments with -a. Hides corrupt recordings from clients; mark-valid makes them visible again.',
+    doc: 'Verifies the last segment of each recording, or all segments with -a. Hides corrupt recordings from clients. Use mark-valid to make them visible again.',
     options: ['all', 'checksum', 'yes', 'force'],
     run: (context, [id], { isComplete, checksum }) =>
       verify(context, { recordingId: parseOptionalId(id), isComplete, checksum }),
@@ -125,14 +125,14 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   'delete-orphaned-segments': {
     group: 'Free disk space',
     usage: '[recordingId]',
-    doc: 'Deletes segment files before the start or after the end of their recording.',
+    doc: 'Deletes orphaned segment files, which lie before the start or after the end of their recording.',
     options: ['yes', 'force'],
     run: (context, [id]) => deleteOrphanedSegments(context, parseOptionalId(id)),
   },
   capacity: {
     group: 'Change the catalog',
     usage: '[size]',
-    doc: 'Prints the length of the catalog file, or increases it.',
+    doc: 'Prints the length of the catalog file. With [size], grows the file to that length.',
     options: ['force'],
     run: changeCapacity,
   },

@@ -148,9 +148,7 @@ export function sbeText(messageInfo: SbeMessageInfo, fields: object): string {
 
 // `errors`: prints the error log of the archive, and that of its media driver.
 
-/**
- * Prints both error logs. @throws AeronError, after printing the archive's log, if the driver's CnC file is missing.
- */
+/** Prints both error logs. @throws AeronError after printing the archive's log if the driver has no CnC file. */
 export function printErrors(context: ArchiveToolContext): void {
   checkToolContext(context);
   const { header, errorLog } = readMarkFileContents(context);

@@ -55,7 +55,7 @@ export async function retain(
       if (JSON.stringify(readCatalog(context).recordings) !== JSON.stringify(recordings)) {
         throw new ArchiveError(
           'GENERIC',
-          'the recordings changed concurrently. Nothing was deleted. Run retain again.',
+          'the recordings changed concurrently, while retain was running. Nothing was deleted. Run retain again.',
         );
       }
       applyDeletions(context, deletions);

@@ -40,10 +40,7 @@ export interface ArchiveToolContext {
   readonly confirm: (question: string) => Promise<boolean>;
   /** Asks whether to print more. */
   readonly promptToContinue: (question: string) => Promise<boolean>;
-  /**
-   * Whether to change the files even if an archive is running. That archive may overwrite the changes, and the changes
-   * may corrupt recordings.
-   */
+  /** Changes the files even if an archive is running. It may overwrite the changes, and they may corrupt recordings. */
   readonly isForced: boolean;
 }
 

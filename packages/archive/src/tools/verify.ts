@@ -34,9 +34,7 @@ export interface VerifyOptions {
   readonly recordingId?: number | undefined;
   /** Check all segments, not only the last one of each recording. */
   readonly isComplete?: boolean;
-  /**
-   * The checksum with which to verify frames and descriptors: a function, or a name as in the setting `recordChecksum`.
-   */
+  /** The checksum for verifying frames and descriptors: a function, or a name as in the setting `recordChecksum`. */
   readonly checksum?: string | Checksum | undefined;
 }
 
@@ -106,14 +104,14 @@ class Verifier {
     if (problem !== undefined) {
       this.#context.print(problem, { recordingId, isValid: false, problem });
       const undoCommand = `archive-tool ${this.#context.directory} mark-valid ${recordingId}`;
-      const effect = `the recording is hidden from clients, and the compact command would delete it. To read its intact part, run: ${undoCommand}`;
+      const effect = `the recording is marked invalid, so it is hidden from clients, and the compact command would delete it. To read its intact part, run: ${undoCommand}`;
       this.#updateCatalogAndReport(recordingId, { state: RecordingState.INVALID }, effect);
       return false;
     }
     if (checksumStats?.isComplete === false) {
       const missingText = `${checksumStats.hasAnyMatch ? 'a part of the recording' : 'the recording'} has no checksums of the type given in --checksum`;
       const advice =
-        'Nothing was changed. Verify it without --checksum, or with the checksum that it was recorded with';
+        'Nothing was changed. Verify the recording without --checksum, or with the checksum type that was used to record it';
       this.#context.print(`(recordingId=${recordingId}) NOT VERIFIED: ${missingText}. ${advice}`, {
         recordingId,
         problem: missingText,
@@ -122,7 +120,7 @@ class Verifier {
     }
     const computedValue = await this.#computeStopPosition(recording, checksum);
     if (computedValue !== stopPosition) {
-      const effect = `the stop position now matches the segment files: stopPosition=${computedValue} oldStopPosition=${stopPosition}`;
+      const effect = `corrected the catalog, so the stop position now matches the segment files: stopPosition=${computedValue} oldStopPosition=${stopPosition}`;
       this.#updateCatalogAndReport(
         recordingId,
         { stopPosition: computedValue, stopTimestamp: this.#context.platform.clock.epochMs() },

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The errors for operational failures. Test an error's `code`, never its class: `instanceof` fails if a package is
- * installed twice.
- */
+/** Operational errors. Test an error's `code`, never its class: `instanceof` fails if a package is installed twice. */
 
 import { fieldsOf, type LogFields, type MessageText, plainText } from './message-text.ts';
 import type { WARNING_CODES } from './warning-codes.ts';
@@ -26,7 +23,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   CONDUCTOR_SERVICE_TIMEOUT: {
     category: 'FATAL',
-    doc: 'The driver removed the client because the client did not run within the liveness timeout: the event loop was blocked, or the process was suspended.',
+    doc: 'The driver removed this client, because its event loop was blocked or its process was suspended for longer than the liveness timeout.',
   },
   IMAGE_LOST: {
     category: 'ERROR',
@@ -35,7 +32,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   ARCHIVE: { category: 'ERROR', doc: 'The archive rejected or failed a request. `errorCode` gives the reason.' },
   NOT_RECORDED: {
     category: 'ERROR',
-    doc: 'The archive stopped or failed to record a publication, so the publication was closed.',
+    doc: 'A publication was closed, because the archive stopped recording it or failed to record it.',
   },
   ARCHIVE_DISCONNECTED: {
     category: 'ERROR',
@@ -55,7 +52,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   CLUSTER_NOT_STANDBY: {
     category: 'ERROR',
-    doc: 'A client with `readFromStandby` connected to a member that is not a standby, or whose service has no `onStandbyQuery`.',
+    doc: 'A client with `readFromStandby` connected to a member that cannot serve its reads. Either the member is not a standby, or its service does not implement `onStandbyQuery`.',
   },
   CLUSTER_SESSION_LOST: {
     category: 'ERROR',
@@ -75,7 +72,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   CLUSTER_VERSIONS_DIVERGED: {
     category: 'ERROR',
-    doc: 'Members that run different service versions have diverged in state or output. No data is discarded. Roll back the last deployment: start each member with its previous version.',
+    doc: 'Members that run different service versions have diverged in state or output. No data is discarded. Roll back the last deployment by starting each member with its previous version.',
   },
   CLUSTER_APP_VERSION: {
     category: 'ERROR',
@@ -100,23 +97,32 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   AUTHENTICATION_REJECTED: { category: 'ERROR', doc: "The cluster rejected this client's credentials." },
   CHANNEL_ENDPOINT: {
     category: 'ERROR',
-    doc: 'A channel endpoint failed. `statusIndicatorId` is the id of its status counter.',
+    doc: 'The network endpoint of a channel failed. `statusIndicatorId` is the id of the counter that shows the status of that endpoint.',
   },
   CONTROL_PROTOCOL: {
     category: 'ERROR',
-    doc: 'A command or reply is invalid, or the driver is too old for the command.',
+    doc: 'A command to the media driver or its reply is invalid, or the driver is too old for the command.',
   },
-  ACTIVE_DRIVER: { category: 'ERROR', doc: 'Another media driver is active in this directory.' },
+  ACTIVE_DRIVER: {
+    category: 'ERROR',
+    doc: 'The media driver cannot start, because another driver is using the same directory.',
+  },
   ACTIVE_MARK_FILE: {
     category: 'ERROR',
     doc: 'Another process is using the directory of this archive, cluster member or clustered service.',
   },
   CNC_NOT_READY: {
     category: 'ERROR',
-    doc: 'The command-and-control file does not exist, or the driver is still creating it.',
+    doc: 'The command-and-control file, through which clients reach the media driver, does not exist, or the driver is still creating it.',
   },
-  CNC_VERSION: { category: 'ERROR', doc: 'The command-and-control file was written by an incompatible version.' },
-  CNC_CORRUPT: { category: 'ERROR', doc: 'The command-and-control file is truncated or has invalid lengths.' },
+  CNC_VERSION: {
+    category: 'ERROR',
+    doc: 'The command-and-control file was written by an incompatible version of the media driver.',
+  },
+  CNC_CORRUPT: {
+    category: 'ERROR',
+    doc: 'The command-and-control file of the media driver is truncated, or its header contains invalid lengths.',
+  },
   LOG_BUFFER_CORRUPT: { category: 'ERROR', doc: 'A log buffer file is truncated or has invalid metadata.' },
   STORAGE_SPACE: { category: 'ERROR', doc: 'The file system is full, or a memory limit is reached.' },
   FILE_ACCESS: { category: 'ERROR', doc: 'A file or directory is missing, or access is denied.' },
@@ -128,7 +134,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   INVALID_URI: { category: 'ERROR', doc: 'A channel URI is malformed.' },
   INVALID_MESSAGE: {
     category: 'ERROR',
-    doc: 'A received message belongs to another schema, or is truncated.',
+    doc: 'A received message is truncated, or was not encoded with the expected schema.',
   },
   INVALID_ARGUMENT: {
     category: 'ERROR',
@@ -140,18 +146,27 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
     category: 'ERROR',
     doc: "A responder failed to handle a request. The message contains the responder's error.",
   },
-  MAX_POSITION_EXCEEDED: { category: 'ERROR', doc: 'A stream reached its maximum position.' },
+  MAX_POSITION_EXCEEDED: {
+    category: 'ERROR',
+    doc: 'A publication cannot send more messages, because its stream reached the maximum position (total bytes). Add a new publication.',
+  },
   CLOSED: { category: 'ERROR', doc: 'The object, or the client that owns it, is closed.' },
   REENTRANT_CALL: { category: 'ERROR', doc: 'A client was called from within one of its callbacks.' },
-  TERMINATED: { category: 'FATAL', doc: 'An agent terminated itself.' },
+  TERMINATED: {
+    category: 'FATAL',
+    doc: 'A background task (agent) of a component terminated itself. The message gives the reason.',
+  },
   BROADCAST_LAPPED: {
     category: 'FATAL',
-    doc: 'The client fell behind: messages from the driver were overwritten in the broadcast buffer before the client read them.',
+    doc: 'The client fell behind, so messages from the driver were overwritten before the client read them.',
   },
-  BROADCAST_CORRUPT: { category: 'ERROR', doc: 'A broadcast buffer had an invalid record, which was dropped.' },
+  BROADCAST_CORRUPT: {
+    category: 'ERROR',
+    doc: 'An invalid record was dropped from a broadcast buffer, such as the one that carries messages from the driver to its clients.',
+  },
   RING_BUFFER_CORRUPT: {
     category: 'ERROR',
-    doc: 'A ring buffer had an invalid record or position. The record was dropped.',
+    doc: 'A ring buffer in shared memory had an invalid record or position. The record was dropped.',
   },
 } as const satisfies Record<string, { category: ErrorCategory; doc: string }>);
 
@@ -187,10 +202,7 @@ export class AeronError extends Error {
   }
 }
 
-/**
- * Whether `error` is an AeronError, and has this code if one is given. It also recognises errors from another installed
- * copy of this package.
- */
+/** Whether `error` is an AeronError from any installed copy of this package, and has `code` if one is given. */
 export function isAeronError(error: unknown, code?: AeronErrorCode): error is AeronError {
   if (!(error instanceof Error) || !('code' in error) || !('category' in error)) {
     return false;
@@ -266,20 +278,14 @@ export function fail(message: string): never {
   throw new AssertionError(message);
 }
 
-/**
- * Converts a thrown value to an Error. An Error is returned unchanged. Any other value becomes the cause of a new
- * AeronError.
- */
+/** Returns an Error unchanged. Any other thrown value becomes the cause of a new AeronError. */
 export function toError(thrown: unknown): Error {
   return thrown instanceof Error
     ? thrown
     : new AeronError('AERON', `thrown value is not an Error: ${describeThrown(thrown)}`, { cause: thrown });
 }
 
-/**
- * Converts a thrown value to a string, and never throws itself. `String` alone would throw for an object without a
- * usable `toString`.
- */
+/** Converts a thrown value to a string. Unlike `String`, it never throws, even if there is no usable `toString`. */
 export function describeThrown(thrown: unknown): string {
   try {
     return String(thrown);

@@ -13,7 +13,6 @@ export interface ArgumentKind {
   /** Describes the valid values, such as `a string`. Error messages put it after the words "must be". */
   readonly expected: string;
   accepts(value: unknown): boolean;
-  /** Whether the option is mandatory. */
   readonly isRequired?: boolean;
   /** Whether error messages must omit a string value, because it may be a password. */
   readonly isSecret?: boolean;
@@ -83,7 +82,7 @@ const createExpectedTypes = () =>
     int32: expectedType('a signed 32-bit integer', (value) => isIntegerIn(value, -INT32_MAX - 1, INT32_MAX)),
     /** An integer below 2^53. Larger numbers are rejected, because they may have been rounded. */
     safeInteger: expectedType('an integer below 2^53', Number.isSafeInteger),
-    int64: expectedType('a signed 64-bit integer, as a bigint if 2^53 or more', (value) =>
+    int64: expectedType('a signed 64-bit integer (use a bigint for 2^53 or more)', (value) =>
       typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value),
     ),
     bigint64: expectedType(

@@ -18,10 +18,7 @@ const UNNAMED_CALL_KIND = -1;
 /** The number of fields between the type field and the name field, in a command and in a query. */
 const COMMAND_FIELDS_BEFORE_NAME = 5;
 const QUERY_FIELDS_BEFORE_NAME = 1;
-/**
- * Messages up to this length are appended to the log without prior schema validation. A valid batch never exceeds this
- * length.
- */
+/** Messages up to this length are appended to the log without schema validation. A valid batch is never longer. */
 const MAX_UNVALIDATED_LENGTH = 8192;
 /** The names of built-in calls start with these bytes, and no service may use such a name. */
 const BUILT_IN_PREFIX = Array.from('aeron.', (letter) => letter.charCodeAt(0));

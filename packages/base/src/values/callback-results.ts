@@ -45,10 +45,7 @@ export function requireSyncResult<Result>(
   return result;
 }
 
-/**
- * Returns the work count that a callback returned. Any other result means no work. @throws the errors of
- * `requireSyncResult`.
- */
+/** Returns a callback's work count. Any other result means no work. @throws the errors of `requireSyncResult`. */
 export function workCountOf(name: string, result: unknown): number {
   if (typeof result === 'number') {
     return result > 0 ? result : 0;

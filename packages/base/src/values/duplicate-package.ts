@@ -20,7 +20,7 @@ export function checkDuplicatePackage(value: unknown, ...classes: readonly { rea
       'INVALID_ARGUMENT',
       joinMessages([
         withFields`duplicate @aeron package: the object was created by a second copy of the package: class=${name}.`,
-        'Install each package only once (npm dedupe), and do not bundle only some of them',
+        'Install each package only once (npm dedupe), and bundle either all @aeron packages or none',
       ]),
     );
   }

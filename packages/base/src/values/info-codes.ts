@@ -10,7 +10,7 @@ export const INFO_CODES = /* @__PURE__ */ widenStrings({
   // Logged by any component.
   STARTED: "A component started. The message gives the component's version, addresses and directories.",
   STOPPING: 'A process or a member began a graceful shutdown. The message gives the reason.',
-  STOPPED: 'A component stopped. If it failed, an error precedes this log message.',
+  STOPPED: 'A component stopped. If it stopped because of a failure, the error is logged before this message.',
   SETTINGS: 'The settings were printed on request, or a setting has an effect that may be unexpected.',
   PREVIOUS_RUN: 'At startup, a component found state from the previous run in its directory.',
   WAITING:
@@ -23,15 +23,17 @@ export const INFO_CODES = /* @__PURE__ */ widenStrings({
   KEYS_CHANGED: 'A driver applied a change to its peers file, which lists the trusted keys.',
 
   // Logged by the archive.
-  RECORDING_STARTED: 'An archive started or extended a recording.',
+  RECORDING_STARTED: 'An archive started a new recording, or began appending to an existing one.',
   RECORDING_FINISHED: 'An archive stopped a recording.',
   RECORDING_CHANGED: 'An archive accepted a request to truncate, purge or replicate a recording, or to move segments.',
   RECOVERED: 'At startup, an archive completed operations that its previous run left unfinished.',
-  RETENTION: 'Old recordings, snapshots or parts of the log were deleted, or would be in a dry run.',
+  RETENTION:
+    'Retention deleted old recordings, snapshots or parts of the log. In a dry run, the message says what would be deleted.',
 
   // Logged by a cluster member.
   TERM_JOINED: 'An election completed, and this member is now the leader or a follower.',
-  TERM_LEFT: "A member left its leadership term because of a leadership transfer or a member's graceful shutdown.",
+  TERM_LEFT:
+    'A member started an expected election, because leadership is being transferred or a member shut down gracefully.',
   MEMBER_STOPPED: 'Another member announced a graceful shutdown.',
   MEMBER_REACHABLE: 'A member that was stopped or unreachable is reachable again.',
   MEMBERSHIP: 'A member joined a cluster, or the cluster membership is changing.',
@@ -46,7 +48,8 @@ export const INFO_CODES = /* @__PURE__ */ widenStrings({
   RESTORED: 'A member started for the first time with data that a tool restored from a backup into its directory.',
   REPAIR_PROGRESS: 'A member completed a step in repairing its corrupt or missing data.',
   BACKUP_PROGRESS: 'A backup requested data from a member, or copied some data.',
-  BACKUP_STATE: 'A backup changed state: it started to copy the live cluster log, or is querying the members again.',
+  BACKUP_STATE:
+    'A backup started to copy the live cluster log, or stopped copying it and is querying the members again.',
   PAUSES:
     'A member or a service had short pauses, which are summarised once a minute. A pause is short if it is under 1 s, or under 5 s soon after a LONG_PAUSE warning.',
   CODE_CHANGED:
@@ -55,6 +58,6 @@ export const INFO_CODES = /* @__PURE__ */ widenStrings({
     'A service is applying log entries that a different patch version of the service wrote, as happens in a rolling upgrade or a rollback.',
   FEATURE_LEVEL: 'The feature level (the version of the built-in behaviour) of a typed service was raised.',
   PERMISSIONS_CHANGED:
-    "A caller granted or revoked permissions, changed a topic's access, or removed another caller. This message is logged again whenever the cluster log is replayed.",
+    'A caller granted or revoked permissions, changed who may access a topic, or removed another caller. This message is logged again whenever the cluster log is replayed.',
   TOPIC_DELETED: 'A caller deleted a topic. This message is logged again whenever the cluster log is replayed.',
 });

@@ -15,10 +15,7 @@ export type LogCode = AeronErrorCode | keyof typeof INFO_CODES;
 
 /** The first argument of the methods of a {@link Logger}. */
 export interface LogDetails {
-  /**
-   * The time of the event, in ms since the Unix epoch. A message from another thread may reach the logger after this
-   * time.
-   */
+  /** The time of the event, in ms since the Unix epoch. A message from another thread may reach the logger later. */
   readonly timeMs: number;
   readonly code: LogCode;
   /** The source of the message, such as `driver`, `archive`, `consensus`, `service` or `gateway`. */
@@ -48,9 +45,7 @@ export interface LogMessage extends LogDetails {
   readonly message: string;
 }
 
-/**
- * Higher size limits for the SETTINGS message, because the list of settings is long and contains no input from peers.
- */
+/** The SETTINGS message has higher limits, because the list of settings is long and contains no input from peers. */
 const SETTINGS_LIMITS: TextLimits = { maxLength: 65_536, maxLineCount: 1024 };
 const MAX_ERROR_NAME_LENGTH = 100;
 const MAX_FIELD_COUNT = 32;

@@ -89,10 +89,7 @@ export function fieldsOf(message: MessageText): LogFields {
   return hasFields(message) ? message.fields : NO_FIELDS;
 }
 
-/**
- * Whether a value is a `TextWithFields`. It checks the shape, because an object loses its class when it is posted to
- * another thread.
- */
+/** Checks the value's shape, because an object loses its class when it is posted to another thread. */
 function hasFields(value: unknown): value is TextWithFields {
   return typeof value === 'object' && value !== null && 'fields' in value && 'text' in value;
 }
@@ -109,10 +106,7 @@ function addField(fields: Record<string, LogFields[string]>, name: string, value
   }
 }
 
-/**
- * Returns the field name at the end of a literal, such as `path` for `path=`. CLI options like `--log-level=` don't
- * count.
- */
+/** Returns the field name that ends a literal, such as `path` for `path=`. Ignores CLI options like `--log-level=`. */
 function trailingFieldName(literal: string): string | undefined {
   if (!literal.endsWith('=')) {
     return undefined;

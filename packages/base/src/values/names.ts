@@ -3,10 +3,7 @@
 
 export const MAX_NAME_LENGTH = 255;
 
-/**
- * Whether a value is a valid name. A name must survive a snapshot unchanged, so it may contain no lone surrogate and no
- * byte order mark.
- */
+/** A name must survive a snapshot unchanged, so it may contain no lone surrogate and no byte order mark. */
 export function isValidName(value: unknown): boolean {
   return typeof value === 'string' && value !== '' && value.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(value);
 }

@@ -18,10 +18,7 @@ export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (character) => character.split('').map(escapeCodeUnit).join(''));
 }
 
-/**
- * Like `printable`, but keeps line breaks and tabs. Sanitize a peer's input with `printable` before adding it to a
- * line.
- */
+/** Like `printable`, but keeps line breaks and tabs. Pass a peer's input through `printable` before adding it. */
 export function printableLines(text: string): string {
   return text.replaceAll('\r\n', '\n').replace(/[^\n\t]+/g, printable);
 }

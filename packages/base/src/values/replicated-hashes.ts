@@ -56,10 +56,7 @@ export function hashOfKey(bytes: Uint8Array, start: number, end: number): number
 
 // The divergence check uses the following hashes for the log entries and outputs of all services.
 
-/**
- * Adds a 32-bit word to a digest. Two digests that differ still differ after the same word is added to both, because
- * the step is reversible.
- */
+/** Adds a 32-bit word to a digest. The step is reversible, so different digests still differ after the same word. */
 export function digestWord(hash: number, word: number): number {
   const product = Math.imul((hash ^ word) + 1, MULTIPLIER);
   return product ^ (product >>> 15);

@@ -22,20 +22,22 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   SETTING_NOT_APPLIED:
     'A setting or a default has no effect, or was replaced by another value. The message gives the reason.',
   THREAD_MODULE_MISSING:
-    "A thread's module is missing from the bundle, so the thread's work runs in the application's event loop.",
+    "The script of a worker thread is missing from the application bundle, so that thread's work runs in the application's event loop instead.",
   DIRECTORY_EXISTS: 'The driver directory already existed at startup, and `aeron.dir.warn.if.exists` is set.',
   PREVIOUS_RUN_ERRORS: 'The previous run in this directory logged errors.',
   CLEANUP_FAILED: 'A cleanup step failed during driver shutdown. The message names the step.',
-  LOG_DROPPED: 'Log messages were dropped because the output was full or closed, or the logger threw or was blocked.',
+  LOG_DROPPED:
+    'Log messages were dropped. Either the output was full or closed, or the logger was blocked or threw an error.',
   ERROR_LOG_UNAVAILABLE: 'An error could not be recorded in the error log, which is full or closed.',
   WEAK_DURABILITY:
     "Durability is not guaranteed, because the archive might not sync and verify the cluster's recordings.",
   PUBLIC_WITHOUT_KEYS: 'A driver without encryption keys is listening on a public address.',
 
   // Reported by the media driver.
-  LARGE_DATAGRAMS_DROPPED: 'A large datagram was lost repeatedly, while small ones arrived.',
+  LARGE_DATAGRAMS_DROPPED:
+    'A stream is stalled, because the network seems to drop its large datagrams while small ones arrive. Lower the `mtu` of the channel, or fix the network path.',
   SUBSCRIBER_BLOCKING:
-    'A subscriber has read no messages for 30 s, and its flow control window is at least three quarters full.',
+    'A subscriber is holding up its publisher. It has read no messages for 30 s, and unread data fills at least three quarters of its flow control window.',
   MULTICAST_INTERFACE: 'The interface of a multicast channel became unavailable, or is available again.',
   IMAGE_REJECTED: 'A receiver rejected a stream from this driver.',
   NAME_UNRESOLVED: 'The latest lookup of a host name failed.',
@@ -64,10 +66,12 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   RECORDING_INTERRUPTED:
     'The recording of a publication with `autoRecover` stopped, or the archive failed to acknowledge it. Offers are blocked until the recording resumes.',
   LIVE_NOT_JOINED:
-    'A reader caught up with a recording, but cannot switch to the live stream, because the reader is not receiving that stream on the live channel.',
-  NO_FILE_LOCKS: "The file system that holds a consumer's checkpoint does not support locks.",
+    'A reader caught up with a recording, but cannot switch to the live stream, because that stream is not arriving on the live channel.',
+  NO_FILE_LOCKS:
+    "The file system that holds a consumer's checkpoint does not support locks, so two readers could use the same consumer name at once.",
   REQUEST_REJECTED: 'A server rejected an invalid or unauthorised request. It continues to serve other requests.',
-  CONTROL_SESSION_CLOSED: 'An archive closed a control session that the client had not closed.',
+  CONTROL_SESSION_CLOSED:
+    'An archive closed the connection (control session) of a client that had not asked to disconnect.',
   RETENTION_DELAYED: 'Retention cannot yet delete data that exceeds the retention limits.',
   ENDPOINT_UNAVAILABLE: 'A server failed to open a configured endpoint.',
 
@@ -79,12 +83,12 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   WAITING_FOR_RESTORE:
     'This member was restored from a backup, and is waiting for contact with a majority of members restored from the same backup.',
   RESTORE_MISMATCH:
-    'This member was restored from a backup, but the restored members cannot form a majority: too many running voters were not restored from that backup.',
+    'The members that were restored from the same backup as this member cannot form a majority, because too many running voters were not restored from it.',
   MAJORITY_LOST: 'A majority of the voters lost their data. The cluster cannot recover without an operator.',
   NO_INTACT_COPY:
     "This member's data is corrupt. All other voters responded, and none has an intact copy to repair it from.",
   QUORUM_UNREACHABLE:
-    'For 5 s, this member could reach neither a leader nor the voters in `unreachableIds`. The remaining voters are not a majority.',
+    'For 5 s, this member could reach neither a leader nor a majority of the voters. `unreachableIds` lists the voters that it cannot reach.',
   NO_LEADER:
     'For 5 s, this member had contact with a majority of the voters, but not with a leader. The message says what the member is waiting for.',
   MOVED_MEMBER_ISOLATED: 'This member changed its address, and has not reached any other member since it started.',
@@ -94,7 +98,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   DEV_NODE_FAILED: 'A node of a development cluster was killed, or exited with an error.',
   MEMBER_FAILING: 'This member keeps throwing errors and is making no progress.',
   CLUSTER_CLOCK:
-    "A member's wall clock is skewed, or its messages arrive seconds late. Check time synchronisation on that machine. If that clock is correct, an earlier clock skew has left cluster time ahead of real time. This warning is also logged when cluster time jumps ahead by more than a day. That needs no action if the cluster was down for that long.",
+    "A member's wall clock is skewed, or its messages arrive seconds late. Check time synchronisation on that machine. If its clock is correct, the time in the cluster log is still ahead of real time because of an earlier clock error. This warning is also logged when the time in the log jumps ahead by more than a day, which is harmless if the cluster was down for that long.",
   CLUSTER_ELECTION: 'A member started an election. The message gives the reason. Investigate if this happens often.',
   MEMBER_UNREACHABLE:
     'The leader cannot reach the member `peerId`, and that member did not shut down gracefully within the last minute.',
@@ -117,10 +121,11 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   BACKUP_NO_SOURCE: 'No member is currently sending the log to this backup.',
 
   // Reported by or about a clustered service.
-  SERVICE_STALLED: 'A service exceeded the timeout for one log entry. It may still finish.',
+  SERVICE_STALLED:
+    'A service exceeded the timeout for processing one log entry. The service may still finish that entry.',
   SERVICE_LAGGING: 'A service has not applied entries that were committed seconds ago.',
   SNAPSHOT_VERSION_OVERRIDDEN:
-    'A member is loading a snapshot or replaying a log that requires a newer service version, because `aeron.cluster.accept.snapshot.version` allows it.',
+    'A member is loading a snapshot or replaying a log, although that data requires a newer service version. The setting `aeron.cluster.accept.snapshot.version` overrides the version check.',
   SERVICE_VERSION_MISMATCH:
     'A service is applying entries that a different version of the service appended. This is logged as a warning only if the major or minor version differs.',
   SERVICE_UNKNOWN_SESSION: 'The log contains a close event for a session that is not open in the service.',

@@ -28,9 +28,7 @@ export function nextCallsPerClockRead(callsPerClockRead: number, elapsedNs: numb
 export class EventLoopYielder {
   readonly #clock: NanoClock;
   readonly #scheduler: Pick<Scheduler, 'soon'>;
-  /**
-   * Resolves in the next event loop iteration. While this field is set, no iteration has started since `#sliceStartNs`.
-   */
+  /** Resolves in the next event loop iteration. While it is set, no iteration has started since `#sliceStartNs`. */
   #nextIteration: Promise<void> | undefined;
   #sliceStartNs: number;
   #lastClockReadNs: number;
@@ -48,10 +46,7 @@ export class EventLoopYielder {
     return --this.#callsUntilClockRead > 0 ? undefined : this.#checkTimeSlice();
   }
 
-  /**
-   * Returns a promise that settles like `result`, but only in the next event loop iteration if the time slice is used
-   * up.
-   */
+  /** Settles like `result`, but waits for the next event loop iteration if the time slice is used up. */
   settleFairly<T>(result: Promise<T>): Promise<T> {
     const nextIteration = this.yieldIfDue();
     return nextIteration === undefined ? result : settleAfter(nextIteration, result);

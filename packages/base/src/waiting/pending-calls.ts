@@ -25,10 +25,7 @@ interface PendingCallsOwner<Call> {
   /** With a scheduler, a timer fails overdue calls. Without one, the owner calls `expire`. */
   readonly scheduler?: Scheduler;
   timeoutError(call: Call): Error;
-  /**
-   * Called when the deadline of a call has passed. The call continues if this callback moves the deadline into the
-   * future.
-   */
+  /** Called when a call's deadline has passed. The call continues if this moves the deadline into the future. */
   extend?(call: Call): void;
   /** Called when a call leaves the table, for whatever reason. */
   onRemoved?(call: Call): void;

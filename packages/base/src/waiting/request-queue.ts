@@ -230,7 +230,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
         waitedNs >= POISON_QUERY_AFTER_NS
       ) {
         const problem =
-          'the leader stopped without responding to this query, so the query is not retried on the next leader';
+          'the leader stopped without responding to this query. In case the query caused the failure, the query is not retried on the next leader';
         this.#calls.fail(
           request,
           new AeronError('TIMEOUT', withFields`${problem}: waitedMs=${Math.round(waitedNs / NS_PER_MS)}`),
@@ -247,7 +247,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     const sent = this.#calls.all().filter(({ list }) => list !== this.#unsentRequests);
     const [oldest] = sent;
     if (isClosedByService && oldest !== undefined && ++oldest.closeCount === MAX_SESSION_CLOSES) {
-      const advice = "the leader's error log shows whether the response is too large for the egress channel";
+      const advice = "check the leader's error log, because the response may be too large for the egress channel";
       this.#calls.fail(
         oldest,
         sessionLostError(`the service closed ${MAX_SESSION_CLOSES} sessions instead of responding (${advice})`),
@@ -259,10 +259,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     this.requeueIdempotent();
   }
 
-  /**
-   * Fails the pending requests, because their callers assumed the state of the old incarnation. Requests with
-   * `survivesIncarnation` are kept.
-   */
+  /** Fails pending requests without `survivesIncarnation`, as their callers assumed the old incarnation's state. */
   onIncarnationChanged(error: Error): void {
     for (const request of this.#calls.all().filter(({ survivesIncarnation }) => !survivesIncarnation)) {
       this.#calls.fail(request, error);
@@ -331,7 +328,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     if (maxLength !== undefined && length > maxLength) {
       const problem = withFields`message is too large for this cluster: length=${length} maxLength=${maxLength}`;
       const reason =
-        'The limit is 1/8 of the term length. The default term length is smaller on hosts with little shared memory';
+        'The limit is 1/8 of the term length (the buffer size of a channel). The default term length is smaller on hosts with little shared memory';
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${reason}`);
     }
   }
@@ -396,10 +393,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   }
 }
 
-/**
- * Converts a small bigint key to a number, because SBE decodes an int64 as a bigint, and `5n` and `5` are different
- * `Map` keys.
- */
+/** Converts a small bigint to a number: SBE decodes an int64 as a bigint, and `5n` and `5` are different `Map` keys. */
 function normalizeKey<Key>(key: Key): Key | number {
   return typeof key === 'bigint' && Number.isSafeInteger(Number(key)) ? Number(key) : key;
 }

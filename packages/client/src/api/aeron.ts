@@ -163,10 +163,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     }
   }
 
-  /**
-   * Whether the client is closed, by the application or by a fatal error. Its publications and subscriptions close with
-   * it.
-   */
+  /** Whether the application or a fatal error closed the client. Its publications and subscriptions close with it. */
   get isClosed(): boolean {
     return !this.#conductor.callbacks.guard.isActive;
   }
@@ -196,9 +193,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#conductor.deliveries;
   }
 
-  /**
-   * @internal Whether events from the driver are unread. If so, the agent that runs this client should invoke it now.
-   */
+  /** @internal Whether driver events are unread. If so, the agent that runs this client should invoke it now. */
   get hasDriverEvents(): boolean {
     return this.#conductor.hasDriverEvents;
   }
@@ -218,9 +213,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#conductor.proxy.clientId;
   }
 
-  /**
-   * The invoker whose `invoke()` runs one duty cycle of the client. Undefined unless `useConductorAgentInvoker` is set.
-   */
+  /** Its `invoke()` runs one duty cycle of the client. Undefined unless `useConductorAgentInvoker` is set. */
   get conductorAgentInvoker(): AgentInvoker | undefined {
     return this.#runner.invoker;
   }
@@ -317,9 +310,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     });
   }
 
-  /**
-   * Like `addSubscription`, but without waiting for the driver. @returns the registration id, for `getSubscription`.
-   */
+  /** Like `addSubscription`, but doesn't wait for the driver. @returns the registration id, for `getSubscription`. */
   asyncAddSubscription(channel: string, streamId: number, handlers: ImageHandlers = {}): number {
     checkOptions('handlers', handlers, IMAGE_HANDLER_OPTIONS);
     const registrationId = this.#checkedCommands.send('ADD_SUBSCRIPTION', subscriptionFields(channel, streamId));
@@ -437,10 +428,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     });
   }
 
-  /**
-   * Whether the command with this correlation id is still awaiting the driver's response. False when the client is
-   * closed.
-   */
+  /** Whether the command is still awaiting the driver's response. False when the client is closed. */
   isCommandActive(correlationId: number | bigint): boolean {
     const { commands } = this.#conductor;
     const id = checkedId(correlationId, 'correlationId');
@@ -455,9 +443,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return !this.isClosed && this.#conductor.commands.pendingCount > 0;
   }
 
-  /**
-   * Adds a handler that is called when any client adds a counter. @returns an id for `removeAvailableCounterHandler`.
-   */
+  /** The handler is called when any client adds a counter. @returns an id for `removeAvailableCounterHandler`. */
   addAvailableCounterHandler(handler: AvailableCounterHandler): number {
     checkArgument('handler', handler, Expect.function);
     const id = this.#nextHandlerId();

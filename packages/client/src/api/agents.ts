@@ -59,19 +59,14 @@ export class AgentRunner {
     return this.#runner.isClosed;
   }
 
-  /**
-   * Starts the agent. Call it only once. Resolves when the agent has closed. @throws any error from the error handler.
-   */
+  /** Starts the agent, and resolves when it has closed. Call it only once. @throws any error from the error handler. */
   run(): Promise<void> {
     const { scheduler, clock } = nodePlatform();
     this.#runner.startOnEventLoop({ scheduler, clock });
     return this.#runner.closed;
   }
 
-  /**
-   * Closes the agent. If the agent calls this itself, its duty cycle finishes first. Idempotent. @throws the errors of
-   * `run`.
-   */
+  /** If the agent closes itself, its duty cycle finishes first. Idempotent. @throws the errors of `run`. */
   close(): Promise<void> {
     return this.#runner.close();
   }

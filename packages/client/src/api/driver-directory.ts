@@ -123,11 +123,7 @@ export class DriverDirectory {
     return requestDriverTermination(this.#platform, this.path, token);
   }
 
-  /**
-   * Reads the properties of the driver.
-   *
-   * @throws AeronError CNC_NOT_READY when there is no CnC file; CNC_VERSION; CNC_CORRUPT.
-   */
+  /** Reads the driver's properties. @throws AeronError CNC_NOT_READY without a CnC file; CNC_VERSION; CNC_CORRUPT. */
   driverInfo(): DriverInfo {
     return this.#withCnc((cnc) => ({
       pid: cnc.pid,

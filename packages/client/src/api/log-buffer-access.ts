@@ -170,10 +170,7 @@ export const TermBlockScanner = {
 
 /** Reads the fragments of a term without a subscription. @source aeron-client/TermReader */
 export class TermReader {
-  /**
-   * The term offset at which the last `read` stopped. If the handler threw, the offset is just after the fragment that
-   * caused the error.
-   */
+  /** The term offset at which the last `read` stopped. If the handler threw, it is just after the failed fragment. */
   offset = 0;
   readonly #header: Header;
 

@@ -134,11 +134,7 @@ export interface WritablePublication {
   readonly maxMessageLength: number;
   /** Publishes a message without waiting. @returns the position after the message, or a negative result. */
   offer(message: Uint8Array, offset: number, length: number): number;
-  /**
-   * Waits until flow control allows the message to be published, and then publishes it.
-   *
-   * @throws any error, which then destroys the stream.
-   */
+  /** Publishes the message once flow control allows it. @throws any error, which then destroys the stream. */
   offerAsync(message: Uint8Array, options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<number>;
   /**
    * Waits until the receivers have received all published messages. The writable stream does not finish until this
@@ -159,18 +155,13 @@ export interface WritableOptions {
   readonly timeoutMs?: Duration;
   /** Destroys the stream with the signal's reason, even while a write is pending. */
   readonly signal?: AbortSignal;
-  /**
-   * The number of bytes that the stream may buffer in addition to the chunk being written. Defaults to Node's default.
-   */
+  /** How many bytes the stream may buffer in addition to the chunk being written. Defaults to Node's default. */
   readonly highWaterMark?: number;
   /** Closes the publication when the stream has ended or was destroyed. Default false. */
   readonly autoClose?: boolean;
 }
 
-/**
- * Creates a Node stream that publishes each chunk. Strings are sent in the encoding given to `write`. Empty chunks are
- * not sent.
- */
+/** Creates a Node stream that publishes each non-empty chunk. Strings are sent in the encoding given to `write`. */
 export function writable(publication: WritablePublication, options: WritableOptions = {}): Writable {
   const writer = new ChunkWriter(publication, options);
   const { highWaterMark, signal } = options;

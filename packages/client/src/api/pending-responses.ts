@@ -10,10 +10,7 @@ import type { AwaitableMessage } from '../publication/offer-queue.ts';
 const MAX_PENDING_PER_REQUESTER = 256;
 /** Above this many bytes of pending responses, only peers that have no pending response get their requests read. */
 const HIGH_WATER_MARK_BYTES = 16 * 1024 * 1024;
-/**
- * The hard limit on the number of pending responses. A limit in bytes would let one peer's large responses block all
- * other peers.
- */
+/** A hard limit on the count. A limit in bytes would let one peer's large responses block all other peers. */
 const MAX_PENDING_RESPONSES = 4096;
 /**
  * The memory overhead of a pending response. It covers the promises, the timer and the queue entry (2 KiB), and the

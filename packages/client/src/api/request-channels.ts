@@ -36,10 +36,7 @@ export function withParameters(channel: string, parameters: Readonly<Record<stri
   return uri.toString();
 }
 
-/**
- * Validates the channels, and resolves the response channel. @throws ConfigurationError if a UDP request channel has no
- * `responseChannel`.
- */
+/** Also resolves the response channel. @throws ConfigurationError if a UDP request channel has no `responseChannel`. */
 export function checkRequestChannels(channels: RequestChannels): { isIpc: boolean; responseChannel: string } {
   checkOptions('channels', channels, {
     requestChannel: Expect.required(Expect.text),
@@ -51,7 +48,7 @@ export function checkRequestChannels(channels: RequestChannels): { isIpc: boolea
   const isIpc = ChannelUri.parse(requestChannel).isIpc;
   if (responseChannel === undefined && !isIpc) {
     throw new ConfigurationError(
-      withFields`responseChannel is required for UDP, such as aeron:udp?control=host:port: requestChannel=${requestChannel}`,
+      withFields`responseChannel is required for UDP: requestChannel=${requestChannel}. Set responseChannel to a URI such as aeron:udp?control=host:port`,
     );
   }
   return { isIpc, responseChannel: responseChannel ?? requestChannel };

@@ -8,11 +8,7 @@ import { COUNTER_REFERENCE_ID_OFFSET, ConfigurationError, type CountersReader, c
 import { checkArgument, Expect, ExpectObject, withFields } from '@aeron/core/internal';
 import { appendToLabel } from './counter-label.ts';
 
-/**
- * Checks the type of a counter.
- *
- * @throws ConfigurationError for another type; AeronError INVALID_ARGUMENT for an id out of range.
- */
+/** @throws ConfigurationError if the counter has another type; AeronError INVALID_ARGUMENT for an id out of range. */
 export function validateCounterTypeId(counters: CountersReader, counterId: number, expectedTypeId: number): void {
   checkArgument('counters', counters, ExpectObject.countersReader);
   checkArgument('expectedTypeId', expectedTypeId, Expect.int32);
@@ -24,11 +20,7 @@ export function validateCounterTypeId(counters: CountersReader, counterId: numbe
   }
 }
 
-/**
- * Appends to the label of an allocated counter, up to 380 characters in total.
- *
- * @returns the number of characters added.
- */
+/** Appends to an allocated counter's label, up to 380 characters in total. @returns the number of characters added. */
 export function appendToCounterLabel(counters: CountersReader, counterId: number, suffix: string): number {
   checkArgument('counters', counters, ExpectObject.countersReader);
   counters.getCounterState(counterId); // throws for an id out of range

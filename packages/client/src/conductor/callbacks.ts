@@ -62,10 +62,7 @@ export class Callbacks {
     }
   }
 
-  /**
-   * Logs each distinct warning about a setting once. The total is capped, because a warning can contain a channel that
-   * a peer chose.
-   */
+  /** Logs each distinct settings warning once. The total is capped, as a warning can contain a peer-chosen channel. */
   warn(text: string): void {
     if (!this.#loggedWarnings.has(text) && this.#loggedWarnings.size < MAX_WARNINGS) {
       this.#loggedWarnings.add(text);
@@ -89,10 +86,7 @@ export class Callbacks {
     }
   }
 
-  /**
-   * Receives the errors that fragment handlers throw. This function throws if the application's
-   * `subscriberErrorHandler` throws.
-   */
+  /** Receives the errors that fragment handlers throw. Throws if the application's `subscriberErrorHandler` throws. */
   readonly onSubscriberError = (error: Error): void => {
     const { subscriberErrorHandler } = this.#dependencies;
     if (subscriberErrorHandler === undefined) {

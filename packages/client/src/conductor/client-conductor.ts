@@ -237,10 +237,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.#resolveClosed();
   }
 
-  /**
-   * Sends CLIENT_CLOSE, so that the driver frees this client's resources now. Its subscriptions then stop
-   * back-pressuring publishers.
-   */
+  /** Makes the driver free this client's resources now. Its subscriptions then stop back-pressuring publishers. */
   #sendClientClose(): void {
     try {
       this.proxy.send('CLIENT_CLOSE', {});

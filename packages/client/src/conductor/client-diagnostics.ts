@@ -215,6 +215,12 @@ export const CLIENT_CHANNELS = /* @__PURE__ */ widenStrings({
     doc: 'This client closed a counter.',
     fields: ['counter', 'counterId', 'registrationId'],
   },
-  'aeron:counter:available': { doc: 'A counter was added by any client.', fields: ['counterId', 'registrationId'] },
-  'aeron:counter:unavailable': { doc: 'A counter of any client was freed.', fields: ['counterId', 'registrationId'] },
+  'aeron:counter:available': {
+    doc: 'This client or another client added a counter.',
+    fields: ['counterId', 'registrationId'],
+  },
+  'aeron:counter:unavailable': {
+    doc: 'A counter of this client or another client was freed.',
+    fields: ['counterId', 'registrationId'],
+  },
 } as const satisfies Readonly<Record<ClientChannelName, DiagnosticChannelRow>>);

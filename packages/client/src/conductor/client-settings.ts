@@ -47,7 +47,7 @@ export const clientSettings = settingsTable(
       property: 'aeron.client.idle.sleep.duration',
       default: '16ms',
       max: '1s',
-      doc: 'How long the conductor sleeps when idle, and how often it checks timeouts. If the driver can wake its clients, the conductor sleeps for at least 1/4 of the keep-alive interval.',
+      doc: 'How long an idle client sleeps between checks for driver events and timeouts. If the driver supports waking its clients, the client sleeps for at least 1/4 of the keep-alive interval, unless it is woken.',
     }),
     keepAliveIntervalNs: duration({
       default: '500ms',
@@ -57,22 +57,22 @@ export const clientSettings = settingsTable(
     resourceLingerDurationNs: duration({
       property: 'aeron.client.resource.linger.duration',
       default: '3s',
-      doc: 'Time for which a log buffer stays mapped after its image becomes unavailable or the client closes because of an error.',
+      doc: 'How long the shared memory of a stream stays mapped after its publisher disconnects, or after the client closes because of an error.',
     }),
     closeTimeoutNs: duration({
       property: 'aeron.client.close.timeout',
-      doc: 'Maximum time that `close` waits for connected receivers to receive all offered messages. Default: 3 s, and 0 with `useConductorAgentInvoker`.',
+      doc: 'Maximum time that `close` waits for connected receivers to receive all offered messages. The default is 3 s, or 0 if `useConductorAgentInvoker` is set.',
     }),
     closeLingerDurationNs: duration({
       property: 'aeron.client.close.linger.duration',
       default: '0ns',
-      doc: 'Delay before `close` unmaps the log buffers.',
+      doc: 'How long `close` waits before it unmaps the shared memory that holds messages (the log buffers).',
     }),
     preTouchMappedMemory: boolean({
       property: 'aeron.pre.touch.mapped.memory',
       environment: 'AERON_CLIENT_PRE_TOUCH_MAPPED_MEMORY',
       default: false,
-      doc: 'Touch every page of a log buffer after mapping it, so that no later access causes a page fault. The sparse log buffers of `aeronmd` are skipped, because they may use only the memory that the driver has reserved for them.',
+      doc: 'Avoids later page faults by touching every page of a log buffer when it is mapped. Sparse log buffers that `aeronmd` creates are not touched, because that could exceed the memory that the driver has reserved for them.',
     }),
     enableExperimentalFeatures: ignored(
       boolean({

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The dependencies that the conductor shares with its helper classes. The conductor itself implements this interface.
- */
+/** The dependencies that the conductor shares with its helper classes. The conductor implements this interface. */
 
 import type { DriverVersions } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';

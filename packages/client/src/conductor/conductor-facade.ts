@@ -94,10 +94,7 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     }
   }
 
-  /**
-   * Closes a subscription and removes it from the driver. `isCancellation` means that the driver has not confirmed the
-   * subscription yet.
-   */
+  /** Closes a subscription and removes it at the driver. `isCancellation` means the driver has not confirmed it yet. */
   removeSubscription(subscription: Subscription, isCancellation: boolean): void {
     const { resources, commands, callbacks } = this.#conductor;
     const { registrationId } = subscription;

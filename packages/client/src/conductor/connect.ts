@@ -61,9 +61,7 @@ export async function connectToDriver(config: ClientConfig): Promise<DriverConne
 }
 
 /**
- * Connects to a running driver, without waiting.
- *
- * @throws DriverTimeoutError when no driver is running; AeronError CNC_VERSION, CNC_CORRUPT.
+ * Connects without waiting. @throws DriverTimeoutError if no driver is running; AeronError CNC_VERSION, CNC_CORRUPT.
  */
 export function connectNow(config: ClientConfig): DriverConnection {
   const result = tryConnect(config);
@@ -146,5 +144,5 @@ function adviceFor(reason: AeronError, { platform, aeronDirectory }: ClientConfi
   }
   const siblings = siblingDriverDirectories(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);
   const otherDirectoriesHint = siblings.length === 0 ? '' : `. Other driver directories: ${siblings.join(' ')}`;
-  return `start a driver (npx --no-install aeronmd), or set the directory of the running one (aeronDirectoryName, AERON_DIR)${otherDirectoriesHint}`;
+  return `start a driver (npx --no-install aeronmd), or set aeronDirectoryName or AERON_DIR to the directory of a running driver${otherDirectoriesHint}`;
 }

@@ -18,9 +18,7 @@ import {
 import { setCounterReferenceId } from './aeron-counters.ts';
 import { appendToLabel, setLabel } from './counter-label.ts';
 
-/**
- * The valid range of a counter value. It extends beyond 2^53, because a position is aligned and so stays exact there.
- */
+/** The range extends beyond 2^53, because a position is aligned and so stays exact there. */
 const COUNTER_VALUE_RANGE = Expect.integer(-INT64_MAX_AS_NUMBER, INT64_MAX_AS_NUMBER);
 
 /** The conductor operations that a counter uses. */
@@ -42,10 +40,7 @@ export interface CounterOwnership {
 export class Counter {
   readonly id: number;
   readonly correlationId: number;
-  /**
-   * The registration id. It loses precision above 2^53, which is possible only for a static counter. In that case, use
-   * `registrationIdBigInt`.
-   */
+  /** Loses precision above 2^53, which only a static counter's id can exceed. Use `registrationIdBigInt` then. */
   readonly registrationId: number;
   /** Registration id with all 64 bits. */
   readonly registrationIdBigInt: bigint;

@@ -62,7 +62,6 @@ interface CommandWaiter {
   dispose(): void;
 }
 
-/** The parts of the conductor that commands use. */
 interface CommandDependencies {
   readonly config: ClientConfig;
   readonly proxy: DriverProxy;

@@ -62,7 +62,7 @@ export class DriverEventsHandler implements EventHandlers {
       this.#facade.reportError(
         new AeronError(
           'CONTROL_PROTOCOL',
-          withFields`driver gave an exclusive publication a shared log buffer: ${ids}`,
+          withFields`invalid response: the driver gave an exclusive publication a shared log buffer, which belongs to another publication: ${ids}`,
         ),
       );
     }

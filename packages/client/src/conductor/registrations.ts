@@ -159,7 +159,7 @@ export class Registrations {
     }
     const reason = new AeronError(
       'CLOSED',
-      withFields`resource was removed while being added: correlationId=${correlationId}`,
+      withFields`the add request was cancelled, because the resource was removed while being added: correlationId=${correlationId}`,
     );
     commands.take(correlationId)?.waiter?.reject(reason);
     return true;

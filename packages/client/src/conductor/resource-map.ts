@@ -36,7 +36,10 @@ export class ResourceMap {
       return resource;
     }
     const details = withFields`registrationId=${registrationId} found=${resource.constructor.name}`;
-    throw new AeronError('INVALID_ARGUMENT', withFields`registration id is not a ${resourceClass.name}: ${details}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`registration id does not refer to a ${resourceClass.name}: ${details}`,
+    );
   }
 
   /** Removes a resource. Returns false if the id does not map to this resource. */

@@ -45,10 +45,7 @@ export class DirectBufferVector {
   }
 
   /**
-   * Checks every part.
-   *
-   * @returns the total length in bytes.
-   * @throws AeronError INVALID_ARGUMENT for a range outside its buffer.
+   * @returns the total length in bytes. @throws AeronError INVALID_ARGUMENT if a part's range is outside its buffer.
    */
   static validateAndComputeLength(vectors: readonly DirectBufferVector[]): number {
     checkArgument('vectors', vectors, Expect.listOf(Expect.object('a DirectBufferVector', 'buffer')));

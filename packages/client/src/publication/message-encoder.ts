@@ -12,10 +12,7 @@ export const MAX_UTF8_BYTES_PER_CHAR = 3;
 /** Up to this length, copying ASCII characters in JavaScript takes less time than a call of Node's encoder. */
 const SHORT_TEXT_LENGTH = 16;
 const FIRST_NON_ASCII = 0x80;
-/**
- * Whether `Buffer.write` is faster than `encodeInto`. For 32 characters, they take 86 and 57 ns on Node 20, but 28 and
- * 58 ns on Node 22.
- */
+/** For 32 characters, `Buffer.write` and `encodeInto` take 86 and 57 ns on Node 20, but 28 and 58 ns on Node 22. */
 const IS_BUFFER_WRITE_FASTER = Number.parseInt(process.versions.node, 10) >= 22;
 const EMPTY_VIEW = new DataView(new ArrayBuffer(0));
 

@@ -51,7 +51,7 @@ export function toVector(part: DirectBufferVector | MessageBytes): DirectBufferV
 /** Throws INVALID_ARGUMENT for a value that is not a supported message type. */
 export function throwInvalidMessage(name: 'message' | 'part' | 'second', value: unknown): never {
   checkDuplicatePackage(value, AtomicBuffer, DirectBufferVector);
-  return throwInvalidArgument(name, value, { expected: 'bytes, or a string if no range is given' });
+  return throwInvalidArgument(name, value, { expected: 'bytes, or a string if no offset or length is given' });
 }
 
 /** Checks the arguments of `offerBatch`, but not the messages. @throws AeronError INVALID_ARGUMENT. */

@@ -38,9 +38,7 @@ import {
 const ATTEMPTS_BEFORE_SLEEP = 100;
 const MAX_BATCH_COUNT = 256;
 
-/**
- * Options of `offerAsync`. Without `timeoutMs`, the call waits until the message is published or the publication fails.
- */
+/** Options of `offerAsync`. Without `timeoutMs`, it waits until the message is published or the publication fails. */
 export interface OfferOptions extends WaitOptions {
   readonly reservedValueSupplier?: ReservedValueSupplier;
 }
@@ -109,9 +107,7 @@ export class OfferQueue {
     return () => (this.#entries[0]?.sequence ?? endSequence) >= endSequence;
   }
 
-  /**
-   * Publishes a message, or queues it if it cannot be published yet. `allowedOptionTypes` lists the allowed options.
-   */
+  /** Publishes a message, or queues it if it cannot be published yet. */
   async offer(
     message: AwaitableMessage,
     options: OfferOptions = NO_OPTIONS,
@@ -288,7 +284,10 @@ export class OfferQueue {
 
   #nonRetryableError(result: number): Error {
     return result === MAX_POSITION_EXCEEDED
-      ? new AeronError('MAX_POSITION_EXCEEDED', withFields`publication at max position: ${this.#describeStream()}`)
+      ? new AeronError(
+          'MAX_POSITION_EXCEEDED',
+          withFields`publication at max position, so it cannot send more messages and must be replaced: ${this.#describeStream()}`,
+        )
       : (this.failure ??
           closedError(withFields`publication is closed: ${this.#describeStream()}`, this.#conductor.closeReason));
   }

@@ -37,13 +37,13 @@ export const OFFER_RESULTS: readonly OfferResultRow[] = [
     name: 'BACK_PRESSURED',
     isRetryable: true,
     advice:
-      'usually a subscriber polls too slowly or not at all. To find the slow subscriber, run backlog-stat on the receiving machine',
+      'the usual cause is a subscriber that polls too slowly or not at all. To find the slow subscriber, run backlog-stat on the receiving machine',
   },
   {
     code: ADMIN_ACTION,
     name: 'ADMIN_ACTION',
     isRetryable: true,
-    advice: 'the log buffer rotated to its next term. Offer the message again',
+    advice: 'the log buffer rotated to its next term (section), which is routine. Offer the message again',
   },
   {
     code: CLOSED,
@@ -56,7 +56,7 @@ export const OFFER_RESULTS: readonly OfferResultRow[] = [
     name: 'MAX_POSITION_EXCEEDED',
     isRetryable: false,
     advice:
-      'the stream reached its maximum position. Add a new publication, with a larger term length if the stream reached the limit quickly',
+      'the stream reached its maximum position (total bytes). Add a new publication. To raise the limit, give it a larger term length',
   },
 ];
 

@@ -439,10 +439,7 @@ export abstract class Publication {
     return published;
   }
 
-  /**
-   * Publishes as many messages as fit in one commit, starting at index `from`. Returns their count, or a negative code.
-   * @internal
-   */
+  /** Publishes as many messages from index `from` as fit in one commit. Returns a count or negative code. @internal */
   offerNext(messages: MessageParts, from: number): number {
     return this.signalIfPublished(this.#appendNext(messages, from));
   }
@@ -485,18 +482,12 @@ export abstract class Publication {
     return this.yielder.settleFairly(this.#offerQueue.offer(message, options, OFFER_OPTIONS));
   }
 
-  /**
-   * Whether an `offerAsync` call is waiting. If so, a plain `offer` would publish its message out of order. @internal
-   */
+  /** Whether an `offerAsync` call is waiting. If so, a plain `offer` would publish out of order. @internal */
   get hasPendingOffers(): boolean {
     return !this.#offerQueue.isEmpty;
   }
 
-  /**
-   * Waits until at least one subscriber is connected.
-   *
-   * @throws AeronError CLOSED, TIMEOUT; the signal's reason when it aborts.
-   */
+  /** Waits until a subscriber is connected. @throws AeronError CLOSED, TIMEOUT; the signal's reason when it aborts. */
   async waitForSubscriber(options: WaitOptions = {}): Promise<void> {
     checkOptions('options', options, WAIT_OPTIONS);
     const what = withFields`a subscriber: channel=${this.channel} streamId=${this.streamId}`;
@@ -596,11 +587,7 @@ export abstract class Publication {
     return this.conductor.asyncChangeDestination(['ADD_DESTINATION', this.originalRegistrationId, channel]);
   }
 
-  /**
-   * Like `removeDestination`, but without waiting for the driver.
-   *
-   * @returns the correlation id, for `aeron.isCommandActive`.
-   */
+  /** Like `removeDestination`, but does not wait. @returns the correlation id, for `aeron.isCommandActive`. */
   asyncRemoveDestination(destination: string | number | bigint): number {
     this.#ensureOpen();
     return this.conductor.asyncChangeDestination(['REMOVE_DESTINATION', this.originalRegistrationId, destination]);

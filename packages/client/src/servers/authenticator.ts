@@ -6,16 +6,9 @@ import { checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
 export interface SessionProxy {
   /** Identifies the session. All calls of the authenticator for this session receive the same id. */
   readonly sessionId: number;
-  /**
-   * The name of the client's security key in the peers file. Undefined on a channel without security keys, and over
-   * IPC.
-   */
+  /** The name of the client's security key in the peers file. Undefined over IPC, and on a channel without keys. */
   readonly keyName?: string | undefined;
-  /**
-   * Asks the client for more credentials.
-   *
-   * @returns whether the challenge was sent. If not, the authenticator is called again.
-   */
+  /** Asks the client for more credentials. @returns whether it was sent. If not, the authenticator is called again. */
   challenge(encodedChallenge: Uint8Array): boolean;
   /**
    * Accepts the client.
@@ -40,16 +33,11 @@ export interface SessionProxy {
  * @source aeron-client/Authenticator
  */
 export interface Authenticator {
-  /**
-   * Called on a connect request. Discard any earlier state for this session id, because a restarted server reuses ids.
-   */
+  /** Discard any earlier state for this session id, because a restarted server reuses ids. */
   onConnectRequest(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
   /** Called when a client responds to a challenge. Further responses to the same challenge are dropped. */
   onChallengeResponse(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
-  /**
-   * Called once the server is able to send responses to the client. Authenticate, challenge or reject the client, or
-   * defer the decision.
-   */
+  /** Called once the server can respond to the client. Authenticate, challenge or reject it, or decide later. */
   onConnectedSession(session: SessionProxy, nowMs: number): void;
   /** Like `onConnectedSession`, for a session that has responded to its challenge. */
   onChallengedSession(session: SessionProxy, nowMs: number): void;

@@ -24,9 +24,7 @@ import { type CredentialsSupplier, checkCredentialsSupplier, NULL_CREDENTIALS } 
 
 /** The options of an archive or cluster client that are objects or functions, as opposed to settings. */
 export interface ConnectDependencies {
-  /**
-   * The Aeron client to use. It stays open when the archive or cluster client closes. If omitted, a new one is created.
-   */
+  /** The Aeron client to use. It stays open when the archive or cluster client closes. By default one is created. */
   readonly aeron?: Aeron | undefined;
   /** Supplies the credentials that authenticate this client. Needed only if the server has an authenticator. */
   readonly credentialsSupplier?: CredentialsSupplier | undefined;

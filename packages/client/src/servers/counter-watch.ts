@@ -20,9 +20,7 @@ export class CounterWatch {
     this.#job = job;
   }
 
-  /**
-   * Starts watching this counter instead of the current one. Undefined or `NULL_COUNTER_ID` stops watching. Idempotent.
-   */
+  /** Watches this counter instead of the current one. Undefined or `NULL_COUNTER_ID` stops watching. Idempotent. */
   follow(counterId: number | undefined): void {
     if (counterId !== this.counterId) {
       const { waitSchedule, countersReader } = this.#client;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counters for the limits that an archive, a consensus module or a service enforces. Also rate-limits warnings per
- * peer.
+ * Counters for the limits that an archive, consensus module or service enforces. Also rate-limits warnings per peer.
  */
 
 import {
@@ -31,9 +30,7 @@ export async function addLimitCounters<Owner extends LimitOwner>(
   return Object.fromEntries(await Promise.all(counterEntries));
 }
 
-/**
- * Reports an error that a peer caused. Reports are rate-limited per peer, and a suppressed report skips `createError`.
- */
+/** Reports an error that a peer caused. Reports are rate-limited per peer; a suppressed one skips `createError`. */
 export type PeerWarner = (identity: string, createError: () => Error) => void;
 
 export function createPeerWarner(

@@ -42,8 +42,7 @@ interface Peer {
 export class PeerReader {
   readonly #assembler: PeerAssembler;
   /**
-   * The job that polls this reader; see `registerJob`. Undefined if the thread gets no wake-ups: each poll then reads
-   * all images.
+   * Polls this reader; see `registerJob`. Undefined if the thread gets no wake-ups: each poll then reads all images.
    */
   #job: Job | undefined;
   /** For each image, the job that is woken when the image has new frames. */

@@ -168,7 +168,7 @@ export function grownCapacity(capacity: number, requiredCapacity: number): numbe
 }
 
 function throwLimitOutOfRange(limit: number, capacity: number): never {
-  throw new AeronError('INVALID_ARGUMENT', withFields`limit out of range: limit=${limit} capacity=${capacity}`);
+  throw new AeronError('INVALID_ARGUMENT', withFields`buffer limit out of range: limit=${limit} capacity=${capacity}`);
 }
 
 function throwTooLong(limit: number, length: number): never {

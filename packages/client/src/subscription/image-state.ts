@@ -106,10 +106,7 @@ export abstract class ImageState {
   readonly dataWaitQueue: WaitQueue;
   /** @internal */
   protected readonly consumedWaitQueue: WaitQueue;
-  /**
-   * Selects the high bits of the subscriber position. To limit wake-ups, a poll wakes the driver only when these bits
-   * change. @internal
-   */
+  /** To limit wake-ups, a poll wakes the driver only if these high bits of the subscriber position change. @internal */
   protected readonly wakeUpPositionMask: number = 0;
   /** @internal */
   protected readonly counterValues: AtomicBuffer = EMPTY_BUFFER;
@@ -184,10 +181,7 @@ export abstract class ImageState {
     return this.closed ? this.#wasRevoked : isPublicationRevoked(this.logBuffers.metadata);
   }
 
-  /**
-   * The number of unread bytes. It includes bytes that a publisher has claimed but not committed yet. 0 when the image
-   * is closed.
-   */
+  /** The number of unread bytes, including those that are claimed but not committed yet. 0 if the image is closed. */
   get lag(): number {
     return this.closed ? 0 : lagAt(this.logBuffers, this.position);
   }
@@ -207,7 +201,7 @@ export abstract class ImageState {
     if (channel.startsWith(SPY_PREFIX)) {
       throw new AeronError(
         'AERON',
-        withFields`a spy subscription cannot reject an image: channel=${channel} sessionId=${this.sessionId}`,
+        withFields`a spy subscription cannot reject an image (the stream of a publisher): channel=${channel} sessionId=${this.sessionId}`,
       );
     }
     if (this.closed) {
@@ -289,7 +283,7 @@ export function corruptFrameError(image: ImageErrorInfo, termOffset: number, fra
   return new AeronError(
     'LOG_BUFFER_CORRUPT',
     joinMessages([
-      withFields`frame length out of range, the image is no longer readable: frameLength=${frameLength} termOffset=${termOffset}`,
+      withFields`frame length out of range, so the stream of this publisher is no longer readable: frameLength=${frameLength} termOffset=${termOffset}`,
       withFields`termLength=${image.termBufferLength} sessionId=${image.sessionId} file=${image.filePath}`,
     ]),
   );
@@ -300,7 +294,7 @@ export function corruptPositionError(image: ImageErrorInfo, position: number): A
   return new AeronError(
     'LOG_BUFFER_CORRUPT',
     joinMessages([
-      withFields`invalid subscriber position, the image is no longer readable: position=${position}`,
+      withFields`invalid subscriber position, so the stream of this publisher is no longer readable: position=${position}`,
       withFields`counterId=${image.subscriberPositionId} sessionId=${image.sessionId}`,
     ]),
   );

@@ -466,10 +466,7 @@ export class Image extends ImageState {
     }
   }
 
-  /**
-   * Updates the subscriber position. Takes a term id and an offset, because passing a 64-bit position could allocate a
-   * heap number.
-   */
+  /** Takes a term id and an offset, because passing a 64-bit subscriber position could allocate a heap number. */
   #storePositionInTerm(termId: number, offset: number): void {
     const words = this.counterValues.int32;
     const wordIndex = this.counterOffset >> 2;

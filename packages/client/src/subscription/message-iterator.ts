@@ -26,10 +26,7 @@ const DEFAULT_FRAGMENT_LIMIT = 64;
 
 /** Options of an iteration. */
 export interface MessagesOptions {
-  /**
-   * Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested.
-   * Default false.
-   */
+  /** Yields copies that you may keep. Default false: `data` is valid only until the next message is requested. */
   readonly copy?: boolean;
   /** Assembles fragmented messages. If false, each fragment is yielded separately. Default true. */
   readonly assemble?: boolean;
@@ -256,7 +253,10 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     const lostImage = this.#lastImages.find((image) => image.isClosed && !image.isEndOfStream);
     if (lostImage !== undefined) {
       const details = withFields`sessionId=${lostImage.sessionId} position=${lostImage.position} source=${lostImage.sourceIdentity}`;
-      throw new AeronError('IMAGE_LOST', withFields`publisher lost before the end of its stream: ${details}`);
+      throw new AeronError(
+        'IMAGE_LOST',
+        withFields`publisher lost before the end of its stream, so its last messages may be missing: ${details}`,
+      );
     }
     this.#lastImages = images.length > 0 ? images : this.#lastImages;
     return this.#lastImages.length > 0 && images.every((image) => image.isEndOfStream);

@@ -66,13 +66,10 @@ export class MessageReader {
     this.#source = source;
   }
 
-  /**
-   * Reserves the reader for one iterator. Two iterators would invalidate each other's uncopied messages. @throws
-   * AeronError AERON.
-   */
+  /** Allows only one iterator, as two would invalidate each other's uncopied messages. @throws AeronError AERON. */
   acquire(owner: object): void {
     if (this.#owner !== undefined && this.#owner !== owner) {
-      throw new AeronError('AERON', 'the subscription already has an active iterator: close it first');
+      throw new AeronError('AERON', 'the subscription already has an active iterator: close that iterator first');
     }
     this.#owner = owner;
   }

@@ -61,10 +61,7 @@ export class Message {
     this.#reservedHigh = words[(frameOffset + DATA_HEADER_RESERVED_VALUE_OFFSET + 4) >> 2] as number;
   }
 
-  /**
-   * The payload. With the option `copy` the application may keep it. Otherwise it is a view, valid only until the next
-   * message is requested.
-   */
+  /** The payload: a view that is valid until the next message is requested. With the option `copy` you may keep it. */
   get data(): Buffer {
     if (this.#data === undefined) {
       const memory = this.#view.buffer;

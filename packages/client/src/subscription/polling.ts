@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Polls a subscription from the event loop. An application then needs no polling loop of its own, which would block.
- */
+/** Polls a subscription from the event loop, so that an application needs no blocking poll loop of its own. */
 import type { IdleStrategy } from '@aeron/core/internal';
 import { checkArgument, checkOptions, checkSynchronous, Expect, ExpectObject, onAbort } from '@aeron/core/internal';
 import type { ResourceConductor } from '../waiting/resource-conductor.ts';
@@ -99,10 +97,7 @@ export class Polling {
     }
   }
 
-  /**
-   * Stops polling. No handler is called after this returns; if called inside a handler, the current poll is completed
-   * first. Idempotent.
-   */
+  /** No handler is called after this returns, but if a handler calls it, the current poll completes. Idempotent. */
   stop(): void {
     if (this.#isRunning) {
       this.#finish();

@@ -302,7 +302,6 @@ export class FakeDriver {
     );
   }
 
-  /** Sends raw bytes. */
   sendRaw(typeId: number, bytes: Uint8Array): void {
     this.transmitter.transmit(typeId, new AtomicBuffer(bytes.slice()), 0, bytes.length);
   }

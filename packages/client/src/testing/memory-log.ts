@@ -75,7 +75,6 @@ export interface RawFrame {
   readonly reservedValue?: bigint;
 }
 
-/** A mapper that creates its files in memory. */
 const IN_MEMORY_MAPPER: FileMapper = {
   name: 'memory',
   map: (path) => {

@@ -53,7 +53,10 @@ export class ClientGuard {
 
   ensureNotReentrant(): void {
     if (this.#isInCallback) {
-      throw new AeronError('REENTRANT_CALL', 'reentrant calls not permitted during callbacks');
+      throw new AeronError(
+        'REENTRANT_CALL',
+        'reentrant calls not permitted during callbacks: call the Aeron client after its callback has returned',
+      );
     }
   }
 

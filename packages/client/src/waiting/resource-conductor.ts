@@ -44,9 +44,7 @@ export interface ResourceConductor {
   localSocketAddresses(channelStatusId: number): string[];
   /** Runs a duty cycle of the client, so that a waiting resource sees the driver's messages. @returns work count. */
   service(): number;
-  /**
-   * Adds or removes a destination. Returns the correlation id. After an add, that id also identifies the destination.
-   */
+  /** Adds or removes a destination. Returns the correlation id, which also identifies an added destination. */
   changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number>;
   /** Like `changeDestination`, but without waiting. Returns the correlation id, for `aeron.isCommandActive`. */
   asyncChangeDestination(change: DestinationChange): number;

@@ -28,10 +28,7 @@ export type WaitPlatform = Pick<Platform, 'clock' | 'scheduler'> & Partial<Pick<
 
 export class WaitSchedule {
   readonly platform: WaitPlatform;
-  /**
-   * The shared file through which the driver and its clients wake each other. Undefined if the driver sends no
-   * wake-ups.
-   */
+  /** The shared file through which the driver and its clients wake each other. Undefined without driver wake-ups. */
   readonly file: WakeFile | undefined;
   readonly schedule: Schedule;
   /** Notified on every event of this client: a driver event, new data in an image, or the end of back pressure. */
@@ -76,10 +73,7 @@ export class WaitSchedule {
     return this.#sleeper.wakePipe !== undefined;
   }
 
-  /**
-   * Watches a wait queue. A signal on it wakes the agent that runs the client, and the waiters that sleep on `source`
-   * or on `anyEventSource`.
-   */
+  /** A signal on the queue wakes the client's agent, and the waiters that sleep on `source` or `anyEventSource`. */
   watch(waitQueue: WaitQueue, kind: WatchKind, source?: WakeSource): Watch {
     const sourceWatch = source?.watch(waitQueue, kind);
     const anyEventWatch = this.anyEventSource.watch(waitQueue, kind);
@@ -357,9 +351,7 @@ export class WakeSource {
     }
   }
 
-  /**
-   * Wakes the sleeping waiters and `agentJob`. Call it after a change that no wait queue signals, such as a new image.
-   */
+  /** Wakes sleeping waiters and `agentJob`. Call it after a change that no wait queue signals, such as a new image. */
   notify(): void {
     this.agentJob?.wake();
     this.#wakeSleepingWaiters();

@@ -44,10 +44,7 @@ export interface WaiterOptions {
   readonly idleStrategy?: IdleStrategy | undefined;
   /** Whether a scheduled callback keeps the process alive. Default true. */
   readonly keepAlive?: boolean | undefined;
-  /**
-   * The number of polls, one per event loop iteration, before backing off to 1 ms. Used only without wake-ups. Default
-   * 1000.
-   */
+  /** Without wake-ups: the number of polls, one per event loop iteration, before backing off to 1 ms. Default 1000. */
   readonly eagerPolls?: number;
   /** Whether the loop must keep polling, because it also waits for a condition that nothing signals. Default false. */
   readonly mustPoll?: boolean | undefined;
@@ -136,7 +133,6 @@ export class Waiter {
     return this.#isTimeSliceExpired;
   }
 
-  /** Whether a callback is scheduled. */
   get isScheduled(): boolean {
     return this.#callback !== undefined;
   }
@@ -258,10 +254,7 @@ export class Waiter {
     }
   }
 
-  /**
-   * Cancels the scheduled callback and deadline, and removes this waiter's job from the schedule. The waiter can be
-   * reused.
-   */
+  /** Cancels the callback and deadline, and removes this waiter's job from the schedule. The waiter can be reused. */
   cancel(): void {
     const job = this.#job;
     this.#callback = undefined;

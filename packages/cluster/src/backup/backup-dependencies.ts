@@ -36,10 +36,7 @@ export type BackupSnapshot = Pick<
 export interface ClusterBackupEvents {
   /** The backup entered a state. BACKUP_QUERY marks the start of each query. */
   state: [state: ClusterBackupState];
-  /**
-   * A member responded and is now the source of the backup. `clusterMembers` has the same format as the setting of that
-   * name.
-   */
+  /** A member responded and is now the backup's source. `clusterMembers` has the format of the setting of that name. */
   response: [
     memberId: number,
     leaderMemberId: number,
@@ -67,9 +64,7 @@ export interface BackupDependencies extends BackupPlan {
   readonly recordingLog: RecordingLog;
   readonly counters: Readonly<Record<'state' | 'logPosition' | 'queryDeadline' | 'snapshots', Counter>>;
   readonly emit: EventEmitter<ClusterBackupEvents>['emit'];
-  /**
-   * Emits `recordingLogUpdated` if there are new entries, including any that an earlier, failed backup session added.
-   */
+  /** Emits `recordingLogUpdated` if there are new entries, including any from an earlier, failed backup session. */
   readonly emitNewEntries: () => void;
   readonly enter: (state: ClusterBackupState) => void;
 }

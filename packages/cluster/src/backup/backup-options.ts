@@ -149,7 +149,7 @@ export const clusterBackupSettings = settingsTable(
     clusterConsensusEndpoints: list({
       property: 'aeron.cluster.consensus.endpoints',
       default: '',
-      doc: 'The consensus endpoints of the members, as host:port. Required.',
+      doc: 'Members to back up, as a list of their consensus endpoints (host:port). Required.',
     }),
     catchupEndpoint: text({
       property: 'aeron.cluster.backup.catchup.endpoint',
@@ -158,12 +158,12 @@ export const clusterBackupSettings = settingsTable(
     catchupChannel: text({
       property: 'aeron.cluster.backup.catchup.channel',
       default: 'aeron:udp?alias=backup|cc=cubic|so-sndbuf=512k|so-rcvbuf=512k|rcv-wnd=512k',
-      doc: 'Channel for receiving snapshots and the log. Its endpoint is catchupEndpoint.',
+      doc: 'Channel for receiving snapshots and the log. The endpoint of this channel is taken from the setting catchupEndpoint.',
     }),
     consensusChannel: text({
       property: 'aeron.cluster.consensus.channel',
       default: 'aeron:udp?term-length=64k',
-      doc: 'Channel on which members respond to backup queries. Without an endpoint, it uses an ephemeral port on the host of catchupEndpoint.',
+      doc: 'Channel on which members respond to backup queries. If the channel has no endpoint, the backup listens on an ephemeral port of the host given in catchupEndpoint.',
     }),
     consensusStreamId: integer({
       property: 'aeron.cluster.consensus.stream.id',
@@ -178,12 +178,12 @@ export const clusterBackupSettings = settingsTable(
     sourceType: choice(['ANY', 'LEADER', 'FOLLOWER'], {
       property: 'aeron.cluster.backup.source.type',
       default: 'ANY',
-      doc: 'Role of the member to copy from.',
+      doc: 'Selects whether the backup copies from the leader, a follower, or any member.',
     }),
     initialReplayStart: choice(['BEGINNING', 'LATEST_SNAPSHOT'], {
       property: 'cluster.backup.initial.replay.start',
       default: 'BEGINNING',
-      doc: 'Where a new backup starts copying the log. The property has no aeron prefix, as in Java Aeron.',
+      doc: 'Where a new backup starts copying the log. As in Java Aeron, the name of this property does not start with `aeron.`.',
     }),
     intervalNs: duration({
       property: 'aeron.cluster.backup.interval',
@@ -201,7 +201,7 @@ export const clusterBackupSettings = settingsTable(
       property: 'aeron.cluster.backup.progress.timeout',
       default: '10s',
       min: '1ms',
-      doc: 'How long log replication may stall while the source member still has data to send.',
+      doc: 'How long log replication may stall before it fails. The timeout applies only while the source member still has data to send.',
     }),
     replicationProgressTimeoutNs: duration({
       property: 'aeron.cluster.replication.progress.timeout',
@@ -214,7 +214,7 @@ export const clusterBackupSettings = settingsTable(
     coolDownIntervalNs: duration({
       property: 'aeron.cluster.backup.cool.down.interval',
       default: '30s',
-      doc: 'Retry delay after a failure or an election.',
+      doc: 'How long the backup waits before it retries after a failure or a cluster election.',
     }),
     clusterId: integer({
       property: 'aeron.cluster.id',
@@ -225,11 +225,11 @@ export const clusterBackupSettings = settingsTable(
       property: 'aeron.cluster.dir',
       isBasic: true,
       default: 'aeron-cluster',
-      doc: 'Directory for the recording log. It is created if it does not exist.',
+      doc: 'Directory for the index of the copied snapshots and log (the recording log). The directory is created if it does not exist.',
     }),
     markFileDirectoryName: text({
       property: 'aeron.cluster.mark.file.dir',
-      doc: 'Directory of the mark file. Unset: the cluster directory.',
+      doc: 'Directory of the mark file, which is the lock file of the backup and holds its error log. Defaults to the cluster directory.',
     }),
     aeronDirectoryName: text({
       property: 'aeron.dir',
@@ -242,7 +242,7 @@ export const clusterBackupSettings = settingsTable(
       default: '1m',
       min: '1m',
       max: '1g',
-      doc: 'Length of the error log in the mark file.',
+      doc: 'Size of the error log, which the backup keeps in its mark file.',
     }),
   },
   'Backup',

@@ -85,7 +85,7 @@ export class BackupSession {
       BackupSession.storeMembers(dependencies.memberFiles, configuration);
       yield* this.#retrieveSnapshots(source.archive, response);
       yield* deleteOrphanedCopies(this.#archive, dependencies.memberFiles);
-      const problem = withFields`timed out waiting for the log: catchupChannel=${dependencies.config.catchupChannel}`;
+      const problem = withFields`timed out waiting for the log to arrive from the source member: catchupChannel=${dependencies.config.catchupChannel}`;
       recordingId ??= yield* withTimeout(
         dependencies.platform.clock,
         dependencies.config.progressTimeoutNs,
@@ -99,7 +99,7 @@ export class BackupSession {
     }
     throw new AeronError(
       'BACKUP_NO_SOURCE',
-      withFields`the source endpoint now reports a different member id or log recording than when the backup connected: endpoint=${endpoint}`,
+      withFields`the backup cannot continue from this source, because its member id or log recording id changed since the backup connected: endpoint=${endpoint}`,
     );
   }
 
@@ -180,10 +180,7 @@ export class BackupSession {
     }
   }
 
-  /**
-   * Copies the service files. All members have the same files, so a file that is corrupt on the source is copied from
-   * another member.
-   */
+  /** All members have the same service files, so a file that is corrupt on the source is copied from another member. */
   *#copyFiles(from: CopySource, requiredFileLists: FileLists, storedFileLists: FileLists): Task<void> {
     const { config, memberFiles, logger, platform } = this.#dependencies;
     const otherMemberSources = (memberFiles.record.backedUpConfiguration?.members ?? [])
@@ -322,7 +319,7 @@ class LiveLog {
     }
     const { failure: cause, position } = this.#recording;
     if (cause !== undefined) {
-      const text = 'the member stopped sending the log: it may be in an election, down or unreachable';
+      const text = 'the member stopped sending the log: the member may be in an election, down or unreachable';
       throw isAeronError(cause, 'RECORDING_STOPPED') ? new AeronError('BACKUP_NO_SOURCE', text) : cause;
     }
     if (this.recordingId !== undefined && position > counters.logPosition.get()) {

@@ -313,9 +313,7 @@ class BackupAgent implements Agent {
     }
   }
 
-  /**
-   * Rotates the endpoints for each session, so that a member that responds but sends no data can't block the backup.
-   */
+  /** Rotates the endpoints for each session, so a member that responds but sends no data can't block the backup. */
   #nextEndpoints(): string[] {
     const endpoints = this.#dependencies.config.clusterConsensusEndpoints;
     const first = this.#sessionCount++ % endpoints.length;

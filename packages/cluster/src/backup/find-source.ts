@@ -47,9 +47,7 @@ export interface BackupSource {
 
 export type QueryDependencies = Pick<BackupDependencies, 'aeron' | 'config' | 'credentialsSupplier' | 'subscription'>;
 
-/**
- * Queries the members one by one. @throws AeronError if none can be the source. The error lists the reason for each.
- */
+/** Queries the members one by one. @throws AeronError with each member's reason if none can be the source. */
 export function* findSource(dependencies: QueryDependencies, endpoints: readonly string[]): Task<BackupSource> {
   const { sourceType } = dependencies.config;
   const problems: MessageText[] = [];
@@ -74,7 +72,8 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
       problems.push(toError(error).message);
     }
   }
-  const advice = 'Check the endpoints. If the members have keys, the backup needs a key with the replica role';
+  const advice =
+    'Check the endpoints. If the members authenticate peers by key, the backup needs a key with the replica role';
   throw new AeronError(
     'BACKUP_NO_SOURCE',
     withFields`no member is available as a backup source: ${joinMessages(problems, '; ')}. ${advice}`,
@@ -106,7 +105,7 @@ export function* queryMember(
   if (member === undefined) {
     throw new AeronError(
       'CLUSTER',
-      withFields`the response does not identify its sender: endpoint=${endpoint} memberId=${memberId}`,
+      withFields`invalid response to the backup query, the member list in it does not identify its sender: endpoint=${endpoint} memberId=${memberId}`,
     );
   }
   // A Java member sends no configuration, because a Java cluster's membership is static and all members vote.

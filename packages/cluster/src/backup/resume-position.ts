@@ -45,7 +45,7 @@ export function* resumePosition(
   if (sourceEnd < backupEnd) {
     throw new AeronError(
       'CLUSTER',
-      withFields`the member has a shorter log than the backup: ${details}; if the cluster was restored or seeded, ${NEW_BACKUP_ADVICE}`,
+      withFields`the member has a shorter log than the backup: ${details}; if the cluster was restored from a backup or seeded from a snapshot, ${NEW_BACKUP_ADVICE}`,
     );
   }
   // Compare from the start of the last term buffer, which is always a frame boundary.

@@ -44,7 +44,7 @@ import { WatchedCluster } from '../launcher/watched-cluster.ts';
 const settings = settingsTable({
   parts: list({
     default: NODE_PARTS.join(),
-    doc: 'Parts of the node that this process runs. Run the remaining parts in other processes.',
+    doc: 'Selects which components of the node run in this process. Run the remaining components in other processes.',
   }),
   ...healthSettings.rows,
   nodes: integer({ default: 3, min: 1, max: 9, doc: 'Number of nodes of a development cluster.' }),
@@ -67,7 +67,7 @@ const settings = settingsTable({
     doc: 'Let a debugger attach to the services. A service may pause at a breakpoint for up to an hour.',
   }),
   inspectAddress: text({
-    doc: `Like --inspect, but listens on this address instead of ${DEFAULT_INSPECT_ADDRESS}. Each additional service and node uses the next port. Anyone who can connect can run arbitrary code.`,
+    doc: `Like --inspect, but listens on this address instead of ${DEFAULT_INSPECT_ADDRESS}. Each additional service and node uses the next port. Anyone who can connect to these ports can run arbitrary code.`,
   }),
 });
 

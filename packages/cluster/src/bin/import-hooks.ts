@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Node.js module hooks for watch mode. They report the files that a service thread imports, and don't alter the
- * imports.
- */
+/** Node.js module hooks for watch mode. They report the files that a service thread imports, and alter nothing. */
 import type { LoadHook, ResolveHook } from 'node:module';
 import { watchSink } from '@oxc-node/core/watch-report';
 

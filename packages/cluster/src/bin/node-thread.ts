@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The entry point of the worker thread in which `serve` runs the media driver, the archive and the consensus module.
- */
+/** The entry point of the worker thread in which `serve` runs the media driver, archive and consensus module. */
 import {
   ComponentLogger,
   embeddedServerLogger,

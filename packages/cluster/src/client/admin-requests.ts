@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The requests that the leader's consensus module handles, rather than a service: take a snapshot, and list or change
- * the membership.
- */
+/** Requests for the leader's consensus module, not a service: take a snapshot, and list or change the members. */
 import { AeronError, type Clock, type Duration, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
 import type { MemberReport, MemberRequest } from '../protocol/member-request.ts';
 import type { AeronCluster } from './aeron-cluster.ts';
@@ -91,7 +88,7 @@ export class AdminRequests {
     const { clock, session } = this.#dependencies;
     let retryAtNs = Number.NEGATIVE_INFINITY;
     let isSent = false;
-    let reason = 'no response from a leader; Java Aeron members do not support this request';
+    let reason = 'no response from a leader; a leader that runs Java Aeron does not support this request';
     const step = (correlationId: number, response: ClusterAdminResponse | undefined) => {
       if (response !== undefined && (response.code !== 'OK' || response.payload.length > 0)) {
         return response;
@@ -112,7 +109,9 @@ export class AdminRequests {
     const { code, message, payload } = await this.#sendAndAwaitResponse(describeWait, step, { signal, timeoutMs });
     if (code !== 'OK') {
       const advice =
-        code === 'ERROR' ? '' : ". Use a member's key, cluster-tool, or an authorisation service that allows it";
+        code === 'ERROR'
+          ? ''
+          : ". Use a member's key, cluster-tool, or an authorisation service that allows membership changes";
       throw new AeronError(
         'CLUSTER',
         withFields`the cluster rejected the membership change: ${details}: ${message}${advice}`,

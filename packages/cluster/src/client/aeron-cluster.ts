@@ -91,10 +91,7 @@ interface DeferredCloseEvent {
   lastProgressNs: number;
 }
 
-/**
- * The state shared by all sessions between one Aeron client and one cluster. See
- * docs/internals/consensus.md#client-sessions.
- */
+/** Shared by all sessions between one Aeron client and one cluster. See docs/internals/consensus.md#client-sessions. */
 interface SharedSessionState {
   /** The session that last broadcast a keep-alive to all members. */
   broadcaster: AeronCluster | undefined;
@@ -340,8 +337,7 @@ export class AeronCluster {
   }
 
   /**
-   * @internal Sends a request to list or change the members. The response goes to `onAdminResponse`.
-   * @returns whether the request was sent.
+   * @internal Asks to list or change the members. `onAdminResponse` gets the response. @returns whether it was sent.
    */
   sendMemberRequest(request: MemberRequest, correlationId: number): boolean {
     if (this.config.settings.readFromStandby) {
@@ -437,10 +433,7 @@ export class AeronCluster {
     return previousState === this.state ? 0 : 1;
   }
 
-  /**
-   * Updates the session's state from the result of an offer or claim. Call it each time you use `ingressPublication`
-   * directly.
-   */
+  /** Updates the session's state. Call it with the result of each direct offer or claim on `ingressPublication`. */
   trackIngressPublicationResult(result: number): void {
     checkOfferResult('result', result);
     if (this.state === 'CONNECTED' && (result === NOT_CONNECTED || result === CLOSED)) {
@@ -448,7 +441,9 @@ export class AeronCluster {
     } else if (this.state === 'AWAIT_NEW_LEADER_CONNECTION' && result > 0) {
       this.#transitionTo('CONNECTED', Number.POSITIVE_INFINITY);
     } else if (result === MAX_POSITION_EXCEEDED) {
-      this.#closeWithReason('the ingress publication reached its maximum position');
+      this.#closeWithReason(
+        'the ingress publication reached its maximum position, so this session cannot send any more data',
+      );
     }
   }
 

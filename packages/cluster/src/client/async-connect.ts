@@ -40,10 +40,7 @@ import type { MemberIngress } from './member-ingress.ts';
 import { offerChallengeResponse, offerConnectRequest } from './session-request.ts';
 
 const FRAGMENT_LIMIT = 10;
-/**
- * After this time without a response, the client tries the next member. A member that starts an election drops requests
- * silently.
- */
+/** After this timeout the client tries the next member. A member that starts an election drops requests silently. */
 const RESPONSE_TIMEOUT_NS = 3e9;
 /** Delay before retrying after a redirect from another cluster incarnation. It prevents a tight retry loop. */
 const INCARNATION_RETRY_DELAY_NS = 250e6;
@@ -84,10 +81,7 @@ type Response = { readonly member: ConnectedMember } & (
 
 /** Opens a session without waiting. Call `poll` until it returns the session. */
 export class AsyncConnect {
-  /**
-   * @internal If this handler is set, it receives each TIMEOUT error. `poll` then does not throw the error, and the
-   * attempt continues.
-   */
+  /** @internal If set, it receives each TIMEOUT error. `poll` then does not throw, and the attempt continues. */
   onTimeout: ((error: AeronError) => void) | undefined;
   /** @internal Whether the session must survive a blocked event loop. Set it before the first `poll`. */
   mayBlock = false;
@@ -224,7 +218,8 @@ export class AsyncConnect {
       // sessions, so a Java leader opens a read-write session even if the client requested a read-only one.
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
       if (isFromVoter && this.#config.settings.readFromStandby) {
-        const text = 'the member is not a standby, or its service has no onStandbyQuery';
+        const text =
+          'readFromStandby is set, but the member is not a standby, or its service has no onStandbyQuery method';
         throw new AeronError('CLUSTER_NOT_STANDBY', withFields`${text}: ingress=${member.ingress.channel}`);
       }
       switch (event.code) {
@@ -426,12 +421,13 @@ class ResponseReader {
 export const CONNECT_STEPS = /* @__PURE__ */ widenStrings({
   ADD_EGRESS_SUBSCRIPTION: 'the media driver did not add the subscription to egressChannel',
   AWAIT_INGRESS_CONNECTED:
-    "no member accepts ingress: is the cluster running with a leader, and are the ingress endpoints correct? If the cluster uses keys, does it trust this driver's key?",
+    "no member accepts ingress (client messages): is the cluster running with a leader, and are the ingress endpoints correct? If the cluster uses keys, does it trust this driver's key?",
   SEND_CONNECT_REQUEST: 'cannot send the connect request: the member is overloaded',
   AWAIT_CONNECT_RESPONSE:
     'the connect request was sent, but no response arrived: is a leader elected, and can the members reach egressChannel?',
   SEND_CHALLENGE_RESPONSE: 'cannot send the challenge response: the member is overloaded',
-  AWAIT_CHALLENGE_RESPONSE: "the cluster's authenticator did not respond to the challenge response",
+  AWAIT_CHALLENGE_RESPONSE:
+    "the client replied to the authentication challenge, but the cluster's authenticator did not respond",
 } as const);
 
 /** The name of a step of connecting to a cluster. */

@@ -47,9 +47,7 @@ import { MessageQueues } from './message-queue.ts';
 /** The part of `ClusterClient` through which its poller emits events. */
 type ClientEvents = Pick<EventEmitter<ClusterClientEvents>, 'emit' | 'listenerCount'>;
 
-/**
- * Supplies the permits that limit concurrent connects: `permit` for the first attempt, `acquirePermit` for the rest.
- */
+/** Supplies the permits that limit concurrent connects: `permit` for the first attempt, then `acquirePermit`. */
 export type ConnectPermitSource = { readonly permit: ConnectPermit } & Pick<ClusterLinkListener, 'acquirePermit'>;
 
 export class ClientPoller {
@@ -156,10 +154,7 @@ export class ClientPoller {
     this.#runner.wake();
   }
 
-  /**
-   * Waits for the first session. Ignores connect timeouts until `hasDeadlinePassed` returns true; throws any other
-   * error.
-   */
+  /** Waits for the first session. Ignores connect timeouts until `hasDeadlinePassed()`; throws any other error. */
   untilConnected(hasDeadlinePassed: () => boolean, signal: AbortSignal | undefined): Promise<ClusterSessionInfo> {
     return this.#pollUntil(
       () => 'a session with the cluster',
@@ -364,7 +359,7 @@ export class ClientPoller {
   /** Returns an error message suffix that explains why no responses arrive. It is empty if the cause is unknown. */
   #unavailableReason(): MessageText {
     if (this.#isThrottled()) {
-      return '; the client is blocked by unread messages in a messages() loop: read them, or do not await requests inside the loop';
+      return '; the client is blocked by unread messages in a messages() loop. Read those messages, or do not await requests inside the loop';
     }
     return this.status.unavailableReason();
   }

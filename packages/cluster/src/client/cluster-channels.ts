@@ -28,9 +28,7 @@ export interface ClusterChannels {
   readonly replyEndpoints: ReadonlyMap<string, string>;
 }
 
-/**
- * @throws ConfigurationError if client and cluster can't reach each other by these settings; AeronError INVALID_URI.
- */
+/** @throws ConfigurationError if the settings keep client and cluster from connecting; AeronError INVALID_URI. */
 export function clusterChannels(settings: ClusterClientSettings, { host }: Platform): ClusterChannels {
   const { ingressEndpoints, ingressChannel } = settings;
   const ingress = ChannelUri.parse(ingressChannel);
@@ -42,7 +40,7 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
   }
   if (ingress.isUdp && endpoints === undefined && !ingress.containsKey('endpoint')) {
     throw new ConfigurationError(
-      'ingressEndpoints is not set: the client cannot locate the cluster; set a list such as 0=host:port,1=host:port',
+      'ingressEndpoints is not set, so the client cannot locate the cluster. Set it to a list such as 0=host:port,1=host:port',
     );
   }
   const ingressAddresses = endpoints === undefined ? [ingress.get('endpoint', '')] : [...endpoints.values()];
@@ -88,7 +86,7 @@ function egressChannel(
     throw new ConfigurationError(
       joinMessages([
         withFields`egressChannel is not set: the cluster needs an address of this machine to send responses to: member=${remoteEndpoint};`,
-        'set aeron:udp?endpoint=<address>:0 with an address that every member can reach',
+        'set egressChannel to aeron:udp?endpoint=<address>:0 with an address that every member can reach',
       ]),
     );
   }
@@ -124,10 +122,7 @@ export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: Cl
     : '; egressChannel is a loopback address, which members on other machines cannot reach';
 }
 
-/**
- * Returns the egress channel to send to the members. It omits `so-rcvbuf` and `rcv-wnd`, which apply only to the
- * client.
- */
+/** The egress channel to send to the members. It omits `so-rcvbuf` and `rcv-wnd`, which apply only to the client. */
 export function responseChannelOf(egress: string): string {
   const uri = ChannelUri.parse(egress);
   uri.remove('so-rcvbuf');

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The options for connecting to a cluster: the settings of cluster-client-settings.ts, plus the options whose values
- * are objects or functions.
- */
+/** The connect options: the settings of cluster-client-settings.ts, plus options that are objects or functions. */
 
 import { resolveConnectOptions } from '@aeron/client/internal';
 import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';

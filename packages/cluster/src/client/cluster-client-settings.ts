@@ -26,12 +26,12 @@ export const clusterClientSettings = settingsTable(
       property: 'aeron.cluster.ingress.endpoints',
       isBasic: true,
       check: endpointsProblem,
-      doc: "The members' ingress endpoints: `0=host:port,1=host:port,2=host:port`. Unset: the client connects to the address in `ingressChannel`.",
+      doc: 'The addresses at which the members accept client messages, by member id, such as `0=host:port,1=host:port,2=host:port`. Unset: the client connects to the address in `ingressChannel`.',
     }),
     ingressChannel: text({
       property: 'aeron.cluster.ingress.channel',
       default: 'aeron:udp',
-      doc: "Channel of messages to the cluster. With `ingressEndpoints`, each member's endpoint is added to this channel.",
+      doc: "Channel on which this client sends to the cluster. If `ingressEndpoints` is set, the client reaches each member by adding that member's endpoint to this channel.",
     }),
     ingressStreamId: integer({
       property: 'aeron.cluster.ingress.stream.id',
@@ -41,14 +41,14 @@ export const clusterClientSettings = settingsTable(
     egressChannel: text({
       property: 'aeron.cluster.egress.channel',
       doc:
-        'Channel on which the cluster sends to this client. Unset: IPC for a cluster that is reached over IPC, and an ephemeral port on localhost ' +
+        'Channel on which the cluster sends to this client. If unset, the client uses IPC for a cluster that it reaches over IPC, and an ephemeral port on localhost ' +
         'for members on localhost. For a remote cluster, set an address at which the members can reach this client.',
     }),
     replyEndpoints: text({
       property: 'aeron.cluster.reply.endpoints',
       check: endpointsProblem,
       doc:
-        "The members' reply endpoints, with the same ids as `ingressEndpoints`. The client first sends a datagram to each reply endpoint, so that NAT and firewalls let the responses through. " +
+        'Lets responses reach a client behind NAT or a firewall. Lists the endpoints from which the members respond, with the same ids as `ingressEndpoints`. The client first sends a datagram to each of these reply endpoints, which opens the path for the responses. ' +
         'A member without a reply endpoint sends to `egressChannel`. `connect` derives the reply endpoints from `members`, unless `egressChannel` is set.',
     }),
     egressStreamId: integer({
@@ -59,11 +59,11 @@ export const clusterClientSettings = settingsTable(
     }),
     readFromStandby: boolean({
       default: false,
-      doc: 'Whether the client connects to the standby given in `ingressEndpoints`. Such a session can only send queries.',
+      doc: 'Connects the client to a standby (a non-voting member) instead of the leader. Put the standby in `ingressEndpoints`. The client can then send only queries.',
     }),
     isIngressExclusive: boolean({
       default: true,
-      doc: 'Whether the client uses an exclusive ingress publication. If false, it shares the publication with other cluster clients on the same Aeron client.',
+      doc: 'Whether this client sends to the cluster through its own publication. If false, all cluster clients that use the same `Aeron` instance share one publication.',
     }),
     messageTimeoutNs: duration({
       property: 'aeron.cluster.message.timeout',
@@ -76,7 +76,7 @@ export const clusterClientSettings = settingsTable(
     debugTimeoutNs: debugTimeoutSetting('the message timeout'),
     newLeaderTimeoutNs: duration({
       min: '1ms',
-      doc: "Timeout for finding a new leader. The session closes if no session on the same Aeron client is notified of a new leader within this time. Unset: twice the cluster's heartbeat timeout.",
+      doc: "Timeout for finding a new leader. The session closes if, within this time, neither it nor any other session on the same `Aeron` instance learns of a new leader. Unset: twice the cluster's heartbeat timeout.",
     }),
     keepAliveIntervalNs: duration({
       property: 'aeron.cluster.client.keep.alive.interval',

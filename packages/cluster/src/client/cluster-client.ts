@@ -113,9 +113,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#poller.session;
   }
 
-  /**
-   * The id that the cluster was assigned at its bootstrap or last restore. Undefined if the cluster has Java members.
-   */
+  /** The id that the cluster got at its bootstrap or last restore. Undefined if the cluster has Java members. */
   get incarnationId(): string | undefined {
     return this.#poller.link.metadata.incarnationId;
   }
@@ -130,10 +128,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#poller.isClosed;
   }
 
-  /**
-   * The Aeron client that connects to the media driver. It is replaced when the media driver restarts, unless the
-   * application supplied it.
-   */
+  /** The media driver's client. It is replaced after a driver restart, unless the application supplied it. */
   get aeron(): Aeron {
     return this.#poller.aeron;
   }
@@ -264,11 +259,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     await this.#poller.adminRequests.snapshot(options);
   }
 
-  /**
-   * Returns the leader's view of the cluster's members.
-   *
-   * @throws AeronError TIMEOUT, by default after 30 s; CLOSED; the signal's reason.
-   */
+  /** The leader's view of the members. @throws AeronError TIMEOUT (default 30 s), CLOSED; the signal's reason. */
   async members(options: ClusterWaitOptions = {}): Promise<readonly ClusterMemberInfo[]> {
     checkOptions('options', options, WAIT_OPTIONS);
     return (await this.#poller.adminRequests.members({ action: 'list', target: '', address: '' }, options)).members;
@@ -303,9 +294,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return await this.#changeMembership({ action: 'promote', target: String(idOrAddress), address: '' }, options);
   }
 
-  /**
-   * Changes a member's address. A member that still runs at the old address stops. @throws the errors of `addMember`.
-   */
+  /** Changes a member's address. A member still running at the old address stops. @throws the errors of `addMember`. */
   async moveMember(
     idOrAddress: number | string,
     address: string,

@@ -44,10 +44,7 @@ export interface ClusterClientEvents {
   message: [message: ClusterMessage];
   /** The leader changed, and the session continues. Messages that were in flight to the old leader may be lost. */
   leaderChanged: [session: ClusterSessionInfo];
-  /**
-   * The session closed, and the client tries to open a new one. It is unknown whether the cluster has handled the last
-   * messages.
-   */
+  /** The session closed, and the client tries to open a new one. The last messages may or may not have been handled. */
   sessionLost: [reason: Error];
   /** A new session has opened after `sessionLost`. The cluster treats this client as a new client. */
   sessionRestored: [session: ClusterSessionInfo, cause: SessionLossCause];
@@ -68,27 +65,20 @@ export interface ClusterLinkListener extends EgressListener {
   /** The new session is with another incarnation of the cluster. Nothing has been sent on this session yet. */
   onIncarnationChanged(error: AeronError): void;
   onSessionLost(reason: Error, isClosedByService: boolean): void;
-  /**
-   * Requests a `ConnectLimiter` permit to reconnect. If the link must wait, the listener polls it once the permit
-   * arrives.
-   */
+  /** Requests a `ConnectLimiter` permit to reconnect. If the link must wait, the listener polls it after the wait. */
   acquirePermit(signal: AbortSignal): ConnectPermit | Promise<ConnectPermit>;
 }
 
 export class ClusterLink extends ReconnectingLink<OpenedSession> {
   /** The last time at which the stream to the leader was connected. */
   leaderSeenNs = 0;
-  /**
-   * Whether the session had no leader at the last poll. If so, nothing can be sent until a new leader announces itself.
-   */
+  /** Whether the session had no leader at the last poll. If so, nothing can be sent until a leader announces itself. */
   awaitsLeader = false;
   readonly metadata: ClusterMetadata;
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
   readonly #closeController = new AbortController();
-  /**
-   * The `ConnectLimiter` permit for the current attempt. It is released when the attempt ends, or earlier on a timeout.
-   */
+  /** The current attempt's `ConnectLimiter` permit. It is released when the attempt ends, or earlier on a timeout. */
   #permit: ConnectPermit | undefined;
   #session: AeronCluster | undefined;
   #lastSession: SessionKey | undefined;
@@ -122,9 +112,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     return this.#session?.isClosed ? undefined : this.#session;
   }
 
-  /**
-   * The maximum payload length that fits both the cluster's log and the ingress publication. Undefined while unknown.
-   */
+  /** The longest payload that fits both the cluster's log and the ingress publication. Undefined while unknown. */
   get maxMessageLength(): number | undefined {
     const { metadata, session } = this;
     const publicationLimit = session?.ingressPublication?.maxMessageLength;

@@ -24,9 +24,7 @@ export class ClusterMetadata {
   readonly #config: ClusterClientConfig;
   /** The ingress endpoints that the cluster last reported. */
   #discoveredEndpoints: readonly string[] = [];
-  /**
-   * For each endpoint that has responded with a different incarnation since the last session, that incarnation's id.
-   */
+  /** For each endpoint that responded with a different incarnation since the last session, that incarnation's id. */
   readonly #otherIncarnationByEndpoint = new Map<string | undefined, string>();
   /** The time since which only members of other incarnations have responded. */
   #foreignOnlySinceNs = Number.POSITIVE_INFINITY;
@@ -91,7 +89,7 @@ export class ClusterMetadata {
       ([endpoint = 'ingress', incarnationId]) => `${endpoint}(${incarnationId})`,
     );
     const switchRuleText =
-      'The client switches to another incarnation (a restored or re-bootstrapped cluster) only when no member of its current one responds';
+      'The client switches to another incarnation (a restored or re-bootstrapped cluster) only when no member of its current incarnation responds';
     return foreignMembers.length === 0
       ? ''
       : withFields`; members of another incarnation responded: ownIncarnationId=${this.incarnationId} others=${foreignMembers}. ${switchRuleText}`;
@@ -136,10 +134,7 @@ export class ClusterMetadata {
     }
   }
 
-  /**
-   * Stores the members in `clusterInfo`. Keeps the previous list if `clusterInfo` has no members, as is the case with a
-   * Java leader.
-   */
+  /** Stores the members that `clusterInfo` lists. Keeps the previous list if there are none, as with a Java leader. */
   updateMembers(clusterInfo: string): void {
     const endpoints = [...parseEndpoints(clusterInfo).values()];
     this.#discoveredEndpoints = endpoints.length > 0 ? endpoints : this.#discoveredEndpoints;

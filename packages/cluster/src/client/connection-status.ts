@@ -4,10 +4,7 @@ import { AeronError, isAeronError, type MessageText, NS_PER_MS, withFields } fro
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import type { ClusterLink } from './cluster-link.ts';
 
-/**
- * Observes the outages of a client. An outage starts when the client loses its session or the leader, and ends when it
- * has both again.
- */
+/** An outage starts when the client loses its session or the leader, and ends when it has both again. */
 export interface OutageListener {
   /** Whether `onLost` was called, and the outage has not ended since. */
   readonly isLost: boolean;

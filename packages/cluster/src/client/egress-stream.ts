@@ -39,9 +39,7 @@ export interface SessionObserver {
   onNewLeader(leader: NewLeader, image: Image): void;
 }
 
-/**
- * Receives the events and messages that the cluster sends to a gateway for the client sessions that the gateway relays.
- */
+/** Receives the cluster's events and messages for the client sessions that a gateway relays. */
 export interface RelayListener {
   onEvent(event: RelayEventFields): void;
   /** @param message is valid only during the call. */
@@ -54,9 +52,7 @@ export class EgressStream {
   readonly #clusterSessionId: number;
   readonly #listener: EgressListener;
   readonly #readFromStandby: boolean;
-  /**
-   * The last image whose sender passed the role check in `#onMessage`, so that the check need not run for each message.
-   */
+  /** The last image whose sender passed the role check in `#onMessage`. It saves a check for each message. */
   #lastAuthorizedImage: unknown;
   #isControlled = false;
   readonly #assembler: ControlledFragmentAssembler;
@@ -163,7 +159,7 @@ export class EgressStream {
         const details = withFields`schemaId=${sbe.schemaId(buffer, offset)} expected=${id}`;
         throw new AeronError(
           'CLUSTER',
-          withFields`a message with an SBE schema other than the cluster protocol's requires an onForeignMessage listener: ${details}`,
+          withFields`received a message whose SBE schema is not the cluster protocol's. Handling such a message requires an onForeignMessage listener: ${details}`,
         );
       }
       return this.#actionOf(this.#listener.onForeignMessage(buffer, offset, length, header));
@@ -172,9 +168,7 @@ export class EgressStream {
     return ControlledAction.CONTINUE;
   }
 
-  /**
-   * Ignores the listener's result in an uncontrolled poll, because arrow functions often return a number by accident.
-   */
+  /** Ignores the listener's result in an uncontrolled poll, as arrow functions often return a number by accident. */
   #actionOf(result: unknown): ControlledAction {
     return this.#isControlled ? (result as ControlledAction) : ControlledAction.CONTINUE;
   }

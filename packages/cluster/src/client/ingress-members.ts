@@ -11,19 +11,11 @@ import { MemberIngress } from './member-ingress.ts';
 
 /** How long the client tries only the leader named in a redirect. Followers may still name a dead leader. */
 const REDIRECT_TIMEOUT_NS = 2e9;
-/**
- * How long the client waits for the configured members to connect, before it tries an address that it knows only from a
- * redirect.
- */
+/** How long the client waits for the configured members before it tries an address known only from a redirect. */
 const CONFIGURED_MEMBERS_WAIT_NS = 250e6;
-/**
- * A publication that does not connect within this time is replaced, because a member may reject a stream that timed
- * out.
- */
+/** A publication that doesn't connect in this time is replaced, as a member may reject a stream that timed out. */
 const REPLACE_PUBLICATION_NS = 20e9;
-/**
- * The `replaceAtNs` of a publication that has been connected. Such a publication is replaced as soon as it disconnects.
- */
+/** The `replaceAtNs` of a publication that has been connected: it is replaced as soon as it disconnects. */
 const REPLACE_ON_DISCONNECT = Number.NEGATIVE_INFINITY;
 
 interface Candidate {
@@ -165,10 +157,7 @@ export class IngressMembers {
     return connected.find((candidate) => candidate === (this.#preferredLeader ?? candidate));
   }
 
-  /**
-   * Polls a member's publication, and replaces it if it is unconnected at `replaceAtNs`. @returns whether it is
-   * connected.
-   */
+  /** Replaces a member's publication if it is unconnected at `replaceAtNs`. @returns whether it is connected. */
   #poll(candidate: Candidate, nowNs: number): boolean {
     if (candidate.ingress.poll()?.isConnected) {
       candidate.replaceAtNs = REPLACE_ON_DISCONNECT;

@@ -50,10 +50,7 @@ export class MessageQueues {
     return queue;
   }
 
-  /**
-   * Whether any queue is full. The limit is higher while a request awaits its response, which may be behind other
-   * messages.
-   */
+  /** Whether any queue is full. The limit is higher while a response is awaited, as it may be behind other messages. */
   isFull(readsAhead: boolean): boolean {
     for (const queue of this.#queues) {
       if (readsAhead ? queue.isAtLimit : queue.isFull) {
@@ -81,7 +78,6 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   readonly #onTaken: OnTaken;
   readonly #messages: ClusterMessage[] = [];
   readonly #pendingReads: Request[] = [];
-  /** The total length of the messages, in bytes. */
   #queuedBytes = 0;
   #isDone = false;
   #failure: { readonly reason: unknown } | undefined;

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Resolves the host names of a cluster, and logs problems with their addresses. The check runs in the background, so it
- * never delays startup.
- */
+/** Resolves a cluster's host names and logs address problems. It runs in the background, so it never delays startup. */
 import {
   Backoff,
   type ComponentLogger,

@@ -19,7 +19,6 @@ export type ResolvedEndpoint = Endpoint & SocketAddress;
 /** The endpoints, with the results of resolving them on this machine. */
 export interface AddressView {
   readonly endpoints: readonly Endpoint[];
-  /** The endpoints whose names have resolved. */
   readonly resolved: readonly ResolvedEndpoint[];
   readonly isLocal: (endpoint: ResolvedEndpoint) => boolean;
 }

@@ -8,26 +8,26 @@ export const channelSettings = settingsTable(
       property: 'aeron.cluster.members',
       isBasic: true,
       doc:
-        'The members that bootstrap the cluster, separated by `|`. Keep the list the same on all members: a member contacts the others at these addresses, ' +
-        "and rejects a peer with a different list. After a membership change, only this member's entry is used. A member is " +
-        '`id,ingress,consensus,log,catchup,archive`, each endpoint as host:port. An archive response endpoint and an egress response ' +
+        'The members that bootstrap the cluster, separated by `|`. Keep the list the same on all members, because a member contacts the others at these addresses, ' +
+        'and rejects a peer with a different list. After a membership change, a member uses only its own entry from this list. Each entry has the form ' +
+        '`id,ingress,consensus,log,catchup,archive`, where each field after the id is a host:port endpoint. An archive response endpoint and an egress response ' +
         'endpoint may follow.',
     }),
     membersCheck: choice(['endpoints', 'ids'], {
       property: 'aeron.cluster.members.check',
       default: 'endpoints',
-      doc: 'Which parts of the member list must be equal between this member and its peers: ids and consensus endpoints, or only ids. It is enough if one of two members sets `ids`. Use `ids` while you change the address of a Java member. A leader with `ids` rejects membership changes.',
+      doc: 'Determines how strictly this member compares its member list with those of its peers. With `endpoints`, the ids and the consensus endpoints must match. With `ids`, only the ids must match. Two members compare only ids if either of them sets `ids`. Use `ids` while you change the address of a Java member. A leader that sets `ids` rejects membership changes.',
     }),
     memberEndpoints: text({
       property: 'aeron.cluster.member.endpoints',
       default: '',
-      doc: 'The entry of this member in clusterMembers, without the leading id. If clusterMembers is set too, the two must match.',
+      doc: 'The endpoints of this member, written like an entry of clusterMembers without the leading id. If clusterMembers is set too, the two must match.',
     }),
     join: list({
       property: 'aeron.cluster.join',
       isBasic: true,
       default: '',
-      doc: 'Ingress endpoints of one or more members of a running cluster. A member with an empty directory sends a join request to these endpoints, and receives its id from the cluster.',
+      doc: 'Lets a new member join a running cluster. Lists the ingress (client-facing) endpoints of one or more existing members. A member with an empty directory sends a join request to these endpoints, and receives its id from the cluster.',
     }),
     isStandby: boolean({
       property: 'aeron.cluster.standby',
@@ -38,12 +38,12 @@ export const channelSettings = settingsTable(
     ingressChannel: text({
       property: 'aeron.cluster.ingress.channel',
       default: 'aeron:udp',
-      doc: "Channel on which clients send to the cluster. Without an endpoint, it uses the member's ingress endpoint.",
+      doc: "Channel on which clients send to the cluster. If the channel has no endpoint, the member's ingress endpoint is used.",
     }),
     ingressStreamId: integer({
       property: 'aeron.cluster.ingress.stream.id',
       default: 101,
-      doc: 'Stream id of ingress.',
+      doc: 'Stream id on which clients send to the cluster.',
     }),
     isIpcIngressAllowed: boolean({
       property: 'aeron.cluster.ingress.ipc.allowed',
@@ -58,7 +58,7 @@ export const channelSettings = settingsTable(
       property: 'aeron.cluster.reply.endpoint',
       check: (endpoint) => (/^([^|,\s]+:[1-9]\d*)?$/.test(endpoint) ? undefined : 'expected host:port'),
       doc:
-        'The `host:port` from which this member responds to clients that have `replyEndpoints`, even behind NAT. It does not work with the Java or C media driver. ' +
+        'Lets this member reach clients behind NAT. The value is the `host:port` from which it responds to clients that set `replyEndpoints`. This setting does not work with the Java or C media driver. ' +
         "A typed service uses the member's address by default. Unset or empty: the member sends to each client's egress endpoint.",
     }),
     consensusChannel: text({
@@ -74,7 +74,7 @@ export const channelSettings = settingsTable(
     logChannel: text({
       property: 'aeron.cluster.log.channel',
       default: 'aeron:udp?term-length=64m',
-      doc: 'Channel on which the leader sends the log. Without an endpoint it sends to the log endpoint of each member.',
+      doc: 'Channel on which the leader sends the log. If the channel has no endpoint, the leader sends to the log endpoint of each member.',
     }),
     logStreamId: integer({ property: 'aeron.cluster.log.stream.id', default: 100, doc: 'Stream id of the log.' }),
     followerCatchupChannel: text({

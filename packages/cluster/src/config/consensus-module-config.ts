@@ -38,10 +38,7 @@ export const consensusModuleSettings = joinSettings(
   ignoredSettings,
 );
 
-/**
- * The settings that a user may give as options. Each setting can also be given by the same property or environment
- * variable as in Java Aeron.
- */
+/** The settings as options. Each can also be given by the same property or environment variable as in Java Aeron. */
 export type ConsensusModuleSettingsOptions = SettingsOptions<typeof consensusModuleSettings>;
 
 type Settings = SettingsConfig<typeof consensusModuleSettings>;
@@ -206,7 +203,7 @@ function logChannelProblem({ logChannel }: Settings): string | undefined {
   const positionParameter = LOG_POSITION_PARAMETERS.find((key) => uri.containsKey(key));
   return positionParameter === undefined
     ? undefined
-    : `the log channel must not set an initial position: ${positionParameter}: logChannel=${logChannel}`;
+    : `the log channel must not set an initial position, but it has the parameter ${positionParameter}: logChannel=${logChannel}`;
 }
 
 /**

@@ -31,7 +31,7 @@ export const directorySettings = settingsTable(
     }),
     agentRoleName: text({
       property: 'aeron.cluster.consensus.module.agent.role.name',
-      doc: 'Name of the agent and of its Aeron client. Unset: derived from the cluster id and the member id.',
+      doc: 'Name that identifies the consensus module and its Aeron client. Unset: derived from the cluster id and the member id.',
     }),
     clusterDirectoryName: text({
       property: 'aeron.cluster.dir',
@@ -45,15 +45,15 @@ export const directorySettings = settingsTable(
     }),
     servicesDirectoryName: text({
       property: 'aeron.cluster.services.dir',
-      doc: 'The cluster directory of the services, which holds their mark files and their replicated files. Unset: the cluster directory.',
+      doc: 'Directory in which the services keep their mark files and their replicated files. Unset: the cluster directory of this member.',
     }),
     storageReserveBytes: size({
       property: 'aeron.cluster.storage.reserve.bytes',
       isBasic: true,
       default: '0',
       doc:
-        'Free disk space that each member reserves. Unless a majority of members has this much free space, the cluster rejects messages; a typed service still allows reads, acknowledgements and deletions. If the free space of the leader falls below this value, it transfers leadership to a follower that has enough. When free space falls below twice this value, a member logs a warning, and takes a snapshot if retention is enabled. ' +
-        "0: no reserve. If `aeron-cluster` runs the archive too, the default is the archive's low storage threshold plus four segment files. When you set it, also allow for the size of a snapshot.",
+        'Free disk space that each member reserves. Unless a majority of members has this much free space, the cluster rejects client messages, although a typed service still allows reads, acknowledgements and deletions. If the free space of the leader falls below this value, it transfers leadership to a follower that has enough. When free space falls below twice this value, a member logs a warning, and takes a snapshot if retention is enabled. ' +
+        "0: no reserve. If `aeron-cluster` runs the archive too, the default is the archive's low storage threshold plus four segment files. If you choose your own value, include room for a snapshot.",
     }),
     storageDirectoryName: text({
       property: 'aeron.cluster.storage.dir',
@@ -72,7 +72,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.driver.timeout',
       default: '10s',
       min: '1ms',
-      doc: 'Timeout for the media driver. The default unit is ms.',
+      doc: 'How long the member waits for an unresponsive media driver. The default unit is ms.',
     }),
     fileAccess: fileAccessSetting,
     errorBufferLength: size({
@@ -91,12 +91,12 @@ export const directorySettings = settingsTable(
     }),
     extensionModule: text({
       property: 'aeron.cluster.consensus.module.extension',
-      doc: 'A module, as URL, path or package name, whose export `createExtension` returns a ConsensusModuleExtension. It replaces the services.',
+      doc: 'Runs your own code inside the consensus module, instead of services. The value is the URL, path or package name of a module whose export `createExtension` returns a ConsensusModuleExtension.',
     }),
     appVersion: semanticVersion({
       property: 'aeron.cluster.app.version',
       default: '0.0.1',
-      doc: "Version of the services, such as 1.0.1. Java Aeron's numeric form, major * 65536 + minor * 256 + patch, is also accepted. Raise the patch version with each release, the minor version when the same log entries produce different results than before, and the major version when old snapshots cannot be read.",
+      doc: "Version of the services, such as 1.0.1. Java Aeron's numeric form, major * 65536 + minor * 256 + patch, is also accepted. Raise the patch version with each release. Raise the minor version when the same log entries produce different results than before. Raise the major version when old snapshots cannot be read.",
     }),
     isAppVersionStrict: boolean({
       property: 'aeron.cluster.app.version.strict',
@@ -105,16 +105,16 @@ export const directorySettings = settingsTable(
     }),
     acceptedSnapshotVersion: semanticVersion({
       property: 'aeron.cluster.accept.snapshot.version',
-      doc: 'Lets a member load the snapshots and replay the log written by service versions up to this value, whatever their `minReaderVersion` is. Use it only for a rollback, and only if the older code reads all data in the snapshot and produces the same results as the newer code. Otherwise acknowledged writes are lost.',
+      doc: 'Forces a rollback to older service code. The member loads snapshots and replays log entries from service versions up to this value, and ignores their `minReaderVersion`. Use it only if the older code reads all data in the snapshot and produces the same results as the newer code. Otherwise acknowledged writes are lost.',
     }),
     acceptsChangedCode: boolean({
       property: 'aeron.cluster.accept.changed.code',
       default: false,
-      doc: 'For development only: allows edited service code to replay the log even if its results, schemas or service messages differ from the original run. `aeron-cluster dev` sets it.',
+      doc: 'Allows edited service code to replay the log even if its results, schemas or service messages differ from the original run. Use it only for development. `aeron-cluster dev` turns it on.',
     }),
     appVersionValidatorModule: text({
       property: 'aeron.cluster.app.version.validator',
-      doc: 'A module, as URL, path or package name, whose export `createAppVersionValidator` returns an AppVersionValidator. Unset: major versions must be equal.',
+      doc: 'Decides which app versions are compatible with each other. The value is the URL, path or package name of a module whose export `createAppVersionValidator` returns an AppVersionValidator. Unset: major versions must be equal.',
     }),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',

@@ -21,7 +21,7 @@ export function requireFeatureLevel({ build, oldestLevel, newestLevel }: Support
   const levels = `${oldestLevel}..${newestLevel}`;
   const details = withFields`featureLevel=${featureLevel} build=${build} levels=${levels}`;
   if (featureLevel > newestLevel) {
-    const advice = 'Install the newer release again: an activated feature level cannot be rolled back';
+    const advice = 'Install the newer release again, because an activated feature level cannot be rolled back';
     throw new AgentTerminationError(
       withFields`this release is too old for the feature level of the stored data: ${details}. ${advice}`,
     );

@@ -2,7 +2,7 @@
 /** Settings of Java's consensus module that have no effect here. A member logs at startup if any of them is set. */
 import { ignored, settingsTable, text } from '@aeron/core/internal';
 
-const DYNAMIC_JOIN_REMOVED_REASON = 'Aeron removed dynamic join; aeron.cluster.join adds a member';
+const DYNAMIC_JOIN_REMOVED_REASON = 'Aeron removed dynamic join. To add a member, use aeron.cluster.join';
 
 export const ignoredSettings = settingsTable(
   {

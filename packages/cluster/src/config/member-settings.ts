@@ -21,13 +21,13 @@ export const electionSettings = settingsTable(
       property: 'aeron.cluster.bootstrap.delay',
       default: '1s',
       min: '1s',
-      doc: 'Time that a member waits to be contacted by an existing cluster that lists its address. Only then does it bootstrap a new cluster, start a new incarnation, or lead as the only voter.',
+      doc: 'Guards against starting a second cluster by mistake. A member waits this long, in case an existing cluster that lists its address contacts it. Only after this wait does it bootstrap a new cluster, start a new incarnation (as after a restore), or lead as the only voter.',
     }),
     electionTimeoutNs: duration({
       property: 'aeron.cluster.election.timeout',
       default: '1s',
       min: '1ms',
-      doc: 'Timeout for a candidate to collect votes, excluding time for disk syncs. It doubles after each election that times out, up to eight times this value.',
+      doc: 'Timeout for a candidate to collect votes, excluding time for disk syncs. It doubles after each election that times out, up to eight times the configured value.',
     }),
     electionStatusIntervalNs: duration({
       property: 'aeron.cluster.election.status.interval',
@@ -40,8 +40,8 @@ export const electionSettings = settingsTable(
       isBasic: true,
       min: '1ms',
       doc:
-        'Timeout after which a new leader is elected if the leader is unreachable, has no contact with a majority, or commits nothing. Unset: 10s, ' +
-        'but in a cluster without Java members, missing heartbeats are detected after 1.5s (7.5 heartbeat intervals), or later under overload.',
+        'Timeout after which a new leader is elected if the leader is unreachable, has no contact with a majority, or commits nothing. The default is 10s, ' +
+        'but if this setting is unset and no member runs Java Aeron, missing heartbeats are already detected after 1.5s (7.5 heartbeat intervals), or later under overload.',
     }),
     leaderHeartbeatIntervalNs: duration({
       property: 'aeron.cluster.leader.heartbeat.interval',
@@ -58,7 +58,7 @@ export const electionSettings = settingsTable(
       property: 'aeron.cluster.service.stall.timeout',
       debugFactor: 1,
       default: '30s',
-      doc: 'Timeout for a service on the leader to read committed entries, except during a snapshot. When it expires, the member stops so that another member can lead. 0: no timeout.',
+      doc: 'How long a service on the leader may stall without reading committed entries. After this time, the member stops so that another member can lead. The timeout does not apply during a snapshot. 0: no timeout.',
     }),
     serviceJoinTimeoutNs: duration({
       default: '60s',
@@ -99,7 +99,7 @@ export const operatingSettings = settingsTable(
     snapshotReplayTimeNs: duration({
       property: 'aeron.cluster.snapshot.replay.time',
       default: '0',
-      doc: 'The leader takes a snapshot once it has spent this much time applying the log since the last one. The effective threshold is the maximum of this value and three times the duration of the last snapshot. Only the time in Node.js services is measured. 0: never. The default is 4s with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
+      doc: 'Limits the time needed to replay the log after a restart. The leader takes a snapshot once it has spent this much time applying the log since the last snapshot. The effective threshold is the maximum of this value and three times the duration of the last snapshot. Only the time spent in Node.js services counts. 0: never. The default is 4s with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
     }),
     retentionSnapshotCount: integer({
       property: 'aeron.cluster.retention.snapshots',
@@ -112,7 +112,7 @@ export const operatingSettings = settingsTable(
       property: 'aeron.cluster.retention.interval',
       default: '10s',
       min: '10ms',
-      doc: 'Interval between retention checks.',
+      doc: 'Interval between checks for old snapshots and log segments to delete.',
     }),
     rejoinEnabled: boolean({
       property: 'aeron.cluster.rejoin.enabled',
@@ -130,12 +130,12 @@ export const standbySettings = settingsTable(
     acceptStandbySnapshots: boolean({
       property: 'aeron.cluster.accept.standby.snapshots',
       default: false,
-      doc: "Whether standby nodes may announce snapshots. The member copies the newest standby snapshots at startup and on an operator's request.",
+      doc: "Whether this member uses the snapshots that standby nodes take and announce. If true, this member copies the newest announced snapshots at startup and on an operator's request.",
     }),
     standbySnapshotNotificationProcessingDelayNs: duration({
       property: 'aeron.cluster.standby.snapshot.notification.processing.delay',
       default: '0',
-      doc: "Delay between the commit of a standby snapshot's position and its addition to the recording log.",
+      doc: "How long a member waits before it adds a standby's snapshot to its recording log (its list of log and snapshot recordings). The delay starts when the log position of the snapshot is committed.",
     }),
   },
   'Standby snapshots',

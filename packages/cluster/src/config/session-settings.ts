@@ -26,7 +26,7 @@ export const sessionSettings = settingsTable(
     peerMaxSessions: integer({
       property: 'aeron.cluster.peer.max.sessions',
       min: 1,
-      doc: 'Maximum number of sessions per client key, or per IP address if the cluster does not use keys. Default: the minimum of 90 and 90% of maxConcurrentSessions, or 100% for 127.0.0.1 and ::1.',
+      doc: 'Maximum number of sessions per client key, or per IP address if the cluster does not use keys. The default is 90 sessions or 90% of maxConcurrentSessions, whichever is lower. For 127.0.0.1 and ::1, the default is maxConcurrentSessions.',
     }),
     sessionTimeoutNs: duration({
       property: 'aeron.cluster.session.timeout',
@@ -39,34 +39,34 @@ export const sessionSettings = settingsTable(
     sessionBlockedTimeoutNs: duration({
       property: 'aeron.cluster.session.blocked.timeout',
       default: '5m',
-      doc: 'Session timeout for a ClusterClient that sends nothing while its media driver is still reachable, such as when its event loop is blocked. It does not apply if the session timeout is below 10 s.',
+      doc: 'How long the cluster keeps the session of a ClusterClient that sends nothing while its media driver is still reachable, such as when its event loop is blocked. This setting is ignored if aeron.cluster.session.timeout is below 10 s.',
     }),
     debugTimeoutNs: debugTimeoutSetting('the session timeout and the service stall timeout'),
     ingressFragmentLimit: integer({
       property: 'aeron.cluster.ingress.fragment.limit',
       default: 250,
       min: 1,
-      doc: "Maximum number of ingress fragments per duty cycle. A fragmented message counts as two fragments, and a batch of small messages as one. Java Aeron's default is 50.",
+      doc: "Maximum number of client message fragments that the leader reads in one iteration of its work loop. A fragmented message counts as two fragments, and a batch of small messages as one. Java Aeron's default is 50.",
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',
       default: 1000,
       min: 1,
-      doc: "Maximum number of log fragments per duty cycle. A fragmented entry counts as two fragments, and a batch of small entries as one. Java Aeron's default is 50.",
+      doc: "Maximum number of log fragments that a member reads in one iteration of its work loop. A fragmented entry counts as two fragments, and a batch of small entries as one. Java Aeron's default is 50.",
     }),
     authenticatorSupplier: text({
       property: 'aeron.cluster.authenticator.supplier',
       default: 'io.aeron.security.DefaultAuthenticatorSupplier',
       doc:
-        'Authenticates clients: a module, as URL or package name, whose export `createAuthenticator` returns an ' +
+        'Authenticates clients. The value is the URL or package name of a module whose export `createAuthenticator` returns an ' +
         'Authenticator. The default accepts all clients.',
     }),
     authorisationServiceSupplier: text({
       property: 'aeron.cluster.authorisation.service.supplier',
       default: 'ALLOW_BACKUP_AND_STANDBY',
       doc:
-        'Authorises client requests other than messages: ALLOW_BACKUP_AND_STANDBY, which rejects snapshot requests and membership changes, ' +
-        'ALLOW_ALL, DENY_ALL, or a module, as URL or package name, whose export `createAuthorisationService` returns an AuthorisationService.',
+        'Decides which administrative requests clients may make. ALLOW_BACKUP_AND_STANDBY rejects snapshot requests and membership changes. The other values are ' +
+        'ALLOW_ALL, DENY_ALL, or the URL or package name of a module whose export `createAuthorisationService` returns an AuthorisationService.',
     }),
     timeUnit: choice(['MILLIS', 'MICROS', 'NANOS'], {
       property: 'aeron.cluster.clock',
@@ -79,7 +79,7 @@ export const sessionSettings = settingsTable(
     }),
     clusterClockSupplier: text({
       property: 'aeron.cluster.clock.supplier',
-      doc: "A module whose export `createClusterClock` returns a ClusterClock. The leader's clock alone then determines cluster time. Unset: cluster time is derived from the wall clocks of a quorum.",
+      doc: "Sets a custom clock for the cluster. The value is a module whose export `createClusterClock` returns a ClusterClock. With a custom clock, the leader's clock alone determines cluster time. Unset: cluster time is derived from the wall clocks of a quorum.",
     }),
     timerServiceSupplier: ignored(
       choice(['wheel', 'heap'], {
@@ -117,12 +117,12 @@ export const sessionSettings = settingsTable(
     cycleThresholdNs: duration({
       property: 'aeron.cluster.cycle.threshold',
       default: '100ms',
-      doc: 'Duty cycles that take longer than this threshold are counted.',
+      doc: 'Threshold for counting slow duty cycles. A counter is incremented whenever one iteration of the consensus module work loop takes longer than this.',
     }),
     totalSnapshotDurationThresholdNs: duration({
       property: 'aeron.cluster.total.snapshot.threshold',
       default: '1s',
-      doc: 'Snapshots whose total duration for the consensus module and the services exceeds this threshold are counted.',
+      doc: 'Threshold for counting slow snapshots. A counter is incremented whenever the consensus module and the services together take longer than this to take a snapshot.',
     }),
   },
   'Clients and timers',

@@ -16,9 +16,7 @@ import {
 import { directorySettings } from './directory-settings.ts';
 
 /**
- * Parses a version that the user's code declares: a string such as `1.0.1`, or Java Aeron's numeric form.
- *
- * @throws AeronError INVALID_ARGUMENT.
+ * Parses a user's version: a string like `1.0.1`, or Java Aeron's numeric form. @throws AeronError INVALID_ARGUMENT.
  */
 export function parseVersion(name: string, version: unknown): number {
   const { appVersion } = directorySettings.rows;
@@ -140,7 +138,7 @@ export function requireReplayableLog(
         withFields`the log requires a newer version of the service: ${details}. Start this member with version ${writerVersion} again.`,
         isBaseline
           ? 'The minReaderVersion of that version does not allow a rollback to the deployed version.'
-          : 'If you still want to roll back, first disable the feature flag in that version and take two snapshots.',
+          : 'If you still want to roll back, first disable the feature flag that raised minReaderVersion, and take two snapshots with the newer version.',
         `If you have verified that the deployed service version produces the same results as the newer one, set aeron.cluster.accept.snapshot.version=${writerVersion} instead`,
       ]),
     );
@@ -169,7 +167,7 @@ export function requireCapableSnapshotWriter(
     const details = withFields`snapshotVersion=${formatVersion(snapshot.appVersion)} minReaderVersion=${formatVersion(versionChange.minReaderVersion)} logPosition=${versionChange.logPosition}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
-      withFields`an older version wrote the snapshot after a feature flag was turned on, so its state may be wrong: ${details}. Run "cluster-tool CLUSTER_DIR invalidate-latest-snapshot", and start this member again`,
+      withFields`an older version wrote the snapshot after a feature flag that requires a newer service version was turned on, so the state in the snapshot may be wrong: ${details}. Run "cluster-tool CLUSTER_DIR invalidate-latest-snapshot", and start this member again`,
     );
   }
 }
@@ -187,7 +185,7 @@ export function requireSameBuild(versionChange: MinReaderVersionChange, reader: 
     const details = withFields`appVersion=${formatVersion(appVersion)} logPosition=${versionChange.logPosition}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
-      withFields`the deployed service is not the build that wrote the log under this version, because its minReaderVersion did not increase at the same log entry: ${details}. Start the newer build again. In a rollback, also reset aeron.cluster.app.version`,
+      withFields`the deployed service is not the build that wrote the log, although both have the same version number. The original build raised minReaderVersion at this log entry, but the deployed build did not: ${details}. Start the newer build again. In a rollback, also reset aeron.cluster.app.version to the older version`,
     );
   }
 }
@@ -212,7 +210,7 @@ export function requireCapableLeader(
     const details = withFields`leaderVersion=${version} minReaderVersion=${formatVersion(versionChange.minReaderVersion)} logPosition=${versionChange.logPosition}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
-      withFields`a log entry raised minReaderVersion above the leader's version, so acknowledged results could change: ${details}. If version ${version} already has that feature flag, correct minReaderVersion. Otherwise start all members with version ${version}, take a snapshot, and then upgrade again. If that version rejects a member's snapshot, run "cluster-tool CLUSTER_DIR invalidate-latest-snapshot" on that member`,
+      withFields`a log entry raised minReaderVersion above the leader's version by turning on a feature flag, so applying the log with the deployed version could change acknowledged results: ${details}. If version ${version} already has that feature flag, correct minReaderVersion. Otherwise start all members with version ${version}, take a snapshot, and then upgrade again. If version ${version} rejects a member's snapshot, run "cluster-tool CLUSTER_DIR invalidate-latest-snapshot" on that member`,
     );
   }
 }

@@ -6,10 +6,7 @@ export const MAX_BALLOT_DOUBLINGS = 3;
 const MAX_PAUSE_DOUBLINGS = 16;
 /** A member that failed as leader has the lowest election priority for this many heartbeat timeouts. */
 const LOW_PRIORITY_TIMEOUT_COUNT = 6;
-/**
- * If a recently failed leader gets leadership back, it stays leader for this many heartbeat timeouts, even if it is
- * slow.
- */
+/** If a recently failed leader is re-elected, it stays leader for this many heartbeat timeouts, even if it is slow. */
 const LAST_RESORT_TIMEOUT_COUNT = 60;
 /** The maximum number of consecutive disk syncs in one election step, such as the step that closes the log. */
 const SYNCS_PER_STEP = 4;

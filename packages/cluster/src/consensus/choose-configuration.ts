@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Decides what a member does when it receives the configuration of another member. See
- * docs/internals/consensus.md#membership-changes.
- */
+/** Decides how to handle another member's configuration. See docs/internals/consensus.md#membership-changes. */
 import { type MemberConfiguration, mergeAddresses } from './addresses.ts';
 import { supersedes, votersOf } from './configuration.ts';
 

@@ -11,10 +11,7 @@ import { quorumSize } from './quorum.ts';
 /** The roles of members. The index of a role is its code on the wire. */
 export const MEMBER_ROLES: readonly MemberRole[] = ['voter', 'learner', 'standby'];
 
-/**
- * Only a `voter` votes and leads. A `learner` becomes a voter when it has caught up. A `standby` is never promoted
- * automatically.
- */
+/** Only a `voter` votes and leads. A `learner` is promoted automatically once it has caught up; a `standby` is not. */
 export type MemberRole = 'voter' | 'learner' | 'standby';
 
 export interface ConfiguredMember {

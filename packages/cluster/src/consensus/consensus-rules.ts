@@ -58,13 +58,9 @@ export interface ConsensusView {
   readonly isConfigurationCommitted: boolean;
   /** On a leader: the followers that are in recent contact and have caught up. */
   readonly inSyncFollowerIds: readonly number[];
-  /**
-   * On a leader: the lowest recorded position of the voters that have joined and caught up, or Infinity if none has.
-   */
+  /** On a leader: the lowest recorded position of the voters that have joined and caught up; Infinity if none has. */
   readonly slowestVoterPosition: number;
-  /**
-   * On a leader: the disk space levels of the in-sync voters, and of active voters that lag and are low on disk space.
-   */
+  /** On a leader: the disk space levels of the in-sync voters, and of active voters that lag and are low on space. */
   readonly followerDisks: readonly MemberDisk[];
   /** How long this member has been leader or follower; 0 during an election. */
   readonly timeSinceElectionMs: number;

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The disk space levels (OK, low, exhausted) of a member and of the cluster. See
- * docs/internals/recovery.md#low-disk-space.
- */
+/** The disk space levels of a member and of the cluster. See docs/internals/recovery.md#low-disk-space. */
 
 export const DISK_OK = 0;
 /** The free space is below the disk reserve, so stored data must not grow. */

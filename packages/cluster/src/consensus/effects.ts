@@ -23,8 +23,7 @@ export interface Send {
 }
 
 /**
- * Synced to disk. Raises the candidate term in node-state.dat. This member will never again vote in this term or an
- * earlier one.
+ * Synced to disk. Raises the candidate term in node-state.dat. The member never votes again in terms up to this one.
  */
 export interface StoreCandidateTerm {
   readonly type: 'storeCandidateTerm';
@@ -43,9 +42,7 @@ export interface StoreTerm {
   readonly type: 'storeTerm';
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;
-  /**
-   * The configuration to store with the term. It is set if this is the term in which the member now leads or follows.
-   */
+  /** The configuration to store with the term. It is set if the member now leads or follows in this term. */
   readonly configuration?: Configuration;
 }
 
@@ -130,10 +127,7 @@ export interface JoinLogAsFollower {
   readonly isStartup: boolean;
 }
 
-/**
- * Log operation. Appends the NewLeadershipTermEvent, and retries while the log is back pressured. Completes with
- * `termEventAppended`.
- */
+/** Log operation. Appends the NewLeadershipTermEvent, retrying on back pressure. Completes with `termEventAppended`. */
 export interface AppendTermEvent {
   readonly type: 'appendTermEvent';
   readonly leadershipTermId: number;
@@ -150,10 +144,7 @@ export interface RemoveCatchup {
   readonly type: 'removeCatchup';
 }
 
-/**
- * On the leader: starts an open-ended replay of the log to a follower, from `position` on. It stops any earlier replay
- * to that follower.
- */
+/** On the leader: replays the log to a follower from `position`, open-ended. Stops that follower's earlier replay. */
 export interface StartCatchupReplay {
   readonly type: 'startCatchupReplay';
   readonly memberId: number;
@@ -245,10 +236,7 @@ export interface TerminateServices {
   readonly logPosition: number;
 }
 
-/**
- * Synced to disk. Writes the end of the current term to recording.log, stops the recording, and shuts the member down
- * cleanly.
- */
+/** Synced to disk. Writes the term's end to recording.log, stops the recording, and shuts the member down cleanly. */
 export interface Terminate {
   readonly type: 'terminate';
   readonly leadershipTermId: number;

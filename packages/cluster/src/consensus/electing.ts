@@ -175,17 +175,12 @@ function firstCanvassMs({ log, peers, settings }: Member): number {
   return log.appendPosition > 0 && !peers.hasJava ? restartCanvassTimeoutMs : startupCanvassTimeoutMs;
 }
 
-/**
- * Raft's pre-vote: the member starts a new term only if a quorum has no leader and would vote for this member's log.
- */
+/** Raft's pre-vote: the member starts a new term only if a quorum has no leader and would vote for its log. */
 function hasPreVotes(member: Member): boolean {
   return member.peers.voters.filter((peer) => wouldVote(member, peer)).length + 1 >= member.voters.quorum;
 }
 
-/**
- * Whether a peer would vote for this member. Only a recent canvass counts: a peer stops canvassing once it finds a
- * leader.
- */
+/** Whether a peer would vote for this member. Only a recent canvass counts, as peers with a leader don't canvass. */
 function wouldVote({ backoff, log, nowMs, settings }: Member, peer: Peer): boolean {
   const hasRecentContact = nowMs - peer.lastContactMs <= backoff.ballotTimeoutMs + settings.electionStatusIntervalMs;
   return hasRecentContact && peer.log !== undefined && compareLogs(peer.log, log.end) <= 0;
@@ -342,7 +337,10 @@ function rejectLeader(member: Member, leaderMemberId: number): void {
       vote: false,
     });
   } else if (member.hasBeenInStateFor(settings.electionTimeoutMs / 2)) {
-    member.enter('CANDIDATE_BALLOT', `member ${leaderMemberId} is leader of a term older than the last vote`);
+    member.enter(
+      'CANDIDATE_BALLOT',
+      `member ${leaderMemberId} is leader of a term older than the one in which this member last voted`,
+    );
   }
 }
 

@@ -74,7 +74,7 @@ export function explainElection(info: ElectionInfo): ElectionWaitReason {
     return { code: 'WAITING', text: withFields`it is waiting for ${waitDescription}${leader}` };
   }
   if (hasLeaderContact) {
-    return { code: 'WAITING', text: 'it is in contact with a leader and will retry following it' };
+    return { code: 'WAITING', text: 'it is in contact with a leader and will retry following that leader' };
   }
   if (!hasLedOrFollowed && rejection !== undefined) {
     return { code: 'CLUSTER_PEER_REJECTED', text: rejection };

@@ -72,7 +72,7 @@ export function explainWait(info: StartupWaitInfo): StartupWaitReason {
   const startingIds = memberIdsWhere(probeReplies, (reply) => reply.isRejoining);
   const awaitedText = withFields`other members: memberIds=${[unreachableIds, startingIds, voters.otherIds].find((ids) => ids.length > 0)}`;
   if (repairCause === undefined || repairCause.kind === 'EMPTY') {
-    const restoredText = withFields`a majority of restored members: restoredIds=${memberIdsWhere(probeReplies, (reply) => reply.sourceId !== 0)}`;
+    const restoredText = withFields`a majority of restored members. So far, these members are known to be restored: restoredIds=${memberIdsWhere(probeReplies, (reply) => reply.sourceId !== 0)}`;
     const subject = `member ${memberId} has ${repairCause ? 'an empty' : 'an imported'} directory`;
     return {
       code: 'WAITING_FOR_MEMBERS',

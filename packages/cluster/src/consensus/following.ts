@@ -68,9 +68,7 @@ export function checkLeaderHeartbeat(member: Member): boolean {
   return false;
 }
 
-/**
- * Updates the recorded position. If it advanced, reports it to the leader at once, because a commit may wait for it.
- */
+/** Updates the recorded position. Reports an advance to the leader at once, because a commit may wait for it. */
 export function onRecorded(member: Member, position: number, flags: number): void {
   if (member.log.advanceAppendPosition(position)) {
     member.log.advanceQuorumPosition(member.asFollower.leaderCommitPosition);

@@ -160,10 +160,7 @@ export interface SnapshotEnded {
 /** Values of the cluster control toggle that request an action. */
 export type ControlAction = 'SUSPEND' | 'RESUME' | 'SNAPSHOT' | 'SHUTDOWN' | 'ABORT' | 'STANDBY_SNAPSHOT';
 
-/**
- * An operator set the control toggle. The adapter repeats the input until the toggle is reset or the action has
- * started.
- */
+/** An operator set the control toggle. The adapter repeats the input until the toggle is reset or the action starts. */
 export interface Control {
   readonly type: 'control';
   readonly action: ControlAction;

@@ -57,7 +57,7 @@ function findTransferReason({ asLeader, backoff, detector, diskLevel, nowMs, pee
     return withFields`its disk is much slower than the other members' disks: recordMs=${Math.round(asLeader.diskLatency.leaderLatencyMs)}`;
   }
   const isIsolatedFromClients = asLeader.clientIsolation.durationMs >= CLIENT_ISOLATION_TIMEOUTS * detector.timeoutMs;
-  return isIsolatedFromClients ? 'clients can reach only the other members' : undefined;
+  return isIsolatedFromClients ? 'clients can reach only the other members, not the leader' : undefined;
 }
 
 /** Compares the leader's disk latency with that of the followers. Call it when any member's recorded position grows. */
@@ -68,10 +68,7 @@ export function compareDiskLatency({ asLeader: { diskLatency, voters }, log, now
   }
 }
 
-/**
- * Detects a stall while the leader replays its log. Replaying counts as progress, unless the leader is stuck in a
- * snapshot.
- */
+/** Detects a stall in the leader's log replay. Replaying counts as progress, unless it is stuck in a snapshot. */
 export function checkReplayStall(member: Member): void {
   if (!isLeaderSnapshotLagging(member)) {
     member.onProgress();
@@ -144,7 +141,7 @@ export function findLeaderProblem(member: Member): Problem | undefined {
 
 function stallReason(member: Member): string {
   if (isLeaderSnapshotLagging(member)) {
-    return 'the leader has not finished its snapshot, although a quorum of followers has';
+    return 'the leader has not finished its snapshot, although a quorum of followers have finished theirs';
   }
   const cause = isWaitingForLocalArchive(member)
     ? 'its archive is not recording the log'

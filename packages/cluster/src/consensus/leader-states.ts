@@ -112,9 +112,7 @@ function replay(member: Member): void {
   effects.push({ type: 'replayLog', position: commitPosition, stopPosition: termBaseLogPosition });
 }
 
-/**
- * Appends the term's first entry after a brief wait for followers to join. A follower that joins later must catch up.
- */
+/** Appends the term's first entry after a brief wait for followers to join. One that joins later must catch up. */
 function appendTermEvent(member: Member): void {
   const { electionStatusIntervalMs, electionTimeoutMs } = member.settings;
   const { termBaseLogPosition, voters } = member.asLeader;

@@ -21,10 +21,7 @@ import type { FollowerProgress } from './roles.ts';
 import { startElection } from './start-election.ts';
 import type { Handlers } from './state-rules.ts';
 
-/**
- * The interval for resending election messages during a transfer. It is short, as members drop them while closing their
- * logs.
- */
+/** Election messages are resent this often during a transfer, because members drop them while closing their logs. */
 const TRANSFER_RESEND_INTERVAL_MS = 5;
 /**
  * A follower counts as active only if it missed at most this many heartbeats. An up-to-date position alone does not
@@ -139,7 +136,7 @@ function changeMembers(member: Member, { configuration, leadershipTermId, logPos
   const changedIds = [...ids, ...voters.ids].filter((id) => ids.includes(id) !== voters.ids.includes(id));
   assert(
     includesSelf && changedIds.length <= 1,
-    `a membership change adds or removes at most one other voter: voterIds=${ids}`,
+    `a membership change must keep the next leader as a voter, and add or remove at most one other voter: voterIds=${ids}`,
   );
   member.asLeader.pendingTransfer = {
     type: 'transferLeadership',
@@ -208,7 +205,7 @@ function transferRejectionReason(member: Member, request: TransferLeadership): M
     return 'this member is not the leader';
   }
   if (member.settings.appointedLeaderId !== NULL_VALUE) {
-    return 'this member is the appointed leader';
+    return 'this member is the appointed leader (aeron.cluster.appointed.leader.id)';
   }
   if (!member.module.isReading) {
     return withFields`the member is busy: state=${member.module.state}`;
@@ -296,8 +293,7 @@ export function isFinishingTerm(member: Member): boolean {
 }
 
 /**
- * After a transfer, starts the election once the follower has read the term's last entry. Waiting avoids an archive
- * replay.
+ * After a transfer, starts the election once the follower has read the term's last entry, to avoid an archive replay.
  */
 function leaveFinishedTerm(member: Member): void {
   const message = member.announcedTransfer?.message;

@@ -218,9 +218,7 @@ export function recordFollowerLog(member: Member, follower: FollowerProgress): v
   follower.ackedPosition = log !== undefined && countsForQuorum(member, peer, log) ? log.logPosition : NULL_VALUE;
 }
 
-/**
- * Records a follower's position, but only for the current term: a position from another term may refer to another log.
- */
+/** Records a follower's position only for the current term: a position from another term may refer to another log. */
 function onAppendPosition(member: Member, message: AppendPosition): void {
   const { flags, followerMemberId, leadershipTermId, logPosition } = message;
   const follower = member.asLeader.follower(followerMemberId);

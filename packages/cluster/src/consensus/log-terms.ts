@@ -27,9 +27,7 @@ export function withoutPlaceholderTerms(terms: readonly (LogTerm & { readonly ti
     .map(({ leadershipTermId, termBaseLogPosition }) => ({ leadershipTermId, termBaseLogPosition }));
 }
 
-/**
- * Returns a timestamp for a new term that differs from the last term's. Equal timestamps would mark a placeholder term.
- */
+/** A new term's timestamp must differ from the last term's, because equal timestamps mark a placeholder term. */
 export function termTimestamp(time: number, lastTimestamp: number | undefined): number {
   // Scale the increment, because adding 1 does not change a nanosecond time above 2^53.
   return time === lastTimestamp ? time + Math.max(1, Math.ceil(time * Number.EPSILON)) : time;
@@ -56,7 +54,7 @@ export class LogTerms {
     assert(
       last === undefined ||
         (last.leadershipTermId < leadershipTermId && last.termBaseLogPosition <= termBaseLogPosition),
-      `terms out of order: leadershipTermId=${leadershipTermId} termBaseLogPosition=${termBaseLogPosition} after ` +
+      `leadership terms out of order: leadershipTermId=${leadershipTermId} termBaseLogPosition=${termBaseLogPosition} after ` +
         `leadershipTermId=${last?.leadershipTermId} termBaseLogPosition=${last?.termBaseLogPosition}`,
     );
     this.#terms.push({ leadershipTermId, termBaseLogPosition });

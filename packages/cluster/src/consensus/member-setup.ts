@@ -6,9 +6,7 @@ import type { LogTerm } from './log-terms.ts';
 /** Times are in milliseconds of a monotonic clock. */
 export interface ConsensusSettings {
   readonly memberId: number;
-  /**
-   * The ids of this member and the other voters. They are used only if no membership configuration is stored on disk.
-   */
+  /** The ids of this member and the other voters. Used only if no membership configuration is stored on disk. */
   readonly memberIds: readonly number[];
   /** The only member that may lead, or -1. */
   readonly appointedLeaderId: number;
@@ -18,10 +16,7 @@ export interface ConsensusSettings {
   readonly electionTimeoutMs: number;
   readonly electionStatusIntervalMs: number;
   readonly leaderHeartbeatTimeoutMs: number;
-  /**
-   * The leader timeout that applies while there is no overload and no Java peer. If unset, `leaderHeartbeatTimeoutMs`
-   * always applies.
-   */
+  /** The leader timeout while there is no overload and no Java peer. If unset, `leaderHeartbeatTimeoutMs` applies. */
   readonly minLeaderTimeoutMs?: number;
   readonly leaderHeartbeatIntervalMs: number;
   readonly terminationTimeoutMs: number;
@@ -46,10 +41,7 @@ export interface RecoveredState {
   readonly commitPosition: number;
   /** The position up to which the member knew its log to be committed before it stopped. */
   readonly quorumPosition?: number;
-  /**
-   * The member lost its disk and has not completed an election since, so it may be missing entries that it
-   * acknowledged.
-   */
+  /** The member lost its disk and has not completed an election since, so it may lack entries that it acknowledged. */
   readonly isRejoining?: boolean;
   /** Whether startup already waited for unreachable members. If so, the first canvass need not wait for them again. */
   readonly hasAwaitedMembers?: boolean;

@@ -43,7 +43,7 @@ export class Member {
   /** The term in which this member failed to join the live log. */
   missedLiveLogTermId = NULL_VALUE;
 
-  readonly #electionStateMachine = electionStates();
+  readonly #electionState = electionStates();
   #configuration!: Configuration;
   #voters!: Voters;
   #leadershipTermId: number;
@@ -60,7 +60,7 @@ export class Member {
   constructor(settings: ConsensusSettings, recovered: RecoveredState) {
     this.settings = settings;
     this.memberId = settings.memberId;
-    this.electionState = this.#electionStateMachine.current;
+    this.electionState = this.#electionState.current;
     this.log = new LogState(recovered, this.effects);
     this.#leadershipTermId = this.log.terms.lastTermId;
     this.votes = new Votes(Math.max(recovered.candidateTermId, this.#leadershipTermId), this.effects);
@@ -99,7 +99,9 @@ export class Member {
   }
 
   get asElector(): Elector {
-    return this.role.name === 'ELECTOR' ? this.role : fail('the member has a leader');
+    return this.role.name === 'ELECTOR'
+      ? this.role
+      : fail('expected a member without a leader, but the member has a leader');
   }
 
   get asFollower(): Follower {
@@ -162,7 +164,7 @@ export class Member {
   /** Changes the election state. The new state's `enter` rule runs after the current input has been handled. */
   enter(to: ElectionState, reason: MessageText = ''): void {
     const from = this.electionState;
-    this.#electionStateMachine.transition(to);
+    this.#electionState.transition(to);
     this.#setReadonlyFields({ electionState: to, stateCount: this.stateCount + 1 });
     if ((to === 'INIT' || to === 'CANVASS') && this.role.name !== 'ELECTOR') {
       this.#setReadonlyFields({ role: new Elector(this.#nowMs) });
@@ -319,16 +321,14 @@ export class Votes {
   readonly #effects: Effect[];
   #termId: number;
   #memberId = NULL_VALUE;
-  #minLeaderTermId: number;
+  #bindingTermId: number;
   #latestTermId: number;
 
-  /**
-   * After a restart, assume that the last vote may have elected a leader: the disk does not record which member got it.
-   */
+  /** After a restart, assume that the last vote may have elected a leader: the disk does not record who got it. */
   constructor(termId: number, effects: Effect[]) {
     this.#effects = effects;
     this.#termId = termId;
-    this.#minLeaderTermId = termId;
+    this.#bindingTermId = termId;
     this.#latestTermId = termId;
   }
 
@@ -343,11 +343,10 @@ export class Votes {
   }
 
   /**
-   * The last term in which this member's vote may have elected a leader. It must not follow a leader of an earlier
-   * term.
+   * The last term in which this member's vote may have elected a leader. It must not follow an earlier term's leader.
    */
   get bindingTermId(): number {
-    return this.#minLeaderTermId;
+    return this.#bindingTermId;
   }
 
   /** The latest term seen in any message. */
@@ -361,7 +360,10 @@ export class Votes {
 
   /** Stores the vote before any later effect. A vote that is not on disk could be cast twice. */
   cast(candidateTermId: number, candidateMemberId: number, logPosition: number): void {
-    assert(candidateTermId > this.#termId, `second vote in a term: candidateTermId=${candidateTermId}`);
+    assert(
+      candidateTermId > this.#termId,
+      `a member must not cast a second vote in a term: candidateTermId=${candidateTermId}`,
+    );
     this.#termId = candidateTermId;
     this.#memberId = candidateMemberId;
     this.observe(candidateTermId);
@@ -373,7 +375,7 @@ export class Votes {
    * applies to every vote, except a member's vote for itself in a ballot that it lost.
    */
   makeBinding(): void {
-    this.#minLeaderTermId = this.#termId;
+    this.#bindingTermId = this.#termId;
   }
 }
 

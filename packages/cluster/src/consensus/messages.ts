@@ -82,9 +82,7 @@ export interface NewLeadershipTerm {
   /** The consensus rules leave this as 0. The adapter fills it in when it encodes the message. */
   readonly appVersion: number;
   readonly isStartup: boolean;
-  /**
-   * Not on the wire. The receiving adapter sets it if the message lacks the trailer that this implementation appends.
-   */
+  /** Not on the wire. The receiving adapter sets it if the message lacks this implementation's trailer. */
   readonly isFromJava?: boolean;
 }
 
@@ -149,10 +147,7 @@ export interface LeadershipTransfer {
 /** Queries the log state on the receiver's disk. Java Aeron does not respond. */
 export interface LogStateQuery {
   readonly type: 'LogStateQuery';
-  /**
-   * Whether the sender is low on disk space. A member whose disk is too full to follow has no other way to tell the
-   * leader.
-   */
+  /** Whether the sender is low on disk space. A member that is too full to follow can tell the leader only this way. */
   readonly isStorageLow: boolean;
   readonly correlationId: number;
   readonly memberId: number;

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The state of the consensus module. If a log entry changed the state, and that entry is never committed, the leader
- * rolls back the change.
- */
+/** The state of the consensus module. The leader rolls back a change if the entry that caused it is never committed. */
 import type { Effect } from './effects.ts';
 import type { ControlAction } from './inputs.ts';
 import { NULL_VALUE } from './messages.ts';
@@ -19,9 +16,7 @@ export class ModuleStatus {
   requestedAction: ControlAction | undefined;
   /** Term of the snapshot that is being taken. */
   snapshotTermId = NULL_VALUE;
-  /**
-   * The member terminates when it has applied the log up to this position. It is -1 if no termination was requested.
-   */
+  /** The member terminates when it has applied the log up to this position; -1 if no termination was requested. */
   terminationPosition = NULL_VALUE;
   terminationDeadlineMs = 0;
   haveServicesTerminated = false;
@@ -48,10 +43,7 @@ export class ModuleStatus {
     }
   }
 
-  /**
-   * Like `change`, but for a change caused by an entry that the leader appended. The change can be rolled back until
-   * that entry is committed.
-   */
+  /** Like `change`, for an entry that the leader appended. The change can be rolled back until the entry commits. */
   changeUncommitted(to: ModuleState, logPosition: number, reason: string): void {
     this.#uncommittedChanges.push({ logPosition, previousState: this.state });
     this.change(to, reason);

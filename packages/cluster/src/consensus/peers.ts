@@ -38,7 +38,7 @@ export class Peers {
 
   get(memberId: number): Peer {
     const peer = this.#byId.get(memberId);
-    assert(peer !== undefined, 'the adapter must forward only messages from other members');
+    assert(peer !== undefined, 'unknown sender: the adapter must forward only messages from other members');
     return peer;
   }
 

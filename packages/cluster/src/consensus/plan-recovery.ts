@@ -71,22 +71,16 @@ export interface DiskInfo {
   readonly lostSnapshotPosition?: number | undefined;
   /** The files came from Java Aeron or from a backup, and no member of this implementation has run on them. */
   readonly isImported: boolean;
-  /**
-   * The extent of the log, or undefined if the archive does not have the log. Before the first term, the log is empty.
-   */
+  /** The extent of the log; undefined if the archive does not have it. Before the first term, the log is empty. */
   readonly log: LogExtent | undefined;
-  /**
-   * The identity of the log recording, if known: `stored` is from the member record, and `found` is from the archive.
-   */
+  /** The log recording's identity, if known: `stored` is from the member record, and `found` is from the archive. */
   readonly logOrigins?: { readonly stored: string; readonly found: string } | undefined;
   /** The newest intact recovery base, if any. The fields below describe the log after that base. */
   readonly base: RecoveryBase | undefined;
   /** The recovery bases that are newer than `base`, each with the reason why it is unusable. */
   readonly unusable: readonly { readonly logPosition: number; readonly reason: string }[];
   readonly logCorruption?: { readonly reason: string; readonly isEndKnown: boolean } | undefined;
-  /**
-   * Pairs each term in the member record (`stored`) with the term that begins at its position in the log (`logged`).
-   */
+  /** Pairs each term in the member record (`stored`) with the log's term that begins at its position (`logged`). */
   readonly terms: readonly { readonly stored: LogTerm; readonly logged: LogTerm | undefined }[];
 }
 
@@ -177,10 +171,13 @@ export const EMPTY_LOG: LogExtent = { startPosition: 0, stopPosition: 0 };
 
 export function assessDisk(info: DiskInfo): DiskAssessment {
   const { base, log, logCorruption, terms } = info;
-  assert(base !== undefined || (logCorruption === undefined && terms.length === 0), 'a log is read only after a base');
+  assert(
+    base !== undefined || (logCorruption === undefined && terms.length === 0),
+    'a log is read only after a base (recovery start point) has been found',
+  );
   assert(
     base === undefined || (log !== undefined && isWithin(log, base.logPosition)),
-    `the log must continue from its base: logPosition=${base?.logPosition}`,
+    `the log must continue from its base (recovery start point): logPosition=${base?.logPosition}`,
   );
   for (const [row, evaluate] of Object.entries(RULES)) {
     const assessment = evaluate(info);
@@ -188,7 +185,7 @@ export function assessDisk(info: DiskInfo): DiskAssessment {
       return { row, ...assessment } as DiskAssessment;
     }
   }
-  assert(false, 'the last row always applies');
+  assert(false, 'no recovery rule matched the state on disk, although the last row always applies');
 }
 
 /**

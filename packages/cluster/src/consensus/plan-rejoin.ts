@@ -50,10 +50,7 @@ type Settings = Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTi
 type Identity = Pick<LogStateReport, 'diskId' | 'incarnationId'>;
 
 const EMPTY_LOG_STATE: LocalLogState = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
-/**
- * The length of a repair slot (see `isRepairSlot`). It is longer than the interval at which members check for their
- * slot.
- */
+/** A repair slot (see `isRepairSlot`) is longer than the interval at which members check for their slot. */
 const REPAIR_SLOT_MS = 1500;
 const INCARNATION_ID_MODULUS = 2 ** 48;
 
@@ -174,10 +171,7 @@ function hasPurgedNeededLog({ logStartPosition, snapshots: [oldest] }: PeerLogSt
   return logStartPosition > end.logPosition || isMissingTerms;
 }
 
-/**
- * Finds a peer that has purged a part of the log that this member needs. If the leader replied, only the leader's log
- * counts.
- */
+/** Finds a peer that has purged log entries that this member needs. If the leader replied, only its log counts. */
 export function findPeerThatPurgedLog<Disk extends PeerLogState & Pick<LogStateReport, 'memberId'>>(
   probeReplies: readonly Disk[],
   end: LogEnd,
@@ -199,10 +193,7 @@ function snapshotCoversLog(probeReplies: readonly PeerLogState[], position: numb
   return snapshot !== undefined && (position >= end.logPosition || snapshot.leadershipTermId > end.logLeadershipTermId);
 }
 
-/**
- * Whether the intact members have every entry that this member knows to be committed, and every entry that it may have
- * helped to commit.
- */
+/** Whether the intact members have every entry that this member knows is committed, or may have helped to commit. */
 function hasIntactCopy(
   { memberIds }: Settings,
   probeResult: ProbeResult,

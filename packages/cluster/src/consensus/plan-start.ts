@@ -27,9 +27,7 @@ export interface IncarnationOrigin {
   readonly sourceId: number;
   /** The disk ids of the members that started the incarnation. Empty until the incarnation has started. */
   readonly initialDiskIds: readonly number[];
-  /**
-   * The end of the restored log. Set only after a restore to new addresses, where the original cluster may still run.
-   */
+  /** The end of the restored log. Set only after a restore to new addresses, as the original cluster may still run. */
   readonly copiedPosition?: number | undefined;
 }
 

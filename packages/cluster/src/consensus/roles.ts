@@ -15,9 +15,7 @@ export class Elector {
   randomDelayMs = 0;
   /** The leader that stepped down voluntarily, or -1. Candidates do not wait for its canvass message. */
   stoppedLeaderId = NULL_VALUE;
-  /**
-   * The empty terms that this member has skipped, up to `termId`. The Java leader of `leadershipTermId` reported them.
-   */
+  /** The empty terms that this member skipped, up to `termId`. The Java leader of `leadershipTermId` reported them. */
   skippedTerms: { readonly leadershipTermId: number; readonly termId: number } | undefined;
   /** The reason why the member rejects the leader of a term. */
   rejection: { readonly leadershipTermId: number; readonly reason: MessageText } | undefined;
@@ -43,9 +41,7 @@ export class Follower {
   isReplaying = false;
   /** The endpoint at which this member receives the leader's replay. */
   catchupEndpoint = '';
-  /**
-   * The leader's position when this member started to merge its catch-up replay with the live log. Undefined before.
-   */
+  /** The leader's position when this member began to merge its catch-up replay with the live log. Undefined before. */
   mergePosition: number | undefined;
   /** Whether a client has sent this member a message since its last position report to the leader. */
   hasClientContact = false;
@@ -90,9 +86,7 @@ interface PendingTransfer extends TransferLeadership {
   /** The reason why the leader started the transfer automatically. It is undefined if the transfer was requested. */
   readonly transferReason: MessageText | undefined;
   readonly deadlineMs: number;
-  /**
-   * The new configuration, if the term ends with a membership change. The leader then transfers leadership to itself.
-   */
+  /** Set if the term ends with a membership change. The leader then transfers leadership to itself. */
   readonly configuration?: Configuration;
 }
 
@@ -150,8 +144,7 @@ export class DiskLatencyTracker {
   /** The leader's disk latency for the last sampled entry. */
   leaderLatencyMs = 0;
   /**
-   * Whether the leader's disk was much slower than the followers' disks for most entries of the last
-   * `EVALUATION_PERIOD_MS`.
+   * Whether the leader's disk was much slower than the followers' for most entries in the last `EVALUATION_PERIOD_MS`.
    */
   isLeaderSlower = false;
   #sampledEntry: { readonly position: number; readonly appendedMs: number; followersLatencyMs?: number } | undefined;
@@ -164,10 +157,7 @@ export class DiskLatencyTracker {
     return this.#sampledEntry !== undefined;
   }
 
-  /**
-   * Samples the latency of the first new entry. The last entry is unsuitable, because flow control may hold it back
-   * until the leader commits.
-   */
+  /** Samples the first new entry's latency, because flow control may hold back the last until the leader commits. */
   onAppended(nowMs: number, endPosition: number): void {
     this.#sampledEntry ??= { position: Math.min(this.#endPosition + 1, endPosition), appendedMs: nowMs };
     this.#endPosition = endPosition;

@@ -7,23 +7,23 @@
 import { ConfigurationError } from '@aeron/core';
 
 export const FIXES = {
-  JOIN: 'To add this member to the running cluster, start it with empty directories and the join setting (aeron.cluster.join); if that cluster does not list its address, first run on an existing member: cluster-tool CLUSTER_DIR add-member ADDRESS',
+  JOIN: 'To add this member to the running cluster, start it with empty directories and the join setting (aeron.cluster.join). If that cluster does not list the address of this member, first run on an existing member: cluster-tool CLUSTER_DIR add-member ADDRESS',
   RESTORE:
     'To roll back to a backup, stop all members, and restore the same backup into empty directories on each: cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR',
   RESTORE_AGAIN:
     'To finish the restore, delete this cluster directory and its archive directory, which contain only the incomplete restore, and run the same command again',
   LIST_MEMBERS:
-    'To use other members or addresses, restore again on each member, and list all members: cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR ADDRESSES',
+    'To use other members or addresses, restore again on each member, and pass the addresses of all members: cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR ADDRESSES',
   FORCE:
     'To continue from the data of one member or standby, stop all members, and run on the chosen node: cluster-tool CLUSTER_DIR force-new-cluster',
   SALVAGE:
-    "To continue with the intact part of this member's data, stop all members, and run salvage (--dry-run only reports what would be lost)",
+    "To continue with the intact part of this member's data, stop all members, and run salvage with cluster-tool (--dry-run only reports what would be lost)",
   BOOTSTRAP:
     'For a new cluster without data, stop all members, empty their directories, and give them all the same member list',
   OWN_DIRECTORIES:
-    'Give this member its own directories, or empty directories, in which case it copies the data from the other members',
+    'Give this member its own directories, or empty ones. With empty directories, it copies the data from the other members',
   OWN_ARCHIVE:
-    "If this member's archive directory is not mounted or was swapped, stop the member, and put the directory back",
+    "If this member's archive directory is not mounted or was swapped, stop the member, and put the original directory back",
   OWN_ADDRESS: "To keep this member's data, start it at the address that the cluster configuration lists for it",
   UNSET_JOIN: 'To continue as a separate cluster, unset the join setting (aeron.cluster.join)',
   UPDATE_JOIN:
@@ -49,7 +49,7 @@ export const REJECTIONS = {
   },
   OTHER_OWNER: { problem: 'the directory belongs to another member', fixes: ['OWN_DIRECTORIES'] },
   NOT_IN_DIRECTORY: {
-    problem: "no member of the cluster stored in this directory has this member's endpoints",
+    problem: "the member list stored in this directory does not contain this member's endpoints",
     fixes: ['OWN_DIRECTORIES'],
   },
   FEWER_MEMBERS: {
@@ -67,11 +67,12 @@ export const REJECTIONS = {
   },
   CLUSTER_RUNNING: {
     problem:
-      'refusing to start a new incarnation: a member of another incarnation of the cluster is running, and may have newer data',
+      'refusing to start a new incarnation (cluster history): a member of another incarnation of the cluster is running, and may have newer data',
     fixes: ['JOIN', 'RESTORE', 'FORCE'],
   },
   NOT_LISTED: {
-    problem: 'this directory is new, and the cluster does not list this address under the configured member id',
+    problem:
+      'this member has a new directory, and the cluster does not list this address under the configured member id',
     fixes: ['JOIN'],
   },
   MOVED: {

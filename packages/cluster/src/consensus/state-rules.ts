@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The structure of the consensus rules: a handler for each state and input. An input without a handler is ignored in
- * that state.
- */
+/** The structure of the consensus rules: a handler for each state and input. A state ignores unhandled inputs. */
 import type { Input } from './inputs.ts';
 import type { Member } from './member.ts';
 

@@ -9,10 +9,7 @@
 const MAX_HOLD_NS = 2e9;
 
 export class ResponseHold {
-  /**
-   * The end position of the last entry whose callback failed. Later responses are held until `releasedPosition` reaches
-   * this position.
-   */
+  /** The end of the last entry whose callback failed. Later responses are held until `releasedPosition` reaches it. */
   failedPosition = 0;
   releasedPosition = 0;
   /** Set by `RollbackGuard` to defer all responses. */

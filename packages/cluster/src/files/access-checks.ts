@@ -19,7 +19,7 @@ export function requireAccessChecks(files: Files, directory: string, policy: Mem
       throw new ConfigurationError(
         joinMessages([
           `this member had an ${what} at its last start, and now has none. Set ${property} again.`,
-          withFields`To run without it, delete this file first: path=${path}`,
+          withFields`To run without this access check, delete this file first: path=${path}`,
         ]),
       );
     }

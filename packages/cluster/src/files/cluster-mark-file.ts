@@ -67,9 +67,7 @@ const FAILED_VERSION = -1;
 const OLD_LAYOUT = layoutAtOffset(0);
 const LAYOUT: MarkFileLayout = layoutAtOffset(CLUSTER_MARK_SCHEMA.header.length);
 
-/**
- * Returns the name of a mark file (`dat`), or of the link file that contains the mark file's directory path (`lnk`).
- */
+/** The name of a mark file (`dat`), or of the link file that contains the mark file's directory path (`lnk`). */
 export function clusterMarkFileName(component: ClusterComponent, serviceId: number, extension: 'dat' | 'lnk'): string {
   return component === 'CONTAINER' ? `cluster-mark-service-${serviceId}.${extension}` : `cluster-mark.${extension}`;
 }
@@ -153,7 +151,10 @@ function validateExistingMarkFile(buffer: AtomicBuffer, component: ClusterCompon
   const isFromBackup = owner === ClusterComponentType.BACKUP && component === 'CONSENSUS_MODULE';
   if (owner !== ClusterComponentType[component] && owner !== ClusterComponentType.UNKNOWN && !isFromBackup) {
     const types = withFields`componentType=${owner} expected=${ClusterComponentType[component]}`;
-    throw new AeronError('FILE_ACCESS', withFields`the mark file belongs to another cluster component: ${types}`);
+    throw new AeronError(
+      'FILE_ACCESS',
+      withFields`the mark file belongs to another cluster component, so this component cannot use the directory: ${types}`,
+    );
   }
   const version = buffer.getInt32(layout.version);
   if (version !== 0 && version !== FAILED_VERSION && majorVersion(version) !== majorVersion(CLUSTER_PROTOCOL_VERSION)) {

@@ -11,9 +11,7 @@ import { checksumsDiffer, FILE_BLOCK_HEADER_BYTES, type FileBlockHeader, FileWin
 /** The maximum number of bytes that an archive sends for one request. */
 const MAX_READ_LENGTH = 512 * 1024;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-/**
- * The step name that a task yields before local disk I/O. Unlike other steps, it doesn't mean that the task is waiting.
- */
+/** The step that a task yields before local disk I/O. Unlike other steps, it doesn't mean that the task is waiting. */
 export const DISK_STEP = 'USE_DISK';
 
 /** A byte range that starts and ends at block boundaries. It has the file's checksum at each end, if that is known. */
@@ -208,7 +206,7 @@ export function* findCorruption(
     problem ??= reader.problem;
   }
   problem ??= corrupt.some(({ isForeign }) => isForeign)
-    ? 'it contains data from another incarnation of the cluster'
+    ? 'it contains data from another incarnation of the cluster (a different history, such as before a restore)'
     : 'blocks are corrupt';
   return { corrupt, problem };
 }
@@ -221,10 +219,7 @@ function* addCorruptionOf(reader: FileBlockReader, blockRange: BlockRange, corru
   };
   let checksum = blockRange.previousChecksum;
   let rangeStart = blockRange.from;
-  /**
-   * Marks the blocks before `to` as belonging to another incarnation, if their checksum is not the one that the next
-   * block expects.
-   */
+  /** Marks the blocks before `to` as another incarnation's, unless they have the checksum that the next one expects. */
   const checkChecksumChain = (to: number, expected: number | undefined): void => {
     if (rangeStart < to && checksumsDiffer(checksum, expected)) {
       addCorruptRange({ from: rangeStart, to, checksum: expected, isForeign: true });

@@ -11,9 +11,7 @@ import type { StoredNames } from '@aeron/core/internal';
 /** Limits the list of terms, so that it fits into one message even with the minimum term buffer length. */
 const MAX_TERM_COUNT = 200;
 
-/**
- * Identifies a term. After a rollback, a term's id, position and time can repeat, but its random session id differs.
- */
+/** After a rollback, a term's id, position and time can repeat, but its random session id differs. */
 export interface TermIdentity {
   readonly leadershipTermId: number;
   readonly logSessionId: number;

@@ -149,7 +149,7 @@ it('writes nothing for a no-op change, or for a second vote in the same term', (
 it('never lowers the term of its vote', () => {
   const { member } = start();
   expect(() => member.change({ vote: { candidateTermId: 0, logPosition: 0, timestamp: 1 } })).toThrow(
-    'never decreases',
+    'must never decrease',
   );
 });
 

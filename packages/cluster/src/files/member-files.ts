@@ -107,7 +107,6 @@ export class MemberFiles {
   /** The open record copy that receives commit position updates until the next sync, or 'failed' after an error. */
   #commitFile: OpenFile | 'failed' | undefined;
   #commitFileName: FileName = FIRST_COPY;
-  /** The copies of the record, in the order in which a change writes them. */
   #copyWriteOrder: readonly [FileName, FileName] = COPY_NAMES;
   #isInEditLogCallback = false;
   #batchedChanges: Changes = {};
@@ -119,10 +118,7 @@ export class MemberFiles {
    */
   #backgroundChange: PendingChange | undefined;
 
-  /**
-   * Verifies, repairs or creates the files. @throws AeronError FILE_ACCESS if they can't be repaired; any error from
-   * `identify`.
-   */
+  /** Verifies, repairs or creates the files. @throws AeronError FILE_ACCESS if repair fails; errors from `identify`. */
   constructor(
     { clock, files, host }: Pick<Platform, 'clock' | 'files' | 'host'>,
     directory: string,
@@ -158,10 +154,7 @@ export class MemberFiles {
     return this.#record.vote.candidateTermId;
   }
 
-  /**
-   * Stores a vote if its term is higher than the stored one. Inside an `editLog` callback, the vote is stored
-   * atomically with that change.
-   */
+  /** Stores a vote if its term exceeds the stored one. In an `editLog` callback, both changes are stored atomically. */
   propose(candidateTermId: number, logPosition: number, nowMs: number): void {
     if (candidateTermId > this.candidateTermId) {
       // Ensure a different timestamp, which `recoverRecord` uses to distinguish a new vote from corruption.
@@ -310,7 +303,7 @@ export class MemberFiles {
       yield 'SYNC_RECORD';
     }
     if (change.error !== undefined || this.#hasIncompleteChange) {
-      const text = withFields`cannot write the member record: path=${this.#directory}`;
+      const text = withFields`cannot write the member record (the file with this member's identity and vote): path=${this.#directory}`;
       throw change.error ?? new AeronError('FILE_ACCESS', text);
     }
   }
@@ -361,7 +354,7 @@ export class MemberFiles {
     if (Object.entries(record).every(([key, value]) => value === old[key as keyof MemberRecord])) {
       return undefined;
     }
-    assert(record.vote.candidateTermId >= old.vote.candidateTermId, 'the term of the stored vote never decreases');
+    assert(record.vote.candidateTermId >= old.vote.candidateTermId, 'the term of the stored vote must never decrease');
     record.generation++;
     record.summary = this.summary.copy();
     record.latestTermId = Math.max(old.latestTermId, this.recordingLog.terms.at(-1)?.leadershipTermId ?? -1);

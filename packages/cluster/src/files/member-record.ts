@@ -54,9 +54,7 @@ export interface MemberRecord extends StartRecord {
   readonly lostSnapshotPosition?: number | undefined;
   /** If set, the member is repaired from another member's snapshots at its next start. The value gives the reason. */
   readonly repairCause?: RepairCause | undefined;
-  /**
-   * Whether the log may be missing entries that the member acknowledged. Cleared when the member completes an election.
-   */
+  /** Whether the log may lack entries that the member acknowledged. Cleared when the member completes an election. */
   readonly isRejoining: boolean;
   /**
    * Snapshots that the member started to copy, and that recording.log may not list yet. See
@@ -74,10 +72,7 @@ export interface MemberRecord extends StartRecord {
     | { readonly logPosition: number; readonly count: number; readonly otherVersion?: number | undefined }
     | undefined;
   readonly summary?: StoredSummary | undefined;
-  /**
-   * The last time that cluster time ran ahead of the wall clocks: by how much, and the log position at which this
-   * ended.
-   */
+  /** The last time that cluster time ran ahead of the wall clocks: by how much, and up to which log position. */
   readonly timeAhead?: { readonly aheadMs: number; readonly endPosition?: number | undefined } | undefined;
 }
 
@@ -169,7 +164,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
   if (intact.some((copy) => copy.diskId !== stored.diskId)) {
     return markDataLost(
       { ...stored, incarnationId: undefined, origin: undefined },
-      'the copies of the member record do not belong together: they come from different disks',
+      'the copies of the member record do not belong together, because they come from different disks',
     );
   }
   const change = classifyChange(recordingLog, stored);
@@ -392,7 +387,10 @@ function isEdited(stored: Entries, onDisk: Entries): boolean {
 export function storedMembers(files: Files, directory: string) {
   const { memberId, configuration } = readNewestCopy(files, directory) ?? {};
   if (memberId === undefined || configuration === undefined) {
-    throw new AeronError('FILE_ACCESS', withFields`the directory has no intact member record: path=${directory}`);
+    throw new AeronError(
+      'FILE_ACCESS',
+      withFields`the directory has no intact member record (the file that identifies a member): path=${directory}`,
+    );
   }
   const self = configuration.members.find(({ id }) => id === memberId)?.endpoints ?? '';
   return { memberId, self, members: configuration.members.map(({ endpoints }) => endpoints) };

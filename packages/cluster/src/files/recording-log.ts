@@ -119,10 +119,7 @@ export class RecordingLog {
     this.#writeLogPosition(term, logPosition);
   }
 
-  /**
-   * Removes the entries of all terms after `leadershipTermId`, and ends that term at `logPosition`. Returns once the
-   * change is durable.
-   */
+  /** Ends the term `leadershipTermId` at `logPosition`, and removes all later terms. Returns once this is durable. */
   truncate(leadershipTermId: number, logPosition: number): void {
     this.#remove((entry) => entry.leadershipTermId > leadershipTermId);
     if (this.terms.some((entry) => entry.leadershipTermId === leadershipTermId)) {
@@ -185,11 +182,11 @@ export class RecordingLog {
     }
     assert(
       last.recordingId === recordingId,
-      `all terms must be in one recording: recordingId=${last.recordingId} new=${recordingId}`,
+      `all leadership terms must be in one recording: recordingId=${last.recordingId} new=${recordingId}`,
     );
     assert(
       last.leadershipTermId < leadershipTermId && last.termBaseLogPosition <= termBaseLogPosition,
-      `terms must be added in order: leadershipTermId=${last.leadershipTermId} termBaseLogPosition=${last.termBaseLogPosition} ` +
+      `leadership terms must be added in order: leadershipTermId=${last.leadershipTermId} termBaseLogPosition=${last.termBaseLogPosition} ` +
         `newLeadershipTermId=${leadershipTermId} newTermBaseLogPosition=${termBaseLogPosition}`,
     );
   }
@@ -227,9 +224,7 @@ export class RecordingLog {
     }
   }
 
-  /**
-   * Marks entries as removed. A large entry is marked in each of its slots, because readers skip one slot at a time.
-   */
+  /** Marks entries as removed. A large entry is marked in each of its slots, as readers skip one slot at a time. */
   #remove(isRemoved: (entry: RecordingLogEntry) => boolean): void {
     for (const { offset, entry } of this.#storedEntries.filter((stored) => isRemoved(stored.entry))) {
       for (let slotOffset = 0; slotOffset < entryLength(entry); slotOffset += ENTRY_ALIGNMENT) {
@@ -297,7 +292,7 @@ function readEntry(content: AtomicBuffer, offset: number, path: string): Recordi
   try {
     return decodeEntry(content, offset);
   } catch (error) {
-    const advice = 'a member repairs the file when it starts';
+    const advice = 'the member repairs the file when it next starts';
     const text = withFields`corrupt recording log entry: path=${path} offset=${offset}; ${advice}`;
     throw new AeronError('FILE_ACCESS', text, { cause: error });
   }

@@ -31,9 +31,7 @@ import { EMPTY_FILE_PREFIX, type FilePrefix } from './file-blocks.ts';
 /** A service file as recorded in a snapshot's file list. The file on disk may have grown since. */
 export interface ListedFile extends FilePrefix {
   readonly name: string;
-  /**
-   * The byte ranges that are no longer needed, so they are not verified or repaired. The checksum still covers them.
-   */
+  /** Byte ranges that are no longer needed, so they are not verified or repaired. The checksum still covers them. */
   readonly abandoned: readonly ByteRange[];
 }
 
@@ -136,10 +134,7 @@ export function formatFileList(listedFiles: readonly ListedFile[]): string[] {
   return entries;
 }
 
-/**
- * Parses one entry of a snapshot's file list, and adds its files to `listedFiles`.
- * @throws AeronError SNAPSHOT_UNUSABLE; FORMAT_TOO_NEW.
- */
+/** Adds the files of one snapshot entry to `listedFiles`. @throws AeronError SNAPSHOT_UNUSABLE; FORMAT_TOO_NEW. */
 export function parseFileList(entry: string, listedFiles: ListedFile[]): void {
   const [version = '', ...lines] = entry.split('\n');
   const rejection = (problem: string, line: string): AeronError =>
@@ -225,7 +220,7 @@ export function fileCorruptionText(directory: string, name: string, problem: str
 
 /** Returns the operator advice for a block that no member can supply. */
 export function fileFix(clusterDirectory: string): string {
-  return `To repair it from a backup, run: cluster-tool ${clusterDirectory} repair BACKUP_DIR`;
+  return `To repair the file from a backup, run: cluster-tool ${clusterDirectory} repair BACKUP_DIR`;
 }
 
 export function isFileCorruption(reason: string): boolean {

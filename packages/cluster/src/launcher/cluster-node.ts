@@ -187,7 +187,7 @@ class NodeLauncher implements Reloadable {
       this.#hasPart('archive') && resolveSettings(archiveSettings, this.#sources).threadingMode === 'INVOKER';
     if ((this.#invokesDriver || this.#invokesArchive) && !this.#hasPart('module')) {
       throw new ConfigurationError(
-        withFields`threading mode INVOKER requires the "module" part: parts=${options.parts.join()}`,
+        withFields`threading mode INVOKER requires the "module" part, because the consensus module then polls the driver or the archive: parts=${options.parts.join()}`,
       );
     }
     const { fileAccess } = resolveSettings(directorySettings, this.#sources);
@@ -385,8 +385,8 @@ export class NodeAgent implements Agent {
   }
 
   /**
-   * Adds a component, which runs until its agent closes. The consensus module runs last, and can be added again after
-   * it has closed.
+   * Adds a component, which runs until its agent closes. The consensus module runs last, and can be re-added once
+   * closed.
    */
   add(part: keyof typeof STAGES, invoker: AgentInvoker): void {
     const cycles = part === 'module' ? MAX_MODULE_CYCLES_IN_A_ROW : 1;

@@ -58,7 +58,7 @@ function checkMemberCount({ members: { length }, clusterMemberId, join }: Consen
     ? {
         level: 'warning',
         check: 'settings',
-        text: `${length} members tolerate no more failures than ${length - 1} members would`,
+        text: `${length} members tolerate no more failures than ${length - 1} members would. Use an odd number of members`,
       }
     : { level: 'ok', check: 'settings', text: `this is member ${clusterMemberId} of ${length}` };
 }
@@ -159,11 +159,11 @@ function checkKeys(
   config: ConsensusModuleConfig,
 ): Finding {
   if (role !== 'member' && !(role === 'replica' && config.isStandby) && config.members.length > 1) {
-    const text = `the peers file does not list this node's key (${fingerprint}) as a member. The other members' peers files must list it.`;
+    const text = `this node's own peers file does not list this node's key (${fingerprint}) as a member. Check that the peers file on every other member lists that key as a member.`;
     return finding('warning', text);
   }
   return memberCount < config.members.length && config.members.length > 1
-    ? finding('warning', `the peers file has keys for ${memberCount} of ${config.members.length} members`)
+    ? finding('warning', `this node's peers file has keys for ${memberCount} of ${config.members.length} members`)
     : finding(
         'ok',
         `this node has the key ${fingerprint}. It trusts members=${memberCount} replicas=${replicaCount} clients=${clientCount}`,
@@ -184,8 +184,8 @@ async function tryHandshake(keys: KeyInspection, { memberId, address }: MemberAd
   return peer === undefined
     ? finding(
         'warning',
-        `member ${memberId} did not respond to a handshake. It is not running, has no keys, or one of the two peers files ` +
-          "is missing the other member's key. Run config doctor on that member.",
+        `member ${memberId} did not respond to a handshake. Either that member is not running or has no keys, or the peers file here or on that member ` +
+          "is missing the other side's key. Run config doctor on that member.",
       )
     : finding('ok', `member ${memberId} responded with key ${peer}, and trusts this node`);
 }
@@ -254,7 +254,11 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
   const isLimitLower = limit !== undefined && limit.freeBytes <= freeBytes;
   const advice = `Raise ${isLimitLower ? 'the memory limit' : 'shm_size'}, or reduce the term length in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.`;
   return freeBytes < needed
-    ? { level: 'error', check: 'shared memory', text: `insufficient to run the node: ${details}. ${advice}` }
+    ? {
+        level: 'error',
+        check: 'shared memory',
+        text: `shared memory is insufficient to run the node: ${details}. ${advice}`,
+      }
     : {
         level: 'warning',
         check: 'shared memory',

@@ -113,7 +113,6 @@ export class DevCluster {
     logger.log('STARTED', `ingress endpoints: ${this.ingressEndpoints}`);
   }
 
-  /** Restarts the nodes that have exited. */
   restartStopped(): void {
     for (const [id, node] of this.#nodes.entries()) {
       this.#nodes[id] = hasExited(node) ? this.#start(id) : node;

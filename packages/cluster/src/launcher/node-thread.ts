@@ -47,7 +47,7 @@ export async function startNodeThread(
   // Unlike a driver, don't fall back to the main thread, where application code would delay heartbeats and votes.
   if (!isModulePresent(module)) {
     throw new ConfigurationError(
-      withFields`the member's thread script is missing from the bundle: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,
+      withFields`the member's thread script is missing from the bundle: url=${module}; mark @aeron/* as external in your bundler (in Next.js, use serverExternalPackages)`,
     );
   }
   const { errorHandler } = reporting;

@@ -27,9 +27,7 @@ export function planMembers(hosts: readonly string[], basePort = DEFAULT_BASE_PO
 
 export const DEFAULT_ADDRESS = `localhost:${DEFAULT_BASE_PORT}`;
 
-/**
- * Whether `peer` is a single `host:port` address instead of an endpoint list. That address is also its reply endpoint.
- */
+/** Whether `peer` is one `host:port` address instead of an endpoint list. That address is also its reply endpoint. */
 export function isSingleAddress(peer: string): boolean {
   return !String(peer).includes(',');
 }
@@ -55,7 +53,7 @@ export function parseMemberAddresses(addresses: readonly string[]): ClusterMembe
   const endpoints = [...members.flatMap(boundEndpoints), ...addresses.filter(isSingleAddress)];
   if (new Set(endpoints).size < endpoints.length) {
     throw new ConfigurationError(
-      withFields`each member needs its own port and the ${DERIVED_PORT_COUNT} ports above it: members=${addresses.join()}`,
+      withFields`member ports overlap: each member needs its own port and the ${DERIVED_PORT_COUNT} ports above it: members=${addresses.join()}`,
     );
   }
   return members;

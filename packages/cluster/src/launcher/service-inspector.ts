@@ -9,9 +9,7 @@ import { type HostAndPort, parseHostAndPort } from '@aeron/driver/internal';
 import type { NodeSources } from './node-defaults.ts';
 
 export const DEFAULT_INSPECT_ADDRESS = '127.0.0.1:9229';
-/**
- * The environment variable in which `aeron-cluster dev` passes the debug address of a node's first service, as JSON.
- */
+/** In this environment variable, `aeron-cluster dev` passes the debug address of a node's first service, as JSON. */
 export const INSPECT_VARIABLE = 'AERON_DEV_NODE_INSPECTOR';
 
 const INSPECT_OPTION = /(^|\s)--inspect(-brk|-wait)?(=\S+)?(?=\s|$)/g;
@@ -62,9 +60,7 @@ export function prepareInspectors(): void {
   }
 }
 
-/**
- * Opens the inspector of the calling service thread, if requested. @throws ConfigurationError for an unusable address.
- */
+/** Opens the inspector of this service thread, if requested. @throws ConfigurationError for an unusable address. */
 export async function openInspector(serviceId: number): Promise<void> {
   const baseAddress = process.env[INSPECT_VARIABLE];
   if (baseAddress === undefined) {

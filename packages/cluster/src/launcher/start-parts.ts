@@ -104,9 +104,7 @@ export function ignoreCleanExit(component: Component): Component {
   return { closed: component.closed.then(() => new Promise(() => undefined)), close: () => component.close() };
 }
 
-/**
- * The number of duty cycles in which a closing driver processes its clients' last commands and sends its last packets.
- */
+/** A closing driver runs this many duty cycles to process its clients' last commands and send its last packets. */
 const FLUSH_CYCLE_COUNT = 32;
 
 /** Wraps a driver that an invoker runs, so that the driver sends the member's last message before it closes. */

@@ -10,10 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { ComponentLogger, ConfigurationError, NS_PER_MS, realTime } from '@aeron/core/internal';
 import { DevCluster, type DevClusterOptions } from './dev-cluster.ts';
 
-/**
- * Files are polled, not watched, because polling also handles saves by rename, missing directories and container
- * mounts.
- */
+/** Files are polled, not watched, as polling also handles saves by rename, missing directories and container mounts. */
 const POLL_INTERVAL_MS = 50;
 const PACKAGE_PATH = /[\\/]node_modules[\\/]/;
 const MISSING_FILE_TIME_MS = 0;
@@ -65,7 +62,7 @@ export class WatchedCluster {
       if (changedPath !== undefined) {
         this.#logger.log(
           'CODE_CHANGED',
-          `${relative('.', changedPath)} changed, restarting the services. The stored data is retained: the new code replays the log`,
+          `${relative('.', changedPath)} changed, restarting the services. The stored data is retained, and the new code replays the log`,
         );
         await this.#restart();
       }

@@ -132,10 +132,7 @@ async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promis
   });
 }
 
-/**
- * Runs blocking steps in time slices. The pauses let a driver in this thread run, so that a slow disk does not make its
- * clients time out.
- */
+/** Pauses between blocking steps to let a driver in this thread run, so a slow disk does not time out its clients. */
 async function runInSlices(steps: Iterable<string>, { clock, scheduler }: Platform, markFile: MarkFile): Promise<void> {
   let startNs = clock.nanoTime();
   for (const _ of steps) {

@@ -118,7 +118,6 @@ export class EffectActions {
   readonly #tasks = new Map<'addLiveLog' | TakeSnapshot | 'terminateServices' | 'terminate', Task<void>>();
   #snapshotsInProgress = 0;
   #hasShutdownSnapshotFailed = false;
-  /** A vote that is not stored yet. */
   #unstoredVote: Extract<Effect, { type: 'storeCandidateTerm' }> | undefined;
 
   constructor(dependencies: LogDependencies, targets: EffectTargets) {
@@ -233,7 +232,7 @@ export class EffectActions {
       case 'quorumLagging': {
         // Keep this wording: applications written for Java Aeron look for it in the error.
         const details = withFields`leaderCommitPosition=${effect.commitPosition} quorumPosition=${effect.quorumPosition}`;
-        const text = withFields`quorum position went backwards: ${details}; commits wait until a follower has caught up`;
+        const text = withFields`quorum position went backwards: ${details}; the reachable followers are behind the leader's commit position, so commits wait until a follower has caught up`;
         this.#dependencies.onError(new AeronError('QUORUM_LAGGING', text));
         break;
       }
@@ -391,7 +390,8 @@ export class EffectActions {
     recordingLog.commitLogPosition(leadershipTermId, logPosition);
     recordingLog.sync();
     if (this.#hasShutdownSnapshotFailed) {
-      const advice = 'No log entries were lost. Start the same release again, and fix the cause before you upgrade';
+      const advice =
+        'No log entries were lost. Start the same release again, and fix the cause of the snapshot failure before you upgrade';
       throw new AgentTerminationError(
         withFields`the cluster was shut down, but this member's snapshot failed: logPosition=${logPosition}. ${advice}`,
       );

@@ -83,9 +83,7 @@ export class Housekeeping {
     this.#parts.status.onFailure(error, this.#dependencies.platform.clock.nanoTime());
   }
 
-  /**
-   * Polls the member's files. Without a leader, it also measures disk latency, which the election timeouts depend on.
-   */
+  /** Without a leader, this also measures disk latency, which the election timeouts depend on. */
   #pollMemberFiles(nowNs: number): void {
     const { config, memberFiles } = this.#dependencies;
     try {

@@ -8,13 +8,9 @@ import type { CycleTime, Job } from '@aeron/core/internal';
 
 /** The interval at which the consensus rules get a tick. */
 export const RULES_TICK_NS = 1_000_000;
-/**
- * How long the member busy-polls after a driver event, so that sleeping does not delay the next steps of a handshake.
- */
+/** How long the member busy-polls after a driver event, so that sleeping does not delay a handshake's next steps. */
 const BUSY_POLL_NS = 100_000_000;
-/**
- * The stages in which the member's jobs run. The Aeron client's conductor and image wake-ups run in an earlier stage.
- */
+/** The stages in which the member's jobs run. The Aeron client's conductor and image wake-ups run earlier. */
 const INPUT_STAGE = 1;
 const ADVANCE_STAGE = 2;
 

@@ -50,9 +50,7 @@ export interface MemberState {
   readonly isReachable: boolean;
   /** Whether the member is reachable, and has caught up. */
   readonly isInSync: boolean;
-  /**
-   * The time since the leader's last contact with the member; -1 if there has been none since the leader's election.
-   */
+  /** The time since the leader's last contact with the member; -1 if there was none since the leader's election. */
   readonly lastContactAgeMs: number;
   /** The bytes of committed log that the member was missing at the last contact; -1 if the leader does not know. */
   readonly lagBytes: number;
@@ -61,8 +59,7 @@ export interface MemberState {
   /** The highest feature level that the member's build supports; 0 if the leader does not know. */
   readonly newestLevel: number;
   /**
-   * The `aeron.cluster.app.version` that the member last ran, as major * 65536 + minor * 256 + patch; 0 if the leader
-   * does not know.
+   * The member's last `aeron.cluster.app.version` as major * 65536 + minor * 256 + patch; 0 if unknown to the leader.
    */
   readonly appVersion: number;
 }

@@ -37,9 +37,7 @@ export class SourcePool {
     this.#connectTimeoutNs = connectTimeoutNs;
   }
 
-  /**
-   * Polls the sources. Call it regularly during long operations, because an archive closes sessions that aren't read.
-   */
+  /** Polls the sources. Call it regularly during long operations, as an archive closes sessions that aren't read. */
   poll(): void {
     for (const source of this.#connectStartNsBySource.keys()) {
       source.poll();
@@ -110,10 +108,7 @@ export interface FetchResult {
   readonly missing: readonly ByteRange[];
   /** Why each source did not deliver the missing ranges. See `problemsText`. */
   readonly problems: ReadonlyMap<FileSource, string>;
-  /**
-   * True if the fetched blocks don't continue the local start of the file. If so, discard them and fetch the whole
-   * file.
-   */
+  /** True if the fetched blocks don't continue the local start of the file. Then discard them and fetch it all. */
   readonly isPrefixForeign?: boolean;
   /** A source that supplied blocks of another incarnation. If set, discard the blocks and fetch again without it. */
   readonly foreignSource?: FileSource | undefined;

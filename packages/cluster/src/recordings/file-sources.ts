@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Where the files of services are copied from: the archives of other members, or a directory. See
- * docs/internals/recovery.md#service-files.
- */
+/** Service files come from other members' archives, or a directory. See docs/internals/recovery.md#service-files. */
 import { awaitDone } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';

@@ -144,10 +144,7 @@ export class Recording {
   }
 }
 
-/**
- * Starts a new recording of a local publication. The task completes once the archive is receiving the publication's
- * stream.
- */
+/** Starts a new recording of a local publication. The task completes once the archive is receiving the stream. */
 export function* recordPublication(archive: ArchiveSession, publication: ExclusivePublication): Task<Recording> {
   const channel = ChannelUri.addSessionId(publication.channel, publication.sessionId);
   const recording = new Recording(archive, { channel, streamId: publication.streamId, sourceLocation: 'LOCAL' });

@@ -140,10 +140,7 @@ export function* replicate(
   }
 }
 
-/**
- * Stops a replication, even if its request is still pending. The replication must not still be running while the next
- * leader's log is recorded.
- */
+/** Stops a replication even if its request is pending, as it must not run while the next leader's log is recorded. */
 function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void {
   if (!request.isDone) {
     request.onDone = () => stopReplication(archive, request);

@@ -65,7 +65,6 @@ const MIN_TERM_LENGTH = 64 * 1024;
 const FULL_SPEED_TERM_LENGTH = 1024 ** 2;
 /** The term length above which the maximum message length no longer grows. */
 const MAX_TERM_LENGTH = 128 * 1024 ** 2;
-/** The ratio of term length to maximum message length. */
 const TERM_TO_MAX_MESSAGE_RATIO = 8;
 /** An upper bound for the header and the fixed-length fields of any entry. */
 const MAX_ENTRY_FIXED_LENGTH = 128;
@@ -159,7 +158,6 @@ function channelForSnapshot({ channel, entries, bodyLengths }: NewSnapshot): str
   return uri.toString();
 }
 
-/** Returns an upper bound for the encoded length of the entry. */
 function maxEncodedLength([, fields, payload]: SnapshotEntry): number {
   let length = MAX_ENTRY_FIXED_LENGTH + (payload?.length ?? 0);
   for (const value of Object.values(fields)) {
@@ -322,7 +320,10 @@ export function readStoredSnapshot(
       return { label: marker, entries, body: bodyFrom(position) };
     }
   }
-  throw new AeronError('SNAPSHOT_UNUSABLE', 'a recording is not the snapshot listed in recording.log');
+  throw new AeronError(
+    'SNAPSHOT_UNUSABLE',
+    'recording.log lists a recording as a snapshot, but that recording does not contain the expected snapshot',
+  );
 }
 
 function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, SnapshotMarkerFields & SnapshotLabel> {
@@ -331,10 +332,7 @@ function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, Snapsho
   });
 }
 
-/**
- * Decodes a marker's `minReaderVersion`. @throws AeronError SNAPSHOT_UNUSABLE unless it is between 0.0.1 and
- * `appVersion`.
- */
+/** @throws AeronError SNAPSHOT_UNUSABLE unless the marker's `minReaderVersion` is between 0.0.1 and `appVersion`. */
 function minReaderVersionOf({ appVersion, index }: { readonly appVersion: number; readonly index: number }): number {
   if (index < 0 || (index > 0 && index >= appVersion)) {
     const details = withFields`index=${index} appVersion=${formatVersion(appVersion)}`;
@@ -363,7 +361,8 @@ export function* verifySnapshot(
   if (corruption !== undefined) {
     return plainText(corruptionText('a snapshot', corruption));
   }
-  const problem = 'a recording is not the snapshot listed in recording.log';
+  const problem =
+    'recording.log lists a recording as a snapshot, but that recording does not contain the expected snapshot';
   let snapshot: OpenSnapshot | undefined;
   try {
     snapshot = yield* openSnapshot(archive, location);

@@ -79,7 +79,7 @@ export class BackupDirectory {
     });
     if (this.#lock?.tryLock() === 'busy') {
       const advice =
-        'Wait for that command, or stop it. A backup with --follow prunes according to its own --keep-last and --keep-within';
+        'Wait for that command, or stop it. If it is a backup with --follow, it deletes old restore points itself, as set by its --keep-last and --keep-within options';
       throw new AeronError(
         'ACTIVE_MARK_FILE',
         withFields`another command is modifying this backup: path=${this.path}. ${advice}`,
@@ -168,7 +168,7 @@ export class BackupDirectory {
   *sweep(isInUse = (_name: string): boolean => false): Task<number | string> {
     const [corruptId] = this.corruptIds;
     if (corruptId !== undefined) {
-      return `a corrupt manifest may reference these files: path=${this.manifestPath(corruptId)}. Replace that file, or delete it`;
+      return `a corrupt manifest may reference these files: path=${this.manifestPath(corruptId)}. Replace that file with an intact copy of the manifest, or delete it`;
     }
     if (this.#hasReader()) {
       return 'another command is reading the backup. The next run deletes the unused files';

@@ -70,7 +70,7 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
     );
     const problem = `the log in the backup does not cover --to=${format(target)}`;
     const advice =
-      'A range ends at its last log entry, and list-points shows all ranges. Choose a time or position within a range, or a restore point with --point';
+      'Each restore point covers a range that ends at its last log entry, and list-points shows these ranges. Choose a time or position within a range, or choose a restore point with --point';
     throw new AeronError(
       'INVALID_ARGUMENT',
       `${problem}. Closest to that target, ${nearest.join(', and ')}. ${advice}`,

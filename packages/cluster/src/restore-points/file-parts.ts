@@ -21,10 +21,7 @@ interface Dependencies {
 
 const fileKey = ({ serviceId, name }: Pick<PointFile, 'serviceId' | 'name'>): string => `${serviceId}/${name}`;
 
-/**
- * Copies the listed service files into the backup. @throws AeronError SNAPSHOT_UNUSABLE if no source has some range of
- * a file; BackupDiskError.
- */
+/** Backs up the listed files. @throws AeronError SNAPSHOT_UNUSABLE if no source has some range; BackupDiskError. */
 export function* copyFiles(
   dependencies: Dependencies,
   incarnation: string,

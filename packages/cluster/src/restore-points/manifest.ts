@@ -100,10 +100,7 @@ export interface SnapshotsAndLog {
 
 export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly id: number;
-  /**
-   * The cluster's time of the last entry. The restore point contains every command that was acknowledged before this
-   * time.
-   */
+  /** The cluster time of the last entry. The restore point contains every command that was acknowledged before it. */
   readonly timeMs: number;
   /** When the restore point was stored, by the clock of the backup's machine. */
   readonly takenAtMs?: number | undefined;
@@ -117,10 +114,7 @@ export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly term?: TermIdentity | undefined;
   /** Where the member's last leadership term began. Undefined for a restore point from a mirror. */
   readonly termBaseLogPosition?: number | undefined;
-  /**
-   * The members of the cluster. Undefined for a restore point from a mirror of Java Aeron, which does not know the
-   * members.
-   */
+  /** The cluster's members. Undefined for a restore point from a mirror of Java Aeron, which does not know them. */
   readonly configuration: MemberConfiguration | undefined;
   /** The member's oldest snapshots, and its log from there up to `snapshots`. Only a restore with `--to` needs them. */
   readonly older?: SnapshotsAndLog | undefined;

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Copies a member's finished recordings into a backup: its snapshots, and the log that precedes its newest snapshots.
- */
+/** Copies a member's finished recordings into a backup: its snapshots, and the log before its newest snapshots. */
 import type { RecordingDescriptor } from '@aeron/archive';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import {

@@ -82,12 +82,7 @@ export class PartStore {
     return part;
   }
 
-  /**
-   * Renames the synced parts to their final names.
-   *
-   * @returns false if too many parts are still waiting for their sync.
-   * @throws BackupDiskError.
-   */
+  /** Gives synced parts their final names. @returns false if too many are still unsynced. @throws BackupDiskError. */
   poll(): boolean {
     for (const [name, { state, error }] of this.#pendingSyncs) {
       if (error !== undefined) {
@@ -113,9 +108,7 @@ export class PartStore {
     }
   }
 
-  /**
-   * Syncs all part directories, so that the file names are durable. That includes the parts left by a killed backup.
-   */
+  /** Syncs all part directories, so that the file names are durable, even those of parts left by a killed backup. */
   syncDirectories(): void {
     for (const directory of [...this.#directoriesOnDisk(), 'service-files']) {
       if (this.#files.kind(this.#pathOf(directory)) === 'directory') {

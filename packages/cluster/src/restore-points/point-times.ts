@@ -74,9 +74,9 @@ export function checkClusterTime(
   const aheadMs = reportedAheadMsOf(skewedPoint) || aheadOfBackupClockMs(skewedPoint);
   const text = joinMessages(
     [
-      withFields`entries written before --to=${timeText(toMs)} may have a later timestamp: point=${skewedPoint.id} aheadMs=${aheadMs}`,
-      `If you meant that time in cluster time, use --to ${stopPosition}`,
-      `If you took the time from a correct clock, it corresponds to about --to ${timeText(toMs + aheadMs)}, or to the end of a restore point`,
+      withFields`entries written before --to=${timeText(toMs)} may have a later timestamp and be left out of the restore: point=${skewedPoint.id} aheadMs=${aheadMs}`,
+      `If your --to value is in cluster time, use --to ${stopPosition}`,
+      `If you read the value from a correct clock, use approximately --to ${timeText(toMs + aheadMs)}, or restore to the end of a restore point`,
     ],
     '. ',
   );
@@ -89,12 +89,10 @@ export function checkClusterTime(
       withFields`pass a log position to --to, because cluster time was ahead, and ${text}`,
     );
   }
-  return withFields`warning: cluster time was found ahead of another clock, so ${text}`;
+  return withFields`warning: cluster time may have been ahead of real time, so ${text}`;
 }
 
-/**
- * Whether cluster time is ahead of the backup machine's clock, which has not gone backwards since the two last agreed.
- */
+/** Whether cluster time is ahead of the backup machine's clock, which has not gone back since the two last agreed. */
 function hasClusterTimeJumped(points: readonly RestorePoint[], point: RestorePoint): boolean {
   if (!isAheadOfBackupClock(point)) {
     return false;

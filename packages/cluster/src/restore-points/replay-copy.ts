@@ -32,10 +32,7 @@ export class ReplayCopy {
     this.#replay = length === 0 ? undefined : yield* openReplay(this.#archive, { ...target, onError });
   }
 
-  /**
-   * @returns the number of bytes that have arrived.
-   * @throws Error if the replay ended early. Errors of `onFrame` are passed on.
-   */
+  /** @returns the number of bytes that have arrived. @throws Error if the replay ended early; errors of `onFrame`. */
   poll(): number {
     const image = this.#replay?.image;
     if (image === undefined) {
@@ -49,7 +46,7 @@ export class ReplayCopy {
     if (this.position >= this.#stopPosition) {
       this.close(); // close it now, because an active replay prevents the member from purging the recording
     } else if (length === 0 && (image.isClosed || image.isEndOfStream)) {
-      throw new AeronError('CLUSTER', 'the member ended the replay early: it is down or in an election');
+      throw new AeronError('CLUSTER', 'the member ended the replay early, because it is down or in an election');
     }
     return length;
   }

@@ -52,10 +52,7 @@ export interface RetryState {
   pointId: number | undefined;
   /** How many attempts have failed while copying the log between the restore point `pointId` and the next snapshot. */
   failedLogCopyCount: number;
-  /**
-   * Whether an attempt has failed since the restore point `pointId`. If so, errors in copying the older log are
-   * tolerated.
-   */
+  /** Whether an attempt failed since the restore point `pointId`. If so, errors in copying older log are tolerated. */
   hasFailed: boolean;
 }
 
@@ -155,7 +152,7 @@ export class RestorePointTaker {
       ) {
         throw new AeronError(
           'CLUSTER',
-          withFields`the endpoint has changed to another member or another log since the backup connected: endpoint=${endpoint}`,
+          withFields`the member at this endpoint, or its log, has been replaced since the backup connected: endpoint=${endpoint}`,
         );
       }
       if (this.#snapshotPosition > (this.#baseSnapshots?.snapshots[0]?.logPosition ?? 0)) {
@@ -208,10 +205,7 @@ export class RestorePointTaker {
     this.#targetPosition = Math.max(position, this.#snapshotPosition);
   }
 
-  /**
-   * Returns the newest restore point if the member's log continues it. To verify that, the point's last entry is
-   * compared.
-   */
+  /** Returns the newest restore point if the member's log continues it, judging by the point's last entry. */
   *#continuedPoint(comparison: LogComparison): Task<RestorePoint | undefined> {
     const { backup } = this.#dependencies;
     const { endpoint } = this.#source;
@@ -306,7 +300,8 @@ export class RestorePointTaker {
   }
 
   #awaitTargetPosition(): Task<void> {
-    const timeoutMessage = 'no log data arrived from the member. It may have no majority to commit new entries:';
+    const timeoutMessage =
+      'no log data arrived from the member. The cluster may lack the majority that it needs to commit new entries:';
     return this.#logCopy.awaitPosition(
       this.#targetPosition,
       this.#dependencies.config.progressTimeoutNs,
@@ -324,7 +319,7 @@ export class RestorePointTaker {
     // Store no restore point after an election, because the membership may have changed between the terms. A point must
     // never list fewer voters than the cluster had when it committed the point's log.
     if ((reader.terms.at(-1)?.leadershipTermId ?? Number.POSITIVE_INFINITY) > response.lastLeadershipTermId) {
-      throw new AeronError('CLUSTER', 'an election took place during the backup');
+      throw new AeronError('CLUSTER', 'an election took place during the backup, so the restore point was not stored');
     }
     if (reader.logPosition !== log.stopPosition) {
       const details = withFields`logPosition=${log.stopPosition} expected=${reader.logPosition}`;

@@ -346,7 +346,8 @@ export class SessionEgress {
     const slowest = [...this.#dependencies.busy]
       .filter((each) => each.#owner() === owner)
       .reduce((a, b) => (b.#queuedBytes > a.#queuedBytes ? b : a));
-    const advice = 'If the client is reading, raise rcv-wnd and so-rcvbuf in its egress channel';
+    const advice =
+      'If the client is not stalled, raise the receive buffer sizes rcv-wnd and so-rcvbuf in its egress channel';
     slowest.#abort(
       'a client reads more slowly than the service sends',
       withFields`waiting=${slowest.#queuedBytes} bytes. ${advice}`,

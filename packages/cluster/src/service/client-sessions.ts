@@ -9,10 +9,7 @@ import { gatewayIdOf } from '../state/session-owner.ts';
 import { ClientSession, type ClientSessionInfo, type EgressDependencies, SessionEgress } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
-/**
- * Responses are batched only after this many consecutive log entries from one session, so that batching adds latency
- * only under load.
- */
+/** Responses are batched after this many log entries in a row from one session, so latency rises only under load. */
 const ENTRIES_BEFORE_BATCHING = 4;
 
 interface SessionEntry {
@@ -112,7 +109,10 @@ export class ClientSessions {
   add(info: ClientSessionInfo): ClientSession {
     const { clusterSessionId } = info;
     if (this.#entries.has(clusterSessionId)) {
-      throw new AeronError('CLUSTER', withFields`the log opens a session twice: clusterSessionId=${clusterSessionId}`);
+      throw new AeronError(
+        'CLUSTER',
+        withFields`a log entry opens a session that is already open: clusterSessionId=${clusterSessionId}`,
+      );
     }
     const gateway = this.#entries.get(gatewayIdOf(info) ?? NULL_VALUE);
     const egress = new SessionEgress(this.#egressDependencies, info, gateway?.egress);

@@ -131,10 +131,7 @@ export class Cluster {
     return this.#state.logPosition;
   }
 
-  /**
-   * Time of the entry that the service handles, in the unit `timeUnit`. The same on all members. Use it in place of a
-   * clock.
-   */
+  /** Time of the entry being handled, in `timeUnit`. It is the same on all members. Use it in place of a clock. */
   get time(): number {
     return this.#state.time;
   }

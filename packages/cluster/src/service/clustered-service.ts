@@ -36,10 +36,7 @@ export type SnapshotContents =
   | AsyncIterable<MessageBytes | MessageParts>
   | MessageBytes;
 
-/**
- * A snapshot whose messages are produced while the service continues with the log. Clients are delayed only while
- * `onTakeSnapshot` itself runs.
- */
+/** A snapshot that is produced while the service continues with the log. Only `onTakeSnapshot` delays clients. */
 export interface BackgroundSnapshot {
   /**
    * The messages of the snapshot. They must be produced from a copy of the state that was taken in `onTakeSnapshot`.

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The options of `ClusteredServiceContainer.launch`: the settings, plus options whose values are objects or functions.
- */
+/** The options of `ClusteredServiceContainer.launch`: the settings, plus options that are objects or functions. */
 import type { ClientDependencies } from '@aeron/client/low-level';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import {

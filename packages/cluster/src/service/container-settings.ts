@@ -45,18 +45,18 @@ const identitySettings = settingsTable(
     }),
     serviceName: text({
       property: 'aeron.cluster.service.name',
-      doc: 'Name of the service in logs and tools. Unset: `clustered-service-<clusterId>-<serviceId>`.',
+      doc: 'Name of the service in logs and tools. Defaults to `clustered-service-<clusterId>-<serviceId>`.',
     }),
     serviceModule: text({
       property: 'aeron.cluster.service.class.name',
       doc:
-        'A module, as URL, path or package name, whose export `createService` returns the service. It replaces the option ' +
+        'Module (URL, path or package name) to load the service from. Its export `createService` must return the service. Use this setting instead of the option ' +
         '`service`.',
     }),
     errorHandlerModule: text({
       property: 'aeron.cluster.service.delegating.error.handler',
       doc:
-        'A module whose export `createErrorHandler` returns a function `(error, next)`. The function receives each error, and may pass it to `next`, ' +
+        'Module that provides a custom error handler. Its export `createErrorHandler` must return a function `(error, next)`. The function receives each error, and may pass it to `next`, ' +
         'the default handler. All errors are written to the error log regardless.',
     }),
     appVersion: directorySettings.rows.appVersion,
@@ -71,18 +71,18 @@ const identitySettings = settingsTable(
       property: 'aeron.cluster.dir',
       isBasic: true,
       default: 'aeron-cluster',
-      doc: "The member's cluster directory. The service adds its mark file there, for use by tools.",
+      doc: "The member's cluster directory. The service creates its mark file there, so that tools can find the service and read its error log.",
     }),
     markFileDirectoryName: text({
       property: 'aeron.cluster.mark.file.dir',
-      doc: 'Directory of the mark file, which shows that the service is running and holds its error log. Unset: the cluster directory.',
+      doc: 'Directory of the mark file, which shows that the service is running and holds its error log. Defaults to the cluster directory.',
     }),
     errorBufferLength: size({
       property: 'aeron.cluster.service.error.buffer.length',
       default: '1m',
       min: '1m',
       max: String(INT32_MAX - 8192),
-      doc: 'Length of the error log in the mark file.',
+      doc: 'Size of the error log, which the service keeps in its mark file.',
     }),
     printConfiguration: directorySettings.rows.printConfiguration,
   },
@@ -99,12 +99,12 @@ const serviceChannelSettings = settingsTable(
     snapshotChannel: text({
       property: 'aeron.cluster.snapshot.channel',
       default: 'aeron:ipc?alias=snapshot',
-      doc: 'Channel on which the service writes its snapshots to the archive. If it has no term length, a term length is chosen to fit the largest message, if known.',
+      doc: 'Channel on which the service writes its snapshots to the archive. If the URI sets no term length (buffer size) and the size of the largest snapshot message is known, the term length is chosen to fit that message.',
     }),
     snapshotStreamId: integer({
       property: 'aeron.cluster.snapshot.stream.id',
       default: 106,
-      doc: 'Stream id of snapshot recordings.',
+      doc: 'Stream id on which the service writes its snapshots to the archive.',
     }),
     archiveControlChannel: channelSettings.rows.archiveControlChannel,
     archiveControlStreamId: channelSettings.rows.archiveControlStreamId,
@@ -117,13 +117,13 @@ const executionSettings = settingsTable(
     isRespondingService: boolean({
       property: 'aeron.cluster.service.responder',
       default: true,
-      doc: 'Whether the service sends messages to clients. If false, no egress publications are created.',
+      doc: 'Whether the service sends messages to clients. If false, the service opens no response streams (egress publications).',
     }),
     egressQueueBytes: size({
       property: 'aeron.cluster.service.egress.queue.bytes',
       default: '16m',
       min: '1k',
-      doc: 'Maximum memory for messages queued for a slow client, including 352 bytes of overhead per message. Above this limit, the session is closed. The limit for all sessions of one caller is four times this value. The limit for all callers is the maximum of 1/8 of the heap and twice this value.',
+      doc: 'Maximum memory for messages queued for a slow client, including 352 bytes of overhead per message. Above this limit, the session is closed. The limit for all sessions of one caller is four times this value. The limit for all callers together is twice this value or 1/8 of the heap, whichever is larger.',
     }),
     checksDivergence: boolean({
       property: 'aeron.cluster.service.divergence.check',
@@ -133,25 +133,25 @@ const executionSettings = settingsTable(
     skipPositions: list({
       property: 'aeron.cluster.service.skip.positions',
       default: '',
-      doc: 'Log positions of entries on which the service hangs, separated by commas. The service skips these entries. Set the same value on all members.',
+      doc: 'Makes the service skip log entries on which it hangs. List the log positions of those entries, separated by commas. Set the same value on all members.',
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',
       default: 1000,
       min: 1,
-      doc: "Maximum number of log fragments per duty cycle. A fragmented entry counts as two fragments. Java Aeron's default is 50.",
+      doc: "Maximum number of log entries that the service reads in one iteration of its work loop. An entry that is split into fragments counts as two. Java Aeron's default is 50.",
     }),
     idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the service'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
     cycleThresholdNs: duration({
       property: 'aeron.cluster.service.cycle.threshold',
       default: '100ms',
-      doc: 'Duty cycles that take longer than this threshold are counted.',
+      doc: 'Threshold for a slow iteration (duty cycle) of the work loop of the service. Each longer iteration increments a counter.',
     }),
     snapshotDurationThresholdNs: duration({
       property: 'aeron.cluster.service.snapshot.threshold',
       default: '1s',
-      doc: 'Snapshots that take longer than this threshold are counted.',
+      doc: 'Threshold for a slow snapshot. Each snapshot that takes longer increments a counter.',
     }),
   },
   'Service execution',
@@ -163,10 +163,7 @@ export const containerSettings = joinSettings(identitySettings, serviceChannelSe
 /** The settings as the user gave them, with defaults applied, but without derived values. */
 export type ContainerSettings = SettingsConfig<typeof containerSettings>;
 
-/**
- * The settings that a user may give as options. Each setting can also be given by the same property or environment
- * variable as in Java Aeron.
- */
+/** The settings as options. Each can also be given by the same property or environment variable as in Java Aeron. */
 export type ContainerSettingsOptions = SettingsOptions<typeof containerSettings>;
 
 /** The settings that have no default in the settings table, and are derived from other settings. */

@@ -55,10 +55,7 @@ export class CostMeter {
   readonly #serviceId: number;
   readonly #estimates = new Map<string, CostEstimate>();
   #costs: SessionCost[] = [];
-  /**
-   * The session to which the time of the current unit of work is attributed, and the length of the message being
-   * handled.
-   */
+  /** The session that is charged for the time of the current unit of work, and the length of the current message. */
   #currentSessionCost: SessionCost | undefined;
   #currentLength = 0;
   #reportAtNs = Number.POSITIVE_INFINITY;

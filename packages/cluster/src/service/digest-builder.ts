@@ -16,10 +16,7 @@ import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { OutputKind } from './service-observer.ts';
 
 const DIGEST_PERIOD_MS = 500;
-/**
- * A digest is also produced after this many bytes of log, because cluster time can stall after the leader's clock was
- * set back.
- */
+/** A digest is also produced after this much log, as cluster time can stall if the leader's clock is set back. */
 const DIGEST_PERIOD_BYTES = 16 * 1024 ** 2;
 const IDLE_DIGEST_DELAY_NS = 200_000_000;
 /** Maximum digests queued during a snapshot. Digests are cumulative, so the oldest can be dropped. */
@@ -46,9 +43,7 @@ export class DigestBuilder {
   #responseHash = 0;
   #roleHash = 0;
   #snapshotHash = 0;
-  /**
-   * The digest at the position of the snapshot being written. Later digests are queued behind it, to keep the order.
-   */
+  /** The digest at the position of the snapshot being written. Later digests queue behind it, to keep the order. */
   #digestAtSnapshot: ServiceDigest | undefined;
   readonly #pendingDigests: ServiceDigest[] = [];
 
@@ -58,9 +53,7 @@ export class DigestBuilder {
     this.#onDigest = onDigest;
   }
 
-  /**
-   * Sends an empty digest. It tells the module that this service takes part in the comparison, and from which position.
-   */
+  /** Sends an empty digest to tell the module that this service joins the comparison, and from which position. */
   onStart(logPosition: number): void {
     this.#resetHashesAt(logPosition);
     this.#onDigest(this.#digest());

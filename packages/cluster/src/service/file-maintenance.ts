@@ -374,7 +374,7 @@ export class FileMaintenance {
         }
       }
     } catch (error) {
-      this.#reportOnce(`cannot read the corruption reports: ${toError(error).message}`);
+      this.#reportOnce(`cannot read the corruption reports for the service's files: ${toError(error).message}`);
     }
   }
 

@@ -212,9 +212,7 @@ export class FileStore {
     return open;
   }
 
-  /**
-   * Closes all files without writing their buffers. Nothing is lost, because a replay of the log restores those bytes.
-   */
+  /** Closes all files without writing their buffers. Nothing is lost, because a log replay restores those bytes. */
   close(): void {
     for (const file of this.#openFiles.keys()) {
       this.release(file);

@@ -17,10 +17,7 @@ const RELATIVE_PATH_OPTIONS = /"(paths|baseUrl|extends|references)"/;
 /** The loader of this thread, and the tsconfig with which it compiles all files. */
 let loader: { readonly tsconfig: FoundFile; readonly registered: Promise<void> } | undefined;
 
-/**
- * Imports a service module. @throws ConfigurationError if this thread already uses another tsconfig; AeronError
- * FILE_ACCESS.
- */
+/** @throws ConfigurationError if this thread already uses another tsconfig; AeronError FILE_ACCESS. */
 export async function importService(specifier: string): Promise<Readonly<Record<string, unknown>>> {
   if (TYPESCRIPT_FILE.test(specifier) && !isBunOrDeno()) {
     const tsconfig = findOwnedFileInParents(specifier, 'tsconfig.json') ?? emptyTsconfig();
@@ -28,7 +25,9 @@ export async function importService(specifier: string): Promise<Readonly<Record<
     if (!areInterchangeable(loader.tsconfig, tsconfig)) {
       const details = withFields`first=${loader.tsconfig.path} second=${tsconfig.path}`;
       const advice = 'Put both modules under one tsconfig.json, or compile one of them to JavaScript';
-      throw new ConfigurationError(withFields`one thread can use only one tsconfig: ${details}. ${advice}`);
+      throw new ConfigurationError(
+        withFields`two modules need different tsconfig files, but one thread can use only one tsconfig: ${details}. ${advice}`,
+      );
     }
     await loader.registered;
   }
@@ -57,9 +56,7 @@ function areInterchangeable(first: FoundFile, second: FoundFile): boolean {
   return first.path === second.path || (first.text === second.text && !RELATIVE_PATH_OPTIONS.test(first.text));
 }
 
-/**
- * Imports a module at run time. Bundlers leave this import to Node, so the TypeScript compiler stays out of bundles.
- */
+/** Imports a module at run time. Bundlers leave this to Node, so the TypeScript compiler stays out of bundles. */
 function importByName<Module>(name: string): Promise<Module> {
   return import(/* webpackIgnore: true */ name);
 }

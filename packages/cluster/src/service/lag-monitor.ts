@@ -5,19 +5,13 @@ import { EXPECTED_WAIT_MS, type Readiness } from '../status/readiness.ts';
 const READINESS_SUBJECT = 'lag';
 const LAG_CHECK_INTERVAL_NS = 100_000_000;
 const MAX_LAG_SECONDS = 3;
-/**
- * The member becomes ready again below this lag. The value is lower than `MAX_LAG_SECONDS`, so that readiness does not
- * flap.
- */
+/** The member is ready again below this lag. It is lower than `MAX_LAG_SECONDS`, so that readiness does not flap. */
 const CAUGHT_UP_LAG_NS = 1e9;
 
 export class LagMonitor {
   nextCheckNs = 0;
   readonly #readiness: Readiness;
-  /**
-   * The commit position sampled at `#sampledAtNs`. The lag is measured from then until the service reaches this
-   * position.
-   */
+  /** The commit position at `#sampledAtNs`. The lag is the time from then until the service reaches this position. */
   #sampledCommitPosition = 0;
   #sampledAtNs = 0;
   /** The end of the startup period, in which lag is expected because of the replay. */

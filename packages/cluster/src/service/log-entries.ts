@@ -238,10 +238,7 @@ const MAX_BATCH_NS = 500_000;
 export class LogReader {
   /** The time that the last poll spent applying entries. */
   durationNs = 0;
-  /**
-   * One assembler serves all images, because a new image starts at the commit position, which may be in the middle of a
-   * fragmented entry.
-   */
+  /** Shared by all images, because a new image starts at the commit position, which may be in a fragmented entry. */
   readonly #assembler: ImageControlledFragmentAssembler;
   readonly #fragmentLimit: number;
   readonly #clock: Clock;
@@ -320,7 +317,7 @@ export class LogReader {
 
 const READINESS_SUBJECT = 'version';
 const UPGRADE_ADVICE =
-  'roll back to the log\'s version, stop the cluster with "cluster-tool CLUSTER_DIR shutdown" on the leader, which takes a snapshot, and upgrade all members';
+  'roll back to the version that wrote the log, stop the cluster with "cluster-tool CLUSTER_DIR shutdown" on the leader, which takes a snapshot, and upgrade all members';
 /**
  * How long a member is not ready after it first applies entries of another version. This pauses a rolling restart until
  * the members have compared their results.
@@ -374,7 +371,7 @@ class VersionMonitor {
       throw new AgentTerminationError(
         joinMessages([
           withFields`the service rejects entries from a different minor version, because the results of already acknowledged calls could change: ${details}.`,
-          `To upgrade, ${UPGRADE_ADVICE}. If the other members are already upgraded and running, empty this member's directories`,
+          `To upgrade, ${UPGRADE_ADVICE}. If the other members are already upgraded and running, empty this member's directories instead, so that it copies their data`,
         ]),
       );
     }

@@ -15,7 +15,6 @@ const SMALL_TERM_PARAMETER = 'term-length=64k';
 /** A member's view of its cluster's membership. */
 export interface Membership {
   readonly memberId: number;
-  /** The members that vote. */
   readonly voterIds: readonly number[];
   /** Client options for connecting to this cluster through the member's driver, tuned for small messages. */
   readonly clientOptions: ClusterClientOptions;

@@ -37,14 +37,9 @@ export class ModuleLink {
   /** The buffer for `claim` calls. It is shared by all messages of the service, including those to clients. */
   readonly claims = new Claims();
   readonly hold = new ResponseHold();
-  /**
-   * Whether the consensus module understands messages that Java Aeron lacks. See
-   * docs/internals/consensus.md#time-and-timers.
-   */
+  /** Whether the module understands messages that Java Aeron lacks. See docs/internals/consensus.md#time-and-timers. */
   hasExtendedProtocol = false;
-  /**
-   * The maximum length of a message in the log. A larger message could never be appended, and would block every leader.
-   */
+  /** A longer message could never be appended to the log, and would block every leader. */
   maxLogMessageLength = Number.POSITIVE_INFINITY;
   readonly #serviceId: number;
   readonly #publication: Publication;

@@ -45,10 +45,7 @@ import type { ModuleLink } from './module-link.ts';
 import type { CorruptionListener, FileCorruption } from './service-files.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 
-/**
- * Corruption is reported as `isRepairing` for at most this long. Readers wait during that time, and are then told of
- * the corruption.
- */
+/** Corruption is reported as `isRepairing` for at most this long. Readers wait, and then learn of the corruption. */
 const MAX_READER_WAIT_NS = 5e9;
 const MIN_BACKOFF_NS = 1.5e9;
 /**
@@ -355,9 +352,7 @@ export class OnlineFileRepair implements CorruptionListener {
     }
   }
 
-  /**
-   * Verifies the whole file if it may have new corruption. Otherwise it verifies only the ranges known to be corrupt.
-   */
+  /** Verifies the whole file if it may have new corruption, and otherwise only the ranges known to be corrupt. */
   *#verifyFile(unverified: UnverifiedFile, isKnownRangesOnly = !unverified.needsCheck): Task<void> {
     const { onError, platform, store } = this.#dependencies;
     const { file, scannedRanges: scanned } = unverified;

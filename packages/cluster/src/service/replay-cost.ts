@@ -13,9 +13,7 @@ export class ReplayCost {
     this.#counters = counters;
   }
 
-  /**
-   * Adds to the replay time. Followers and replays count too, so that elections and restarts don't postpone snapshots.
-   */
+  /** Adds to the replay time. Followers and replays count too, so elections and restarts don't postpone snapshots. */
   onApplied(durationNs: number): void {
     this.#replayNs += Math.round(durationNs);
     this.#counters.replayTime.set(this.#replayNs);

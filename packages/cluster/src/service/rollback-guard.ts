@@ -219,10 +219,7 @@ export class RollbackGuard {
       this.#canRequestMarker && (this.#isInEntry || this.#pendingVersionChange.length > 0);
   }
 
-  /**
-   * Reads `minReaderVersion`. If that throws, it falls back to `appVersion`, because the error would otherwise stop all
-   * members.
-   */
+  /** Reads `minReaderVersion`. If that throws, uses `appVersion`, as the error would otherwise stop all members. */
   #currentVersion(): number {
     const { config, failures, service } = this.#dependencies;
     try {

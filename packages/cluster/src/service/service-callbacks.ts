@@ -47,9 +47,7 @@ function runNextStep(steps: Iterator<unknown>): boolean {
   return !done;
 }
 
-/**
- * The message callbacks of `ClusteredService`. They are repeated here, because importing that type would be circular.
- */
+/** Repeats the message callbacks of `ClusteredService`, because importing that type would be circular. */
 interface MessageCallbacks {
   onSessionMessage(
     session: ClientSession | undefined,
@@ -139,9 +137,7 @@ export class ServiceCallbacks {
     this.reportFailure(error);
   }
 
-  /**
-   * Logs a failure of the running callback. Later responses wait until the members have checked that all failed alike.
-   */
+  /** Logs a failure of the running callback. Later responses wait until the members confirm that all failed alike. */
   reportFailure(error: unknown): void {
     if (this.#ioObserver.onFailure()) {
       this.#dependencies.holdResponses();

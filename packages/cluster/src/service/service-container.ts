@@ -71,11 +71,7 @@ export class ClusteredServiceContainer implements AsyncDisposable {
     return invoker;
   }
 
-  /**
-   * Stops the service, which also stops the member. Idempotent.
-   *
-   * @throws the error that made the container fail, as `closed` does.
-   */
+  /** Stops the service, and so the member. Idempotent. @throws the error that failed the container, like `closed`. */
   close(): Promise<void> {
     return this.#runningServer.close();
   }

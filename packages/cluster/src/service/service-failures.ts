@@ -104,9 +104,7 @@ export interface EntryPositions {
   readonly skippedPosition: number;
 }
 
-/**
- * Reads the positions that the previous run left in the mark file. Call it before claiming the file, which clears them.
- */
+/** Reads the previous run's positions from the mark file. Call it before claiming the file, which clears them. */
 export function readEntryPositions(markFile: AtomicBuffer): EntryPositions {
   const read = (offset: number): number => (offset + 8 <= markFile.capacity ? markFile.getFloat64(offset) || 0 : 0);
   return { appliedPosition: read(APPLIED_POSITION_OFFSET), skippedPosition: read(SKIPPED_POSITION_OFFSET) };

@@ -9,9 +9,7 @@ import type { FileStore } from './file-store.ts';
 
 /** What this member knows about a corrupt location in a service file. */
 export interface FileCorruption {
-  /**
-   * True during the first attempt to repair the data from the other members or the local log, for at most 5 seconds.
-   */
+  /** True during the first attempt to repair the data from other members or the local log, for at most 5 seconds. */
   readonly isRepairing: boolean;
   /**
    * Whether another member may still have an intact copy. It is true while the search for a copy is running, and also

@@ -12,11 +12,8 @@ const EMPTY: PayloadSource = new Uint8Array(0);
 
 export class ServiceIoObserver {
   readonly digests: DigestBuilder | undefined;
-  /**
-   * A fatal error, which terminates the service even if the service catches it. Once it is set, every output throws it.
-   */
+  /** A fatal error, which terminates the service even if it is caught. Once it is set, every output throws it. */
   termination: Error | undefined;
-  /** Notified when an entry starts and ends. */
   entryListener: { onEntry(): void; onEntryEnd(): void } | undefined;
   readonly #state: ServiceLogState;
   readonly #observer: ServiceObserver | undefined;

@@ -202,7 +202,10 @@ export class ServiceLifecycle {
       const image = yield* until('AWAIT_LOG_IMAGE', () => {
         if (clock.nanoTime() >= deadlineNs) {
           const details = withFields`logSessionId=${request.logSessionId} timeoutNs=${IMAGE_TIMEOUT_NS}`;
-          throw new AeronError('TIMEOUT', withFields`timed out waiting for the log image: ${details}`);
+          throw new AeronError(
+            'TIMEOUT',
+            withFields`timed out waiting for the log image (the stream that delivers the log to the service): ${details}`,
+          );
         }
         const found = pending.poll(clock.nanoTime())?.imageBySessionId(request.logSessionId);
         return found ?? (isSuperseded() ? 'OLD' : undefined);
@@ -243,7 +246,9 @@ export class ServiceLifecycle {
       throw new AeronError('CLUSTER', withFields`the consensus module is no longer using this log: ${details}`);
     }
     if (joinPosition < logPosition || joinPosition < state.logPosition) {
-      throw new AgentTerminationError(withFields`the log does not continue at the service's position: ${details}`);
+      throw new AgentTerminationError(
+        withFields`the service cannot join the log, because the log does not continue at the service's position: ${details}`,
+      );
     }
     if (state.logPosition < joinPosition) {
       yield* withArchive(aeron, archiveConfig, (archive) => this.#catchUp(archive, joinPosition));

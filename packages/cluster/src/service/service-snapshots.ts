@@ -249,7 +249,8 @@ export class ServiceSnapshots {
       onWritten: () => this.#writtenCount++,
       onMessage: (message) => {
         if (service.onStart === undefined) {
-          const text = 'the service has no onStart to read what onTakeSnapshot writes';
+          const text =
+            'the service has no onStart to read what onTakeSnapshot writes, so the snapshot could never be loaded';
           throw new AeronError('SNAPSHOT_FAILED', text);
         }
         ioObserver.onSnapshotMessage(message);

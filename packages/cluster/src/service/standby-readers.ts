@@ -12,16 +12,12 @@ import type { ClientSession } from './client-session.ts';
 import { MAX_POLL_NS } from './log-entries.ts';
 import type { QueryDependencies } from './service-queries.ts';
 
-/**
- * Maximum number of stored freshness marks (see `FreshnessMark`). If the service lags further, newer ones are dropped.
- */
+/** At most this many `FreshnessMark`s are stored. If the service lags further, newer ones are dropped. */
 const MAX_MARK_COUNT = 256;
 /** The limit for the waiting queries of one reader, in bytes. It allows 64 small queries. */
 const MAX_READER_QUEUED_BYTES = 256 * 1024;
 const MIN_CHARGED_QUERY_BYTES = 4096;
-/**
- * While all waiting queries total more than this, a reader that sends a query may have only four small ones waiting.
- */
+/** While all waiting queries total more than this, a reader that sends one may have only four small ones waiting. */
 const CONGESTED_BYTES = 16 * 1024 * 1024;
 const CONGESTED_READER_BYTES = 4 * MIN_CHARGED_QUERY_BYTES;
 

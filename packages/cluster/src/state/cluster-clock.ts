@@ -12,9 +12,7 @@ export const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: NS_PER_MS } as con
 const SLEW_RATE = 0.0005;
 /** How long a reading of a member's wall clock stays valid. It expires because that clock may be adjusted later. */
 const READING_TTL_MS = 5000;
-/**
- * Without readings from a quorum, a member accepts a forward jump of its wall clock once it has persisted this long.
- */
+/** Without readings from a quorum, a member accepts a forward jump of its wall clock once it has lasted this long. */
 const JUMP_ACCEPT_DELAY_MS = 60_000;
 /**
  * Without readings from a quorum, cluster time follows the local wall clock as long as that runs fast by at most this
@@ -45,9 +43,7 @@ export type ClusterTime = Pick<SlewedClock, 'time' | 'timeMs' | 'nsUntil' | 'adv
 export class SlewedClock {
   readonly #clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>;
   readonly #unitsPerMs: number;
-  /**
-   * The time at `#readAtNs` is `#baseTime + #elapsedUnits`. In a single field, rounding would lose small increments.
-   */
+  /** The time at `#readAtNs` is `#baseTime + #elapsedUnits`. In one field, rounding would lose small increments. */
   #baseTime = 0;
   #elapsedUnits = 0;
   #readAtNs: number;
@@ -123,17 +119,12 @@ export interface ClockSkewChange {
   readonly isSkewed: boolean;
 }
 
-/**
- * The wall clocks of the voters, as one member sees them. Each `nowMs` parameter comes from this member's `elapsedNs`
- * clock.
- */
+/** The voters' wall clocks, as one member sees them. Each `nowMs` comes from this member's `elapsedNs` clock. */
 export class WallClocks {
   readonly #memberId: number;
   #voters: Voters;
   readonly #readings = new Map<number, ClockReading>();
-  /**
-   * The offset of this member's wall clock, ignoring forward steps that have not yet lasted for `JUMP_ACCEPT_DELAY_MS`.
-   */
+  /** The offset of this member's wall clock, ignoring forward steps until they have lasted `JUMP_ACCEPT_DELAY_MS`. */
   #stableOffsetMs = Number.POSITIVE_INFINITY;
   #jumpDetectedAtMs: number | undefined;
   #lastLocalReadMs = 0;
@@ -231,10 +222,7 @@ export class WallClocks {
     return offsets;
   }
 
-  /**
-   * Updates `#stableOffsetMs` from the local wall clock. Small forward jumps are applied gradually, at
-   * `MAX_DRIFT_RATE`.
-   */
+  /** Follows the local wall clock. Small forward jumps are applied gradually, at `MAX_DRIFT_RATE`. */
   #updateStableOffset(offsetMs: number, nowMs: number): void {
     const isForwardJump = offsetMs - this.#stableOffsetMs >= MAX_SKEW_MS / 2;
     const driftMs = isForwardJump ? 0 : MAX_DRIFT_RATE * (nowMs - this.#lastLocalReadMs);

@@ -15,10 +15,7 @@ export class ClusterTimers {
   readonly #heap = new TimerHeap();
   /** The expiry entries that this leader has appended but not committed yet, by timer id, oldest first. */
   readonly #uncommittedExpiries = new Map<bigint, UncommittedExpiry[]>();
-  /**
-   * By timer id, the number of TimerEvents that were read before the local service scheduled the timer. Only for Java
-   * services.
-   */
+  /** By timer id, how many TimerEvents were read before the local service scheduled the timer. Java services only. */
   readonly #unmatchedExpiryCounts = new Map<bigint, number>();
 
   constructor(serviceCount = 1) {

@@ -14,10 +14,7 @@ export class ReplicatedState {
   readonly timers: ClusterTimers;
   /** Indexed by service id. */
   readonly serviceMessages: readonly PendingServiceMessages[];
-  /**
-   * The application versions seen in the log since `repairServiceMessages` last ran. Only for diagnostics, so not in
-   * snapshots.
-   */
+  /** Application versions seen in the log since `repairServiceMessages` ran. Only diagnostic, so not in snapshots. */
   readonly logVersions: number[] = [];
 
   constructor(config: ConsensusModuleConfig) {
@@ -38,9 +35,7 @@ export class ReplicatedState {
     }
   }
 
-  /**
-   * Call it when this member, as a former leader, has read only the last fragments of an entry that it appended itself.
-   */
+  /** Call it when this member, as a former leader, has read only the last fragments of an entry that it appended. */
   onRemainingLogged(logPosition: number): void {
     for (const messages of this.serviceMessages) {
       messages.onRemainingLogged(logPosition);

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Derives from a session's fields who owns it, whether it is a read-only standby session, and which session it
- * replaces.
- */
+/** Derives from a session's fields its owner, whether it is a read-only standby session, and which one it replaces. */
 import { ChannelUri, type Identity, keyNameOf, NULL_VALUE, parseIdentity } from '@aeron/codecs/internal';
 
 /** The properties of a session, as logged when it opened. */
@@ -14,9 +11,7 @@ export interface SessionIdentity {
   readonly responseChannel: string;
   /** The end position of the log entry that opened the session. */
   readonly openedLogPosition: number;
-  /**
-   * The client's principal. Undefined for a session that was loaded from a snapshot, because snapshots don't store it.
-   */
+  /** The client's principal. Undefined for a session loaded from a snapshot, because snapshots don't store it. */
   readonly encodedPrincipal?: Uint8Array;
 }
 
@@ -87,10 +82,7 @@ export function isKeyless({ responseChannel }: { readonly responseChannel: strin
   );
 }
 
-/**
- * Returns the owner that a response channel names. Undefined if the leader ran Java Aeron, or the client is local and
- * has no key.
- */
+/** The owner that the channel names. Undefined if the leader ran Java Aeron, or the client is local and has no key. */
 export function ownerOf(responseChannel: string): Identity | undefined {
   const hasOwner = responseChannel.includes(`${OWNER_PARAMETER}=`);
   return hasOwner ? parseIdentity(ChannelUri.parse(responseChannel).get(OWNER_PARAMETER)) : undefined;
@@ -135,9 +127,7 @@ export function mayResumeSession(
 // docs/internals/typed-services.md#the-gateway.
 
 export const GATEWAY_PARAMETER = 'relayed-by';
-/**
- * The prefix of a relayed session's channel. A Java member opens a publication on it, so it must be valid and small.
- */
+/** Starts a relayed session's channel. A Java member opens a publication on it, so it must be valid and small. */
 const RELAYED_PREFIX = `aeron:ipc?term-length=64k|${GATEWAY_PARAMETER}=`;
 
 export function relayedChannel(gatewayId: number, caller: string): string {

@@ -42,9 +42,7 @@ interface ClosedSession {
 export class SessionTable {
   readonly #limits: ClientSessionLimits;
   readonly #sessions = new Map<number, MutableSession>();
-  /**
-   * The sessions that are not relayed by a gateway. Only these have streams, so only these count for the session limit.
-   */
+  /** The sessions that no gateway relays. Only these have streams, so only these count for the session limit. */
   readonly #directSessions = new Map<number, MutableSession>();
   /** The sessions that were closed by entries that may not be committed yet. */
   #uncommittedCloses: ClosedSession[] = [];

@@ -20,9 +20,7 @@ import { type ClusterTime, UNITS_PER_MS } from './cluster-clock.ts';
 export interface ClusterClock {
   /** The unit of `time`, which must be the same on all members. It replaces the setting `timeUnit`. */
   readonly timeUnit?: 'MILLIS' | 'MICROS' | 'NANOS';
-  /**
-   * The time since the Unix epoch. It is read for each entry, so it must be fast. A `bigint` is rounded to a number.
-   */
+  /** The time since the Unix epoch. Each entry reads it, so it must be fast. A `bigint` is rounded to a number. */
   time(): number | bigint;
 }
 

@@ -33,7 +33,6 @@ const COUNTERS_WITH_VERSION_LABEL: readonly ClusterCounterName[] = [
   'BACKUP_ERRORS',
 ];
 
-/** Offsets in the key of the recovery counter. */
 const RECOVERY_KEY_OFFSETS = {
   leadershipTermId: 0,
   logPosition: 8,

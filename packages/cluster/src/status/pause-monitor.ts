@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Counts the pauses of a consensus module or a service, and logs their causes. See
- * docs/internals/consensus.md#pauses.
- */
+/** Counts a consensus module's or service's pauses, and logs their causes. See docs/internals/consensus.md#pauses. */
 import type { Counter } from '@aeron/client';
 import {
   type ComponentLogger,
@@ -32,9 +29,7 @@ export interface PauseInfo {
   readonly durationNs: number;
   readonly gcNs: number;
   readonly syncingNs: number;
-  /**
-   * The times for which the thread ran, and waited for a CPU. Undefined if the operating system does not report them.
-   */
+  /** How long the thread ran, and waited for a CPU. Undefined if the operating system does not report that. */
   readonly scheduler: ThreadTimes['scheduler'];
   /** The longest unit of work that the component has timed itself. */
   readonly work: TimedWork | undefined;
@@ -98,10 +93,7 @@ export class PauseMonitor {
   /** Measures the thread's CPU and GC times. Undefined until the first `poll`, and in a simulation. */
   #watch: ThreadWatch | undefined;
   #sample: ThreadTimes | undefined;
-  /**
-   * The previous sample. It is kept if `#sample` was taken late, because a late sample may already include a stall that
-   * is not detected yet.
-   */
+  /** The previous sample, kept if `#sample` was late, because a late sample may already include an undetected stall. */
   #earlierSample: ThreadTimes | undefined;
   #isWatching = false;
   #periodEndNs = Number.NEGATIVE_INFINITY;

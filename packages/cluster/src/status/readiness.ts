@@ -26,7 +26,7 @@ export const CONSENSUS_SUBJECT = 'consensus';
 export type ProblemCode = AeronErrorCode | 'WAITING';
 
 /**
- * Codes that can result from other problems, including codes earlier in this list. The counter label lists them last.
+ * Codes that can result from other problems, including earlier ones in this list. The counter label shows them last.
  */
 const SECONDARY_CODES: readonly ProblemCode[] = [
   'REPAIR_NEEDED',
@@ -129,10 +129,7 @@ export class Readiness {
     }
   }
 
-  /**
-   * Like `clear`, for a problem that persists but no longer blocks readiness. @returns callbacks that log its
-   * resolution.
-   */
+  /** Like `clear`, if the problem persists but no longer blocks readiness. @returns callbacks that log its end. */
   remove(subject: string): (() => void)[] {
     const problem = this.#problems.get(subject);
     if (this.#problems.delete(subject)) {

@@ -18,12 +18,12 @@ export const SERVICE_METRICS = {
   ],
   consumer_lag_messages: [
     'gauge',
-    'Messages that a named consumer has not acknowledged. Reported for at most 100 consumers in total. For each owner, consumers with dead letters are chosen first, then those with the largest lag.',
+    'Messages that a named consumer has not acknowledged. At most 100 consumers are reported. Among the consumers of one owner, those with dead letters have priority, followed by those with the largest lag.',
   ],
   consumer_lag_seconds: ['gauge', "Age of a consumer's oldest unacknowledged message, in seconds."],
   consumer_overdue_seconds: [
     'gauge',
-    "Time for which a consumer's unacknowledged message has been ready for delivery, in seconds. Scheduled delays do not count.",
+    "Longest time that any of a consumer's unacknowledged messages has been due for delivery, in seconds. Scheduled delays do not count.",
   ],
   consumer_retrying_messages: ['gauge', 'Messages of a consumer that are waiting for a retry.'],
   consumer_delayed_messages: [
@@ -32,7 +32,7 @@ export const SERVICE_METRICS = {
   ],
   consumer_done_messages: [
     'gauge',
-    'Messages that a consumer has completed: the number of messages in its topic minus its lag.',
+    'Messages that a consumer has completed, calculated as the number of messages in its topic minus its lag.',
   ],
   consumer_instances: [
     'gauge',
@@ -40,17 +40,17 @@ export const SERVICE_METRICS = {
   ],
   consumer_dead_letters: [
     'gauge',
-    'Dead letters of a consumer that have not been redriven. Consumers with dead letters are listed first.',
+    'Dead letters of a consumer that have not been redriven (sent to it again). If there are too many consumers to report, those with dead letters have priority.',
   ],
   topic_messages_total: [
     'counter',
-    'Messages published to a topic. Reported for at most 100 topics in total. For each owner, the largest topics are chosen first.',
+    'Messages published to a topic. At most 100 topics are reported. Among the topics of one owner, the largest have priority.',
   ],
   topic_bytes: ['gauge', "Disk space used by a topic's files on this member, in bytes."],
   rows: ['gauge', 'Number of rows in a table.'],
   used: [
     'gauge',
-    'Current usage of a resource that has a service limit. For per-caller quotas, the usage of the caller closest to its quota.',
+    'Current usage of a resource that has a service limit. For per-caller quotas, this is the usage of the caller closest to its quota.',
   ],
   limit: ['gauge', 'Maximum allowed usage of a resource that has a service limit.'],
   version: ['gauge', 'The active version of the service definition.'],
@@ -58,5 +58,8 @@ export const SERVICE_METRICS = {
     'gauge',
     "The cluster's feature level: the version of the built-in behaviour of typed services and topics.",
   ],
-  feature_level_held: ['gauge', '1 while an operator holds the feature level, so that it cannot rise.'],
+  feature_level_held: [
+    'gauge',
+    'Whether an operator has pinned the feature level to keep a rollback possible (1) or not (0).',
+  ],
 } as const;

@@ -45,9 +45,7 @@ export const RECOVERED: RecoveredState = {
   commitPosition: LOG_POSITION,
 };
 
-/**
- * Runs one member's consensus rules. Completes its log operations immediately, and records the messages that it sends.
- */
+/** Runs one member's consensus rules. Completes its log operations at once, and records the messages it sends. */
 export class MemberHarness {
   readonly rules: ConsensusView;
   readonly effects: Effect[] = [];
@@ -99,10 +97,7 @@ export class MemberHarness {
     return responses.some((response) => response.type === 'Vote' && response.vote);
   }
 
-  /**
-   * Makes all other voters report the same log as this member, so that this member becomes a candidate if it is
-   * eligible.
-   */
+  /** Makes all other voters report the same log as this member, so that it becomes a candidate if it is eligible. */
   campaign(protocolVersion = OWN_PROTOCOL_VERSION): this {
     for (const followerMemberId of this.rules.voters.otherIds) {
       this.step(canvass({ followerMemberId, protocolVersion }));
@@ -202,10 +197,7 @@ export function commitPosition(logPosition: number, leadershipTermId = 3, leader
   return { type: 'CommitPosition', leadershipTermId, logPosition, leaderMemberId };
 }
 
-/**
- * Returns member 1's NewLeadershipTerm message for `termId`, which follows term 2 at `position`. Its commit position is
- * 0.
- */
+/** Returns member 1's message for `termId`, which follows term 2 at `position`. Its commit position is 0. */
 export function newLeadershipTermFor(termId: number, position = LOG_POSITION): NewLeadershipTerm {
   return {
     ...newLeadershipTerm,

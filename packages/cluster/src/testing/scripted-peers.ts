@@ -113,7 +113,6 @@ export class ScriptedModule {
     return this.#log?.publication.position ?? 0;
   }
 
-  /** Waits for the service's acknowledgement with this id. */
   async awaitAck(ackId: number): Promise<ServiceAckFields> {
     await this.until(() => this.acks.length > ackId);
     return this.acks[ackId] as ServiceAckFields;
@@ -206,9 +205,7 @@ export class ScriptedModule {
     this.#commitPosition.set(position);
   }
 
-  /**
-   * Whether `send` would succeed. The driver raises the publisher limit only some time after a service has subscribed.
-   */
+  /** Whether `send` would succeed. The driver raises the publisher limit only some time after a service subscribes. */
   get canSend(): boolean {
     return this.#publication.isConnected && this.#publication.availableWindow > 0;
   }
@@ -292,7 +289,6 @@ export class ScriptedMember {
     return member;
   }
 
-  /** Waits for the next connect request. */
   async awaitConnectRequest(): Promise<SessionConnectRequestFields> {
     await this.#fixture.until(() => this.connectRequests.length > 0);
     const request = this.connectRequests.shift() as SessionConnectRequestFields;

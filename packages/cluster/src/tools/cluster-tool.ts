@@ -39,19 +39,11 @@ import { type ClusterToolContext, clusterToolSettings } from './tool-context.ts'
 export interface ClusterToolDependencies {
   /** Receives the output of commands, line by line. By default it goes to standard output. */
   readonly print?: (line: string) => void;
-  /**
-   * If `isJson` is set, receives the reason why a command was rejected. By default the reason goes to standard error.
-   */
+  /** If `isJson` is set, receives the reason why a command was rejected. By default it goes to standard error. */
   readonly printError?: (line: string) => void;
-  /**
-   * Receives a progress line every few seconds while a command waits. By default progress is printed only to a
-   * terminal.
-   */
+  /** Receives a progress line every few seconds while a command waits. By default only a terminal shows progress. */
   readonly printProgress?: (line: string) => void;
-  /**
-   * Settings of the tool, and of the components that it launches. Options and environment variables override these
-   * properties.
-   */
+  /** Settings of the tool and the components that it launches. Options and environment variables override them. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** The credentials that the `backup` command presents to the consensus modules and to their archives. */
   readonly credentials?: Pick<ClusterBackupDependencies, 'clusterArchive' | 'credentialsSupplier'>;
@@ -75,10 +67,7 @@ const CREDENTIAL_TYPES = { clusterArchive: Expect.record, credentialsSupplier: E
 /** All options of a {@link ClusterTool}. */
 export type ClusterToolOptions = SettingsOptions<typeof clusterToolSettings> & ClusterToolDependencies;
 
-/**
- * Inspects and controls a member or a backup on this machine, including those of Java Aeron. The tool holds no
- * resources between calls.
- */
+/** Inspects and controls a local member or backup, even one of Java Aeron. It holds no resources between calls. */
 export class ClusterTool {
   readonly #context: ClusterToolContext;
 
@@ -101,9 +90,7 @@ export class ClusterTool {
     return await runCommand(this.#context, CLUSTER_COMMANDS, command, args);
   }
 
-  /**
-   * Queries the running member for the cluster membership. @throws AeronError TIMEOUT if the member does not respond.
-   */
+  /** Queries the running member for the cluster membership. @throws AeronError TIMEOUT if it does not respond. */
   async members(): Promise<ClusterMembership> {
     const membership = await withNode(this.#context, (node) => queryMembers(this.#context, node));
     if (membership === undefined) {
@@ -115,11 +102,7 @@ export class ClusterTool {
     return membership;
   }
 
-  /**
-   * Whether the running member is the leader, and its election is complete.
-   *
-   * @throws DriverTimeoutError if the member does not run.
-   */
+  /** Whether the member leads, and its election is complete. @throws DriverTimeoutError if the member does not run. */
   isLeader(): Promise<boolean> {
     return withNode(this.#context, isLeader);
   }

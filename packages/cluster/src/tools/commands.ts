@@ -58,7 +58,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   describe: {
     group: 'Inspect the state',
-    doc: 'Prints the mark files of the member and its services.',
+    doc: 'Prints process and configuration details from the mark files of the member and its services.',
     options: ['timeoutNs'],
     run: describe,
   },
@@ -77,13 +77,13 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'transfer-leadership': {
     group: 'Operate',
     usage: '[member-id]',
-    doc: 'On the leader: transfers leadership to another member.',
+    doc: 'Transfers leadership to another member. Run it on the leader.',
     options: ['timeoutNs'],
     run: withMarkFile(transferLeadership),
   },
   snapshot: {
     group: 'Operate',
-    doc: 'On the leader: all members take a snapshot.',
+    doc: 'Makes all members take a snapshot. Run it on the leader.',
     options: ['timeoutNs'],
     run: toggleCommand({ action: 'SNAPSHOT' }),
   },
@@ -96,25 +96,25 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   suspend: {
     group: 'Operate',
-    doc: 'On the leader: stops appending to the log.',
+    doc: 'Suspends the cluster, so that nothing is appended to the log. Run it on the leader.',
     options: ['timeoutNs'],
     run: toggleCommand({ action: 'SUSPEND' }),
   },
   resume: {
     group: 'Operate',
-    doc: 'On the leader: resumes appending to the log.',
+    doc: 'Resumes a suspended cluster. Run it on the leader.',
     options: ['timeoutNs'],
     run: toggleCommand({ action: 'RESUME', during: 'SUSPENDED' }),
   },
   shutdown: {
     group: 'Operate',
-    doc: 'On the leader: all members take a snapshot and stop. It fails if the leader stores no snapshot.',
+    doc: 'Makes all members take a snapshot and stop. Run it on the leader. The command fails if the leader cannot store its snapshot.',
     options: ['timeoutNs'],
     run: toggleCommand({ action: 'SHUTDOWN' }),
   },
   abort: {
     group: 'Operate',
-    doc: 'On the leader: all members stop without a snapshot.',
+    doc: 'Stops all members without taking a snapshot. Run it on the leader.',
     options: ['timeoutNs'],
     run: toggleCommand({ action: 'ABORT' }),
   },
@@ -170,7 +170,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'verify-backup': {
     group: 'Back up and restore',
     usage: '[service...]',
-    doc: 'Verifies all restore points, or the one given by --point. With service modules, it also replays the newest restore point in a temporary node.',
+    doc: 'Verifies all restore points, or the one given by --point. If you pass service modules, it also replays the newest restore point in a temporary node.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId'],
     acceptsRestorePoints: true,
     run: verifyBackup,
@@ -186,7 +186,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'backup-query': {
     group: 'Back up and restore',
     usage: '[delay]',
-    doc: 'Prints or sets the time at which a ClusterBackup next checks for new snapshots.',
+    doc: 'Prints or sets the time at which a running continuous backup (ClusterBackup) next checks for new snapshots.',
     options: ['timeoutNs'],
     run: withMarkFile(backupQuery),
   },
@@ -199,13 +199,13 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   'standby-snapshot': {
     group: 'Back up and restore',
-    doc: 'On the leader: only standby nodes take a snapshot.',
+    doc: 'Makes only the standbys take a snapshot. Run it on the leader.',
     options: ['timeoutNs'],
     run: toggleCommand({ action: 'STANDBY_SNAPSHOT' }),
   },
   'replicate-standby-snapshot': {
     group: 'Back up and restore',
-    doc: 'Makes the member copy the newest standby snapshot.',
+    doc: 'Makes the member copy the newest snapshot that a standby has taken.',
     options: ['timeoutNs'],
     run: toggleCommand({ action: 'REPLICATE_STANDBY_SNAPSHOT' }),
   },
@@ -217,7 +217,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'recovery-plan': {
     group: 'Inspect the log and the snapshots',
     usage: '<service-count>',
-    doc: 'Prints the newest snapshots and the log after them.',
+    doc: 'Prints what the member would load at startup: the newest snapshots and the log range after them.',
     run: printRecoveryPlan,
   },
   'describe-latest-cm-snapshot': {
@@ -227,41 +227,41 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   'force-new-cluster': {
     group: 'Repair',
-    doc: 'After the loss of a majority: makes this stopped member the only member of a new cluster. It can lose acknowledged writes.',
+    doc: 'Recovers from the loss of a majority by making this stopped member the only member of a new cluster. Acknowledged writes can be lost.',
     options: ['timeoutNs', 'archiveDirectoryName', 'isDryRun'],
     run: withMarkFile(forceNewCluster),
   },
   salvage: {
     group: 'Repair',
-    doc: 'If no other member can repair a corrupt log or snapshot: retains the intact data, and reports what is lost.',
+    doc: 'Recovers the intact data from a corrupt log or snapshot, and reports what is lost. Use it if no other member can repair the corruption.',
     options: ['archiveDirectoryName', 'isDryRun'],
     run: salvage,
   },
   reconfigure: {
     group: 'Repair',
-    doc: 'Run on each member: shuts the cluster down, and prepares a new log with a new term length or MTU.',
+    doc: 'Shuts the cluster down and prepares a new log, so that you can change the term length or MTU of the log. Run it on each member.',
     options: ['timeoutNs'],
     run: withMarkFile(reconfigure),
   },
   'validate-recording-log': {
     group: 'Repair',
-    doc: 'Invalidates snapshots whose recordings are missing.',
+    doc: 'Marks snapshots as invalid if their data is missing from the archive.',
     options: ['timeoutNs'],
     run: toggleCommand({ action: 'VALIDATE_RECORDING_LOG' }),
   },
   'invalidate-latest-snapshot': {
     group: 'Repair',
-    doc: 'Makes the member load the previous snapshot when it next starts.',
+    doc: 'Marks the newest snapshot as invalid, so that the member loads the previous one when it next starts.',
     run: invalidateLatestSnapshot,
   },
   'sort-recording-log': {
     group: 'Repair',
-    doc: 'Rewrites the recording log in sorted order.',
+    doc: 'Sorts the file recording.log, which lists the leadership terms and snapshots.',
     run: sortRecordingLog,
   },
   'seed-recording-log-from-snapshot': {
     group: 'Repair',
-    doc: 'Drops the log, and retains only the newest snapshot.',
+    doc: 'Makes the member start a new log from its newest snapshot. All later log entries are discarded.',
     run: seedRecordingLog,
   },
 };

@@ -22,10 +22,9 @@ import {
 import { corruptionMessage, findMemberLog, recordingsOf, stopOrInfinity } from './stored-log.ts';
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
-/**
- * An archive rebuilds a corrupt catalog from its commit files at startup. This tool cannot, so it gives this advice.
- */
-const CATALOG_ADVICE = 'In case only the archive catalog is corrupt, start the member once, stop it, and retry';
+/** An archive rebuilds a corrupt catalog from its commit files at startup. This tool can't, hence this advice. */
+const CATALOG_ADVICE =
+  'The cause may be a corrupt archive catalog. To rule that out, start the member once, stop it, and retry';
 
 export function forceNewCluster(context: ClusterToolContext): Promise<number> {
   return whileStopped(context, () => {
@@ -77,7 +76,9 @@ function forceFromRecord(
   const incarnation = singleMemberIncarnation(context, { ...record, configuration }, commitPosition);
   storeIncarnation(incarnation);
   const details = withFields`commitPosition=${commitPosition} incarnationId=${incarnationText(incarnationId)}`;
-  context.print(withFields`Member ${self.id} has a log that is known to be committed at least up to: ${details}`);
+  context.print(
+    withFields`Member ${self.id} has a log that is known to be committed at least up to this position: ${details}`,
+  );
   if (record.isRejoining) {
     context.print('This member was still catching up after a repair or a join, so it may be far behind.');
   }
@@ -109,7 +110,7 @@ function checkRecordings(context: ClusterToolContext, record: MemberRecord): num
     const advice = `If the archive directory is elsewhere, specify it with --archive-dir. ${CATALOG_ADVICE}`;
     return reject(`this member's log was not found: path=${directory}`, advice);
   }
-  const advice = `${CATALOG_ADVICE}. Otherwise choose another member, unless the salvage command would recover more data from this one. ${fixText('SALVAGE', directory)}`;
+  const advice = `${CATALOG_ADVICE}. If that does not help, choose another member, unless the salvage command would recover more data from this one. ${fixText('SALVAGE', directory)}`;
   const extent = { startPosition: log.startPosition, stopPosition: stopOrInfinity(log) };
   const bases = recoveryBases(entries, extent, snapshotServiceCount(entries) ?? 0);
   const base = bases.find((each) => verifySnapshots(context, recordings, each));

@@ -13,9 +13,7 @@ import { type ClusterComponent, clusterMarkFileName, existingLayout } from '../f
 import { RECORDING_LOG_NAME } from '../files/recording-log.ts';
 import { type ClusterToolContext, limitMs, waitFor } from './tool-context.ts';
 
-/**
- * A running node updates its mark file's activity timestamp every second, so an older timestamp means a missed update.
- */
+/** A running node updates its mark file's activity timestamp every second, so an older one means a missed update. */
 const ACTIVITY_TIMEOUT_MS = 1500;
 
 /** Java Aeron's message for a missing mark file. */
@@ -27,9 +25,7 @@ export interface MarkInfo {
   readonly errorLog: AtomicBuffer;
 }
 
-/**
- * Waits up to `timeoutNs` for a mark file. @returns whether a consensus module or backup has ever run in the directory.
- */
+/** Waits up to `timeoutNs`. @returns whether a consensus module or backup has ever run in the directory. */
 export async function awaitMarkFile(context: ClusterToolContext): Promise<boolean> {
   const { files } = context.platform;
   const exists = (): boolean => files.kind(markPath(context)) === 'file' && files.length(markPath(context)) > 0;
@@ -48,18 +44,12 @@ export function clusterDirectoryOf(context: ClusterToolContext): string {
   return clusterDirectoryCandidates(context.directory).find(hasMarkFile) ?? context.directory;
 }
 
-/**
- * `serve` and `aeron-cluster node` each keep the cluster directory in a subdirectory of the member's data directory.
- */
+/** `serve` and `aeron-cluster node` keep the cluster directory in a subdirectory of the member's data directory. */
 export function clusterDirectoryCandidates(directory: string): string[] {
   return [directory, `${directory}/cluster`, `${directory}/aeron-cluster`];
 }
 
-/**
- * Reads a mark file, by default that of the consensus module or backup.
- *
- * @throws AeronError FILE_ACCESS if it is missing or corrupt.
- */
+/** By default reads the module's or backup's mark file. @throws AeronError FILE_ACCESS if it is missing or corrupt. */
 export function readMark(context: ClusterToolContext, path = markPath(context)): MarkInfo {
   const buffer = new AtomicBuffer(context.platform.files.read(path));
   const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), CLUSTER_MARK_SCHEMA.id, buffer);
@@ -116,9 +106,7 @@ export function hasExited(context: ClusterToolContext, { pid }: MarkFileHeaderFi
   );
 }
 
-/**
- * Locks the directory, and runs an action. @throws AeronError ACTIVE_MARK_FILE if a node is running in the directory.
- */
+/** Locks the directory, and runs an action. @throws AeronError ACTIVE_MARK_FILE if a node is running there. */
 export async function whileStopped<Result>(
   context: ClusterToolContext,
   action: () => Result | Promise<Result>,

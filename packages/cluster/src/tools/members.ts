@@ -121,7 +121,7 @@ export async function showMembers(context: ClusterToolContext): Promise<number> 
   ];
   if (featureLevel !== undefined) {
     lines.push(
-      `the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', and an operator holds that level' : ''}`,
+      `the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', and an operator holds that level so that it cannot rise' : ''}`,
     );
   }
   context.print(lines.join('\n'), { queriedId, leaderId, members, ...(featureLevel && { featureLevel }) });

@@ -61,10 +61,7 @@ export function prepareIncarnation(
   files.change({ ...clearedFields, ...changes, origin, configuration }, editLog);
 }
 
-/**
- * Replaces all entries of the recording log. The last argument has the recording ids: first the log, then the
- * snapshots.
- */
+/** Replaces all recording log entries. The last argument has the recording ids: first the log, then the snapshots. */
 export function replaceEntries(
   { recordingLog }: MemberFiles,
   snapshots: readonly Omit<RecordingLogEntry, 'type' | 'isValid' | 'archiveEndpoint' | 'recordingId'>[],
@@ -111,6 +108,6 @@ export function describeIncarnation(
   }
   const stopInstruction = hasNewAddresses ? 'If this cluster is to replace the old one, stop' : 'Stop';
   print(
-    `${stopInstruction} all members of the old incarnation first, and never start their directories again: they could continue to serve clients.`,
+    `${stopInstruction} all members of the old incarnation first. Never start them from their old directories again, because they could continue to serve clients.`,
   );
 }

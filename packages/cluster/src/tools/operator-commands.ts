@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The commands `transfer-leadership` and `purge`, and those that change the membership. Each sends a request to the
- * running member.
- */
+/** The commands that send a request to the running member: `transfer-leadership`, `purge` and membership changes. */
 
 import { formatLocalTime } from '@aeron/archive/internal';
 import { ClusterComponentType, type OperatorResponseFields } from '@aeron/codecs/internal-cluster';
@@ -78,9 +75,7 @@ export function changeMembers(action: MemberRequest['action']) {
   };
 }
 
-/**
- * Warns if the host name does not resolve. It is not an error, because a pod's name resolves only while the pod runs.
- */
+/** An unresolved host name is only a warning, because a pod's name resolves only while the pod runs. */
 async function warnIfUnresolved(context: ClusterToolContext, address: string): Promise<void> {
   const host = memberFromAddress(0, address)
     .consensusEndpoint.replace(/:\d+$/, '')
@@ -147,7 +142,7 @@ export async function backupQuery(context: ClusterToolContext, [delay]: readonly
     throw new AeronError('INVALID_ARGUMENT', withFields`expected 0, or ${DURATION_FORMS}: delay=${delay}`);
   }
   if (readMark(context).header.componentType !== ClusterComponentType.BACKUP) {
-    return fail(context, 'not a cluster backup node');
+    return fail(context, 'not a cluster backup node: this command requires the directory of a running ClusterBackup');
   }
   return await withNode(context, (node) => {
     const deadline = nodeCounter(node, 'BACKUP_QUERY_DEADLINE');

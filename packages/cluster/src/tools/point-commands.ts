@@ -73,7 +73,7 @@ export async function prunePoints(context: ClusterToolContext): Promise<number> 
     if ((await runPointTask(context, backup.parts.findCorrupt(parts, progress.advance), progress)).length > 0) {
       return fail(
         context,
-        `nothing was deleted, because the newest restore point is corrupt: point=${newest?.id}. Run backup first`,
+        `nothing was deleted, because the newest restore point is corrupt: point=${newest?.id}. Run backup first to create an intact restore point`,
       );
     }
     await runPointTask(context, prune(context, backup));
@@ -123,10 +123,7 @@ function loadExistingBackup({ directory, platform }: ClusterToolContext): Backup
   return backup;
 }
 
-/**
- * Opens the backup for reading, and calls `action`. A `ClusterBackup` mirror is first converted to a temporary restore
- * point.
- */
+/** Opens the backup for `action` to read. A `ClusterBackup` mirror is first converted to a temporary restore point. */
 export async function withBackup<Result>(
   context: ClusterToolContext,
   target: RestoreTarget,

@@ -44,10 +44,7 @@ export async function sortRecordingLog(context: ClusterToolContext): Promise<num
   return EXIT_SUCCESS;
 }
 
-/**
- * Removes all entries from recording.log except the newest snapshots, whose log position becomes 0. The member then
- * starts a new log.
- */
+/** Keeps only the newest snapshots in recording.log, and sets their log position to 0. The member starts a new log. */
 export function seedRecordingLog(context: ClusterToolContext): Promise<number> {
   const {
     directory,
@@ -173,7 +170,7 @@ export async function reconfigure(context: ClusterToolContext): Promise<number> 
   if (snapshot === undefined || snapshot.logPosition !== term?.logPosition) {
     const details = `snapshotPosition=${snapshot?.logPosition ?? -1} termEndPosition=${term?.logPosition ?? -1}`;
     const advice =
-      'If reconfigure has not yet succeeded on any member, start the cluster and retry. If it has succeeded on a member, restore this member from a copy of that one.';
+      'If reconfigure has not yet succeeded on any member, start the cluster and retry. If it has succeeded on a member, restore this member from a copy of that member.';
     return fail(
       context,
       `nothing was changed, because the log does not end with a shutdown snapshot: ${details}. ${advice}`,
@@ -181,7 +178,9 @@ export async function reconfigure(context: ClusterToolContext): Promise<number> 
   }
   await seedRecordingLog(context);
   context.print(withFields`the member is prepared for a new log: snapshotPosition=${snapshot.logPosition}`);
-  context.print('When all members have printed this position, start them with the new aeron.cluster.log.channel.');
+  context.print(
+    'When all members have printed the same snapshotPosition, start them with the new aeron.cluster.log.channel.',
+  );
   return EXIT_SUCCESS;
 }
 

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Repairs the files of a member's services from a backup. The member need not be stopped. See
- * docs/internals/recovery.md#service-files.
- */
+/** Repairs service files from a backup, even while the member runs. See docs/internals/recovery.md#service-files. */
 
 import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
@@ -114,9 +111,7 @@ function* repairFile(
   return { repaired, left };
 }
 
-/**
- * Returns the repair sources in the order to try: restore points of the member's incarnation, then all restore points.
- */
+/** The repair sources in the order to try: restore points of the member's incarnation, then all restore points. */
 function sourceGroups({ directory, platform: { clock, files } }: ClusterToolContext, backup: string): SourceGroup[] {
   const sources = files.kind(backup) === 'directory' ? backupFileSources(files, backup) : [];
   if (sources.length === 0) {

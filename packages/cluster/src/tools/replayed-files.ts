@@ -15,9 +15,7 @@ import { ServiceFiles } from '../service/service-files.ts';
 export class ReplayedFiles {
   readonly api: ServiceFiles;
   readonly #files: Files;
-  /**
-   * Stores the data that the replay appends. Each file starts with a sparse hole as long as its length in the snapshot.
-   */
+  /** Stores the data that the replay appends. Each file starts with a sparse hole of its length in the snapshot. */
   readonly #appendStore: FileStore;
   readonly #lengthsAtSnapshot = new Map<string, number>();
   #directory = '';
@@ -39,7 +37,7 @@ export class ReplayedFiles {
         onNeeded: (name, position) => {
           const problem = `a block is corrupt: position=${position}`;
           const advice =
-            'If the member is running, it may have deleted the file in the meantime. If so, use --from, or a backup';
+            'If the member is running, it may have deleted the file in the meantime. If so, start at a later point with --from, or run the command on a backup';
           throw new AgentTerminationError(`${fileCorruptionText(this.#directory, name, problem)}. ${advice}`);
         },
       },

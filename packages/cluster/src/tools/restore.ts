@@ -72,7 +72,7 @@ export async function restore(context: ClusterToolContext, args: readonly string
     checkFreeSpace(point, target);
     await writeMemberDirectories(context, openedPoint, target, incarnation);
   }).catch((error) => {
-    const advice = 'verify-backup lists the intact restore points. Choose one with --point';
+    const advice = 'The command verify-backup lists the intact restore points. Choose one with --point';
     throw error instanceof CorruptPartError ? new AeronError(error.code, `${error.message}. ${advice}`) : error;
   });
   return EXIT_SUCCESS;
@@ -143,7 +143,7 @@ async function writeMemberDirectories(
   describeIncarnation(context, incarnation, reader.isTyped);
   if (reader.isTyped) {
     context.print(
-      'Grants and limits were also rolled back to lastEntryTime: repeat each revoke, remove-caller and set-limit command that you ran after that time.',
+      'Grants and limits were also rolled back to the lastEntryTime shown above. Repeat each revoke, remove-caller and set-limit command that you ran after that time.',
     );
   }
 }

@@ -74,7 +74,7 @@ class SalvageSource {
     );
     if (logOrigin !== undefined && idsWithoutCommitFile.length > 0) {
       reject(
-        withFields`a commit file is corrupt: recordingIds=${idsWithoutCommitFile}. Start the member once, which recreates the file`,
+        withFields`a commit file is corrupt: recordingIds=${idsWithoutCommitFile}. Start the member once, which recreates the file, and then run salvage again`,
       );
     }
     this.log = log;
@@ -190,9 +190,7 @@ function* findSalvageable(source: SalvageSource): Task<SalvagedData> {
   return salvaged.reader.terms.length > 0 ? salvaged : failNothingIntact(source);
 }
 
-/**
- * Finds the newest intact snapshot set. An older set would not recover more data, because it needs the same later log.
- */
+/** Finds the newest intact snapshot set. An older set would not recover more, because it needs the same later log. */
 function newestIntactStart(source: SalvageSource): SalvagedData {
   const { entries, log } = source;
   const serviceCount = (latestSnapshots(entries)?.length ?? 1) - 1;
@@ -240,9 +238,7 @@ function describeSalvaged(
   );
 }
 
-/**
- * Copies the intact log and snapshots to new recordings. @returns the new recording ids, starting with the log's id.
- */
+/** Copies the intact log and snapshots to new recordings. @returns their ids, starting with the log's id. */
 function copySalvaged(
   { platform: { files } }: ClusterToolContext,
   source: SalvageSource,

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Reads the committed log and the snapshots from the files of a member or a backup. It changes nothing, so the member
- * may be running.
- */
+/** Reads a member's or backup's committed log and snapshots from disk. It changes nothing, so the member may run. */
 
 import {
   type ArchivedRecording,
@@ -104,7 +101,10 @@ export class StoredLog {
     const start = this.starts.findLast((each) => each.logPosition <= logPosition);
     if (start === undefined) {
       const details = withFields`position=${logPosition} oldestPosition=${this.starts[0]?.logPosition}`;
-      throw new AeronError('INVALID_ARGUMENT', withFields`the position is no longer retained: ${details}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`the log at the requested position is no longer retained: ${details}`,
+      );
     }
     return start;
   }
@@ -142,10 +142,7 @@ export function findMemberLog(
     : log;
 }
 
-/**
- * Returns the message of a corruption error. Rethrows other errors, such as EACCES, so that intact data is not
- * discarded as corrupt.
- */
+/** Rethrows errors other than corruption, such as EACCES, so that intact data is not discarded as corrupt. */
 export function corruptionMessage(thrown: unknown): string {
   const error: Error & { readonly code?: string } = toError(thrown);
   if (!['FILE_ACCESS', 'SNAPSHOT_UNUSABLE', 'EIO'].includes(error.code ?? '')) {
@@ -207,10 +204,7 @@ function logFromRestorePoints(backup: BackupDirectory, pointId: number | undefin
   return { starts, log: { startPosition: starts[0]?.logPosition ?? 0, stopPosition: last.log.stopPosition, messages } };
 }
 
-/**
- * Parses `--to` as a log position, for the commands that replay a stored log. @throws AeronError INVALID_ARGUMENT if
- * the value is a time.
- */
+/** Parses `--to` as the position at which a replay ends. @throws AeronError INVALID_ARGUMENT if it is a time. */
 export function targetPositionOf({ settings }: ClusterToolContext): number {
   if (settings.to !== undefined && !/^\d{1,15}$/.test(settings.to)) {
     throw new AeronError('INVALID_ARGUMENT', `expected a log position: --to=${settings.to}`);

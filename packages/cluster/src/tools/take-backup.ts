@@ -28,9 +28,7 @@ import { embeddedDriverOptions, toolLogger } from './embedded-archive.ts';
 import { createProgress, prune, reportUnverified, runPointTask } from './point-commands.ts';
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
-/**
- * Maximum number of attempts. A failed attempt that added data to the backup counts as only a quarter of an attempt.
- */
+/** A failed attempt that added data to the backup counts as only a quarter of an attempt. */
 const MAX_ATTEMPTS = 3;
 const PARTIAL_ATTEMPT_WEIGHT = 0.25;
 /**
@@ -108,10 +106,7 @@ class BackupRun {
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
   readonly #retryState: RetryState = { pointId: undefined, failedLogCopyCount: 0, hasFailed: false };
   #hasCreatedRestorePoint = false;
-  /**
-   * The member endpoint that the previous attempt used. The next attempt tries it last, because that member may be
-   * down.
-   */
+  /** The member endpoint of the previous attempt. The next attempt tries it last, because that member may be down. */
   #lastEndpoint: string | undefined;
 
   constructor(context: ClusterToolContext, dependencies: TakerDependencies) {
@@ -163,10 +158,7 @@ class BackupRun {
     return aeron.isClosed || (this.#outage.attempts >= MAX_ATTEMPTS && !isWithinFollowTimeout);
   }
 
-  /**
-   * Attempts to take a restore point. Attempts rotate through the members, so that a faulty member cannot block the
-   * backup.
-   */
+  /** Tries to take a restore point. Attempts rotate through the members, so a faulty one cannot block the backup. */
   async #attempt(count: number): Promise<void> {
     const context = this.#context;
     const { backup, config, follows } = this.#dependencies;
@@ -191,10 +183,7 @@ class BackupRun {
     await runPointTask(context, prune(context, backup));
   }
 
-  /**
-   * Keeps the backup up to date. Checks for new snapshots after each backup interval, or when the log has grown by a
-   * segment.
-   */
+  /** Keeps the backup current. Checks for new snapshots after each backup interval, or each new segment of log. */
   async #follow(taker: RestorePointTaker, first: RestorePoint): Promise<void> {
     const context = this.#context;
     const { backup, config, platform } = this.#dependencies;

@@ -34,7 +34,7 @@ export function applyToggle(context: ClusterToolContext, row: ToggleRequest): Pr
     await awaitStableState(context, node, row, deadlineMs);
     const membership = await queryMembers(context, node);
     if (membership === undefined) {
-      return fail(context, 'Timed out querying cluster.');
+      return fail(context, 'Timed out querying cluster. The member did not report the cluster membership in time.');
     }
     const { memberId, leaderMemberId } = membership;
     // A snapshot may have started during the query.
@@ -56,10 +56,7 @@ export function applyToggle(context: ClusterToolContext, row: ToggleRequest): Pr
   });
 }
 
-/**
- * Waits until the member is not in a transient state. Does not throw on a timeout, because the caller then reports the
- * state.
- */
+/** Waits until the member leaves any transient state. A timeout does not throw, as the caller reports the state. */
 async function awaitStableState(
   context: ClusterToolContext,
   node: LiveNode,
@@ -104,14 +101,14 @@ function transientState(node: LiveNode, isClusterAction: boolean): string | unde
 function versionProblem(node: LiveNode, { action }: ToggleRequest): string | undefined {
   const version = action === 'VALIDATE_RECORDING_LOG' ? (nodeVersion(node) ?? '') : '';
   return VERSIONS_WITHOUT_VALIDATION.test(version)
-    ? `The member is too old for ${action}: version=${version}, requires 1.51.0`
+    ? `The member is too old for ${action}: version=${version}, requires 1.51.0 or later`
     : undefined;
 }
 
 function stateProblem(node: LiveNode, { action, during = 'ACTIVE' }: ToggleRequest): string | undefined {
   const state = enumNames(MODULE_STATES)(nodeCounter(node, 'CONSENSUS_MODULE_STATE')?.get() ?? -1);
   if (state === undefined) {
-    return 'Unable to resolve state of consensus module.';
+    return 'Unable to resolve state of consensus module. Its state counter is missing or has an unknown value. Check that the member is running.';
   }
   return state === during
     ? undefined
@@ -127,7 +124,7 @@ async function setToggleAndWait(
   const isClusterAction = action in CLUSTER_TOGGLE;
   const counter = nodeCounter(node, isClusterAction ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE');
   if (counter === undefined) {
-    return 'Failed to find control toggle';
+    return 'Failed to find control toggle, the counter through which this tool sends commands to the member. Check that the member is running.';
   }
   const snapshotCounter = action === 'SNAPSHOT' ? nodeCounter(node, 'SNAPSHOT_COUNT') : undefined;
   const snapshotCount = snapshotCounter?.get();
@@ -136,7 +133,7 @@ async function setToggleAndWait(
   const replaceableValues =
     action === 'RESUME' ? [TOGGLE_VALUES.NEUTRAL, TOGGLE_VALUES.SUSPEND] : [TOGGLE_VALUES.NEUTRAL];
   if (!replaceableValues.some((value) => counter.compareAndSet(value, TOGGLE_VALUES[action]))) {
-    return `Failed to apply ${action}, current toggle value = ${enumNames(isClusterAction ? CLUSTER_TOGGLE : NODE_TOGGLE)(counter.get() ?? -1)}`;
+    return `Failed to apply ${action}, current toggle value = ${enumNames(isClusterAction ? CLUSTER_TOGGLE : NODE_TOGGLE)(counter.get() ?? -1)}. The member is busy with another command, or does not accept commands at the moment.`;
   }
   const timeoutMs = limitMs(context, COMPLETION_TIMEOUT_MS);
   const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE');

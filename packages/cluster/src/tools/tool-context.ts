@@ -84,9 +84,7 @@ export async function runArchiveTask<Result>(
   }
 }
 
-/**
- * Runs a file I/O task. Yields to the event loop only during disk syncs, and periodically so that signals are handled.
- */
+/** Runs a file I/O task. Yields to the event loop only during disk syncs, and periodically to handle signals. */
 export async function runDiskTask<Result>(
   { platform, signal }: ClusterToolContext,
   task: Task<Result>,
@@ -109,9 +107,7 @@ export async function runDiskTask<Result>(
 /** Matches a package name, `NAME` or `@SCOPE/NAME`. It allows no dot, so that file names don't match. */
 const PACKAGE_NAME_PATTERN = /^(@[\w-]+\/)?[\w-]+$/;
 
-/**
- * Resolves an argument that names a service's module: either a file, or an installed package such as `@aeron/topics`.
- */
+/** Resolves an argument that names a service's module: a file, or an installed package such as `@aeron/topics`. */
 export function serviceModuleOf({ platform: { files } }: ClusterToolContext, argument: string): string {
   return PACKAGE_NAME_PATTERN.test(argument) && files.kind(argument) !== 'file' ? argument : files.canonical(argument);
 }
@@ -143,7 +139,7 @@ export const clusterToolSettings = settingsTable({
   to: text({
     doc: 'Stop at this log position. The restore command also accepts a time, such as 2030-01-31T14:05:00Z.',
   }),
-  pointId: integer({ min: 1, doc: 'The restore point, as shown by list-points. Unset: the newest.' }),
+  pointId: integer({ min: 1, doc: 'Id of the restore point to use, as shown by list-points. Unset: the newest.' }),
   keepLast: integer({ min: 1, doc: 'Retain this many of the newest restore points, and delete the others.' }),
   keepWithinMs: durationInMs({
     doc: 'Retain the restore points that are at most this much older than the newest one, and delete the others. Example: 14d.',
@@ -154,7 +150,7 @@ export const clusterToolSettings = settingsTable({
   droppedIncarnation: text({ doc: 'Delete all restore points of this earlier cluster incarnation.' }),
   isQuick: boolean({
     default: false,
-    doc: 'Check only the lengths of files already in the backup, not their contents.',
+    doc: 'Speed up the command by checking only the lengths of the files that are already in the backup, not their contents.',
   }),
   followTimeoutMs: durationInMs({
     property: 'aeron.cluster.tool.follow.timeout',

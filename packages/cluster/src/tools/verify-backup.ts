@@ -48,10 +48,7 @@ export async function verifyBackup(context: ClusterToolContext, serviceModules: 
   }
 }
 
-/**
- * Verifies each backup part once. @returns the number of restore points. @throws AeronError if a part or a manifest is
- * corrupt.
- */
+/** Verifies each part once. @returns the restore point count. @throws AeronError if a part or manifest is corrupt. */
 async function verifyParts(context: ClusterToolContext, backup: BackupDirectory): Promise<number> {
   const { pointId } = context.settings;
   const points = pointId === undefined ? backup.points : [choosePoint(backup, { pointId })];
@@ -68,7 +65,9 @@ async function verifyParts(context: ClusterToolContext, backup: BackupDirectory)
     backup.parts.mark(part, corruptPartNames.has(part.name));
   }
   for (const id of unreadableIds) {
-    context.print(withFields`a manifest is corrupt: path=${backup.manifestPath(id)}. Replace that file, or delete it`);
+    context.print(
+      withFields`a manifest is corrupt: path=${backup.manifestPath(id)}. Replace that file with an intact copy, or delete it`,
+    );
   }
   if (corruptPartNames.size + unreadableIds.length === 0) {
     return points.length;
@@ -80,9 +79,9 @@ async function verifyParts(context: ClusterToolContext, backup: BackupDirectory)
   const details = `corruptPoints=[${[...unreadableIds, ...pointIdsWhere(true)]}] intactPoints=[${pointIdsWhere(false)}]`;
   const advice =
     pointIdsWhere(true).length > 0
-      ? 'Run backup again. It creates an intact restore point, and repairs the files that older restore points share with the new one. Any other corrupt file remains until the restore points that use it are pruned'
+      ? 'Run backup again. The new backup creates an intact restore point, and repairs the corrupt files that this point shares with older restore points. Any other corrupt file remains until the restore points that use it are pruned'
       : corruptPartNames.size > 0
-        ? "The corrupt data is older than a restore point's snapshot, so only a restore with --to can need it"
+        ? "The corrupt data is older than a restore point's snapshot, so it can affect only a restore to an earlier point with --to"
         : 'The intact restore points are not affected by the corrupt manifest';
   throw new AeronError('FILE_ACCESS', `${details}. ${advice}`);
 }
@@ -169,7 +168,7 @@ async function replayToServices(
   containers: readonly ClusteredServiceContainer[],
 ): Promise<void> {
   const config = containers[0]?.config;
-  assert(config !== undefined, 'there is no service');
+  assert(config !== undefined, 'verifying a restore point requires at least one service');
   const acks = new ServiceAcks(containers.length);
   const link = await ServiceLink.open(archive.aeron, { ...config, serviceCount: containers.length });
   const router = link.createRouter({

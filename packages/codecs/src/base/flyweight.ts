@@ -9,10 +9,7 @@ import { AtomicBuffer } from '@aeron/core/internal-portable';
 /** The buffer of a flyweight before it is wrapped: any access throws a RangeError. */
 export const NO_BUFFER: AtomicBuffer = AtomicBuffer.allocate(0);
 
-/**
- * All fields of a message by name, for event logging and debugging. For a malformed message, the only field is
- * `problem`.
- */
+/** A message's fields by name, for event logging and debugging. A malformed message has only the field `problem`. */
 export type DissectedFields = Readonly<Record<string, number | bigint | boolean | string | Uint8Array>>;
 
 /** Reads and writes messages of one layout in place. */

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * File and directory names of a driver. They are the same in this implementation, in Java Aeron and in the C driver.
- */
+/** File and directory names of a driver. They are the same as in Java Aeron and in the C driver. */
 import type { Files, Host } from '@aeron/core/internal';
 
 /** Publication logs: `publications/<registrationId>.logbuffer`. */

@@ -54,11 +54,7 @@ export class CncFile {
   readonly #mapped: MappedFile;
   readonly #metadataBuffer: AtomicBuffer;
 
-  /**
-   * Validates the section lengths, but not the version. Takes ownership of `mapped`, which `close` unmaps.
-   *
-   * @throws AeronError CNC_CORRUPT.
-   */
+  /** Validates the section lengths, but not the version. `close` unmaps `mapped`. @throws AeronError CNC_CORRUPT. */
   constructor(mapped: MappedFile) {
     const start = wrapMetadata(mapped);
     const metadata = readCncMetadata(start);
@@ -99,10 +95,7 @@ export class CncFile {
     return cncVersionVolatile(this.#metadataBuffer);
   }
 
-  /**
-   * Id of the PID namespace in which `pid` is valid. 0 on platforms without namespaces, and in files of Java
-   * Aeron.
-   */
+  /** The PID namespace in which `pid` is valid. 0 on platforms without namespaces, and in files of Java Aeron. */
   get pidNamespace(): number {
     return this.#metadataBuffer.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
   }
@@ -121,9 +114,7 @@ export class CncFile {
     this.#mapped.sync();
   }
 
-  /**
-   * Frees the memory of the all-zero pages in a stopped driver's file, by making them holes. The file stays readable.
-   */
+  /** Frees the all-zero pages in a stopped driver's file, by making them holes. The file stays readable. */
   discardEmptyPages(pageSize: number): void {
     const mapped = this.#mapped;
     const bytes = Buffer.from(mapped.memory, mapped.memoryOffset, mapped.length);
@@ -146,9 +137,7 @@ export class CncFile {
 
 export interface MapCncOptions {
   readonly access?: 'read-write' | 'read-only';
-  /**
-   * Whether to accept a file of an older minor version. Clients can't use such a driver, but tools can read its file.
-   */
+  /** Whether to accept an older minor version. Clients can't use such a driver, but tools can read its file. */
   readonly acceptOlder?: boolean;
 }
 
@@ -189,10 +178,7 @@ export function mapCncFile(
   }
 }
 
-/**
- * Reads which process created a CnC file, even if the file is not ready yet. `pid` is 0 until the driver has written
- * it.
- */
+/** Reads which process created a CnC file, even if the file is not ready yet. `pid` is 0 until the driver sets it. */
 export function readCncCreator(
   mapper: FileMapper,
   path: string,

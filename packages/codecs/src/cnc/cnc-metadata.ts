@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The metadata at the start of the command-and-control file (CnC file): its version, and the offsets and lengths of its
- * sections.
- */
+/** The metadata that starts the command-and-control (CnC) file: its version, and its sections' offsets and lengths. */
 import {
   AeronError,
   type AtomicBuffer,
@@ -90,7 +87,10 @@ export function isCncVersionCompatible(fileVersion: number): boolean {
 export function checkCncVersion(fileVersion: number): void {
   if (!isCncVersionCompatible(fileVersion)) {
     const versions = withFields`app=${formatVersion(CNC_VERSION)} file=${formatVersion(fileVersion)}`;
-    throw new AeronError('CNC_VERSION', withFields`CnC version not compatible: ${versions}`);
+    throw new AeronError(
+      'CNC_VERSION',
+      withFields`CnC version not compatible: ${versions}. This application cannot read the CnC (command-and-control) file of the media driver`,
+    );
   }
 }
 

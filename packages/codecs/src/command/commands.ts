@@ -24,9 +24,7 @@ export interface CommandRow {
   readonly id: number;
   readonly name: string;
   readonly layout: MessageLayout;
-  /**
-   * The event that the driver sends on success; `none` if there is no response. On failure it always sends ON_ERROR.
-   */
+  /** The event that the driver sends on success, or `none`. On failure it always sends ON_ERROR. */
   readonly reply: EventName | 'none';
 }
 

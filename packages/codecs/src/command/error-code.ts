@@ -16,17 +16,23 @@ export interface ErrorCodeRow {
  * @source aeron-client/ErrorCode
  */
 export const ERROR_CODE_ROWS = /* @__PURE__ */ widenStrings({
-  UNKNOWN_CODE_VALUE: { value: -1, doc: 'Represents a code that this version does not know. Never sent.' },
+  UNKNOWN_CODE_VALUE: {
+    value: -1,
+    doc: 'Stands in for a received error code that this version does not know. A driver never sends it.',
+  },
   UNUSED: { value: 0, doc: 'Never sent.' },
   INVALID_CHANNEL: {
     value: 1,
     doc: 'The channel is malformed, or its parameters conflict with each other, with another channel, or with a limit.',
   },
-  UNKNOWN_SUBSCRIPTION: { value: 2, doc: 'No subscription that the command can apply to has this registration id.' },
+  UNKNOWN_SUBSCRIPTION: {
+    value: 2,
+    doc: 'No subscription has this registration id, or the command does not apply to that subscription.',
+  },
   UNKNOWN_PUBLICATION: { value: 3, doc: 'No publication has this registration id.' },
   CHANNEL_ENDPOINT_ERROR: {
     value: 4,
-    doc: 'A channel endpoint failed after it was opened. The correlation id is the id of its status counter.',
+    doc: 'A channel endpoint failed after it was opened. In this error, the correlation id field holds the id of the status counter of that endpoint.',
   },
   UNKNOWN_COUNTER: { value: 5, doc: 'No counter of this client has this registration id.' },
   UNKNOWN_COMMAND_TYPE_ID: {
@@ -44,7 +50,7 @@ export const ERROR_CODE_ROWS = /* @__PURE__ */ widenStrings({
   },
   RESOURCE_TEMPORARILY_UNAVAILABLE: {
     value: 10,
-    doc: 'The resource is still being closed. Retry the command. This is a warning, and is not recorded in the error log.',
+    doc: 'The command needs a resource that is still being closed. Retry the command. This is a warning, and is not recorded in the error log.',
   },
   GENERIC_ERROR: {
     value: 11,

@@ -37,7 +37,7 @@ export const archiveEvents = eventTable(
     CMD_IN_STOP_POSITION: request(14, 'get the stop position of a recording'),
     CMD_IN_FIND_LAST_MATCHING_RECORD: request(15, 'find the last matching recording'),
     CMD_IN_LIST_RECORDING_SUBSCRIPTIONS: request(16, 'list recorded subscriptions'),
-    CMD_IN_START_BOUNDED_REPLAY: request(17, 'replay up to the position in a limit counter'),
+    CMD_IN_START_BOUNDED_REPLAY: request(17, 'replay a recording up to the position that a given counter holds'),
     CMD_IN_STOP_ALL_REPLAYS: request(18, 'stop all replays'),
     CMD_IN_REPLICATE: request(19, 'replicate a recording'),
     CMD_IN_STOP_REPLICATION: request(20, 'stop a replication'),

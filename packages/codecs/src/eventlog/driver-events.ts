@@ -34,14 +34,14 @@ const command = (id: number, doc: string) => event(id, doc, COMMAND, COMMAND_FOR
 export const driverEvents = eventTable(
   { context: 'DRIVER', typeCode: EventTypeCode.DRIVER, property: 'aeron.event.log' },
   {
-    FRAME_IN: event(1, 'a datagram was received; the address is its sender', FRAME, FRAME_FORM),
+    FRAME_IN: event(1, 'a datagram was received from the address shown', FRAME, FRAME_FORM),
     FRAME_OUT: event(2, 'a datagram was sent', FRAME, FRAME_FORM),
     CMD_IN_ADD_PUBLICATION: command(3, 'a client adds a publication'),
     CMD_IN_REMOVE_PUBLICATION: command(4, 'a client removes or revokes a publication'),
     CMD_IN_ADD_SUBSCRIPTION: command(5, 'a client adds a subscription'),
     CMD_IN_REMOVE_SUBSCRIPTION: command(6, 'a client removes a subscription'),
     CMD_OUT_PUBLICATION_READY: command(7, 'response to a client: the publication is ready'),
-    CMD_OUT_AVAILABLE_IMAGE: command(8, 'notification to a client: a new image'),
+    CMD_OUT_AVAILABLE_IMAGE: command(8, 'notification to a client: a new image is available'),
     CMD_OUT_ON_OPERATION_SUCCESS: command(12, 'response to a client: the command succeeded'),
     CMD_IN_KEEPALIVE_CLIENT: command(13, 'a client sends a heartbeat'),
     REMOVE_PUBLICATION_CLEANUP: event(
@@ -75,16 +75,19 @@ export const driverEvents = eventTable(
     CMD_IN_ADD_COUNTER: command(35, 'a client adds a counter'),
     CMD_IN_REMOVE_COUNTER: command(36, 'a client removes a counter'),
     CMD_OUT_SUBSCRIPTION_READY: command(37, 'response to a client: the subscription is ready'),
-    CMD_OUT_COUNTER_READY: command(38, 'notification to all clients: a new counter'),
+    CMD_OUT_COUNTER_READY: command(38, 'notification to all clients: a new counter is available'),
     CMD_OUT_ON_UNAVAILABLE_COUNTER: command(39, 'notification to all clients: a counter was freed'),
     CMD_IN_CLIENT_CLOSE: command(40, 'a client closes'),
     CMD_IN_ADD_RCV_DESTINATION: command(41, 'a client adds a destination to a subscription'),
     CMD_IN_REMOVE_RCV_DESTINATION: command(42, 'a client removes a destination of a subscription'),
     CMD_OUT_ON_CLIENT_TIMEOUT: command(
       43,
-      'notification to a client: its keepalive timed out, so the driver closed it',
+      'notification to a client: the driver closed the client, because its keepalive timed out',
     ),
-    CMD_IN_TERMINATE_DRIVER: command(44, 'a client asks the driver to shut down; its token is redacted'),
+    CMD_IN_TERMINATE_DRIVER: command(
+      44,
+      'a client asks the driver to shut down (the event log redacts the termination token)',
+    ),
     UNTETHERED_SUBSCRIPTION_STATE_CHANGE: event(
       45,
       'an untethered subscription changes state on one stream',
@@ -107,20 +110,29 @@ export const driverEvents = eventTable(
         text: 'resolver={resolverName} durationNs name isReResolution address',
       },
     ),
-    TEXT_DATA: event(51, 'text from an embedding application; drivers never log it', TEXT_FIELDS, TEXT_FORM),
+    TEXT_DATA: event(
+      51,
+      'an application that embeds the driver logs its own text (the driver itself never logs this event)',
+      TEXT_FIELDS,
+      TEXT_FORM,
+    ),
     NAME_RESOLUTION_LOOKUP: event(
       52,
-      'the name resolver translated a name into the name that it then resolves to an address',
+      'the name resolver maps a name to another name, before it resolves the result to an address',
       { resolverName: 'text', durationNs: 'i64', name: 'text', isReLookup: 'bool', resolvedName: 'text' },
       {
         body: 'isReLookup durationNs resolverName name resolvedName',
         text: 'resolver={resolverName} durationNs name isReLookup resolvedName',
       },
     ),
-    NAME_RESOLUTION_HOST_NAME: event(53, 'the name of this host was looked up; only drivers up to 1.44 log it', {
-      durationNs: 'i64',
-      hostName: 'text',
-    }),
+    NAME_RESOLUTION_HOST_NAME: event(
+      53,
+      'the name of this host was looked up (only drivers up to version 1.44 log this event)',
+      {
+        durationNs: 'i64',
+        hostName: 'text',
+      },
+    ),
     NAK_SENT: event(54, 'a receiver requests a retransmission', NAK, NAK_FORM),
     RESEND: event(
       55,

@@ -105,7 +105,7 @@ export class EventMemory {
     if (version !== VERSION) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`incompatible version of this process's event memory: version=${version} expected=${VERSION} length=${shared.byteLength}`,
+        withFields`incompatible version of this process's event memory: version=${version} expected=${VERSION} length=${shared.byteLength}. The shared memory for event logging was not created by a compatible release`,
       );
     }
     this.shared = shared;
@@ -211,10 +211,7 @@ export class EventMemory {
     Atomics.notify(this.#controlBuffer.int32, WAKE_COUNT_OFFSET >> 2);
   }
 
-  /**
-   * A count that `wake` increments. The reader reads the count before checking for work, and passes it to
-   * `waitForWake`.
-   */
+  /** A count that `wake` increments. The reader reads it before checking for work, and passes it to `waitForWake`. */
   get wakeCount(): number {
     return this.#controlBuffer.getInt32Volatile(WAKE_COUNT_OFFSET);
   }

@@ -72,10 +72,7 @@ export class EventSource<R extends EventRows> {
     }
   }
 
-  /**
-   * Logs an event. It is dropped and counted if the ring buffer is full. Throws only if the option THROW_EXCEPTIONS is
-   * set.
-   */
+  /** Logs an event, or drops and counts it if the ring buffer is full. Throws only with the option THROW_EXCEPTIONS. */
   log<K extends keyof R & string>(name: K, values: EventValues<R[K]>): void {
     this.#write(name, values as Readonly<Record<string, unknown>>, undefined);
   }

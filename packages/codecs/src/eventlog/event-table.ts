@@ -56,10 +56,7 @@ export interface ClassicForm {
    * each text line is computed from this list.
    */
   readonly body: string;
-  /**
-   * The template of the text line. A field name prints as `name=value`, and `{field}` as the value. Other text is
-   * literal.
-   */
+  /** The line's template. A field name prints as `name=value`, and `{field}` as the value. Other text is literal. */
   readonly text: string;
 }
 
@@ -85,10 +82,7 @@ export interface EventTable<R extends EventRows = EventRows> {
   readonly context: string;
   /** The high 16 bits of the type id of this component's event records. */
   readonly typeCode: number;
-  /**
-   * The property that enables events, such as `aeron.event.log`. The same name with `.disable` appended disables
-   * events.
-   */
+  /** The property that enables events, such as `aeron.event.log`. With `.disable` appended, it disables events. */
   readonly property: string;
   readonly rows: R;
   /** Named groups of events that the setting accepts in addition to `all`. */

@@ -15,7 +15,6 @@ import {
 } from '../protocol/generated/index.ts';
 
 const SBE_HEADER_LENGTH = 8;
-/** The size in bytes of the length prefix of a variable-length field. */
 const LENGTH_PREFIX_BYTES = 4;
 const BEGIN_FLAG = 0x80;
 const REDACT_ALL_VAR_DATA = -1;

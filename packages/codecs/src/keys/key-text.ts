@@ -11,10 +11,7 @@ import { KEY_ROLES, type KeyRole } from '../logbuffer/identity.ts';
 import { parseIpAddress } from '../protocol/ip-address.ts';
 
 export const PRIVATE_KEY_PREFIX = 'aeron-private-key:';
-/**
- * Matches a key of 32 bytes in base64. The last digit has two unused bits. They must be 0, so that each key has exactly
- * one encoding.
- */
+/** A 32-byte key in base64. The last digit's two unused bits must be 0, so that each key has exactly one encoding. */
 const KEY_PATTERN = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 const NAME_PATTERN = /^[\w.@-]{1,40}$/;
 const CLUSTER_PREFIX = 'cluster=';
@@ -126,7 +123,7 @@ export function parsePeer(line: string): PeerEntry | string | undefined {
     return 'the second field must be a public key, as printed by `aeron-key show`';
   }
   if (!NAME_PATTERN.test(name) || parseIpAddress(name) !== undefined) {
-    return 'the third field must be a name of 1 to 40 characters (letters, digits and . _ @ -)';
+    return 'the third field must be a name of 1 to 40 characters (letters, digits and . _ @ -), and must not be an IP address';
   }
   const cluster = rest[0]?.startsWith(CLUSTER_PREFIX) ? parseCluster(rest[0]) : '';
   if (cluster === undefined) {

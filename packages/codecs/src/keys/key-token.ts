@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The parts of the JWT format that `aeron-key token` and the gateway share. A token's key id (`kid`) is the public key.
- * See ADR 283.
- */
+/** The JWT format that `aeron-key token` and the gateway share. The key id (`kid`) is the public key. See ADR 283. */
 
 /** The value of `typ` in the token's JWT header. */
 export const KEY_TOKEN_TYPE = 'aeron-key+jwt';

@@ -166,7 +166,7 @@ export function tryClaimFrameExclusive(log: PublicationLog, length: number): num
 /** Appends a padding frame with `length` bytes. @throws AeronError INVALID_ARGUMENT for a length out of range. */
 export function appendPaddingExclusive(log: PublicationLog, length: number): number {
   if (!(length >= 0 && length <= log.maxFramedLength && (length | 0) === length)) {
-    throwInvalidLength('padding is negative or exceeds maxFramedLength', length, log.maxFramedLength);
+    throwInvalidLength('padding length is negative or exceeds maxFramedLength', length, log.maxFramedLength);
   }
   const frameLength = length + DATA_HEADER_LENGTH;
   const result = claimTailExclusive(log, alignFrame(frameLength));
@@ -241,7 +241,7 @@ function throwBlockHeaderMismatch(log: PublicationLog, source: AtomicBuffer, off
   throw new AeronError(
     'INVALID_ARGUMENT',
     joinMessages([
-      'block does not continue the stream:',
+      'block does not continue the stream, because its first frame header does not match the publication:',
       withFields`termOffset=${source.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET)} (expected=${log.termOffset})`,
       withFields`sessionId=${source.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET)} (expected=${log.sessionId})`,
       withFields`streamId=${source.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET)} (expected=${log.streamId})`,

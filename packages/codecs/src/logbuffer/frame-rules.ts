@@ -125,10 +125,7 @@ export function isFrameValid(buffer: AtomicBuffer, offset: number, length: numbe
   return length >= minimumFrameLength(type) && frameLength <= length;
 }
 
-/**
- * Returns the minimum length of a frame of this type, in bytes. For an unsupported type, the result is larger than any
- * datagram.
- */
+/** The minimum length in bytes for this frame type. For an unsupported type, it is larger than any datagram. */
 function minimumFrameLength(type: number): number {
   switch (type) {
     case FrameType.NAK:

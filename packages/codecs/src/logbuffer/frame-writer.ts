@@ -176,8 +176,7 @@ function supplyReservedValue(
 // claimed space. If the process dies, the driver therefore turns all of that space into padding.
 
 /**
- * The payload bytes in one group of fragments. Writing a group takes about 10 µs. Subscribers read one group while the
- * next is written.
+ * The payload of one group of fragments, written in about 10 µs. Subscribers read a group while the next is written.
  */
 const FRAGMENT_GROUP_BYTES = 64 * 1024;
 

@@ -50,10 +50,7 @@ export class LogBuffers {
   readonly initialTermId: number;
   /** The number of objects that use this log. The owner of this object maintains the count. @internal */
   referenceCount = 0;
-  /**
-   * The time at which the log may be unmapped, in ns of the monotonic clock. The log's owner sets this
-   * deadline. @internal
-   */
+  /** The time at which the log may be unmapped, in ns of the monotonic clock. The log's owner sets it. @internal */
   lingerDeadlineNs: number = Number.MAX_SAFE_INTEGER;
 
   readonly #file: MappedFile;
@@ -87,12 +84,7 @@ export class LogBuffers {
     this.#metadata = metadata;
   }
 
-  /**
-   * Maps a log file that the driver created.
-   *
-   * @throws AeronError LOG_BUFFER_CORRUPT, or any error from the mapper.
-   * @internal
-   */
+  /** Maps a log file that the driver created. @throws AeronError LOG_BUFFER_CORRUPT, or a mapper error. @internal */
   static map(mapper: FileMapper, path: string, access: 'read-write' | 'read-only' = 'read-write'): LogBuffers {
     const file = mapper.map(path, { access });
     try {
@@ -212,7 +204,7 @@ function checkActiveTerm(path: string, metadata: AtomicBuffer): void {
   if (((termId - expected) | 0) % PARTITION_COUNT !== 0) {
     throw corruptLogError(
       path,
-      withFields`tail does not match the active term count: termId=${termId} expected=${expected}`,
+      withFields`the term id of the write position (tail) does not match the active term count: termId=${termId} expected=${expected}`,
     );
   }
 }

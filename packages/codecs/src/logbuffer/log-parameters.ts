@@ -24,10 +24,7 @@ export interface LogParameters extends Partial<NumberFields>, Partial<BooleanFie
   /** Registration id of the publication, or correlation id of the image. */
   readonly correlationId: number;
   readonly initialTermId: number;
-  /**
-   * Id of the term at which the log starts. Differs from the initial term id if the publication starts at a given
-   * position.
-   */
+  /** The term at which the log starts. Differs from the initial term id if the publication has a start position. */
   readonly termId: number;
   /** The byte offset at which the log starts, within the term `termId`. */
   readonly termOffset: number;

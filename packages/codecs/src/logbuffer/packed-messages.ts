@@ -47,9 +47,7 @@ export function tryAppendPacked(
   return batchSize;
 }
 
-/**
- * Like `tryAppendPacked`, for a log with a single writer. @returns the number of appended messages, or USE_SLOW_PATH.
- */
+/** Like `tryAppendPacked`, for a log with one writer. @returns the number of appended messages, or USE_SLOW_PATH. */
 export function tryAppendPackedExclusive(
   log: PublicationLog,
   source: AtomicBuffer,
@@ -197,9 +195,7 @@ export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly 
   return count;
 }
 
-/**
- * Returns the framed length in bytes of the longest batch that starts with message `from` and fits at `startOffset`.
- */
+/** The framed length in bytes of the longest batch that starts with message `from` and fits at `startOffset`. */
 function fittingLength(log: PublicationLog, messages: readonly unknown[], from: number, startOffset: number): number {
   const { termLength, maxPayloadLength } = log;
   const limitOffset = Math.min(log.windowOffset, startOffset + MAX_BATCH_LENGTH);

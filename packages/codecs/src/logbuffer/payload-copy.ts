@@ -19,9 +19,7 @@ import {
 /** The types that can hold a message. */
 export type PayloadSource = AtomicBuffer | Uint8Array;
 
-/**
- * At or above this length, a whole array is copied by `set`. For shorter arrays, the fixed cost of `set` is too high.
- */
+/** From this length on, a whole array is copied by `set`. For shorter arrays, the fixed cost of `set` is too high. */
 const BULK_COPY_MIN_BYTES = 32;
 /** Up to this length, a byte array is copied four bytes at a time. For longer ones, a block copy is cheaper. */
 const WORD_COPY_MAX_BYTES = 96;

@@ -93,7 +93,7 @@ export class PublicationLog {
     if (termBuffer === undefined || terms.length !== PARTITION_COUNT || mtu <= DATA_HEADER_LENGTH) {
       throw new AeronError(
         'LOG_BUFFER_CORRUPT',
-        withFields`cannot append to this log: terms=${terms.length} mtuLength=${mtu}`,
+        withFields`cannot append to this log buffer, because its number of terms or its MTU is invalid: terms=${terms.length} mtuLength=${mtu}`,
       );
     }
     this.metadata = metadata;
@@ -166,7 +166,7 @@ export function checkMessageLength(log: PublicationLog, length: number): void {
 /** @throws AeronError INVALID_ARGUMENT unless `length` is a valid payload length for one frame. */
 export function checkPayloadLength(log: Pick<PublicationLog, 'maxPayloadLength'>, length: number): void {
   if (!(length >= 0 && length <= log.maxPayloadLength && (length | 0) === length)) {
-    throwInvalidLength('claim is negative or exceeds maxPayloadLength', length, log.maxPayloadLength);
+    throwInvalidLength('claim length is negative or exceeds maxPayloadLength', length, log.maxPayloadLength);
   }
 }
 

@@ -114,11 +114,7 @@ export function tryAppendArrayExclusive(log: PublicationLog, source: Uint8Array)
   return result;
 }
 
-/**
- * Appends a message that fits one frame, from any offset, to a log with several writers.
- *
- * @returns the same as `tryAppendShort`.
- */
+/** Appends a one-frame message, from any offset, to a multi-writer log. @returns the same as `tryAppendShort`. */
 export function tryAppendFrame(log: PublicationLog, source: PayloadSource, offset: number, length: number): number {
   if (!(length <= log.maxPayloadLength) || !isInBounds(source, offset, length)) {
     return USE_SLOW_PATH;

@@ -8,10 +8,7 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
 import { alignFrame, FRAME_ALIGNMENT, PADDING_FRAME_TYPE } from './frame-descriptor.ts';
 
-/**
- * The type of a frame is in the upper half of its second word. The scans shift it out directly, to avoid a function
- * call for each frame.
- */
+/** A frame's type is the upper half of its second word. The scans shift it out directly, to avoid a call per frame. */
 const FRAME_TYPE_SHIFT = 16;
 
 /**

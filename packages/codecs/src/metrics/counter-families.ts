@@ -25,9 +25,7 @@ export interface CustomMetric {
 
 /** Describes one metric, whose samples are the values of one or more counters. */
 export interface CounterFamily {
-  /**
-   * The words of the name, such as `['sender', 'position']`, which each metrics library joins with its own separator.
-   */
+  /** The words of the name, such as `['sender', 'position']`. Each metrics library joins them with its separator. */
   readonly nameParts: readonly string[];
   /** The complete metric name, used instead of the prefix and `nameParts`. */
   readonly fullName?: string;

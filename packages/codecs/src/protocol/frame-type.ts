@@ -44,10 +44,7 @@ export interface FrameRow {
   readonly layout: MessageLayout;
 }
 
-/**
- * The frame types that this implementation sends and receives. For the entries after a RES frame's header, see
- * resolution-entry.ts.
- */
+/** The frame types that this implementation sends and receives. For a RES frame's entries, see resolution-entry.ts. */
 export const FRAMES = [
   { type: FrameType.PAD, name: 'PAD', layout: DATA_HEADER_LAYOUT },
   { type: FrameType.DATA, name: 'DATA', layout: DATA_HEADER_LAYOUT },

@@ -5,9 +5,7 @@ import { ResolutionEntryIpv4Flyweight } from './generated/resolution-entry-ipv4.
 import { ResolutionEntryIpv6Flyweight } from './generated/resolution-entry-ipv6.ts';
 import { IPV4_ADDRESS_LENGTH, IPV6_ADDRESS_LENGTH } from './ip-address.ts';
 
-/**
- * The values of the field `resolutionType` in resolution entries, and of the field `addressType` in publication errors.
- */
+/** The values of `resolutionType` in resolution entries, and of `addressType` in publication errors. */
 export const AddressType = { IPV4: 1, IPV6: 2 } as const;
 
 /** Maximum length of a name in bytes. */

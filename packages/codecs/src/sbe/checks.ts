@@ -199,7 +199,7 @@ export function checkVersion(owner: string, field: string, actingVersion: number
   if (actingVersion < sinceVersion) {
     const versions = `version=${actingVersion} sinceVersion=${sinceVersion}`;
     throw new RangeError(
-      `the message has no ${owner}.${field}: ${versions}; omit it, or write a message of version ${sinceVersion} or later`,
+      `the message has no ${owner}.${field} in its schema version: ${versions}; omit it, or write a message of version ${sinceVersion} or later`,
     );
   }
 }
@@ -217,10 +217,7 @@ export function checkAbsent(
   }
 }
 
-/**
- * Whether an SBE bit set has the flag with this mask. A value that is not an integer has no flags, and is rejected by a
- * separate check.
- */
+/** Whether an SBE bit set has the flag with this mask. A non-integer has no flags; a separate check rejects it. */
 export function hasFlag(flags: number | bigint, mask: bigint): boolean {
   return (typeof flags === 'bigint' || Number.isInteger(flags)) && (BigInt(flags) & mask) !== 0n;
 }

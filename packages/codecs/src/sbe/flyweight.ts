@@ -18,10 +18,7 @@ export interface SbeFlyweight {
   readonly messageStart: number;
   /** Where the fixed fields start. */
   readonly offset: number;
-  /**
-   * The length of the fixed fields in the sender's version, in bytes. A newer sender has more fields, an older one
-   * fewer.
-   */
+  /** The length in bytes of the sender's fixed fields. A newer sender has more fields, an older one fewer. */
   readonly actingBlockLength: number;
   /** Schema version of the sender. */
   readonly actingVersion: number;
@@ -30,9 +27,7 @@ export interface SbeFlyweight {
    * variable-length fields in the order of the schema. A variable-length field that is not set is empty.
    */
   wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this;
-  /**
-   * Points this view at the message whose header is at `offset`. Call `validate` before reading an untrusted message.
-   */
+  /** Points this view at the message whose header is at `offset`. Call `validate` before reading untrusted data. */
   wrap(buffer: AtomicBuffer, offset: number): this;
   /**
    * Points this view at a message without a header, as found in files. `blockLength` and `version` are those of the

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Reads messages as JSON without loss of precision: 64-bit integers and decimals become strings, and enumeration values
- * become their names.
- */
+/** Reads messages as lossless JSON: 64-bit integers and decimals become strings, and enum values become names. */
 import type { AtomicBuffer } from '@aeron/core/internal-portable';
 import { toHex } from '../base/flyweight.ts';
 import type {
@@ -31,9 +28,7 @@ const READERS_BY_ENCODING = {
   f32: ['getFloat32', 4],
   f64: ['getFloat64', 8],
 } as const;
-/**
- * A decimal with a larger exponent is written in `e` notation, so that a sender can't make us print a billion zeros.
- */
+/** A decimal with a larger exponent is written in `e` notation, so a sender can't make us print a billion zeros. */
 const MAX_PLAIN_EXPONENT = 128;
 /**
  * A group's element count is limited to the larger of this value and the buffer's length. The message length alone does
@@ -158,7 +153,9 @@ export class SbeJsonReader {
   #values({ name, offset, encoding = 'u8', count = 1 }: SbeFieldLayout, start: number): (number | bigint)[] {
     const [, length] = READERS_BY_ENCODING[encoding];
     if (start + offset + count * length > this.position) {
-      throw new RangeError(`the block is too short for ${name}: offset=${offset}`);
+      throw new RangeError(
+        `the fixed-length block of the message is too short for the field ${name}: offset=${offset}`,
+      );
     }
     return Array.from({ length: count }, (_, index) => this.#read(encoding, start + offset + index * length));
   }

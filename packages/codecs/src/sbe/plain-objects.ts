@@ -37,11 +37,7 @@ export interface SbeWritable<Values> extends SbeFlyweight {
   set(values: Values): this;
 }
 
-/**
- * Writes a message with its header into a new byte array.
- *
- * @throws RangeError for a field or an option that is unknown, missing or invalid.
- */
+/** Writes header and message to a new array. @throws RangeError for an unknown, missing or invalid field or option. */
 export function encodeMessage<Values>(
   message: SbeWritable<Values>,
   { name, headerLength, blockLength }: SbeMessageType,

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Reading and writing of fixed fields for which AtomicBuffer has no method: 64-bit numbers of either byte order, text,
- * and arrays.
- */
+/** Accesses fixed fields that AtomicBuffer has no method for: 64-bit numbers of either byte order, text and arrays. */
 import type { AtomicBuffer } from '@aeron/core/internal-portable';
 
 const TWO_POW_32 = 2 ** 32;

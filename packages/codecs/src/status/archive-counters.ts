@@ -53,14 +53,14 @@ export const ARCHIVE_COUNTERS = {
     key: 'agent',
     kind: 'gauge',
     unit: 'ns',
-    doc: "Maximum duty cycle time of an agent. The label starts with the agent's name.",
+    doc: "Longest time that one iteration of the work loop has taken in an archive agent (conductor, recorder or replayer). The counter's label starts with the agent's name.",
   },
   CYCLE_TIME_THRESHOLD_EXCEEDED: {
     typeId: 104,
     label: 'work cycle time exceeded count',
     key: 'agent',
     kind: 'count',
-    doc: "Number of an agent's duty cycles that exceeded the threshold in the label.",
+    doc: "Number of work loop iterations of an archive agent that took longer than the threshold shown in the counter's label.",
   },
   MAX_WRITE_TIME: {
     typeId: 105,
@@ -129,7 +129,7 @@ export const ARCHIVE_COUNTERS = {
     label: 'control-session',
     key: 'controlSession',
     kind: 'gauge',
-    doc: 'One counter per connected client. The value is the control session id. The reference id is the id of the response publication.',
+    doc: 'Identifies a client that is connected to the archive. Each client has one such counter, whose value is its control session id. The reference id of the counter identifies the publication that carries responses to the client.',
   },
   PERSISTENT_SUBSCRIPTION_STATE: {
     typeId: 114,
@@ -144,7 +144,7 @@ export const ARCHIVE_COUNTERS = {
     key: 'none',
     kind: 'gauge',
     unit: 'bytes',
-    doc: 'Bytes by which the live stream was ahead of the replay when a PersistentSubscription joined the live stream. Before the first join, the value is the minimum int64.',
+    doc: 'Bytes by which the live stream was ahead of the replay when a PersistentSubscription joined the live stream. Until the subscription first joins the live stream, the value is the smallest 64-bit integer.',
   },
   PERSISTENT_SUBSCRIPTION_LIVE_LEFT_COUNT: {
     typeId: 116,

@@ -45,7 +45,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster control toggle',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Set by operators to suspend, resume, stop or snapshot the cluster. 0 on followers, 1 on a leader that is ready for a request.',
+    doc: 'Carries operator requests to suspend, resume, stop or snapshot the cluster. The value is 0 on a follower, and 1 on a leader that is ready for a request.',
   },
   COMMIT_POSITION: {
     typeId: 203,
@@ -61,7 +61,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster recovery:',
     kind: 'gauge',
     owner: 'module',
-    doc: "Exists only while a member is starting. The counter's key tells the services which snapshots to load.",
+    doc: 'Tells the services which snapshots to load, through data attached to the counter. It exists only while a member is starting.',
   },
   SNAPSHOT_COUNT: {
     metric: 'SNAPSHOTS',
@@ -135,14 +135,14 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     unit: 'ns',
     owner: 'module',
-    doc: 'Maximum duty cycle time of the consensus module.',
+    doc: 'Duration of the longest work loop iteration (duty cycle) of the consensus module.',
   },
   CYCLE_TIME_THRESHOLD_EXCEEDED: {
     typeId: 217,
     label: 'Cluster work cycle time exceeded count',
     kind: 'count',
     owner: 'module',
-    doc: 'Number of consensus module duty cycles that exceeded the threshold in the label.',
+    doc: 'Number of slow work loop iterations (duty cycles) of the consensus module. The label of the counter shows the threshold.',
   },
   CONTAINER_MAX_CYCLE_TIME: {
     typeId: 218,
@@ -150,14 +150,14 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     unit: 'ns',
     owner: 'service',
-    doc: 'Maximum duty cycle time of a service.',
+    doc: 'Duration of the longest work loop iteration (duty cycle) of a service.',
   },
   CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED: {
     typeId: 219,
     label: 'Cluster container work cycle time exceeded count',
     kind: 'count',
     owner: 'service',
-    doc: "Number of a service's duty cycles that exceeded the threshold in the label.",
+    doc: 'Number of slow work loop iterations (duty cycles) of a service. The label of the counter shows the threshold.',
   },
   STANDBY_SNAPSHOTS: {
     typeId: 232,
@@ -171,7 +171,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Node control toggle',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Set by operators to make this member check the entries of its recording log.',
+    doc: 'Carries an operator request that makes this member check its recording log, which lists its snapshots and leadership terms.',
   },
   TOTAL_MAX_SNAPSHOT_DURATION: {
     typeId: 234,
@@ -186,7 +186,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Total max snapshot duration exceeded count',
     kind: 'count',
     owner: 'module',
-    doc: 'Number of snapshots that blocked appends to the log for longer than the threshold in the label.',
+    doc: 'Number of snapshots that blocked appends to the log for longer than a threshold. The label of the counter shows the threshold.',
   },
   CONTAINER_MAX_SNAPSHOT_DURATION: {
     typeId: 236,
@@ -201,7 +201,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Clustered service max snapshot duration exceeded count',
     kind: 'count',
     owner: 'service',
-    doc: "Number of a service's snapshots that exceeded the threshold in the label.",
+    doc: "Number of a service's snapshots that took longer than a threshold. The label of the counter shows the threshold.",
   },
   ELECTION_COUNT: {
     metric: 'ELECTIONS',
@@ -231,7 +231,7 @@ export const CLUSTER_COUNTERS = {
     label: 'cluster-session:',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Session id of a client. There is one counter per client, and its reference id is the id of the response publication.',
+    doc: 'Session id of a client. There is one counter per client. The reference id of the counter identifies the publication that carries responses to that client.',
   },
   OPEN_SESSIONS: {
     typeId: 10_200,
@@ -275,14 +275,14 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster skewed clocks',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Number of members whose wall clock differs from cluster time by 2 s or more. Only the leader updates this counter, and its log output names the members.',
+    doc: 'Number of members whose wall clock differs from cluster time by 2 s or more. Only the leader updates this counter. The log output of the leader names the affected members.',
   },
   THROTTLED_CALLERS: {
     typeId: 10_220,
     label: 'Cluster throttled callers',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Number of callers whose messages were delayed by admission control in the last second. The label names up to four callers with the highest load.',
+    doc: 'Number of callers whose messages the leader throttled in the last second. The label names up to four callers with the highest load.',
   },
   ADMITTED_WORK: {
     typeId: 10_221,
@@ -290,7 +290,7 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     unit: 'ns',
     owner: 'module',
-    doc: 'Estimated processing time of the requests that were admitted but not yet applied. A value near 100 ms means that the services are saturated.',
+    doc: 'Estimated time needed to process the requests that the leader has accepted, but that the services have not yet applied. A value near 100 ms means that the services are saturated.',
   },
   REJECTED_MESSAGES: {
     typeId: 10_222,
@@ -305,14 +305,14 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster member disk level',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Disk pressure of the member: 0 if free space is at least the storage reserve; 1 if it is below the reserve, or too small for a repair; 2 if the disk is almost full.',
+    doc: 'Disk pressure of the member. 0 means that free space is at least `aeron.cluster.storage.reserve.bytes`. 1 means that free space is below that value, or too small for a repair. 2 means that the disk is almost full.',
   },
   CLUSTER_DISK_LEVEL: {
     typeId: 10_226,
     label: 'Cluster disk level',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Disk pressure of the cluster, as reported by the leader: at 1, requests that need disk space are rejected; at 2, only reads and deletions are accepted. The label names the members that are low on space.',
+    doc: 'Disk pressure of the cluster, as reported by the leader. At level 1, requests that need disk space are rejected. At level 2, only reads and deletions are accepted. The label names the members that are low on space.',
   },
   PROBLEMS: {
     typeId: 10_230,
@@ -326,14 +326,14 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster container entry',
     kind: 'gauge',
     owner: 'service',
-    doc: 'Log position of the entry that the service is currently applying, or 0.',
+    doc: 'Log position of the entry that the service is currently applying, or 0 between entries.',
   },
   CONTAINER_ENTRY_STEPS: {
     typeId: 10_232,
     label: 'Cluster container entry steps',
     kind: 'count',
     owner: 'service',
-    doc: 'Number of steps executed for log entries that span several duty cycles, such as migrations.',
+    doc: 'Number of steps that the service executed for long-running log entries, such as migrations, which it applies in several steps.',
   },
   CONTAINER_REPLAY_TIME: {
     typeId: 10_242,
@@ -363,14 +363,14 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster incarnation id',
     kind: 'gauge',
     owner: 'module',
-    doc: "Id of the cluster's incarnation, which changes with each bootstrap or restore. It is identical on all members; 0 if there is none. It distinguishes clusters with the same cluster id.",
+    doc: "Id of the cluster's incarnation, which changes with each bootstrap or restore. It tells apart clusters that have the same cluster id. The value is identical on all members, and is 0 if the cluster has no incarnation id.",
   },
   PAUSES: {
     typeId: 10_240,
     label: 'Cluster pauses',
     kind: 'count',
     owner: 'module',
-    doc: 'Number of times that the member was blocked by its thread, its disk or a snapshot for longer than `aeron.cluster.cycle.threshold`. Its log output gives the causes.',
+    doc: 'Number of times that the member paused for longer than `aeron.cluster.cycle.threshold`, because of a blocked thread, a slow disk or a snapshot. The log output of the member gives the causes.',
   },
   CONTAINER_CORRUPT_BYTES: {
     typeId: 10_261,
@@ -392,7 +392,7 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     unit: 'ms',
     owner: 'module',
-    doc: "Time at which the consensus module last ran. Each service also has this counter. The label starts with the agent's name.",
+    doc: 'Time at which the consensus module last ran its work loop. Each service also has this counter. The label starts with the name of the module or service.',
   },
   REQUESTS: {
     typeId: 10_271,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the keys of the driver's counters. Another process writes the keys, so they are validated. An invalid key gives
- * undefined.
+ * Reads the driver's counter keys, and validates them as another process writes them. An invalid key gives undefined.
  */
 import { type AtomicBuffer, MAX_COUNTER_KEY_LENGTH } from '@aeron/core/internal';
 import type { StreamIdentity } from './counter-identity.ts';

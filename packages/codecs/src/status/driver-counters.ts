@@ -36,9 +36,17 @@ const channel = (typeId: number, label: string, doc: string) =>
 export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
   PUBLISHER_LIMIT: positionRow(1, 'pub-lmt', 'Position up to which flow control allows publishing.'),
   SENDER_POSITION: positionRow(2, 'snd-pos', 'Position up to which the sender has sent.'),
-  RECEIVER_HWM: positionRow(3, 'rcv-hwm', 'Highest received position of an image.'),
+  RECEIVER_HWM: positionRow(
+    3,
+    'rcv-hwm',
+    'Highest position received from a publisher, even if earlier data is still missing.',
+  ),
   SUBSCRIBER_POSITION: positionRow(4, 'sub-pos', 'Position up to which a subscriber has consumed.'),
-  RECEIVER_POSITION: positionRow(5, 'rcv-pos', 'Position up to which an image is received without gaps.'),
+  RECEIVER_POSITION: positionRow(
+    5,
+    'rcv-pos',
+    'Position up to which the stream of a publisher has been received without gaps.',
+  ),
   SEND_CHANNEL_STATUS: channel(
     6,
     'snd-channel',
@@ -66,7 +74,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     owner: 'driver',
     kind: 'gauge',
     unit: 'bytes',
-    doc: 'Window of CUBIC congestion control.',
+    doc: 'Size of the CUBIC congestion window.',
   },
   CLIENT_HEARTBEAT: {
     typeId: 11,
@@ -80,12 +88,12 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
   PUBLISHER_POSITION_CONCURRENT: positionRow(
     12,
     'pub-pos (concurrent)',
-    'Position of a publication. Updated periodically.',
+    'Position up to which a publication has been written. Updated periodically.',
   ),
   PUBLISHER_POSITION_EXCLUSIVE: positionRow(
     12,
     'pub-pos (exclusive)',
-    'Position of an exclusive publication. Updated periodically.',
+    'Position up to which an exclusive publication has been written. Updated periodically.',
   ),
   SENDER_BACK_PRESSURE_EVENTS: countRow(13, 'snd-bpe', 'Number of times that flow control stopped the sender.'),
   SEND_LOCAL_SOCKET_ADDRESS: {
@@ -118,7 +126,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     key: 'empty',
     owner: 'driver',
     kind: 'gauge',
-    doc: 'Number of cached names.',
+    doc: 'Number of names in the cache of the name resolver.',
   },
   FLOW_CONTROL_RECEIVERS: {
     typeId: 17,
@@ -129,20 +137,28 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     doc: 'Number of receivers tracked by flow control.',
   },
   MDC_DESTINATIONS: channel(18, 'mdc-num-dest', 'Number of destinations of a channel.'),
-  SENDER_NAKS_RECEIVED: countRow(19, 'snd-naks-received', 'Number of NAKs received by a publication.'),
-  RECEIVER_NAKS_SENT: countRow(20, 'rcv-naks-sent', 'Number of NAKs sent by an image.'),
+  SENDER_NAKS_RECEIVED: countRow(
+    19,
+    'snd-naks-received',
+    'Number of retransmission requests (NAKs) received by a publication.',
+  ),
+  RECEIVER_NAKS_SENT: countRow(
+    20,
+    'rcv-naks-sent',
+    'Number of retransmission requests (NAKs) sent for one incoming stream.',
+  ),
   RESOLVER_BOOTSTRAP_NEIGHBOR: {
     typeId: 21,
     label: 'Bootstrap neighbor',
     key: 'index',
     owner: 'driver',
     kind: 'gauge',
-    doc: '1 if the name resolver is using this bootstrap neighbour.',
+    doc: '1 if the name resolver is using this bootstrap neighbour, which is a driver that it contacts to discover other drivers.',
   },
   LOG_MEMORY: positionRow(
     10_002,
     'log-mem',
-    'Memory used by the log buffer of a publication or an image. Updated periodically. Java Aeron has no such counter.',
+    'Memory used by the log buffer of one outgoing or incoming stream. Updated periodically. Java Aeron has no such counter.',
   ),
 } as const satisfies Readonly<Record<string, DriverCounterRow>>);
 

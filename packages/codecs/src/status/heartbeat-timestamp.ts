@@ -29,10 +29,7 @@ export function findHeartbeatCounterId(counters: CountersReader, clientId: numbe
   return ids[0] ?? NULL_COUNTER_ID;
 }
 
-/**
- * Whether a counter is still the heartbeat counter of the client. The driver frees the counter when it removes the
- * client.
- */
+/** Whether a counter is still the client's heartbeat counter. The driver frees it when it removes the client. */
 export function isHeartbeatActive(counters: CountersReader, counterId: number, clientId: number): boolean {
   checkArgument('counters', counters, ExpectObject.countersReader);
   checkArgument('counterId', counterId, Expect.int32);

@@ -48,34 +48,34 @@ export const LIMITS = {
     owner: 'driver',
     resource: 'bytes per term',
     perPeer: { setting: 'aeron.driver.peer.max.term.length' },
-    doc: 'The stream is rejected. The publisher of a rejected image receives an error frame with the reason.',
+    doc: 'The stream is rejected. If it is an incoming stream, its publisher receives an error with the reason.',
   },
   STREAMS: {
     owner: 'driver',
     resource: 'streams',
     perPeer: { setting: 'aeron.driver.peer.max.streams', fallback: '4096' },
     allPeers: { setting: 'aeron.driver.all.peers.max.streams', fallback: '8192' },
-    doc: "The stream is rejected, and the publisher of an image receives an error frame. A peer's images, and the reply and replay streams that it requested, count towards the limit until their log buffers are deleted. A stream counts once per 16 MiB of term length.",
+    doc: 'The stream is rejected. If it is an incoming stream, its publisher receives an error. The limit covers the streams that a peer sends, and the reply and replay streams that it requested, until their log buffers are deleted. A stream counts once per 16 MiB of term length.',
   },
   INGRESS_IMAGES: {
     owner: 'driver',
     resource: 'images per subscription',
     perPeer: {
       setting: 'aeron.cluster.peer.max.sessions',
-      fallback: 'for ingress, the maximum of 200 and twice this setting,',
+      fallback: 'for ingress, the larger of 200 and twice the following setting,',
     },
-    doc: 'The stream is rejected, and its publisher receives an error frame. An image counts once per 16 MiB of term length. The limit applies only to subscriptions with `peer-images`, which a cluster sets for its ingress. It does not apply to 127.0.0.1 and ::1.',
+    doc: 'The stream is rejected, and its publisher receives an error frame. A stream counts once per 16 MiB of term length. The limit applies only to subscriptions with the channel parameter `peer-images`, which a cluster sets for client requests. The limit does not apply to 127.0.0.1 and ::1.',
   },
   MEMORY: {
     owner: 'driver',
     resource: 'bytes of shared memory',
     perPeer: {
       setting: 'aeron.driver.peer.max.memory.bytes',
-      fallback: 'the minimum of 1g and half of the memory budget',
+      fallback: '1g or half of the memory budget, whichever is smaller',
     },
     doc:
       'Above half of the limit, log buffers reuse their pages instead of allocating more, which costs CPU time. Near the limit, large messages to the peer are delayed. ' +
-      'At the limit, new streams are rejected, and accepted streams keep flowing. The memory of an image is at most four times the bytes that it received.',
+      'At the limit, new streams are rejected, and accepted streams keep flowing. An incoming stream uses at most four times as much memory as the data that it has received.',
   },
   PAGE_TABLES: {
     owner: 'driver',
@@ -85,7 +85,7 @@ export const LIMITS = {
       fallback:
         '1/8 of the memory on small hosts, rising to 768m on a host with 2g, and 1/4 of the memory on hosts with 3g or more',
     },
-    doc: 'The stream is rejected. Each stream reserves the page tables of its whole log buffer, which take 1/57 of its term length. Page tables count against the memory of the container or the machine, and not against the file system.',
+    doc: 'The stream is rejected. Each stream reserves 1/57 of its term length for the kernel page tables that map its log buffer. Page tables count against the memory of the container or the machine, and not against the file system.',
   },
   LARGE_TERMS: {
     owner: 'driver',
@@ -93,7 +93,7 @@ export const LIMITS = {
     perPeer: 1,
     allPeers: 2,
     periodMs: 750,
-    doc: 'Further streams are queued, because each such log buffer can trigger a full garbage collection.',
+    doc: 'Further streams are queued, because allocating such a large log buffer can trigger a full garbage collection.',
   },
   NEW_STREAMS: {
     owner: 'driver',
@@ -101,20 +101,20 @@ export const LIMITS = {
     perPeer: 1024,
     allPeers: 8192,
     periodMs: 1000,
-    doc: 'Frames of further streams are ignored. Their senders resend them. A stream that the driver rejects counts as eight new streams.',
+    doc: 'Frames of further streams are ignored, and are later sent again. A stream that the driver rejects counts as eight new streams.',
   },
   FEEDBACK: {
     owner: 'driver',
     resource: 'feedback bytes per received byte',
     perPeer: 3,
-    doc: "An image's status messages and NAKs are deferred until the source address responds to a handshake or a round-trip measurement.",
+    doc: "The driver holds back status messages and retransmission requests (NAKs) to a sender until the sender's address is verified. A response to a handshake or a round-trip measurement verifies it.",
   },
   UNSOLICITED_SETUPS: {
     owner: 'driver',
     resource: 'unsolicited SETUP frames to an unresponsive address',
     perPeer: 10,
     periodMs: 10_000,
-    doc: "For each publication that a peer requested, the interval between SETUP frames doubles up to 1.6 s. If the driver has keys, it attempts a handshake only with that peer's key, four times in 10 s.",
+    doc: "The driver slows its connection attempts (SETUP frames) for each publication that a peer requested, doubling the interval up to 1.6 s. With encryption enabled, the driver attempts four handshakes in 10 s, and only with that peer's key.",
   },
   PENDING_LOOKUPS: {
     owner: 'driver',
@@ -129,7 +129,7 @@ export const LIMITS = {
     perPeer: 20,
     allPeers: 200,
     periodMs: 10_000,
-    doc: 'Further rejected streams only increment a counter. The driver sends no error frame for them, and does not write them to the error log.',
+    doc: 'Further stream rejections only increment a counter. The driver does not report them to the publisher, and does not write them to the error log.',
   },
   CONTROL_SESSIONS: {
     owner: 'archive',
@@ -172,7 +172,7 @@ export const LIMITS = {
     resource: 'bytes of incomplete requests',
     perPeer: 1024 * 1024,
     allPeers: 32 * 1024 * 1024,
-    doc: "The peer's requests are assembled one at a time. A request that is too large for its term length closes its image. At the limit for all peers, the archive picks the peer that uses the most memory, and closes its image with the largest buffer.",
+    doc: "The peer's requests are assembled one at a time. If a request is too large for the term length of its stream, the archive closes that stream. At the limit for all peers, the archive picks the peer that uses the most memory, and closes that peer's stream with the largest buffer.",
   },
   POSITION_WAITS: {
     owner: 'archive',
@@ -194,7 +194,8 @@ export const LIMITS = {
     resource: 'cluster sessions',
     perPeer: {
       setting: 'aeron.cluster.peer.max.sessions',
-      fallback: 'the minimum of 90 and 90 % of the limit for all peers, or 100 % for 127.0.0.1 and ::1',
+      fallback:
+        '90 % of the limit for all peers, but at most 90 sessions; for 127.0.0.1 and ::1, the whole limit for all peers',
     },
     allPeers: { setting: 'aeron.cluster.max.sessions' },
     doc: 'The client is rejected with `concurrent session limit`. Clients that are being authenticated also count towards the limit.',
@@ -204,24 +205,24 @@ export const LIMITS = {
     resource: 'connect requests',
     perPeer: {
       setting: 'aeron.cluster.peer.max.sessions',
-      fallback: 'unlimited for 127.0.0.1 and ::1, otherwise the maximum of 200 and twice this setting,',
+      fallback: 'unlimited for 127.0.0.1 and ::1, otherwise the larger of 200 and twice the following setting,',
     },
     periodMs: 4000,
-    doc: "Each response needs a publication, so the peer's further connect requests are dropped if another peer has a session, or if they would be rejected anyway. This implementation's client retries. A request counts once per 16 MiB of the term length of its responses.",
+    doc: "The peer's further connect requests are dropped, because each response needs its own publication. They are dropped only if another peer has a session, or if they would be rejected anyway. Clients of this implementation retry automatically. A request counts once per 16 MiB of the term length of its responses.",
   },
   INGRESS_ASSEMBLY: {
     owner: 'module',
     resource: 'bytes of incomplete messages',
     perPeer: 32 * 1024 * 1024,
-    allPeers: { fallback: 'the maximum of 1/4 of the heap and 64m' },
-    doc: "The peer's messages are assembled one at a time. A message that is too large for its term length closes its image. At the limit for all peers, the member picks the peer that uses the most memory, and closes its image with the largest buffer.",
+    allPeers: { fallback: '1/4 of the heap or 64m, whichever is larger' },
+    doc: "The peer's messages are assembled one at a time. If a message is too large for the term length of its stream, the member closes that stream. At the limit for all peers, the member picks the peer that uses the most memory, and closes that peer's stream with the largest buffer.",
   },
   CONSENSUS_ASSEMBLY: {
     owner: 'module',
     resource: 'bytes of incomplete consensus messages',
     perPeer: 1024 * 1024,
     allPeers: 32 * 1024 * 1024,
-    doc: "The peer's consensus messages are assembled one at a time. At the limit for all peers, the member picks the peer that uses the most memory, and closes its image with the largest buffer. Any host can reach the consensus channel if the members have no keys.",
+    doc: "The peer's consensus messages are assembled one at a time. At the limit for all peers, the member picks the peer that uses the most memory, and closes that peer's stream with the largest buffer. This limit matters because any host can send to the consensus channel unless the members authenticate peers by key.",
   },
   MODULE_WARNINGS: {
     owner: 'module',

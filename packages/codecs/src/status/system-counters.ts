@@ -42,21 +42,21 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'RECEIVER_PROXY_FAILS',
     label: 'Failed offers to ReceiverProxy',
     kind: 'count',
-    doc: "Number of conductor commands that did not fit into the receiver's queue. Rises when the receiver does not get enough CPU time.",
+    doc: "Number of internal commands that did not fit into the queue of the driver's receiver. Rises when the receiver thread does not get enough CPU time.",
   },
   {
     id: 3,
     name: 'SENDER_PROXY_FAILS',
     label: 'Failed offers to SenderProxy',
     kind: 'count',
-    doc: "Number of conductor commands that did not fit into the sender's queue. Rises when the sender does not get enough CPU time.",
+    doc: "Number of internal commands that did not fit into the queue of the driver's sender. Rises when the sender thread does not get enough CPU time.",
   },
   {
     id: 4,
     name: 'CONDUCTOR_PROXY_FAILS',
     label: 'Failed offers to DriverConductorProxy',
     kind: 'count',
-    doc: "Number of sender and receiver commands that did not fit into the conductor's queue. Rises when the conductor does not get enough CPU time.",
+    doc: "Number of internal commands that did not fit into the queue of the conductor, the driver's control thread. Rises when the conductor does not get enough CPU time.",
   },
   {
     id: 5,
@@ -77,14 +77,14 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'STATUS_MESSAGES_SENT',
     label: 'Status Messages sent',
     kind: 'count',
-    doc: 'Number of position and window reports sent by receivers on this machine.',
+    doc: 'Number of flow control reports (status messages) sent by receivers on this machine.',
   },
   {
     id: 8,
     name: 'STATUS_MESSAGES_RECEIVED',
     label: 'Status Messages received',
     kind: 'count',
-    doc: 'Number of position and window reports from receivers on other machines. If it does not rise while publishing, there is no receiver, or its reports are lost.',
+    doc: 'Number of flow control reports (status messages) from receivers on other machines. If it does not rise while publishing, there is no receiver, or its reports are lost.',
   },
   {
     id: 9,
@@ -126,7 +126,7 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'INVALID_PACKETS',
     label: 'Invalid packets',
     kind: 'count',
-    doc: 'Number of datagrams that are not Aeron frames. Another application is sending to the port.',
+    doc: 'Number of received datagrams that are not Aeron frames. A rising value suggests that another application is sending to the port.',
   },
   {
     id: 15,
@@ -175,7 +175,7 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'POSSIBLE_TTL_ASYMMETRY',
     label: 'Possible TTL Asymmetry',
     kind: 'count',
-    doc: 'Number of multicast SETUP frames whose responses do not seem to arrive. Check the TTL on both sides.',
+    doc: 'Number of multicast connection attempts (SETUP frames) whose responses do not seem to reach the sender. Check the TTL on both sides.',
   },
   {
     id: 22,
@@ -211,14 +211,14 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     label: 'Conductor max cycle time doing its work in ns',
     kind: 'gauge',
     unit: 'ns',
-    doc: 'Maximum duty cycle time of the conductor.',
+    doc: 'Duration of the longest work loop iteration (duty cycle) of the conductor, the control thread of the driver.',
   },
   {
     id: 27,
     name: 'CONDUCTOR_CYCLE_TIME_THRESHOLD_EXCEEDED',
     label: 'Conductor work cycle exceeded threshold count',
     kind: 'count',
-    doc: 'Number of conductor duty cycles that exceeded the threshold in the label.',
+    doc: 'Number of slow work loop iterations (duty cycles) of the conductor, the control thread of the driver. The label of the counter shows the threshold.',
   },
   {
     id: 28,
@@ -226,14 +226,14 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     label: 'Sender max cycle time doing its work in ns',
     kind: 'gauge',
     unit: 'ns',
-    doc: 'Maximum duty cycle time of the sender.',
+    doc: 'Duration of the longest work loop iteration (duty cycle) of the sender.',
   },
   {
     id: 29,
     name: 'SENDER_CYCLE_TIME_THRESHOLD_EXCEEDED',
     label: 'Sender work cycle exceeded threshold count',
     kind: 'count',
-    doc: 'Number of sender duty cycles that exceeded the threshold in the label.',
+    doc: 'Number of slow work loop iterations (duty cycles) of the sender. The label of the counter shows the threshold.',
   },
   {
     id: 30,
@@ -241,14 +241,14 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     label: 'Receiver max cycle time doing its work in ns',
     kind: 'gauge',
     unit: 'ns',
-    doc: 'Maximum duty cycle time of the receiver.',
+    doc: 'Duration of the longest work loop iteration (duty cycle) of the receiver.',
   },
   {
     id: 31,
     name: 'RECEIVER_CYCLE_TIME_THRESHOLD_EXCEEDED',
     label: 'Receiver work cycle exceeded threshold count',
     kind: 'count',
-    doc: 'Number of receiver duty cycles that exceeded the threshold in the label.',
+    doc: 'Number of slow work loop iterations (duty cycles) of the receiver. The label of the counter shows the threshold.',
   },
   {
     id: 32,
@@ -263,14 +263,14 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'NAME_RESOLVER_TIME_THRESHOLD_EXCEEDED',
     label: 'NameResolver exceeded threshold count',
     kind: 'count',
-    doc: 'Number of name resolutions that exceeded the threshold in the label.',
+    doc: 'Number of slow name resolutions. The label of the counter shows the threshold.',
   },
   {
     id: 34,
     name: 'AERON_VERSION',
     label: 'Aeron software: ',
     kind: 'gauge',
-    doc: 'Version of the driver: major, minor and patch in one byte each. The label contains it as text.',
+    doc: 'Version of the driver, encoded with one byte each for major, minor and patch. The label of the counter shows the version as text.',
   },
   {
     id: 35,
@@ -321,21 +321,21 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'PUBLICATION_IMAGES_REVOKED',
     label: 'Publication Images Revoked',
     kind: 'count',
-    doc: 'Number of images of revoked publications.',
+    doc: 'Number of incoming streams (images) that ended because the publisher revoked its publication.',
   },
   {
     id: 42,
     name: 'IMAGES_REJECTED',
     label: 'Images rejected',
     kind: 'count',
-    doc: 'Number of images rejected by subscribers.',
+    doc: 'Number of incoming streams (images) rejected by subscribers.',
   },
   {
     id: 43,
     name: 'CONTROL_PROTOCOL_VERSION',
     label: 'Control protocol version',
     kind: 'gauge',
-    doc: 'Version of the control protocol between clients and driver: major, minor and patch in one byte each.',
+    doc: 'Version of the control protocol between clients and the driver, encoded with one byte each for major, minor and patch.',
   },
   {
     id: 44,
@@ -349,7 +349,7 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'NATIVE_RESOURCE_AGENT_PROXY_FAILS',
     label: 'Failed offers to NativeResourceAgentProxy',
     kind: 'count',
-    doc: 'Number of conductor commands that did not fit into the queue of the native resource agent, which manages files and sockets.',
+    doc: 'Number of internal commands that did not fit into the queue of the native resource agent, the part of the driver that manages files and sockets.',
   },
 ] as const satisfies readonly SystemCounterRow[]);
 
@@ -387,7 +387,7 @@ export const SECURITY_COUNTERS = {
   },
   replayed: {
     label: 'Security: replayed datagrams',
-    doc: 'Number of datagrams dropped because they were duplicates, or handshakes of this driver that were sent back to it.',
+    doc: 'Number of datagrams dropped because they were duplicates, or were handshakes that this driver had sent itself.',
   },
   sessionless: {
     label: 'Security: datagrams without session',
@@ -403,7 +403,7 @@ export const SECURITY_COUNTERS = {
   },
   throttled: {
     label: 'Security: throttled handshakes',
-    doc: 'Number of handshakes that were dropped, or got a cookie challenge in reply, because the handshake rate was too high.',
+    doc: 'Number of handshakes throttled because their rate was too high. Each was dropped, or its sender was first asked to prove its address (a cookie challenge).',
   },
 } as const;
 

@@ -19,11 +19,7 @@ import { ADMIN_ACTION } from '../logbuffer/offer-result.ts';
 import type { PayloadSource } from '../logbuffer/payload-copy.ts';
 import { type PublicationLog, positionAfterClaim } from '../logbuffer/publication-log.ts';
 
-/**
- * `seekTail` and `tailPosition` in one call.
- *
- * @returns the stream position, or ADMIN_ACTION while the log changes to the next term.
- */
+/** `seekTail` and `tailPosition` in one call. @returns the stream position, or ADMIN_ACTION during a term rotation. */
 export function locateTail(log: PublicationLog): number {
   return seekTail(log) === 0 ? tailPosition(log) : ADMIN_ACTION;
 }

@@ -96,9 +96,7 @@ function commitClaim(log: PublicationLog, position: number, source: AtomicBuffer
   return position;
 }
 
-/**
- * Waits until all threads are ready. Threads start slowly, so the first could otherwise finish before the last starts.
- */
+/** Waits until all threads are ready. They start slowly, so the first could otherwise end before the last starts. */
 function waitForAllProducers(control: Int32Array, producerCount: number): void {
   let readyCount = Atomics.add(control, READY_COUNT_INDEX, 1) + 1;
   Atomics.notify(control, READY_COUNT_INDEX);

@@ -29,9 +29,7 @@ export function readableFrameLength(termBuffer: AtomicBuffer, offset: number): n
 }
 
 export class TermReader {
-  /**
-   * The offset at which the next read continues. If the handler threw, this is just after the frame that it was given.
-   */
+  /** The offset at which the next read continues. If the handler threw, this is just after the failed frame. */
   offset = 0;
 
   /**

@@ -49,10 +49,7 @@ const DEFAULT_PARAMETERS: LogParameters = {
   tether: true,
 };
 
-/**
- * Returns the parameters of a log with 64 KiB terms. If `overrides` sets `initialTermId` but not `termId`, `termId`
- * gets the same value.
- */
+/** Returns the parameters of a log with 64 KiB terms. `termId` defaults to the `initialTermId` of `overrides`. */
 export function testParameters(overrides: Partial<LogParameters> = {}): LogParameters {
   return { ...DEFAULT_PARAMETERS, termId: overrides.initialTermId ?? DEFAULT_PARAMETERS.termId, ...overrides };
 }
@@ -198,11 +195,7 @@ export function checkMessage(message: Uint8Array, expectedSequences: number[]): 
 // For tests: creates and initialises log files in one step. The driver can't use this, because it does the two steps in
 // different agents.
 
-/**
- * Creates the file of a new log and initialises its metadata.
- *
- * @throws any error from the mapper. Then no file stays mapped.
- */
+/** Creates a log file and initialises its metadata. @throws any error from the mapper. Then no file stays mapped. */
 export function createLog(mapper: FileMapper, path: string, parameters: LogParameters): LogBuffers {
   const length = computeLogLength(parameters.termLength, parameters.pageSize);
   const file = mapper.create(path, length, { sparse: parameters.sparse ?? false });

@@ -29,10 +29,7 @@ function inAeronUnits(duration: string): string {
   return durationNs === undefined ? duration : formatDurationNs(durationNs);
 }
 
-/**
- * Applies `withAeronUnits` to each channel field of a message.
- * @returns `fields` itself if no field has changed.
- */
+/** Applies `withAeronUnits` to each channel field of a message. @returns `fields` itself if nothing changed. */
 export function channelsWithAeronUnits<Fields extends object>(fields: Fields): Fields {
   let result = fields;
   for (const name in fields) {

@@ -12,9 +12,7 @@ const LOCAL_OR_WILDCARD_ENDPOINT = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]
 type Parameters = Readonly<Record<string, string | undefined>>;
 type Side = 'publication' | 'subscription';
 
-/**
- * Possible reasons why a stream does not connect. Each function returns a hint if its reason applies to the channel.
- */
+/** Possible reasons why a stream does not connect. Each function returns a hint if its reason fits the channel. */
 const CONNECTION_HINTS: readonly ((parameters: Parameters, side?: Side) => string | false | undefined)[] = [
   ({ endpoint = '' }) =>
     isMulticastGroup(endpoint) &&
@@ -22,7 +20,7 @@ const CONNECTION_HINTS: readonly ((parameters: Parameters, side?: Side) => strin
   ({ endpoint = '', interface: name }) =>
     isMulticastGroup(endpoint) &&
     name === undefined &&
-    'Without interface=, the driver may have chosen the wrong network interface',
+    'The channel has no interface= parameter, so the driver may have chosen the wrong network interface',
   ({ endpoint = '', ttl }) =>
     isMulticastGroup(endpoint) && ttl === undefined && 'Multicast crosses a router only with a ttl above 1',
   ({ endpoint = '', control = '' }) => {
@@ -44,7 +42,9 @@ const CONNECTION_HINTS: readonly ((parameters: Parameters, side?: Side) => strin
   ({ 'control-mode': mode }) =>
     mode === 'manual' && 'With control-mode=manual, each destination requires a call to addDestination',
   ({ 'control-mode': mode, control }, side) =>
-    side === 'publication' && mode === 'dynamic' && `A subscription must have control=${control}`,
+    side === 'publication' &&
+    mode === 'dynamic' &&
+    `To receive this stream, a subscription must have control=${control}`,
   ({ 'session-id': id }, side) =>
     side === 'subscription' && id && `Only a publication with session-id=${id} is accepted`,
   ({ ssc }, side) =>

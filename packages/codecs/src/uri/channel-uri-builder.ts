@@ -147,7 +147,9 @@ class Builder {
       return this.parameter('tags', rawInput.length === 0 ? [] : [singleTag]);
     }
     if (channelTag == null) {
-      throw invalidArgument(withFields`an entity tag requires a channel tag: entityTag=${String(entityTag)}`);
+      throw invalidArgument(
+        withFields`an entity tag requires a channel tag, so set both tags: entityTag=${String(entityTag)}`,
+      );
     }
     return this.parameter('tags', [`${String(channelTag)},${String(entityTag)}`]);
   }
@@ -407,9 +409,7 @@ export function parameterProblem<K extends UriParameterKey>(key: K, value: UriPa
 }
 
 /**
- * Reads all known parameters. Unknown ones are ignored.
- *
- * @throws AeronError INVALID_URI for the first value that is malformed or out of bounds.
+ * Ignores unknown parameters. @throws AeronError INVALID_URI for the first value that is malformed or out of bounds.
  */
 export function parseParams(uri: ChannelUri): ChannelParams {
   const params: Partial<Record<UriParameterKey, unknown>> = {};

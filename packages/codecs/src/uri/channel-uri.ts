@@ -120,11 +120,7 @@ export class ChannelUri {
     return value?.startsWith(TAG_PREFIX) ?? false;
   }
 
-  /**
-   * Returns the tag of a value in the form `tag:<int64>`, else INVALID_TAG.
-   *
-   * @throws AeronError INVALID_URI if the tag is not a 64-bit number.
-   */
+  /** Returns the tag in `tag:<int64>`, else INVALID_TAG. @throws AeronError INVALID_URI if the tag is not an int64. */
   static getTag(value: string | undefined): bigint {
     if (value === undefined || !ChannelUri.isTagged(value)) {
       return INVALID_TAG;
@@ -137,10 +133,7 @@ export class ChannelUri {
     return tag;
   }
 
-  /**
-   * Returns a destination URI for `endpoint`. It copies the media and the interface from `channel`, but no other
-   * parameters.
-   */
+  /** Returns a destination URI for `endpoint`. It copies only the media and the interface from `channel`. */
   static createDestinationUri(channel: string, endpoint: string): string {
     checkArgument('endpoint', endpoint, Expect.text);
     const uri = ChannelUri.parse(channel);
@@ -252,7 +245,7 @@ export class ChannelUri {
     if (key === '' || /[|=]/.test(key) || value.includes('|')) {
       throw invalidUri(
         this.toString(),
-        withFields`key must not be empty or contain '|' or '=', value must not contain '|', key=${key} value=${value}`,
+        withFields`key must not be empty or contain '|' or '=', and value must not contain '|', key=${key} value=${value}`,
       );
     }
     const previousValue = this.#parameters.get(key);
@@ -291,11 +284,7 @@ export class ChannelUri {
     });
   }
 
-  /**
-   * Makes a publication start at `position`.
-   *
-   * @throws AeronError INVALID_URI for an invalid position or term length.
-   */
+  /** Makes a publication start at `position`. @throws AeronError INVALID_URI for a bad position or term length. */
   initialPosition(position: number, initialTermId: number, termLength: number): void {
     checkInitialPosition(position, initialTermId, termLength);
     if (!(position >= 0 && position % FRAME_ALIGNMENT === 0)) {

@@ -180,10 +180,7 @@ export function int32Or<const W extends string>(word: W): ParameterKind<number |
   };
 }
 
-/**
- * The kind of a parameter whose value is either the literal `word`, or an id that the driver assigned. The id must be
- * at least `min`.
- */
+/** The kind of a parameter that is either the literal `word`, or a driver-assigned id of at least `min`. */
 export function idOr<const W extends string>(word: W, min: number): ParameterKind<number | W> {
   const accept = (input: number | W) => {
     if (input === word) {

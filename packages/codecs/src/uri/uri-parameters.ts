@@ -28,10 +28,7 @@ export interface ParameterRow {
   /** Name in the URI. */
   readonly name: string;
   readonly kind: ParameterKind<unknown, never>;
-  /**
-   * Letters that say where the parameter has an effect: P for publications, S for subscriptions, D for destinations,
-   * and C for clients only.
-   */
+  /** Where the parameter has an effect: P for publications, S subscriptions, D destinations, and C clients only. */
   readonly sides: string;
   readonly doc: string;
 }
@@ -42,7 +39,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'tags',
     kind: text(),
     sides: 'PSD',
-    doc: 'Tag of the channel and, after a comma, of the publication or subscription. 64-bit numbers except -1.',
+    doc: 'Tags by which other URIs can refer to this one. The first tag identifies the channel. An optional second tag, after a comma, identifies the publication or subscription. A tag is any 64-bit number except -1.',
   },
   endpoint: {
     name: 'endpoint',
@@ -60,13 +57,13 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'control',
     kind: text(),
     sides: 'PS',
-    doc: 'Address of a multi-destination publication, as host:port.',
+    doc: 'Control address of a multi-destination publication, as host:port. Receivers connect to this address.',
   },
   controlMode: {
     name: 'control-mode',
     kind: choice('manual', 'dynamic', 'response'),
     sides: 'PS',
-    doc: 'How the publication finds its destinations: the application adds them (manual), or receivers connect to the control address (dynamic).',
+    doc: 'Selects how the publication finds its destinations. With manual, the application adds them. With dynamic, receivers connect to the control address.',
   },
   mtu: {
     name: 'mtu',
@@ -78,7 +75,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'term-length',
     kind: size({ min: TERM_MIN_LENGTH, max: TERM_MAX_LENGTH, powerOfTwo: true }),
     sides: 'P',
-    doc: 'Length of each of the three terms of the log buffer, in bytes.',
+    doc: 'Buffer size of the stream, in bytes. The log buffer of the stream consists of three sections (terms) of this length.',
   },
   initialTermId: {
     name: 'init-term-id',
@@ -103,7 +100,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'ttl',
     kind: int32({ min: 0, max: 255 }),
     sides: 'PS',
-    doc: 'Maximum number of hops of multicast datagrams. 0: default of the operating system.',
+    doc: 'Maximum number of hops of multicast datagrams. The value 0 selects the default of the operating system.',
   },
   reliable: {
     name: 'reliable',
@@ -115,15 +112,20 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'linger',
     kind: duration(),
     sides: 'P',
-    doc: 'Time for which a closed publication can retransmit data after all of it was sent.',
+    doc: 'How long a closed publication stays available for retransmissions after it has sent all its data.',
   },
-  alias: { name: 'alias', kind: text(), sides: 'PSD', doc: 'Name for users and tools. It has no effect.' },
+  alias: {
+    name: 'alias',
+    kind: text(),
+    sides: 'PSD',
+    doc: 'Descriptive name of the channel, for users and tools. It does not affect behaviour.',
+  },
   congestionControl: { name: 'cc', kind: text(), sides: 'S', doc: 'Congestion control: static or cubic.' },
   flowControl: {
     name: 'fc',
     kind: text(),
     sides: 'P',
-    doc: 'Flow control strategy: max, min[,g:/n][,t:duration], tagged[,g:tag[/n]][,t:duration].',
+    doc: 'Selects which receiver sets the pace of the sender. With max, it is the fastest. With min[,g:/n][,t:duration], it is the slowest. With tagged[,g:tag[/n]][,t:duration], it is the slowest that has the group tag. Here n is the minimum number of receivers, and duration is the receiver timeout.',
   },
   groupTag: { name: 'gtag', kind: int64(), sides: 'S', doc: 'Group tag of the receiver for tagged flow control.' },
   sparse: {
@@ -137,7 +139,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'tether',
     kind: boolean(),
     sides: 'S',
-    doc: 'Whether a slow subscription back pressures the stream. If false, the subscription is disconnected from the image after a timeout.',
+    doc: 'Whether a slow subscription back pressures the stream. If false, a slow subscription is disconnected from the stream after a timeout.',
   },
   group: {
     name: 'group',
@@ -149,32 +151,32 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'rejoin',
     kind: boolean(),
     sides: 'S',
-    doc: 'Whether the subscription gets a new image of a stream after losing one.',
+    doc: 'Whether the subscription rejoins a stream after it was disconnected from that stream.',
   },
   spiesSimulateConnection: {
     name: 'ssc',
     kind: boolean(),
     sides: 'P',
-    doc: 'Whether the publication is connected if it has spies but no receivers.',
+    doc: 'Whether the publication counts as connected if its only subscribers are spies (local subscriptions that read it from shared memory).',
   },
   socketSndbufLength: {
     name: 'so-sndbuf',
     kind: size(),
     sides: 'PS',
-    doc: 'Length of the socket send buffer in bytes. 0: default of the operating system.',
+    doc: 'Length of the socket send buffer in bytes. The value 0 selects the default of the operating system.',
   },
   socketRcvbufLength: {
     name: 'so-rcvbuf',
     kind: size(),
     sides: 'PS',
-    doc: 'Length of the socket receive buffer in bytes. 0: default of the operating system.',
+    doc: 'Length of the socket receive buffer in bytes. The value 0 selects the default of the operating system.',
   },
   receiverWindowLength: { name: 'rcv-wnd', kind: size(), sides: 'S', doc: 'Initial receiver window in bytes.' },
   receiverBacklogBytes: {
     name: 'rcv-backlog',
     kind: size(),
     sides: 'S',
-    doc: 'Maximum bytes by which the receiver window may grow, to buffer data for subscribers or to cover data in flight on a high-latency path. Window and backlog together are at most half a term. Applies only to static congestion control. Java Aeron ignores it. A cluster sets it for its log.',
+    doc: 'Lets the receiver window grow by up to this many bytes, to buffer data for subscribers or to keep a high-latency link busy. The window never grows beyond half the term length. This parameter applies only to static congestion control, and Java Aeron ignores it. A cluster sets it for its log.',
   },
   mediaReceiveTimestampOffset: {
     name: 'media-rcv-ts-offset',
@@ -204,7 +206,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'response-correlation-id',
     kind: idOr('prototype', -1),
     sides: 'P',
-    doc: 'On a response publication: the correlation id of the image that carries the requests. On a request publication: the registration id of the response subscription. With the value prototype, the publication only keeps its port open.',
+    doc: 'Links a response stream to its request stream. On a response publication, set it to the correlation id of the incoming request stream (image). On a request publication, set it to the registration id of the response subscription. With the value prototype, the publication only keeps its port open.',
   },
   nakDelay: {
     name: 'nak-delay',
@@ -216,19 +218,19 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'untethered-window-limit-timeout',
     kind: duration(),
     sides: 'PS',
-    doc: 'Time for which a slow untethered subscription can block the stream before it loses the image.',
+    doc: 'How long a slow subscription with tether=false can block the stream before it is disconnected.',
   },
   untetheredLingerTimeout: {
     name: 'untethered-linger-timeout',
     kind: duration(),
     sides: 'PS',
-    doc: 'Time for which an untethered subscription still blocks the stream after it loses the image.',
+    doc: 'How long a slow subscription with tether=false still blocks the stream after it is disconnected.',
   },
   untetheredRestingTimeout: {
     name: 'untethered-resting-timeout',
     kind: duration(),
     sides: 'PS',
-    doc: 'Time after which an untethered subscription rejoins the stream.',
+    doc: 'How long a subscription with tether=false stays disconnected for being slow, before it rejoins the stream.',
   },
   maxResend: {
     name: 'max-resend',
@@ -240,37 +242,37 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'stream-id',
     kind: int32(),
     sides: 'P',
-    doc: 'Must be equal to the stream id of the publication.',
+    doc: 'Optional check of the stream id. If set, it must be equal to the stream id of the publication.',
   },
   publicationWindowLength: {
     name: 'pub-wnd',
     kind: size(),
     sides: 'P',
-    doc: 'Maximum bytes by which the publisher can be ahead of the slowest consumer. Between the MTU and half a term.',
+    doc: 'Maximum bytes by which the publisher can be ahead of the slowest consumer. The value must be between the MTU and half the term length.',
   },
   transportSecurity: {
     name: 'ats',
     kind: boolean(),
     sides: 'PS',
-    doc: 'Aeron Transport Security (ATS), a commercial feature. Not supported: see `security`.',
+    doc: 'Not supported. In commercial Aeron, it enables Aeron Transport Security (ATS). Use `security` instead.',
   },
   security: {
     name: 'security',
     kind: choice('members', 'replicas', 'clients', 'replies', 'off'),
     sides: 'PSD',
-    doc: 'Peers that may use the channel, if the driver has keys. members (default): member keys; replica keys may only receive. replicas: replica keys may also publish. clients: all keys. replies: members and replicas, even if they publish with security=clients. off: any peer, without encryption.',
+    doc: 'Selects which peers may use the channel, if the driver authenticates peers by key. With members (the default), member keys may publish and receive, and replica keys may only receive. With replicas, replica keys may also publish. With clients, all trusted keys are allowed. With replies, members and replicas are allowed, even if they publish with security=clients. With off, any peer is allowed, and traffic is not encrypted.',
   },
   owner: {
     name: 'owner',
     kind: text(),
     sides: 'PS',
-    doc: "Identity of the peer that requested the channel, such as client:shop. A publication counts towards that peer's limits, and if the driver has keys, only that peer receives it. A UDP subscription receives only that peer's streams. The archive and the cluster set this parameter.",
+    doc: "Identity of the peer that requested the channel, such as client:shop. A publication on the channel counts towards that peer's limits. If the driver authenticates peers by key, only that peer receives the publication. A UDP subscription receives only that peer's streams. The archive and the cluster set this parameter.",
   },
   peerImages: {
     name: 'peer-images',
     kind: int32({ min: 1 }),
     sides: 'S',
-    doc: 'Maximum number of concurrent images per peer in the subscription. Each 16 MiB of term length counts as one image. Further streams are rejected, except those from 127.0.0.1 and ::1. A cluster sets it for its ingress.',
+    doc: 'Maximum number of streams that one peer may send to the subscription at a time. A stream counts once per 16 MiB of term length. Further streams are rejected, except those from 127.0.0.1 and ::1. A cluster sets it for its ingress.',
   },
   pathId: {
     name: 'path-id',
@@ -282,13 +284,13 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'path-to',
     kind: text(),
     sides: 'S',
-    doc: 'Host and port to which the driver keeps a return path open through NAT. Only for a destination of a subscription with path-id.',
+    doc: 'Host and port to which the driver keeps a return path open through NAT. Valid only in a destination that is added to a subscription with path-id.',
   },
   acceptsPaths: {
     name: 'accepts-paths',
     kind: boolean(),
     sides: 'P',
-    doc: "Whether the control address accepts return paths (NAT traversal) from subscriptions with path-id, for all of the driver's publications. No subscriber can receive this publication itself. A cluster sets it for its reply endpoint.",
+    doc: "Enables NAT traversal through the control address of this publication. Subscriptions with path-id open return paths to that address, and all of the driver's publications can send over those paths. No subscriber can receive this publication itself. A cluster sets this parameter for the endpoint from which it responds to clients.",
   },
 } as const satisfies Record<string, ParameterRow>);
 

@@ -26,10 +26,7 @@ export interface AgentInbox<Command> {
   drain(handler: (command: Command) => void, limit: number): number;
 }
 
-/**
- * A queue between agents of one thread. Commands wait here, so that no agent is called re-entrantly during its own duty
- * cycle.
- */
+/** A queue between agents of one thread. Commands wait here, so no agent is re-entered during its own duty cycle. */
 export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbox<Command> {
   readonly #commands: Command[] = [];
   readonly #capacity: number;

@@ -138,10 +138,7 @@ export class RingQueueInbox<Command> implements AgentInbox<Command> {
     return this.isEmpty ? 0 : this.#drain(handler, limit);
   }
 
-  /**
-   * Delivers the commands. It is a separate method, so that `drain` does not allocate the closure when the queue is
-   * empty.
-   */
+  /** A separate method, so that `drain` does not allocate the closure when the queue is empty. */
   #drain(handler: (command: Command) => void, limit: number): number {
     return this.#ring.drain((typeId, buffer, offset, length) => {
       if (typeId !== COMMAND_TYPE_ID) {

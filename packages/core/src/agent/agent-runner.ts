@@ -101,9 +101,7 @@ export class AgentRunner {
     }
   }
 
-  /**
-   * Closes the agent now, or after the duty cycle if called from within a duty cycle. Idempotent. @returns `closed`.
-   */
+  /** Closes the agent now, or after the duty cycle if called from within one. Idempotent. @returns `closed`. */
   close(): Promise<void> {
     this.#isStopping = true;
     if (!this.#isInSlice && (this.#loop !== undefined || !this.#invoker.isStarted)) {

@@ -8,12 +8,7 @@ export interface Agent {
   readonly roleName: string;
   /** Called once before the first `doWork`. */
   onStart?(): void;
-  /**
-   * Runs one duty cycle, which must be short.
-   *
-   * @returns the work count; 0 means idle.
-   * @throws AgentTerminationError to terminate the agent.
-   */
+  /** Runs one short duty cycle. @returns the work count; 0 if idle. @throws AgentTerminationError to stop the agent. */
   doWork(): number;
   /** @internal The schedule that `doWork` runs. It tells the runner when the next duty cycle is needed. */
   readonly schedule?: Schedule | undefined;

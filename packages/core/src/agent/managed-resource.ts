@@ -66,7 +66,6 @@ export class ManagedResources<T extends ManagedResource> {
     }
   }
 
-  /** Removes and closes all resources. */
   closeAll(): void {
     for (const resource of this.#items.splice(0)) {
       this.#close(resource);

@@ -34,10 +34,7 @@ export const IDLE_UNSIGNALLED = -UNSIGNALLED;
 export const IDLE_POLLING = -POLLING;
 const MAX_IDLE_NS = 1_000_000_000;
 const DEFAULT_SWEEP_INTERVAL_MS = 1000;
-/**
- * The margin by which `alignedIntervalNs` shortens an interval, so that the interval has elapsed when the shared timer
- * fires.
- */
+/** `alignedIntervalNs` shortens an interval by this margin, so that it has elapsed when the shared timer fires. */
 const ALIGNMENT_MARGIN_NS = 1000;
 const NEVER = Number.POSITIVE_INFINITY;
 
@@ -65,10 +62,7 @@ export interface JobOptions {
   readonly inner?: Schedule | undefined;
 }
 
-/**
- * The parts of a `ThreadPlatform` that a schedule needs. Without `watches`, every job that has a wait queue or a socket
- * polls.
- */
+/** What a schedule needs of a `ThreadPlatform`. Without `watches`, every job with a wait queue or a socket polls. */
 export interface ScheduleDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly watches?: WatchSet | undefined;
@@ -78,14 +72,9 @@ export interface ScheduleDependencies {
 export interface ScheduleOptions {
   /** A cached clock that the schedule sets to the time of each pass. */
   readonly time?: CachedClock;
-  /**
-   * The tracker to which the schedule reports the duration of each duty cycle, not counting the thread's long parks.
-   */
+  /** Receives the duration of each duty cycle, not counting the thread's long parks. */
   readonly tracker?: DutyCycleTracker;
-  /**
-   * Receives the errors that jobs throw. Without this handler, an error ends the pass, and the next pass starts with
-   * the next stage.
-   */
+  /** Receives the errors that jobs throw. If unset, an error ends the pass, and the next starts at the next stage. */
   readonly onError?: (error: unknown) => void;
 }
 
@@ -97,8 +86,7 @@ class Stage {
 }
 
 /**
- * A part of an agent that a schedule runs. A new job is runnable. Only the schedule may write the fields, except for
- * `isWatching`.
+ * A part of an agent that a schedule runs. A new job is runnable. Only the schedule sets fields, except `isWatching`.
  */
 export class Job {
   /**
@@ -108,9 +96,7 @@ export class Job {
   isWatching = true;
   /** The earliest time passed to `wakeAt` that is still in the future. */
   deadlineNs = NEVER;
-  /**
-   * The time at which the job's timer fires. This time is the deadline, delayed by at most the slack given to `wakeAt`.
-   */
+  /** The time at which the job's timer fires: the deadline, delayed by at most the slack given to `wakeAt`. */
   timerNs = NEVER;
   timerIndex = -1;
   state = IDLE;
@@ -160,10 +146,7 @@ export class Job {
     }
   }
 
-  /**
-   * Requests a run in the next pass, which follows within a millisecond. Use this method to wait for work that sends no
-   * signal.
-   */
+  /** Requests a run in the next pass, which follows within 1 ms. Use it to wait for work that sends no signal. */
   poll(): void {
     this.wake(POLLING);
   }
@@ -418,11 +401,7 @@ export class Schedule implements JobWork {
     return workCount;
   }
 
-  /**
-   * Tells the runner how long to idle after a pass.
-   *
-   * @returns the time until the next deadline in ns, at most a second, or an `IDLE_` constant.
-   */
+  /** How long to idle after a pass. @returns the ns until the next deadline, at most 1 s, or an `IDLE_` constant. */
   idleTimeNs(): number {
     const { counts } = this;
     if (counts[RUNNABLE] !== 0) {
@@ -455,10 +434,7 @@ export class Schedule implements JobWork {
     return Math.ceil(Math.max(Math.min(idleTimeNs, probe.intervalNs, MAX_IDLE_NS), 0)) | 0;
   }
 
-  /**
-   * Adds a job to the timer heap, or updates its position in the heap. A job calls this when its `timerNs` has become
-   * earlier.
-   */
+  /** Adds a job to the timer heap, or moves it there. A job calls this when its `timerNs` has become earlier. */
   setTimer(job: Job): void {
     this.#insertTimer(job, job.timerIndex < 0 ? this.#timerCount++ : job.timerIndex);
     if (job.timerIndex === 0 && !this.isRunning) {
@@ -507,10 +483,7 @@ export class Schedule implements JobWork {
     }
   }
 
-  /**
-   * After a pass of an inner schedule, reports that schedule's most urgent job state and next deadline to the outer
-   * job.
-   */
+  /** After a pass of an inner schedule, reports its most urgent job state and next deadline to the outer job. */
   #notifyOuter(outer: Job): void {
     const { counts } = this;
     let state = RUNNABLE;
@@ -525,9 +498,7 @@ export class Schedule implements JobWork {
     }
   }
 
-  /**
-   * Runs the jobs that are queued in the stage now. Then rotates the queue, so that the jobs take turns to run first.
-   */
+  /** Runs the jobs that are now queued in the stage. Then rotates the queue, so that they take turns to run first. */
   #runJobs(stage: Stage): number {
     const { counts, watches, now } = this;
     const { first } = stage;

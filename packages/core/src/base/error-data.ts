@@ -78,7 +78,7 @@ function formatErrorChain(thrown: unknown, seen: Set<unknown>): string {
     return `${truncateMiddle(describeThrown(thrown))}\n`;
   }
   if (seen.has(thrown) || seen.size === MAX_ERRORS_IN_CHAIN) {
-    return `${thrown.name}: see above, or omitted\n`;
+    return `${thrown.name}: see above, or omitted because the chain of causes is too long\n`;
   }
   seen.add(thrown);
   let text = formatSingleError(thrown);

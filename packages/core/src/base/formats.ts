@@ -131,9 +131,7 @@ export function checkFormatHeaders(content: Uint8Array, path: string): void {
   }
 }
 
-/**
- * Returns the content after the format headers, or undefined if they are corrupt. @throws AeronError FORMAT_TOO_NEW.
- */
+/** Returns the content after the headers, or undefined if they are corrupt. @throws AeronError FORMAT_TOO_NEW. */
 export function skipFormatHeaders(
   formatHeaders: Uint8Array,
   content: Uint8Array,

@@ -152,10 +152,7 @@ async function closeAll(resources: OpenResource[]): Promise<void> {
   }
 }
 
-/**
- * Prints an error from closing resources. The error is not thrown, because that would hide the result or the error of
- * `open` from the caller.
- */
+/** Prints an error from closing resources. Throwing it would hide the result or error of `open` from the caller. */
 function logCloseError(error: unknown): void {
   dispatchLogMessage(consoleLogger(), errorLogMessage(toError(error), 'client', realTime.epochMs()));
 }

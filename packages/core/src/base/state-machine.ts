@@ -26,9 +26,7 @@ export class StateMachine<S extends string> {
     this.#onTransition = onTransition;
   }
 
-  /**
-   * Changes the state. @throws AssertionError, leaving the state unchanged, if the table does not allow the transition.
-   */
+  /** @throws AssertionError, leaving the state unchanged, if the table does not allow the transition. */
   transition(to: S): void {
     const from = this.current;
     assert(

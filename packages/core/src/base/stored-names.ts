@@ -11,10 +11,7 @@ type KeyOf<Value> = Value extends unknown ? keyof Value : never;
 type FieldOf<Value, Key> = Value extends unknown ? (Key extends keyof Value ? Value[Key] : never) : never;
 type RowOf<Inner> = [Inner] extends [never] ? string : readonly [string, StoredNames<Inner> | 'keys are data'];
 
-/**
- * The table of stored names for `Value`. If a field holds objects or lists of objects, its row is a pair of the stored
- * name and a nested table.
- */
+/** The stored names for `Value`. A field with objects, or lists of them, has a pair: its name and a nested table. */
 export type StoredNames<Value> = { readonly [Key in KeyOf<Value>]: RowOf<ObjectsOf<FieldOf<Value, Key>>> };
 
 interface Table {

@@ -52,11 +52,7 @@ export type BytesLike = ArrayBufferView | ArrayBufferLike;
 export class AtomicBuffer implements Int64Views, CopyViews {
   /** Length in bytes. */
   readonly capacity: number = 0;
-  /**
-   * The number of bytes available for ordered access: `capacity` if the memory is 8-byte aligned, otherwise 0.
-   *
-   * @internal
-   */
+  /** The bytes available for ordered access: `capacity` if the memory is 8-byte aligned, otherwise 0. @internal */
   readonly orderedAccessCapacity: number = 0;
   /** Caches `bytes.buffer`, because reading that property costs a call in V8. @internal */
   readonly memory: ArrayBufferLike = EMPTY_ARRAY_BUFFER;
@@ -236,9 +232,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     );
   }
 
-  /**
-   * Plain load of an int64 as a number, exact up to 2^53. Never reads a torn value. `offset` must be a multiple of 8.
-   */
+  /** Plain load of an int64 as a number, exact up to 2^53. The value is never torn. `offset` must be 8-byte aligned. */
   getInt64(offset: number): number {
     return loadInt64(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8));
   }
@@ -380,11 +374,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     return decodeLatin1(this.bytes, offset, length);
   }
 
-  /**
-   * Writes a string as ASCII, with `?` for other characters, as Java Aeron does.
-   *
-   * @returns number of bytes written.
-   */
+  /** Writes a string as ASCII, with `?` for other characters, as Java Aeron does. @returns the bytes written. */
   putAscii(offset: number, value: string): number {
     this.boundsCheck(offset, value.length);
     for (let i = 0; i < value.length; i++) {

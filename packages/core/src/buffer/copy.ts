@@ -38,10 +38,7 @@ const MAX_UNALIGNED_LOOP_BYTES = 128;
 const BULK_COPY_MIN_BYTES = 256;
 /** Up to this length, an array is copied byte by byte. */
 const MAX_BYTE_LOOP_BYTES = 32;
-/**
- * Messages of at least this length are copied with `copyFragment`. Shorter messages avoid that function, because it
- * creates garbage on Node 20.
- */
+/** Only messages of at least this length are copied with `copyFragment`, because it creates garbage on Node 20. */
 export const LONG_MESSAGE_LENGTH = 32 * 1024;
 /** At or above this length, a fragment is copied by a native call instead of a loop. */
 const MIN_NATIVE_COPY_BYTES = 1024;

@@ -16,8 +16,7 @@
 const { load, store } = Atomics;
 
 /**
- * Whether plain accesses already acquire and release, as on x86-64. Tests can set `AERON_MEMORY_ORDER=atomics` to use
- * `Atomics` on every CPU.
+ * Whether plain accesses acquire and release, as on x86-64. In tests, `AERON_MEMORY_ORDER=atomics` forces `Atomics`.
  */
 export const IS_STRONGLY_ORDERED: boolean =
   globalThis.process?.arch === 'x64' && process.env['AERON_MEMORY_ORDER'] !== 'atomics';

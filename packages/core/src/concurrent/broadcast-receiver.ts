@@ -99,9 +99,7 @@ export class BroadcastReceiver {
     return this.isNotOverwritten(this.cursor);
   }
 
-  /**
-   * Reads a record's header into `typeId`, `offset` and `length`. @returns the record length, or 0 if it is invalid.
-   */
+  /** Reads the header into `typeId`, `offset` and `length`. @returns the record length, or 0 if it is invalid. */
   private readRecordHeader(position: number): number {
     const index = position & (this.capacity - 1) & ~7;
     const recordLength = this.buffer.getInt32Volatile(index);

@@ -53,5 +53,8 @@ export class CopyBroadcastReceiver {
 }
 
 function throwLapped(lappedCount: number): never {
-  throw new AeronError('BROADCAST_LAPPED', withFields`unable to keep up with broadcast: lappedCount=${lappedCount}`);
+  throw new AeronError(
+    'BROADCAST_LAPPED',
+    withFields`unable to keep up with broadcast, so messages were overwritten before they were read: lappedCount=${lappedCount}`,
+  );
 }

@@ -76,7 +76,7 @@ describe('ManyToOneRingBuffer', () => {
       expect(() => new ManyToOneRingBuffer(AtomicBuffer.allocate(length))).toThrow(`length=${length}`);
     }
     expect(() => new ManyToOneRingBuffer(new AtomicBuffer(new ArrayBuffer(2000), 4, 1024 + 768))).toThrow(
-      'multiple of 8',
+      'aligned to 8 bytes',
     );
   });
 

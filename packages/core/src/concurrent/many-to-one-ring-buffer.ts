@@ -96,21 +96,13 @@ export class ManyToOneRingBuffer {
     return recordOffset + RECORD_HEADER_LENGTH;
   }
 
-  /**
-   * Passes a claimed message to the consumer.
-   *
-   * @throws AeronError AERON if there is no such claim, or if `unblock` has skipped it.
-   */
+  /** Passes a claim to the consumer. @throws AeronError AERON if there is no such claim, or `unblock` skipped it. */
   commit(bodyOffset: number): void {
     const recordOffset = this.recordOffsetOf(bodyOffset);
     this.release(recordOffset, this.claimedLength(recordOffset));
   }
 
-  /**
-   * Discards a claim. The consumer skips it.
-   *
-   * @throws AeronError AERON if there is no such claim, or if `unblock` has skipped it.
-   */
+  /** Makes the consumer skip a claim. @throws AeronError AERON if there is no such claim, or `unblock` skipped it. */
   abort(bodyOffset: number): void {
     const recordOffset = this.recordOffsetOf(bodyOffset);
     const length = this.claimedLength(recordOffset);
@@ -226,10 +218,7 @@ export class ManyToOneRingBuffer {
     return unblockRing(this.buffer, this.capacity, this.consumerPosition, this.producerPosition);
   }
 
-  /**
-   * Claims `requiredBytes` bytes by moving the tail. If they do not fit before the end of the buffer, the space up to
-   * the end becomes padding.
-   */
+  /** Claims the bytes by moving the tail. If they do not fit before the buffer's end, that space becomes padding. */
   private claim(requiredBytes: number): number {
     const buffer = this.buffer;
     const capacity = this.capacity;

@@ -96,7 +96,7 @@ describe('OneToOneRingBuffer', () => {
     const { producer, consumer, memory } = newPair();
     offer(producer, 1, 'a');
     memory.putInt32(offset, value);
-    expect(() => drain(consumer)).toThrow('invalid record dropped: offset=0');
+    expect(() => drain(consumer)).toThrow('dropped an invalid ring buffer record: offset=0');
     expect(drain(consumer)).toEqual([]);
     offer(producer, 1, 'b');
     expect(drain(consumer)).toEqual(['1:b']);

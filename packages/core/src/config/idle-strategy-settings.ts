@@ -47,7 +47,7 @@ export function idleStrategySetting<const D extends string | undefined>(
 export function idleStrategyArgsSetting(property: string): Setting<string | undefined, string> {
   return text({
     property: `${property}.init.args`,
-    doc: 'Idle strategy arguments: spins-yields-minPark-maxPark for backoff (such as 10-20-1us-1ms), or one duration for sleep-ns and sleep-ms.',
+    doc: 'Tunes the idle strategy. The backoff strategy takes spins-yields-minPark-maxPark, such as 10-20-1us-1ms. The sleep-ns and sleep-ms strategies take one duration.',
   });
 }
 
@@ -176,7 +176,9 @@ function createBackoff(initArgs: string | undefined): IdleStrategy {
 
 function createControllable(dependencies: IdleStrategyDependencies): IdleStrategy {
   if (dependencies.controllableStatus === undefined) {
-    throw new ConfigurationError('idle strategy controllable requires a status counter');
+    throw new ConfigurationError(
+      'idle strategy controllable requires a status counter that selects its mode, but this component provides none',
+    );
   }
   dependencies.controllableStatus.set(ControllableIdle.PARK);
   return new ControllableIdleStrategy(dependencies.controllableStatus);

@@ -49,7 +49,7 @@ export function debugTimeoutSetting(replaced: string) {
   return duration({
     property: 'aeron.debug.timeout',
     min: '1ms',
-    doc: `Replaces ${replaced} if this process runs with a debugger enabled, as with node --inspect.`,
+    doc: `Timeout to use while debugging. It replaces ${replaced} if this process runs with a debugger enabled, as with node --inspect.`,
   });
 }
 
@@ -147,10 +147,7 @@ function throwIfInvalid(problems: readonly MessageText[]): void {
 interface FoundValue {
   readonly input: unknown;
   readonly name: string;
-  /**
-   * The source of the value, in parentheses, for the error message. Empty if the setting's name already shows the
-   * source.
-   */
+  /** The value's source, in parentheses, for the error message. Empty if the setting's name already shows it. */
   readonly origin: string;
 }
 

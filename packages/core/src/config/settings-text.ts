@@ -24,10 +24,7 @@ export function helpText(tables: readonly SettingsTable[], shouldListAll: boolea
   return Array.from(groups, ([title, lines]) => [`${title}:`, ...lines].join('\n')).join('\n\n');
 }
 
-/**
- * Formats settings as a Markdown table. An environment variable is shown only if its name can't be derived from the
- * property name.
- */
+/** Formats settings as a table. It shows an environment variable only if that can't be derived from the property. */
 export function settingsMarkdown(rows: SettingRows): string {
   return [
     '| option | property | default | bounds | meaning |',

@@ -100,9 +100,7 @@ export class AtomicCounter {
     storeInt64ReleaseCell(this.buffer, this.offset >> 3, scratchCell);
   }
 
-  /**
-   * Reads the value without memory ordering. Use this method in the single writer, or where a stale value does no harm.
-   */
+  /** Reads the value without memory ordering. Use it in the single writer, or where a stale value does no harm. */
   getPlain(): number {
     return loadInt64(this.buffer, this.offset >> 3);
   }

@@ -170,7 +170,7 @@ export class CountersManager extends CountersReader {
       if (this.highWaterMarkId >= this.maxCounterId) {
         throw new AeronError(
           'INSUFFICIENT_CAPACITY',
-          withFields`unable to allocate counter, all are in use: maxCounterId=${this.maxCounterId}`,
+          withFields`unable to allocate counter, because all counter slots are in use: maxCounterId=${this.maxCounterId}`,
         );
       }
       return ++this.highWaterMarkId;

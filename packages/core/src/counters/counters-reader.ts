@@ -47,10 +47,7 @@ export class CountersReader {
   /** The largest possible counter id. */
   readonly maxCounterId: number;
 
-  /**
-   * @throws AeronError INVALID_ARGUMENT unless both buffers are aligned to 8 bytes and `metadata` has a record for each
-   *   counter in `values`.
-   */
+  /** @throws AeronError INVALID_ARGUMENT unless both buffers are 8-byte aligned and `metadata` covers every counter. */
   constructor(metadata: AtomicBuffer, values: AtomicBuffer) {
     checkArgument('metadata', metadata, ExpectObject.atomicBuffer);
     checkArgument('values', values, ExpectObject.atomicBuffer);
@@ -58,13 +55,13 @@ export class CountersReader {
     if (metadata.capacity < count * COUNTER_METADATA_LENGTH) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`counters metadata too short: metadataLength=${metadata.capacity} valuesLength=${values.capacity}`,
+        withFields`counters metadata too short to describe all counters in the values buffer: metadataLength=${metadata.capacity} valuesLength=${values.capacity}`,
       );
     }
     if (count > 0 && (values.int32.length === 0 || metadata.int32.length === 0)) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`counters must start at a multiple of 8: valuesLength=${values.capacity}`,
+        withFields`the buffers of the counters must start at a byte offset that is a multiple of 8: valuesLength=${values.capacity}`,
       );
     }
     this.metaDataBuffer = metadata;
@@ -182,10 +179,7 @@ export class CountersReader {
     return this.metaDataBuffer.getInt32(this.metadataOffsetOf(counterId) + COUNTER_TYPE_ID_OFFSET);
   }
 
-  /**
-   * The time in epoch ms from which the id can be reused. The value is the largest int64 while the counter is
-   * allocated.
-   */
+  /** The time in epoch ms from which the id can be reused. It is the largest int64 while the counter is allocated. */
   getFreeForReuseDeadlineMs(counterId: number): number {
     return this.metaDataBuffer.getInt64(this.metadataOffsetOf(counterId) + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET);
   }

@@ -39,7 +39,7 @@ export class DistinctErrorLog {
     if (buffer.int32.length === 0) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`error log must start at a multiple of 8: length=${buffer.capacity}`,
+        withFields`the buffer of the error log must start at a byte offset that is a multiple of 8: length=${buffer.capacity}`,
       );
     }
     this.buffer = buffer;
@@ -174,10 +174,7 @@ export function formatErrorLog(errorLog: AtomicBuffer): ErrorLogReport {
   return { distinctErrorCount: count, text: lines.join('\n') };
 }
 
-/**
- * Makes the text of a stored error printable. Continuation lines are indented, so that a peer's input can't forge
- * another error.
- */
+/** Makes a stored error printable. Continuation lines are indented, so a peer's input can't forge another error. */
 export function printableError(text: string): string {
   return printableLines(text).replace(/\n(?=\S)(?!Caused by: |Together with: )/g, '\n  | ');
 }

@@ -153,11 +153,7 @@ export class GuardedCounter {
       : undefined;
   }
 
-  /**
-   * Stores the value with release ordering. There must be no other writer.
-   *
-   * @returns false, without storing, if the counter was freed.
-   */
+  /** A release store; there must be no other writer. @returns false, without storing, if the counter was freed. */
   set(value: number, nowNs: number): boolean {
     const shouldCheckId = nowNs >= this.#nextIdCheckNs;
     const isStillAllocated = shouldCheckId

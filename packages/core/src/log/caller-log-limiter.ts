@@ -1,13 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Limits the log messages that each caller can cause. A shared limit would let one caller crowd out the messages of the
- * others.
- */
+/** The limit is per caller, because a shared limit would let one caller crowd out the messages of the others. */
 const MAX_CALLER_LOGS_PER_SECOND = 20;
-/**
- * Once all callers together have logged this many messages in a second, each caller is limited to one message for that
- * second.
- */
+/** Once all callers together have logged this many messages in a second, each is limited to one for that second. */
 const THROTTLE_THRESHOLD = 100;
 const MAX_LOGS_PER_SECOND = 1000;
 

@@ -39,10 +39,7 @@ export function droppedLogMessage(count: number, timeMs: number): LogMessage {
   return { timeMs, level: 'warn', code: 'LOG_DROPPED', component: 'log', message, fields: { count } };
 }
 
-/**
- * Wraps a logger so that it omits the log messages for errors. Use the wrapper if an `errorHandler` already reports the
- * errors.
- */
+/** Wraps a logger so that it omits the messages for errors. Use it if an `errorHandler` already reports them. */
 export function withoutErrorMessages(logger: Logger): Logger {
   return loggerFromSink((record) => record.errorName ?? dispatchLogMessage(logger, record));
 }
@@ -101,10 +98,7 @@ export class ComponentLogger implements Logger {
     return () => Math.round((this.#clock.nanoTime() - startNs) / 1e6);
   }
 
-  /**
-   * Returns a server's error handler. The handler also logs the errors, unless the user passed an `errorHandler` but no
-   * `logger`.
-   */
+  /** Returns a server's error handler. It also logs errors, unless the user gave an `errorHandler` but no `logger`. */
   errorHandlerFor(options: {
     readonly logger?: Logger | undefined;
     readonly errorHandler?: ((error: Error) => void) | undefined;
@@ -140,10 +134,7 @@ export class ComponentLogger implements Logger {
     this.#dispatch(record, 1);
   }
 
-  /**
-   * Deduplicates only this logger's messages. The messages of subcomponents were already deduplicated by their own
-   * loggers.
-   */
+  /** Deduplicates only this logger's messages. The loggers of subcomponents have already deduplicated theirs. */
   #deduplicate(record: LogMessage): void {
     for (const each of this.#deduplicator.deduplicate(record, this.#clock.nanoTime())) {
       this.write(each);

@@ -9,10 +9,7 @@ import type { LogMessage } from '@aeron/base/internal';
 const DEDUPLICATION_PERIOD_NS = 60e9;
 /** A message is written up to this many times per deduplication period, so that a reader can see its frequency. */
 const REPEATS_PER_PERIOD = 3;
-/**
- * The maximum number of distinct messages that are tracked. Above this number, the oldest deduplication period ends
- * early.
- */
+/** At most this many distinct messages are tracked. Above that, the oldest deduplication period ends early. */
 const MAX_DISTINCT_MESSAGES = 256;
 
 interface Period {
@@ -25,10 +22,7 @@ export class LogDeduplicator {
   /** The current deduplication period of each distinct message, in the order in which the periods end. */
   readonly #periods = new Map<string, Period>();
 
-  /**
-   * Returns the messages to write now: summaries of the deduplication periods that have ended, and `record` unless it
-   * is suppressed.
-   */
+  /** Returns the messages to write now: summaries of ended deduplication periods, and `record` unless suppressed. */
   deduplicate(record: LogMessage, nowNs: number): LogMessage[] {
     const records: LogMessage[] = [];
     for (const [messageKey, period] of this.#periods) {

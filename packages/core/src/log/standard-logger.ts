@@ -20,9 +20,7 @@ import { droppedLogMessage, LOG_LEVELS } from './component-logger.ts';
 export interface StandardLogOptions {
   readonly logLevel: LogLevel;
   readonly logFormat?: 'text' | 'json';
-  /**
-   * Whether `info` goes to standard output. Libraries use standard error, and leave standard output to the application.
-   */
+  /** Whether `info` goes to stdout. Libraries use stderr, and leave stdout to the application. */
   readonly usesStandardOutput?: boolean;
 }
 

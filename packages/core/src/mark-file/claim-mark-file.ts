@@ -31,9 +31,7 @@ const ERROR_LOG_MIN_LENGTH = 64 * 1024;
 export interface MarkFileOptions extends SaveErrorsOptions {
   readonly path: string;
   readonly layout: MarkFileLayout;
-  /**
-   * The length of the whole file in bytes, including its error log. An existing file that is longer is not shortened.
-   */
+  /** The length of the whole file in bytes, including its error log. A longer existing file is not shortened. */
   readonly length: number;
   /** Writes only the SBE message header, at the start of the file. */
   readonly writeMessageHeader: (buffer: AtomicBuffer) => void;
@@ -45,10 +43,7 @@ export interface MarkFileOptions extends SaveErrorsOptions {
    * @throws Error if this release can't use the file.
    */
   readonly checkExisting?: (buffer: AtomicBuffer) => MarkFileLayout | undefined;
-  /**
-   * The version to write to the file if the start fails. By default, an existing file keeps its version, and a new file
-   * is deleted.
-   */
+  /** The version to write if the start fails. By default an existing file keeps its version; a new one is deleted. */
   readonly failedVersion?: number;
   /** The heartbeat age at which an owner counts as dead; default 10,000. Owners write a heartbeat every second. */
   readonly livenessTimeoutMs?: number;
@@ -111,10 +106,7 @@ export async function claimMarkFile(platform: MarkFilePlatform, options: MarkFil
   }
 }
 
-/**
- * Claims the mark file and calls `start`. If `start` fails, the mark file is closed. `start` must call `signalReady` as
- * its last step.
- */
+/** Claims the mark file, calls `start`, and closes the file if that fails. `start` must call `signalReady` last. */
 export async function startWithMarkFile<T>(
   platform: MarkFilePlatform,
   options: MarkFileOptions,
@@ -136,10 +128,7 @@ interface Claim {
   readonly oldLayout: MarkFileLayout | undefined;
 }
 
-/**
- * Extends the file to the length in the options.
- * @returns whether the file's error log can be written without running out of disk space.
- */
+/** Extends the file to `length`. @returns whether its error log can be written without running out of disk space. */
 function reserveDiskSpace(file: OpenFile, { path, layout, length }: MarkFileOptions): boolean {
   try {
     file.allocate(length);
@@ -152,7 +141,6 @@ function reserveDiskSpace(file: OpenFile, { path, layout, length }: MarkFileOpti
   }
 }
 
-/** Whether an owner has written the message header. */
 function hasMessageHeader(buffer: AtomicBuffer): boolean {
   return buffer.getBigInt64(0) !== 0n;
 }
@@ -313,7 +301,7 @@ export function saveOldErrors(
   } catch (error) {
     logger.log(
       'PREVIOUS_RUN_ERRORS',
-      `failed to save the previous run's errors, they remain in the mark file: ${toError(error).message}`,
+      `failed to save the previous run's errors to a separate file, so they remain in the mark file: ${toError(error).message}`,
     );
     return usedLength;
   }
@@ -322,7 +310,7 @@ export function saveOldErrors(
   const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
   if (hasOnlyWarnings) {
-    logger.log('PREVIOUS_RUN', withFields`warnings from the previous run saved to: path=${path}`);
+    logger.log('PREVIOUS_RUN', withFields`notices from the previous run saved to: path=${path}`);
   } else {
     logger.log('PREVIOUS_RUN_ERRORS', withFields`errors from the previous run saved to: path=${path}`);
   }

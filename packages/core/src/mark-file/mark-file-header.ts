@@ -27,10 +27,7 @@ export interface MarkFileLayout {
   readonly startTimestamp: number;
   /** The offset of the owner's process id (int64). */
   readonly pid: number;
-  /**
-   * The offset of the marker that shows that the owner has locked the file. The marker takes 8 bytes that Java Aeron
-   * doesn't use.
-   */
+  /** The offset of the marker that shows that the owner locked the file. It takes 8 bytes unused by Java Aeron. */
   readonly lockMark: number;
   /** The offset of the error log, which extends to the end of the file. */
   readonly errorLog: number;

@@ -96,10 +96,7 @@ export class MarkFile {
   }
 }
 
-/**
- * Deletes the mark file after a failed first startup. Such a file has no version, so other Aeron implementations would
- * keep waiting for one.
- */
+/** After a failed first startup the file has no version, so other Aeron implementations would keep waiting for one. */
 export function deleteUnfinishedMarkFile(files: Files, file: OpenFile): void {
   try {
     if (file.linkCount() > 0) {

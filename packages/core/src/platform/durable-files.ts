@@ -5,10 +5,7 @@ import type { FileMode, FileSync, Files, OpenFile } from './platform.ts';
 /** The error codes for a missing permission. Windows uses EPERM. */
 const PERMISSION_ERROR_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM']);
 
-/**
- * Replaces a file, and returns when the replacement is durable. After a crash, the file has either its old or its new
- * content.
- */
+/** Replaces a file, and returns once that is durable. After a crash, the file has either its old or its new content. */
 export function replaceFile(files: Files, path: string, content: Uint8Array): void {
   files.rename(writeReplacement(files, path, content), path);
   files.syncDirectory(parentDirectory(path));

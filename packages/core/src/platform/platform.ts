@@ -20,10 +20,7 @@ export const PORT_MAX = 65_535;
 export interface Clock {
   /** Wall clock, ms since the Unix epoch. */
   epochMs(): number;
-  /**
-   * Monotonic time in ns. Its origin is arbitrary, but the same for all threads of a process. It stays a safe integer
-   * for 104 days.
-   */
+  /** Monotonic time in ns, from an arbitrary origin that all threads share. It stays a safe integer for 104 days. */
   nanoTime(): number;
   /**
    * Makes `nanoTime`, in all threads, leave out the periods in which the whole process was paused. The caller must then
@@ -174,11 +171,7 @@ export interface Files {
   open(path: string, mode: FileMode): OpenFile;
   /** The number of background syncs that this thread has started and that have not completed. */
   readonly pendingSyncCount: number;
-  /**
-   * Calls `listener` whenever a background sync that this thread started completes.
-   *
-   * @returns a function that removes the listener.
-   */
+  /** Calls `listener` whenever a background sync of this thread completes. @returns a function that removes it. */
   onSyncEnd(listener: () => void): () => void;
   /**
    * Bytes that this process could still allocate on the file system of `path`, which need not exist. For an in-memory
@@ -327,10 +320,7 @@ export const UNBOUNDED_BURST = 0x40000000;
 
 /** A non-blocking datagram socket. */
 export interface DatagramSocket {
-  /**
-   * `opening` until the socket is bound, which takes one event loop iteration with dgram. See `error` if the state is
-   * `failed`.
-   */
+  /** `opening` until the socket is bound, which takes one event loop iteration with dgram. If `failed`, see `error`. */
   readonly state: 'opening' | 'open' | 'failed' | 'closed';
   readonly error: Error | undefined;
   /** The bound address; undefined until the socket is open. */
@@ -342,10 +332,7 @@ export interface DatagramSocket {
   /** The actual length of the receive buffer in bytes, as reported by the operating system. */
   readonly receiveBufferLength: number;
   readonly sendBufferLength: number;
-  /**
-   * Number of received datagrams that were dropped because `poll` was not called in time. Excludes those dropped by the
-   * kernel.
-   */
+  /** Counts received datagrams that were dropped because `poll` was called too late. Excludes drops by the kernel. */
   readonly droppedCount: number;
   /** The most efficient number of datagrams per `sendBatch` call. */
   readonly maxBatchSize: number;
@@ -524,17 +511,11 @@ export interface Host {
   readonly pidNamespace: number;
   /** An id that changes when the machine is restarted. Undefined if the platform has no such id. */
   readonly bootId: string | undefined;
-  /**
-   * The size in bytes of the calling thread's old-generation heap. This is at most half of the memory of the cgroup or
-   * the machine.
-   */
+  /** The size of the calling thread's old-generation heap. It is at most half of the cgroup's or machine's memory. */
   readonly heapBytes: number;
   /** The memory limit of the cgroup, or else the memory of the machine, in bytes. */
   readonly memoryBytes: number;
-  /**
-   * Whether a process or thread with this id exists. Without `/proc`, the result is true for every id of a worker
-   * thread.
-   */
+  /** Whether a process or thread with this id exists. Without `/proc`, it is true for every worker thread id. */
   isProcessAlive(id: number): boolean;
   /**
    * Whether this is the `threadId` of a running thread of this process. Without `/proc`, only the main thread and
@@ -615,17 +596,11 @@ export interface Diagnostics {
 
 /** The read end of a wake pipe, on which one thread waits for wake-up signals. */
 export interface WakePipe {
-  /**
-   * Calls `listener` on the event loop after a wake-up. Several wake-ups may be merged into one call of `listener`.
-   * Call `listen` only once.
-   */
+  /** Calls `listener` on the event loop after a wake-up, possibly once for several. Call `listen` only once. */
   listen(listener: () => void): void;
   /** Sets whether listening keeps the process alive; default false. */
   setKeepAlive(keepAlive: boolean): void;
-  /**
-   * Releases the wake pipe, so that another thread can claim it. The pipe is also released when the thread exits.
-   * Idempotent.
-   */
+  /** Releases the wake pipe, so another thread can claim it. It is also released when the thread exits. Idempotent. */
   close(): void;
 }
 
@@ -642,10 +617,7 @@ export type WaitResult = 'timeout' | 'woken' | 'event-loop';
 
 /** Wakes sleeping threads, even in other processes. A wake pipe has a path, and the permissions of a file. */
 export interface WakePipes {
-  /**
-   * The interval at which sleeping threads check for work anyway, in case a producer was killed before it could wake
-   * them.
-   */
+  /** How often sleeping threads check for work anyway, in case a producer was killed before it could wake them. */
   readonly fallbackIntervalMs: number;
   /** Creates a wake pipe. @returns false if the file system does not support one at this path. */
   create(path: string): boolean;
@@ -658,10 +630,7 @@ export interface WakePipes {
   open(path: string): WakePipeWriter | undefined;
   /** Yields the CPU core to another thread that is waiting for it. */
   yieldCpu(): void;
-  /**
-   * Blocks the thread until a wake-up or the timeout. Event loop timers do not end the wait. Undefined if threads can't
-   * block.
-   */
+  /** Blocks until a wake-up or the timeout. Event loop timers do not end the wait. Undefined if threads can't block. */
   readonly wait: ((wakePipe: WakePipe | undefined, timeoutNs: number) => WaitResult) | undefined;
 }
 

@@ -33,16 +33,10 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   readonly name: string;
   readonly description: string;
   readonly arguments?: readonly ArgumentRow[];
-  /**
-   * The commands of the program. The help text groups them by task. `findCommand` checks the command that the user
-   * chose.
-   */
+  /** The program's commands. The help text groups them by task. `findCommand` checks the one that the user chose. */
   readonly commands?: Readonly<Record<string, CommandInfo>>;
   readonly settings?: T;
-  /**
-   * The command-line flags of the settings that have any: `-t, --timeout <ms>`, or `-a, --all` for a boolean. A
-   * `<duration>` must have a unit.
-   */
+  /** Flags for settings: `-t, --timeout <ms>`, or `-a, --all` for a boolean. A `<duration>` must have a unit. */
   readonly options?: { readonly [K in keyof T['rows']]?: string };
   /** Overrides the defaults of the settings table, by property name. */
   readonly defaults?: Readonly<Record<string, string>>;
@@ -53,10 +47,7 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
    * that are mostly configured by properties.
    */
   readonly listsProperties?: boolean;
-  /**
-   * The settings tables of the servers that the program starts. Their properties are also accepted, and listed in the
-   * help.
-   */
+  /** The settings of the servers that the program starts. Their properties are accepted and listed in the help too. */
   readonly otherSettings?: readonly SettingsTable[];
   /** Options that take no value and are not settings. The keys are their flags, and the values are their help texts. */
   readonly booleanFlags?: Readonly<Record<string, string>>;
@@ -211,7 +202,7 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
     });
   }
   command
-    .option('-D <name=value>', 'sets a property; an empty value unsets it', (assignment: string) => {
+    .option('-D <name=value>', 'sets a property, or unsets it if the value is empty', (assignment: string) => {
       const pair = splitPair(assignment);
       if (pair === undefined) {
         throw new InvalidArgumentError('Expected name=value.');
@@ -312,10 +303,7 @@ function inapplicableOptions(row: CommandInfo, { command, options }: CreatedComm
   ];
 }
 
-/**
- * Rejects options that the chosen command would ignore. Otherwise a user could think that `compact --dry-run` is a dry
- * run.
- */
+/** Rejects options that the chosen command would ignore, so that no user takes `compact --dry-run` for a dry run. */
 function rejectInapplicableOptions(definition: CommandLineDefinition, created: CreatedCommand): void {
   const { command } = created;
   const chosen = chosenCommand(definition, command.args);

@@ -8,10 +8,7 @@ const DESCRIPTION_COLUMN = 32;
 export interface CommandInfo {
   /** The heading under which the help text lists the command. */
   readonly group: string;
-  /**
-   * The command's arguments. `<name>` is required, `[name]` is optional, and `[name...]` represents any number of
-   * arguments.
-   */
+  /** The command's arguments. `<name>` is required, `[name]` is optional, and `[name...]` is any number of them. */
   readonly usage?: string;
   readonly doc: string;
   /**

@@ -84,10 +84,7 @@ function stop(shutdownController: AbortController, cause: MessageText): void {
   shutdownController.abort(Object.assign(new DOMException(text, 'AbortError'), { fields }));
 }
 
-/**
- * Call this after shutdown. It exits the process if output is stuck in a blocked pipe, which would otherwise keep the
- * process alive.
- */
+/** Call this after shutdown. It exits if output is stuck in a blocked pipe, which would keep the process alive. */
 export function exitIfOutputIsBlocked(): void {
   const isBlocked = (): boolean => process.stdout.writableLength + process.stderr.writableLength > 0;
   realTime.setInterval(() => isBlocked() && process.exit(), BLOCKED_OUTPUT_CHECK_MS).unref();

@@ -73,10 +73,7 @@ async function readFileOrPreset(path: string, presets: URL | undefined): Promise
   }
 }
 
-/**
- * Returns the operating system's error code, or else a message. For a failed connection, the code is in the error's
- * `cause`.
- */
+/** Returns the OS error code, or else a message. For a failed connection, the code is in the error's `cause`. */
 function reasonOf(error: unknown): string {
   const { code, cause, message } = error as {
     code?: unknown;

@@ -37,9 +37,7 @@ import { loadProperties, type ProgramSettings } from './program-settings.ts';
 const EVENT_LOG_SETTINGS_HOOK = Symbol.for('@aeron/agent/settings');
 type WithEventLog = typeof globalThis & { readonly [EVENT_LOG_SETTINGS_HOOK]?: (settings: ProgramSettings) => void };
 const AGENT_MODULE = '@aeron/agent/register';
-/**
- * Matches the environment variables that enable event logging, such as `AERON_EVENT_LOG` and `AERON_EVENT_CLUSTER_LOG`.
- */
+/** The environment variables that enable event logging, such as `AERON_EVENT_LOG` and `AERON_EVENT_CLUSTER_LOG`. */
 const EVENT_LOG_VARIABLE_PATTERN = /^AERON_EVENT_(\w+_)?LOG$/;
 
 const JSON_FLAG = { '--json': 'prints the results as JSON, one object per line' };
@@ -68,20 +66,13 @@ export interface Program<T extends SettingsTable = SettingsTable> extends Comman
    * to stop a server, so exiting on a signal counts as success.
    */
   readonly isServer?: boolean;
-  /**
-   * True for a server that prints only log messages and no results. Such a server has no option `--json`, which every
-   * other program has.
-   */
+  /** True for a server that prints only log messages, no results. Only such a program lacks the option `--json`. */
   readonly onlyLogs?: boolean;
   /** Whether these arguments make the program run a driver, an archive or a member, which can log events. */
   readonly logsEvents?: (args: readonly string[]) => boolean;
   /** Returns advice for the user on how to fix an error, or undefined if the error message says everything. */
   readonly advise?: (error: Error) => readonly string[] | undefined;
-  /**
-   * Runs the program.
-   *
-   * @returns text to print, or an exit code. Undefined means success, unless a signal interrupted the program.
-   */
+  /** @returns text to print, or an exit code. Undefined means success, unless a signal interrupted the program. */
   run(context: ProgramContext<T>): ProgramText | Promise<number | undefined>;
 }
 
@@ -138,11 +129,7 @@ export async function runProgram<T extends SettingsTable>(
   }
 }
 
-/**
- * Reports a fatal error: as a log message if a server has started, and otherwise as a command-line error.
- *
- * @returns the exit code.
- */
+/** Logs the error if a server has started, and otherwise prints it as a command-line error. @returns the exit code. */
 function reportFatalError(
   { name, advise }: Pick<Program, 'name' | 'advise'>,
   error: Error,

@@ -10,9 +10,7 @@ const DEFAULT_CALLS = 1_000_000;
 /** The measurement stops early after this many consecutive batches without allocation. */
 const ALLOCATION_FREE_BATCHES = 10;
 const NEGLIGIBLE_BYTES = 0.5;
-/**
- * This Node flag makes V8 compile and collect garbage on the main thread. Results then vary by under 1 byte per call.
- */
+/** Makes V8 compile and collect garbage on the main thread. Results then vary by under 1 byte per call. */
 const PREDICTABLE_FLAG = '--predictable';
 
 /**

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * A process for mark-file.test.ts that claims a mark file and waits to be killed. The first argument is the options, as
- * JSON.
- */
+/** A process for mark-file.test.ts that claims a mark file and waits to be killed. Its argument is JSON options. */
 import { claimMarkFile } from '../mark-file/claim-mark-file.ts';
 import { nodePlatform } from '../platform/node/node-platform.ts';
 import { testLogger } from './test-logger.ts';

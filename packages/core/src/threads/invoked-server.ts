@@ -43,7 +43,6 @@ export function invokeServer(server: Server): InvokedServer {
   };
 }
 
-/** Wraps the server's agent, so that closing the agent also closes the server. */
 function agentThatClosesServer(server: Server, onClosed: () => void): Agent {
   const { agent } = server;
   return {

@@ -112,9 +112,7 @@ export class LocalServer implements RunningServer {
     }
   }
 
-  /**
-   * Releases the server's files, only once. It is called twice if the thread exits right after its server has closed.
-   */
+  /** Releases the server's files once. It is called twice if the thread exits right after its server has closed. */
   #release(): void {
     if (!this.#isReleased) {
       this.#isReleased = true;

@@ -59,10 +59,7 @@ export function threadPlatform(platform: Platform): ThreadPlatform {
   return { ...platform, ...eventLoop.platform, eventLoop, watches };
 }
 
-/**
- * Returns the WatchSet of the thread whose agents use this platform. Undefined if the application invokes the agents
- * itself.
- */
+/** The WatchSet of the thread whose agents use this platform. Undefined if the application invokes the agents. */
 export function threadWatches(platform: Platform): WatchSet | undefined {
   return (platform as Partial<ThreadPlatform>).watches;
 }
@@ -181,10 +178,7 @@ export class EventLoopUsage {
     return this.isNeededForNetwork || this.#platform.files.pendingSyncCount > 0;
   }
 
-  /**
-   * Whether the event loop must run for sockets or DNS lookups. Unlike `isEventLoopNeeded`, this getter ignores file
-   * syncs.
-   */
+  /** Whether the event loop must run for sockets or DNS lookups. Unlike `isEventLoopNeeded`, it ignores file syncs. */
   get isNeededForNetwork(): boolean {
     const { datagrams } = this.#platform;
     if (this.#lookups.length > 0) {
@@ -194,17 +188,12 @@ export class EventLoopUsage {
     return hasSockets || this.#lookups.length > 0;
   }
 
-  /**
-   * A function that blocks until a datagram arrives or a timeout. Undefined if no socket is open, or if the transport
-   * can't block.
-   */
+  /** Blocks until a datagram arrives or a timeout. Undefined if no socket is open, or if the transport can't block. */
   get wait(): Datagrams['wait'] {
     return this.#hasSockets() ? this.#platform.datagrams.wait : undefined;
   }
 
-  /**
-   * Whether any socket is still open. If the first socket in the list has closed, all closed sockets are removed first.
-   */
+  /** Whether any socket is still open. If the first one in the list has closed, removes all closed sockets first. */
   #hasSockets(): boolean {
     const state = this.#sockets[0]?.state;
     if (state === 'closed' || state === 'failed') {

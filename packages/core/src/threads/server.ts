@@ -31,10 +31,7 @@ export interface Server {
 }
 
 export interface RunningServer {
-  /**
-   * Resolves when the server has closed and released its files. Rejects if the server has failed. You need not handle
-   * the rejection.
-   */
+  /** Resolves when the server has closed and released its files. Rejects if it failed; you need not handle that. */
   readonly closed: Promise<void>;
   /** Closes the server. @returns `closed`. Idempotent. */
   close(): Promise<void>;

@@ -15,9 +15,7 @@ const MAX_PENDING_LOG_MESSAGES = 1000;
 const FALLBACK_DELAY_MS = 1000;
 
 export class ThreadLog {
-  /**
-   * Forwards to the parent thread. This logger throws if the queue is full, so that `ComponentLogger` counts the drop.
-   */
+  /** Forwards to the parent thread. It throws if the queue is full, so that `ComponentLogger` counts the drop. */
   readonly logger: Logger = loggerFromSink((record) => this.#send(record));
   /** A logger for the warnings and errors that the parent thread does not consume within `FALLBACK_DELAY_MS`. */
   fallback: Logger | undefined;

@@ -46,10 +46,7 @@ export type MessageToWorker =
 export const CLOSE: MessageToWorker = { kind: 'close' };
 
 export type ThreadRole = 'agent' | 'server';
-/**
- * A thread that has not exited this long after `close` is terminated. A server gets more time, because it first closes
- * its other threads.
- */
+/** A thread is terminated this long after `close`. A server gets longer, because it first closes its other threads. */
 export const CLOSE_TIMEOUT_MS: Readonly<Record<ThreadRole, number>> = { agent: 5000, server: 10_000 };
 
 /**
@@ -67,10 +64,7 @@ export type ThreadRequest =
   | { readonly step: 'post'; readonly id: number; readonly message: unknown }
   | { readonly step: 'terminate'; readonly id: number };
 
-/**
- * An event of an additional thread that was spawned for a server. The thread that owns the server forwards the event to
- * the server's thread.
- */
+/** An event of a server's additional thread. The thread that owns the server forwards it to the server's thread. */
 export type ThreadEvent =
   | { readonly step: 'message'; readonly id: number; readonly message: unknown }
   | { readonly step: 'error'; readonly id: number; readonly error: ErrorData }

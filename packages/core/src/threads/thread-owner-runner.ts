@@ -20,14 +20,10 @@ import type { Sleeper } from '../wake/sleeper.ts';
 const YIELD_INTERVAL_NS = 20_000_000;
 /** The interval between yields to the event loop while the agent has pending I/O there. */
 const PENDING_IO_YIELD_INTERVAL_NS = 200_000;
-/**
- * The minimum timer delay of an event loop. For an idle time below this, the runner parks the thread instead of setting
- * a timer.
- */
+/** An event loop's minimum timer delay. For a shorter idle time, the runner parks instead of setting a timer. */
 const TIMER_RESOLUTION_NS = 1_000_000;
 /**
- * Linux may sleep this much longer than requested. For an idle time below this slack, the runner yields to the event
- * loop instead of parking.
+ * Linux may oversleep by this much. For a shorter idle time, the runner yields to the event loop instead of parking.
  */
 const TIMER_SLACK_NS = 50_000;
 /** The maximum time for which the runner repeats long parks without a duty cycle in between. */
@@ -69,8 +65,7 @@ export class ThreadOwnerRunner {
   #isParked = false;
   #isParkLong = false;
   /**
-   * Whether the last long park timed out. If so, the event loop has no I/O pending, so the runner yields to the event
-   * loop less often.
+   * Whether the last long park timed out. If so, the event loop has no I/O pending, so the runner yields less often.
    */
   #isFullyIdle = false;
 
@@ -117,10 +112,7 @@ export class ThreadOwnerRunner {
     this.#closedResolvers.resolve();
   }
 
-  /**
-   * Resumes the agent early if it is idle and waiting for a timer of the event loop. Call this method when there is
-   * work for the agent.
-   */
+  /** Resumes the agent early if it is idle and waiting for an event loop timer. Call it when the agent has work. */
   wake(): void {
     if (this.#isParked) {
       this.#reschedule();

@@ -6,9 +6,7 @@
  */
 import type { Clock } from '../platform/platform.ts';
 
-/**
- * The load is heavy if `SAMPLE_BYTES` bytes are transferred within `HEAVY_SAMPLE_DURATION_NS`, which is about 8 MB/s.
- */
+/** The load is heavy if this many bytes are transferred within `HEAVY_SAMPLE_DURATION_NS`, which is about 8 MB/s. */
 const SAMPLE_BYTES = 32 * 1024;
 const HEAVY_SAMPLE_DURATION_NS = 4_000_000;
 

@@ -30,10 +30,7 @@ export class Sleeper {
     return this.#claimedSlot?.wakePipe;
   }
 
-  /**
-   * Returns this sleeper's slot in the wake file, or -1 if that file's wait queues can't wake this sleeper. The first
-   * call claims a wake pipe.
-   */
+  /** This sleeper's slot in the wake file; -1 if the file's queues can't wake it. The first call claims a wake pipe. */
   slotIn(file: WaitQueueFile | undefined): number {
     if (this.#canClaimWakePipe && file !== undefined) {
       this.#canClaimWakePipe = false;
@@ -74,8 +71,7 @@ export class Sleeper {
   }
 
   /**
-   * Ends the sleep, and calls the watches (listeners) whose wait queues were signalled. @returns whether there was a
-   * signal.
+   * Ends the sleep, and calls the watches (listeners) of signalled wait queues. @returns whether there was a signal.
    */
   takeSignals(): boolean {
     return (

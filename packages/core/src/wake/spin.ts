@@ -19,10 +19,7 @@ const MAX_SKIP_COUNT = 63;
  * sleeping, because a sleeping thread gets the CPU back as soon as it is woken.
  */
 const PREEMPTION_THRESHOLD_NS = 1_500_000;
-/**
- * After a preemption, spinning is suspended for this multiple of the preemption's duration. That caps the time lost to
- * preemptions at 2 %.
- */
+/** After a preemption, spinning pauses for this multiple of its duration. That caps time lost to preemptions at 2 %. */
 const PREEMPTION_BACKOFF_FACTOR = 50;
 /**
  * Each preemption adds to a backoff time. Spinning is suspended only while the remaining backoff exceeds this duration.
@@ -59,10 +56,7 @@ export class SpinPolicy {
     this.#state = 'working';
   }
 
-  /**
-   * Decides whether to keep spinning. Call this method after a poll that found no work.
-   * @returns true to poll again, false to sleep.
-   */
+  /** Call this after a poll that found no work. @returns true to poll again, false to sleep. */
   shouldContinue(): boolean {
     if (this.#state === 'working' && this.#remainingSpinsToSkip > 0) {
       this.#remainingSpinsToSkip--;

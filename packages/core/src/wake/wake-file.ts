@@ -87,11 +87,7 @@ export class WakeFile implements WaitQueueFile {
     return file;
   }
 
-  /**
-   * Opens the wake file of a driver.
-   *
-   * @returns undefined if the driver sends no wake-ups, or if this process can't use them.
-   */
+  /** Opens a driver's wake file. @returns undefined if the driver sends no wake-ups, or this process can't use them. */
   static open(platform: WakeFilePlatform, aeronDirectory: string): WakeFile | undefined {
     const directory = `${platform.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
     const probe = platform.wakePipes?.open(`${directory}/0`);
@@ -125,11 +121,7 @@ export class WakeFile implements WaitQueueFile {
     return this.#words[CLIENT_IDS_START_INDEX + (clientId & (CLIENT_SLOT_COUNT - 1))] === ~clientId;
   }
 
-  /**
-   * Claims a free wake pipe. The caller must later close both the wake pipe and this file.
-   *
-   * @returns undefined if all wake pipes are in use.
-   */
+  /** Claims a free wake pipe. The caller must later close both it and this file. @returns undefined if none is free. */
   claim(): ClaimedSlot | undefined {
     for (let slot = 0; slot < MAX_SLEEPERS && this.#refCount > 0; slot++) {
       const wakePipe = this.#platform.wakePipes?.claim(`${this.directory}/${slot}`);
@@ -147,10 +139,7 @@ export class WakeFile implements WaitQueueFile {
     return undefined;
   }
 
-  /**
-   * Tells a sleeper that the wait queue with this key was signalled. Only the first signal after the sleeper fell
-   * asleep costs a system call.
-   */
+  /** Tells a sleeper that the wait queue `key` was signalled. Only the first signal per sleep costs a system call. */
   wake(slot: number, key: number): void {
     if (this.#refCount <= 0) {
       return;
@@ -163,10 +152,7 @@ export class WakeFile implements WaitQueueFile {
     }
   }
 
-  /**
-   * Marks the sleeper as asleep. @returns false if it has pending signals, which it must first consume with
-   * `takeSignalledKeys`.
-   */
+  /** Marks the sleeper as asleep. @returns false if it must first consume pending signals with `takeSignalledKeys`. */
   prepareSleep(slot: number): boolean {
     const previousState = Atomics.compareExchange(
       this.#words,

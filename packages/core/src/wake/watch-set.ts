@@ -23,9 +23,7 @@ export interface Watch {
   close(): void;
 }
 
-/**
- * A periodic check for work that sends no wake-up and is too rare to poll for. The check is cheaper than a duty cycle.
- */
+/** A periodic check for work that sends no wake-up and is too rare to poll for. It is cheaper than a duty cycle. */
 export interface PeriodicCheck {
   readonly intervalNs: number;
   /** Wakes the job if there is work for it. @returns whether the job was woken. */

@@ -48,7 +48,7 @@ const ROLES_HELP =
 
 const settings = settingsTable({
   peersFile: text({ property: 'aeron.security.peers.file', doc: 'The peers file to add to, list or remove from.' }),
-  role: choice(KEY_ROLES, { doc: `Role of the keys. No default. ${ROLES_HELP}.` }),
+  role: choice(KEY_ROLES, { doc: `Role that determines what the keys may do. It has no default. ${ROLES_HELP}.` }),
   cluster: text({
     doc: 'The name of the cluster, such as production. A key and its tokens are valid only in that cluster.',
   }),
@@ -68,21 +68,21 @@ const COMMANDS = {
   new: {
     group: 'Key files',
     usage: '<file> [file...]',
-    doc: 'Generates key files. With --peers, also adds them to that file.',
+    doc: 'Generates key files. With --peers, also adds their public keys to the peers file.',
     options: ['peersFile', 'cluster', 'role', 'keyName', 'addresses'],
     run: createKeys,
   },
   show: {
     group: 'Key files',
     usage: '<file> [file...]',
-    doc: 'Prints the peers file lines for the key files.',
+    doc: 'Prints, for each key file, the line to add to a peers file so that the key is trusted.',
     options: ['role', 'keyName', 'addresses'],
     run: showKeys,
   },
   token: {
     group: 'Key files',
     usage: '<file>',
-    doc: 'Prints a gateway token. The key must have the role client, and its name becomes the caller name.',
+    doc: 'Prints a gateway token. The key must have the role client, and the key name identifies the caller that uses the token.',
     options: ['lifetimeMs'],
     run: createToken,
   },
@@ -104,7 +104,7 @@ const COMMANDS = {
 void runProgram({
   name: 'aeron-key',
   description:
-    'Generates keys for encrypted and authenticated UDP and tokens for gateways, and edits the file of trusted peers',
+    'Generates the keys that encrypt and authenticate UDP traffic, issues gateway tokens, and edits the file of trusted peers',
   arguments: [
     { usage: '<command>', doc: 'command to run' },
     { usage: '[arguments...]', doc: 'arguments of the command' },
@@ -172,10 +172,7 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
   return keys.map(({ entry }) => [`added ${describePeerEntry(entry)}`, entry]);
 }
 
-/**
- * Creates the peers file if it is missing. The file is world-readable, because drivers of other users may need to read
- * it.
- */
+/** Creates the peers file if it is missing. It is world-readable, because other users' drivers may need to read it. */
 function createPeersFile(path: string): void {
   try {
     fs.writeFileSync(path, '', { flag: 'wx', mode: 0o644 });
@@ -282,7 +279,7 @@ function describePeerEntry(entry: PeerEntry): string {
 function requirePeersFile({ peersFile }: Options): string {
   if (peersFile === undefined) {
     throw new ConfigurationError(
-      'missing option --peers: add --peers FILE, the file named by aeron.security.peers.file',
+      'missing option --peers: add --peers FILE, where FILE is the peers file that the driver reads (aeron.security.peers.file)',
     );
   }
   return peersFile;

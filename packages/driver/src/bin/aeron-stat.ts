@@ -23,7 +23,7 @@ void runToolProgram({
   arguments: [
     {
       usage: '[arguments...]',
-      doc: 'delay=<s or a duration>, watch=<true|false>, and regular expressions that select counters: type= identity= session= stream= channel=',
+      doc: 'delay=<s or a duration> sets the refresh interval, and watch=<true|false> turns refreshing on or off. To select counters, pass a regular expression in type= identity= session= stream= or channel=',
     },
   ],
   settings: aeronStatSettings,
@@ -40,10 +40,7 @@ void runToolProgram({
   },
 });
 
-/**
- * Whether stdout supports the live screen, which needs a terminal with a nonzero size. The size can be 0 in containers
- * and terminal recorders.
- */
+/** The live screen needs a terminal with a nonzero size. The size can be 0 in containers and terminal recorders. */
 function isInteractiveTerminal({ platform }: ToolContext): boolean {
   const { isTTY, columns, rows } = process.stdout;
   return isTTY && columns > 0 && rows > 0 && platform.host.environment['TERM'] !== 'dumb';

@@ -100,10 +100,7 @@ export function searchInterface(
   return toFoundInterface(match, address.port);
 }
 
-/**
- * Finds the named interface's first IPv4 or IPv6 address, depending on `family`. @throws AeronError INVALID_URI if
- * there is none.
- */
+/** Finds the named interface's first address in `family`. @throws AeronError INVALID_URI if there is none. */
 export function findNamedInterface(
   { name, port }: { readonly name: string; readonly port: number },
   family: SocketAddress['family'],

@@ -28,9 +28,7 @@ const PRIVATE_NETWORKS: readonly (readonly [address: string, prefixLength: numbe
   ['fe80::', 10],
 ];
 
-/**
- * Whether the address is in a private network, which the internet does not route. Returns false for loopback addresses.
- */
+/** Whether the address is in a private network, which the internet does not route. False for loopback addresses. */
 export function isPrivateAddress(address: string): boolean {
   const bytes = parseIpAddress(address);
   return (

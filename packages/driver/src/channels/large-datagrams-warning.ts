@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The warning about a network path that drops large datagrams. This module imports nothing, so aeron-view can use it.
- */
+/** The warning about a path that drops large datagrams. This module imports nothing, so aeron-view can use it. */
 
 export const LARGE_DATAGRAMS_MESSAGE = 'the network seems to drop large datagrams';
 

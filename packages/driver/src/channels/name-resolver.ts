@@ -24,9 +24,7 @@ export interface NameResolution {
 export interface NameResolver {
   /** The name of the resolver, for error messages. */
   readonly name: string;
-  /**
-   * Maps `name` to another `host:port`, or returns it unchanged. `isReLookup` is true if the name was resolved before.
-   */
+  /** Maps `name` to another `host:port`, or returns it unchanged. `isReLookup` is true if it was resolved before. */
   lookup(name: string, parameter: NameParameter, isReLookup: boolean): string;
   /** Starts to look up an address. @param host a name, or a numeric address without brackets. */
   resolve(host: string, parameter: NameParameter, isReResolution: boolean): NameResolution;
@@ -36,10 +34,7 @@ export function settledResolution(result: ResolvedAddress | undefined): NameReso
   return { poll: () => result };
 }
 
-/**
- * Returns the error message for an unresolved name. Its key words match the C and Java drivers, so that users can
- * search for them.
- */
+/** The message's key words match those of the C and Java drivers, so that users can search for them. */
 export function unresolvedNameMessage(
   parameter: NameParameter | 'interface',
   text: string,

@@ -40,9 +40,7 @@ export interface UdpChannelDependencies {
   readonly multicastTtl: number;
   /** Whether the driver has transport security. */
   readonly hasKeys?: boolean;
-  /**
-   * Returns a unique number. It is appended to a channel's canonical form if the channel must not share an endpoint.
-   */
+  /** The number is appended to a channel's canonical form if the channel must not share an endpoint. */
   readonly nextUniqueNumber: () => number;
 }
 
@@ -334,7 +332,7 @@ function checkAtsDisabled(uri: ChannelUri): void {
   if (text !== 'false') {
     throwInvalidUri(
       uri,
-      withFields`ats=${text} is not supported by this driver, which has its own transport security: see aeron.security.key.file`,
+      withFields`ats=${text} (Aeron Transport Security) is not supported by this driver, which has its own transport security: see aeron.security.key.file`,
     );
   }
 }

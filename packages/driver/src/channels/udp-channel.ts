@@ -31,9 +31,7 @@ export interface UdpChannel {
   readonly security?: ChannelSecurity | undefined;
   /** The key name of the remote peer that requested the publication. Only that peer can receive the publication. */
   readonly ownerKeyName?: string | undefined;
-  /**
-   * `id` is the `path-id` parameter, which identifies a route through NAT. Only the key `keyName` may open that route.
-   */
+  /** `id` is the `path-id` parameter, which identifies a route through NAT. Only the key `keyName` may open it. */
   readonly path?: { readonly id: bigint; readonly keyName: string | undefined };
   readonly acceptsPaths?: boolean;
   /** The tag of the channel, which is the first value of the parameter `tags`. */
@@ -55,10 +53,7 @@ export interface UdpChannel {
   readonly groupTag: bigint | undefined;
   /** The delay before a NAK, or undefined if the URI does not set it. */
   readonly nakDelayNs: number | undefined;
-  /**
-   * The payload offset at which a timestamp is written. -8 means the frame header's reserved value field, and undefined
-   * means no timestamp.
-   */
+  /** The timestamp's payload offset. -8 means the frame header's reserved value field; undefined means no timestamp. */
   readonly sendTimestampOffset: number | undefined;
   readonly receiveTimestampOffset: number | undefined;
 }

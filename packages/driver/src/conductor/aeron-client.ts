@@ -23,8 +23,7 @@ import type { BaseDependencies } from './base-dependencies.ts';
 export class AeronClient implements ManagedResource {
   readonly clientId: number;
   /**
-   * Whether the client sends wake-up signals when it writes commands or messages, or advances its position. Java and C
-   * clients do not.
+   * Whether the client signals when it writes commands or messages, or advances its position. Java and C clients don't.
    */
   readonly isSignalling: boolean;
   /** Keeps the conductor polling if this client sends no wake-up signals. Undefined if it does send them. */

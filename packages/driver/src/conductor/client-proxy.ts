@@ -20,9 +20,7 @@ import { logClientMessage } from '../status/driver-events.ts';
 const MAX_ERROR_MESSAGE_LENGTH = 12 * 1024;
 const EVENT_MAX_LENGTH = MAX_ERROR_MESSAGE_LENGTH + 1024;
 
-/**
- * The fields that a caller supplies for an event. Offsets and lengths are omitted, since the flyweight computes them.
- */
+/** The fields that a caller supplies for an event. Offsets and lengths are omitted: the flyweight computes them. */
 type Fields<Name extends EventName> = Omit<EventFlyweights[Name], keyof Flyweight | `${string}${'Offset' | 'Length'}`>;
 
 /** @source aeron-driver/ClientProxy */

@@ -58,10 +58,7 @@ export function readCommandTarget(name: CommandName, correlationId: number, mess
   return { name, clientId, correlationId, channel, resourceId, destinationId };
 }
 
-/**
- * Whether a command's first step is a host name lookup. A spy destination is removed by its channel string, without a
- * lookup.
- */
+/** Whether a command starts with a host name lookup. Removing a spy destination uses only its channel string. */
 export function startsWithLookup({ name, channel }: CommandTarget): boolean {
   const isLocal =
     channel.startsWith('aeron:ipc') || (name === 'REMOVE_RCV_DESTINATION' && channel.startsWith('aeron-spy:'));
@@ -119,10 +116,7 @@ export function footprintOf(
   }
 }
 
-/**
- * Whether a deferred command must still run after its client closes, because other clients or peers would notice its
- * effect.
- */
+/** Whether a deferred command must still run after its client closes, as other clients or peers would notice it. */
 export function outlivesClient({ name, clientId, resourceId }: CommandTarget, registries: Registries): boolean {
   const { publicationLinks, subscriptionLinks } = registries;
   const endpoint = endpointOf(resourceId, registries);

@@ -39,8 +39,7 @@ const CORRELATION_ID_END_OFFSET = 16;
 const UNKNOWN_CORRELATION_ID = 0;
 
 /**
- * How long a name lookup may block later commands. If a lookup is faster, commands run in ring buffer order, as in Java
- * Aeron.
+ * How long a name lookup may block later commands. If it is faster, they run in ring buffer order, as in Java Aeron.
  */
 const LOOKUP_DEFER_AFTER_NS = 100 * NS_PER_MS;
 /** If a command waits longer than this for a name lookup, the wait is reported in the error log. */

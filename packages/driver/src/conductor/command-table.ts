@@ -76,7 +76,6 @@ function createHandler<F extends Flyweight>(flyweight: F, run: RunCommand<F, Rem
   return { flyweight, run: (dependencies, length) => run(flyweight, dependencies, length) };
 }
 
-/** Creates the handler of a command that completes synchronously. */
 function synchronousHandler<F extends Flyweight>(flyweight: F, run: RunCommand<F, void>): CommandHandler {
   return createHandler(flyweight, (message, dependencies, length) => {
     run(message, dependencies, length);

@@ -83,10 +83,7 @@ class EndpointStatus {
     return this.state === 'ACTIVE';
   }
 
-  /**
-   * Marks the endpoint as active. `boundAddress` is undefined if the endpoint has no socket besides those of its
-   * destinations.
-   */
+  /** Marks the endpoint as active. `boundAddress` is undefined if only its destinations have sockets. */
   onOpened(boundAddress: string | undefined): void {
     this.#state.transition('ACTIVE');
     if (boundAddress !== undefined) {

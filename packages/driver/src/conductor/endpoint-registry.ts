@@ -64,7 +64,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     if (endpoint.status.state === 'CLOSING') {
       throw new ControlProtocolError(
         ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE,
-        withFields`${this.#endpointTypeName} found in CLOSING state, please retry: channel=${endpoint.channel.uri}`,
+        withFields`${this.#endpointTypeName} found in CLOSING state, please retry after the previous socket for this channel has closed: channel=${endpoint.channel.uri}`,
       );
     }
   }
@@ -84,7 +84,6 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  /** Closes the endpoint if no stream uses it. */
   closeIfUnused(endpoint: Endpoint): void {
     if (!endpoint.isUnused) {
       return;

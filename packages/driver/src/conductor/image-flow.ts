@@ -33,14 +33,9 @@ const MAX_SCAN_INTERVAL_NS = 200_000_000;
 const MAX_USED_TO_RECEIVED_RATIO = 4;
 /** The maximum ratio of reserved to used memory. Applies to the images of a peer that is close to its memory quota. */
 const MAX_RESERVED_TO_USED_RATIO = 4;
-/**
- * The minimum receiver window of an image, however much memory other streams use. It holds two maximum-length frames.
- */
+/** An image's minimum receiver window, however much memory other streams use. It holds two maximum-length frames. */
 export const MIN_IMAGE_WINDOW_LENGTH = 128 * 1024;
-/**
- * How far ahead of the high-water mark memory is reserved if the sender does not wait for this receiver, as in a
- * multicast group.
- */
+/** Memory is reserved this far past the high-water mark if the sender won't wait for this receiver, as in multicast. */
 const MULTICAST_LOOKAHEAD_BYTES = 2 * 1024 * 1024;
 
 export interface ImageFlowFields {
@@ -84,10 +79,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   private smWindowLength: number;
   private readonly cleaner: TermCleaner;
   private fastestPosition = 0;
-  /**
-   * Whether the next update sends a status message even after little progress, so that sender and receiver can free
-   * memory.
-   */
+  /** Whether the next update sends a status message even after little progress, so both ends can free memory. */
   private isStatusMessageRequested = false;
   private rttChangeNumber: number;
   private readonly reservation: LogReservation | undefined;
@@ -148,7 +140,6 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     fields.rebuildPosition.set(joinPosition);
   }
 
-  /** The current receiver window. */
   override get windowLength(): number {
     return this.smWindowLength;
   }
@@ -216,9 +207,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     return 1;
   }
 
-  /**
-   * Returns the lowest position that a subscriber may still read. As a side effect, requests an early status message.
-   */
+  /** Returns the lowest position that a subscriber may still read. Also requests an early status message. */
   neededPosition(): number {
     this.isStatusMessageRequested = true;
     return this.slowestPositionCappedAt(this.state.sentSmPosition);
@@ -262,10 +251,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     return this.haveSubscribersReached(this.rebuildCounter.getPlain());
   }
 
-  /**
-   * A new subscriber starts at the position of the slowest subscriber, but not before the position in the last status
-   * message.
-   */
+  /** A new subscriber starts at the slowest one's position, but not before the position in the last status message. */
   override joinPosition(): number {
     return Math.max(
       alignDownToFrame(this.slowestPositionCappedAt(this.rebuildCounter.getPlain())),

@@ -22,9 +22,7 @@ import {
 } from '../strategies/feedback-delay.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
 
-/**
- * The lower bound of the delay from which the NAK retry interval is computed, because a channel may have `nak-delay=0`.
- */
+/** The minimum delay from which the NAK retry interval is computed, because a channel may have `nak-delay=0`. */
 const NAK_DELAY_MIN_NS = 1000;
 
 /**

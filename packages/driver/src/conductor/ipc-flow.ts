@@ -10,10 +10,7 @@
  */
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
-/**
- * Reserve memory ahead for 100% of the last measuring period's traffic, because an IPC stream can advance without
- * waking the conductor.
- */
+/** Reserves ahead 100% of the last measuring period's traffic, as IPC can advance without waking the conductor. */
 const LOOKAHEAD_FRACTION = 1;
 
 /** @source aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
@@ -93,9 +90,7 @@ export class IpcFlow extends PublisherFlow {
     return this.joinPosition();
   }
 
-  /**
-   * Lowers the publisher limit when there are no subscribers, so that the publisher can't write data that nobody reads.
-   */
+  /** Lowers the publisher limit when there are no subscribers, so the publisher can't write data that nobody reads. */
   private lowerLimit(): number {
     const position = this.consumedPosition;
     if (this.limit.value <= position) {

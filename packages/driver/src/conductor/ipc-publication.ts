@@ -31,10 +31,7 @@ export class IpcPublication extends Publication<IpcFlow> {
     return this.state === 'ACTIVE' || (this.state === 'DRAINING' && !this.#isDrained());
   }
 
-  /**
-   * If all subscribers are untethered and resting, the conductor must poll the log and skip the published messages on
-   * their behalf.
-   */
+  /** If all subscribers are untethered and resting, the conductor must poll the log and skip the messages for them. */
   override get needsPolling(): boolean {
     return this.flow.hasSubscribers ? this.flowNeedsPolling : this.hasConsumers;
   }
@@ -43,10 +40,7 @@ export class IpcPublication extends Publication<IpcFlow> {
     return link.kind === 'ipc' && link.streamId === this.streamId && link.matchesSession(this.sessionId);
   }
 
-  /**
-   * Handles a client's rejection of the image. All subscriptions lose the image until the image liveness timeout has
-   * passed.
-   */
+  /** Handles a client's rejection of the image. All subscriptions lose the image for the image liveness timeout. */
   reject(reason: string, nowNs: number): void {
     const { dependencies } = this;
     this.#notifyPublisher(reason);

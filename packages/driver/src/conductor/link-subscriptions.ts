@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Connects subscriptions with the streams that they match, and notifies the clients of available and unavailable
- * images. Conductor only.
- */
+/** Links subscriptions to matching streams, and tells clients of available and unavailable images. Conductor only. */
 import { type AtomicCounter, toError } from '@aeron/core/internal';
 import { newSubscriberPosition } from '../status/driver-counters.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
@@ -70,10 +67,7 @@ export function linkAtPosition(
   notifyAvailable(position, stream, link, dependencies);
 }
 
-/**
- * Tells all of a stream's subscriptions that the stream has ended. The subscriptions stay linked, so that they can read
- * the remaining data.
- */
+/** Tells a stream's subscriptions that it has ended. They stay linked, so that they can read the remaining data. */
 export function notifyAllUnavailable(stream: Subscribable, dependencies: StreamDependencies): void {
   for (const link of linksOf(stream, dependencies)) {
     notifyUnavailable(stream, link, dependencies);

@@ -17,10 +17,7 @@ import type { LogReservation } from './log-reservation.ts';
 
 /** A stream also counts as fast above this many terms per second, because a small log then reuses its pages quickly. */
 const FAST_TERMS_PER_SECOND = 2;
-/**
- * Above this rate, a stream that does not count as fast releases pages every `BUSY_RELEASE_INTERVAL_NS`, not only at
- * timer ticks.
- */
+/** Above this rate, a stream that is not fast releases pages every `BUSY_RELEASE_INTERVAL_NS`, not only at ticks. */
 const BUSY_BYTES_PER_SECOND = 256 * 1024;
 const BUSY_RELEASE_INTERVAL_NS = 50_000_000;
 /** The minimum interval over which a stream's throughput is measured. Timer ticks can be more frequent. */
@@ -82,10 +79,7 @@ export class LogMemory {
   #canDiscard: boolean;
   #pauseEndNs: number | undefined;
   #hasFailed = false;
-  /**
-   * The start of the used range. Pages below it were released, or were retained because the writer will soon reuse
-   * them.
-   */
+  /** The start of the used range. Pages below it were released, or kept because the writer will soon reuse them. */
   #usedStart: number;
   /** The end position of the margin ahead of the writer, whose pages were not released. */
   #marginEnd = 0;
@@ -117,9 +111,7 @@ export class LogMemory {
     return this.#pauseEndNs !== undefined;
   }
 
-  /**
-   * Releases the next unneeded pages if the stream is slow or short of memory. Returns the number of bytes released.
-   */
+  /** Releases the next unneeded pages if the stream is slow or short of memory. Returns the bytes released. */
   step(nowNs: number): number {
     if (this.#hasFailed) {
       return 0;

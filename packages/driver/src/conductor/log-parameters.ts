@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Computes the log metadata of publications and images. Tools and clients, including Java Aeron's, read this metadata.
- */
+/** Computes the log metadata of publications and images. Tools and clients, including Java Aeron's, read it. */
 
 import { LogBufferType, type LogParameters } from '@aeron/codecs/internal';
 import type { PublicationParams } from '../rules/publication-params.ts';

@@ -71,10 +71,7 @@ export interface LogReservationFields extends LogRequirements {
 }
 
 export class LogReservation {
-  /**
-   * The page table memory for the fully written log. The kernel retains this memory until the log is unmapped, even if
-   * pages are released.
-   */
+  /** The page table memory for the full log. The kernel keeps it until the log is unmapped, even for released pages. */
   pageTablesLength: number;
   /** The end of the reservation: the log may be written only below this position. */
   end = Number.POSITIVE_INFINITY;
@@ -148,10 +145,7 @@ export class LogReservation {
     return Math.max(Math.min(this.#largeMessageEnd - this.#releasedUpToPosition - this.#usedLength, unusedLength), 0);
   }
 
-  /**
-   * Reserves the minimum window, or the whole log if it is not sparse. The caller has checked that this memory fits the
-   * budget.
-   */
+  /** Reserves the minimum window, or the whole log if it is not sparse. The caller has checked the budget. */
   open(): void {
     this.#budget.logCount++;
     this.owner.reservePageTables(this.pageTablesLength);
@@ -282,7 +276,10 @@ export class LogReservation {
       this.owner.reservePageTables(-this.pageTablesLength);
       this.owner.close();
       assertWithinReserved(charged);
-      assert(charged.reserved === this.reservedBytes, 'a log changed its reservation without charging it');
+      assert(
+        charged.reserved === this.reservedBytes,
+        'the memory reserved for a log buffer differs from the amount counted in the memory budget',
+      );
     }
   }
 

@@ -72,16 +72,14 @@ export interface MemoryLengths {
 
 /** Asserts that the parts fit into `reserved`. `ahead` and `requested` may overlap each other, but not `used`. */
 export function assertWithinReserved({ reserved, used, ahead, requested }: MemoryLengths): void {
-  assert(Math.min(used, ahead, requested) >= 0, 'the used, lookahead or requested byte count is negative');
+  assert(Math.min(used, ahead, requested) >= 0, 'a part of the reserved memory is negative');
   assert(used + Math.max(ahead, requested) <= reserved, 'memory usage exceeds the reserved memory');
 }
 
 type Resources = Pick<DriverResources, 'config' | 'platform'>;
 
 export class MemoryBudget {
-  /**
-   * The budget in bytes if no other process uses shared memory. Resizing the file system or memory limit changes it.
-   */
+  /** The budget in bytes if no other process uses shared memory. It follows the file system size and memory limit. */
   maxLength: number;
   logCount = 0;
   /** The bytes that are reserved for the page tables of peers' logs. They reduce the budget in a container. */
@@ -204,10 +202,7 @@ export class MemoryBudget {
     }
   }
 
-  /**
-   * Describes what limits the budget. The text omits values that change, because each variant would add an entry to the
-   * error log.
-   */
+  /** Describes what limits the budget. It omits changing values, as each variant would add an error log entry. */
   get limitDescription(): MessageText {
     const { config, platform } = this.#resources;
     const directory = config.aeronDirectoryName;

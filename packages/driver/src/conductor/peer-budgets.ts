@@ -33,10 +33,7 @@ const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
  * full garbage collection.
  */
 const LARGE_TERM_LENGTH = 128 * 1024 * 1024;
-/**
- * The fraction of its quota up to which a peer may reserve, for each `ReservationReason`. The rest is left for the
- * peer's new streams.
- */
+/** The fraction of its quota up to which a peer may reserve, for each reason. The rest is left for its new streams. */
 const QUOTA_FRACTIONS: Readonly<Record<ReservationReason, number>> = {
   growth: 1 / 2,
   backlog: 1 / 2,

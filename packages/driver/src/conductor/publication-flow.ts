@@ -45,9 +45,7 @@ export class PublicationFlow extends PublisherFlow {
     return this.senderPosition.get();
   }
 
-  /**
-   * The position that spies must keep up with: the sender's if the stream has receivers, and otherwise the publisher's.
-   */
+  /** The position that spies must keep up with: the sender's if the stream has receivers, else the publisher's. */
   override get endPosition(): number {
     return this.state.hasEnoughReceivers ? this.senderPosition.get() : this.producers.value;
   }
@@ -99,10 +97,7 @@ export class PublicationFlow extends PublisherFlow {
     this.state.hasSpies = this.hasSubscribers;
   }
 
-  /**
-   * Shares the position of the fastest spy with the sender. The sender position follows that spy if spies simulate a
-   * connection.
-   */
+  /** Shares the fastest spy's position with the sender, whose position follows it if spies simulate a connection. */
   private updateMaxSpyPosition(): void {
     // Cap the spy position at the last sampled publisher position. The next duty cycle picks up further progress.
     const fastest = Math.min(this.fastest, this.producers.value);

@@ -95,7 +95,6 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly streamId: number;
   readonly sessionId: number;
   readonly sourceIdentity: string;
-  /** Whether the publisher requested a response. */
   readonly isResponseRequested: boolean;
   readonly log: MappedLog;
   readonly stateIndex: number;

@@ -152,7 +152,6 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   abstract readonly isAcceptingSubscriptions: boolean;
   abstract readonly needsPolling: boolean;
   abstract matchesSubscription(link: SubscriptionLink): boolean;
-  /** Whether the published data has any consumer. */
   protected abstract readonly hasConsumers: boolean;
   protected abstract onDrainingTick(nowNs: number): void;
   protected abstract isLingerOver(nowNs: number): boolean;
@@ -403,10 +402,7 @@ class BlockedPublisherCheck {
     this.#lastProgressNs = nowNs;
   }
 
-  /**
-   * Unblocks the message at `consumerPosition` if it is stuck beyond the timeout, and returns whether a message was
-   * unblocked.
-   */
+  /** Unblocks the message at `consumerPosition` if it is stuck beyond the timeout. Returns whether it did. */
   unblockIfStuck(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
     const { terms, metadata, termLength } = this.#log;
     const isStuck = this.#isStuck(publisherPosition, consumerPosition, nowNs);

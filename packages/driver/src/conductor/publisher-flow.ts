@@ -168,10 +168,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
     return hasMoved;
   }
 
-  /**
-   * Returns where the complete messages after `position` end, within the same term. Used when all subscribers are
-   * untethered and resting.
-   */
+  /** The end of the term's complete messages after `position`. Used if all subscribers are untethered and resting. */
   protected skipMessages(position: number): number {
     const offset = position % this.termLength;
     const term = this.terms[indexByPosition(position, this.termLength)] as AtomicBuffer;

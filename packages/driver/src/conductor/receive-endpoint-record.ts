@@ -69,9 +69,7 @@ export class ReceiveEndpointRecord extends EndpointRecord {
     return count === 0;
   }
 
-  /**
-   * Counts a response subscription that does not know its session id yet. Such a subscription keeps the endpoint open.
-   */
+  /** Counts a response subscription that does not know its session id yet. It keeps the endpoint open. */
   addWaitingResponse(): void {
     this.#unboundResponseSubCount++;
   }

@@ -69,9 +69,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     return destination;
   }
 
-  /**
-   * Asks the receiver to close a destination's socket, and waits until it is closed. Ignores an unknown destination.
-   */
+  /** Asks the receiver to close a destination's socket, and waits for that. Ignores an unknown destination. */
   *removeDestination({ endpointId, destinations }: ReceiveEndpointRecord, { canonicalForm }: UdpChannel): Steps {
     const destination = destinations.find(({ channel }) => channel.canonicalForm === canonicalForm);
     if (destination !== undefined) {

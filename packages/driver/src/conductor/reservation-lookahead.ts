@@ -41,11 +41,8 @@ export class ReservationLookahead {
   /** The position of the publishers at the start of the previous measuring period. */
   previousPeriodStartPosition: number;
   readonly minLength: number;
-  /**
-   * The publisher limit stays one MTU below the end of the reservation, because a frame may start just below the limit.
-   */
+  /** The publisher limit stays one MTU below the reservation's end, because a frame may start just below the limit. */
   readonly mtuLength: number;
-  /** Whether one message can be larger than the minimum window. */
   readonly canMessageExceedMinWindow: boolean;
   readonly #sharedReservation: SharedReservation;
   readonly #termLength: number;
@@ -83,10 +80,7 @@ export class ReservationLookahead {
     return this.#sharedReservation.requestedLength > 0;
   }
 
-  /**
-   * Extends the reservation ahead of the publishers. Returns whether a memory request was granted, in which case the
-   * publishers must be woken.
-   */
+  /** Extends the reservation ahead of the publishers. Returns whether memory was granted; if so, they must be woken. */
   extend(publisherPosition: number, consumerPosition: number): boolean {
     const { reservation } = this;
     this.length = this.#lookaheadAt(publisherPosition);

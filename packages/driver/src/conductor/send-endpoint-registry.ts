@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The conductor's records of send channel endpoints. The sender's counterpart is in sender/sender-commands.ts.
- * Conductor only.
- */
+/** The records of send channel endpoints. The sender's counterpart is in sender/sender-commands.ts. Conductor only. */
 
 import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
@@ -25,15 +22,15 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     super(dependencies, 'SendChannelEndpoint');
   }
 
-  /**
-   * Finds a channel's endpoint. @throws AeronError INVALID_URI if the channel consists only of a tag, and no endpoint
-   * has that tag.
-   */
+  /** @throws AeronError INVALID_URI if the channel consists only of a tag, and no endpoint has that tag. */
   override find(channel: UdpChannel): SendEndpointRecord | undefined {
     const { tag, hasExplicitControl, hasExplicitEndpoint, controlMode } = channel;
     const hasOnlyTag = tag !== undefined && !hasExplicitControl && !hasExplicitEndpoint && controlMode !== 'manual';
     if (hasOnlyTag && this.byTag(channel) === undefined) {
-      throwInvalidUri(channel.uri, 'URI must have explicit control, endpoint, or be manual control-mode when original');
+      throwInvalidUri(
+        channel.uri,
+        'URI must have explicit control, endpoint, or be manual control-mode when original, that is, when no existing channel has its tag',
+      );
     }
     return super.find(channel);
   }
@@ -69,10 +66,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     }
   }
 
-  /**
-   * Sends a destination change to the sender and waits until it is applied, so that the client's next message is sent
-   * after it.
-   */
+  /** Waits until the sender has applied the change, so that the client's next message is sent after it. */
   *changeDestinations(command: SenderCommand): Steps {
     this.#pendingDestinationChanges++;
     this.dependencies.sender.send(command);

@@ -73,7 +73,7 @@ export function checkSameSocketBuffers(channel: UdpChannel, existing: UdpChannel
     const [name, requestedLength, existingLength] = mismatch;
     throwInvalidUri(
       channel.uri,
-      withFields`${name}=${requestedLength} does not match existing value of ${existingLength === 0 ? 'OS default' : existingLength}: existingChannel=${existing.uri}`,
+      withFields`${name}=${requestedLength} does not match existing value of ${existingLength === 0 ? 'OS default' : existingLength}, which the socket shared with another channel already uses: existingChannel=${existing.uri}`,
     );
   }
 }

@@ -11,10 +11,7 @@
  */
 import type { NativeRequest } from '../resources/native-resource-proxy.ts';
 
-/**
- * Yielded while a command waits for a host name lookup. It has changed nothing yet, so later commands may run before
- * it.
- */
+/** Yielded while a command waits for a name lookup. It has changed nothing yet, so later commands may run first. */
 export const AWAITS_LOOKUP = 'awaits-name';
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a bare `yield` needs it
@@ -27,10 +24,7 @@ export function hasHostName(channel: string): boolean {
   return HOST_NAME_PATTERN.test(channel);
 }
 
-/**
- * Waits until a channel's addresses are resolved. A command must call this before it changes any state. @throws
- * ControlProtocolError.
- */
+/** Waits for a channel's addresses. A command must call this before it changes state. @throws ControlProtocolError. */
 export function awaitAddresses<Result>(channel: string, request: NativeRequest<Result>): Steps<Result> {
   return awaitNativeResult(request, hasHostName(channel) ? AWAITS_LOOKUP : undefined);
 }

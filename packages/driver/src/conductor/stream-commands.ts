@@ -99,7 +99,7 @@ export function rejectImage(
   if (reason.length > REASON_MAX_LENGTH) {
     throw new ControlProtocolError(
       ErrorCode.GENERIC_ERROR,
-      withFields`Invalidation reason must be ${REASON_MAX_LENGTH} bytes or less: length=${reason.length}`,
+      withFields`Invalidation reason must be ${REASON_MAX_LENGTH} bytes or less: length=${reason.length}. Pass a shorter reason when you reject an image`,
     );
   }
   const ipcPublication = dependencies.ipcPublications.byId(imageCorrelationId);

@@ -238,10 +238,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     }
   }
 
-  /**
-   * Called instead of `check` while the stream drains. Only times out lingering subscriptions, so that they stop
-   * blocking the stream.
-   */
+  /** Replaces `check` while the stream drains. Only times out lingering subscriptions, so they stop blocking it. */
   checkDraining(nowNs: number): void {
     for (const untethered of [...this.#subscriptions]) {
       if (untethered.state.current === 'LINGER') {

@@ -98,10 +98,7 @@ export class SubscriptionLink implements ManagedResource {
     this.#sessionId = sessionId;
   }
 
-  /**
-   * Whether the subscription reads this session. A response subscription matches no session until `bindSession` is
-   * called.
-   */
+  /** Whether the subscription reads this session. A response subscription matches none until `bindSession`. */
   matchesSession(sessionId: number): boolean {
     return this.#sessionId === undefined ? !this.params.isResponse : this.#sessionId === sessionId;
   }

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Corrects some invalid settings with a warning, so that the driver still starts. Java Aeron does the same. Pure
- * functions.
- */
+/** Like Java Aeron, corrects some invalid settings with a warning, so that the driver still starts. Pure functions. */
 import { ignoredSettingNotices } from '@aeron/core/internal';
 import { hostAndPortProblem } from './checks.ts';
 import { type DriverConfig, driverSettings } from './driver-config.ts';
@@ -41,9 +38,7 @@ export function adjustSettings(config: DriverConfig): AdjustedConfig {
   return { config: Object.freeze({ ...config, resolverBootstrapNeighbor }), warnings };
 }
 
-/**
- * Warns about simulated loss settings that have no effect. Otherwise a loss test would pass without testing anything.
- */
+/** Warns about simulated loss settings that have no effect, as a loss test would pass without testing anything. */
 function unusedLossWarnings(config: DriverConfig): string[] {
   const { rows } = driverSettings;
   const interceptors = [...config.incomingInterceptors, ...config.outgoingInterceptors];

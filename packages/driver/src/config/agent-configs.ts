@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Extracts the settings that the sender and the receiver need. The settings tables document each one. Pure functions.
- */
+/** Extracts the settings that the sender and receiver need. The settings tables document them. Pure functions. */
 
 import { parsePortRange } from '../channels/wildcard-port-manager.ts';
 import type { DriverConfig } from './driver-config.ts';

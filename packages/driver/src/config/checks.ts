@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Validators for individual settings. Each returns an error message, or undefined if the value is valid. Pure
- * functions.
- */
+/** Validators for single settings. Each returns an error message, or undefined for a valid value. Pure functions. */
 
 import { ParameterProblem, URI_PARAMETERS } from '@aeron/codecs/internal';
 import { formatSize, INT32_MAX, isPowerOfTwo, PORT_MAX } from '@aeron/core/internal';

@@ -28,23 +28,23 @@ export const directorySettings = settingsTable(
     dirWarnIfExists: boolean({
       property: 'aeron.dir.warn.if.exists',
       default: false,
-      doc: 'Prints a warning to stderr if the directory already exists at startup. The warning includes the age of the last driver heartbeat.',
+      doc: 'Prints a warning to stderr if the driver directory already exists at startup. The warning includes the age of the last driver heartbeat.',
     }),
     dirDeleteOnStart: boolean({
       property: 'aeron.dir.delete.on.start',
       default: false,
-      doc: 'Empties the directory at startup, even if another driver is active in it.',
+      doc: 'Empties the driver directory at startup, even if another driver is active in it.',
     }),
     dirDeleteOnShutdown: boolean({
       property: 'aeron.dir.delete.on.shutdown',
       default: false,
-      doc: 'Deletes the directory when the driver closes.',
+      doc: 'Deletes the driver directory when the driver closes.',
     }),
     driverTimeoutMs: durationInMs({
       property: 'aeron.driver.timeout',
       default: '10s',
       min: '0ms',
-      doc: 'Maximum heartbeat age at which another driver in the same directory counts as active. A number without a unit is in ms.',
+      doc: 'Detects whether another driver is using the same directory. That driver counts as active if its last heartbeat is no older than this. A number without a unit is in ms.',
     }),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',
@@ -54,12 +54,12 @@ export const directorySettings = settingsTable(
     threadNaming: choice(['classic', 'new'], {
       property: 'aeron.thread.naming',
       default: 'classic',
-      doc: 'Names of agents and threads, such as `driver-conductor` (classic) or `aeron-md-cnd` (new).',
+      doc: 'Naming style for agents and threads, either `classic` (such as `driver-conductor`) or `new` (such as `aeron-md-cnd`).',
     }),
     fallbackLogger: choice(['stderr', 'stdout', 'no_op'], {
       property: 'aeron.fallback.logger',
       default: 'stderr',
-      doc: 'What happens to errors while the error log is full: `no_op` drops them, and the other values log them.',
+      doc: 'Determines what happens to new errors while the error log is full. `no_op` drops them. `stderr` and `stdout` both send them to the log output.',
     }),
     mappingProvider: choice(['auto', 'koffi', 'mmap-io'], {
       property: 'aeron.mapping.provider',
@@ -95,7 +95,7 @@ export const cncSettings = settingsTable(
       min: CONDUCTOR_BUFFER_LENGTH,
       max: String(INT32_MAX),
       check: powerOfTwoPlusTrailerCheck(RING_BUFFER_TRAILER_LENGTH),
-      doc: 'Length of the ring buffer for client commands: a power of two plus a trailer of 768 bytes.',
+      doc: 'Length of the ring buffer for client commands. Must be a power of two plus a trailer of 768 bytes.',
     }),
     toClientsBufferLength: size({
       property: 'aeron.clients.buffer.length',
@@ -104,7 +104,7 @@ export const cncSettings = settingsTable(
       min: TO_CLIENTS_BUFFER_LENGTH,
       max: String(INT32_MAX),
       check: powerOfTwoPlusTrailerCheck(BROADCAST_TRAILER_LENGTH),
-      doc: 'Length of the broadcast buffer for events to clients: a power of two plus a trailer of 128 bytes.',
+      doc: 'Length of the buffer through which the driver sends events to its clients. Must be a power of two plus a trailer of 128 bytes.',
     }),
     counterValuesBufferLength: size({
       property: 'aeron.counters.buffer.length',
@@ -130,7 +130,7 @@ export const cncSettings = settingsTable(
       default: '1m',
       min: '1m',
       max: String(INT32_MAX),
-      doc: 'Length of the loss report, rounded up to whole pages.',
+      doc: 'Length of the file in which the driver records packet loss. It is rounded up to whole pages.',
     }),
     counterFreeToReuseTimeoutNs: duration({
       property: 'aeron.counters.free.to.reuse.timeout',

@@ -151,7 +151,7 @@ export function smallSpaceWarnings(config: DriverConfig, platform: ScalingPlatfo
     limit === undefined || totalLength < limit.allowedBytes
       ? `the file system is small (size=${formatSize(totalLength)} directory=${directory})`
       : `the memory limit is low (memoryLimit=${formatSize(limit.limitBytes)})`;
-  return settings.length === 0 ? [] : [`${cause}, so the driver uses ${settings.join(' ')}`];
+  return settings.length === 0 ? [] : [`${cause}, so the driver uses smaller defaults: ${settings.join(' ')}`];
 }
 
 type DurationKey = { [K in keyof Resolved]: K extends `${string}Ns` ? K : never }[keyof Resolved];
@@ -254,10 +254,7 @@ export function platformOptions({
   return { mapping: { provider: mappingProvider }, datagrams: { transport: datagramTransport }, fileAccess };
 }
 
-/**
- * The platform options for agents in the application's event loop. `auto` becomes `dgram`, the only transport that can
- * wake such agents.
- */
+/** Options for agents in the application's event loop. `auto` becomes `dgram`, the only transport that wakes them. */
 export function cooperativePlatformOptions(config: PlatformConfig): NodePlatformOptions {
   const { datagramTransport } = config;
   return platformOptions({ ...config, datagramTransport: datagramTransport === 'auto' ? 'dgram' : datagramTransport });

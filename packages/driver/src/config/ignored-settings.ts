@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Settings of the Java and C drivers that have no effect here. At startup, the driver reports any of them that are set.
- */
+/** Settings of the Java and C drivers that have no effect here. At startup, the driver reports any that are set. */
 import { ignored, settingsTable, text } from '@aeron/core/internal';
 
 const REASON_NO_CPU_PINNING = 'Node cannot pin threads to cores; use taskset to pin the process';
 const REASON_NO_C_CODE = 'aeron.driver.suppliers.module is the way to load custom code';
 const REASON_NO_BINDINGS = 'aeron.driver.datagram.transport selects the transport';
-const REASON_NO_EXECUTOR = 'the native-resource agent runs the slow tasks';
+const REASON_NO_EXECUTOR = 'this driver always runs slow tasks in its native-resource agent';
 const REASON_JVM_ONLY = 'it applies only to a JVM';
 
 export const ignoredSettings = settingsTable(

@@ -25,10 +25,20 @@ import type { socketSettings } from './socket-settings.ts';
 // Defines a setting for a simulated loss rate.
 
 const rate = (property: string, what: string) =>
-  decimal({ property, default: 0, min: 0, max: 1, doc: `Fraction of ${what} that is dropped, from 0 to 1.` });
+  decimal({
+    property,
+    default: 0,
+    min: 0,
+    max: 1,
+    doc: `Simulates packet loss for tests, by dropping this fraction (0 to 1) of ${what}.`,
+  });
 
 const seed = (property: string) =>
-  integer({ property, default: -1, doc: 'Random seed for this simulated loss. -1: random.' });
+  integer({
+    property,
+    default: -1,
+    doc: 'Random seed that makes the simulated packet loss of the corresponding rate setting reproducible. With -1, a random seed is used.',
+  });
 
 export const lossSettings = settingsTable(
   {
@@ -219,7 +229,7 @@ function parseArgs(name: string, text: string | undefined, keys: readonly string
     const number = key === 'recv-msg-mask' ? Number.parseInt(value, 16) : Number(value);
     if (!keys.includes(key) || value.trim() === '' || !Number.isFinite(number)) {
       throw new ConfigurationError(
-        `invalid arguments of interceptor ${name}: ${pair} (${keys.join(', ')} are expected)`,
+        `invalid arguments of interceptor ${name}: ${pair} (expected name=number, with the names ${keys.join(', ')})`,
       );
     }
     values.set(key, number);

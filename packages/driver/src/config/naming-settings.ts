@@ -13,11 +13,11 @@ export const namingSettings = settingsTable(
         aeron_driver_name_resolver_supplier: 'driver',
         aeron_csv_table_name_resolver_supplier: 'csv_table',
       },
-      doc: 'How names are resolved: by the operating system, by exchanging names with other drivers, or by a table. Setting `resolverInterface` implies `driver`.',
+      doc: 'Determines how host names are resolved. `default` asks the operating system, `driver` exchanges names with other drivers, and `csv_table` uses a fixed table. Setting `resolverInterface` implies `driver`.',
     }),
     nameResolverInitArgs: text({
       property: 'aeron.name.resolver.init.args',
-      doc: 'Table for `csv_table`. Format: `name,host,hostOnReResolution`, with `|` between rows.',
+      doc: 'Table of host names for the `csv_table` name resolver. Each row has the form `name,host,hostOnReResolution`, and rows are separated by `|`.',
     }),
     resolverName: text({
       property: 'aeron.driver.resolver.name',
@@ -32,7 +32,7 @@ export const namingSettings = settingsTable(
     resolverBootstrapNeighbor: list({
       property: 'aeron.driver.resolver.bootstrap.neighbor',
       default: '',
-      doc: 'Drivers to contact first, as `host:port`, separated by commas. At most 20. Malformed ones are skipped.',
+      doc: 'Drivers that this driver contacts first to exchange names. List up to 20 `host:port` addresses, separated by commas. Malformed addresses are skipped.',
     }),
     resolverNeighborTimeoutNs: duration({
       property: 'aeron.driver.resolver.neighbor.timeout',

@@ -12,14 +12,14 @@ export const publicationSettings = settingsTable(
       isBasic: true,
       ...sizeParameter('termLength'),
       default: '16m',
-      doc: 'Length of each of the three terms of a network publication. Must be a power of two.',
+      doc: 'Term length of a network publication. Its log buffer consists of three terms of this length. Must be a power of two.',
     }),
     ipcTermBufferLength: size({
       property: 'aeron.ipc.term.buffer.length',
       isBasic: true,
       ...sizeParameter('termLength'),
       default: '64m',
-      doc: 'Length of each of the three terms of an IPC publication. Must be a power of two.',
+      doc: 'Term length of an IPC publication. Its log buffer consists of three terms of this length. Must be a power of two.',
     }),
     termBufferSparseFile: boolean({
       property: 'aeron.term.buffer.sparse.file',
@@ -48,7 +48,7 @@ export const publicationSettings = settingsTable(
       uriParameter: 'pub-wnd',
       default: '0',
       max: '1g',
-      doc: 'Maximum bytes by which a publisher can be ahead of the sender. At most half a term. 0 means half a term.',
+      doc: 'Maximum bytes by which a publisher can be ahead of what the driver has sent. The upper limit is half the term length, and 0 selects that limit.',
     }),
     ipcPublicationTermWindowLength: size({
       property: 'aeron.ipc.publication.term.window.length',
@@ -56,7 +56,7 @@ export const publicationSettings = settingsTable(
       uriParameter: 'pub-wnd',
       default: '0',
       max: '1g',
-      doc: 'Maximum bytes by which an IPC publisher can be ahead of the slowest subscriber. At most half a term. 0 means half a term.',
+      doc: 'Maximum bytes by which an IPC publisher can be ahead of the slowest subscriber. The upper limit is half the term length, and 0 selects that limit.',
     }),
     publicationLingerTimeoutNs: duration({
       property: 'aeron.publication.linger.timeout',
@@ -67,7 +67,7 @@ export const publicationSettings = settingsTable(
     closeTimeoutNs: duration({
       property: 'aeron.driver.close.timeout',
       default: '3s',
-      doc: 'How long `close` waits for published messages to reach receivers and be read by local subscribers. It waits only for Node clients, not for Java or C clients. `close` does not wait in INVOKER mode.',
+      doc: 'How long `close` waits for published messages to reach receivers and be read by local subscribers. The driver waits only for Node clients, not for Java or C clients. `close` does not wait in INVOKER mode.',
     }),
     publicationUnblockTimeoutNs: duration({
       property: 'aeron.publication.unblock.timeout',
@@ -78,7 +78,7 @@ export const publicationSettings = settingsTable(
     publicationConnectionTimeoutNs: duration({
       property: 'aeron.publication.connection.timeout',
       default: '5s',
-      doc: 'Time without status messages after which a publication is disconnected.',
+      doc: 'Time without status messages from any receiver after which a publication counts as disconnected.',
     }),
     publicationReservedSessionIdLow: integer({
       property: 'aeron.publication.reserved.session.id.low',
@@ -98,7 +98,7 @@ export const publicationSettings = settingsTable(
       property: 'aeron.spies.simulate.connection',
       uriParameter: 'ssc',
       default: false,
-      doc: 'Whether a publication is connected if it has spies but no receivers.',
+      doc: 'Whether a UDP publication counts as connected if it has only spies (local subscriptions that read it from shared memory) and no network receivers.',
     }),
     maxResend: integer({
       property: 'aeron.max.resend',
@@ -110,7 +110,7 @@ export const publicationSettings = settingsTable(
     retransmitUnicastDelayNs: duration({
       property: 'aeron.retransmit.unicast.delay',
       default: '0ns',
-      doc: 'Delay between a NAK and the retransmit.',
+      doc: 'How long a sender waits before it retransmits data that a receiver has requested with a NAK.',
     }),
     retransmitUnicastLingerNs: duration({
       property: 'aeron.retransmit.unicast.linger',
@@ -123,7 +123,7 @@ export const publicationSettings = settingsTable(
       default: 6,
       min: 1,
       max: 255,
-      doc: 'Number of duty cycles that send data before the sender polls for status messages and NAKs.',
+      doc: 'Determines how often a busy sender checks for status messages and NAKs from receivers. It checks once per this many iterations of its send loop.',
     }),
     maxMessagesPerSend: integer({
       property: 'aeron.network.publication.max.messages.per.send',

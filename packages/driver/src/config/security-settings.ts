@@ -21,7 +21,7 @@ export const securitySettings = settingsTable(
     securityKeyFile: text({
       property: 'aeron.security.key.file',
       isBasic: true,
-      doc: 'File with the private key of this driver, from `aeron-key new`. With it, all UDP channels are encrypted and authenticated, except those with `security=off`.',
+      doc: 'File with the private key of this driver, as created by `aeron-key new`. If this is set, all UDP channels are encrypted and authenticated, except those with `security=off`.',
     }),
     securityPeersFile: text({
       property: 'aeron.security.peers.file',
@@ -37,12 +37,12 @@ export const securitySettings = settingsTable(
     securityPublishedPorts: list({
       property: 'aeron.security.published.ports',
       default: '',
-      doc: 'Ports that are translated by NAT, each as `outside:inside`, such as `40123:20121`. Without this setting, a driver with security keys rejects a handshake that was addressed to a port other than the one it listens on.',
+      doc: 'Declares the port mappings of a NAT in front of this driver. Write each as `outside:inside`, such as `40123:20121`. Without this setting, a driver with security keys rejects a handshake that was addressed to a port other than the one it listens on.',
     }),
     securityPublishedToClients: boolean({
       property: 'aeron.security.published.to.clients',
       default: false,
-      doc: "Whether clients may reach this driver at any address and port, including undeclared NAT addresses and ports. No effect if the driver's key specifies no cluster, or if that key's line in the peers file lists addresses. A typed service enables this setting.",
+      doc: "Lets clients reach this driver through any NAT address and port, even one that is not declared in `aeron.security.published.ports`. This has no effect if the driver's own key names no cluster, or if the peers file restricts that key to certain addresses. A typed service enables this setting.",
     }),
     securityAead: choice(['auto', 'portable'], {
       property: 'aeron.security.aead',
@@ -87,18 +87,18 @@ export const peerSettings = settingsTable(
       default: '1g',
       min: '64k',
       max: '1g',
-      doc: 'Maximum term length of an image, or of a publication that a peer requested. A stream counts against `peerMaxStreams` once per 16 MiB of term length.',
+      doc: 'Maximum term length of a stream that a peer sends to this driver or requests from it. For the `peerMaxStreams` limit, each 16 MiB of term length counts as one stream.',
     }),
     peerMaxMemoryBytes: size({
       property: 'aeron.driver.peer.max.memory.bytes',
       isBasic: true,
       min: '1m',
-      doc: "Maximum shared memory for one peer's log buffers. Default: the minimum of 1g and half of the memory budget. If set, it also limits the page tables of those log buffers.",
+      doc: "Maximum shared memory for one peer's log buffers. Default: the minimum of 1g and half of the memory budget. An explicit value also limits the kernel memory for the page tables of those log buffers.",
     }),
     peerMaxStreams: integer({
       property: 'aeron.driver.peer.max.streams',
       min: 1,
-      doc: 'Maximum number of streams per peer: its images plus the publications that it requested. Default: 1/16 of the number of counters, which is 4096 by default.',
+      doc: 'Maximum number of streams that one peer may send to this driver or request from it. The default is 1/16 of the number of counters, which gives 4096 streams with the default counter buffer.',
     }),
     allPeersMaxStreams: integer({
       property: 'aeron.driver.all.peers.max.streams',

@@ -4,7 +4,7 @@ import { boolean, choice, DATAGRAM_TRANSPORTS, integer, list, settingsTable, siz
 import { integerParameter, portRangeProblem, sizeParameter } from './checks.ts';
 
 const RANGE_DOC =
-  'Range of ports for channels with port 0, as `low high`. Default: the operating system chooses a port.';
+  'Range from which the driver picks a port for a channel that specifies port 0, written as `low high`. Default: the operating system chooses a port.';
 
 export const socketSettings = settingsTable(
   {
@@ -13,8 +13,8 @@ export const socketSettings = settingsTable(
       default: 'auto',
       doc:
         'How datagrams are sent and received. `dgram` works on all systems. `batch` (Linux) transfers several datagrams per system call. ' +
-        '`offload` (Linux) also lets the kernel segment and coalesce them (UDP_SEGMENT, UDP_GRO). `auto` uses the fastest available one, or ' +
-        '`dgram` if the driver runs in the event loop of the application. The counter `Datagram transport` shows which one is in use.',
+        '`offload` (Linux) also lets the kernel segment and coalesce them (UDP_SEGMENT, UDP_GRO). `auto` uses the fastest available transport, or ' +
+        '`dgram` if the driver runs in the event loop of the application. The counter `Datagram transport` shows which transport is in use.',
     }),
     socketReceiveBufferLength: size({
       property: 'aeron.socket.so_rcvbuf',
@@ -70,7 +70,7 @@ export const socketSettings = settingsTable(
         'io.aeron.driver.DefaultSendChannelEndpointSupplier': 'default',
         'io.aeron.driver.ext.DebugSendChannelEndpointSupplier': 'debug',
       },
-      doc: '`debug`: endpoints of publications drop datagrams according to the `debug` settings.',
+      doc: 'Enables simulated packet loss on publications, for tests. With `debug`, datagrams are dropped as specified by the `aeron.debug.send.*` settings.',
     }),
     receiveChannelEndpointSupplier: choice(['default', 'debug'], {
       property: 'aeron.ReceiveChannelEndpoint.supplier',
@@ -79,7 +79,7 @@ export const socketSettings = settingsTable(
         'io.aeron.driver.DefaultReceiveChannelEndpointSupplier': 'default',
         'io.aeron.driver.ext.DebugReceiveChannelEndpointSupplier': 'debug',
       },
-      doc: '`debug`: endpoints of subscriptions drop datagrams according to the `debug` settings.',
+      doc: 'Enables simulated packet loss on subscriptions, for tests. With `debug`, datagrams are dropped as specified by the `aeron.debug.receive.*` settings.',
     }),
     outgoingInterceptors: list({
       property: 'aeron.udp.channel.outgoing.interceptors',

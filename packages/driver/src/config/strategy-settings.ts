@@ -69,17 +69,17 @@ export const strategySettings = settingsTable(
         [`${JAVA_PACKAGE}.TaggedMulticastFlowControl`]: 'tagged',
         [`${JAVA_PACKAGE}.PreferredMulticastFlowControl`]: 'tagged',
       },
-      doc: 'Which receiver limits the sender in a group: the fastest (`max`), the slowest (`min`), or the slowest one with the group tag (`tagged`).',
+      doc: 'Determines which receiver sets the pace of a multicast or multi-destination sender: the fastest (`max`), the slowest (`min`), or the slowest one with the group tag (`tagged`).',
     }),
     flowControlGroupTag: int64({
       property: 'aeron.flow.control.group.tag',
-      doc: 'Group tag for `tagged` flow control. Default: `preferredMulticastFlowControlAsf`, which is -1.',
+      doc: 'With `tagged` flow control, the sender waits only for receivers that have this group tag. It defaults to the value of `preferredMulticastFlowControlAsf`, whose own default is -1.',
     }),
     preferredMulticastFlowControlAsf: text({
       property: 'aeron.PreferredMulticastFlowControl.asf',
       default: 'FFFFFFFFFFFFFFFF',
       check: groupTagProblem,
-      doc: 'Legacy form of `flowControlGroupTag`: 16 hexadecimal digits, least significant byte first.',
+      doc: 'Legacy way to set `flowControlGroupTag`. The tag is written as 16 hexadecimal digits, least significant byte first.',
     }),
     flowControlGroupMinSize: integer({
       property: 'aeron.flow.control.group.min.size',
@@ -121,12 +121,12 @@ export const strategySettings = settingsTable(
         aeron_static_window_congestion_control_strategy_supplier: 'static',
         aeron_cubic_congestion_control_strategy_supplier: 'cubic',
       },
-      doc: 'How receivers choose their window. `default` uses the `cc` parameter of the channel, or a static window.',
+      doc: 'Congestion control algorithm with which receivers size their window. `default` follows the `cc` parameter of the channel, and uses a fixed window if the channel has none.',
     }),
     cubicMeasureRtt: boolean({
       property: 'aeron.CubicCongestionControl.measureRtt',
       default: false,
-      doc: 'Whether `cubic` measures the round-trip time.',
+      doc: 'Whether `cubic` congestion control measures the round-trip time.',
     }),
     cubicInitialRttNs: duration({
       property: 'aeron.CubicCongestionControl.initialRtt',
@@ -137,7 +137,7 @@ export const strategySettings = settingsTable(
     cubicTcpMode: boolean({
       property: 'aeron.CubicCongestionControl.tcpMode',
       default: false,
-      doc: 'Whether the window of `cubic` grows at least as fast as that of TCP.',
+      doc: 'Whether `cubic` congestion control grows its window at least as fast as TCP would.',
     }),
   },
   'Flow control and congestion control',

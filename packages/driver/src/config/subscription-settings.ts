@@ -12,25 +12,25 @@ export const subscriptionSettings = settingsTable(
       uriParameter: 'rcv-wnd',
       default: '128k',
       max: String(INT32_MAX),
-      doc: 'Maximum bytes by which a sender can be ahead of the receiver. At most half a term. Must be at least the MTU and fit into the receive buffer.',
+      doc: 'Maximum bytes by which a sender can be ahead of the receiver. The driver uses at most half the term length. The value must be at least the MTU and fit into the socket receive buffer.',
     }),
     statusMessageTimeoutNs: duration({
       property: 'aeron.rcv.status.message.timeout',
       isClamped: true,
       default: '200ms',
       min: '1us',
-      doc: 'Maximum interval between status messages.',
+      doc: 'Maximum interval between the status messages with which a receiver reports its progress to the sender.',
     }),
     imageLivenessTimeoutNs: duration({
       property: 'aeron.image.liveness.timeout',
       default: '10s',
-      doc: 'Time without packets after which an image closes. Also the time for which a rejected image stays unavailable.',
+      doc: 'Time without packets from a publisher after which its image (the stream as received) closes. An image that a subscriber rejects also stays unavailable for this long.',
     }),
     reliableStream: boolean({
       property: 'aeron.reliable.stream',
       uriParameter: 'reliable',
       default: true,
-      doc: 'Whether lost data is retransmitted on request. Otherwise the gap is filled with padding.',
+      doc: 'Whether the receiver requests the retransmission of lost data. If false, the gap is filled with padding, so subscribers skip the lost messages.',
     }),
     tetherSubscriptions: boolean({
       property: 'aeron.tether.subscriptions',
@@ -42,14 +42,14 @@ export const subscriptionSettings = settingsTable(
       property: 'aeron.rejoin.stream',
       uriParameter: 'rejoin',
       default: true,
-      doc: 'Whether a subscription gets a new image of a stream after losing one.',
+      doc: 'Whether a subscription reconnects to the stream of a publisher after it was disconnected from that stream.',
     }),
     receiverGroupConsideration: choice(['infer', 'true', 'false'], {
       property: 'aeron.receiver.group.consideration',
       uriParameter: 'group',
       default: 'infer',
       aliases: { INFER: 'infer', FORCE_TRUE: 'true', FORCE_FALSE: 'false' },
-      doc: 'Whether a receiver is treated as part of a group whose receivers are likely to lose the same packets. This affects the NAK delay. `infer`: true for multicast and multi-destination channels.',
+      doc: 'Whether a receiver is treated as part of a group whose receivers are likely to lose the same packets. This affects how long it waits before it requests lost data. With `infer`, the receivers of multicast and multi-destination channels are treated as a group.',
     }),
     receiverGroupTag: int64({
       property: 'aeron.receiver.group.tag',
@@ -59,7 +59,7 @@ export const subscriptionSettings = settingsTable(
     applicationSpecificFeedback: text({
       property: 'aeron.flow.control.sm.applicationSpecificFeedback',
       check: groupTagProblem,
-      doc: 'Legacy form of `receiverGroupTag`: 16 hexadecimal digits, least significant byte first. Used if `receiverGroupTag` is not set.',
+      doc: 'Legacy way to set `receiverGroupTag`. The tag is written as 16 hexadecimal digits, least significant byte first. Used if `receiverGroupTag` is not set.',
     }),
     streamSessionLimit: integer({
       property: 'aeron.driver.stream.session.limit',
@@ -67,7 +67,7 @@ export const subscriptionSettings = settingsTable(
       default: INT32_MAX,
       min: 1,
       max: INT32_MAX,
-      doc: 'Maximum number of images per stream and channel.',
+      doc: 'Maximum number of publishers (images) from which the driver receives on one stream id of a channel.',
     }),
     nakUnicastDelayNs: duration({
       property: 'aeron.nak.unicast.delay',
@@ -87,7 +87,7 @@ export const subscriptionSettings = settingsTable(
     nakUnicastAllGaps: boolean({
       property: 'aeron.driver.nak.unicast.all.gaps',
       default: true,
-      doc: 'Whether a unicast receiver requests all gaps at the same time. Otherwise it requests one gap at a time, like Java Aeron.',
+      doc: 'Whether a unicast receiver requests the retransmission of all gaps in a stream at once. Otherwise it requests one gap at a time, like Java Aeron.',
     }),
     nakMulticastGroupSize: integer({
       property: 'aeron.nak.multicast.group.size',
@@ -95,7 +95,7 @@ export const subscriptionSettings = settingsTable(
       default: 10,
       min: 1,
       max: INT32_MAX,
-      doc: 'Expected number of receivers in a group. This affects the NAK delay.',
+      doc: 'Expected number of receivers of a multicast or multi-destination stream. This affects how long a receiver waits before it requests lost data.',
     }),
     nakMulticastMaxBackoffNs: duration({
       property: 'aeron.nak.multicast.max.backoff',
@@ -108,12 +108,12 @@ export const subscriptionSettings = settingsTable(
       property: 'aeron.untethered.window.limit.timeout',
       uriParameter: 'untethered-window-limit-timeout',
       default: '5s',
-      doc: 'Time for which a slow untethered subscriber can block the stream before it loses the image.',
+      doc: 'How long a slow untethered subscriber (`tether=false`) can block the stream before it is disconnected.',
     }),
     untetheredLingerTimeoutNs: duration({
       property: 'aeron.untethered.linger.timeout',
       uriParameter: 'untethered-linger-timeout',
-      doc: 'Time for which an untethered subscriber still blocks the stream after it loses the image. Default: the window limit timeout.',
+      doc: 'How long an untethered subscriber (`tether=false`) still blocks the stream after it is notified of its disconnection. Default: the value of `aeron.untethered.window.limit.timeout`.',
     }),
     untetheredRestingTimeoutNs: duration({
       property: 'aeron.untethered.resting.timeout',

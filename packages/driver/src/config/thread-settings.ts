@@ -17,7 +17,7 @@ import {
 } from '@aeron/core/internal';
 
 const cycleThresholdDoc = (agent: string): string =>
-  `Threshold above which the driver counts a duty cycle of the ${agent} as slow.`;
+  `Time that one duty cycle (work loop iteration) of the ${agent} may take before the driver counts it as slow.`;
 
 const THREADING_MODES = ['DEDICATED', 'SHARED_NETWORK', 'SHARED', 'INVOKER'] as const;
 
@@ -37,12 +37,12 @@ export const threadSettings = settingsTable(
       isBasic: true,
       default: 'SHARED',
       doc:
-        'DEDICATED: one thread each for conductor, sender, receiver and native resources. SHARED_NETWORK: sender and receiver share a ' +
-        'thread. SHARED: one thread for all agents. INVOKER: no threads, the application calls the invoker.',
+        'Determines which threads the driver uses. DEDICATED runs the conductor, the sender, the receiver and the native-resource agent in one thread each. With SHARED_NETWORK, the sender and the receiver share a ' +
+        'thread. SHARED runs everything in one thread. INVOKER starts no threads, so the application must run the driver by calling its invoker in a loop.',
     }),
     suppliersModule: text({
       property: 'aeron.driver.suppliers.module',
-      doc: 'A module (package, URL or path) whose export `suppliers` replaces parts of the driver. A relative path starts with `./`. See `DriverSuppliers`.',
+      doc: 'Replaces parts of the driver with your own code. The value is the package name, URL or path of a module that exports `suppliers`. A relative path must start with `./`. See `DriverSuppliers`.',
     }),
     conductorIdleStrategy: idleStrategySetting('aeron.conductor.idle.strategy', 'wake', 'the conductor thread'),
     conductorIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.conductor.idle.strategy'),
@@ -64,7 +64,7 @@ export const threadSettings = settingsTable(
       property: 'aeron.driver.dormant.park.period',
       default: '20ms',
       doc:
-        'Timer slack for heartbeats and other long timers in a thread with the idle strategy `wake`, used to coalesce their ' +
+        'Saves CPU time in threads with the idle strategy `wake`. Heartbeats and other long timers may fire this much later, so that they can share ' +
         'wake-ups. The first command of a Java or C client can be delayed by twice this time, or by 1 ms if that is longer.',
     }),
     timerIntervalNs: duration({
@@ -80,7 +80,7 @@ export const threadSettings = settingsTable(
       doc: 'Time without heartbeats after which the driver releases the resources of a client.',
     }),
     debugTimeoutNs: debugTimeoutSetting(
-      'the client liveness timeout, and sets the unblock timeout to 1.5 times this value,',
+      'the client liveness timeout, and sets the unblock timeout to 1.5 times the debug timeout,',
     ),
     resourceFreeLimit: integer({
       property: 'aeron.driver.resource.free.limit',

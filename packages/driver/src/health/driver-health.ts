@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Reports the health of the processes `aeronmd` and `aeron-archive`. An archive keeps its counters in the CnC file of
- * its driver.
- */
+/** Reports the health of `aeronmd` and `aeron-archive`. An archive keeps its counters in its driver's CnC file. */
 import { ARCHIVE_COUNTERS, RECORDING_FAILURE_PREFIX, readArchiveId } from '@aeron/codecs/internal';
 import type { AtomicBuffer, CountersReader, Logger } from '@aeron/core';
 import { readCounters, threadModule } from '@aeron/core/internal';

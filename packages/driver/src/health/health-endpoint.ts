@@ -23,10 +23,7 @@ import { HealthReader, type HealthTarget, unhealthy } from './health-reader.ts';
 import { type HealthServer, serveHealth } from './health-server.ts';
 
 const HEARTBEAT_INTERVAL_MS = 500;
-/**
- * The nice value of the health thread. When competing with a busy thread, the health thread gets about a tenth of a
- * core.
- */
+/** The nice value of the health thread. When it competes with a busy thread, it gets about a tenth of a core. */
 const NICENESS = 10;
 
 export const healthSettings = settingsTable({
@@ -104,10 +101,7 @@ export async function serveProbes<Info>(
   return { close };
 }
 
-/**
- * The health thread's main function. The function posts one message: null if the server is listening, or else the
- * reason for the failure.
- */
+/** The thread's main function. It posts one message: null if the server is listening, or else why that failed. */
 export async function runHealthThread<Info>(createTarget: (info: Info) => HealthTarget): Promise<void> {
   const context = nodeThreadContext();
   const data = context.data as ThreadData<Info>;

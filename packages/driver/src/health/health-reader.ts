@@ -27,10 +27,7 @@ export function unhealthy(problem: string): Health {
   return { isHealthy: false, isReady: false, problem };
 }
 
-/**
- * Marks `health` as not ready if there are problems. The process still counts as healthy, because a restart does not
- * fix a hung disk.
- */
+/** Problems make `health` not ready. The process still counts as healthy, as a restart does not fix a hung disk. */
 export function withProblems<State extends Health>(health: State, problems: readonly string[]): State {
   const problem = [...problems, health.problem ?? []].flat().join('; ');
   return problems.length === 0 ? health : { ...health, isReady: false, problem };

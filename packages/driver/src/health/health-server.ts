@@ -29,20 +29,11 @@ export const MAX_CONNECTIONS = 256;
 /** The timeout for a whole connection, however slowly the peer sends or reads. */
 const CONNECTION_TIMEOUT_MS = 10_000;
 const MAX_HEAD_LENGTH = 8192;
-/**
- * The maximum number of socket reads for one request. The limit bounds the work that a peer can cause by sending its
- * request byte by byte.
- */
+/** The most socket reads for one request. It bounds the work that a peer can cause by sending byte by byte. */
 const MAX_READ_COUNT = 32;
-/**
- * The listen backlog, which `somaxconn` may cap. The value is large, because a full queue would drop the connection of
- * a probe.
- */
+/** `somaxconn` may cap this value. It is large, because a full queue would drop the connection of a probe. */
 const LISTEN_BACKLOG = 4096;
-/**
- * How long a health check result is cached. A check scans all counters, so probes that arrive together share one
- * result.
- */
+/** A health check scans all counters, so probes that arrive within this time share one result. */
 const HEALTH_CACHE_TTL_MS = 10;
 /** The minimum pause between two metrics collections, as a multiple of the time that the last one took. */
 const METRICS_DELAY_FACTOR = 10;
@@ -65,8 +56,7 @@ interface HttpResponse {
 }
 
 /**
- * Starts the health server, which never keeps the process alive.
- * @throws ConfigurationError if the endpoint is invalid or can't be bound.
+ * The server never keeps the process alive. @throws ConfigurationError if the endpoint is invalid or can't be bound.
  */
 export async function serveHealth(endpoint: string, source: HealthSource): Promise<HealthServer> {
   const [, host, port] = ENDPOINT_PATTERN.exec(endpoint) ?? [];

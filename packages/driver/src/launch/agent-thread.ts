@@ -88,11 +88,7 @@ export function agentThreadSpecs(shared: SharedThreadData): readonly ThreadSpec[
   });
 }
 
-/**
- * Starts the agents of the calling thread.
- *
- * @throws AeronError if a file can't be mapped or an agent can't start.
- */
+/** Starts the calling thread's agents. @throws AeronError if a file can't be mapped or an agent can't start. */
 export function startThreadAgents(
   data: AgentThreadData,
   basePlatform: Platform,

@@ -148,10 +148,7 @@ export class AssembledDriver {
     closeDriverFiles(this.#files);
   }
 
-  /**
-   * Tells clients that the driver stopped, and releases the files. Call this method after all agents have closed.
-   * Idempotent.
-   */
+  /** Tells clients that the driver stopped, and releases the files. Call it after all agents closed. Idempotent. */
   close(): void {
     if (this.#isClosed) {
       return;

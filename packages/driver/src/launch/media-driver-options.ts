@@ -47,15 +47,9 @@ export interface DriverDependencies {
   readonly errorHandler?: ErrorHandler;
   /** Called when an authorized client has requested that the driver terminate. By default the driver closes. */
   readonly onTerminationRequested?: () => void;
-  /**
-   * Decides who may request termination. Replaces the setting `terminationValidator`. Needs `callingThread` or INVOKER
-   * mode.
-   */
+  /** Decides who may request termination. Replaces `terminationValidator`. Needs `callingThread` or INVOKER mode. */
   readonly validateTermination?: TerminationValidator;
-  /**
-   * Code that replaces parts of the driver. Needs SHARED mode with `callingThread`, or INVOKER mode. Otherwise use
-   * `suppliersModule`.
-   */
+  /** Replaces parts of the driver. Needs SHARED mode with `callingThread`, or INVOKER; else use `suppliersModule`. */
   readonly suppliers?: DriverSuppliers;
   /** Receives the log messages, and all errors. By default, warnings go to standard error. */
   readonly logger?: Logger | undefined;
@@ -73,9 +67,7 @@ export interface DriverDependencies {
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Cancels the launch, which then rejects with the signal's reason. No effect on a running driver. */
   readonly signal?: AbortSignal;
-  /**
-   * Access to the operating system; by default through Node. Needs SHARED mode with `callingThread`, or INVOKER mode.
-   */
+  /** Access to the OS; by default through Node. Needs SHARED mode with `callingThread`, or INVOKER mode. */
   readonly platform?: Platform;
 }
 
@@ -167,7 +159,6 @@ function mustShareEventLoop(config: DriverConfig, { callingThread }: DriverDepen
   return true;
 }
 
-/** Creates the default Node.js platform for the calling thread. */
 function createDefaultPlatform(config: DriverConfig, { callingThread }: DriverDependencies): Platform {
   const sharesEventLoop = config.threadingMode === 'SHARED' && callingThread !== 'owner';
   return nodePlatform(sharesEventLoop ? cooperativePlatformOptions(config) : platformOptions(config));

@@ -132,18 +132,12 @@ export class MediaDriver implements AsyncDisposable {
     return this.config.aeronDirectoryName;
   }
 
-  /**
-   * How the driver sends and receives datagrams: `offload`, `batch` or `dgram`; see the setting `datagramTransport`.
-   */
+  /** How the driver sends and receives datagrams: `offload`, `batch` or `dgram`; see the setting of this name. */
   get datagramTransport(): string {
     return this.#runningDriver.datagramTransport;
   }
 
-  /**
-   * In INVOKER mode, runs the driver's duty cycles when the application calls `invoke()`.
-   *
-   * @throws ConfigurationError in other modes.
-   */
+  /** Runs the driver's duty cycles when you call `invoke()`. @throws ConfigurationError unless in INVOKER mode. */
   get invoker(): AgentInvoker {
     const { invoker } = this.#runningDriver;
     if (invoker === undefined) {
@@ -192,10 +186,7 @@ export class MediaDriver implements AsyncDisposable {
     return invoker === undefined ? this.deliver().then(() => server.close()) : server.close();
   }
 
-  /**
-   * @internal Waits for published data to be delivered, which is the first step of `close`. This method waits only
-   * once, and never rejects.
-   */
+  /** @internal The first step of `close`: waits for published data to be delivered. Waits only once; never rejects. */
   deliver(): Promise<void> {
     const { platform, config, hooks } = this.#setup;
     if (this.#isClosed || this.#runningDriver.invoker !== undefined || config.closeTimeoutNs === 0) {

@@ -123,9 +123,7 @@ export class TimeTrackingNameResolver implements NameResolverAgent {
     }
   }
 
-  /**
-   * Resolves a host name, and measures the time until the result is polled, because that is how long a client waits.
-   */
+  /** Resolves a host name, and measures the time until the result is polled, which is how long a client waits. */
   resolve(host: string, parameter: NameParameter, isReResolution: boolean): NameResolution {
     const startNs = this.#clock.nanoTime();
     const resolution = this.#delegate.resolve(host, parameter, isReResolution);

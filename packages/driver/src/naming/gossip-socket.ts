@@ -182,11 +182,7 @@ export function writeResolutionFrames(
   flush();
 }
 
-/**
- * Reads names up to the first malformed one.
- *
- * @returns the number of names, or -1 if the frame or one of the names is malformed.
- */
+/** Reads names up to the first malformed one. @returns their number, or -1 if the frame or a name is malformed. */
 export function readResolutionFrame(
   buffer: AtomicBuffer,
   length: number,

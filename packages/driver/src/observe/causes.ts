@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Groups diagnostic findings, so that symptoms are listed under their root cause. See
- * docs/internals/recovery.md#root-cause-reporting.
- */
+/** Lists symptoms under their root cause. See docs/internals/recovery.md#root-cause-reporting. */
 import type { Cluster } from './clusters.ts';
 import {
   type DriverState,
@@ -87,10 +84,7 @@ export function loggedErrorCode({ text }: LoggedError): string | undefined {
   return /^[\w.]+ \[(\w+)\]: /.exec(text)?.[1];
 }
 
-/**
- * Finds the fatal error that stopped a server that uses this driver. Ignores errors that only caused an in-process
- * restart.
- */
+/** Finds the error that stopped a server that uses this driver. Ignores those that caused an in-process restart. */
 export function fatalErrorOf({ errors }: DriverState): LoggedError | undefined {
   return errors.find(({ text }) => /^[^\n]*: FATAL - /.test(text) && !text.includes('[CLUSTER_RESTART]'));
 }
@@ -196,9 +190,7 @@ function findRootCauses(related: readonly Finding[]): Finding[] {
   return loggedCauses.length > 0 ? loggedCauses : firstOfKinds(POSSIBLE_SYMPTOMS, indicators);
 }
 
-/**
- * Assigns each symptom to a cause of the same kind, or else to a cause on the same driver, or else to the first cause.
- */
+/** Assigns each symptom to a cause of the same kind, or else to one on the same driver, or else to the first one. */
 function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): Finding[] {
   const causeOf = (symptom: Finding): Finding | undefined =>
     causes.find((cause) => findingKind(cause) === findingKind(symptom)) ??
@@ -215,9 +207,7 @@ function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): 
   );
 }
 
-/**
- * Attaches symptoms to a cause. If a symptom in `INCIDENT_INDICATORS` is more severe, the cause takes on its severity.
- */
+/** Attaches symptoms to a cause. If a symptom in `INCIDENT_INDICATORS` is more severe, the cause gets its severity. */
 function mergeSymptoms(cause: Finding, symptoms: readonly Finding[]): Finding {
   const indicators = [cause, ...symptoms.filter(({ code }) => INCIDENT_INDICATORS.includes(code))];
   const severity =

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Groups members into clusters, and diagnoses the topic consumers of each cluster. See
- * docs/internals/typed-services.md#consumers.
+ * Groups members into clusters, and diagnoses their topic consumers. See docs/internals/typed-services.md#consumers.
  */
 import type { ConsumerState, Diagnosis, DriverState, MemberState } from './driver-state.ts';
 import { formatCount, formatDuration } from './format.ts';
@@ -16,9 +15,7 @@ const NO_INSTANCE_STUCK_AFTER_MS = 10_000;
  * is twice the default deadline of a message handler.
  */
 const NO_PROGRESS_STUCK_AFTER_MS = 60_000;
-/**
- * A consumer counts as behind once a message has waited this long for delivery, as in the alert AeronConsumerBehind.
- */
+/** A consumer is behind once a message has waited this long for delivery, as in the alert AeronConsumerBehind. */
 const BEHIND_AFTER_MS = 300_000;
 
 export interface ClusterNode {
@@ -86,10 +83,7 @@ function findReferenceMember(nodes: readonly ClusterNode[]): ClusterNode | undef
     .sort((a, b) => rankOf(b) - rankOf(a))[0];
 }
 
-/**
- * The time without contact after which a follower counts as unreachable. Normally a follower responds several times a
- * second.
- */
+/** A follower counts as unreachable after this long without contact. Normally it responds several times a second. */
 const UNREACHABLE_AFTER_MS = 3000;
 
 /** The followers with which this leader has had no contact for `UNREACHABLE_AFTER_MS`. */
@@ -136,7 +130,7 @@ export function* diagnoseConsumer(consumer: ConsumerState, clusterKey: string): 
   const { topic, name, deadLetterCount } = consumer;
   const { state, reason } = consumerStatusOf(consumer);
   const subject = `The consumer ${name} of the topic ${topic}`;
-  const commandPrefix = `${clusterText(clusterKey)}: aeron-topics`;
+  const commandPrefix = `${clusterText(clusterKey)}: the command aeron-topics`;
   if (state === 'stuck' || state === 'behind') {
     yield {
       code: state === 'stuck' ? 'CONSUMER_STUCK' : 'CONSUMER_BEHIND',

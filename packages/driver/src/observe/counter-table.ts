@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * A copy of a driver's counters. Tools read this copy, because other processes may change the originals at any time.
- */
+/** A copy of a driver's counters. Tools read it, because other processes may change the originals at any time. */
 import {
   AtomicBuffer,
   COUNTER_KEY_OFFSET,
@@ -18,10 +16,7 @@ export interface CounterType {
   readonly typeId: number;
 }
 
-/**
- * One counter in a copy of a driver's counters. It decodes its fields only on demand, because a driver can have tens of
- * thousands of counters.
- */
+/** A counter's copy. It decodes its fields only on demand, because a driver can have tens of thousands of counters. */
 export class CopiedCounter {
   readonly id: number;
   readonly typeId: number;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/**
- * The state of a driver at one moment, with the archives and cluster members that use it. Plain data, serializable as
- * JSON.
- */
+/** A driver's state at one moment, with the archives and cluster members that use it. It is serializable as JSON. */
 import type { FindingCode } from './finding-codes.ts';
 
 export interface MetricReading {
@@ -46,10 +43,7 @@ export interface StreamState {
   /** The position up to which the stream was published or, for an image, received without gaps. */
   readonly position: MetricReading;
   readonly naks: CountReading;
-  /**
-   * The memory that the stream's log uses. Null if the driver does not report this value, as with the Java and C
-   * drivers.
-   */
+  /** The memory that the stream's log uses. Null if the driver does not report it, as with the Java and C drivers. */
   readonly memoryBytes: number | null;
   readonly subscribers: readonly SubscriberState[];
 }
@@ -210,9 +204,7 @@ export interface Diagnosis {
   readonly advice: string;
   /** The code of the underlying member problem or logged error, if any. */
   readonly reportedCode?: string | undefined;
-  /**
-   * The member's cluster id, if the finding is about one member. Needed because several clusters can share a driver.
-   */
+  /** The member's cluster id, if the finding is about one member. Needed as several clusters can share a driver. */
   readonly clusterId?: number;
 }
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The diagnostic rules. They implement the table "Diagnose performance problems" in docs/guides/operating/driver.md.
- */
+/** The rules that implement the table "Diagnose performance problems" in docs/guides/operating/driver.md. */
 import { parseLargeDatagramsWarning } from '../channels/large-datagrams-warning.ts';
 import { fatalErrorOf, groupByCause, headlineOf, loggedErrorCode } from './causes.ts';
 import { diagnoseConsumer, groupIntoClusters, unreachableFollowers } from './clusters.ts';
@@ -52,10 +50,7 @@ export function explain(drivers: readonly DriverState[], flows: readonly Flow[] 
 
 // Diagnoses problems of a driver, or of an archive or a cluster member that uses it.
 
-/**
- * Less free shared memory than this causes a warning. It is the log size of one IPC publication with the default term
- * length.
- */
+/** Less free shared memory causes a warning. It is the log size of one IPC publication at the default term length. */
 const LOW_MEMORY_BYTES = 3 * 64 * 1024 ** 2;
 const LOW_DISK_BYTES = 1024 ** 3;
 const DISK_FULL_SOON_MS = 600_000;
@@ -95,7 +90,7 @@ const PROBLEM_COUNTERS: Partial<
       'If the application is still running, it may be blocking its event loop or pausing for garbage collection, or the machine may be swapping. Split long work into short steps.',
   },
   LOSS_GAP_FILLS: {
-    text: (count) => `Unreliable streams skipped ${formatCount(count, 'gap')}.`,
+    text: (count) => `Unreliable streams skipped ${formatCount(count, 'gap')} of lost data.`,
     advice: 'Subscribers never receive this data. Raise so-rcvbuf, or remove reliable=false.',
   },
   UNBLOCKED_PUBLICATIONS: {
@@ -136,7 +131,8 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
         code: 'ARCHIVE_STOPPED',
         severity: 'critical',
         text: `The ${problem}.`,
-        advice: "If the archive's process exited, restart it and extend the recordings. Otherwise check its disk.",
+        advice:
+          "If the archive's process exited, restart it and extend the recordings to resume them. Otherwise check its disk.",
       };
     }
     yield* driver.archives.flatMap(diagnoseArchive);
@@ -159,7 +155,8 @@ function* diagnoseRunningDriver({ counters, agents, errors, freeBytes }: DriverS
       code: 'SLOW_CYCLE',
       severity: maxCycleNs >= 1e9 ? 'warning' : 'notice',
       text: `The ${name} had ${formatCount(slowCycles.recent, 'slow duty cycle')}. Its longest duty cycle so far took ${formatDuration(maxCycleNs / 1e6)}.`,
-      advice: 'This causes latency spikes. Run fewer spinning threads, or give this thread a dedicated CPU core.',
+      advice:
+        'This causes latency spikes. Run fewer busy-spinning threads on this machine, or give this thread a dedicated CPU core.',
     };
   }
   for (const error of errors.filter(({ ageMs }) => ageMs < RECENT_EVENT_WINDOW_MS)) {
@@ -176,7 +173,7 @@ function* diagnoseRunningDriver({ counters, agents, errors, freeBytes }: DriverS
       severity: 'warning',
       text: `The driver's directory has only ${formatBytes(freeBytes)} free.`,
       advice:
-        'Publishers crash if the directory fills up. Close unused publications, use smaller terms, or enlarge /dev/shm.',
+        'Publishers crash if the directory fills up. Close unused publications, reduce their term length, or enlarge /dev/shm.',
     };
   }
 }
@@ -242,9 +239,7 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
  * leave a few replies unread until they need them.
  */
 const SMALL_BACKLOG_BYTES = 16 * 1024;
-/**
- * With fewer NAKs than this, the finding is a notice and not a warning, because any network loses an occasional packet.
- */
+/** With fewer NAKs, the finding is a notice and not a warning, because any network loses an occasional packet. */
 const MIN_NAKS_FOR_WARNING = 10;
 const SLOW_SUBSCRIBER_ADVICE =
   'Make the subscriber read faster. If missing messages is acceptable, subscribe with tether=false.';
@@ -339,7 +334,7 @@ function diagnoseWindowFull(flow: Flow, reader: FlowReader): Diagnosis {
     code: 'RECEIVER_WINDOW_FULL',
     severity: 'warning',
     text: `${subscriberText(flow, reader)} ${describeReadProgress(reader)}, and its ${formatBytes(backlogBytes)} of unread data fill the receiver window.`,
-    advice: `${unobservedNote}The sender waits for this subscriber. The exception is a receiver group with fc=max, where the subscriber may lose data instead. ${stalledMs >= MIN_REPORTED_DURATION_MS ? 'Check that the subscriber is still polling.' : SLOW_SUBSCRIBER_ADVICE}`,
+    advice: `${unobservedNote}The sender waits for this subscriber. However, a multicast or multi-destination sender with fc=max may not wait, and the subscriber may then lose data. ${stalledMs >= MIN_REPORTED_DURATION_MS ? 'Check that the subscriber is still polling.' : SLOW_SUBSCRIBER_ADVICE}`,
   };
 }
 
@@ -399,7 +394,7 @@ function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
       severity: naks > 0 && naks < MIN_NAKS_FOR_WARNING ? 'notice' : 'warning',
       text: `Stream ${source.streamId} is losing packets: ${amount}.`,
       advice:
-        'Retransmitted messages arrive late. Usually a socket buffer is full: raise so-rcvbuf, or use a smaller window.',
+        'Retransmitted messages arrive late. The usual cause is a full socket buffer. Raise so-rcvbuf, or use a smaller receiver window (rcv-wnd).',
     };
   }
 }

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Copies parts of files that other processes write. The files are never mapped: reading a mapped file that was
- * truncated raises SIGBUS.
- */
+/** Copies parts of files that other processes write. It never maps them: reading a truncated mapping raises SIGBUS. */
 import { AeronError, AtomicBuffer, type Files, type OpenFile, withFields } from '@aeron/core/internal';
 
 /**
@@ -31,9 +28,7 @@ export function readFileRange(file: OpenFile, offset: number, length: number): A
   return new AtomicBuffer(bytes);
 }
 
-/**
- * Copies only the used part of a table that fills from its start, such as the error log. Such a table is mostly empty.
- */
+/** Copies only the used part of a mostly empty table that fills from its start, such as the error log. */
 export function copyUsedPart(file: OpenFile, offset: number, maxLength: number): AtomicBuffer {
   let length = INITIAL_READ_BYTES;
   while (

@@ -13,7 +13,7 @@ export const FINDING_CODES = {
   SENDER_LIMITED:
     'The driver sends a UDP stream more slowly than the publisher offers. The cause is the network, or a subscriber on another machine.',
   NOT_CONNECTED: 'A publisher has no subscriber.',
-  LOSS: 'The network is losing packets, so the driver must retransmit them. With fewer than 10 NAKs, this finding is only a notice.',
+  LOSS: 'The network is losing packets, so the driver must retransmit them. With fewer than 10 retransmission requests (NAKs), this finding is only a notice.',
   GAP_OPEN: 'A stream is stalled, because lost data has still not arrived after 2 s.',
   LARGE_DATAGRAMS_DROPPED:
     'A stream is stalled, because the network drops its large packets. The finding names the `mtu` that you should use.',
@@ -22,7 +22,7 @@ export const FINDING_CODES = {
   LOSS_GAP_FILLS: 'A subscription with `reliable=false` skipped lost data.',
   UNBLOCKED_PUBLICATIONS: 'The driver skipped a message that a publisher started writing but never finished.',
   INVALID_PACKETS: 'The driver received packets that are not valid Aeron packets.',
-  SLOW_CYCLE: 'A driver thread had an unusually long duty cycle, which delays messages.',
+  SLOW_CYCLE: 'A driver thread took unusually long for one iteration of its work loop, which delays messages.',
   ERROR_LOGGED: 'A driver, an archive or a cluster member wrote an error to its error log.',
   MEMORY_LOW: 'A driver has less than 192 MiB of free shared memory.',
   DISK_LOW: "An archive's disk has less than 1 GiB free, or will be full within ten minutes at the current write rate.",
@@ -34,7 +34,7 @@ export const FINDING_CODES = {
   COMMIT_STALLED:
     'A cluster member has new log entries, but cannot commit them yet, because too few members have acknowledged storing them.',
   CONSUMER_STUCK:
-    'A consumer is stuck: either a message has waited 10 s for delivery and no instance of the consumer is running, or it has waited a minute and the consumer completes no messages. Only critical cluster problems are listed before this finding.',
+    'A consumer is stuck. Either no instance of it is running and a message has waited 10 s, or it completes no messages and a message has waited a minute. The tool lists this finding first, unless the cluster has a critical problem.',
   CONSUMER_BEHIND:
     'A consumer is making progress, but a message has waited 5 minutes for delivery. Retry delays and scheduled delays do not count.',
   DEAD_LETTERS: 'A consumer has messages that failed permanently and became dead letters.',

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Matches each publication with its images in all observed drivers, and finds the subscriber that back pressures it.
- */
+/** Matches each publication to its images in all observed drivers, and finds the subscriber that back pressures it. */
 import type { DriverState, ImageState, PublicationState, StreamState, SubscriberState } from './driver-state.ts';
 import { channelParameter, formatCount } from './format.ts';
 
 export interface FlowReader {
   readonly driver: DriverState;
   readonly subscriber: SubscriberState;
-  /**
-   * The image that the subscriber reads. Undefined if the subscriber reads the publication's own log, over IPC or as a
-   * spy.
-   */
+  /** The image that the subscriber reads. Undefined if it reads the publication's own log, over IPC or as a spy. */
   readonly image?: ImageState;
 }
 
@@ -83,10 +78,7 @@ export function backlogOf({ source, publication, readers }: Flow): number {
   }, unsentBytes);
 }
 
-/**
- * The subscriber that a back-pressured publisher waits for. Undefined if the cause is the network or a driver that is
- * not observed.
- */
+/** The subscriber that a publisher waits for. Undefined if the network or an unobserved driver back pressures it. */
 export function bottleneckOf({ driver: senderDriver, publication, readers }: Flow): FlowReader | undefined {
   if (publication === undefined || publication.backPressuredMs === 0) {
     return undefined;
@@ -109,10 +101,7 @@ export function bottleneckOf({ driver: senderDriver, publication, readers }: Flo
   )[0];
 }
 
-/**
- * Describes how many streams have their publisher or receivers on a driver that is not observed. Undefined if there are
- * none.
- */
+/** Describes how many streams have their publisher or receivers on an unobserved driver. Undefined if none do. */
 export function describeUnobservedEnds(flows: readonly Flow[]): string | undefined {
   const unobserved = {
     publishers: flows.filter(({ publication }) => publication === undefined),

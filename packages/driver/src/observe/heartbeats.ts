@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Detects hung agents from their heartbeats. A hung agent can't report the problem, and its other counters look normal.
- */
+/** Detects hung agents by their heartbeats. A hung agent can't report that, and its other counters look normal. */
 import type { AtomicBuffer, CountersReader } from '@aeron/core';
 import { readCounters } from '@aeron/core/internal';
 

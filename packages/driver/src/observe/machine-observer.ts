@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the drivers of this machine, with their archives and cluster members, and samples them. It never writes to
- * their files.
+ * Finds and samples this machine's drivers, with their archives and cluster members. It never writes to their files.
  */
 import { cncFilePath } from '@aeron/codecs/internal';
 import { type Files, NS_PER_MS } from '@aeron/core/internal';

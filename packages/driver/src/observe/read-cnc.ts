@@ -43,7 +43,10 @@ export interface CncHeader extends CncMetadata {
 export function readCncHeader({ clock, host }: ObserverPlatform, file: OpenFile): CncHeader {
   const header = readFileRange(file, 0, CNC_BLOCK_LENGTH);
   if (cncVersionVolatile(header) === 0) {
-    throw new AeronError('CNC_NOT_READY', 'CnC file is empty or not yet initialised');
+    throw new AeronError(
+      'CNC_NOT_READY',
+      'the command-and-control file of the driver (CnC file) is empty or not yet initialised',
+    );
   }
   checkCncVersion(cncVersionVolatile(header));
   const metadata = readCncMetadata(header);

@@ -11,7 +11,7 @@ const MAX_ERROR_TEXT_LENGTH = 4000;
 const ADVICE_BY_PATTERN: readonly (readonly [RegExp, string])[] = [
   [
     /^(?=.*\[SECURITY\]).*aeron\.security\.\w+\.file=/m,
-    'Fix the file that the error names. The driver reloads it every second.',
+    'Fix the file that is named in the error. The driver reloads that file every second.',
   ],
   [/\[SECURITY_(NO_RESPONSE|SEND_FAILED)\]/, 'Check that the peer is running and reachable. Then read its error log.'],
   [

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Reads the mark file of an archive, a consensus module or a service container. The file contains that server's driver
- * directory and error log.
- */
+/** Reads the driver directory and error log in the mark file of an archive, consensus module or service container. */
 
 import { wrapMarkHeader } from '@aeron/codecs/internal';
 import { ARCHIVE_MARK_SCHEMA, MarkFileHeaderFlyweight as ArchiveMark } from '@aeron/codecs/internal-archive';

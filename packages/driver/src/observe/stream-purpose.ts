@@ -60,10 +60,7 @@ export function relevanceOf(flow: Flow): number {
   return purpose === undefined ? 2 : Number(/^Cluster (log|ingress|egress)$/.test(purpose));
 }
 
-/**
- * Describes an archive's control or event stream. Returns undefined for other streams, including recordings and
- * replays.
- */
+/** Describes an archive's control or event stream. Undefined for other streams, including recordings and replays. */
 function archivePurposeOf({ driver, publication, readers, source: { id, streamId } }: Flow): string | undefined {
   if (ARCHIVE_NAME_PATTERN.test(publication?.client.name ?? '')) {
     const isReplay = driver.archives.some(({ replayIds }) => replayIds.includes(id));

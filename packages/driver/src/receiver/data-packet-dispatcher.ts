@@ -25,9 +25,7 @@ import { StreamInterest } from './stream-interest.ts';
 
 /** How long to wait for a requested SETUP frame before requesting it again. */
 const PENDING_SETUP_TIMEOUT_NS = 1_000_000_000;
-/**
- * Maximum number of concurrent image creations per stream and peer. Further SETUPs are ignored; senders resend them.
- */
+/** Limits concurrent image creations per stream and peer. Further SETUPs are ignored; senders resend them. */
 export const MAX_IMAGE_CREATIONS_PER_PEER = 128;
 /**
  * The maximum number of concurrent image creations for all peers together. It is higher than the limit per peer, so
@@ -43,10 +41,7 @@ export type Image = DispatchedImage<ReceivedDatagram>;
 /** The actions that the dispatcher needs from its endpoint. */
 export interface DispatcherDependencies {
   readonly now: CycleTime;
-  /**
-   * Counts an unknown session against the quota of the datagram's source.
-   * @returns false if that source has started too many sessions.
-   */
+  /** Counts an unknown session against its source's quota. @returns false if that source started too many sessions. */
   admitSession(datagram: ReceivedDatagram): boolean;
   /** Requests a SETUP from the source of the datagram. */
   elicitSetup(datagram: ReceivedDatagram, streamId: number, sessionId: number): void;
@@ -67,10 +62,7 @@ export class DataPacketDispatcher {
   readonly #dependencies: DispatcherDependencies;
   readonly #streamSessionLimit: number;
   readonly #interests: Map<number, StreamInterest<Image>>;
-  /**
-   * The sessions that wait for a SETUP frame, oldest first. An entry is ignored if its session has since changed state
-   * or has a new deadline.
-   */
+  /** Sessions that await a SETUP, oldest first. An entry is ignored if its session's state or deadline has changed. */
   readonly #pendingSetups: PendingSetup[];
 
   /** @param streamSessionLimit maximum number of images per stream. */
@@ -205,10 +197,7 @@ export class DataPacketDispatcher {
     }
   }
 
-  /**
-   * Inserts several consecutive datagrams as one packet. @returns false if the caller must pass each datagram
-   * separately.
-   */
+  /** Inserts consecutive datagrams as one packet. @returns false if the caller must pass each one separately. */
   onBatch(datagram: ReceivedDatagram): boolean {
     const { buffer, offset } = datagram;
     const interest = this.#interests.get(buffer.view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true));
@@ -244,10 +233,7 @@ export class DataPacketDispatcher {
     }
   }
 
-  /**
-   * Handles a round-trip measurement. A request from a publication gets a reply. A reply is passed to the image of its
-   * session.
-   */
+  /** A request from a publication gets a reply. A reply is passed to the image of its session. */
   onRttMeasurement(datagram: ReceivedDatagram): void {
     const { buffer, offset } = datagram;
     const interest = this.#interests.get(buffer.getInt32(offset + RTT_MEASUREMENT_STREAM_ID_OFFSET));

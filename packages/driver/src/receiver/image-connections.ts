@@ -26,10 +26,7 @@ export interface TransportSlots {
 export class ImageConnection {
   /** Destination of status messages and NAKs. */
   controlAddress: SocketAddress;
-  /**
-   * A candidate for the sender's new address: frames of this stream arrive from there, while nothing arrives from the
-   * control address.
-   */
+  /** The sender's possible new address: the stream's frames come from there, while the control address is silent. */
   candidateAddress: SocketAddress | undefined;
   /** When `candidateAddress` was set. */
   candidateSinceNs: number;
@@ -77,9 +74,7 @@ export class ImageConnection {
     }
   }
 
-  /**
-   * Called for a frame while `candidateAddress` is set. A frame from the control address cancels the change of address.
-   */
+  /** Called for a frame while `candidateAddress` is set. A frame from the control address cancels the change. */
   cancelChangeIfOldAddress(address: string, port: number): void {
     if (isSameAddress(this.controlAddress, address, port)) {
       this.candidateAddress = undefined;

@@ -33,10 +33,7 @@ const PROBE_INTERVAL_NS = 200_000_000;
 const SM_INTERVAL_PER_STREAM_NS = 2_000_000;
 const MAX_SM_INTERVAL_NS = 1_000_000_000;
 const MIN_SM_COUNT_PER_LIVENESS = 10;
-/**
- * The maximum number of doublings of the status message interval, which limits the interval to 8 times the configured
- * value.
- */
+/** Limits the status message interval to 8 times the configured value. */
 const MAX_BACKOFF_DOUBLINGS = 3;
 
 /** @source aeron-driver/PublicationImage (what it sends) */
@@ -264,9 +261,7 @@ export class ImageFeedback {
     return this.#processPendingLoss() + this.#sendNaks();
   }
 
-  /**
-   * Sends one NAK for each gap that the conductor has queued, so that all these gaps are requested at the same time.
-   */
+  /** Sends one NAK for each gap that the conductor has queued, so that all of them are requested at once. */
   #sendNaks(): number {
     const { state } = this.#dependencies;
     let count = 0;
@@ -330,10 +325,7 @@ export class ImageFeedback {
     return 1;
   }
 
-  /**
-   * Sends a frame unless that would exceed the limit on feedback to an unverified address. @returns whether the frame
-   * was sent.
-   */
+  /** Sends a frame unless that would exceed the feedback limit of an unverified address. @returns whether it did. */
   #send(frame: Frame, counter: AtomicCounter | undefined, isNak = false): boolean {
     const { endpoint, connections, receiver } = this.#dependencies;
     if (this.credit.take(frame.frameLength, isNak)) {

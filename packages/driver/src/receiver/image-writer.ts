@@ -56,10 +56,7 @@ export class ImageWriter {
     }
   }
 
-  /**
-   * Fills a gap of an unreliable stream with padding. @returns false if part of the missing data has arrived in the
-   * meantime.
-   */
+  /** Fills a gap of an unreliable stream with padding. @returns false if some of the missing data has since arrived. */
   tryPad(termId: number, termOffset: number, length: number): boolean {
     const { terms, metadata } = this.#log;
     const term = terms[indexByTerm(this.#initialTermId, termId)];

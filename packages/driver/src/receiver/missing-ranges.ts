@@ -20,15 +20,11 @@ export const MAX_GAP_COUNT = 4096;
 const INITIAL_GAP_CAPACITY = 8;
 const NO_GAPS = new Float64Array(0);
 
-/**
- * Positions are passed in `Int64Cell` objects, because V8 may allocate when a large number is passed as an argument.
- */
+/** Positions are passed in `Int64Cell` objects, because V8 may allocate when an argument is a large number. */
 export class MissingRanges {
   /** Everything from this position on is missing. */
   #writtenEndPosition = 0;
-  /**
-   * The start and the end of each gap below `#writtenEndPosition`, in stream order. Gaps are never empty or adjacent.
-   */
+  /** The start and end of each gap below `#writtenEndPosition`, in stream order. Gaps are never empty or adjacent. */
   #gapBounds = NO_GAPS;
   #gapCount = 0;
 
@@ -91,9 +87,7 @@ export class MissingRanges {
     return end > this.#writtenEndPosition || (index < this.#gapCount && (this.#gapBounds[2 * index] as number) < end);
   }
 
-  /**
-   * Drops the gaps below `position`, which the subscribers have skipped. They are never filled, and would accumulate.
-   */
+  /** Drops the gaps below `position`, which the subscribers skipped. They are never filled, and would accumulate. */
   discardBelow(position: Int64Cell): void {
     this.#writtenEndPosition = Math.max(this.#writtenEndPosition, position.value);
     if (this.#gapCount > 0 && (this.#gapBounds[0] as number) < position.value) {
@@ -116,9 +110,7 @@ export class MissingRanges {
     return low;
   }
 
-  /**
-   * Makes room for a new gap: shifts the gaps at `index` and above by one slot. The slot at `index` keeps its values.
-   */
+  /** Makes room for a gap: shifts the gaps from `index` on by one slot. The slot at `index` keeps its values. */
   #tryInsertGap(index: number): boolean {
     if (this.#gapCount === MAX_GAP_COUNT) {
       return false;

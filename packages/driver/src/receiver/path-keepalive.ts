@@ -10,10 +10,7 @@ import { DESTINATION_TIMEOUT_NS, PATH_PROBE_INTERVAL_NS } from '../channels/udp-
 import type { ConductorOutbox } from '../shared/driver-queues.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 
-/**
- * Probes and name lookups are this many times more frequent while a subscription has no image, because its sender may
- * be just starting.
- */
+/** Probes and name lookups speed up by this factor while a subscription has no image: its sender may be starting. */
 const STARTUP_RATE_FACTOR = 5;
 const TICK_NS = PATH_PROBE_INTERVAL_NS / STARTUP_RATE_FACTOR;
 
@@ -59,9 +56,7 @@ export class PathKeepalive {
     }
   }
 
-  /**
-   * Records the result of a name lookup. If it failed, `address` is undefined and the previous address stays in use.
-   */
+  /** Records a name lookup's result. If it failed, `address` is undefined and the previous address stays in use. */
   onResolved(name: string, address: SocketAddress | undefined, nowNs: number): void {
     const target = this.#targets.get(name);
     if (target === undefined) {

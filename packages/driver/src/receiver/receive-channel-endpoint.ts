@@ -352,10 +352,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     return socket.send(buffer.bytes, offset, frameLength, target);
   }
 
-  /**
-   * Handles one datagram. This handler never throws, because after an exception the socket would redeliver the
-   * datagram.
-   */
+  /** Never throws, because after an exception the socket would redeliver the datagram. */
   readonly #onDatagram: DatagramHandler = (bytes, offset, length, sourceAddress, sourcePort, transportIndex) => {
     const datagram = this.#datagram;
     this.#datagramCount = (this.#datagramCount + 1) | 0;

@@ -28,9 +28,7 @@ export interface TransportOptions {
   /** The id of the destination that this transport serves; -1 if it is the endpoint's own socket. */
   readonly destinationId: number;
   readonly channel: UdpChannel;
-  /**
-   * The address to bind to. If the channel specifies port 0, the port is the one that `WildcardPortManager` assigned.
-   */
+  /** If the channel specifies port 0, the port is the one that `WildcardPortManager` assigned. */
   readonly bindAddress: SocketAddress;
   /** In bytes; 0 keeps the default of the operating system. */
   readonly sendBufferLength: number;
@@ -181,7 +179,6 @@ export class TransportTable implements TransportSlots {
     return this.all.length;
   }
 
-  /** Whether a socket is still opening. */
   get isOpening(): boolean {
     return this.#openingCount > 0;
   }

@@ -66,7 +66,6 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   #lastPacketTimeNs = 0;
   /** Whether data has arrived in this duty cycle. Subscribers are woken once for all packets of a duty cycle. */
   #hasNewData = false;
-  /** Bytes received since the conductor was last woken. */
   #bytesSinceConductorWake = 0;
   /** Whether the conductor must be woken regardless of `#bytesSinceConductorWake`. */
   #mustWakeConductor = false;
@@ -114,11 +113,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     return this.#lastPacketTimeNs + this.#livenessTimeoutNs - now.ns >= 0 && !this.#state.isClosing;
   }
 
-  /**
-   * Notifies the subscribers and the conductor of this pass's packets, and sends the control frames that are due.
-   *
-   * @returns work count.
-   */
+  /** Tells subscribers and the conductor of this pass's packets, and sends due control frames. @returns work count. */
   doWork(now: CycleTime): number {
     const { feedback, job } = this;
     if (this.#hasNewData) {
@@ -282,10 +277,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.feedback.updateActiveTransportCount(this.endpoint.now);
   }
 
-  /**
-   * Stops the image from accepting packets, and tells the sender not to wait for this receiver, even if the image has a
-   * gap.
-   */
+  /** Stops accepting packets, and tells the sender not to wait for this receiver, even if the image has a gap. */
   deactivate(): void {
     const { state } = this.#dependencies;
     if (!this.#isDeactivated) {

@@ -113,10 +113,7 @@ export class ReceiverImages {
     );
   }
 
-  /**
-   * Stops the status messages of older images of the same session, so that the publication gets status messages only
-   * from the newest image.
-   */
+  /** Stops the status messages of the session's older images, so the publication gets them only from the newest. */
   #deactivateOlderImages({ streamId, sessionId }: ReceiverImageSpec, endpoint: ReceiveChannelEndpoint): void {
     for (const image of this.#images) {
       if (image.endpoint === endpoint && image.streamId === streamId && image.sessionId === sessionId) {

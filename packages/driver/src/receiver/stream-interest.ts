@@ -7,10 +7,7 @@ import { DispatcherSession, type SessionState } from './session-states.ts';
 
 /** Maximum number of tracked sessions that no subscription wants. Evicting one is harmless, since this is a cache. */
 export const MAX_UNWANTED_SESSIONS = 1024;
-/**
- * The maximum number of sessions in cool-down. Further sessions skip the cool-down, and may get a new image
- * immediately.
- */
+/** Sessions beyond this number skip the cool-down, and may get a new image immediately. */
 export const MAX_COOL_DOWN_SESSIONS = 16_384;
 
 /** The states for which the number of sessions is tracked, so that it can be capped. */

@@ -32,10 +32,7 @@ export interface KeyInspection {
   keyAt(address: SocketAddress): Promise<string | undefined>;
 }
 
-/**
- * Reads a driver's key files. @returns undefined for a driver without keys.
- * @throws ConfigurationError if the files can't be used.
- */
+/** Reads a driver's key files. @returns undefined if it has no keys. @throws ConfigurationError for unusable files. */
 export function inspectKeys(config: KeySettings, platform: Platform): KeyInspection | undefined {
   const paths = keyPaths(config);
   if (paths === undefined) {

@@ -114,7 +114,7 @@ export class LogFileStore {
       const limit = this.#files.memoryLimit(aeronDirectory);
       const memoryLimitSuffix =
         limit === undefined ? '' : withFields` with memoryLimit=${formatSize(limit.limitBytes)}`;
-      const message = withFields`space is running low: threshold=${threshold} usable=${usable} in ${aeronDirectory}${memoryLimitSuffix}`;
+      const message = withFields`log buffer space is running low: threshold=${threshold} usable=${usable} in ${aeronDirectory}${memoryLimitSuffix}`;
       this.#onError(new AeronError('STORAGE_SPACE', message, { category: 'WARN' }));
     }
   }

@@ -175,9 +175,7 @@ export class NativeResourceAgent implements Agent {
     }
   }
 
-  /**
-   * A field rather than an inline closure, which would make `#pollResolutions` allocate a context object on every call.
-   */
+  /** A field, because an inline closure would make `#pollResolutions` allocate a context object on every call. */
   readonly #isPending = (resolution: PendingResolution): boolean => !this.#stepResolution(resolution);
 
   #pollResolutions(): number {

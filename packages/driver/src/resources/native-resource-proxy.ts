@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The conductor's non-blocking interface to the native-resource agent, for requesting log buffers and name resolutions.
- * Conductor only.
- */
+/** Requests log buffers and name resolutions from the native-resource agent, without blocking. Conductor only. */
 import { type AgentInbox, AgentOutbox, type Job, type SocketAddress } from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import type { NameParameter } from '../channels/name-resolver.ts';
@@ -22,10 +19,7 @@ type ProxyResources = Pick<
 
 /** A request to the agent. Poll it until there is a result, or cancel it. */
 export interface NativeRequest<Result> {
-  /**
-   * Returns undefined while the request is pending. The result is returned only once.
-   * @throws ControlProtocolError if the request has failed.
-   */
+  /** Returns the result once, or undefined while it is pending. @throws ControlProtocolError if the request failed. */
   poll(): Result | undefined;
   /** Cancels the request. If the agent still creates a log for this request, that log is deleted. */
   cancel(): void;

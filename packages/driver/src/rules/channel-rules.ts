@@ -19,7 +19,10 @@ const CHANNEL_ONLY_PARAMETERS = ['mtu', 'rcv-wnd', 'so-rcvbuf', 'so-sndbuf', 're
 export function checkDestinationUri(uri: ChannelUri): void {
   const channelOnlyParameter = CHANNEL_ONLY_PARAMETERS.find((name) => uri.get(name) !== undefined);
   if (channelOnlyParameter !== undefined) {
-    throwInvalidUri(uri, `destinations must not contain the key: ${channelOnlyParameter}, set it on the channel`);
+    throwInvalidUri(
+      uri,
+      `destinations must not contain the key: ${channelOnlyParameter}, set this parameter on the channel instead`,
+    );
   }
   if (uri.get('control-mode') === 'response') {
     throwInvalidUri(uri, 'destinations may not specify control-mode=response');
@@ -44,7 +47,7 @@ export function sendDestinationEndpoint(text: string): string {
     throwInvalidUri(uri, 'a send destination must specify an endpoint');
   }
   if (/:0+$/.test(endpoint)) {
-    throwInvalidUri(uri, 'endpoint has port=0 for send destination, must be the port of the receiver');
+    throwInvalidUri(uri, 'endpoint has port=0 for send destination, but it must have the port of the receiver');
   }
   return endpoint;
 }
@@ -52,7 +55,10 @@ export function sendDestinationEndpoint(text: string): string {
 /** @throws AeronError INVALID_URI unless clients can add destinations to the channel. */
 export function checkAllowsManualControl({ controlMode, uri }: Pick<UdpChannel, 'controlMode' | 'uri'>): void {
   if (controlMode !== 'manual') {
-    throwInvalidUri(uri, 'channel does not allow manual control, destinations need control-mode=manual');
+    throwInvalidUri(
+      uri,
+      'channel does not allow manual control: to add or remove destinations, set control-mode=manual on the channel',
+    );
   }
 }
 
@@ -78,13 +84,13 @@ export function isTagMatch(requested: UdpChannel, existing: UdpChannel, current:
   if (requested.controlMode !== 'none' && requested.controlMode !== existing.controlMode) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`matching tag=${requested.tag} has mismatched control-mode: ${channels}`,
+      withFields`an existing channel with the matching tag=${requested.tag} has mismatched control-mode: ${channels}`,
     );
   }
   if (!hasOnlyWildcardAddresses(requested) && !hasSameAddresses(requested, current)) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`matching tag=${requested.tag} has mismatched endpoint or control: ${channels}`,
+      withFields`an existing channel with the matching tag=${requested.tag} has mismatched endpoint or control: ${channels}`,
     );
   }
   return true;

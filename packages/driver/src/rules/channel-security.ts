@@ -38,9 +38,7 @@ export function checkSecuredMtu(channel: UdpChannel, mtuLength: number, config: 
   }
 }
 
-/**
- * @throws AeronError INVALID_URI if the channel's security mode differs from that of the socket that it would share.
- */
+/** @throws AeronError INVALID_URI if the channel and the socket that it would share differ in security mode. */
 export function checkSameSecurity(channel: UdpChannel, existing: UdpChannel, config: Config): void {
   const hasOnlyTag = channel.tag !== undefined && !channel.hasExplicitEndpoint && !channel.hasExplicitControl;
   const requested = securityOf(channel, config);
@@ -48,14 +46,13 @@ export function checkSameSecurity(channel: UdpChannel, existing: UdpChannel, con
   if (requested !== actual && !(hasOnlyTag && channel.security === undefined)) {
     throwInvalidUri(
       channel.uri,
-      withFields`security=${requested} does not match security=${actual} of channel=${existing.uri}`,
+      withFields`security=${requested} does not match security=${actual} of the existing channel=${existing.uri}`,
     );
   }
 }
 
 /**
- * Checks that a destination has the security mode of its publication, whose socket it shares.
- * @throws AeronError INVALID_URI.
+ * A destination shares its publication's socket, so it needs the same security mode. @throws AeronError INVALID_URI.
  */
 export function checkDestinationSecurity(
   { uri, address }: { readonly uri: string; readonly address: SocketAddress | undefined },

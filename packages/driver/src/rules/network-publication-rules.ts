@@ -20,7 +20,7 @@ import {
 export function checkPublicationChannel(channel: UdpChannel): void {
   if (!isMultiDestination(channel) && channel.hasExplicitEndpoint && channel.remoteData.port === 0) {
     throwInvalidArgument(
-      withFields`endpoint has port=0 for publication, must be the port of the receiver: channel=${channel.uri}`,
+      withFields`endpoint has port=0 for publication, but it must have the port of the receiver: channel=${channel.uri}`,
     );
   }
   if (channel.controlMode === 'dynamic' && !channel.hasExplicitControl) {
@@ -134,7 +134,7 @@ export function responseImage<Image extends { readonly isResponseRequested: bool
   }
   if (responseCorrelationId === NO_RESPONSE_CORRELATION_ID) {
     throwInvalidArgument(
-      'control-mode=response was specified, but no response-correlation-id set: use the correlation id of the image',
+      'control-mode=response was specified, but no response-correlation-id set: use the correlation id of the image (incoming stream) that carried the request',
     );
   }
   const image =
@@ -142,7 +142,9 @@ export function responseImage<Image extends { readonly isResponseRequested: bool
     throwInvalidArgument(withFields`image.correlationId=${responseCorrelationId} not found`);
   return image.isResponseRequested
     ? image
-    : throwInvalidArgument(withFields`image.correlationId=${responseCorrelationId} did not request a response channel`);
+    : throwInvalidArgument(
+        withFields`image.correlationId=${responseCorrelationId} did not request a response channel. The publisher of the requests must set response-correlation-id`,
+      );
 }
 
 /**

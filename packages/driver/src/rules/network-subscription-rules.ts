@@ -15,7 +15,7 @@ export function checkSubscriptionChannel(uri: ChannelUri, channel: UdpChannel): 
   if (channel.hasExplicitControl && channel.localControl.port === 0) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`control has port=0 for subscription, must be the port of the publication: channel=${channel.uri}`,
+      withFields`control has port=0 for subscription, but it must have the control port of the publication: channel=${channel.uri}`,
     );
   }
   if (uri.get('media-rcv-ts-offset') !== undefined) {

@@ -25,10 +25,7 @@ export interface SharedPublication {
 export const NO_ENTITY_TAG = -1n;
 /** The response correlation id of a publication without a response channel. */
 export const NO_RESPONSE_CORRELATION_ID = -1;
-/**
- * Stands for `response-correlation-id=prototype`: a publication that opens a response endpoint before the first
- * request.
- */
+/** Means `response-correlation-id=prototype`: a publication that opens a response endpoint before any request. */
 export const PROTOTYPE_RESPONSE_CORRELATION_ID = -2;
 
 /** The parameters of a publication, as plain data. @source aeron-driver/PublicationParams */
@@ -146,7 +143,10 @@ function newEntityTag(uri: ChannelUri, info: PublicationLookup): bigint {
   const existing = info.findByTag(tag);
   return existing === undefined
     ? tag
-    : throwInvalidUri(uri, withFields`${tag} entityTag already in use: existingChannel=${existing.channel}`);
+    : throwInvalidUri(
+        uri,
+        withFields`${tag} entityTag already in use by another publication: existingChannel=${existing.channel}`,
+      );
 }
 
 const TAG_PREFIX = 'tag:';
@@ -163,9 +163,7 @@ function taggedPublication(uri: ChannelUri, sessionId: string, info: Publication
   );
 }
 
-/**
- * Returns the term length or MTU from the URI, or else that of the tagged publication. If both exist, they must match.
- */
+/** Returns the URI's term length or MTU, or else that of the tagged publication. If both exist, they must match. */
 function lengthFromUriOrTag(
   uri: ChannelUri,
   key: 'termLength' | 'mtu',
@@ -174,7 +172,10 @@ function lengthFromUriOrTag(
   const length = uriParameter(uri, key);
   if (length !== undefined && taggedLength !== undefined && length !== taggedLength) {
     const name = key === 'mtu' ? 'mtu' : 'term-length';
-    throwInvalidUri(uri, `${name}=${length} does not match session-id tag value of ${taggedLength}`);
+    throwInvalidUri(
+      uri,
+      `${name}=${length} does not match session-id tag value of ${taggedLength}: use the same value as the publication that the tag refers to`,
+    );
   }
   return length ?? taggedLength;
 }

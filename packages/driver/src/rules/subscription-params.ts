@@ -14,10 +14,7 @@ import {
   untetheredTimeouts,
 } from './untethered-timeouts.ts';
 
-/**
- * Whether the receiver belongs to a group of receivers that may all lose the same packets. `infer` derives the value
- * from the channel.
- */
+/** Whether the receiver is in a group that may all lose the same packets. `infer` derives that from the channel. */
 export type GroupConsideration = DriverConfig['receiverGroupConsideration'];
 
 /** @source aeron-driver/SubscriptionParams */

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The timeouts of untethered subscriptions: how long a subscription may block its stream, and how long it then waits
- * before it rejoins. Pure.
- */
+/** How long an untethered subscription may block its stream, and how long it then waits before it rejoins. Pure. */
 import { type ChannelUri, uriParameter } from '@aeron/codecs/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 
@@ -18,10 +15,7 @@ export interface UntetheredTimeouts {
 /** The timeouts that the URI of a subscription sets. They take precedence over the timeouts of the stream. */
 export type UntetheredOverrides = { readonly [Name in keyof UntetheredTimeouts]: number | undefined };
 
-/**
- * The settings that apply if the URI does not contain the parameter. The linger timeout defaults to the window limit
- * timeout.
- */
+/** The defaults for parameters that the URI omits. The linger timeout defaults to the window limit timeout. */
 export type UntetheredSettings = Pick<
   DriverConfig,
   'untetheredWindowLimitTimeoutNs' | 'untetheredLingerTimeoutNs' | 'untetheredRestingTimeoutNs'

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Writes the reasons for dropped datagrams to the error log. Unauthenticated peers cause these entries, so their number
- * and rate are bounded.
- */
+/** Logs why datagrams were dropped. Unauthenticated peers cause these errors, so their number and rate are bounded. */
 import { AeronError, type MessageText, plainText, withFields } from '@aeron/core/internal';
 
 /**
@@ -29,13 +26,13 @@ const DROP_REASONS = {
     'a peer is sending encrypted datagrams to an unencrypted channel. Set aeron.security.key.file and aeron.security.peers.file here, ' +
     'or add security=off to the channel on both sides',
   SECURITY_KEY_MISMATCH:
-    "all handshakes from a peer are addressed to keys other than this driver's: the peer belongs to another cluster, or this driver's key is missing from the peer's peers file. If the peer belongs to this cluster, add this driver's key to that file. Give it the role member, unless this driver is a client",
-  SECURITY_UNKNOWN_KEY: "a peer's key is not in the peers file",
+    "all handshakes from a peer are addressed to keys other than this driver's: the peer belongs to another cluster, or this driver's key is missing from the peer's peers file. If the peer belongs to this cluster, add this driver's key to that file. Give the key the role member, unless this driver is a client",
+  SECURITY_UNKNOWN_KEY: "a peer's key is not in the peers file of this driver",
   SECURITY_REJECTED: 'a peer is not allowed to use the channel',
   SECURITY_MISDIRECTED:
     "a handshake was sent to a different address than this driver's own. If the network uses NAT, " +
-    "add that address to this driver's line in its peers file, and add any translated port to aeron.security.published.ports. " +
-    'Clients of topics and typed services need neither of these changes if the keys contain a cluster name',
+    "add the address that the peer used to this driver's line in its own peers file, and add any translated port to aeron.security.published.ports. " +
+    'Neither change is needed for clients of topics and typed services, if the keys contain a cluster name',
   SECURITY_NO_RESPONSE:
     'a peer is not responding to handshakes, cause unknown. It may be down, slow or still starting, or the network may be dropping datagrams. ' +
     "If the peer has no keys, or a key is missing from a peers file, the peer's error log says so",

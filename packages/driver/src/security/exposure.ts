@@ -32,7 +32,7 @@ export class ExposureGuard {
       return undefined;
     }
     const advice = security === 'off' ? 'Remove security=off' : KEYS_ADVICE;
-    return withFields`aeron.security.required=true forbids listening without keys: address=${address}. ${advice}, or use a loopback address`;
+    return withFields`aeron.security.required=true forbids listening without keys, which leaves traffic unencrypted: address=${address}. ${advice}, or use a loopback address`;
   }
 
   /**
@@ -53,7 +53,7 @@ export class ExposureGuard {
       'PUBLIC_WITHOUT_KEYS',
       joinMessages([
         withFields`the driver is listening on a public address without keys, so anyone who can reach it can read and forge messages: address=${address} ${subject}.`,
-        `${KEYS_ADVICE}, or use a private address. aeron.security.required=true makes this an error`,
+        `${KEYS_ADVICE}, or use a private address. To make the driver refuse such addresses, set aeron.security.required=true`,
       ]),
     );
   }

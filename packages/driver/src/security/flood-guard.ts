@@ -65,18 +65,13 @@ export class TokenBucket {
     return true;
   }
 
-  /**
-   * Takes `count` more tokens for work that has already been done. The balance may go negative, but not below `-count`.
-   */
+  /** Takes `count` more tokens for work that is already done. The balance may go negative, but not below `-count`. */
   charge(count: number): void {
     this.#tokens = Math.max(this.#tokens - count, -count);
   }
 }
 
-/**
- * The rate limits on mac1 checks and cookie replies for one class of source addresses, such as unknown or connected
- * peers.
- */
+/** The rate limits on mac1 checks and cookie replies for one class of sources, such as unknown or connected peers. */
 class RateLimitClass {
   readonly checks = new TokenBucket(MAC_CHECK_RATE);
   readonly cookieReplies = new TokenBucket(COOKIE_REPLY_RATE);

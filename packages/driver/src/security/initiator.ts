@@ -42,10 +42,7 @@ import {
 
 /** Once a peer's key is known, only every n-th handshake attempt also tries the other trusted keys. */
 const TRY_ALL_KEYS_EVERY_N = 3;
-/**
- * The maximum number of responses and cookies examined for one initiation. The limit bounds the work that forged
- * replies can cause.
- */
+/** The most responses and cookies examined for one initiation. It bounds the work that forged replies can cause. */
 const MAX_REPLIES_PER_INITIATION = 8;
 
 interface PendingInitiation {

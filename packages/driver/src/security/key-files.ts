@@ -151,10 +151,7 @@ export class KeyFileWatch {
     }
   }
 
-  /**
-   * Reads the private key. A key for another cluster is rejected, because it would move this driver's clients to that
-   * cluster.
-   */
+  /** Rejects a key for another cluster, because it would move this driver's clients to that cluster. */
   #readPrivateKey(): string {
     const path = this.#paths.securityKeyFile;
     const { privateKey, cluster } = readPrivateKey(this.#platform.files, path);
@@ -202,7 +199,7 @@ function detectReplacedFiles(files: Files, setting: string, path: string): strin
     }
   };
   const problem =
-    'the mounted file was replaced on the host, so this driver sees no changes or revocations. ' +
+    'the mounted file was replaced on the host, so this driver sees no changes or revocations, because it still reads the old file. ' +
     'Restart the container, and mount the directory instead of the file (in Kubernetes: without subPath)';
   return isLinked() || isLinked() ? [] : [`${setting}=${path}: ${problem}`];
 }

@@ -14,9 +14,7 @@ export interface SocketPolicy {
   readonly audience: Audience;
   /** Whether the socket is used by publications. */
   readonly isPublisher: boolean;
-  /**
-   * If a peer chose the socket's remote address, the name of that peer's key. Handshakes with other keys are rejected.
-   */
+  /** If a peer chose the socket's remote address, the name of its key. Handshakes with other keys are rejected. */
   readonly keyName?: string | undefined;
 }
 
@@ -61,9 +59,7 @@ export class PeerKey {
     this.id = getInt32(this.publicKey, 0);
   }
 
-  /**
-   * The key for computing mac1, the first authentication code in a handshake message to this peer (as in WireGuard).
-   */
+  /** The key for mac1, the first authentication code in a handshake message to this peer (as in WireGuard). */
   get macKey(): Uint8Array {
     this.#macKey ??= this.#crypto.sha256(concatBytes(encodeString('mac1----'), this.publicKey));
     return this.#macKey;
@@ -97,9 +93,7 @@ export class Keyring {
   #peers = new Map<string, PeerKey>();
   /** The driver's own key, if the peers file does not list it. */
   #unlistedOwnKey: PeerKey | undefined;
-  /**
-   * The keys of the members and replicas, listed separately so that a search need not scan thousands of client keys.
-   */
+  /** Listed separately, so that a search need not scan thousands of client keys. */
   #memberAndReplicaKeys: readonly PeerKey[] = [];
   #listedHosts = new Set<string>();
 
@@ -112,9 +106,7 @@ export class Keyring {
     return this.#peers.size;
   }
 
-  /**
-   * Replaces the trusted keys. Keys of other clusters are ignored, so that sharing a peers file does not link clusters.
-   */
+  /** Replaces the trusted keys. Keys of other clusters are ignored, so a shared peers file does not link clusters. */
   update({ privateKey, cluster, peers: entries }: Keys): void {
     const peers = entries.filter((entry) => entry.cluster === cluster);
     const pair = this.#crypto.keyPair(decodeKey(privateKey));
@@ -152,18 +144,13 @@ export class Keyring {
     this.ownKey = this.ownKey?.peer === peer ? this.ownKey : { pair, peer, cluster };
   }
 
-  /**
-   * Finds the peer with this public key, even if the key was revoked while the driver ran. Call `rejection` before
-   * trusting the peer.
-   */
+  /** Finds the peer with this key, even if it was revoked while the driver ran. Call `rejection` before trusting it. */
   find(publicKey: Uint8Array): PeerKey | undefined {
     const key = encodeKey(publicKey);
     return this.#peers.get(key) ?? this.#revokedKeys.get(key);
   }
 
-  /**
-   * Returns the keys to try in a handshake with `host`: those that are valid for that host and for the socket's policy.
-   */
+  /** Returns the keys to try in a handshake with `host`: those that are valid for it and for the socket's policy. */
   candidateKeys(policy: SocketPolicy, host: string): PeerKey[] {
     const peers = policy.audience === 'clients' ? [...this.#peers.values()] : this.#memberAndReplicaKeys;
     return peers.filter((peer) => this.rejection(peer, policy, [host], false) === undefined);
@@ -195,7 +182,7 @@ export class Keyring {
     if (sendsForClients && (audience === 'members' || audience === 'replicas')) {
       // A channel for members or replicas rejects a socket that sends on behalf of clients. Otherwise a client could
       // give that channel as its response channel, and so make a member write into it.
-      return 'the peer publishes with security=clients. A member needs security=replies to receive from it';
+      return 'the peer publishes with security=clients. To receive from it, the subscription on the member needs security=replies';
     }
     return hosts.every((host) => this.#isValidAt(peer, host))
       ? undefined
@@ -258,10 +245,7 @@ export class TimestampWindow {
     return true;
   }
 
-  /**
-   * If `timestamp` was too old, restarts the window there. Call this once data proves that the initiation was no
-   * replay.
-   */
+  /** If `timestamp` was too old, restarts the window there. Call it once data proves the initiation was no replay. */
   confirm(timestamp: number): void {
     if (timestamp <= this.#newestEvictedTimestamp) {
       this.#newestEvictedTimestamp = Number.NEGATIVE_INFINITY;

@@ -18,20 +18,14 @@ export const REJECT_AFTER_MS = 180_000;
  * an AES-GCM key is safe for fewer messages than a ChaCha20 key.
  */
 export const REKEY_AFTER_DATAGRAMS = 2 ** 24;
-/**
- * The highest datagram counter of a session [Reject-After-Messages]. A datagram with exactly this counter closes the
- * session.
- */
+/** A session's highest datagram counter [Reject-After-Messages]. A datagram with this counter closes the session. */
 export const REJECT_AFTER_DATAGRAMS = 2 ** 30 - 1;
 
 /** A link responds to received data within this time, with an empty datagram if necessary [Keepalive-Timeout]. */
 export const KEEPALIVE_MS = 250;
 /** After this time without a response, the peer has probably lost the session, so a new handshake starts. */
 export const RESPONSE_TIMEOUT_MS = 1000;
-/**
- * A link becomes idle if the driver has neither sent nor received on it for this long. An idle link attempts no
- * handshakes.
- */
+/** A link is idle once the driver has neither sent nor received on it for this long. It then attempts no handshakes. */
 export const LINK_IDLE_TIMEOUT_MS = 3000;
 /** The handshake retry backoff starts at `RETRY_MIN_MS`, and doubles up to `RETRY_MAX_MS` [Rekey-Timeout]. */
 export const RETRY_MIN_MS = 50;
@@ -39,9 +33,7 @@ export const RETRY_MAX_MS = 500;
 /** The range of the handshake retry backoff for an address that a client specified, until that address responds. */
 export const UNVERIFIED_RETRY_MIN_MS = 1000;
 export const UNVERIFIED_RETRY_MAX_MS = 8000;
-/**
- * How long an initiator waits for the response to its initiation, and how long a responder waits for the first data.
- */
+/** How long an initiator waits for the response, and how long a responder waits for the first data. */
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** For this long, handshake retries resend the same initiation, so that neither side computes a new key agreement. */
 export const INITIATION_REUSE_MS = 3000;
@@ -63,10 +55,7 @@ export const KEY_FILE_CHECK_INTERVAL_MS = 1000;
 /** The maximum number of datagrams to queue until a link has a session. Aeron retransmits any that are dropped. */
 export const MAX_STAGED_DATAGRAMS = 8;
 export const MAX_SESSIONS_PER_LINK = 3;
-/**
- * The maximum number of sessions per key in each agent. The limit bounds the memory that the holder of a key can use
- * up.
- */
+/** Applies in each agent. It bounds the memory that the holder of a key can use up. */
 export const MAX_SESSIONS_PER_KEY = 4096;
 /** The maximum number of initiations that one link sends in one tick. */
 export const MAX_INITIATIONS_PER_TICK = 4;
@@ -108,8 +97,5 @@ export const MAC_CHECK_RATE_PER_SOURCE = KEY_GUESS_RATE;
  * because only `HANDSHAKE_RATE_PER_ADDRESS` handshakes with a cookie are accepted from one address.
  */
 export const SOURCE_COOKIE_REPLY_RATE = 2 * HANDSHAKE_RATE_PER_ADDRESS;
-/**
- * A failed handshake costs this many tokens of `COOKIELESS_HANDSHAKE_RATE`, so that an attacker soon has to present
- * cookies.
- */
+/** A failed handshake costs this many `COOKIELESS_HANDSHAKE_RATE` tokens, so an attacker soon has to show cookies. */
 export const FAILED_HANDSHAKE_COST = 10;

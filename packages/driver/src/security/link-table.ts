@@ -68,10 +68,7 @@ export class LinkTable {
     return session;
   }
 
-  /**
-   * Makes `session` the session with which its link sends. Call this when the peer has proved that it has the session's
-   * keys.
-   */
+  /** Makes the link send with `session`. Call this when the peer has proved that it has the session's keys. */
   establish(session: SecureSession): Link {
     const { dependencies } = this;
     const { renews, address, peer, isInitiator, timestamp } = session.info;
@@ -157,10 +154,7 @@ export class LinkTable {
     }
   }
 
-  /**
-   * Closes all sessions and notifies their peers, so that they can connect to the next socket at this address without
-   * waiting for a timeout.
-   */
+  /** Closes all sessions and tells their peers, so they can connect to this address again without a timeout. */
   close(): void {
     const { encrypted } = this.dependencies;
     for (const link of this.links.values()) {
@@ -179,9 +173,7 @@ export class LinkTable {
     this.links.clear();
   }
 
-  /**
-   * Sends a datagram that the security layer itself created, such as a handshake. If it is lost, a timer resends it.
-   */
+  /** Sends a datagram that the security layer created, such as a handshake. If it is lost, a timer resends it. */
   send(bytes: Uint8Array, length: number, target: SocketAddress, shouldIgnoreErrors = false): void {
     try {
       // Try twice, because an ICMP "port unreachable" makes the next send on a connected socket fail.

@@ -142,10 +142,7 @@ export class SecureSession {
    * proves that the initiation was not a replay.
    */
   link: Link | undefined = undefined;
-  /**
-   * The counter of the next datagram, which serves as its nonce. It rises with each encryption, even if the datagram
-   * then can't be sent.
-   */
+  /** The next datagram's counter and nonce. It rises with each encryption, even if the datagram then can't be sent. */
   counter = 0;
   /** Whether the peer has closed the session. */
   hasEnded = false;

@@ -103,10 +103,7 @@ function newKeyPair(crypto: Cryptography): KeyPair {
   return pair;
 }
 
-/**
- * The SymmetricState of the Noise specification. In the IK pattern, each cipher key encrypts only one message, so the
- * nonce is always 0.
- */
+/** Noise's SymmetricState. In the IK pattern, each cipher key encrypts only one message, so the nonce is always 0. */
 class SymmetricState {
   readonly #crypto: Cryptography;
   #chainingKey: Uint8Array;

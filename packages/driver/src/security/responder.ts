@@ -34,9 +34,7 @@ import {
 
 /** A handshake response that was sent, but whose session has not received any data yet. */
 interface SentResponse {
-  /**
-   * The initiation that was responded to. Its mac2 is omitted, because mac2 changes when the initiator gets a cookie.
-   */
+  /** The initiation that was responded to, without its mac2, which changes when the initiator gets a cookie. */
   readonly initiation: Uint8Array;
   readonly response: Uint8Array;
   readonly session: SecureSession;
@@ -181,7 +179,7 @@ export class HandshakeResponder {
     const source = canonicalHost(address.address);
     const rejection =
       peer.sessionCount >= MAX_SESSIONS_PER_KEY
-        ? `the peer's key already has ${MAX_SESSIONS_PER_KEY} sessions`
+        ? `the peer's key already has ${MAX_SESSIONS_PER_KEY} sessions, which is the maximum`
         : dependencies.keyring.rejection(peer, policy, [renews?.host ?? source, source], payload.sendsForClients);
     if (rejection !== undefined) {
       dependencies.reject(

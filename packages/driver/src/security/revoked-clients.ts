@@ -16,10 +16,7 @@ export class RevokedClients {
     this.#refresh();
   }
 
-  /**
-   * Whether the identity was revoked. Replacing a client's key with another key of the same name does not revoke the
-   * identity.
-   */
+  /** Whether the identity was revoked. Replacing a client's key with another of the same name does not revoke it. */
   has(identity: Identity): boolean {
     this.#refresh();
     return this.#revokedIdentities.has(identity);

@@ -152,7 +152,7 @@ export class SecureSocketDependencies {
         'KEY_ACCEPTED',
         peer.acceptanceLogCount < MAX_ACCEPTANCE_LOGS_PER_KEY
           ? text
-          : withFields`${text}. Further addresses may not be logged`,
+          : withFields`${text}. Further addresses of this key might not be logged`,
       );
     }
   }

@@ -48,9 +48,7 @@ export class SharedKeys {
     return true;
   }
 
-  /**
-   * Reads the keys. @returns undefined if they are unchanged since this object's last read, or if the lock is taken.
-   */
+  /** @returns the keys; undefined if they are unchanged since this object's last read, or if the lock is taken. */
   readIfChanged(): Keys | undefined {
     const words = this.#words;
     if (
@@ -66,10 +64,7 @@ export class SharedKeys {
     return { privateKey, cluster, peers: parsePeers(lines.join('\n')).peers };
   }
 
-  /**
-   * Records the key that a host used, so that handshakes with that host try this key first. A wrong hint only costs
-   * time.
-   */
+  /** Records the key that a host used, so that handshakes with that host try it first. A wrong hint only costs time. */
   putKeyHint(host: string, keyId: number): void {
     Atomics.store(this.#words, HINTS_START_INDEX + slotOf(hashOf(host)), keyId);
   }

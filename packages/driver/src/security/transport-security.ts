@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Transport security for the sockets of one agent. It wraps the datagram API, so encryption is transparent to the
- * protocol code. See ADR 120.
- */
+/** Secures one agent's sockets. It wraps the datagram API, so protocol code is unaware of encryption. See ADR 120. */
 import { AeronError, type DatagramOptions, type Datagrams, NS_PER_MS, type Schedule } from '@aeron/core/internal';
 import type { ChannelSecurity } from '../channels/udp-channel.ts';
 import { TICK_MS } from './limits.ts';
@@ -61,10 +58,7 @@ export class TransportSecurity {
     }
   }
 
-  /**
-   * Returns how long the agent may sleep before its next duty cycle. The time is short while a handshake is in
-   * progress.
-   */
+  /** How long the agent may sleep before its next duty cycle. The time is short while a handshake is in progress. */
   maxSleepNs(schedule: Schedule, slackNs: number): number {
     const tickNs = TICK_MS * NS_PER_MS;
     const mayIdle = !this.#isHandshaking && schedule.watches?.isWoken === true;

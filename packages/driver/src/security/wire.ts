@@ -112,10 +112,7 @@ export function versionOfInitiation(bytes: Uint8Array, offset: number, length: n
   return (word & 0xffff) === (MARK | (Kind.INITIATION << 8)) ? 1 + (word >>> 16) : 0;
 }
 
-/**
- * Whether a datagram is an initiation. A driver without security keys uses this check to explain why the datagram is
- * unreadable.
- */
+/** A driver without security keys uses this check to explain why a datagram is unreadable. */
 export function isInitiation(bytes: Uint8Array, offset: number, length: number): boolean {
   return length === INITIATION_LENGTH && datagramKindOf(bytes, offset, length) === Kind.INITIATION;
 }

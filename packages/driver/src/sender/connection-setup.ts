@@ -18,9 +18,7 @@ import type { StreamOutput } from './stream-output.ts';
 
 /** Minimum interval between two SETUP frames. */
 const SETUP_INTERVAL_NS = 100_000_000;
-/**
- * The maximum backoff between SETUP frames to an address that an untrusted peer specified and that does not respond.
- */
+/** The maximum backoff between SETUP frames to an unresponsive address that an untrusted peer specified. */
 const MAX_SETUP_BACKOFF_NS = 1_600_000_000;
 /**
  * While spies simulate a connection, the sender position follows the fastest spy. When a receiver is about to join, the
@@ -49,10 +47,7 @@ export interface ConnectionSetupOptions {
 export class ConnectionSetup {
   /** Whether a receiver has ever sent a status message. */
   hasConnected = false;
-  /**
-   * Whether a receiver's request for a SETUP is still pending. The request stays pending until a SETUP is sent while a
-   * receiver is connected.
-   */
+  /** Whether a receiver has requested a SETUP. It stays true until a SETUP is sent while a receiver is connected. */
   isSetupRequested = false;
   /** No SETUP is sent until this time. */
   suppressedUntilNs = Number.NEGATIVE_INFINITY;
@@ -68,9 +63,7 @@ export class ConnectionSetup {
   readonly #connectionTimeoutNs: number;
   readonly #isForUntrustedPeer: boolean;
   readonly #backoff = new Backoff(SETUP_INTERVAL_NS, MAX_SETUP_BACKOFF_NS);
-  /**
-   * The current interval between unsolicited SETUP frames. Used only if an untrusted peer specified the destination.
-   */
+  /** The current interval between unsolicited SETUP frames. Used only if an untrusted peer chose the destination. */
   #setupBackoffNs = 0;
   /** The time and stream position of the last unsolicited SETUP sent while no receiver was known to be joining. */
   #unsolicitedSetupNs = Number.NEGATIVE_INFINITY;
@@ -81,10 +74,7 @@ export class ConnectionSetup {
    * messages, and the receiver would get no data.
    */
   #joinDeadlineNs = Number.NEGATIVE_INFINITY;
-  /**
-   * The stream position in a recent SETUP. Data from there on must be retained, even before the receiver's first status
-   * message.
-   */
+  /** The position in a recent SETUP. Data from there on must be kept, even before the first status message. */
   #setupPosition = 0;
   #setupResponseDeadlineNs = Number.NEGATIVE_INFINITY;
   #nextRejectionReportNs = Number.NEGATIVE_INFINITY;
@@ -111,10 +101,7 @@ export class ConnectionSetup {
     );
   }
 
-  /**
-   * Sends a SETUP if one is due. Once the stream has connected, this call is needed only while `isSetupRequested` is
-   * true.
-   */
+  /** Sends a SETUP if one is due. Once the stream has connected, it is needed only while `isSetupRequested` is true. */
   poll(now: CycleTime): void {
     if (this.isSetupRequested || (!this.hasConnected && this.#maySendUnsolicited(now))) {
       this.#sendIfDue(now);

@@ -33,8 +33,7 @@ export interface DataSenderOptions {
   readonly output: StreamOutput;
   readonly counters: SenderCounters;
   /**
-   * The counters `snd-pos` and `snd-lmt`. This class reads them itself, because passing a position above 2^31 to
-   * another function allocates.
+   * `snd-pos` and `snd-lmt`. This class reads them itself, as passing a position above 2^31 to a function allocates.
    */
   readonly position: AtomicCounter;
   readonly limit: AtomicCounter;
@@ -56,10 +55,7 @@ export class DataSender {
   readonly #backPressureEvents: AtomicCounter;
   readonly #batch: TermBatch;
   readonly #scratchCell = new Int64Cell();
-  /**
-   * The term buffer in which the next frame will appear. Set only if the last `send` found no more data, and did not
-   * stop at the end of a term.
-   */
+  /** The next frame's term buffer. Set only if the last `send` found no more data, and did not stop at a term's end. */
   #nextFrameTerm: AtomicBuffer | undefined = undefined;
   #nextFrameOffset = 0;
   /** Whether data was sent since the last back-pressure event, so that each stall counts once. */
@@ -83,9 +79,7 @@ export class DataSender {
     return this.#nextFrameTerm !== undefined && this.#nextFrameTerm.getInt32(this.#nextFrameOffset) <= 0;
   }
 
-  /**
-   * Sends data and advances the sender position past it and any padding. @returns the bytes sent, including headers.
-   */
+  /** Sends data and moves the sender position past it and any padding. @returns the bytes sent, including headers. */
   send(): number {
     const termLength = this.#termLength;
     const cell = this.#scratchCell;
@@ -147,10 +141,7 @@ export class DataSender {
     return bytesSent;
   }
 
-  /**
-   * Counts a back-pressure event if the window is too small to send. A stall counts only once, until data is sent
-   * again.
-   */
+  /** Counts a back-pressure event if the window is too small to send. A stall counts once, until data is sent again. */
   #countBackPressure(): void {
     this.#hasSentSinceBackPressure = false;
     this.#backPressureEvents.incrementRelease();

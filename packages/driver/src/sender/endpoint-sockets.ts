@@ -38,9 +38,7 @@ export class EndpointSockets {
   readonly #membership: MulticastMembership | undefined;
   #releasePortCallback: () => void = () => undefined;
 
-  /**
-   * Opens the sockets. @throws the operating system's error if that fails immediately; AeronError if no port is free.
-   */
+  /** Opens the sockets. @throws the OS error if that fails immediately; AeronError if no port is free. */
   constructor(datagrams: SocketFactory, options: EndpointSocketOptions) {
     const { channel, ports } = options;
     if (channel.isMulticast) {

@@ -18,9 +18,7 @@ import type { AtomicBuffer, AtomicCounter, Clock, SocketAddress } from '@aeron/c
 import { DESTINATION_TIMEOUT_NS } from '../channels/udp-channel.ts';
 import type { TermBatch } from './term-batch.ts';
 
-/**
- * Maximum number of dynamic destinations per endpoint. Further receivers are ignored until a destination is removed.
- */
+/** The limit is per endpoint. Further receivers are ignored until a destination is removed. */
 export const MAX_DYNAMIC_DESTINATIONS = 4096;
 const MAX_REMOVED_DESTINATIONS = 256;
 /** The destination id for a frame that came from no known destination. */
@@ -50,9 +48,7 @@ interface Destination {
 export class MultiDestination {
   readonly mode: 'manual' | 'dynamic';
   readonly #destinations: Destination[] = [];
-  /**
-   * The most recently removed manual destinations. Their receivers keep sending status messages until they time out.
-   */
+  /** Recently removed manual destinations. Their receivers keep sending status messages until they time out. */
   readonly #removedDestinations: Destination[] = [];
   readonly #clock: Clock;
   readonly #destinationCountCounter: AtomicCounter | undefined;

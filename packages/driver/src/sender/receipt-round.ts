@@ -71,10 +71,7 @@ export class ReceiptRequests {
     this.#receipts.open(options.position.get());
   }
 
-  /**
-   * Whether a publisher is waiting for a receipt. This getter is read in each run of the stream's job, so it must not
-   * allocate.
-   */
+  /** Whether a publisher is waiting for a receipt. Each run of the stream's job reads this, so it must not allocate. */
   get isPending(): boolean {
     return this.round !== undefined || this.#receipts.requestCount !== this.#servedRequestCount;
   }
@@ -114,10 +111,7 @@ class ReceiptRound {
   hasLostReceiver = false;
   readonly #liveness: ReceiverLiveness;
   readonly #destinations: MultiDestination | undefined;
-  /**
-   * The receivers that have not acknowledged the data yet. Receivers that connect after the round started are not
-   * probed.
-   */
+  /** The receivers that have not acknowledged the data yet. Those that connect during the round are not probed. */
   #pendingReceivers: ProbedReceiver[];
   #nextProbeNs = Number.NEGATIVE_INFINITY;
   readonly #probeBackoff = new Backoff(FIRST_PROBE_INTERVAL_NS, MAX_PROBE_INTERVAL_NS);

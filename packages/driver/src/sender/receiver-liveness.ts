@@ -14,9 +14,7 @@ import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { FlowControl, ReceiverReport } from '../strategies/flow-control.ts';
 
-/**
- * Maximum number of tracked receivers per stream. More need not be tracked, because the stream is connected either way.
- */
+/** The limit is per stream. More receivers need not be tracked, because the stream is connected either way. */
 export const MAX_LIVE_RECEIVERS = 4096;
 const INITIAL_CAPACITY = 4;
 

@@ -36,15 +36,9 @@ const ROUTE_TIMEOUT_NS = 2.5 * PATH_PROBE_INTERVAL_NS;
  * created again when its next probe arrives.
  */
 export const MAX_UNUSED_PATHS = 16_384;
-/**
- * The number of unused paths that are checked for each new path, so that inactive paths are removed faster than new
- * ones are added.
- */
+/** This many unused paths are checked for each new one, so inactive paths are removed faster than paths are added. */
 const PATHS_CHECKED_PER_SWEEP = 2;
-/**
- * The anti-amplification limit: the bytes that may be sent to an unvalidated address, per status message byte received
- * from it.
- */
+/** The bytes that may be sent to an unvalidated address, per status message byte received from it. */
 const MAX_AMPLIFICATION_FACTOR = 3;
 /** The maximum credit of an unvalidated address. The credit is the number of bytes that may be sent to that address. */
 const MAX_CREDIT_BYTES = 4096;
@@ -59,15 +53,9 @@ export class ReplyPath<User> {
   user: User | undefined = undefined;
   /** The socket at which the receiver's probes arrive. Undefined until the receiver has made contact. */
   socket: DatagramSocket | undefined = undefined;
-  /**
-   * The receiver's address. Undefined until the first probe arrives, and after another receiver has taken over the
-   * address.
-   */
+  /** The receiver's address. Undefined until the first probe arrives, and after another receiver has taken it over. */
   address: SocketAddress | undefined = undefined;
-  /**
-   * Identifies the address to which the receiver sends its probes. A receiver may know this driver by several
-   * addresses.
-   */
+  /** Identifies the address that the receiver probes. A receiver may know this driver by several addresses. */
   routeId = 0;
   lastContactNs = Number.NEGATIVE_INFINITY;
   /** The random number in the path challenge, and the destination to which the challenge was sent. */
@@ -107,10 +95,7 @@ export class ReplyPath<User> {
     return this.hasResponded && this.challengedAddress === this.destination;
   }
 
-  /**
-   * Whether a datagram may be sent. If the path is not validated, the datagram's length is deducted from
-   * `creditBytes`.
-   */
+  /** Whether a datagram may be sent. If the path is not validated, `length` is deducted from `creditBytes`. */
   trySpendCredit(length: number): boolean {
     if (this.isValidated) {
       return true;

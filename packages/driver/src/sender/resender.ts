@@ -35,9 +35,7 @@ import { type NakRange, type Resend, RetransmitHandler } from './retransmit-hand
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 
-/**
- * After this many retransmissions of one range, it is resent in small datagrams. Ordinary loss rarely needs this many.
- */
+/** After this many retransmissions, a range is resent in small datagrams. Ordinary loss rarely needs this many. */
 const MAX_FULL_SIZE_RESENDS = 3;
 /**
  * A range counts as stuck once it has been requested for this long. A receiver that gets no packets times out after 10
@@ -62,10 +60,7 @@ export interface LossRepairOptions extends Omit<DataSenderOptions, 'maxSendsPerP
   readonly outbox: ConductorOutbox;
 }
 
-/**
- * Handles the NAKs of one stream, and tells the conductor from which position the log must be retained for
- * retransmissions.
- */
+/** Handles one stream's NAKs, and tells the conductor from which position to retain the log for retransmissions. */
 export class LossRepair {
   readonly #options: LossRepairOptions;
   readonly #retransmits: RetransmitHandler;
@@ -141,10 +136,7 @@ export class LossRepair {
     }
   }
 
-  /**
-   * Sends the delayed retransmissions that are due. @returns whether `poll` must be called again in the next duty
-   * cycle.
-   */
+  /** Sends the delayed retransmissions that are due. @returns whether to poll again in the next duty cycle. */
   poll(now: CycleTime): boolean {
     const { isActive } = this.#retransmits;
     if (isActive) {

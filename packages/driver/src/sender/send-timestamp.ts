@@ -29,7 +29,6 @@ const TWO_POW_32 = 4294967296;
 /** @source aeron-driver/SendChannelEndpoint */
 export class SendTimestamp {
   readonly #clock: Clock;
-  /** The offset of the timestamp from the start of the frame. */
   readonly #timestampOffsetInFrame: number;
   #anchorMs = 0;
   #anchorNs = 0;
@@ -53,10 +52,7 @@ export class SendTimestamp {
     }
   }
 
-  /**
-   * Writes the Unix time in ns as an int64. That value exceeds `Number.MAX_SAFE_INTEGER`, so it is computed in parts of
-   * 16 and 32 bits.
-   */
+  /** Writes the Unix time in ns as an int64. It is not a safe integer, so it is computed in parts of 16 and 32 bits. */
   #putEpochNs(buffer: AtomicBuffer, offset: number): void {
     const epochMs = this.#clock.epochMs();
     const nanoTime = this.#clock.nanoTime();

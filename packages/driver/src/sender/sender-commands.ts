@@ -44,9 +44,7 @@ export class SenderCommands {
   readonly #poll: (endpoint: SendChannelEndpoint) => number;
   readonly #ports: WildcardPortManager;
   readonly #paths: ReplyPaths<SendChannelEndpoint>;
-  /** Endpoints whose sockets are being opened. */
   readonly #openingEndpoints: SendChannelEndpoint[] = [];
-  /** Endpoints whose sockets are being reconnected. */
   readonly #reconnectingEndpoints: SendChannelEndpoint[] = [];
 
   constructor(resources: SenderResources, shared: SenderShared, poll: (endpoint: SendChannelEndpoint) => number) {

@@ -24,13 +24,10 @@ export class SenderCounters {
   readonly conductorProxyFails: AtomicCounter;
   readonly resolutionChanges: AtomicCounter;
   readonly unsolicitedSetupsThrottled: AtomicCounter;
-  /**
-   * The number of sends that a socket did not fully accept. After one, the sender polls the control sockets at once.
-   */
+  /** Counts the sends that a socket did not fully accept. After one, the sender polls the control sockets at once. */
   shortSendCount = 0;
   /** The bytes of data and heartbeats sent in the current pass. */
   bytesSentInPass = 0;
-  /** The number of publications in this sender. */
   publicationCount = 0;
   /** The total bytes retransmitted since the sender started. Used to limit the retransmissions in one pass. */
   retransmittedLength = 0;

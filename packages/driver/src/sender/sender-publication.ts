@@ -67,10 +67,7 @@ export interface SenderPublicationOptions extends SenderShared {
   readonly config: SenderConfig;
   readonly dataWaitQueue: WaitQueue;
   readonly wakes: StreamWakes;
-  /**
-   * Called when the first receiver connects. If this callback returns false, it is called again at the next status
-   * message.
-   */
+  /** Called when the first receiver connects. If it returns false, it is called again at the next status message. */
   readonly onConnected: (publication: SenderPublication) => boolean;
 }
 
@@ -103,7 +100,6 @@ export class SenderPublication {
   #onConnected: SenderPublicationOptions['onConnected'] | undefined;
   /** Until this time, `doWork` only checks for new data, unless a control frame arrives. */
   #nextCheckNs = Number.NEGATIVE_INFINITY;
-  /** Bytes sent since the conductor was last woken. */
   #bytesSinceConductorWake = 0;
   /** Whether no data can be sent until a control frame arrives. If so, skip reading the log, to avoid a cache miss. */
   #isSendBlocked = false;

@@ -56,10 +56,7 @@ export const HEARTBEAT_INTERVAL_NS = 100_000_000;
 const HEARTBEAT_INTERVAL_PER_STREAM_NS = 1_000_000;
 const MAX_HEARTBEAT_INTERVAL_NS = 1_000_000_000;
 const HEARTBEATS_PER_CONNECTION_TIMEOUT = 5;
-/**
- * How many end-of-stream heartbeats a closing driver sends. Several are sent, because the driver can't resend a lost
- * heartbeat later.
- */
+/** A closing driver sends several end-of-stream heartbeats, because it can't resend a lost one later. */
 const FINAL_HEARTBEAT_COUNT = 5;
 
 export interface StreamFramesOptions {
@@ -134,11 +131,7 @@ export class StreamFrames {
     this.#output.send(this.#buffer, RTT_START, RTT_MEASUREMENT_BLOCK_LENGTH);
   }
 
-  /**
-   * Replies to a round-trip measurement. The processing delay is reported as 0.
-   *
-   * @returns whether the whole frame was sent.
-   */
+  /** Replies to a round-trip measurement, with a processing delay of 0. @returns whether the whole frame was sent. */
   sendRttReply(request: RttMeasurementFlyweight): boolean {
     this.#rtt.flags = 0;
     this.#rtt.echoTimestampNs = request.echoTimestampNs;
@@ -156,10 +149,7 @@ export interface HeartbeatsOptions extends StreamFramesOptions {
   readonly slackNs: number;
 }
 
-/**
- * Sends the heartbeats of an idle stream. They tell the receivers the stream's position, and whether the stream has
- * ended.
- */
+/** Sends the heartbeats of an idle stream. They tell the receivers its position, and whether it has ended. */
 export class Heartbeats {
   /** The time after which the next heartbeat is sent. */
   dueNs = Number.NEGATIVE_INFINITY;

@@ -63,10 +63,7 @@ const READER_BY_QUEUE: Readonly<Record<keyof QueueContents, WaitQueueName>> = {
   'from-receiver': 'conductor',
 };
 
-/**
- * Creates the queues between threads. It also enables wake-ups, so that a command or a stream's progress wakes the
- * thread that must handle it.
- */
+/** Creates the queues between threads, and lets a command or a stream's progress wake the thread that handles it. */
 export function threadQueues(memory: DriverQueueMemory, { stateMemory, wakeFile }: AgentResources): DriverQueues {
   connectStreamWakes(stateMemory, wakeFile);
   return new RingQueues<QueueContents>(memory, (name) => namedWaitQueue(wakeFile, READER_BY_QUEUE[name]));

@@ -42,9 +42,7 @@ export interface AgentResources {
   readonly stateMemory: SharedArrayBuffer;
   /** The file through which sleeping threads are woken. Undefined if this platform can't wake them. */
   readonly wakeFile?: WakeFile | undefined;
-  /**
-   * Counts an error (system counter 15), records it in the error log, and passes it to the application. Never throws.
-   */
+  /** Counts an error (system counter 15), adds it to the error log, and passes it to the application. Never throws. */
   readonly onError: ErrorHandler;
   readonly logger: ComponentLogger;
   /** Event logging of this thread. */
@@ -53,10 +51,7 @@ export interface AgentResources {
 
 /** The resources that the conductor gets. */
 export interface DriverResources extends AgentResources {
-  /**
-   * The ring buffer of commands from clients. The conductor is its only consumer, and writes the driver heartbeat to
-   * it.
-   */
+  /** The commands from clients. The conductor is the only consumer, and writes the driver heartbeat to this buffer. */
   readonly toDriver: ManyToOneRingBuffer;
   /** Events to all clients. The conductor is the only transmitter. */
   readonly toClients: BroadcastTransmitter;

@@ -8,9 +8,7 @@ import { defaultAeronDirectory, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from 
 import { type Files, isRemoved, type OpenFile, type Platform } from '@aeron/core/internal';
 
 export const LOCK_FILE = 'driver.lock';
-/**
- * A directory entry that belongs to the file system, not to the driver. It exists if the directory is a mount point.
- */
+/** This entry belongs to the file system, not to the driver. It exists if the directory is a mount point. */
 export const LOST_AND_FOUND = 'lost+found';
 
 /** The possible contents of the lock file. The file is empty until a driver has taken over the directory. */
@@ -45,9 +43,7 @@ export class OwnedDirectory {
     this.previousDriver = previousDriver;
   }
 
-  /**
-   * Creates the directory if necessary, and tries to lock it. Afterwards, call `takeOver` or `closeWithoutTakeOver`.
-   */
+  /** Creates the directory if necessary, and tries to lock it. Then call `takeOver` or `closeWithoutTakeOver`. */
   static lock(files: Files, path: string): OwnedDirectory {
     for (;;) {
       files.createDirectories(path);
@@ -63,9 +59,7 @@ export class OwnedDirectory {
     }
   }
 
-  /**
-   * Calls `release` on behalf of a driver in another thread, which can't run its own cleanup when the process exits.
-   */
+  /** Calls `release` for a driver in another thread, which can't run its own cleanup when the process exits. */
   static releaseForThread(files: Files, path: string): void {
     ignoringErrors(() => {
       const lock = files.open(`${path}/${LOCK_FILE}`, 'read');

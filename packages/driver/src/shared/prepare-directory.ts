@@ -60,10 +60,7 @@ const DRIVER_ENTRIES: ReadonlySet<string> = new Set([
 
 const DELETE_HINT = 'delete the directory, or set aeron.dir.delete.on.start=true';
 
-/**
- * The advice when another driver is active. It suggests SIGTERM, because by default a driver denies the request of
- * `driver-tool terminate`.
- */
+/** The hint suggests SIGTERM, because by default a driver denies the request of `driver-tool terminate`. */
 const ACTIVE_DRIVER_HINT =
   'stop that driver (send SIGTERM to that process), or use a different directory for the new driver (aeron.dir)';
 /** The advice when another driver holds the directory, but has not written its process id yet. */
@@ -131,10 +128,7 @@ export async function prepareDirectory(
   }
 }
 
-/**
- * Throws if the directory contains unknown files and no cnc.dat, so that a wrong aeron.dir can't make the driver delete
- * the user's files.
- */
+/** Throws if the directory has unknown files and no cnc.dat, so a wrong aeron.dir can't get user files deleted. */
 function checkNoForeignFiles(files: Files, directory: string): void {
   const unknownNames = files.list(directory).filter((name) => !DRIVER_ENTRIES.has(name));
   if (unknownNames.length > 0 && files.kind(cncFilePath(directory)) === 'none') {
@@ -220,7 +214,10 @@ function savePreviousErrors(
       logger.log('PREVIOUS_RUN_ERRORS', `Existing errors saved to: ${saveErrorText(platform, directory, report.text)}`);
     } catch {
       // Print the errors instead. If the directory is a mount point, its parent directory is often read-only.
-      logger.log('PREVIOUS_RUN_ERRORS', `Existing errors cannot be saved next to: ${directory}\n${report.text}`);
+      logger.log(
+        'PREVIOUS_RUN_ERRORS',
+        `Existing errors cannot be saved next to: ${directory}. The previous driver logged these errors:\n${report.text}`,
+      );
     }
   }
 }

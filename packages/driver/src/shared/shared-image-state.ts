@@ -107,10 +107,7 @@ export class SharedImageState {
     return this.#buffer.int32[at >> 2] === lastSeen ? lastSeen : this.#buffer.getInt32Volatile(at);
   }
 
-  /**
-   * Returns the change number of the fields that the receiver writes. Updates of timestamps and counts don't increment
-   * it.
-   */
+  /** The change number of the fields that the receiver writes. Updates of timestamps and counts don't increment it. */
   receiverChangeNumber(lastSeen: number): number {
     const at = this.#slotOffset + RECEIVER_CHANGE_OFFSET;
     return this.#buffer.int32[at >> 2] === lastSeen ? lastSeen : this.#buffer.getInt32Volatile(at);
@@ -160,11 +157,7 @@ export class SharedImageState {
     return true;
   }
 
-  /**
-   * Receiver: reads the next gap into `lossTermId`, `lossTermOffset` and `lossLength`.
-   *
-   * @returns whether there was a gap.
-   */
+  /** Receiver: reads the next gap into `lossTermId`, `lossTermOffset` and `lossLength`. @returns false if none. */
   takeGap(): boolean {
     const buffer = this.#buffer;
     const head = buffer.getInt32(this.#slotOffset + GAP_HEAD_OFFSET);
@@ -179,10 +172,7 @@ export class SharedImageState {
     return true;
   }
 
-  /**
-   * Conductor: sets a gap. The receiver sends a NAK for the gap, or fills the gap with padding if the stream is
-   * unreliable.
-   */
+  /** Conductor: sets a gap. The receiver sends a NAK for it, or fills it with padding if the stream is unreliable. */
   scheduleLoss(termId: number, termOffset: number, length: number): void {
     const changeNumber = this.#beginWrite(LOSS_BEGIN_OFFSET);
     this.#buffer.putInt32(this.#slotOffset + LOSS_TERM_ID_OFFSET, termId);
@@ -262,11 +252,7 @@ export class SharedImageState {
     return this.#buffer.getInt64Volatile(this.#slotOffset + LAST_PACKET_TIME_OFFSET);
   }
 
-  /**
-   * Conductor: reads `lastPacketTimeNs` without allocating.
-   *
-   * @returns whether the time differs from the cell's previous value.
-   */
+  /** Conductor: reads `lastPacketTimeNs` into the cell without allocating. @returns whether the value changed. */
   readLastPacketTime(lastSeen: Int64Cell): boolean {
     const before = lastSeen.value;
     loadInt64VolatileCell(this.#buffer, (this.#slotOffset + LAST_PACKET_TIME_OFFSET) >> 3, lastSeen);
@@ -326,10 +312,7 @@ export class SharedImageState {
     this.#buffer.putInt32Release(this.#slotOffset + TRANSPORT_COUNT_OFFSET, value);
   }
 
-  /**
-   * Writer: receiver. The position in the receiver's last status message. The receiver inserts no packets below this
-   * position.
-   */
+  /** Writer: receiver. The position in its last status message. It inserts no packets below this position. */
   get sentSmPosition(): number {
     return this.#buffer.getInt64Volatile(this.#slotOffset + SENT_SM_POSITION_OFFSET);
   }
@@ -338,10 +321,7 @@ export class SharedImageState {
     storeInt64ReleaseCell(this.#buffer, (this.#slotOffset + SENT_SM_POSITION_OFFSET) >> 3, position);
   }
 
-  /**
-   * Writer: receiver. True if the receiver ignores further packets, because there are no subscriptions or the image has
-   * timed out.
-   */
+  /** Writer: receiver. True if it ignores further packets, as there are no subscriptions or the image timed out. */
   get isDeactivated(): boolean {
     return this.#getFlag(IS_DEACTIVATED_OFFSET);
   }

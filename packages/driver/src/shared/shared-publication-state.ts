@@ -56,10 +56,7 @@ export class SharedPublicationState {
     this.#setReceiverFlag(HAS_RECEIVERS, value);
   }
 
-  /**
-   * Writer: sender. Whether enough receivers are connected for the flow control strategy, such as its minimum group
-   * size.
-   */
+  /** Writer: sender. Whether enough receivers are connected for flow control, such as its minimum group size. */
   get hasRequiredReceivers(): boolean {
     return (this.#buffer.getInt32Volatile(this.#slotOffset + RECEIVER_FLAGS_OFFSET) & HAS_REQUIRED_RECEIVERS) !== 0;
   }
@@ -67,10 +64,7 @@ export class SharedPublicationState {
     this.#setReceiverFlag(HAS_REQUIRED_RECEIVERS, value);
   }
 
-  /**
-   * Whether both `hasReceivers` and `hasRequiredReceivers` are true. A non-atomic load is enough, because no later read
-   * depends on the result.
-   */
+  /** `hasReceivers && hasRequiredReceivers`. A non-atomic load is enough, as no later read depends on the result. */
   get hasEnoughReceivers(): boolean {
     return this.#buffer.getInt32(this.#slotOffset + RECEIVER_FLAGS_OFFSET) === BOTH_RECEIVER_FLAGS;
   }
@@ -125,9 +119,7 @@ export class SharedPublicationState {
     this.#setFlag(IS_REVOKED_OFFSET, value);
   }
 
-  /**
-   * Writer: conductor. Position of the fastest spy. The sender follows this position if spies simulate a connection.
-   */
+  /** Writer: conductor. Position of the fastest spy. The sender follows it if spies simulate a connection. */
   get maxSpyPosition(): number {
     return this.#buffer.getInt64Volatile(this.#slotOffset + MAX_SPY_POSITION_OFFSET);
   }

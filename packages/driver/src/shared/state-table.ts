@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Shared memory with one slot for each publication and image. The conductor allocates the slots; all agents use them.
- */
+/** Shared memory with one slot per publication and image. The conductor allocates the slots; all agents use them. */
 import { AeronError, AtomicBuffer, withFields } from '@aeron/core/internal';
 
 /** The length of a slot: two cache lines, one for each writing thread. */
@@ -92,17 +90,14 @@ export class StateSlots {
     this.#memory = memory;
   }
 
-  /**
-   * Allocates a zeroed slot, and returns its index.
-   * @throws AeronError INSUFFICIENT_CAPACITY if all slots are in use.
-   */
+  /** Allocates a zeroed slot, and returns its index. @throws AeronError INSUFFICIENT_CAPACITY if no slot is free. */
   allocate(): number {
     const index = this.#freeSlots.pop() ?? this.#usedSlotCount++;
     if (index >= STATE_SLOT_COUNT) {
       this.#usedSlotCount = STATE_SLOT_COUNT;
       throw new AeronError(
         'INSUFFICIENT_CAPACITY',
-        withFields`too many UDP publications and images, all state slots are in use: count=${STATE_SLOT_COUNT}`,
+        withFields`too many UDP publications and images (incoming streams), all state slots are in use: count=${STATE_SLOT_COUNT}`,
       );
     }
     const { buffer, offset } = stateSlot(this.#memory, index);

@@ -45,9 +45,7 @@ export class StreamWakes {
     this.#jobs[slotIndex] = job;
   }
 
-  /**
-   * Wakes the job of the stream in this slot. Call this method after all changes to the shared state have been written.
-   */
+  /** Wakes the job of the stream in this slot. Call it after writing all changes to the shared state. */
   wake(slotIndex: number): void {
     const job = slotIndex < this.#jobs.length ? this.#jobs[slotIndex] : undefined;
     if (job === undefined) {

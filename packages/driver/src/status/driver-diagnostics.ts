@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Publishes events about the drivers of this process through `node:diagnostics_channel`. Runs in the thread that
- * launches the driver.
- */
+/** Publishes events about this process's drivers to `node:diagnostics_channel`. Runs in the launching thread. */
 import { type DiagnosticChannel, type Diagnostics, widenStrings } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 

@@ -24,10 +24,7 @@ export const NO_DRIVER_EVENTS: DriverEvents = new EventSource(driverEvents);
 
 type EventPlatform = Pick<Platform, 'clock' | 'host'>;
 
-/**
- * Returns this thread's event source. @throws AeronError INVALID_ARGUMENT if the version of @aeron/agent does not
- * match.
- */
+/** Returns this thread's event source. @throws AeronError INVALID_ARGUMENT for a wrong version of @aeron/agent. */
 export function findDriverEvents(platform: EventPlatform): DriverEvents {
   return createEventSource(driverEvents, platform);
 }
@@ -41,10 +38,7 @@ export function logStart(events: DriverEvents): void {
 
 // Logs the messages between clients and driver. Conductor only.
 
-/**
- * The event names of the logged messages, by type id. One map is enough, because commands and driver events have
- * different ids.
- */
+/** One map is enough for all logged messages, because commands and driver events have different ids. */
 const EVENT_NAME_BY_TYPE_ID = new Map([...LOGGED_MESSAGES].map(([event, { id }]) => [id, event as DriverEventName]));
 
 export function logClientMessage(

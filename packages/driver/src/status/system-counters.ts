@@ -97,7 +97,7 @@ export const DATAGRAM_TRANSPORT_COUNTER = {
   typeId: 10_001,
   label: 'Datagram transport',
   key: 'none',
-  doc: 'How the driver sends and receives datagrams: 0 dgram, 1 batch, 2 offload.',
+  doc: 'How the driver sends and receives datagrams: 0 one at a time (dgram), 1 in batches (batch), 2 with segmentation offload (offload).',
 } as const;
 
 /** The datagram transports, slowest first. A transport's index is the value of the counter. */
@@ -114,9 +114,7 @@ export function allocateDatagramTransportCounter(counters: CountersManager, tran
 // find them.
 
 const LIMIT_NAMES = limitsOf('driver');
-/**
- * The id of the first limit counter. The limit counters follow the system counters and the datagram transport counter.
- */
+/** The limit counters follow the system counters and the datagram transport counter. */
 const FIRST_LIMIT_COUNTER_ID = SYSTEM_COUNTERS.length + 1;
 
 export type LimitCounterLookup = (name: LimitNameOf<'driver'>) => { increment(): unknown };

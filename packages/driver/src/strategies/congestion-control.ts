@@ -22,10 +22,7 @@ export interface CongestionControl {
   readonly windowLength: number;
   /** Updates the window from the image's progress. @returns whether a status message must be sent immediately. */
   onTrackRebuild(progress: RebuildProgress, nowNs: number): boolean;
-  /**
-   * Whether to measure the round-trip time now. After returning true, it returns false until the next measurement is
-   * due.
-   */
+  /** Whether to measure the round-trip time now. It returns true only once for each measurement that is due. */
   shouldMeasureRtt(nowNs: number): boolean;
   /** Called with each measured round trip. */
   onRttMeasurement(rttNs: number, nowNs: number): void;
@@ -74,8 +71,7 @@ export class StaticWindowCongestionControl implements CongestionControl {
 }
 
 /**
- * The window changes in steps of a quarter of the initial window. The position in status messages also advances in
- * quarters of a window.
+ * The window changes in quarters of the initial window. The status message position advances in quarter windows too.
  */
 const STEPS_PER_WINDOW = 4;
 
@@ -89,9 +85,7 @@ const RTT_MEASUREMENT_INTERVAL_NS = 50_000_000;
  * measurement replaces that value, because the route may have changed.
  */
 const RTT_LIFETIME_NS = 10 * NS_PER_SECOND;
-/**
- * The limit on data in flight is this multiple of the measured bandwidth-delay product, so that throughput can grow.
- */
+/** Data in flight is limited to this multiple of the measured bandwidth-delay product, so throughput can grow. */
 const IN_FLIGHT_GAIN = 2;
 /**
  * After a loss, the limit on data in flight recovers by one step for each measuring period without loss. A step is the
@@ -112,15 +106,9 @@ export class BacklogCongestionControl implements CongestionControl {
   windowLength: number;
   readonly #stepLength: number;
   #inFlightLimit = 0;
-  /**
-   * The upper bound of `#inFlightLimit`. A loss lowers the bound, because the loss may mean that a burst has overflowed
-   * the socket buffer.
-   */
+  /** The upper bound of `#inFlightLimit`. A loss lowers it, because a burst may have overflowed the socket buffer. */
   #maxInFlightLimit: number;
-  /**
-   * The shortest recent round-trip time. Longer measurements include time spent in queues, which the window need not
-   * cover.
-   */
+  /** The shortest recent round-trip time. Longer ones include time spent in queues, which the window need not cover. */
   #rttNs = 0;
   #rttExpiryNs = 0;
   #nextRttMeasurementNs = 0;

@@ -159,7 +159,6 @@ export class OpenGaps {
     }
   }
 
-  /** Records a NAK for a gap. */
   onNak(index: number, now: CycleTime): void {
     const table = this.table as GapTable;
     const nakCount = table.nakCounts[index] as number;

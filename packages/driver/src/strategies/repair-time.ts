@@ -15,9 +15,7 @@ export const INITIAL_REPAIR_ESTIMATE_NS = 10_000_000;
 /** Upper bound of the estimate. */
 export const MAX_REPAIR_NS = 1_000_000_000;
 
-/**
- * After this many unexpectedly fast repairs, the slowest of them replaces the initial guess for the mean repair time.
- */
+/** After this many unexpectedly fast repairs, the slowest replaces the initial guess for the mean repair time. */
 const CALIBRATION_REPAIR_COUNT = 8;
 /** After this many consecutive repairs without reordering, frames are assumed to arrive in order. */
 const REORDERING_WINDOW = 64;
@@ -27,10 +25,7 @@ const FAST_REPAIR_GAIN = 1 / 32;
 const DEVIATION_GAIN = 1 / 4;
 const DEVIATION_MULTIPLIER = 4;
 
-/**
- * Indexes into the `#times` array. If these changing numbers were object fields, each write would allocate a heap
- * number.
- */
+/** Indexes into `#times`. If these changing numbers were object fields, each write would allocate a heap number. */
 const ESTIMATE_INDEX = 0;
 const MEAN_INDEX = 1;
 const DEVIATION_INDEX = 2;

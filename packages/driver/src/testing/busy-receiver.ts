@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * A receiver that gets the same packets in each duty cycle from a fake socket. For allocation tests and
- * micro-benchmarks.
- */
+/** A receiver whose fake socket gives it the same packets in each duty cycle. For allocation tests and benchmarks. */
 import {
   AtomicCounter,
   type DatagramHandler,

@@ -27,9 +27,7 @@ const LOST_LENGTH = 1056;
  */
 const PASSES_PER_NAK_RANGE = 150;
 
-/**
- * A socket that discards all sent data. Each poll delivers a status message and a NAK if `hasFeedback` returns true.
- */
+/** A socket that discards sent data. Each poll delivers a status message and a NAK if `hasFeedback` returns true. */
 function feedbackSocket(frames: AtomicBuffer, hasFeedback: () => boolean): DatagramSocket {
   return {
     state: 'open',

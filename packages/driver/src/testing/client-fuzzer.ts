@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Simulates misbehaving clients for tests. They send valid, invalid, mutated and random commands, and write random
- * values to logs and counters.
- */
+/** Test clients that send valid, invalid, mutated and random commands, and write random values to logs and counters. */
 import { COMMANDS, CommandId, type CommandName, type LogBuffers } from '@aeron/codecs/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { ConductorHarness, onlyEvent } from './conductor-harness.ts';
@@ -148,11 +145,7 @@ export class ClientFuzzer {
     this.driver.sendMutated(name as CommandName, layoutFields, (bytes) => this.#mutate(bytes));
   }
 
-  /**
-   * Sometimes changes a byte of the message or truncates it, but usually leaves it unchanged.
-   *
-   * @returns the length to send.
-   */
+  /** Occasionally changes a byte of the message or truncates it. @returns the length to send. */
   #mutate(bytes: Uint8Array): number {
     const roll = this.#random.nextFloat();
     if (roll < 0.15) {

@@ -51,9 +51,7 @@ const COUNTER_METADATA_RECORD_LENGTH = 512;
 const HOST = 'driver';
 const DIRECTORY = '/dev/shm/aeron-test';
 const SCRATCH_LENGTH = 8 * 1024;
-/**
- * After this many passes, all work that does not wait for the clock is complete. `settle` then starts to advance time.
- */
+/** After this many passes, all work that does not wait for the clock is complete. `settle` then advances time. */
 const PASSES_BEFORE_CLOCK_ADVANCE = 100;
 const PAYLOAD_LENGTH = 1024 - 32;
 
@@ -203,10 +201,7 @@ export class ConductorHarness {
     throw new Error(`conductor is still busy: passes=${limit}`);
   }
 
-  /**
-   * Advances the clock in steps of 250 ms. After each step, calls `onStep` and then runs the agents until they are
-   * idle.
-   */
+  /** Advances the clock in 250 ms steps. After each, calls `onStep` and then runs the agents until they are idle. */
   elapse(durationMs: number, onStep: () => void = () => undefined): void {
     const stepMs = 250;
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {

@@ -74,9 +74,7 @@ export class IpcLog {
     return new AtomicCounter(this.values, this.#nextCounterId++);
   }
 
-  /**
-   * Publishes a message of `length` bytes, each set to `fill`. @returns the new position, or a negative offer result.
-   */
+  /** Publishes `length` bytes, each set to `fill`. @returns the new position, or a negative offer result. */
   publish(length: number, fill = 0xff): number {
     locateTail(this.#publisher);
     return appendMessage(this.#publisher, new Uint8Array(length).fill(fill), 0, length, undefined);
@@ -88,11 +86,7 @@ export class IpcLog {
     return claimFrame(this.#publisher, length);
   }
 
-  /**
-   * Advances the tail without writing a frame header, like a publisher that crashes at that point.
-   *
-   * @returns the position after the claim.
-   */
+  /** Advances the tail without writing a frame header, like a crashing publisher. @returns the claim's end position. */
   moveTailAndDie(length: number): number {
     locateTail(this.#publisher);
     return claimTail(this.#publisher, framedLength(this.#publisher, length));

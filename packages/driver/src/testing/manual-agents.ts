@@ -19,7 +19,6 @@ const FIRST_FREE_PORT = 30_000;
 export class ManualAgents {
   /** All commands that the conductor has sent, oldest first. */
   readonly commands: Command[] = [];
-  /** Whether commands get a response automatically. */
   respondsAutomatically = true;
   readonly #queues: DriverQueues;
   readonly #stateMemory: SharedArrayBuffer;

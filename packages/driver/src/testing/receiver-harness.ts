@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * A receiver in a simulated world. A small stand-in replaces the conductor, and a plain socket replaces
- * the sender. For tests.
- */
+/** A receiver in a simulated world, with a small stand-in as the conductor and a plain socket as the sender. */
 
 import {
   computePosition,
@@ -211,10 +208,7 @@ export class ReceiverHarness {
     return new AtomicCounter(this.values, SystemCounterId[name]).get();
   }
 
-  /**
-   * Creates the log, the counters and the shared state of an image, as the conductor does, but without the conductor's
-   * checks.
-   */
+  /** Creates an image's log, counters and shared state, as the conductor does, but without its checks. */
   makeImage(
     created: Extract<ConductorCommand, { kind: 'create-image' }>,
     options: Partial<ReceiverImageSpec> = {},

@@ -45,9 +45,7 @@ export const KEY_PROPERTIES = {
   'aeron.security.peers.file': KEY_OPTIONS.securityPeersFile,
 } as const;
 
-/**
- * Writes the key file and the peers file on a simulated host. The files are synced, so they survive a power failure.
- */
+/** Writes the key file and the peers file on a simulated host. They are synced, so they survive a power failure. */
 export function writeKeys(world: SimulatedWorld, host: string, ownKey: TestKey, peers: readonly PeerEntry[]): void {
   const platform = world.platform(host);
   const { files } = platform;
@@ -126,9 +124,7 @@ export class SecureEndpoint {
     this.socket.send(encodeString(text), 0, text.length, target);
   }
 
-  /**
-   * If the datagram has the length of a handshake message, sets its mac1 field to the value that this socket accepts.
-   */
+  /** If the datagram has the length of a handshake message, sets its mac1 to the value that this socket accepts. */
   withValidMac(content: Uint8Array): Uint8Array {
     const { crypto, keyring } = this.security.socketDependencies;
     const offset = { [INITIATION_LENGTH]: INITIATION_MAC1_OFFSET, [RESPONSE_LENGTH]: RESPONSE_MAC1_OFFSET }[

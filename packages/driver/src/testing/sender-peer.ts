@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * A fake sender for tests. It is a plain socket that can send any frame, valid or malformed, and records the replies.
- */
+/** A fake sender for tests: a plain socket that can send any frame, valid or malformed, and records the replies. */
 import {
   DATA_HEADER_BLOCK_LENGTH,
   DataHeaderFlyweight,

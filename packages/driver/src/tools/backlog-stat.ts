@@ -93,9 +93,7 @@ export interface ReceiverBacklog {
 export interface SubscriberBacklog {
   readonly registrationId: number;
   readonly position: bigint;
-  /**
-   * The publication whose log the subscriber reads, over IPC or as a spy. Undefined if the subscriber reads an image.
-   */
+  /** The publication whose log the subscriber reads, over IPC or as a spy. Undefined if it reads an image. */
   readonly publicationId: number | undefined;
   /**
    * How many bytes the subscriber is behind the highest received position, or behind the publication whose log it

@@ -48,7 +48,7 @@ export async function* setControllableIdle(context: ToolContext, status: number)
     counters.valuesBuffer.putInt64Release(counterOffset(counterId), status);
     if (previous === ControllableIdle.NOT_CONTROLLED) {
       context.printWarning(
-        'The previous status was 0 (not controlled), so probably no agent of this driver uses the idle strategy `controllable`.',
+        'The previous status was 0 (not controlled), so probably no agent of this driver uses the idle strategy `controllable`. In that case, the new status has no effect.',
       );
     }
     yield context.json

@@ -15,7 +15,6 @@ import {
 } from '@aeron/codecs/internal';
 import { addToGroup, type CopiedCounter } from '../observe/counter-table.ts';
 
-/** The layout of a counter's key, by the counter's type id. */
 const KEY_LAYOUT_BY_TYPE_ID = new Map<number, string>(
   Object.values(DRIVER_COUNTERS).map(({ typeId, key }) => [typeId, key]),
 );

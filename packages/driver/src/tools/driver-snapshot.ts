@@ -61,10 +61,7 @@ export class DriverSnapshotReader {
     this.#cnc.close();
   }
 
-  /**
-   * Switches to the file of a new driver, if one has started in the directory. Until then the old file stays mapped,
-   * even if it was deleted.
-   */
+  /** Switches to a new driver's file, if one has started. Until then the old file stays mapped, even if deleted. */
   #switchToRestartedDriver(): void {
     let current: CncFile;
     try {

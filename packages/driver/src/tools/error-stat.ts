@@ -76,7 +76,10 @@ function errorsOfFile({ platform }: ToolContext, path: string, offset: number): 
   try {
     if (offset % LOG_ALIGNMENT !== 0 || offset >= mapped.length) {
       const bounds = withFields`path=${path} length=${mapped.length} alignment=${LOG_ALIGNMENT}`;
-      throw new AeronError('INVALID_ARGUMENT', withFields`invalid offset of an error log: offset=${offset} ${bounds}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`invalid offset of an error log, it must be aligned and within the file: offset=${offset} ${bounds}`,
+      );
     }
     const log = new AtomicBuffer(mapped.memory, mapped.memoryOffset + offset, mapped.length - offset);
     return { path, title: `Error file ${path}`, errors: distinctErrors(log) };

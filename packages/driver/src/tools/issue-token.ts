@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Creates a JSON Web Token that is signed with a transport security key. Only `aeron-key` loads this module. See ADR
- * 283.
- */
+/** Creates a JSON Web Token signed with a transport security key. Only `aeron-key` loads this module. See ADR 283. */
 import { createHash, randomBytes } from 'node:crypto';
 import { audienceOf, encodeKey, KEY_TOKEN_TYPE } from '@aeron/codecs/internal';
 import { ed25519 } from '@noble/curves/ed25519.js';

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * aeron-stat on a terminal: redraws the screen at each interval, after each key press and when the terminal is resized.
- */
+/** aeron-stat on a terminal: redraws the screen at each interval, key press and terminal resize. */
 
 import { SystemCounterId } from '@aeron/codecs/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
@@ -175,10 +173,7 @@ function headerLines(snapshot: DriverSnapshot): ScreenLine[] {
   ];
 }
 
-/**
- * Returns `old` if it is the same counter as `row`. An equal id is not enough, because the id may have been reused for
- * another counter.
- */
+/** Returns `old` if it is the same counter as `row`. An equal id is not enough, because ids are reused. */
 function sameCounter(row: CopiedCounter, old: CopiedCounter | undefined): CopiedCounter | undefined {
   return old?.typeId === row.typeId && old.registrationId === row.registrationId ? old : undefined;
 }

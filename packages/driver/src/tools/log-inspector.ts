@@ -200,7 +200,6 @@ export interface LogInfo {
   readonly tails: readonly TailInfo[];
 }
 
-/** Reads the current metadata. */
 function logInfo(log: LogBuffers): LogInfo {
   const { metadata, termLength, mtuLength, pageSize, initialTermId } = log;
   const termCount = activeTermCount(metadata);

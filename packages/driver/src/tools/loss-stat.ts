@@ -9,9 +9,7 @@ import { joinLines, type ToolContext } from './tool-context.ts';
 const HEADER =
   '#OBSERVATION_COUNT,TOTAL_BYTES_LOST,FIRST_OBSERVATION,LAST_OBSERVATION,SESSION_ID,STREAM_ID,CHANNEL,SOURCE';
 
-/**
- * Prints the loss report. @throws AeronError FILE_ACCESS if it is unreadable; CNC_NOT_READY without a driver; MAPPING.
- */
+/** Prints the loss report. @throws AeronError FILE_ACCESS if unreadable; CNC_NOT_READY without a driver; MAPPING. */
 export async function* lossStat(context: ToolContext): AsyncGenerator<string> {
   const { platform, directory, json } = context;
   const path = lossReportPath(directory);

@@ -103,24 +103,29 @@ export const toolSettings = settingsTable({
 export const errorStatSettings = settingsTable({
   errorFileName: text({
     property: 'aeron.samples.error.file.name',
-    doc: 'File that contains an error log, to read instead of the driver’s.',
+    doc: 'Reads the error log from this file, instead of from the driver.',
   }),
   errorFileOffset: size({
     property: 'aeron.samples.error.file.offset',
     default: '0',
-    doc: 'Offset of the error log in the error file.',
+    doc: 'Byte offset at which the error log starts in the given file.',
   }),
 });
 
 /** Settings for how aeron-stat updates its output. The tool's `name=value` arguments can set the same values. */
 export const aeronStatSettings = settingsTable({
   updateMs: durationInMs({ default: '1s', min: '1ms', doc: 'Interval between updates, in ms or with a unit.' }),
-  watch: text({ doc: 'false: print the counters once and exit (default: true).' }),
+  watch: text({
+    doc: 'Whether to keep updating the counters (default: true). With false, prints them once and exits.',
+  }),
   explain: boolean({ default: false, doc: 'Watch the whole driver for 3 s, and explain any problems.' }),
 });
 
 export const backlogStatSettings = settingsTable({
-  all: boolean({ default: false, doc: 'Include IPC subscribers and spies.' }),
+  all: boolean({
+    default: false,
+    doc: 'Include IPC subscribers and spies (local subscribers that read a UDP publication from shared memory).',
+  }),
 });
 
 export const driverToolSettings = settingsTable({
@@ -139,11 +144,11 @@ export const logInspectorSettings = settingsTable({
   skipDefaultHeader: boolean({
     property: 'aeron.log.inspector.skipDefaultHeader',
     default: false,
-    doc: 'Omit the default frame header.',
+    doc: 'Do not print the default frame header that is stored in the log buffer.',
   }),
   scanOverZeroes: boolean({
     property: 'aeron.log.inspector.scanOverZeroes',
     default: false,
-    doc: 'Search for frames after zero-filled gaps in a term.',
+    doc: 'Keep searching for frames after a zero-filled gap, instead of stopping at the first gap in a term.',
   }),
 });

@@ -15,7 +15,7 @@ const NO_EXTENSION = 'none';
 const settings = settingsTable({
   int64: choice(['bigint', 'number'], {
     default: 'bigint',
-    doc: 'TypeScript type for 64-bit integers. The type number is exact only up to 2^53.',
+    doc: 'TypeScript type for 64-bit integers. With `number`, values are exact only up to 2^53.',
   }),
   importExtension: choice(['.js', '.ts', NO_EXTENSION], {
     default: '.js',
@@ -35,7 +35,7 @@ const generateProgram: Program<typeof settings> = {
   options: { int64: '--int64 <type>', importExtension: '--import-extension <text>', check: '--check' },
   examples: [
     'aeron-sbe orders.xml src/orders',
-    'aeron-sbe orders.xml src/orders --check    for CI',
+    'aeron-sbe orders.xml src/orders --check    fails if the generated files are out of date',
     'aeron-sbe print orders.xml capture.bin     prints messages; see aeron-sbe print --help',
   ],
   advise,

@@ -18,10 +18,7 @@ export interface GenerateOptions {
   readonly int64?: Int64Type;
   /** The file extension in imports: `.js` (default), `.ts` or an empty string, whichever your compiler needs. */
   readonly importExtension?: string;
-  /**
-   * Called once for each part of the schema that is ignored or may be a mistake. The message includes the file and
-   * line.
-   */
+  /** Called once for each part of the schema that is ignored or may be a mistake. The message has the file and line. */
   readonly onWarning?: (warning: string) => void;
 }
 
@@ -61,5 +58,5 @@ export function generateSbe(
 }
 
 function throwUnsupportedInclude(href: string): SchemaFile {
-  throw new Error(`Pass a function that reads ${href}.`);
+  throw new Error(`Pass a function that reads ${href} as the readInclude argument of generateSbe.`);
 }

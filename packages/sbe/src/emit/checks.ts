@@ -125,9 +125,7 @@ export function setterGuard(member: Pick<Field, 'name' | 'sinceVersion' | 'flags
       ];
 }
 
-/**
- * Emits the statements of a setter that reject enumeration values and flags that are newer than the message's version.
- */
+/** Emits the setter statements that reject enumeration values and flags that are newer than the message's version. */
 export function newerValueChecks({ name, flags, newerValues = [] }: Field, owner: string, value = 'value'): string[] {
   return newerValues.flatMap((newer) => [
     `if (this.actingVersion < ${newer.sinceVersion} && ${flags === undefined ? `${value} === ${newer.value}` : `hasFlag(${value}, ${newer.value}n)`}) {`,

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Emits the accessors of fixed-length fields. Offsets are emitted as literals, so each accessor is a small function.
- */
+/** Emits the accessors of fixed-length fields. Offsets are literals, so each accessor is a small function. */
 import { type Constant, ENCODING_LENGTH, type Field, type FieldType, type Schema } from '../model/model.ts';
 import { is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 import {
@@ -177,9 +175,7 @@ export function constantAccessor({ name, value, type, doc }: Constant): string[]
 
 type ArrayType = Extract<FieldType, { readonly kind: 'array' }>;
 
-/**
- * Emits a getter for the whole array, a method that reads one element by its index, and a setter for the whole array.
- */
+/** Emits a getter and a setter for the whole array, and a method that reads one element by its index. */
 function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: string, owner: string): string[][] {
   const { name, doc, sinceVersion } = field;
   const { encoding, count, isBigint } = type;
@@ -233,10 +229,7 @@ export interface Value {
   readonly encode: (value: string) => string;
   /** Builds the statement that writes the encoded value. */
   readonly write: (wire: string) => string;
-  /**
-   * The null value as source text, in two forms: `read` for comparing with a value that was read, and `written` for
-   * writing.
-   */
+  /** The null value as source text: `read` for comparing with a value that was read, and `written` for writing. */
   readonly nullLiteral: { readonly read: string; readonly written: string };
 }
 

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Formats generated code with dprint. The formatter parses the code, so it throws if the emitter has produced invalid
- * syntax.
- */
+/** Formats generated code with dprint, which parses the code and so throws if the emitter produced invalid syntax. */
 import { readFileSync } from 'node:fs';
 import { createFromBuffer, type Formatter } from '@dprint/formatter';
 import { getPath } from '@dprint/typescript';

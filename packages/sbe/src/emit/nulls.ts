@@ -3,9 +3,7 @@
 import { ENCODING_LENGTH, type Encoding, type Field, type Schema } from '../model/model.ts';
 import { emitOffset, is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 
-/**
- * Describes a field as an array of numbers. The returned `at` is a source expression for the offset of element `index`.
- */
+/** Describes a field as an array of numbers. `at` is a source expression for the offset of element `index`. */
 function elementsOf({ type, offset, length, range }: Field): {
   encoding: Encoding;
   count: number;

@@ -129,10 +129,7 @@ function emptyTails(block: Block, { schema, outerTail, versions }: Scope): Retur
   });
 }
 
-/**
- * Emits the constants that hold the encoding of empty groups and data, one for each version in which that encoding
- * differs.
- */
+/** Emits constants for the encoding of empty groups and data, one for each version in which that encoding differs. */
 export function emptyTailConstants(block: Block, scope: Scope, blockDescription: string): string[] {
   const { earlier, current } = emptyTails(block, scope);
   return withDocComment(`The empty groups and data behind the fixed fields of ${blockDescription}.`, [

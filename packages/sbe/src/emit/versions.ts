@@ -43,9 +43,7 @@ export function variantsOf(
   return { earlier, current: texts.at(-1) ?? '' };
 }
 
-/**
- * Emits a conditional expression on the version in `variable`, or a plain expression if all versions have the same one.
- */
+/** Emits a conditional expression on the version in `variable`, or a plain one if it is the same in all versions. */
 export function byVersion(
   versions: readonly number[],
   expressionForVersion: (version: number) => string,
@@ -89,10 +87,7 @@ export function emitWritableVersionCheck(message: Message): string {
   return `checkWritableVersion('${name}', version, SCHEMA_VERSION${oldestVersionArguments});`;
 }
 
-/**
- * Emits the statement that rejects a received message if its header has a version in which the message did not exist
- * yet.
- */
+/** Emits the statement that rejects a received message if it did not exist yet in the version in its header. */
 export function emitMessageExistsCheck({ name, schema, sinceVersion }: Message): string[] {
   return sinceVersion === 0 || schema.header.version.constant !== undefined
     ? []

@@ -33,9 +33,7 @@ export type FieldType =
    * instead of being rounded.
    */
   | { readonly kind: 'number'; readonly encoding: Encoding; readonly withExact: boolean; readonly isWide?: boolean }
-  /**
-   * A 64-bit `bigint`. If `withNumber` is set, the field also has a number getter, and its setter also takes numbers.
-   */
+  /** A 64-bit `bigint`. With `withNumber`, the field also has a number getter, and its setter also takes numbers. */
   | { readonly kind: 'bigint'; readonly encoding: 'i64' | 'u64'; readonly withNumber: boolean }
   /** A `boolean`. The encoded value 1 means true. */
   | { readonly kind: 'boolean'; readonly encoding: Encoding }
@@ -85,10 +83,7 @@ export interface Field {
    * version does not have the field, or if the field holds `nullValue`.
    */
   readonly absent: string;
-  /**
-   * The encoded value that means "no value", as source text: a number, a bigint or NaN. Undefined if the field always
-   * has a value.
-   */
+  /** The encoding of "no value", as source text: a number, a bigint or NaN. Undefined if there is always a value. */
   readonly nullValue: string | undefined;
   /** The range that setters accept. Without a range, setters check nothing. */
   readonly range?: Range | undefined;
@@ -123,10 +118,7 @@ export interface Data {
   readonly name: string;
   readonly encoding: TextEncoding | 'bytes';
   readonly lengthEncoding: 'u8' | 'u16' | 'u32' | 'u64';
-  /**
-   * The maximum length in bytes that the setter accepts. If undefined, the setter checks neither the length nor the
-   * characters.
-   */
+  /** The most bytes that the setter accepts. If undefined, the setter checks neither the length nor the characters. */
   readonly maxLength?: number;
   readonly doc: string;
   readonly sinceVersion: number;
@@ -165,10 +157,7 @@ export interface Group extends Block {
   readonly name: string;
   readonly doc: string;
   readonly sinceVersion: number;
-  /**
-   * The name of the generated class. Default: the name of the enclosing message or group, followed by this group's
-   * name.
-   */
+  /** The generated class's name. Default: the name of the enclosing message or group, followed by this group's name. */
   readonly className?: string;
   /** The minimum and maximum number of elements. */
   readonly counts?: readonly [min: number, max: number];

@@ -90,9 +90,7 @@ export function emitOffset(at: string, offset: number): string {
   return offset === 0 ? at : `${at} + ${offset}`;
 }
 
-/**
- * Returns an expression that reads one header field from the variable `buffer`. The header begins at offset `start`.
- */
+/** Returns an expression that reads one header field from the variable `buffer`. The header begins at `start`. */
 export function emitHeaderFieldRead(
   { encoding, offset, constant }: HeaderField,
   schema: Schema,

@@ -149,10 +149,7 @@ function readGroup(
   return { className, doc: child.doc, header, counts: [min, max], ...block };
 }
 
-/**
- * Reads a `<data>` element. As in sbe-tool, the bytes directly follow their length, and other members of the composite
- * are ignored.
- */
+/** Reads a `<data>` element. As in sbe-tool, the bytes directly follow their length; other members are ignored. */
 function readData(child: Element, types: Types, names: MemberNames, sinceVersion: number): Data {
   const composite = types.composite(child.require('type'), child);
   const { place, max } = findHeaderField(composite, 'length', types);

@@ -9,14 +9,10 @@ export interface SchemaFile {
   readonly text: string;
 }
 
-/**
- * Reads an included file. `from` is the path of the including file, and `href` is relative to that file's directory.
- */
+/** Reads an included file. `from` is the path of the including file, and `href` is relative to its directory. */
 export type ReadInclude = (href: string, from: string) => SchemaFile;
 
-/**
- * An invalid or unsupported construct in a schema. The message has two lines: what is wrong and where, and what to do.
- */
+/** An invalid or unsupported schema construct. The message has two lines: what is wrong and where, and what to do. */
 export class SchemaError extends Error {
   override readonly name = 'SchemaError';
 
@@ -97,10 +93,7 @@ export class Element {
     return this.name.replace(/\W/g, '_').replace(/^(?=\d|$|__proto__$)/, '_');
   }
 
-  /**
-   * Returns the children that have one of these tags. Other children cause only a warning, because sbe-tool ignores
-   * them.
-   */
+  /** Returns the children with one of these tags. Others cause only a warning, because sbe-tool ignores them. */
   childrenOf(tags: readonly string[], warn: Warn): Element[] {
     for (const child of this.children.filter(({ tag }) => !tags.includes(tag))) {
       warn(child.error('is ignored', `Allowed here: ${tags.map((tag) => `<${tag}>`).join(', ')}.`));
@@ -153,10 +146,7 @@ function directTextOf({ children }: XmlElement): string {
   return children.map((child) => (child instanceof XmlText ? child.text : '')).join('');
 }
 
-/**
- * Converts the XML nodes of one file to elements. The reader visits the nodes in document order, and counts lines as it
- * goes.
- */
+/** Converts the XML nodes of one file to elements. It visits them in document order, and counts lines as it goes. */
 class FileReader {
   readonly #file: SchemaFile;
   readonly #readInclude: ReadInclude;

@@ -66,10 +66,7 @@ export function accessorSuffixesOf(type: FieldType): string[] {
   return type.kind === 'bigint' && type.withNumber ? ['Number'] : [];
 }
 
-/**
- * Returns the offset of a field. If its `offset` attribute is missing or 0, the field starts at `end`, where the
- * previous field ends.
- */
+/** If a field's `offset` attribute is missing or 0, the field starts at `end`, where the previous field ends. */
 export function fieldOffsetOf(element: Element, end: number): number {
   const offset = element.integer('offset', 0) || end;
   if (offset < end) {

@@ -60,10 +60,7 @@ export class Types {
     }
   }
 
-  /**
-   * Reserves the names of top-level types, so that they take precedence over the names of nested types, and resolves
-   * all enumerations and sets.
-   */
+  /** Reserves top-level type names, so they take precedence over nested ones. Resolves all enumerations and sets. */
   declare(): void {
     for (const element of this.#elementsByName.values()) {
       if (element.tag === 'composite') {

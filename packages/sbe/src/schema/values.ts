@@ -26,10 +26,7 @@ const TEXT_ENCODINGS = new Map<string, TextEncoding>([
 /** A constant without its name. */
 export type ConstantValue = Pick<Constant, 'value' | 'type' | 'json'>;
 
-/**
- * Returns the text encoding of a type. For an unsupported character set it returns `bytes`, and the application must
- * decode the text.
- */
+/** Returns `bytes` for an unsupported character set. The application must then decode the text. */
 export function textEncodingOf(element: Element, { encoding }: Primitive, warn: Warn): TextEncoding | 'bytes' {
   const name = element.get('characterEncoding') || (encoding === 'char' ? 'ascii' : '');
   const textEncoding = TEXT_ENCODINGS.get(name.toLowerCase().replace(/[\W_]/g, ''));
@@ -37,7 +34,7 @@ export function textEncodingOf(element: Element, { encoding }: Primitive, warn: 
     warn(
       element.error(
         `has the characterEncoding "${name}", which is not supported, so its fields are returned as bytes`,
-        'Read them with a TextDecoder.',
+        'Decode those bytes with a TextDecoder.',
       ),
     );
   }
@@ -84,10 +81,7 @@ function fitsEncoding(value: string, encoding: Encoding | 'char'): boolean {
   return encoding.startsWith('f') || (BigInt(value) >= BigInt(min) && BigInt(value) <= BigInt(max));
 }
 
-/**
- * Returns the `minValue` and `maxValue` of a type. If one is missing or does not fit the encoding, the encoding's own
- * limit is used.
- */
+/** A type's `minValue` and `maxValue`. If one is missing or does not fit the encoding, the encoding's limit is used. */
 export function declaredLimits(element: Element, { encoding }: Primitive): Pick<Range, 'min' | 'max'> {
   const limit = (name: 'min' | 'max'): string => {
     const text = element.get(`${name}Value`);
@@ -108,7 +102,7 @@ export function declaredNullValueOf(element: Element, { encoding }: Primitive, w
     // issues 917 and 958).
     warn(
       element.error(
-        'has nullValue="0", which is taken as the byte 0; sbe-tool takes it as the digit character',
+        'has nullValue="0", which is taken as the byte 0 by aeron-sbe, but as the character "0" by sbe-tool',
         'Remove the attribute, so that both generators use the byte 0.',
       ),
     );

@@ -64,7 +64,7 @@ export function historyOf(
   if (last !== undefined && last.sinceVersion > 0 && last.length > 0 && declaredLength === last.offset + last.length) {
     warn(
       block.error(
-        `has a blockLength that ends with the newer field ${last.element.name}, and earlier versions are written with this length too`,
+        `has a blockLength that ends with the newer field ${last.element.name}, so messages for earlier schema versions are written with this length too`,
         'If the earlier versions had a shorter block, remove the blockLength attribute.',
       ),
     );
@@ -72,10 +72,7 @@ export function historyOf(
   return { earlierLengths, breakingChanges };
 }
 
-/**
- * A `<group>` or a `<data>` element. `sinceVersion` is 0 if the element was added together with the enclosing message
- * or group.
- */
+/** A `<group>` or `<data>` element. `sinceVersion` is 0 if it was added with the enclosing message or group. */
 export interface VariableLengthPart {
   readonly element: Element;
   readonly sinceVersion: number;

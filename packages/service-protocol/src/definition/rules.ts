@@ -204,7 +204,7 @@ function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, 
     );
     requireValidConfig(
       Array.isArray(spec.fields) && spec.fields.every(isValidName),
-      withFields`expected a list of field names: ${details}`,
+      withFields`expected a list of field names for the index: ${details}`,
     );
     const count = new Set(spec.fields.map((field) => field.replace(/^-/, ''))).size;
     requireValidConfig(
@@ -243,7 +243,7 @@ export function withPermission(
   );
   requireValidConfig(
     kind === 'inputPermissions' || !(isCall || name === '*') || permission.length < 2,
-    withFields`this permission runs before schema validation, so it receives no input. To check the input, use allowInput with the name of a command or a query: name=${name}`,
+    withFields`this permission function declares an input parameter, but it runs before schema validation, so it receives no input. To check the input, use allowInput with the name of a command or a query: name=${name}`,
   );
   const isUnsetInThisVersion = rules[kind].get(name) === rules.previous?.[kind].get(name);
   requireValidConfig(

@@ -123,9 +123,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
     return this.#withHandler('queries', name, { schema: input, run });
   }
 
-  /**
-   * Adds or replaces a timer. Its handler runs like a command, in the service version that is active when it expires.
-   */
+  /** Adds or replaces a timer. Its handler runs like a command, in the service version that is active at expiry. */
   timer<Name extends string, Input extends Schema>(
     name: Name,
     input: Input,

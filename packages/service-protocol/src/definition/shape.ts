@@ -57,10 +57,7 @@ export type RangeOf<Values, Prefix extends unknown[] = []> = Values extends read
   ? [prefix?: Readonly<Prefix>, bounds?: Bounds<Next>] | RangeOf<Rest, [...Prefix, Next]>
   : [prefix: Readonly<Prefix>, bounds?: Bounds<never>];
 
-/**
- * A read-only table, as a query handler sees it. It behaves as a `Map`, so it iterates in the order in which the keys
- * were added.
- */
+/** A read-only table, as a query handler sees it. It behaves as a `Map`, so it iterates in insertion order. */
 export interface ReadonlyTable<Row, Key extends TableKey = string, Indexes = None>
   extends Iterable<[Key, Frozen<Row>]> {
   /** Number of rows. */
@@ -209,10 +206,7 @@ export type Named<Schemas, Rest extends unknown[] = []> = {
   [Name in keyof Schemas]: [Name, ...Argument<Schemas[Name]>, ...Rest];
 }[keyof Schemas];
 
-/**
- * The parameter list of `publish`: a topic that the service declares, a value for that topic, and the message's
- * options.
- */
+/** The parameters of `publish`: a topic that the service declares, a value for it, and the message's options. */
 export type Outgoing<Topics> = {
   [Name in keyof Topics]: [
     topic: Name,
@@ -236,10 +230,7 @@ export interface QueryContext<S extends Shape> extends CallerContext<S> {
   readonly fail: (...error: Named<S['errors']>) => never;
 }
 
-/**
- * The context of a command, a timer or a migration. If the handler throws, nothing that it has done through the context
- * takes effect.
- */
+/** The context of a command, timer or migration. If the handler throws, nothing done through it takes effect. */
 export interface Context<S extends Shape> {
   readonly state: Tables<S['state']>;
   /** The caller's principal or key name, as in `CallerContext`. Empty in a timer and in a migration. */
@@ -252,10 +243,7 @@ export interface Context<S extends Shape> {
   readonly publish: (...message: Outgoing<S['topics']>) => void;
   /** Fails the call with a declared error. */
   readonly fail: (...error: Named<S['errors']>) => never;
-  /**
-   * Schedules a timer, as in `after(1000).expire(id)`, where `expire` is the timer's name. The call returns an id for
-   * `cancel`.
-   */
+  /** Schedules a timer by its name, as in `after(1000).expire(id)`. The call returns an id for `cancel`. */
   readonly after: (delayMs: Duration) => {
     readonly [Name in keyof S['timers']]: (...input: Argument<S['timers'][Name]>) => number;
   };
@@ -282,10 +270,7 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
   readonly maxInputValues: number;
   /** The minimum time for which the service retains an idempotency key; default 2 minutes. */
   readonly keyTtlMs: number;
-  /**
-   * The maximum time for which an idempotency key is retained, memory permitting. Default: `keyTtlMs` if set, else 1
-   * hour.
-   */
+  /** The longest time that an idempotency key is kept, memory permitting. Default: `keyTtlMs` if set, else 1 hour. */
   readonly keyMaxTtlMs: number;
   /** The age at which events are deleted. By default there is no age limit. */
   readonly eventMaxAgeMs: number;
@@ -307,10 +292,7 @@ export interface MemoryLimits {
    * default is a quarter of the heap of the cluster's first leader.
    */
   readonly tableMemoryBytes: number;
-  /**
-   * Bytes for idempotency keys and their results; default 256 MiB. Beyond that, calls with new keys fail with
-   * LIMIT_REACHED.
-   */
+  /** Bytes for idempotency keys and their results; default 256 MiB. Beyond that, new keys fail with LIMIT_REACHED. */
   readonly keyMemoryBytes: number;
   /**
    * Bytes for stored responses that clients may not have received yet; default 64 MiB. Beyond this limit, the service
@@ -319,10 +301,7 @@ export interface MemoryLimits {
   readonly responseMemoryBytes: number;
 }
 
-/**
- * The disk limits, which an operator can change with `setLimit`. The limits for topics and dead letters are quotas for
- * each caller.
- */
+/** An operator can change these limits with `setLimit`. Those for topics and dead letters are quotas per caller. */
 export interface DiskLimits {
   /** The maximum bytes of retained events on each member's disk; default 1 GiB. */
   readonly eventDiskBytes: number;
@@ -363,9 +342,7 @@ export interface VersionOptions<State, Events, Errors, Topics = None> {
         ? Size
         : ServiceLimits[Name];
   };
-  /**
-   * Whether clients can create topics and publish to them, as on a topic server. Later versions inherit this option.
-   */
+  /** Whether clients can create topics and publish to them, as on a topic server. Later versions inherit this. */
   readonly topics?: boolean;
   /**
    * The topics to which handlers may `publish`, with their schemas. The topics exist as soon as this version is

@@ -57,9 +57,7 @@ export function storedInputOf(schema: Schema, input: unknown, valueLabel: string
   }
 }
 
-/**
- * Whether validating the schema's output again leaves it unchanged. Validates a copy, as a schema may mutate its input.
- */
+/** Whether validating the schema's output again leaves it unchanged. Uses a copy, as a schema may mutate its input. */
 function isUnchangedBySchema(schema: Schema, plain: unknown): boolean {
   try {
     return isSame(plain, validate(schema, copier.copy(plain, 'value', MAX_VALUE_LENGTH), 'value'));

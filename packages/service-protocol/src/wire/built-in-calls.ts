@@ -71,23 +71,21 @@ export const REQUIRED_PERMISSIONS = {
   none: 'Any caller that can connect.',
   member: 'A cluster member.',
   admin:
-    "A caller allowed by the service's `'admin'` permission, or a member if the service defines no such permission.",
+    "A caller allowed by the service's `'admin'` permission. If the service defines no such permission, the caller must be a cluster member.",
   create: 'A caller with the `create` permission for the topic name.',
   see: 'A caller with the `read`, `manage` or `publish` permission. For dead letters, `publish` is not enough.',
   publish: 'A caller with the `publish` permission. No caller may publish events or dead letters.',
-  read: 'A caller with the `read` permission. A call that names a consumer has the same requirements as `consume`.',
+  read: 'A caller with the `read` permission. If the call names a consumer, the caller also needs the `consume` permission, and the `share` permission for the consumer of another caller.',
   consume:
     "A caller with the `read` and `consume` permissions. Using another caller's consumer or dead letters also requires the `share` permission.",
   manage: 'A caller with the `manage` permission.',
   delete:
-    'A caller with the `manage` permission. For the dead letters of a consumer, also any caller that may use that consumer.',
+    'A caller with the `manage` permission. The dead letters of a consumer can also be deleted by any caller that may use that consumer.',
 } as const;
 
 export type RequiredPermission = keyof typeof REQUIRED_PERMISSIONS;
 
-/**
- * Pairs each permission with the topic or consumer fields that its check needs. A row that lacks them does not compile.
- */
+/** Pairs each permission with the topic or consumer fields that its check needs. A row without them won't compile. */
 type PermissionWithFields =
   | { readonly permission: 'none' | 'member' | 'admin' }
   | { readonly permission: 'consume'; readonly fields: typeof CONSUMER_FIELDS }
@@ -182,7 +180,7 @@ export const BUILT_IN_CALLS = {
   },
   announce: {
     kind: 'request',
-    doc: 'Announces that a member has the code for the next service version or for a higher feature level. Either `version` or `featureLevel` may be 0 if only the other is announced.',
+    doc: 'Announces that a member has the code for the next service version or for a higher feature level. To announce only one of the two, set the other field (`version` or `featureLevel`) to 0.',
     fields: {
       memberId: COUNT,
       voterIds: listOf(MAX_VOTER_COUNT, COUNT),
@@ -218,7 +216,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.create': {
     kind: 'command',
-    doc: 'Creates a topic that the caller owns. If the topic exists, the call returns the same result as `aeron.topic`.',
+    doc: 'Creates a topic that the caller owns. If the topic already exists, the call only describes it, as `aeron.topic` does.',
     fields: { topic: SIMPLE_NAME, settings: SETTINGS },
     result: OPENED_TOPIC,
     permission: 'create',
@@ -227,7 +225,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.configure': {
     kind: 'command',
-    doc: 'Changes the given topic settings. After that, `aeron.declare` no longer changes those settings.',
+    doc: 'Changes the given topic settings. The new values take precedence over any that applications later declare with `aeron.declare`.',
     fields: { ...TOPIC_FIELDS, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
     permission: 'manage',
@@ -263,7 +261,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.acquire': {
     kind: 'command',
-    doc: 'Assigns an exclusive consumer to an instance. Creates the consumer if it does not exist and `from` is not nil.',
+    doc: 'Makes an application instance the only active instance of an exclusive consumer. If the consumer does not exist and `from` is not nil, the consumer is created at that position.',
     fields: {
       ...CONSUMER_FIELDS,
       from: orNull(START_WITHOUT_TIME),
@@ -304,7 +302,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.join': {
     kind: 'command',
-    doc: 'Adds a worker to a shared consumer. Creates the consumer if it does not exist and `from` is not nil. An option that is nil keeps the value set by the other workers.',
+    doc: 'Adds a worker to a shared consumer. If the consumer does not exist and `from` is not nil, the consumer is created at that position. An option that is nil keeps the value set by the other workers.',
     fields: {
       ...CONSUMER_FIELDS,
       from: orNull(START_WITHOUT_TIME),
@@ -345,7 +343,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.finish': {
     kind: 'command',
-    doc: 'Acknowledges one message of a worker and appends the messages that its handler published (the outputs), unless the message is already acknowledged. Each output must name a different topic, and also requires the `publish` permission. The records of an output must not have message ids.',
+    doc: 'Acknowledges one message of a worker, and appends the messages that its handler published (the outputs). If the message is already acknowledged, nothing is appended. Each output must name a different topic, for which the caller needs the `publish` permission. The records of an output must not have message ids.',
     fields: {
       ...CONSUMER_FIELDS,
       ...LEASE_FIELDS,
@@ -378,7 +376,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.redrive': {
     kind: 'command',
-    doc: 'Redrives the dead letters of a shared consumer, so that they are delivered to it again.',
+    doc: 'Delivers the dead letters of a shared consumer to that consumer again.',
     fields: CONSUMER_FIELDS,
     result: plain<number>('the number of redriven messages'),
     permission: 'consume',
@@ -387,7 +385,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.retryNow': {
     kind: 'command',
-    doc: 'Makes the delayed or retrying message at `offset` deliverable immediately. If `offset` is nil, it applies to up to 10,000 retrying messages. `fromId` is 0, or the `nextId` of the previous call.',
+    doc: 'Makes the delayed or retrying message at `offset` deliverable immediately. If `offset` is nil, it does so for up to 10,000 messages that are waiting for a retry. Set `fromId` to 0 at first, and to the returned `nextId` to continue with the next messages.',
     fields: { ...CONSUMER_FIELDS, offset: orNull(COUNT), isRedriven: FLAG, fromId: COUNT },
     result: plain<{ readonly count: number; readonly nextId: number | null }>('`{ count, nextId }`'),
     permission: 'manage',
@@ -396,7 +394,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.skip': {
     kind: 'command',
-    doc: 'Makes a consumer skip one message. That message must not be waiting for an earlier message. No dead letter is written.',
+    doc: 'Makes a consumer skip one message, without writing a dead letter. A message cannot be skipped while it is queued behind an earlier message.',
     fields: { ...CONSUMER_FIELDS, offset: COUNT, isRedriven: FLAG },
     result: EMPTY_RESULT,
     permission: 'manage',
@@ -459,7 +457,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.topics': {
     kind: 'query',
-    doc: 'Lists the topics that the caller may describe.',
+    doc: 'Lists the topics that the caller has permission to see.',
     fields: PAGE_FIELDS,
     result: plain<readonly TopicInfo[]>('a list of `TopicInfo`'),
     permission: 'none',
@@ -495,7 +493,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.locate': {
     kind: 'query',
-    doc: 'Resolves a position in a topic to a cursor.',
+    doc: 'Converts a position in a topic, such as a time, to a cursor that contains the exact offset.',
     fields: { ...TOPIC_FIELDS, from: either(START, mapOf({ ageMs: COUNT })) },
     result: plain<TopicCursor>('`{ offset, fingerprint }`'),
     permission: 'read',
@@ -504,7 +502,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.follow': {
     kind: 'query',
-    doc: 'Tells a gateway whether one read of the topic can serve both this caller and other callers. With `hasSameVisibility`, all callers that get the same `audience` id from one leader are allowed to see the same messages.',
+    doc: 'Tells a gateway whether one read of the topic can serve both this caller and other callers. If the result has `hasSameVisibility` set, one read can serve all callers to which the same leader returned the same `audience` id, because they may see the same messages.',
     fields: { ...TOPIC_FIELDS, from: START },
     result: plain<{
       readonly start: TopicCursor;
@@ -520,7 +518,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.read': {
     kind: 'query',
-    doc: 'Reads messages. With `reader`, it waits for new messages, and continues from the last response to that reader. With `consumer`, it fails when `epoch` is outdated. Without `consumer`, `epoch` is 0, or an audience id returned by `aeron.follow` (a waiting read fails with `FENCED` when that audience expires). A read with an audience id can receive one empty batch, which closes the reader. It means that the caller may see all messages up to `next`, so a gateway can serve them from its cache.',
+    doc: 'Reads messages from a topic. If `reader` is set, the call waits for new messages, and continues where the last response to that reader ended. If `consumer` is set, the call fails when `epoch` is outdated. Otherwise, `epoch` must be 0 or an audience id returned by `aeron.follow`. A waiting read fails with `FENCED` when its audience expires. A read with an audience id can receive one empty batch, which closes the reader. That empty batch means that the caller may see all messages up to `next`, so a gateway can serve them from its cache.',
     fields: {
       ...TOPIC_FIELDS,
       from: either(oneOf('last'), START),
@@ -546,7 +544,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.receive': {
     kind: 'query',
-    doc: 'Waits until a worker has a new lease (one other than `received`), or must send `aeron.take`. Unless `isLimitKnown` is true, it also returns when the consumer reaches its memory limit.',
+    doc: 'Waits until new messages are leased to a worker, or until the worker must call `aeron.take`. `received` identifies the last lease that the worker received. The call also returns when the consumer reaches its memory limit, unless `isLimitKnown` says that the worker already knows this.',
     fields: { ...CONSUMER_FIELDS, instance: COUNT, received: COUNT, isLimitKnown: FLAG, reader: COUNT },
     result: plain<Received>(
       '`{ leased, isUnknown, isAtLimit }`. `leased` is nil or `{ lease, startMs, maxDeliveries, ids, offsets, timesMs, follows, records, redeliveries, hidden, unread }`',
@@ -577,10 +575,10 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.verify': {
     kind: 'query',
-    doc: 'Reads a few MiB of a topic from disk, and reports the ranges that no member could repair. Without an offset, it reads nothing and asks the other members again for copies of the known corrupt ranges.',
+    doc: 'Checks a few MiB of a topic for corruption, starting at `offset`, and reports the corrupt ranges that no member could repair. Without `offset`, it only retries the repair of known corrupt ranges.',
     fields: { ...TOPIC_FIELDS, offset: orNull(COUNT) },
     result: plain<VerifyStepResult>(
-      '`{ corruption, nextOffset, firstOffset, endOffset }`. Each item of `corruption` has the fields of a `loss`, `mayHaveCopy` and `problem`',
+      '`{ corruption, nextOffset, firstOffset, endOffset }`. Each item of `corruption` has the same fields as a `loss`, plus `mayHaveCopy` and `problem`',
     ),
     permission: 'admin',
     grows: [],
@@ -588,7 +586,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.grants': {
     kind: 'query',
-    doc: 'Lists the grants. `after` is the caller and the pattern of the last grant received, separated by a space.',
+    doc: 'Lists the grants. To get the next page, set `after` to the caller and the pattern of the last grant received, separated by a space.',
     fields: PAGE_FIELDS,
     result: plain<readonly Grant[]>('a list of `Grant`'),
     permission: 'admin',

@@ -8,7 +8,7 @@ export const MAX_ERROR_MESSAGE_LENGTH = 500;
 /** The built-in error codes, with their meanings. A service declares its own codes in `errors`. */
 export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
   INVALID_INPUT: 'The input failed schema validation, or is not plain data.',
-  INVALID_MESSAGE: 'The message does not match the envelope format.',
+  INVALID_MESSAGE: 'The message is not in the format (envelope) that typed services and their clients use.',
   FORMAT_TOO_NEW: 'The message was written by a newer release.',
   UNKNOWN_CALL: 'The current version of the service has no such command or query.',
   UNAUTHENTICATED: 'The gateway requires a token, and the token is missing, invalid, expired or revoked.',
@@ -23,7 +23,7 @@ export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
   NOT_STARTED:
     "Earlier commands in the same batch exhausted the batch's work budget, so this command did not run. The client resends the command automatically.",
   NOT_READY:
-    'The service version cannot be activated, because not all members have deployed it. Or the loss of corrupt messages cannot be accepted, because not all members were asked for a copy.',
+    'The call must wait for other members. A service version can be activated only after all members have deployed it. The loss of corrupt messages can be accepted only after all members were asked for a copy.',
   CLIENT_EXPIRED: "The service discarded this client's stored responses to limit its memory use.",
   UNKNOWN_TOPIC: 'The topic does not exist, or was deleted.',
   UNKNOWN_CONSUMER: 'The consumer does not exist on this topic, or was dropped.',
@@ -33,11 +33,12 @@ export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
   INVALID_VALUE: "The value of a stored message failed this client's schema validation.",
   FENCED: 'Another instance took over the consumer, or the message that this worker was processing.',
   OUT_OF_ORDER:
-    'A later publish from this client was already applied, or a sink sent a message that is not next for its consumer.',
+    'The call arrived out of order. Either a later publish from this client was already applied, or a sink sent a message other than the next one that its consumer expects.',
   INCARNATION_CHANGED:
     "The cluster was restored or bootstrapped again while the call was pending, or the cluster no longer has the messages that precede the reader's checkpoint.",
-  READ_ONLY: 'A standby is read-only: it rejects commands, named consumers and all other writes.',
-  TOO_STALE: "The standby's state may be older than `maxAgeMs`.",
+  READ_ONLY:
+    'The call was sent to a standby, which is read-only. A standby rejects commands, named consumers and all other writes.',
+  TOO_STALE: "The standby's state may be older than the query allows with `maxAgeMs`.",
   NOT_STANDBY: 'The member is no longer a standby, because it was promoted.',
   UNAVAILABLE:
     'The gateway is shutting down, has reached one of its limits, or cannot reach a leader. Retry, possibly at another gateway.',
@@ -50,10 +51,7 @@ export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
 /** A built-in error code, as opposed to one that a service declares. */
 export type CallErrorCode = keyof typeof CALL_ERRORS;
 
-/**
- * Whether the service's own logic rejected a valid command. If so, a sink treats the message that caused the command as
- * processed.
- */
+/** Whether the service's own logic rejected a valid command. A sink then treats the command's message as processed. */
 export function isRejectionByService(code: string): boolean {
   return code === 'NOT_UNIQUE' || !Object.hasOwn(CALL_ERRORS, code);
 }
@@ -63,10 +61,7 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
   override readonly name = 'CallError';
   /** One of {@link CALL_ERRORS}, or an error that the service has declared. */
   readonly code: Code;
-  /**
-   * `not-applied`: this call changed nothing, and never will. `unknown`: it may have been applied, or may be applied
-   * later.
-   */
+  /** `not-applied`: this call changed nothing, and never will. `unknown`: it may have been applied, or may be later. */
   readonly outcome: 'not-applied' | 'unknown';
   /** The data that the handler passed to `fail`. For an input that the client's schema rejects, the schema's issues. */
   readonly data: Data;
@@ -83,9 +78,7 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
   }
 }
 
-/**
- * Creates the response for a built-in error. Never depend on the message text, which can vary with library versions.
- */
+/** Creates the response for a built-in error. Never depend on the message, which can vary with library versions. */
 export function failure(code: CallErrorCode, message: string): Failure {
   return { code, message: message.slice(0, MAX_ERROR_MESSAGE_LENGTH).replace(/[\p{Cs}\ufeff]/gu, '?') };
 }

@@ -30,10 +30,7 @@ export interface Loss {
 }
 
 export interface CorruptionReport extends Loss {
-  /**
-   * True if another member may have an intact copy, because the search for a copy is in progress or did not reach all
-   * members.
-   */
+  /** True if another member may have an intact copy, because the search is in progress or did not reach all members. */
   readonly mayHaveCopy: boolean;
   /** The reason why the range was not repaired. */
   readonly problem: string;
@@ -80,8 +77,8 @@ export function formatOffsets({ firstOffset, nextOffset }: Omit<CorruptMessages,
 /** Returns the repair advice for a topic. Quotes a name such as `$events` to prevent shell expansion. */
 export function corruptionAdvice(topic: string): string {
   const quotedTopic = topic.startsWith('$') ? `'${topic}'` : topic;
-  const repair = "on a member's machine: aeron-topics repair BACKUP_DIR --directory MEMBER_DIR";
-  return `Restore the messages from a backup, ${repair}. If no backup has them, run aeron-topics accept-loss ${quotedTopic}`;
+  const repair = "by running this on a member's machine: aeron-topics repair BACKUP_DIR --directory MEMBER_DIR";
+  return `Restore the messages from a backup ${repair}. If no backup has them, run aeron-topics accept-loss ${quotedTopic}`;
 }
 
 export function corruptionText(messages: CorruptMessages, problem: string): string {

@@ -10,10 +10,7 @@ import { allocateBytes } from './byte-pool.ts';
 import { BYTES } from './bytes.ts';
 import { MAX_BIGINT_DIGITS } from './frozen-copier.ts';
 
-/**
- * The extension type for bigints, encoded as ASCII digits. A native MessagePack integer could not be distinguished from
- * a number when decoding.
- */
+/** The extension type for bigints, as ASCII digits. A native MessagePack integer would decode just like a number. */
 const BIGINT_TYPE = 0;
 
 export const NIL = 0xc0;
@@ -112,10 +109,7 @@ function isComplete(bytes: Uint8Array): boolean {
   return skipPackedValues(bytes, 0, bytes.length, 1) === bytes.length;
 }
 
-/**
- * Builds messages from values that are already encoded. The result is the same as if `encode` had encoded them
- * together.
- */
+/** Builds messages from values that are already encoded. The result is as if `encode` had encoded them together. */
 export class PackedWriter {
   length = 0;
   #bytes = new Uint8Array(INITIAL_WRITER_CAPACITY);

@@ -120,10 +120,7 @@ export interface Announce {
 
 export type Request = Hello | Command | Query | Status | Announce | Activate | SetLimit;
 
-/**
- * The message that initializes a new cluster with the leader's service version. The service itself sends it, so clients
- * cannot forge it.
- */
+/** Initializes a new cluster with the leader's service version. The service sends it, so clients cannot forge it. */
 export interface FirstVersion {
   readonly version: number;
   readonly schemaHash: string;
@@ -400,9 +397,7 @@ export function isList(message: unknown): message is readonly unknown[] {
   return Array.isArray(message) && Array.isArray(message[0]);
 }
 
-/**
- * Appends `value` unless it is undefined. MessagePack has no undefined, so optional values come last and are omitted.
- */
+/** Appends `value` if it is defined. MessagePack has no undefined, so optional values come last and are omitted. */
 export function appendOptional<const Fields extends unknown[], Value>(
   fields: Fields,
   value: Value | undefined,

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The field types of built-in calls. Each type checks a value that a client has sent, and has a description for errors
- * and documentation.
- */
+/** The field types of built-in calls. Each checks a client's value, and has a description for errors and docs. */
 import { isValidName, MAX_NAME_LENGTH } from '@aeron/base/internal';
 
 const MAX_PREVIEW_LENGTH = 60;

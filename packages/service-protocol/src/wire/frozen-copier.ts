@@ -55,9 +55,7 @@ const MIN_SLICE_LENGTH = 13;
 const MAX_INDEX_GAP = 1024;
 const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
 
-/**
- * Whether the value is a Date. Avoids `instanceof`, because each VM context of a test runner has its own Date class.
- */
+/** Avoids `instanceof`, because each VM context of a test runner has its own Date class. */
 export function isDate(value: unknown): value is Date {
   return Object.prototype.toString.call(value) === '[object Date]';
 }

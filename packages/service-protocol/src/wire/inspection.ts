@@ -59,8 +59,6 @@ export interface Inspection {
   readonly nowMs: number;
   /** Up to 100 instances, starting with those that hold the listed messages. */
   readonly instances: readonly InstanceInfo[];
-  /**
-   * Up to 20 of the oldest unacknowledged messages. If there are more, `delayed` and `behind` ones are omitted first.
-   */
+  /** Up to 20 of the oldest unacknowledged messages. Beyond that, `delayed` and `behind` ones are omitted first. */
   readonly messages: readonly WaitingMessage[];
 }

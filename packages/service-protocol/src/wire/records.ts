@@ -42,9 +42,7 @@ export interface RecordFields {
   readonly value: Uint8Array;
   /** Whether the value is MessagePack. */
   readonly isPacked: boolean;
-  /**
-   * Workers get the message `delayMs` after it was stored, or at the time `atMs`. A record has at most one of the two.
-   */
+  /** Workers get the message `delayMs` after it was stored, or at the time `atMs`. A record never has both. */
   readonly delayMs?: number | undefined;
   readonly atMs?: number | undefined;
 }

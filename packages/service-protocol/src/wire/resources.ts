@@ -29,7 +29,7 @@ export const RESOURCES = {
   keyMemoryBytes: {
     what: 'bytes of idempotency keys and message ids',
     owner: 'the caller',
-    limit: 'the minimum of 256 MiB, 1/8 of the heap and 1/32 of the disk',
+    limit: 'the smallest of 256 MiB, 1/8 of the heap and 1/32 of the disk',
     atLimit:
       'idempotency keys older than keyTtlMs are dropped, and if that does not free enough memory, new keys and message ids are rejected. Shorten duplicateWindow, or raise the limit with aeron-typed CLUSTER_DIR set-limit keyMemoryBytes SIZE',
     needsFreeDisk: false,
@@ -37,7 +37,8 @@ export const RESOURCES = {
   responseMemoryBytes: {
     what: 'bytes of stored responses',
     owner: 'the caller',
-    limit: 'the minimum of 64 MiB, 1/32 of the heap and 1/32 of the disk; less with a storage reserve below 512 MiB',
+    limit:
+      'the smallest of 64 MiB, 1/32 of the heap, 1/32 of the disk and 1/8 of the storage reserve (a reserve below 16 MiB counts as 16 MiB)',
     atLimit: 'the service discards the stored responses of the clients that have been idle longest',
     needsFreeDisk: false,
   },
@@ -62,13 +63,14 @@ export const RESOURCES = {
     owner: "the consumer's owner",
     limit: 'a quarter of the storage reserve',
     atLimit:
-      'a failed message stays with its consumer and is redelivered. Redrive or delete dead letters, which frees their space after 10 minutes, or raise the limit with aeron-typed CLUSTER_DIR set-limit deadLetterDiskBytes SIZE',
+      'a failed message is redelivered instead of becoming a dead letter. Redrive or delete dead letters, which frees their space after 10 minutes. Alternatively, raise the limit with aeron-typed CLUSTER_DIR set-limit deadLetterDiskBytes SIZE',
     needsFreeDisk: false,
   },
   inFlightMemoryBytes: {
     what: 'bytes of memory for messages that are in flight, delayed, or waiting for a retry or for an earlier message with the same key',
     owner: "the consumer's owner",
-    limit: 'the minimum of 80 MiB (1.1 million messages), 1/32 of the disk and 1/8 of the storage reserve',
+    limit:
+      'the smallest of 80 MiB (1.1 million messages), 1/32 of the disk and 1/8 of the storage reserve (a reserve below 16 MiB counts as 16 MiB)',
     atLimit:
       'a shared consumer with many such messages stops loading newer messages. Fix the cause of their failures, or reset the consumer',
     needsFreeDisk: false,
@@ -98,7 +100,7 @@ export const RESOURCES = {
     what: 'workers of all shared consumers',
     owner: "the consumer's owner",
     limit: 10_000,
-    atLimit: 'new workers are rejected. Run fewer workers with a higher concurrency',
+    atLimit: 'new workers are rejected. Run fewer workers, and give each a higher concurrency',
     needsFreeDisk: false,
   },
   readers: {
@@ -120,14 +122,15 @@ export const RESOURCES = {
     owner: "the consumer's owner",
     limit: 100,
     atLimit:
-      'some of these consumers get no metrics, starting with those of the caller that owns the most. Run aeron-topics lag to see them all',
+      'some of these consumers get no metrics, starting with those of the caller that owns the most consumers. Run aeron-topics lag to see them all',
     needsFreeDisk: false,
   },
   reserveLogBytes: {
     what: 'bytes that calls appended to the log since the last snapshot while the disk was full',
     owner: 'the caller',
     limit: "1/32 of the storage reserve for a caller's consumer calls, and another 1/32 for its other calls",
-    atLimit: "the caller's calls of this kind fail with DISK_FULL. Free or add disk space",
+    atLimit:
+      "the caller's calls in the exhausted category (consumer calls, or other calls) fail with DISK_FULL. Free or add disk space",
     needsFreeDisk: false,
   },
 } as const satisfies Record<string, ResourceRow>;

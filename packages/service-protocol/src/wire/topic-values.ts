@@ -50,9 +50,7 @@ export interface Grant {
 /** The topics, consumers and storage that belong to one caller. */
 export interface CallerInfo {
   readonly name: string;
-  /**
-   * The number of topics that the caller owns. This includes one dead-letter topic for each of its shared consumers.
-   */
+  /** The number of topics that the caller owns, including one dead-letter topic for each of its shared consumers. */
   readonly topicCount: number;
   readonly consumerCount: number;
   /** The stored bytes that the caller published, across all topics. They count towards its `topicDiskBytes` quota. */
@@ -217,10 +215,7 @@ export interface Acquired {
    * messages without committing them.
    */
   readonly lost: InstanceOrigin | null;
-  /**
-   * The offset ranges that an operator skipped recently. An application that resumes from an earlier checkpoint of its
-   * own must skip them too.
-   */
+  /** Offsets that an operator skipped recently. If you resume from your own earlier checkpoint, skip them too. */
   readonly skipped: readonly (readonly [firstOffset: number, nextOffset: number])[];
 }
 

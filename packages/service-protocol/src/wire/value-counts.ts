@@ -12,9 +12,7 @@ import { indexCapacityAfter } from './frozen-copier.ts';
 export const MAX_DECODED_DEPTH = 80;
 /** The maximum values and property names decoded at once. A stored value has fewer than half this many. */
 const MAX_DECODED_COUNT = 131_072;
-/**
- * How many array slots count as one value. V8 reserves slots for integer property names: `{ "1000": 0 }` takes 12 KB.
- */
+/** This many array slots count as one value. V8 reserves slots for integer keys: `{ "1000": 0 }` takes 12 KB. */
 export const SLOTS_PER_VALUE = 16;
 const [FIXED_MAP, FIXED_ARRAY, FIXED_STRING, ARRAY_16, MAP_16] = [0x80, 0x90, 0xa0, 0xdc, 0xde];
 const [LETTER_A, LETTER_Z] = [0x41, 0x7a];

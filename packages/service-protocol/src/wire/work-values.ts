@@ -145,10 +145,7 @@ export interface Leased {
   readonly follows: readonly number[];
   readonly records: Uint8Array;
   readonly redeliveries: readonly Redelivery[];
-  /**
-   * The indexes of events that the caller may not see. These events have no record, and the worker reports them as
-   * done.
-   */
+  /** The indexes of events that the caller may not see. They have no record, and the worker reports them as done. */
   readonly hidden: readonly number[];
   /** The ids of further messages in the lease whose records the leader has not read. The worker releases them. */
   readonly unread: readonly number[];

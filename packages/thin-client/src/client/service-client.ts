@@ -48,10 +48,7 @@ export type CallFunctions<Handlers, Options> = {
     : never;
 };
 
-/**
- * The name and data of an event. A loop that reads events also gets `offset`, `timeMs`, `key` and `checkpoint` with
- * each event.
- */
+/** The name and data of an event. A loop that reads events also gets `offset`, `timeMs`, `key` and `checkpoint`. */
 export type ServiceEvent<Events> = {
   [Name in keyof Events]: { readonly name: Name; readonly data: OutputOf<Events[Name]> };
 }[keyof Events];
@@ -224,10 +221,7 @@ export interface StandbyOptions extends CallOptions {
 /** The response of a standby. */
 export interface StandbyResult<Value> {
   readonly value: Value;
-  /**
-   * An upper bound for staleness: the response reflects every command committed at least this long before the response
-   * arrived.
-   */
+  /** Bounds staleness: the response reflects every command committed at least this long before it arrived. */
   readonly ageMs: number;
 }
 

@@ -114,12 +114,9 @@ export interface CommandOptions extends CallOptions {
 
 export const COMMAND_OPTION_NAMES = ['idempotencyKey', ...CALL_OPTION_NAMES];
 
-/** The options that only this package passes to a command. */
 interface InternalCommandOptions extends CommandOptions {
   readonly step?: SinkStep;
-  /**
-   * Bytes that are sent in place of the empty byte array at the end of the input. Don't change them during the call.
-   */
+  /** Bytes that are sent in place of the empty byte array that ends the input. Don't change them during the call. */
   readonly trailingBytes?: readonly Uint8Array[];
 }
 
@@ -164,9 +161,7 @@ export class Calls {
     return this.#registrationIncarnationId === this.#transport.incarnationId() ? this.#registration : undefined;
   }
 
-  /**
-   * Registers with the service, which assigns a client id that outlives sessions. Waiting calls resume in call order.
-   */
+  /** Registers with the service, which assigns a client id that outlives sessions. Waiting calls resume in order. */
   register(getOptions: () => SendRequestOptions): Promise<Registration> {
     return new Promise((resolve, reject) => {
       this.#waiters.add(resolve);

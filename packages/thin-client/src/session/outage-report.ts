@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Notifies the application once when its client loses the cluster, and once when it reconnects. See
- * docs/internals/typed-services.md#clients.
- */
+/** Tells the application once of each outage, and once of its end. See docs/internals/typed-services.md#clients. */
 import { AeronError, toError, withFields } from '@aeron/base/internal';
 import type { ClientHost } from './call-transport.ts';
 
@@ -27,9 +24,7 @@ export interface OutageOptions {
   readonly onConnectionChange?: ((change: ConnectionChange) => void) | undefined;
 }
 
-/**
- * Reports each outage once. A transport may call `onLost` and `onRecovered` repeatedly, without further reports.
- */
+/** Reports each outage once, even if a transport calls `onLost` and `onRecovered` repeatedly. */
 export class OutageReport {
   isLost = false;
   readonly #host: ClientHost;

@@ -33,20 +33,11 @@ const MIN_REGISTER_TIMEOUT_MS = 5000;
 
 /** The options of a client that connects through a gateway. */
 export interface UrlConnectOptions extends OutageOptions {
-  /**
-   * The URL of a gateway, with the scheme `http`, `https`, `ws` or `wss`. If you give a list of URLs, the client tries
-   * them in order.
-   */
+  /** A gateway's URL, with the scheme `http`, `https`, `ws` or `wss`. The client tries a list of URLs in order. */
   readonly url: string | URL | readonly (string | URL)[];
-  /**
-   * The token that identifies the caller, if the gateway requires one. Pass a function if the client must keep running
-   * after a token expires.
-   */
+  /** Identifies the caller, if the gateway requires that. Pass a function if the client must outlive a token. */
   readonly token?: TokenSource | undefined;
-  /**
-   * Lets the client send its token without TLS to another machine, so that anyone on the network path can read and use
-   * it. Default: false.
-   */
+  /** Sends the token to other machines even without TLS, so anyone on the path can read and use it. Default: false. */
   readonly allowInsecureToken?: boolean | undefined;
   /** The timeout for reaching a gateway and a leader, including retries; default 30 s. */
   readonly connectTimeoutMs?: Duration | undefined;
@@ -54,9 +45,7 @@ export interface UrlConnectOptions extends OutageOptions {
   readonly signal?: AbortSignal | undefined;
   /** Receives the errors and warnings that are not related to a pending call. By default they are logged. */
   readonly errorHandler?: ((error: Error) => void) | undefined;
-  /**
-   * Logs the errors and warnings that are not related to a call, if there is no `errorHandler`. Default: the console.
-   */
+  /** Logs errors and warnings that are not related to a call, if there is no `errorHandler`. Default: the console. */
   readonly logger?: Logger | undefined;
 }
 
@@ -146,7 +135,7 @@ export async function connect(
 
 function checkUrlOptions(options: UrlConnectOptions | undefined): void {
   if (options === undefined || [options?.url ?? []].flat().length === 0) {
-    const advice = 'To connect with the members option, use @aeron/topics or @aeron/typed';
+    const advice = 'To connect directly to the cluster with the members option, use @aeron/topics or @aeron/typed';
     throw new ConfigurationError(
       withFields`connect requires a gateway URL in its options: url=${options?.url}. ${advice}`,
     );

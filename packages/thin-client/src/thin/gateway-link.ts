@@ -20,9 +20,7 @@ export const TICK_MS = 900;
 const PING_EVERY_TICKS = 2;
 /** The link disconnects from an unresponsive gateway after 3.6 to 4.5 s. */
 const IDLE_TIMEOUT_TICKS = 5;
-/**
- * A longer idle timeout. It applies to the token function, and to some connection attempts in case the network is slow.
- */
+/** A longer idle timeout, for the token function, and for some connection attempts in case the network is slow. */
 const SLOW_TIMEOUT_TICKS = 17;
 /** While connection attempts keep timing out, every third pass through the URLs uses the longer timeout. */
 const SLOW_TIMEOUT_EVERY_PASSES = 3;

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Opens the WebSockets of the gateway transport. Node uses the package `ws`, and all other runtimes use the global
- * WebSocket.
- */
+/** Opens the gateway transport's WebSockets. Node uses the package `ws`; other runtimes use the global WebSocket. */
 import type { IncomingMessage } from 'node:http';
 import { AeronError, ConfigurationError, fail, nodeModule, realTime, withFields } from '@aeron/base/internal';
 import { allowsPlaintext, GATEWAY_PROTOCOL, UPGRADE_NOT_FORWARDED_TEXT } from '@aeron/service-protocol/internal';
@@ -98,7 +95,7 @@ export async function createWebSocketOpener(urls: readonly URL[]): Promise<OpenF
 function standardSocketFactory(): CreateSocket {
   const { WebSocket } = globalThis as unknown as { WebSocket?: new (url: string, protocol: string) => StandardSocket };
   if (WebSocket === undefined) {
-    const advice = 'If the application is bundled and runs in Node, bundle it for Node';
+    const advice = 'If the application is bundled and runs in Node, bundle it for Node instead of for the browser';
     throw new ConfigurationError(`this platform has no WebSocket and cannot use the ws package. ${advice}`);
   }
   return ({ href }) => {

@@ -21,10 +21,7 @@ import type { TopicLink } from './topic-link.ts';
 
 /** The options of `removeCaller`. */
 export interface RemoveOptions extends CallOptions {
-  /**
-   * The caller that inherits the removed caller's topics, consumers and dead letters. If this is set, none of them is
-   * deleted.
-   */
+  /** The caller that inherits the removed caller's topics, consumers and dead letters. If set, none is deleted. */
   readonly newOwner?: string | undefined;
   /**
    * If true, the removed caller's topics are deleted even if other callers have used them, or may read them through a
@@ -37,10 +34,7 @@ export interface RemoveOptions extends CallOptions {
 export interface CorruptRange extends CorruptMessages {
   /** The length of the corrupt range in the file. */
   readonly bytes: number;
-  /**
-   * True if another member may have an intact copy, because the search for a copy is in progress or did not reach all
-   * members.
-   */
+  /** True if another member may have an intact copy, because the search is in progress or did not reach all members. */
   readonly mayHaveCopy: boolean;
   /** Describes the corruption and the other members' responses. */
   readonly problem: string;
@@ -67,11 +61,7 @@ export interface AdminCalls {
    * @throws CallError INVALID_INPUT if that grant has none of the permissions.
    */
   revoke(caller: string, permissions: readonly TopicPermission[], topics: string, options?: CallOptions): Promise<void>;
-  /**
-   * Lists all grants, sorted by caller.
-   *
-   * @throws CallError FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
-   */
+  /** Lists all grants, sorted by caller. @throws CallError FORBIDDEN, or a general code such as TIMEOUT or CLOSED. */
   grants(options?: CallOptions): Promise<Grant[]>;
   /**
    * Lists the topics, consumers and storage of each named caller, sorted by name.

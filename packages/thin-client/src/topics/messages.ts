@@ -45,20 +45,14 @@ export interface Contents<Value> {
   readonly value: Value;
   /** The id that the producer assigned. */
   readonly id: string | undefined;
-  /**
-   * The earliest time at which workers get the message, in Unix epoch ms. Undefined unless it was published with
-   * `delay` or `at`.
-   */
+  /** The earliest time at which workers get the message, in Unix ms. Set only if published with `delay` or `at`. */
   readonly dueMs: number | undefined;
 }
 
 /** A message as `read` and `consume` yield it. */
 export type Stored<Body> = MessageInfo &
   Body & {
-    /**
-     * The position after this message. To resume from here, store it atomically with the result of processing the
-     * message.
-     */
+    /** The position after this message. To resume from here, store it atomically with the message's result. */
     readonly checkpoint: string;
   };
 
@@ -97,9 +91,7 @@ export type MessageDecoder = (
  */
 export const VERBATIM: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
 
-/**
- * Returns a topic's message decoder. Without a schema, values are the stored bytes, even if the producer used a schema.
- */
+/** Returns a topic's decoder. Without a schema, values are the stored bytes, even if the producer used a schema. */
 export function valueDecoder(topic: string, schema: Schema | undefined): MessageDecoder {
   return (record, offset, timeMs, checkpoint) => {
     const { key, id, headers, value: bytes, isPacked } = record;

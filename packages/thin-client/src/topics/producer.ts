@@ -22,10 +22,7 @@ import {
 } from '../session/calls.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
-/**
- * With this many batches in flight, only full batches are sent. The overhead of one log entry exceeds the cost of 100
- * messages.
- */
+/** With this many batches in flight, only full batches are sent. A log entry's overhead exceeds 100 messages' cost. */
 const MAX_IN_FLIGHT_IF_PARTIAL = 2;
 const MAX_IN_FLIGHT_IF_FULL = 16;
 const MAX_MESSAGES_PER_BATCH = 1000;

@@ -271,9 +271,7 @@ export async function* read<Item>(
 /** One instance's exclusive ownership of a consumer. It commits the consumer's offset in the background. */
 class ConsumerOwnership {
   readonly epoch: number;
-  /**
-   * The offset that a previous instance committed after it had already lost the consumer. Earlier messages are done.
-   */
+  /** The offset that a previous instance committed after it had lost the consumer. Earlier messages are done. */
   lateOffset = 0;
   /** Whether the body of the loop is handling a message right now. */
   isHandling = false;
@@ -520,7 +518,7 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
         const { host, pid } = acquired.lost;
         link.warn(
           'CONSUMER_TAKEN_OVER',
-          withFields`messages may be redelivered, because an instance did not stop cleanly: ${details} host=${host} pid=${pid}`,
+          withFields`messages may be redelivered, because an instance did not stop cleanly before this one took over its consumer: ${details} host=${host} pid=${pid}`,
         );
       }
       const from = await resolveStart(params, acquired);
@@ -569,7 +567,7 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
     } finally {
       // Record a generic error, because a generator cannot see what the body of the `for await` loop threw.
       if (ownership?.isHandling) {
-        ownership.error ??= 'the application left its consume loop at this message, with an error or a break';
+        ownership.error ??= 'the application left its consume loop at this message, with an error or a break statement';
       }
       ownership?.onHandled();
       fetcher?.close();

@@ -36,10 +36,7 @@ const MAX_BACKOFF_MS = 10_000;
 const TRANSIENT_CODES = ['FENCED', 'OUT_OF_ORDER'];
 /** These errors are not caused by the message, so the sink warns and retries. */
 const RETRY_WITH_WARNING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'INCARNATION_CHANGED', 'CLIENT_EXPIRED'];
-/**
- * Errors to ignore on release: either the sink already lost the consumer, or the consumer is released when the session
- * closes.
- */
+/** After these errors, the sink has already lost the consumer, or the consumer is released when the session closes. */
 const IGNORED_RELEASE_CODES = [
   ...TRANSIENT_CODES,
   ...RETRY_WITH_WARNING_CODES,
@@ -82,7 +79,7 @@ export async function sink(source: TopicSource, command: unknown, params: SinkPa
   const target = link.commands.get(command);
   link.requireLeader('sink');
   if (target === undefined) {
-    const advice = 'Pass the command directly, as in client.place, without a wrapper function';
+    const advice = 'Pass the command directly, as in client.yourCommand, without a wrapper function';
     throw invalid(`sink requires a command of the client that opened the topic: topic=${source.topic}. ${advice}`);
   }
   if (onRejected !== undefined && typeof onRejected !== 'function') {
@@ -152,10 +149,7 @@ class Sink {
     }
   }
 
-  /**
-   * Acquires the consumer and sends commands until an error occurs. If another instance holds the consumer, waits for
-   * its release instead.
-   */
+  /** Acquires the consumer and sends commands until an error. If another instance holds it, only awaits its release. */
   async #acquireAndProcess(): Promise<void> {
     const { link, topic } = this.#source;
     const { consumer, from, signal } = this.#params;

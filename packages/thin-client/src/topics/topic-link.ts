@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The state that all topics of one client share: the calls to the cluster, the clock, and the work that must finish
- * before the client closes.
- */
+/** What a client's topics share: the calls to the cluster, the clock, and work that must finish before closing. */
 import {
   AeronError,
   type AeronErrorCode,
@@ -263,9 +260,7 @@ export class TopicLink {
     return resultCodecOf(name).unpack(fields);
   }
 
-  /**
-   * Cancels a reader on the leader. Errors are ignored, because the reader is also discarded when the session closes.
-   */
+  /** Cancels a reader on the leader. Errors are ignored, as the reader is also discarded when the session closes. */
   stop(reader: number): void {
     if (!this.isStandby && !this.isClosing) {
       this.query('aeron.stop', { reader }).catch(() => undefined);

@@ -50,10 +50,7 @@ export interface TopicOptions<S extends Schema | undefined = undefined>
    * The topic stores the output of the schema.
    */
   readonly schema?: S;
-  /**
-   * The topic's encoding, as for `configure`. With a schema, the default is `values`. With null, this client does not
-   * set the encoding.
-   */
+  /** As for `configure`. With a schema, the default is `values`. With null, this client does not set the encoding. */
   readonly encoding?: TopicEncoding | null | undefined;
   /** Whether to create the topic if it does not exist. Default: true, unless `owner` is given. */
   readonly create?: boolean | undefined;
@@ -108,10 +105,7 @@ export interface WorkOptions {
   readonly from?: ConsumeOptions['from'];
   /** The number of handlers that this instance runs at the same time; default 10. */
   readonly concurrency?: number | undefined;
-  /**
-   * A handler that has not finished after this time counts as failed, and no longer counts towards `concurrency`;
-   * default 30 s.
-   */
+  /** A handler that runs longer than this counts as failed, and no longer counts for `concurrency`; default 30 s. */
   readonly deadline?: Duration | undefined;
   /**
    * A message that has failed this many times becomes a dead letter; default 5. This option, `backoff` and `maxBackoff`
@@ -131,10 +125,7 @@ export interface WorkOptions {
 /** The union of the event names in `Body`. */
 export type NameOf<Body> = Body extends { readonly name: infer Name } ? Name : never;
 
-/**
- * Narrows `Body` to the events with one of these names. The messages of an ordinary topic have no name, and are not
- * narrowed.
- */
+/** Narrows `Body` to the events with these names. An ordinary topic's messages have no name, and are not narrowed. */
 export type Only<Body, Name> = Body extends { readonly name: unknown } ? Extract<Body, { readonly name: Name }> : Body;
 
 /** Handles a message of a shared consumer. Returning acknowledges the message, and throwing fails the delivery. */
@@ -192,9 +183,7 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
     consumer: string,
     options?: ConsumeOptions<Name>,
   ): AsyncGenerator<Stored<Only<Body, Name>>, void>;
-  /**
-   * Like `consume`, but yields non-empty arrays of the messages that arrived together. @throws the errors of `consume`.
-   */
+  /** Like `consume`, but yields non-empty arrays of the messages that arrived together. @throws as `consume` does. */
   consumeBatches<Name extends NameOf<Body> = NameOf<Body>>(
     consumer: string,
     options?: ConsumeOptions<Name>,
@@ -311,11 +300,7 @@ export interface TopicCalls {
     name: string,
     options?: TopicOptions<S>,
   ): Promise<S extends Schema ? Topic<OutputOf<S>, InputOf<S>> : Topic>;
-  /**
-   * Lists the topics that this client may use, sorted by name.
-   *
-   * @throws CallError with a code that any call can have, such as TIMEOUT or CLOSED.
-   */
+  /** Lists the topics that this client may use, sorted by name. @throws a general CallError, like TIMEOUT or CLOSED. */
   topics(options?: CallOptions): Promise<TopicInfo[]>;
 }
 

@@ -130,7 +130,7 @@ class TopicHandle {
     const [options, handle] =
       typeof optionsOrHandler === 'function' ? [{}, optionsOrHandler] : [optionsOrHandler, handler];
     if (typeof handle !== 'function') {
-      throw invalid(`work requires a message handler function: type=${typeof handle}`);
+      throw invalid(`work() requires a message handler function: type=${typeof handle}`);
     }
     rejectUnknownOptions('work', options, WORK_OPTION_NAMES);
     requireName('consumer', consumer);
@@ -289,8 +289,10 @@ function parseConsumerStart(link: TopicLink, from: TopicPosition = 'start') {
   const start = parseStart(link, 'from', from);
   if (typeof start === 'object' && 'fingerprint' in start) {
     const advice =
-      'To resume from a checkpoint that you store, pass the option checkpoint: () => yourCheckpoint to consume';
-    throw invalid(`the from option only sets where a new consumer starts: from=${from}. ${advice}`);
+      'To resume from a checkpoint that you store, call consume() with the option checkpoint: () => yourCheckpoint';
+    throw invalid(
+      `the from option only sets where a new consumer starts, so it does not accept a checkpoint: from=${from}. ${advice}`,
+    );
   }
   return start;
 }
@@ -301,7 +303,7 @@ export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, 
   if (owner === undefined ? mustOwn && ownership !== 'trusted' : owner !== info.owner) {
     const details = `topic=${info.name} owner=${info.owner}${owner === undefined ? '' : ` expectedOwner=${owner}`}`;
     const advice =
-      "A topic's owner can read all of its messages. If you trust that caller, pass its name as the owner option";
+      "A topic's owner can read all of its messages. If you trust the owner, pass its name as the owner option";
     throw new CallError('FORBIDDEN', `another caller owns the topic: ${details}. ${advice}`, {
       outcome: 'not-applied',
     });

@@ -26,9 +26,7 @@ import type { InFlightMessage } from './delivery.ts';
 import { type TopicSource, untilAborted } from './reading.ts';
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
-/**
- * A lease lasts this much longer than the handler's deadline, so that the worker can report a missed deadline first.
- */
+/** A lease outlasts the handler's deadline by this much, so that the worker can report a missed deadline first. */
 export const LEASE_SLACK_MS = 1000;
 /** The maximum encoded length in a worker's report of a message id, and of any other entry without its error text. */
 const MAX_ID_LENGTH = 9;
@@ -157,9 +155,7 @@ export class WorkerLink {
     }
   }
 
-  /**
-   * Stops receiving leases. The next `aeron.take` releases any lease that this worker was given but has not received.
-   */
+  /** Stops receiving leases. The next `aeron.take` releases any that this worker was given but has not received. */
   stop(): void {
     if (!this.#stopController.signal.aborted) {
       this.#stopController.abort();

@@ -25,9 +25,7 @@ import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
 /** A worker prefetches as many messages as it handles in one round trip. It assumes at most this round-trip time. */
 const MAX_PREFETCH_MS = 20;
-/**
- * A queued message is returned to the cluster after this time, or after a quarter of the deadline if that is shorter.
- */
+/** A queued message returns to the cluster after this time, or after a quarter of the deadline if that is shorter. */
 const MAX_QUEUED_MS = 1000;
 /** The maximum time for which a busy worker batches results before it reports them. */
 const MAX_REPORT_DELAY_MS = 20;
@@ -66,10 +64,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   /** The messages that are ready for their handlers. Entries before the index `#queueHead` have already been taken. */
   #queue: InFlightMessage[] = [];
   #queueHead = 0;
-  /**
-   * The number of messages whose handlers have not started, including those that wait behind another message of their
-   * key.
-   */
+  /** Counts the messages whose handlers have not started, including those that wait behind another of their key. */
   #queuedCount = 0;
   readonly #possiblePoisons = new Set<InFlightMessage>();
   /** The messages whose handlers have returned a promise that is still pending, and are not past their deadline. */
@@ -486,7 +481,10 @@ export class Worker implements WorkerListener, DeliveryHost {
       if (nowMs >= endMs || wasBlocked) {
         this.#loseLease(inFlight);
       } else if (nowMs >= inFlight.deadlineMs) {
-        const error = this.#abandon(inFlight, 'its deadline passed. Raise deadline, or call extend() in the handler');
+        const error = this.#abandon(
+          inFlight,
+          'its deadline passed. Raise the deadline option, or call extend() in the handler',
+        );
         this.#fail(inFlight, 'deadline', error, null);
       } else {
         dueMs = Math.min(dueMs, endMs, inFlight.deadlineMs);

@@ -1,9 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The aeron-topics command, which runs a member of a topic server or acts as its client. The client commands are in
- * tool/commands.ts.
- */
+/** The aeron-topics command runs a member of a topic server, or acts as its client (see tool/commands.ts). */
 import { once } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -47,7 +44,7 @@ const ALL_COMMANDS: Readonly<
       {
         group: 'Server',
         usage: '[arguments...]',
-        doc: `Runs ${name}, which some error messages refer to. For CLUSTER_DIR and ARCHIVE_DIR, use the cluster and archive subdirectories of --directory.`,
+        doc: `Runs the bundled ${name}. Use it when an error message tells you to run that tool. Where the message says CLUSTER_DIR or ARCHIVE_DIR, use the cluster or archive subdirectory of --directory.`,
         run: () => Promise.reject(new ConfigurationError(`options must come after ${name}`)),
       },
     ]),
@@ -67,7 +64,7 @@ type Context = ProgramContext<typeof toolSettings>;
 
 const program: Program<typeof toolSettings> = {
   name: 'aeron-topics',
-  description: `Runs a topic server and manages its topics\n\nA position is ${POSITION_FORMS}.\nFor permissions, write ${PERMISSIONS}.`,
+  description: `Runs a topic server and manages its topics\n\nA position is ${POSITION_FORMS}.\nPermissions are written as ${PERMISSIONS}.`,
   commands: ALL_COMMANDS,
   arguments: [
     { usage: '<command>', doc: 'the command to run' },
@@ -121,9 +118,7 @@ async function runOnBackup({ resolve, signal, sources, has }: Context, name: str
   );
 }
 
-/**
- * Reports INVALID_INPUT as a usage error, because some command-line options are validated only by the client library.
- */
+/** Reports INVALID_INPUT as a usage error, because only the client library validates some command-line options. */
 function asUsageError(error: unknown): never {
   throw error instanceof CallError && error.code === 'INVALID_INPUT'
     ? new ConfigurationError(error.message, { cause: error })

@@ -91,7 +91,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   repair: {
     group: HELP_GROUP,
     usage: '<backup-dir>',
-    doc: "Repairs corrupt messages in a member's --directory from the backup, even while the member runs. Other members then copy the repaired messages from that member.",
+    doc: "Repairs a member's corrupt messages with intact copies from the backup. Pass the member's data directory as --directory. The member may keep running. Other members then copy the repaired messages from that member.",
     options: ['directory'],
     run: ({ settings: { directory = DEFAULT_DIRECTORY }, ...call }, path) =>
       runClusterTool(`${directory}/cluster`, call, 'repair', path),
@@ -99,7 +99,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   restore: {
     group: HELP_GROUP,
     usage: '<backup-dir>',
-    doc: "Restores a backup into a member's empty --directory. --members lists all members of the restored cluster. It defaults to the members stored in the backup.",
+    doc: "Restores a backup into a member's empty --directory. Use --members to list all members of the restored cluster. By default, the member list stored in the backup is used.",
     options: ['directory', 'members', 'pointId', 'to'],
     run({ settings, ...call }, path) {
       const { directory = DEFAULT_DIRECTORY, members = [], pointId, to } = settings;

@@ -137,7 +137,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   copy: {
     group: 'Messages',
     usage: '<source-members> <topic> [new-name]',
-    doc: "Copies a topic's messages from another server, such as one restored from a backup. The source may be a gateway URL, for which the same token is used. If you run the command again, it resumes where it stopped.",
+    doc: "Copies a topic's messages from another server, such as one restored from a backup. The source may be a gateway URL. One token is used for both source and destination. If you run the command again, it resumes where it stopped.",
     async run(call, sourceMembers, name, newName = name) {
       await using source = await call.connectTo(sourceMembers.split(','));
       if (name === newName && getIncarnationId(source) === getIncarnationId(call.client)) {
@@ -166,7 +166,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   retry: {
     group: 'Consumers',
     usage: '<topic> <consumer> [offset]',
-    doc: 'Immediately delivers the delayed message at the given offset, or else all messages that are waiting for a retry.',
+    doc: 'Delivers waiting messages immediately. With an offset, delivers the delayed message at that offset. Without an offset, delivers all messages that are waiting for a retry.',
     async run(call, topic, consumer, text?: string) {
       const cursor = text === undefined ? {} : parseOffset(text);
       const count = await call.client.admin.retryNow(topic, consumer, { ...cursor, signal: call.signal });
@@ -186,7 +186,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   evict: {
     group: 'Consumers',
     usage: '<topic> <consumer> <instance>',
-    doc: 'Evicts a consumer instance, as listed by the why command, and reassigns its messages to other instances.',
+    doc: 'Evicts a consumer instance and reassigns its messages to other instances. To list the instances, run "aeron-topics why".',
     async run(call, topic, consumer, text) {
       const instance = parseCount('instance', text);
       await call.client.admin.evict(topic, consumer, instance, { signal: call.signal });
@@ -221,7 +221,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   dead: {
     group: 'Consumers',
     usage: '<topic> <consumer>',
-    doc: 'Prints the dead letters of a shared consumer that have not been redriven.',
+    doc: 'Prints the dead letters of a shared consumer, except those that the redrive command has already sent back for redelivery.',
     async run(call, name, consumer) {
       const { signal } = call;
       const topic = await openExistingTopic(call, name);
@@ -250,13 +250,13 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   verify: {
     group: 'Corruption',
     usage: '[topic]',
-    doc: 'Reads all messages on the leader, repairs corrupt ones from other members, and lists those that remain corrupt.',
+    doc: 'Checks all messages on the leader for corruption, repairs corrupt ones with copies from other members, and lists the messages that remain corrupt.',
     run: verify,
   },
   'accept-loss': {
     group: 'Corruption',
     usage: '<topic>',
-    doc: 'Accepts the loss of the corrupt messages that the verify command lists, so that readers and consumers skip them.',
+    doc: 'Lets readers and consumers skip the corrupt messages that the verify command lists. This accepts the loss of those messages.',
     options: ['force'],
     async run(call, name) {
       const lost = await call.client.admin.acceptLoss(name, { force: call.settings.force, signal: call.signal });
@@ -307,7 +307,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       const { topicCount, consumerCount, grantCount } = removed;
       if (topicCount + consumerCount + grantCount === 0) {
         call.warn(
-          `the caller had no topic, consumer or grant: caller=${caller}. Check the name in the output of aeron-topics callers`,
+          `the caller had no topic, consumer or grant to remove: caller=${caller}. Check the name in the output of aeron-topics callers`,
         );
       }
       await show(call, [{ caller, newOwner, ...removed }], () => [
@@ -396,7 +396,7 @@ async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
     const details = `maxBytes=${formatHumanSize(info.maxBytes)} topicDiskBytes=${formatHumanSize(topicDiskBytes)}`;
     const advice = 'Lower --max-bytes, or raise the limit with aeron-typed CLUSTER_DIR set-limit topicDiskBytes SIZE';
     call.warn(
-      `publishing will stop at the per-publisher quota, before the topic reaches its maximum size: ${details}. ${advice}`,
+      `publishing will stop at the per-publisher disk quota (topicDiskBytes), before the topic reaches its maximum size: ${details}. ${advice}`,
     );
   }
 }
@@ -455,7 +455,7 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
   const { key, id } = call.settings;
   if (id !== undefined && value === undefined) {
     throw new ConfigurationError(
-      `--id requires a single value, because all lines after the first would be dropped as duplicates: --id=${id}`,
+      `--id cannot be used when messages come from standard input, because every line would get the same id: --id=${id}`,
     );
   }
   const rawTopic = await client.topic(name, { create: false, signal });
@@ -470,7 +470,8 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
     for await (const line of value === undefined ? call.input() : [value]) {
       signal.throwIfAborted();
       if (++lineCount === 1 && !typed && encoding === null && /^\s*[[{]/.test(line)) {
-        const problem = "the value looks like JSON, and the first message determines the topic's encoding";
+        const problem =
+          "the value looks like JSON, but publishing it as the first message would set the topic's encoding to bytes";
         const advice = `Add --typed if the topic's applications use a schema. Otherwise run aeron-topics configure ${name} --encoding bytes`;
         throw new ConfigurationError(withFields`${problem}: topic=${name}. ${advice}`);
       }
@@ -497,7 +498,7 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
     isDuplicate: lastResult.isDuplicate,
   };
   const text = lastResult.isDuplicate
-    ? `the topic already has a message with this id: offset=${lastResult.offset}`
+    ? `not published, because the topic already has a message with this id: offset=${lastResult.offset}`
     : `published: count=${acknowledgedCount}${acknowledgedCount === 0 ? '' : ` lastOffset=${lastResult.offset}`}`;
   await show(call, [result], () => [text]);
 }

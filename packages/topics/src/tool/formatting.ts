@@ -162,9 +162,9 @@ export function consumerTable(consumers: readonly ConsumerInfo[]): string[] {
 
 function formatConsumerState(consumer: ConsumerInfo): string {
   const states = {
-    'retention deleted its next message; reset it': consumer.hasLostMessages,
+    'retention deleted its next message, so reset the consumer': consumer.hasLostMessages,
     'no instance': consumer.instanceCount === 0,
-    'inFlightMemoryBytes limit reached; newer messages wait': consumer.isAtLimit,
+    'inFlightMemoryBytes limit reached, so newer messages wait': consumer.isAtLimit,
     retrying: consumer.retryingCount > 0,
     active: consumer.isActive,
     delayed: consumer.delayedCount > 0,

@@ -10,7 +10,7 @@ export const gatewaySettings = settingsTable({
   gateway: text(
     gatewayRow(
       '',
-      'The host:port for HTTP and WebSocket, or "off". Default: localhost, on the port number of --self plus 80.',
+      'The host:port on which the gateway accepts HTTP and WebSocket connections, or "off" to disable the gateway. By default, it listens on localhost, on a port 80 higher than the port of --self.',
     ),
   ),
   gatewayCert: text(gatewayRow('.cert', 'The certificate chain for TLS, as a PEM file.')),
@@ -20,16 +20,22 @@ export const gatewaySettings = settingsTable({
     gatewayRow('.origins', 'The web origins that may use the gateway, such as https://app.example.com.'),
   ),
   gatewayPeersFile: text(
-    gatewayRow('.peers.file', 'The file of keys whose tokens are accepted. Default: --security-peers-file.'),
+    gatewayRow(
+      '.peers.file',
+      'A peers file with the public keys that may sign tokens for the gateway. Default: --security-peers-file.',
+    ),
   ),
   gatewayJwks: text(
-    gatewayRow('.jwks', 'The URL or file of the JWKS of an identity provider whose tokens are accepted.'),
+    gatewayRow(
+      '.jwks',
+      'Makes the gateway accept tokens from an identity provider. The value is the URL or path of its JSON Web Key Set (JWKS).',
+    ),
   ),
   gatewayIssuer: text(gatewayRow('.issuer', "The iss claim that the identity provider's tokens must have.")),
   gatewayAudience: text(
     gatewayRow(
       '.audience',
-      "The value that the identity provider's tokens must have in their aud claim, or else in client_id or azp.",
+      "The audience that the identity provider's tokens must name. It is read from the aud claim, or else from client_id or azp.",
     ),
   ),
   gatewayClaim: text(gatewayRow('.claim', 'The claim that identifies the user. Default: sub.')),

@@ -10,14 +10,14 @@ const { acceptedIncarnation, droppedIncarnation } = clusterToolSettings.rows;
 
 const accessListOption = (action: string) =>
   text({
-    doc: `Comma-separated names of the keys that may ${action}. "*" means every key, and "default" removes the list.`,
+    doc: `Comma-separated names of the client keys that may ${action}. "*" allows every key, and "default" removes the topic's list for this permission.`,
   });
 
 export const toolSettings = settingsTable({
   members: list({
     property: 'aeron.topics.members',
     isBasic: true,
-    doc: 'Comma-separated host:port addresses of the members. A client needs only one running member. Default: this machine.',
+    doc: 'Comma-separated host:port addresses of the members. For a client, it is enough if one of the listed members is running. Default: this machine.',
   }),
   url: list({
     property: 'aeron.topics.url',
@@ -26,7 +26,7 @@ export const toolSettings = settingsTable({
   }),
   tokenFile: text({
     property: 'aeron.topics.token.file',
-    doc: 'File with the token for --url. It is reread before the token expires. Default: the AERON_TOKEN variable.',
+    doc: 'File with the token for --url. The file is read again before the token expires. By default, the token comes from the environment variable AERON_TOKEN.',
   }),
   allowInsecureToken: boolean({
     property: 'aeron.topics.allow.insecure.token',
@@ -43,15 +43,15 @@ export const toolSettings = settingsTable({
     isBasic: true,
     doc: 'The data directory of this member. Default: aeron-topics-data.',
   }),
-  join: list({ doc: 'Addresses of members of a running server that this member should join.' }),
+  join: list({ doc: 'Makes this member join a running cluster. List the addresses of one or more of its members.' }),
   standby: boolean({
     default: false,
-    doc: 'With serve, joins as a non-voting standby. With client commands, reads from the standby in --members.',
+    doc: 'With the serve command, makes this member join as a non-voting standby. With a client command, reads from the standby whose address is given in --members.',
   }),
   health: text({ doc: 'The host:port for /health, /ready and /metrics.' }),
   ...gatewaySettings.rows,
-  securityKeyFile: text({ doc: 'The private key of this process, from aeron-key.' }),
-  securityPeersFile: text({ doc: 'The public keys that this process trusts.' }),
+  securityKeyFile: text({ doc: 'File with the private key of this process, as created by aeron-key.' }),
+  securityPeersFile: text({ doc: 'File with the public keys that this process trusts.' }),
   timeoutMs: durationInMs({ default: '10s', doc: 'Timeout for connecting to the server.' }),
   maxAge: text({ doc: 'Maximum age of messages before deletion, such as 7d. "none" removes the limit.' }),
   maxBytes: text({
@@ -60,12 +60,12 @@ export const toolSettings = settingsTable({
   keepUnread: text({ doc: 'If true, messages are retained until all named consumers have processed them.' }),
   duplicateWindow: text({ doc: 'Minimum time for which message ids are deduplicated, such as 10m.' }),
   encoding: text({
-    doc: 'Which messages the topic accepts: "values" from applications with a schema, "bytes", or "any". Default: set by the first application with a schema, or by the first message.',
+    doc: 'Determines which messages the topic accepts. "values" accepts structured values from applications with a schema, "bytes" accepts raw bytes, and "any" accepts both. By default, the first application with a schema, or the first message, sets the encoding.',
   }),
   allowPublish: accessListOption('publish'),
   allowRead: accessListOption('read'),
   allowConsume: accessListOption('use their own named consumers'),
-  allowShare: accessListOption("also use, reset and drop other callers' consumers"),
+  allowShare: accessListOption("use, reset and drop other callers' consumers as well as their own"),
   allowManage: accessListOption('change and delete the topic'),
   from: text({ doc: 'The position at which tail starts. Default: the last 10 messages.' }),
   end: text({ doc: 'The position at which tail stops, such as now. Default: keep waiting for new messages.' }),
@@ -73,14 +73,14 @@ export const toolSettings = settingsTable({
   id: text({ doc: 'The message id, used for deduplication.' }),
   typed: boolean({
     default: false,
-    doc: "Parses each value as JSON and publishes it for consumers with a schema. Implied if the topic's encoding is values.",
+    doc: "Parses each value as JSON and publishes it as a structured value, which consumers with a schema can read. This is automatic if the topic has the encoding 'values'.",
   }),
   newOwner: text({
     doc: "Transfers the removed caller's topics and consumers to this caller instead of deleting them.",
   }),
   force: boolean({
     default: false,
-    doc: 'Overrides a safety check. remove-caller: deletes topics that other callers use. accept-loss: accepts the loss of messages that an offline member may still have. reset: resets a consumer whose application stores the checkpoint, after you have deleted that checkpoint.',
+    doc: 'Overrides a safety check. With remove-caller, also deletes topics that other callers use. With accept-loss, proceeds even if an offline member may still have the messages. With reset, proceeds even if the application stores its own checkpoint, which you must delete first.',
   }),
   catchupEndpoint,
   follow,

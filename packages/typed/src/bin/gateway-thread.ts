@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The module of the worker thread in which `serve` runs the gateway. Only this thread loads the gateway's libraries.
- */
+/** The worker thread in which `serve` runs the gateway. Only this thread loads the gateway's libraries. */
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import {
   ComponentLogger,

@@ -31,9 +31,7 @@ interface SharedDriver {
 
 const drivers = new Map<string, SharedDriver>();
 
-/**
- * Returns a lease on a shared driver, and launches the driver if needed. @throws any error from `MediaDriver.launch`.
- */
+/** Returns a lease on a shared driver, which it launches if needed. @throws any error from `MediaDriver.launch`. */
 export async function leaseDriver(requirements: DriverRequirements): Promise<DriverLease> {
   const user = { ...requirements };
   const key = driverKeyOf(user);

@@ -140,7 +140,7 @@ async function connectByUdp(
   if (!needsDriver && (securityKeyFile ?? securityPeersFile) !== undefined) {
     const files = withFields`securityKeyFile=${securityKeyFile} securityPeersFile=${securityPeersFile}`;
     throw new ConfigurationError(
-      withFields`this client uses an external media driver. Configure the keys on that driver: ${files}`,
+      withFields`security keys cannot be set on this client, because it uses an external media driver. Configure the keys on that driver: ${files}`,
     );
   }
   const lease = needsDriver ? await leaseDriver(rest) : undefined;
@@ -175,7 +175,7 @@ function explainTimeout(error: unknown, { config }: MediaDriver, members: readon
   const keyAdvice =
     config.securityKeyFile === undefined
       ? 'This client has no key, so members that use keys ignore its requests'
-      : `Also check that their peers file lists the key ${config.securityKeyFile}, and that this key was generated for their cluster`;
+      : `Also check that the members' peers file lists this client's key (${config.securityKeyFile}), and that the key was generated for their cluster`;
   const text = withFields`no response from any member: members=${members}. Check that they are running at these addresses. ${keyAdvice}.`;
   return new AeronError('TIMEOUT', withFields`${text}\nDetails: ${error.message}`, { cause: error });
 }

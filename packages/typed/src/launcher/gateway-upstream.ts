@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Connects the relay of a gateway to the cluster through an Aeron session. See
- * docs/internals/typed-services.md#the-gateway.
- */
+/** Connects a relay to the cluster through an Aeron session. See docs/internals/typed-services.md#the-gateway. */
 
 import type { ClusterClient } from '@aeron/cluster';
 import type { AeronCluster } from '@aeron/cluster/low-level';
@@ -104,9 +101,7 @@ export class GatewayUpstream implements Upstream {
     this.#onLeader(client);
   }
 
-  /**
-   * Records why connecting failed, and logs the first failure. Skips timeouts: the member warns if it has no leader.
-   */
+  /** Records why connecting failed, and logs the first failure. Skips timeouts: a member without a leader warns. */
   #onFailure(cause: unknown): void {
     // Clients see this message, and a timeout's own text contains internal addresses and irrelevant advice.
     this.#noSessionReason = isAeronError(cause, 'TIMEOUT') ? NO_LEADER_MESSAGE : errorMessageOf(cause);

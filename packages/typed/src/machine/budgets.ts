@@ -123,8 +123,9 @@ export class WorkMeter {
   spend(amount: number): void {
     this.total += amount;
     if (this.total > this.#maxTotal) {
-      const advice = 'Use an index, split the work, or raise the limit. A migration can yield between rows';
-      const text = `the handler exceeded the work budget of a call for table reads and writes: maxWork=${this.#handlerLimit}. ${advice}`;
+      const advice =
+        'Use an index, split the work, or raise the limit. In a migration, split the work by yielding between rows';
+      const text = `the handler exceeded the work budget, which limits the table reads and writes of one call: maxWork=${this.#handlerLimit}. ${advice}`;
       throw new Rejection(rejection('LIMIT_REACHED', text));
     }
   }

@@ -13,10 +13,7 @@ import type { RowLoader, Section } from './sections.ts';
 
 /** The maximum number of keys or responses to drop in one step, which bounds the pause when many expire together. */
 export const MAX_DROPS_PER_STEP = 1000;
-/**
- * The maximum number of records to evict for one new key. This many of the smallest records free enough space for the
- * largest record.
- */
+/** The most records to evict for one new key. This many of the smallest records free enough space for the largest. */
 const MAX_EVICTIONS_PER_KEY = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
@@ -42,9 +39,7 @@ interface OwnerUsage {
 interface KeyQueue {
   /** The caller's identity, or the topic id for a queue of message ids. */
   readonly id: number | string;
-  /**
-   * Whether the queue holds a topic's message ids. A record's tag is then an index into `accounts`, not a call hash.
-   */
+  /** Whether the queue holds a topic's message ids. A record's tag is then an `accounts` index, not a call hash. */
   readonly hasIds: boolean;
   readonly records: RecordQueue;
   /** One entry for each owner of records. The overhead of the queue itself is charged to the first owner. */

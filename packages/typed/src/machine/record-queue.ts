@@ -23,9 +23,7 @@ const MAX_FREE_PAGES = 1024;
 const BUCKETS_PER_SEGMENT = 64;
 const MAX_RECORDS_PER_BUCKET = 2;
 const MIN_RECORDS_PER_BUCKET = 0.5;
-/**
- * The maximum number of new records that are not indexed yet. A lookup must index them first, so this bounds its work.
- */
+/** A lookup must first index the new records, so this limit bounds its work. */
 const MAX_UNINDEXED_COUNT = 2048;
 const NO_POSITION = -1;
 
@@ -65,7 +63,10 @@ class Pages {
   start = 0;
 
   at(position: number): DataView {
-    return this.list[Math.floor((position - this.start) / PAGE_LENGTH)] ?? fail('a position is outside the pages');
+    return (
+      this.list[Math.floor((position - this.start) / PAGE_LENGTH)] ??
+      fail('a position is outside the allocated pages of the record queue')
+    );
   }
 
   /** Reads the int32 at offset `field` in the header of the record at `position`. */
@@ -261,7 +262,10 @@ export class RecordQueue {
   }
 
   #segmentOf(bucket: number): Float64Array {
-    return this.#bucketSegments[Math.floor(bucket / BUCKETS_PER_SEGMENT)] ?? fail('a bucket is outside the index');
+    return (
+      this.#bucketSegments[Math.floor(bucket / BUCKETS_PER_SEGMENT)] ??
+      fail('a hash bucket is outside the index of the record queue')
+    );
   }
 
   #addToBucket(position: number): void {

@@ -21,10 +21,7 @@ const MAX_UNREPORTED_TIMEOUTS = 3;
 
 /** The credentials of a member, for a cluster with an authenticator. */
 export interface MemberCredentials {
-  /**
-   * Supplies the credentials with which a member connects to announce its version. The authenticator must give them the
-   * principal `member`.
-   */
+  /** The credentials for announcing a member's version. The authenticator must give them the principal `member`. */
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
 }
 

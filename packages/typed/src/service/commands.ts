@@ -47,7 +47,7 @@ const SKIPPED_ENTRY_REJECTION = rejection(
 );
 const NO_BUDGET_REJECTION = rejection(
   'NOT_STARTED',
-  "earlier commands in the same batch exhausted the batch's work budget",
+  "the command did not run, because earlier commands in the same batch exhausted the batch's work budget",
 );
 const copier = new FrozenCopier('result', updateCrc32);
 

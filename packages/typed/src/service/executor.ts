@@ -355,9 +355,7 @@ export class Executor implements TopicHost {
     return run(context as never, validInput as never);
   }
 
-  /**
-   * Validates a call, cheapest check first: input size, permission, schema, then any permission that needs the input.
-   */
+  /** Runs the cheapest check first: input size, permission, schema, then any permission that needs the input. */
   #authorizeAndValidate(handler: Handler, input: unknown, name: string): unknown {
     const { inputPermissions, limits } = this.rules;
     const problem = inputSizeProblem(input, limits.maxInputValues);

@@ -33,6 +33,10 @@ export function respondToDeferredHellos(dependencies: RequestDependencies): void
   const { cluster, state } = dependencies;
   for (const [sessionId, hello] of state.earlyHellos) {
     state.earlyHellos.delete(sessionId);
-    onHello(dependencies, cluster.session(sessionId) ?? fail('an early hello outlived its session'), hello);
+    onHello(
+      dependencies,
+      cluster.session(sessionId) ?? fail('a queued client registration (hello) outlived its session'),
+      hello,
+    );
   }
 }

@@ -208,9 +208,7 @@ export class Observer {
     }
   }
 
-  /**
-   * Updates only the time-dependent counters. A full update allocates so much that V8 would not shrink an idle heap.
-   */
+  /** Updates only time-dependent counters. A full update allocates so much that V8 would not shrink an idle heap. */
   #updateLagCounters(): void {
     this.#lagTimer = undefined;
     if (this.#updateTimer !== undefined) {
@@ -230,9 +228,7 @@ export class Observer {
     }
   }
 
-  /**
-   * Reports a failure to compute metrics. A corrupt file is not reported, as the container then restarts the member.
-   */
+  /** Reports a failure to compute metrics, except for a corrupt file, as the container then restarts the member. */
   #onSamplingFailure(error: Error): void {
     this.#laggingConsumers = [];
     if (!(error instanceof AgentTerminationError)) {
@@ -381,10 +377,7 @@ export class Observer {
   }
 }
 
-/**
- * Builds the label of a counter, which must be short and ASCII. Other characters are escaped as in a URL, so names stay
- * distinct.
- */
+/** A counter's label must be short and ASCII. Other characters are escaped as in a URL, so names stay distinct. */
 function labelOf(metric: string, labels: Readonly<Record<string, string | number>>): string {
   const escapeValue = (value: unknown): string =>
     `${value}`.replace(/[^ -~]|["%\\]/gu, encodeURIComponent).slice(0, 160);

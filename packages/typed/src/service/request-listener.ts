@@ -25,10 +25,7 @@ export interface RequestListener {
   runTopicQuery(name: string, respond: () => Outcome | undefined): Outcome | undefined;
   /** Called when a version or feature level is activated, a migration fails, or a feature level hold changes. */
   onSwitch(isUpgrade: boolean): void;
-  /**
-   * Called when an operator accepts a loss of messages. A snapshot must follow, so that repairs stop requesting the
-   * lost messages.
-   */
+  /** Called when an operator accepts a loss of messages. A snapshot must follow, so repairs stop requesting them. */
   onLossAccepted?(): void;
   /** Wraps a built-in command, inside of `run`. */
   runBuiltIn?(call: BuiltInCall, execute: () => Execution): Execution;

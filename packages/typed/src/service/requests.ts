@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Passes each entry of the log, and each query, to the part of a typed service that handles it. All members apply the
- * entries in the same way.
- */
+/** Routes each log entry and query to the right part of a typed service. All members apply entries in the same way. */
 
 import type { ClientSession, Cluster, StandbyQuery } from '@aeron/cluster';
 import { DISK_OK } from '@aeron/cluster/internal';

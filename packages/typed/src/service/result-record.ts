@@ -85,7 +85,7 @@ export class ResultRecord {
       throw new AgentTerminationError(
         joinMessages([
           withFields`replaying the log produced results that differ from those this member originally produced: logPosition=${logPosition}.`,
-          'Restore the code that the handlers call to its previous state, and make the change in a new service version with upgrade().',
+          'Revert the change to the code that the handlers call, and make the change in a new service version with upgrade().',
           `If no code has changed, a handler is not deterministic. To accept the new results, delete ${this.#path}`,
         ]),
       );

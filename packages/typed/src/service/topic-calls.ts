@@ -66,9 +66,7 @@ export class TopicCalls {
     return execution;
   }
 
-  /**
-   * Responds to a built-in query. `atStandby` is undefined on the leader. @returns undefined for a pending long poll.
-   */
+  /** Serves a built-in query. `atStandby` is undefined on the leader. @returns undefined for a pending long poll. */
   respondToQuery(
     session: ClientSession,
     name: BuiltInQuery,

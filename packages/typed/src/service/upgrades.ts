@@ -78,7 +78,10 @@ export class Upgrades {
     }
     // Only members may announce. A forged version would stop all members, now and on every replay of the log.
     if (secret !== scalars.memberSecret || checkPermission(this.#dependencies, session, 'announce').code !== null) {
-      const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
+      const problem =
+        secret === scalars.memberSecret
+          ? 'it is not from a member'
+          : 'its secret is wrong, so it may not be from a member';
       const details = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
       // Use `asQuery`, so that this report does not count as a failure of the log entry. Such a failure delays all
       // responses until the members agree on it, and any client could trigger this one.
@@ -144,7 +147,7 @@ export class Upgrades {
     const { version } = executor.rules;
     const execution = yield* executor.migrate();
     announcements.clear();
-    const consequence = `version ${version} will never be activated; deploy a fix with a higher version number. Its migration failed`;
+    const consequence = `version ${version} will never be activated; deploy a fix with a higher version number. The migration failed`;
     if (this.#dependencies.replies.recordAnyError(execution, consequence)) {
       this.#activateVersion(executor, schemaHash);
     } else {

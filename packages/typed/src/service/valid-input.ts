@@ -36,9 +36,7 @@ export function validInputOf(
   }
 }
 
-/**
- * Checks that validating `input` with an inactive version's schema does not time out. @throws Rejection INVALID_INPUT.
- */
+/** @throws Rejection INVALID_INPUT if validating `input` with an inactive version's schema times out. */
 export function requireWithinTimeout(host: Interrupter, schema: Schema, input: unknown, maxInputValues: number): void {
   // The inactive version's permissions can't be checked yet, so run its schema only if a timeout applies.
   if (!hasValidationTimeout(input)) {

@@ -238,9 +238,7 @@ export class Validation {
     return { kind: isIdempotencyKeyKnown ? 'tolerated' : 'responded', outcome: markAsNotLogged(outcome) };
   }
 
-  /**
-   * Returns the rejection for a request on a full disk, if any. Allowed calls count against the caller's reserve quota.
-   */
+  /** Returns the request's rejection on a full disk, if any. Allowed calls count against the caller's reserve quota. */
   #rejectionAtFullDisk(
     session: ClientSession,
     request: Request | undefined,

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Decides which version of the service's code applies. A member without that version stops, because other code would
- * produce a different state.
- */
+/** Decides which version of the service applies. A member without it stops, as other code would give another state. */
 
 import type { Cluster } from '@aeron/cluster';
 import { AgentTerminationError } from '@aeron/core';
@@ -115,8 +112,8 @@ export function requireRules(newest: Rules, version: number, schemaHash: string,
   if (rules === undefined) {
     const advice =
       version > newest.version
-        ? 'Deploy the newer code: an activated version cannot be rolled back'
-        : 'Deploy code that still has this version, and remove the version only when all members have a snapshot from a later version';
+        ? 'Deploy the newer code, because an activated version cannot be rolled back'
+        : 'Deploy code that still has this version. Remove the version from the code only when all members have a snapshot from a later version';
     throw new AgentTerminationError(
       withFields`this member is missing the code for a service version that its log uses: ${details}. ${advice}`,
     );

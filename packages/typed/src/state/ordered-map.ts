@@ -194,9 +194,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     return [before, new Entry(before?.key ?? key, value, before?.order ?? this.#nextOrder++, heapBytes)];
   }
 
-  /**
-   * Replaces an entry; either argument may be undefined. A call with swapped arguments undoes even a partial change.
-   */
+  /** Replaces an entry; either argument may be undefined. Swapping the arguments undoes even a partial change. */
   replace(before: Entry<Key, Value> | undefined, after: Entry<Key, Value> | undefined): void {
     this.heapBytes += (after?.heapBytes ?? 0) - (before?.heapBytes ?? 0);
     if (after !== undefined) {

@@ -273,9 +273,7 @@ class RegisteredClients {
   readonly #work: WorkMeter;
   /** Ordered by last activity, the least recently active client first. */
   readonly #clients = new Map<number, RegisteredClient>();
-  /**
-   * The client ids of each identity, in the same order as `#clients`, for finding an identity's idle clients quickly.
-   */
+  /** The client ids of each identity, in the order of `#clients`, for finding an identity's idle clients quickly. */
   readonly #idsByIdentity = new Map<string, Set<number>>();
   /** The most recently active client. It is already last in `#clients`, so further activity need not move it. */
   #lastActiveClient: RegisteredClient | undefined;
@@ -323,10 +321,7 @@ class RegisteredClients {
     return client?.secret === secret && client.identity === identity ? client : undefined;
   }
 
-  /**
-   * Records a client's activity, and drops the responses that it acknowledged. @returns undefined for an unknown
-   * client.
-   */
+  /** Records a client's activity, and drops its acknowledged responses. @returns undefined for an unknown client. */
   onCommand(clientId: number, identity: string, secret: number, oldestPendingId: number, nowMs: number) {
     const client = this.find(clientId, identity, secret);
     if (client === undefined) {

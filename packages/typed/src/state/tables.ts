@@ -190,7 +190,10 @@ class ManagedTable {
 
   set(key: TableKey, row: unknown): void {
     if (row === undefined) {
-      throw new AeronError('INVALID_ARGUMENT', `invalid ${this.#rowLabel}: it is undefined; use delete`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        `invalid ${this.#rowLabel}: it is undefined; use delete() to remove a row`,
+      );
     }
     const storedKey = this.#beginChange(key);
     const { hash: keyHash, heapBytes: keyLength } = copier;
@@ -240,7 +243,8 @@ class ManagedTable {
     const index = this.rows.indexes.get(indexName);
     const details = withFields`table=${this.#name} index=${indexName}`;
     if (index === undefined) {
-      const hint = 'A new index on a non-empty table is built after the migration';
+      const hint =
+        'A new index on a non-empty table is built after the migration, so the migration itself cannot use it';
       throw new AeronError('INVALID_ARGUMENT', withFields`the table has no such index: ${details}. ${hint}`);
     }
     const problem = optionsProblem('options', bounds, BOUND_NAMES) ?? rangeProblem(index.spec, prefix, bounds);
@@ -331,7 +335,7 @@ function rangeProblem({ fields }: IndexSpec, prefix: readonly unknown[], bounds:
     return 'the values for the leading index fields must be an array';
   }
   if ((gt !== undefined && gte !== undefined) || (lt !== undefined && lte !== undefined)) {
-    return 'a range has two bounds on the same side';
+    return 'a range has two bounds on the same side (gt and gte, or lt and lte)';
   }
   const count = prefix.length + ((gt ?? gte ?? lt ?? lte) === undefined ? 0 : 1);
   return count > fields.length ? 'a range has more values than the index has fields' : undefined;

@@ -35,10 +35,7 @@ export interface ServiceSimulationOptions<S extends Shape>
   readonly service: Definition<S>;
   /** An earlier release. The members start with it, and are upgraded to `service` one by one during the faults. */
   readonly upgradeFrom?: Definition | undefined;
-  /**
-   * The action that each client repeats. A `CallError` aborts only the current step. `index` counts the steps of all
-   * clients.
-   */
+  /** The action that each client repeats. A `CallError` aborts only that step. `index` counts all clients' steps. */
   readonly step?: (client: ServiceClient<S>, random: SeededRandom, index: number) => Promise<unknown>;
   /** Throws if the state is wrong. It runs on each member after each command, timer and migration. */
   readonly invariant?: (state: ReadonlyTables<S['state']>, version: number) => void;
@@ -56,11 +53,7 @@ export interface ServiceSimulation<S extends Shape> {
    * @throws the same errors as the function `connect`.
    */
   connect(options?: ClusterConnectOptions): Promise<ServiceClient<S>>;
-  /**
-   * Like `connect`, for a client that reads from a standby. See `cluster.addNode`.
-   *
-   * @throws the same errors as the function `connectStandby`.
-   */
+  /** Like `connect`, for a standby. See `cluster.addNode`. @throws the errors of the function `connectStandby`. */
   connectStandby(node: SimulatedNode, options?: ClusterConnectOptions): Promise<StandbyClient<S>>;
   /** Kills a member, and restarts it with the given release of the service. */
   deploy(node: SimulatedNode, release: Definition): void;

@@ -32,13 +32,13 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
   },
   'hold-feature-level': {
     group: 'Operate a typed service',
-    doc: 'Pins the feature level at its current value, so that an upgrade of the @aeron packages can be rolled back.',
+    doc: 'Pins the feature level (the version of the built-in behaviour) at its current value, so that an upgrade of the @aeron packages can be rolled back.',
     options: ['timeoutNs'],
     run: withMarkFile((context) => holdFeatureLevel(context, true)),
   },
   'finalize-feature-level': {
     group: 'Operate a typed service',
-    doc: 'Unpins the feature level so that it can rise. After that, the members cannot roll back to a release that does not support the new level.',
+    doc: 'Completes an upgrade by letting the feature level (the version of the built-in behaviour) rise. After that, the members cannot roll back to a release that does not support the new level.',
     options: ['timeoutNs'],
     run: withMarkFile((context) => holdFeatureLevel(context, false)),
   },

@@ -39,7 +39,7 @@ export async function compare(
         const row =
           snapshot === undefined ? '' : describeFirstDifferentRow(await startService(rules, snapshot), service);
         const advice = deployed
-          ? 'The deployed code also differs from the recorded results, so the new code may not be the cause'
+          ? 'The deployed code also differs from the recorded results when it is replayed, so the new code may not be the cause'
           : 'Also pass the deployed service module to see which call differs';
         return fail(context, `${text}. ${advice}${row}`);
       }
@@ -87,7 +87,7 @@ function describeDifference(
   const isSameOutcome = formatJson(deployedValue?.outcome) === formatJson(newValue?.outcome);
   const rest =
     row === '' && deployedValue !== undefined && isSameOutcome
-      ? '\n  The call differs in its events, its timers or the order of its changes.'
+      ? '\n  The call differs in its events, its timers or the order of its changes. Its result is the same.'
       : row;
   return `the first difference is at logPosition=${service.cluster.logPosition}${calls}${rest}`;
 }

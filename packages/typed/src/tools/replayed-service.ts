@@ -64,7 +64,7 @@ export async function importRules(call: ClusterToolContext, path: string): Promi
   );
   const newest = exported.find((rules) => exported.every((other) => isSameOrNewerVersion(rules, other)));
   if (newest === undefined) {
-    const problem = 'expected a module that exports the result of defineService, and no other service';
+    const problem = 'expected a module that exports the result of defineService for exactly one service';
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: path=${file} serviceCount=${exported.length}`);
   }
   return newest;

@@ -39,7 +39,7 @@ export function holdFeatureLevel(context: ClusterToolContext, isHeld: boolean): 
     const level = await calls.command('aeron.holdFeatureLevel', undefined, { isHeld }, { signal: context.signal });
     const text = isHeld
       ? `the feature level is ${level}, and is held until you run finalize-feature-level`
-      : `feature level ${level} is no longer held. If all voters support a higher level, the level rises now, and cannot be rolled back. \`members\` shows the current level`;
+      : `feature level ${level} is no longer held. If all voters support a higher level, the level rises now, and cannot be rolled back. The command \`members\` shows the current level`;
     context.print(text, { level, isHeld });
   });
 }

@@ -10,7 +10,7 @@ export const typedToolSettings = settingsTable({
   fromPosition: integer({
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
-    doc: 'Start after this log position.',
+    doc: 'Process only the calls after this log position.',
   }),
 });
 

@@ -8,7 +8,8 @@ import { viewSettings } from '../http/view-settings.ts';
 
 void runProgram({
   name: 'aeron-view',
-  description: 'Shows the drivers, archives and clusters of this machine live in the browser. It is read-only.',
+  description:
+    'Shows a live view of the drivers, archives and clusters on this machine in the browser. It is read-only.',
   examples: [
     'aeron-view                        everything that runs on this machine',
     'aeron-view /dev/shm/aeron-prices  one driver',

@@ -25,10 +25,7 @@ import { viewSettings } from './view-settings.ts';
 
 /** Options of {@link AeronView.launch}. */
 export interface AeronViewOptions {
-  /**
-   * Show only the drivers, archives and clusters in these directories or their subdirectories. Default: all that run on
-   * this machine.
-   */
+  /** Show only the drivers, archives and clusters in or below these directories. Default: all on this machine. */
   readonly directories?: readonly string[] | undefined;
   /** TCP port on 127.0.0.1. Default: a free one. */
   readonly port?: number | undefined;
@@ -53,11 +50,7 @@ export class AeronView implements AsyncDisposable {
     this.#monitor = monitor;
   }
 
-  /**
-   * Starts the web server in this thread.
-   *
-   * @throws AeronError CONFIGURATION if an option is invalid or the port is in use.
-   */
+  /** Starts the web server in this thread. @throws AeronError CONFIGURATION for an invalid option or a port in use. */
   static async launch({
     directories = [],
     logger: target = embeddedServerLogger(),

@@ -8,16 +8,16 @@ export const viewSettings = settingsTable({
     default: 0,
     min: 0,
     max: 65_535,
-    doc: 'TCP port on 127.0.0.1. 0 picks a free port.',
+    doc: 'TCP port on which the web page is served, at 127.0.0.1 only. The value 0 picks a free port.',
   }),
   token: text({
     property: 'aeron.view.token',
     isBasic: true,
     check: (token) => (/^[\w-]{16,128}$/.test(token) ? undefined : 'expected 16 to 128 letters, digits, - or _'),
-    doc: 'The secret in the URL. Default: a new random token at each startup.',
+    doc: 'Secret token that must be in the URL to open the web page. By default, a new random token is generated at each startup.',
   }),
   connect: list({
     property: 'aeron.view.connect',
-    doc: 'aeron-view instances on other machines whose data to show as well: name=URL, separated by commas.',
+    doc: 'Also shows the data of aeron-view instances on other machines. List them as name=URL, separated by commas.',
   }),
 });

@@ -10,10 +10,7 @@ const PLOTTED_RATE_COUNTERS = [
   'SENDER_FLOW_CONTROL_LIMITS',
 ];
 
-/**
- * Returns the current value of each series. Per-stream series come last, so they are dropped first if there are too
- * many.
- */
+/** The current value of each series. Per-stream series come last, so they are dropped first if there are too many. */
 export function measure(drivers: readonly DriverState[]): Map<string, number> {
   const values = new Map([
     ['all - rate', 0],

@@ -147,9 +147,7 @@ export function parseSnapshot(json: string): Snapshot {
   return parse(snapshot, json);
 }
 
-/**
- * Parses and validates the driver states from another `aeron-view`. @throws Error that names the first invalid field.
- */
+/** Parses and validates driver states from another `aeron-view`. @throws Error that names the first invalid field. */
 export function parseDrivers(json: string): DriverState[] {
   return parse(drivers, json);
 }
@@ -158,7 +156,7 @@ function parse<T extends v.GenericSchema>(schema: T, json: string): v.InferOutpu
   const result = v.safeParse(schema, JSON.parse(json), { abortEarly: true });
   if (!result.success) {
     throw new Error(
-      `not in the format ${SNAPSHOT_FORMAT}: field=${v.getDotPath(result.issues[0])?.slice(0, 100) ?? 'all'}`,
+      `the data from the remote aeron-view is not in the format ${SNAPSHOT_FORMAT}: field=${v.getDotPath(result.issues[0])?.slice(0, 100) ?? 'all'}`,
     );
   }
   return result.output;

@@ -196,7 +196,7 @@ it.each(origins)('a single point reaches back to %s, past a snapshot after the m
     const older = vault.points[0]?.older;
     expect(older?.snapshots).toHaveLength(purges ? 2 : 0);
     vault.flip(older?.log.parts[0]?.name);
-    expect(await vault.run('verify-backup')).toMatch(/^1 .*only a restore with --to/s);
+    expect(await vault.run('verify-backup')).toMatch(/^1 .*only a restore to an earlier point with --to/s);
     await vault.backUp({ keepLast: 1 });
     await vault.expectRestore({ to }, lengths);
   }),

@@ -31,23 +31,23 @@ export const archiveClientSettings = settingsTable(
     controlRequestStreamId: integer({
       property: 'aeron.archive.control.stream.id',
       default: 10,
-      doc: 'Stream id on the request channel.',
+      doc: 'Stream id on which this client sends requests to the archive.',
     }),
     controlResponseChannel: text({
       property: 'aeron.archive.control.response.channel',
       doc:
         'Channel on which the archive responds to this client. The default is IPC for an archive that is reached over IPC, and an ephemeral port on ' +
-        "localhost for an archive on localhost. For a remote archive, `ArchiveClient` uses this machine's address in the archive's subnet. Failing that, it uses this machine's address if there is only one. Otherwise, set an address at which the archive can reach this client.",
+        "localhost for an archive on localhost. For a remote archive, `ArchiveClient` uses this machine's address in the archive's subnet. If this machine has only one address, that address is used even outside the subnet. In all other cases, you must set a channel on which the archive can reach this client.",
     }),
     controlResponseStreamId: integer({
       property: 'aeron.archive.control.response.stream.id',
       default: 20,
-      doc: 'Stream id on the response channel.',
+      doc: 'Stream id on which this client receives responses from the archive.',
     }),
     controlTermBufferLength: size({
       property: 'aeron.archive.control.term.buffer.length',
       default: '64k',
-      doc: 'Term length of requests and responses, unless set in the channel URI.',
+      doc: 'Term length (buffer size) of the streams that carry archive requests and responses. A value in the channel URI takes precedence.',
     }),
     controlTermBufferSparse: boolean({
       property: 'aeron.archive.control.term.buffer.sparse',
@@ -56,12 +56,12 @@ export const archiveClientSettings = settingsTable(
     }),
     controlMtuLength: size({
       property: 'aeron.archive.control.mtu.length',
-      doc: "MTU of requests and responses, unless set in the channel URI. Unset: the media driver's MTU.",
+      doc: "MTU of archive requests and responses. A value in the channel URI takes precedence. Defaults to the media driver's MTU.",
     }),
     reconnectTimeoutNs: duration({
       property: 'aeron.archive.client.reconnect.timeout',
       default: '30s',
-      doc: 'Timeout for reconnecting to the archive or the media driver. When it expires, message iterators fail, and so do calls that were given no timeout. It also limits how long `extendRecording` waits for the recording to stop. A publication with `autoRecover` survives any shorter outage.',
+      doc: 'Timeout for reconnecting to the archive or the media driver. When it expires, message iterators fail, and so do calls that were given no timeout. A publication with `autoRecover` survives any outage that is shorter than this timeout. The timeout also limits how long `extendRecording` waits for the recording to stop.',
     }),
     messageTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',
@@ -74,7 +74,7 @@ export const archiveClientSettings = settingsTable(
     messageRetryAttempts: integer({
       property: 'aeron.archive.message.retry.attempts',
       min: 1,
-      doc: 'Maximum number of attempts to offer a request while back pressured. Unset: retry until the message timeout.',
+      doc: 'Maximum number of attempts to send a request to the archive under back pressure. If unset, the client retries until `aeron.archive.message.timeout` expires.',
     }),
     recordingEventsChannel: text({
       property: 'aeron.archive.recording.events.channel',
@@ -83,7 +83,7 @@ export const archiveClientSettings = settingsTable(
     recordingEventsStreamId: integer({
       property: 'aeron.archive.recording.events.stream.id',
       default: 30,
-      doc: 'Stream id of the recording events. The client does not use the value, but exposes it in `AeronArchive.settings`.',
+      doc: 'Stream id on which the archive publishes recording start, progress and stop events. The client does not use the value, but exposes it in `AeronArchive.settings`.',
     }),
     clientName: text({
       property: 'aeron.archive.client.name',

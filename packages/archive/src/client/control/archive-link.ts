@@ -40,9 +40,7 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
   readonly #config: ArchiveClientConfig;
   readonly #listener: ArchiveLinkListener;
   #session: ArchiveSession | undefined;
-  /**
-   * Only sessions over the network are checked for liveness. Over IPC, the media driver knows when the archive is gone.
-   */
+  /** Only network sessions are checked for liveness. Over IPC, the media driver knows when the archive is gone. */
   readonly #isOverNetwork: boolean;
   /** When the archive last sent something to the session. */
   #lastContactNs = 0;
@@ -124,9 +122,7 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     this.#listener.onConnectError(error);
   }
 
-  /**
-   * Sends a probe request on an idle session. If the probe times out, opens a second session. @returns the work count.
-   */
+  /** Probes an idle session. If the probe request times out, opens a second session. @returns the work count. */
   #checkLiveness(session: ArchiveSession): number {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (session.lastContactNs !== this.#lastContactNs) {

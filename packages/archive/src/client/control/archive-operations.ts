@@ -42,11 +42,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     options?: ArchiveWaitOptions & RequestObserver,
   ): Promise<ArchiveRequest<DescriptorOf<Name>>>;
 
-  /**
-   * Stops the recording with this subscription id.
-   *
-   * @throws ArchiveError UNKNOWN_SUBSCRIPTION; the errors of `request`.
-   */
+  /** Stops a recording by its subscription id. @throws ArchiveError UNKNOWN_SUBSCRIPTION; the errors of `request`. */
   stopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<void>;
   /** Stops recording a publication. @throws ArchiveError UNKNOWN_SUBSCRIPTION; the errors of `request`. */
   stopRecording(publication: Publication, options?: ArchiveWaitOptions): Promise<void>;
@@ -100,10 +96,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('ListRecordingsRequest', fields, options)).descriptors;
   }
 
-  /**
-   * Like `listRecordings`, but only for one stream id, and only for channels that contain a given substring. @throws
-   * the errors of `request`.
-   */
+  /** Like `listRecordings`, but filters by stream id and channel substring. @throws the errors of `request`. */
   async listRecordingsForUri(
     fromRecordingId: number,
     recordCount: number,
@@ -171,29 +164,17 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('StartPositionRequest', { recordingId }, options)).relevantId;
   }
 
-  /**
-   * The stop position of a recording; -1 while it is active.
-   *
-   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
-   */
+  /** Returns -1 while the recording is active. @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`. */
   async getStopPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('StopPositionRequest', { recordingId }, options)).relevantId;
   }
 
-  /**
-   * The position of an active recording; -1 if it is not active.
-   *
-   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
-   */
+  /** Returns -1 if the recording is not active. @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`. */
   async getRecordingPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('RecordingPositionRequest', { recordingId }, options)).relevantId;
   }
 
-  /**
-   * The recorded position, whether the recording is active or not.
-   *
-   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
-   */
+  /** Works for active and stopped recordings. @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`. */
   async getMaxRecordedPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('MaxRecordedPositionRequest', { recordingId }, options)).relevantId;
   }
@@ -301,11 +282,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('MigrateSegmentsRequest', { srcRecordingId, dstRecordingId }, options)).relevantId;
   }
 
-  /**
-   * Changes the channel in the descriptor of a recording.
-   *
-   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
-   */
+  /** Changes the channel in a recording descriptor. @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`. */
   async updateChannel(recordingId: number, channel: string, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('UpdateChannelRequest', { recordingId, channel }, options);
   }
@@ -332,10 +309,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('ReplicateRequest2', fields, options)).relevantId;
   }
 
-  /**
-   * Stops a replication, and keeps the data copied so far. @throws ArchiveError UNKNOWN_REPLICATION; the errors of
-   * `request`.
-   */
+  /** The data copied so far is kept. @throws ArchiveError UNKNOWN_REPLICATION; the errors of `request`. */
   async stopReplication(replicationId: number, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('StopReplicationRequest', { replicationId }, options);
   }

@@ -69,10 +69,7 @@ export class ArchiveProxy {
   }
 }
 
-/**
- * Validates a request's fields, except `internalFieldNames`, which the client fills in. @throws AeronError
- * INVALID_ARGUMENT.
- */
+/** Validates all fields except `internalFieldNames`, which the client sets. @throws AeronError INVALID_ARGUMENT. */
 function checkRequest(name: ArchiveRequestName, fields: object, internalFieldNames = ['controlSessionId']): void {
   checkArgument('name', name, REQUEST_NAME_TYPE);
   checkFields(ARCHIVE_FIELD_TYPES[name], fields, internalFieldNames);

@@ -29,9 +29,7 @@ export class ArchiveRequestQueue {
   /** Keyed by correlation id. */
   readonly #entries: PendingCalls<Entry>;
   readonly #unsentEntries = new Set<Entry>();
-  /**
-   * Listing requests that wait for `#activeListing` to finish. They are sent before any request in `#unsentEntries`.
-   */
+  /** Listings that wait for `#activeListing` to finish. They are sent before any request in `#unsentEntries`. */
   readonly #deferredListings = new Set<Entry>();
   /** The listing request that was sent and has not finished yet. */
   #activeListing: Entry | undefined;
@@ -166,7 +164,7 @@ export class ArchiveRequestQueue {
 function timeoutError({ request, timeoutNs, isSent }: Entry): AeronError {
   const details = withFields`correlationId=${request.correlationId} timeoutMs=${Math.round(timeoutNs / NS_PER_MS)}`;
   const problem = isSent
-    ? 'no response from the archive. It stopped, is overloaded, or can no longer reach this client'
+    ? 'no response from the archive. The archive has stopped, is overloaded, or can no longer reach this client'
     : 'failed to send the request. The archive is overloaded or not running';
   return new AeronError('TIMEOUT', withFields`${request.operation}: ${problem}: ${details}`);
 }

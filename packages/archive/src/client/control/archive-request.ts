@@ -6,10 +6,7 @@ import type { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveProxy, ArchiveRequestName } from './archive-proxy.ts';
 import type { RecordingSignalEvent } from './recording-descriptor.ts';
 
-/**
- * Receives the signals and errors that follow a successful request, until `ArchiveSession.abandon` is called with the
- * request.
- */
+/** Receives the signals and errors that follow a successful request, until `ArchiveSession.abandon(request)`. */
 export interface RequestObserver {
   /** Called when a recording or replication that the request started changes its state. */
   readonly onSignal?: ((signal: RecordingSignalEvent) => void) | undefined;

@@ -44,9 +44,7 @@ export interface ArchiveSessionListener {
   onRecordingSignal?(signal: RecordingSignalEvent): void;
   /** An operation failed after the archive had accepted its request. `error.correlationId` identifies the request. */
   onError?(error: ArchiveError): void;
-  /**
-   * Called when the archive's disk is almost full, a recording stopped for lack of space, or space is available again.
-   */
+  /** The archive's disk is almost full, a recording stopped for lack of space, or space is available again. */
   onStorageSpace?(space: StorageSpace): void;
   /** The connection was lost, or the archive closed the session. */
   onDisconnected?(): void;

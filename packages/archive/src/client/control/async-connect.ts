@@ -194,9 +194,9 @@ export class AsyncConnect {
  * @source aeron-archive/AeronArchive.AsyncConnect
  */
 export const CONNECT_STEPS = /* @__PURE__ */ widenStrings({
-  ADD_STREAMS: 'the media driver did not add the control streams',
+  ADD_STREAMS: 'the media driver did not add the control streams, which carry archive requests and responses',
   AWAIT_PUBLICATION_CONNECTED:
-    'the request publication is not connected: is the archive running, and does controlRequestChannel match its control channel?',
+    'the request publication is not connected to the archive: is the archive running, and does controlRequestChannel match the channel on which it listens?',
   SEND_CONNECT_REQUEST: 'cannot send the connect request: the archive is overloaded',
   AWAIT_CONNECT_RESPONSE:
     'the connect request was sent, but no response arrived: the archive may be hung, overloaded or restarting. If the archive serves other clients, check that it can reach controlResponseChannel',

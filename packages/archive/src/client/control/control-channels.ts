@@ -29,10 +29,7 @@ export function controlChannels(settings: ArchiveClientSettings): ControlChannel
   return { request: withDefaults(request, settings), response: withDefaults(response, settings) };
 }
 
-/**
- * Throws if an application stream is one of the IPC control streams, because its messages would be read as archive
- * control messages.
- */
+/** Throws if an application stream is an IPC control stream, because its data would be read as control messages. */
 export function checkNotControlStream(
   { channels, settings }: { readonly channels: ControlChannels; readonly settings: ArchiveClientSettings },
   channel: string,
@@ -43,7 +40,7 @@ export function checkNotControlStream(
     (streamId === controlRequestStreamId && isIpc(channels.request)) ||
     (streamId === controlResponseStreamId && isIpc(channels.response));
   if (isControlStream && isIpc(channel)) {
-    const text = withFields`the stream is reserved for archive control, use another stream id: channel=${channel} streamId=${streamId}`;
+    const text = withFields`the stream is reserved for archive control messages, so use another stream id: channel=${channel} streamId=${streamId}`;
     throw new AeronError('INVALID_ARGUMENT', text);
   }
 }
@@ -68,7 +65,7 @@ function chooseResponseChannel(request: ChannelUri): string {
   throw new ConfigurationError(
     joinMessages([
       withFields`controlResponseChannel is not set: the archive needs an address of this machine to send responses to: controlRequestChannel=${request};`,
-      'set aeron:udp?endpoint=<address>:0 with an address that the archive can reach',
+      'set controlResponseChannel to aeron:udp?endpoint=<address>:0 with an address that the archive can reach',
     ]),
   );
 }

@@ -39,10 +39,7 @@ export function requiredVersion(name: ArchiveRequestName, fields: object): numbe
   return isReplayAllAndStop ? FIRST_VERSION_WITH_REPLAY_AND_STOP : (MIN_VERSION_BY_REQUEST[name] ?? 0);
 }
 
-/**
- * Emulates a request that the archive is too old to support. If it can't be emulated, fails it with an error that names
- * the required version.
- */
+/** Emulates a request that the archive is too old for, or fails it with an error that names the required version. */
 export function emulateForLegacyArchive(
   session: LegacySession,
   request: ArchiveRequest<unknown>,

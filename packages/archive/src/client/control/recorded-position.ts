@@ -20,10 +20,7 @@ export class RecordedPosition {
     this.#recordingId = recordingId;
   }
 
-  /**
-   * Checks the pending request, or sends a new one once the backoff has passed. @returns whether `position` was
-   * updated.
-   */
+  /** Checks the pending request, or sends a new one after the backoff. @returns whether `position` was updated. */
   poll(nowNs: number): boolean {
     if (this.#request === undefined) {
       if (nowNs >= this.#nextRequestNs) {

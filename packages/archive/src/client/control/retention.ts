@@ -36,10 +36,7 @@ export interface RetentionResult {
   readonly newStartPosition: number | undefined;
   /** Recorded bytes in the range to delete. */
   readonly deletedBytes: number;
-  /**
-   * Whether the data was deleted. False in a dry run. Also false if a replay or another deletion still uses the
-   * recording.
-   */
+  /** False in a dry run. Also false if a replay or another deletion still uses the recording. */
   readonly isDeleted: boolean;
 }
 

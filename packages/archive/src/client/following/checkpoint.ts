@@ -140,9 +140,7 @@ export class CheckpointFile {
   }
 }
 
-/**
- * Limits concurrent saves. Each save blocks the thread briefly, so the saves of many consumers could starve reading.
- */
+/** Limits concurrent saves. Each save blocks the thread briefly, so saves by many consumers could starve reading. */
 export class SaveQueue {
   readonly #queuedSaves: (() => void)[] = [];
   #runningCount = 0;

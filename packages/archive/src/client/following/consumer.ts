@@ -42,10 +42,7 @@ const IDENTITY_FIELDS = ['streamId', 'initialTermId', 'startTimestamp'] as const
 
 /** The options of `ArchiveClient.consume`. */
 export interface ConsumeOptions extends FollowListener, ReplayAddress {
-  /**
-   * The consumer's name. The consumer resumes from the last checkpoint saved under this name. Each name can be used
-   * with only one recording.
-   */
+  /** The consumer resumes from the last checkpoint saved under this name. A name can be used for only one recording. */
   readonly name: string;
   /**
    * A new consumer starts with the oldest message (`start`, the default), with what is recorded from now on (`now`), or
@@ -64,15 +61,9 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
    * client saves at most 16 checkpoints at a time, so with many consumers a save can be late. Default 1000.
    */
   readonly saveIntervalMs?: Duration | undefined;
-  /**
-   * The live stream. The consumer switches to it once it has read all older data. By default everything comes from the
-   * archive.
-   */
+  /** The live stream, which is read once the consumer has caught up. By default all data comes from the archive. */
   readonly live?: LiveChannel | undefined;
-  /**
-   * Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested.
-   * Default false.
-   */
+  /** Yields copies that you may keep. Default false: `data` is valid only until the next message is requested. */
   readonly copy?: boolean | undefined;
   /** Aborts the iteration, which then rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
@@ -99,7 +90,6 @@ export class Consumer implements AsyncIterable<Message> {
   readonly #saveQueue: SaveQueue;
   /** The starting checkpoint and the message stream. Undefined until iteration starts. */
   #readState: { readonly start: Checkpoint; readonly stream: MessageStream } | undefined;
-  /** The latest save; undefined before the first one. */
   #savePromise: Promise<void> | undefined;
   #isSaveQueued = false;
 
@@ -184,7 +174,9 @@ export class Consumer implements AsyncIterable<Message> {
     }
     const details = withFields`name=${name} recordingId=${recordingId} expected=${storedCheckpoint.recordingId}`;
     const advice = `Use a separate consumer name for each recording. The name can be reused once the other recording is no longer needed. ${this.#resetAdvice}`;
-    throw new ConfigurationError(withFields`the consumer name belongs to another recording: ${details}. ${advice}`);
+    throw new ConfigurationError(
+      withFields`the consumer name belongs to another recording, for which it has a stored checkpoint: ${details}. ${advice}`,
+    );
   }
 
   async #createInitialCheckpoint(descriptor: RecordingDescriptor): Promise<Checkpoint> {

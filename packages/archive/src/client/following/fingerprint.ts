@@ -16,9 +16,7 @@ import { ArchiveError } from '../../common/archive-error.ts';
  * the block length, so a purge never splits a span.
  */
 const BLOCK_LENGTH = 16 * 1024;
-/**
- * Messages of at least this length are hashed with CRC-32C. Changing this value would invalidate stored checkpoints.
- */
+/** Messages of at least this length are hashed with CRC-32C. Changing this value invalidates stored checkpoints. */
 const MIN_CRC_MESSAGE_LENGTH = 1024;
 const FRAGMENT_LIMIT = 1000;
 

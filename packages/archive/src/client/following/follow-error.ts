@@ -52,7 +52,8 @@ export class FollowError extends AeronError {
 }
 
 export function recordingRewritten(details: MessageText, advice: string): FollowError {
-  const problem = 'the archive no longer contains the most recently read messages, so data would be skipped';
+  const problem =
+    'the archive no longer contains the most recently read messages, so continuing from the same position would skip data';
   const causes = 'The archive lost power, the archive was restored or replaced, or the recording was truncated';
   return new FollowError('RECORDING_REWRITTEN', withFields`${problem}: ${details}. ${causes}. ${advice}`);
 }

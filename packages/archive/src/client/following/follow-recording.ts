@@ -123,10 +123,7 @@ export class RecordingFollower {
     return this.#client.config.platform.clock.nanoTime();
   }
 
-  /**
-   * Returns a fatal error if retries have failed for `reconnectTimeoutNs`, although the archive is connected and not
-   * busy.
-   */
+  /** Returns a fatal error if retries fail for `reconnectTimeoutNs` while the archive is connected and not busy. */
   #persistentFailure(session: ArchiveSession, cause: Error): FollowError | undefined {
     const isTransient = session !== this.#client.session || cause instanceof ArchiveError;
     this.#failingSinceNs = isTransient ? undefined : (this.#failingSinceNs ?? this.#nowNs);
@@ -258,9 +255,7 @@ export class RecordingFollower {
     return replay;
   }
 
-  /**
-   * Whether a replay was rejected because `previous` is outdated, for example because the recording has since stopped.
-   */
+  /** Whether a replay was rejected because `previous` is outdated, for example if the recording has since stopped. */
   *#isRejectionStale(
     session: ArchiveSession,
     previous: RecordingDescriptor,
@@ -277,10 +272,7 @@ export class RecordingFollower {
     );
   }
 
-  /**
-   * Whether the recording still has the same session id. The id changes if the recording was extended just before the
-   * replay.
-   */
+  /** Whether the session id is unchanged. The id changes if the recording was extended just before the replay. */
   *#hasSamePublisher(session: ArchiveSession, { sessionId }: RecordingDescriptor): Task<boolean, FollowState> {
     return (
       this.#options.live === undefined || (yield* this.#recording.describe(session, 'REPLAY')).sessionId === sessionId
@@ -346,10 +338,7 @@ export class RecordingFollower {
     return image.isClosed || image.isEndOfStream || (this.#client.session ?? session) !== session;
   }
 
-  /**
-   * Throws `failure` if replays repeatedly fail without progress. A single failure is retried, because a slow
-   * application can cause it.
-   */
+  /** Throws `failure` if replays keep failing without progress. One failure is retried: a slow reader can cause it. */
   #checkProgress(replayPosition: number, failure: ArchiveError | undefined): void {
     if (this.#stream.position > replayPosition) {
       this.#replaysWithoutProgress = 0;
@@ -364,10 +353,7 @@ export class RecordingFollower {
     }
   }
 
-  /**
-   * Whether the reader is within a quarter of a term of the recording's end. Confirms this by querying the archive
-   * again.
-   */
+  /** Whether the reader is within a quarter term of the recording's end. Queries the archive again to confirm. */
   #isNearEnd(positionQuery: RecordedPosition, { termBufferLength }: RecordingDescriptor): boolean {
     const isNear = (): boolean => this.#stream.position >= positionQuery.position - termBufferLength / 4;
     return isNear() && positionQuery.poll(this.#nowNs) && isNear();
@@ -380,10 +366,7 @@ export class RecordingFollower {
     }
   }
 
-  /**
-   * Waits for the live stream when there is nothing to replay, and then reads it. Returns early if the recording
-   * changes during the wait.
-   */
+  /** Waits for the live stream and reads it if there is nothing to replay. A change to the recording ends the wait. */
   *#awaitLive(session: ArchiveSession, descriptor: RecordingDescriptor, channel: LiveChannel): Task<void, FollowState> {
     const live = new LiveStream(session, channel, descriptor);
     let livePosition: number;
@@ -447,7 +430,7 @@ function publisherReplacedError(
 ): FollowError {
   const { sessionId, joinPosition } = otherPublisherImage;
   const problem =
-    'another publisher replaced the recorded publisher on the live channel, but did not extend the recording';
+    'another publisher replaced the recorded publisher on the live channel, but did not extend the recording, so the reader cannot continue';
   const details = withFields`recordingId=${recordingId} position=${position} liveSessionId=${sessionId} livePosition=${joinPosition}`;
   // This wording is Java Aeron's, because applications match on it.
   const javaMessage = `. The live stream joined at position ${joinPosition} which is earlier than last seen position ${position}`;

@@ -45,9 +45,7 @@ export interface FollowOptions {
    * ends, because a stopped recording may be extended.
    */
   readonly end?: number | 'stopped' | undefined;
-  /**
-   * The start time that the recording must have. Defaults to the start time in the first descriptor that is fetched.
-   */
+  /** The start time that the recording must have. Defaults to the start time in the first fetched descriptor. */
   readonly startTimestamp?: number | undefined;
   /** Text to append to errors. It tells the user how to continue if the next message is missing from the recording. */
   readonly advice?: string | undefined;
@@ -85,9 +83,7 @@ export class FollowedRecording {
     this.#startTimestamp = options.startTimestamp;
   }
 
-  /**
-   * Fetches the recording's descriptor. @throws FollowError if the recording was deleted, or is not the expected one.
-   */
+  /** Fetches the descriptor. @throws FollowError if the recording was deleted, or is not the expected one. */
   *describe<Step extends string>(session: ArchiveSession, step: Step): Task<RecordingDescriptor, Step> {
     const { recordingId, live, advice } = this.#options;
     const [descriptor] = (yield* awaitDone(step, session.request('ListRecordingRequest', { recordingId }))).descriptors;
@@ -107,10 +103,7 @@ export class FollowedRecording {
     return descriptor;
   }
 
-  /**
-   * Waits until the recording contains the reader's position. @throws FollowError if the recording never reaches that
-   * position.
-   */
+  /** Waits until the recording contains the reader's position. @throws FollowError if it never will. */
   *awaitReadPosition(session: ArchiveSession): QueryTask<RecordingDescriptor> {
     const stream = this.#stream;
     let extent = yield* this.#queryExtent(session);

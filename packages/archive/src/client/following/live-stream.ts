@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Subscribes to a recording's live stream by session id, so that the subscription does not affect the flow control of
- * other publications.
- */
+/** Subscribes to a recording's live stream by session id, to avoid affecting other publications' flow control. */
 import type { Aeron, Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
@@ -17,9 +14,7 @@ export interface LiveChannel {
   readonly streamId: number;
 }
 
-/**
- * If the live channel carries only other publications for this long, the recorded publication is considered replaced.
- */
+/** If the live channel carries only other publications for this long, the recorded one is considered replaced. */
 const PUBLISHER_TAKEOVER_DELAY_NS = 2_000_000_000;
 
 export class LiveStream {
@@ -101,7 +96,7 @@ export class LiveStream {
     const advice = `The recorded publisher may be down${connectionAdvice(this.#channel, 'subscription')}`;
     return new AeronError(
       'LIVE_NOT_JOINED',
-      withFields`${problem}, so the reader replays from the archive: ${details}. ${advice}`,
+      withFields`${problem}. No live publisher is connected, so the reader replays from the archive: ${details}. ${advice}`,
     );
   }
 

@@ -169,9 +169,7 @@ export class PersistentSubscription {
     return this.#stream.position;
   }
 
-  /**
-   * Runs the subscription's state machine, and delivers reassembled messages. @returns the number of fragments read.
-   */
+  /** Runs the state machine, and delivers reassembled messages. @returns the number of fragments read. */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
     checkPollArguments(handler, 'fragmentLimit', fragmentLimit);
     return this.controlledPoll((buffer, offset, length, header) => {

@@ -11,19 +11,14 @@ import type { ArchiveAccess } from '../control/archive-access.ts';
 import { hashOfMessage } from './fingerprint.ts';
 import { SplicedStream } from './spliced-stream.ts';
 
-/**
- * The initial backoff while no messages arrive. The loop must poll, because the source's timers and promises don't wake
- * it.
- */
+/** The first backoff when no messages arrive. The loop polls, since the source's timers and promises don't wake it. */
 const INITIAL_BACKOFF_NS = 1_000_000;
 const MAX_BACKOFF_NS = 20_000_000;
 
 export interface MessageSource {
   /** Returns the next message, if there is one. The previous message then counts as processed. */
   read(): Message | undefined;
-  /**
-   * The number of fragments that the last `read` consumed. It shows progress while a large message is still incomplete.
-   */
+  /** The number of fragments that the last `read` consumed. It shows progress while a large message is incomplete. */
   readonly fragmentsRead: number;
   /** Whether the messages come from the live stream. If so, reading continues even if the archive is unavailable. */
   readonly isLive: boolean;

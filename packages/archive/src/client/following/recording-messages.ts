@@ -15,10 +15,7 @@ export const DEFAULT_REPLAY_STREAM_ID = 40;
 /** The number of fragments to read before yielding to the event loop. */
 export const FRAGMENT_LIMIT = 64;
 
-/**
- * The channel and stream to which the archive replays. By default the channel is derived from the control response
- * channel, with a free port.
- */
+/** Where the archive replays to. The default channel is derived from the control response channel, with a free port. */
 export interface ReplayAddress {
   readonly replayChannel?: string | undefined;
   readonly replayStreamId?: number | undefined;
@@ -43,10 +40,7 @@ export interface RecordingMessagesOptions extends FollowListener, ReplayAddress 
    * option, all data comes from the archive. The option is ignored if `end` is a position or `now`.
    */
   readonly live?: LiveChannel | undefined;
-  /**
-   * Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested.
-   * Default false.
-   */
+  /** Yields copies that you may keep. Default false: `data` is valid only until the next message is requested. */
   readonly copy?: boolean | undefined;
   /** Aborts the iteration, which then rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;

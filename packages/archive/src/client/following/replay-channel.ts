@@ -24,10 +24,13 @@ export function checkReplayChannel(replayChannel: string, { request }: ControlCh
   if (uri.hasControlModeResponse && uri.media !== ChannelUri.parse(request).media) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`response and control channels must both be UDP or both IPC: ${details}`,
+      withFields`replayChannel has control-mode=response, so it and controlRequestChannel must both be UDP or both IPC: ${details}`,
     );
   }
   if (uri.hasControlModeResponse && uri.containsKey('session-id')) {
-    throw new AeronError('INVALID_ARGUMENT', withFields`a response channel cannot have a session-id: ${details}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`replayChannel has control-mode=response, so it cannot have a session-id: ${details}`,
+    );
   }
 }

@@ -11,9 +11,7 @@ import { type Fingerprint, hashOfPayload, RunningFingerprint } from './fingerpri
 const MAX_SKIPPED_PER_POLL = 100;
 const skipFragment = (): void => undefined;
 
-/**
- * Skips up to `MAX_SKIPPED_PER_POLL` fragments before `position`. @returns whether the image has reached `position`.
- */
+/** Skips up to `MAX_SKIPPED_PER_POLL` fragments before `position`. @returns whether the image reached `position`. */
 export function skipTo(image: Image, position: number): boolean {
   if (image.position < position) {
     image.boundedPoll(skipFragment, position, MAX_SKIPPED_PER_POLL);

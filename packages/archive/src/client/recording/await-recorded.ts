@@ -46,12 +46,10 @@ export function positionTimeoutError(
   options: ArchiveWaitOptions,
 ): AeronError {
   const details = withFields`recordingId=${recordingId} position=${position} timeoutMs=${options.timeoutMs}`;
-  return new AeronError('TIMEOUT', withFields`not ${durability} in time: ${details}`);
+  return new AeronError('TIMEOUT', withFields`the position was not ${durability} in time: ${details}`);
 }
 
-/**
- * Waits for positions of one recording by querying the archive. Each instance serves one session and `DurabilityLevel`.
- */
+/** Waits for positions by querying the archive. Each instance serves one recording, session and `DurabilityLevel`. */
 export class QueriedPositionWaits {
   readonly #client: ArchiveAccess;
   readonly #recordingId: number;
@@ -65,9 +63,7 @@ export class QueriedPositionWaits {
   #session: ArchiveSession | undefined;
   readonly #backoffMs = new Backoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
 
-  /**
-   * If `session` is undefined, the next session that opens is used. Do not reuse this object after `onIdle` was called.
-   */
+  /** If `session` is undefined, uses the next session that opens. Do not reuse this object after `onIdle` is called. */
   constructor(
     client: ArchiveAccess,
     session: ArchiveSession | undefined,
@@ -125,10 +121,7 @@ export class QueriedPositionWaits {
     }
   }
 
-  /**
-   * Sends one request. Its response settles only the waits that started earlier, because it may be stale for later
-   * ones.
-   */
+  /** The response settles only the waits that started before the request, because it may be stale for later ones. */
   async #sendRequest(position: number): Promise<void> {
     const waiters = this.#waiters.all();
     const outcome = await this.#trackAsPending(position, this.#query(position));
@@ -170,7 +163,7 @@ export class QueriedPositionWaits {
     // Fail if the session is lost, because a restarted archive may have different data at the same position.
     if (this.#isSessionLost) {
       const advice =
-        "call extendRecording, then resend each message beyond the new publication's position. The autoRecover option does both";
+        'call extendRecording, then resend the messages that come after the position of the publication that it returns. The autoRecover option does both automatically';
       const text = withFields`lost the connection to the archive, so the message may be lost: ${details()}; ${advice}`;
       return new AeronError('ARCHIVE_DISCONNECTED', text);
     }

@@ -104,7 +104,7 @@ function checkChannelRecordable({ sharesDriver, archiveVersion }: ArchiveSession
   if (!sharesDriver && archiveVersion >= composeVersion(1, 12, 0) && ChannelUri.parse(channel).isIpc) {
     const problem = withFields`the archive uses another media driver, so it cannot record this client's IPC channel: channel=${channel}`;
     const advice =
-      "Specify a free port on the archive's host, such as aeron:udp?endpoint=archive-host:9000. For extendRecording, use the channel option";
+      "Use a UDP channel with a free port on the archive's host, such as aeron:udp?endpoint=archive-host:9000. With extendRecording, pass it as the channel option";
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${advice}`);
   }
 }
@@ -185,7 +185,7 @@ export async function awaitRecordingStopped(
     const advice = 'close the recorded publication, or stop the recording';
     return new ArchiveError(
       'ACTIVE_RECORDING',
-      withFields`the recording is active: ${advice}: recordingId=${recordingId}`,
+      withFields`the recording is active, so it cannot be extended: recordingId=${recordingId}. First ${advice}`,
     );
   });
 }

@@ -38,10 +38,7 @@ const DEFAULT_MAX_UNACKED_BYTES = 64 * 1024 * 1024;
 export interface AutoRecoverOptions {
   /** Continues the recording after a restart of the archive or the media driver, and resends what was lost. */
   readonly autoRecover: true;
-  /**
-   * The maximum number of unacknowledged bytes, which are retained in memory. At this limit, offers are back-pressured.
-   * Default 64 MiB.
-   */
+  /** Unacknowledged bytes are retained in memory. At this limit, offers are back-pressured. Default 64 MiB. */
   readonly maxUnackedBytes?: Size | undefined;
 }
 
@@ -88,9 +85,7 @@ interface DurableEntry {
   readonly sessionId: number;
 }
 
-/**
- * A publication without `autoRecover`. When the client closes, it waits until this publication's messages are recorded.
- */
+/** A publication without `autoRecover`. On close, the client waits until this publication's messages are recorded. */
 export interface WatchedPublication {
   readonly recordingId: number;
   readonly publication: Publication;
@@ -262,7 +257,7 @@ export class RecordedPublications {
       const details = withFields`recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
       throw new AeronError(
         'ARCHIVE',
-        withFields`another publication extended the recording, so the position may hold data from that other publication: ${details}`,
+        withFields`another publication extended the recording, so the message at the requested position may not be the one that this publication sent: ${details}`,
       );
     }
   }

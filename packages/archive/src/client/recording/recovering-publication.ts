@@ -107,7 +107,6 @@ export class RecoveringPublication {
   /** An offer that ends beyond this position calls `#scheduleAckRequest`. NEVER while an ack request is pending. */
   #ackTriggerPosition: number;
   #ackTimer: unknown;
-  /** The deadline for recovering from an interruption. */
   #recoveryDeadlineNs = NEVER;
   /** The control session for which `#recoveryDeadlineNs` was set; undefined if there was none. */
   #deadlineSession: ArchiveSession | undefined;
@@ -519,7 +518,7 @@ export class RecoveringPublication {
       this.#isBeingRecorded = false;
       this.#cancelTimer();
       void this.#resume(cause);
-      const text = withFields`offers are blocked until the recording is extended: recordingId=${this.recordingId}: ${cause.message}`;
+      const text = withFields`recording was interrupted, so offers are blocked until the client has resumed it automatically: recordingId=${this.recordingId}: ${cause.message}`;
       this.#client.config.errorHandler(new AeronError('RECORDING_INTERRUPTED', text, { cause }));
     }
   }

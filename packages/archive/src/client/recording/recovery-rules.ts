@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Tracks the positions that the archive has acknowledged, and decides whether a recovering publication may extend its
- * recording.
- */
+/** Tracks the archive's acknowledged positions, and decides if a recovering publication may extend its recording. */
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import type { DurabilityLevel } from './await-recorded.ts';
 
@@ -54,9 +51,7 @@ export class AckedPositions {
 /** The state of an interrupted publication's stream. */
 export interface InterruptedStream {
   readonly initialTermId: number;
-  /**
-   * All session ids that the publication has used. After a power failure, the catalog may hold an older one of them.
-   */
+  /** All session ids that the publication has used. After a power failure, the catalog may hold an older one. */
   readonly sessionIds: ReadonlySet<number>;
   /** The recording's session id and stop position before this publication extended the recording. */
   readonly previous: { readonly sessionId: number | undefined; readonly stopPosition: number };
@@ -77,7 +72,7 @@ export function findConflict(
     return 'the archive reassigned the recording id to another recording';
   }
   if (stopPosition < stream.retainedPosition) {
-    return 'the archive lost messages that the publication no longer buffers';
+    return 'the archive lost messages that the publication no longer buffers, so they cannot be resent';
   }
   if (stopPosition > stream.latePosition && stream.sessionIds.has(sessionId)) {
     return PADDED_CLAIM_MESSAGE;

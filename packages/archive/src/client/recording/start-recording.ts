@@ -149,7 +149,7 @@ function notStartedError(
       : 'add the publication first, or use addRecordedPublication';
   const details = withFields`channel=${channel} streamId=${streamId} timeoutMs=${timeoutMs}`;
   return isConnected
-    ? new AeronError('TIMEOUT', withFields`the stream to record has no publisher: ${advice}: ${details}`)
+    ? new AeronError('TIMEOUT', withFields`the stream to record has no publisher: ${details}. To record it, ${advice}`)
     : (client.failure ??
         new AeronError(
           'ARCHIVE_DISCONNECTED',
@@ -162,9 +162,7 @@ export type SourceLocationName = keyof typeof SourceLocation;
 
 /** The options of a recording. */
 export interface RecordOptions extends ArchiveWaitOptions {
-  /**
-   * Whether the archive unsubscribes when the first recording stops. Default false: it also records later publishers.
-   */
+  /** Whether the archive unsubscribes when the first recording stops. Default false: it records later publishers. */
   readonly autoStop?: boolean | undefined;
 }
 

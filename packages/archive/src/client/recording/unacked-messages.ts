@@ -73,8 +73,7 @@ export class UnackedMessages {
   }
 
   /**
-   * Adds a copy of the claim's frame, in which the application writes its payload. @returns its offset in
-   * `newestBuffer`.
+   * Adds a copy of the claim's frame for the application to write its payload in. @returns its `newestBuffer` offset.
    */
   addFrame(claim: BufferClaim, endPosition: number): number {
     const frameLength = DATA_HEADER_BLOCK_LENGTH + claim.length;
@@ -237,7 +236,10 @@ function* resendMessage(publication: ExclusivePublication, message: Uint8Array, 
 }
 
 function endsInsideFrameError({ position }: ExclusivePublication): AeronError {
-  return new AeronError('ARCHIVE', withFields`the recording ends in the middle of a frame: stopPosition=${position}`);
+  return new AeronError(
+    'ARCHIVE',
+    withFields`cannot resend the unrecorded messages, because the recording ends in the middle of a frame: stopPosition=${position}`,
+  );
 }
 
 /** Recreates the original padding at the end of a term. Without it, the next message might get a different position. */

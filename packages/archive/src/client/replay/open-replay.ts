@@ -104,9 +104,7 @@ class ReplayOpener {
     }
   }
 
-  /**
-   * Adds the subscription for the replay. The channel has `rejoin=false`, because a lost image would rejoin with a gap.
-   */
+  /** Subscribes to the replay. The channel has `rejoin=false`, because a lost image would rejoin with a gap. */
   *#subscribe(uri: ChannelUri): Task<Subscription, OpenReplayStep> {
     const { aeron, config } = this.#session;
     uri.put('rejoin', 'false');
@@ -158,7 +156,10 @@ class ReplayOpener {
     const { recordingId, params } = this.#target;
     if ((params.position ?? FROM_START) !== FROM_START && params.position !== joinPosition) {
       const details = withFields`recordingId=${recordingId} position=${params.position} joinPosition=${joinPosition}`;
-      throw new AeronError('AERON', withFields`unexpected replay start position: ${details}`);
+      throw new AeronError(
+        'AERON',
+        withFields`unexpected replay start position, the replay began at joinPosition instead of the requested position: ${details}`,
+      );
     }
   }
 
@@ -218,11 +219,7 @@ export function* openRequestStream<Step extends string>(
   }
 }
 
-/**
- * Starts a replay over a response channel, to a subscription that the application has added.
- *
- * @returns the replay session id.
- */
+/** Replays over a response channel to a subscription that the application added. @returns the replay session id. */
 export function* startResponseReplay(session: ArchiveSession, target: ReplayTarget): Task<bigint, OpenReplayStep> {
   const { recordingId, replayChannel, replayStreamId, params } = target;
   const { subscriptionRegistrationId: registrationId } = params;

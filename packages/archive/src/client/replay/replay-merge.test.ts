@@ -195,7 +195,7 @@ describe('a ReplayMerge', () => {
       { liveDestination: 'aeron:udp?endpoint=localhost:20999' },
       'arrived at liveDestination=aeron:udp?endpoint=localhost:20999',
     ],
-    [{ replayChannel: 'aeron:udp?session-id=5' }, 'Data arrived for sessions'],
+    [{ replayChannel: 'aeron:udp?session-id=5' }, 'Data arrived only for the other sessions'],
   ])('fails if the live stream does not arrive while the replay continues: %j', async (mistake, text) => {
     const wrong = merge(await subscribe(), { ...mistake, mergeProgressTimeoutMs: 500 });
     const reading = fixture.until(() => {

@@ -268,7 +268,10 @@ export class ReplayMerge {
   #catchUp(): void {
     this.#image ??= this.#findImage();
     if (this.#image?.isClosed) {
-      throw new AeronError('AERON', withFields`ReplayMerge Image closed unexpectedly: ${this.#details}`);
+      throw new AeronError(
+        'AERON',
+        withFields`ReplayMerge Image closed unexpectedly. The incoming stream ended before the replay merged with the live stream: ${this.#details}`,
+      );
     }
     if (this.#image === undefined || this.#image.position < this.#positionQuery.position) {
       return;
@@ -290,7 +293,7 @@ export class ReplayMerge {
     if (image !== undefined && startPosition !== FROM_START && image.joinPosition !== startPosition) {
       throw new AeronError(
         'AERON',
-        withFields`unexpected image join position: joinPosition=${image.joinPosition} ${this.#details}`,
+        withFields`unexpected image join position, the replay did not begin at the requested startPosition: joinPosition=${image.joinPosition} ${this.#details}`,
       );
     }
     return image;
@@ -337,7 +340,7 @@ export class ReplayMerge {
       [
         noDataText,
         otherSessionIds.length > 0
-          ? `. Data arrived for sessions ${otherSessionIds}`
+          ? `. Data arrived only for the other sessions ${otherSessionIds}`
           : connectionAdvice(liveDestination),
       ],
       '',
@@ -407,7 +410,6 @@ function checkChannels(options: ReplayMergeOptions): void {
 const MERGE_STATES = {
   /** Waiting to learn which free port the replay destination has been bound to. */
   RESOLVE_REPLAY_PORT: ['GET_RECORDING_POSITION', 'FAILED', 'CLOSED'],
-  /** Requesting the recorded position. */
   GET_RECORDING_POSITION: ['REPLAY', 'FAILED', 'CLOSED'],
   /** Requesting the replay. */
   REPLAY: ['CATCHUP', 'FAILED', 'CLOSED'],

@@ -32,9 +32,7 @@ export class Replay {
   }
 }
 
-/**
- * Stops a replay without waiting. If the start request is still pending, stops the replay once the response arrives.
- */
+/** Stops a replay without waiting. If the start request is pending, stops the replay once the response arrives. */
 export function stopReplay(session: ArchiveSession, request: ArchiveRequest): void {
   if (session.state !== 'CONNECTED' || session.aeron.isClosed || request.error !== undefined) {
     return;

@@ -27,13 +27,10 @@ export class Durability {
   /** Recordings with a failed sync. A plain retry could succeed although the OS has dropped the data. */
   readonly #syncFailedIds = new Set<number>();
   /**
-   * The last result of `poll` for each recording. `poll` keeps returning this position until a newer one has been
-   * synced to the catalog.
+   * The last result of `poll` per recording. `poll` repeats this position until a newer one is synced to the catalog.
    */
   readonly #ackedPositions = new Map<number, number>();
-  /**
-   * Recordings whose truncated frames may still be on disk. Initially all, in case a crash interrupted a truncation.
-   */
+  /** Recordings whose truncated frames may still be on disk. Initially all, in case a crash interrupted truncating. */
   readonly #truncatedIds: Set<number>;
 
   constructor(dependencies: DurabilityDependencies) {

@@ -107,7 +107,7 @@ export function finishMigration(migration: PendingMigration, dependencies: Migra
     return recording !== undefined && (isSameRange(recording, before) || isSameRange(recording, after));
   });
   if (!hasExpectedRanges) {
-    return withFields`abandoned an interrupted segment migration because its recordings changed: recordingIds=${ids}`;
+    return withFields`abandoned an interrupted segment migration between two recordings, because the recordings have changed since it began: recordingIds=${ids}`;
   }
   applyMigration(migration, dependencies);
   dependencies.catalog.makeDurable();

@@ -79,7 +79,6 @@ export class PendingChanges {
     }
   }
 
-  /** Removes a completed change from the list. */
   *remove(change: PendingChange): Task<void> {
     if (this.#changes.delete(change)) {
       yield* this.#writeInBackground();
@@ -102,7 +101,7 @@ export class PendingChanges {
         const details = withFields`type=${change.type} recordingIds=${recordingIdsOf(change)}`;
         logger.log(
           'ARCHIVE',
-          withFields`failed to complete a pending segment file change: ${details}: ${toError(error).message}`,
+          withFields`failed to complete an interrupted deletion or move of segment files: ${details}: ${toError(error).message}`,
         );
       }
     }
@@ -128,7 +127,7 @@ export class PendingChanges {
       }
       logger.log(
         'FILE_CORRUPT',
-        withFields`cannot read the pending segment file changes: path=${this.#path}: ${toError(error).message}`,
+        withFields`cannot read the pending segment file changes, so interrupted deletions and moves of segment files will not be completed: path=${this.#path}: ${toError(error).message}`,
       );
       return [];
     }

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Runs sessions: units of work that take many duty cycles of the conductor. A failed session is closed, and does not
- * affect the others.
- */
+/** Runs sessions: work that takes many conductor duty cycles. A failed session is closed without affecting others. */
 import type { ErrorHandler } from '@aeron/core';
 import { isAeronError, type Job, type Task, toError, until } from '@aeron/core/internal';
 

@@ -99,10 +99,7 @@ export function createSharedAgent(
   return new CompositeAgent([recorder, replayer, conductor], conductor.roleName, dependencies.platform);
 }
 
-/**
- * Creates the queues between the threads. A send wakes the receiving thread, through the wait queue of that thread's
- * `maxCycleTime` counter.
- */
+/** A send on these queues wakes the receiving thread, through the wait queue of its `maxCycleTime` counter. */
 export function threadQueues(
   memory: RingQueueMemory<ArchiveQueueContents>,
   cycles: ServerCounters['cycles'],

@@ -65,10 +65,7 @@ const MAX_REJECTED_SESSIONS = 16;
  */
 const MAX_REQUEST_LENGTH = 32 * 1024;
 
-/**
- * The template ids of stop requests. They are served even after the response channel has closed, because clients send
- * them just before closing.
- */
+/** Stop requests are served even after the response channel closes, because clients send them just before closing. */
 const STOP_REQUEST_TEMPLATE_IDS: ReadonlySet<number> = new Set(
   Object.entries(ARCHIVE_SCHEMA.messages)
     .filter(([name]) => /^Stop(Recording|Replay|AllReplays|Replication)/.test(name))
@@ -299,7 +296,10 @@ export class ControlSessions {
     logRequest(dependencies.events, message);
     const sessionCount = [...this.#sessions.values()].filter(({ info }) => info.image === image).length;
     if (sessionCount >= MAX_SESSIONS_PER_IMAGE) {
-      this.#warn(withFields`client has too many sessions: count=${sessionCount}`, image);
+      this.#warn(
+        withFields`ignored a connect request, because the client has too many sessions: count=${sessionCount}`,
+        image,
+      );
       return ControlledAction.CONTINUE;
     }
     const { identity } = image;
@@ -312,7 +312,10 @@ export class ControlSessions {
     const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
     const { correlationId, responseStreamId, version, encodedCredentials, clientInfo } = fields;
     if (clientInfo.length > MAX_CLIENT_INFO_LENGTH) {
-      this.#warn(`the clientInfo of a connect request exceeds ${MAX_CLIENT_INFO_LENGTH} characters`, image);
+      this.#warn(
+        `the clientInfo of a connect request exceeds ${MAX_CLIENT_INFO_LENGTH} characters, so the request was ignored`,
+        image,
+      );
       return ControlledAction.CONTINUE;
     }
     const permissions = new Permissions(identity, this.#hasTransportSecurity, dependencies.config.grants);

@@ -163,7 +163,7 @@ export function checkPermissions(
     permissions.reject("only a cluster member or a client on the archive's host may replicate recordings");
   } else if (requirement === 'readsAll' && !permissions.readsAll) {
     permissions.reject(
-      "this client cannot bound a replay by a counter on the archive's host: that requires permission to read all recordings",
+      "this client cannot bound a replay by a counter on the archive's host, because a bounded replay requires permission to read all recordings",
     );
   } else if (requirement === 'readsFiles' && !permissions.readsAll) {
     permissions.reject('only a client with a member key or a replica key may read service files');

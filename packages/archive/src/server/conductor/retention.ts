@@ -51,12 +51,9 @@ interface RetentionOutcome extends RetentionDeletion {
   readonly problem?: string;
 }
 
-/** Yielded by a step that is waiting for the disk. */
 const WAITING_FOR_DISK = 'WAITING';
 
-/**
- * One retention run over all recordings. Each step yields the outcome of a deletion, `WAITING_FOR_DISK` or undefined.
- */
+/** One run over all recordings. Each step yields the outcome of a deletion, `WAITING_FOR_DISK` or undefined. */
 type RetentionPass = Generator<RetentionOutcome | typeof WAITING_FOR_DISK | undefined, undefined>;
 
 function* retentionPass(archive: ServerOperations, rules: RetentionRules): RetentionPass {
@@ -107,7 +104,7 @@ function effectiveLimits(
     segmentTimes.isSuspensionLogged = true;
     dependencies.logger.log(
       'RETENTION_DELAYED',
-      withFields`age-based retention is suspended for one hour after startup. The system clock may be ahead: it shows that no data was recorded for more than a day: gapMs=${gapMs}. If the clock is ahead, correct it now. Otherwise no action is needed`,
+      withFields`age-based retention is suspended for one hour after startup, because the system clock may be ahead. According to the clock, no data was recorded for more than a day: gapMs=${gapMs}. If the clock is ahead, correct it now. Otherwise no action is needed`,
     );
   }
   return { ...limits, maxAgeMs: undefined };
@@ -170,10 +167,7 @@ export class Retention implements Session {
     return this.#pass === undefined;
   }
 
-  /**
-   * Runs one step. The first pass is delayed by one interval, so that an operator can correct wrong limits before any
-   * data is deleted.
-   */
+  /** Runs one step. The first pass waits one interval, so an operator can fix wrong limits before data is deleted. */
   doWork(nowNs: number): number {
     this.#nextPassNs ??= nowNs + RETENTION_INTERVAL_NS;
     if (this.#pass === undefined && nowNs < this.#nextPassNs) {
@@ -267,9 +261,7 @@ function formatOutcome({
   return withFields`retention ${isDeleted ? 'deleted' : 'would delete'}: ${fields}`;
 }
 
-/**
- * Applies the retention limits of a request, and lists the affected recordings. @throws ArchiveError ACTIVE_LISTING.
- */
+/** Applies a request's retention limits, and lists the affected recordings. @throws ArchiveError ACTIVE_LISTING. */
 export function startRetention(
   message: RetentionRequestFlyweight,
   archive: ServerOperations,

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Verifies the protected recordings continuously at a limited rate, to find corruption while other copies are still
- * intact.
- */
+/** Keeps verifying protected recordings at a limited rate, to find corruption while other copies are still intact. */
 import { type MessageText, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { Session } from '../base/sessions.ts';
@@ -73,10 +70,7 @@ export class Scrubber implements Session {
     }
   }
 
-  /**
-   * Verifies a recording up to its current end. The end is not updated, because the recording may grow faster than it
-   * is read.
-   */
+  /** Verifies a recording only up to its end at the time of the call, because it may grow faster than it is read. */
   *#scrubRecording(recordingId: number): Generator<number, void> {
     const { dependencies, integrity, recordings } = this.#archive;
     const { catalog } = dependencies;

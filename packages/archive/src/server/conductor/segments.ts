@@ -126,7 +126,7 @@ export class Segments {
         const details = withFields`recordingId=${recordingId} stopPosition=${recording.stopPosition}`;
         throw new ArchiveError(
           'ACTIVE_RECORDING',
-          withFields`the recording was extended while it was being purged: ${details}`,
+          withFields`cannot purge, because the recording was extended while it was being purged: ${details}`,
         );
       }
     };
@@ -279,10 +279,7 @@ export class Segments {
     );
   }
 
-  /**
-   * Zeroes a segment from `position` on, and syncs it. After an error, the data before `position` may not be durable
-   * either.
-   */
+  /** Zeroes a segment from `position` on, and syncs it. After an error, earlier data may not be durable either. */
   #clearTail(recording: RecordingDescriptor, position: number): void {
     try {
       this.#dependencies.store.clearTail(recording, position);

@@ -23,10 +23,7 @@ export const CORRUPTION_REPORTS_NAME = 'reported';
 
 export class SharedFiles {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
-  /**
-   * The shared directories by cluster id. Entries outlive the member's session, so files stay readable while it
-   * restarts.
-   */
+  /** Keyed by cluster id. Entries outlive the member's session, so files stay readable while the member restarts. */
   readonly #sharedDirectories = new Map<number, { directory: string; lastReadNs?: number }>();
 
   constructor(platform: Pick<Platform, 'clock' | 'files'>) {

@@ -75,7 +75,7 @@ export function checkEndpoints(dependencies: ConductorDependencies, logger: Comp
     if (isLoopbackOrWildcard && acceptsRemoteClients) {
       logger.log(
         'SETTINGS',
-        `to replicate from a remote archive, set an address at which the remote archive can reach this host: ${setting}`,
+        `to replicate from a remote archive, replace the loopback or wildcard address in this setting with one that the remote archive can reach: ${setting}`,
       );
     }
     // The host of the control channel needs no check, because the driver has already bound it.
@@ -105,7 +105,7 @@ class BindCheck implements Session {
       this.isDone = this.#subscription.poll(nowNs) !== undefined;
       return 0;
     } catch (cause) {
-      const problem = `replication will fail: the endpoint must be an address of this machine: ${this.#setting}`;
+      const problem = `replication will fail: the endpoint must be an address of this machine, but the one in this setting could not be bound: ${this.#setting}`;
       throw new AeronError('ENDPOINT_UNAVAILABLE', `${problem}: ${toError(cause).message}`, { cause });
     }
   }

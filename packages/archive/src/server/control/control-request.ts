@@ -42,10 +42,7 @@ export class ControlRequest {
     this.session.responses.ok(this.correlationId, relevantId);
   }
 
-  /**
-   * Like `ok`, but responds only once `isComplete` returns true. Recording signals are delayed until after the
-   * response.
-   */
+  /** Like `ok`, but responds only once `isComplete` returns true. Recording signals wait until after the response. */
   okWhen(isComplete: Completion, relevantId = 0): void {
     this.session.order.waitFor(isComplete);
     this.session.order.runWhenComplete(() => this.ok(relevantId));

@@ -24,9 +24,7 @@ import type { StorageSpace } from '../../common/storage-space.ts';
 // Sends messages to one client, in order. `send` queues a message if back pressured. Code that produces many messages,
 // such as a listing, uses `offer` and retries later. Once the connection is lost, messages are dropped.
 
-/**
- * The number of immediate attempts to offer a message. A failure may be momentary, for example during a term rotation.
- */
+/** The number of immediate attempts to offer a message. A failure may be brief, for example during a term rotation. */
 const SEND_ATTEMPTS = 3;
 
 export type DisconnectReason = 'not connected' | 'closed' | 'max position exceeded';
@@ -242,9 +240,7 @@ export class ControlResponses extends ResponseChannel {
     }
   }
 
-  /**
-   * Offers a descriptor. `encode` writes the whole message and returns its length. @returns false if back pressured.
-   */
+  /** Offers a descriptor. `encode` writes the whole message and returns its length. @returns false on back pressure. */
   tryDescriptor(encode: (target: AtomicBuffer, controlSessionId: number) => number): boolean {
     return this.offer(encodeBuffer, encode(encodeBuffer, this.#controlSessionId));
   }

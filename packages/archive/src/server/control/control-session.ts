@@ -180,7 +180,7 @@ export class ControlSession implements Session, SessionProxy {
 
   doWork(nowNs: number): number {
     if (this.info.image.isClosed) {
-      this.end('request image is unavailable');
+      this.end('the stream of requests from the client has closed');
     }
     if (this.isDone) {
       return 1;

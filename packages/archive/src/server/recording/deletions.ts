@@ -22,9 +22,7 @@ export interface DeletionPlan {
   readonly count: number;
   /** Whether the deletion removes the end of the recording instead of its start. */
   readonly removesRecordingEnd?: boolean;
-  /**
-   * Revalidates the plan just before `apply`, as other requests may have run. @throws ArchiveError if it is invalid.
-   */
+  /** Rechecks the plan just before `apply`, as other requests may have run. @throws ArchiveError if it is invalid. */
   readonly check?: () => void;
   /** Updates the catalog entry, without a sync, so that it no longer refers to the files. */
   readonly apply?: () => void;

@@ -246,10 +246,10 @@ describe('awaitDurable of a recording without protection', () => {
       60_000,
     );
     await expect(fixture.settle(first.awaitDurable(0, END))).rejects.toThrow(
-      'may hold data from that other publication',
+      'may not be the one that this publication sent',
     );
     await expect(fixture.settle(member.client.awaitDurable(0, END, { publication }))).rejects.toThrow(
-      'may hold data from that other publication',
+      'may not be the one that this publication sent',
     );
     expect(await fixture.settle(member.client.awaitDurable(0, END))).toBe(END);
   });
@@ -280,7 +280,7 @@ describe('awaitDurable of a recording without protection', () => {
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
     resume();
-    expect(await fixture.settle(outcome)).toMatch('may hold other data than was published there');
+    expect(await fixture.settle(outcome)).toMatch('may have been deleted or replaced');
   });
 
   it('does not acknowledge a position of a closed publication that another client has truncated and filled again', async () => {
@@ -294,7 +294,7 @@ describe('awaitDurable of a recording without protection', () => {
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
     await expect(fixture.settle(first.awaitDurable(0, END))).rejects.toThrow(
-      'may hold data from that other publication',
+      'may not be the one that this publication sent',
     );
   });
 });

@@ -14,7 +14,6 @@ import type { Recordings } from './recordings.ts';
 export interface SubscriptionFilter {
   /** Undefined matches every stream. */
   readonly streamId: number | undefined;
-  /** A substring of the channel. */
   readonly channelFragment: string;
 }
 

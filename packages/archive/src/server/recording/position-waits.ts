@@ -16,9 +16,7 @@ import type { ControlSession } from '../control/control-session.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
-/**
- * The long-poll timeout. It also cleans up abandoned waits, because a client that gives up does not tell the archive.
- */
+/** This timeout also cleans up abandoned waits, because a client that gives up does not tell the archive. */
 const LONG_POLL_TIMEOUT_NS = 1_000_000_000;
 /**
  * The maximum number of waits per recording, counted separately for durable and recorded positions. It also applies to
@@ -79,9 +77,7 @@ export class PositionWaits {
   }
 }
 
-/**
- * Builds the response to a wait. @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if `isDurable` and a sync failed.
- */
+/** Builds a wait's response. @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if `isDurable` and a sync failed. */
 function positionReport(
   { catalog, durability }: ConductorDependencies,
   recordings: Recordings,
@@ -141,7 +137,6 @@ class RecordingWaits implements Session {
   readonly #counterWatch: CounterWatch;
   #waits: Wait[] = [];
   #lowestAwaitedPosition = Number.POSITIVE_INFINITY;
-  /** The position up to which a sync was requested. */
   #syncRequestedPosition = -1;
 
   constructor(

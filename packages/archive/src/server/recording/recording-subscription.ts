@@ -40,7 +40,6 @@ export class RecordingSubscription implements Session {
   readonly #pendingSubscription: PendingResource<Subscription>;
   /** New images, queued until the next duty cycle because an image handler must not call the Aeron client. */
   readonly #newImages: Image[] = [];
-  /** The active recordings of this subscription. */
   readonly #recordings = new Set<ActiveRecording>();
   #subscription: Subscription | undefined;
   #isStopped = false;

@@ -168,7 +168,7 @@ export class Recordings {
     requireRecording(this.#dependencies.catalog, recordingId);
     const subscription = this.subscriptions.find(({ recordings }) => hasRecording(recordings, recordingId));
     subscription?.drain();
-    this.find(recordingId)?.stop('stop recording by identity');
+    this.find(recordingId)?.stop('a client requested to stop the recording by its id');
     return subscription !== undefined;
   }
 

@@ -48,7 +48,7 @@ export class ReplayTokens {
     if (!this.#quotas.consume(identity, nowNs / NS_PER_MS)) {
       throw new ArchiveError(
         'GENERIC',
-        withFields`too many replay tokens in one second: identity=${identity}: retry later`,
+        withFields`the client requested too many replay tokens in one second: identity=${identity}: retry later`,
       );
     }
     for (const [token, { deadlineNs }] of this.#issuedTokens) {

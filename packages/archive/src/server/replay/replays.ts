@@ -179,7 +179,7 @@ export class Replays {
     if (bound === undefined) {
       throw new ArchiveError(
         'GENERIC',
-        `unable to create replay limit counter id= ${counterId} because of: counter not found`,
+        `unable to create replay limit counter id= ${counterId} because of: counter not found. A bounded replay needs the id of an existing counter in the media driver of the archive`,
       );
     }
     return bound;

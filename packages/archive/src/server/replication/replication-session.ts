@@ -81,10 +81,7 @@ export class ReplicationSession implements Session {
     return this.#state === 'DONE';
   }
 
-  /**
-   * Whether the session can close. The session waits for the recording to stop, unless the recording has merged with
-   * the live stream.
-   */
+  /** Whether the session can close. It waits for the recording to stop or to merge with the live stream. */
   get isDone(): boolean {
     return this.isEnding && (this.#merge?.isMerged === true || this.#recordingSubscription?.isDone !== false);
   }

@@ -88,7 +88,6 @@ export interface SourceReplayParams {
   readonly sessionId: number;
   readonly position: number;
   readonly subscription: Subscription;
-  /** Whether the replay's image has become available. */
   readonly isImageAvailable: () => boolean;
   /** Called if the replay fails after it started. */
   readonly onAsyncError: (error: AeronError) => void;

@@ -106,7 +106,7 @@ export class TimeIndexCopier {
     } catch (thrown) {
       this.#hasFailed = true;
       const details = withFields`recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;
-      const text = withFields`the replicated recording has no time index beyond this position; the next replication copies the rest of the index: ${details}`;
+      const text = withFields`copying the time index failed, so the replicated recording has no time index beyond this position. The next replication copies the rest of the index: ${details}`;
       onError(new ArchiveError('GENERIC', text, { category: 'WARN' }));
     }
     return this.#indexedPosition > position;

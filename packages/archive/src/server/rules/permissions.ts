@@ -107,7 +107,7 @@ export class Permissions {
     if (security !== undefined && (security === 'off') !== isKeyless) {
       reject(
         isKeyless
-          ? "this client cannot use the archive's key"
+          ? "this client cannot use the archive's key to encrypt a channel, because the client connected without a key"
           : 'this client cannot ask the archive to use an unencrypted channel',
       );
     }

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Computes the position range of a replay request, and checks that the recording contains that range. Pure function.
- */
+/** Computes the position range of a replay request, and checks that the recording contains it. Pure function. */
 
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';

@@ -38,10 +38,7 @@ export interface ConsensusModuleExtension {
    * @returns false to get the same message again, for example when `append` is back pressured.
    */
   onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean;
-  /**
-   * Receives a message that was added with `append`, once it is committed. It is called on every member, including the
-   * leader.
-   */
+  /** Called on every member, including the leader, once a message that was added with `append` is committed. */
   onLogMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): void;
   /** Called when the log entry that opens a session is applied. */
   onSessionOpened?(clusterSessionId: number): void;
@@ -53,9 +50,7 @@ export interface ConsensusModuleExtension {
   onElectionComplete?(role: ClusterRole): void;
   /** Called when an election starts. Messages that have not reached `onLogMessage` may be lost. */
   onPrepareForNewLeadership?(): void;
-  /**
-   * Takes a snapshot. @returns the extension's state as a sequence of messages. The log pauses until they are stored.
-   */
+  /** @returns the extension's state as a sequence of messages. The log pauses until they are stored. */
   onTakeSnapshot?(): Iterable<Uint8Array>;
   /** Called in each duty cycle. @returns the work count. */
   doWork?(nowNs: number): number;

@@ -186,7 +186,7 @@ async function resolveExtension(
   const hasExtension = supplied !== undefined || extensionModule !== undefined;
   if (hasExtension !== (serviceCount === 0)) {
     throw new ConfigurationError(
-      withFields`a member must have either services or an extension: aeron.cluster.service.count=${serviceCount} hasExtension=${hasExtension}`,
+      withFields`a member must have either services or an extension, but not both: aeron.cluster.service.count=${serviceCount} hasExtension=${hasExtension}`,
     );
   }
   return supplied !== undefined || extensionModule === undefined

@@ -30,9 +30,7 @@ export class ControlToggle {
   readonly #counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>;
 
   #isSnapshotInProgress = false;
-  /**
-   * The current request, if `takeOperatorRequest` must skip it: it was already returned, or the member made it itself.
-   */
+  /** The current request, if `takeOperatorRequest` must skip it: it was already returned, or the member made it. */
   #alreadyTakenAction: ControlAction | undefined;
 
   constructor(counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>) {
@@ -59,9 +57,7 @@ export class ControlToggle {
     }
   }
 
-  /**
-   * Keeps a snapshot request in the counter until `release`, so that tools see when the snapshot actually completes.
-   */
+  /** Keeps a snapshot request in the counter until `release`, so that tools see when the snapshot completes. */
   hold(): void {
     this.#isSnapshotInProgress = this.#counter.get() === ACTIONS.SNAPSHOT;
   }

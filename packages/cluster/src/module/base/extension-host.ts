@@ -169,7 +169,7 @@ export class ExtensionHost {
       const position = this.#leaderLogImage?.position ?? effect.commitPosition;
       assert(
         position === effect.commitPosition,
-        `the extension lost the log image: position=${position} commitPosition=${effect.commitPosition}`,
+        `the extension lost the log image (its stream of the log) before it had read all committed entries: position=${position} commitPosition=${effect.commitPosition}`,
       );
       this.#subscription?.cancel();
       this.#subscription = undefined;

@@ -70,9 +70,7 @@ export class LogPublisher {
     return this.#onResult(result);
   }
 
-  /**
-   * Appends a batch of messages, reusing the session header of the last `appendMessage`. @returns the number appended.
-   */
+  /** Appends messages, reusing the session header of the last `appendMessage`. @returns the number appended. */
   appendBatch(buffer: AtomicBuffer, { offsets, lengths }: MessageBatchScanner, count: number): number {
     const { publication } = this;
     if (publication === undefined) {

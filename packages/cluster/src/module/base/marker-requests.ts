@@ -19,9 +19,7 @@ interface LeaderState {
 }
 
 export class MarkerRequests {
-  /**
-   * Each service's baseline marker, which has the `minReaderVersion` that its release starts with. Keyed by service id.
-   */
+  /** Each service's baseline marker, with the `minReaderVersion` that its release starts with. Keyed by service id. */
   readonly #baselines = new Map<number, MinReaderMarkerFields>();
   /** The markers to append in the current term. */
   #pendingMarkers: MinReaderMarkerFields[] = [];

@@ -95,10 +95,7 @@ export class ConsensusEventLogger {
   readonly #dependencies: RuleEventDependencies;
   readonly #view: ConsensusView;
   #role: Role = 'FOLLOWER';
-  /**
-   * The election state as of the last effect. `#view` can't be used, as it already shows the state after the whole
-   * step.
-   */
+  /** The election state as of the last effect. In contrast, `#view` already shows the state after the whole step. */
   #state: ElectionState = 'INIT';
   #leaderPosition = NULL_VALUE;
 

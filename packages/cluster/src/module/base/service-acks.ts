@@ -12,10 +12,7 @@ export interface ServiceAck {
   readonly serviceId: number;
   readonly ackId: number;
   readonly logPosition: number;
-  /**
-   * The snapshot's recording id after a snapshot, or the service's client id after startup. Otherwise, or on failure,
-   * -1.
-   */
+  /** The recording id after a snapshot, or the service's client id after startup. Otherwise, or on failure, -1. */
   readonly relevantId: number;
 }
 
@@ -78,7 +75,9 @@ export class ServiceAcks {
     if (ack.ackId !== expectedId) {
       throw invalidAckError(
         ack,
-        ack.ackId === 0 ? 'two services have this id' : withFields`expected ackId=${expectedId}`,
+        ack.ackId === 0
+          ? 'two services have this id. Give each service its own serviceId'
+          : withFields`expected ackId=${expectedId}`,
       );
     }
     queue.push(ack);
@@ -89,9 +88,7 @@ export class ServiceAcks {
     this.#abandonedCount++;
   }
 
-  /**
-   * Takes the next acknowledgement once all services have sent it. @throws AgentTerminationError if positions differ.
-   */
+  /** Takes the next acknowledgement once all services sent it. @throws AgentTerminationError if positions differ. */
   take(): AllServicesAck | undefined {
     let ack = this.#takeNext();
     while (ack !== undefined && this.#abandonedCount > 0) {

@@ -77,10 +77,7 @@ export class ServiceLink {
   capabilities = { validates: false, hasTypedCalls: false };
   /** The recent duration of each kind of typed call, in ns. */
   readonly callDurationsNs = new Map<number, number>();
-  /**
-   * By service id, the log position of the oldest file that the service deleted, but that stays on disk until
-   * `ReleaseFiles`.
-   */
+  /** By service id, the log position of the oldest deleted file. Deleted files stay on disk until `ReleaseFiles`. */
   readonly deletedFilePositions = new Map<number, number>();
   /** The services' pending requests to rewrite their files. */
   readonly rewriteRequests: RewriteRequestFields[] = [];
@@ -233,7 +230,6 @@ export class ServiceLink {
     return this.#offerQueue.length === 0;
   }
 
-  /** Wakes the job whenever a service sends a request. */
   wakeJobOnRequest(job: Job): void {
     this.#subscription.wakeSource.registerJob(job);
   }

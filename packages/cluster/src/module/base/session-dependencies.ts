@@ -69,9 +69,7 @@ export function clusterInfo(dependencies: SessionHostDependencies, correlationId
   return isSessionSecret(correlationId) ? withIncarnationId(endpoints, ownIncarnationId(dependencies)) : endpoints;
 }
 
-/**
- * The per-peer limits assume at least this many sessions, as even a small cluster must reject or replace many clients.
- */
+/** Per-peer limits assume at least this many sessions, as even a small cluster must reject or replace many clients. */
 const PEER_LIMIT_SESSION_BASE = 100;
 
 /**

@@ -19,9 +19,7 @@ export class CatchupReplays {
   readonly #inbox: MemberContactLookup;
   readonly #onFailed: (memberId: number) => void;
   readonly #requests = new Map<number, ArchiveRequest>();
-  /**
-   * The last stopped replay request of each follower. The archive may still create its publication until it responds.
-   */
+  /** Each follower's last stopped replay request. The archive may still create its publication until it responds. */
   readonly #stoppedRequests = new Map<number, ArchiveRequest>();
 
   /** @param onFailed called when a replay can't start yet, or fails. */

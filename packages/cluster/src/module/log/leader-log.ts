@@ -73,9 +73,7 @@ export function* joinLogAsLeader(
   return { type: 'logJoined' };
 }
 
-/**
- * Appends the first entry of a term. Once this entry is committed, all earlier entries are permanently committed too.
- */
+/** Appends the first entry of a term. Once it is committed, all earlier entries are permanently committed too. */
 export function* appendTermEvent(
   { clusterClock, config, memberFiles, publisher }: LogDependencies,
   { leadershipTermId, termBaseLogPosition }: AppendTermEvent,

@@ -180,8 +180,7 @@ export class LogDestinations {
   }
 
   /**
-   * Removes all destinations. Call it before closing the subscription, or the archive and services keep the sockets
-   * open.
+   * Removes all destinations. Call it before closing the subscription, or the archive and services keep sockets open.
    */
   closeAll(): void {
     for (const channel of this.#channels) {

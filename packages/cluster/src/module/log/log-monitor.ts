@@ -88,9 +88,7 @@ export class LogMonitor {
     };
   }
 
-  /**
-   * Returns the recorded position if it has not advanced since the last call, although there is more data to record.
-   */
+  /** Returns the recorded position if it has not advanced since the last call, although there is more to record. */
   pollStalledPosition(): number | undefined {
     const { reader, recording, streams } = this.#dependencies;
     const { image } = reader;
@@ -168,10 +166,7 @@ export class LogMonitor {
     return isPersistent;
   }
 
-  /**
-   * Whether the archive and the services have read all available data. A catch-up would fail while one of them is
-   * blocked.
-   */
+  /** Whether the archive and the services have read all available data. A catch-up would fail while one is blocked. */
   #areReadersCaughtUp(image: Image, { commitPosition }: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
     const counters = aeron.countersReader;
@@ -184,10 +179,7 @@ export class LogMonitor {
   }
 }
 
-/**
- * Whether `position` is too old for the leader to retransmit. Always false during a catch-up, because a replay waits
- * for the follower.
- */
+/** Whether `position` is too old to retransmit. False during a catch-up, because a replay waits for the follower. */
 function isBeyondRetransmit(view: ConsensusView, position: number, termLength: number): boolean {
   // The retransmit window ends at the driver's send position, which can be half a term behind the end of the leader's
   // log.

@@ -88,7 +88,7 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
       const causes = connectionAdvice(destination);
       throw new AeronError(
         'TIMEOUT',
-        withFields`timed out waiting for the log image: destination=${destination}${causes}`,
+        withFields`timed out waiting for the log image (the leader's log stream): destination=${destination}${causes}`,
         {
           category: 'WARN',
         },
@@ -104,7 +104,7 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
     const details = withFields`joinPosition=${image.joinPosition} expected=${position}`;
     throw new AeronError(
       'LOG_GAP',
-      withFields`the log image does not start at this member's append position: ${details}`,
+      withFields`the log image (the leader's log stream) does not start at the end of this member's log: ${details}`,
       {
         category: 'WARN',
       },

@@ -68,10 +68,7 @@ export class ServiceMonitor {
   }
 }
 
-/**
- * Reads the log position of the entry that a service is handling, and its progress counter. Both are 0 for a Java
- * service.
- */
+/** Reads the log position of a service's current entry, and its progress counter. Both are 0 for a Java service. */
 function readEntryProgress(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
   const readIfOwnedByClient = (id: number) =>
     counters.getCounterOwnerId(id) === clientId ? counters.getCounterValue(id) : undefined;
@@ -116,7 +113,7 @@ export class HangDetector {
       } else if (service.checkCount === HANG_THRESHOLD_SECONDS) {
         const problem = withFields`a service is stuck on a log entry: serviceId=${serviceId} logPosition=${position}`;
         const debuggerHint = platform.host.isDebugged() ? 'Ignore this if the service is paused in a debugger. ' : '';
-        const advice = withFields`${debuggerHint}If no member ever finishes the entry, start all members with aeron.cluster.service.skip.positions=${position}`;
+        const advice = withFields`${debuggerHint}If no member ever finishes the entry, skip it: start all members with aeron.cluster.service.skip.positions=${position}`;
         readiness.report(`hang ${serviceId}`, 'SERVICE_STALLED', problem);
         onError(new AeronError('SERVICE_STALLED', withFields`${problem}. ${advice}`));
       }
@@ -142,10 +139,7 @@ export class ServiceStallDetector {
   #nextCheckNs = 0;
   #position = -1;
   #stepCount = 0;
-  /**
-   * The number of consecutive checks without progress. Unlike elapsed time, it does not grow while the process is
-   * paused.
-   */
+  /** The number of checks in a row without progress. Unlike time, it does not grow while the process is paused. */
   #stalledChecks = 0;
 
   /**

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Handles the requests of this member's services. All members get the same requests, because the services apply the
- * same log.
- */
+/** Handles the local services' requests. All members get the same requests, as the services apply the same log. */
 
 import { AtomicBuffer } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
@@ -173,7 +170,7 @@ export function repairServiceMessages(
     const { serviceId, missingCount, loggedCount } = messages;
     const details = withFields`serviceId=${serviceId} missingCount=${missingCount} sentCount=${loggedCount - missingCount} loggedCount=${loggedCount}`;
     const advice =
-      'the message count was corrected automatically. To prevent this, the service must call cluster.offer in the same way on all members';
+      'the message count was corrected automatically. To prevent such differences, the service must call cluster.offer in the same way on all members';
     messages.skipMissing();
     counters.skippedServiceMessages.getAndAdd(missingCount);
     if (config.acceptsChangedCode) {

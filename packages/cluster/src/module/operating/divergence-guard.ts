@@ -18,9 +18,7 @@ import type { MemberLinks } from '../peers/member-links.ts';
 import { requestRepairAtRestart } from '../recovery/repair-member.ts';
 
 const READINESS_SUBJECT = 'divergence';
-/**
- * How long a snapshot waits for the members to agree on its digests. With too few members running, they never agree.
- */
+/** How long a snapshot waits for the members to agree on its digests. If too few are running, they never agree. */
 const DIGEST_VOTE_TIMEOUT_NS = 30e9;
 /** Replaces `DIGEST_VOTE_TIMEOUT_NS` if some members report no digest, or if the cluster is shutting down. */
 const SHORT_VOTE_TIMEOUT_NS = 1e9;

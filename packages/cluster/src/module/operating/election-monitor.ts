@@ -11,9 +11,7 @@ import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
  * interval of the recovery probes. Those probes are the only messages that followers exchange with a leaderless member.
  */
 const REPORT_DELAY_MS = 5000;
-/**
- * A new cause must persist this long before it replaces the reported one, so that brief retry steps are not reported.
- */
+/** A new cause must last this long to replace the reported one, so that brief retry steps are not reported. */
 const CAUSE_DEBOUNCE_MS = 1500;
 const POLL_INTERVAL_MS = 100;
 /** A longer gap between polls means that this process was paused. The excess does not count as time without contact. */
@@ -27,9 +25,7 @@ export class ElectionMonitor {
   readonly #inbox: MemberInbox;
   readonly #peers = new Map<number, { readonly contact: Contact | undefined; readonly lastContactMs: number }>();
   #lastPollNs: number | undefined;
-  /**
-   * The time since the member was last leader or follower, excluding process pauses. All `…Ms` fields use this clock.
-   */
+  /** The time since the member last led or followed, excluding process pauses. All `…Ms` fields use this clock. */
   #waitedMs = 0;
   #leaderContact = { messageCount: 0, lastContactMs: 0 };
   #rejection: { readonly reason: MessageText; readonly lastContactMs: number } | undefined;

@@ -12,20 +12,14 @@ import type { StorageReserve } from './storage-reserve.ts';
 const CHECK_INTERVAL_NS = 250e6;
 /** While deleted files await removal, the leader takes a snapshot if there has been none for this long. */
 const SNAPSHOT_INTERVAL_NS = 300e9;
-/**
- * The wait before a snapshot request when disk space is low, if it is a retry or only a minority of members is
- * affected.
- */
+/** On low disk space, a snapshot request waits this long if it is a retry or only a minority of members is affected. */
 const LOW_DISK_RETRY_NS = 5e9;
 
 export class FileRetention {
   readonly #dependencies: LogDependencies;
   readonly #trySnapshot: () => boolean;
   #nextCheckNs = Number.NEGATIVE_INFINITY;
-  /**
-   * Tracks the wait for a snapshot newer than `snapshotPosition`. `sinceNs` is the start of the wait, or the time of
-   * the last snapshot request.
-   */
+  /** The wait for a snapshot newer than `snapshotPosition`. `sinceNs` is its start, or the last snapshot request. */
   #snapshotWait:
     | { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasRequested: boolean }
     | undefined;
@@ -36,10 +30,7 @@ export class FileRetention {
     this.#trySnapshot = trySnapshot;
   }
 
-  /**
-   * Lets the services remove their deleted files, or requests the snapshot that allows it. Call it while such files
-   * exist.
-   */
+  /** Lets the services remove their deleted files, or requests the snapshot that allows it. Call it while any exist. */
   poll(nowNs: number, reserve: StorageReserve): void {
     const { config, memberFiles, recordingLog, serviceLink } = this.#dependencies;
     // Remove no file while recording.log is being synced. After a power failure, recording.log could again list a

@@ -14,10 +14,7 @@ const PUBLISH_INTERVAL_NS = 250 * NS_PER_MS;
 interface FollowerCounters {
   readonly lag: PendingResource<Counter>;
   readonly contactAge: PendingResource<Counter>;
-  /**
-   * The time and commit position at which the leader started to monitor the follower. They apply until its first
-   * message.
-   */
+  /** The time and commit position when the leader began to monitor the follower. They apply until its first message. */
   readonly sinceMs: number;
   readonly sincePosition: number;
 }

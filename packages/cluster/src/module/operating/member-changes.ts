@@ -159,9 +159,7 @@ export class MemberChanges {
     }
   }
 
-  /**
-   * Retries a tool's request until it succeeds, is rejected or is withdrawn. The response to `list` is a JSON string.
-   */
+  /** Retries a tool's request until it succeeds, is rejected or is withdrawn. The response to `list` is JSON text. */
   runForTool(request: MemberRequest, toolId: number, onEnd: PendingChange['onEnd']): void {
     if (request.action === 'withdraw') {
       for (const pending of this.#pendingChanges.values()) {
@@ -227,7 +225,7 @@ export class MemberChanges {
       this.#onResponse(Number(correlationId), { ...info, code: RESPONSE_CODES[code] ?? 'REJECTED' });
     } else {
       const request = decodeMemberRequest(message);
-      const text = `a replica key cannot change the membership: sender=${identity}. Run the command on a voter`;
+      const text = `a node with a replica key cannot change the membership: sender=${identity}. Run the command on a voter`;
       const isRejected = identity.startsWith('replica:') && request.action !== 'list' && request.action !== 'find';
       const response: MemberResult = isRejected ? { code: 'REJECTED', text } : this.decide(request);
       this.#peers.links.send(memberId, this.#response(correlationId, response));
@@ -316,7 +314,7 @@ export class MemberChanges {
     const { request, isStarted, lastText, unackedCount } = pending;
     const isReadOnly = request.action === 'list' || request.action === 'find';
     if (isReadOnly || (!isStarted && unackedCount <= 0)) {
-      const text = `${stop.cause}. The change was withdrawn, and the membership is unchanged. The change had been waiting because: ${lastText}`;
+      const text = `${stop.cause}. The change was withdrawn, and the membership is unchanged. The reason for the wait was: ${lastText}`;
       return { code: 'RETRY', text };
     }
     const { pendingStop } = this.#peers.configurations;
@@ -327,7 +325,7 @@ export class MemberChanges {
     const reason = isStarted
       ? 'the leader started the change'
       : 'the leader received the request, but has not responded';
-    const text = `${stop.cause}, but the change may still take effect: ${reason}. The members command shows the result`;
+    const text = `${stop.cause}, but the change may still take effect: ${reason}. Run cluster-tool CLUSTER_DIR members to see the result`;
     return nowNs >= stop.untilNs ? { code: 'RETRY', text } : undefined;
   }
 

@@ -82,7 +82,7 @@ function* validateSnapshots(dependencies: ModuleDependencies, archive: ArchiveSe
       recordingLog.invalidate((each) => each === entry);
       logger.log(
         'SNAPSHOT_DISCARDED',
-        withFields`snapshot has no recording: recordingId=${recordingId} logPosition=${logPosition} serviceId=${serviceId}`,
+        withFields`snapshot has no recording in the archive, so it is no longer used: recordingId=${recordingId} logPosition=${logPosition} serviceId=${serviceId}`,
       );
     }
   }

@@ -185,7 +185,7 @@ function checkSafety(
     const counts = `voterIds=${ids} readyIds=${readyIds} quorum=${quorum}`;
     return {
       type: 'unsafe',
-      text: `the change would cause a loss of quorum: ${counts}. Start the other voters, or remove them first`,
+      text: `the change would cause a loss of quorum: ${counts}. Start the voters that are not ready, or remove them first`,
     };
   }
   return keepsAddress(leaderId)
@@ -209,7 +209,9 @@ function addressProblem(member: ClusterMember, others: readonly ClusterMember[])
       (isLoopbackEndpoint(endpoint) && !isLoopbackAllowed
         ? 'the other members cannot reach a loopback address'
         : undefined) ??
-      (usedEndpoints.includes(normalizeEndpoint(endpoint)) ? 'the endpoint is in use' : undefined);
+      (usedEndpoints.includes(normalizeEndpoint(endpoint))
+        ? 'the endpoint is in use elsewhere in the member list'
+        : undefined);
     if (problem !== undefined) {
       return `${problem}: endpoint=${endpoint}`;
     }

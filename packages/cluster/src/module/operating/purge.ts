@@ -14,10 +14,7 @@ import type { RecoveryProbe } from '../recovery/recovery-probe.ts';
 
 /** The options of `ConsensusModule.purge`. */
 export interface PurgeOptions {
-  /**
-   * Number of snapshot sets to keep, at least 1. No log is deleted while fewer exist. Default:
-   * `retentionSnapshotCount`.
-   */
+  /** Snapshot sets to keep, at least 1. No log is deleted while fewer exist. Default: `retentionSnapshotCount`. */
   readonly snapshotCount?: number | undefined;
   /** Only reports what would be deleted. */
   readonly isDryRun?: boolean | undefined;
@@ -108,7 +105,7 @@ export function purgeLines(result: PurgeResult, isDryRun: boolean): MessageText[
     withFields`${verb} log: length=${result.deletedLogBytes} newStartPosition=${result.logStartPosition}`,
     withFields`retained snapshot sets: ${sets(result.keptSnapshotPositions)}`,
     ...result.awaitedMemberIds.map(
-      (id) => `retained log for member ${id}: that member is catching up, or cannot install a snapshot`,
+      (id) => `retained log for member ${id}, because that member is catching up, or cannot install a snapshot`,
     ),
   ];
 }

@@ -17,8 +17,7 @@ import { ElectionMonitor } from './election-monitor.ts';
 import { PeerMonitor } from './peer-monitor.ts';
 
 /**
- * The leader warns at `SESSION_WARN_FRACTION` of the session limit, and again only after falling below
- * `SESSION_CLEAR_FRACTION`.
+ * The leader warns at this fraction of the session limit, and again only after a drop below `SESSION_CLEAR_FRACTION`.
  */
 const SESSION_WARN_FRACTION = 0.9;
 const SESSION_CLEAR_FRACTION = 0.8;
@@ -178,7 +177,7 @@ export class StatusReporter {
     this.#timeoutPeriodStartNs = undefined;
     if (count >= TIMEOUT_WARN_COUNT) {
       const details = withFields`count=${count} periodMs=${TIMEOUT_PERIOD_NS / 1e6} sessionCount=${sessionCount}`;
-      logger.log('SESSIONS_LOST', withFields`many clients timed out: ${details}`);
+      logger.log('SESSIONS_LOST', withFields`many clients timed out, so their sessions were closed: ${details}`);
     }
   }
 

@@ -26,9 +26,7 @@ import { repairServiceMessages } from '../log/service-requests.ts';
 import type { DivergenceGuard } from './divergence-guard.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
-/**
- * Replay time triggers a snapshot only above this multiple of the snapshot time. That limits the cost of large states.
- */
+/** Replay time triggers a snapshot only above this multiple of the snapshot time, to limit the cost of large states. */
 const REPLAY_TIME_PER_SNAPSHOT_TIME = 3;
 
 export interface SnapshotSetDependencies {
@@ -123,7 +121,7 @@ function* storeSnapshotSet(
     for (const recordingId of recordingIds) {
       yield* purgeRecording(archive, recordingId);
     }
-    const problem = "no majority of the members confirmed the snapshot's contents";
+    const problem = "the snapshot was discarded, because no majority of the members confirmed the snapshot's contents";
     throw new AeronError('SNAPSHOT_FAILED', withFields`${problem}: logPosition=${logPosition}`);
   }
   for (const [serviceId, recordingId] of [...serviceRecordingIds.entries()].reverse()) {
@@ -155,18 +153,14 @@ function* awaitServiceSnapshots(
   return recordingIds;
 }
 
-/**
- * Makes the leader take a snapshot when the log since the last snapshot is too long, too old, or too slow to replay.
- */
+/** Makes the leader take a snapshot when the log since the last one is too long, too old, or too slow to replay. */
 export class SnapshotSchedule {
   readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
   readonly #trySnapshot: () => boolean;
   #nextCheckNs = Number.NEGATIVE_INFINITY;
   #storingSinceNs: number | undefined;
-  /**
-   * Replay time triggers no snapshot before this time. The cool-down lasts as long as storing the last snapshot took.
-   */
+  /** Replay time triggers no snapshot until then. The cool-down lasts as long as storing the last snapshot took. */
   #cooldownUntilNs = Number.NEGATIVE_INFINITY;
   /** The position and time of the last attempt. A failed snapshot is retried only after another full interval. */
   #lastAttempt = { logPosition: 0, timestamp: 0 };

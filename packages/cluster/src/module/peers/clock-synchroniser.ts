@@ -28,8 +28,8 @@ const RECOVERED_OFFSET_MS = 0.75 * MAX_SKEW_MS;
 /** The services are notified when the offset between cluster time and the wall clocks changes by this much. */
 const OFFSET_CHANGE_THRESHOLD_MS = 500;
 const CLUSTER_TIME_AHEAD_ADVICE =
-  'If that clock is correct, the cluster previously ran with a clock that was ahead, and cluster time never moves backwards. ' +
-  'To correct cluster time, stop all members for as long as it is ahead, or restore an earlier backup. Otherwise check time synchronisation (NTP)';
+  'If the wall clock is correct, the cluster previously ran with a clock that was ahead, and cluster time never moves backwards. ' +
+  'To correct cluster time, stop all members until the wall clock has caught up, or restore an earlier backup. If the wall clock is wrong, check time synchronisation (NTP)';
 
 /** Keeps the leader's cluster time in sync with the wall clocks of a quorum, and reports skewed clocks. */
 export class ClockSynchroniser {
@@ -125,7 +125,7 @@ export class ClockSynchroniser {
       const [from, to] = [fromMs, toMs].map((timeMs) => new Date(timeMs).toISOString());
       this.#dependencies.logger.log(
         'CLUSTER_CLOCK',
-        withFields`cluster time jumped ahead by more than a day: stepMs=${Math.round(toMs - fromMs)} from=${from} to=${to}. If the new time is correct, no action is needed. Otherwise correct the wall clock within an hour, because topics then resume age-based deletion`,
+        withFields`cluster time jumped ahead by more than a day: stepMs=${Math.round(toMs - fromMs)} from=${from} to=${to}. If the new time is correct, no action is needed. Otherwise correct the wall clock within an hour, because after that hour topics resume deleting messages by age`,
       );
     }
   }

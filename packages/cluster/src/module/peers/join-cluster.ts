@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The first step of a member that has no id yet: it asks a running cluster to add it. See
- * docs/internals/consensus.md#membership-changes.
+ * A member without an id first asks a running cluster to add it. See docs/internals/consensus.md#membership-changes.
  */
 import { type Aeron, FragmentAssembler, type Subscription } from '@aeron/client';
 import { pollUntil } from '@aeron/client/internal';
@@ -94,7 +93,7 @@ export async function joinCluster(
     if (nowNs >= waitWarningAtNs) {
       waitWarningAtNs = Number.POSITIVE_INFINITY;
       const advice =
-        "The cluster needs a leader that is not a Java member, must be able to reach this address, and must trust this member's key if it uses keys";
+        "Check that the cluster has a leader, that the leader does not run Java Aeron, and that it can reach this address. If the cluster uses keys, it must also trust this member's key";
       logger.log(
         'WAITING_FOR_MEMBERS',
         withFields`the new member is waiting for the cluster: join=${config.join} address=${addressOf(config.member)}. ${advice}`,

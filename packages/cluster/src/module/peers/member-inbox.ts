@@ -227,10 +227,7 @@ export class MemberInbox {
     this.#subscription = subscription;
     this.#gate = new PeerGate(dependencies);
     this.replicas = new ReplicaGate(dependencies);
-    /**
-     * The images for which a FORMAT_TOO_NEW error was reported. It is reported once, as it may recur with each
-     * heartbeat.
-     */
+    /** The images for which FORMAT_TOO_NEW was reported. It is reported once, as it may recur with each heartbeat. */
     const tooNewFormatImages = new WeakSet<object>();
     const onMessage: ControlledFragmentHandler = (buffer, offset, length, header) => {
       const isAdmitted = this.#gate.admitsSender(buffer, offset, length, header);

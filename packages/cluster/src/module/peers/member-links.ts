@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Publications to the other members. A member that can't be reached, or whose name is unknown, is retried indefinitely.
- */
+/** Publications to the other members. A member that is unreachable, or whose name is unknown, is retried forever. */
 
 import type { ExclusivePublication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';

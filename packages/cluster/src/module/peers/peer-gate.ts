@@ -54,9 +54,7 @@ interface CheckedFields {
 }
 
 export class PeerGate {
-  /**
-   * Whether the current message's sender has a different configuration. If so, only configuration messages may pass.
-   */
+  /** Whether the current message's sender has another configuration. If so, only configuration messages may pass. */
   hasOtherConfiguration = false;
   /**
    * The address of the last sender from another cluster. Such a sender has an incarnation id but different members or
@@ -77,9 +75,7 @@ export class PeerGate {
    * carry its versions. A restarted peer has a new image.
    */
   readonly #rejectedImages = new WeakMap<Image, MessageText>();
-  /**
-   * The peers that were rejected because the hash of their member list differs, and have not sent the list itself yet.
-   */
+  /** The peers that were rejected because their member list's hash differs, and have not sent the list itself yet. */
   readonly #imagesAwaitingMemberList = new WeakSet<Image>();
 
   /** The images of peers from another incarnation that were already reported, with the error message. */
@@ -168,7 +164,7 @@ export class PeerGate {
   ): boolean {
     const difference =
       !carriesTrailer && this.#hasChangedMembers
-        ? 'no extension trailer in its messages, so it is probably a Java member, which cannot join a cluster whose membership has changed'
+        ? 'none of the extra fields of this implementation in its messages, so it probably runs Java Aeron. A Java member cannot join a cluster whose membership has changed'
         : this.#findMismatch(message, senderId);
     return this.#admitOrReject(difference, header);
   }
@@ -305,9 +301,7 @@ const TRAILER_LENGTH = 64;
 const TRAILER_MARKER = -0x2c51a3e7;
 /** Sent instead of the hash of the endpoints if the sender does not check endpoints (`membersCheck` is `ids`). */
 const ANY_ENDPOINTS = 0;
-/**
- * The result of `difference` if only the configurations differ. The members resolve such a difference automatically.
- */
+/** The result of `difference` if only the configurations differ. The members resolve that automatically. */
 export const OTHER_CONFIGURATION = 'a different configuration';
 /** Sent by a restored member instead of an incarnation id. It keeps receivers from bootstrapping a second cluster. */
 const AWAITED_INCARNATION = -1;

@@ -176,7 +176,7 @@ export function* createLog(disk: DiskAccess, position: number, format: LogFormat
     if (format !== undefined && cause instanceof RegistrationError && cause.errorCode === 'STORAGE_SPACE') {
       const problem = withFields`the driver has insufficient space for the cluster's log: term-length=${format.termBufferLength}`;
       const advice =
-        "This member's own setting cannot change the cluster's term length, so enlarge the file system of aeron.dir, or raise the memory limit if the driver reports that limit";
+        "Enlarge the file system of aeron.dir, or raise the memory limit if the driver's error names one. Lowering term-length on this member does not help, because it must use the cluster's term length";
       throw new AeronError('STORAGE_SPACE', withFields`${problem}. ${advice}. Driver error: ${cause.message}`, {
         cause,
       });

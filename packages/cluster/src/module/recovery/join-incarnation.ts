@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Makes a member part of a cluster. The member finds out which incarnation its data belongs to, and stores that
- * incarnation's id.
- */
+/** Makes a member part of a cluster: the member finds out which incarnation its data belongs to, and stores the id. */
 
 import { type Task, withFields } from '@aeron/core/internal';
 import { type LogStateReport, NULL_VALUE } from '../../consensus/messages.ts';
@@ -42,7 +39,7 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
     decision = member.decide(yield* nextProbe(), undefined);
   }
   const { action, initialDiskIds = [], incarnationId } = decision;
-  const reason = 'it was restored after the other members started their incarnation';
+  const reason = 'it was restored after the other members had already started their new incarnation of the cluster';
   joinIncarnation(dependencies, incarnationId, {
     ...(isRestored && origin && { origin: { ...origin, initialDiskIds } }),
     ...(action === 'repair' && { repairCause: { kind: 'LOST', reason } }),
@@ -63,10 +60,7 @@ export function joinIncarnation(
   }
 }
 
-/**
- * Like `joinIncarnation`, but does not block, and stores `extraChanges` and `editRecordingLog` even if the id is the
- * same.
- */
+/** A non-blocking `joinIncarnation` that stores `extraChanges` and `editRecordingLog` even if the id is the same. */
 export function* joinIncarnationInBackground(
   dependencies: ModuleDependencies,
   incarnationId: number,

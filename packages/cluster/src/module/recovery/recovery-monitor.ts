@@ -218,16 +218,13 @@ export class RecoveryMonitor {
       onError(
         new AeronError(
           'CLUSTER',
-          withFields`${reason}; no snapshot can be installed, see aeron.cluster.rejoin.enabled`,
+          withFields`${reason}. This member cannot catch up, because no snapshot can be installed in place of the missing log. See aeron.cluster.rejoin.enabled`,
         ),
       );
     }
   }
 
-  /**
-   * If the disk is full, requests a repair from newer snapshots, because the member can't record the log entries that
-   * would free space.
-   */
+  /** Requests a repair from newer snapshots if the disk is full, as the entries that free space can't be recorded. */
   #checkFreeSpace(probeReplies: readonly LogStateReport[], endPosition: number): void {
     const dependencies = this.#dependencies;
     const isBehindSnapshot = probeReplies.some(({ snapshots }) =>

@@ -135,7 +135,7 @@ export function* repairMember(
 function checkArchiveDirectory({ config, platform }: DiskAccess, { kind }: RepairCause): void {
   const path = config.storageDirectoryName;
   if (kind !== 'EMPTY' && path !== undefined && platform.files.kind(path) === 'none') {
-    const text = withFields`the archive directory is missing; the next start repairs the member: path=${path}`;
+    const text = withFields`the archive directory is missing, so the member is stopping. The next start repairs the member: path=${path}`;
     throw new AeronError('FILE_ACCESS', text, { category: 'FATAL' });
   }
 }

@@ -24,8 +24,7 @@ export class RepairSpace {
   /** Whether old recordings were deleted. If so, the member can't fall back on its old data. */
   hasDeletedOldData = false;
   /**
-   * The member's old recordings, which may be deleted to free disk space. Undefined while the cluster may need the old
-   * data.
+   * The member's old recordings, which may be deleted to free disk space. Undefined while the cluster may need them.
    */
   deletableRecordingIds: readonly number[] | undefined;
   readonly #disk: DiskAccess;

@@ -39,7 +39,7 @@ export class StandbyNotifications {
   /** Queues a notification. @returns the reason if it is rejected, otherwise undefined. */
   add(snapshots: readonly StandbySnapshot[]): string | undefined {
     if (!this.#dependencies.config.acceptStandbySnapshots) {
-      return 'Not configured to accept StandbySnapshot';
+      return 'Not configured to accept StandbySnapshot: aeron.cluster.accept.standby.snapshots is false';
     }
     if (snapshots.length === 0 || !snapshots.every(isWellFormed)) {
       return 'invalid StandbySnapshot: each entry needs a recording id, a term, positions and an endpoint host:port';

@@ -269,7 +269,7 @@ function checkServiceCount(
   if (storedCount < config.serviceCount && row === 'NO_BASE') {
     throw new ConfigurationError(
       joinMessages([
-        withFields`${problem}. A new service would need the log from its start, which was purged. Start the member with`,
+        withFields`${problem}. A new service would have to replay the whole log, but the start of the log was purged. Start the member with`,
         'its previous set of services, and see "Add a service" in the guide to clustered services. But if a majority is already',
         'running with the new service, take a snapshot on those members, and start only this member with empty directories',
       ]),
@@ -411,7 +411,7 @@ function warnIfFormatDiffers({ config, logger }: ModuleDependencies, { termBuffe
       logger.log(
         'SETTING_NOT_APPLIED',
         `the existing log still uses ${key}=${recorded}, though aeron.cluster.log.channel has ${key}=${configured}; ` +
-          'to change it, run on each member: cluster-tool CLUSTER_DIR reconfigure',
+          'to apply the configured value, run on each member: cluster-tool CLUSTER_DIR reconfigure',
       );
     }
   }

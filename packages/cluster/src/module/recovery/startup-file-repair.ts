@@ -30,9 +30,7 @@ export class StartupFileRepair {
   readonly #disk: DiskAccess;
   readonly #copier: FileCopier;
   #lastFailure = '';
-  /**
-   * A summary of the data that the last attempt could not copy. Set only if the first source member kept responding.
-   */
+  /** Describes the data that the last attempt could not copy. Set only if the first source member kept responding. */
   #lastMissingData: string | undefined;
 
   /** @param intactFiles the files that are known to be intact on this member. */

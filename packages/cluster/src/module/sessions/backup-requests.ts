@@ -44,9 +44,7 @@ export class BackupRequests {
   readonly #dependencies: SessionDependencies;
   readonly #standbyNotifications: StandbyNotifications;
   #pending: PendingBackupRequest[] = [];
-  /**
-   * The next request's session id. The authenticator needs unique ids, so these are negative, unlike those of clients.
-   */
+  /** The authenticator needs unique session ids, so those of requests are negative, unlike those of clients. */
   #nextSessionId = -2;
   /** The response channel of the last logged backup, so that its repeated queries are logged only once. */
   #lastBackupChannel: string | undefined;

@@ -55,9 +55,7 @@ export class BatchSplitter {
     this.#fairness = fairness;
   }
 
-  /**
-   * Appends as much of the message as the session's time slice allows. @returns whether all of it has been appended.
-   */
+  /** Appends as much of the message as the session's time slice allows. @returns whether all of it is appended. */
   append(session: AdmissionSession, incoming: IngressMessage): boolean {
     while (!this.#fairness.scheduler.staysThrottled(session) && this.#appendPart(session, incoming)) {
       if (session.remainingCount === 0) {
@@ -104,10 +102,7 @@ export class BatchSplitter {
     return true;
   }
 
-  /**
-   * Chooses the calls for the next log entry. A malformed call extends to the end of the batch, and the service rejects
-   * it.
-   */
+  /** Chooses the next log entry's calls. A malformed call extends to the batch's end, and the service rejects it. */
   #nextPart(
     session: AdmissionSession,
     bytes: Uint8Array,

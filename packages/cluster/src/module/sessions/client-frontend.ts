@@ -19,7 +19,6 @@ import { UnusedStreams } from './unused-streams.ts';
 interface ClientTargets extends Omit<ReaderLinks, 'admission'> {
   readonly queries: Queries;
   readonly changes: MemberChanges;
-  /** The job that polls the ingress. */
   readonly ingressJob: Job;
 }
 
@@ -112,9 +111,7 @@ export class ClientFrontend {
     return this.#openClients.get(clusterSessionId)?.stream.sendBytes(bytes) ?? false;
   }
 
-  /**
-   * Drops the clients, because the leadership term has ended. A standby keeps its ingress open for read-only sessions.
-   */
+  /** Drops the clients when the leadership term ends. A standby keeps its ingress open for read-only sessions. */
   leaveTerm(): void {
     this.#requests.isBetweenTerms = true;
     this.admission.reset();

@@ -89,7 +89,7 @@ export class ConnectingClients {
     // The lengths are limited, because the member keeps the request in memory while the client connects.
     if (request.clientInfo.length > MAX_CLIENT_INFO_LENGTH || request.responseChannel.length > MAX_URI_LENGTH) {
       const details = withFields`maxClientInfoLength=${MAX_CLIENT_INFO_LENGTH} maxChannelLength=${MAX_URI_LENGTH} identity=${request.identity}`;
-      const text = withFields`ignored a connect request because one of its strings is too long: ${details}`;
+      const text = withFields`ignored a connect request because one of its strings is too long (the client info or the response channel): ${details}`;
       this.#dependencies.warn(request.identity, () => new AeronError('REQUEST_REJECTED', text));
       return;
     }
@@ -312,9 +312,7 @@ export class ConnectingClients {
     return true;
   }
 
-  /**
-   * Closes the session that the client asks to replace, if the client owns it. @returns whether a session slot is free.
-   */
+  /** Closes the session that the client asks to replace, if the client owns it. @returns whether a slot is free. */
   #freeSessionSlot(clientInfo: string, principal: Uint8Array): boolean {
     const { sessions } = this.#dependencies.state;
     const old = replacedSession(clientInfo, sessions);

@@ -11,9 +11,7 @@ import { AdmissionCaller, AdmissionSession } from './admission-accounts.ts';
 import { FairScheduler, type ServiceRoute, type WorkItem } from './fair-scheduler.ts';
 import type { IngressMessage } from './ingress-message.ts';
 
-/**
- * The limit on admitted but unfinished work, as processing time. Under overload, a cheap call waits about this long.
- */
+/** Limits admitted but unfinished work, as processing time. Under overload, a cheap call waits about this long. */
 const MAX_IN_FLIGHT_NS = 100e6;
 const REVIEW_INTERVAL_NS = 1e9;
 const MAX_CALLERS_IN_LABEL = 4;

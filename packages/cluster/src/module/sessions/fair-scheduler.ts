@@ -250,10 +250,7 @@ export class FairScheduler {
   /** The delay until a message reaches the services. It is added to the in-flight limit, to cover work in transit. */
   #delayNs = 0;
   #lastDelayNs = 0;
-  /**
-   * The recent peak of `#delayNs`. The in-flight window must cover this delay, or a service on a busy machine would run
-   * out of work.
-   */
+  /** The recent peak of `#delayNs`. The in-flight window must cover it, or a service on a busy machine would idle. */
   #peakDelayNs = 0;
 
   constructor(maxInFlightNs: number) {
@@ -307,10 +304,7 @@ export class FairScheduler {
     return Math.min(this.windowOf(session) - session.inFlightCount, callerWindow - caller.inFlightCount, fittingCount);
   }
 
-  /**
-   * Whether a waiting session must keep waiting regardless of its message's cost. If so, that cost need not be
-   * estimated.
-   */
+  /** Whether a session must keep waiting whatever its message costs. If so, that cost need not be estimated. */
   staysThrottled(session: SessionAccount): boolean {
     const staysThrottled =
       this.throttledAccounts.size > 0 &&

@@ -26,10 +26,7 @@ export class GroupCommit {
   deadlineNs = 0;
   /** The ingress is paused until this position is committed. 0 if it is not paused. */
   #awaitedPosition = 0;
-  /**
-   * The start of the current batch, as a position and an entry count. Both are reset when the commit position passes
-   * this position.
-   */
+  /** The current batch's start, as a position and an entry count. Both are reset when the commit position passes it. */
   #batchStartPosition = 0;
   #batchStartEntryCount = 0;
 

@@ -416,7 +416,7 @@ export class ClientRequests {
       return true;
     }
     const details = withFields`clusterSessionId=${clusterSessionId} sender=${image.identity}`;
-    const text = withFields`ingress ignored, because the session was opened through another publication: ${details}`;
+    const text = withFields`ignored a client message, because it came from another publication than the one that opened its session: ${details}`;
     this.#dependencies.warn(image.identity, () => new AeronError('REQUEST_REJECTED', text));
     return false;
   }
@@ -453,9 +453,7 @@ export class ClientRequests {
     });
   }
 
-  /**
-   * Responds to a client's request to list or change the members. An OK without a payload tells the client to retry.
-   */
+  /** Handles a client's request to list or change the members. An OK without a payload tells the client to retry. */
   #onMemberRequest(message: MemberRequestFields, header: Header, changes: MemberChanges): void {
     const { leadershipTermId, clusterSessionId, correlationId } = message;
     const client = this.#openClients.get(clusterSessionId);
@@ -507,7 +505,7 @@ export class ClientRequests {
       knownPrincipal ?? (hasAuthenticator ? undefined : defaultPrincipal((header.context as Image).identity));
     // Reject an unknown principal, because passing an empty one would evade rules that deny specific principals.
     if (principal === undefined && authorisationService !== ALLOW_ALL) {
-      return 'The leader loaded this session from a snapshot, which does not store the authenticated principal. Reconnect the client';
+      return 'The leader loaded this session from a snapshot, which does not store the authenticated principal, so the request cannot be authorised. Reconnect the client';
     }
     return isRequestAuthorised(authorisationService, request, principal ?? NO_PRINCIPAL)
       ? undefined
@@ -528,7 +526,10 @@ export class ClientRequests {
     }
     return this.#trySnapshot()
       ? ['OK', '']
-      : ['ERROR', 'Failed to switch ClusterControl to the ToggleState.SNAPSHOT state'];
+      : [
+          'ERROR',
+          'Failed to switch ClusterControl to the ToggleState.SNAPSHOT state: the leader cannot start a snapshot at the moment',
+        ];
   }
 }
 

@@ -56,9 +56,7 @@ interface OpenClient {
   /** The authenticated principal. Undefined for a session that was loaded from a snapshot. */
   readonly principal: Uint8Array | undefined;
   readonly counter: SessionCounter;
-  /**
-   * Correlation id of the client's ingress image. Undefined until this leader has received a message from the client.
-   */
+  /** Correlation id of the client's ingress image. Undefined until this leader gets a message from the client. */
   imageId: number | undefined;
   readonly pendingEvent: PendingEvent;
   /** The client's original connect request, for detecting retries. Absent for a session from an earlier term. */

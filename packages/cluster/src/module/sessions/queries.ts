@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Serves queries without appending them to the log. The rules in consensus/read-barrier.ts decide when that is safe.
- */
+/** Serves queries without appending them to the log. consensus/read-barrier.ts decides when that is safe. */
 import { SessionQueryFlyweight } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer, NS_PER_MS, needsSchemaValidation } from '@aeron/core/internal';
 import type { ConsensusSettings } from '../../consensus/member-setup.ts';

@@ -175,7 +175,7 @@ export class Readers {
     const isUnknown =
       (this.#sessions.get(clusterSessionId) ?? this.#sessions.findRecentlyClosed(clusterSessionId)) === undefined;
     if (this.#canServeReaders && isReaderId(clusterSessionId) && isUnknown && !this.#rejectedImages.has(image)) {
-      const reason = `unknown reader session, the client must reconnect: clusterSessionId=${clusterSessionId}`;
+      const reason = `this member does not know the read-only session, so the client must reconnect: clusterSessionId=${clusterSessionId}`;
       this.#rejectedImages.add(image);
       image.reject(reason).catch((error) => this.#dependencies.warn(image.identity, () => toError(error)));
     }

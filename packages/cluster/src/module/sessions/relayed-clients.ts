@@ -211,9 +211,7 @@ export class RelayedClients implements RelayedSessionManager {
     return gateway;
   }
 
-  /**
-   * Whether the session belongs to a cluster member. Undefined if the principal is unknown, as after a snapshot load.
-   */
+  /** Whether the session is a cluster member's. Undefined if the principal is unknown, as after a snapshot load. */
   #isMember(clusterSessionId: number, identity: Identity): boolean | undefined {
     const role = keyRoleOf(identity);
     if (role !== undefined) {
@@ -313,9 +311,7 @@ export class RelayedClients implements RelayedSessionManager {
     }
   }
 
-  /**
-   * Updates the caller's queued bytes, and tells the gateway to throttle or resume the caller. @returns the new total.
-   */
+  /** Updates the caller's queued bytes, and tells the gateway to throttle or resume it. @returns the new total. */
   #adjustQueuedBytes({ gateway, caller }: RelayQueue, deltaBytes: number): number {
     const queue = gateway.callers.get(caller) ?? { length: 0, isHeld: false };
     queue.length += deltaBytes;

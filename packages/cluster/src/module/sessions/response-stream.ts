@@ -213,7 +213,7 @@ function checkRemoteReplies({ ingressStreamId }: ConsensusModuleConfig, channel:
   if (streamId === ingressStreamId) {
     throw new AeronError(
       'SECURITY',
-      withFields`a client requested responses on the ingress stream: streamId=${streamId}`,
+      withFields`a client requested responses on the ingress stream, which is reserved for messages to the cluster: streamId=${streamId}. Give that client another egress stream id`,
     );
   }
 }

@@ -75,10 +75,7 @@ export class UnusedStreams {
     }
   }
 
-  /**
-   * Rejects the image unless it has unread messages, which may include a connect request delayed by load or a full
-   * disk.
-   */
+  /** Keeps an image with unread messages, as they may include a connect request delayed by load or a full disk. */
   #rejectIfFullyRead(image: Image, usage: StreamUsage): void {
     if (!image.isClosed && !image.hasUnread) {
       usage.deadlineNs = Number.POSITIVE_INFINITY;

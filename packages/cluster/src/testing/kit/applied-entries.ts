@@ -21,9 +21,7 @@ interface EntryActionLog extends ActionLog {
   readonly entry: string;
 }
 
-/**
- * The records form a linked list. It branches only if `permitsLoss` let a new leadership term replace applied entries.
- */
+/** Records form a linked list. It branches only if `permitsLoss` let a new leadership term replace applied entries. */
 interface EntryRecord extends EntryActionLog {
   /** Number of entries up to and including this one. */
   readonly count: number;
@@ -196,9 +194,7 @@ function describeOutput(kind: OutputKind, id: number | bigint, payload: Uint8Arr
   return `${kind}${kind === 'offer' ? '' : ` id=${id}`}${payload.length > 0 ? ` ${describeBytes(payload)}` : ''}`;
 }
 
-/**
- * Formats bytes as text if they are printable, otherwise in hexadecimal. Different bytes always give different results.
- */
+/** Formats bytes as text if they are printable, otherwise as hex. Different bytes always give different results. */
 function describeBytes(payload: Uint8Array): string {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
   const text = bytes.toString();

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * One run of a node, from start to exit: the real driver, archive, consensus module and containers in a simulated
- * process.
- */
+/** One run of a node: the real driver, archive, consensus module and containers in a simulated process. */
 
 import { Archive } from '@aeron/archive';
 import { Aeron } from '@aeron/client';

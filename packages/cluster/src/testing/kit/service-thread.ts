@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Simulates the time that the code of a service takes. Unless that code calls `simulateWork`, it takes no virtual time.
- */
+/** Simulates the time that a service's code takes. Unless that code calls `simulateWork`, it takes no virtual time. */
 import { type Clock, checkArgument, Expect, NS_PER_MS } from '@aeron/core/internal';
 
 let currentThread: ServiceThread | undefined;
@@ -15,10 +13,7 @@ export function simulateWork(durationMs: number): void {
   currentThread?.addBusyTime(durationMs * NS_PER_MS);
 }
 
-/**
- * A service's simulated thread. Work advances the thread's clock. The thread then waits until the simulation's clock
- * catches up.
- */
+/** A service's simulated thread. Work advances its clock. It then waits until the simulation's clock catches up. */
 export class ServiceThread {
   readonly clock: Clock;
   readonly #worldClock: Clock;

@@ -80,10 +80,7 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly checksDeterminism?: boolean;
   /** Virtual time after which the simulation fails; default 10 minutes. */
   readonly timeLimitMs?: Duration;
-  /**
-   * Virtual time of one duty cycle; default 1 ms. A longer step models slow machines, and makes a simulation under load
-   * finish sooner.
-   */
+  /** Virtual time per duty cycle; default 1 ms. A longer step models slow machines, and speeds up runs under load. */
   readonly stepMs?: Duration;
   /** Called before the nodes start, for example to put key files on their hosts. */
   readonly prepare?: ((cluster: SimulatedCluster) => void) | undefined;
@@ -261,9 +258,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     });
   }
 
-  /**
-   * Like `until`, for a condition that has to query the cluster. It is tested every 100 ms. @throws AeronError TIMEOUT.
-   */
+  /** Like `until`, for a condition that queries the cluster. It is tested every 100 ms. @throws AeronError TIMEOUT. */
   async poll(condition: () => Promise<boolean>, limitMs: Duration = DEFAULT_WAIT_TIMEOUT_MS): Promise<void> {
     checkArgument('condition', condition, Expect.function);
     checkArgument('limitMs', limitMs, Expect.timeout);
@@ -332,11 +327,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     });
   }
 
-  /**
-   * Requests a snapshot from the leader, without waiting.
-   *
-   * @returns false if there is no leader, or if it is busy with another request.
-   */
+  /** Asks the leader for a snapshot, without waiting. @returns false if there is no leader, or the leader is busy. */
   requestSnapshot(): boolean {
     const isRequested = this.#tryRequestAction('SNAPSHOT');
     if (isRequested) {
@@ -384,9 +375,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Takes a snapshot and stops all members, as `cluster-tool shutdown` does.
-   *
-   * @throws AeronError TIMEOUT after a minute of virtual time.
+   * Snapshots and stops all members, like `cluster-tool shutdown`. @throws AeronError TIMEOUT after a virtual minute.
    */
   async shutdown(): Promise<void> {
     await this.settle();
@@ -425,10 +414,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world.network.setDefaultLink({ lossRate: rate, duplicateRate: rate, reorderRate: rate });
   }
 
-  /**
-   * Drops the live log and the catch-up replays that this member sends, until `heal`. The member's heartbeats are still
-   * delivered.
-   */
+  /** Drops the live log and catch-up replays that this member sends, until `heal`. Its heartbeats still arrive. */
   breakLogPath(from: SimulatedNode): void {
     checkArgument('from', from, EXPECT_NODE);
     this.note(`log replication traffic is dropped: from=${from.host.name}`);
@@ -479,10 +465,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world.network.setDefaultLink({ lossRate: 0, duplicateRate: 0, reorderRate: 0 });
   }
 
-  /**
-   * Ends all faults, starts the members that are down, and waits for them to catch up (see `settle`). @throws the
-   * errors of `settle`.
-   */
+  /** Ends all faults, starts the members that are down, and waits for them to catch up. @throws as `settle` does. */
   recover(): Promise<void> {
     this.heal();
     for (const node of this.nodes) {

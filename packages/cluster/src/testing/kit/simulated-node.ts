@@ -157,7 +157,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
         this.errors.push(error);
         this.#note(formatErrorForTrace(error));
         if (isAeronError(error, 'CLUSTER_SERVICE') && !this.#setup.allowsServiceErrors) {
-          const text = `member ${this.id}: ${error.message} (set allowsServiceErrors to continue, as a real cluster does)`;
+          const text = `member ${this.id}: ${error.message} (a real cluster continues after such an error; set allowsServiceErrors to make the simulation continue too)`;
           this.#setup.timeline.fail(new AeronError('CLUSTER_SERVICE', text, { cause: error }));
         }
       },
@@ -243,10 +243,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.host.losePower('kept');
   }
 
-  /**
-   * Kills the process, and gives the machine a new IP address under the same host name, as when a container is
-   * rescheduled.
-   */
+  /** Kills the process, and gives its host name a new IP address, as when a container is rescheduled. */
   move(): void {
     this.#note('moves to another address');
     this.host.losePower('kept');
@@ -415,10 +412,7 @@ export class NodeDisk {
     this.#disk.putDurableFile(path, changed, Math.max(length, changed.length));
   }
 
-  /**
-   * Makes reads of the sector that holds this byte fail with EIO, until the sector is truncated away or completely
-   * rewritten.
-   */
+  /** Makes reads of the sector with this byte fail with EIO, until the sector is truncated away or fully rewritten. */
   addBadSector(path: string, offset: number): void {
     checkArgument('path', path, Expect.name);
     checkArgument('offset', offset, Expect.nonNegativeInteger);

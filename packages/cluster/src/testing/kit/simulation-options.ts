@@ -27,10 +27,7 @@ export interface Release<Service extends ClusteredService = ClusteredService> {
 
 export const APP_VERSION_PROPERTY = 'aeron.cluster.app.version';
 
-/**
- * Returns the configured application version, or the default if it is invalid. The node itself reports an invalid
- * version at startup.
- */
+/** The configured application version, or the default if it is invalid. The node itself reports that at startup. */
 export function appVersionIn(properties: Readonly<Record<string, string>>): number {
   const { appVersion } = directorySettings.rows;
   return appVersion.parse(properties[APP_VERSION_PROPERTY] ?? '').value ?? appVersion.defaultValue;
@@ -39,7 +36,7 @@ export function appVersionIn(properties: Readonly<Record<string, string>>): numb
 export const RELEASE_OPTIONS: OptionKinds<Release> = {
   service: Expect.required({
     ...Expect.either(Expect.function, Expect.listOf(Expect.function)),
-    expected: 'a function that creates the service, because each node needs its own',
+    expected: 'a function that creates the service, because each node needs its own instance',
   }),
   appVersion: Expect.either(Expect.text, Expect.safeInteger),
 };

@@ -20,9 +20,7 @@ export class Timeline {
   readonly polledAgents = new Set<PolledAgent>();
   /** The number of times that a script was resumed. */
   resumeCount = 0;
-  /**
-   * The minimum time step while the cluster is idle. A larger step runs faster, because it spans several heartbeats.
-   */
+  /** The minimum time step while the cluster is idle. A larger step runs faster, as it spans several heartbeats. */
   idleStepMs = 1;
   /** The length of the current step. No agent runs again before the step has ended. */
   tickMs = 1;

@@ -70,10 +70,7 @@ export class BackgroundSyncs {
   }
 }
 
-/**
- * Closes the file, and returns the error if that fails. On some network file systems, `close` is the call that reports
- * a failed write.
- */
+/** Returns the error if closing the file fails. On some network file systems, `close` reports a failed write. */
 function tryClose(descriptor: number): Error | undefined {
   try {
     fs.closeSync(descriptor);

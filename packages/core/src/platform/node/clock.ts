@@ -19,10 +19,7 @@ import { isBunOrDeno } from './native/runtime.ts';
 
 const CLOCK_ORIGIN_KEY = 'aeron.clock.zero';
 const PAUSES_KEY = 'aeron.clock.pauses';
-/**
- * Indexes into the Int32Array that all threads share. Its times are in ticks of `TICK_NS`, and overflow after six
- * years.
- */
+/** Indexes into the Int32Array that all threads share. Its times are in `TICK_NS` ticks, and overflow in six years. */
 const EXCLUSION_COUNT_INDEX = 0;
 const LAST_READING_INDEX = 1;
 const EXCLUDED_TICKS_INDEX = 2;

@@ -22,7 +22,9 @@ export function resolveHost(host: string): Promise<string> {
       } else if (isLoopback(host) && !isLoopback(resolved.address)) {
         const details = withFields`host=${host} address=${resolved.address}`;
         reject(
-          new ConfigurationError(withFields`host name must resolve to a loopback address: ${details}. Fix /etc/hosts`),
+          new ConfigurationError(
+            withFields`this host name denotes the local machine, so it must resolve to a loopback address: ${details}. Fix /etc/hosts`,
+          ),
         );
       } else {
         resolve(resolved.address);

@@ -17,10 +17,7 @@ const NEWLINE = 0x0a;
 
 interface QueuedText {
   bytes: Uint8Array;
-  /**
-   * The number of lines that are lost if this entry is dropped. If the entry is a notice about dropped lines, those
-   * lines count too.
-   */
+  /** How many lines are lost if this entry is dropped. For a notice about dropped lines, those lines count too. */
   readonly lineCount: number;
 }
 

@@ -22,9 +22,7 @@ export interface NodePlatformOptions {
   readonly mapping?: ChooseMapperOptions;
   /** Selects the UDP transport. The default, `dgram`, works in any thread that yields to its event loop. */
   readonly datagrams?: ChooseTransportOptions;
-  /**
-   * Who may read and write new files. Default: only this user, unless the directory was created with `group` access.
-   */
+  /** Who may read and write new files. Default: only this user, unless the directory was made with `group` access. */
   readonly fileAccess?: FileAccess;
 }
 

@@ -6,9 +6,7 @@ import { NS_PER_MS } from '../time-units.ts';
 
 /** A run that times out is retried, unless it used at least this fraction of `limitMs` as CPU time. */
 const MIN_CPU_FRACTION = 1 / 2;
-/**
- * Retries stop when the timeout reaches this multiple of `limitMs`, because blocked code never uses enough CPU time.
- */
+/** Retries stop when the timeout reaches this multiple of `limitMs`, as blocked code never uses enough CPU time. */
 const MAX_TIMEOUT_FACTOR = 8;
 const US_PER_MS = 1000;
 

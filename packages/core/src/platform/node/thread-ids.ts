@@ -44,10 +44,7 @@ export function isWorkerId(id: number): boolean {
   return id >= MIN_WORKER_ID;
 }
 
-/**
- * Keeps a child worker in the shared table until the worker exits. If the table is full, only heartbeats show that the
- * worker is alive.
- */
+/** Lists a child worker in the shared table until it exits. If the table is full, only heartbeats show it is alive. */
 export function trackWorker(worker: Worker): void {
   const id = (workerTable[ID_BASE_INDEX] as number) + worker.threadId;
   for (let index = 1; index < workerTable.length; index += 2) {

@@ -69,10 +69,7 @@ export class DiskFaults {
   syncMs = 1;
   /** Returns an extra delay in ms for the sync of a path, so that syncs can complete out of order. @internal */
   extraSyncMs = (_path: string): number => 0;
-  /**
-   * Whether a failed sync marks the data as clean, as Linux does. The data stays readable, but no later sync writes
-   * that data to the disk.
-   */
+  /** Whether a failed sync marks the data as clean, as Linux does. It stays readable, but no later sync stores it. */
   failedSyncDropsData = false;
   /** Called before each disk operation takes effect. If this callback throws, the operation throws the same error. */
   onCall: ((operation: DiskOperation, path: string) => void) | undefined;

@@ -188,10 +188,7 @@ export class SimulatedDisk {
     this.#journal.startSync(parentPath(path))();
   }
 
-  /**
-   * Sets the content of a file immediately and durably. The rest of the file up to `length` is a hole. Injected faults
-   * do not affect this call.
-   */
+  /** Sets a file's content at once and durably, ignoring injected faults. The rest up to `length` is a hole. */
   putDurableFile(path: string, data: Uint8Array, length: number): void {
     const inode = this.#nodes.has(path) ? this.file('open', path) : this.#create(path);
     inode.resize(0, inode.modifiedMs);
@@ -276,10 +273,7 @@ export class SimulatedDisk {
     return inode;
   }
 
-  /**
-   * Atomically binds several paths to nodes, or deletes a path whose node is undefined. All paths must be on the same
-   * volume.
-   */
+  /** Atomically binds paths to nodes, or deletes a path whose node is undefined. All must be on the same volume. */
   #setDirectoryEntries(names: readonly PathAndNode[]): void {
     const changes = names.map(([path]) => ({ path, before: this.#nodes.get(path) }));
     for (const [path, node] of names) {
@@ -318,10 +312,7 @@ export class SimulatedDisk {
     }
   }
 
-  /**
-   * Checks that a rename is possible. The checks run in the same order as in Linux, because the order decides which
-   * error code is thrown.
-   */
+  /** The checks run in the same order as in Linux, because the order decides which error code is thrown. */
   #checkRename(from: string, to: string, node: Node | undefined, replaced: Node | undefined): void {
     const fail = (code: string): never => {
       throw systemError(code, 'rename', `${from}' -> '${to}`);

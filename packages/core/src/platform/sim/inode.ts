@@ -49,20 +49,14 @@ export class Inode {
   #durableLength = 0;
   /** The on-disk content of each dirty sector, by sector number. */
   readonly #onDiskOfDirtySectors = new Map<number, Sector>();
-  /**
-   * The on-disk content of each sector whose new data a failed sync dropped. A later sync stores such a sector only
-   * after it was written again.
-   */
+  /** The on-disk content of sectors whose new data a failed sync dropped. Syncs skip them until they are rewritten. */
   readonly #droppedSectors = new Map<number, Sector>();
   /** Sectors that the device can't read. */
   readonly #badSectors = new Set<number>();
   /** One flag per sector: 1 if it was written. Other sectors are holes, unless they are preallocated and cached. */
   #writtenSectors = new Uint8Array(0);
   #reservedLength = 0;
-  /**
-   * The end of the preallocated range that reads have brought into the page cache. As on ext4, that range counts as
-   * data, not as a hole.
-   */
+  /** The end of the preallocated range that reads brought into the page cache. As on ext4, it is data, not a hole. */
   #cachedEnd = 0;
 
   constructor(volume: Volume, modifiedMs: number) {
@@ -161,10 +155,7 @@ export class Inode {
     return true;
   }
 
-  /**
-   * Whether a range can be written. A partial write of a bad sector fails, because the kernel must read the sector
-   * first.
-   */
+  /** A partial write of a bad sector fails, because the kernel must read the sector first. */
   isWritable(position: number, length: number): boolean {
     const end = position + length;
     return (
@@ -201,10 +192,7 @@ export class Inode {
     this.modifiedMs = nowMs;
   }
 
-  /**
-   * Reserves space for the first `length` bytes. If the file is shorter, it is extended.
-   * @returns whether the volume had enough free space.
-   */
+  /** Reserves the first `length` bytes, extending the file if needed. @returns whether the volume had enough space. */
   reserve(length: number, nowMs: number): boolean {
     if (length - this.allocated > this.volume.free) {
       return false;

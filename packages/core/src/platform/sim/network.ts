@@ -40,16 +40,11 @@ export class SimulatedNetwork {
   readonly sockets = new SocketTable();
   /** Maximum length of a datagram in bytes. Longer ones fail with EMSGSIZE. */
   datagramLengthMax = 65507;
-  /**
-   * The `maxBatchSize` of all sockets. A value above 1 tests drivers that send and receive several datagrams at once.
-   */
+  /** Applies to all sockets. A value above 1 tests drivers that send and receive several datagrams at once. */
   maxBatchSize = 1;
   /** The `burstLength` of all sockets. */
   burstLength = UNBOUNDED_BURST;
-  /**
-   * Whether a socket on the wildcard address also receives from groups that other sockets of its host have joined, as
-   * on Linux.
-   */
+  /** Whether a wildcard socket also receives from groups that other sockets of its host have joined, as on Linux. */
   multicastAll = true;
   /** Firewall filters. A datagram between hosts is dropped if any of these functions returns true for it. */
   readonly filters: ((datagram: DatagramInFlight) => boolean)[] = [];
@@ -110,10 +105,7 @@ export class SimulatedNetwork {
     this.#applyModels();
   }
 
-  /**
-   * Blocks traffic in both directions between the addresses in `a` and those in `b`. Datagrams that are already in the
-   * network still arrive.
-   */
+  /** Blocks traffic both ways between the addresses in `a` and in `b`. Datagrams already in flight still arrive. */
   partition(a: string | readonly string[], b: string | readonly string[]): void {
     for (const from of [a].flat()) {
       for (const to of [b].flat()) {
@@ -140,10 +132,7 @@ export class SimulatedNetwork {
     }
   }
 
-  /**
-   * Installs a function that can drop each datagram before the link model applies. Pass undefined to remove the
-   * function.
-   */
+  /** Installs a function that can drop each datagram before the link model applies. Pass undefined to remove it. */
   intercept(interceptor: Interceptor | undefined): void {
     this.#interceptor = interceptor;
   }
@@ -288,9 +277,7 @@ export class SimulatedNetwork {
   }
 }
 
-/**
- * A cache of link keys. Each datagram needs its key several times, and a new string would have to be hashed each time.
- */
+/** A cache: each datagram needs its link key several times, and a new string would have to be hashed each time. */
 const linkKeys = new Map<string, Map<string, string>>();
 
 function linkKey(from: string, to: string): string {

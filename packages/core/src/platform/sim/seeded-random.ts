@@ -69,7 +69,6 @@ export class SeededRandom {
     return probability >= 1 || this.nextFloat() < probability;
   }
 
-  /** Returns one of the values. */
   pick<T>(values: readonly T[]): T {
     if (values.length === 0) {
       throw new RangeError('no values to pick from');

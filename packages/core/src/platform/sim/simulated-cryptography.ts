@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Real cryptography, but with seeded random bytes. It records the nonces of all simulated processes to detect reuse.
- */
+/** Real cryptography with seeded random bytes. It records the nonces of all simulated processes to detect reuse. */
 
 import { NodeCryptography } from '../node/node-cryptography.ts';
 import { encrypt } from '../node/portable-aead.ts';

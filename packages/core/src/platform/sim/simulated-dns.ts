@@ -12,7 +12,6 @@ class SimulatedLookup implements NameLookup {
 
 /** The DNS that all hosts of a simulated world share. It resolves `localhost` and the names of the hosts. */
 export class SimulatedDns {
-  /** Duration of a lookup. */
   latencyNs = 1_000_000;
   /** Lookup durations for individual names, which override `latencyNs`. */
   readonly latenciesNs = new Map<string, number>();

@@ -124,11 +124,7 @@ export class SimulatedProcess {
     }
   }
 
-  /**
-   * Registers a cleanup function that runs when the process exits.
-   *
-   * @returns an idempotent function that runs the cleanup now.
-   */
+  /** Registers a cleanup that runs when the process exits. @returns an idempotent function that runs it now. */
   own(release: () => void): () => void {
     const once = (): void => {
       if (this.#cleanups.delete(once)) {
@@ -154,9 +150,7 @@ export class SimulatedProcess {
     this.end();
   }
 
-  /**
-   * Terminates the process like kill -9. Releases its open files, mappings, sockets and timers, but changes no file.
-   */
+  /** Ends the process like kill -9. Releases its open files, mappings, sockets and timers, but changes no file. */
   end(): void {
     if (this.#isAlive) {
       this.#isAlive = false;

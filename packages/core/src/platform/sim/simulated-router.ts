@@ -15,10 +15,7 @@ export interface RouterEndpoint {
 /** The behavior of a router. */
 export interface RouterModel {
   readonly inside: readonly SimulatedHost[];
-  /**
-   * The router's address as outside hosts see it. If the address is omitted, the router filters datagrams but does not
-   * translate addresses.
-   */
+  /** The address that outside hosts see. If omitted, the router filters datagrams but does not translate addresses. */
   readonly address?: string | undefined;
   /** Port forwarding: the inside sockets that accept unsolicited outside traffic, by their port on the router. */
   readonly published?: ReadonlyMap<number, RouterEndpoint>;

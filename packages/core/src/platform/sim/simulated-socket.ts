@@ -182,9 +182,7 @@ export class SimulatedSocket implements DatagramSocket {
     return true;
   }
 
-  /**
-   * Called when a sent datagram finds no socket at its target. Only a connected socket notices that, at its next send.
-   */
+  /** Called when a sent datagram finds no socket at its target. Only a connected socket notices, at its next send. */
   onRejected(address: string, port: number): void {
     this.#hasPendingRefusal ||= this.peer?.address === address && this.peer.port === port;
   }

@@ -30,7 +30,6 @@ const MAX_PREEMPTION_NS = 20 * NS_PER_MS;
 /** The argument of a thread's function. `onExit` callbacks also run if the thread is terminated. */
 export interface SimulatedThreadContext extends ThreadContext {
   readonly name: string;
-  /** Exits the thread with an exit code. */
   exit(code: number): void;
   /** Crashes the thread as an uncaught error would. */
   fail(error: Error): void;

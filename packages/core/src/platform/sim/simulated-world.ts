@@ -136,11 +136,7 @@ export class SimulatedWorld {
     return this.#events.runUntil(this.#events.nowNs + durationNs);
   }
 
-  /**
-   * Moves time forward until the condition is true.
-   *
-   * @returns false if the condition did not become true within `limitNs`.
-   */
+  /** Moves time forward until the condition is true. @returns false if that did not happen within `limitNs`. */
   runUntil(condition: () => boolean, limitNs: number, stepNs = NS_PER_MS): boolean {
     for (const endNs = this.nowNs + limitNs; !condition(); this.step(stepNs)) {
       if (this.nowNs >= endNs) {

@@ -32,9 +32,7 @@ export class Volume {
     this.isVolatile = options.isVolatile;
   }
 
-  /**
-   * The simulated cgroup memory usage. It excludes sparse log buffers, as writes to mappings aren't tracked. @internal
-   */
+  /** The simulated cgroup memory usage. It omits sparse log buffers, as mapped writes aren't tracked. @internal */
   get cgroup(): CgroupMemory | undefined {
     const limitBytes = this.memoryLimitBytes;
     return limitBytes === undefined ? undefined : { limitBytes, sharedBytes: this.used, processBytes: 0 };

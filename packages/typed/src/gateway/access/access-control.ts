@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The checks and limits shared by WebSockets and HTTP requests. See ADR 283 and
- * docs/internals/typed-services.md#the-gateway.
- */
+/** Checks and limits for both WebSockets and HTTP. See ADR 283 and docs/internals/typed-services.md#the-gateway. */
 
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';

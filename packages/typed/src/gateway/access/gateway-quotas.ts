@@ -73,7 +73,9 @@ export class GatewayQuotas {
       if (largest === undefined || largest.usedAmount <= usedAmount) {
         break;
       }
-      const [holder] = largestOf(largest.amounts, ([, each]) => each) ?? fail('an account has no holder');
+      const [holder] =
+        largestOf(largest.amounts, ([, each]) => each) ??
+        fail('a caller is charged for gateway capacity, but nothing holds that capacity');
       const reason = this.#rejection(
         'the gateway is full and is reclaiming capacity from the caller that uses the most of it',
         largest,

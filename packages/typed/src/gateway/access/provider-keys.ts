@@ -25,10 +25,7 @@ const JWKS_FETCH_TIMEOUT_MS = 3000;
 export interface ProviderKeys {
   /** Looks up a key in the cached JWKS, without waiting for the provider. */
   readonly find: JWTVerifyGetKey;
-  /**
-   * Waits for a new fetch of the JWKS. Absent if the keys come from a file, because each `check` rereads the
-   * file. @returns false on timeout.
-   */
+  /** Waits for a new JWKS fetch. Absent for a key file, which each `check` rereads. @returns false on timeout. */
   refresh?(): Promise<boolean>;
   /** @returns whether the keys have changed since the last call. */
   check(): boolean;

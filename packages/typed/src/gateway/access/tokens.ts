@@ -26,17 +26,13 @@ import { type ProviderKeys, providerKeys, verifyWithMatchingKeys } from './provi
 import { asCallError, type OnError, rejection, TransientRejection } from './rejection.ts';
 import { WatchedFiles } from './watched-files.ts';
 
-/**
- * The prefix of the caller name of an identity provider's user. Key names contain no colon, so the names never collide.
- */
+/** Starts the caller name of an identity provider's user. Key names contain no colon, so the names never collide. */
 const USER_PREFIX = 'user:';
 /** The accepted signature algorithms. All are asymmetric, which prevents key confusion attacks. */
 const ALGORITHMS = ['EdDSA', 'Ed25519', ...['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((n) => kind + n))];
 /** How far a token issuer's clock may be ahead of this one. Applies only to the `nbf` claim, not to the expiry. */
 const CLOCK_TOLERANCE_S = 60;
-/**
- * The maximum concurrent signature checks per client network. More than 1, because many clients may share an address.
- */
+/** Limits concurrent signature checks per client network. More than 1, as many clients may share an address. */
 const MAX_CHECKS_PER_NETWORK = 8;
 /**
  * The maximum number of JSON values in a JWT header. The header is parsed before the token is verified, and parsed
@@ -149,7 +145,9 @@ export class Tokens {
     }
     if (!token || token.length > MAX_TOKEN_LENGTH) {
       const advice = 'Get a token with `aeron-key token`, or from the identity provider';
-      throw unauthenticatedError(`the gateway needs a token of at most ${MAX_TOKEN_LENGTH} characters. ${advice}`);
+      throw unauthenticatedError(
+        `the token is missing or too long: the gateway needs a token of at most ${MAX_TOKEN_LENGTH} characters. ${advice}`,
+      );
     }
     const verified = this.#cache.get(token) ?? (await this.#verifyWithKeyReload(bearer, token));
     const { caller } = this.#bearers.get(bearer) ?? verified;
@@ -192,9 +190,7 @@ export class Tokens {
     }
   }
 
-  /**
-   * Returns why a verified token is not valid now, for example expiry or revocation. Returns undefined if it is valid.
-   */
+  /** Returns why a verified token is not valid now, for example expiry or revocation; undefined if it is valid. */
   #rejectionReasonOf(
     { token, caller, expiresMs, id = '', key }: VerifiedToken,
     { address }: Bearer,
@@ -220,7 +216,7 @@ export class Tokens {
     }
     return entry.addresses.length === 0 || includesAddress(entry.addresses, address)
       ? undefined
-      : `the peers file does not list the token's key for ${address}`;
+      : `the gateway's peers file does not list the token's key for ${address}, the address of this client`;
   }
 
   /**
@@ -291,9 +287,7 @@ export class Tokens {
     }
   }
 
-  /**
-   * Verifies a token signed by a key in the peers file. The caller's name comes from that file, so it can't be spoofed.
-   */
+  /** Verifies a token signed by a key in the peers file. That file gives the caller's name, so it can't be spoofed. */
   async #verifyByKey(token: string, key: string): Promise<VerifiedToken> {
     const entry = this.#peers?.value.get(key);
     if (entry === undefined) {
@@ -323,7 +317,9 @@ export class Tokens {
     const name = payload[claim];
     // Reject a name that could not be written as one line of the revocation file or of a log.
     if (typeof name !== 'string' || !isValidName(USER_PREFIX + name) || /^$|\p{Cc}|\s$/u.test(name)) {
-      throw unauthenticatedError(`the token has no usable caller name in its claim: claim=${claim}`);
+      throw unauthenticatedError(
+        `the token has no usable caller name, because the claim that should hold the name is missing or invalid: claim=${claim}`,
+      );
     }
     if (claim === 'email' && String(payload['email_verified']) !== 'true') {
       throw unauthenticatedError("the token's email address is not marked as verified (email_verified): claim=email");
@@ -349,7 +345,7 @@ function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
   if (clusters.length > 1) {
     const names = clusters.map(describeCluster);
     throw new Error(
-      `the member has no key from which to take the cluster name, so the peers file must contain keys of only one cluster: clusters=${names}`,
+      `the gateway cannot tell which cluster it belongs to, because its member has no key. The peers file must therefore contain keys of only one cluster: clusters=${names}`,
     );
   }
   return clusters[0];
@@ -369,7 +365,7 @@ function rejectNamedCluster(token: string | undefined): void {
   }
   if (typeof audience === 'string' && audience !== audienceOf('')) {
     throw unauthenticatedError(
-      `the token is for another cluster: it was signed with the key of a named cluster, and this cluster has no keys: aud=${audience.slice(0, 64)}`,
+      `the token is for another cluster: its signing key belongs to a named cluster, but this cluster uses no keys and therefore has no name: aud=${audience.slice(0, 64)}`,
     );
   }
 }

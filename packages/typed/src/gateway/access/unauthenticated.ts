@@ -80,10 +80,7 @@ export class UnauthenticatedLimiter {
     this.#onEvicted = onEvicted;
   }
 
-  /**
-   * Tracks a new connection. With TLS, calls `beginHandshake` at once, or later (round-robin) if the connection's
-   * network is congested.
-   */
+  /** With TLS, calls `beginHandshake` at once, or later (round-robin) if the connection's network is congested. */
   addConnection(connection: PendingConnection, socket: Socket, beginHandshake?: () => void): void {
     const { network } = connection;
     const begin = (): void => {

@@ -30,10 +30,7 @@ export interface InputCheckResponse {
   readonly durationMs: number;
 }
 
-/**
- * Responds to the gateway's input check requests, even after the gateway's thread restarts.
- * @returns a function that stops responding.
- */
+/** Serves the gateway's input checks, even after its thread restarts. @returns a function that stops serving. */
 export function serveInputChecks({ checkChannel }: { readonly checkChannel: string }, rules: Rules): () => void {
   const channel = new BroadcastChannel(checkChannel);
   channel.onmessage = (event) => {

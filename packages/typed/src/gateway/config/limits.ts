@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Limits on the time, memory and connections that a peer can make a gateway spend. See
- * docs/internals/typed-services.md#the-gateway.
- */
+/** Limits the time, memory and connections that a peer can use. See docs/internals/typed-services.md#the-gateway. */
 
 export const GATEWAY_LIMITS = {
   /** The default of `maxConnections`. */
@@ -16,15 +13,10 @@ export const GATEWAY_LIMITS = {
   idleMs: 75_000,
   /** The timeout for a client to send a body, or to read a response or a part of an event stream. */
   drainMs: 30_000,
-  /**
-   * The maximum size of a request's headers. The unauthenticated pipelined requests of a connection share this limit.
-   */
+  /** The maximum size of a request's headers. A connection's unauthenticated pipelined requests share this limit. */
   headBytes: 16 * 1024,
   headerCount: 100,
-  /**
-   * The maximum number of path segments in a URL, and the maximum number of query parameters. No route needs half as
-   * many.
-   */
+  /** A URL may have this many path segments, and this many query parameters. No route needs half as many. */
   urlPartCount: 32,
   /** The total memory for unauthenticated connections and requests. */
   unauthenticatedBytes: 64 * 1024 ** 2,
@@ -32,17 +24,13 @@ export const GATEWAY_LIMITS = {
   bodyLength: 1024 ** 2,
   /** The total memory for incomplete frames, the bodies of open requests, and unsent HTTP responses. */
   bufferLength: 128 * 1024 ** 2,
-  /**
-   * The maximum new sessions per second and caller, after a burst of `maxConnections`. Each new session is a log write.
-   */
+  /** The maximum new sessions per second and caller, after a burst of `maxConnections`. Each is a log write. */
   opensPerSecond: 200,
   /** The maximum number of pending requests on one connection. */
   pipelinedCount: 16,
 } as const;
 
-/**
- * Returns the heap limit of the gateway's thread: 384 MiB by default. The Helm chart's `memory.gatewayMiB` includes it.
- */
+/** The heap limit of the gateway's thread: 384 MiB by default. The Helm chart's `memory.gatewayMiB` includes it. */
 export function gatewayHeapMiB(maxConnections: number): number {
   return 192 + Math.ceil(192 * Math.max(1, maxConnections / GATEWAY_LIMITS.connectionCount));
 }

@@ -48,16 +48,13 @@ const FIELD_DEFAULTS: Readonly<Record<string, unknown>> = {
   isRedriven: false,
   isForced: false,
 };
-/**
- * A query's permission is checked before parsing only if its input is at least this long. Parsing a shorter input costs
- * less than that check.
- */
+/** From this input length on, a query's permission is checked before parsing. Below it, parsing costs less. */
 const MIN_PRECHECKED_LENGTH = 1024;
 /** How long to cache the active service version. Only commands that need no permission use the cached value. */
 const VERSION_CACHE_TTL_MS = 1000;
 const cachedServiceVersions = new WeakMap<TopicLink, { readonly version: number; readonly untilMs: number }>();
 const IDEMPOTENCY_KEY_PARAMETER = idempotencyKey(
-  'Commands from this caller with the same idempotency key run only once, and all return the first result.',
+  'Commands from this caller with the same idempotency key run only once. Each retry returns the result of the first run.',
 );
 
 export const BUILT_IN_ROUTES = Object.entries<CallRow>(BUILT_IN_CALLS)
@@ -136,10 +133,7 @@ function routeInfoOf(kind: 'commands' | 'queries', { name, input }: CallDescript
   } as const;
 }
 
-/**
- * Encodes one segment of a path. Each string has exactly one encoding, which has no characters that are special to the
- * router.
- */
+/** Encodes a path segment. Each string has exactly one encoding, without characters that are special to the router. */
 export function encodeSegment(text: string): string {
   return encodeURIComponent(text).replaceAll('*', '%2A');
 }

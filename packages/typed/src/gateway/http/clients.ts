@@ -105,10 +105,7 @@ export class Clients {
   }
 }
 
-/**
- * Connects a client to the relay in this thread. Frames to the client are delivered in microtasks, because neither side
- * is re-entrant.
- */
+/** Connects a client to this thread's relay. The client gets frames in microtasks, as neither side is re-entrant. */
 function pipeTo(acceptor: RelayAcceptor, caller: string): OpenFrameSocket {
   return (listener) => {
     const socket = {

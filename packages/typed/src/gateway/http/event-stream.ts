@@ -36,9 +36,7 @@ import type { ReadSelection } from './route.ts';
 
 /** The maximum size of one read. This is small, because small messages grow many times larger as JSON. */
 const MAX_READ_BYTES = 32 * 1024;
-/**
- * The maximum size of one write. The caller's quota is charged only for the current write, not for the cached events.
- */
+/** The caller's quota is charged only for the current write, not for the cached events. */
 const MAX_WRITE_BYTES = 64 * 1024;
 /** A read result of up to this many bytes is sent immediately. A larger one waits for a time slice. */
 const MAX_IMMEDIATE_SEND_BYTES = 1024;

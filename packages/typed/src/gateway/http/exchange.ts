@@ -30,7 +30,6 @@ export class Exchange extends ClientAccess {
   #isRunning = true;
   #isClosed = false;
   #mayHaveApplied = false;
-  /** Whether the stream has sent only a part of an event. */
   #hasSentPartialEvent = false;
   /** Destroys the socket if the client does not read the written data in time. */
   #drainTimer: NodeJS.Timeout | undefined;
@@ -65,9 +64,7 @@ export class Exchange extends ClientAccess {
     }
   }
 
-  /**
-   * Call this before an operation that changes state. If the request is aborted after that, its outcome is `unknown`.
-   */
+  /** Call this before an operation that changes state. If the request is aborted later, its outcome is `unknown`. */
   markMayHaveApplied(): void {
     this.signal.throwIfAborted();
     this.#mayHaveApplied = true;

@@ -198,9 +198,7 @@ function splitUrlPart(text: string, separator: string, partName: 'path' | 'query
   return parts;
 }
 
-/**
- * Decodes a query string. Avoids `URLSearchParams`, where a value with many `+` takes 16 times its length in memory.
- */
+/** Avoids `URLSearchParams`, where a value with many `+` takes 16 times its length in memory. */
 function parseQuery(search: string): [name: string, value: string][] {
   const decodePart = (encoded: string): string => unescapeQuery(encoded.split('+').join(' '));
   return splitUrlPart(search, '&', 'query')

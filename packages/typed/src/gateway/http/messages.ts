@@ -30,14 +30,14 @@ export function messagesSchemaOf(more: Record<string, JsonSchema>): JsonSchema {
     ...more,
   };
   const optionalFields = {
-    key: text('Workers receive messages with the same key in order.'),
+    key: text('The message key. Messages with the same key are delivered to workers in order.'),
     id: text('The idempotency key with which the message was published.'),
     dueMs: COUNT.schema,
     value: { description: 'The value. Bytes are { "$bytes": base64 }.' },
     text: text('The bytes as a string, if they are valid UTF-8.'),
-    name: text('The event name. An event has data instead of a value.'),
+    name: text('The event name, if the message is an event. An event has a data field instead of a value field.'),
     data: {},
-    problem: text('Why the value could not be decoded. The value then holds the stored bytes.'),
+    problem: text('Why the value could not be decoded. In that case, the value field holds the raw stored bytes.'),
   };
   return { type: 'array', items: objectOf({ ...requiredFields, ...optionalFields }, Object.keys(requiredFields)) };
 }

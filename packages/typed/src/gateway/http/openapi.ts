@@ -11,7 +11,7 @@ const DESCRIPTION =
 const EVENT_STREAM_SCHEMA = {
   type: 'string',
   description:
-    'Each event has a message as its data, and the checkpoint as its id. The event "failure" carries an error.',
+    'A stream of server-sent events. The data of each event is one message, and its id is the checkpoint from which to resume. An event named "failure" carries an error instead.',
 };
 
 export function openApiOf(routes: readonly Route[], { service, needsTokens }: GatewayConfig): object {

@@ -57,7 +57,11 @@ const TIME = field<string>(
 );
 
 export const TOPIC_PARAMETERS = {
-  topic: { in: 'path', kind: TOPIC_NAME, doc: 'A topic, $events, or TOPIC%2FCONSUMER%2Fdead for dead letters.' },
+  topic: {
+    in: 'path',
+    kind: TOPIC_NAME,
+    doc: 'The topic name. Use $events for the events of the service, or TOPIC%2FCONSUMER%2Fdead for the dead letters of a consumer.',
+  },
 } as const;
 
 /** Caches the topic that each client opened last, so that consecutive publishes to it need only one call each. */
@@ -72,11 +76,15 @@ const publish = route({
   parameters: {
     ...TOPIC_PARAMETERS,
     ...idempotencyKey('The message id. The topic drops later messages with the same id.'),
-    key: optional('query', NAME, 'Workers receive messages with the same key in order.'),
+    key: optional('query', NAME, 'The message key. Messages with the same key are delivered to workers in order.'),
     headers: optional('query', LONG_STRING, 'The headers of the message, as a JSON object of strings.'),
     delay: optional('query', duration(0, MAX_DURATION_MS), 'Delay before the message is delivered to workers.'),
     at: optional('query', TIME, 'Time at which the message is delivered to workers.'),
-    owner: optional('query', NAME, 'The caller that must own the topic. If set, a missing topic is not created.'),
+    owner: optional(
+      'query',
+      NAME,
+      'Publishes only if the named caller owns the topic. If this is set, a missing topic is not created.',
+    ),
   },
   content: {
     [JSON_TYPE]: {},
@@ -160,7 +168,7 @@ const read = route({
     'last-event-id': optional(
       'header',
       POSITION,
-      'Overrides the from parameter. An EventSource sends it when it reconnects.',
+      'The position at which to resume, which overrides the "from" parameter. An EventSource sends this header when it reconnects.',
     ),
     limit: optional(
       'query',
@@ -168,11 +176,15 @@ const read = route({
       `Maximum number of messages per page; default ${MAX_MESSAGES_PER_PAGE}.`,
     ),
     wait: optional('query', WAIT, 'Maximum time to wait for messages at the end of the topic; default 0.'),
-    only: optional('query', LONG_STRING, 'For $events: a comma-separated list of event names.'),
+    only: optional(
+      'query',
+      LONG_STRING,
+      'Returns only the events with these comma-separated names. Applies only to the topic $events.',
+    ),
   },
   result: objectOf({
     messages: messagesSchemaOf({ checkpoint: text('The position after this message.') }),
-    next: text('The from parameter for the next page. Continue until a page is empty.'),
+    next: text('Pass this value as the "from" parameter to read the next page. Continue until a page is empty.'),
   }),
   streamOf({ topic, from, 'last-event-id': cursor = from, limit, wait, only }) {
     if ((limit ?? wait) !== undefined) {
@@ -233,7 +245,9 @@ export const TOPIC_ROUTES = [
     path: '/topics',
     doc: 'Lists the topics that the caller may describe, sorted by name. The last page is empty.',
     isQuery: true,
-    parameters: { after: optional('query', TOPIC_NAME, 'The last name on the previous page.') },
+    parameters: {
+      after: optional('query', TOPIC_NAME, 'To get the next page, pass the last topic name of the previous page.'),
+    },
     result: { type: 'array', items: { type: 'object' } },
     run: ({ link, signal }, { after = '' }) =>
       link.query('aeron.topics', { after, maxBytes: link.batchLength }, { signal }),

@@ -61,7 +61,7 @@ const DEADLINE = {
   in: 'body',
   kind: duration(100, MAX_DURATION_MS),
   default: '30s',
-  doc: 'A message is redelivered unless it is acknowledged, failed or extended within this time.',
+  doc: 'Time allowed for processing a message. The message is redelivered unless the worker calls ack, fail or extend within this time.',
 } as const;
 
 /** The input of a worker's final `aeron.take`, which stops it without requesting messages or renewing a lease. */
@@ -108,14 +108,18 @@ const take = route({
     maxDeliveries: optional(
       'body',
       between(1),
-      'Number of failures after which a message becomes a dead letter. Send it with each take request.',
+      'Number of failures after which a message becomes a dead letter. Send this parameter with each take request.',
     ),
-    backoff: optional('body', ANY_DURATION, 'Retry delay after the first failure. Send it with each take request.'),
-    maxBackoff: optional('body', ANY_DURATION, 'Maximum retry delay. Send it with each take request.'),
+    backoff: optional(
+      'body',
+      ANY_DURATION,
+      'Retry delay after the first failure. Send this parameter with each take request.',
+    ),
+    maxBackoff: optional('body', ANY_DURATION, 'Maximum retry delay. Send this parameter with each take request.'),
   },
   result: objectOf({
     messages: messagesSchemaOf({
-      receipt: text('Identifies this delivery for ack, fail and extend.'),
+      receipt: text('Identifies this delivery. Pass it to the ack, fail and extend routes.'),
       deliveryCount: COUNT.schema,
       isLastDelivery: FLAG.schema,
       redeliveryReason: { enum: [...REDELIVERY_REASONS, null] },

@@ -17,10 +17,7 @@ const NO_READER = 0;
 
 export class GatewayQueries {
   readonly #sessions: Sessions;
-  /**
-   * The tasks that wait until `hasCapacity` is true. There is at most one per client read loop, plus one stop request
-   * per started reader.
-   */
+  /** Tasks that wait for `hasCapacity`: at most one per client read loop, plus one stop request per started reader. */
   readonly #queuedTasks = new FairQueue<Task>();
   #sentCount = 0;
   #ackedCount = 0;

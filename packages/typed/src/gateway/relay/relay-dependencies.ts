@@ -22,9 +22,7 @@ export interface Peer {
   pause(): void;
   /** Resumes reading frames from the client. The peer must not call the `Connection` before this method returns. */
   resume(): void;
-  /**
-   * Called after the relay has sent `rejected` and removed the connection. The peer must free its buffered frames soon.
-   */
+  /** Called once the relay has sent `rejected` and removed the connection. The peer must free buffered frames soon. */
   close(): void;
 }
 

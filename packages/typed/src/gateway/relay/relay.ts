@@ -199,9 +199,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   awaitsDrain = false;
   readonly #dependencies: RelayDependencies;
   readonly #peer: Peer;
-  /**
-   * The received frames that wait for the caller's time slice. While there are any, reading from the client is paused.
-   */
+  /** Received frames that wait for the caller's time slice. While there are any, reading from the client is paused. */
   readonly #inbox: Uint8Array[] = [];
   #inboxLength = 0;
   /** `ready`: the relay has sent a `ready` frame and awaits `begin`. This handshake repeats with each new leader. */
@@ -400,9 +398,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
     }
   }
 
-  /**
-   * Pauses reading from the client while its requests are queued or its responses are unread, and resumes otherwise.
-   */
+  /** Pauses reading from the client while its requests are queued or its responses are unread; else resumes it. */
   #applyBackpressure(): void {
     if (this.#state === 'closed') {
       return;

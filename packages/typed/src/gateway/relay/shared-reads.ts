@@ -131,7 +131,7 @@ export class SharedReads {
       this.#adjustFollowerCounts(owner, weightOf(input));
     }
     if (follower.requestIds.length === MAX_REQUESTS_PER_FOLLOWER) {
-      const text = `too many pending reads for one read loop: limit=${MAX_REQUESTS_PER_FOLLOWER}`;
+      const text = `too many pending reads from one topic reader of this client: limit=${MAX_REQUESTS_PER_FOLLOWER}`;
       owner.respond(requestId, failure('LIMIT_REACHED', text));
     } else {
       follower.requestIds.push(requestId);

@@ -44,7 +44,10 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
       // Revoking a permission that was never granted is an error, so that a mistyped name does not look like success.
       if (permissions.length === existing.length) {
         const details = `caller=${grant.caller} permissions=${grant.permissions} topics=${grant.topics}`;
-        reject('INVALID_INPUT', `grant not found: ${details}. Specify it as aeron-topics grants shows it`);
+        reject(
+          'INVALID_INPUT',
+          `grant not found: ${details}. Specify the grant exactly as "aeron-topics grants" lists it`,
+        );
       }
       return () => {
         topics.grants.set({ ...grant, permissions });
@@ -125,7 +128,7 @@ function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
     ) {
       const details = `topic=${topic.name}${consumer === undefined ? '' : ` consumer=${consumer.name}`} caller=${caller}`;
       const advice =
-        'Transfer its topics and consumers to another caller with --new-owner, or delete them with --force';
+        "Transfer that caller's topics and consumers to another caller with --new-owner, or delete them with --force";
       reject(
         'INVALID_INPUT',
         `other callers have access to a ${consumer ? 'consumer' : 'topic'} owned by the caller being removed: ${details}. ${advice}`,

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Serves the built-in queries, on the leader or a standby. It changes no replicated state, and adds nothing to the log.
- */
+/** Serves built-in queries, on the leader or a standby. It changes no replicated state, and adds no log entries. */
 
 import type { ClientSession, StandbyQuery } from '@aeron/cluster';
 import {

@@ -126,7 +126,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     if (topic.kind === 'deadLetters') {
       reject(
         'INVALID_INPUT',
-        `a shared consumer cannot consume dead letters; read them, use an exclusive consumer, or redrive them: topic=${topicName}`,
+        `a shared consumer cannot consume dead letters; read them directly or with an exclusive consumer, or redrive them to their original consumer: topic=${topicName}`,
       );
     }
     rejectIfEvicted(topic, name, id);
@@ -344,7 +344,7 @@ function requireNoIds(records: Uint8Array): void {
     if (rawIdOf(records, start) !== undefined) {
       reject(
         'INVALID_INPUT',
-        `messages published by a handler take effect only once, and must not have an id: position=${start}`,
+        `messages published by a handler are already deduplicated, and must not have an id: position=${start}`,
       );
     }
   }

@@ -47,7 +47,7 @@ type PermissionOnTopic = Exclude<RequiredPermission, RolePermission>;
 /** The permissions that a service's `topics` permission function can give without a grant, if the topic has no ACL. */
 const SERVICE_GRANTED_PERMISSIONS: readonly TopicPermission[] = ['create', 'publish', 'read', 'consume'];
 const PERMISSIONS_ADVICE =
-  'For PERMISSIONS, use publish, read or read,consume, and add create if the caller creates the topic';
+  'For PERMISSIONS, use "publish", "read" or "read,consume", and add "create" if the caller creates the topic';
 
 /** Checks the permissions of one session for one call. A failed check throws a Rejection FORBIDDEN. */
 export class Guard {
@@ -106,9 +106,7 @@ export class Guard {
     return this.#isAllowed('manage', nameOf(topic), null);
   }
 
-  /**
-   * Whether the caller may describe a consumer of a topic. On the events topic, the caller must be allowed to use it.
-   */
+  /** Whether the caller may describe a topic's consumer. On the events topic, the caller must be allowed to use it. */
   mayDescribeConsumer(topic: Topic, consumer: string): boolean {
     return rootOf(topic).kind === 'messages' || this.#mayUseEventConsumer(topic.name, consumer);
   }
@@ -331,7 +329,7 @@ export class Guard {
       return "A permission function in the service's code denies this call";
     }
     if (this.caller === '') {
-      return 'A caller needs a key or a principal before it can get a grant';
+      return 'This caller is anonymous. A caller needs a key or a principal before it can get a grant';
     }
     const grantAdviceOf = (permissions: string) =>
       `An operator can allow it with: aeron-topics grant ${this.caller} ${permissions} ${rootName}`;
@@ -349,10 +347,7 @@ function nameOf(topic: Topic): TopicName {
   return { rootName: rootOf(topic).name, deadLettersOf: topic.kind === 'deadLetters' ? topic.consumerName : undefined };
 }
 
-/**
- * Lists the consumers that a call affects. A call on dead letters also affects the consumer that produced them, whose
- * quota they use.
- */
+/** A call on dead letters also affects the consumer that produced them, whose quota they use. */
 function consumersAffectedBy({ rootName, deadLettersOf }: TopicName, consumer: string | null) {
   const topic = deadLettersOf === undefined ? rootName : deadLetterTopicOf(rootName, deadLettersOf);
   return [

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Reads messages for responses to clients. This code runs only on the responding member, so it may read from that
- * member's disk.
- */
+/** Reads messages for responses to clients. Only the responding member runs this code, so it may read from disk. */
 
 import type { ClientSession } from '@aeron/cluster';
 import {
@@ -131,7 +128,7 @@ function readLastMessage(reader: TopicReader, filter: RecordFilter | undefined):
     if (++skippedCount === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
       reject(
         'LIMIT_REACHED',
-        `the caller has permission to see none of the newest ${skippedCount} events: topic=${name}`,
+        `the search for the last visible event stopped, because the caller may see none of the newest ${skippedCount} events: topic=${name}`,
       );
     }
   }

@@ -158,9 +158,7 @@ export class SharedWork implements MessageSource {
     return { policy: consumer.policy, nowMs: this.nowMs, isMemoryLow: this.#topics.ownerUsage.isMemoryLow(consumer) };
   }
 
-  /**
-   * Applies the message results that a worker reports in `aeron.take`, even if the worker was already declared lost.
-   */
+  /** Applies the message results that a worker reports in `aeron.take`, even if it was already declared lost. */
   take(input: CallInput<'aeron.take'>, caller: string, sessionId: number): TakeResult {
     const { deliveries } = this.#consumer;
     const { workers, scalars } = deliveries;
@@ -366,10 +364,7 @@ export class SharedWork implements MessageSource {
     consumer.deadLetterIndex.moveTo(consumer.deadOffset);
   }
 
-  /**
-   * Called when all redriven dead letters are done. Deletes their old copies only if the dead-letter quota is over half
-   * full.
-   */
+  /** Called when all redriven dead letters are done. Deletes their old copies only if their quota is over half full. */
   #onDeadLettersDone(): void {
     const dead = this.#deadLetters;
     const { used, limit } = this.#topics.ownerUsage.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskBytes);

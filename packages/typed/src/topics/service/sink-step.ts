@@ -20,10 +20,7 @@ import type { TopicDependencies } from './topic-host.ts';
 
 const COMMIT = 'aeron.commit';
 
-/**
- * Runs the command if its message is the consumer's next one. The consumer advances if the command succeeds or the
- * service rejects it.
- */
+/** Runs the command if its message is the consumer's next. The consumer advances on success or a service rejection. */
 export function applySinkStep(
   dependencies: TopicDependencies,
   session: ClientSession,

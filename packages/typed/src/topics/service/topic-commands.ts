@@ -131,7 +131,10 @@ function changeSettings(
   const { access, encoding } = changes;
   const declared = declaredEncodingOf(rules, topic.name);
   if (topic.kind === 'deadLetters' && (access ?? encoding) !== undefined) {
-    reject('INVALID_INPUT', `dead letters inherit the access and encoding of their topic: topic=${topic.name}`);
+    reject(
+      'INVALID_INPUT',
+      `dead letters inherit the access and encoding of their topic, so these cannot be set separately: topic=${topic.name}`,
+    );
   }
   if (declared !== undefined && ![undefined, declared, 'any'].includes(encoding ?? undefined)) {
     reject(
@@ -166,10 +169,7 @@ export function configureEventsTopic({
   topics.configure(events, settings, entryContext.nowMs);
 }
 
-/**
- * Removes the records whose message id was seen before, and stores the new ids. @throws Rejection LIMIT_REACHED, before
- * it changes anything.
- */
+/** Drops records with a known message id, and stores the new ids. @throws Rejection LIMIT_REACHED before any change. */
 function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, supplied: Buffer) {
   const { guard, state, rules, entryContext } = call;
   const scope = { owner: guard.caller, topicId: topic.log.scalars.topicId };

@@ -21,9 +21,7 @@ import type { Guard } from './guard.ts';
 type Changes = Partial<TopicSettings>;
 
 const MAX_ACCESS_LENGTH = 4096;
-/**
- * The settings for which a higher value keeps more data. If applications declare different values, the highest wins.
- */
+/** Settings for which a higher value keeps more data. If applications declare different values, the highest wins. */
 const RETENTION_SETTING_NAMES = ['maxAgeMs', 'maxBytes', 'keepUnread', 'duplicateWindowMs'];
 
 /** The result of opening an existing topic. */
@@ -50,10 +48,7 @@ export function withOrigin(
   return { ...setBy, ...Object.fromEntries(settingEntriesOf(changes).map(([name]) => [name, origin])) };
 }
 
-/**
- * Returns the settings declared by an application that should take effect. It omits a limit that would delete messages
- * immediately.
- */
+/** The settings that an application declared and that should apply. Omits a limit that would delete messages now. */
 export function declaredChangesOf({ settings, setBy, log }: Topic, declared: Changes, nowMs: number): Changes {
   const { access, ...others } = declared;
   const amountOf = (value: unknown): number => (value === null ? Number.POSITIVE_INFINITY : Number(value));

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The commands by which an operator unblocks a stuck consumer. None needs disk space. See
- * docs/internals/typed-services.md#consumers.
- */
+/** Operator commands for a stuck consumer. None needs disk space. See docs/internals/typed-services.md#consumers. */
 import type { Acquired, CallInput } from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import { DELAYED, ENDED, IS_REDRIVEN, NONE } from '../store/message-table.ts';
@@ -11,9 +8,7 @@ import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import { CONSUMER_COMMANDS } from './consumer-commands.ts';
 import { SharedWork } from './shared-work.ts';
 
-/**
- * For `aeron.retryNow`: the maximum messages per log entry, the work per message, and the rows scanned per work unit.
- */
+/** For `aeron.retryNow`: the most messages per log entry, the work per message, and the rows scanned per work unit. */
 const MAX_RETRIES_PER_ENTRY = 10_000;
 const RETRY_WORK = 16;
 const ROWS_PER_WORK = 4;

@@ -78,9 +78,7 @@ export interface WaitRequest {
   readonly topic: Topic;
 }
 
-/**
- * One long-poll loop of a client: it reads messages, waits to become a consumer's active instance, or waits for work.
- */
+/** A client's long-poll loop: it reads messages, waits to become a consumer's active instance, or waits for work. */
 interface Reader {
   readonly id: number;
   readonly session: ClientSession;
@@ -153,10 +151,7 @@ export class WaitingReaders {
     this.#dependencies = dependencies;
   }
 
-  /**
-   * Adds a long-poll request. For a new reader, `createWait` returns what it waits for. @throws Rejection
-   * LIMIT_REACHED.
-   */
+  /** Adds a long poll. For a new reader, `createWait` returns what it waits for. @throws Rejection LIMIT_REACHED. */
   add({ session, requestId, readerId: id, topic }: WaitRequest, createWait: () => Reader['wait']): void {
     const readers = this.#bySession.get(session.id) ?? new Map<number, Reader>();
     let reader = readers.get(id);
@@ -379,7 +374,10 @@ export class WaitingReaders {
     if (wait.consumer !== null) {
       activeConsumerOf(topic, wait.consumer, wait.epoch);
     } else if (wait.epoch !== 0 && wait.epoch !== this.audienceOf(guard, topic)) {
-      reject('FENCED', `the permissions on the topic may have changed: topic=${topic.name} audience=${wait.epoch}`);
+      reject(
+        'FENCED',
+        `the read was cancelled, because the permissions on the topic may have changed: topic=${topic.name} audience=${wait.epoch}`,
+      );
     }
     if (wait.from.offset === topic.log.nextOffset) {
       return undefined;

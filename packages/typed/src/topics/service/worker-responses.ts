@@ -40,9 +40,7 @@ export function mayHaveResponse(topics: Topics, consumer: SharedConsumer, wait: 
   );
 }
 
-/**
- * Builds the response to a worker, or undefined if it must keep waiting. @throws Rejection, such as MESSAGES_DELETED.
- */
+/** Builds a worker's response, or undefined if it must keep waiting. @throws Rejection, such as MESSAGES_DELETED. */
 export function workerResponseOf(
   topics: Topics,
   consumer: SharedConsumer,

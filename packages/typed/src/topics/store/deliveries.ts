@@ -101,22 +101,16 @@ export class Deliveries {
     /** This consumer's lowest lease number. Lower numbers belong to an earlier consumer with the same name. */
     readonly firstLease: number;
     nextId: number;
-    /**
-     * The offset after the newest message ever loaded. Earlier messages are loaded again only after a consumer reset.
-     */
+    /** The offset after the newest message ever loaded. Earlier ones are loaded again only after a consumer reset. */
     seenOffset: number;
-    /**
-     * The progress of `sweep`: the messages before `sweptId`, and before `sweptOffset`, were checked against retention.
-     */
+    /** The progress of `sweep`: messages before `sweptId`, and before `sweptOffset`, were checked for retention. */
     sweptId: number;
     sweptOffset: number;
     redrivenCount: number;
     expiredCount: number;
     /** The expired messages not yet reported to any worker. */
     unreported: TakeResult['expired'];
-    /**
-     * True after a consumer reset, until the workers finish their in-flight messages. Nothing is dispatched meanwhile.
-     */
+    /** True after a consumer reset, until workers finish their in-flight messages. Nothing is dispatched meanwhile. */
     isReset: boolean;
   };
   #errors: ErrorMessages;
@@ -262,9 +256,7 @@ export class Deliveries {
     state[row] = BEHIND;
   }
 
-  /**
-   * Requeues a row after `dequeue`. It can be dispatched once it is first in its key's queue and `dueMark` has passed.
-   */
+  /** Requeues a row after `dequeue`. It can be dispatched once it heads its key's queue and `dueMark` has passed. */
   put(row: number, dueMark: number, nowMs: number): void {
     const { mark, state, flags, failureCount } = this.table.columns;
     mark[row] = dueMark;
@@ -498,9 +490,7 @@ export class Deliveries {
     return true;
   }
 
-  /**
-   * Discards all messages on a consumer reset. In-flight ones and pending dead letters stay, but are not redelivered.
-   */
+  /** Discards all messages. In-flight ones and pending dead letters stay, but are not redelivered. */
   reset(): void {
     const { columns } = this.table;
     const inFlightIds = [...this.workers.leases.values()].flatMap((lease) => this.idsOf(lease));
@@ -520,9 +510,7 @@ export class Deliveries {
     }
   }
 
-  /**
-   * Acknowledges each id. This loop is outside `settle`, so that V8 does not deoptimise `settle` for each report kind.
-   */
+  /** This loop is outside `settle`, so that V8 does not deoptimise `settle` for each report kind. */
   #ackAll(lease: number, ids: readonly number[], nowMs: number): void {
     for (let at = 0; at < ids.length; at++) {
       this.done(lease, ids[at] as number, nowMs);
@@ -629,9 +617,7 @@ export class Deliveries {
     return row !== NONE && state[row] === HELD && mark[row] === lease;
   }
 
-  /**
-   * Returns the message's row if its latest delivery was under this lease, even if the lease was lost. Otherwise NONE.
-   */
+  /** Returns the message's row if its latest delivery was under this lease, even a lost one. Otherwise NONE. */
   #lastDeliveredBy(lease: number, id: number): number {
     const row = this.table.find(id);
     return this.#isInFlightUnder(row, lease) || (row !== NONE && lease > 0 && this.table.columns.mark[row] === -lease)

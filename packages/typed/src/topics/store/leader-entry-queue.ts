@@ -7,9 +7,7 @@
 /** The maximum number of leader entries in flight per owner. Each owner has its own queue, so none delays another. */
 const MAX_IN_FLIGHT_PER_OWNER = 4;
 
-/**
- * The topic or consumer that a leader entry concerns. The subject may have been deleted before that entry is applied.
- */
+/** The topic or consumer that a leader entry concerns. It may have been deleted before that entry is applied. */
 export interface LeaderEntrySubject {
   readonly owner: string;
   readonly topic: string;
@@ -46,10 +44,7 @@ export class LeaderEntryQueue {
     return queue.size;
   }
 
-  /**
-   * Handles an applied leader entry. Requests one for the owner's next subject, or for the same if
-   * `shouldRequestAgain`.
-   */
+  /** Requests a leader entry for the owner's next subject, or for the same subject if `shouldRequestAgain`. */
   onLeaderEntry(subject: LeaderEntrySubject, shouldRequestAgain: boolean): void {
     if (shouldRequestAgain) {
       this.due.push(subject);

@@ -108,7 +108,6 @@ export class MessageIndex {
     }
   }
 
-  /** Removes the first message. */
   shift(): void {
     this.recordsLength -= this.length;
     this.#start += INDEX_ROW_LENGTH;

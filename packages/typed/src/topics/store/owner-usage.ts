@@ -41,9 +41,7 @@ export class OwnerUsage {
   readonly topicNames = new CallerQuotas();
   readonly consumerNames = new CallerQuotas();
   readonly topicBytes = new CallerQuotas();
-  /**
-   * The bytes of the anonymous publisher (`null`), counted separately so that they take no quota from named callers.
-   */
+  /** The bytes of the anonymous publisher (`null`), counted separately so they take no quota from named callers. */
   readonly anonymousBytes = new CallerQuotas();
   readonly deadLetterBytes = new CallerQuotas();
   /** The memory that consumers use beyond `GUARANTEED_MEMORY_LENGTH`. */

@@ -5,9 +5,7 @@
  */
 import type { RetryPolicy } from '@aeron/service-protocol/internal';
 
-/**
- * The backoff for a message whose outputs were rejected. The handler did not fail, so the retry options don't apply.
- */
+/** The backoff for a message whose outputs were rejected. The handler did not fail, so retry options don't apply. */
 export const REJECTION_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
 /** If a message can't be stored as a dead letter now, it is redelivered after at least this long. */
 export const DEFERRED_WAIT_MS = 10_000;

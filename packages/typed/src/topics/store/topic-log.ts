@@ -218,10 +218,7 @@ export class TopicLog {
     );
   }
 
-  /**
-   * Marks a range as lost, so that it is never read again, even from an intact copy. Requires
-   * `containsLostRange(loss)`.
-   */
+  /** Marks a range as lost: it is never read again, even from an intact copy. Requires `containsLostRange(loss)`. */
   abandon(loss: Loss): void {
     this.#files.abandon(this.fileNameOf({ firstOffset: loss.segmentOffset }), loss.position, loss.end);
     this.scalars.losses = mergeLosses([...this.scalars.losses, loss]);

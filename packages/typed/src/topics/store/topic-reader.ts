@@ -88,10 +88,7 @@ export class SpanCache {
   }
 }
 
-/**
- * Caches the last result of `firstTimestampFrom` per requester, so that metrics of a stalled consumer need no disk
- * read.
- */
+/** Caches each requester's last `firstTimestampFrom` result, so a stalled consumer's metrics need no disk read. */
 const lastTimestampByRequester = new WeakMap<object, { readonly offset: number; readonly timeMs: number }>();
 
 /** Reads the messages of one topic. Use a reader for only one call, because its cached span would miss a repair. */
@@ -111,9 +108,7 @@ export class TopicReader {
     this.#cache = cache;
   }
 
-  /**
-   * Returns the batch at `offset`, or undefined if it is corrupt. The offset must be retained, and not marked as lost.
-   */
+  /** Returns the batch at `offset`, or undefined if it is corrupt. The offset must be retained, and not marked lost. */
   batchAt(offset: number): Batch | undefined {
     const part = this.#spanPartAt(offset);
     return part instanceof Batch ? part : undefined;
@@ -348,10 +343,7 @@ export class TopicReader {
     return findSpanPart(this.#lastParts, offset) ?? fail(`a topic was read past its end: offset=${offset}`);
   }
 
-  /**
-   * Reads one span of a segment: the last one whose start boundary satisfies `startsAtOrBeforeTarget`, or else the
-   * first one.
-   */
+  /** Reads a segment's last span whose start satisfies `startsAtOrBeforeTarget`, or else its first span. */
   #spanOf(
     segmentNumber: number,
     startsAtOrBeforeTarget: (start: Boundary) => boolean,
@@ -497,7 +489,7 @@ function rejectOtherIncarnation({ name, log }: Topic, offset: number, consumer: 
   const advice =
     consumer === null
       ? 'To continue, read from "start", "now" or a time'
-      : 'To continue, delete your checkpoint if you store one, reset the consumer to a time or the start, and run it again';
+      : 'To continue, delete your checkpoint if you store one, reset the consumer to a point in time or to "start", and run it again';
   return reject(
     'INCARNATION_CHANGED',
     `the checkpoint does not match the topic's history: ${details}. ${cause}. ${advice}`,

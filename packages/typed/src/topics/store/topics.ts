@@ -61,9 +61,7 @@ export class Topics {
   readonly changed = new Set<Topic>();
   /** The shared consumers whose messages must be dispatched at the end of the current log entry. */
   readonly consumersToDispatch = new Set<SharedConsumer>();
-  /**
-   * The number of grant and ownership changes in this process. Each change rechecks the waiting readers' permissions.
-   */
+  /** Counts grant and ownership changes in this process. Each change rechecks the waiting readers' permissions. */
   permissionChangeCount = 0;
   /** The earliest timer deadline that was requested while applying the current log entry. */
   wakeAtMs = Number.POSITIVE_INFINITY;
@@ -193,9 +191,7 @@ export class Topics {
     this.onProgress(topic, nowMs);
   }
 
-  /**
-   * Requests a leader entry to delete expired messages, because the leader must confirm their age with its own clock.
-   */
+  /** Requests a leader entry to delete expired messages, as the leader must confirm their age with its own clock. */
   expire(topic: Topic, nowMs: number): void {
     if (checkAge(topic, nowMs)) {
       this.leaderEntries.request({ owner: topic.owner, topic: topic.name, consumer: null });
@@ -221,9 +217,7 @@ export class Topics {
     this.#afterChange(topic, nowMs, firstOffset, verifiedTimeMs);
   }
 
-  /**
-   * Records how far cluster time is ahead of the wall clock, and reschedules messages that wait for a wall-clock time.
-   */
+  /** Records how far cluster time is ahead of the wall clock. Reschedules messages that wait for a wall-clock time. */
   setTimeAhead(aheadMs: number, nowMs: number): void {
     const aheadChangeMs = recordTimeAhead(this.scalars, aheadMs, nowMs);
     for (const topic of aheadChangeMs === 0 ? [] : this.all.values()) {

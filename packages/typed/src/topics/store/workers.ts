@@ -26,16 +26,11 @@ export interface Instance extends InstanceOrigin {
   isStopping: boolean;
   /** Whether the worker's next lease prefers new messages to retries. The preference alternates. */
   prefersNew: boolean;
-  /**
-   * The lease that the worker has not acknowledged yet. The worker gets no other lease until it acknowledges this one.
-   */
+  /** The lease that the worker has not acknowledged yet. Until it does, it gets no other lease. */
   unreceived: Lease | undefined;
   readonly leases: Set<Lease>;
   inFlightCount: number;
-  /**
-   * The number of in-flight messages that are retries or suspected poison messages. `possiblePoisonCount` counts only
-   * the latter.
-   */
+  /** Counts in-flight retries and suspected poison messages. `possiblePoisonCount` counts only the latter. */
   retryCount: number;
   possiblePoisonCount: number;
 }

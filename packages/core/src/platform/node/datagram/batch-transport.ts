@@ -102,7 +102,6 @@ function unavailableError(kind: BatchTransportKind, reason: string, cause: unkno
 const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 };
 /** The maximum segment length for UDP_SEGMENT: half of 64 KiB, because a message needs at least two segments. */
 const SEGMENT_LENGTH_MAX = 32768;
-/** Lengths of the test datagrams. */
 const TEST_DATAGRAM_LENGTHS = Int32Array.of(64, 64, 32);
 const TEST_TOTAL_LENGTH = 160;
 const MAX_SELF_TEST_POLLS = 16;
@@ -133,7 +132,7 @@ function selfTest(dependencies: BatchDependencies): void {
     const target = receiver.localAddress;
     const failure = receiver.error ?? sender.error;
     if (failure !== undefined || target === undefined) {
-      throw failure ?? new Error('a socket has no address');
+      throw failure ?? new Error('the receiving socket of the transport self-test has no local address');
     }
     const sentCount = sender.sendBatch(
       new Uint8Array(TEST_TOTAL_LENGTH),

@@ -29,7 +29,9 @@ export class DatagramRing {
    */
   constructor(length: number, maxDatagramCount: number) {
     if (!(length >= RING_LENGTH_MIN && maxDatagramCount > 0 && (maxDatagramCount & (maxDatagramCount - 1)) === 0)) {
-      throw new RangeError(`invalid length or count of a datagram ring: length=${length} countMax=${maxDatagramCount}`);
+      throw new RangeError(
+        `the datagram ring buffer is too short, or its maximum datagram count is not a power of two: length=${length} countMax=${maxDatagramCount}`,
+      );
     }
     this.#bytes = new Uint8Array(length);
     this.#offsets = new Int32Array(maxDatagramCount);

@@ -400,10 +400,7 @@ const SLOT_LENGTH_MIN = 2048;
 /** The callback that dgram calls when a send completes, with an error or null. */
 export type SendCallback = (error: Error | null) => void;
 
-/**
- * Reusable slots for outgoing datagrams, at most `countMax` of them. Each slot grows to the length of the largest
- * datagram that it has held.
- */
+/** Up to `countMax` reusable slots for outgoing datagrams. Each grows to fit the largest datagram it has held. */
 class SendPool {
   readonly #freeSlots: SendSlot[] = [];
   #createdCount = 0;

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Memory with a fixed address, for the C structs that system calls take. It is freed when the object is garbage
- * collected.
- */
+/** Memory with a fixed address, for the C structs that system calls take. Garbage collection frees it. */
 import type { NativeSockets } from '../native/native-sockets.ts';
 
 const TWO_POW_32 = 4294967296;

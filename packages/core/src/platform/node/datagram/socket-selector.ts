@@ -24,10 +24,7 @@ const TIMEOUT_LENGTH = 16;
 /** `struct epoll_event` is packed on x64 only. */
 const EVENT_DATA_OFFSET = process.arch === 'x64' ? 4 : 8;
 const EVENT_LENGTH = EVENT_DATA_OFFSET + 8;
-/**
- * The maximum number of sockets that one `epoll_wait` reports. If more are ready, successive calls report them
- * round-robin.
- */
+/** The most sockets that one `epoll_wait` reports. If more are ready, successive calls report them round-robin. */
 const EVENTS_PER_SCAN = 1024;
 /** Up to this many sockets, reading each one directly costs no more than an `epoll_wait` call. */
 const DIRECT_POLL_MAX_SOCKETS = 3;

@@ -20,14 +20,9 @@ const NARROW_ARENA_LENGTH = 2 ** 31 - 2 ** 21;
  */
 const MAX_NARROW_ARENA_COUNT = 4;
 const WIDE_ARENA_LENGTH = 2 ** 36;
-/**
- * Maximum number of wide arenas per thread. A single open log buffer keeps its whole arena's address range reserved.
- */
+/** The limit is per thread. A single open log buffer keeps its whole arena's address range reserved. */
 const MAX_WIDE_ARENA_COUNT = 64;
-/**
- * A wide arena below this address is released again. Such a low address shows that the address space is too small (2^39
- * on some Arm kernels).
- */
+/** A wide arena below this address is released, because the address space is too small (2^39 on some Arm kernels). */
 const MIN_WIDE_ADDRESS = 2n ** 46n;
 const MIN_LARGE_MAPPING_LENGTH = 8 * 1024 * 1024;
 /**
@@ -61,9 +56,7 @@ let canCreateWideArenas: boolean | undefined;
 /** The unallocated part of the newest arena. A slot is never reused, because old views of the slot may still exist. */
 let freeRange: Slot | undefined;
 
-/**
- * Unmaps the range once `memory` is garbage collected or the thread exits. @returns a function to unmap the range now.
- */
+/** Unmaps the range once `memory` is garbage collected or the thread exits. @returns a function to unmap it now. */
 export function unmapWhenCollected(
   memory: ArrayBuffer,
   native: NativeMemory,
@@ -128,9 +121,7 @@ export function countStandalone(length: number): void {
     length >= MIN_LARGE_MAPPING_LENGTH ? Math.max(Math.floor(length / V8_FULL_GC_THRESHOLD_BYTES), 1) : 0;
 }
 
-/**
- * Allocates an arena slot for a mapping. @returns undefined if the mapping needs no arena, or no arena can be reserved.
- */
+/** Allocates an arena slot for a mapping. @returns undefined if it needs no arena, or no arena can be reserved. */
 export function takeSlot(length: number): Slot | undefined {
   if (!needsArena(length)) {
     return undefined;

@@ -13,9 +13,7 @@ import { KoffiMapper } from './koffi-mapper.ts';
 import { requestedLength } from './mapped-path.ts';
 import { loadMmapIo, MMAP_IO_LIMIT, MmapIoMapper } from './mmap-io-mapper.ts';
 
-/**
- * `auto` prefers mmap-io. Each other value selects one provider, with no fallback if that provider can't map a file.
- */
+/** `auto` prefers mmap-io. Each other value selects one provider, with no fallback if it can't map a file. */
 export type MappingProvider = 'auto' | 'koffi' | 'mmap-io';
 
 /** Options of `chooseMapper`. */

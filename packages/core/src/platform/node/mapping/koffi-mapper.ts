@@ -77,9 +77,7 @@ export class KoffiMapper implements FileMapper {
 class KoffiMappedFile implements MappedFile {
   readonly path: string;
   readonly length: number;
-  /**
-   * Unmaps the memory. Undefined if the mapping is in an arena (a shared address range), which is unmapped all at once.
-   */
+  /** Undefined if the mapping is in an arena (a shared address range), which is unmapped all at once. */
   readonly #unmapMemory: (() => void) | undefined;
   #memoryOffset: number;
   #memory: ArrayBuffer;

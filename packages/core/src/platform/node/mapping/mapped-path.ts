@@ -78,9 +78,7 @@ export function flushDriveCache(path: string): void {
   }
 }
 
-/**
- * Returns the number of bytes to map; undefined if the file can't be examined, in which case `map` reports the error.
- */
+/** Returns the number of bytes to map; undefined if the file can't be examined. `map` then reports the error. */
 export function requestedLength(path: string, options: MapOptions): number | undefined {
   if (options.length !== undefined) {
     return options.length;

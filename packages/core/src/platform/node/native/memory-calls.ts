@@ -16,10 +16,7 @@ export interface NativeMemory {
     offset: number,
     fixedAddress?: bigint,
   ): bigint | undefined;
-  /**
-   * Reserves an inaccessible address range that uses no memory. On platforms that can't do this, the method is absent
-   * or returns undefined.
-   */
+  /** Reserves an inaccessible address range that uses no memory. If unsupported, it is absent or returns undefined. */
   reserveAddresses?(length: number): bigint | undefined;
   unmap(address: bigint, length: number): boolean;
   /**

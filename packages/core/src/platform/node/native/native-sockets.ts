@@ -26,10 +26,7 @@ export interface NativeSockets {
   ppoll(descriptors: Uint8Array, count: number, timespec: Uint8Array, signalMask: null): number;
   inetPton(family: number, text: string, target: number): number;
   inetNtop(family: number, source: number, target: number, length: number): string | null;
-  /**
-   * Returns the address of a view. The view's memory must not move. That is guaranteed for mapped memory, and for views
-   * of more than 64 bytes.
-   */
+  /** The view's memory must not move. That is guaranteed for mapped memory, and for views of more than 64 bytes. */
   addressOf(memory: Uint8Array, value: number, length: number): number;
   errno(): number;
 }

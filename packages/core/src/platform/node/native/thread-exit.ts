@@ -33,9 +33,7 @@ const DESTROY_BACKING_STORE = '_ZN2v812BackingStoreD1Ev';
 
 const loadHooks = lazyBinding(load);
 
-/**
- * Closes the descriptor when this thread exits. Call `cancelCloseAtThreadExit` before closing the descriptor yourself.
- */
+/** Closes the descriptor when this thread exits. Call `cancelCloseAtThreadExit` before closing it yourself. */
 export function closeAtThreadExit(descriptor: number): void {
   hooks()?.addClose(descriptor);
 }
