@@ -66,7 +66,7 @@ export class RollbackGuard {
   }
 
   /** @throws AeronError CLUSTER_APP_VERSION if the snapshot has a pending marker that requires a newer version. */
-  onSnapshotLoad(appVersion: number, leaderVersion: number, pendingRises: readonly VersionRise[]): void {
+  onSnapshotLoad(appVersion: number, leaderVersion: number, pendingRises: readonly MinReaderVersionChange[]): void {
     const { config, logger, state } = this.#dependencies;
     for (const versionChange of pendingRises) {
       requireReplayableLog(versionChange, config, logger);
