@@ -14,7 +14,7 @@ export function rethrowUnlessBadSector(error: unknown): void {
   }
 }
 
-/** Fills `target`, with zeros for bad sectors. @returns the bytes read: fewer than requested only at end of file. */
+/** Reads into `target`. Bad sectors read as zeros. @returns the bytes read, which is fewer only at end of file. */
 export function readAroundBadSectors(file: OpenFile, position: number, target: Uint8Array): number {
   try {
     return file.read(position, target, 0, target.length);

@@ -47,7 +47,7 @@ interface TargetFile {
 export class FileCopier {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
   readonly #clusterDirectory: string;
-  /** The durable prefix of each file, by path, so that a retry does not repeat the work of a failed attempt. */
+  /** How much of each file is already copied and synced, keyed by path. A retry resumes from there. */
   readonly #durablePrefixes = new Map<string, FilePrefix>();
 
   /**

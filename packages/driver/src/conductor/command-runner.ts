@@ -194,7 +194,7 @@ export class CommandRunner {
 
   #stepCurrent(command: Command): number {
     const state = this.#step(command);
-    // If commands are already deferred, slow DNS lookup, so defer this one immediately.
+    // If commands are already deferred, DNS is slow, so defer this one immediately.
     const isSlow =
       state === AWAITS_LOOKUP && (this.hasDeferredCommands || this.#ageNs(command) > LOOKUP_DEFER_AFTER_NS);
     if (isSlow) {

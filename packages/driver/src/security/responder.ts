@@ -215,8 +215,8 @@ export class HandshakeResponder {
   }
 
   /**
-   * Whether to accept a client's initiation that was addressed to another port or host. Such an initiation may have
-   * come through a published container port. A relay attack looks the same, so the initiation is accepted only if the
+   * Whether to accept a client's handshake that names another destination than this socket. The handshake may have
+   * come through a published container port. A relay attack looks the same, so the handshake is accepted only if the
    * keys are bound to a named cluster. See ADR 276.
    */
   #allowsPublishedPort(own: OwnKey, { role }: InitiationOrigin['peer']): boolean {

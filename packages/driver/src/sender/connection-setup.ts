@@ -164,7 +164,7 @@ export class ConnectionSetup {
   }
 
   /**
-   * Whether to report a receiver's rejection of the SETUP. The receiver rejects every SETUP with an error frame, so at
+   * Whether to report a receiver's rejection of the SETUP. Each resent SETUP causes another error frame, so at
    * most one rejection is reported per connection timeout.
    */
   takeRejection(now: CycleTime): boolean {
@@ -251,7 +251,7 @@ export class ConnectionSetup {
   }
 
   /**
-   * Whether an unsolicited SETUP is due. For an address that a peer specified, the interval grows, because the address
+   * Whether an unsolicited SETUP is due. If a peer specified the address, SETUPs use backoff, because the address
    * may belong to a third party. This prevents an amplification attack on that party.
    */
   #tryAcquireUnsolicited(now: CycleTime): boolean {

@@ -76,7 +76,7 @@ export const toolSettings = settingsTable({
     doc: "Parses each value as JSON and publishes it as a structured value, which consumers with a schema can read. This is automatic if the topic has the encoding 'values'.",
   }),
   newOwner: text({
-    doc: "Transfers the removed caller's topics and consumers to this caller instead of deleting them.",
+    doc: "Names the caller that takes over the removed caller's topics and consumers. Without this option, they are deleted.",
   }),
   force: boolean({
     default: false,

@@ -11,7 +11,7 @@ import type { RecoveryProbe } from './recovery-probe.ts';
 /** The key under which a repair is reported to `Readiness`, from its detection until the member has caught up. */
 export const REPAIR_SUBJECT = 'repair';
 
-/** The reason for a repair whose cause is a full disk. No data is corrupt then, and waiting may not help. */
+/** The text for a repair that a full disk caused. No data is corrupt, but the member may need more space to recover. */
 export const DISK_FULL_REASON = 'the member cannot catch up: disk full';
 
 export type DiskAccess = ModuleDependencies & { readonly archive: ArchiveSession };

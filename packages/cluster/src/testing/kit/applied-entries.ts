@@ -46,7 +46,7 @@ export class AppliedEntries {
     next: [],
   };
   readonly #newTermEntries = new Set<string>();
-  /** The first snapshot that each application version took, by log position. Snapshot formats may differ by version. */
+  /** For each log position, the first snapshot that each service version took there, as their formats may differ. */
   readonly #snapshots = new Map<number, { readonly after: EntryRecord; readonly actionLogs: ActionLog[] }>();
   /** The last entry that each member has applied or restored from a snapshot, by member id. */
   readonly #lastAppliedByMember = new Map<number, EntryRecord>();

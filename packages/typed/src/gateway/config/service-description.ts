@@ -71,7 +71,7 @@ function jsonSchemaOf(schema: Schema): JsonSchema {
             overrideSchema: ({ valibotSchema }) => structuredClone(TAGGED_TYPE_SCHEMAS.get(valibotSchema.expects)),
           })
         : (jsonSchema?.input({ target: JSON_SCHEMA_DIALECT }) ?? {
-            description: `The input schema cannot be converted to JSON Schema: ${vendor}`,
+            description: `The library ${vendor} cannot convert this input schema to JSON Schema.`,
           });
     const text = JSON.stringify({ ...converted, $schema: undefined }, (_, value) =>
       typeof value === 'bigint' ? { $bigint: String(value) } : value,
