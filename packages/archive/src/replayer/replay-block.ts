@@ -35,7 +35,7 @@ export function rewriteFrames(
   const { termBuffer, sessionId, streamId } = publication;
   const words = termBuffer.int32;
   const alignmentMask = FRAME_ALIGNMENT - 1;
-  const typeWord = DATA_HEADER_TYPE_OFFSET >> 2;
+  const typeWordIndex = DATA_HEADER_TYPE_OFFSET >> 2;
   const termOffsetWord = DATA_HEADER_TERM_OFFSET_OFFSET >> 2;
   const sessionIdWord = DATA_HEADER_SESSION_ID_OFFSET >> 2;
   const streamIdWord = DATA_HEADER_STREAM_ID_OFFSET >> 2;
@@ -49,7 +49,7 @@ export function rewriteFrames(
       frameLength >= DATA_HEADER_BLOCK_LENGTH &&
       frameLength <= ((end - frameOffset) & ~alignmentMask) &&
       words[index + termOffsetWord] === frameOffset &&
-      (words[index + typeWord] as number) >>> 16 !== PADDING_FRAME_TYPE;
+      (words[index + typeWordIndex] as number) >>> 16 !== PADDING_FRAME_TYPE;
     if (!isDataFrame) {
       break;
     }

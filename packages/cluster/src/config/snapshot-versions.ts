@@ -197,7 +197,7 @@ export function requireSameBuild(versionChange: MinReaderVersionChange, reader: 
  *
  * @throws AeronError CLUSTER_APP_VERSION.
  */
-export function requireCapableLeader(
+export function requireLeaderNewEnough(
   leaderVersion: number,
   versionChange: MinReaderVersionChange,
   reader: ReaderVersionSettings,

@@ -101,7 +101,7 @@ export class MemberFiles {
   readonly #files: Files;
   readonly #directory: string;
   readonly #onError: (error: Error) => void;
-  readonly #logFile: MemoryFile;
+  readonly #recordingLogFile: MemoryFile;
   #record: MemberRecord;
   #commitPosition: number;
   /** The open record copy that receives commit position updates until the next sync, or 'failed' after an error. */
@@ -134,8 +134,12 @@ export class MemberFiles {
     this.#record = this.#recover(options, randomId(host));
     this.#commitPosition = this.#record.commitPosition;
     const path = this.#pathOf(RECORDING_LOG_NAME);
-    this.#logFile = new MemoryFile(path, this.#record.recordingLog, () => this.#isInEditLogCallback || this.change({}));
-    this.recordingLog = new RecordingLog(this.#logFile);
+    this.#recordingLogFile = new MemoryFile(
+      path,
+      this.#record.recordingLog,
+      () => this.#isInEditLogCallback || this.change({}),
+    );
+    this.recordingLog = new RecordingLog(this.#recordingLogFile);
     this.summary = new LogSummary(this.#record.summary);
   }
 
@@ -350,7 +354,12 @@ export class MemberFiles {
     this.#batchedChanges = {};
     this.#adoptInvalidations();
     const old = this.#record;
-    const record = { ...old, recordingLog: this.#logFile.content, commitPosition: this.#commitPosition, ...changes };
+    const record = {
+      ...old,
+      recordingLog: this.#recordingLogFile.content,
+      commitPosition: this.#commitPosition,
+      ...changes,
+    };
     if (Object.entries(record).every(([key, value]) => value === old[key as keyof MemberRecord])) {
       return undefined;
     }
@@ -446,7 +455,7 @@ export class MemberFiles {
     try {
       this.#closeCommitFile();
       this.#completeBackground();
-      if (!this.#hasIncompleteChange && this.#logFile.content === this.#record.recordingLog) {
+      if (!this.#hasIncompleteChange && this.#recordingLogFile.content === this.#record.recordingLog) {
         this.change({});
       }
     } catch (error) {

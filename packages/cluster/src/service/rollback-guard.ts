@@ -11,8 +11,8 @@ import {
   declaredVersions,
   type MinReaderVersionChange,
   type ReaderVersionSettings,
-  requireCapableLeader,
   requireCapableSnapshotWriter,
+  requireLeaderNewEnough,
   requireReplayableLog,
   requireSameBuild,
 } from '../config/snapshot-versions.ts';
@@ -145,7 +145,7 @@ export class RollbackGuard {
     }
     const highestRise = this.#pendingVersionChange.at(-1);
     if (highestRise !== undefined && !config.acceptsChangedCode) {
-      requireCapableLeader(this.#leaderVersion, highestRise, config);
+      requireLeaderNewEnough(this.#leaderVersion, highestRise, config);
     }
     if (minReaderVersion < this.#baselineVersion) {
       this.#reportBaseline(minReaderVersion);

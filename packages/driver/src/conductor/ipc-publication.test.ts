@@ -247,7 +247,7 @@ describe('IpcPublication', () => {
     const { log, environment, publication, subscribe } = fixture();
     const { position } = subscribe();
     const blockedAt = log.publish(100);
-    const end = log.moveTailAndDie(100);
+    const end = log.simulateCrashAfterClaim(100);
     publication.decRef(true);
     position.set(blockedAt);
     publication.onTimeEvent(SECOND);

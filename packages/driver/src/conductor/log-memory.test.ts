@@ -111,7 +111,7 @@ describe('the memory of a log', () => {
     hooks.onWait = () => {
       limits.push(publisherLimit.get());
       if (limits.length === 3) {
-        log.moveTailAndDie(TERM_LENGTH / 2);
+        log.simulateCrashAfterClaim(TERM_LENGTH / 2);
         terms[0]?.putInt32(TERM_LENGTH / 2, 42);
         subscriber.set(RING + FRAME);
         flow.update(true);
@@ -128,7 +128,7 @@ describe('the memory of a log', () => {
     publish(RING + FRAME);
     tick();
     hooks.onDiscardAhead = jest.fn().mockImplementationOnce(() => {
-      log.moveTailAndDie(TERM_LENGTH / 2);
+      log.simulateCrashAfterClaim(TERM_LENGTH / 2);
       terms[0]?.putInt32(TERM_LENGTH / 2, 42);
     });
     tick();
@@ -139,7 +139,7 @@ describe('the memory of a log', () => {
     const { log, tick, publish, hooks, held } = stream();
     publish(RING + FRAME);
     tick();
-    hooks.onDiscardAhead = jest.fn().mockImplementationOnce(() => log.moveTailAndDie(FRAME));
+    hooks.onDiscardAhead = jest.fn().mockImplementationOnce(() => log.simulateCrashAfterClaim(FRAME));
     tick();
     tick();
     expect(held().real).toBe(TERM_LENGTH / 4 + PAGE);
@@ -149,7 +149,7 @@ describe('the memory of a log', () => {
     const { log, tick, publish, hooks, errors } = stream();
     publish(RING + FRAME);
     tick();
-    hooks.onDiscard = () => log.moveTailAndDie(TERM_LENGTH / 2);
+    hooks.onDiscard = () => log.simulateCrashAfterClaim(TERM_LENGTH / 2);
     tick();
     expect(errors).toMatchObject([{ code: 'LOG_BUFFER_CORRUPT' }]);
   });

@@ -87,7 +87,7 @@ export class IpcLog {
   }
 
   /** Advances the tail without writing a frame header, like a crashing publisher. @returns the claim's end position. */
-  moveTailAndDie(length: number): number {
+  simulateCrashAfterClaim(length: number): number {
     locateTail(this.#publisher);
     return claimTail(this.#publisher, framedLength(this.#publisher, length));
   }

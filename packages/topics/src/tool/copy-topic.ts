@@ -22,17 +22,17 @@ export interface TopicCopy {
   readonly onProgress: (offset: number, endOffset: number) => void;
 }
 
-type RecordTopic = Topic<unknown, unknown>;
+type UntypedTopic = Topic<unknown, unknown>;
 
 /** Copies a topic, resuming any earlier copy. Returns the number of messages that this call copied. */
 export async function copyTopic(copy: TopicCopy): Promise<number> {
   const { name, newName, signal } = copy;
   const options = { schema: VERBATIM, encoding: null, signal };
-  const source: RecordTopic = await copy.source.topic(name, { ...options, create: false });
+  const source: UntypedTopic = await copy.source.topic(name, { ...options, create: false });
   const { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, encoding, access, nextOffset } = await source.info({
     signal,
   });
-  const target: RecordTopic = await copy.target.topic(newName, { ...options, create: false }).catch((error) => {
+  const target: UntypedTopic = await copy.target.topic(newName, { ...options, create: false }).catch((error) => {
     const settings = { maxAge: maxAgeMs, maxBytes, keepUnread, duplicateWindow: duplicateWindowMs, encoding, access };
     return error?.code === 'UNKNOWN_TOPIC'
       ? copy.target.topic(newName, { ...options, ...settings })
@@ -71,7 +71,7 @@ function batchEndIndex(records: readonly Uint8Array[], start: number): number {
 
 /** Finds the newest message id with the prefix, searching backwards in exponentially growing steps. */
 async function findLastIdWithPrefix(
-  topic: RecordTopic,
+  topic: UntypedTopic,
   prefix: string,
   signal: AbortSignal,
 ): Promise<string | undefined> {

@@ -29,7 +29,7 @@ export type DescriptorOf<Name extends ArchiveRequestName> = Name extends keyof D
   ? DescriptorByRequest[Name]
   : never;
 
-const MAX_DESCRIPTORS: {
+const DESCRIPTOR_LIMIT_BY_REQUEST: {
   readonly [Name in ArchiveRequestName]?: (fields: ArchiveRequestFields<Name>) => number | undefined;
 } = {
   ListRecordingRequest: () => 1,
@@ -50,5 +50,5 @@ export function maxDescriptorCount<Name extends ArchiveRequestName>(
   name: Name,
   fields: ArchiveRequestFields<Name>,
 ): number | undefined {
-  return MAX_DESCRIPTORS[name]?.(fields);
+  return DESCRIPTOR_LIMIT_BY_REQUEST[name]?.(fields);
 }

@@ -26,7 +26,7 @@ import type { InboxHandlers } from '../peers/member-inbox.ts';
 import { ClusterBootstrap } from './bootstrap-cluster.ts';
 import { filterByIncarnation } from './recovery-probe.ts';
 import type { DiskAccess, Peers } from './start-dependencies.ts';
-import { WaitReporter } from './wait-reporter.ts';
+import { StartupWaitReporter } from './wait-reporter.ts';
 
 /** A voter that has not replied within this many election timeouts is assumed to be down. */
 const PROBE_TIMEOUT_MULTIPLIER = 2;
@@ -46,7 +46,7 @@ export class StartingMember {
   readonly #peers: Peers;
   readonly #configurations: ConfigurationExchange;
   readonly #bootstrap: ClusterBootstrap;
-  readonly #waitReporter: WaitReporter;
+  readonly #waitReporter: StartupWaitReporter;
   /** The last unanswered query of each member. Replies are deferred until the bootstrap delay has elapsed. */
   readonly #unansweredQueries = new Map<number, LogStateQuery>();
   #localReport: LocalReport = {};
@@ -68,7 +68,7 @@ export class StartingMember {
       lostIds: () => membership.others.map(({ id }) => id),
     });
     this.#bootstrap = new ClusterBootstrap(disk);
-    this.#waitReporter = new WaitReporter(disk);
+    this.#waitReporter = new StartupWaitReporter(disk);
   }
 
   /** The format of the newest non-empty log that another member reported. Java members report no format. */

@@ -15,7 +15,7 @@ const READINESS_SUBJECT = 'wait';
 /** A cause is reported only after this many consecutive probes find it, because one probe is not a consistent view. */
 const REQUIRED_MATCHING_PROBES = 3;
 
-export class WaitReporter {
+export class StartupWaitReporter {
   readonly #dependencies: ModuleDependencies;
   #code: StartupWaitReason['code'] | undefined;
   #matchingProbeCount = 0;
