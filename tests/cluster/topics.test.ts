@@ -79,7 +79,7 @@ it('rejects bad input with one clear line @weekly', async () => {
     const output = await tool(words);
     expect([output, output]).toEqual([
       expect.stringMatching(problem),
-      expect.stringMatching(/^\d [^\n]+\n(--help.*\n)?$/),
+      expect.stringMatching(/^\d [^\n]+\n(Run with --help.*\n)?$/),
     ]);
   }
 });

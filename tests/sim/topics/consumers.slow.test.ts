@@ -186,7 +186,7 @@ describe('shared work', () => {
       await cluster.poll(async () => (await topic.consumers())[0]?.lagMessages === 0);
       expect(seen).toEqual(['hangs#1', 'slow#1', 'aborted', 'hangs#2']);
       expect(await late).toBe('FENCED');
-      expect(reports).toEqual([expect.stringMatching(/offset=0 delivery=1\/5.*Raise deadline/)]);
+      expect(reports).toEqual([expect.stringMatching(/offset=0 delivery=1\/5.*Raise the deadline/)]);
     }));
 
   it('resolves an extend that is on its way when its handler ends @weekly', () =>

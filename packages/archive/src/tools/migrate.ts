@@ -160,7 +160,7 @@ function readJournal({ platform }: ArchiveToolContext, journalPath: string): rea
     const advice = 'restore the directory from a backup';
     throw new AeronError(
       'FILE_ACCESS',
-      withFields`another tool started this migration, and archive-tool cannot resume it: path=${journalPath}: ${advice}`,
+      withFields`another tool started this migration, so it cannot be resumed here: path=${journalPath}: ${advice}`,
       {
         cause,
       },

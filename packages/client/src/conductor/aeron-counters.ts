@@ -8,7 +8,11 @@ import { COUNTER_REFERENCE_ID_OFFSET, ConfigurationError, type CountersReader, c
 import { checkArgument, Expect, ExpectObject, withFields } from '@aeron/core/internal';
 import { appendToLabel } from './counter-label.ts';
 
-/** @throws ConfigurationError if the counter has another type; AeronError INVALID_ARGUMENT for an id out of range. */
+/**
+ * Checks the type of a counter.
+ *
+ * @throws ConfigurationError if the counter has another type; AeronError INVALID_ARGUMENT for an id out of range.
+ */
 export function validateCounterTypeId(counters: CountersReader, counterId: number, expectedTypeId: number): void {
   checkArgument('counters', counters, ExpectObject.countersReader);
   checkArgument('expectedTypeId', expectedTypeId, Expect.int32);

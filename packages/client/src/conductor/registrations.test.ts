@@ -263,7 +263,9 @@ describe('adding without waiting', () => {
     const harness = ClientHarness.open();
     const publication = await harness.settle(harness.aeron.addPublication(CHANNEL, 1));
     const subscription = await harness.settle(harness.aeron.addSubscription(CHANNEL, 1));
-    expect(() => harness.aeron.asyncRemoveSubscription(publication.registrationId)).toThrow('not a Subscription');
+    expect(() => harness.aeron.asyncRemoveSubscription(publication.registrationId)).toThrow(
+      'does not refer to a Subscription',
+    );
     expect(() => harness.aeron.asyncRemoveCounter(publication.registrationId)).toThrow('not a Counter');
     expect(() => harness.aeron.asyncRemovePublication(subscription.registrationId)).toThrow('not a Publication');
     expect(publication.isClosed || subscription.isClosed).toBe(false);

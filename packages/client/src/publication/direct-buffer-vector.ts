@@ -45,7 +45,9 @@ export class DirectBufferVector {
   }
 
   /**
-   * @returns the total length in bytes. @throws AeronError INVALID_ARGUMENT if a part's range is outside its buffer.
+   * Checks every part, and returns their total length in bytes.
+   *
+   * @throws AeronError INVALID_ARGUMENT if a part's range is outside its buffer.
    */
   static validateAndComputeLength(vectors: readonly DirectBufferVector[]): number {
     checkArgument('vectors', vectors, Expect.listOf(Expect.object('a DirectBufferVector', 'buffer')));

@@ -17,7 +17,7 @@ export const FIXES = {
   FORCE:
     'To continue from the data of one member or standby, stop all members, and run on the chosen node: cluster-tool CLUSTER_DIR force-new-cluster',
   SALVAGE:
-    "To continue with the intact part of this member's data, stop all members, and run salvage with cluster-tool (--dry-run only reports what would be lost)",
+    "To continue with the intact part of this member's data, stop all members, and run salvage (--dry-run only reports what would be lost)",
   BOOTSTRAP:
     'For a new cluster without data, stop all members, empty their directories, and give them all the same member list',
   OWN_DIRECTORIES:

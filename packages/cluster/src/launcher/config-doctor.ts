@@ -257,7 +257,7 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
     ? {
         level: 'error',
         check: 'shared memory',
-        text: `shared memory is insufficient to run the node: ${details}. ${advice}`,
+        text: `insufficient to run the node: ${details}. ${advice}`,
       }
     : {
         level: 'warning',

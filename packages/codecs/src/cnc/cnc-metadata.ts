@@ -87,10 +87,7 @@ export function isCncVersionCompatible(fileVersion: number): boolean {
 export function checkCncVersion(fileVersion: number): void {
   if (!isCncVersionCompatible(fileVersion)) {
     const versions = withFields`app=${formatVersion(CNC_VERSION)} file=${formatVersion(fileVersion)}`;
-    throw new AeronError(
-      'CNC_VERSION',
-      withFields`CnC version not compatible: ${versions}. This application cannot read the CnC (command-and-control) file of the media driver`,
-    );
+    throw new AeronError('CNC_VERSION', withFields`CnC version not compatible: ${versions}`);
   }
 }
 

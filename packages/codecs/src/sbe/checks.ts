@@ -199,7 +199,7 @@ export function checkVersion(owner: string, field: string, actingVersion: number
   if (actingVersion < sinceVersion) {
     const versions = `version=${actingVersion} sinceVersion=${sinceVersion}`;
     throw new RangeError(
-      `the message has no ${owner}.${field} in its schema version: ${versions}; omit it, or write a message of version ${sinceVersion} or later`,
+      `this version of the message has no ${owner}.${field}: ${versions}; omit it, or write a message of version ${sinceVersion} or later`,
     );
   }
 }

@@ -90,7 +90,12 @@ describe('DistinctErrorLog', () => {
     const lines = entriesOf(buffer)[0]
       ?.text.split('\n')
       .filter((line) => !line.startsWith(' '));
-    expect(lines).toEqual(['Error: a', 'Caused by: Error: b', 'Caused by: Error: see above, or omitted', '']);
+    expect(lines).toEqual([
+      'Error: a',
+      'Caused by: Error: b',
+      'Caused by: Error: see above, or omitted because the chain of causes is too long',
+      '',
+    ]);
   });
 
   it('includes all parts of an aggregate error', () => {

@@ -68,6 +68,8 @@ describe('defaults on a small file system', () => {
       publicationTermBufferLength: 16 * MIB,
       counterValuesBufferLength: 8 * MIB,
     });
-    expect(warnings).toEqual([expect.stringMatching(/uses aeron.ipc.term.buffer.length=4m aeron.low\S+=16m$/)]);
+    expect(warnings).toEqual([
+      expect.stringMatching(/uses smaller defaults: aeron.ipc.term.buffer.length=4m aeron.low\S+=16m$/),
+    ]);
   });
 });

@@ -139,7 +139,11 @@ describe('publicationParams', () => {
     ['an entity tag that is not a number', { tags: '1,abc' }, 'invalid entity tag=abc, must be a 64-bit number'],
     ['an entity tag beyond 64 bits', { tags: '1,9223372036854775808' }, 'invalid entity tag=9223372036854775808'],
     ['the reserved entity tag', { tags: '1,-1' }, '-1 tag is reserved'],
-    ['an entity tag in use', { tags: '1,9' }, '9 entityTag already in use: existingChannel=aeron:ipc?tags=1,9'],
+    [
+      'an entity tag in use',
+      { tags: '1,9' },
+      '9 entityTag already in use by another publication: existingChannel=aeron:ipc?tags=1,9',
+    ],
     ['a session id that is not a number', { 'session-id': '1.5' }, 'invalid session-id=1.5'],
     ['a session id beyond 32 bits', { 'session-id': '2147483648' }, 'invalid session-id=2147483648'],
     [

@@ -27,7 +27,7 @@ const DROP_REASONS = {
     'or add security=off to the channel on both sides',
   SECURITY_KEY_MISMATCH:
     "all handshakes from a peer are addressed to keys other than this driver's: the peer belongs to another cluster, or this driver's key is missing from the peer's peers file. If the peer belongs to this cluster, add this driver's key to that file. Give the key the role member, unless this driver is a client",
-  SECURITY_UNKNOWN_KEY: "a peer's key is not in the peers file of this driver",
+  SECURITY_UNKNOWN_KEY: "a peer's key is not in the peers file",
   SECURITY_REJECTED: 'a peer is not allowed to use the channel',
   SECURITY_MISDIRECTED:
     "a handshake was sent to a different address than this driver's own. If the network uses NAT, " +

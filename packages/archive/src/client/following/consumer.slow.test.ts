@@ -121,7 +121,7 @@ describe('a named consumer', () => {
     await publish(await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID + 1)), 'refund 1', 'refund 2');
     expect(await consume(1)).toEqual(['order 1']);
     await expect(consume(1, {}, 1)).rejects.toThrow(
-      'belongs to another recording: name=billing recordingId=1 expected=0',
+      'for which it has a stored checkpoint: name=billing recordingId=1 expected=0',
     );
     expect(await consume(1)).toEqual(['order 2']);
   });

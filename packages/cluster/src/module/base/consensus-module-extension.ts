@@ -50,7 +50,7 @@ export interface ConsensusModuleExtension {
   onElectionComplete?(role: ClusterRole): void;
   /** Called when an election starts. Messages that have not reached `onLogMessage` may be lost. */
   onPrepareForNewLeadership?(): void;
-  /** @returns the extension's state as a sequence of messages. The log pauses until they are stored. */
+  /** Returns the extension's state as a sequence of messages. The log pauses until they are stored. */
   onTakeSnapshot?(): Iterable<Uint8Array>;
   /** Called in each duty cycle. @returns the work count. */
   doWork?(nowNs: number): number;

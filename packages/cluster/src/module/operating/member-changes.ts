@@ -325,7 +325,7 @@ export class MemberChanges {
     const reason = isStarted
       ? 'the leader started the change'
       : 'the leader received the request, but has not responded';
-    const text = `${stop.cause}, but the change may still take effect: ${reason}. Run cluster-tool CLUSTER_DIR members to see the result`;
+    const text = `${stop.cause}, but the change may still take effect: ${reason}. The members command shows the result`;
     return nowNs >= stop.untilNs ? { code: 'RETRY', text } : undefined;
   }
 

@@ -220,8 +220,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /**
    * Advances virtual time by at least `durationMs`, for example to let a fault last. To wait for an outcome, use
-   * `until`. A failure that the simulation finds in the meantime aborts the whole run, and does not reject this
-   * promise.
+   * `until`. The promise never rejects, because a failure that the simulation finds in the meantime aborts the run.
    */
   advance(durationMs: Duration): Promise<void> {
     return rejectOnThrow(() => {
