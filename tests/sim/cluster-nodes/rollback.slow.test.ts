@@ -138,7 +138,9 @@ describe.each([
       await roll(cluster, release);
       await send(await cluster.connect(), 'on', 'add');
       restartAll(cluster, older);
-      await expectNoService(cluster, ({ failure }) => /the log requires.* does not declare/.test(`${failure}`));
+      await expectNoService(cluster, ({ failure }) =>
+        /the log requires.* does not allow a rollback/.test(`${failure}`),
+      );
       restartAll(cluster, release);
       await cluster.awaitLeader();
       expect(await send(await cluster.connect(), 'get')).toBe(10);
@@ -361,6 +363,21 @@ describe('a feature flag of a release without a declaration, which only one memb
       expect(replayer.failure).toBeUndefined();
     }));
 
+  it('does not stop that member when another one appends the marker of a later rise', () =>
+    simulate(undeclared, async (cluster) => {
+      await send(await cluster.connect(), 'on', 'add', 'off');
+      const last = await cluster.awaitLeader();
+      const [replayer, leader] = cluster.nodes.filter((node) => node !== last) as [typeof last, typeof last];
+      await replayer.stop();
+      await cluster.snapshot();
+      await roll(cluster, { ...newer, service: undeclared.service }, [replayer]);
+      await send(await cluster.connect(), 'on', 'add');
+      await roll(cluster, third, [replayer, leader]);
+      await cluster.snapshot();
+      await transfer(cluster, last, leader);
+      await cluster.throughout(3000, () => expect(replayer.failure).toBeUndefined());
+    }));
+
   it('does not stop the others when that member appends the marker of a second flag', () =>
     simulate(undeclared, async (cluster) => {
       const { replayer, leader } = await upgrade(cluster);
@@ -425,6 +442,33 @@ it('acknowledges the feature flag only when its marker is committed, however lon
     await cluster.until(() => isAcknowledged, 1000);
     await response;
   }));
+
+it('appends the marker although the disks are nearly full, and two snapshots fail', () => {
+  const properties = {
+    'aeron.cluster.storage.reserve.bytes': '640m',
+    'aeron.archive.low.storage.space.threshold': '128m',
+  };
+  return simulate({ ...divergingOptions, properties }, async (cluster) => {
+    const leader = await commitWithoutMarker(cluster, 'on');
+    for (const node of cluster.nodes) {
+      node.fillDisk(8 * 2 ** 20);
+    }
+    await cluster.advance(300);
+    leader.resume();
+    for (let count = 0; count < 2; count++) {
+      await cluster.advance(1500);
+      await cluster.until(() => cluster.requestSnapshot());
+    }
+    await cluster.advance(1500);
+    leader.kill();
+    for (const node of cluster.nodes) {
+      node.freeDisk();
+    }
+    await cluster.awaitLeader();
+    await send(await cluster.connect(), 'add');
+    expect(await rollBackAndRecover(cluster)).toBe(10);
+  });
+});
 
 it('rejects the rollback although only the leader has applied the feature flag', () =>
   simulate(divergingOptions, async (cluster) => {

@@ -358,6 +358,7 @@ export class ActiveMember {
       if (this.#storageReserve.needsLevelDecision) {
         this.#storageReserve.decide(nowNs);
       }
+      workCount += this.#leaderAppender.pollMarkers();
       workCount += this.#storageReserve.isClosed
         ? 0
         : this.#leaderAppender.poll() + this.#clients.connectingClients.poll(nowNs);

@@ -305,7 +305,10 @@ export class EffectActions {
   }
 
   #appendAction({ action, flags, leadershipTermId }: AppendClusterAction): void {
-    const { clusterClock, publisher, submit } = this.#dependencies;
+    const { clusterClock, publisher, serviceLink, submit } = this.#dependencies;
+    if (action === 'SNAPSHOT' && serviceLink.markers.hasQueuedFlagMarker) {
+      return; // like back pressure; `RollbackGuard.onSnapshotRequest` relies on this order
+    }
     const logPosition = publisher.appendAction({ action, flags, leadershipTermId, timestamp: clusterClock.time() });
     if (logPosition !== undefined) {
       submit({ type: 'clusterActionLogged', logPosition, action, flags, leadershipTermId });

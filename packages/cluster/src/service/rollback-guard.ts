@@ -51,7 +51,7 @@ export class RollbackGuard {
    * The rises of `minReaderVersion` whose markers have not been applied yet, in ascending order. Followers track them
    * too, because they may become leader.
    */
-  #pendingVersionChange: readonly MinReaderVersionChange[] = [];
+  #pendingChanges: readonly MinReaderVersionChange[] = [];
   /** The log position of the last rise that this service noticed, or of the snapshot that it loaded. */
   #noticedPosition = 0;
   /** The term in which this service requested the markers. The module drops the requests when that term ends. */
@@ -74,7 +74,7 @@ export class RollbackGuard {
     this.#snapshot = { appVersion, logPosition: state.logPosition };
     this.#noticedPosition = state.logPosition;
     this.#leaderVersion = leaderVersion;
-    this.#pendingVersionChange = pendingRises;
+    this.#pendingChanges = pendingRises;
   }
 
   /**
@@ -84,13 +84,13 @@ export class RollbackGuard {
   onSnapshotRequest(): void {
     const { leadershipTermId } = this.#dependencies.state;
     if (this.#snapshotTermId === leadershipTermId && !this.#canRequestMarker) {
-      this.#pendingVersionChange = [];
+      this.#pendingChanges = [];
     }
     this.#snapshotTermId = leadershipTermId;
   }
 
   snapshotEntries(): SnapshotEntry[] {
-    const markers = this.#pendingVersionChange.map(
+    const markers = this.#pendingChanges.map(
       (versionChange): SnapshotEntry => ['MinReaderMarker', this.#marker(versionChange)],
     );
     const appVersion = this.#leaderVersion;
@@ -130,20 +130,21 @@ export class RollbackGuard {
   onEntryEnd(): void {
     const { config, link, state } = this.#dependencies;
     const minReaderVersion = this.#currentVersion();
-    // A pending marker also covers this entry, because the marker comes after this entry in the log. A Java module
-    // can't append a marker.
-    const pendingVersion = this.#pendingVersionChange.at(-1)?.minReaderVersion ?? 0;
-    if (minReaderVersion > Math.max(this.#minReaderVersion, pendingVersion) && link.hasExtendedProtocol) {
+    // A Java module can't append a marker.
+    if (minReaderVersion > this.#minReaderVersion && link.hasExtendedProtocol) {
       const { logPosition } = state;
-      this.#pendingVersionChange = [
-        ...this.#pendingVersionChange,
-        { appVersion: config.appVersion, minReaderVersion, logPosition },
-      ];
       this.#noticedPosition = logPosition;
-      this.#requestedTermId = undefined;
       this.#snapshotTermId = undefined;
+      // A pending marker also covers this entry, because the marker comes after this entry in the log.
+      if (minReaderVersion > (this.#pendingChanges.at(-1)?.minReaderVersion ?? 0)) {
+        this.#pendingChanges = [
+          ...this.#pendingChanges,
+          { appVersion: config.appVersion, minReaderVersion, logPosition },
+        ];
+        this.#requestedTermId = undefined;
+      }
     }
-    const highestRise = this.#pendingVersionChange.at(-1);
+    const highestRise = this.#pendingChanges.at(-1);
     if (highestRise !== undefined && !config.acceptsChangedCode) {
       requireLeaderNewEnough(this.#leaderVersion, highestRise, config);
     }
@@ -168,12 +169,12 @@ export class RollbackGuard {
     if (marker.serviceId !== config.serviceId) {
       return;
     }
-    if (this.#pendingVersionChange.length === 0) {
+    if (this.#pendingChanges.length === 0) {
       if (marker.logPosition > this.#noticedPosition && link.hasExtendedProtocol && !config.acceptsChangedCode) {
         requireSameBuild(marker, config);
       }
     } else {
-      this.#pendingVersionChange = this.#pendingVersionChange.filter(
+      this.#pendingChanges = this.#pendingChanges.filter(
         (versionChange) => versionChange.minReaderVersion > marker.minReaderVersion,
       );
       this.#updateResponseHold();
@@ -183,13 +184,9 @@ export class RollbackGuard {
 
   poll(): void {
     const { link, state } = this.#dependencies;
-    if (
-      this.#pendingVersionChange.length > 0 &&
-      this.#canRequestMarker &&
-      this.#requestedTermId !== state.leadershipTermId
-    ) {
+    if (this.#pendingChanges.length > 0 && this.#canRequestMarker && this.#requestedTermId !== state.leadershipTermId) {
       this.#requestedTermId = state.leadershipTermId;
-      for (const versionChange of this.#pendingVersionChange) {
+      for (const versionChange of this.#pendingChanges) {
         link.post(new MinReaderMarkerFlyweight(), this.#marker(versionChange));
       }
     }
@@ -216,7 +213,7 @@ export class RollbackGuard {
 
   #updateResponseHold(): void {
     this.#dependencies.link.hold.isBlocked =
-      this.#canRequestMarker && (this.#isInEntry || this.#pendingVersionChange.length > 0);
+      this.#canRequestMarker && (this.#isInEntry || this.#pendingChanges.length > 0);
   }
 
   /** Reads `minReaderVersion`. If that throws, uses `appVersion`, as the error would otherwise stop all members. */

@@ -27,6 +27,11 @@ export class MarkerRequests {
   /** The log position after the last marker of the current term. */
   #lastMarkerEndPosition = 0;
 
+  /** Whether a service has requested a marker for a feature flag, and that marker has not been appended yet. */
+  get hasQueuedFlagMarker(): boolean {
+    return this.#pendingMarkers.some(({ logPosition }) => logPosition !== BASELINE_POSITION);
+  }
+
   add(marker: MinReaderMarkerFields): void {
     if (marker.logPosition !== BASELINE_POSITION) {
       this.#pendingMarkers.push(marker);

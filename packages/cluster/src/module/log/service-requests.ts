@@ -132,10 +132,14 @@ export class LeaderAppender {
     };
   }
 
+  /** Must be called even if disk space is low, because responses and snapshots wait for these markers. */
+  pollMarkers(): number {
+    return this.#markers.poll(this.#dependencies.view.leadershipTermId, this.#markerLog);
+  }
+
   poll(): number {
-    const { clusterClock, state, view } = this.#dependencies;
-    let count = this.#markers.poll(view.leadershipTermId, this.#markerLog);
-    count += state.timers.poll(clusterClock.time(), this.#appendTimer);
+    const { clusterClock, state } = this.#dependencies;
+    let count = state.timers.poll(clusterClock.time(), this.#appendTimer);
     for (const messages of state.serviceMessages) {
       count += messages.append(this.#appendMessage);
     }
