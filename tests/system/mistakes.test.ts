@@ -68,7 +68,7 @@ describe('finding the driver', () => {
     expect(said).toMatch(
       /^ACTIVE_DRIVER active media driver detected: pid=\d+ path=\S+cnc.dat: stop that driver \(send SIGTERM to that process\)/,
     );
-    expect(said).toContain('a different directory for this driver (aeron.dir)');
+    expect(said).toContain('a different directory for the new driver (aeron.dir)');
   });
 
   mistake('a mistyped setting', async () => {

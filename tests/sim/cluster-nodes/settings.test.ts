@@ -133,7 +133,7 @@ it("an empty member reports that the cluster's log does not fit its /dev/shm, an
       memory.capacity = 40 * 1024 * 1024;
       small.start();
       await cluster.until(() => small.failure !== undefined && !small.isRunning);
-      expect(small.failure?.message).toMatch(/term-length=16777216.*own setting.*size=40m directory=\/dev\/shm/);
+      expect(small.failure?.message).toMatch(/term-length=16777216.*does not help.*size=40m directory=\/dev\/shm/);
       memory.capacity = capacity;
       await cluster.recover();
       expect(small.service).toMatchObject({ count: 1 });
