@@ -145,7 +145,7 @@ describe('a service', () => {
     );
     const executor = new Executor({ state } as never, NO_RULES);
     const codes = new Set<unknown>();
-    const replies = { respond() {}, track: (execution: unknown) => execution };
+    const replies = { respond() {}, recordUndeclaredError: (execution: unknown) => execution };
     const dependencies = { state, executor, replies } as never;
     const readers = new WaitingReaders(dependencies);
     const sessions = Array.from({ length: 1200 }, (_, id) => session(id));
