@@ -87,7 +87,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
   {
     title: 'the vote of a new member survives',
     needs: [
-      'member-files.ts #write syncData',
+      'member-files.ts #writeAndSyncFiles syncData',
       'member-files.ts #overwriteOrReplaceFile replaceFile',
       'member-files.ts #rewrite syncEachParentDirectory',
       'durable-files.ts syncEachParentDirectory syncDirectory',
