@@ -266,8 +266,10 @@ describe('adding without waiting', () => {
     expect(() => harness.aeron.asyncRemoveSubscription(publication.registrationId)).toThrow(
       'does not refer to a Subscription',
     );
-    expect(() => harness.aeron.asyncRemoveCounter(publication.registrationId)).toThrow('not a Counter');
-    expect(() => harness.aeron.asyncRemovePublication(subscription.registrationId)).toThrow('not a Publication');
+    expect(() => harness.aeron.asyncRemoveCounter(publication.registrationId)).toThrow('does not refer to a Counter');
+    expect(() => harness.aeron.asyncRemovePublication(subscription.registrationId)).toThrow(
+      'does not refer to a Publication',
+    );
     expect(publication.isClosed || subscription.isClosed).toBe(false);
   });
 });
