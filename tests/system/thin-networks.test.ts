@@ -214,7 +214,9 @@ describe('a forward proxy', () => {
         socket.end('HTTP/1.1 407 No\r\n\r\n');
       } else if (url !== 'silent.invalid:443') {
         socket.write('HTTP/1.1 200 OK\r\n\r\n');
-        pipeline(socket, dial(port, '127.0.0.1'), socket, ignore);
+        // The delay stands for a network. Node 24 drops a tunnel whose TLS handshake gets a response within one tick,
+        // because it takes those bytes for a stale HTTP response.
+        setTimeout(() => pipeline(socket, dial(port, '127.0.0.1'), socket, ignore), 50);
       }
     });
     const [proxy, token] = [await hostOf(server), await sign()];
