@@ -25,7 +25,7 @@ final class Tail
     private final AeronCluster cluster;
     private final UnsafeBuffer message;
     /** Responses come in the order of the calls. */
-    private int answered;
+    private int responseCount;
 
     private Tail(final Arguments arguments)
     {
@@ -36,7 +36,7 @@ final class Tail
             .ingressEndpoints(arguments.text("ingress"))
             .egressChannel("aeron:udp?endpoint=localhost:0")
             .messageTimeoutNs(TIMEOUT_NS)
-            .egressListener((sessionId, timestamp, buffer, offset, length, header) -> answered++));
+            .egressListener((sessionId, timestamp, buffer, offset, length, header) -> responseCount++));
     }
 
     static void run(final Arguments arguments) throws IOException
@@ -55,7 +55,7 @@ final class Tail
         final double intervalNs = 1e9 / perSecond;
         final double[] timesMs = new double[(int)(durationMs * 1e6 / intervalNs)];
         final long firstNs = System.nanoTime();
-        answered = 0;
+        responseCount = 0;
         for (int sent = 0, timed = 0; timed < timesMs.length;)
         {
             int workCount = 0;
@@ -67,13 +67,13 @@ final class Tail
             }
             workCount += cluster.pollEgress();
             final long elapsedNs = System.nanoTime() - firstNs;
-            for (; timed < answered; timed++)
+            for (; timed < responseCount; timed++)
             {
                 timesMs[timed] = (elapsedNs - timed * intervalNs) / 1e6;
             }
             if (elapsedNs - timed * intervalNs > TIMEOUT_NS)
             {
-                throw new IllegalStateException("a call has no answer: index=" + timed);
+                throw new IllegalStateException("a call has no response: index=" + timed);
             }
             idleStrategy.idle(workCount);
         }

@@ -86,7 +86,7 @@ final class ArchiveClientSide implements AutoCloseable
     }
 
     /**
-     * name, request channel, response channel, then options: timeoutMs, credentials, answer (to a challenge), requestStreamId.
+     * name, request channel, response channel, then options: timeoutMs, credentials, response (to a challenge), requestStreamId.
      * Returns the control session id and the archive id.
      */
     private String connect(final String[] a)
@@ -110,7 +110,7 @@ final class ArchiveClientSide implements AutoCloseable
         }
         if (options.containsKey("credentials"))
         {
-            context.credentialsSupplier(new Credentials(options.get("credentials"), options.get("answer")));
+            context.credentialsSupplier(new Credentials(options.get("credentials"), options.get("response")));
         }
         try
         {
@@ -124,7 +124,7 @@ final class ArchiveClientSide implements AutoCloseable
         }
     }
 
-    private record Credentials(String credentials, String answer) implements CredentialsSupplier
+    private record Credentials(String credentials, String response) implements CredentialsSupplier
     {
         public byte[] encodedCredentials()
         {
@@ -133,7 +133,7 @@ final class ArchiveClientSide implements AutoCloseable
 
         public byte[] onChallenge(final byte[] endcodedChallenge)
         {
-            return answer.getBytes(StandardCharsets.US_ASCII);
+            return response.getBytes(StandardCharsets.US_ASCII);
         }
     }
 

@@ -37,13 +37,13 @@ final class AsyncKinds
         commands.put("async-add", this::add);
         commands.put("async-add-and-remove", this::addAndRemove);
         commands.put("async-remove", (a) -> remove(a[0], Long.parseLong(a[1])));
-        commands.put("async-add-destination", (a) -> answered(publications.get(a[0]).asyncAddDestination(a[1])));
+        commands.put("async-add-destination", (a) -> awaitResponse(publications.get(a[0]).asyncAddDestination(a[1])));
         commands.put("async-remove-destination", (a) -> removeDestination(publications.get(a[0]), a[1]));
         commands.put("remove-destination-by-id", (a) -> removeById(publications.get(a[0]), Long.parseLong(a[1])));
         commands.put("async-add-receive-destination",
-            (a) -> answered(subscriptions.get(a[0]).asyncAddDestination(a[1])));
+            (a) -> awaitResponse(subscriptions.get(a[0]).asyncAddDestination(a[1])));
         commands.put("async-remove-receive-destination",
-            (a) -> answered(subscriptions.get(a[0]).asyncRemoveDestination(a[1])));
+            (a) -> awaitResponse(subscriptions.get(a[0]).asyncRemoveDestination(a[1])));
     }
 
     /** kind, name, channel (of a counter its label), stream id (of a counter its type id); returns the registration id. */
@@ -109,7 +109,7 @@ final class AsyncKinds
     private String removeDestination(final Publication publication, final String destination)
         throws InterruptedException
     {
-        return answered(destination.matches("\\d+") ?
+        return awaitResponse(destination.matches("\\d+") ?
             publication.asyncRemoveDestination(Long.parseLong(destination)) :
             publication.asyncRemoveDestination(destination));
     }
@@ -120,7 +120,7 @@ final class AsyncKinds
         return "";
     }
 
-    private String answered(final long correlationId) throws InterruptedException
+    private String awaitResponse(final long correlationId) throws InterruptedException
     {
         await(() -> !aeron.get().isCommandActive(correlationId));
         return Long.toString(correlationId);
@@ -133,7 +133,7 @@ final class AsyncKinds
         {
             if (System.nanoTime() > deadlineNs)
             {
-                throw new IllegalStateException("no answer of the driver");
+                throw new IllegalStateException("no response from the driver");
             }
             Thread.sleep(1);
         }

@@ -80,7 +80,7 @@ final class ClusterClientSide implements AutoCloseable
             client.cluster.pollEgress();
             if (System.currentTimeMillis() > deadlineMs)
             {
-                throw new IllegalStateException("no answer: isSent=" + isSent);
+                throw new IllegalStateException("no response: isSent=" + isSent);
             }
             LockSupport.parkNanos(1_000_000);
         }

@@ -18,7 +18,7 @@ final class ClusterCountingService implements ClusteredService
 {
     private static final long SEND_LIMIT_MS = 10_000;
 
-    private final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
+    private final ExpandableArrayBuffer response = new ExpandableArrayBuffer();
     private Cluster cluster;
     private long count;
 
@@ -52,13 +52,13 @@ final class ClusterCountingService implements ClusteredService
     {
         count++;
         final byte[] number = (count + ":").getBytes(StandardCharsets.US_ASCII);
-        answer.putBytes(0, number);
-        answer.putBytes(number.length, buffer, offset, length);
+        response.putBytes(0, number);
+        response.putBytes(number.length, buffer, offset, length);
         if (session != null)
         {
             // A client that has gone must not stop the service for ever.
             final long deadlineMs = System.currentTimeMillis() + SEND_LIMIT_MS;
-            while (session.offer(answer, 0, number.length + length) < 0 && System.currentTimeMillis() < deadlineMs)
+            while (session.offer(response, 0, number.length + length) < 0 && System.currentTimeMillis() < deadlineMs)
             {
                 cluster.idleStrategy().idle();
             }
@@ -71,8 +71,8 @@ final class ClusterCountingService implements ClusteredService
 
     public void onTakeSnapshot(final ExclusivePublication snapshotPublication)
     {
-        final int length = answer.putLongAscii(0, count); // as text, so that our service can load it
-        while (snapshotPublication.offer(answer, 0, length) < 0)
+        final int length = response.putLongAscii(0, count); // as text, so that our service can load it
+        while (snapshotPublication.offer(response, 0, length) < 0)
         {
             cluster.idleStrategy().idle();
         }

@@ -60,12 +60,12 @@ public final class Peer
         output.flush();
         for (String line = input.readLine(); line != null; line = input.readLine())
         {
-            output.println(answer(line.split("\t", -1)));
+            output.println(execute(line.split("\t", -1)));
             output.flush();
         }
     }
 
-    private String answer(final String[] words)
+    private String execute(final String[] words)
     {
         final Command command = commands.get(words[0]);
         if (command == null)

@@ -95,12 +95,12 @@ final class Stress
             {
                 if (System.nanoTime() > deadlineNs)
                 {
-                    throw new IllegalStateException("received=" + answer(next));
+                    throw new IllegalStateException("received=" + formatCounts(next));
                 }
                 Thread.onSpinWait();
             }
         }
-        return answer(next);
+        return formatCounts(next);
     }
 
     /** subscription, max length: what comes of publisher 0 until its stream ends; returns how many came. */
@@ -144,7 +144,7 @@ final class Stress
         return true;
     }
 
-    private static String answer(final int[] next)
+    private static String formatCounts(final int[] next)
     {
         final StringJoiner joiner = new StringJoiner("\t");
         for (final int count : next)
