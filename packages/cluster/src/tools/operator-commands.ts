@@ -142,7 +142,7 @@ export async function backupQuery(context: ClusterToolContext, [delay]: readonly
     throw new AeronError('INVALID_ARGUMENT', withFields`expected 0, or ${DURATION_FORMS}: delay=${delay}`);
   }
   if (readMark(context).header.componentType !== ClusterComponentType.BACKUP) {
-    return fail(context, 'not a cluster backup node: this command requires the directory of a running ClusterBackup');
+    return fail(context, 'not a cluster backup node');
   }
   return await withNode(context, (node) => {
     const deadline = nodeCounter(node, 'BACKUP_QUERY_DEADLINE');
