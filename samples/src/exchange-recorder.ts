@@ -6,7 +6,5 @@ import { v2 } from './exchange/exchange.ts';
 import { recordTrades } from './exchange/record-trades.ts';
 
 const [path, securityKeyFile, securityPeersFile, ...rest] = program.arguments('<db> <key> <keys> [at...]').parse().args;
-await recordTrades(
-  await connect(v2, { members: rest[0] ? rest : undefined, securityKeyFile, securityPeersFile }),
-  path,
-);
+const members = rest.length > 0 ? rest : undefined;
+await recordTrades(await connect(v2, { members, securityKeyFile, securityPeersFile }), path);
