@@ -41,6 +41,8 @@ const MIN_VERSIONS = {
   'checksum-error': '1.51.0',
   'image-nak-counter': '1.51.0',
   'sender-nak-counter': '1.51.0',
+  /** The counters of a publication have its client as their owner. */
+  'publisher-owner': '1.51.0',
   'invalid-position': '1.51.0',
   'persistent-subscription': '1.51.0',
 } as const;

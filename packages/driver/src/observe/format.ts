@@ -26,7 +26,11 @@ export function formatCount(count: number, noun: string): string {
 }
 
 export function describeProcess({ id, pid }: ClientState): string {
-  return pid === null ? `client ${id}` : `process ${pid}`;
+  if (pid !== null) {
+    return `process ${pid}`;
+  }
+  // Older Java drivers, such as 1.47, leave the owner id of a publisher's counters at its default of 0.
+  return id === 0 ? 'an unknown client' : `client ${id}`;
 }
 
 export function describeClient(client: ClientState): string {

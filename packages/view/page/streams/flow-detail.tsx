@@ -71,7 +71,8 @@ export function FlowDetail({ model, flow, onClose }: { model: ViewModel; flow: F
               (publication.backPressuredMs > 0 ? `for ${formatDuration(publication.backPressuredMs)}` : 'no'),
             'Send window left': sender && formatBytes(Math.max(0, sender.limit - sender.sent.value)),
             'Flow control stops': sender?.backPressure.value,
-            NAKs: publication?.sender === null ? undefined : source.naks.value,
+            // Older Java drivers do not count NAKs for each stream, so a 0 could be false.
+            NAKs: source.naks.value === 0 ? undefined : source.naks.value,
             'Detected loss':
               images.length === 0
                 ? undefined
