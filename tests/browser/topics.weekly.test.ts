@@ -67,7 +67,10 @@ it('shows why consumers wait, for each cluster, and leads with the one that is s
   const cardOf = (title: string, { cluster }: TopicClient) =>
     page.getByRole('region', { name: `${title}Cluster 0 (${cluster.incarnationId})`, exact: true });
   const card = cardOf('Topics of ', shop);
-  await viewer.sees(/hooks journal stuck no instance runs.* hooks sender \w+ 1 message waiting for a retry 1 /, card);
+  await viewer.sees(
+    /hooks journal stuck no instance is running.* hooks sender \w+ 1 message waiting for a retry 1 /,
+    card,
+  );
   await viewer.sees(/Published to hooks [1-9][\d.]*\/s Done journal 0\/s sender [1-9][\d.]*\/s/, card);
   await card.getByRole('img', { name: /^Lag in messages over time, at most [1-9]/ }).waitFor();
   await viewer.sees(/Dead letters hooks audit up to date – 1 0\/s 0 – 0 Published/, cardOf('Topics of ', bank));
