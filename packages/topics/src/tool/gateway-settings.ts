@@ -10,7 +10,7 @@ export const gatewaySettings = settingsTable({
   gateway: text(
     gatewayRow(
       '',
-      'The host:port on which the gateway accepts HTTP and WebSocket connections, or "off" to disable the gateway. By default, it listens on localhost, on a port 80 higher than the port of --self.',
+      'Address for HTTP and WebSocket clients, or "off" to disable the gateway. Default: localhost, on the port of --self plus 80.',
     ),
   ),
   gatewayCert: text(gatewayRow('.cert', 'The certificate chain for TLS, as a PEM file.')),

@@ -17,7 +17,7 @@ export const toolSettings = settingsTable({
   members: list({
     property: 'aeron.topics.members',
     isBasic: true,
-    doc: 'Comma-separated host:port addresses of the members. For a client, it is enough if one of the listed members is running. Default: this machine.',
+    doc: 'Comma-separated host:port addresses of the members. A client needs only one running member. Default: this machine.',
   }),
   url: list({
     property: 'aeron.topics.url',
@@ -36,12 +36,12 @@ export const toolSettings = settingsTable({
   self: text({
     property: 'aeron.topics.self',
     isBasic: true,
-    doc: 'The address of this member. Default: localhost:9000.',
+    doc: 'Address of this member. Default: localhost:9000.',
   }),
   directory: text({
     property: 'aeron.topics.dir',
     isBasic: true,
-    doc: 'The data directory of this member. Default: aeron-topics-data.',
+    doc: 'Data directory. Default: aeron-topics-data.',
   }),
   join: list({ doc: 'Makes this member join a running cluster. List the addresses of one or more of its members.' }),
   standby: boolean({
@@ -51,7 +51,7 @@ export const toolSettings = settingsTable({
   health: text({ doc: 'The host:port for /health, /ready and /metrics.' }),
   ...gatewaySettings.rows,
   securityKeyFile: text({ doc: 'File with the private key of this process, as created by aeron-key.' }),
-  securityPeersFile: text({ doc: 'File with the public keys that this process trusts.' }),
+  securityPeersFile: text({ doc: 'File with the trusted public keys.' }),
   timeoutMs: durationInMs({ default: '10s', doc: 'Timeout for connecting to the server.' }),
   maxAge: text({ doc: 'Maximum age of messages before deletion, such as 7d. "none" removes the limit.' }),
   maxBytes: text({
