@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Validation decides more than permissions. These tests are about hellos, duplicates, lists and a full disk. */
+/** Validation decides more than permissions. These tests cover hellos, duplicates, lists, upgrades and a full disk. */
 
 import { DISK_EXHAUSTED } from '@aeron/cluster/consensus/disk-levels';
 import { ENTRY_OVERHEAD_LENGTH } from '@aeron/cluster/protocol/session-header';
 import { type Definition, defineService } from '@aeron/service-protocol/definition/service-definition';
 import { table } from '@aeron/service-protocol/definition/shape';
+import type { Interrupter } from '@aeron/service-protocol/internal';
 import { MAX_LIST_LENGTH } from '@aeron/service-protocol/wire/envelope';
+import { encodeRecord } from '@aeron/service-protocol/wire/records';
 import * as v from 'valibot';
 import { codeOf, MEMBER, type TestClient, TestService } from './fixtures/test-service.ts';
 import { messageFor, valid } from './fixtures/valid-inputs.ts';
@@ -97,6 +99,24 @@ describe('a command', () => {
     expect(ann.log(messageFor(ann, 'aeron.delete'))).toMatchObject({ outcome: { code: null }, isInvalid: false });
   });
 
+  it('that is built in and fails after its checks has run, so it is not validated again', () => {
+    let checkCount = 0;
+    const { ann } = start(
+      defineService({ ...shape, limits: { keyMemoryBytes: 3000 } }).allow('topics', () => ++checkCount > 0),
+    );
+    const publish = (id: string) => {
+      const records = encodeRecord({ key: undefined, id, headers: {}, value: Uint8Array.of(1), isPacked: false });
+      checkCount = 0;
+      return { code: codeOf(ann.attempt(...valid('aeron.publish', { records }))), checkCount };
+    };
+    // The quota for message ids is checked only when the change is applied.
+    const results = Array.from({ length: 100 }, (_, index) => publish(`id-${index}`));
+    expect([results[0], results.at(-1)]).toEqual([
+      { code: 'ok', checkCount: 1 },
+      { code: 'LIMIT_REACHED', checkCount: 1 },
+    ]);
+  });
+
   it('that has run gets its first response without the log, after its caller has lost the permission', () => {
     const { service, ann } = start();
     const command = ann.command('order');
@@ -155,6 +175,95 @@ describe('a list', () => {
       expect([passes, responses.map(({ outcome }) => outcome.code)]).toEqual([false, times(100, () => code)]);
     },
   );
+});
+
+describe('early validation', () => {
+  it('passes a message only if the caller may make each of its requests, and sends no response', () => {
+    const { ann } = start(closed);
+    const [allowed, forbidden] = [ann.command('miss'), ann.command('order')];
+    const passing = [allowed, [allowed, messageFor(ann, 'aeron.take')]];
+    const failing = [forbidden, [allowed, forbidden], [forbidden, allowed], ann.command('miss', 1), ann.hello()];
+    expect(passing.map((message) => ann.validateEarly(message))).toEqual([true, true]);
+    expect(failing.map((message) => ann.validateEarly(message))).toEqual(times(5, () => false));
+    expect(ann.lateResponses).toEqual([]);
+  });
+
+  it('does not pass a list whose checks stop at the work limit', () => {
+    const { ann } = start();
+    const resets = (count: number) => times(count, () => messageFor(ann, 'aeron.reset'));
+    expect([3, 4].map((count) => ann.validateEarly(resets(count)))).toEqual([true, false]);
+  });
+
+  it('runs no schema for a caller without permission', () => {
+    let runCount = 0;
+    const schema = v.custom(() => ++runCount > 0);
+    const { service, ann } = start(shop.command('put', schema, () => 1).allow('put', ({ caller }) => caller === 'ann'));
+    const eve = service.connect('eve');
+    expect([eve.validateEarly(eve.command('put', 1)), runCount]).toEqual([false, 0]);
+    expect([ann.validateEarly(ann.command('put', 1)), runCount]).toEqual([true, 1]);
+  });
+});
+
+describe('before an upgrade', () => {
+  const LARGE = 'a'.repeat(3000);
+
+  /**
+   * Validates a command on a member that has versions 1 to 5, while version 2 is active. Version 3 inherits its schema.
+   *
+   * @returns the result, and the schemas that ran. The timeout is simulated, and expires for `slowVersion`.
+   */
+  function validateAs(caller: string, input: string, slowVersion?: number) {
+    const runs: { version: number; hasTimeout: boolean }[] = [];
+    let hasTimeout = false;
+    const host: Interrupter = {
+      runWithTimeout(_, run) {
+        hasTimeout = true;
+        const result = run();
+        hasTimeout = false;
+        return runs.at(-1)?.version === slowVersion ? undefined : { result };
+      },
+    };
+    // Only the schema of the active version accepts the input.
+    const schemaOf = (version: number) =>
+      v.custom(() => {
+        runs.push({ version, hasTimeout });
+        return version === 2;
+      });
+    const active = defineService({ version: 1 })
+      .command('put', schemaOf(1), () => 1)
+      .upgrade({ version: 2 })
+      .command('put', schemaOf(2), () => 2)
+      .allow('put', (context) => context.caller === 'ann');
+    const service = new TestService(active, { host });
+    service.replaceCode(
+      active
+        .upgrade({ version: 3 })
+        .upgrade({ version: 4 })
+        .command('put', schemaOf(4), () => 4)
+        .upgrade({ version: 5 })
+        .command('put', schemaOf(5), () => 5),
+    );
+    const client = service.connect(caller);
+    const { passes, outcome } = client.validate(client.command('put', input));
+    return { result: passes ? 'passes' : codeOf(outcome), runs };
+  }
+
+  it('a large input runs the active schema and each later schema once, with a timeout', () => {
+    const runs = [2, 5, 4].map((version) => ({ version, hasTimeout: true }));
+    expect(validateAs('ann', LARGE)).toEqual({ result: 'passes', runs });
+  });
+
+  it.each([4, 5])('an input is rejected if the schema of version %d times out', (slowVersion) => {
+    expect(validateAs('ann', LARGE, slowVersion).result).toBe('INVALID_INPUT');
+  });
+
+  it('a small input has no timeout, so it runs no later schema', () => {
+    expect(validateAs('ann', 'short')).toEqual({ result: 'passes', runs: [{ version: 2, hasTimeout: false }] });
+  });
+
+  it('a caller without permission runs no schema of any version', () => {
+    expect(validateAs('eve', LARGE)).toEqual({ result: 'FORBIDDEN', runs: [] });
+  });
 });
 
 describe('at a full disk', () => {
