@@ -104,6 +104,13 @@ describe('which member starts', () => {
     expect(identify(settings('aXc'), { ...used, ...abc })).toMatchObject({ membership: { configuration } });
   });
 
+  it('a seeded disk at an unknown address reports the addresses of the stored members', () => {
+    expect(identify(settings('X'), { incarnationId: 9, configuration: changed('abc') })).toMatchObject({
+      code: 'NOT_IN_DIRECTORY',
+      details: expect.stringContaining('storedMembers=[a:9000 b:9000 c:9000]'),
+    });
+  });
+
   it('a restored member does not take the id of another', () => {
     const configuration = withNewAddress(moved.configuration, memberFromAddress(1, 'n:9000'));
     const rejection = identify(settings('aMn'), { origin: ORIGIN, configuration });
