@@ -18,6 +18,14 @@ const TOPICS = {
       reason: 'The type allows a list of nil, but no topic stores one.',
     },
   ],
+  'built-in-commands.ts': [
+    {
+      within: 'applyBuiltIn',
+      from: 'execution.outcome.code === null',
+      to: 'false',
+      reason: 'It is only slower. A successful execution has hasRun already, so its copy is equal.',
+    },
+  ],
   'deliveries.ts': [
     { within: 'end', from: 'row !== NONE', to: 'true', reason: NO_ROW },
     { within: 'isOpen', from: 'row !== NONE', to: 'true', reason: NO_ROW },
@@ -61,6 +69,14 @@ const TOPICS = {
       from: 'lease === undefined',
       to: 'false',
       reason: 'A lease that holds a message exists. The check narrows the type for the compiler.',
+    },
+  ],
+  'executor.ts': [
+    {
+      within: 'check',
+      from: 'later.version > this.rules.version',
+      to: 'later.version >= this.rules.version',
+      reason: 'The active version has the schema of `handler`, which the body of the loop skips.',
     },
   ],
   'fields.ts': [
@@ -151,6 +167,7 @@ const IS_FOLLOWER = 'The inbox passes only messages of other members, and a lead
 const IS_STALL = 'It only changes when a member counts its log as stalled.';
 const IS_COMPARED = 'The comparison after it is false for undefined. The check narrows the type for the compiler.';
 const IS_MONOTONIC = 'One side is a term that the member has noted before, so it is never the later one.';
+const IS_UNORDERED = "Compared with a number, 'all' converts to NaN, so the comparison is true only for 'all' itself.";
 
 const CONSENSUS = {
   'compare-with-leader.ts': [
@@ -316,10 +333,14 @@ const CONSENSUS = {
     },
     {
       within: 'assessDisk',
-      from: "assert(false, 'the last row always applies')",
+      from: "assert(false, 'no recovery rule matched the state on disk, although the last row always applies')",
       to: 'undefined',
       reason: 'The row INTACT always applies, so this line is never reached.',
     },
+  ],
+  'plan-retention.ts': [
+    { within: 'planRetention', from: "neededPosition === 'all'", to: "neededPosition <= 'all'", reason: IS_UNORDERED },
+    { within: 'planRetention', from: "neededPosition === 'all'", to: "neededPosition >= 'all'", reason: IS_UNORDERED },
   ],
   'plan-start.ts': [
     {

@@ -92,22 +92,22 @@ async function mutatePermissions(group) {
 
 /** Prints the problems of one file. Each exemption covers one survivor. @returns the row of the summary. */
 function evaluate(file, mutants) {
-  const excuses = new Set(EXEMPTIONS[file]);
+  const exemptions = new Set(EXEMPTIONS[file]);
   const row = { killed: 0, exempted: 0, survived: 0 };
   for (const { within, from, to, isKilled } of mutants.filter((each) => each.file === file)) {
-    const excuse = [...excuses].find((each) => each.within === within && each.from === from && each.to === to);
+    const exemption = [...exemptions].find((each) => each.within === within && each.from === from && each.to === to);
     if (isKilled) {
       row.killed++;
-    } else if (excuse?.reason) {
-      excuses.delete(excuse);
+    } else if (exemption?.reason) {
+      exemptions.delete(exemption);
       row.exempted++;
     } else {
       console.error(`a mutant survives in ${file}: ${JSON.stringify({ within, from, to })}`);
       row.survived++;
     }
   }
-  for (const excuse of excuses) {
-    console.error(`an excuse for ${file} has no survivor, so delete it: ${JSON.stringify(excuse)}`);
+  for (const exemption of exemptions) {
+    console.error(`an exemption for ${file} has no survivor, so delete it: ${JSON.stringify(exemption)}`);
   }
-  return { ...row, staleExemptions: excuses.size };
+  return { ...row, staleExemptions: exemptions.size };
 }
