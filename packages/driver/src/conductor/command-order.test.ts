@@ -218,3 +218,32 @@ describe('the replies to a peer with a slow name', () => {
     ]);
   });
 });
+
+describe('the cancellation of an add that was rejected temporarily', () => {
+  it.each([
+    ['ADD_PUBLICATION', 'REMOVE_PUBLICATION', ErrorCode.UNKNOWN_PUBLICATION],
+    ['ADD_EXCLUSIVE_PUBLICATION', 'REMOVE_PUBLICATION', ErrorCode.UNKNOWN_PUBLICATION],
+    ['ADD_SUBSCRIPTION', 'REMOVE_SUBSCRIPTION', ErrorCode.UNKNOWN_SUBSCRIPTION],
+  ] as const)('is rejected but not logged, unlike a second removal: %s', (add, remove, errorCode) => {
+    const fixture = new ConductorFixture();
+    const { agents, errors } = fixture.harness;
+    const channel = `${at('127.0.0.1:4001')}|linger=0`;
+    const firstId = fixture.send(add, { channel });
+    // Without responses from the sender and the receiver, the endpoint stays in its closing state.
+    agents.respondsAutomatically = false;
+    fixture.send(remove, { registrationId: firstId });
+    fixture.elapse(5000);
+
+    const registrationId = fixture.send(add, { channel });
+    const cancellationId = fixture.send(remove, { registrationId });
+    fixture.elapse(0);
+    expect([registrationId, cancellationId].map((id) => fixture.responses.get(id))).toEqual([
+      `error ${ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE}`,
+      `error ${errorCode}`,
+    ]);
+    expect(errors).toEqual([]);
+
+    fixture.send(remove, { registrationId });
+    expect(errors).toMatchObject([{ errorCode }]);
+  });
+});

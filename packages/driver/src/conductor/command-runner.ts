@@ -56,6 +56,8 @@ const MAX_DEFERRED_COUNT = 4096;
  */
 const SLOW_CYCLE_NS = 100 * NS_PER_MS;
 const COMMANDS_PER_SLOW_CYCLE = 4;
+/** A client cancels an add only until it reads the rejection, so only recent rejections matter. */
+const MAX_REMEMBERED_REJECTIONS = 256;
 
 interface Command extends CommandTarget {
   readonly startNs: number;
@@ -77,6 +79,8 @@ export class CommandRunner {
   #currentCommand: Command | undefined;
   /** The commands that wait for a name lookup, or for an earlier deferred command. Oldest first. */
   readonly #deferredCommands = new Set<DeferredCommand>();
+  /** The correlation ids of the latest commands that were rejected temporarily. Oldest first. */
+  readonly #temporarilyRejectedIds = new Set<number | undefined>();
   /** When the last duty cycle ended; undefined if that cycle neither started nor completed a command. */
   #lastWorkNs: number | undefined;
 
@@ -128,25 +132,37 @@ export class CommandRunner {
   readonly #onMessage: MessageHandler = (typeId, buffer, offset, length) => {
     const correlationId = correlationIdOf(buffer, offset, length);
     logClientMessage(this.#dependencies.events, typeId, buffer, offset, length);
+    let target: CommandTarget | undefined;
     try {
-      this.#validateAndStart(typeId, correlationId, buffer, offset, length);
+      target = this.#validate(typeId, correlationId, buffer, offset, length);
+      this.#start(target, buffer, offset, length);
     } catch (error) {
-      this.#reject(correlationId, error);
+      this.#reject(correlationId, target?.resourceId, error);
     }
   };
 
-  #validateAndStart(typeId: number, correlationId: number, buffer: AtomicBuffer, offset: number, length: number): void {
+  #validate(
+    typeId: number,
+    correlationId: number,
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+  ): CommandTarget {
     const commandInfo = commandById(typeId);
     if (commandInfo === undefined) {
       throw new ControlProtocolError(ErrorCode.UNKNOWN_COMMAND_TYPE_ID, withFields`command typeId=${typeId}`);
     }
-    const handler = this.#handlers[commandInfo.name];
-    const problem = handler.flyweight.wrap(buffer, offset).validate(length);
+    const { flyweight } = this.#handlers[commandInfo.name];
+    const problem = flyweight.wrap(buffer, offset).validate(length);
     if (problem !== undefined) {
       throw new ControlProtocolError(ErrorCode.MALFORMED_COMMAND, withFields`command=${typeId} ${problem}`);
     }
-    const target = readCommandTarget(commandInfo.name, correlationId, handler.flyweight);
-    if (commandInfo.name === 'CLIENT_CLOSE') {
+    return readCommandTarget(commandInfo.name, correlationId, flyweight);
+  }
+
+  #start(target: CommandTarget, buffer: AtomicBuffer, offset: number, length: number): void {
+    const handler = this.#handlers[target.name];
+    if (target.name === 'CLIENT_CLOSE') {
       this.#abandonCommandsOf(target.clientId);
     }
     const baseCommand = { ...target, startNs: this.#dependencies.clock.nanoTime(), isReported: false };
@@ -249,7 +265,7 @@ export class CommandRunner {
       }
       return done === true ? 'done' : (value ?? 'running');
     } catch (error) {
-      this.#reject(command.correlationId, error);
+      this.#reject(command.correlationId, command.resourceId, error);
       return 'done';
     }
   }
@@ -279,11 +295,17 @@ export class CommandRunner {
     }
   }
 
-  #reject(correlationId: number, error: unknown): void {
+  #reject(correlationId: number, resourceId: number | undefined, error: unknown): void {
     const response = errorResponse(error);
     const { errorCode } = response;
-    // The client is expected to retry after a temporary rejection, so such a rejection is not logged.
-    if (errorCode !== ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE) {
+    const rejectedIds = this.#temporarilyRejectedIds;
+    // The client is expected to retry after a temporary rejection, so such a rejection is not logged. Neither is the
+    // removal with which a client cancels that command before it has read the rejection.
+    if (errorCode === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE) {
+      if (rejectedIds.add(correlationId).size > MAX_REMEMBERED_REJECTIONS) {
+        rejectedIds.delete(rejectedIds.values().next().value);
+      }
+    } else if (!rejectedIds.delete(resourceId)) {
       this.#dependencies.onError(toError(error));
     }
     this.#dependencies.clientProxy.onError(correlationId, errorCode, clientErrorText(response));
