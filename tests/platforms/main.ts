@@ -38,6 +38,8 @@ const environment = {
   PATH: `${join(tools, '.bin')}${delimiter}${process.env['PATH']}`,
   WINEPREFIX: join(directory, 'wine'),
   MAC_DIRECTORY: join(directory, 'mac'),
+  // The tests on the emulated Mac run as another user, who cannot write this file of the weekly run.
+  AERON_CI_RUNNING_TESTS: undefined,
   NO_COLOR: '1',
   WINEDEBUG: '-all',
 };
