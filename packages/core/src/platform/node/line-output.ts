@@ -154,9 +154,10 @@ export function standardOutput(descriptor: 1 | 2): NonBlockingOutput {
 
 function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): NonBlockingOutput {
   // On Linux, reopen a pipe or terminal, to get a private descriptor that other processes can't switch back to blocking
-  // mode.
+  // mode. On Windows, that path could name an unrelated file, which would then receive the log.
   const flags = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
-  const reopenedFd = isFile ? undefined : resultOrError(() => openSync(`/proc/self/fd/${descriptor}`, flags));
+  const canReopen = !isFile && process.platform === 'linux';
+  const reopenedFd = canReopen ? resultOrError(() => openSync(`/proc/self/fd/${descriptor}`, flags)) : undefined;
   // If reopening failed, rely on Node, which makes a pipe or a socket non-blocking when it creates the stream.
   const isNonBlocking = (): boolean =>
     isPipe && process.platform !== 'win32' && process[descriptor === 1 ? 'stdout' : 'stderr'] !== undefined;
