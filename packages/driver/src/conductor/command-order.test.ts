@@ -220,19 +220,26 @@ describe('the replies to a peer with a slow name', () => {
 });
 
 describe('the cancellation of an add that was rejected temporarily', () => {
+  const channel = `${at('127.0.0.1:4001')}|linger=0`;
+
+  /** Returns a conductor that rejects each `add` of the channel temporarily. */
+  function withClosingEndpoint(add: CommandName, remove: CommandName): ConductorFixture {
+    const fixture = new ConductorFixture();
+    const firstId = fixture.send(add, { channel });
+    // Without responses from the sender and the receiver, the endpoint stays in its closing state.
+    fixture.harness.agents.respondsAutomatically = false;
+    fixture.send(remove, { registrationId: firstId });
+    fixture.elapse(5000);
+    return fixture;
+  }
+
   it.each([
     ['ADD_PUBLICATION', 'REMOVE_PUBLICATION', ErrorCode.UNKNOWN_PUBLICATION],
     ['ADD_EXCLUSIVE_PUBLICATION', 'REMOVE_PUBLICATION', ErrorCode.UNKNOWN_PUBLICATION],
     ['ADD_SUBSCRIPTION', 'REMOVE_SUBSCRIPTION', ErrorCode.UNKNOWN_SUBSCRIPTION],
   ] as const)('is rejected but not logged, unlike a second removal: %s', (add, remove, errorCode) => {
-    const fixture = new ConductorFixture();
-    const { agents, errors } = fixture.harness;
-    const channel = `${at('127.0.0.1:4001')}|linger=0`;
-    const firstId = fixture.send(add, { channel });
-    // Without responses from the sender and the receiver, the endpoint stays in its closing state.
-    agents.respondsAutomatically = false;
-    fixture.send(remove, { registrationId: firstId });
-    fixture.elapse(5000);
+    const fixture = withClosingEndpoint(add, remove);
+    const { errors } = fixture.harness;
 
     const registrationId = fixture.send(add, { channel });
     const cancellationId = fixture.send(remove, { registrationId });
@@ -245,5 +252,23 @@ describe('the cancellation of an add that was rejected temporarily', () => {
 
     fixture.send(remove, { registrationId });
     expect(errors).toMatchObject([{ errorCode }]);
+  });
+
+  it('does not hide the error of another command that names the rejected add', () => {
+    const fixture = withClosingEndpoint('ADD_PUBLICATION', 'REMOVE_PUBLICATION');
+    const registrationId = fixture.send('ADD_PUBLICATION', { channel });
+
+    fixture.send('ADD_DESTINATION', { resourceRegistrationId: registrationId, channel: at('127.0.0.1:4002') });
+    expect(fixture.harness.errors).toHaveLength(1);
+  });
+
+  it('is logged if 256 other adds have been rejected since', () => {
+    const fixture = withClosingEndpoint('ADD_PUBLICATION', 'REMOVE_PUBLICATION');
+    const [oldestId, nextId] = Array.from({ length: 257 }, () => fixture.send('ADD_PUBLICATION', { channel }));
+
+    fixture.send('REMOVE_PUBLICATION', { registrationId: nextId });
+    expect(fixture.harness.errors).toEqual([]);
+    fixture.send('REMOVE_PUBLICATION', { registrationId: oldestId });
+    expect(fixture.harness.errors).toMatchObject([{ errorCode: ErrorCode.UNKNOWN_PUBLICATION }]);
   });
 });

@@ -137,7 +137,7 @@ export class CommandRunner {
       target = this.#validate(typeId, correlationId, buffer, offset, length);
       this.#start(target, buffer, offset, length);
     } catch (error) {
-      this.#reject(correlationId, target?.resourceId, error);
+      this.#reject(correlationId, target, error);
     }
   };
 
@@ -265,7 +265,7 @@ export class CommandRunner {
       }
       return done === true ? 'done' : (value ?? 'running');
     } catch (error) {
-      this.#reject(command.correlationId, command.resourceId, error);
+      this.#reject(command.correlationId, command, error);
       return 'done';
     }
   }
@@ -295,17 +295,18 @@ export class CommandRunner {
     }
   }
 
-  #reject(correlationId: number, resourceId: number | undefined, error: unknown): void {
+  #reject(correlationId: number, target: CommandTarget | undefined, error: unknown): void {
     const response = errorResponse(error);
     const { errorCode } = response;
     const rejectedIds = this.#temporarilyRejectedIds;
+    const isRemoval = target?.name === 'REMOVE_PUBLICATION' || target?.name === 'REMOVE_SUBSCRIPTION';
     // The client is expected to retry after a temporary rejection, so such a rejection is not logged. Neither is the
     // removal with which a client cancels that command before it has read the rejection.
     if (errorCode === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE) {
       if (rejectedIds.add(correlationId).size > MAX_REMEMBERED_REJECTIONS) {
         rejectedIds.delete(rejectedIds.values().next().value);
       }
-    } else if (!rejectedIds.delete(resourceId)) {
+    } else if (!(isRemoval && rejectedIds.delete(target.resourceId))) {
       this.#dependencies.onError(toError(error));
     }
     this.#dependencies.clientProxy.onError(correlationId, errorCode, clientErrorText(response));
