@@ -17,7 +17,7 @@ export const toolSettings = settingsTable({
   members: list({
     property: 'aeron.topics.members',
     isBasic: true,
-    doc: 'Comma-separated host:port addresses of the members. A client needs only one running member. Default: this machine.',
+    doc: 'Comma-separated host:port addresses of the members. A client may list only some of them. Default: this machine.',
   }),
   url: list({
     property: 'aeron.topics.url',

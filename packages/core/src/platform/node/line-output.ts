@@ -153,8 +153,8 @@ export function standardOutput(descriptor: 1 | 2): NonBlockingOutput {
 }
 
 function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): NonBlockingOutput {
-  // On Linux, reopen a pipe or terminal, to get a private descriptor that other processes can't switch back to blocking
-  // mode. On Windows, that path could name an unrelated file, which would then receive the log.
+  // Reopening a pipe or terminal through /proc gives a private descriptor that other processes can't switch back to
+  // blocking mode. This works only on Linux. Elsewhere the path could name an unrelated file, which would get the log.
   const flags = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
   const canReopen = !isFile && process.platform === 'linux';
   const reopenedFd = canReopen ? resultOrError(() => openSync(`/proc/self/fd/${descriptor}`, flags)) : undefined;
