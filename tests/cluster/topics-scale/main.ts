@@ -17,6 +17,8 @@ import { until } from '../../support/until.ts';
 const [TOPIC_COUNT, PRODUCER_COUNT, CONSUMER_COUNT, MESSAGES_EACH] = [1000, 200, 100, 20];
 const TOTAL_LENGTH = Number(process.argv[2] ?? 5) * 1024 ** 3;
 const MAX_RESIDENT_MIB = 300;
+/** V8 returns memory to the system on its own timer: usually within 30 s of idleness, with a watchdog after 100 s. */
+const MAX_SHRINK_MS = 120_000;
 const MAX_RESTART_MS = 5000;
 const LIMIT_MS = 600_000;
 
@@ -107,9 +109,15 @@ async function run(): Promise<void> {
   console.log(
     `snapshot: noTopicsMs=${emptySnapshotMs} shortTopicsMs=${crowdSnapshotMs} fullTopicsMs=${await snapshotMs()}`,
   );
-  await sleep(30_000); // the logs of the clients that have gone are released
-  const resident = nodes.memberIds.map(residentOf);
-  console.log(`resident MiB: ${JSON.stringify(resident)}`);
+  const describeResident = (): string => `residentMiB=${JSON.stringify(nodes.memberIds.map(residentOf))}`;
+  const shrinkMs = await timed(() =>
+    until(
+      () => nodes.memberIds.every((memberId) => residentOf(memberId).all <= MAX_RESIDENT_MIB),
+      () => `an idle member has too much memory: ${describeResident()} limit=${MAX_RESIDENT_MIB}`,
+      MAX_SHRINK_MS,
+    ),
+  );
+  console.log(`idle: shrinkMs=${shrinkMs} ${describeResident()}`);
 
   const id = ((admin.cluster.session?.leaderMemberId ?? 0) + 1) % peers.length;
   await nodes.kill(id);
@@ -123,15 +131,7 @@ async function run(): Promise<void> {
   });
   console.log(`restart after kill -9: durationMs=${restartMs} ${JSON.stringify(residentOf(id))}`);
   await admin.close();
-  const missed = [
-    { name: 'restartMs', value: restartMs, limit: MAX_RESTART_MS },
-    ...resident.map(({ all }, memberId) => ({
-      name: `memberId=${memberId} residentMiB`,
-      value: all,
-      limit: MAX_RESIDENT_MIB,
-    })),
-  ].flatMap(({ name, value, limit }) => (value <= limit ? [] : [`${name}=${value} limit=${limit}`]));
-  assert.ok(missed.length === 0, `a target is missed: ${missed.join(', ')}`);
+  assert.ok(restartMs <= MAX_RESTART_MS, `the restart is too slow: restartMs=${restartMs} limit=${MAX_RESTART_MS}`);
 }
 
 /** Each producer has five topics, and each consumer has ten: half of them by `consume`, and half by `work`. */
