@@ -15,13 +15,13 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// A call appends Value to the list Key, and is answered with the whole list. A read appends nothing.
+// A call appends Value to the list Key, and its response is the whole list. A read appends nothing.
 type call struct {
 	ClientId   int
 	Key, Value string
 	StartUs    int64
 	EndUs      int64
-	Answer     *string
+	Response   *string
 }
 
 var model = porcupine.Model{
@@ -29,22 +29,24 @@ var model = porcupine.Model{
 	Step: func(state, input, _ any) (bool, any) {
 		c := input.(call)
 		next := state.(string) + c.Value
-		return c.Answer == nil || *c.Answer == next, next
+		return c.Response == nil || *c.Response == next, next
 	},
 }
 
 func main() {
-	text, err := os.ReadFile(os.Args[1])
+	file, err := os.Open(os.Args[1])
 	var calls []call
 	if err == nil {
-		err = json.Unmarshal(text, &calls)
+		decoder := json.NewDecoder(file)
+		decoder.DisallowUnknownFields() // otherwise a renamed field would silently go unchecked
+		err = decoder.Decode(&calls)
 	}
 	if err != nil {
 		log.Fatal(err)
 	}
 	byKey := map[string][]porcupine.Operation{}
 	for _, c := range calls {
-		if c.Answer == nil {
+		if c.Response == nil {
 			c.EndUs = math.MaxInt64 // it may take effect at any later time
 		}
 		byKey[c.Key] = append(byKey[c.Key], porcupine.Operation{ClientId: c.ClientId, Input: c, Call: c.StartUs, Return: c.EndUs})
