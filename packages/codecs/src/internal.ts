@@ -63,6 +63,7 @@ export * from './protocol/resolution-entry.ts';
 export { markHeaderProblem, wrapMarkHeader } from './sbe/mark-header.ts';
 export * from './sbe/newer-message.ts';
 export * from './status/archive-counters.ts';
+export * from './status/client-progress.ts';
 export * from './status/client-thread.ts';
 export * from './status/cluster-counters.ts';
 export * from './status/counter-identity.ts';

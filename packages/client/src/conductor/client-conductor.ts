@@ -228,6 +228,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.#removeBeforeExitCallback?.();
     this.logs.unmapLingering();
     this.#sendClientClose();
+    this.#liveness.acknowledgeRemoval();
     this.callbacks.guard.state = 'closed';
     this.#cnc.close();
     this.#eventsWatch.close();
@@ -252,7 +253,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     let workCount = this.commands.rejectExpired(nowNs);
     if (nowNs - this.#liveness.lastServiceNs > this.config.settings.idleSleepDurationNs) {
       this.#liveness.onService(nowNs, hasPendingCommands);
-      workCount += this.#liveness.keepAlive(nowNs);
+      workCount += this.#liveness.keepAlive(nowNs, this.#driverEventsAdapter.position);
       workCount += this.logs.unmapExpired(nowNs);
     }
     return workCount;

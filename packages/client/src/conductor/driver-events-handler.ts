@@ -288,6 +288,11 @@ export class DriverEventsAdapter {
     return this.#receiver.receiver.hasNext;
   }
 
+  /** The position up to which the driver's messages were handled. */
+  get position(): number {
+    return this.#receiver.receiver.position;
+  }
+
   /** Receives at most one message. @returns the number of messages received. */
   receive(): number {
     try {

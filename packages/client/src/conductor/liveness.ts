@@ -8,11 +8,13 @@
  * can't write a heartbeat.
  */
 import {
+  CLIENT_PROGRESS_CLOSED,
   type CncFile,
   findHeartbeatCounterId,
   hasDriverProcessExited,
   heartbeatLabelSuffix,
   isHeartbeatActive,
+  putClientProgress,
   putClientThread,
 } from '@aeron/codecs/internal';
 import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
@@ -101,17 +103,34 @@ export class Liveness {
   /**
    * Once per keep-alive interval, checks the driver's heartbeat and writes the client's heartbeat.
    *
+   * @param eventsPosition the position up to which the client has handled the driver's events.
    * @returns 1 if the interval had elapsed, else 0.
    * @throws DriverTimeoutError when the driver is gone; AeronError when the driver has removed this client.
    */
-  keepAlive(nowNs: number): number {
+  keepAlive(nowNs: number, eventsPosition: number): number {
     if (!this.isKeepAliveDue(nowNs)) {
       return 0;
     }
     this.#checkDriverAlive(nowNs);
     this.#writeHeartbeat(this.#config.platform.clock.epochMs());
+    if (this.#heartbeatCounter !== undefined) {
+      putClientProgress(this.#counters, this.#heartbeatCounter.id, eventsPosition);
+    }
     this.#lastKeepAliveNs = nowNs;
     return 1;
+  }
+
+  /** If the driver has removed this client, tells the driver that the client's counters can be reused. */
+  acknowledgeRemoval(): void {
+    const counterId = this.#heartbeatCounter?.id;
+    // A freed counter keeps its registration id until it is reused.
+    if (
+      counterId !== undefined &&
+      this.#isRemovedByDriver() &&
+      this.#counters.getCounterRegistrationId(counterId) === this.#proxy.clientId
+    ) {
+      putClientProgress(this.#counters, counterId, CLIENT_PROGRESS_CLOSED);
+    }
   }
 
   /**

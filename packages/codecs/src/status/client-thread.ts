@@ -44,6 +44,16 @@ export function hasClientThreadExited(
   return threadId !== 0 && !host.isProcessAlive(threadId);
 }
 
+/** Whether a client's thread certainly exists and can run again. False if the driver can't tell. */
+export function canClientThreadRun(
+  counters: CountersReader,
+  heartbeatCounterId: number,
+  host: Pick<Host, 'pidNamespace' | 'canThreadRun'>,
+): boolean {
+  const threadId = clientThreadIdOf(counters, heartbeatCounterId, host);
+  return threadId !== 0 && host.canThreadRun(threadId);
+}
+
 /**
  * Whether a client runs in its driver's process. Such a client needs no heartbeat, because the driver sees when the
  * client's thread exits.

@@ -58,6 +58,11 @@ export class BroadcastReceiver {
     this.cursor = this.nextRecord = buffer.getInt64Volatile(this.latestOffset);
   }
 
+  /** The position after the last message that was received. */
+  get position(): number {
+    return this.nextRecord;
+  }
+
   /** Whether `receiveNext` would find a message. */
   get hasNext(): boolean {
     return this.buffer.getInt64Volatile(this.tailOffset) > this.nextRecord;

@@ -48,6 +48,11 @@ export class BroadcastTransmitter {
     this.latestOffset = capacity + LATEST_POSITION_OFFSET;
   }
 
+  /** The position after the last message that was transmitted. */
+  get position(): number {
+    return this.buffer.getInt64(this.tailOffset);
+  }
+
   /** Broadcasts a message. @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long. */
   transmit(typeId: number, source: AtomicBuffer, offset: number, length: number): void {
     checkMessage(typeId, length, this.maxMessageLength);

@@ -2,7 +2,7 @@
 /**
  * Allocates and frees counters. Only one thread uses the manager; other threads and processes read the same memory. The
  * id of a freed counter is not reused for a while, so that readers which still have the id do not see the value of
- * another counter.
+ * another counter. An id that someone may still write to is held back for longer: see `hold`.
  *
  * @source agrona/CountersManager
  */
@@ -47,6 +47,8 @@ export class CountersManager extends CountersReader {
   private readonly labelEncoding: 'ascii' | 'utf8';
   /** Ids of freed counters, oldest first. */
   private readonly freeList: number[] = [];
+  /** The holds on ids of freed counters, oldest first. These ids are not in the free list. */
+  private readonly holds = new Map<number, { readonly reuse: 'never' | 'last' }>();
   private highWaterMarkId = -1;
 
   /**
@@ -63,7 +65,7 @@ export class CountersManager extends CountersReader {
   /** Number of counters that can be allocated now. */
   get available(): number {
     const nowMs = this.epochClock.epochMs();
-    const reusableCount = this.freeList.filter((id) => nowMs >= this.getFreeForReuseDeadlineMs(id)).length;
+    const reusableCount = [...this.freeList, ...this.holds.keys()].filter((id) => this.isReusable(id, nowMs)).length;
     return this.maxCounterId - this.highWaterMarkId + reusableCount;
   }
 
@@ -122,6 +124,29 @@ export class CountersManager extends CountersReader {
     this.freeList.push(counterId);
   }
 
+  /**
+   * Holds back the id of a freed counter, because its former owner may still write to it.
+   *
+   * @param reuse with `last`, the id is reused if no other id is available.
+   * @returns a function that ends the hold.
+   * @throws AeronError INVALID_ARGUMENT if the counter is not freed, or is already held.
+   */
+  hold(counterId: number, reuse: 'never' | 'last'): () => void {
+    const index = this.freeList.lastIndexOf(counterId);
+    if (index < 0) {
+      throw new AeronError('INVALID_ARGUMENT', withFields`counter is not free: counterId=${counterId}`);
+    }
+    const hold = { reuse };
+    this.freeList.splice(index, 1);
+    this.holds.set(counterId, hold);
+    return () => {
+      if (this.holds.get(counterId) === hold) {
+        this.holds.delete(counterId);
+        this.freeList.push(counterId);
+      }
+    };
+  }
+
   setCounterValue(counterId: number, value: number): void {
     this.valuesBuffer.putInt64Release(this.offsetOf(counterId), value);
   }
@@ -164,18 +189,31 @@ export class CountersManager extends CountersReader {
   }
 
   private nextCounterId(): number {
-    const nowMs = this.freeList.length === 0 ? 0 : this.epochClock.epochMs();
-    const index = this.freeList.findIndex((id) => nowMs >= this.getFreeForReuseDeadlineMs(id));
-    if (index < 0) {
-      if (this.highWaterMarkId >= this.maxCounterId) {
-        throw new AeronError(
-          'INSUFFICIENT_CAPACITY',
-          withFields`unable to allocate counter, because all counter slots are in use: maxCounterId=${this.maxCounterId}`,
-        );
-      }
+    const nowMs = this.freeList.length + this.holds.size === 0 ? 0 : this.epochClock.epochMs();
+    const index = this.freeList.findIndex((id) => this.isReusable(id, nowMs));
+    if (index >= 0) {
+      return this.reuse(this.freeList.splice(index, 1)[0] as number);
+    }
+    if (this.highWaterMarkId < this.maxCounterId) {
       return ++this.highWaterMarkId;
     }
-    const [counterId] = this.freeList.splice(index, 1) as [number];
+    for (const counterId of this.holds.keys()) {
+      if (this.isReusable(counterId, nowMs)) {
+        this.holds.delete(counterId);
+        return this.reuse(counterId);
+      }
+    }
+    throw new AeronError(
+      'INSUFFICIENT_CAPACITY',
+      withFields`unable to allocate counter, because all counter slots are in use: maxCounterId=${this.maxCounterId}`,
+    );
+  }
+
+  private isReusable(counterId: number, nowMs: number): boolean {
+    return this.holds.get(counterId)?.reuse !== 'never' && nowMs >= this.getFreeForReuseDeadlineMs(counterId);
+  }
+
+  private reuse(counterId: number): number {
     const offset = counterOffset(counterId);
     // The registration id is cleared first. A reader that identifies the counter by its registration id must see a
     // mismatch before the value changes.

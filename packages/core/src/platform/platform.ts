@@ -522,6 +522,11 @@ export interface Host {
    * the threads of `Threads.spawn` are known.
    */
   isOwnThread(id: number): boolean;
+  /**
+   * Whether the thread with this `threadId` certainly exists and can run again. Unlike `isProcessAlive`, it is false
+   * for a zombie, and for a thread that this process can't check.
+   */
+  canThreadRun(id: number): boolean;
   /** Whether a debugger can attach to the process, as with `--inspect`. */
   isDebugged(): boolean;
   /**

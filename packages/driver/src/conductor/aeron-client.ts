@@ -6,7 +6,14 @@
  * The heartbeat is a wall-clock time, which may jump, so the driver measures the client's inactivity with the monotonic
  * clock. A client in the driver's own process never times out. Conductor only.
  */
-import { clientNameInLabel, hasClientThreadExited, isClientInProcess } from '@aeron/codecs/internal';
+import {
+  CLIENT_PROGRESS_CLOSED,
+  canClientThreadRun,
+  clientNameInLabel,
+  clientProgress,
+  hasClientThreadExited,
+  isClientInProcess,
+} from '@aeron/codecs/internal';
 import {
   type AtomicCounter,
   type ManagedResource,
@@ -18,6 +25,7 @@ import {
 } from '@aeron/core/internal';
 import { newClientHeartbeat } from '../status/driver-counters.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
+import { HeldCounters } from './held-counters.ts';
 
 /** @source aeron-driver/AeronClient */
 export class AeronClient implements ManagedResource {
@@ -32,6 +40,7 @@ export class AeronClient implements ManagedResource {
   /** The heartbeat counter, into which the client writes the Unix time in milliseconds. */
   readonly #heartbeat: AtomicCounter;
   readonly #dependencies: BaseDependencies;
+  readonly #heldCounters = new HeldCounters();
   /** The value of the heartbeat at the last check. */
   #heartbeatMs: number;
   #checkedAtNs: number;
@@ -40,6 +49,9 @@ export class AeronClient implements ManagedResource {
   #hasTimedOut = false;
   #isClosedByCommand = false;
   #hasThreadExited = false;
+  #isPaused = false;
+  /** Caches a positive result of `#canThreadRun`, which reads a file. */
+  #isObservable = false;
 
   constructor(clientId: number, heartbeat: AtomicCounter, dependencies: BaseDependencies) {
     this.clientId = clientId;
@@ -67,6 +79,31 @@ export class AeronClient implements ManagedResource {
     return this.#hasTimedOut;
   }
 
+  /** Whether the client has timed out, but its thread still exists and may finish a write when it resumes. */
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
+  /** Frees a counter that the client writes to. Its id is not reused while the client may still write. */
+  freeCounter(counter: AtomicCounter): void {
+    counter.close();
+    if (!this.#isGone) {
+      // A client whose exit the driver can't see would hold its counters forever.
+      this.#isObservable ||= !this.#hasTimedOut && this.#canThreadRun();
+      const isObservable = this.#hasTimedOut ? this.#isPaused : this.#isObservable;
+      this.#heldCounters.add(this.#dependencies.counters.hold(counter.id, isObservable ? 'never' : 'last'));
+    }
+  }
+
+  /** Checks whether a paused client has exited or closed, and then releases its counters. */
+  checkPaused(): void {
+    const { counters } = this.#dependencies;
+    if (!this.#canThreadRun() || clientProgress(counters, this.#heartbeat.id) === CLIENT_PROGRESS_CLOSED) {
+      this.#isPaused = false;
+      this.#heldCounters.releaseAll();
+    }
+  }
+
   onKeepalive(nowMs: number): void {
     this.#heartbeat.set(nowMs);
   }
@@ -88,17 +125,20 @@ export class AeronClient implements ManagedResource {
   }
 
   onTimeEvent(nowNs: number, nowMs: number): void {
-    this.#checkHeartbeat(nowNs, nowMs);
-    const isGone = this.#isClosedByCommand || this.#hasThreadExited;
+    const { clientProxy, counters, resources } = this.#dependencies;
+    const hasNewHeartbeat = this.#checkHeartbeat(nowNs, nowMs);
+    const progress = clientProgress(counters, this.#heartbeat.id);
+    this.#heldCounters.releaseAcknowledged(progress, hasNewHeartbeat, clientProxy.position);
+    const isGone = this.#isGone;
     if (!isGone && nowNs - this.#lastAliveAtNs <= this.#livenessTimeoutNs) {
       return;
     }
-    const { clientProxy, counters, resources } = this.#dependencies;
     if (!isGone && isClientInProcess(counters, this.#heartbeat.id, resources.platform.host)) {
       this.#dependencies.clientPausedAtNs = nowNs;
       return;
     }
     this.#hasTimedOut = true;
+    this.#isPaused = !isGone && this.#canThreadRun();
     if (!this.#isClosedByCommand) {
       this.#dependencies.increment('CLIENT_TIMEOUTS');
       clientProxy.send('ON_CLIENT_TIMEOUT', { clientId: this.clientId });
@@ -109,21 +149,38 @@ export class AeronClient implements ManagedResource {
   close(): void {
     this.#pollingWatch?.close();
     this.#dependencies.nonSignallingClientCount -= this.isSignalling ? 0 : 1;
-    this.#heartbeat.close();
+    this.freeCounter(this.#heartbeat);
+    // An observable client that is not paused is a zombie.
+    if (this.#isGone || (this.#isObservable && !this.#isPaused)) {
+      this.#heldCounters.releaseAll();
+    }
+  }
+
+  get #isGone(): boolean {
+    return this.#isClosedByCommand || this.#hasThreadExited;
+  }
+
+  #canThreadRun(): boolean {
+    const { counters, resources } = this.#dependencies;
+    return canClientThreadRun(counters, this.#heartbeat.id, resources.platform.host);
   }
 
   /**
    * If the heartbeat has changed, uses the heartbeat's age to compute when the client was last alive. The result is
    * never earlier than the previous check, because the heartbeat was written after that check.
+   *
+   * @returns whether the heartbeat has changed.
    */
-  #checkHeartbeat(nowNs: number, nowMs: number): void {
+  #checkHeartbeat(nowNs: number, nowMs: number): boolean {
     const heartbeatMs = this.#heartbeat.get();
-    if (heartbeatMs !== this.#heartbeatMs) {
+    const hasChanged = heartbeatMs !== this.#heartbeatMs;
+    if (hasChanged) {
       const ageNs = Math.max(nowMs - heartbeatMs, 0) * NS_PER_MS;
       this.#heartbeatMs = heartbeatMs;
       this.#lastAliveAtNs = Math.max(nowNs - ageNs, this.#checkedAtNs);
     }
     this.#checkedAtNs = nowNs;
+    return hasChanged;
   }
 }
 
@@ -131,10 +188,33 @@ export class AeronClient implements ManagedResource {
 
 export class Clients extends ManagedResources<AeronClient> {
   readonly #dependencies: BaseDependencies;
+  /** The clients that were removed, but may still resume. */
+  readonly #paused = new Set<AeronClient>();
 
   constructor(dependencies: BaseDependencies) {
     super(dependencies.onError);
     this.#dependencies = dependencies;
+  }
+
+  /** Whether any removed client may still finish a write. */
+  get hasPausedClient(): boolean {
+    return this.#paused.size > 0;
+  }
+
+  override onTimeEvent(nowNs: number, nowMs: number): void {
+    for (const client of this.#paused) {
+      client.checkPaused();
+      if (!client.isPaused) {
+        this.#paused.delete(client);
+      }
+    }
+    const clients = [...this.items];
+    super.onTimeEvent(nowNs, nowMs);
+    for (const client of clients) {
+      if (client.isPaused) {
+        this.#paused.add(client);
+      }
+    }
   }
 
   /** Checks the threads of all clients. @returns whether any thread has exited since the last call. */

@@ -24,6 +24,9 @@ export class PublicationLink implements ManagedResource {
   }
 
   close(): void {
+    if (this.client.isPaused) {
+      this.publication.addPausedPublisher(this.client);
+    }
     this.publication.decRef(this.client.isSignalling);
   }
 }
@@ -56,6 +59,6 @@ export class CounterLink implements ManagedResource {
   }
 
   close(): void {
-    this.counter.close();
+    this.#client.freeCounter(this.counter);
   }
 }

@@ -51,6 +51,11 @@ export class ClientProxy {
     this.wakeClients();
   }
 
+  /** The position after the last event. */
+  get position(): number {
+    return this.#transmitter.position;
+  }
+
   wakeClients(): void {
     this.#waitQueue.signal();
   }

@@ -589,6 +589,7 @@ describe('rejecting an image', () => {
 
   it('rejects an unknown id', () => {
     const driver = new ConductorHarness();
+    addSubscription(driver);
     const fields = { clientId: CLIENT, imageCorrelationId: 9, position: 0, reason: '' };
     expect(rejection(driver.run('REJECT_IMAGE', fields))).toEqual({
       errorCode: ErrorCode.GENERIC_ERROR,

@@ -235,7 +235,8 @@ export class DriverConductor implements Agent {
   }
 
   #checkBlockedCommands(nowNs: number): void {
-    if (!this.#dependencies.isClientPaused(nowNs) && this.#blockedCommandsCheck.unblockIfStuck(nowNs)) {
+    const mayResume = this.#dependencies.isClientPaused(nowNs) || this.#dependencies.clients.hasPausedClient;
+    if (!mayResume && this.#blockedCommandsCheck.unblockIfStuck(nowNs)) {
       this.#dependencies.increment('UNBLOCKED_COMMANDS');
     }
   }

@@ -548,9 +548,10 @@ describe('slow subscribers', () => {
     expect(eventNames(fixture.elapse(2000, () => fixture.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
     expect(scheduled(image).position).toBe(WINDOW);
     receiveTo(fixture, image, WINDOW, 2 * WINDOW);
-    expect(eventNames(fixture.elapse(1500, () => fixture.receive(image, 0, FRAME)))).toEqual(['ON_AVAILABLE_IMAGE']);
+    const events = fixture.elapse(1500, () => fixture.receive(image, 0, FRAME));
+    expect(eventNames(events)).toEqual(['ON_AVAILABLE_IMAGE']);
     expect(scheduled(image).position).toBe(2 * WINDOW);
-    expect(image.positions[0]?.get()).toBe(2 * WINDOW);
+    expect(fixture.driver.counterValue(events[0]?.fields['subscriberPositionId'] as number)).toBe(2 * WINDOW);
   });
 
   it('are removed if they are untethered and do not rejoin', () => {

@@ -52,6 +52,13 @@ class Environment {
     this.dependencies = dependencies as unknown as ConductorDependencies;
   }
 
+  /** The values of the position counters that the publication has allocated. */
+  newPositions(): number[] {
+    const positions: number[] = [];
+    this.dependencies.counters.forEach((value) => void positions.push(value));
+    return positions;
+  }
+
   /** What was logged since the last call. */
   take(): string[] {
     return this.#log.splice(0);
@@ -85,7 +92,11 @@ function fixture(overrides: { isExclusive?: boolean } = {}) {
         registrationId: 10,
         streamId: 3,
         channel: 'aeron:ipc',
-        client: { clientId: 1, hasTimedOut: false } as never,
+        client: {
+          clientId: 1,
+          hasTimedOut: false,
+          freeCounter: (counter: { close(): void }) => counter.close(),
+        } as never,
         params: { isTether: true, isRejoin: true, untetheredFromUri: {}, ...params } as SubscriptionParams,
       },
       NO_DRIVER_EVENTS,
@@ -289,7 +300,7 @@ describe('IpcPublication', () => {
   it('continues without a slow untethered subscriber, which rejoins at the position of the others', () => {
     const { log, environment, publication, subscribe } = fixture();
     const { position: tethered } = subscribe();
-    const { position: untethered } = subscribe({ isTether: false });
+    subscribe({ isTether: false });
     publication.track();
     log.publishToPosition(TERM_LENGTH / 2);
     tethered.set(TERM_LENGTH / 2);
@@ -301,13 +312,13 @@ describe('IpcPublication', () => {
     expect(publication.joinPosition).toBe(TERM_LENGTH / 2);
     publication.onTimeEvent(20 * SECOND);
     expect(environment.take()).toEqual(['available']);
-    expect(untethered.get()).toBe(TERM_LENGTH / 2);
+    expect(environment.newPositions()).toEqual([TERM_LENGTH / 2]);
   });
 
   it('continues without subscribers that are all untethered and slow, up to the first unfinished message', () => {
     const { log, environment, publication, subscribe } = fixture();
-    const first = subscribe({ isTether: false });
-    const second = subscribe({ isTether: false });
+    subscribe({ isTether: false });
+    subscribe({ isTether: false });
     publication.track();
     log.publishToPosition(TERM_LENGTH / 2);
     publication.track();
@@ -320,7 +331,7 @@ describe('IpcPublication', () => {
     log.mapped.terms[0]?.putInt32(TERM_LENGTH - 1024, -1024);
     publication.track();
     publication.onTimeEvent(20 * SECOND);
-    expect([first.position.get(), second.position.get()]).toEqual([TERM_LENGTH - 1024, TERM_LENGTH - 1024]);
+    expect(environment.newPositions()).toEqual([TERM_LENGTH - 1024, TERM_LENGTH - 1024]);
   });
 
   it('does not wait, while draining, for an untethered subscriber that has lost the image', () => {

@@ -97,6 +97,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly #job: StreamJob;
   readonly #memory: LogMemory;
   readonly #reservation: LogReservation;
+  /** The removed publishers that may still finish a message. */
+  #pausedPublishers: { readonly isPaused: boolean }[] = [];
   #refCount = 0;
   /** The number of publishers that send no wake-up signal after publishing, such as Java and C clients. */
   #nonSignallingCount = 0;
@@ -200,6 +202,11 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     }
   }
 
+  /** Keeps an unfinished message from being padded while this removed client may still write to its space. */
+  addPausedPublisher(client: { readonly isPaused: boolean }): void {
+    this.#pausedPublishers = [...this.#pausedPublishers.filter(({ isPaused }) => isPaused), client];
+  }
+
   /** Ends the stream at the next tick, for all clients, without waiting for subscribers. */
   revoke(): void {
     putIsPublicationRevoked(this.log.metadata, true);
@@ -295,7 +302,10 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.setConnected(this.hasConsumers);
     const publisherPosition = this.flow.samplePublisherPosition();
     // An exclusive publication is never unblocked, because it has no other publisher to block.
-    const mayUnblock = !this.isExclusive && !this.dependencies.isClientPaused(nowNs);
+    const mayUnblock =
+      !this.isExclusive &&
+      !this.dependencies.isClientPaused(nowNs) &&
+      !this.#pausedPublishers.some(({ isPaused }) => isPaused);
     if (mayUnblock && this.blockedCheck.unblockIfStuck(publisherPosition, this.flow.consumerPosition, nowNs)) {
       this.onUnblocked();
     }

@@ -93,13 +93,20 @@ export function removeLocalDestination(
  * aeron-driver/DriverConductor (onRejectImage)
  */
 export function rejectImage(
-  { correlationId, imageCorrelationId, reason }: RejectImageFlyweight,
+  { clientId, correlationId, imageCorrelationId, reason }: RejectImageFlyweight,
   dependencies: ConductorDependencies,
 ): void {
   if (reason.length > REASON_MAX_LENGTH) {
     throw new ControlProtocolError(
       ErrorCode.GENERIC_ERROR,
       withFields`Invalidation reason must be ${REASON_MAX_LENGTH} bytes or less: length=${reason.length}. Pass a shorter reason when you reject an image`,
+    );
+  }
+  // A rejection affects all subscribers of the image, so a client that resumes after its timeout must not cause one.
+  if (dependencies.clients.byId(clientId) === undefined) {
+    throw new ControlProtocolError(
+      ErrorCode.GENERIC_ERROR,
+      withFields`cannot reject an image for a client that is not connected: clientId=${clientId}`,
     );
   }
   const ipcPublication = dependencies.ipcPublications.byId(imageCorrelationId);

@@ -4,9 +4,16 @@
  * lose their image if they fall behind. Conductor only.
  */
 
-import { type AtomicCounter, type MessageText, StateMachine, type Transitions, withFields } from '@aeron/core/internal';
+import {
+  type AtomicCounter,
+  type MessageText,
+  StateMachine,
+  type Transitions,
+  toError,
+  withFields,
+} from '@aeron/core/internal';
 import { combinedTimeouts, type UntetheredTimeouts } from '../rules/untethered-timeouts.ts';
-import { notifyAvailable, notifyUnavailable } from './link-subscriptions.ts';
+import { newPosition, notifyAvailable, notifyUnavailable } from './link-subscriptions.ts';
 import { StalledSubscribers } from './stalled-subscribers.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import type { SubscribedFlow } from './subscribed-flow.ts';
@@ -122,17 +129,27 @@ export class StreamSubscribers {
     this.#closePosition(position);
   }
 
-  #rejoin(link: SubscriptionLink, position: AtomicCounter): void {
-    position.set(this.#flow.joinPosition());
-    this.#flow.addSubscriber(position);
-    notifyAvailable(position, this.#stream, link, this.#dependencies);
+  /** The new image gets a new counter, because a paused client may still write its old position to the old one. */
+  #rejoin(link: SubscriptionLink, oldPosition: AtomicCounter): void {
+    const joinPosition = this.#flow.joinPosition();
+    this.#untetheredSubscriptions.remove(link);
+    this.#release(link, oldPosition);
+    try {
+      const position = newPosition(this.#stream, link, joinPosition, this.#dependencies);
+      link.link(this.#stream, position);
+      this.add(link, position);
+      notifyAvailable(position, this.#stream, link, this.#dependencies);
+    } catch (error) {
+      this.#dependencies.onError(toError(error)); // All counters are in use, so this subscriber gets no image.
+    }
   }
 
   #closePosition(position: AtomicCounter): void {
     this.#flow.removeSubscriber(position);
     this.#stalledSubscribers.remove(position);
+    const client = this.#positions.get(position)?.client;
     this.#positions.delete(position);
-    closeEach([position], this.#dependencies.onError);
+    closeEach([{ close: () => client?.freeCounter(position) }], this.#dependencies.onError);
   }
 }
 
@@ -166,7 +183,7 @@ export interface UntetheredStream<L extends UntetheredLink, P extends Untethered
   stopFlowControl(position: P): void;
   /** Unlinks the subscription from the stream permanently. */
   release(link: L, position: P): void;
-  /** Moves the position to the join position, and makes the image available again. */
+  /** Makes the image available again, at the join position. */
   rejoin(link: L, position: P): void;
   onStateChange?(link: L, from: UntetheredState, to: UntetheredState): void;
 }

@@ -3,6 +3,7 @@
 import {
   BOUND_ADDRESS_LENGTH_KEY_OFFSET,
   ChannelEndpointStatus,
+  CLIENT_PROGRESS_UNKNOWN,
   type CounterIdentity,
   channelCounter,
   checkBoundAddress,
@@ -10,6 +11,7 @@ import {
   type DriverCounterRow,
   heartbeatCounter,
   localSocketAddressCounter,
+  putClientProgress,
   type StreamIdentity,
   streamCounter,
 } from '@aeron/codecs/internal';
@@ -66,6 +68,7 @@ export function newSubscriberPosition(
 export function newClientHeartbeat(counters: CountersManager, clientId: number, nowMs: number): AtomicCounter {
   const identity = heartbeatCounter(DRIVER_COUNTERS.CLIENT_HEARTBEAT, clientId);
   const counter = newOwnedCounter(counters, identity, clientId, clientId);
+  putClientProgress(counters, counter.id, CLIENT_PROGRESS_UNKNOWN);
   counter.set(nowMs);
   return counter;
 }

@@ -86,6 +86,18 @@ export class NodeHost implements Host {
     return isRunningThread(id) || (process.platform === 'linux' && fs.existsSync(`/proc/self/task/${id}`));
   }
 
+  canThreadRun(id: number): boolean {
+    if (isWorkerId(id) || !this.isProcessAlive(id)) {
+      return false;
+    }
+    try {
+      // The state follows the command name, which is in parentheses and may contain any character.
+      return !/\) [ZX] [^)]*$/.test(fs.readFileSync(`/proc/${id}/stat`, 'latin1'));
+    } catch {
+      return true; // `/proc` is absent or hides the thread, so only `kill` can tell
+    }
+  }
+
   isDebugged(): boolean {
     return isDebugged();
   }

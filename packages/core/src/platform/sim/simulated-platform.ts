@@ -112,6 +112,7 @@ export class SimulatedPlatform implements Platform {
       memoryBytes: 16 * 1024 ** 3,
       bootId: `${owner.host.name}-boot-${owner.host.bootCount}`,
       isProcessAlive: (id) => owner.host.isProcessAlive(id),
+      canThreadRun: (id) => owner.host.isProcessAlive(id),
       isOwnThread: (id) => id === owner.pid,
       isDebugged: () => false,
       onExit: (callback) => owner.onExit(callback),
