@@ -42,13 +42,14 @@ import {
   type RecordingMessagesOptions,
   recordingMessages,
 } from './following/recording-messages.ts';
+import { extendLatest } from './recording/extend-latest.ts';
 import { listRecordings, RECORDING_FILTER_TYPES } from './recording/list-recordings.ts';
 import {
   addExtendingPublication,
   addRecordedPublication,
   awaitRecordingStopped,
+  checkExtendableChannel,
   type ExtendOptions,
-  findLatestRecordingId,
   type RecordedPublication,
   type RecordedPublicationOptions,
 } from './recording/recorded-publication.ts';
@@ -62,6 +63,7 @@ import {
 } from './recording/recorded-publications.ts';
 import { RecordedWaits } from './recording/recorded-waits.ts';
 import { RecordingPos } from './recording/recording-pos.ts';
+import { RecordingRequests, START_REQUESTS, STOP_REQUESTS } from './recording/recording-requests.ts';
 import type { RecoveringPublication } from './recording/recovering-publication.ts';
 import type { RecordOptions, SourceLocationName } from './recording/start-recording.ts';
 import {
@@ -69,7 +71,6 @@ import {
   RECORD_OPTIONS,
   SOURCE_LOCATION,
   type StartedRecording,
-  startRecording,
 } from './recording/start-recording.ts';
 
 /** Read-only requests, which can be retried if the connection is lost while they are pending. */
@@ -118,6 +119,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly #runner: SessionRunner;
   readonly #positionWaits = new RecordedWaits(this, () => this.#runner.wake());
   readonly #publications = new RecordedPublications(this, this.#positionWaits);
+  readonly #recordingRequests = new RecordingRequests(this);
   #connectError: Error | undefined;
   #hasConnected = false;
   /** When the connection was lost. Set only if the loss was reported to the error handler. */
@@ -212,6 +214,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     checkAsyncRequestArgs(name, fields, options);
     const { clock } = this.config.platform;
     const deadlineNs = this.#deadlineNs(options);
+    const currentFields = STOP_REQUESTS.includes(name) ? await this.#recordingRequests.onStop(fields) : fields;
     for (;;) {
       const session = await this.#awaitSession(deadlineNs, options.signal);
       if (session !== this.session) {
@@ -219,9 +222,13 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       }
       try {
         const timeoutMs = Math.max((deadlineNs - clock.nanoTime()) / NS_PER_MS, 0);
-        const request = requestAsync(session, name, fields, { ...options, timeoutMs });
+        const request = requestAsync(session, name, currentFields, { ...options, timeoutMs });
         this.#runner.wake();
-        return await request;
+        const response = await request;
+        if (START_REQUESTS.includes(name)) {
+          this.#recordingRequests.onSubscribed(response.relevantId);
+        }
+        return response;
       } catch (error) {
         if (!isAeronError(error, 'ARCHIVE_DISCONNECTED') || !READ_ONLY_REQUESTS.includes(name)) {
           throw error;
@@ -231,7 +238,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Makes the archive record a channel and stream.
+   * Makes the archive record a channel and stream until `stopRecording`. If the archive restarts while this client is
+   * open, the stream continues in a new recording, and the error handler gets NOT_RECORDED for the gap.
    *
    * @param options `sourceLocation` is LOCAL for a publisher that uses the media driver of the archive, and REMOTE for
    * any other one. By default the publisher is assumed to use the media driver of this client.
@@ -247,7 +255,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     checkChannelAndStreamId(channel, streamId);
     checkOptions('options', options, { ...RECORD_OPTIONS, sourceLocation: SOURCE_LOCATION });
     const { sourceLocation, ...recordOptions } = options;
-    return await startRecording(this, { channel, streamId, sourceLocation }, recordOptions);
+    return await this.#recordingRequests.start({ channel, streamId, sourceLocation }, recordOptions);
   }
 
   /**
@@ -259,6 +267,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * @param channel the channel to publish to. If the archive uses another media driver, this is a UDP channel with an
    *   endpoint on the archive's machine.
    * @param options with `extendLatest`, the publication continues the stream's newest recording, if there is one.
+   * Racing calls never create two recordings.
    * @throws ArchiveError MAX_RECORDINGS or STORAGE_SPACE, or ACTIVE_RECORDING if a recording to extend does not stop in
    *   time; otherwise as `request` and `Aeron.addPublication`.
    */
@@ -280,26 +289,21 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   ): Promise<RecordedPublication<unknown>> {
     checkChannelAndStreamId(channel, streamId);
     checkOptions('options', options, { ...AUTO_RECOVER_OPTIONS, extendLatest: Expect.boolean });
-    const waitOptions = pickWaitOptions(options);
-    const add = async () => {
-      const latestRecordingId = options.extendLatest
-        ? await findLatestRecordingId(this, channel, streamId, waitOptions)
-        : undefined;
-      return latestRecordingId === undefined
-        ? addRecordedPublication(this, channel, streamId, waitOptions)
-        : addExtendingPublication(this, await awaitRecordingStopped(this, latestRecordingId, waitOptions), {
-            ...waitOptions,
-            channel,
-          });
-    };
-    return await this.#publications.add(options as Partial<AutoRecoverOptions>, add);
+    if (options.extendLatest || (options as Partial<AutoRecoverOptions>).autoRecover) {
+      checkExtendableChannel(channel);
+    }
+    const add = options.extendLatest ? extendLatest : addRecordedPublication;
+    return await this.#publications.add(options as Partial<AutoRecoverOptions>, () =>
+      add(this, channel, streamId, pickWaitOptions(options)),
+    );
   }
 
   /**
    * Adds a publication that extends a recording after its last message. This is how a publisher continues after a
    * restart.
    *
-   * @throws ArchiveError ACTIVE_RECORDING if the recording does not stop in time, UNKNOWN_RECORDING.
+   * @throws ArchiveError ACTIVE_RECORDING if the recording does not stop in time, UNKNOWN_RECORDING; AeronError
+   * INVALID_ARGUMENT if `channel` has a session id, or another MTU, term length or position than the recording.
    */
   extendRecording(
     recordingId: number,
@@ -313,13 +317,16 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   async extendRecording(recordingId: number, options: ExtendOptions = {}): Promise<RecordedPublication<unknown>> {
     checkArgument('recordingId', recordingId, Expect.safeInteger);
     checkOptions('options', options, { ...AUTO_RECOVER_OPTIONS, channel: Expect.ascii });
+    if (options.channel !== undefined) {
+      checkExtendableChannel(options.channel);
+    }
     const waitOptions = pickWaitOptions(options);
-    const extendLatest = async () =>
+    const extend = async () =>
       addExtendingPublication(this, await awaitRecordingStopped(this, recordingId, waitOptions), {
         ...waitOptions,
         channel: options.channel,
       });
-    return await this.#publications.add(options as Partial<AutoRecoverOptions>, extendLatest);
+    return await this.#publications.add(options as Partial<AutoRecoverOptions>, extend);
   }
 
   /**
@@ -528,10 +535,14 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     this.#archiveId = session.archiveId;
     session.listener = {
       onStorageSpace: (space) => this.emit('storageSpace', space),
-      onRecordingSignal: (signal) => this.emit('recordingSignal', signal),
+      onRecordingSignal: (signal) => {
+        this.#recordingRequests.onSignal(signal);
+        this.emit('recordingSignal', signal);
+      },
       onError: (error) => this.emit('requestError', error) || this.config.errorHandler(error),
       onDisconnected: () => this.emit('disconnected') || this.#reportDisconnected(session),
     };
+    this.#recordingRequests.onConnected(session);
     this.emit('connected', session);
     if (this.#disconnectedAtNs !== undefined) {
       const outageMs = Math.round((this.config.platform.clock.nanoTime() - this.#disconnectedAtNs) / 1e6);

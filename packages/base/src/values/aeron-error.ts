@@ -32,7 +32,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   ARCHIVE: { category: 'ERROR', doc: 'The archive rejected or failed a request. `errorCode` gives the reason.' },
   NOT_RECORDED: {
     category: 'ERROR',
-    doc: 'A publication was closed, because the archive stopped recording it or failed to record it.',
+    doc: 'The archive stopped recording a stream, or failed to record it. A recorded publication closes with this error.',
   },
   ARCHIVE_DISCONNECTED: {
     category: 'ERROR',

@@ -3,16 +3,21 @@
 
 import type { ExclusivePublication } from '@aeron/client';
 import { NULL_VALUE } from '@aeron/client/low-level';
-import { ChannelUri, composeVersion } from '@aeron/codecs/internal';
+import {
+  ChannelUri,
+  composeVersion,
+  computeTermIdFromPosition,
+  computeTermOffsetFromPosition,
+} from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS, pickWaitOptions, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { FIRST_RECORDING_PARAMETER, requireParameter } from '../../common/feed-channel.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { checkNotControlStream } from '../control/control-channels.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { queryUntil } from './await-recorded.ts';
-import { listRecordings } from './list-recordings.ts';
 import { type RecordingEnd, type StartedRecording, startRecording } from './start-recording.ts';
 
 /** A publication of this client, and its recording. */
@@ -47,10 +52,15 @@ export interface ExtendOptions extends ArchiveWaitOptions {
 }
 
 /** The channel URI parameters that describe one publication rather than the stream. */
-const PUBLICATION_PARAMETERS = ['session-id', 'init-term-id', 'term-id', 'term-offset'] as const;
-
-/** The channel URI parameters that identify a stream. All other parameters are only tuning. */
-const STREAM_PARAMETERS = ['endpoint', 'control', 'alias'] as const;
+const PUBLICATION_PARAMETERS = [
+  'mtu',
+  'term-length',
+  'session-id',
+  'init-term-id',
+  'term-id',
+  'term-offset',
+  FIRST_RECORDING_PARAMETER,
+] as const;
 
 /** The group tag by which a publication distinguishes the archive from its other receivers. It is "arch" in ASCII. */
 const ARCHIVE_GROUP_TAG = 0x61726368;
@@ -73,7 +83,7 @@ export async function addRecordedPublication(
   client: ArchiveAccess,
   channel: string,
   streamId: number,
-  options: AddOptions & { readonly recordingId?: number },
+  options: AddOptions & { readonly recordingId?: number; readonly isFirstRecording?: boolean },
 ): Promise<AddedPublication> {
   checkNotControlStream(client.config, channel, streamId);
   // Wait for an archive session first: while there is none, the media driver may be down too.
@@ -82,11 +92,11 @@ export async function addRecordedPublication(
   const publication = await client.aeron.addExclusivePublication(withArchiveAsSubscriber(session, channel), streamId);
   options.onAdded?.(publication);
   try {
-    const target = {
-      channel: ChannelUri.addSessionId(publication.channel, publication.sessionId),
-      streamId,
-      recordingId: options.recordingId,
-    };
+    const uri = ChannelUri.parse(ChannelUri.addSessionId(publication.channel, publication.sessionId));
+    if (options.isFirstRecording) {
+      uri.put(FIRST_RECORDING_PARAMETER, 'true');
+    }
+    const target = { channel: uri.toString(), streamId, recordingId: options.recordingId };
     let onEnd: ((end: RecordingEnd) => void) | undefined;
     const ended = new Promise<RecordingEnd>((resolve) => {
       onEnd = resolve;
@@ -127,37 +137,43 @@ function withArchiveAsSubscriber({ sharesDriver }: ArchiveSession, channel: stri
   return uri.toString();
 }
 
-/** @returns the id of the newest recording of a stream, or undefined if it has none. */
-export async function findLatestRecordingId(
-  client: ArchiveAccess,
-  channel: string,
-  streamId: number,
-  options: ArchiveWaitOptions,
-): Promise<number | undefined> {
-  const targetUri = ChannelUri.parse(channel);
-  let newestId: number | undefined;
-  for await (const { recordingId, originalChannel } of listRecordings(client, { ...options, streamId })) {
-    const uri = ChannelUri.parse(originalChannel);
-    if (uri.isIpc === targetUri.isIpc && STREAM_PARAMETERS.every((name) => uri.get(name) === targetUri.get(name))) {
-      newestId = recordingId;
-    }
+/** Removes what describes one publication from its channel, so that another publication can use the channel. */
+export function withoutPublicationParameters(channel: string): string {
+  const uri = ChannelUri.parse(channel);
+  for (const name of PUBLICATION_PARAMETERS) {
+    uri.remove(name);
   }
-  return newestId;
+  return uri.toString();
 }
 
-/** Adds a publication that continues a stopped recording. Resolves once the recording is extended. */
+/** Rejects a fixed session id, because acknowledgements tell the publications of a recording apart by their ids. */
+export function checkExtendableChannel(channel: string): void {
+  if (ChannelUri.parse(channel).containsKey('session-id')) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`each extension of a recording needs a new session id: parameter=${'session-id'} channel=${channel}. Remove the parameter from the channel`,
+    );
+  }
+}
+
+/**
+ * Adds a publication that continues a stopped recording. Resolves once the recording is extended.
+ *
+ * @throws AeronError INVALID_ARGUMENT if the channel's MTU, term length or position differs from the recording's.
+ */
 export async function addExtendingPublication(
   client: ArchiveAccess,
   descriptor: RecordingDescriptor,
   options: ExtendOptions & AddOptions,
 ): Promise<AddedPublication> {
-  const { recordingId, streamId, sessionId } = descriptor;
-  const uri = ChannelUri.parse(options.channel ?? descriptor.originalChannel);
-  for (const name of PUBLICATION_PARAMETERS) {
-    uri.remove(name);
-  }
-  uri.put('mtu', String(descriptor.mtuLength));
-  uri.initialPosition(descriptor.stopPosition, descriptor.initialTermId, descriptor.termBufferLength);
+  const { recordingId, streamId, sessionId, stopPosition, initialTermId, termBufferLength } = descriptor;
+  const uri = ChannelUri.parse(options.channel ?? withoutPublicationParameters(descriptor.originalChannel));
+  const reason = 'the channel does not continue the recording';
+  requireParameter(uri, 'mtu', descriptor.mtuLength, reason);
+  requireParameter(uri, 'termLength', termBufferLength, reason);
+  requireParameter(uri, 'initialTermId', initialTermId, reason);
+  requireParameter(uri, 'termId', computeTermIdFromPosition(stopPosition, termBufferLength, initialTermId), reason);
+  requireParameter(uri, 'termOffset', computeTermOffsetFromPosition(stopPosition, termBufferLength), reason);
   const added = await addRecordedPublication(client, uri.toString(), streamId, { ...options, recordingId });
   return { ...added, previousSessionId: sessionId };
 }

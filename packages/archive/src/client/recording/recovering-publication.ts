@@ -50,6 +50,7 @@ import {
   addExtendingPublication,
   awaitRecordingStopped,
   notRecordedError,
+  withoutPublicationParameters,
 } from './recorded-publication.ts';
 import { AckedPositions, findConflict, type InterruptedStream, PADDED_CLAIM_MESSAGE } from './recovery-rules.ts';
 import { framedLengthOf, UnackedMessages } from './unacked-messages.ts';
@@ -582,7 +583,8 @@ export class RecoveringPublication {
       this.#publication = publication;
       this.#sessionIds.add(publication.sessionId);
     };
-    const added = await addExtendingPublication(client, descriptor, { channel: this.channel, signal, onAdded });
+    const channel = withoutPublicationParameters(this.channel);
+    const added = await addExtendingPublication(client, descriptor, { channel, signal, onAdded });
     this.#watchRecording(added);
     const { publication } = added;
     const task = this.#unackedMessages.resend(publication, this.#position);

@@ -61,7 +61,7 @@ export async function startRecording(
   const { config } = client;
   checkNotControlStream(config, target.channel, target.streamId);
   const { clock } = config.platform;
-  const timeoutMs = toMilliseconds('timeoutMs', options.timeoutMs) ?? config.settings.messageTimeoutNs / NS_PER_MS;
+  const timeoutMs = startTimeoutMs(client, options);
   const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
   let startSignal: RecordingSignalEvent | undefined;
   let failure: Error | undefined;
@@ -133,11 +133,15 @@ function requestRecording(
 }
 
 /** Chooses LOCAL if the archive can read the publication from its own media driver, and otherwise REMOTE. */
-function chooseSourceLocation(session: ArchiveSession, channel: string): SourceLocationName {
+export function chooseSourceLocation(session: ArchiveSession, channel: string): SourceLocationName {
   return session.sharesDriver || !ChannelUri.parse(channel).isUdp ? 'LOCAL' : 'REMOTE';
 }
 
-function notStartedError(
+export function startTimeoutMs({ config }: ArchiveAccess, { timeoutMs }: ArchiveWaitOptions): number {
+  return toMilliseconds('timeoutMs', timeoutMs) ?? config.settings.messageTimeoutNs / NS_PER_MS;
+}
+
+export function notStartedError(
   client: ArchiveAccess,
   isConnected: boolean,
   { channel, streamId }: RecordTarget,

@@ -14,6 +14,7 @@ import { addPublication, addSubscription } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS, type Task, until, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { requireParameter } from '../../common/feed-channel.ts';
 import { losslessChannel } from '../../common/lossless-channel.ts';
 import { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
@@ -107,7 +108,7 @@ class ReplayOpener {
   /** Subscribes to the replay. The channel has `rejoin=false`, because a lost image would rejoin with a gap. */
   *#subscribe(uri: ChannelUri): Task<Subscription, OpenReplayStep> {
     const { aeron, config } = this.#session;
-    uri.put('rejoin', 'false');
+    requireParameter(uri, 'rejoin', false, 'a replay that rejoins would have a gap');
     const channel = this.#target.usesDriverDefaults ? uri.toString() : losslessChannel(uri.toString());
     const pending = addSubscription(aeron, channel, this.#target.replayStreamId);
     this.#cancelActions.push(() => pending.cancel());

@@ -8,6 +8,7 @@
  *                                        └─ live destination   ◄── publisher        added when the replay is near it
  * ```
  */
+
 import type { FragmentHandler, Image, Subscription } from '@aeron/client';
 import { checkPollArguments } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
@@ -24,6 +25,7 @@ import {
   type Transitions,
   withFields,
 } from '@aeron/core/internal';
+import { requireParameter } from '../../common/feed-channel.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordedPosition } from '../control/recorded-position.ts';
@@ -252,8 +254,9 @@ export class ReplayMerge {
       uri.put('endpoint', this.#replayEndpoint ?? '');
     }
     // The replay and the live stream share one image, so the end of the replay must not close that image.
-    uri.put('linger', '0');
-    uri.put('eos', 'false');
+    const reason = 'a merged replay must end without closing its image';
+    requireParameter(uri, 'linger', 0, reason);
+    requireParameter(uri, 'eos', false, reason);
     const { limitCounterId, ...fields } = replayFields(recordingId, uri.toString(), this.subscription.streamId, {
       position: startPosition,
       fileIoMaxLength,

@@ -34,7 +34,7 @@ import type { StorageSpace } from '../../common/storage-space.ts';
 import { ControlRequest } from '../control/control-request.ts';
 import { ControlSession } from '../control/control-session.ts';
 import { tokenOf } from '../replay/replay-tokens.ts';
-import { requesterParameters, strippedChannel } from '../rules/channels.ts';
+import { publicationChannel, requestedSparse } from '../rules/channels.ts';
 import { Permissions } from '../rules/permissions.ts';
 import {
   actionIdsOf,
@@ -350,11 +350,9 @@ export class ControlSessions {
     const { controlTermBufferLength, controlTermBufferSparse, controlMtuLength } = this.#archive.dependencies.config;
     const uri = ChannelUri.parse(channel);
     permissions.restrictChannel(uri);
-    const { owner, sparse = controlTermBufferSparse } = requesterParameters(uri, image.identity);
-    return strippedChannel(uri, {
-      owner,
+    return publicationChannel(uri, image.identity, {
       termLength: uriParameter(uri, 'termLength') ?? controlTermBufferLength,
-      sparse,
+      sparse: requestedSparse(uri, image.identity) ?? controlTermBufferSparse,
       mtu: uriParameter(uri, 'mtu') ?? controlMtuLength,
       responseCorrelationId: uri.hasControlModeResponse ? image.correlationId : undefined,
     });

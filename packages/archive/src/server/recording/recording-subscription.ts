@@ -5,6 +5,7 @@ import type { Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { isSameFeed } from '../../common/feed-channel.ts';
 import { NULL_POSITION, NULL_TIMESTAMP, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { withOwner } from '../../storage/recording-owner.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
@@ -26,6 +27,8 @@ export interface RecordingSubscriptionInfo {
   readonly owner: string | undefined;
   /** Whether the subscription closes as soon as one of its recordings stops. */
   readonly isAutoStop: boolean;
+  /** Whether a new recording is rejected if its feed already has one. */
+  readonly isFirstRecording: boolean;
   /** The recording to extend; undefined to create a new recording for each image. */
   readonly extendedRecordingId: number | undefined;
   /** Throws while the recording is being truncated. Called per image, since a truncation may follow the request. */
@@ -201,6 +204,9 @@ export class RecordingSubscription implements Session {
         stopTimestamp: NULL_TIMESTAMP,
       });
     }
+    if (this.info.isFirstRecording) {
+      this.#checkFeedIsNew();
+    }
     return catalog.add({
       startTimestamp: platform.clock.epochMs(),
       startPosition: image.joinPosition,
@@ -214,6 +220,20 @@ export class RecordingSubscription implements Session {
       originalChannel,
       sourceIdentity: withOwner(sourceIdentity, this.info.owner),
     });
+  }
+
+  /** Runs in the same step that adds the catalog entry, so only one of several racing requests passes. */
+  #checkFeedIsNew(): void {
+    const { streamId, originalChannel } = this.info;
+    const filter = { streamId, isVisible: this.#request.permissions.mayRead };
+    for (const { recordingId, originalChannel: channel } of this.#dependencies.catalog.matching(filter)) {
+      if (isSameFeed(channel, originalChannel)) {
+        throw new ArchiveError(
+          'ACTIVE_RECORDING',
+          withFields`another client created the first recording of the stream: recordingId=${recordingId} streamId=${streamId}`,
+        );
+      }
+    }
   }
 
   #onRecordingStopped(recording: ActiveRecording): void {

@@ -5,6 +5,7 @@ import { ChannelUri, type Identity, PeerQuotas, quotaBoundsOf } from '@aeron/cod
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { ActiveProblems, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { FIRST_RECORDING_PARAMETER, recordingKey } from '../../common/feed-channel.ts';
 import { losslessChannel } from '../../common/lossless-channel.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
 import { type RecorderReply, type RecordingWarning, warningText } from '../../recorder/recorder-commands.ts';
@@ -12,7 +13,7 @@ import { corruptionText } from '../../storage/commit-file.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/control-session.ts';
-import { checkDescriptorFits, recordingKey, strippedChannel } from '../rules/channels.ts';
+import { checkDescriptorFits, strippedChannel, subscriptionChannel } from '../rules/channels.ts';
 import { checkRecordingIdRange, requireRecording } from '../rules/recording-rules.ts';
 import type { ActiveRecording } from './active-recording.ts';
 import type { Deletions } from './deletions.ts';
@@ -76,7 +77,7 @@ export class Recordings {
    * @throws AeronError INVALID_URI.
    */
   start(request: ControlRequest, requested: RequestedRecording): RecordingSubscription {
-    const { channel, streamId, isLocal, isAutoStop } = requested;
+    const { streamId, isAutoStop } = requested;
     this.#checkRecordingLimits(
       request.identity,
       requested.extendedRecordingId === undefined ? 'reached' : 'reached at',
@@ -87,7 +88,10 @@ export class Recordings {
       this.#checkExtendable(extendedRecordingId, streamId);
     }
     this.#checkSpace(request.session.shouldProtectRecordings);
-    const uri = ChannelUri.parse(channel);
+    const uri = ChannelUri.parse(requested.channel);
+    const isFirstRecording = uri.remove(FIRST_RECORDING_PARAMETER) !== undefined;
+    const channel = isFirstRecording ? uri.toString() : requested.channel;
+    const isLocal = requested.isLocal || uri.isSpy;
     const { permissions, identity } = request;
     const owner = permissions.name;
     permissions.restrictChannel(uri);
@@ -107,8 +111,8 @@ export class Recordings {
     }
     const stripped = strippedChannel(uri);
     checkDescriptorFits(stripped, channel);
-    const channelWithOwner = permissions.isUnrestricted ? stripped : strippedChannel(uri, { owner: identity });
-    const source = isLocal && uri.isUdp ? `aeron-spy:${stripped}` : channelWithOwner;
+    const subscribed = subscriptionChannel(uri, identity, { owner: permissions.isUnrestricted ? undefined : identity });
+    const source = isLocal && uri.isUdp ? `aeron-spy:${subscribed}` : subscribed;
     // Replications and the recordings of a cluster must not skip lost data. Only a replication sets `requested.key`.
     const isLossless = requested.key !== undefined || request.session.shouldProtectRecordings;
     const info = {
@@ -119,6 +123,7 @@ export class Recordings {
       strippedChannel: stripped,
       originalChannel: channel,
       isAutoStop,
+      isFirstRecording,
       extendedRecordingId,
       checkEndIdle: (recordingId: number) => this.checkEndIdle(recordingId),
     };

@@ -20,7 +20,7 @@ import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/control-session.ts';
 import type { IntegrityChecker } from '../recording/integrity-checker.ts';
 import type { Recordings } from '../recording/recordings.ts';
-import { requesterParameters, strippedChannel } from '../rules/channels.ts';
+import { publicationChannel } from '../rules/channels.ts';
 import { subjectOf, toOwnedResource } from '../rules/permissions.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
 import { replayRange } from '../rules/replay-range.ts';
@@ -209,19 +209,12 @@ export class Replays {
       const uri = ChannelUri.parse(requested.channel);
       permissions.restrictChannel(uri);
       const eos = uriParameter(uri, 'eos');
-      const { owner, sparse } = requesterParameters(uri, identity);
-      const channel = strippedChannel(uri, {
+      const channel = publicationChannel(uri, identity, {
         initialTermId,
         termId: computeTermIdFromPosition(position, termBufferLength, initialTermId),
         termOffset: computeTermOffsetFromPosition(position, termBufferLength),
         termLength: termBufferLength,
         mtu: mtuLength,
-        eos,
-        sparse,
-        // An IPC replay gets no `owner` parameter, so its memory is not charged to any client's quota. That is safe,
-        // because the replay uses memory only if a local subscriber reads it, and the client can't choose its term
-        // length.
-        owner: uri.isIpc ? undefined : owner,
         linger: uriParameter(uri, 'linger') ?? this.#dependencies.config.replayLingerTimeoutNs,
         responseCorrelationId: requested.responseCorrelationId,
       });

@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reduces the channels in requests to what identifies a stream. Pure functions. */
+/** Derives the channels that the archive stores and opens from those in requests. Pure functions. */
 
 import {
-  type ChannelUri,
+  ChannelUri,
   type ChannelUriOptions,
   channelUri,
   type Identity,
+  URI_PARAMETERS,
   type UriParameterKey,
   uriParameter,
 } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 
-/** The parameters that a stripped channel keeps. The others apply only to one publication or subscription. */
+/** The parameters that the stripped channel in a recording's descriptor keeps. */
 const STRIPPED_CHANNEL_PARAMETERS = [
   'endpoint',
   'networkInterface',
@@ -46,8 +47,13 @@ const STRIPPED_CHANNEL_PARAMETERS = [
  */
 const MAX_TOTAL_CHANNEL_LENGTH = 8192 - 256;
 
-/** Parameters that distinguish recorded streams. */
-const IDENTIFYING_PARAMETERS = ['endpoint', 'interface', 'control', 'session-id', 'tags'] as const;
+/** Parameters that would let a remote client charge another peer, or use the return paths of others. */
+const LOCAL_ONLY_PARAMETERS = ['owner', 'path-id', 'path-to', 'accepts-paths'];
+
+/** In a channel to record, these parameters describe the publication. A subscription would join at that position. */
+const POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'];
+
+const SIDES_BY_NAME = new Map<string, string>(Object.values(URI_PARAMETERS).map(({ name, sides }) => [name, sides]));
 
 type Parameters = Omit<ChannelUriOptions, 'media' | 'prefix'>;
 
@@ -67,12 +73,62 @@ export function strippedChannel(uri: ChannelUri, overrides: Parameters = {}): st
 }
 
 /**
- * Returns channel parameters for a publication that the archive adds on behalf of a client. A remote client becomes the
- * publication's owner, so that the client's quotas apply. The `sparse` parameter of a remote client is ignored, so that
- * the client can't make the driver preallocate memory.
+ * Returns the channel of a publication that the archive adds for a client, with all parameters that affect a
+ * publication. A remote client becomes its owner, so that the client's quotas apply.
+ *
+ * @throws ArchiveError UNAUTHORISED_ACTION; AeronError INVALID_URI.
  */
-export function requesterParameters(uri: ChannelUri, identity: Identity): Pick<Parameters, 'owner' | 'sparse'> {
-  return identity.startsWith('local:') ? { sparse: uriParameter(uri, 'sparse') } : { owner: identity };
+export function publicationChannel(uri: ChannelUri, identity: Identity, overrides: Parameters): string {
+  // An IPC publication needs no owner, because it uses memory only if a local subscriber reads it.
+  const owner = isLocal(identity) || uri.isIpc ? undefined : identity;
+  return requestedChannel(
+    uri,
+    identity,
+    { owner, ...overrides },
+    (name) => SIDES_BY_NAME.get(name)?.includes('P') ?? true,
+  );
+}
+
+/**
+ * Returns the channel of a subscription that the archive adds for a client, with all parameters that affect a
+ * subscription.
+ *
+ * @throws ArchiveError UNAUTHORISED_ACTION; AeronError INVALID_URI.
+ */
+export function subscriptionChannel(uri: ChannelUri, identity: Identity, overrides: Parameters): string {
+  const isKept = (name: string): boolean =>
+    (SIDES_BY_NAME.get(name)?.includes('S') ?? true) && !POSITION_PARAMETERS.includes(name);
+  return requestedChannel(uri, identity, overrides, isKept);
+}
+
+/** A client's `sparse` parameter. That of a remote client applies only to its own driver, whose memory it may use. */
+export function requestedSparse(uri: ChannelUri, identity: Identity): boolean | undefined {
+  return isLocal(identity) ? uriParameter(uri, 'sparse') : undefined;
+}
+
+function requestedChannel(
+  uri: ChannelUri,
+  identity: Identity,
+  overrides: Parameters,
+  isKept: (name: string) => boolean,
+): string {
+  const channel = ChannelUri.parse(strippedChannel(uri, { sparse: requestedSparse(uri, identity), ...overrides }));
+  uri.forEachParameter((name, value) => {
+    if (!isLocal(identity) && LOCAL_ONLY_PARAMETERS.includes(name)) {
+      throw new ArchiveError(
+        'UNAUTHORISED_ACTION',
+        withFields`only a client of the archive's media driver may use this channel parameter: parameter=${name} channel=${uri}`,
+      );
+    }
+    if (name !== 'sparse' && isKept(name) && !channel.containsKey(name)) {
+      channel.put(name, value);
+    }
+  });
+  return channel.toString();
+}
+
+function isLocal(identity: Identity): boolean {
+  return identity.startsWith('local:');
 }
 
 /** Checks that the recording's descriptor fits in one message at the minimum term length. @throws ArchiveError. */
@@ -84,12 +140,4 @@ export function checkDescriptorFits(stripped: string, original: string): void {
       withFields`channel is too long for a recording descriptor: length=${length} max=${MAX_TOTAL_CHANNEL_LENGTH}`,
     );
   }
-}
-
-/** Identifies a recorded stream. Two requests with the same key are about the same recording subscription. */
-export function recordingKey(streamId: number, uri: ChannelUri): string {
-  const parameters = IDENTIFYING_PARAMETERS.filter((name) => uri.containsKey(name)).map(
-    (name) => `${name}=${uri.get(name)}`,
-  );
-  return `${streamId}:${uri.media}?${parameters.join('|')}`;
 }

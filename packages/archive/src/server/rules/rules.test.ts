@@ -1,10 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, URI_PARAMETERS } from '@aeron/codecs/internal';
 import { FROM_START, REPLAY_ALL_AND_FOLLOW, REPLAY_ALL_AND_STOP } from '../../client/control/replay-params.ts';
-import { recordingKey, strippedChannel } from './channels.ts';
+import { recordingKey } from '../../common/feed-channel.ts';
+import { publicationChannel, strippedChannel, subscriptionChannel } from './channels.ts';
 import { replayRange } from './replay-range.ts';
 
 describe('channels of requests', () => {
+  const values: Record<string, string> = {
+    'control-mode': 'dynamic',
+    security: 'off',
+    mtu: '1408',
+    'term-length': '65536',
+    'term-offset': '32',
+  };
+  const flags = ['reliable', 'sparse', 'eos', 'tether', 'group', 'rejoin', 'ssc', 'ats', 'accepts-paths'];
+  const position = ['init-term-id', 'term-id', 'term-offset'];
+
+  it.each([
+    ['P', publicationChannel, []],
+    ['S', subscriptionChannel, position],
+  ] as const)('keep every parameter of side %s, and unknown ones', (side, build, ofOtherSide) => {
+    const names = Object.values(URI_PARAMETERS).flatMap(({ name, sides }) => (sides.includes(side) ? [name] : []));
+    const dropped = [...names, 'future-parameter'].filter((name) => {
+      const uri = ChannelUri.parse(`aeron:udp?${name}=${values[name] ?? (flags.includes(name) ? 'true' : '1')}`);
+      return !ChannelUri.parse(build(uri, 'local:1', {})).containsKey(name);
+    });
+    expect(dropped).toEqual(ofOtherSide);
+  });
+
+  it.each(['owner=client:other', 'path-id=1', 'path-to=localhost:1', 'accepts-paths=true'])(
+    'of a remote client are rejected with %s',
+    (parameter) => {
+      const uri = ChannelUri.parse(`aeron:udp?endpoint=localhost:1|${parameter}`);
+      for (const build of [publicationChannel, subscriptionChannel]) {
+        expect(() => build(uri, 'client:shop', {})).toThrow(
+          expect.objectContaining({ errorCode: 'UNAUTHORISED_ACTION' }),
+        );
+      }
+    },
+  );
+
   it('keep the parameters that locate the stream, in the order and units of Java Aeron', () => {
     const channel =
       'aeron:udp?linger=5s|term-length=64k|mtu=1408|alias=orders|endpoint=localhost:8010|so-rcvbuf=131072|session-id=7|' +
