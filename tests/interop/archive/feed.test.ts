@@ -101,3 +101,30 @@ it.each([
   },
   LIMIT_MS,
 );
+
+it.each([
+  ['our archive', 'node'],
+  ['a Java archive', 'java'],
+] as const)(
+  'racing first publishers share one recording in %s',
+  async (_, kind) => {
+    await using server = await restartableArchive(kind);
+    await using driver = await MediaDriver.launchEmbedded();
+    const options = { aeronDirectoryName: driver.aeronDirectoryName, controlRequestChannel: server.controlChannel };
+    await using ada = await ArchiveClient.connect(options);
+    await using bob = await ArchiveClient.connect(options);
+    const channel = `aeron:udp?endpoint=localhost:${await freePort()}|term-length=64k|linger=0`;
+    const append = async (client: ArchiveClient): Promise<void> => {
+      const { publication, recording } = await client.addRecordedPublication(channel, STREAM_ID, {
+        extendLatest: true,
+      });
+      await client.awaitRecorded(recording.recordingId, await publication.offerAsync('order'));
+      publication.close();
+    };
+    await Promise.all([append(ada), append(bob)]);
+    const recordings = await ada.listRecordings(0, 10);
+    expect(recordings.map(({ recordingId }) => recordingId)).toEqual([0]);
+    expect(await ada.getMaxRecordedPosition(0)).toBe(128);
+  },
+  60_000,
+);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A request to an archive, and its outcome. `ArchiveSession.poll` settles it. */
-import type { AeronError } from '@aeron/core/internal';
-import { Expect, type OptionKinds } from '@aeron/core/internal';
+import { AeronError, Expect, type OptionKinds, withFields } from '@aeron/core/internal';
 import type { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveProxy, ArchiveRequestName } from './archive-proxy.ts';
 import type { RecordingSignalEvent } from './recording-descriptor.ts';
@@ -75,9 +74,20 @@ export class ArchiveRequest<Descriptor = never> {
     return this.#error;
   }
 
-  /** The id, position or count in the archive's response. 0 if the request is not done. */
+  /**
+   * The id, position or count in the archive's response. 0 if the request is not done.
+   *
+   * @throws AeronError INVALID_ARGUMENT if a number can't hold the value exactly.
+   */
   get relevantId(): number {
-    return Number(this.#relevantId);
+    const value = Number(this.#relevantId);
+    if (!Number.isSafeInteger(value) && BigInt(value) !== this.#relevantId) {
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`the value does not fit in a number: relevantId=${this.#relevantId}. Use relevantIdExact`,
+      );
+    }
+    return value;
   }
 
   /** All 64 bits of `relevantId`. */

@@ -71,7 +71,11 @@ export function toFatalFollowError(error: unknown, advice?: string): FollowError
   if (error instanceof FollowError) {
     return error;
   }
-  if (error instanceof RegistrationError || isAeronError(error, 'INVALID_URI')) {
+  if (
+    error instanceof RegistrationError ||
+    isAeronError(error, 'INVALID_URI') ||
+    isAeronError(error, 'INVALID_ARGUMENT')
+  ) {
     return new FollowError('GENERIC', error.message, { cause: error });
   }
   if (!(error instanceof ArchiveError) || TRANSIENT_ERROR_CODES.includes(error.errorCode)) {

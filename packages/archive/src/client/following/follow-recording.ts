@@ -10,6 +10,7 @@
  *                 └──────────────── whatever was lost ◄───────────────────────┘
  * ```
  */
+
 import type { Image } from '@aeron/client';
 import { ChannelUri, LOG_METADATA_RELIABLE_OFFSET } from '@aeron/codecs/internal';
 import { AeronError, type Task, toError, until, withFields } from '@aeron/core/internal';
@@ -24,6 +25,7 @@ import { compareSpans, isStartInsideFrameError, type MessageSpan } from './finge
 import { FollowError, toFatalFollowError } from './follow-error.ts';
 import { ACTIVE_STOP_POSITION, FollowedRecording, type FollowOptions, pause } from './followed-recording.ts';
 import { type LiveChannel, LiveStream } from './live-stream.ts';
+import { checkReplayLayout } from './replay-channel.ts';
 import { type SplicedStream, skipTo } from './spliced-stream.ts';
 
 /** Start position: the next message that is published. */
@@ -101,6 +103,7 @@ export class RecordingFollower {
       const session = yield* until('AWAIT_ARCHIVE_CONNECTION', () => this.#client.session);
       try {
         const descriptor = yield* this.#recording.awaitReadPosition(session);
+        checkReplayLayout(this.#options.replayChannel, descriptor);
         this.#detectRecordingChange(session, descriptor);
         if (this.#hasReachedEnd(descriptor)) {
           return;

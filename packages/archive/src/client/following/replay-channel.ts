@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, withFields } from '@aeron/core/internal';
+import { requireParameter } from '../../common/feed-channel.ts';
 import type { ControlChannels } from '../control/control-channels.ts';
+import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 
 /** Derives the replay channel from the response channel, with a separate UDP port for each replay. */
 export function chooseReplayChannel({ response }: ControlChannels): string {
@@ -15,6 +17,14 @@ export function chooseReplayChannel({ response }: ControlChannels): string {
   return uri.hasControlModeResponse
     ? `aeron:udp?control-mode=response|control=${control}${security}`
     : `aeron:udp?endpoint=${endpoint}${security}`;
+}
+
+/** @throws AeronError INVALID_ARGUMENT if the channel asks for another frame or term length than the recording has. */
+export function checkReplayLayout(replayChannel: string, { mtuLength, termBufferLength }: RecordingDescriptor): void {
+  const uri = ChannelUri.parse(replayChannel);
+  const reason = 'a replay has the layout of its recording';
+  requireParameter(uri, 'mtu', mtuLength, reason);
+  requireParameter(uri, 'termLength', termBufferLength, reason);
 }
 
 /** Validates a replay channel. @throws AeronError INVALID_ARGUMENT if the archive cannot replay to it; INVALID_URI. */

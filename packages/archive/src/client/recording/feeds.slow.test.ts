@@ -3,6 +3,7 @@
 import type { AeronError } from '@aeron/core';
 import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
+import { ArchiveRequest } from '../control/archive-request.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
 const STREAM_ID = 1001;
@@ -155,4 +156,23 @@ describe('a recording request', () => {
     }
     expect(clock.epochMs() - startMs).toBeLessThan(2500);
   });
+});
+
+it.each(['mtu=4k', 'term-length=128k', 'rejoin=true'])(
+  'a replay rejects the channel parameter %s',
+  async (parameter) => {
+    const { publication } = await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    await fixture.settle(archive.awaitRecorded(0, await fixture.settle(publication.offerAsync('ada'))));
+    await expect(
+      fixture.settle(archive.replay(0, { replayChannel: `aeron:ipc?${parameter}` }).next(), 1000),
+    ).rejects.toMatchObject({
+      cause: { code: 'INVALID_ARGUMENT', fields: { parameter: parameter.split('=')[0] } },
+    });
+  },
+);
+
+it('a response does not round its id', () => {
+  const request = new ArchiveRequest('ReplayTokenRequest', 1);
+  request.succeed(2n ** 53n + 1n);
+  expect(() => request.relevantId).toThrow('relevantIdExact');
 });

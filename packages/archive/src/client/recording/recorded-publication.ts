@@ -62,8 +62,6 @@ const PUBLICATION_PARAMETERS = [
   FIRST_RECORDING_PARAMETER,
 ] as const;
 
-/** The group tag by which a publication distinguishes the archive from its other receivers. It is "arch" in ASCII. */
-const ARCHIVE_GROUP_TAG = 0x61726368;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
 
 /** Creates the error with which a publication fails when its recording has ended. */
@@ -121,8 +119,8 @@ function checkChannelRecordable({ sharesDriver, archiveVersion }: ArchiveSession
 
 /**
  * Sets `ssc=true` (spies simulate connection) on a UDP channel, so that the archive's spy counts as a subscriber. If
- * the channel has several receivers, this also makes flow control wait for the archive. Otherwise the archive could
- * fall so far behind that the recording ends.
+ * the channel has several receivers, this also makes flow control wait for the slowest one, whatever the driver's
+ * default is. Otherwise the archive could fall so far behind that the recording ends.
  */
 function withArchiveAsSubscriber({ sharesDriver }: ArchiveSession, channel: string): string {
   const uri = ChannelUri.parse(channel);
@@ -131,8 +129,7 @@ function withArchiveAsSubscriber({ sharesDriver }: ArchiveSession, channel: stri
   }
   const isMultiReceiver = uri.containsKey('control') || MULTICAST_ENDPOINT.test(uri.get('endpoint') ?? '');
   if (isMultiReceiver && !sharesDriver && !uri.containsKey('fc') && !uri.containsKey('gtag')) {
-    uri.put('fc', `tagged,g:${ARCHIVE_GROUP_TAG}`);
-    uri.put('gtag', String(ARCHIVE_GROUP_TAG));
+    uri.put('fc', 'min');
   }
   return uri.toString();
 }
