@@ -77,4 +77,5 @@ export * from './status/system-counters.ts';
 export { channelsWithAeronUnits } from './uri/aeron-units.ts';
 export * from './uri/channel-advice.ts';
 export * from './uri/channel-uri-builder.ts';
+export * from './uri/group-channels.ts';
 export * from './uri/parameter-kinds.ts';

@@ -14,6 +14,7 @@ import {
   DirectoryRegistration,
   hasTransportSecurity,
   PeerQuotas,
+  preferFastestReceiver,
 } from '@aeron/codecs/internal';
 import type { ErrorHandler } from '@aeron/core';
 import {
@@ -271,5 +272,6 @@ async function addRecordingEvents(aeron: Aeron, config: ArchiveConfig): Promise<
   if (!recordingEventsEnabled || recordingEventsChannel === undefined) {
     return undefined;
   }
-  return new RecordingEvents(await aeron.addExclusivePublication(recordingEventsChannel, recordingEventsStreamId));
+  const channel = preferFastestReceiver(ChannelUri.parse(recordingEventsChannel)).toString();
+  return new RecordingEvents(await aeron.addExclusivePublication(channel, recordingEventsStreamId));
 }

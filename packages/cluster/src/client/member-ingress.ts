@@ -6,7 +6,7 @@
 
 import type { Aeron, Publication } from '@aeron/client';
 import { PendingResource } from '@aeron/client/internal';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, preferFastestReceiver } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { SessionKey } from '../state/session-owner.ts';
 import { isSessionSecret } from '../state/session-owner.ts';
@@ -42,7 +42,8 @@ export class MemberIngress {
     if (endpoint !== undefined) {
       uri.put('endpoint', endpoint);
     }
-    this.channel = uri.toString();
+    // With multicast ingress, a failed leader must not hold back the messages for its successor.
+    this.channel = preferFastestReceiver(uri).toString();
   }
 
   /** The deadline for the next `poll`. It is in the past while the driver is adding the publication. */

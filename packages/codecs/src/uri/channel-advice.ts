@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Pure functions that detect common mistakes in channel URIs. Such URIs are valid, so a driver accepts them. */
+
 import { isLoopbackEndpoint, nearestName } from '@aeron/core/internal';
+import { isMulticastGroup } from './group-channels.ts';
 import { URI_PARAMETERS } from './uri-parameters.ts';
 
 const KNOWN_PARAMETER_NAMES: readonly string[] = Object.values(URI_PARAMETERS).map(({ name }) => name);
@@ -94,10 +96,6 @@ export function misspeltParameterNotices(channel: string): string[] {
 /** Parses the parameters of a channel URI. Unlike `ChannelUri.parse`, it never throws. */
 function parseParametersLeniently(channel: string): Parameters {
   return Object.fromEntries(Array.from(channel.matchAll(/[?|]([^=|?]+)=([^|]*)/g), ([, name, value]) => [name, value]));
-}
-
-function isMulticastGroup(endpoint: string): boolean {
-  return IPV4_MULTICAST_ENDPOINT.test(endpoint) || /^\[ff/i.test(endpoint);
 }
 
 function controlGroupOf(endpoint: string): string {

@@ -62,7 +62,7 @@ export const strategySettings = settingsTable(
     multicastFlowControlStrategy: choice(['max', 'min', 'tagged'], {
       property: 'aeron.multicast.flow.control.strategy',
       uriParameter: 'fc',
-      default: 'max',
+      default: 'min',
       aliases: {
         [`${JAVA_PACKAGE}.MaxMulticastFlowControl`]: 'max',
         [`${JAVA_PACKAGE}.MinMulticastFlowControl`]: 'min',

@@ -7,7 +7,7 @@
  */
 
 import type { Subscription } from '@aeron/client';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, preferFastestReceiver } from '@aeron/codecs/internal';
 import { awaitPromise, type Clock, type Task, until } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -68,6 +68,7 @@ export function publicationChannel(
         uri.put('control', control);
       }
     }
+    preferFastestReceiver(uri); // a slow follower catches up from the archive
   }
   if (format === undefined) {
     for (const [key, value] of Object.entries(NEW_LOG_POSITION_PARAMETERS)) {
