@@ -32,6 +32,8 @@ export class DeliveryTracker {
    */
   readonly #trackedPublications = new Set<Publication>();
   readonly #activeDeliveries = new Set<Promise<void>>();
+  /** The abandoned position that each publication started with, or that was last reported to the application. */
+  readonly #knownAbandonedPositions = new WeakMap<Publication, number>();
   /** When the client's close stops waiting for delivery. Infinity until the client starts to close. */
   #closeDeadlineNs = Number.POSITIVE_INFINITY;
 
@@ -45,6 +47,7 @@ export class DeliveryTracker {
 
   /** Makes the client wait for this publication's delivery on close. */
   include(publication: Publication): void {
+    this.#markAbandonedAsKnown(publication);
     if (this.closeTimeoutNs > 0 && !publication.isClosed) {
       this.#trackedPublications.add(publication);
       new Receipts(publication.logBuffers.metadata).isDeliveredAtClose = true;
@@ -83,6 +86,7 @@ export class DeliveryTracker {
         deadlineNs = this.#nowNs + timeoutMs * NS_PER_MS;
       }
       if (state === 'abandoned' || this.#nowNs >= deadlineNs) {
+        this.#markAbandonedAsKnown(publication);
         throw notDeliveredError(publication, publication.position, state, withFields`timeoutMs=${timeoutMs}`);
       }
       return false;
@@ -170,20 +174,32 @@ export class DeliveryTracker {
     this.#activeDeliveries.add(delivery);
   }
 
+  #markAbandonedAsKnown(publication: Publication): void {
+    if (!publication.isClosed) {
+      this.#knownAbandonedPositions.set(publication, new Receipts(publication.logBuffers.metadata).abandonedPosition);
+    }
+  }
+
   /** Returns a function that tells whether everything published so far has been delivered. */
   #createProbe(publication: Publication): DeliveryProbe {
-    const { position, originalRegistrationId } = publication;
+    const { position, originalRegistrationId, isConnected } = publication;
     // An IPC stream counts as delivered, because its subscribers read directly from the publication's log buffer.
-    if (publication.channelStatusId === NO_CHANNEL_STATUS_ID || !publication.isConnected) {
+    if (publication.channelStatusId === NO_CHANNEL_STATUS_ID) {
       return ALWAYS_DELIVERED_PROBE;
     }
     const receipts = new Receipts(publication.logBuffers.metadata);
     if (receipts.isSupported) {
-      if (receipts.stateAt(position) === 'pending') {
+      if (isConnected && receipts.stateAt(position) === 'pending') {
         receipts.request();
         publication.wakeSender();
       }
-      return () => receipts.stateAt(position);
+      const knownAbandonedPosition = this.#knownAbandonedPositions.get(publication) ?? 0;
+      return () => {
+        // A later receiver's acknowledgement does not make up for what an earlier receiver has missed.
+        const state = receipts.abandonedPosition > knownAbandonedPosition ? 'abandoned' : receipts.stateAt(position);
+        // Without receivers there is nothing to wait for. Those that were not abandoned have unsubscribed.
+        return state === 'pending' && !isConnected ? 'delivered' : state;
+      };
     }
     // A Java or C driver reports only what it has sent, so sent data counts as delivered. That is enough, because the
     // driver outlives this client, and retransmits lost data.
@@ -193,7 +209,8 @@ export class DeliveryTracker {
       id !== NULL_COUNTER_ID &&
       counters.getCounterValue(id) < position &&
       counters.getCounterRegistrationId(id) === originalRegistrationId;
-    return () => (isUnsent() ? 'pending' : 'delivered');
+    const unsentState = isConnected ? 'pending' : 'abandoned';
+    return () => (isUnsent() ? unsentState : 'delivered');
   }
 
   get #nowNs(): number {

@@ -50,6 +50,11 @@ export class Receipts {
     return this.#metadata.getInt64Volatile(LOG_METADATA_ACKED_POSITION_OFFSET);
   }
 
+  /** A receiver became unreachable before it acknowledged the stream up to this position. 0 if none did. */
+  get abandonedPosition(): number {
+    return this.#metadata.getInt64Volatile(LOG_METADATA_ABANDONED_POSITION_OFFSET);
+  }
+
   /**
    * Makes the sender ask the receivers to acknowledge everything that has been published so far. Signal the log's
    * `data` wait queue after this call.
@@ -62,9 +67,7 @@ export class Receipts {
     if (this.ackedPosition >= position) {
       return 'delivered';
     }
-    return this.#metadata.getInt64Volatile(LOG_METADATA_ABANDONED_POSITION_OFFSET) >= position
-      ? 'abandoned'
-      : 'pending';
+    return this.abandonedPosition >= position ? 'abandoned' : 'pending';
   }
 
   /** Enables receipts. The driver's sender calls this method when it takes over the log. */

@@ -81,6 +81,8 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   private fastestPosition = 0;
   /** Whether the next update sends a status message even after little progress, so both ends can free memory. */
   private isStatusMessageRequested = false;
+  /** Whether the next update sends a status message after any progress. */
+  private isExactPositionRequested = false;
   private rttChangeNumber: number;
   private readonly reservation: LogReservation | undefined;
   /** The end of the memory reservation, as last passed to the receiver. */
@@ -188,9 +190,9 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
       slowest + targetWindow <= this.reservedPosition.value
         ? targetWindow
         : Math.max(this.reservedPosition.value - slowest, 0) | 0;
-    const minProgressBytes = this.isStatusMessageRequested
-      ? Math.min(MIN_REPORTED_PROGRESS_BYTES, window >> 2)
-      : window >> 2;
+    const stepBytes = this.isStatusMessageRequested ? Math.min(MIN_REPORTED_PROGRESS_BYTES, window >> 2) : window >> 2;
+    const minProgressBytes = this.isExactPositionRequested ? 0 : stepBytes;
+    this.isExactPositionRequested = false;
     this.isStatusMessageRequested = false;
     const hasWindowChanged = targetWindow !== this.targetWindowLength || window > this.smWindowLength;
     const shouldSendStatusMessage =
@@ -205,6 +207,14 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     this.targetWindowLength = targetWindow;
     this.state.scheduleStatusMessage(this.smPosition, window);
     return 1;
+  }
+
+  /**
+   * Once the subscribers have caught up, reports their exact position. If this receiver then fails, the publisher knows
+   * that it has missed nothing.
+   */
+  onTick(): void {
+    this.isExactPositionRequested = this.slowestPositionCappedAt(this.rebuildPosition) === this.hwmPosition.get();
   }
 
   /** Returns the lowest position that a subscriber may still read. Also requests an early status message. */

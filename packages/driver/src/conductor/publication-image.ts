@@ -218,6 +218,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   onTimeEvent(nowNs: number): void {
+    this.#flow.onTick();
     this.#updateFlow();
     this.#job.wake();
     if (this.#sharedState.isRejected) {

@@ -31,6 +31,18 @@ const NAK_FREE_REPLY_COUNT = 25;
  */
 const RECEIVER_TIMEOUT_NS = 2e9;
 
+/** How many timed-out receivers are remembered in case they return. */
+const MAX_LOST_RECEIVERS = 64;
+
+/** A receiver that timed out before it had acknowledged all published data. */
+interface LostReceiver {
+  readonly idLow: number;
+  readonly idHigh: number;
+  /** If the receiver returns at or before this position, it has skipped nothing. A new image would start later. */
+  readonly maxResumePosition: number;
+  readonly publishedPosition: number;
+}
+
 interface ProbedReceiver {
   readonly idLow: number;
   readonly idHigh: number;
@@ -58,17 +70,21 @@ export interface ReceiptRequestsOptions {
  * into the log metadata. One round of probing serves all requests that were made before the round started.
  */
 export class ReceiptRequests {
-  /** The current round of probing. Status messages, NAKs and RTT replies must be passed to this object. */
+  /** The current round of probing. NAKs and RTT replies must be passed to this object. */
   round: ReceiptRound | undefined;
   readonly #options: ReceiptRequestsOptions;
   readonly #receipts: Receipts;
   /** The number of requests that have been served, including those of the current round. */
   #servedRequestCount = 0;
+  readonly #lostReceivers: LostReceiver[] = [];
+  /** The abandoned position, apart from that of `#lostReceivers`. */
+  #finalAbandonedPosition = 0;
 
   constructor(options: ReceiptRequestsOptions) {
     this.#options = options;
     this.#receipts = new Receipts(options.log.metadata);
     this.#receipts.open(options.position.get());
+    options.liveness.onTimeout = (idLow, idHigh, position) => this.#onReceiverTimeout(idLow, idHigh, position);
   }
 
   /** Whether a publisher is waiting for a receipt. Each run of the stream's job reads this, so it must not allocate. */
@@ -93,10 +109,55 @@ export class ReceiptRequests {
       heartbeats.sendProbe();
     }
     if (round.isFinished) {
-      this.#receipts.acknowledge(round.position, !round.hasLostReceiver);
+      if (round.hasLostReceiver) {
+        this.#abandon(round.position);
+      } else {
+        this.#receipts.acknowledge(round.position, true);
+      }
       state.completedReceiptCount = this.#servedRequestCount;
       this.round = undefined;
     }
+  }
+
+  onStatusMessage(report: ReceiverReport): void {
+    this.round?.onStatusMessage(report);
+    if (this.#lostReceivers.length > 0) {
+      this.#checkReturn(report);
+    }
+  }
+
+  /** Records the loss even if no publisher is waiting, because one may ask later. */
+  #onReceiverTimeout(idLow: number, idHigh: number, reportedPosition: number): void {
+    const { log, position, output } = this.#options;
+    const publishedPosition = producerPosition(log.metadata, log.termLength, log.initialTermId);
+    if (
+      Math.max(reportedPosition, this.#receipts.ackedPosition) < publishedPosition &&
+      !output.endpoint.destinations?.wasRemoved(idLow, idHigh)
+    ) {
+      const maxResumePosition = Math.max(reportedPosition, position.getPlain() - 1);
+      this.#lostReceivers.push({ idLow, idHigh, maxResumePosition, publishedPosition });
+      const forgotten = this.#lostReceivers.length > MAX_LOST_RECEIVERS ? this.#lostReceivers.shift() : undefined;
+      this.#abandon(forgotten?.publishedPosition ?? 0);
+    }
+  }
+
+  /** A lost receiver that returns with its old image gets the missing data by retransmission. */
+  #checkReturn(report: ReceiverReport): void {
+    for (let i = 0; i < this.#lostReceivers.length; i++) {
+      const { idLow, idHigh, maxResumePosition, publishedPosition } = this.#lostReceivers[i] as LostReceiver;
+      if (idLow === report.receiverIdLow && idHigh === report.receiverIdHigh) {
+        this.#lostReceivers.splice(i, 1);
+        this.#abandon(report.isEndOfStream || report.position > maxResumePosition ? publishedPosition : 0);
+        return;
+      }
+    }
+  }
+
+  /** Abandons the stream up to `position` for good, and publishes the resulting abandoned position. */
+  #abandon(position: number): void {
+    this.#finalAbandonedPosition = Math.max(this.#finalAbandonedPosition, position);
+    const lostPosition = this.#lostReceivers.at(-1)?.publishedPosition ?? 0;
+    this.#receipts.acknowledge(Math.max(this.#finalAbandonedPosition, lostPosition), false);
   }
 
   /** Tells publishers not to wait for receipts when they close, because the sender would no longer respond. */

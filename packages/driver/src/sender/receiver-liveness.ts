@@ -20,6 +20,8 @@ const INITIAL_CAPACITY = 4;
 
 /** @source aeron-driver/ReceiverLivenessTracker */
 export class ReceiverLiveness {
+  /** Called with the last reported position of a receiver that has timed out. */
+  onTimeout: ((idLow: number, idHigh: number, position: number) => void) | undefined;
   #receiverIdLowWords = new Int32Array(INITIAL_CAPACITY);
   #receiverIdHighWords = new Int32Array(INITIAL_CAPACITY);
   #lastReportNs = new Float64Array(INITIAL_CAPACITY);
@@ -118,7 +120,9 @@ export class ReceiverLiveness {
     for (let i = this.#count - 1; i >= 0; i--) {
       const lastNs = this.#lastReportNs[i] as number;
       if (lastNs <= thresholdNs) {
-        this.#addUntrackedPosition(this.#positions[i] as number);
+        const position = this.#positions[i] as number;
+        this.onTimeout?.(this.#receiverIdLowWords[i] as number, this.#receiverIdHighWords[i] as number, position);
+        this.#addUntrackedPosition(position);
         this.#removeAt(i);
       } else if (lastNs < oldestNs) {
         oldestNs = lastNs;

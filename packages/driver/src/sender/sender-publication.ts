@@ -291,7 +291,7 @@ export class SenderPublication {
   onStatusMessage(report: ReceiverReport): void {
     const { now } = this.#clock;
     this.lastStatusMessageNs = now.ns;
-    this.#receipts.round?.onStatusMessage(report);
+    this.#receipts.onStatusMessage(report);
     this.#setup.onStatusMessage();
     this.#wake();
     this.#receivers.onStatusMessage(report, now);
