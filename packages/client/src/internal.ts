@@ -16,6 +16,7 @@ export {
 } from './publication/message-parts.ts';
 export { OfferQueue } from './publication/offer-queue.ts';
 export { checkOfferResult } from './publication/offer-result.ts';
+export type { MarkablePublication } from './publication/publication.ts';
 export { checkCredentialsSupplier } from './servers/authenticator.ts';
 export * from './servers/authorisation-service.ts';
 export { resolveConnectOptions } from './servers/connect-dependencies.ts';

@@ -57,6 +57,7 @@ export * from './logbuffer/term-rebuilder.ts';
 export * from './logbuffer/term-scanners.ts';
 export * from './logbuffer/term-unblocker.ts';
 export * from './logbuffer/window.ts';
+export * from './logbuffer/writer-marker.ts';
 export * from './protocol/generated/index.ts';
 export * from './protocol/ip-address.ts';
 export * from './protocol/resolution-entry.ts';

@@ -78,12 +78,51 @@ const MODES: Record<string, (aeron: Aeron, publication: Publication) => Promise<
   'the end of a writableStream': (_, publication) => writableStream(publication).close(),
 };
 
-describe.each(Object.entries(MODES))('%s', (_, deliver) => {
+describe.each(Object.entries(MODES))('%s', (mode, deliver) => {
   it('ends when the receiver has everything, although a third of the datagrams is lost', async () => {
     const { archiveFixture: fixture, network, aeron, publication, errors, offerAll, received } = await openStream();
     network.setDefaultLink({ lossRate: 0.3, delayNs: 5e6 });
     const position = offerAll();
-    expect(await fixture.settle(deliver(aeron, publication).then(received))).toBe(position);
+    const markersLength = mode.includes('writable') ? 64 : 0;
+    expect(await fixture.settle(deliver(aeron, publication).then(received))).toBe(position + markersLength);
+    expect(errors).toEqual([]);
+  });
+
+  it.each([false, true])('reports a receiver that timed out long ago: rejoined=%s', async (hasRejoined) => {
+    const { archiveFixture: fixture, network, aeron, publication, errors, offerAll } = await openStream();
+    network.setDefaultLink({ lossRate: 1 });
+    offerAll();
+    await fixture.advance(25_000, 100);
+    expect(publication.isConnected).toBe(false);
+    if (hasRejoined) {
+      network.setDefaultLink({ lossRate: 0 });
+      await fixture.settle(publication.waitForSubscriber(), 30_000);
+    }
+    await fixture.settle(deliver(aeron, publication).catch((error) => errors.push(error)));
+    expect(errors).toMatchObject([{ code: 'NOT_DELIVERED' }]);
+  });
+
+  it('reports nothing if the receiver returns in time to get everything', async () => {
+    const { archiveFixture: fixture, network, aeron, publication, errors, offerAll, received } = await openStream();
+    network.setDefaultLink({ lossRate: 1 });
+    const position = offerAll();
+    await fixture.advance(7000, 100);
+    expect(publication.isConnected).toBe(false);
+    network.setDefaultLink({ lossRate: 0 });
+    await fixture.until(() => received() === position && publication.isConnected);
+    await fixture.settle(deliver(aeron, publication));
+    expect(errors).toEqual([]);
+  });
+
+  it('reports nothing if the receiver had read everything before it failed', async () => {
+    const { archiveFixture: fixture, network, aeron, publication, subscription, errors } = await openStream();
+    subscription.startPolling(() => undefined);
+    publication.offer(MESSAGE);
+    await fixture.advance(2500, 100);
+    network.setDefaultLink({ lossRate: 1 });
+    await fixture.advance(7000, 100);
+    expect(publication.isConnected).toBe(false);
+    await fixture.settle(deliver(aeron, publication));
     expect(errors).toEqual([]);
   });
 
@@ -96,6 +135,20 @@ describe.each(Object.entries(MODES))('%s', (_, deliver) => {
     await fixture.settle(delivering, 10);
     expect(errors).toMatchObject([{ code: 'NOT_DELIVERED', message: expect.stringContaining('streamId=1') }]);
   });
+});
+
+it('a loop throws when its stream continues after an outage that lost messages', async () => {
+  const { archiveFixture: fixture, network, publication, subscription, offerAll } = await openStream();
+  const outcome = subscription
+    .messages()
+    .next()
+    .catch((error) => error);
+  network.setDefaultLink({ lossRate: 1 });
+  offerAll();
+  await fixture.advance(25_000, 100);
+  network.setDefaultLink({ lossRate: 0 });
+  await fixture.settle(publication.offerAsync(MESSAGE), 30_000);
+  expect(await fixture.settle(outcome)).toMatchObject({ code: 'STREAM_GAP' });
 });
 
 describe('closing a client', () => {

@@ -16,7 +16,7 @@ import { ControlRequest } from '../../../packages/archive/src/server/control/con
 import { PositionWaits } from '../../../packages/archive/src/server/recording/position-waits.ts';
 import { AERON_DIRECTORY, ArchiveFixture } from '../../../packages/archive/src/testing/archive-fixture.ts';
 import { estimateResponseBytes } from '../../../packages/client/src/api/pending-responses.ts';
-import { copyMessage } from '../../../packages/client/src/subscription/message.ts';
+import { copyMessage } from '../../../packages/client/src/subscription/message-copies.ts';
 import { SubscriptionFixture } from '../../../packages/client/src/testing/subscription-fixture.ts';
 import { StandbyReaders } from '../../../packages/cluster/src/service/standby-readers.ts';
 import { NO_RULES } from '../../../packages/service-protocol/src/definition/rules.ts';

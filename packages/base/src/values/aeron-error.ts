@@ -27,7 +27,11 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   IMAGE_LOST: {
     category: 'ERROR',
-    doc: 'A publisher disconnected without ending its stream. Its last messages may be missing.',
+    doc: 'A publisher disconnected without ending its stream, revoked it, or left a writable stream unfinished. Its last messages may be missing.',
+  },
+  STREAM_GAP: {
+    category: 'ERROR',
+    doc: 'A subscription missed messages of a publisher, because the subscriber was too slow or unreachable. Reading again continues after the gap. A channel with `tether=false` or `reliable=false` accepts gaps.',
   },
   ARCHIVE: { category: 'ERROR', doc: 'The archive rejected or failed a request. `errorCode` gives the reason.' },
   NOT_RECORDED: {

@@ -20,10 +20,12 @@ import {
   WAIT_OPTIONS,
   withFields,
 } from '@aeron/core/internal';
+import type { MarkablePublication } from '../publication/publication.ts';
 import type { Message } from '../subscription/message.ts';
 import type { MessageIterator, MessagesOptions } from '../subscription/message-iterator.ts';
 import { MESSAGES_OPTIONS } from '../subscription/message-iterator.ts';
 import type { Subscription } from '../subscription/subscription.ts';
+import { WriterMarkers } from './writer-markers.ts';
 
 /** Options of a readable stream. */
 export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
@@ -44,19 +46,19 @@ function checkReadableArguments(subscription: Subscription, options: ReadableOpt
 }
 
 /**
- * Creates a Node stream of the messages of a subscription. The stream ends when the subscription closes or, with
- * `endOnDisconnect`, when the publishers have disconnected. An abort signal destroys the stream with the signal's
- * reason, and a client failure destroys it with the client's error.
+ * Creates a Node stream of the messages of a subscription. The stream ends when the subscription closes. With
+ * `endOnDisconnect`, it ends only when the publishers have finished, and fails if a {@link writable} did not finish.
+ * Lost messages, an abort signal and a client failure destroy the stream with their error.
  */
 export function readable(subscription: Subscription, options: ReadableOptions = {}): Readable {
   checkReadableArguments(subscription, options);
   const { objectMode = false, highWaterMark, autoClose = false, ...messagesOptions } = options;
-  const iterator = subscription.messages({ ...messagesOptions, copy: true });
+  const iterator = subscription.messages(messagesOptions);
   return new Readable({
     objectMode,
     ...(highWaterMark === undefined ? {} : { highWaterMark }),
     read(): void {
-      nextChunk(iterator, objectMode).then(
+      nextChunk(iterator, subscription, options).then(
         (chunk) => this.push(chunk ?? null),
         (error: unknown) => this.destroy(error as Error),
       );
@@ -82,11 +84,11 @@ export function readableStream(
 ): ReadableStream<Uint8Array> | ReadableStream<Message> {
   checkReadableArguments(subscription, options);
   const { objectMode = false, highWaterMark = 0, autoClose = false, ...messagesOptions } = options;
-  const iterator = subscription.messages({ ...messagesOptions, copy: true });
+  const iterator = subscription.messages(messagesOptions);
   return new ReadableStream<Uint8Array | Message>(
     {
       async pull(controller): Promise<void> {
-        const chunk = await nextChunk(iterator, objectMode);
+        const chunk = await nextChunk(iterator, subscription, options);
         if (chunk === undefined) {
           controller.close();
           await closeIterator(iterator, subscription, autoClose);
@@ -104,10 +106,18 @@ export function readableStream(
 }
 
 /** The next chunk. Empty messages are skipped in byte streams, which can't represent them. */
-async function nextChunk(iterator: MessageIterator, objectMode: boolean): Promise<Message | Buffer | undefined> {
+async function nextChunk(
+  iterator: MessageIterator,
+  subscription: Subscription,
+  { objectMode, endOnDisconnect }: ReadableOptions,
+): Promise<Message | Buffer | undefined> {
   for (;;) {
     const result = await iterator.next();
     if (result.done) {
+      if (endOnDisconnect && subscription.isClosed && !iterator.hasReachedEnd) {
+        const details = withFields`channel=${subscription.channel} streamId=${subscription.streamId}`;
+        throw new AeronError('CLOSED', withFields`subscription was closed before the end of the stream: ${details}`);
+      }
       return undefined;
     }
     if (objectMode) {
@@ -145,6 +155,8 @@ export interface WritablePublication {
   flush?(options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<void>;
   /** @internal */
   readonly yielder?: EventLoopYielder;
+  /** @internal */
+  readonly markable?: MarkablePublication;
   /** Closes the publication. If `autoClose` is set, it is called when the writable stream ends. */
   close(): unknown;
 }
@@ -223,6 +235,7 @@ export function writableStream(
 class ChunkWriter {
   readonly #publication: WritablePublication;
   readonly #shouldClosePublication: boolean;
+  readonly #markers: WriterMarkers | undefined;
   readonly #abortController = new AbortController();
   readonly #waitOptions: { signal: AbortSignal; timeoutMs?: number };
 
@@ -234,6 +247,7 @@ class ChunkWriter {
     this.#publication = publication;
     this.#shouldClosePublication = autoClose;
     this.#waitOptions = { signal: this.#abortController.signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
+    this.#markers = publication.markable && new WriterMarkers(publication.markable);
   }
 
   /** Resolves when the log has accepted all of `chunk`. */
@@ -242,6 +256,10 @@ class ChunkWriter {
     for (let offset = 0; offset < chunk.length; offset += maxMessageLength) {
       this.#abortController.signal.throwIfAborted();
       const length = Math.min(maxMessageLength, chunk.length - offset);
+      const marked = this.#markers?.beforeMessage(length, this.#waitOptions);
+      if (marked !== undefined) {
+        await marked;
+      }
       // Try a plain offer first, which usually succeeds and allocates nothing.
       if (this.#publication.offer(chunk, offset, length) < 0) {
         await this.#publication.offerAsync(chunk.subarray(offset, offset + length), this.#waitOptions);
@@ -255,6 +273,7 @@ class ChunkWriter {
 
   async end(): Promise<void> {
     try {
+      await this.#markers?.finish(this.#waitOptions);
       await this.#publication.flush?.(this.#waitOptions);
     } finally {
       this.close();
@@ -270,6 +289,7 @@ class ChunkWriter {
   /** Cancels the pending write and rejects all later ones. */
   abort(reason: unknown): void {
     const { channel, streamId } = this.#publication;
+    this.#markers?.abort();
     this.#abortController.abort(
       reason ?? new AeronError('CLOSED', withFields`stream was closed: channel=${channel} streamId=${streamId}`),
     );

@@ -18,10 +18,9 @@ import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import { checkMessage } from '../publication/message-parts.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
-import { FragmentAssembler } from '../subscription/fragment-assemblers.ts';
 import type { Header } from '../subscription/header.ts';
 import type { Message } from '../subscription/message.ts';
-import { copyMessage } from '../subscription/message.ts';
+import { copyMessage } from '../subscription/message-copies.ts';
 import type { Polling } from '../subscription/polling.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { timeoutOptionMs } from '../waiting/arguments.ts';
@@ -75,11 +74,8 @@ export class Requester {
         ),
       onRemoved: () => this.#pending.size === 0 && this.#polling.setAwaited(false),
     });
-    const assembler = new FragmentAssembler((buffer, offset, length, header) =>
-      this.#onResponse(buffer, offset, length, header),
-    );
     const options = idleStrategy === undefined ? {} : { idleStrategy };
-    this.#polling = subscription.startPolling(assembler.onFragment, { keepAlive: false, ...options });
+    this.#polling = subscription.startPolling(this.#onResponse.bind(this), { keepAlive: false, ...options });
     this.#polling.finished.then(() => this.close()).catch(() => this.close());
   }
 

@@ -93,7 +93,7 @@ export class Responder {
         return readableImages();
       },
     });
-    this.#requests = new MessageIterator(subscription, conductor.facade, reader, { copy: true });
+    this.#requests = new MessageIterator(subscription, conductor.facade, reader);
     this.finished = this.#run().finally(() => this.close());
     this.finished.catch((error) => error === conductor.closeReason || conductor.callbacks.reportError(error));
   }

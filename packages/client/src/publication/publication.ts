@@ -26,6 +26,7 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, counterOffset } from '@aeron/core';
 import {
+  type Clock,
   checkOptions,
   type EventLoopYielder,
   Expect,
@@ -40,7 +41,7 @@ import {
 import { closedError } from '../waiting/client-guard.ts';
 import type { DestinationChange, ResourceConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
-import { waitFor } from '../waiting/waiter.ts';
+import { Waiter, waitFor } from '../waiting/waiter.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { MessageEncoder } from './message-encoder.ts';
@@ -81,6 +82,16 @@ export interface PublicationConductor extends ResourceConductor {
    * @throws AeronError REENTRANT_CALL inside an image, counter or close callback.
    */
   releasePublication(publication: Publication): void;
+}
+
+/** What a writable stream needs to publish its markers. See api/writer-markers.ts. @internal */
+export interface MarkablePublication {
+  readonly channel: string;
+  readonly streamId: number;
+  readonly clock: Clock;
+  tryClaim(length: number, claim: BufferClaim): number;
+  /** Creates a waiter that is woken when a rejected claim may succeed. */
+  createWaiter(keepAlive: boolean): Waiter;
 }
 
 /** The parameters of a new publication. */
@@ -508,8 +519,8 @@ export abstract class Publication {
    * published. With a Java or C driver, the wait ends once the driver has sent the messages.
    *
    * @param options without `timeoutMs`, the wait times out when the stream makes no progress for `driverTimeoutMs`.
-   * @throws AeronError NOT_DELIVERED after the timeout, or if a receiver becomes unreachable; CLOSED; the signal's
-   * reason.
+   * @throws AeronError NOT_DELIVERED after the timeout, or if a receiver became unreachable before it acknowledged a
+   * message, even long before this call; CLOSED; the signal's reason.
    */
   flush(options: WaitOptions = {}): Promise<void> {
     return this.yielder.settleFairly(this.conductor.deliveries.flush(this, options));
@@ -518,6 +529,17 @@ export abstract class Publication {
   /** @internal Returns a function that tells whether the offers that are pending now have all settled. */
   markPendingOffers(): () => boolean {
     return this.#offerQueue.mark();
+  }
+
+  /** @internal */
+  get markable(): MarkablePublication {
+    return {
+      channel: this.channel,
+      streamId: this.streamId,
+      clock: this.conductor.clock,
+      tryClaim: (length, claim) => this.tryClaim(length, claim),
+      createWaiter: (keepAlive) => new Waiter(this.#windowWakeSource, { eagerPolls: 0, keepAlive }),
+    };
   }
 
   /** @internal */
@@ -530,8 +552,8 @@ export abstract class Publication {
    * the same stream stay open. Idempotent.
    *
    * Messages that are already published are still delivered. The process stays alive until they are delivered, and the
-   * client's `close` also waits. If the delivery takes longer than `closeTimeoutNs`, the error handler receives
-   * NOT_DELIVERED.
+   * client's `close` also waits. If the delivery has failed, or takes longer than `closeTimeoutNs`, the error handler
+   * receives NOT_DELIVERED.
    */
   close(): void {
     if (!this.closed) {

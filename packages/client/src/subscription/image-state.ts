@@ -102,6 +102,9 @@ export abstract class ImageState {
   /** @internal Wakes this client when the image has new data. An agent that watches the image itself may close it. */
   dataWatch: Watch;
 
+  /** @internal Whether the application has called `reject`. */
+  wasRejected = false;
+
   /** @internal */
   readonly dataWaitQueue: WaitQueue;
   /** @internal */
@@ -207,6 +210,7 @@ export abstract class ImageState {
     if (this.closed) {
       throw new AeronError('CLOSED', withFields`image is closed: correlationId=${this.correlationId}`);
     }
+    this.wasRejected = true;
     await this.#conductor.rejectImage(this.correlationId, this.position, reason, options);
   }
 

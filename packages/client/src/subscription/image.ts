@@ -14,15 +14,25 @@ import {
   computeTermIdFromPosition,
   computeTermOffsetFromPosition,
   DATA_HEADER_BLOCK_LENGTH,
+  DATA_HEADER_RESERVED_VALUE_OFFSET,
   DATA_HEADER_TERM_ID_OFFSET,
   DATA_HEADER_TYPE_OFFSET,
   FRAME_ALIGNMENT,
   indexByPosition,
   PADDING_FRAME_TYPE,
   scanTermBlock,
+  WRITER_DONE_MARKER,
+  WRITER_OPEN_MARKER,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type ErrorHandler } from '@aeron/core';
-import { checkArgument, Expect, loadInt32Acquire, storeInt32Release, toError } from '@aeron/core/internal';
+import {
+  checkArgument,
+  Expect,
+  fenceBeforeAcquire,
+  loadInt32Acquire,
+  storeInt32Release,
+  toError,
+} from '@aeron/core/internal';
 import { checkPollArguments } from '../waiting/arguments.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import { ControlledAction } from './handlers.ts';
@@ -40,6 +50,8 @@ const PLACEHOLDER_HEADER = new Header(0, 0);
 /** Values for the header's second int32: that of a middle fragment, and the flag that marks a last fragment. */
 const MIDDLE_FRAGMENT_WORD = 0x00010000;
 const END_FRAGMENT_FLAG = 0x00004000;
+/** Limits the memory that a publisher can occupy with markers. */
+const MAX_OPEN_WRITERS = 1024;
 const TWO_POW_32 = 4294967296;
 
 /** The stream of one publisher as a subscription receives it. @source aeron-client/Image */
@@ -61,6 +73,8 @@ export class Image extends ImageState {
   /** The term length while the image is readable. 0 before the first poll, and after the image closes or is corrupt. */
   #readableLength = 0;
   #isReadable = true;
+  /** The writable streams whose start `peekFrame` has passed, but not their end. */
+  #openWriterIds: Set<number> | undefined;
 
   /** @internal */
   constructor(parameters: ImageParameters) {
@@ -183,8 +197,100 @@ export class Image extends ImageState {
         this.#header.offset = offset;
         return this.#header;
       }
+      this.#readWriterMarker(offset);
       this.#storePosition(this.#termBeginPosition + offset + alignFrame(frameLength));
     }
+  }
+
+  /** Whether a writable stream has started on this image, and has not finished. @internal */
+  get hasOpenWriter(): boolean {
+    return this.#openWriterIds !== undefined && this.#openWriterIds.size > 0;
+  }
+
+  /** @cold */
+  #readWriterMarker(paddingOffset: number): void {
+    const writerId = this.#termBuffer.getInt32(paddingOffset + DATA_HEADER_RESERVED_VALUE_OFFSET);
+    const kind = this.#termBuffer.getInt32(paddingOffset + DATA_HEADER_RESERVED_VALUE_OFFSET + 4);
+    if (kind === WRITER_DONE_MARKER) {
+      this.#openWriterIds?.delete(writerId);
+    } else if (kind === WRITER_OPEN_MARKER) {
+      this.#openWriterIds ??= new Set();
+      if (this.#openWriterIds.size < MAX_OPEN_WRITERS) {
+        this.#openWriterIds.add(writerId);
+      }
+    }
+  }
+
+  /**
+   * Finds consecutive unfragmented messages from `offset` on, which occupy at most `maxLength` bytes.
+   *
+   * @returns their number. `frameLengths` receives their frame lengths.
+   * @internal
+   */
+  scanMessages(offset: number, maxLength: number, maxCount: number, frameLengths: Int32Array): number {
+    const words = this.#termBuffer.int32;
+    const limit = Math.min(offset + maxLength, this.#readableLength) & ~ALIGNMENT_MASK;
+    let count = 0;
+    for (let frameOffset = offset; count < maxCount && frameOffset < limit; count++) {
+      const frameLength = loadInt32Acquire(words, frameOffset >> 2);
+      if (
+        !(frameLength >= DATA_HEADER_BLOCK_LENGTH && frameLength <= limit - frameOffset) ||
+        words[(frameOffset >> 2) + 1] !== UNFRAGMENTED_HEADER_WORD ||
+        words[(frameOffset >> 2) + TERM_ID_WORD_INDEX] !== this.#termId
+      ) {
+        break;
+      }
+      frameLengths[count] = frameLength;
+      frameOffset += alignFrame(frameLength);
+    }
+    return count;
+  }
+
+  /**
+   * Measures the message whose first fragment is at `offset`.
+   *
+   * @returns the bytes from there to the end of its last fragment, without alignment. 0 if the message is incomplete,
+   *   or if its fragments have irregular lengths.
+   * @internal
+   */
+  fragmentedLengthAt(offset: number, frameLength: number): number {
+    const words = this.#termBuffer.int32;
+    if (frameLength <= DATA_HEADER_BLOCK_LENGTH || (frameLength & ALIGNMENT_MASK) !== 0) {
+      return 0;
+    }
+    const lastOffset = offset + this.#countBatchFragments(offset, frameLength, this.#readableLength) * frameLength;
+    const lastLength = lastOffset < this.#readableLength ? loadInt32Acquire(words, lastOffset >> 2) : 0;
+    return lastLength >= DATA_HEADER_BLOCK_LENGTH &&
+      lastLength <= Math.min(frameLength, this.#readableLength - lastOffset) &&
+      words[(lastOffset >> 2) + 1] === (MIDDLE_FRAGMENT_WORD | END_FRAGMENT_FLAG) &&
+      words[(lastOffset >> 2) + TERM_ID_WORD_INDEX] === this.#termId
+      ? lastOffset + lastLength - offset
+      : 0;
+  }
+
+  /**
+   * Whether the frames that were just copied from `offset` on were intact. The driver does not wait for an untethered
+   * or timed-out subscriber. It clears a term in ascending order, so the first header shows whether it has begun.
+   *
+   * @internal
+   */
+  isStillReadable(offset: number): boolean {
+    fenceBeforeAcquire();
+    return this.#frameLengthAt(offset) > 0;
+  }
+
+  /** The stream position of an offset in the term of the last frame. @internal */
+  positionAt(offset: number): number {
+    return this.#termBeginPosition + offset;
+  }
+
+  /** Marks a range of a term as read. @returns false, and changes nothing, unless reading is at its start. @internal */
+  advanceFrom(termId: number, offset: number, endOffset: number): boolean {
+    if (this.#firstUnreadOffset() !== offset || this.#termId !== termId) {
+      return false;
+    }
+    this.#storePositionInTerm(termId, endOffset);
+    return true;
   }
 
   /**

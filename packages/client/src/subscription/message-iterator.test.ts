@@ -42,12 +42,12 @@ describe('Subscription.messages', () => {
     expect(value?.text()).toBe('hé');
   });
 
-  it('counts a message as read when the next one is requested', async () => {
+  it('counts a view as read when the next one is requested', async () => {
     const fixture = new SubscriptionFixture();
     const { image, log } = fixture.addImage();
     log.append({ payload: bytes(8) });
     log.append({ payload: bytes(8) });
-    const iterator = fixture.subscription.messages();
+    const iterator = fixture.subscription.messages({ copy: false });
     await iterator.next();
     expect(fixture.publishedPosition(image)).toBe(0);
     await iterator.next();
@@ -61,10 +61,10 @@ describe('Subscription.messages', () => {
     const { log } = fixture.addImage();
     log.append({ payload: bytes(8, 1) });
     log.append({ payload: bytes(8, 2) });
-    const views = fixture.subscription.messages();
+    const views = fixture.subscription.messages({ copy: false });
     const view = (await views.next()).value;
     await views.return();
-    const copies = fixture.subscription.messages({ copy: true });
+    const copies = fixture.subscription.messages();
     const copy = (await copies.next()).value;
     log.clean(0);
     expect(Uint8Array.from(view?.data ?? [])).toEqual(new Uint8Array(8));
@@ -230,7 +230,7 @@ describe('Subscription.messages', () => {
   it('resolves several pending calls in order', async () => {
     const fixture = new SubscriptionFixture();
     const { log } = fixture.addImage();
-    const iterator = fixture.subscription.messages({ copy: true });
+    const iterator = fixture.subscription.messages();
     const requested = [iterator.next(), iterator.next(), iterator.next()];
     log.append({ payload: Uint8Array.of(1) });
     log.append({ payload: Uint8Array.of(2) });
@@ -266,7 +266,7 @@ describe('Subscription.messages', () => {
     const { image, log } = fixture.addImage();
     log.append();
     log.append();
-    const iterator = fixture.subscription.messages();
+    const iterator = fixture.subscription.messages({ copy: false });
     await iterator.next();
     fixture.subscription.close();
     expect((await iterator.next()).done).toBe(true);
@@ -334,7 +334,7 @@ describe('Subscription.messages', () => {
     const { log } = fixture.addImage({ type: 2 });
     log.append({ payload: bytes(32) });
     log.append({ payload: bytes(32) });
-    const iterator = fixture.subscription.messages();
+    const iterator = fixture.subscription.messages({ copy: false });
     expect(iterator.lag).toBe(128);
     await iterator.next();
     await iterator.next();

@@ -26,7 +26,7 @@ const DEFAULT_FRAGMENT_LIMIT = 64;
 
 /** Options of an iteration. */
 export interface MessagesOptions {
-  /** Yields copies that you may keep. Default false: `data` is valid only until the next message is requested. */
+  /** Default true: you may keep each message. If false, a message is valid only until the next one is requested. */
   readonly copy?: boolean;
   /** Assembles fragmented messages. If false, each fragment is yielded separately. Default true. */
   readonly assemble?: boolean;
@@ -36,8 +36,8 @@ export interface MessagesOptions {
   readonly signal?: AbortSignal;
   /**
    * Ends the iteration when all publishers have ended their streams and everything was read. The iteration rejects with
-   * IMAGE_LOST if a publisher disconnects without ending its stream. By default the iteration waits for new publishers
-   * and ends when the subscription or the client closes.
+   * IMAGE_LOST if a publisher disconnects without ending its stream, revokes it, or leaves a writable stream
+   * unfinished. By default the iteration waits for new publishers and ends when the subscription or the client closes.
    */
   readonly endOnDisconnect?: boolean;
   /**
@@ -78,8 +78,10 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   #removeAbortListener: () => void = () => undefined;
   #hasStarted = false;
   #isDone = false;
-  /** The subscription's most recent non-empty list of images. Tracked only if `endOnDisconnect` is set. */
-  #lastImages: readonly Image[] = [];
+  /** For `endOnDisconnect`: whether an image was removed during the iteration, and the first that was incomplete. */
+  #wasImageRemoved = false;
+  #lostImage: Image | undefined;
+  #hasReachedEnd = false;
   #failure: { readonly reason: unknown } | undefined;
 
   /** @internal */
@@ -94,7 +96,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     this.#subscription = subscription;
     this.#conductor = conductor;
     this.#reader = reader;
-    this.#readMode = { copy: options.copy ?? false, assemble: options.assemble ?? true, fragmentLimit };
+    this.#readMode = { copy: options.copy ?? true, assemble: options.assemble ?? true, fragmentLimit };
     this.#waiter = new Waiter(subscription.wakeSource, { idleStrategy: options.idleStrategy });
     this.#signal = options.signal;
     this.#shouldEndOnDisconnect = options.endOnDisconnect ?? false;
@@ -105,11 +107,16 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     return this.#subscription.lag;
   }
 
+  /** Whether the iteration has ended because all publishers ended their streams. @internal */
+  get hasReachedEnd(): boolean {
+    return this.#hasReachedEnd;
+  }
+
   /**
    * Waits for the next message. Several calls may be pending; they are resolved in order.
    *
    * @returns the message, or `done` at the end of the iteration.
-   * @throws the signal's reason, or the error of a failed read.
+   * @throws AeronError STREAM_GAP if messages were lost; the signal's reason; the error of a failed read.
    */
   next(): Promise<IteratorResult<Message, undefined>> {
     if (!this.#hasStarted || this.#isDone) {
@@ -161,6 +168,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     try {
       this.#signal?.throwIfAborted();
       this.#reader.acquire(this);
+      this.#reader.onImageRemoved = this.#shouldEndOnDisconnect ? (image) => this.#onImageRemoved(image) : undefined;
       this.#removeAbortListener = onAbort(this.#signal, () => this.#fail(this.#signal?.reason));
     } catch (error) {
       this.#fail(error);
@@ -234,6 +242,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
       return true;
     }
     if (this.#haveAllPublishersEnded()) {
+      this.#hasReachedEnd = true;
       this.#finishAndSettlePending();
       return false;
     }
@@ -244,13 +253,20 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     return this.#subscription.isClosed || this.#conductor.isClosed;
   }
 
+  #onImageRemoved(image: Image): void {
+    this.#wasImageRemoved = true;
+    if (this.#reader.deliveredPosition(image) < image.endOfStreamPosition || isCutShort(image)) {
+      this.#lostImage ??= image;
+    }
+  }
+
   /** Whether all publishers ended their streams. @throws AeronError IMAGE_LOST if one disconnected without doing so. */
   #haveAllPublishersEnded(): boolean {
     if (!this.#shouldEndOnDisconnect) {
       return false;
     }
     const { images } = this.#subscription;
-    const lostImage = this.#lastImages.find((image) => image.isClosed && !image.isEndOfStream);
+    const lostImage = this.#lostImage ?? images.find((image) => image.isEndOfStream && isCutShort(image));
     if (lostImage !== undefined) {
       const details = withFields`sessionId=${lostImage.sessionId} position=${lostImage.position} source=${lostImage.sourceIdentity}`;
       throw new AeronError(
@@ -258,8 +274,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
         withFields`publisher lost before the end of its stream, so its last messages may be missing: ${details}`,
       );
     }
-    this.#lastImages = images.length > 0 ? images : this.#lastImages;
-    return this.#lastImages.length > 0 && images.every((image) => image.isEndOfStream);
+    return (this.#wasImageRemoved || images.length > 0) && images.every((image) => image.isEndOfStream);
   }
 
   #finishAndSettlePending(): void {
@@ -291,6 +306,11 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     this.#removeAbortListener();
     this.#reader.releaseReader(this);
   }
+}
+
+/** Whether the publisher meant to send more than its stream contains. */
+function isCutShort(image: Image): boolean {
+  return image.isPublicationRevoked || image.hasOpenWriter;
 }
 
 // The default batch size of `batches()`, which amortises the cost of awaiting over many small messages.

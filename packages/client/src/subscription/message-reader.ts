@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads single messages from a subscription. A message that is returned as a view of the log, without copying, counts
- * as read only when the next one is requested or reading stops. Until then the publisher cannot overwrite the message's
- * bytes.
+ * Reads single messages from a subscription. A copy counts as read when it is returned. A view of the log counts as
+ * read only when the next message is requested or reading stops, so that the publisher cannot overwrite its bytes.
  *
  * Each subscription has one reader. It keeps the fragments of incomplete messages, so reading can stop and continue at
  * any point.
@@ -12,9 +11,12 @@ import { AeronError, type AtomicBuffer } from '@aeron/core';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { beginMessage, continueMessage } from './assembly.ts';
 import { BufferBuilder } from './buffer-builder.ts';
+import type { FragmentHandler } from './handlers.ts';
 import type { Header } from './header.ts';
 import type { Image } from './image.ts';
-import { copyMessage, Message } from './message.ts';
+import { Message } from './message.ts';
+import { CopiedRun, copyFragmentedMessage, copyMessage } from './message-copies.ts';
+import type { StreamGaps } from './stream-gaps.ts';
 
 /** The part of a subscription that an iteration uses. */
 export interface IteratedSubscription {
@@ -38,32 +40,32 @@ export interface ReadMode {
   readonly fragmentLimit: number;
 }
 
-/** Number of fragments that one image may add to a batch before the reader moves to the next image. */
-const MAX_FRAGMENTS_PER_IMAGE = 64;
+const BATCH_MODE: ReadMode = { copy: true, assemble: true, fragmentLimit: 64 };
+
+/** The message that is being assembled for an image. */
+interface Assembly {
+  readonly builder: BufferBuilder;
+  startPosition: number;
+}
 
 export class MessageReader {
   /** Number of fragments that the last `read` consumed. 0 means that nothing was available. */
   fragmentsRead = 0;
+  /** Called when the subscription loses an image. The active iterator sets it. */
+  onImageRemoved: ((image: Image) => void) | undefined;
   readonly #source: MessageSource;
-  readonly #builders = new WeakMap<Image, BufferBuilder>();
+  readonly #gaps: StreamGaps | undefined;
+  readonly #assemblies = new WeakMap<Image, Assembly>();
+  readonly #run = new CopiedRun();
   #imageIndex = 0;
   #fragmentsReadFromImage = 0;
   #lastViewImage: Image | undefined;
   #lastViewEndPosition = 0;
   #owner: object | undefined;
-  #batch: Message[] = [];
-  readonly #addToBatch = (buffer: AtomicBuffer, offset: number, length: number, header: Header): void => {
-    const message =
-      (header.flags & UNFRAGMENTED) === UNFRAGMENTED
-        ? copyMessage(buffer, offset, length, header)
-        : this.#assemble(offset, length, header, true);
-    if (message !== undefined) {
-      this.#batch.push(message);
-    }
-  };
 
-  constructor(source: MessageSource) {
+  constructor(source: MessageSource, gaps?: StreamGaps) {
     this.#source = source;
+    this.#gaps = gaps;
   }
 
   /** Allows only one iterator, as two would invalidate each other's uncopied messages. @throws AeronError AERON. */
@@ -78,14 +80,34 @@ export class MessageReader {
   releaseReader(owner: object): void {
     if (this.#owner === owner) {
       this.#owner = undefined;
+      this.onImageRemoved = undefined;
       this.#markLastViewRead();
     }
   }
 
-  /** Reads the next message and counts the previous one as read. @returns undefined when no message is complete. */
+  /**
+   * Reads the next message and counts the previous one as read.
+   *
+   * @returns undefined when no message is complete.
+   * @throws AeronError STREAM_GAP.
+   */
   read(mode: ReadMode): Message | undefined {
+    return mode.copy ? this.#readCopy(mode) : this.#readView(mode);
+  }
+
+  #readCopy(mode: ReadMode): Message | undefined {
+    const message = this.#run.take();
+    if (message === undefined) {
+      return this.#readAnyImage(mode);
+    }
+    this.#fragmentsReadFromImage++;
+    this.fragmentsRead = 1;
+    return message;
+  }
+
+  #readView(mode: ReadMode): Message | undefined {
     const header =
-      this.#fragmentsReadFromImage < mode.fragmentLimit && !mode.copy
+      this.#fragmentsReadFromImage < mode.fragmentLimit
         ? this.#lastViewImage?.advanceToMessage(this.#lastViewEndPosition)
         : undefined;
     if (header === undefined) {
@@ -104,6 +126,7 @@ export class MessageReader {
   #readAnyImage(mode: ReadMode): Message | undefined {
     this.#markLastViewRead();
     this.fragmentsRead = 0;
+    this.#throwIfGap();
     const { images } = this.#source;
     let emptyImageCount = 0;
     while (emptyImageCount < images.length && this.fragmentsRead < mode.fragmentLimit) {
@@ -120,7 +143,9 @@ export class MessageReader {
       emptyImageCount = 0;
       this.#fragmentsReadFromImage++;
       this.fragmentsRead++;
-      const message = this.#consumeFrame(image, header, mode);
+      const message =
+        (mode.copy ? this.#copyWholeMessage(image, header, mode) : undefined) ??
+        this.#consumeFrame(image, header, mode);
       if (message !== undefined) {
         return message;
       }
@@ -128,61 +153,118 @@ export class MessageReader {
     return undefined;
   }
 
-  /** Reads up to `limit` available messages, as copies. */
+  /** Reads up to `limit` available messages, as copies. @throws AeronError STREAM_GAP. */
   readBatch(limit: number): Message[] {
-    const batch = this.#batch;
-    const { images } = this.#source;
-    const fragmentLimit = Math.max(limit, MAX_FRAGMENTS_PER_IMAGE);
+    this.#throwIfGap(); // now, because an error in the loop would discard the batch
+    const batch: Message[] = [];
+    const fragmentLimit = Math.max(limit, BATCH_MODE.fragmentLimit);
     let fragmentsRead = 0;
-    let emptyImageCount = 0;
-    while (emptyImageCount < images.length && batch.length < limit && fragmentsRead < fragmentLimit) {
-      this.#advanceImage(images.length);
-      const image = images[this.#imageIndex] as Image;
-      const count = image.poll(this.#addToBatch, Math.min(limit - batch.length, MAX_FRAGMENTS_PER_IMAGE));
-      emptyImageCount = count === 0 ? emptyImageCount + 1 : 0;
-      fragmentsRead += count;
-    }
+    do {
+      const message = this.#readCopy(BATCH_MODE);
+      if (message !== undefined) {
+        batch.push(message);
+      }
+      fragmentsRead += this.fragmentsRead;
+    } while (this.fragmentsRead > 0 && batch.length < limit && fragmentsRead < fragmentLimit);
     this.fragmentsRead = fragmentsRead;
-    this.#batch = [];
     return batch;
   }
 
+  /** Wraps a handler, so that a poll passes it whole messages. */
+  assembling(handler: FragmentHandler): FragmentHandler {
+    return (buffer, offset, length, header) => {
+      if ((header.flags & UNFRAGMENTED) === UNFRAGMENTED) {
+        handler(buffer, offset, length, header);
+        return;
+      }
+      const builder = this.#addFragment(offset, length, header);
+      if (builder !== undefined) {
+        try {
+          handler(builder.buffer, 0, builder.limit, builder.completeHeader(header));
+        } finally {
+          builder.reset();
+        }
+      }
+    };
+  }
+
+  /** The end of the last message that was returned from an image. */
+  deliveredPosition(image: Image): number {
+    const assembly = this.#assemblies.get(image);
+    if (assembly !== undefined && assembly.builder.nextTermOffset === image.position % image.termBufferLength) {
+      return assembly.startPosition;
+    }
+    return image === this.#lastViewImage ? Math.max(this.#lastViewEndPosition, image.position) : image.position;
+  }
+
+  #throwIfGap(): void {
+    const gap = this.#gaps?.take();
+    if (gap !== undefined) {
+      throw gap;
+    }
+  }
+
+  /** The fast paths for copies. @returns undefined if the frame must be consumed separately. */
+  #copyWholeMessage(image: Image, header: Header, mode: ReadMode): Message | undefined {
+    const { offset, frameLength, flags } = header;
+    if ((flags & UNFRAGMENTED) === UNFRAGMENTED) {
+      this.#run.fill(image, header, mode.fragmentLimit - this.#fragmentsReadFromImage + 1);
+      return this.#run.take();
+    }
+    const isFirstFragment = mode.assemble && (flags & DATA_HEADER_BEGIN_FLAG) !== 0;
+    const logLength = isFirstFragment ? image.fragmentedLengthAt(offset, frameLength) : 0;
+    const message = logLength === 0 ? undefined : copyFragmentedMessage(header, frameLength, logLength);
+    if (message === undefined || !image.isStillReadable(offset)) {
+      return undefined;
+    }
+    const furtherFragmentCount = Math.ceil(logLength / frameLength) - 1;
+    this.fragmentsRead += furtherFragmentCount;
+    this.#fragmentsReadFromImage += furtherFragmentCount;
+    image.advanceTo(message.position);
+    return message;
+  }
+
   #consumeFrame(image: Image, header: Header, mode: ReadMode): Message | undefined {
+    const { position } = header;
     const offset = header.offset + DATA_HEADER_BLOCK_LENGTH;
     const length = header.frameLength - DATA_HEADER_BLOCK_LENGTH;
+    if (length < 0) {
+      return undefined; // the term was cleared after the frame was found
+    }
     const message =
       !mode.assemble || (header.flags & UNFRAGMENTED) === UNFRAGMENTED
         ? createMessage(header.buffer, offset, length, header, mode.copy)
         : this.#assemble(offset, length, header, mode.copy);
-    if (message === undefined) {
-      image.advanceTo(header.position);
+    if (!image.isStillReadable(header.offset)) {
+      return undefined;
+    }
+    if (message === undefined || mode.copy) {
+      image.advanceTo(position);
     } else {
-      this.#markRead(image, message.position, mode.copy);
+      this.#lastViewImage = image;
+      this.#lastViewEndPosition = position;
     }
     return message;
   }
 
   /** Adds a fragment to the message of its image. @returns the message if it is complete. */
   #assemble(offset: number, length: number, header: Header, isCopy: boolean): Message | undefined {
-    const builder = this.#builderOf(header.context as Image);
-    if ((header.flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
-      beginMessage(builder, header.buffer, offset, length, header);
-    } else if (continueMessage(builder, header.buffer, offset, length, header)) {
-      const message = createMessage(builder.buffer, 0, builder.limit, builder.completeHeader(header), isCopy);
-      builder.reset();
-      return message;
-    }
-    return undefined;
+    const builder = this.#addFragment(offset, length, header);
+    const message = builder && createMessage(builder.buffer, 0, builder.limit, builder.completeHeader(header), isCopy);
+    builder?.reset();
+    return message;
   }
 
-  /** Marks a copied message as read now. A view of the log is marked as read only by the next `read` call. */
-  #markRead(image: Image, position: number, isCopy: boolean): void {
-    if (isCopy) {
-      image.advanceTo(position);
-    } else {
-      this.#lastViewImage = image;
-      this.#lastViewEndPosition = position;
+  /** @returns the builder if it holds a complete message. The caller must then reset it. */
+  #addFragment(offset: number, length: number, header: Header): BufferBuilder | undefined {
+    const assembly = this.#assemblyOf(header.context as Image);
+    const { builder } = assembly;
+    if ((header.flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
+      beginMessage(builder, header.buffer, offset, length, header);
+      assembly.startPosition = header.position - alignFrame(header.frameLength);
+      return undefined;
     }
+    return continueMessage(builder, header.buffer, offset, length, header) ? builder : undefined;
   }
 
   #markLastViewRead(): void {
@@ -195,13 +277,13 @@ export class MessageReader {
     this.#fragmentsReadFromImage = 0;
   }
 
-  #builderOf(image: Image): BufferBuilder {
-    let builder = this.#builders.get(image);
-    if (builder === undefined) {
-      builder = new BufferBuilder();
-      this.#builders.set(image, builder);
+  #assemblyOf(image: Image): Assembly {
+    let assembly = this.#assemblies.get(image);
+    if (assembly === undefined) {
+      assembly = { builder: new BufferBuilder(), startPosition: 0 };
+      this.#assemblies.set(image, assembly);
     }
-    return builder;
+    return assembly;
   }
 }
 

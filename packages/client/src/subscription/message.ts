@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A message from `Subscription.messages`: the payload, and the values of its frame header. The header values stay valid
- * after the iteration has moved on. The payload stays valid only if it is a copy, not a view of the log.
+ * A message from `Subscription.messages`: the payload, and the values of its frame header. The message belongs to the
+ * application. Only with `copy: false` is its payload a view of the log.
  *
  * Creating a Buffer takes longer than reading a small message. So a message only records where its payload is, until
  * `data` is used.
@@ -11,7 +11,6 @@ import {
   DATA_HEADER_SESSION_ID_OFFSET,
   DATA_HEADER_STREAM_ID_OFFSET,
 } from '@aeron/codecs/internal';
-import { AtomicBuffer } from '@aeron/core';
 import type { Header } from './header.ts';
 import type { Image } from './image.ts';
 
@@ -31,6 +30,7 @@ export class Message {
   /** The image that the message was read from. */
   readonly image: Image;
   readonly sessionId: number = 0;
+  /** The stream to which the message was published, also if it comes from a replay. */
   readonly streamId: number = 0;
   /** Stream position after the message. */
   readonly position: number;
@@ -61,7 +61,7 @@ export class Message {
     this.#reservedHigh = words[(frameOffset + DATA_HEADER_RESERVED_VALUE_OFFSET + 4) >> 2] as number;
   }
 
-  /** The payload: a view that is valid until the next message is requested. With the option `copy` you may keep it. */
+  /** The payload, which you may keep. With `copy: false`, it is valid only until the next message is requested. */
   get data(): Buffer {
     if (this.#data === undefined) {
       const memory = this.#view.buffer;
@@ -76,6 +76,11 @@ export class Message {
   /** The 64-bit value that the publisher wrote into the frame header. 0 by default. */
   get reservedValue(): bigint {
     return (BigInt(this.#reservedHigh) << 32n) | BigInt(this.#reservedLow >>> 0);
+  }
+
+  /** Replaces the stream id of a replay with that of its recording. @internal */
+  restoreStreamId(streamId: number): void {
+    (this as { streamId: number }).streamId = streamId;
   }
 
   /** Decodes the payload as UTF-8. */
@@ -159,38 +164,4 @@ function throwOutOfBounds(offset: number, length: number, messageLength: number)
   throw new RangeError(
     `message access out of bounds: offset=${offset} length=${length} messageLength=${messageLength}`,
   );
-}
-
-function copyPayloadBytes(buffer: AtomicBuffer, offset: number, length: number): Buffer {
-  const copy = Buffer.allocUnsafe(length);
-  buffer.getBytes(offset, copy, 0, length);
-  return copy;
-}
-
-/**
- * The size of a memory block that the copies of small messages share. It is the largest size that Node allocates from
- * its buffer pool. Pooled memory cannot be transferred to another thread, so posting one message to a worker cannot
- * invalidate the other messages in the block.
- */
-const SHARED_BLOCK_LENGTH = 4088;
-const MAX_LENGTH_IN_SHARED_BLOCK = 512;
-
-let sharedBlock = AtomicBuffer.allocate(0);
-let sharedBlockOffset = 0;
-
-/** Copies the arguments of a fragment handler into a message that the application may keep. */
-export function copyMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): Message {
-  if (length > MAX_LENGTH_IN_SHARED_BLOCK) {
-    const copy = copyPayloadBytes(buffer, offset, length);
-    return new Message(new DataView(copy.buffer), copy.byteOffset, length, header, header.position);
-  }
-  if (sharedBlockOffset + length >= sharedBlock.bytes.length) {
-    sharedBlock = new AtomicBuffer(Buffer.allocUnsafe(SHARED_BLOCK_LENGTH));
-    sharedBlockOffset = 0;
-  }
-  const start = sharedBlockOffset;
-  // Align to 8 bytes, so that the next payload can be copied word by word.
-  sharedBlockOffset = (start + length + 7) & ~7;
-  sharedBlock.putBytes(start, buffer, offset, length);
-  return new Message(sharedBlock.view, start, length, header, header.position);
 }

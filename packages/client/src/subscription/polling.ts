@@ -6,6 +6,8 @@ import type { ResourceConductor } from '../waiting/resource-conductor.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { FragmentHandler } from './handlers.ts';
+import type { MessageReader } from './message-reader.ts';
+import type { StreamGaps } from './stream-gaps.ts';
 
 const DEFAULT_FRAGMENT_LIMIT = 10;
 
@@ -41,6 +43,7 @@ export class Polling {
   readonly finished: Promise<void>;
   readonly #pollable: Pollable;
   readonly #conductor: ResourceConductor;
+  readonly #gaps: StreamGaps;
   readonly #handler: FragmentHandler;
   readonly #fragmentLimit: number;
   readonly #waiter: Waiter;
@@ -54,6 +57,8 @@ export class Polling {
   constructor(
     pollable: Pollable,
     conductor: ResourceConductor,
+    reader: MessageReader,
+    gaps: StreamGaps,
     handler: FragmentHandler,
     options: PollingOptions = {},
   ) {
@@ -67,7 +72,8 @@ export class Polling {
     });
     this.#pollable = pollable;
     this.#conductor = conductor;
-    this.#handler = handler;
+    this.#gaps = gaps;
+    this.#handler = reader.assembling(handler);
     this.#fragmentLimit = options.fragmentLimit ?? DEFAULT_FRAGMENT_LIMIT;
     this.#waiter = new Waiter(pollable.wakeSource, options);
     this.finished = new Promise((resolve, reject) => {
@@ -119,6 +125,11 @@ export class Polling {
           }
           this.stop();
           return;
+        }
+        const gap = this.#gaps.take();
+        if (gap !== undefined) {
+          this.#conductor.reportError(gap);
+          continue;
         }
         const fragmentsRead = this.#pollable.poll(this.#handler, this.#fragmentLimit);
         if (fragmentsRead === 0) {

@@ -28,6 +28,7 @@ import {
 } from './message-iterator.ts';
 import { MessageReader } from './message-reader.ts';
 import { Polling, type PollingOptions } from './polling.ts';
+import { StreamGaps } from './stream-gaps.ts';
 
 /** Called when a subscription has a new image. Client calls inside the handler fail with REENTRANT_CALL. */
 export type AvailableImageHandler = (image: Image) => void;
@@ -82,7 +83,8 @@ export class Subscription {
   #roundRobinIndex = 0;
   #isClosed = false;
   #channelStatusId = NO_CHANNEL_STATUS_ID;
-  #reader: MessageReader | undefined;
+  readonly #gaps = new StreamGaps();
+  #lazyReader: MessageReader | undefined;
   #resolvedEndpoint: string | undefined;
   #resolvedChannel: string | undefined;
 
@@ -212,6 +214,9 @@ export class Subscription {
    * that error. Messages that were not yielded stay unread, and the next iteration or poll continues with them. Only
    * one iteration can be active.
    *
+   * You may keep the messages. If messages were lost, the iteration rejects with STREAM_GAP, unless the channel has
+   * `tether=false` or `reliable=false`. The next iteration continues after the gap.
+   *
    * @param options see {@link MessagesOptions}.
    * @example
    * for await (const message of subscription.messages({ signal })) {
@@ -220,22 +225,20 @@ export class Subscription {
    * @cold
    */
   messages(options?: MessagesOptions): MessageIterator {
-    this.#reader ??= new MessageReader(this);
     return new MessageIterator(this, this.#conductor, this.#reader, options);
   }
 
   /**
    * Like `messages`, but yields the available messages in arrays of at most `maxMessages`. With many small messages,
-   * this is more than twice as fast as `messages`. The messages are copies.
+   * this is faster than `messages`.
    *
-   * @throws the signal's reason, or the client's fatal error, such as DriverTimeoutError.
+   * @throws AeronError STREAM_GAP; the signal's reason; or the client's fatal error, such as DriverTimeoutError.
    * @example for await (const batch of subscription.batches()) { for (const message of batch) {
    *   console.log(message.text()); } }
    * @cold
    */
   batches(options: BatchesOptions = {}): AsyncGenerator<Message[], undefined> {
     checkOptions('options', options, BATCHES_OPTIONS);
-    this.#reader ??= new MessageReader(this);
     return messageBatches(this, this.#conductor, this.#reader, options);
   }
 
@@ -245,15 +248,15 @@ export class Subscription {
   }
 
   /**
-   * Polls from the event loop until stopped. To receive reassembled messages, pass the `onFragment` of a {@link
-   * FragmentAssembler}.
+   * Polls from the event loop until stopped. The handler receives whole messages, which are valid only during the
+   * call. If messages were lost, the client's error handler receives STREAM_GAP, and polling continues.
    *
    * @param options see {@link PollingOptions}.
    * @cold
    */
   startPolling(handler: FragmentHandler, options?: PollingOptions): Polling {
     this.#checkOpen();
-    return new Polling(this, this.#conductor, handler, options);
+    return new Polling(this, this.#conductor, this.#reader, this.#gaps, handler, options);
   }
 
   /**
@@ -404,6 +407,7 @@ export class Subscription {
   /** @internal @cold */
   addImage(image: Image): void {
     this.#images = [...this.#images, image];
+    this.#gaps.onImageAdded(image);
     this.wakeSource.notify();
   }
 
@@ -413,6 +417,8 @@ export class Subscription {
     if (removed !== undefined) {
       removed.closeLocally();
       this.#images = this.#images.filter((image) => image !== removed);
+      this.#gaps.onImageRemoved(removed, this.#lazyReader?.deliveredPosition(removed) ?? removed.position);
+      this.#lazyReader?.onImageRemoved?.(removed);
       this.wakeSource.notify();
     }
     return removed;
@@ -442,6 +448,12 @@ export class Subscription {
   /** @internal Text for `console.log`. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.toString();
+  }
+
+  /** @cold */
+  get #reader(): MessageReader {
+    this.#lazyReader ??= new MessageReader(this, this.#gaps);
+    return this.#lazyReader;
   }
 
   /** Index of the image with which this poll starts. */

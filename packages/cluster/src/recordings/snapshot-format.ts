@@ -306,7 +306,7 @@ export function readStoredSnapshot(
   const entries: StoredMessage[] = [];
   function* bodyFrom(position: number): Generator<{ readonly data: Uint8Array }> {
     for (const { buffer, offset, length } of recording.messages(position, end)) {
-      yield { data: buffer.subarray(offset, length) };
+      yield { data: Buffer.from(buffer.subarray(offset, length)) }; // a copy, because a service may keep it
     }
   }
   for (const { buffer, offset, length, position } of recording.messages(startPosition, end)) {

@@ -101,7 +101,7 @@ export async function readSections(
     if (chunkCount++ === 0 && !formatPrefix.equals(data.subarray(1, 1 + formatPrefix.length))) {
       rejectFormat(data);
     }
-    parts.push(Buffer.from(data.subarray(1)));
+    parts.push(data.subarray(1));
     for (const record of data[0] === CHUNK_COMPLETE_FLAG[0]
       ? decodeSnapshotValues(Buffer.concat(parts.splice(0)))
       : []) {

@@ -63,7 +63,7 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
   readonly saveIntervalMs?: Duration | undefined;
   /** The live stream, which is read once the consumer has caught up. By default all data comes from the archive. */
   readonly live?: LiveChannel | undefined;
-  /** Yields copies that you may keep. Default false: `data` is valid only until the next message is requested. */
+  /** Default true: you may keep each message. If false, a message is valid only until the next one is requested. */
   readonly copy?: boolean | undefined;
   /** Aborts the iteration, which then rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
@@ -198,7 +198,7 @@ export class Consumer implements AsyncIterable<Message> {
     const { replayChannel, replayStreamId, signal } = this.#options;
     const from = Math.max(startPosition, end - 1 - ((end - 1) % termBufferLength));
     const fingerprint = new RunningFingerprint();
-    const options = { from, end, replayChannel, replayStreamId, signal };
+    const options = { from, end, replayChannel, replayStreamId, signal, copy: false };
     for await (const message of from < end ? recordingMessages(this.#client, recordingId, options) : []) {
       fingerprint.add(message.image, from, message.position, hashOfMessage(message));
     }
@@ -207,7 +207,7 @@ export class Consumer implements AsyncIterable<Message> {
 
   #follow(start: Checkpoint): AsyncGenerator<Message, undefined> {
     const client = this.#client;
-    const { live, signal, copy = false } = this.#options;
+    const { live, signal, copy = true } = this.#options;
     const saveIntervalMs = toMilliseconds('saveIntervalMs', this.#options.saveIntervalMs ?? DEFAULT_SAVE_INTERVAL_MS);
     const { recordingId, startTimestamp } = start;
     const stream = new MessageStream(start.position, start.fingerprint);

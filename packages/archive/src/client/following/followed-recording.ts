@@ -95,6 +95,7 @@ export class FollowedRecording {
       const details = withFields`recordingId=${recordingId} streamId=${streamId} liveStreamId=${live.streamId}`;
       throw new FollowError('STREAM_ID_MISMATCH', withFields`the recording belongs to a different stream: ${details}`);
     }
+    this.#stream.streamId = streamId;
     this.#firstSession ??= session;
     this.#startTimestamp ??= startTimestamp;
     if (startTimestamp !== this.#startTimestamp) {

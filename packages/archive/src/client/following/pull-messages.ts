@@ -115,6 +115,7 @@ export class MessageStream extends SplicedStream {
     if (message !== undefined) {
       this.fingerprint.add(image, this.position, message.position, hashOfMessage(message));
       this.position = message.position;
+      message.restoreStreamId(this.streamId);
     }
     return message;
   }

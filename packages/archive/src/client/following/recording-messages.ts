@@ -40,7 +40,7 @@ export interface RecordingMessagesOptions extends FollowListener, ReplayAddress 
    * option, all data comes from the archive. The option is ignored if `end` is a position or `now`.
    */
   readonly live?: LiveChannel | undefined;
-  /** Yields copies that you may keep. Default false: `data` is valid only until the next message is requested. */
+  /** Default true: you may keep each message. If false, a message is valid only until the next one is requested. */
   readonly copy?: boolean | undefined;
   /** Aborts the iteration, which then rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
@@ -85,7 +85,7 @@ export async function* recordingMessages(
   recordingId: number,
   options: RecordingMessagesOptions,
 ): AsyncGenerator<Message, undefined> {
-  const { copy = false, signal } = options;
+  const { copy = true, signal } = options;
   const address = replayAddress(client, options);
   // Ignore the live stream if there is an end position, because only a replay can stop at a position.
   const live = typeof options.end === 'number' || options.end === 'now' ? undefined : options.live;

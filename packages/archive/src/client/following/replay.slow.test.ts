@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ExclusivePublication } from '@aeron/client';
+import type { ExclusivePublication, Message } from '@aeron/client';
 import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { RecordingMessagesOptions } from './recording-messages.ts';
@@ -47,6 +47,27 @@ describe('the messages of a recording', () => {
     }
     return numbers;
   };
+
+  it.each(['replay', 'consume'])('from %s can be kept, and have the recorded stream id', async (method) => {
+    await publish(100);
+    const keep = async (): Promise<Message[]> => {
+      const kept: Message[] = [];
+      const messages =
+        method === 'replay'
+          ? archive.replay(recordingId)
+          : archive.consume(recordingId, { name: 'keeper', loadCheckpoint: () => undefined });
+      for await (const message of messages) {
+        if (kept.push(message) === published) {
+          break;
+        }
+      }
+      return kept;
+    };
+    const kept = await fixture.settle(keep());
+    expect(kept.map((message) => [Number.parseInt(message.text(), 10), message.streamId])).toEqual(
+      Array.from({ length: published }, (_, i) => [i, STREAM_ID]),
+    );
+  });
 
   const upTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 

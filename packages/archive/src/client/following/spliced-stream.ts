@@ -24,6 +24,8 @@ export class SplicedStream {
   position: number;
   /** A fingerprint of the messages before `position`, which identifies the data that was read. */
   readonly fingerprint: RunningFingerprint;
+  /** The stream id of the recording. It is known before the first image. */
+  streamId = 0;
   replay: Image | undefined;
   live: Image | undefined;
 

@@ -20,6 +20,7 @@ import {
   type DirectBufferVector,
   delay,
   type ExclusivePublication,
+  type MarkablePublication,
   type MessageBytes,
   MessageEncoder,
   type MessageParts,
@@ -27,6 +28,7 @@ import {
   NOT_CONNECTED,
   OfferQueue,
   toVector,
+  Waiter,
   type WaitOptions,
 } from '@aeron/client/internal';
 import { checkMessageRange, checkPayloadLength } from '@aeron/codecs/internal';
@@ -226,6 +228,18 @@ export class RecoveringPublication {
     return (
       this.#offerPrecheckResult() || this.#retainBatch(this.#publication.offerNext(messages, from), messages, from)
     );
+  }
+
+  /** @internal */
+  get markable(): MarkablePublication {
+    return {
+      channel: this.channel,
+      streamId: this.streamId,
+      clock: this.#client.config.platform.clock,
+      tryClaim: (length, claim) => this.tryClaim(length, claim),
+      createWaiter: (keepAlive) =>
+        new Waiter(this.#client.aeron.waitSchedule.anyEventSource, { eagerPolls: 0, mustPoll: true, keepAlive }),
+    };
   }
 
   /** @internal The stream position after the last batch that `offerNext` published. */
