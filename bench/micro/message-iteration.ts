@@ -36,7 +36,7 @@ const styles: Record<string, () => Promise<void>> = {
   },
   'for await, getters': async () => {
     let count = 0;
-    for await (const message of subscription.messages()) {
+    for await (const message of subscription.messages({ copy: false })) {
       sum += message.getUint8(0);
       if (++count === MESSAGE_COUNT) {
         break;
@@ -45,7 +45,7 @@ const styles: Record<string, () => Promise<void>> = {
   },
   'for await, views': async () => {
     let count = 0;
-    for await (const message of subscription.messages()) {
+    for await (const message of subscription.messages({ copy: false })) {
       sum += message.data[0] as number;
       if (++count === MESSAGE_COUNT) {
         break;
@@ -54,7 +54,7 @@ const styles: Record<string, () => Promise<void>> = {
   },
   'for await, copies': async () => {
     let count = 0;
-    for await (const message of subscription.messages({ copy: true })) {
+    for await (const message of subscription.messages()) {
       sum += message.data[0] as number;
       if (++count === MESSAGE_COUNT) {
         break;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Receives at the maximum rate for some time, then exits. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FragmentAssembler, type Subscription } from '@aeron/client';
+import type { Subscription } from '@aeron/client';
 import { connect, FRAGMENT_LIMIT, integer, text } from './arguments.ts';
 import { Receiving } from './receiving.ts';
 import { MeasuredWindow, report, Stopwatch, yieldToEventLoop } from './window.ts';
@@ -76,10 +76,9 @@ async function inEventLoop(finished: Promise<void>): Promise<void> {
 }
 
 function callBack(): Promise<void> {
-  const assembler = new FragmentAssembler(() => {
+  return subscription.startPolling(() => {
     received++;
-  });
-  return subscription.startPolling(assembler.onFragment).finished;
+  }).finished;
 }
 
 async function iterate(): Promise<void> {

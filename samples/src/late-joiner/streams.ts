@@ -6,7 +6,7 @@
  * update that the snapshot contains. From the session id and that position, a subscriber finds the first update after
  * the snapshot.
  */
-import { type Aeron, ChannelUri, type MessageBytes } from '@aeron/client';
+import { type Aeron, AeronError, ChannelUri, type MessageBytes } from '@aeron/client';
 import { type Change, Sessions } from './sessions.ts';
 
 /** Publisher and subscribers use the same values. */
@@ -50,17 +50,30 @@ export async function readChanges(
   });
   using snapshots = await aeron.addSubscription(channel, snapshotStreamId, { signal });
   const readUpdates = async (): Promise<void> => {
-    for await (const message of updates.messages({ copy: true, signal })) {
+    for await (const message of updates.messages({ signal })) {
       sessions.onUpdate(message.image, message);
     }
   };
   const readSnapshots = async (): Promise<void> => {
-    for await (const message of snapshots.messages({ copy: true, signal })) {
+    for await (const message of snapshots.messages({ signal })) {
       const image = updates.imageBySessionId(message.sessionId);
       if (image !== undefined) {
         sessions.onSnapshot(image, message, Number(message.reservedValue));
       }
     }
   };
-  await Promise.all([readUpdates(), readSnapshots()]);
+  await Promise.all([readAcrossGaps(readUpdates), readAcrossGaps(readSnapshots)]);
+}
+
+/** A gap is harmless here, because the next snapshot replaces the missed updates. */
+async function readAcrossGaps(read: () => Promise<void>): Promise<void> {
+  for (;;) {
+    try {
+      return await read();
+    } catch (error) {
+      if (!(error instanceof AeronError && error.code === 'STREAM_GAP')) {
+        throw error;
+      }
+    }
+  }
 }

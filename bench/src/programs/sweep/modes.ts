@@ -6,7 +6,6 @@ import { setImmediate } from 'node:timers/promises';
 import { ArchiveClient } from '@aeron/archive';
 import {
   type Aeron,
-  FragmentAssembler,
   type Publication,
   readable,
   readableStream,
@@ -67,8 +66,8 @@ export const SWEEP_MODES: Readonly<Record<SweepModeId, SweepMode>> = {
   await: { near: iterate, far: offerAsync },
   poll: {
     near: reading((subscription, point) => {
-      const { onFragment } = new FragmentAssembler((_buffer, _offset, length) => count(point, length));
-      return subscription.startPolling(onFragment, { signal: point.signal }).finished;
+      return subscription.startPolling((_buffer, _offset, length) => count(point, length), { signal: point.signal })
+        .finished;
     }),
     far: sending(
       (publication, { message }) =>

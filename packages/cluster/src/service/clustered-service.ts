@@ -102,7 +102,7 @@ export interface ClusteredService {
    * Called when the node starts. This is the only callback in which the service may wait.
    *
    * @param snapshot the messages that `onTakeSnapshot` wrote; undefined if there is no snapshot. The service must read
-   * all of them. Each message is valid until the next one is read.
+   * all of them, and may keep them.
    */
   onStart?(cluster: Cluster, snapshot: SnapshotMessages | undefined): void | Promise<void>;
   /** Called when a client connects. */

@@ -97,8 +97,11 @@ describe('the settings of the driver', () => {
       debugSendDataLossSeed: -1,
     });
     expect(flowControlGroupTag(resolve())).toBe(-1n);
-    expect(multicastFlowControlStrategy(resolve())).toBe('max');
     expect(nameResolverKind(resolve())).toBe('default');
+  });
+
+  it('wait for the slowest receiver, unlike Java Aeron', () => {
+    expect(multicastFlowControlStrategy(resolve())).toBe('min');
   });
 
   it('accept the class names and symbols of Java Aeron', () => {
