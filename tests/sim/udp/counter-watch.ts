@@ -14,7 +14,8 @@ const GROWING: ReadonlySet<number> = new Set([
   RECEIVER_POSITION.typeId,
 ]);
 /** Flow control whose limit can decrease, when a slower receiver joins or with spies. */
-const MOVING_LIMIT = /fc=min|fc=tagged|ssc=true/;
+const MOVING_LIMIT =
+  /fc=min|fc=tagged|ssc=true|^(?!.*fc=max).*(control-mode=(manual|dynamic)|endpoint=(2[23]\d\.|\[ff))/;
 /** Padding is sent as a header only, so it can exceed the limit: up to the end of a term, or by this length. */
 const TERM_LENGTH_MIN = 64 * 1024;
 const PADDING_LENGTH_MAX = 16 * 1024 + 32;
