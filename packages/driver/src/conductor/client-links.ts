@@ -59,6 +59,10 @@ export class CounterLink implements ManagedResource {
   }
 
   close(): void {
-    this.#client.freeCounter(this.counter);
+    if (this.#client.hasTimedOut) {
+      this.#client.freeCounter(this.counter);
+    } else {
+      this.counter.close(); // the client stopped writing before it asked for the removal
+    }
   }
 }
