@@ -7,6 +7,7 @@ export * from './values/batch-framing.ts';
 export * from './values/bytes.ts';
 export * from './values/callback-results.ts';
 export * from './values/duplicate-package.ts';
+export * from './values/earlier-names.ts';
 export * from './values/info-codes.ts';
 export * from './values/log-message.ts';
 export * from './values/loopback.ts';

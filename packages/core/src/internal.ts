@@ -16,6 +16,7 @@ export {
   checkOptions,
   checkSynchronous,
   consoleLogger,
+  currentNameOf,
   DeadlineTimer,
   describeFields,
   describeValue,
@@ -27,6 +28,7 @@ export {
   type Envelope,
   EventLoopYielder,
   Expect,
+  earlierNameOf,
   FNV_OFFSET_BASIS,
   fail,
   fnv1a,
@@ -75,6 +77,7 @@ export {
   unknownOptionMessage,
   WAIT_OPTIONS,
   widenStrings,
+  withCurrentKeys,
   withFields,
   workCountOf,
 } from '@aeron/base/internal';

@@ -229,6 +229,7 @@ export {
   type PublishResult,
   parseCheckpoint,
   parseTopicName,
+  RESERVED_PREFIX,
   type ReadResult,
   type RecordBatch,
   type Removed,

@@ -13,6 +13,7 @@
 import {
   AtomicBuffer,
   checkFormatHeaders,
+  currentNameOf,
   encodeFormatHeaders,
   type Files,
   FORMATS,
@@ -188,8 +189,13 @@ export function readCommitFile(files: Files, directory: string, recordingId: num
   return {
     syncMarker: lastIntactLine(SYNC_MARKER_CODEC, head),
     isSyncMarkerBlank: head.every((byte) => byte === 0),
-    record: record?.descriptor?.recordingId === recordingId ? record : undefined,
+    record: record?.descriptor?.recordingId === recordingId ? withCurrentEnd(record) : undefined,
   };
+}
+
+function withCurrentEnd(record: CommitRecord): CommitRecord {
+  const { corruption } = record;
+  return corruption ? { ...record, corruption: { ...corruption, end: currentNameOf(corruption.end) } } : record;
 }
 
 function lastIntactLine<Value>(codec: StoredCodec<Value>, bytes: Buffer): Value | undefined {

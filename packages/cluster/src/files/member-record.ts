@@ -14,6 +14,7 @@ import { createChecksum } from '@aeron/archive/internal';
 import {
   AeronError,
   AtomicBuffer,
+  currentNameOf,
   encodeFormatHeaders,
   type Files,
   FORMATS,
@@ -321,7 +322,9 @@ export function decodeRecord(copy: Uint8Array, path: string): MemberRecord | und
   const hasValidCommitPosition =
     buffer.getInt32(16) === recordChecksum(buffer, 0, 16) && buffer.getInt64(0) === fields.generation;
   const commitPosition = hasValidCommitPosition ? buffer.getInt64(8) : fields.commitPosition;
-  return { ...fields, commitPosition, recordingLog: buffer.bytes.slice(logOffset, end) };
+  const { repairCause } = fields;
+  const cause = repairCause && { repairCause: { ...repairCause, kind: currentNameOf(repairCause.kind) } };
+  return { ...fields, ...cause, commitPosition, recordingLog: buffer.bytes.slice(logOffset, end) };
 }
 
 function recordChecksum(buffer: AtomicBuffer, start: number, end: number): number {

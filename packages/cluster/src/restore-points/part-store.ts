@@ -11,6 +11,7 @@ import { createHash } from 'node:crypto';
 import { readAroundBadSectors } from '@aeron/archive/internal';
 import {
   AeronError,
+  earlierNameOf,
   type FileSync,
   type Files,
   parentDirectory,
@@ -27,6 +28,9 @@ import { type BackupPart, PART_PATH_PATTERN, RECORDINGS_DIRECTORY } from './mani
 export const PART_LENGTH = 4 * 1024 * 1024;
 /** The maximum number of parts that may be waiting for their sync while the next part is copied. */
 const MAX_PENDING_SYNCS = 16;
+const MARKER_SUFFIX = 'corrupt';
+const MARKER_SUFFIXES = [MARKER_SUFFIX, earlierNameOf(MARKER_SUFFIX)];
+const SUFFIX_PATTERN = new RegExp(`\\.(new|${MARKER_SUFFIXES.join('|')})$`);
 
 /** Thrown if the backup's disk fails. A retry or another source member would not help. */
 export class BackupDiskError extends AeronError {
@@ -91,7 +95,7 @@ export class PartStore {
       if (state === 'done') {
         const path = this.#pathOf(name);
         this.wrapDiskErrors(() => this.#files.rename(`${path}.new`, path));
-        this.wrapDiskErrors(() => deleteIfPresent(this.#files, `${path}.corrupt`));
+        this.wrapDiskErrors(() => this.#deleteMarkers(path));
         this.#pendingSyncs.delete(name);
         this.#intactByName.set(name, true);
       }
@@ -156,7 +160,8 @@ export class PartStore {
   /** Whether the part exists, has the right length and is not marked as corrupt. It does not read the part. */
   quickCheck({ name, length }: BackupPart): boolean {
     const [files, path] = [this.#files, this.#pathOf(name)];
-    return files.kind(path) === 'file' && files.length(path) === length && files.kind(`${path}.corrupt`) === 'none';
+    const isMarked = (suffix: string): boolean => files.kind(`${path}.${suffix}`) !== 'none';
+    return files.kind(path) === 'file' && files.length(path) === length && !MARKER_SUFFIXES.some(isMarked);
   }
 
   /** Whether a part is intact. The result is cached, unless the part's length changes or it is marked as corrupt. */
@@ -194,12 +199,12 @@ export class PartStore {
 
   /** Creates or deletes a part's corruption marker, which lets later runs detect corruption without a read. */
   mark({ name }: BackupPart, isCorrupt: boolean): void {
-    const path = `${this.#pathOf(name)}.corrupt`;
+    const path = this.#pathOf(name);
     try {
       if (isCorrupt) {
-        this.#files.open(path, 'open-or-create').close();
+        this.#files.open(`${path}.${MARKER_SUFFIX}`, 'open-or-create').close();
       } else {
-        deleteIfPresent(this.#files, path);
+        this.#deleteMarkers(path);
       }
     } catch {
       // The backup is probably read-only. No later run can add to it then, so none needs the marker.
@@ -211,7 +216,7 @@ export class PartStore {
     let length = 0;
     for (const directory of this.#directoriesOnDisk()) {
       for (const fileName of this.#files.list(this.#pathOf(directory))) {
-        const name = `${directory}/${fileName.replace(/\.(new|corrupt)$/, '')}`;
+        const name = `${directory}/${fileName.replace(SUFFIX_PATTERN, '')}`;
         const path = this.#pathOf(`${directory}/${fileName}`);
         const isKept = this.#pendingSyncs.has(name) || (!fileName.endsWith('.new') && isNeeded(name));
         if (PART_PATH_PATTERN.test(name) && !isKept && this.#files.kind(path) === 'file') {
@@ -231,6 +236,12 @@ export class PartStore {
       action();
     } catch (error) {
       throw new BackupDiskError(this.#directory, error);
+    }
+  }
+
+  #deleteMarkers(partPath: string): void {
+    for (const suffix of MARKER_SUFFIXES) {
+      deleteIfPresent(this.#files, `${partPath}.${suffix}`);
     }
   }
 

@@ -3,6 +3,7 @@
  * Tables that map the names of fields in the code to their names in a file. The compiler requires a row for each field.
  * So renaming a field in the code does not change the file format, and a new field can't enter the format unnoticed.
  */
+import { withCurrentKeys } from '@aeron/base/internal';
 
 type Leaf = string | number | bigint | boolean | null | undefined | Uint8Array;
 type ItemOf<Value> = Value extends readonly (infer Item)[] ? ItemOf<Item> : Value;
@@ -24,7 +25,7 @@ interface Table {
  */
 export interface StoredCodec<Value> {
   encode(value: Value): Record<string, unknown>;
-  /** Converts the stored names back to the names in the code. It does not validate the data. */
+  /** Converts the stored names back to the names in the code, including earlier stored names. It does not validate the data. */
   decode(stored: unknown): Value;
 }
 
@@ -43,11 +44,12 @@ function renameFields(table: Table | 'keys are data', value: unknown, isEncoding
   if (Array.isArray(value)) {
     return value.map((item) => renameFields(table, item, isEncoding));
   }
+  const fields = (isEncoding ? value : withCurrentKeys(value)) as Record<string, unknown>;
   const result: Record<string, unknown> = {};
   for (const key in table) {
     const row = table[key] as Table[string];
     const name = typeof row === 'string' ? row : row[0];
-    const field = (value as Record<string, unknown>)[isEncoding ? key : name];
+    const field = fields[isEncoding ? key : name];
     if (field !== undefined) {
       result[isEncoding ? name : key] = typeof row === 'string' ? field : renameFields(row[1], field, isEncoding);
     }

@@ -288,11 +288,13 @@ export function versionsOf(rules: Rules): Rules[] {
   return rules.previous === undefined ? [] : [...versionsOf(rules.previous), rules];
 }
 
-/** The parts of the schema hash: the declarations that affect how a log entry is applied. */
-const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
-  commands: ({ commands, hasTopics, publishes }) => [
+type Rename = (ownName: string) => string;
+
+/** The parts of the schema hash: the declarations that affect how a log entry is applied. Their text is stored data. */
+const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules, rename: Rename) => Iterable<string>>> = {
+  commands: ({ commands, hasTopics, publishes }, rename) => [
     ...commands.keys(),
-    ...(hasTopics ? ['the built-in topic commands'] : []),
+    ...(hasTopics ? [rename('the built-in topic commands')] : []),
     ...Array.from(publishes, ([topic, schema]) => `${schema === 'bytes' ? 'bytes' : 'values'} for the topic ${topic}`),
   ],
   timers: ({ timers }) => timers.keys(),
@@ -300,7 +302,8 @@ const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<stri
     [...tables].flatMap(([table, indexes]) =>
       [...indexes.values()].filter(({ isUnique }) => isUnique).map(({ fields }) => `${table} ${fields}`),
     ),
-  limits: ({ limits, declaredLimits }) => Array.from(declaredLimits, (name) => `${name}=${limits[name as 'maxWork']}`),
+  limits: ({ limits, declaredLimits }, rename) =>
+    Array.from(declaredLimits, (name) => `${rename(name)}=${rename(String(limits[name as 'maxWork']))}`),
   permissions: ({ permissions, inputPermissions }) => [
     ...permissions.keys(),
     ...Array.from(inputPermissions.keys(), (name) => `the input of ${name}`),
@@ -311,20 +314,22 @@ const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<stri
  * Returns the schema hash of a version, which consists of one hash for each part. It does not cover handler code,
  * queries or non-unique indexes, so those can change without a new version. The hash stays the same when older versions
  * are removed from the code.
+ *
+ * @param rename gives the names of an earlier release.
  */
-export function schemaHashOf(rules: Rules): string {
+export function schemaHashOf(rules: Rules, rename: Rename = String): string {
   const hashOf = (lines: Iterable<string>): number => mixHashString(0, [...lines].sort().join('\n')) >>> 0;
   return Object.values(SCHEMA_HASH_PARTS)
-    .map((linesOf) => hashOf(linesOf(rules)).toString(16).padStart(8, '0'))
+    .map((linesOf) => hashOf(linesOf(rules, rename)).toString(16).padStart(8, '0'))
     .join('-');
 }
 
-/** Describes each part of the rules that does not match the given schema hash. */
-export function schemaHashDifferences(rules: Rules, schemaHash: string): string[] {
-  const [actualParts, expectedParts] = [schemaHashOf(rules).split('-'), schemaHash.split('-')];
+/** Describes each part of the rules in which `schemaHash` matches none of the rules' own hashes. */
+export function schemaHashDifferences(rules: Rules, schemaHash: string, ownHashes: readonly string[]): string[] {
+  const partOf = (hash: string, index: number): string | undefined => hash.split('-')[index];
   return Object.entries(SCHEMA_HASH_PARTS)
-    .filter((_, index) => actualParts[index] !== expectedParts[index])
-    .map(([name, linesOf]) => `${name} (${[...linesOf(rules)].join(', ') || 'none'})`);
+    .filter((_, index) => !ownHashes.some((own) => partOf(own, index) === partOf(schemaHash, index)))
+    .map(([name, linesOf]) => `${name} (${[...linesOf(rules, String)].join(', ') || 'none'})`);
 }
 
 function checkSchema(name: string, schema: unknown): void {

@@ -4,7 +4,7 @@
  * in abstract units instead of elapsed time, so all members reject the same calls.
  */
 
-import { assert, fail, mixHashString } from '@aeron/core/internal';
+import { assert } from '@aeron/core/internal';
 import {
   CALL_ERRORS,
   type CallErrorCode,
@@ -89,11 +89,11 @@ export function unpackOutcome(bytes: Uint8Array): Outcome {
 /** Thrown to end a handler with a given outcome. It has no stack trace, because a rejection is an ordinary result. */
 export class Rejection {
   readonly result: StoredOutcome;
-  readonly hash: number;
+  readonly dataHash: number;
 
   constructor(result: StoredOutcome, dataHash = 0) {
     this.result = result;
-    this.hash = mixHashString(dataHash, result.outcome.code ?? fail('a rejection has no code'));
+    this.dataHash = dataHash;
   }
 }
 

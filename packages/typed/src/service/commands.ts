@@ -7,7 +7,6 @@ import { mixHashString } from '@aeron/core/internal';
 import {
   COMMAND,
   type Command,
-  decodeRequest,
   errorMessageOf,
   FrozenCopier,
   inputSizeProblem,
@@ -78,7 +77,7 @@ export class Commands {
     let list: Reply | undefined;
     let remainingListBytes = 0;
     for (const message of messages) {
-      const request = decodeRequest(message);
+      const request = executor.decodeLogged(message);
       // Never reject a publish for lack of work budget: a retry would reorder it, and the size of a publish already
       // bounds its work.
       const presetRejection =
@@ -103,7 +102,7 @@ export class Commands {
   /** Rejects the commands in a log entry that an operator skipped. A retry gets the same, stored rejection. */
   onSkippedMessage(session: ClientSession, message: unknown): void {
     for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
-      const request = decodeRequest(each);
+      const request = this.#dependencies.executor.decodeLogged(each);
       const stored =
         request?.type === COMMAND
           ? this.#apply(session, request, SKIPPED_ENTRY_REJECTION)

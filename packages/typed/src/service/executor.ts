@@ -4,9 +4,11 @@
 import type { Cluster } from '@aeron/cluster';
 import { DISK_EXHAUSTED, DISK_OK, deadlineOf, type EntryTime, nowMsOf, updateCrc32 } from '@aeron/cluster/internal';
 import { AeronError, AgentTerminationError, type Duration, toMilliseconds } from '@aeron/core';
-import { isValidName, mixHashString, mixHashWord, withFields } from '@aeron/core/internal';
+import { earlierNameOf, isValidName, mixHashString, mixHashWord, withFields } from '@aeron/core/internal';
 import {
   appendOptional,
+  CALL_ERRORS,
+  decodeRequest,
   type EffectiveRules,
   EVENTS_TOPIC,
   encode,
@@ -24,6 +26,7 @@ import {
   NO_HEADERS,
   type Outcome,
   type Permission,
+  type Request,
   type Rules,
   type Schema,
   storedInputOf,
@@ -32,6 +35,7 @@ import {
 } from '@aeron/service-protocol/internal';
 import { rejectUnknownOptions } from '@aeron/thin-client/internal';
 import { type Execution, Rejection, reject, rejection, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
+import { type Activation, activationOf, mayHaveEarlierNames, withCurrentNames } from '../machine/earlier-entries.ts';
 import type { Replies } from '../machine/replies.ts';
 import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
@@ -94,6 +98,7 @@ export interface RequestDependencies extends ExecutorDependencies {
 
 export class Executor implements TopicHost {
   readonly rules: EffectiveRules;
+  readonly #declaredRules: Rules;
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #replies: Replies;
@@ -102,6 +107,8 @@ export class Executor implements TopicHost {
   readonly #queryContext: object;
   readonly #callerContext: object;
   readonly #deterministicValues: ClusterValues;
+  /** It is computed on first use, because an executor is created before its version becomes active. */
+  #activation: Activation | undefined;
   #caller = '';
   #isInLog = false;
   /** Whether the current call has passed the permission check and the validation of its input. */
@@ -112,6 +119,7 @@ export class Executor implements TopicHost {
   /** @param tables the state's tables, or a copy of them if this executor is to run a migration. */
   constructor({ cluster, state, replies }: ExecutorDependencies, rules: Rules, tables = state.tables) {
     this.rules = withEffectiveLimits(rules, state.scalars);
+    this.#declaredRules = rules;
     this.#cluster = cluster;
     this.#state = state;
     this.#replies = replies;
@@ -138,6 +146,14 @@ export class Executor implements TopicHost {
 
   get entryContext(): EntryTime {
     return { nowMs: this.nowMs, logPosition: this.#cluster.logPosition };
+  }
+
+  /** Decodes a request from the log. @returns undefined if it is malformed. */
+  decodeLogged(message: unknown): Request | undefined {
+    const request = decodeRequest(message);
+    return request !== undefined && mayHaveEarlierNames(this.#currentActivation(), this.#state.scalars.featureLevel)
+      ? withCurrentNames(request)
+      : request;
   }
 
   /** Runs a command or a timer. */
@@ -456,8 +472,24 @@ export class Executor implements TopicHost {
 
   #failedExecution(thrown: unknown): Execution {
     const { scalars } = this.#state;
-    scalars.resultHash = mixHashWord(scalars.resultHash, thrown instanceof Rejection ? thrown.hash : -2);
+    scalars.resultHash = mixHashWord(scalars.resultHash, thrown instanceof Rejection ? this.#hashOf(thrown) : -2);
     return executionFromThrown(thrown);
+  }
+
+  /** A version keeps hashing our error codes as the release did that activated it. */
+  #hashOf({ result, dataHash }: Rejection): number {
+    const code = result.outcome.code as string;
+    const isEarlier = this.#currentActivation() === 'earlier' && Object.hasOwn(CALL_ERRORS, code);
+    return mixHashString(dataHash, isEarlier ? earlierNameOf(code) : code);
+  }
+
+  #currentActivation(): Activation {
+    const { version, schemaHash } = this.#state.scalars;
+    if (version !== this.rules.version) {
+      return 'current';
+    }
+    this.#activation ??= activationOf(this.#declaredRules, schemaHash);
+    return this.#activation;
   }
 
   #beginEffect(operation: string): Effects {

@@ -164,7 +164,7 @@ export class Requests {
   }
 
   #onRequest(session: ClientSession, message: unknown): void {
-    const request = decodeRequest(message);
+    const request = this.#dependencies.executor.decodeLogged(message);
     if (request === undefined || request.type === COMMAND) {
       this.#commands.onCommand(session, responseIdOf(message), request);
       return;

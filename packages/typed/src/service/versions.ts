@@ -12,6 +12,7 @@ import {
   schemaHashOf,
   versionsOf,
 } from '@aeron/service-protocol/internal';
+import { earlierSchemaHashOf } from '../machine/earlier-entries.ts';
 import type { Chunks } from '../machine/sections.ts';
 import type { ServiceState } from '../state/service-state.ts';
 
@@ -118,8 +119,9 @@ export function requireRules(newest: Rules, version: number, schemaHash: string,
       withFields`this member is missing the code for a service version that its log uses: ${details}. ${advice}`,
     );
   }
-  if (schemaHash !== schemaHashOf(rules)) {
-    const change = withFields`the ${schemaHashDifferences(rules, schemaHash).join(' and ')} of this service version changed after it was activated: ${details}`;
+  const ownHashes = [schemaHashOf(rules), earlierSchemaHashOf(rules)];
+  if (!ownHashes.includes(schemaHash)) {
+    const change = withFields`the ${schemaHashDifferences(rules, schemaHash, ownHashes).join(' and ')} of this service version changed after it was activated: ${details}`;
     rejectCodeChange(
       cluster,
       change,

@@ -10,7 +10,7 @@ import {
   updateCrc32,
 } from '@aeron/cluster/internal';
 import { AeronError } from '@aeron/core';
-import { assert, fail, storedCodec, withFields } from '@aeron/core/internal';
+import { assert, currentNameOf, fail, storedCodec, withCurrentKeys, withFields } from '@aeron/core/internal';
 import {
   type Announcement,
   announcementFields,
@@ -198,7 +198,8 @@ export class ServiceState {
     return this.topics.onSessionClose(sessionId);
   }
 
-  #loaderOf([kind, detail = '', owners = []]: SectionName): RowLoader<never, never> {
+  #loaderOf([storedKind, detail = '', owners = []]: SectionName): RowLoader<never, never> {
+    const kind = currentNameOf(storedKind);
     switch (kind) {
       case 'scalars':
         return (name: string, value) => {
@@ -206,6 +207,7 @@ export class ServiceState {
             requireFeatureLevel(this.supportedLevels, value);
           }
           Object.assign(this.scalars, SCALARS_CODEC.decode({ [name]: value }));
+          this.scalars.operatorLimits = withCurrentKeys(this.scalars.operatorLimits);
         };
       case 'timers':
         return (timerId, [name, storedInput]: StoredTimer) => {

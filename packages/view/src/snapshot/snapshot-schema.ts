@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Validates snapshot files and the responses of other `aeron-view` processes. Unknown properties are dropped. */
+import { withCurrentKeys } from '@aeron/base/internal';
 import type { DriverState } from '@aeron/driver/internal-findings';
 import * as v from 'valibot';
 import { PHASES, SNAPSHOT_FORMAT, type Snapshot } from './snapshot.ts';
@@ -79,6 +80,11 @@ const consumer = v.object({
   delayedCount: v.optional(number, 0),
   deadLetterCount: nullableNumber,
 });
+const follower = v.pipe(
+  v.record(v.string(), v.unknown()),
+  v.transform(withCurrentKeys),
+  v.object({ memberId: number, lastContactMs: number }),
+);
 const member = v.object({
   clusterId: number,
   incarnationId: v.optional(v.nullable(id), null),
@@ -94,7 +100,7 @@ const member = v.object({
   uncommittedMs: number,
   problems: v.optional(list(text), []),
   isDiskLow: v.optional(v.boolean(), false),
-  followers: v.optional(list(v.object({ memberId: number, lastContactMs: number })), []),
+  followers: v.optional(list(follower), []),
   snapshotCount: number,
   sessions: list(v.object({ id: number, description: text })),
   consumers: v.optional(list(consumer), []),

@@ -100,6 +100,7 @@ export class CheckpointFile {
 
   /** Reads the checkpoint without validating it. @returns undefined for a new consumer. */
   load(): unknown {
+    this.#renameEarlierFile();
     if (this.#files.kind(this.path) === 'none') {
       return undefined;
     }
@@ -121,6 +122,16 @@ export class CheckpointFile {
       await this.#awaitSync(sync);
     }
     this.#savedJson = text;
+  }
+
+  /** Release af4143442 did not escape capitals. Only a listing tells the case of a name on every file system. */
+  #renameEarlierFile(): void {
+    const files = this.#files;
+    const name = `${encodeURIComponent(this.#consumerName)}.checkpoint`;
+    const path = `${this.#directory}/${name}`;
+    if (files.kind(this.path) === 'none' && files.kind(path) === 'file' && files.list(this.#directory).includes(name)) {
+      files.rename(path, this.path);
+    }
   }
 
   #createDirectory(): void {

@@ -4,7 +4,7 @@
  * field in the code does not change the file format.
  */
 
-import { AeronError, type StoredNames, storedCodec, withFields } from '@aeron/core/internal';
+import { AeronError, currentNameOf, type StoredNames, storedCodec, withFields } from '@aeron/core/internal';
 import { deadLetterTopicOf, type Grant } from '@aeron/service-protocol/internal';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { RowLoader, Section } from '../../machine/sections.ts';
@@ -206,7 +206,7 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
     case 'topics':
       return (name, row) => loadTopic(topics, name, TOPIC_CODEC.decode(row));
     case 'consumers':
-      return (name, row) => loadConsumer(topics, requireLoaded(topics, name), CONSUMER_CODEC.decode(row));
+      return (name, row) => loadConsumer(topics, requireLoaded(topics, name), decodeConsumer(row));
     case 'messages':
       return (name, row) => loadMessages(topics, requireLoaded(topics, name), MESSAGES_CODEC.decode(row));
     case 'grants':
@@ -234,7 +234,14 @@ function topicRowOf(topic: Topic) {
 function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow): void {
   // Copy the index, so that it does not keep a reference to the snapshot's buffer.
   const log = topics.openLog({ ...row.log, index: Uint8Array.from(row.log.index) }, segments);
-  const common = { name, log, consumers: new Map(), consumerQuotas: new CallerQuotas() };
+  const origins = Object.entries(row.setBy).map(([setting, origin]) => [setting, origin && currentNameOf(origin)]);
+  const common = {
+    name,
+    log,
+    setBy: Object.fromEntries(origins),
+    consumers: new Map(),
+    consumerQuotas: new CallerQuotas(),
+  };
   topics.add(
     row.kind === 'deadLetters'
       ? { ...row, ...common, root: rootOf(requireLoaded(topics, row.root)) }
@@ -264,6 +271,11 @@ function consumerRowOf(consumer: Consumer) {
     deadLetterIndex: [deadLetterIndex.offset, deadLetterIndex.rows] as const,
     deadLetter,
   };
+}
+
+function decodeConsumer(stored: unknown): ConsumerRow {
+  const row = CONSUMER_CODEC.decode(stored);
+  return { ...row, kind: currentNameOf(row.kind) } as ConsumerRow;
 }
 
 function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
