@@ -17,8 +17,8 @@ import {
   type Format,
   REPLICATED_FORMATS,
 } from '@aeron/core/internal';
+import { filesOf } from '../released/stored.ts';
 import { connect, runService, tool } from './fixture.ts';
-import { filesOf } from './recording.ts';
 import { shop, useEverything } from './workload.ts';
 
 const HOST = 'node0';
@@ -57,9 +57,9 @@ async function withNewer(cluster: SimulatedCluster, [format, path, offset]: Row,
   const newer = old?.slice() ?? new Uint8Array(FORMAT_HEADER_LENGTH);
   newer.set(encodeFormatHeaders({ ...format, version: format.version + 1 }), offset);
   files.write(path, newer);
-  const before = filesOf(cluster, HOST, '/data');
+  const before = filesOf(cluster.world, HOST, '/data');
   await attempt(`format=${format.magic} version=${format.version + 1} supportedVersion=${format.version} path=${path}`);
-  expect(filesOf(cluster, HOST, '/data')).toEqual(before);
+  expect(filesOf(cluster.world, HOST, '/data')).toEqual(before);
   if (old === undefined) {
     files.deleteFile(path);
   } else {

@@ -4,29 +4,23 @@
  * written and read on simulated disks, which have the same files as real ones, and a clock that we can set.
  */
 import { createHash } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path/posix';
-import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { SUPPORTED_LEVELS } from '@aeron/cluster/config/feature-levels';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import { FORMATS, MAX_FORMAT_HEADERS_LENGTH } from '@aeron/core/internal';
 import type { TypedServiceOptions } from '@aeron/typed/service/typed-service';
 import type { ServiceState } from '@aeron/typed/state/service-state';
+import { type Files, filesOf, load, PAUSE_MS, plant, save } from '../released/stored.ts';
 import { ADVICE } from './constants.ts';
 import { connect, runService, tool } from './fixture.ts';
 import { loseMessage, shop, shopV1, useEverything, viewOf } from './workload.ts';
 
 const HOST = 'node0';
 const BACKUP = '/data/backup';
-/** The mark files of the killed member are stale by then. */
-const PAUSE_MS = 60_000;
 /** A snapshot follows a loss, and is stored by then. */
 const SNAPSHOT_MS = 5000;
 
 export const SOURCES = ['killed', 'stopped', 'backup'] as const;
 
-/** Each file as its length, and its bytes in Base64 without the zeros at the end. */
-type Files = Record<string, readonly [length: number, bytes: string]>;
 /** The hash of the whole replicated state after each entry, by its log position. */
 type States = Record<string, string>;
 
@@ -44,24 +38,6 @@ function noteStates(states: States): NonNullable<TypedServiceOptions['onEntry']>
     const hash = createHash('sha256').update(Buffer.concat([...state.snapshot()]));
     states[logPosition] = hash.digest('base64url').slice(0, 8);
   };
-}
-
-export function filesOf({ world }: SimulatedCluster, host: string, directory: string): Files {
-  const { disk } = world.host(host);
-  return Object.fromEntries(
-    disk.filesBelow(directory).map((path) => {
-      const file = disk.file('read', path);
-      const data = Buffer.from(file.readData());
-      return [path, [file.length, data.toString('base64', 0, data.findLastIndex(Boolean) + 1)]];
-    }),
-  );
-}
-
-function plant({ world }: SimulatedCluster, files: Files): void {
-  for (const [path, [length, bytes]] of Object.entries(files)) {
-    world.platform(HOST).files.createDirectories(dirname(path));
-    world.host(HOST).disk.putDurableFile(path, Buffer.from(bytes, 'base64'), length);
-  }
 }
 
 export async function record(path: string): Promise<void> {
@@ -82,7 +58,7 @@ export async function record(path: string): Promise<void> {
     await cluster.poll(async () => (await operator.status()).readyMembers.length === 1);
     await operator.activate(1);
     await useEverything(cluster, 'first');
-    const killed = { ...(await results()), files: filesOf(cluster, HOST, '/data') };
+    const killed = { ...(await results()), files: filesOf(cluster.world, HOST, '/data') };
 
     await operator.activate(2);
     await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
@@ -93,9 +69,13 @@ export async function record(path: string): Promise<void> {
     const last = await results();
     await tool(cluster, 'vault', BACKUP, 'backup', `${HOST}:9003`);
     await node.stop();
-    const stopped = { ...last, files: filesOf(cluster, HOST, '/data') };
-    const recording: Recording = { killed, stopped, backup: { ...last, files: filesOf(cluster, 'vault', BACKUP) } };
-    writeFileSync(path, brotliCompressSync(JSON.stringify(recording)));
+    const stopped = { ...last, files: filesOf(cluster.world, HOST, '/data') };
+    const recording: Recording = {
+      killed,
+      stopped,
+      backup: { ...last, files: filesOf(cluster.world, 'vault', BACKUP) },
+    };
+    save(path, recording);
   });
 }
 
@@ -107,7 +87,7 @@ function formatHeadersIn(files: Files, path: string): string[] {
 /** A recording holds its level. Its release must be able to start here until the level rises, and not afterwards. */
 async function checkFormatHeaders(cluster: SimulatedCluster, recorded: Files): Promise<void> {
   const advice = 'See docs/internals/typed-services.md#formats';
-  const held = filesOf(cluster, HOST, '/data');
+  const held = filesOf(cluster.world, HOST, '/data');
   for (const path of Object.keys(recorded)) {
     const known = formatHeadersIn(recorded, path);
     const formatHeader = formatHeadersIn(held, path).find((each) => known.length > 0 && !known.includes(each));
@@ -120,7 +100,10 @@ async function checkFormatHeaders(cluster: SimulatedCluster, recorded: Files): P
   const client = await connect(cluster, shop);
   await client.admin.holdFeatureLevel(false);
   await cluster.poll(async () => (await client.status()).featureLevel === SUPPORTED_LEVELS.newestLevel);
-  const formatHeaders = formatHeadersIn(filesOf(cluster, HOST, '/data/cluster'), '/data/cluster/member-state-0.dat');
+  const formatHeaders = formatHeadersIn(
+    filesOf(cluster.world, HOST, '/data/cluster'),
+    '/data/cluster/member-state-0.dat',
+  );
   const expected = `${FORMATS.clusterLog.magic}=${SUPPORTED_LEVELS.newestLevel}`;
   if (!formatHeaders.includes(expected)) {
     throw new Error(`the record of the member lacks the format header of its feature level: ${expected}. ${advice}`);
@@ -128,19 +111,24 @@ async function checkFormatHeaders(cluster: SimulatedCluster, recorded: Files): P
 }
 
 /** Starts a member from one source of a recording. @throws Error that states what to do, if any result differs. */
-export async function replay(path: string, name: keyof Recording): Promise<void> {
-  const recording: Recording = JSON.parse(brotliDecompressSync(readFileSync(path)).toString());
-  const { files, atMs, ...expected } = recording[name];
+export async function replay(
+  path: string,
+  name: keyof Recording,
+  expectedOf = (source: Source): Pick<Source, 'states' | 'view'> => source,
+): Promise<void> {
+  const source = load<Recording>(path)[name];
+  const { files, atMs } = source;
+  const expected = expectedOf(source);
   const states: States = {};
   const prepare = (cluster: SimulatedCluster): void => {
     cluster.nodes[0]?.stepClock(atMs + PAUSE_MS);
-    plant(cluster, name === 'backup' ? {} : files);
+    plant(cluster.world, HOST, name === 'backup' ? {} : files);
   };
   const script = async (cluster: SimulatedCluster): Promise<void> => {
     if (name === 'backup') {
       cluster.permitLoss();
       cluster.nodes[0]?.wipeDisk();
-      plant(cluster, files);
+      plant(cluster.world, HOST, files);
       await tool(cluster, HOST, BACKUP, 'restore', '/data/cluster', '/data/archive');
       await cluster.recover();
     }
