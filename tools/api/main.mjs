@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes a report of each public entry point into tools/api/reports: `npm run api`. With `--check` it writes nothing,
-// and fails if a report would change.
+// and fails if a report would change, or if the changelog does not explain a released name that is gone. `--names`
+// only prints the public names.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { CompilerState, Extractor, ExtractorConfig } from '@microsoft/api-extractor';
+import { ensureBundled } from '../bootstrap/build.mjs';
 import { readPackages } from '../bootstrap/packages.cjs';
+import { publicNames } from './public-names.mjs';
+import { unexplainedChanges } from './upgrading.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const work = join(root, '.build', 'api');
@@ -20,11 +24,33 @@ const entries = packages.flatMap(({ name, publicEntryPoints }) =>
   })),
 );
 
-rmSync(work, { recursive: true, force: true });
-mkdirSync(join(work, 'reports'), { recursive: true });
-emitDeclarations();
-const reports = extractReports();
-process.exitCode = process.argv.includes('--check') ? compare(reports) : write(reports);
+if (process.argv.includes('--names')) {
+  console.log(publicNames(root).join('\n'));
+} else {
+  rmSync(work, { recursive: true, force: true });
+  mkdirSync(join(work, 'reports'), { recursive: true });
+  emitDeclarations();
+  const reports = extractReports();
+  const status = process.argv.includes('--check') ? compare(reports) : write(reports);
+  await ensureBundled(root, []);
+  process.exitCode = checkChangelog() || status;
+}
+
+function checkChangelog() {
+  const directory = join(root, 'tools', 'api', 'released');
+  const changelog = readFileSync(join(root, 'CHANGELOG.md'), 'utf8');
+  const current = publicNames(root);
+  const problems = readdirSync(directory).flatMap((file) => {
+    const release = file.replace('.txt', '');
+    const released = readFileSync(join(directory, file), 'utf8').trimEnd().split('\n');
+    return unexplainedChanges({ release, released, current, changelog }).map((line) => `  ${release}: ${line}`);
+  });
+  if (problems.length > 0) {
+    console.error('These released names or defaults are gone. Restore each, or give its replacement in CHANGELOG.md,');
+    console.error(`under "Upgrading" and "From RELEASE", with the name in backticks:\n${problems.join('\n')}`);
+  }
+  return problems.length === 0 ? 0 : 1;
+}
 
 /** The native compiler takes seconds for this, and a build takes minutes. */
 function emitDeclarations() {

@@ -13,6 +13,7 @@ import {
   unknownOptionMessage,
   withFields,
 } from '@aeron/base/internal';
+import { removedSettingProblems } from './removed-settings.ts';
 import { duration } from './setting-kinds.ts';
 import {
   environmentName,
@@ -69,7 +70,7 @@ export function resolveSettings<T extends SettingsTable>(
 ): SettingsConfig<T> {
   const options: Readonly<Record<string, unknown>> = sources.options ?? {};
   const values: Record<string, unknown> = {};
-  const problems = unknownOptions(Object.keys(table.rows), options);
+  const problems = [...unknownOptions(Object.keys(table.rows), options), ...removedSettingProblems(sources)];
   for (const [key, row] of Object.entries(table.rows)) {
     const supplied = findSuppliedValue(key, row, options, sources);
     const parsed = supplied === undefined ? undefined : parseSettingValue(row, supplied.input);
