@@ -7,6 +7,7 @@ import { entriesOf, MINUTE_MS, PACKAGES, packedPackages, programs, temporaryDire
 import { Project } from './support/project.ts';
 import {
   entriesProgram,
+  firstReadmeExample,
   LIFECYCLE_CJS,
   LIFECYCLE_ESM,
   LIFECYCLE_ESM_IN_FUNCTION,
@@ -37,6 +38,10 @@ describe('packed packages', () => {
     },
     3 * MINUTE_MS,
   );
+
+  it("run the README's first example", () => {
+    expect(together.run('hello.mjs', firstReadmeExample())).toBe('Hello');
+  });
 
   const commands = variants(programs(), (_, index) => index % 10 === 0);
   it.each(commands)('contain the command %s, which prints help and version', (name) => {

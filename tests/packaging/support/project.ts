@@ -10,6 +10,8 @@ export interface ProjectOptions {
   readonly node?: string;
   readonly npmOptions?: readonly string[];
   readonly environment?: NodeJS.ProcessEnv;
+  /** How long the installation may take. */
+  readonly timeoutMs?: number;
 }
 
 /** npm is asked for its own script, because that need not be among the global packages of this Node. */
@@ -24,7 +26,7 @@ export class Project {
 
   /** Installs the tarballs into a new project at `path`. @throws Error with the output of npm if that fails. */
   constructor(path: string, tarballs: readonly Packed[], options: ProjectOptions = {}) {
-    const { node = process.execPath, npmOptions = [], environment = {} } = options;
+    const { node = process.execPath, npmOptions = [], environment = {}, timeoutMs = 5 * MINUTE_MS } = options;
     this.path = path;
     this.#node = node;
     // Programs find this Node through PATH.
@@ -36,7 +38,7 @@ export class Project {
       cwd: path,
       encoding: 'utf8',
       env: this.#environment,
-      timeout: 5 * MINUTE_MS,
+      timeout: timeoutMs,
     });
     if (result.status !== 0) {
       throw new Error(`npm install failed: status=${result.status}\n${result.stdout}\n${result.stderr}`);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Small user programs for the installed packages. */
+import { join } from 'node:path';
+import { readBlocks } from '../../support/markdown.ts';
+import { root } from './packages.ts';
 
 const LIFE = `
 const driver = await MediaDriver.launchEmbedded();
@@ -91,3 +94,7 @@ export async function main(registry: PrometheusRegistry): Promise<number> {
   return position + subscription.poll(assembler.onFragment, 1);
 }
 `;
+
+export function firstReadmeExample(): string {
+  return readBlocks(join(root, 'README.md')).find(({ language }) => language === 'js')?.text ?? '';
+}
