@@ -65,8 +65,18 @@ jobs:
       fail-fast: false
       matrix:
         node: [20, 24]
+        # The steps of tools/ci/steps.mjs. Each installs and builds what it needs.
+        steps:
+          - start test check api
+          - allocation simulation simulated-nodes unit
+          - sim-tests
+          - system
+          - cluster
+          - interop
+          - build packaging
+          - chromium browser
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -83,8 +93,10 @@ jobs:
           go-version: stable
           cache-dependency-path: tests/interop/go/go.sum
       # The step `chromium` uses the browser of the runner, or installs Chromium.
-      - run: bash .ci/run
+      - run: bash .ci/run $STEPS
+        env:
+          STEPS: ${{ matrix.steps }}
       - uses: ./.github/actions/keep-traces
         if: failure() || cancelled()
         with:
-          name: traces-${{ matrix.node }}
+          name: traces-${{ matrix.node }}-${{ matrix.steps }}

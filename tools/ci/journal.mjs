@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The results of the release check at one commit. With them, an interrupted check resumes. */
-import { execFileSync } from 'node:child_process';
+/** The results of CI or of the release check at one commit. With them, an interrupted run resumes. */
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+
+export function isUnchangedCommit(root) {
+  const { status, stdout } = spawnSync('git', ['status', '--porcelain'], { cwd: root, encoding: 'utf8' });
+  return status === 0 && stdout === '';
+}
 
 export class Journal {
   #root;

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { useMainNode } from '../bootstrap/main-node.mjs';
-import { Journal } from './journal.mjs';
+import { isUnchangedCommit, Journal } from './journal.mjs';
 import { runSteps } from './run-steps.mjs';
 import { CI_STEPS, explorationSteps, PROGRAMS_STEP, RELEASE_STEPS, WEEKLY_STEPS } from './steps.mjs';
 
@@ -21,9 +21,15 @@ try {
   process.exitCode = 2;
 }
 
-/** CI uses whichever Node has started it. */
+/** CI uses whichever Node has started it. A run by hand resumes, if the files are those of a commit. */
 function ci() {
-  return runSteps(select(CI_STEPS, parse().positionals), { cwd: root, logDirectory });
+  const steps = select(CI_STEPS, parse().positionals);
+  const canResume = process.env['CI'] !== 'true' && isUnchangedCommit(root);
+  const journal = canResume ? new Journal(root, logDirectory, process.version) : undefined;
+  if (journal !== undefined) {
+    console.log(`Steps that have passed at this commit are skipped. To run them again, delete ${journal.path}`);
+  }
+  return runSteps(steps, { cwd: root, logDirectory, journal });
 }
 
 function releaseCheck() {

@@ -58,7 +58,7 @@ export const CI_STEPS = [
   step('system', `${SLOW_TESTS} system --maxWorkers=3`, 10),
   step('cluster', `${SLOW_TESTS} cluster`, 7),
   step('interop', 'npm run test:interop -- --tier=slow --maxWorkers=3', 15),
-  step('packaging', `${SLOW_TESTS} packaging`, 5),
+  step('packaging', `${SLOW_TESTS} packaging`, 7),
   step('chromium', `${INSTALL} chromium`, 4),
   step('browser', `${SLOW_TESTS} browser`, 4),
 ];

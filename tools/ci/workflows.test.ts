@@ -151,6 +151,13 @@ it('every supported version of Node is tested', () => {
   expect(matrices).toContainEqual(SUPPORTED_MAJORS);
 });
 
+it('the parallel jobs run each step of CI once', () => {
+  const listSteps = `import('./tools/ci/steps.mjs').then(({ CI_STEPS }) => console.log(CI_STEPS.map(({ name }) => name).join()))`;
+  const names = execFileSync(process.execPath, ['--eval', listSteps], { cwd: root, encoding: 'utf8' }).trim();
+  const jobs = workflows.find(([file]) => file === 'test.yml')?.[1].jobs['everything']?.strategy?.matrix['steps'];
+  expect(jobs?.join(' ').split(' ').sort()).toEqual(names.split(',').sort());
+});
+
 describe('a release', () => {
   const [, { jobs }, text] = workflows.find(([file]) => file === 'release.yml') as (typeof workflows)[number];
   const { pack, test, publish } = jobs as Record<'pack' | 'test' | 'publish', Job>;
