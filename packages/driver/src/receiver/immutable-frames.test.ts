@@ -201,3 +201,15 @@ it('does not turn the payload of an earlier datagram into a frame header', () =>
   fixture.send(dataFrame(START, new Uint8Array(32)));
   expect([...framesOf(fixture.bytes())]).toEqual([[32, Buffer.from(first).toString('hex')]]);
 });
+
+it('copies only the header of padding that ends an overlapping retransmission', () => {
+  const fixture = new Fixture();
+  fixture.send(padFrame(START, 1024));
+  const data = dataFrame(START + 1024, payloadOf(32, 1));
+  const padding = padFrame(START + 1024 + data.length, SPAN).subarray(0, 32);
+  fixture.send(data);
+  // The second datagram is invalid. It stands for what earlier datagrams have left in the receive buffer.
+  fixture.send(Buffer.concat([data, padding]), new Uint8Array(SPAN).fill(0xee));
+  const expected = Buffer.concat([data, padding], data.length + SPAN);
+  expect(fixture.bytes().toString('hex', 1024, 1024 + expected.length)).toBe(expected.toString('hex'));
+});
