@@ -57,7 +57,6 @@ const { datagrams, files, host, wakePipes } = nodePlatform({ datagrams: { transp
 const file = files.open('file', 'create');
 file.allocate(70_000);
 file.write(1, new Uint8Array(65_536).fill(1), 0, 65_536);
-file.dropCache();
 console.log(JSON.stringify({
   ...host,
   environment: undefined,
@@ -66,7 +65,6 @@ console.log(JSON.stringify({
   memoryLimit: files.memoryLimit('.') ?? null,
   scheduler: host.watchThread().times().scheduler ?? null,
   isInterrupted: host.runWithTimeout(50, () => { for (;;); }) === undefined,
-  areHolesExact: file.areHolesExact,
   bytes: [file.length(), files.read('file').reduce((sum, byte) => sum + byte)],
 }));`;
     const child = start(save('platform.mjs', program));
@@ -84,7 +82,6 @@ console.log(JSON.stringify({
       memoryLimit: null,
       scheduler: null,
       isInterrupted: true,
-      areHolesExact: false,
       bytes: [70_000, 65_536],
     });
   });

@@ -44,7 +44,7 @@ const MODES: readonly Way[] = [
   { from: 'java', to: 'node', end: 'close' },
 ];
 
-/** The test of protected recordings also closes an archive of each kind. */
+/** The test of recordings with checksums also closes an archive of each kind. */
 const ways = variants(MODES, ({ end }) => end === 'kill');
 
 interface Recorded {
@@ -91,8 +91,8 @@ it.each([...ways].reverse())('an archive of kind $to continues after the $end of
   await replay(recordingId, UNFINISHED_RUN);
 });
 
-it('protected recordings are read, truncated, extended and purged by Java Aeron, and then by us', async () => {
-  const first = await setting.archive('node', { settings: { 'aeron.archive.protect.recordings': 'true' } });
+it('recordings with checksums are read, truncated, extended and purged by Java Aeron, and then by us', async () => {
+  const first = await setting.archive('node');
   const { archiveDirectory } = first;
   let user = await setting.user('java', localAddress(first));
   const part = (start: number, count: number) => ({ ...RUN, first: start, count });

@@ -213,7 +213,7 @@ async function runArchiveIncident(name: string, inject: ArchiveIncident): Promis
   const fixture: ArchiveFixture = new ArchiveFixture(new SimulatedWorld(1), { logger });
   const errorHandler = ({ message }: Error): unknown => log.push(`${fixture.host.name} reports: ${message}`);
   await fixture.startDriver();
-  await fixture.startArchive({ logger, errorHandler, protectRecordings: true });
+  await fixture.startArchive({ logger, errorHandler, fileSyncLevel: 1 });
   const target = driverHealthTarget({ archiveId: fixture.archive.archiveId, archiveDirectoryName: ARCHIVE_DIRECTORY });
   const servers = [{ id: 0, host: fixture.host, isRunning: true, properties: {} }];
   const cause = { ...(await inject(fixture, errorHandler)), reporters: servers, clusterCount: 0 };

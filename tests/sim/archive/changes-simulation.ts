@@ -20,7 +20,7 @@ import type { RunSummary } from '../simulation.ts';
 
 const LIFETIMES = 5;
 const SEGMENT_LENGTH = 64 * 1024;
-/** After this time the last sync marker is on the disk: see docs/internals/archive.md#protected-recordings. */
+/** After this time the last sync marker is on the disk: see docs/internals/archive.md#checksums-and-the-commit-file. */
 const CHECKPOINT_MS = 70;
 
 interface Model {
@@ -36,9 +36,6 @@ export class ChangesSimulation implements SimulatedRun {
   readonly #log: RunLog;
   readonly #fixture: ArchiveFixture;
   readonly #member: ProtectedFixture;
-  readonly #isProtected: boolean;
-  /** As in a cluster node. Otherwise only the session asks for protection. */
-  readonly #protectsAll: boolean;
   readonly #models = new Set<Model>();
   readonly #copies: ReadonlyMap<string, Uint8Array>[] = [];
   #messageCount = 0;
@@ -48,9 +45,8 @@ export class ChangesSimulation implements SimulatedRun {
     this.world = new SimulatedWorld(seed);
     this.#log = new RunLog(this.world);
     this.#fixture = new ArchiveFixture(this.world);
-    this.#isProtected = this.world.random.chance(0.8);
-    this.#protectsAll = this.#isProtected && seed % 2 === 0;
-    this.#member = new ProtectedFixture(this.#fixture, this.#isProtected);
+    // The session of a cluster member syncs by default. Other sessions do not.
+    this.#member = new ProtectedFixture(this.#fixture, this.world.random.chance(0.5));
   }
 
   get trace(): readonly string[] {
@@ -64,7 +60,6 @@ export class ChangesSimulation implements SimulatedRun {
     await this.#fixture.startArchive({
       segmentFileLength: SEGMENT_LENGTH,
       catalogCapacity: '4k',
-      protectRecordings: this.#protectsAll,
       ...random.pick([{}, {}, { fileSyncLevel: 0 }, { fileSyncLevel: 1 }]),
       errorHandler: (error) => this.#log.note('archive error', error.message),
       logger: testLogger((text) => this.#log.note('archive notice', text)),
@@ -192,9 +187,9 @@ export class ChangesSimulation implements SimulatedRun {
   async #crash(): Promise<void> {
     const { random } = this.world;
     const end = random.pick(['stop', 'kill', 'lost', 'random'] as const);
-    // Without the setting and without a recording, nothing shows that the directory is a protected one: see
-    // docs/internals/archive.md#protected-recordings.
-    const isCorrupting = this.#isProtected && random.chance(0.6) && (this.#protectsAll || this.#models.size > 0);
+    // At sync level 0, nothing shows that a directory without a recording has the current format.
+    const isCorrupting =
+      random.chance(0.6) && (this.#fixture.archive.config.fileSyncLevel > 0 || this.#models.size > 0);
     await this.#fixture.advance(isCorrupting && end !== 'kill' ? CHECKPOINT_MS : random.nextInt(4));
     this.#log.note('crash', end);
     let corruptFile = '';

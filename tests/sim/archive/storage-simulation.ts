@@ -8,11 +8,18 @@
  * - no human is needed, also if a call of the file system has failed during an earlier start.
  *
  * In some incarnations the disk fails now and then. An error that the archive itself encounters stops it.
+ * For some seeds the first incarnation writes no checksums, as an earlier release did, and is killed.
  */
 import { Catalog } from '@aeron/archive/storage/catalog';
+import { beginEpoch } from '@aeron/archive/storage/commit-record-changes';
+import type { RecordingDescriptor } from '@aeron/archive/storage/recording-descriptor';
 import { recoverRecordings } from '@aeron/archive/storage/recovery';
+import { bootTag } from '@aeron/archive/storage/recovery-mark';
+import { restoreCatalog } from '@aeron/archive/storage/restore-catalog';
+import { SegmentStore } from '@aeron/archive/storage/segment-store';
 import { StorageFixture } from '@aeron/archive/testing/storage-fixture';
 import { TEST_TERM_LENGTH } from '@aeron/archive/testing/test-stream';
+import { ComponentLogger, loggerFromSink } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { RunLog } from '../run-log.ts';
 import type { SimulatedRun } from '../scenarios.ts';
@@ -53,6 +60,7 @@ export class StorageSimulation implements SimulatedRun {
   readonly world: SimulatedWorld;
   readonly #log: RunLog;
   readonly #recordings = new Map<number, RecordingModel>();
+  #writesChecksums = true;
   #logCount = 0;
   #stepCount = 0;
   #checkedFrames = 0;
@@ -69,6 +77,7 @@ export class StorageSimulation implements SimulatedRun {
 
   async run(): Promise<RunSummary> {
     for (let count = 0; count < LIFETIMES; count++) {
+      this.#writesChecksums = count > 0 || this.world.random.chance(0.7);
       this.#failToStart();
       const life = this.#start();
       this.#live(life);
@@ -106,7 +115,7 @@ export class StorageSimulation implements SimulatedRun {
   #live(life: Life): void {
     const { random } = this.world;
     const { faults } = this.world.host(HOST).disk;
-    faults.errorRate = random.pick([0, 0, FAULT_RATE]);
+    faults.errorRate = this.#writesChecksums ? random.pick([0, 0, FAULT_RATE]) : 0;
     try {
       for (let steps = random.nextInt(MAX_STEPS_PER_LIFETIME); steps > 0; steps--) {
         this.#stepCount++;
@@ -147,7 +156,12 @@ export class StorageSimulation implements SimulatedRun {
     };
     platform.files.createDirectories(DIRECTORY);
     const catalog = new Catalog(config, { files: platform.files, bootId });
-    const repairs = recoverRecordings(catalog, { ...platform, config, bootId });
+    const logger = new ComponentLogger(
+      'archive',
+      loggerFromSink(({ message }) => this.#log.note('restore', message)),
+    );
+    const commitFiles = restoreCatalog(catalog, new SegmentStore(platform.files, DIRECTORY), logger);
+    const repairs = recoverRecordings(catalog, { ...platform, config, bootId, commitFiles });
     this.#log.note('start', repairs.map((repair) => `${repair.recordingId}@${repair.stopPosition}`).join(' '));
     return { catalog, config };
   }
@@ -158,6 +172,10 @@ export class StorageSimulation implements SimulatedRun {
       model.onForgotten();
       this.#recordings.delete(model.recordingId);
       return;
+    }
+    const corruption = catalog.commitRecords.get(model.recordingId)?.corruption;
+    if (corruption !== undefined) {
+      throw new Error(`a crash was taken for corruption: ${model.recordingId} ${JSON.stringify(corruption)}`);
     }
     const frames = model.check(platform.files, DIRECTORY, descriptor);
     this.#checkedFrames += frames.length;
@@ -186,22 +204,37 @@ export class StorageSimulation implements SimulatedRun {
     }
   }
 
-  #record({ catalog, fixture, fileSyncLevel }: Life): void {
+  /** Does what the conductor does before it starts the recorder. */
+  #beginEpoch({ catalog, platform, fileSyncLevel }: Life, descriptor: RecordingDescriptor, position: number) {
+    if (!this.#writesChecksums) {
+      if (fileSyncLevel > 0) {
+        catalog.makeDurable();
+      }
+      return undefined;
+    }
+    const { epoch, version } = beginEpoch(catalog, descriptor, position, this.world.random.pick([1, 2] as const));
+    while (!catalog.pollDurable(descriptor.recordingId)) {
+      this.world.step(NS_PER_MS);
+    }
+    return { epoch, version, boot: bootTag(platform.host.bootId) };
+  }
+
+  #record(life: Life): void {
+    const { catalog, fixture } = life;
     const startPosition = this.world.random.pick([0, 4096, 3 * TEST_TERM_LENGTH + 64]);
     const sessionId = ++this.#logCount;
     const stream = fixture.newStream({ logFile: `/dev/shm/${sessionId}`, sessionId, position: startPosition });
     const descriptor = catalog.add({ ...INFO, startPosition, sessionId });
     this.#log.note('record', `${descriptor.recordingId}@${startPosition}`);
-    if (fileSyncLevel > 0) {
-      catalog.makeDurable();
-    }
+    const protection = this.#beginEpoch(life, descriptor, startPosition);
     const model = new RecordingModel(descriptor.recordingId, startPosition);
     model.stream = stream;
     this.#recordings.set(descriptor.recordingId, model);
-    model.counter = fixture.record(stream, descriptor);
+    model.counter = fixture.record(stream, descriptor, startPosition, protection);
   }
 
-  #extend({ catalog, fixture, fileSyncLevel }: Life, model: RecordingModel): void {
+  #extend(life: Life, model: RecordingModel): void {
+    const { catalog, fixture } = life;
     const { recordingId } = model;
     const position = catalog.find(recordingId)?.stopPosition ?? 0;
     const sessionId = ++this.#logCount;
@@ -209,11 +242,9 @@ export class StorageSimulation implements SimulatedRun {
     const stream = fixture.newStream({ logFile: `/dev/shm/${sessionId}`, sessionId, position });
     const changes = { controlSessionId: 1, correlationId: sessionId, sessionId, stopPosition: -1, stopTimestamp: -1 };
     const descriptor = catalog.update(recordingId, changes);
-    if (fileSyncLevel > 0) {
-      catalog.makeDurable();
-    }
+    const protection = this.#beginEpoch(life, descriptor, position);
     model.onExtended(stream, position);
-    model.counter = fixture.record(stream, descriptor, catalog.durablePosition(recordingId));
+    model.counter = fixture.record(stream, descriptor, catalog.durablePosition(recordingId), protection);
   }
 
   /** Some passes of the agents, and what the archive's conductor does with their replies. */
@@ -248,7 +279,7 @@ export class StorageSimulation implements SimulatedRun {
   }
 
   #crash({ platform }: Life): void {
-    const kind = this.world.random.pick(['kill', 'random', 'lost', 'kept'] as const);
+    const kind = this.#writesChecksums ? this.world.random.pick(['kill', 'random', 'lost', 'kept'] as const) : 'kill';
     this.#log.note('crash', kind);
     if (kind === 'kill') {
       platform.process.end();

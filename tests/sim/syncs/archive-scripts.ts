@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a running archive guarantees for power failures. power-loss-archive.ts explains the states. */
 import type { ArchiveOptions } from '@aeron/archive';
+import { type Checksum, crc32 } from '@aeron/archive/checksum/checksum';
 import { protectRecordings } from '@aeron/archive/client/recording/integrity';
 import { ARCHIVE_DIRECTORY } from '@aeron/archive/testing/archive-fixture';
 import type { PowerCuts, Script } from './power-cuts.ts';
@@ -9,10 +10,13 @@ import { FRAME_LENGTH, PowerLossArchive, SEGMENT_LENGTH } from './power-loss-arc
 const FIRST_SEGMENT = `${ARCHIVE_DIRECTORY}/0-0.rec`;
 const SECOND_SEGMENT = `${ARCHIVE_DIRECTORY}/0-${SEGMENT_LENGTH}.rec`;
 const CATALOG = `${ARCHIVE_DIRECTORY}/archive.catalog`;
+/** With a custom checksum, a recording has no commit file, like those of Java Aeron and of earlier releases. */
+const checksum: Checksum = (buffer, offset, length) => crc32(buffer, offset, length);
 const MODES = {
-  level0: { fileSyncLevel: 0, catalogFileSyncLevel: 0 },
-  level1: { fileSyncLevel: 1, catalogFileSyncLevel: 1 },
-  protected: { protectRecordings: true },
+  level0: { fileSyncLevel: 0, catalogFileSyncLevel: 0, checksum },
+  level1: { fileSyncLevel: 1, catalogFileSyncLevel: 1, checksum },
+  default: {},
+  protected: { fileSyncLevel: 1 },
 } satisfies Record<string, ArchiveOptions>;
 
 type Mode = keyof typeof MODES;
@@ -23,7 +27,9 @@ function inModes(
   needs: Partial<Record<Mode, readonly string[]>>,
   run: (archive: PowerLossArchive, cuts: PowerCuts, mode: Mode) => Promise<void>,
 ): Script[] {
-  return (Object.keys(needs) as Mode[]).map((mode) => ({
+  // The defaults must keep every promise that sync level 0 keeps without a commit file.
+  const modes = { ...needs, ...(needs.level0 && { default: [] }) };
+  return (Object.keys(modes) as Mode[]).map((mode) => ({
     title: `${title} (${mode})`,
     needs: needs[mode] ?? [],
     run: async (cuts) => run(await PowerLossArchive.open(cuts, MODES[mode]), cuts, mode),
@@ -37,7 +43,10 @@ async function recordAcrossSegments(archive: PowerLossArchive, cuts: PowerCuts, 
   const confirmations: Promise<void>[] = [];
   for (const letters of ['a', 'a', 'aaaaa', 'aa', 'a']) {
     const position = await archive.send(letters);
-    const confirmed = archive.client[mode === 'level0' ? 'awaitDurable' : 'awaitRecorded'](0, position);
+    const confirmed = archive.client[mode === 'level0' || mode === 'default' ? 'awaitDurable' : 'awaitRecorded'](
+      0,
+      position,
+    );
     confirmations.push(confirmed.then(() => cuts.confirm(`a{${position / FRAME_LENGTH},10}`)));
     await (letters.length > 2 ? archive.fixture.settle(confirmed) : archive.fixture.advance(6));
   }
@@ -387,9 +396,7 @@ export const SEGMENT_SCRIPTS: readonly Script[] = [
 
   inModes('a recording that becomes protected keeps its earlier messages', { level0: [] }, async (archive, cuts) => {
     await archive.add('a');
-    await archive.fixture.stopArchive();
-    await archive.fixture.startArchive({ protectRecordings: true });
-    await archive.connect();
+    await archive.run(protectRecordings);
     cuts.confirm('a');
     await archive.extend();
     await cuts.change('ab', () => archive.store('b'));

@@ -38,11 +38,12 @@ export class PowerLossArchive extends ProtectedFixture {
     await fixture.startArchive({ ...SETTINGS, ...options });
     const archive = new PowerLossArchive(fixture, false);
     await archive.connect();
-    const config = resolveArchiveConfig({ options: { ...SETTINGS, ...options } }, fixture.platform());
+    const { checksum, ...settings } = options;
+    const config = resolveArchiveConfig({ options: { ...SETTINGS, ...settings } }, fixture.platform());
     archive.faults.syncMs = SYNC_MS;
     cuts.watch(fixture.host, (platform, { disk }) => {
       archive.corruption?.(disk);
-      return readArchive(platform, config);
+      return readArchive(platform, config, checksum);
     });
     return archive;
   }
@@ -97,10 +98,10 @@ export class PowerLossArchive extends ProtectedFixture {
   }
 }
 
-function readArchive(platform: SimulatedPlatform, config: ArchiveConfig): string {
+function readArchive(platform: SimulatedPlatform, config: ArchiveConfig, checksum: ArchiveOptions['checksum']): string {
   platform.files.createDirectories(ARCHIVE_DIRECTORY);
   const events = { isOn: {} } as ArchiveEvents;
-  const { catalog, store } = openStorage(platform, config, { logger: testLogger(), events });
+  const { catalog, store } = openStorage(platform, config, { logger: testLogger(), events }, checksum);
   const stored = storedRecordings(platform.files, ARCHIVE_DIRECTORY);
   const texts = Array.from(catalog.matching(), ({ recordingId, startPosition, stopPosition }) => {
     const corruption = catalog.commitRecords.get(recordingId)?.corruption;

@@ -50,7 +50,6 @@ const properties = {
   'aeron.cluster.members': members.join('|'),
   // `WakeupWorld` turns syncs off. This restores the level that a cluster is shipped with.
   'aeron.archive.file.sync.level': '1',
-  'aeron.archive.protect.recordings': 'true',
   'aeron.archive.max.concurrent.recordings': '100',
   'aeron.cluster.ingress.channel': 'aeron:udp',
   // The lengths that `serve` has where the system allows long socket buffers.

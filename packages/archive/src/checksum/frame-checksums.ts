@@ -1,31 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The frame checksums of protected recordings (docs/internals/archive.md#protected-recordings). A frame checksum covers
- * the header, the payload and the epoch. It is stored in the session id field, which is unused on disk because every
- * replay overwrites it.
+ * Frame checksums (docs/internals/archive.md#checksums-and-the-commit-file). A frame checksum covers the header, the
+ * payload and the epoch. It is stored in the session id field, which is unused on disk because every replay overwrites
+ * it.
  *
  * Each start or extension of a recording has a new epoch. A truncated frame may reappear if an old copy of its file is
  * restored. Its old epoch then distinguishes it from the frame that was later recorded at the same position.
  *
  * Java Aeron has a different checksum, which covers only the payload: see payload-checksums.ts.
  */
-import {
-  DATA_HEADER_BLOCK_LENGTH,
-  DATA_HEADER_SESSION_ID_OFFSET,
-  DATA_HEADER_STREAM_ID_OFFSET,
-  DATA_HEADER_TERM_OFFSET_OFFSET,
-  DATA_HEADER_TYPE_OFFSET,
-  DATA_HEADER_VERSION_OFFSET,
-  FRAME_ALIGNMENT,
-  PADDING_FRAME_TYPE,
-} from '@aeron/codecs/internal';
-import type { AtomicBuffer } from '@aeron/core/internal';
-import { crc32c } from './checksum.ts';
+import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_SESSION_ID_OFFSET, FRAME_ALIGNMENT } from '@aeron/codecs/internal';
+import { AeronError, type AtomicBuffer, withFields } from '@aeron/core/internal';
+import { type CommitVersion, FRAME_DIGESTS, type FrameDigest } from './frame-digest.ts';
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
-/** The multipliers are odd, so that any change to a single multiplied 32-bit value changes the checksum. */
-const LENGTH_FACTOR = 0x85ebca6b;
-const TYPE_FACTOR = 0xc2b2ae35;
+/** The multiplier is odd, so that each epoch gives another checksum. */
 const EPOCH_FACTOR = 0x9e3779b1;
 /** The inverse of `EPOCH_FACTOR` modulo 2^32. */
 const EPOCH_INVERSE = 0x0e8b2f51;
@@ -33,31 +22,27 @@ const EPOCH_INVERSE = 0x0e8b2f51;
 /**
  * Computes the checksum of each frame in a block, and stores it in the frame. The block begins at offset 0, and holds
  * either complete frames or just the header of a padding frame.
+ *
+ * @throws AeronError INVALID_ARGUMENT if a publisher has overwritten a frame length in shared memory.
  */
-export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: number): void {
+export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: number, version: CommitVersion): void {
+  const { view } = block;
+  const digest = FRAME_DIGESTS[version];
   const salt = Math.imul(epoch, EPOCH_FACTOR);
   for (let offset = 0; offset < length; ) {
-    const frameLength = block.view.getInt32(offset, true);
-    block.view.setInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, frameDigest(block, offset, frameLength) ^ salt, true);
+    const frameLength = view.getInt32(offset, true);
+    if (frameLength < DATA_HEADER_BLOCK_LENGTH) {
+      throw new AeronError('INVALID_ARGUMENT', withFields`cannot record an invalid frame: frameLength=${frameLength}`);
+    }
+    view.setInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, digest(block, offset, frameLength) ^ salt, true);
     offset += (frameLength + ALIGNMENT_MASK) & ~ALIGNMENT_MASK;
   }
 }
 
 /** Recovers the epoch from a frame's checksum. The result is arbitrary if the frame is corrupt or has no checksum. */
-export function epochOfFrame(buffer: AtomicBuffer, offset: number, frameLength: number): number {
+export function epochOfFrame(buffer: AtomicBuffer, offset: number, frameLength: number, digest: FrameDigest): number {
   const checksum = buffer.view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true);
-  return Math.imul(checksum ^ frameDigest(buffer, offset, frameLength), EPOCH_INVERSE);
-}
-
-function frameDigest(buffer: AtomicBuffer, offset: number, frameLength: number): number {
-  const isPadding = buffer.view.getUint16(offset + DATA_HEADER_TYPE_OFFSET, true) === PADDING_FRAME_TYPE;
-  const storedLength = isPadding ? DATA_HEADER_BLOCK_LENGTH : (frameLength + ALIGNMENT_MASK) & ~ALIGNMENT_MASK;
-  return (
-    Math.imul(frameLength, LENGTH_FACTOR) ^
-    Math.imul(buffer.view.getInt32(offset + DATA_HEADER_VERSION_OFFSET, true), TYPE_FACTOR) ^
-    buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true) ^
-    crc32c(buffer, offset + DATA_HEADER_STREAM_ID_OFFSET, storedLength - DATA_HEADER_STREAM_ID_OFFSET)
-  );
+  return Math.imul(checksum ^ digest(buffer, offset, frameLength), EPOCH_INVERSE);
 }
 
 // Maps the frames of a recording to the epochs in which they were recorded. Pure functions.

@@ -7,15 +7,17 @@ import { FrameVerifier } from './frame-verifier.ts';
 const LENGTH = 96;
 const STREAM = { termBufferLength: 64 * 1024, initialTermId: 0, streamId: 0 };
 
-function frameOf(epoch: number): AtomicBuffer {
+function frameOfVersion(epoch: number, version: 1 | 2): AtomicBuffer {
   const frame = AtomicBuffer.allocate(LENGTH);
   frame.putInt32(0, LENGTH);
   frame.putUint16(DATA_HEADER_TYPE_OFFSET, DATA_FRAME_TYPE);
-  putFrameChecksums(frame, LENGTH, epoch);
+  putFrameChecksums(frame, LENGTH, epoch, version);
   return frame;
 }
 
-describe('a frame with a frame checksum', () => {
+describe.each([1, 2] as const)('a frame with a frame checksum of version %i', (version) => {
+  const frameOf = (epoch: number) => frameOfVersion(epoch, version);
+
   it('is corrupted by a change of any bit after its length', () => {
     const verifier = new FrameVerifier(STREAM, [singleEpochSpan(0, 1)]);
     const unnoticedBits: number[] = [];

@@ -18,6 +18,7 @@ import {
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { crc32, crc32c } from './checksum.ts';
 import { type EpochSpan, epochOfFrame, NO_EPOCH, singleEpochSpan, spanAt } from './frame-checksums.ts';
+import { FRAME_DIGESTS } from './frame-digest.ts';
 import { hasValidChecksum } from './payload-checksums.ts';
 
 /** The stream parameters that frame headers must match. */
@@ -27,6 +28,16 @@ export interface FrameStreamInfo {
   readonly streamId: number;
 }
 
+/** The checksums that a frame may have. `aeron.archive.record.checksum` and the tools write the payload checksums. */
+const CHECKSUM_KINDS = [
+  { digest: FRAME_DIGESTS[2], payloadChecksum: undefined },
+  { digest: FRAME_DIGESTS[1], payloadChecksum: undefined },
+  { digest: undefined, payloadChecksum: crc32c },
+  { digest: undefined, payloadChecksum: crc32 },
+] as const;
+
+type ChecksumKind = (typeof CHECKSUM_KINDS)[number];
+
 export class FrameVerifier {
   /** The epoch of the last frame whose frame checksum was valid. */
   lastEpoch = NO_EPOCH;
@@ -34,6 +45,8 @@ export class FrameVerifier {
   readonly spans: readonly EpochSpan[];
   #span = singleEpochSpan(0, NO_EPOCH);
   #spanEnd = 0;
+  /** The kind of the last valid checksum, which is tried first. */
+  #kind: ChecksumKind = CHECKSUM_KINDS[0];
 
   constructor(info: FrameStreamInfo, spans: readonly EpochSpan[]) {
     this.#streamInfo = info;
@@ -65,16 +78,16 @@ export class FrameVerifier {
     if (position >= this.#spanEnd || position < this.#span.position) {
       this.#enterSpan(position);
     }
-    const { minEpoch, maxEpoch } = this.#span;
-    if (minEpoch === NO_EPOCH) {
+    if (this.#span.minEpoch === NO_EPOCH || this.#matches(this.#kind, buffer, offset, frameLength)) {
       return true;
     }
-    const epoch = epochOfFrame(buffer, offset, frameLength);
-    if (epoch >= minEpoch && epoch <= maxEpoch) {
-      this.lastEpoch = epoch;
-      return true;
+    for (const kind of CHECKSUM_KINDS) {
+      if (kind !== this.#kind && this.#matches(kind, buffer, offset, frameLength)) {
+        this.#kind = kind;
+        return true;
+      }
     }
-    return hasPayloadChecksum(buffer, offset, frameLength);
+    return false;
   }
 
   /**
@@ -105,23 +118,26 @@ export class FrameVerifier {
     return at;
   }
 
+  #matches({ digest, payloadChecksum }: ChecksumKind, buffer: AtomicBuffer, offset: number, length: number): boolean {
+    if (digest === undefined) {
+      return (
+        !isPaddingFrame(buffer, offset) &&
+        buffer.getUint8(offset + DATA_HEADER_VERSION_OFFSET) === 0 &&
+        hasValidChecksum(payloadChecksum, buffer, offset, alignFrame(length))
+      );
+    }
+    const epoch = epochOfFrame(buffer, offset, length, digest);
+    const isValid = epoch >= this.#span.minEpoch && epoch <= this.#span.maxEpoch;
+    if (isValid) {
+      this.lastEpoch = epoch;
+    }
+    return isValid;
+  }
+
   #enterSpan(position: number): void {
     this.#span = spanAt(this.spans, position);
     this.#spanEnd = this.spans.find((span) => span.position > position)?.position ?? Number.POSITIVE_INFINITY;
   }
-}
-
-/**
- * Whether a frame has a valid payload checksum. The setting `aeron.archive.record.checksum` and the archive tools write
- * payload checksums instead of frame checksums.
- */
-function hasPayloadChecksum(buffer: AtomicBuffer, offset: number, frameLength: number): boolean {
-  const length = alignFrame(frameLength);
-  return (
-    !isPaddingFrame(buffer, offset) &&
-    buffer.getUint8(offset + DATA_HEADER_VERSION_OFFSET) === 0 &&
-    (hasValidChecksum(crc32c, buffer, offset, length) || hasValidChecksum(crc32, buffer, offset, length))
-  );
 }
 
 function describeMismatch(name: string, actual: number, expected: number): string | undefined {

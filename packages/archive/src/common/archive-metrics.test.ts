@@ -6,9 +6,10 @@ import { SourceLocation } from '@aeron/codecs/internal-archive';
 import { driverHealthTarget } from '@aeron/driver/health/driver-health';
 import { HealthReader } from '@aeron/driver/health/health-reader';
 import { Registry } from 'prom-client';
+import { ArchiveClient } from '../client/archive-client.ts';
 import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveFixture } from '../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';
-import { recordStream, replayMessages } from '../testing/recorded-streams.ts';
+import { publish, recordStream, replayMessages } from '../testing/recorded-streams.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
 
@@ -92,9 +93,11 @@ describe('the probes of an archive', () => {
 
   it('fail while its syncs hang, although its thread runs', async () => {
     const { fixture, reader } = await open();
-    const client = await RawArchiveClient.connect(fixture);
+    const client = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect() }));
+    const { publication } = await fixture.settle(client.addRecordedPublication(CHANNEL, 1001));
     fixture.host.disk.faults.syncMs = 1e9;
-    await recordStream(fixture, client);
+    await publish(fixture, publication, ['recorded']);
+    publication.close();
     await fixture.until(() => !reader.read().isReady, 14_000, 50);
     fixture.host.disk.faults.syncMs = 1;
     await fixture.until(() => reader.read().isReady, 3000, 50);

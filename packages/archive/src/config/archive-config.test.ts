@@ -27,15 +27,11 @@ describe('settings of the archive', () => {
   });
 
   it.each([
-    ['linux', { fileSyncLevel: 1 }, false],
-    ['darwin', { fileSyncLevel: 1 }, true],
-    ['win32', { fileSyncLevel: 2 }, true],
-    ['win32', {}, false],
-    ['win32', { fileSyncLevel: 1, recordChecksum: 'CRC-32' }, false],
-    ['win32', { fileSyncLevel: 1, protectRecordings: false }, false],
-  ])('protect synced recordings where holes are not exact: %s %j', (operatingSystem, options, expected) => {
-    const host = { ...(HOST as object), operatingSystem } as never;
-    expect(resolveArchiveConfig({ options }, { host, files: FILES }).protectRecordings).toBe(expected);
+    { options: { protectRecordings: true } as never },
+    { properties: { 'aeron.archive.protect.recordings': 'true' } },
+    { environment: { AERON_ARCHIVE_PROTECT_RECORDINGS: 'true' } },
+  ])('reject the removed switch for checksums: %j', (sources) => {
+    expect(() => resolveArchiveConfig(sources, { host: HOST, files: FILES })).toThrow(/protect\.?recordings/i);
   });
 
   it.each([

@@ -7,6 +7,7 @@
 
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
 import {
+  ConfigurationError,
   type Files,
   type Host,
   joinSettings,
@@ -44,9 +45,9 @@ interface Derived {
   readonly markFileDirectoryName: string;
   /** Absolute path. */
   readonly aeronDirectoryName: string;
-  readonly protectRecordings: boolean;
   readonly fileSyncLevel: number;
-  readonly protectedSyncLevel: number;
+  /** The sync level for the sessions of a cluster. */
+  readonly clusterSyncLevel: number;
   readonly catalogFileSyncLevel: number;
   readonly replicationChannel: string;
   readonly replicationResponseChannel: string;
@@ -73,25 +74,32 @@ export function resolveArchiveConfig(
   sources: SettingsSources<typeof archiveSettings>,
   { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical'> },
 ): ArchiveConfig {
+  rejectRemovedSetting(sources);
   const settings = resolveSettings(archiveSettings, sources, ARCHIVE_RULES);
   const archiveDirectoryName = files.canonical(settings.archiveDirectoryName);
   const anyPort = ephemeralPortChannel(settings);
-  // Except on Linux, recovery needs checksums to tell an all-zero message from a page that never reached the disk.
-  const needsChecksums =
-    host.operatingSystem !== 'linux' && (settings.fileSyncLevel ?? 0) > 0 && settings.recordChecksum === undefined;
-  const { protectRecordings = needsChecksums, fileSyncLevel = Number(protectRecordings) } = settings;
+  const { fileSyncLevel = 0 } = settings;
   return Object.freeze({
     ...settings,
     archiveDirectoryName,
     markFileDirectoryName: files.canonical(settings.markFileDirectoryName ?? archiveDirectoryName),
     aeronDirectoryName: files.canonical(settings.aeronDirectoryName ?? defaultAeronDirectory(host)),
-    protectRecordings,
     fileSyncLevel,
-    protectedSyncLevel: settings.fileSyncLevel ?? 1,
+    clusterSyncLevel: settings.fileSyncLevel ?? 1,
     catalogFileSyncLevel: settings.catalogFileSyncLevel ?? fileSyncLevel,
     replicationChannel: settings.replicationChannel ?? anyPort,
     replicationResponseChannel: settings.replicationResponseChannel ?? anyPort,
   });
+}
+
+/** Ignoring this setting would silently lower the sync level, because it implied level 1. */
+function rejectRemovedSetting({ environment, properties }: SettingsSources<typeof archiveSettings>): void {
+  const value = environment?.['AERON_ARCHIVE_PROTECT_RECORDINGS'] ?? properties?.['aeron.archive.protect.recordings'];
+  if (value !== undefined) {
+    throw new ConfigurationError(
+      withFields`removed setting: aeron.archive.protect.recordings=${value}. Every recording has checksums. To sync data before it counts as recorded, set aeron.archive.file.sync.level=1`,
+    );
+  }
 }
 
 /** Builds a channel with an ephemeral port on the control channel's host, or on localhost if that is a wildcard. */

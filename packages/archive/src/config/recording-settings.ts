@@ -44,17 +44,12 @@ export const recordingSettings = settingsTable(
       isBasic: true,
       min: 0,
       max: 2,
-      doc: 'Determines when data counts as recorded. With 0, it counts once it is written to the file. With 1, the data must also be synced to disk. With 2, the file metadata must be synced too. Unset: 1 for protected recordings (see protectRecordings), otherwise 0.',
-    }),
-    protectRecordings: boolean({
-      property: 'aeron.archive.protect.recordings',
-      isBasic: true,
-      doc: 'Protects recordings against data loss and undetected corruption. The archive stores a checksum with each frame and catalog entry, verifies all reads, and by default syncs data to disk before it counts as recorded. Recordings made by @aeron/cluster are always protected. The default is false, except on macOS and Windows when fileSyncLevel is above 0 and recordChecksum is unset.',
+      doc: 'Determines when data counts as recorded. With 0, it counts once it is written to the file. With 1, the data must also be synced to disk. With 2, the file metadata must be synced too. Unset: 1 for the recordings of a cluster, otherwise 0.',
     }),
     scrubBytesPerSecond: size({
       property: 'aeron.archive.scrub.rate',
       default: '1m',
-      doc: 'Rate at which protected recordings are scrubbed (verified in the background), in bytes per second. 0: disabled.',
+      doc: 'Rate at which recordings are scrubbed (verified in the background), in bytes per second. 0: disabled.',
     }),
     fileSyncIntervalNs: duration({
       property: 'aeron.archive.file.sync.interval',
@@ -107,11 +102,11 @@ export const recordingSettings = settingsTable(
     }),
     recordChecksum: text({
       property: 'aeron.archive.record.checksum',
-      doc: 'Stores a checksum of the payload with each recorded frame, in the session id field of its header. The value is CRC-32, CRC-32C, or a module whose export `createChecksum` returns a Checksum. Protected recordings (see protectRecordings) have their own checksum, which also covers the header. Setting CRC-32 or CRC-32C replaces their checksum, but setting a module does not. Unset: none.',
+      doc: 'Stores a checksum of the payload with each recorded frame, in the session id field of its header. The value is CRC-32, CRC-32C, or a module whose export `createChecksum` returns a Checksum. It replaces the default checksum, which also covers the header, so set it only if a Java archive must verify the frames. The checksum of a module is verified only with replayChecksum, and is not used for a cluster, or to extend a recording with default checksums. Unset: the default checksum.',
     }),
     replayChecksum: text({
       property: 'aeron.archive.replay.checksum',
-      doc: 'Checksum that is verified when a recording is replayed. It must match the checksum used for recording. Unset: none.',
+      doc: 'Payload checksum that a replay verifies in frames without the default checksum, such as those of a Java archive. It must match the checksum used for recording. Unset: none.',
     }),
     replicationChannel: text({
       property: 'aeron.archive.replication.channel',

@@ -57,12 +57,6 @@ export class NextSegment {
           Math.min(this.#reservedLength + ALLOCATION_STEP_LENGTH, segmentFileLength),
           this.#reservedLength,
         );
-        if (this.#reservedLength === 0 && this.#file.nextData(0) === 0) {
-          // Stop preallocating if it wrote real zeros, because recovery could not distinguish them from a lost page.
-          this.#isReserving = false;
-          this.#file.truncate(0);
-          return;
-        }
         this.#reservedLength += ALLOCATION_STEP_LENGTH;
         this.#consecutiveSlowSteps =
           this.#clock.nanoTime() - startNs < SLOW_STEP_THRESHOLD_NS ? 0 : this.#consecutiveSlowSteps + 1;

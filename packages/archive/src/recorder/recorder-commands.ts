@@ -6,6 +6,7 @@
  */
 
 import { type CounterReference, type MessageText, withFields } from '@aeron/core/internal';
+import type { CommitVersion } from '../checksum/frame-digest.ts';
 import type { ArchiveErrorCode } from '../common/archive-error.ts';
 import type { RecordingGeometry } from '../common/segment-files.ts';
 import type { SyncMarker } from '../storage/commit-file.ts';
@@ -24,8 +25,8 @@ export interface SyncPolicy {
    * entry and all data before the join position durable.
    */
   readonly syncLevel: number;
-  /** The values, other than the position, to write into each `SyncMarker`. Set only for a protected recording. */
-  readonly protection?: Omit<SyncMarker, 'position'> | undefined;
+  /** The values, other than the position, to write into each `SyncMarker`. Unset if there is no commit file. */
+  readonly protection?: (Omit<SyncMarker, 'position'> & { readonly version: CommitVersion }) | undefined;
 }
 
 /** Records an image from its join position on. */

@@ -45,7 +45,7 @@ import { type RecordingGeometry, segmentBasePosition } from '../common/segment-f
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import { clearTail, copyRange, type SegmentStore } from '../storage/segment-store.ts';
 import { NextSegment } from './next-segment.ts';
-import type { ArchiveFailure, StartRecordingCommand } from './recorder-commands.ts';
+import type { ArchiveFailure, StartRecordingCommand, SyncPolicy } from './recorder-commands.ts';
 import type { OpenSegment, RecordingSync } from './recording-sync.ts';
 
 /** Minimum interval between end-of-stream checks, which allocate and contend for the publisher's cache line. */
@@ -109,7 +109,7 @@ export class RecordingSession {
     const { metadata, termLength } = this.#log;
     try {
       checkSegmentLength(segmentFileLength, termLength);
-      this.writer = new SegmentWriter(dependencies, command, joinPosition, command.protection?.epoch);
+      this.writer = new SegmentWriter(dependencies, command, joinPosition, command.protection);
     } catch (error) {
       this.#log.close();
       throw error;
@@ -228,8 +228,8 @@ function checkSegmentLength(segmentFileLength: number, termBufferLength: number)
   }
 }
 
-// Writes the frames of one recording into its segment files. Each block takes one system call, directly from the term
-// buffer. For a padding frame, only the header is written. The rest remains a hole in the sparse file.
+// Writes the frames of one recording into its segment files. Each block takes one system call.
+// For a padding frame, only the header is written. The rest remains a hole in the sparse file.
 //
 // @source aeron-archive/RecordingWriter
 
@@ -251,18 +251,23 @@ class SegmentWriter implements OpenSegment {
   basePosition: number;
   readonly #dependencies: SegmentDependencies;
   readonly #recording: RecordingGeometry;
-  readonly #epoch: number | undefined;
+  readonly #protection: SyncPolicy['protection'];
   #nextSegment: NextSegment | undefined;
 
   /**
    * Opens the segment that holds `position`.
    *
-   * @param epoch the epoch for the frame checksums, if the recording is protected.
+   * @param protection selects the frame checksums.
    * @throws AeronError FILE_ACCESS if the recording is new but its first segment has data, or if the segment to extend
    *   is missing; any file system error.
    */
-  constructor(dependencies: SegmentDependencies, recording: RecordingGeometry, position: number, epoch?: number) {
-    this.#epoch = epoch;
+  constructor(
+    dependencies: SegmentDependencies,
+    recording: RecordingGeometry,
+    position: number,
+    protection: SyncPolicy['protection'],
+  ) {
+    this.#protection = protection;
     this.#dependencies = dependencies;
     this.#recording = recording;
     this.position = position;
@@ -334,16 +339,16 @@ class SegmentWriter implements OpenSegment {
     const isPadding = isPaddingFrame(termBuffer, offset);
     const length = isPadding ? DATA_HEADER_BLOCK_LENGTH : blockLength;
     const checksum = isPadding ? undefined : this.#dependencies.checksum;
-    if (checksum === undefined && this.#epoch === undefined) {
+    if (checksum === undefined && this.#protection === undefined) {
       this.file.write(segmentOffset, termBuffer.bytes, offset, length);
       return;
     }
     const buffer = this.#dependencies.copyBuffer();
     buffer.putBytes(0, termBuffer, offset, length);
-    if (checksum !== undefined && (this.#epoch === undefined || isBuiltInChecksum(checksum))) {
+    if (checksum !== undefined && (this.#protection === undefined || isBuiltInChecksum(checksum))) {
       storePayloadChecksums(checksum, buffer, length);
-    } else if (this.#epoch !== undefined) {
-      putFrameChecksums(buffer, length, this.#epoch);
+    } else if (this.#protection !== undefined) {
+      putFrameChecksums(buffer, length, this.#protection.epoch, this.#protection.version);
     }
     this.file.write(segmentOffset, buffer.bytes, 0, length);
   }

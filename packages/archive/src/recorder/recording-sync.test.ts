@@ -39,7 +39,7 @@ function start(syncLevel = 1) {
   for (const name of ['0-0.rec', '0-65536.rec', '0.commit']) {
     files.write(`${DIRECTORY}/${name}`, new Uint8Array());
   }
-  sync.onStarted({ syncLevel, protection: { epoch: 1, boot: 1 } }, 0);
+  sync.onStarted({ syncLevel, protection: { version: 2, epoch: 1, boot: 1 } }, 0);
   sync.writtenPosition = 64;
   sync.request();
   work(1);

@@ -4,7 +4,7 @@
  * that was written to a segment before it. At sync level 1 or 2 the next sync follows immediately. At level 0 the next
  * sync waits for the interval, a request or the end of the recording.
  *
- * A protected recording writes each synced position to its commit file before any client learns that position. This
+ * A recording writes each synced position to its commit file before any client learns that position. This
  * entry is called a sync marker. The marker itself is synced a little later, so a commit waits for only one sync
  * instead of two (ADR 133).
  *
@@ -18,7 +18,8 @@ import { assert, type FileSync, type OpenFile, startFileSync } from '@aeron/core
 import type { FileIoCounters } from '../common/archive-counters.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
-import { commitFilePath, putSyncMarker, SECTOR_LENGTH } from '../storage/commit-file.ts';
+import { SECTOR_LENGTH } from '../storage/bad-sectors.ts';
+import { commitFilePath, putSyncMarker } from '../storage/commit-file.ts';
 import type { SegmentStore } from '../storage/segment-store.ts';
 import type { SyncedRecording, SyncPolicy } from './recorder-commands.ts';
 
@@ -312,8 +313,13 @@ export class RecordingSync {
     try {
       // Record the position before the write, because a write that fails halfway may still have stored it.
       this.#highestMarkerPosition = Math.max(this.#highestMarkerPosition, position);
-      const { epoch, boot } = protection;
-      this.#commitFile.write(0, putSyncMarker(markerSectorBuffer, { position, epoch, boot }), 0, SECTOR_LENGTH);
+      const { epoch, boot, version } = protection;
+      this.#commitFile.write(
+        0,
+        putSyncMarker(markerSectorBuffer, { position, epoch, boot }, version),
+        0,
+        SECTOR_LENGTH,
+      );
       return sync?.(this.#commitFile);
     } finally {
       if (sync !== undefined) {

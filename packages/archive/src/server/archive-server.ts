@@ -195,6 +195,7 @@ function createConductorDependencies(
     catalog: storage.catalog,
     pendingChanges: storage.pendingChanges,
     store: storage.store,
+    hasCustomChecksum: storage.hasCustomChecksum,
     warnWeakSettings: storage.warnWeakSettings,
     durability: new Durability({ ...storage, recorder, sessions }),
     recorder,

@@ -15,8 +15,8 @@ const SEGMENT = `${ARCHIVE_DIRECTORY}/0-0.rec`;
 const checksum: Checksum = (buffer, offset, length) =>
   buffer.subarray(offset, length).reduce((sum, byte) => sum + byte, 2 ** 31);
 
-async function recorded(protectRecordings: boolean): Promise<ArchiveFixture> {
-  const fixture = await ArchiveFixture.open({ checksum, protectRecordings });
+async function recorded(isProtected: boolean): Promise<ArchiveFixture> {
+  const fixture = await ArchiveFixture.open(isProtected ? {} : { checksum });
   await recordStream(fixture, await RawArchiveClient.connect(fixture), { messageCount: MESSAGE_COUNT });
   await fixture.stopArchive();
   return fixture;

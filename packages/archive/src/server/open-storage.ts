@@ -29,6 +29,8 @@ export interface ArchiveStorage {
   readonly store: SegmentStore;
   /** Logs the warnings about settings that weaken durability, at most once. */
   readonly warnWeakSettings: () => void;
+  /** Whether frames are recorded with a checksum that only the application can verify. */
+  readonly hasCustomChecksum: boolean;
   readonly pendingChanges: PendingChanges;
   /** The number of recordings that were repaired at startup. */
   readonly repairCount: number;
@@ -87,6 +89,7 @@ export function openStorage(
       catalog,
       store,
       pendingChanges,
+      hasCustomChecksum: checksum !== undefined && !isBuiltInChecksum(checksum),
       repairCount: repairs.length,
       warnWeakSettings: weakSettingsWarner(config, checksum, logger),
     };
@@ -98,14 +101,12 @@ export function openStorage(
 
 /**
  * Whether the directory is known to use this implementation's file format, whatever the mark file or the catalog header
- * says. This is true if there are commit files, or if `protectRecordings` is set and there are no segments yet.
+ * says. This is true if there are commit files. It is also assumed if a syncing archive has no segments yet, so that a
+ * cluster member whose first files are corrupt can start without an operator.
  */
-export function usesNativeFileFormat(
-  files: Files,
-  { archiveDirectoryName, protectRecordings }: ArchiveConfig,
-): boolean {
-  const isEmptyAndProtected = protectRecordings && new SegmentStore(files, archiveDirectoryName).list().size === 0;
-  return isEmptyAndProtected || listCommitFiles(files, archiveDirectoryName).length > 0;
+export function usesNativeFileFormat(files: Files, { archiveDirectoryName, fileSyncLevel }: ArchiveConfig): boolean {
+  const isEmpty = fileSyncLevel > 0 && new SegmentStore(files, archiveDirectoryName).list().size === 0;
+  return isEmpty || listCommitFiles(files, archiveDirectoryName).length > 0;
 }
 
 /** Replaces an unreadable catalog or commit file. No data is lost, because each can be restored from the other. */
@@ -140,27 +141,23 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], l
   }
 }
 
-/** Returns a function that warns once about weak durability. If `protectRecordings` is set, it warns immediately. */
+/** Returns a function that warns once about settings that weaken the durability of a cluster. */
 function weakSettingsWarner(
   config: ArchiveConfig,
   checksum: Checksum | undefined,
   logger: ComponentLogger,
 ): () => void {
   const warnings = [
-    config.protectedSyncLevel === 0 &&
+    config.clusterSyncLevel === 0 &&
       'aeron.archive.file.sync.level=0: a power failure can lose acknowledged data, because data is acknowledged before it is synced to disk',
     isBuiltInChecksum(checksum) &&
-      `aeron.archive.record.checksum=${config.recordChecksum} replaces the frame checksums of protected recordings with a weaker checksum, which does not cover frame headers`,
+      `aeron.archive.record.checksum=${config.recordChecksum} replaces the frame checksums with a weaker checksum, which does not cover frame headers`,
   ].filter((text) => text !== false);
-  const warn = (): void => {
+  return () => {
     for (const text of warnings.splice(0)) {
       logger.log('WEAK_DURABILITY', text);
     }
   };
-  if (config.protectRecordings) {
-    warn();
-  }
-  return warn;
 }
 
 /** Deletes everything except the mark file, which shows that this archive is using the directory. */

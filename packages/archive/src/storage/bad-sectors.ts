@@ -5,8 +5,11 @@
  */
 
 import type { OpenFile } from '@aeron/core/internal';
-import { SECTOR_LENGTH } from './commit-file.ts';
-import { PAGE_LENGTH } from './frame-cursor.ts';
+
+/** A disk writes this many bytes atomically. */
+export const SECTOR_LENGTH = 512;
+/** The page size in bytes. An interrupted write always ends at a page boundary. */
+export const PAGE_LENGTH = 4096;
 
 export function rethrowUnlessBadSector(error: unknown): void {
   if ((error as { readonly code?: unknown }).code !== 'EIO') {

@@ -2,7 +2,8 @@
 import { AtomicBuffer, encodeFormatHeaders, FORMATS } from '@aeron/core/internal';
 import fc from 'fast-check';
 import { crc32c } from '../checksum/checksum.ts';
-import { putSyncMarker, SECTOR_LENGTH } from './commit-file.ts';
+import { SECTOR_LENGTH } from './bad-sectors.ts';
+import { putSyncMarker } from './commit-file.ts';
 
 it('a sync marker is two lines of checksummed JSON, whatever the sector held before', () => {
   const nearPowerOfTen = fc.tuple(fc.nat(15), fc.integer({ min: -1, max: 1 })).map(([power, by]) => 10 ** power + by);
@@ -13,7 +14,7 @@ it('a sync marker is two lines of checksummed JSON, whatever the sector held bef
       const line = `\n${crc32c(new AtomicBuffer(json), 0, json.length) >>> 0} ${json}\n`;
       const headers = encodeFormatHeaders(FORMATS.commitFile, FORMATS.commitFile);
       const expected = Buffer.concat([headers, Buffer.from(line.repeat(2))], SECTOR_LENGTH);
-      expect(putSyncMarker(Buffer.alloc(SECTOR_LENGTH, 0xff), { position, epoch, boot })).toEqual(expected);
+      expect(putSyncMarker(Buffer.alloc(SECTOR_LENGTH, 0xff), { position, epoch, boot }, 2)).toEqual(expected);
     }),
   );
 });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commit file `<recordingId>.commit` of a protected recording. Java Aeron ignores it.
+ * The commit file `<recordingId>.commit` of a recording. Java Aeron ignores it.
  *
  * ```
  * 0             64                   512      4096
@@ -24,10 +24,10 @@ import {
 } from '@aeron/core/internal';
 import { crc32c } from '../checksum/checksum.ts';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
+import type { CommitVersion } from '../checksum/frame-digest.ts';
+import { SECTOR_LENGTH } from './bad-sectors.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 
-/** A disk writes this many bytes atomically. */
-export const SECTOR_LENGTH = 512;
 /** The first commit record starts a new disk block, so writing a sync marker never touches a record. */
 export const COMMIT_RECORDS_OFFSET = 4096;
 
@@ -63,6 +63,8 @@ export interface CommitRecord {
   readonly durablePosition: number;
   readonly spans: readonly EpochSpan[];
   readonly corruption?: Corruption | undefined;
+  /** Set when the file is created. Undefined stands for 1. */
+  readonly version?: CommitVersion | undefined;
 }
 
 /** The parsed content of a commit file. Parts that are missing or corrupt are undefined. */
@@ -73,7 +75,7 @@ export interface CommitFileContent {
   readonly record: CommitRecord | undefined;
 }
 
-const FORMAT_HEADERS = encodeFormatHeaders(FORMATS.commitFile, FORMATS.commitFile);
+const FORMAT_HEADERS = { 1: formatHeadersOf(1), 2: formatHeadersOf(2) };
 const SYNC_MARKER_CODEC = storedCodec<SyncMarker>({ position: 'position', epoch: 'epoch', boot: 'boot' });
 
 const RECORD_CODEC = storedCodec<CommitRecord>({
@@ -103,6 +105,7 @@ const RECORD_CODEC = storedCodec<CommitRecord>({
   durablePosition: 'durablePosition',
   spans: ['spans', { position: 'position', minEpoch: 'minEpoch', maxEpoch: 'maxEpoch' }],
   corruption: ['corruption', { position: 'position', end: 'end', reason: 'reason' }],
+  version: 'version',
 });
 
 export function corruptionText(recordingId: number, { position, end, reason }: Corruption): MessageText {
@@ -133,7 +136,11 @@ export function encodeCommitRecord(record: CommitRecord): Uint8Array {
  * Writes the format headers and the sync marker to the first sector of `head`. The sync marker is written twice, so
  * that one flipped bit does not destroy it.
  */
-export function putSyncMarker(head: Uint8Array, { position, epoch, boot }: SyncMarker): Uint8Array {
+export function putSyncMarker(
+  head: Uint8Array,
+  { position, epoch, boot }: SyncMarker,
+  version: CommitVersion,
+): Uint8Array {
   // This gives the same bytes as `encodeLine`, but builds no strings, because it runs on every commit.
   const json = syncMarkerJsonBuffer.bytes;
   let length = putDecimal(json, putText(json, 0, POSITION_KEY), position);
@@ -141,7 +148,7 @@ export function putSyncMarker(head: Uint8Array, { position, epoch, boot }: SyncM
   length = putDecimal(json, putText(json, length, BOOT_KEY), boot);
   json[length++] = CLOSING_BRACE;
 
-  const start = putText(head, 0, FORMAT_HEADERS);
+  const start = putText(head, 0, FORMAT_HEADERS[version]);
   head[start] = LINE_FEED;
   let end = putDecimal(head, start + 1, crc32c(syncMarkerJsonBuffer, 0, length) >>> 0);
   head[end++] = SPACE;
@@ -150,6 +157,11 @@ export function putSyncMarker(head: Uint8Array, { position, epoch, boot }: SyncM
   }
   head[end++] = LINE_FEED;
   return head.copyWithin(end, start, end).fill(0, 2 * end - start, SECTOR_LENGTH);
+}
+
+function formatHeadersOf(version: CommitVersion): Uint8Array {
+  const format = { ...FORMATS.commitFile, version };
+  return encodeFormatHeaders(format, format);
 }
 
 /** @returns the offset after the text. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The updates that a running archive makes to commit records. */
 import { mergeSpans, singleEpochSpan } from '../checksum/frame-checksums.ts';
+import type { CommitVersion } from '../checksum/frame-digest.ts';
 import type { Catalog } from './catalog.ts';
 import { mergeCorruption } from './catalog-rules.ts';
 import type { CommitRecord, Corruption } from './commit-file.ts';
@@ -9,13 +10,16 @@ import type { RecordingDescriptor } from './recording-descriptor.ts';
 /**
  * Starts a new epoch, so that the frames recorded from `position` on are protected. No frame may be written until
  * `Catalog.pollDurable` has returned true.
+ *
+ * @param newVersion the version of the commit file, if the recording has none yet.
  */
 export function beginEpoch(
   catalog: Catalog,
   descriptor: RecordingDescriptor,
   position: number,
-): { readonly epoch: number; readonly spans: CommitRecord['spans'] } {
-  const record = commitRecordOf(catalog, descriptor);
+  newVersion: CommitVersion,
+): { readonly epoch: number; readonly spans: CommitRecord['spans']; readonly version: CommitVersion } {
+  const record = commitRecordOf(catalog, descriptor, newVersion);
   const spans = mergeSpans(record.spans, position, [singleEpochSpan(position, record.generation + 1)]);
   if (hasUnprotectedFrames(catalog, descriptor, position)) {
     // The recording already has frames without checksums, and only the commit file records which ones. That file must
@@ -23,7 +27,7 @@ export function beginEpoch(
     catalog.commitRecords.store({ ...record, spans, generation: 1 });
   }
   catalog.putProtected({ ...record, spans }, 'later');
-  return { epoch: record.generation + 1, spans };
+  return { epoch: record.generation + 1, spans, version: record.version ?? 1 };
 }
 
 /** Whether a recording has data before `position`, but no commit file. If so, `beginEpoch` blocks for two syncs. */
@@ -63,8 +67,17 @@ export function copyEpochsToDestination(
   }
 }
 
-function commitRecordOf(catalog: Catalog, descriptor: RecordingDescriptor): CommitRecord {
+function commitRecordOf(
+  catalog: Catalog,
+  descriptor: RecordingDescriptor,
+  newVersion: CommitVersion = 1,
+): CommitRecord {
   const { recordingId } = descriptor;
   const durablePosition = catalog.durablePosition(recordingId);
-  return { generation: 0, spans: [], ...catalog.commitRecords.get(recordingId), descriptor, durablePosition };
+  const record = catalog.commitRecords.get(recordingId) ?? {
+    generation: 0,
+    spans: [],
+    ...(newVersion > 1 && { version: newVersion }),
+  };
+  return { ...record, descriptor, durablePosition };
 }

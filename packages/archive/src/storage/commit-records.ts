@@ -133,9 +133,9 @@ export class CommitRecords {
       (file) => {
         const offset = Math.max(file.length(), COMMIT_RECORDS_OFFSET);
         if (offset > COMPACTION_THRESHOLD_BYTES && record.descriptor.stopPosition >= 0) {
-          replaceFile(this.#files, file.path, newFileContent(line));
+          replaceFile(this.#files, file.path, newFileContent(line, record));
         } else if (file.length() === 0) {
-          file.write(0, newFileContent(line), 0, COMMIT_RECORDS_OFFSET + line.length);
+          file.write(0, newFileContent(line, record), 0, COMMIT_RECORDS_OFFSET + line.length);
         } else {
           file.write(offset, line, 0, line.length);
         }
@@ -146,7 +146,7 @@ export class CommitRecords {
 }
 
 /** A new commit file always has a sync marker, so recovery can treat a missing marker as data loss. */
-function newFileContent(line: Uint8Array): Uint8Array {
-  const head = putSyncMarker(new Uint8Array(COMMIT_RECORDS_OFFSET), { position: 0, epoch: 0, boot: 0 });
+function newFileContent(line: Uint8Array, { version = 1 }: CommitRecord): Uint8Array {
+  const head = putSyncMarker(new Uint8Array(COMMIT_RECORDS_OFFSET), { position: 0, epoch: 0, boot: 0 }, version);
   return Buffer.concat([head, line]);
 }

@@ -2,9 +2,10 @@
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { StorageFixture } from '../testing/storage-fixture.ts';
 import { TEST_TERM_LENGTH } from '../testing/test-stream.ts';
-import { FrameCursor, PAGE_LENGTH } from './frame-cursor.ts';
+import { PAGE_LENGTH } from './bad-sectors.ts';
+import { FrameCursor } from './frame-cursor.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
-import { findIntactEnd, inspectUnprotected } from './recording-end.ts';
+import { findIntactEnd } from './recording-end.ts';
 import { copyRange, SegmentStore } from './segment-store.ts';
 
 const RECORDING = {
@@ -58,7 +59,7 @@ it.each([
   ['at the start', 0],
   ['after padding and a message of zeros', 3 * FRAME_LENGTH],
   ['in the next segment', 9 * FRAME_LENGTH],
-])('finds a lost page in reserved space %s, despite read-ahead', (_, position) => {
+])('finds a lost page %s', (_, position) => {
   tearFrame(position);
   expect(findIntactEnd(store, RECORDING, 0, true)).toMatchObject({
     position,
@@ -66,17 +67,7 @@ it.each([
   });
 });
 
-it('finds a lost page after a power failure, although another reader has cached it', () => {
-  const position = 9 * FRAME_LENGTH;
-  tearFrame(position);
-  store.open(0, TEST_TERM_LENGTH, 'read').read(0, new Uint8Array(1), 0, 1);
-  const descriptor = { ...RECORDING, stopPosition: -1 };
-  const mark = { durablePosition: 0, boot: 5, generation: 0 };
-  const known = { descriptor, mark, boot: 6, lastSegmentPosition: TEST_TERM_LENGTH };
-  expect(inspectUnprotected(store, known, undefined).intactPosition).toBe(position);
-});
-
-it('keeps a last message of zeros in reserved space', () => {
+it('keeps a last message of zeros', () => {
   append(0);
   const position = END_POSITION + FRAME_LENGTH;
   expect(findIntactEnd(store, RECORDING, 0, true)).toMatchObject({ position, corruption: undefined });
@@ -84,8 +75,7 @@ it('keeps a last message of zeros in reserved space', () => {
 
 it('follows a recording that grows during the walk', () => {
   const frame = new FrameCursor(store, RECORDING, END_POSITION - FRAME_LENGTH);
-  frame.mayGrow = true;
   frame.next();
   append(1);
-  expect([frame.next(), frame.isWritten, frame.position]).toEqual([true, true, END_POSITION]);
+  expect([frame.next(), frame.isComplete, frame.position]).toEqual([true, true, END_POSITION]);
 });

@@ -13,12 +13,10 @@ import {
 import { AtomicBuffer } from '@aeron/core/internal';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
+import { PAGE_LENGTH } from './bad-sectors.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { SegmentReader } from './segment-store.ts';
-
-/** The page size in bytes. An interrupted write always ends at a page boundary. */
-export const PAGE_LENGTH = 4096;
 
 const READ_LENGTH = 1024 * 1024;
 
@@ -30,7 +28,7 @@ export type FrameValidationFields = Pick<
 
 /**
  * A cursor over the frames of a recording. After `next` has returned true, the properties describe the current frame.
- * `buffer` holds as much of the frame as was written. For a padding frame, it holds only the header.
+ * `buffer` holds as much of the frame as the file has. For a padding frame, it holds only the header.
  */
 export class FrameCursor {
   /** The stream position of the current frame, or the position at which the iteration ended. */
@@ -38,8 +36,8 @@ export class FrameCursor {
   /** The length of the frame in bytes, including its header, and not aligned. */
   frameLength = 0;
   isPadding = false;
-  /** Whether the frame was fully written. Undefined if the file system does not reliably report sparse file holes. */
-  isWritten: boolean | undefined;
+  /** False if the segment file ends within the frame. */
+  isComplete = false;
   /** Why the iteration ended. Set only if the cursor found data that is not a frame of this recording. */
   problem: string | undefined;
   readonly buffer: AtomicBuffer;
@@ -47,14 +45,6 @@ export class FrameCursor {
   offset = 0;
   /** Whether frames are read in bulk. If false, reading is slow, but it reaches every frame before a bad sector. */
   readsAhead = true;
-  /**
-   * Set this if the recording may grow during the iteration: the cursor then queries the next sparse file hole before
-   * each read. Otherwise the cursor lists a segment's holes once, before reading. Listing is safer, because on ext4 a
-   * read can make a lost page look written.
-   */
-  mayGrow = false;
-  /** Set this after a power failure. `isWritten` is then true only if the file system reports file holes exactly. */
-  needsExactHoles = false;
   readonly #info: FrameValidationFields;
   readonly #verifier: FrameVerifier;
   readonly #reader: SegmentReader;
@@ -62,8 +52,6 @@ export class FrameCursor {
   /** The stream position of the first byte in the buffer. The buffer holds `#bufferLength` bytes from there. */
   #bufferPosition = 0;
   #bufferLength = 0;
-  #reportsHoles = false;
-  #trustsHoles = false;
 
   /** Starts at the frame at `position`. Pass a `buffer` from `createFrameBuffer` to reuse it across cursors. */
   constructor(
@@ -93,33 +81,53 @@ export class FrameCursor {
   /** Moves to the next frame. @returns false at the end of the data, or at an invalid frame, which sets `problem`. */
   next(): boolean {
     this.position = this.#nextPosition;
-    this.frameLength = this.#load(DATA_HEADER_BLOCK_LENGTH) ? this.buffer.getInt32(this.offset) : 0;
-    if (this.frameLength === 0) {
-      return false;
+    if (!this.#hasHeader()) {
+      // Read again, because an active recording may have grown since the buffer was filled.
+      this.#bufferLength = 0;
+      if (!this.#hasHeader()) {
+        this.frameLength = 0;
+        return false;
+      }
     }
+    this.frameLength = this.buffer.getInt32(this.offset);
     this.problem = this.#verifier.headerProblem(this.buffer, this.offset, this.frameLength, this.position);
     if (this.problem !== undefined) {
       return false;
     }
     this.isPadding = this.buffer.getUint16(this.offset + DATA_HEADER_TYPE_OFFSET) === PADDING_FRAME_TYPE;
-    const isWritten = this.isPadding || this.#load(alignFrame(this.frameLength));
-    this.isWritten = isWritten && !this.#trustsHoles ? undefined : isWritten;
+    this.isComplete = this.isPadding || this.#load(alignFrame(this.frameLength));
     this.#nextPosition = this.position + alignFrame(this.frameLength);
     return true;
   }
 
   /**
-   * Whether the frame has an all-zero page after its first page, which indicates a lost write. If the file system
-   * reports holes, only whole pages can be lost. The frame's last page then counts as lost only if the bytes after the
-   * frame are zero too.
+   * Whether the frame looks like an interrupted write: it has data right up to a page boundary, and only zeros from
+   * there on. The zeros at the end of an intact message rarely begin at a page boundary.
    */
-  hasZeroPage(): boolean {
-    const lengthInFirstPage = PAGE_LENGTH - (this.fileOffset % PAGE_LENGTH);
-    for (let start = lengthInFirstPage; start < this.frameLength; start += PAGE_LENGTH) {
-      this.#load(start + PAGE_LENGTH);
-      const limit = this.#reportsHoles ? this.#bufferLength : this.offset + this.frameLength;
-      const end = Math.min(this.offset + start + PAGE_LENGTH, limit);
-      if (this.buffer.bytes.subarray(this.offset + start, end).every((byte) => byte === 0)) {
+  looksTorn(): boolean {
+    if ((this.fileOffset % PAGE_LENGTH) + this.frameLength <= PAGE_LENGTH) {
+      return false;
+    }
+    const { bytes } = this.buffer;
+    const dataLength =
+      bytes.subarray(this.offset, this.offset + this.frameLength).findLastIndex((byte) => byte !== 0) + 1;
+    const boundary = Math.ceil((this.fileOffset + dataLength) / PAGE_LENGTH) * PAGE_LENGTH - this.fileOffset;
+    return boundary < this.frameLength && boundary === alignFrame(dataLength);
+  }
+
+  /** Whether the frame has whole pages of zeros, with data right up to both of their edges or to the frame's end. */
+  hasLostPages(): boolean {
+    const end = this.offset + this.frameLength;
+    let isAfterData = false;
+    for (
+      let at = this.offset + PAGE_LENGTH - (this.fileOffset % PAGE_LENGTH);
+      at + PAGE_LENGTH <= end;
+      at += PAGE_LENGTH
+    ) {
+      const next = at + PAGE_LENGTH;
+      const isZero = this.buffer.subarray(at, PAGE_LENGTH).every((byte) => byte === 0);
+      isAfterData = isZero && (isAfterData || this.buffer.getInt32(at - 4) !== 0);
+      if (isAfterData && (next === end || this.buffer.getInt32(next) !== 0)) {
         return true;
       }
     }
@@ -130,23 +138,22 @@ export class FrameCursor {
     this.#reader.close();
   }
 
-  /** Ensures that `length` bytes from the current position are buffered. @returns false if they were never written. */
+  #hasHeader(): boolean {
+    return (
+      this.#load(DATA_HEADER_BLOCK_LENGTH) &&
+      (this.buffer.getInt32(this.offset) !== 0 ||
+        this.buffer.subarray(this.offset, DATA_HEADER_BLOCK_LENGTH).some((byte) => byte !== 0))
+    );
+  }
+
+  /** Ensures that `length` bytes from the current position are buffered. @returns false if the file lacks them. */
   #load(length: number): boolean {
     const offsetInBuffer = this.position - this.#bufferPosition;
     if (offsetInBuffer < 0 || offsetInBuffer + length > this.#bufferLength) {
       if (!this.#reader.open(this.position)) {
         return false;
       }
-      const nextHolePosition = this.mayGrow
-        ? this.#reader.nextHole(this.position)
-        : this.#reader.nextCachedHole(this.position);
-      // Don't read into the hole, because some file systems report a hole as data once it has been read.
-      const readLength = Math.min(
-        this.readsAhead ? READ_LENGTH : length,
-        (nextHolePosition ?? Number.MAX_SAFE_INTEGER) - this.position,
-      );
-      this.#reportsHoles = nextHolePosition !== undefined;
-      this.#trustsHoles = this.#reportsHoles && (!this.needsExactHoles || this.#reader.areHolesExact);
+      const readLength = this.readsAhead ? READ_LENGTH : length;
       this.#bufferPosition = this.position;
       this.#bufferLength = 0; // empty the buffer first, in case the read throws
       this.#bufferLength = this.#reader.read(this.position, this.buffer.bytes, 0, readLength);
@@ -164,7 +171,7 @@ export function createFrameBuffer(): AtomicBuffer {
 /** Checks that a frame of the recording starts at this position. @returns the problem, or undefined. */
 export function frameProblem(store: SegmentStore, info: FrameValidationFields, position: number): string | undefined {
   const frame = new FrameCursor(store, info, position);
-  frame.mayGrow = true; // only one header matters, so the holes of the whole segment need not be listed
+  frame.readsAhead = false;
   try {
     return frame.next() ? undefined : (frame.problem ?? 'the data is missing');
   } finally {

@@ -64,7 +64,7 @@ function* writeSegments(
   const flushBlock = (): void => {
     const basePosition = segmentBasePosition(recording, position);
     const path = store.pathOf(recording.recordingId, basePosition);
-    putFrameChecksums(block, length, FIRST_EPOCH);
+    putFrameChecksums(block, length, FIRST_EPOCH, 1);
     withOpenFile(store.files, path, 'open-or-create', (file) => {
       if (!paths.has(path)) {
         file.truncate(recording.segmentFileLength);

@@ -13,17 +13,16 @@ import { segmentBasePosition } from '../common/segment-files.ts';
 import { mergeCorruption } from './catalog-rules.ts';
 import type { Corruption } from './commit-file.ts';
 import { NULL_POSITION } from './recording-descriptor.ts';
-import type {
-  CommonInspection,
-  ProtectedInspection,
-  RecordingInspection,
-  UnprotectedInspection,
+import {
+  type CommonInspection,
+  MAX_STARTUP_SYNC_BYTES,
+  type ProtectedInspection,
+  type RecordingInspection,
+  type UnprotectedInspection,
 } from './recording-end.ts';
 import { FAILED_SYNC_BOOT, UNKNOWN_BOOT } from './recovery-mark.ts';
 import type { VerifiedRange } from './verify-frames.ts';
 
-/** The most unsynced data that recovery rewrites and syncs at startup. More is synced later, unless a sync failed. */
-const MAX_STARTUP_REWRITE_BYTES = 128 * 1024 * 1024;
 /** The `generation` that a new recording has after its commit file was restored from the catalog. */
 const RESTORED_FIRST_GENERATION = 2;
 
@@ -35,9 +34,7 @@ const END_ROWS = {
   // The stop position in the catalog reached the disk, but the last frames did not.
   TAIL_LOST: (info) => {
     const endsBeforeStopPosition = info.intactPosition < info.descriptor.stopPosition;
-    return endsBeforeStopPosition && info.mayHaveMissingBlocks && (!info.isProtected || info.isTailTorn)
-      ? info.intactPosition
-      : undefined;
+    return endsBeforeStopPosition && info.mayHaveMissingBlocks && info.isTailTorn ? info.intactPosition : undefined;
   },
   STOPPED: ({ descriptor }) => descriptor.stopPosition,
 } satisfies Record<string, (info: RecordingInspection) => number | undefined>;
@@ -67,7 +64,11 @@ interface RecordingEndState {
   readonly stopPosition: number;
 }
 
-export interface UnprotectedPlan extends RecordingEndState {
+export interface RepairPlan extends RecordingEndState {
+  readonly corruption: Corruption | undefined;
+}
+
+export interface UnprotectedPlan extends RepairPlan {
   /** The data from here to the stop position is rewritten and synced, because the killed archive never synced it. */
   readonly rewritePosition: number | undefined;
   /** Whether the catalog may record, after the repair, that the whole recording is durable. */
@@ -76,24 +77,21 @@ export interface UnprotectedPlan extends RecordingEndState {
   readonly mayHaveTrailingData: boolean;
 }
 
-export interface ProtectedPlan extends RecordingEndState {
+export interface ProtectedPlan extends RepairPlan {
   readonly corruptionRows: readonly (keyof typeof CORRUPTION_ROWS)[];
-  readonly corruption: Corruption | undefined;
 }
 
-/** An unprotected recording can't be marked as corrupt, so the repair truncates it at the first fault. */
 export function planUnprotectedRepair(info: UnprotectedInspection): UnprotectedPlan {
   const { descriptor, mark, mayHaveMissingBlocks, lastSegmentPosition } = info;
   const end = decideStopPosition(info);
   const { stopPosition } = end;
-  // Assert that synced data is kept, but only if the machine may have crashed. If only the process crashed, recovery
-  // scans the whole last segment and deliberately truncates at any corruption, even in synced data.
-  if (mark !== undefined && mayHaveMissingBlocks) {
-    assertNoDataLoss(info, end, mark.durablePosition);
-  }
+  assertNoDataLoss(info, end, mark?.durablePosition ?? 0);
+  const fault = { position: info.intactPosition, problem: info.isTailTorn ? undefined : info.fault };
+  const isWithinRecording = wasActive(info) || fault.position < stopPosition;
+  const corruption = isWithinRecording ? findCorruption(fault, wasActive(info) ? 'unknown' : 'corrupt') : undefined;
   const mayHaveTrailingData =
     wasActive(info) || mayHaveMissingBlocks || lastSegmentPosition > segmentBasePosition(descriptor, stopPosition);
-  return { ...end, ...planSync(info, stopPosition), mayHaveTrailingData };
+  return { ...end, ...planSync(info, stopPosition), mayHaveTrailingData, corruption };
 }
 
 export function planProtectedRepair(info: ProtectedInspection): ProtectedPlan {
@@ -156,8 +154,7 @@ function planSync({ descriptor, mark, boot }: UnprotectedInspection, stopPositio
     return { rewritePosition: undefined, isDurable: mark !== undefined };
   }
   const from = Math.max(descriptor.startPosition, mark.durablePosition);
-  const canSkipRewrite =
-    mark.boot === boot && (from >= stopPosition || stopPosition - from > MAX_STARTUP_REWRITE_BYTES);
+  const canSkipRewrite = mark.boot === boot && (from >= stopPosition || stopPosition - from > MAX_STARTUP_SYNC_BYTES);
   return { rewritePosition: canSkipRewrite ? undefined : from, isDurable: !canSkipRewrite };
 }
 
@@ -172,6 +169,9 @@ function isCommitFileLost(info: ProtectedInspection): boolean {
   );
 }
 
-function findCorruption({ position, problem }: VerifiedRange, end: Corruption['end']): Corruption | undefined {
+function findCorruption(
+  { position, problem }: Pick<VerifiedRange, 'position' | 'problem'>,
+  end: Corruption['end'],
+): Corruption | undefined {
   return problem === undefined ? undefined : { position, end, reason: problem };
 }

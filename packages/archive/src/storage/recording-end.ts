@@ -10,12 +10,15 @@ import { segmentBasePosition } from '../common/segment-files.ts';
 import type { CommitRecord } from './commit-file.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
-import { FAILED_SYNC_BOOT, type RecoveryMark } from './recovery-mark.ts';
+import type { RecoveryMark } from './recovery-mark.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
 /** When recovery verifies a frame's checksum, it also tries this many epochs after the last known one. */
 export const MAX_EPOCH_LOOKAHEAD = 4096;
+
+/** The most unsynced data that recovery verifies and syncs at startup, unless some of it may be lost. */
+export const MAX_STARTUP_SYNC_BYTES = 128 * 1024 * 1024;
 
 let frameBuffer: AtomicBuffer | undefined;
 
@@ -25,8 +28,11 @@ export interface CommonInspection {
   readonly mayHaveMissingBlocks: boolean;
   /** The position at which the last complete frame ends. If the recording needed no scan, this is its stop position. */
   readonly intactPosition: number;
+  /** Whether the fault at `intactPosition` looks like an unfinished write, rather than corruption. */
+  readonly isTailTorn: boolean;
 }
 
+/** A recording without a commit file: one of Java Aeron, of an earlier release, or with a custom checksum. */
 export interface UnprotectedInspection extends CommonInspection {
   readonly isProtected: false;
   readonly mark: RecoveryMark | undefined;
@@ -54,8 +60,6 @@ export interface ProtectedInspection extends CommonInspection, RestartInfo, Omit
   readonly lastAcked: VerifiedRange | undefined;
   /** The result of verifying the frames from the durable position on. */
   readonly tail: VerifiedRange;
-  /** Whether the fault at which `tail` ends looks like an unfinished write, rather than corruption. */
-  readonly isTailTorn: boolean;
   /** The position of a frame found beyond the recorded end. It shows that the catalog and commit file are outdated. */
   readonly laterFramePosition: number | undefined;
   /** The first segment file that should hold acknowledged data, but is missing or too short. */
@@ -68,24 +72,18 @@ export function inspectUnprotected(
   store: SegmentStore,
   baseInfo: Pick<UnprotectedInspection, 'descriptor' | 'mark' | 'boot' | 'lastSegmentPosition'>,
   checksum: Checksum | undefined,
-  mayBeAcknowledged = false,
 ): UnprotectedInspection {
   const { descriptor, mark, boot, lastSegmentPosition } = baseInfo;
+  const { stopPosition } = descriptor;
+  const durablePosition = mark?.durablePosition ?? 0;
   const mayHaveMissingBlocks = mark !== undefined && mark.boot !== boot;
-  let end: IntactEnd = { position: descriptor.stopPosition, corruption: undefined };
-  if (
-    descriptor.stopPosition === NULL_POSITION ||
-    (mayHaveMissingBlocks && mark.durablePosition < descriptor.stopPosition)
-  ) {
-    const from = mayHaveMissingBlocks ? mark.durablePosition : lastSegmentPosition;
-    // Drop the page cache, because pages that an earlier reader (such as a backup) has cached would look written even
-    // if they were lost. Keep the cache after a failed sync, because it may then hold the only copy of the data.
-    if (mayHaveMissingBlocks && mark.boot !== FAILED_SYNC_BOOT) {
-      store.dropCache(descriptor, Math.max(descriptor.startPosition, from));
-    }
-    end = findIntactEnd(store, descriptor, from, mayHaveMissingBlocks, checksum, mayBeAcknowledged);
+  let end: IntactEnd = { position: stopPosition, corruption: undefined, isTorn: true };
+  if (stopPosition === NULL_POSITION || (mayHaveMissingBlocks && durablePosition < stopPosition)) {
+    const from = Math.max(durablePosition, mayHaveMissingBlocks ? 0 : lastSegmentPosition);
+    end = findIntactEnd(store, descriptor, from, mayHaveMissingBlocks, checksum);
   }
-  return { ...baseInfo, isProtected: false, mayHaveMissingBlocks, intactPosition: end.position, fault: end.corruption };
+  const { position: intactPosition, corruption: fault, isTorn: isTailTorn } = end;
+  return { ...baseInfo, isProtected: false, mayHaveMissingBlocks, intactPosition, fault, isTailTorn };
 }
 
 export function inspectProtected(store: SegmentStore, record: CommitRecord, restart: RestartInfo): ProtectedInspection {
@@ -93,7 +91,15 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
   const verify = (from: number, to: number): VerifiedRange => verifyFrames(store, descriptor, spans, from, to);
   const wasActive = descriptor.stopPosition === NULL_POSITION;
   const lastAcked = wasActive ? verify(termStartOf(descriptor, durablePosition - 1), durablePosition) : undefined;
-  const tail = verify(durablePosition, wasActive ? Number.POSITIVE_INFINITY : descriptor.stopPosition);
+  // Nothing of a stopped recording can be missing while the machine keeps running, so the scrub may verify most of it.
+  const skippedEnd =
+    wasActive || restart.mayHaveMissingBlocks
+      ? 0
+      : termStartOf(descriptor, descriptor.stopPosition - MAX_STARTUP_SYNC_BYTES);
+  const tail = verify(
+    Math.max(durablePosition, skippedEnd),
+    wasActive ? Number.POSITIVE_INFINITY : descriptor.stopPosition,
+  );
   // All writes of a stopped recording have finished, so its tail can be torn only if the machine crashed.
   const mayBeTorn = wasActive ? lastAcked?.problem === undefined : restart.mayHaveMissingBlocks;
   const isTailTorn = mayBeTorn && tail.problem !== undefined && isTorn(store, record, tail);
@@ -121,7 +127,8 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
   };
 }
 
-function isTorn(store: SegmentStore, record: CommitRecord, { position, isUnwritten }: VerifiedRange): boolean {
+/** Whether the fault at the end of a range after the durable position looks like an unfinished write. */
+export function isTorn(store: SegmentStore, record: CommitRecord, { position, isUnwritten }: VerifiedRange): boolean {
   const { descriptor, durablePosition, spans } = record;
   const segmentDataStart = Math.max(segmentBasePosition(descriptor, position), descriptor.startPosition);
   const span = spans.at(-1);
@@ -174,19 +181,19 @@ export interface IntactEnd {
   readonly position: number;
   /** The reason why the frame at this position can't be used, if there is a frame. */
   readonly corruption: string | undefined;
+  /** False if no unfinished write explains the bytes at this position. */
+  readonly isTorn: boolean;
 }
 
 /**
- * Scans the frames of an unprotected recording up to the first incomplete frame. The file system usually reports which
- * blocks were never written (holes). If it does not, a frame counts as incomplete if its checksum is wrong or, without
- * checksums, if it contains a page of zeros.
+ * Scans frames that have no frame checksums, up to the first invalid header or incomplete frame. Only the bytes decide.
+ * Holes in the file prove nothing, because copy tools turn written zeros into holes, and holes into zeros.
  *
  * @param from the position at which the scan begins, unless the recording starts later.
  * @param mayHaveMissingBlocks true after a power failure, when any frame may be incomplete. After a process kill, only
  *   the last frame can be incomplete.
- * @param checksum the checksum with which the frames were recorded, if any.
- * @param mayBeAcknowledged whether clients may have been told that these frames are durable. If so, even an inexact
- *   report of holes is trusted, because a message that consists of zeros must not be lost.
+ * @param checksum the payload checksum with which the frames were recorded, if any. Without one, a frame counts as
+ *   incomplete if it has zeros that begin exactly at a page boundary.
  * @returns the end of the intact frames. `frameEnd` is the end of the last frame that was examined.
  */
 export function findIntactEnd(
@@ -195,22 +202,27 @@ export function findIntactEnd(
   from: number,
   mayHaveMissingBlocks = false,
   checksum?: Checksum,
-  mayBeAcknowledged = false,
 ): IntactEnd & { readonly frameEnd: number } {
   frameBuffer ??= createFrameBuffer();
   const frame = new FrameCursor(store, recording, Math.max(recording.startPosition, from), frameBuffer);
-  frame.needsExactHoles = mayHaveMissingBlocks && (checksum !== undefined || !mayBeAcknowledged);
-  let unverifiedPosition: number | undefined;
+  let tornPosition: number | undefined;
   try {
-    while (!(mayHaveMissingBlocks && unverifiedPosition !== undefined) && frame.next() && frame.isWritten !== false) {
-      unverifiedPosition = isUnverifiable(frame, checksum) ? frame.position : undefined;
+    while (frame.next()) {
+      const isLost = !frame.isPadding && (!frame.isComplete || hasLostData(frame, checksum, mayHaveMissingBlocks));
+      // If the recording stopped after this frame, zeros at its end are more likely data than a lost write.
+      const mayBeCut = checksum === undefined && !frame.isPadding && frame.endPosition !== recording.stopPosition;
+      tornPosition = isLost || (mayBeCut && frame.looksTorn()) ? frame.position : undefined;
+      if (isLost && (mayHaveMissingBlocks || !frame.isComplete)) {
+        break;
+      }
     }
   } finally {
     frame.close();
   }
-  const isIncomplete = unverifiedPosition !== undefined || frame.isWritten === false;
-  const corruption = isIncomplete ? 'the last frame is incomplete' : frame.problem;
-  return { position: unverifiedPosition ?? frame.position, corruption, frameEnd: frame.endPosition };
+  const { position, problem, endPosition: frameEnd } = frame;
+  return tornPosition === undefined || problem !== undefined
+    ? { position, corruption: problem, isTorn: problem === undefined, frameEnd }
+    : { position: tornPosition, corruption: 'the last frame is incomplete', isTorn: true, frameEnd };
 }
 
 /** Finds where an active recording ends: after the last complete frame in its last segment file. */
@@ -218,11 +230,8 @@ export function findStopPosition(store: SegmentStore, recording: RecordingDescri
   return findIntactEnd(store, recording, store.list().get(recording.recordingId)?.at(-1) ?? 0).position;
 }
 
-function isUnverifiable(frame: FrameCursor, checksum: Checksum | undefined): boolean {
-  if (frame.isPadding) {
-    return false;
-  }
+function hasLostData(frame: FrameCursor, checksum: Checksum | undefined, mayHaveMissingBlocks: boolean): boolean {
   return checksum === undefined
-    ? frame.isWritten === undefined && frame.hasZeroPage()
+    ? mayHaveMissingBlocks && frame.hasLostPages()
     : !hasValidChecksum(checksum, frame.buffer, frame.offset, alignFrame(frame.frameLength));
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Files, OpenFile, Platform } from '@aeron/core/internal';
+import type { Platform } from '@aeron/core/internal';
 import { SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
 import { StorageFixture } from '../testing/storage-fixture.ts';
 import { type SentFrame, TEST_TERM_LENGTH } from '../testing/test-stream.ts';
@@ -17,7 +17,6 @@ import { FAILED_SYNC_BOOT } from './recovery-mark.ts';
 import { SegmentStore } from './segment-store.ts';
 
 const DIRECTORY = '/var/archive';
-const SECTOR_LENGTH = 512;
 const PAGE_LENGTH = 4096;
 const SEGMENT_LENGTH = TEST_TERM_LENGTH;
 const RECORDING: NewRecording = {
@@ -73,9 +72,8 @@ function recordAndDie(length: number): SentFrame[] {
   return frames;
 }
 
-function recover(bootId?: string, fileSyncLevel = 0): readonly RecordingRepair[] {
-  const config = { archiveDirectoryName: DIRECTORY, fileSyncLevel };
-  return recoverRecordings(catalog, { ...platform, config, bootId });
+function recover(bootId?: string): readonly RecordingRepair[] {
+  return recoverRecordings(catalog, { ...platform, config: { archiveDirectoryName: DIRECTORY }, bootId });
 }
 
 /** Leaves a segment as an interrupted write does: the first `length` bytes, and a hole. */
@@ -88,13 +86,7 @@ function cutFile(name: string, content: Uint8Array, length: number): void {
   file.close();
 }
 
-/** A file system whose open files have these members instead of their own. */
-function withOpenFiles(files: Files, members: Partial<OpenFile>): Files {
-  const open: Files['open'] = (path, mode) => Object.assign(files.open(path, mode), members);
-  return new Proxy(files, { get: (target, name) => (name === 'open' ? open : Reflect.get(target, name).bind(target)) });
-}
-
-describe('after a power failure on a system without posix_fallocate', () => {
+describe('without checksums, after a power failure', () => {
   function record(...messages: Uint8Array[]): number[] {
     const fixture = new StorageFixture(platform, DIRECTORY);
     const stream = fixture.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId, mtuLength: 16_384 });
@@ -105,7 +97,6 @@ describe('after a power failure on a system without posix_fallocate', () => {
     });
     fixture.settle();
     catalog.setDurablePosition(0, 0);
-    platform = { ...platform, files: withOpenFiles(platform.files, { areHolesExact: false }) };
     return positions;
   }
 
@@ -124,9 +115,9 @@ describe('after a power failure on a system without posix_fallocate', () => {
     expect(catalog.find(0)?.stopPosition).toBe(positions[keptCount]);
   });
 
-  it.each([1, 2])('messages with pages of zeros are kept at sync level %i, where they may be acknowledged', (level) => {
+  it('messages with pages of zeros are kept', () => {
     const positions = record(new Uint8Array(8192), Uint8Array.of(1));
-    recover('the next boot', level);
+    recover('the next boot');
     expect(catalog.find(0)?.stopPosition).toBe(positions.at(-1));
   });
 
@@ -153,26 +144,55 @@ describe('after a crash of the archive', () => {
     expect(catalog.add(RECORDING).recordingId).toBe(7);
   });
 
-  it.each([
-    ['tells', SECTOR_LENGTH, 1],
-    ['does not tell', PAGE_LENGTH, 32],
-  ])('a last frame that was truncated is dropped, if the file system %s what was written', (how, blockLength, step) => {
+  it.each(['a hole', 'zeros'])('a last frame that was cut at a page boundary is dropped, if %s follows', (rest) => {
     const last = recordAndDie(30_000).at(-1) as SentFrame;
+    const cut = Math.ceil((last.position + 1) / PAGE_LENGTH) * PAGE_LENGTH;
+    const content = platform.files.read(`${DIRECTORY}/0-0.rec`).slice().fill(0, cut);
+    cutFile('0-0.rec', content, rest === 'zeros' ? content.length : cut);
+    expect(recover()).toMatchObject([{ stopPosition: last.position, loss: 'the last frame is incomplete' }]);
+  });
+
+  it.each([
+    ['length', 3],
+    ['term id', 20],
+  ])('a corrupt %s erases no later frame, and is reported', (_, offset) => {
+    const { position } = recordAndDie(30_000)[3] as SentFrame;
+    world
+      .host('archive')
+      .disk.file('write', `${DIRECTORY}/0-0.rec`)
+      .flip(position + offset, 1);
     const content = platform.files.read(`${DIRECTORY}/0-0.rec`).slice();
-    platform =
-      how === 'tells' ? platform : { ...platform, files: withOpenFiles(platform.files, { nextHole: () => undefined }) };
-    for (let cut = last.position; cut <= endPositionOf(last); cut += step) {
-      cutFile('0-0.rec', content, cut);
-      catalog.update(0, { stopPosition: -1, stopTimestamp: -1 });
-      // Writes are interrupted between blocks.
-      const isIncomplete = Math.ceil(cut / blockLength) * blockLength < endPositionOf(last);
-      const [repair] = recover();
-      expect([last.position, endPositionOf(last)]).toContain(repair?.stopPosition);
-      if (isIncomplete) {
-        expect(repair?.stopPosition).toBe(last.position);
+    recover(platform.host.bootId);
+    expect(catalog.commitRecords.get(0)?.corruption).toMatchObject({ position, end: 'unknown' });
+    recover(platform.host.bootId);
+    expect(Buffer.compare(platform.files.read(`${DIRECTORY}/0-0.rec`), content)).toBe(0);
+  });
+
+  it('zeros before the durable position truncate nothing', () => {
+    const frames = recordAndDie(30_000);
+    const end = endPositionOf(frames.at(-1) as SentFrame);
+    catalog.setDurablePosition(0, end);
+    platform.files.open(`${DIRECTORY}/0-0.rec`, 'read-write').write(PAGE_LENGTH, new Uint8Array(8192), 0, 8192);
+    expect(recover(platform.host.bootId)).toMatchObject([{ stopPosition: end, loss: undefined }]);
+  });
+
+  it.each([undefined, 'another machine'])('mostly empty messages survive a sparse copy: bootId=%s', (bootId) => {
+    const fixture = new StorageFixture(platform, DIRECTORY);
+    const stream = fixture.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId, mtuLength: 16_384 });
+    fixture.record(stream, catalog.add(RECORDING));
+    for (let count = 0; count < 6; count++) {
+      stream.offerBytes(new Uint8Array(8100).fill(1, 0, 10));
+    }
+    fixture.settle();
+    const content = platform.files.read(`${DIRECTORY}/0-0.rec`).slice();
+    cutFile('0-0.rec', content, 0);
+    const file = platform.files.open(`${DIRECTORY}/0-0.rec`, 'read-write');
+    for (let offset = 0; offset < content.length; offset += PAGE_LENGTH) {
+      if (content.subarray(offset, offset + PAGE_LENGTH).some((byte) => byte !== 0)) {
+        file.write(offset, content, offset, PAGE_LENGTH);
       }
     }
-    expect(catalog.find(0)?.stopPosition).toBe(endPositionOf(last));
+    expect(recover(bootId ?? platform.host.bootId)).toMatchObject([{ stopPosition: stream.position, loss: undefined }]);
   });
 
   it('a message of zeros is kept', () => {
@@ -232,6 +252,7 @@ describe('the tables of a repair', () => {
     lastSegmentPosition: 0,
     intactPosition: 2048,
     fault: undefined,
+    isTailTorn: true,
   };
   const PROTECTED: ProtectedInspection = {
     isProtected: true,

@@ -7,7 +7,7 @@
  *   incomplete.
  * - The machine crashed: any part since the last sync may be missing, so each frame from there on is checked.
  *
- * A protected recording is never truncated below its acknowledged position. Its corruption is recorded instead.
+ * A recording is never truncated below its durable position. Its corruption is recorded instead.
  *
  * For each recording, recording-end.ts gathers the details, the tables in plan-repair.ts decide, and this file applies
  * the plan.
@@ -28,9 +28,17 @@ import type { ArchiveConfig } from '../config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
 import { mergeCorruption } from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';
-import { type ProtectedPlan, planProtectedRepair, planUnprotectedRepair } from './plan-repair.ts';
+import { frameProblem } from './frame-cursor.ts';
+import { planProtectedRepair, planUnprotectedRepair, type RepairPlan } from './plan-repair.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
-import { type IntactEnd, inspectProtected, inspectUnprotected, MAX_EPOCH_LOOKAHEAD } from './recording-end.ts';
+import {
+  type IntactEnd,
+  inspectProtected,
+  inspectUnprotected,
+  MAX_EPOCH_LOOKAHEAD,
+  MAX_STARTUP_SYNC_BYTES,
+  type ProtectedInspection,
+} from './recording-end.ts';
 import { bootTag } from './recovery-mark.ts';
 import type { FoundCommitFile } from './restore-catalog.ts';
 import { SegmentStore } from './segment-store.ts';
@@ -51,7 +59,7 @@ export interface RecordingRepair {
 export interface RecoveryDependencies {
   readonly files: Files;
   readonly clock: Pick<Clock, 'epochMs'>;
-  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName'> & Partial<Pick<ArchiveConfig, 'fileSyncLevel'>>;
+  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName'>;
   /** The payload checksum with which the frames were recorded, if any. */
   readonly checksum?: Checksum | undefined;
   readonly bootId?: string | undefined;
@@ -129,13 +137,17 @@ class Recovery {
     const { recordingId, stopPosition: oldStopPosition } = descriptor;
     const mark = this.#catalog.recoveryMark(recordingId);
     const baseInfo = { descriptor, mark, boot: this.#boot, lastSegmentPosition: segments.at(-1) ?? 0 };
-    const { checksum, config } = this.#dependencies;
-    // With a sync level above 0, data may be acknowledged as durable before the catalog records that.
-    const info = inspectUnprotected(this.#store, baseInfo, checksum, (config.fileSyncLevel ?? 0) > 0);
-    const { stopPosition, rewritePosition, isDurable, mayHaveTrailingData } = planUnprotectedRepair(info);
+    const info = inspectUnprotected(this.#store, baseInfo, this.#dependencies.checksum);
+    const plan = planUnprotectedRepair(info);
+    const { stopPosition, rewritePosition, isDurable, mayHaveTrailingData } = plan;
     this.#throwIfStrictAndCorrupt(descriptor, { position: info.intactPosition, corruption: info.fault });
     if (rewritePosition !== undefined) {
       this.#store.rewrite(descriptor, rewritePosition, stopPosition);
+    }
+    if (plan.corruption !== undefined) {
+      // Only a commit file can store the corruption. It lists no epochs, because the frames have no checksums.
+      this.#stopProtected({ generation: 0, spans: [], descriptor, durablePosition: stopPosition }, plan);
+      return { recordingId, oldStopPosition, stopPosition, loss: undefined };
     }
     const hadTrailingData = mayHaveTrailingData && this.#removeTrailingData(descriptor, stopPosition, segments);
     if (stopPosition !== oldStopPosition) {
@@ -168,32 +180,66 @@ class Recovery {
     });
     const plan = planProtectedRepair(details);
     const { stopPosition, corruption } = plan;
-    this.#throwIfStrictAndCorrupt(descriptor, {
-      position: corruption?.position ?? stopPosition,
-      corruption: corruption?.reason,
-    });
+    if (this.#dependencies.isStrict) {
+      this.#throwIfStrictAndCorrupt(descriptor, {
+        position: corruption?.position ?? stopPosition,
+        corruption: corruption?.reason ?? this.#tornFrameProblem(details),
+      });
+    }
     // Find where the intact unsynced data ends. `corruption` cannot tell, because it is only the first fault in the
     // recording.
     const intactEnd =
       corruption === undefined
         ? stopPosition
         : verifyFrames(this.#store, descriptor, currentRecord.spans, durablePosition, stopPosition).position;
-    this.#store.rewrite(descriptor, durablePosition, intactEnd);
-    if (stopPosition !== oldStopPosition || durablePosition < stopPosition || corruption !== undefined) {
-      this.#stopProtected(currentRecord, plan);
+    // At sync level 0, gigabytes may be unsynced. If none of it can be lost yet, a later sync makes it durable.
+    const defersSync =
+      corruption === undefined &&
+      !details.mayHaveMissingBlocks &&
+      stopPosition - durablePosition > MAX_STARTUP_SYNC_BYTES;
+    if (!defersSync) {
+      this.#store.rewrite(descriptor, durablePosition, intactEnd);
+    }
+    if (
+      stopPosition !== oldStopPosition ||
+      (durablePosition < stopPosition && !defersSync) ||
+      corruption !== undefined
+    ) {
+      this.#stopProtected({ ...currentRecord, durablePosition: defersSync ? durablePosition : stopPosition }, plan);
     }
     const shouldKeepTrailingData = this.#catalog.commitRecords.get(recordingId)?.corruption?.end === 'unknown';
-    const hadTrailingData = !shouldKeepTrailingData && this.#removeTrailingData(descriptor, stopPosition, segments);
+    const hadTrailingData =
+      !shouldKeepTrailingData &&
+      !this.#hasCleanEnd(currentRecord, segments) &&
+      this.#removeTrailingData(descriptor, stopPosition, segments);
     const loss = hadTrailingData ? 'data that was never acknowledged as durable' : undefined;
     return stopPosition === oldStopPosition ? undefined : { recordingId, oldStopPosition, stopPosition, loss };
   }
 
-  #stopProtected(record: CommitRecord, { stopPosition, corruption }: ProtectedPlan): void {
+  #tornFrameProblem({ descriptor, isTailTorn, tail }: ProtectedInspection): string | undefined {
+    const hasHeader = isTailTorn && frameProblem(this.#store, descriptor, tail.position) === undefined;
+    return hasHeader ? 'the last frame is incomplete' : undefined;
+  }
+
+  /**
+   * Whether a recording had stopped, was synced, and is followed by zeros. The rest of its last segment then need not be
+   * read at every startup, which is slow if the file is not sparse. An extension clears that rest in any case.
+   */
+  #hasCleanEnd({ descriptor, durablePosition }: CommitRecord, segments: readonly number[]): boolean {
+    const { stopPosition } = descriptor;
+    return (
+      durablePosition === stopPosition &&
+      (segments.at(-1) ?? 0) <= stopPosition &&
+      verifyFrames(this.#store, descriptor, [], stopPosition, stopPosition + 1).isUnwritten
+    );
+  }
+
+  #stopProtected(record: CommitRecord, { stopPosition, corruption }: RepairPlan): void {
     const stopFields = stopPosition !== record.descriptor.stopPosition && {
       stopPosition,
       stopTimestamp: this.#dependencies.clock.epochMs(),
     };
-    const stopped = { ...record, descriptor: { ...record.descriptor, ...stopFields }, durablePosition: stopPosition };
+    const stopped = { ...record, descriptor: { ...record.descriptor, ...stopFields } };
     if (corruption === undefined) {
       this.#catalog.putProtected(stopped, 'always');
       return;
@@ -210,7 +256,7 @@ class Recovery {
   /** In strict mode, throws if the recording is corrupt or is missing data at its end. Call it before any change. */
   #throwIfStrictAndCorrupt(
     { recordingId, stopPosition }: RecordingDescriptor,
-    { position, corruption }: IntactEnd,
+    { position, corruption }: Omit<IntactEnd, 'isTorn'>,
   ): void {
     if (this.#dependencies.isStrict && (corruption !== undefined || position < stopPosition)) {
       const details = withFields`recordingId=${recordingId} position=${position}: ${corruption ?? 'data at the end of the recording is missing'}`;

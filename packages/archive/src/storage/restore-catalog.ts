@@ -165,6 +165,7 @@ function recordFromCatalog(
     spans,
     durablePosition: Math.max(durablePosition, matchingRecord?.durablePosition ?? 0),
     corruption: wasTruncated ? undefined : oldRecord?.corruption,
+    version: oldRecord?.version,
   };
 }
 

@@ -83,14 +83,6 @@ export class SegmentStore {
     this.files.syncDirectory(this.directory);
   }
 
-  /** Drops the cached pages of the segments from `position` on; see `OpenFile.dropCache`. */
-  dropCache(recording: RecordingGeometry, position: number): void {
-    const { recordingId, segmentFileLength } = recording;
-    for (let base = segmentBasePosition(recording, position); this.has(recordingId, base); base += segmentFileLength) {
-      withOpenFile(this.files, this.pathOf(recordingId, base), 'read', (file) => file.dropCache());
-    }
-  }
-
   /** Durably deletes the segments after the one that holds `position`, in reverse order. */
   removeSegmentsAfter(recording: RecordingGeometry, position: number): void {
     const { recordingId, segmentFileLength } = recording;
@@ -210,7 +202,6 @@ export class SegmentReader {
   readonly #geometry: RecordingGeometry;
   #file: OpenFile | undefined;
   #basePosition = 0;
-  #cachedDataRanges: readonly DataRange[] | undefined;
 
   constructor(store: SegmentStore, geometry: RecordingGeometry) {
     this.#store = store;
@@ -237,33 +228,6 @@ export class SegmentReader {
     return true;
   }
 
-  /** The position of the next hole, or the end of the open segment. Undefined if the file system reports no holes. */
-  nextHole(position: number): number | undefined {
-    const offset = this.#file?.nextHole(position - this.#basePosition);
-    return offset === undefined ? undefined : this.#basePosition + offset;
-  }
-
-  /** Whether the file system reports holes exactly; see `OpenFile.areHolesExact`. */
-  get areHolesExact(): boolean {
-    return this.#file?.areHolesExact === true;
-  }
-
-  /**
-   * Like `nextHole`, but lists the segment's holes on the first call, so that later reads can't hide them (see
-   * `dataRanges`). The position must not decrease between calls.
-   */
-  nextCachedHole(position: number): number | undefined {
-    const offset = position - this.#basePosition;
-    if (this.#cachedDataRanges === undefined) {
-      if (this.#file?.nextHole(offset) === undefined) {
-        return undefined;
-      }
-      this.#cachedDataRanges = dataRanges(this.#file, offset, Number.POSITIVE_INFINITY);
-    }
-    const range = this.#cachedDataRanges.find(({ start, end }) => start <= offset && offset < end);
-    return this.#basePosition + (range?.end ?? offset);
-  }
-
   /** Reads from the open segment, which must hold `position`. @returns the number of bytes read. */
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number {
     return this.#file?.read(position - this.#basePosition, target, targetOffset, length) ?? 0;
@@ -272,6 +236,5 @@ export class SegmentReader {
   close(): void {
     this.#file?.close();
     this.#file = undefined;
-    this.#cachedDataRanges = undefined;
   }
 }

@@ -15,7 +15,7 @@ import { rethrowUnlessBadSector } from './bad-sectors.ts';
 import { CATALOG_FILE_NAME, readEntry, scanCatalog } from './catalog-layout.ts';
 import { readCommitFile } from './commit-file.ts';
 import { FrameCursor } from './frame-cursor.ts';
-import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import type { RecordingDescriptor } from './recording-descriptor.ts';
 import { SegmentStore } from './segment-store.ts';
 
 /** The maximum frame length for single-bit error correction, whose cost is quadratic in the length. */
@@ -83,10 +83,9 @@ function* readFrames(
   const { recordingId } = recording;
   const verifier = new FrameVerifier(recording, readCommitFile(files, directory, recordingId).record?.spans ?? []);
   const frame = new FrameCursor(store, recording, from);
-  frame.mayGrow = recording.stopPosition === NULL_POSITION;
   try {
     while (frame.endPosition < to) {
-      const isRead = readNextFrame(frame) && frame.isWritten !== false;
+      const isRead = readNextFrame(frame) && frame.isComplete;
       const { buffer, offset, frameLength, endPosition: position } = frame;
       const isIntact = isRead && verifier.isIntact(buffer, offset, frameLength, frame.position);
       if (isRead && !isIntact && onCorrected !== undefined && correctOneBit(verifier, frame, recording)) {

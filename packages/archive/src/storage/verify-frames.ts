@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Reads a range of a recording, and verifies each frame. Unlike `FrameCursor`, it checks only the bytes that it reads,
- * and does not query the file system for holes in sparse files.
- */
+/** Reads a range of a recording, and verifies the header and the checksum of each frame. */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, isPaddingFrame } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
-import { SECTOR_LENGTH } from './commit-file.ts';
+import { SECTOR_LENGTH } from './bad-sectors.ts';
 import type { FrameValidationFields } from './frame-cursor.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { SegmentReader } from './segment-store.ts';

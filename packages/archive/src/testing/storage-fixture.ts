@@ -10,7 +10,7 @@ import {
 } from '@aeron/core/internal';
 import { crc32c } from '../checksum/checksum.ts';
 import { Recorder, type RecorderDependencies } from '../recorder/recorder.ts';
-import type { RecorderCommand, RecorderReply } from '../recorder/recorder-commands.ts';
+import type { RecorderCommand, RecorderReply, SyncPolicy } from '../recorder/recorder-commands.ts';
 import { Replayer, type ReplayerDependencies } from '../replayer/replayer.ts';
 import type { ReplayerCommand, ReplayerReply } from '../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
@@ -118,7 +118,12 @@ export class StorageFixture {
   }
 
   /** Starts to record the stream from the publisher's current position. @returns the counter `rec-pos`. */
-  record(stream: TestStream, recording: TestRecording, durablePosition = stream.position): CounterReference {
+  record(
+    stream: TestStream,
+    recording: TestRecording,
+    durablePosition = stream.position,
+    protection?: SyncPolicy['protection'],
+  ): CounterReference {
     const recordingPosition = this.newCounter(stream.position);
     this.sendToRecorder({
       type: 'startRecording',
@@ -133,6 +138,7 @@ export class StorageFixture {
       termBufferLength: recording.termBufferLength,
       revision: 0,
       syncLevel: this.#syncLevel,
+      protection,
     });
     return recordingPosition;
   }

@@ -4,14 +4,15 @@ import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_SESSION_ID_OFFSET } f
 import type { OpenFile, Progress } from '@aeron/core/internal';
 import { checkOptions, Expect } from '@aeron/core/internal';
 import { type Checksum, isBuiltInChecksum, loadChecksum } from '../checksum/checksum.ts';
+import type { EpochSpan } from '../checksum/frame-checksums.ts';
+import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
-import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
+import { changeCatalog, findRecording, readCatalog, readCommitRecords } from './catalog-view.ts';
 import {
   type ArchiveToolContext,
   checkToolContext,
   FRAME_OPTION_TYPES,
-  isProtected,
   segmentStoreOf,
   startProgress,
   withArchiveStopped,
@@ -33,21 +34,23 @@ export async function addChecksums(context: ArchiveToolContext, options: AddChec
   checkOptions('options', options, { ...FRAME_OPTION_TYPES, checksum: Expect.required(FRAME_OPTION_TYPES.checksum) });
   return await withArchiveStopped(context, async () => {
     const checksum = await loadChecksum('checksum', options.checksum);
+    const commitRecords = readCommitRecords(context);
     const { recordings } = readCatalog(context);
     const { recordingId } = options;
     const selected = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
     const segments = segmentStoreOf(context).list();
-    const progress = startProgress(context, selected, options.isComplete === true);
+    const progress = startProgress(context, selected, () => options.isComplete === true);
     for (const recording of selected) {
       const lastSegmentBase = segments.get(recording.recordingId)?.at(-1);
-      if (!isBuiltInChecksum(checksum) && isProtected(context, recording.recordingId)) {
+      const spans = commitRecords.get(recording.recordingId)?.spans;
+      if (!isBuiltInChecksum(checksum) && spans !== undefined) {
         context.print(
-          `(recordingId=${recording.recordingId}) skipping: a protected recording keeps its frame checksums, which a custom checksum cannot replace`,
+          `(recordingId=${recording.recordingId}) skipping: the recording keeps its frame checksums, which a custom checksum cannot replace`,
         );
       } else if (lastSegmentBase !== undefined) {
         const { startPosition } = recording;
         const from = options.isComplete ? startPosition : Math.max(startPosition, lastSegmentBase);
-        writeFrameChecksums(context, recording, from, { checksum, progress });
+        writeFrameChecksums(context, recording, from, { checksum, progress, spans: spans ?? [] });
       }
     }
     changeCatalog(
@@ -66,11 +69,16 @@ function writeFrameChecksums(
   context: ArchiveToolContext,
   recording: RecordingDescriptor,
   from: number,
-  { checksum, progress }: { readonly checksum: Checksum; readonly progress: Progress },
+  {
+    checksum,
+    progress,
+    spans,
+  }: { readonly checksum: Checksum; readonly progress: Progress; readonly spans: readonly EpochSpan[] },
 ): void {
   const checksumView = new DataView(new ArrayBuffer(4));
   const bytes = new Uint8Array(checksumView.buffer);
   const frame = new FrameCursor(segmentStoreOf(context), recording, from);
+  const verifier = new FrameVerifier(recording, spans);
   let file: OpenFile | undefined;
   let openSegmentBase = -1;
   try {
@@ -82,8 +90,10 @@ function writeFrameChecksums(
         file = segmentStoreOf(context).open(recording.recordingId, basePosition, 'read-write');
         openSegmentBase = basePosition;
       }
-      // An incomplete frame gets no checksum, because a valid checksum would hide the corruption.
-      if (!frame.isPadding && frame.isWritten !== false) {
+      // An incomplete or corrupt frame gets no checksum, because a valid checksum would hide the corruption.
+      if (!frame.isComplete || !verifier.isIntact(frame.buffer, frame.offset, frame.frameLength, frame.position)) {
+        context.print(`(recordingId=${recording.recordingId}) skipping a corrupt frame: position=${frame.position}`);
+      } else if (!frame.isPadding) {
         const payloadLength = alignFrame(frame.frameLength) - DATA_HEADER_BLOCK_LENGTH;
         checksumView.setInt32(0, checksum(frame.buffer, frame.offset + DATA_HEADER_BLOCK_LENGTH, payloadLength), true);
         file?.write(frame.fileOffset + DATA_HEADER_SESSION_ID_OFFSET, bytes, 0, bytes.length);

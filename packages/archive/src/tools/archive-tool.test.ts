@@ -163,8 +163,8 @@ describe('verify', () => {
     expect(output.at(-2)).toContain('invalid Catalog checksum');
   });
 
-  it('accepts a protected recording, which has checksums of its own', async () => {
-    const fixture = await ArchiveFixture.open({ archiveDirectoryName: DIRECTORY, protectRecordings: true });
+  it('accepts a recording that has checksums of its own', async () => {
+    const fixture = await ArchiveFixture.open({ archiveDirectoryName: DIRECTORY });
     await recordStream(fixture, await RawArchiveClient.connect(fixture));
     await fixture.stopArchive();
     platform = fixture.platform();

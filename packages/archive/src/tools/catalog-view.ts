@@ -15,7 +15,9 @@ import {
   readEntry,
   scanCatalog,
 } from '../storage/catalog-layout.ts';
+import type { CommitRecord } from '../storage/commit-file.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
+import { readRecoveryMark } from '../storage/recovery-mark.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
 import { type ArchiveToolContext, segmentStoreOf, unknownRecording } from './tool-context.ts';
 
@@ -24,6 +26,8 @@ export interface EntryInfo {
   /** The length of the descriptor in bytes, including padding. */
   readonly length: number;
   readonly checksum: number;
+  /** The position before which all data is known to be durable. 0 if only Java Aeron has written the entry. */
+  readonly durablePosition: number;
 }
 
 export interface CatalogView {
@@ -48,9 +52,11 @@ export function readCatalog({ platform, directory }: ArchiveToolContext): Catalo
   const { entries: scannedEntries, problems } = scanCatalog(content);
   const recordings = scannedEntries.map(({ offset }) => readEntry(content, offset));
   const entries = new Map(
-    scannedEntries.map(({ recordingId, offset, length }) => {
+    scannedEntries.map((entry) => {
+      const { recordingId, offset, length } = entry;
+      const durablePosition = readRecoveryMark(content, entry)?.durablePosition ?? 0;
       const checksum = content.getInt32(offset + RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET);
-      return [recordingId, { length: length - ENTRY_HEADER_LENGTH, checksum }];
+      return [recordingId, { length: length - ENTRY_HEADER_LENGTH, checksum, durablePosition }];
     }),
   );
   const version = content.getInt32(CATALOG_HEADER_VERSION_OFFSET);
@@ -64,6 +70,12 @@ export function findRecording(recordings: readonly RecordingDescriptor[], record
     throw new ArchiveError('UNKNOWN_RECORDING', unknownRecording(recordingId));
   }
   return recording;
+}
+
+/** Returns the commit records by recording id. It first restores the catalog and the commit files from each other. */
+export function readCommitRecords(context: ArchiveToolContext): ReadonlyMap<number, CommitRecord> {
+  const records = changeCatalog(context, (catalog) => catalog.commitRecords.all);
+  return new Map(records.map((record) => [record.descriptor.recordingId, record]));
 }
 
 /** Opens an existing catalog, calls `change` with it, and closes it. The archive must not be running. */

@@ -52,7 +52,7 @@ async function dumpRecording(
   }
   const end = stopPosition === NULL_POSITION ? Number.MAX_SAFE_INTEGER : stopPosition;
   const frame = new FrameCursor(segmentStoreOf(context), recording, startPosition);
-  frame.mayGrow = stopPosition === NULL_POSITION;
+
   let count = 0;
   while (frame.endPosition < end && frame.next()) {
     printFrame(context, recordingId, frame, computeTermOffsetFromPosition(frame.position, recording.termBufferLength));
@@ -99,7 +99,7 @@ function printFrame({ print }: ArchiveToolContext, recordingId: number, frame: F
   const length = frameLength - DATA_HEADER_BLOCK_LENGTH;
   const head = `\nFrame at position [${position}] data at offset [${termOffset + DATA_HEADER_BLOCK_LENGTH}] with length = ${length}\n`;
   const info = { recordingId, position, length, isPadding };
-  if (isPadding || frame.isWritten === false) {
+  if (isPadding || !frame.isComplete) {
     print(`${head}${isPadding ? 'PADDING FRAME' : 'The data is missing.'}`, { ...info, base64: null });
     return;
   }

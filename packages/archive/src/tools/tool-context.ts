@@ -23,7 +23,6 @@ import {
 } from '@aeron/core/internal';
 import { existingLayout, MARK_FILE_NAME, MARK_LINK_NAME } from '../server/base/archive-mark-file.ts';
 import { ARCHIVE_FILES_VERSION } from '../storage/catalog-layout.ts';
-import { commitFilePath } from '../storage/commit-file.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
 
@@ -78,16 +77,11 @@ export function segmentStoreOf({
   return new SegmentStore(platform.files, directory);
 }
 
-/** Whether the recording is protected. Its frame checksums occupy the same header field as Java Aeron's. */
-export function isProtected({ platform, directory }: ArchiveToolContext, recordingId: number): boolean {
-  return platform.files.kind(commitFilePath(directory, recordingId)) === 'file';
-}
-
-/** Starts showing the progress of reading recordings. @param isComplete false if only their last segments are read. */
+/** Starts showing the progress of reading recordings. @param isComplete false if only the last segment is read. */
 export function startProgress(
   context: ArchiveToolContext,
   recordings: readonly RecordingDescriptor[],
-  isComplete: boolean,
+  isComplete: (recordingId: number) => boolean,
 ): Progress {
   const progress = new Progress(context.platform.clock, (line) => context.printProgress?.(line));
   const segments = segmentStoreOf(context).list();
@@ -96,7 +90,9 @@ export function startProgress(
     const lastSegmentBase = segments.get(recordingId)?.at(-1);
     if (lastSegmentBase !== undefined) {
       const endPosition = stopPosition === NULL_POSITION ? lastSegmentBase + segmentFileLength : stopPosition;
-      progress.expect(Math.max(0, endPosition - Math.max(startPosition, isComplete ? 0 : lastSegmentBase)));
+      progress.expect(
+        Math.max(0, endPosition - Math.max(startPosition, isComplete(recordingId) ? 0 : lastSegmentBase)),
+      );
     }
   }
   return progress;

@@ -10,19 +10,18 @@ import { AtomicBuffer, checkOptions, type Progress } from '@aeron/core/internal'
 import { type Checksum, loadChecksum } from '../checksum/checksum.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import { CATALOG_FILE_NAME, ENTRY_HEADER_LENGTH, scanCatalog } from '../storage/catalog-layout.ts';
-import { readCommitFile } from '../storage/commit-file.ts';
+import type { CommitRecord } from '../storage/commit-file.ts';
 import { createFrameBuffer, FrameCursor } from '../storage/frame-cursor.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
-import { findIntactEnd } from '../storage/recording-end.ts';
-import { verifyFrames } from '../storage/verify-frames.ts';
-import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
+import { findIntactEnd, isTorn } from '../storage/recording-end.ts';
+import { type VerifiedRange, verifyFrames } from '../storage/verify-frames.ts';
+import { changeCatalog, findRecording, readCatalog, readCommitRecords } from './catalog-view.ts';
 import { ChecksumStats } from './checksum-stats.ts';
 import { stateName } from './describe.ts';
 import {
   type ArchiveToolContext,
   checkToolContext,
   FRAME_OPTION_TYPES,
-  isProtected,
   segmentStoreOf,
   startProgress,
   withArchiveStopped,
@@ -32,7 +31,7 @@ import {
 export interface VerifyOptions {
   /** The recording to verify. If this is left out, all recordings are verified. */
   readonly recordingId?: number | undefined;
-  /** Check all segments, not only the last one of each recording. */
+  /** Check all segments of recordings without frame checksums, not only the last one. Others are always checked whole. */
   readonly isComplete?: boolean;
   /** The checksum for verifying frames and descriptors: a function, or a name as in the setting `recordChecksum`. */
   readonly checksum?: string | Checksum | undefined;
@@ -47,6 +46,7 @@ export async function verify(context: ArchiveToolContext, options: VerifyOptions
   checkToolContext(context);
   checkOptions('options', options, FRAME_OPTION_TYPES);
   return await withArchiveStopped(context, async () => {
+    const commitRecords = readCommitRecords(context);
     const { recordings } = readCatalog(context);
     const { recordingId } = options;
     const selected = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
@@ -55,7 +55,8 @@ export async function verify(context: ArchiveToolContext, options: VerifyOptions
       context,
       options,
       checksum,
-      startProgress(context, selected, options.isComplete === true),
+      commitRecords,
+      startProgress(context, selected, (id) => options.isComplete === true || commitRecords.has(id)),
     );
     let errorCount = 0;
     for (const recording of selected) {
@@ -71,6 +72,7 @@ class Verifier {
   readonly #checksum: Checksum | undefined;
   readonly #segments: ReadonlyMap<number, readonly number[]>;
   readonly #mismatchedDescriptors: ReadonlyMap<number, number | undefined>;
+  readonly #commitRecords: ReadonlyMap<number, CommitRecord>;
   readonly #progress: Progress;
   readonly #buffer = createFrameBuffer();
 
@@ -78,6 +80,7 @@ class Verifier {
     context: ArchiveToolContext,
     { isComplete = false }: VerifyOptions,
     checksum: Checksum | undefined,
+    commitRecords: ReadonlyMap<number, CommitRecord>,
     progress: Progress,
   ) {
     this.#progress = progress;
@@ -85,6 +88,7 @@ class Verifier {
     this.#checksAllSegments = isComplete;
     this.#checksum = checksum;
     this.#segments = segmentStoreOf(context).list();
+    this.#commitRecords = commitRecords;
     this.#mismatchedDescriptors = new Map(
       this.#checksum === undefined ? [] : findChecksumMismatches(context, this.#checksum),
     );
@@ -97,10 +101,15 @@ class Verifier {
       this.#context.print(`(recordingId=${recordingId}) skipping: ${stateName(state)}`);
       return true;
     }
-    const checksum = isProtected(this.#context, recordingId) ? undefined : this.#checksum;
+    const record = this.#commitRecords.get(recordingId);
+    const end = record && this.#verifyProtected(record);
+    const checksum = record === undefined ? this.#checksum : undefined;
     const checksumStats =
       checksum && new ChecksumStats(checksum, recording.sessionId, !this.#mismatchedDescriptors.has(recordingId));
-    const problem = this.#problemOf(recording, checksumStats) ?? this.#checksumProblemOf(recording, checksumStats);
+    const problem =
+      end === undefined
+        ? (this.#problemOf(recording, checksumStats) ?? this.#checksumProblemOf(recording, checksumStats))
+        : end.problem;
     if (problem !== undefined) {
       this.#context.print(problem, { recordingId, isValid: false, problem });
       const undoCommand = `archive-tool ${this.#context.directory} mark-valid ${recordingId}`;
@@ -118,7 +127,7 @@ class Verifier {
       });
       return false;
     }
-    const computedValue = await this.#computeStopPosition(recording, checksum);
+    const computedValue = end?.position ?? (await this.#computeStopPosition(recording, checksum));
     if (computedValue !== stopPosition) {
       const effect = `corrected the catalog, so the stop position now matches the segment files: stopPosition=${computedValue} oldStopPosition=${stopPosition}`;
       this.#updateCatalogAndReport(
@@ -159,7 +168,7 @@ class Verifier {
     const { recordingId, startPosition, stopPosition, segmentFileLength } = recording;
     const lastSegmentBase = this.#segments.get(recordingId)?.at(-1);
     const prefix = `(recordingId=${recordingId}) ERR:`;
-    const problem = descriptorProblem(recording) ?? this.#commitFileProblemOf(recording);
+    const problem = descriptorProblem(recording);
     if (problem !== undefined) {
       return `${prefix} ${problem}`;
     }
@@ -178,21 +187,22 @@ class Verifier {
     );
   }
 
-  /** Verifies all acknowledged frames of a protected recording. Returns the problem, or undefined if there is none. */
-  #commitFileProblemOf({ recordingId }: RecordingDescriptor): string | undefined {
+  /** Verifies all frames of a recording that has a commit file. @returns the recording's end, and any problem. */
+  #verifyProtected(record: CommitRecord): Pick<VerifiedRange, 'position' | 'problem'> {
+    const { descriptor, spans, durablePosition, corruption } = record;
+    const { startPosition, stopPosition } = descriptor;
     const store = segmentStoreOf(this.#context);
-    if (readCommitFile(store.files, store.directory, recordingId).record === undefined) {
-      return undefined;
+    const wasActive = stopPosition === NULL_POSITION;
+    const to = wasActive ? Number.POSITIVE_INFINITY : stopPosition;
+    const range = verifyFrames(store, descriptor, spans, startPosition, to, this.#progress.advance);
+    const hasTornTail = wasActive && range.position >= durablePosition && isTorn(store, record, range);
+    if (range.problem !== undefined && !hasTornTail) {
+      const { position, problem } = range;
+      return { position, problem: this.#formatProblem(descriptor, position, `${problem} position=${position}`) };
     }
-    const commitRecord = changeCatalog(this.#context, (catalog) => catalog.commitRecords.get(recordingId));
-    if (commitRecord === undefined) {
-      return undefined;
-    }
-    const { descriptor, spans, durablePosition } = commitRecord;
-    const [from, to] = [descriptor.startPosition, Math.max(durablePosition, descriptor.stopPosition)];
-    this.#progress.expect(to - from);
-    const range = verifyFrames(store, descriptor, spans, from, to, this.#progress.advance);
-    return range.problem && `${range.problem} position=${range.position}`;
+    // Data may be missing after the stop position, although all frames before it are intact.
+    const problem = corruption?.end === 'unknown' ? `${corruption.reason} position=${corruption.position}` : undefined;
+    return { position: range.position, problem: problem && this.#formatProblem(descriptor, range.position, problem) };
   }
 
   #frameProblemOf(
@@ -205,7 +215,7 @@ class Verifier {
     let missingDataProblem: string | undefined;
     while (frame.next()) {
       this.#progress.advance(alignFrame(frame.frameLength));
-      if (!frame.isPadding && frame.isWritten === false) {
+      if (!frame.isComplete) {
         const dataLength = alignFrame(frame.frameLength) - DATA_HEADER_BLOCK_LENGTH;
         const offset = frame.fileOffset + DATA_HEADER_BLOCK_LENGTH;
         missingDataProblem ??= `failed to read ${dataLength} byte(s) of data at offset ${offset}`;
@@ -216,7 +226,8 @@ class Verifier {
     const { position } = frame;
     const problem =
       frame.problem ??
-      (position < stopPosition ? (missingDataProblem ?? `no frame at position=${position}`) : undefined);
+      (stopPosition === NULL_POSITION ? undefined : missingDataProblem) ??
+      (position < stopPosition ? `no frame at position=${position}` : undefined);
     frame.close();
     return problem && this.#formatProblem(recording, position, problem);
   }
@@ -229,7 +240,10 @@ class Verifier {
       return startPosition;
     }
     const store = segmentStoreOf(this.#context);
-    const { position, corruption, frameEnd } = findIntactEnd(store, recording, lastSegmentBase, false, checksum);
+    const durablePosition =
+      stopPosition === NULL_POSITION ? readCatalog(this.#context).entries.get(recordingId)?.durablePosition : 0;
+    const from = Math.max(lastSegmentBase, durablePosition ?? 0);
+    const { position, corruption, frameEnd } = findIntactEnd(store, recording, from, false, checksum);
     if (corruption === undefined) {
       return position;
     }

@@ -27,7 +27,7 @@ export const SNAPSHOT_DEFAULTS = {
   'aeron.cluster.retention.snapshots': '2',
 } as const;
 
-export const PROTECTION_DEFAULTS = { 'aeron.archive.protect.recordings': 'true' } as const;
+export const SYNC_DEFAULTS = { 'aeron.archive.file.sync.level': '1' } as const;
 
 export function withDefaults(sources: NodeSources, defaults: NodeSources['properties']): NodeSources {
   return { environment: sources.environment, properties: { ...defaults, ...sources.properties } };
@@ -36,7 +36,7 @@ export function withDefaults(sources: NodeSources, defaults: NodeSources['proper
 /** Adds the defaults for a node that runs its own archive. Both the launcher and the test kit use this function. */
 export function withNodeDefaults(sources: NodeSources): NodeSources {
   rejectArchiveRetention(sources);
-  return withStorageReserve(withDefaults(sources, PROTECTION_DEFAULTS));
+  return withStorageReserve(withDefaults(sources, SYNC_DEFAULTS));
 }
 
 function rejectArchiveRetention(sources: NodeSources): void {

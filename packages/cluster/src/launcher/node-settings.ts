@@ -5,7 +5,7 @@ import type { SettingRows, SettingsTable } from '@aeron/core/internal';
 import { driverSettings } from '@aeron/driver/internal';
 import { consensusModuleSettings } from '../config/consensus-module-config.ts';
 import { containerSettings } from '../service/container-settings.ts';
-import { type NodeSources, PROTECTION_DEFAULTS, SNAPSHOT_DEFAULTS } from './node-defaults.ts';
+import { type NodeSources, SNAPSHOT_DEFAULTS, SYNC_DEFAULTS } from './node-defaults.ts';
 
 /**
  * The settings tables of all parts of a node, with the defaults that a launcher gives them.
@@ -19,7 +19,7 @@ export function nodeSettings(
 ): SettingsTable[] {
   const defaults: NodeSources['properties'] = {
     ...SNAPSHOT_DEFAULTS,
-    ...PROTECTION_DEFAULTS,
+    ...SYNC_DEFAULTS,
     'aeron.cluster.storage.reserve.bytes': '(the archive’s low storage threshold plus four segments)',
     ...commandDefaults,
   };

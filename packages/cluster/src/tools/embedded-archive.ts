@@ -12,7 +12,7 @@ import type { ClusterToolContext } from './tool-context.ts';
  * the driver treat its clients as dead.
  */
 const DEFAULT_PROPERTIES = {
-  'aeron.archive.protect.recordings': 'true',
+  'aeron.archive.file.sync.level': '1',
   'aeron.term.buffer.sparse.file': 'true',
   'aeron.client.liveness.timeout': '600s',
   'aeron.driver.timeout': '600000',

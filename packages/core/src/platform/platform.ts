@@ -54,24 +54,14 @@ export interface OpenFile {
    */
   linkCount(): number;
   /**
-   * Returns the start of the first hole at or after `position`. A hole is a part of the file that was never written, in
-   * whole blocks of the file system. After a crash, this distinguishes lost data from zeros that were written.
+   * Returns the start of the first hole at or after `position`. A hole is a range of whole blocks that reads as
+   * zeros and need not be read. It may have been written, because copy tools store written zeros as holes.
    *
    * @returns the length of the file if there is no hole; undefined if the file system does not report holes.
    */
   nextHole(position: number): number | undefined;
-  /** Like `nextHole`, but returns the start of the next written data. */
+  /** Like `nextHole`, but returns the start of the next data. */
   nextData(position: number): number | undefined;
-  /**
-   * Whether data lost in a power failure always shows up as a hole. This is not guaranteed on systems without
-   * `posix_fallocate`, whose file systems may fill a gap with zeros.
-   */
-  readonly areHolesExact: boolean;
-  /**
-   * Asks the operating system to evict the file's cached pages, except dirty ones. On ext4, reserved space counts as a
-   * hole only while that space is not cached. Does nothing if the operating system has no such call.
-   */
-  dropCache(): void;
   /** Reads into `target`. @returns the bytes read, which are fewer than `length` only at the end of the file. */
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number;
   /**

@@ -2,6 +2,7 @@
 /** The commands backup, verify-backup and restore, in virtual time. */
 
 import { epochOfFrame, putFrameChecksums } from '@aeron/archive/checksum/frame-checksums';
+import { FRAME_DIGESTS } from '@aeron/archive/checksum/frame-digest';
 import { AeronArchive } from '@aeron/archive/low-level';
 import { readCopies } from '@aeron/cluster/files/member-record';
 import type { SimulatedNode } from '@aeron/cluster/testing';
@@ -137,9 +138,9 @@ describe('cluster-tool', () => {
         const bytes = Buffer.from(files.read(LOG_SEGMENT));
         // With its old checksum the changed frame would be corruption, and not another log.
         const frame = new AtomicBuffer(bytes, (bytes.indexOf('xxxx') - 64) & ~31);
-        const epoch = epochOfFrame(frame, 0, frame.getInt32(0));
+        const epoch = epochOfFrame(frame, 0, frame.getInt32(0), FRAME_DIGESTS[1]);
         bytes.write('y', bytes.indexOf('xxxx'));
-        putFrameChecksums(frame, frame.getInt32(0), epoch);
+        putFrameChecksums(frame, frame.getInt32(0), epoch, 1);
         files.write(LOG_SEGMENT, bytes);
         const { server } = await fixture.startArchive();
         const notes: string[] = [];

@@ -25,8 +25,8 @@ import {
 } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
+import { PAGE_LENGTH } from '../../storage/bad-sectors.ts';
 import { ARCHIVE_FILES_VERSION } from '../../storage/catalog-layout.ts';
-import { PAGE_LENGTH } from '../../storage/frame-cursor.ts';
 
 export const MARK_FILE_NAME = 'archive-mark.dat';
 /** A file in the archive directory that holds the path of the mark file's directory, if the two differ. */

@@ -29,7 +29,9 @@ export interface ConductorDependencies {
   readonly catalog: Catalog;
   readonly store: SegmentStore;
   readonly durability: Durability;
-  /** Logs a one-time warning about user-set settings that weaken the durability of protected recordings. */
+  /** Whether frames are recorded with a checksum that only the application can verify. */
+  readonly hasCustomChecksum: boolean;
+  /** Logs a one-time warning about user-set settings that weaken the durability of a cluster. */
   readonly warnWeakSettings: () => void;
   readonly pendingChanges: PendingChanges;
   readonly recorder: AgentOutbox<RecorderCommand>;

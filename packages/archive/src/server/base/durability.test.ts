@@ -258,18 +258,10 @@ describe.each([true, false])('the unsynced end of a stopped recording, with a fa
     expect(() => confirmed(END)).toThrow('disk sync failed');
   });
 
-  it.each([
-    ['whole frames', 8192, 4096, 8192],
-    ['the end of a frame that others follow', 4096, 512, 3584],
-  ])('is rejected without %s, on a file system that reports no holes', (_, offset, length, position) => {
+  it('is rejected if it has lost a page', () => {
     const { catalog, rewrite, store } = stopped();
-    const open = store.files.open.bind(store.files);
-    store.files.open = (...args) =>
-      Object.assign(open(...args), { nextData: () => undefined, nextHole: () => undefined });
-    open(store.pathOf(0, 0), 'read-write').write(offset, new Uint8Array(length), 0, length);
-    expect(rewrite).toThrow(
-      `unsynced data was lost, so the recording must be truncated: recordingId=0 position=${position}`,
-    );
+    store.open(0, 0, 'read-write').write(8192, new Uint8Array(4096), 0, 4096);
+    expect(rewrite).toThrow('unsynced data was lost, so the recording must be truncated: recordingId=0 position=8192');
     expect(catalog.durablePosition(0)).toBe(2048);
   });
 

@@ -181,7 +181,7 @@ export const REQUESTS = {
     }
     session.shouldProtectRecordings = true;
     dependencies.warnWeakSettings();
-    return dependencies.config.protectedSyncLevel;
+    return dependencies.config.clusterSyncLevel;
   },
   VerifyRecordingRequest: ({ recordingId, position }, { integrity }, request) =>
     integrity.verifyForClient(request, recordingId, position),

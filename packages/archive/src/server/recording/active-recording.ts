@@ -218,14 +218,14 @@ export class ActiveRecording implements Session {
     const { catalog, config, durability, platform, replayer, sessions } = this.#dependencies;
     const { recordingId, position } = this;
     const recording = requireRecording(catalog, recordingId);
+    const isForCluster = this.#request.session.shouldProtectRecordings;
+    // A custom checksum takes the field of the frame checksum, so its recordings have no epochs and no commit file.
     const isProtected =
-      config.protectRecordings ||
-      this.#request.session.shouldProtectRecordings ||
-      catalog.commitRecords.get(recordingId) !== undefined;
+      !this.#dependencies.hasCustomChecksum || isForCluster || catalog.commitRecords.get(recordingId) !== undefined;
     if (isProtected && hasUnprotectedFrames(catalog, recording, position) && !sessions.tryAcquireSyncPermit()) {
       return undefined;
     }
-    const syncLevel = isProtected ? config.protectedSyncLevel : config.fileSyncLevel;
+    const syncLevel = isForCluster ? config.clusterSyncLevel : config.fileSyncLevel;
     if (catalog.recoveryMark(recordingId) === undefined) {
       // Recovery verifies data from the recovery mark on. The mark can be missing, as on a machine without a boot id.
       // Existing data then counts as durable, so set the mark at the current position.
@@ -237,9 +237,9 @@ export class ActiveRecording implements Session {
     if (!isProtected) {
       return { syncLevel };
     }
-    const { spans, epoch } = beginEpoch(catalog, recording, position);
+    const { spans, epoch, version } = beginEpoch(catalog, recording, position, isForCluster ? 1 : 2);
     replayer.send({ type: 'epochStarted', recordingId, spans });
-    return { syncLevel, protection: { epoch, boot: bootTag(platform.host.bootId) } };
+    return { syncLevel, protection: { epoch, version, boot: bootTag(platform.host.bootId) } };
   }
 
   /**

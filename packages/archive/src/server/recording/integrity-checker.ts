@@ -7,7 +7,6 @@
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { RecordingCorruptionFlyweight } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, toError, withFields } from '@aeron/core/internal';
-import type { EpochSpan } from '../../checksum/frame-checksums.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { type Corruption, corruptionText } from '../../storage/commit-file.ts';
 import { markCorrupt } from '../../storage/commit-record-changes.ts';
@@ -108,7 +107,7 @@ export class IntegrityChecker {
   /** Checks for corruption at the position where a replay failed. */
   onReplayFailed(recordingId: number, position: number): void {
     const recording = this.#dependencies.catalog.find(recordingId);
-    if (recording !== undefined && epochSpansToVerify(this.#dependencies, recordingId) !== undefined) {
+    if (recording !== undefined) {
       this.verify(recording, position, FRAME_ALIGNMENT);
     }
   }
@@ -158,12 +157,4 @@ export class IntegrityChecker {
     });
     session.responses.send(buffer, message.encodedLength);
   }
-}
-
-/** The epoch spans needed to verify a recording's frames; undefined if the recording is unprotected. */
-export function epochSpansToVerify(
-  { catalog, config }: ConductorDependencies,
-  recordingId: number,
-): readonly EpochSpan[] | undefined {
-  return catalog.commitRecords.get(recordingId)?.spans ?? (config.protectRecordings ? [] : undefined);
 }

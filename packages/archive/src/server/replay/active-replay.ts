@@ -15,7 +15,6 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import { epochSpansToVerify } from '../recording/integrity-checker.ts';
 import type { ReplayRange } from '../rules/replay-range.ts';
 
 type State = 'INIT' | 'REPLAY' | 'INACTIVE' | 'DONE';
@@ -191,7 +190,7 @@ export class ActiveReplay implements Session {
       segmentFileLength,
       termBufferLength,
       initialTermId,
-      spans: epochSpansToVerify(this.#dependencies, recordingId),
+      spans: this.#dependencies.catalog.commitRecords.get(recordingId)?.spans ?? [],
     });
   }
 

@@ -184,7 +184,6 @@ function openFiles(make: MakeSubject): void {
     file.truncate(20 * BLOCK);
     file.write(0, pattern(BLOCK + 1), 0, BLOCK + 1);
     file.write(8 * BLOCK, new Uint8Array(BLOCK), 0, BLOCK);
-    file.dropCache(); // this must not lose the unsynced writes
     const positions = [0, BLOCK, 5 * BLOCK, 8 * BLOCK, 30 * BLOCK];
     const holes = positions.map((position) => file.nextHole(position));
     const data = positions.map((position) => file.nextData(position));

@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import type { FileSync, OpenFile } from '../platform.ts';
 import type { BackgroundSyncs } from './background-syncs.ts';
 import { tryLock } from './file-lock.ts';
-import { hasFallocate, reserveSpace } from './mapping/reserve-space.ts';
+import { reserveSpace } from './mapping/reserve-space.ts';
 import { bindKoffi, lazyBinding } from './native/bind-koffi.ts';
 import { MemoryAddresses } from './native/memory-addresses.ts';
 import { blockingSync } from './thread-watch.ts';
@@ -36,17 +36,6 @@ export class NodeOpenFile implements OpenFile {
 
   nextData(position: number): number | undefined {
     return seekInFile(this.#descriptor, position, 'data');
-  }
-
-  get areHolesExact(): boolean {
-    return hasFallocate();
-  }
-
-  dropCache(): void {
-    const advise = getFadvise();
-    if (typeof advise === 'function') {
-      advise(this.#descriptor, 0, 0, POSIX_FADV_DONTNEED); // a length of 0 represents the whole file
-    }
   }
 
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number {
@@ -177,14 +166,6 @@ const STAT_BLOCK_BYTES = 512;
 
 const getLseek = lazyBinding((): Seek | Error =>
   bindKoffi((koffi: SeekingKoffi) => koffi.load(null).func('int64_t lseek(int, int64_t, int)')),
-);
-
-const POSIX_FADV_DONTNEED = 4;
-
-const getFadvise = lazyBinding(() =>
-  IS_64_BIT_LINUX
-    ? bindKoffi((koffi: Koffi) => koffi.load(null).func('int posix_fadvise(int, int64_t, int64_t, int)'))
-    : new Error('posix_fadvise is used only on Linux for x64 and arm64'),
 );
 
 /**

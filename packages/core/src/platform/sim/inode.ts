@@ -121,10 +121,6 @@ export class Inode {
     return this.content.read(position, target, targetOffset, length);
   }
 
-  dropCache(): void {
-    this.#cachedEnd = 0;
-  }
-
   /** Writes to the file. @returns the bytes written, which are fewer than `source.length` if the volume is full. */
   write(position: number, source: Uint8Array, nowMs: number): number {
     const end = position + source.length;
@@ -337,7 +333,7 @@ export class Inode {
       }
     }
     this.#droppedSectors.clear();
-    this.dropCache();
+    this.#cachedEnd = 0;
     this.#clearWritten(length);
     this.allocate(Math.min(this.allocated, length));
     this.#writableRanges.clear();

@@ -191,7 +191,6 @@ export class SimulatedFiles implements Files {
 }
 
 class SimulatedOpenFile implements OpenFile {
-  readonly areHolesExact = true;
   readonly path: string;
   readonly #process: SimulatedProcess;
   readonly #inode: Inode;
@@ -231,10 +230,6 @@ class SimulatedOpenFile implements OpenFile {
 
   nextData(position: number): number {
     return this.#stat().nextData(position);
-  }
-
-  dropCache(): void {
-    this.#inodeFor('read').dropCache();
   }
 
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number {

@@ -28,13 +28,6 @@ export function reserveSpace(path: string, descriptor: number, length: number, s
   }
 }
 
-/** Whether the system can reserve space without writing zeros. */
-export function hasFallocate(): boolean {
-  const native = nativeMemory();
-  // Probe with an invalid descriptor: if posix_fallocate exists, the result is an error other than `unsupported`.
-  return !(native instanceof Error) && native.reserve(-1, 0, 1) !== 'unsupported';
-}
-
 function writeZeros(descriptor: number, start: number, end: number): void {
   const zeros = new Uint8Array(Math.min(Math.max(end - start, 0), ZERO_CHUNK_BYTES));
   for (let position = start; position < end; ) {
