@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Continues the newest recording of a feed, or creates its first one. Of several racing clients, only one creates it. */
+/** Continues the newest recording of a feed, or creates its first one. Racing clients create only one. */
 
 import { ArchiveError } from '../../common/archive-error.ts';
 import { isSameFeed } from '../../common/feed-channel.ts';
