@@ -12,6 +12,7 @@
 const RULES = 'packages/cluster/src/consensus';
 const TYPED = 'packages/typed/src';
 const CONDUCTOR = 'packages/driver/src/conductor';
+const RECEIVER = 'packages/driver/src/receiver';
 const PROTOCOL = 'packages/service-protocol/src';
 const SERVICES = 'packages/thin-client/src';
 
@@ -254,6 +255,16 @@ const replication = withOwnTests(
 /** Which member list a backup keeps. */
 const backup = withOwnTests({ path: 'packages/cluster/src/backup/backup-session.ts', only: ['storeMembers'] });
 
+/** Which bytes of a datagram reach a term. */
+const receiving = {
+  targets: [{ path: `${RECEIVER}/image-writer.ts` }, { path: `${RECEIVER}/missing-ranges.ts` }],
+  testPaths: ['missing-ranges', 'image-writer', 'immutable-frames'].map((name) => `${RECEIVER}/${name}.test.ts`),
+  excludedMutations: WORDING,
+};
+
+/** When a service writes a version marker, holds its responses, and stops. */
+const rollback = withOwnTests({ path: 'packages/cluster/src/service/rollback-guard.ts' });
+
 export const GROUPS = {
   consensus,
   topics,
@@ -267,4 +278,6 @@ export const GROUPS = {
   producing,
   replication,
   backup,
+  receiving,
+  rollback,
 };
