@@ -487,4 +487,74 @@ const DATA = {
   ],
 };
 
-export const EXEMPTIONS = { ...TOPICS, ...CONSENSUS, ...DATA };
+const FRAME_BY_FRAME = 'It is only slower. The loop over the frames writes the same bytes.';
+const NO_GAP_BELOW = 'It is only slower. Without a gap below the position, no gap is removed or shortened.';
+
+const RECEIVING_AND_ROLLBACK = {
+  'image-writer.ts': [
+    {
+      within: 'insert',
+      from: 'this.#missingRanges.tryAppend(this.#position, termBytes)',
+      to: 'false',
+      reason: FRAME_BY_FRAME,
+    },
+    { within: '#insertOutOfOrder', from: 'missing.tryFill(position, termBytes)', to: 'false', reason: FRAME_BY_FRAME },
+    { within: '#insertOutOfOrder', from: 'missing.overlaps(position, termBytes)', to: 'true', reason: FRAME_BY_FRAME },
+    {
+      within: '#insertOutOfOrder',
+      from: 'offset + frameOffset + DATA_HEADER_FRAME_LENGTH_OFFSET',
+      to: 'offset + frameOffset - DATA_HEADER_FRAME_LENGTH_OFFSET',
+      reason: 'The offset is 0.',
+    },
+  ],
+  'missing-ranges.ts': [
+    {
+      within: 'discardBelow',
+      from: 'this.#gapCount > 0 && (this.#gapBounds[0] as number) < position.value',
+      to: 'true',
+      reason: NO_GAP_BELOW,
+    },
+    {
+      within: 'discardBelow',
+      from: 'this.#gapCount > 0 && (this.#gapBounds[0] as number) < position.value',
+      to: 'this.#gapCount > 0 || (this.#gapBounds[0] as number) < position.value',
+      reason: NO_GAP_BELOW,
+    },
+    { within: 'discardBelow', from: 'this.#gapCount > 0', to: 'true', reason: NO_GAP_BELOW },
+    { within: 'discardBelow', from: 'this.#gapCount > 0', to: 'this.#gapCount >= 0', reason: NO_GAP_BELOW },
+    {
+      within: 'discardBelow',
+      from: '(this.#gapBounds[0] as number) < position.value',
+      to: 'true',
+      reason: NO_GAP_BELOW,
+    },
+    {
+      within: 'discardBelow',
+      from: '(this.#gapBounds[0] as number) < position.value',
+      to: '(this.#gapBounds[0] as number) <= position.value',
+      reason: NO_GAP_BELOW,
+    },
+  ],
+  'rollback-guard.ts': [
+    {
+      within: 'poll',
+      from: 'this.#pendingChanges.length > 0',
+      to: 'true',
+      reason: 'Without a pending rise it posts nothing, and each new rise resets the term of the request.',
+    },
+    {
+      within: 'poll',
+      from: 'this.#pendingChanges.length > 0',
+      to: 'this.#pendingChanges.length >= 0',
+      reason: 'Without a pending rise it posts nothing, and each new rise resets the term of the request.',
+    },
+    {
+      within: '#currentVersion',
+      from: 'declared === this.#lastDeclaredVersion && !this.#hasVersionReadFailed',
+      to: 'false',
+      reason: 'It is only slower. It parses the same string again.',
+    },
+  ],
+};
+
+export const EXEMPTIONS = { ...RECEIVING_AND_ROLLBACK, ...TOPICS, ...CONSENSUS, ...DATA };

@@ -123,6 +123,8 @@ describe('a leader', () => {
   it('requests no marker that a pending one covers, and repeats its request only in a new term', () => {
     const { guard, apply, state, posted } = started();
     apply(10, 2);
+    apply(12, 1);
+    apply(14, 2);
     apply(20, 3);
     posted.length = 0;
     apply(30, 1);
@@ -170,7 +172,7 @@ describe('a follower', () => {
     guard.onSnapshotRequest();
     expect(pending()).toEqual([2]);
     guard.onSnapshotRequest();
-    expect(pending()).toEqual([]);
+    expect(pending()).toHaveLength(0);
   });
 });
 
@@ -184,7 +186,6 @@ describe('a service stops', () => {
     const underOldLeader = (options: Options) => () => {
       const { guard, apply } = started(options);
       guard.onNewLeader(2);
-      apply(10, 2);
       apply(20, 3);
     };
     expect(underOldLeader({})).toThrow(STOPS);
@@ -224,7 +225,6 @@ it("a snapshot has the pending rises, and the leader's version if that differs",
 
 it('a declaration that throws counts as the deployed version, and is reported once for each failure', () => {
   const { apply, mark, pending, events } = started({ role: 'FOLLOWER' });
-  apply(10, 1);
   apply(20, new Error('broken'));
   apply(30, new Error('broken'));
   expect([pending(), events]).toEqual([[5], ['failed']]);
@@ -236,4 +236,8 @@ it('a declaration that throws counts as the deployed version, and is reported on
     [2, 5],
     ['failed', 'polled', 'failed'],
   ]);
+  mark(change(5, 60));
+  apply(70, 2);
+  apply(80, 3);
+  expect(pending()).toEqual([3]);
 });

@@ -40,3 +40,9 @@ it('adds no gap beyond its limit, and still lets every gap be filled from its st
   expect(starts.every((start) => ranges.tryFill(at(start), 1) && ranges.tryFill(at(start + 1), 2))).toBe(true);
   expect([ranges.overlaps(at(0), end), ranges.tryFill(at(end + 1), 1)]).toEqual([false, true]);
 });
+
+it('adds no gap for data that arrives in order', () => {
+  const ranges = new MissingRanges(START);
+  const offsets = Array.from({ length: MAX_GAP_COUNT + 1 }, (_, index) => 2 * index);
+  expect(offsets.every((offset) => ranges.tryAppend(at(offset), 1) && ranges.tryFill(at(offset + 1), 1))).toBe(true);
+});
