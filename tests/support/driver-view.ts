@@ -52,8 +52,8 @@ export class DriverView {
         typeId !== DATAGRAM_TRANSPORT_TYPE_ID &&
         typeId !== LIMIT_COUNTER_TYPE_ID
       ) {
-        const value = this.#counters.getCounterValue(counterId);
-        const registrationId = this.#counters.getCounterRegistrationId(counterId);
+        const value = Number(this.#counters.getCounterValueBigInt(counterId));
+        const registrationId = Number(this.#counters.getCounterRegistrationIdBigInt(counterId));
         const ownerId = this.#counters.getCounterOwnerId(counterId);
         found.push({ counterId, typeId, label, value, registrationId, ownerId });
       }

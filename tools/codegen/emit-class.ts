@@ -79,7 +79,9 @@ function fixedAccessors(field: FixedField, helpers: Helpers): string[][] {
     return blocks;
   }
   const valueType = type === 'opaque64' ? 'bigint' : 'number';
-  blocks.push(getter(name, valueType, `this.buffer.get${ACCESSORS[type]}(${at(offset)})`, doc));
+  blocks.push(
+    getter(name, valueType, `this.buffer.get${type === 'i64' ? 'Rounded' : ''}${ACCESSORS[type]}(${at(offset)})`, doc),
+  );
   blocks.push(setter(name, valueType, [`this.buffer.put${ACCESSORS[type]}(${at(offset)}, value);`]));
   return [...blocks, ...flagAccessors(field)];
 }

@@ -4,3 +4,4 @@
 export { AeronError } from '@aeron/base';
 export { withFields } from '@aeron/base/internal';
 export { AtomicBuffer } from './buffer/atomic-buffer.ts';
+export { toExactNumber } from './buffer/exact-number.ts';

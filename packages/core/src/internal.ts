@@ -109,6 +109,7 @@ export * from './base/state-machine.ts';
 export * from './base/stored-names.ts';
 export * from './base/version.ts';
 export * from './buffer/copy.ts';
+export * from './buffer/exact-number.ts';
 export * from './buffer/int64.ts';
 export * from './buffer/memory-order.ts';
 export * from './concurrent/broadcast-descriptor.ts';

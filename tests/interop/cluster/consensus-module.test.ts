@@ -125,9 +125,11 @@ it(
     const client = await nodes.connect();
     const errors: bigint[] = [];
     while (errors.length < 20) {
-      const { timestamp, timestampExact } = await client.request('now', () => true);
-      expect(Number(timestampExact)).toBe(timestamp);
-      errors.push(timestampExact - BigInt(timestamp));
+      const response = await client.request('now', () => true);
+      errors.push(response.timestampExact - BigInt(Number(response.timestampExact)));
+      if (errors.at(-1) !== 0n) {
+        expect(() => response.timestamp).toThrow('timestampExact');
+      }
     }
     expect(errors.filter((error) => error !== 0n)).not.toEqual([]);
   },

@@ -327,7 +327,7 @@ function metricsOf({ aeron }: SimulatedNode): string {
   const lines: string[] = [];
   const counters = aeron?.countersReader;
   for (let id = counters?.nextAllocated(0) ?? -1; counters && id >= 0; id = counters.nextAllocated(id + 1)) {
-    lines.push(`${counters.getCounterLabel(id)} ${counters.getCounterValue(id)}`);
+    lines.push(`${counters.getCounterLabel(id)} ${counters.getCounterValueBigInt(id)}`);
   }
   return lines.join('\n');
 }

@@ -100,12 +100,12 @@ export class ControlFile {
   }
 
   get pid(): number {
-    return this.#buffer.getInt64(PID_OFFSET);
+    return this.#buffer.getRoundedInt64(PID_OFFSET);
   }
 
   /** When the process last polled for requests, in epoch ms. 0: it has stopped polling. */
   get heartbeatMs(): number {
-    return this.#buffer.getInt64Volatile(HEARTBEAT_OFFSET);
+    return this.#buffer.getRoundedInt64Volatile(HEARTBEAT_OFFSET);
   }
 
   /** Updates the heartbeat timestamp, which shows that the process is polling for requests. */

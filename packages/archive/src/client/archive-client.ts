@@ -501,7 +501,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     const isWritten = (): boolean =>
       counterId !== NULL_COUNTER_ID &&
       !aeron.isClosed &&
-      aeron.countersReader.getCounterValue(counterId) >= end &&
+      aeron.countersReader.getRoundedCounterValue(counterId) >= end &&
       RecordingPos.isActive(aeron.countersReader, counterId, recordingId);
     // Caches the result, because the archive frees the counter soon after the last message.
     let isDone = false;

@@ -59,7 +59,7 @@ export function readRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry
   const generation = [storedGeneration, 0].find((each) => storedChecksum === computeChecksum(content, offset, each));
   return generation === undefined
     ? { durablePosition: 0, boot: 0, generation: storedGeneration }
-    : { durablePosition: content.getInt64Unaligned(offset + DURABLE_POSITION_OFFSET), boot, generation };
+    : { durablePosition: content.getRoundedInt64Unaligned(offset + DURABLE_POSITION_OFFSET), boot, generation };
 }
 
 /** Writes the mark. The rest of the entry must be written first, because the mark's checksum covers it. */

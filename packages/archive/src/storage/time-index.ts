@@ -202,8 +202,8 @@ function findLastEntry(file: OpenFile, predicate: (epochMs: number, position: nu
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     file.read(middle * ENTRY_LENGTH, entryBuffer.bytes, 0, ENTRY_LENGTH);
-    if (predicate(entryBuffer.getInt64(0), entryBuffer.getInt64(POSITION_OFFSET))) {
-      position = entryBuffer.getInt64(POSITION_OFFSET);
+    if (predicate(entryBuffer.getRoundedInt64(0), entryBuffer.getRoundedInt64(POSITION_OFFSET))) {
+      position = entryBuffer.getRoundedInt64(POSITION_OFFSET);
       low = middle + 1;
     } else {
       high = middle;

@@ -190,7 +190,7 @@ export class Requester {
   }
 
   #onResponse(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
-    const id = header.buffer.getInt64(header.offset + DATA_HEADER_RESERVED_VALUE_OFFSET);
+    const id = header.buffer.getRoundedInt64(header.offset + DATA_HEADER_RESERVED_VALUE_OFFSET);
     const pending = this.#pending.take(Math.abs(id));
     if (pending === undefined) {
       return; // the request timed out or was cancelled

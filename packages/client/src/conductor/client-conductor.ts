@@ -337,6 +337,6 @@ function readSystemCounter(counters: CountersReader, counterId: number): number 
     counterId <= counters.maxCounterId &&
     counters.getCounterState(counterId) === CounterState.ALLOCATED &&
     counters.getCounterTypeId(counterId) === SYSTEM_COUNTER_TYPE_ID &&
-    counters.getCounterRegistrationId(counterId) === counterId;
-  return exists ? counters.getCounterValue(counterId) : 0;
+    counters.getRoundedRegistrationId(counterId) === counterId;
+  return exists ? counters.getRoundedCounterValue(counterId) : 0;
 }

@@ -51,7 +51,7 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
   }
 
   channelStatus(channelStatusId: number): number {
-    return channelStatusOf(channelStatusId, (counterId) => this.#conductor.counters.getCounterValue(counterId));
+    return channelStatusOf(channelStatusId, (counterId) => this.#conductor.counters.getRoundedCounterValue(counterId));
   }
 
   localSocketAddresses(channelStatusId: number): string[] {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { inspect } from 'node:util';
+import { ReadableCounter } from '@aeron/core';
 import { FakeDriver } from '../testing/fake-driver.ts';
 import { appendToCounterLabel, setCounterReferenceId, validateCounterTypeId } from './aeron-counters.ts';
 import { Counter } from './counter.ts';
@@ -12,6 +13,33 @@ function allocate() {
 }
 
 describe('a counter', () => {
+  it('is never rounded', () => {
+    const { counters, counterId, counter } = allocate();
+    const large = 2n ** 53n + 1n;
+    counter.set(2 ** 53);
+    counter.incrementRelease();
+    counter.setReferenceId(large);
+    counters.setCounterRegistrationId(counterId, large);
+    const readable = new ReadableCounter(counters, counterId);
+    for (const read of [
+      () => counter.get(),
+      () => counter.getPlain(),
+      () => counter.increment(),
+      () => counter.getAndAddRelease(2),
+      () => Counter.of(counters, counterId).registrationId,
+      () => readable.get(),
+      () => readable.getPlain(),
+      () => readable.registrationId,
+      () => counters.getCounterValue(counterId),
+      () => counters.getCounterRegistrationId(counterId),
+      () => counters.getCounterReferenceId(counterId),
+    ]) {
+      expect(read).toThrow(/Use .*BigInt/);
+    }
+    expect(counter.getBigInt()).toBe(large);
+    expect(`${counter} ${readable}`).toContain(`value=${large}`);
+  });
+
   it('that was found by its id can be changed, and closing does not free it', () => {
     const { counters, counterId, counter } = allocate();
     expect(counter).toMatchObject({

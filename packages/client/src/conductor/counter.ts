@@ -13,6 +13,7 @@ import {
   Expect,
   ExpectObject,
   INT64_MAX_AS_NUMBER,
+  toExactNumber,
   withFields,
 } from '@aeron/core/internal';
 import { setCounterReferenceId } from './aeron-counters.ts';
@@ -36,12 +37,15 @@ export interface CounterOwnership {
   readonly conductor: CounterConductor;
 }
 
-/** A counter in shared memory that this client can write. @source aeron-client/Counter */
+/**
+ * A counter in shared memory that this client can write. A method that returns the value as a number throws a
+ * RangeError, and changes nothing, if it would have to round. Use `getBigInt` for such values.
+ *
+ * @source aeron-client/Counter
+ */
 export class Counter {
   readonly id: number;
   readonly correlationId: number;
-  /** Loses precision above 2^53, which only a static counter's id can exceed. Use `registrationIdBigInt` then. */
-  readonly registrationId: number;
   /** Registration id with all 64 bits. */
   readonly registrationIdBigInt: bigint;
   /** Whether closing the counter frees it. False for static counters, and for counters from `Counter.of`. @internal */
@@ -63,7 +67,6 @@ export class Counter {
     this.registrationIdBigInt = this.isClientOwned
       ? BigInt(this.correlationId)
       : counters.getCounterRegistrationIdBigInt(counterId);
-    this.registrationId = Number(this.registrationIdBigInt);
     this.#counters = counters;
     this.#value = new AtomicCounter(counters.valuesBuffer, counterId);
     this.#conductor = ownership?.conductor;
@@ -84,6 +87,11 @@ export class Counter {
       );
     }
     return new Counter(counters, counterId);
+  }
+
+  /** The registration id. @throws RangeError if a number would round it, which is possible for a static counter. */
+  get registrationId(): number {
+    return toExactNumber(this.registrationIdBigInt, 'registrationIdBigInt');
   }
 
   /** Whether the counter is closed, directly or because its client closed. If so, every other call throws CLOSED. */
@@ -123,13 +131,13 @@ export class Counter {
 
   /** Reads the value with acquire ordering. */
   get(): number {
-    return this.#isClosed ? throwClosed(this.id, this.registrationId) : this.#value.get();
+    return this.#isClosed ? throwClosed(this.id, this.registrationIdBigInt) : this.#exact(this.#value.get());
   }
 
   /** Reads the value without memory ordering. */
   getPlain(): number {
     this.#ensureOpen();
-    return this.#value.getPlain();
+    return this.#exact(this.#value.getPlain());
   }
 
   /** Reads all 64 bits of the value. */
@@ -141,7 +149,7 @@ export class Counter {
   /** Writes the value with release ordering. */
   set(value: number): void {
     checkValue('value', value);
-    this.#isClosed ? throwClosed(this.id, this.registrationId) : this.#value.set(value);
+    this.#isClosed ? throwClosed(this.id, this.registrationIdBigInt) : this.#value.set(value);
   }
 
   /** Writes the value without memory ordering, so other threads may see it before earlier writes. */
@@ -160,34 +168,33 @@ export class Counter {
 
   /** Atomically adds 1. @returns the previous value. */
   increment(): number {
-    this.#ensureOpen();
-    return this.#value.increment();
+    return this.getAndAdd(1);
   }
 
   /** Atomically subtracts 1. @returns the previous value. */
   decrement(): number {
-    this.#ensureOpen();
-    return this.#value.decrement();
+    return this.getAndAdd(-1);
   }
 
   /** Atomically adds `delta`. @returns the previous value. */
   getAndAdd(delta: number): number {
     checkValue('delta', delta);
-    this.#ensureOpen();
+    this.getPlain(); // throws before anything has changed
     return this.#value.getAndAdd(delta);
   }
 
   /** Adds 1. Cheaper than `increment`, but safe only with a single writer. @returns the previous value. */
   incrementRelease(): number {
-    this.#ensureOpen();
-    return this.#value.incrementRelease();
+    return this.getAndAddRelease(1);
   }
 
   /** Adds `delta`. Cheaper than `getAndAdd`, but safe only with a single writer. @returns the previous value. */
   getAndAddRelease(delta: number): number {
     checkValue('delta', delta);
-    this.#ensureOpen();
-    return this.#value.getAndAddRelease(delta);
+    // The atomic addition is exact beyond 2^53.
+    return Number.isSafeInteger(this.getPlain() + delta)
+      ? this.#value.getAndAddRelease(delta)
+      : this.#value.getAndAdd(delta);
   }
 
   /** Atomically replaces the value if it equals `expected`. @returns whether it did. */
@@ -201,7 +208,7 @@ export class Counter {
   /** Atomically raises the value to `proposed` if that is larger. @returns whether it did. */
   proposeMax(proposed: number): boolean {
     checkValue('proposed', proposed);
-    this.#ensureOpen();
+    this.getPlain(); // the comparison needs the exact value
     return this.#value.proposeMax(proposed);
   }
 
@@ -225,17 +232,21 @@ export class Counter {
 
   /** A description for logs. @cold */
   toString(): string {
-    const value = this.#isClosed ? '' : ` value=${this.get()} label=${this.label}`;
-    return `Counter{id=${this.id} registrationId=${this.registrationId} isClosed=${this.#isClosed}${value}}`;
+    const value = this.#isClosed ? '' : ` value=${this.getBigInt()} label=${this.label}`;
+    return `Counter{id=${this.id} registrationId=${this.registrationIdBigInt} isClosed=${this.#isClosed}${value}}`;
   }
 
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.toString();
   }
 
+  #exact(value: number): number {
+    return Number.isSafeInteger(value) ? value : toExactNumber(this.#value.getBigInt(), 'getBigInt');
+  }
+
   #ensureOpen(): void {
     if (this.#isClosed) {
-      throwClosed(this.id, this.registrationId);
+      throwClosed(this.id, this.registrationIdBigInt);
     }
   }
 }
@@ -246,7 +257,7 @@ function checkValue(name: string, value: number): void {
   }
 }
 
-function throwClosed(counterId: number, registrationId: number): never {
+function throwClosed(counterId: number, registrationId: bigint): never {
   throw new AeronError(
     'CLOSED',
     withFields`counter is closed: counterId=${counterId} registrationId=${registrationId}`,

@@ -207,8 +207,8 @@ export class DeliveryTracker {
     const id = counters.findByTypeIdAndRegistrationId(DRIVER_COUNTERS.SENDER_POSITION.typeId, originalRegistrationId);
     const isUnsent = (): boolean =>
       id !== NULL_COUNTER_ID &&
-      counters.getCounterValue(id) < position &&
-      counters.getCounterRegistrationId(id) === originalRegistrationId;
+      counters.getRoundedCounterValue(id) < position &&
+      counters.getRoundedRegistrationId(id) === originalRegistrationId;
     const unsentState = isConnected ? 'pending' : 'abandoned';
     return () => (isUnsent() ? unsentState : 'delivered');
   }

@@ -127,7 +127,7 @@ export class Liveness {
     if (
       counterId !== undefined &&
       this.#isRemovedByDriver() &&
-      this.#counters.getCounterRegistrationId(counterId) === this.#proxy.clientId
+      this.#counters.getRoundedRegistrationId(counterId) === this.#proxy.clientId
     ) {
       putClientProgress(this.#counters, counterId, CLIENT_PROGRESS_CLOSED);
     }

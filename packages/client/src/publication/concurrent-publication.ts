@@ -134,7 +134,7 @@ export class ConcurrentPublication extends Publication {
     }
     // The limit needs no memory ordering. It only decides whether the later stores happen, and a CPU never makes a
     // conditional store visible before it has evaluated the condition.
-    this.counterValues.getInt64Into(this.positionLimitOffset, this.limit.value);
+    this.counterValues.getRoundedInt64Into(this.positionLimitOffset, this.limit.value);
     const { log } = this;
     closeWindow(log);
     const result = seekTail(log);

@@ -211,7 +211,7 @@ export class ExclusivePublication extends Publication {
     }
     // The limit needs no memory ordering. It only decides whether the later stores happen, and a CPU never makes a
     // conditional store visible before it has evaluated the condition.
-    this.counterValues.getInt64Into(this.positionLimitOffset, this.limit.value);
+    this.counterValues.getRoundedInt64Into(this.positionLimitOffset, this.limit.value);
     const { log } = this;
     closeWindow(log);
     // The position is computed inline, because V8 would allocate it on the heap if a call returned it.

@@ -315,7 +315,7 @@ export abstract class Publication {
 
   /** Stream position up to which flow control allows publishing, in bytes. CLOSED after `close`. */
   get positionLimit(): number {
-    return this.closed ? CLOSED : this.counterValues.getInt64Volatile(this.positionLimitOffset);
+    return this.closed ? CLOSED : this.counterValues.getRoundedInt64Volatile(this.positionLimitOffset);
   }
 
   /** Whether the driver could not reserve enough memory for this stream's log buffer. @internal */

@@ -140,7 +140,7 @@ export abstract class ImageState {
     this.counterValues = parameters.counterValues;
     this.counterOffset = counterOffset(parameters.subscriberPositionId);
     this.counterValues.boundsCheck(this.counterOffset, COUNTER_LENGTH);
-    this.joinPosition = this.counterValues.getInt64Volatile(this.counterOffset);
+    this.joinPosition = this.counterValues.getRoundedInt64Volatile(this.counterOffset);
     const { waitSchedule } = parameters.conductor;
     this.dataWaitQueue = logWaitQueue(waitSchedule.file, logBuffers.metadata, 'data');
     this.consumedWaitQueue = logWaitQueue(waitSchedule.file, logBuffers.metadata, 'consumed');
@@ -156,7 +156,7 @@ export abstract class ImageState {
 
   /** Stream position up to which this subscription has read. After closing, the last position. */
   get position(): number {
-    return this.closed ? this.#finalPosition : this.counterValues.getInt64(this.counterOffset);
+    return this.closed ? this.#finalPosition : this.counterValues.getRoundedInt64(this.counterOffset);
   }
 
   /** `position` as a bigint. */
@@ -220,7 +220,7 @@ export abstract class ImageState {
       return;
     }
     const { metadata } = this.logBuffers;
-    this.#finalPosition = this.counterValues.getInt64Volatile(this.counterOffset);
+    this.#finalPosition = this.counterValues.getRoundedInt64Volatile(this.counterOffset);
     this.#finalEndOfStreamPosition = endOfStreamPosition(metadata);
     this.#wasRevoked = isPublicationRevoked(metadata);
     this.dataWatch.close();

@@ -500,7 +500,9 @@ export class Image extends ImageState {
     ) {
       return offset;
     }
-    return this.#isReadable ? this.#enterTerm(this.counterValues.getInt64(this.counterOffset)) : NOTHING_READABLE;
+    return this.#isReadable
+      ? this.#enterTerm(this.counterValues.getRoundedInt64(this.counterOffset))
+      : NOTHING_READABLE;
   }
 
   #enterTerm(position: number): number {

@@ -28,6 +28,11 @@ describe.each([
     expect([message.getInt64(17), message.getBigInt64(17)]).toEqual([-(2 ** 40) - 1, -(2n ** 40n) - 1n]);
   });
 
+  it('does not round a 64-bit integer', async () => {
+    const message = await receive();
+    expect(() => message.getInt64(1)).toThrow('getBigInt64');
+  });
+
   it('reads nothing outside of its payload', async () => {
     const message = await receive();
     expect([message.length, message.data.length, message.getInt32(length - 4)]).toEqual([length, length, 0]);

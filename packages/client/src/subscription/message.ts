@@ -11,6 +11,7 @@ import {
   DATA_HEADER_SESSION_ID_OFFSET,
   DATA_HEADER_STREAM_ID_OFFSET,
 } from '@aeron/codecs/internal';
+import { toExactNumber } from '@aeron/core/internal';
 import type { Header } from './header.ts';
 import type { Image } from './image.ts';
 
@@ -133,9 +134,10 @@ export class Message {
     return this.#view.getBigInt64(this.#checkedViewOffset(offset, 8), true);
   }
 
-  /** Reads a signed 64-bit integer as a number, exact up to 2^53. */
+  /** Reads a signed 64-bit integer as a number. @throws RangeError if a number would round it. */
   getInt64(offset: number): number {
-    return this.getUint32(offset) + this.getInt32(offset + 4) * TWO_POW_32;
+    const value = this.getUint32(offset) + this.getInt32(offset + 4) * TWO_POW_32;
+    return Number.isSafeInteger(value) ? value : toExactNumber(this.getBigInt64(offset), 'getBigInt64');
   }
 
   /** A description for logs, without the payload. */

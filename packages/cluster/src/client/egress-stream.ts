@@ -24,6 +24,7 @@ import {
   checkListener,
   checkSynchronous,
   Expect,
+  toExactNumber,
   withFields,
 } from '@aeron/core/internal';
 import { enumNames } from '../protocol/enum-names.ts';
@@ -207,18 +208,24 @@ function adminResponseOf(message: AdminResponseFlyweight): ClusterAdminResponse 
 /** A message from the cluster. Its data is a copy, which the application may keep. */
 export class ClusterMessage {
   readonly data: Buffer;
-  /** Cluster time at which the service sent the message, in the time unit of the cluster. */
-  readonly timestamp: number;
   readonly #timestamp: number | bigint;
 
   /** @internal */
   constructor(data: Buffer, timestamp: number | bigint) {
     this.data = data;
-    this.timestamp = Number(timestamp);
     this.#timestamp = timestamp;
   }
 
-  /** The exact 64-bit timestamp. If the cluster's time unit is nanoseconds, `timestamp` loses precision. */
+  /**
+   * Cluster time at which the service sent the message, in the time unit of the cluster.
+   *
+   * @throws RangeError if a number would round it, which is possible only for the nanoseconds of a Java leader.
+   */
+  get timestamp(): number {
+    return typeof this.#timestamp === 'number' ? this.#timestamp : toExactNumber(this.#timestamp, 'timestampExact');
+  }
+
+  /** The timestamp with all 64 bits. */
   get timestampExact(): bigint {
     return BigInt(this.#timestamp);
   }

@@ -320,8 +320,8 @@ export function decodeRecord(copy: Uint8Array, path: string): MemberRecord | und
   }
   const fields = RECORD_CODEC.decode(JSON.parse(Buffer.from(content.subarray(HEADER_LENGTH, logOffset)).toString()));
   const hasValidCommitPosition =
-    buffer.getInt32(16) === recordChecksum(buffer, 0, 16) && buffer.getInt64(0) === fields.generation;
-  const commitPosition = hasValidCommitPosition ? buffer.getInt64(8) : fields.commitPosition;
+    buffer.getInt32(16) === recordChecksum(buffer, 0, 16) && buffer.getRoundedInt64(0) === fields.generation;
+  const commitPosition = hasValidCommitPosition ? buffer.getRoundedInt64(8) : fields.commitPosition;
   const { repairCause } = fields;
   const cause = repairCause && { repairCause: { ...repairCause, kind: currentNameOf(repairCause.kind) } };
   return { ...fields, ...cause, commitPosition, recordingLog: buffer.bytes.slice(logOffset, end) };

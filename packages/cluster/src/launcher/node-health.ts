@@ -145,8 +145,8 @@ function serviceMetricLines(counters: CountersReader): string[] {
   const samples = new Map<string, { readonly registrationId: number; readonly line: string }>();
   const metrics = readCounters(counters, SERVICE_METRIC_TYPE_ID, (id) => ({
     label: counters.getCounterLabel(id),
-    registrationId: counters.getCounterRegistrationId(id),
-    value: counters.getCounterValue(id),
+    registrationId: counters.getRoundedRegistrationId(id),
+    value: counters.getRoundedCounterValue(id),
   }));
   for (const { label, registrationId, value } of metrics) {
     const divisor = /^\w+_seconds(_sum)?\{/.test(label) ? 1e9 : 1;

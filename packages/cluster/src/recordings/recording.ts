@@ -58,7 +58,7 @@ export class Recording {
   /** The recorded position, or -1 until `started()` has completed. */
   get position(): number {
     if (this.#counterId !== NULL_COUNTER_ID) {
-      const position = this.#archive.aeron.countersReader.getCounterValue(this.#counterId);
+      const position = this.#archive.aeron.countersReader.getRoundedCounterValue(this.#counterId);
       // Use the value only if the recording is still active after the read, because the counter may have been reused.
       if (position > this.#position && this.#isActive) {
         this.#position = position;

@@ -3,7 +3,7 @@
 import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
 import { checkFields } from '@aeron/codecs/internal';
 import { CancelTimerFlyweight, CLUSTER_FIELD_TYPES } from '@aeron/codecs/internal-cluster';
-import { type ComponentLogger, checkArgument, type ErrorHandler, Expect } from '@aeron/core/internal';
+import { type ComponentLogger, checkArgument, type ErrorHandler, Expect, toExactNumber } from '@aeron/core/internal';
 import { readCopies } from '../files/member-record.ts';
 import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
 import { messageView } from '../protocol/clone-message.ts';
@@ -131,12 +131,17 @@ export class Cluster {
     return this.#state.logPosition;
   }
 
-  /** Time of the entry being handled, in `timeUnit`. It is the same on all members. Use it in place of a clock. */
+  /**
+   * Time of the entry being handled, in `timeUnit`. It is the same on all members. Use it in place of a clock.
+   *
+   * @throws RangeError if a number would round it, which is possible only for the nanoseconds of a Java leader.
+   */
   get time(): number {
-    return this.#state.time;
+    const { time, timeExact } = this.#state;
+    return timeExact === undefined ? time : toExactNumber(timeExact, 'timeExact');
   }
 
-  /** The exact 64-bit value of `time`. In nanoseconds, `time` and callback timestamps are rounded to a double. */
+  /** The exact 64-bit value of `time`. A callback's timestamp rounds the nanoseconds of a Java leader. */
   get timeExact(): bigint {
     return this.#state.timeExact ?? BigInt(this.#state.time);
   }

@@ -123,6 +123,7 @@ describe('a service container', () => {
       found.push(buffer.getBigInt64(start - 8), BigInt(buffer.getAscii(start, length - SESSION_HEADER_LENGTH)));
     };
     await module.until(() => egress.poll(onFragment, 1) > 0);
+    expect(() => cluster.time).toThrow('timeExact');
     expect(found).toEqual([timestamp, timestamp]);
   });
 

@@ -115,7 +115,7 @@ export function readClusterCounter<T>(
   const offset = name === 'RECOVERY_STATE' ? RECOVERY_KEY_OFFSETS.clusterId : CLUSTER_KEY_OFFSETS.clusterId;
   const found = readCounters(counters, typeId, (id) =>
     counters.getCounterKey(id).getInt32(offset) === clusterId
-      ? { registrationId: counters.getCounterRegistrationId(id), result: read(id) }
+      ? { registrationId: counters.getRoundedRegistrationId(id), result: read(id) }
       : undefined,
   );
   return found.sort((a, b) => b.registrationId - a.registrationId)[0]?.result;
@@ -138,15 +138,15 @@ export function readRecoveryInfo(counters: CountersReader, clusterId: number): R
   if (key === undefined) {
     return undefined;
   }
-  const leadershipTermId = key.getInt64Unaligned(RECOVERY_KEY_OFFSETS.leadershipTermId);
+  const leadershipTermId = key.getRoundedInt64Unaligned(RECOVERY_KEY_OFFSETS.leadershipTermId);
   const serviceCount = key.getInt32(RECOVERY_KEY_OFFSETS.serviceCount);
   return {
     leadershipTermId,
     serviceCount,
-    logPosition: key.getInt64Unaligned(RECOVERY_KEY_OFFSETS.logPosition),
-    timestamp: key.getInt64Unaligned(RECOVERY_KEY_OFFSETS.timestamp),
+    logPosition: key.getRoundedInt64Unaligned(RECOVERY_KEY_OFFSETS.logPosition),
+    timestamp: key.getRoundedInt64Unaligned(RECOVERY_KEY_OFFSETS.timestamp),
     snapshotRecordingIds: Array.from({ length: leadershipTermId === -1 ? 0 : serviceCount }, (_, serviceId) =>
-      key.getInt64Unaligned(RECOVERY_KEY_OFFSETS.snapshotRecordingIds + 8 * serviceId),
+      key.getRoundedInt64Unaligned(RECOVERY_KEY_OFFSETS.snapshotRecordingIds + 8 * serviceId),
     ),
   };
 }

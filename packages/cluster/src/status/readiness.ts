@@ -161,7 +161,8 @@ export class Readiness {
 /** Returns the reasons for not being ready that a member's consensus module and services have reported. */
 export function readProblems(counters: CountersReader, clusterId: number): string[] {
   return readCounters(counters, CLUSTER_COUNTERS.PROBLEMS.typeId, (id) =>
-    counters.getCounterKey(id).getInt32(CLUSTER_KEY_OFFSETS.clusterId) === clusterId && counters.getCounterValue(id) > 0
+    counters.getCounterKey(id).getInt32(CLUSTER_KEY_OFFSETS.clusterId) === clusterId &&
+    counters.getRoundedCounterValue(id) > 0
       ? notReadyReasonsInLabel(counters.getCounterLabel(id))
       : undefined,
   );
@@ -170,7 +171,7 @@ export function readProblems(counters: CountersReader, clusterId: number): strin
 /** Returns a warning for each service that has unrepaired files. The member stays ready, and serves its other data. */
 export function readFileWarnings(counters: CountersReader, clusterId: number): string[] {
   return readCounters(counters, CLUSTER_COUNTERS.CONTAINER_CORRUPT_BYTES.typeId, (id) => {
-    const [key, length] = [counters.getCounterKey(id), counters.getCounterValue(id)];
+    const [key, length] = [counters.getCounterKey(id), counters.getRoundedCounterValue(id)];
     return key.getInt32(CLUSTER_KEY_OFFSETS.clusterId) === clusterId && length > 0
       ? `service files are corrupt or missing: serviceId=${key.getInt32(CLUSTER_KEY_OFFSETS.serviceId)} length=${length}`
       : undefined;

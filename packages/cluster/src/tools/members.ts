@@ -130,7 +130,8 @@ export async function showMembers(context: ClusterToolContext): Promise<number> 
 
 /** @returns undefined unless the member runs a typed service that has published its feature level. */
 function featureLevelOf({ aeron: { countersReader } }: LiveNode): { level: number; isHeld: boolean } | undefined {
-  const gaugeOf = (id: number) => [countersReader.getCounterLabel(id), countersReader.getCounterValue(id)] as const;
+  const gaugeOf = (id: number) =>
+    [countersReader.getCounterLabel(id), countersReader.getRoundedCounterValue(id)] as const;
   const gauges = new Map(readCounters(countersReader, SERVICE_METRIC_TYPE_ID, gaugeOf));
   const level = gauges.get('feature_level') ?? 0;
   return level === 0 ? undefined : { level, isHeld: gauges.get('feature_level_held') === 1 };

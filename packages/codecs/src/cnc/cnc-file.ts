@@ -187,9 +187,9 @@ export function readCncCreator(
   try {
     const start = wrapMetadata(mapped);
     return {
-      pid: start.getInt64(CNC_PID_OFFSET),
+      pid: start.getRoundedInt64(CNC_PID_OFFSET),
       pidNamespace: start.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0,
-      startTimestampMs: start.getInt64(CNC_START_TIMESTAMP_MS_OFFSET),
+      startTimestampMs: start.getRoundedInt64(CNC_START_TIMESTAMP_MS_OFFSET),
     };
   } finally {
     mapped.unmap();

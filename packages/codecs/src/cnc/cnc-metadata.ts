@@ -160,9 +160,9 @@ export function readCncMetadata(buffer: AtomicBuffer): CncMetadata {
     countersMetadataBufferLength: buffer.getInt32(CNC_COUNTERS_METADATA_BUFFER_LENGTH_OFFSET),
     countersValuesBufferLength: buffer.getInt32(CNC_COUNTERS_VALUES_BUFFER_LENGTH_OFFSET),
     errorLogBufferLength: buffer.getInt32(CNC_ERROR_LOG_BUFFER_LENGTH_OFFSET),
-    clientLivenessTimeoutNs: buffer.getInt64(CNC_CLIENT_LIVENESS_TIMEOUT_NS_OFFSET),
-    startTimestampMs: buffer.getInt64(CNC_START_TIMESTAMP_MS_OFFSET),
-    pid: buffer.getInt64(CNC_PID_OFFSET),
+    clientLivenessTimeoutNs: buffer.getRoundedInt64(CNC_CLIENT_LIVENESS_TIMEOUT_NS_OFFSET),
+    startTimestampMs: buffer.getRoundedInt64(CNC_START_TIMESTAMP_MS_OFFSET),
+    pid: buffer.getRoundedInt64(CNC_PID_OFFSET),
     filePageSize: pageSize === 0 ? DEFAULT_FILE_PAGE_SIZE : pageSize,
   };
   checkMetadata(metadata);

@@ -33,7 +33,7 @@ export function readLossReport(report: AtomicBuffer): StreamLoss[] {
   const entry = new LossReportEntryFlyweight();
   let offset = 0;
   while (offset + LOSS_REPORT_ENTRY_MIN_LENGTH <= report.capacity) {
-    const observationCount = report.getInt64Volatile(offset + LOSS_REPORT_ENTRY_OBSERVATION_COUNT_OFFSET);
+    const observationCount = report.getRoundedInt64Volatile(offset + LOSS_REPORT_ENTRY_OBSERVATION_COUNT_OFFSET);
     if (observationCount <= 0 || entry.wrap(report, offset).validate(report.capacity - offset) !== undefined) {
       break;
     }

@@ -145,20 +145,20 @@ export class EventMemory {
 
   /** Number of records that did not fit into the ring buffer. */
   get droppedCount(): number {
-    return this.#controlBuffer.getInt64Volatile(DROPPED_COUNT_OFFSET);
+    return this.#controlBuffer.getRoundedInt64Volatile(DROPPED_COUNT_OFFSET);
   }
 
   countDropped(): void {
-    this.#controlBuffer.getAndAddInt64(DROPPED_COUNT_OFFSET, 1);
+    this.#controlBuffer.getRoundedAndAddInt64(DROPPED_COUNT_OFFSET, 1);
   }
 
   /** Number of events that could not be encoded. */
   get failedCount(): number {
-    return this.#controlBuffer.getInt64Volatile(FAILED_COUNT_OFFSET);
+    return this.#controlBuffer.getRoundedInt64Volatile(FAILED_COUNT_OFFSET);
   }
 
   countFailed(): void {
-    this.#controlBuffer.getAndAddInt64(FAILED_COUNT_OFFSET, 1);
+    this.#controlBuffer.getRoundedAndAddInt64(FAILED_COUNT_OFFSET, 1);
   }
 
   /** Registers the directory of a new driver. @returns a handle for `closeDirectory`; -1 if all slots are in use. */

@@ -105,7 +105,7 @@ export function readLogParameters(metadata: AtomicBuffer): Required<LogParameter
     fields[field] = metadata.getInt32(offset);
   }
   for (const [field, offset] of INT64_FIELDS) {
-    fields[field] = metadata.getInt64Unaligned(offset);
+    fields[field] = metadata.getRoundedInt64Unaligned(offset);
   }
   for (const [field, offset] of BOOLEAN_FIELDS) {
     fields[field] = metadata.getUint8(offset) === 1;

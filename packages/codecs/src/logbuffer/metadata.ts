@@ -38,7 +38,7 @@ export function putActiveTransportCount(metadata: AtomicBuffer, count: number): 
 
 /** Stream position at which the stream ends. 2^63 while the publication is open. */
 export function endOfStreamPosition(metadata: AtomicBuffer): number {
-  return metadata.getInt64Volatile(LOG_METADATA_END_OF_STREAM_POSITION_OFFSET);
+  return metadata.getRoundedInt64Volatile(LOG_METADATA_END_OF_STREAM_POSITION_OFFSET);
 }
 
 export function putEndOfStreamPosition(metadata: AtomicBuffer, position: number): void {

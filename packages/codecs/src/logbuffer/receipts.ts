@@ -47,12 +47,12 @@ export class Receipts {
   }
 
   get ackedPosition(): number {
-    return this.#metadata.getInt64Volatile(LOG_METADATA_ACKED_POSITION_OFFSET);
+    return this.#metadata.getRoundedInt64Volatile(LOG_METADATA_ACKED_POSITION_OFFSET);
   }
 
   /** A receiver became unreachable before it acknowledged the stream up to this position. 0 if none did. */
   get abandonedPosition(): number {
-    return this.#metadata.getInt64Volatile(LOG_METADATA_ABANDONED_POSITION_OFFSET);
+    return this.#metadata.getRoundedInt64Volatile(LOG_METADATA_ABANDONED_POSITION_OFFSET);
   }
 
   /**

@@ -25,7 +25,7 @@ export class SharedReservation {
 
   /** Whether writes must stay within the reserved memory. False for a Java or C driver, or a non-sparse log. */
   get isLimiting(): boolean {
-    return this.#metadata.getInt64Volatile(LOG_METADATA_RESERVED_POSITION_OFFSET) > 0;
+    return this.#metadata.getRoundedInt64Volatile(LOG_METADATA_RESERVED_POSITION_OFFSET) > 0;
   }
 
   /** Whether the stream has less memory than its publishers need. */
@@ -40,7 +40,7 @@ export class SharedReservation {
 
   /** Returns how many reserved bytes may be written from `position[0]`, capped at 1 GiB. */
   availableBytes(position: Float64Array): number {
-    this.#metadata.getInt64Into(LOG_METADATA_RESERVED_POSITION_OFFSET, this.#reservedEnd);
+    this.#metadata.getRoundedInt64Into(LOG_METADATA_RESERVED_POSITION_OFFSET, this.#reservedEnd);
     const end = this.#reservedEnd[0] as number;
     return end === 0
       ? MAX_AVAILABLE_BYTES

@@ -114,7 +114,7 @@ function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSam
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
     const entry = readCounter(counters, id, () => ({
       sample: createSample(counters, id, custom),
-      registrationId: counters.getCounterRegistrationId(id),
+      registrationId: counters.getRoundedRegistrationId(id),
     }));
     if (entry !== undefined && clusterOrArchiveIdOf(entry.sample) !== undefined) {
       const key = `${entry.sample.typeId} ${Object.values(entry.sample.labels)}`;
@@ -187,7 +187,7 @@ function createSample(counters: CountersReader, id: number, custom: CustomFamili
   const typeId = counters.getCounterTypeId(id);
   const { family, row } = findFamily(typeId, id, label, custom);
   const le = family.isHistogram ? bucketBoundInLabel(label) : undefined;
-  const value = counters.getCounterValue(id) * (le === undefined ? family.factor : 1);
+  const value = counters.getRoundedCounterValue(id) * (le === undefined ? family.factor : 1);
   const labels = custom.has(typeId)
     ? { counter_id: String(id), label }
     : isSystemFamily(family)
@@ -203,7 +203,7 @@ interface CounterInfo {
 }
 
 function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: CounterInfo): CounterLabels {
-  const registration_id = String(counters.getCounterRegistrationId(id));
+  const registration_id = String(counters.getRoundedRegistrationId(id));
   const key = counters.getCounterKey(id);
   switch (row?.key) {
     case 'stream': {

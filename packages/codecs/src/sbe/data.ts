@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reading and writing of variable-length data: a length, followed by that many bytes. */
 import type { AtomicBuffer } from '@aeron/core/internal-portable';
-import { getUint64Data, putInt64Data, putOctets } from './values.ts';
+import { putInt64Data, putOctets } from './values.ts';
 
 /** The encoding of the length prefix of variable-length data; `be` means big-endian. */
 export type DataLength = 'u8' | 'u16' | 'u32' | 'u64' | 'u16be' | 'u32be' | 'u64be';
@@ -59,7 +59,7 @@ function readLength(buffer: AtomicBuffer, offset: number, encoding: DataLength):
     case 'u32be':
       return buffer.view.getInt32(offset);
     default:
-      return getUint64Data(buffer, offset, encoding === 'u64');
+      return Number(buffer.view.getBigUint64(offset, encoding === 'u64'));
   }
 }
 

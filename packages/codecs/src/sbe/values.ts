@@ -1,19 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Accesses fixed fields that AtomicBuffer has no method for: 64-bit numbers of either byte order, text and arrays. */
-import type { AtomicBuffer } from '@aeron/core/internal-portable';
+import { AeronError, type AtomicBuffer, toExactNumber } from '@aeron/core/internal-portable';
 
 const TWO_POW_32 = 2 ** 32;
+const BIGINT_PROPERTY = 'the bigint property of the field';
 
-/** Reads a signed 64-bit integer as a number, which is exact only up to 2^53. */
-export function getInt64Data(buffer: AtomicBuffer, offset: number, isLittleEndian: boolean): number {
+/**
+ * Reads a signed 64-bit integer as a number.
+ *
+ * @param alternative names the way to get the value as a bigint.
+ * @param nullValue is returned rounded, so that the caller can recognise it.
+ * @throws AeronError INVALID_MESSAGE if a number would round any other value.
+ */
+export function getInt64Data(
+  buffer: AtomicBuffer,
+  offset: number,
+  isLittleEndian: boolean,
+  alternative = BIGINT_PROPERTY,
+  nullValue?: bigint,
+): number {
   const high = buffer.view.getInt32(isLittleEndian ? offset + 4 : offset, isLittleEndian);
-  return high * TWO_POW_32 + buffer.view.getUint32(isLittleEndian ? offset : offset + 4, isLittleEndian);
+  const value = high * TWO_POW_32 + buffer.view.getUint32(isLittleEndian ? offset : offset + 4, isLittleEndian);
+  return Number.isSafeInteger(value)
+    ? value
+    : exactOrNull(buffer.view.getBigInt64(offset, isLittleEndian), alternative, nullValue);
 }
 
-/** Reads an unsigned 64-bit integer as a number, which is exact only up to 2^53. */
-export function getUint64Data(buffer: AtomicBuffer, offset: number, isLittleEndian: boolean): number {
+/** Like `getInt64Data`, for an unsigned integer. */
+export function getUint64Data(
+  buffer: AtomicBuffer,
+  offset: number,
+  isLittleEndian: boolean,
+  alternative = BIGINT_PROPERTY,
+  nullValue?: bigint,
+): number {
   const high = buffer.view.getUint32(isLittleEndian ? offset + 4 : offset, isLittleEndian);
-  return high * TWO_POW_32 + buffer.view.getUint32(isLittleEndian ? offset : offset + 4, isLittleEndian);
+  const value = high * TWO_POW_32 + buffer.view.getUint32(isLittleEndian ? offset : offset + 4, isLittleEndian);
+  return Number.isSafeInteger(value)
+    ? value
+    : exactOrNull(buffer.view.getBigUint64(offset, isLittleEndian), alternative, nullValue);
+}
+
+function exactOrNull(value: bigint, alternative: string, nullValue: bigint | undefined): number {
+  try {
+    return value === nullValue ? Number(value) : toExactNumber(value, alternative);
+  } catch (error) {
+    throw new AeronError('INVALID_MESSAGE', (error as Error).message, { cause: error });
+  }
 }
 
 /** Writes a signed or unsigned 64-bit integer. Pass a bigint for values beyond 2^53. */
@@ -40,7 +73,7 @@ export function exactValue(value: bigint): number | bigint {
 
 /** Reads a little-endian 64-bit integer as a number, or as a bigint if it is beyond 2^53. */
 export function getExactInt64(buffer: AtomicBuffer, offset: number): number | bigint {
-  const number = getInt64Data(buffer, offset, true);
+  const number = buffer.getRoundedInt64Unaligned(offset);
   return Number.isSafeInteger(number) ? number : buffer.view.getBigInt64(offset, true);
 }
 

@@ -235,7 +235,7 @@ export function readRecordingCounterKey(key: AtomicBuffer): RecordingCounterKey 
     return undefined;
   }
   return {
-    recordingId: key.getInt64Unaligned(RECORDING_KEY.recordingId),
+    recordingId: key.getRoundedInt64Unaligned(RECORDING_KEY.recordingId),
     sessionId: key.getInt32(RECORDING_KEY.sessionId),
     sourceIdentity: key.getAscii(RECORDING_KEY.sourceIdentity, sourceIdentityLength),
     archiveId: key.getBigInt64(archiveIdOffset),

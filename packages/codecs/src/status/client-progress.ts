@@ -20,5 +20,5 @@ export function putClientProgress(counters: CountersReader, heartbeatCounterId: 
 }
 
 export function clientProgress(counters: CountersReader, heartbeatCounterId: number): number {
-  return counters.valuesBuffer.getInt64Volatile(counterOffset(heartbeatCounterId) + PROGRESS_OFFSET);
+  return counters.valuesBuffer.getRoundedInt64Volatile(counterOffset(heartbeatCounterId) + PROGRESS_OFFSET);
 }

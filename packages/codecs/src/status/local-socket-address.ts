@@ -51,7 +51,7 @@ function boundAddresses(counters: CountersReader, channelStatus: number, channel
     return [];
   }
   return readCounters(counters, SOCKET_ADDRESS_TYPE_ID, (id) => {
-    const isBound = counters.getCounterValue(id) === ChannelEndpointStatus.ACTIVE;
+    const isBound = counters.getRoundedCounterValue(id) === ChannelEndpointStatus.ACTIVE;
     const key = isBound ? readLocalSocketAddressKey(counters.getCounterKey(id)) : undefined;
     return key?.channelStatusId === channelStatusId ? key.localSocketAddress : undefined;
   });

@@ -11,6 +11,7 @@
  */
 import { type CopyViews, copyArray, copyBytes } from './copy.ts';
 import { decodeLatin1, decodeUtf8 } from './decode-text.ts';
+import { toExactNumber } from './exact-number.ts';
 import {
   compareAndSetInt64,
   getAndAddInt64,
@@ -25,6 +26,7 @@ import {
 import { IS_STRONGLY_ORDERED, storeInt32Release } from './memory-order.ts';
 
 const { add, compareExchange, load, store } = Atomics;
+const { isSafeInteger } = Number;
 const EMPTY_ARRAY_BUFFER = new ArrayBuffer(0);
 const EMPTY_VIEWS = {
   bytes: new Uint8Array(EMPTY_ARRAY_BUFFER),
@@ -48,6 +50,9 @@ export type BytesLike = ArrayBufferView | ArrayBufferLike;
  *
  * The methods do not check types. As with a DataView, `undefined` and `NaN` become 0, a fraction is truncated, and a
  * value that is too large loses its high bits. Offsets are coerced in the same way.
+ *
+ * A getter that returns an int64 as a number throws a RangeError if it would have to round, which is possible only
+ * beyond 2^53. Read such values with `getBigInt64`.
  */
 export class AtomicBuffer implements Int64Views, CopyViews {
   /** Length in bytes. */
@@ -232,13 +237,32 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     );
   }
 
-  /** Plain load of an int64 as a number, exact up to 2^53. The value is never torn. `offset` must be 8-byte aligned. */
+  /** Plain load of an int64 as a number. The value is never torn. `offset` must be 8-byte aligned. */
   getInt64(offset: number): number {
+    const value = this.getRoundedInt64(offset);
+    return isSafeInteger(value) ? value : toExactNumber(this.getBigInt64Volatile(offset), 'getBigInt64');
+  }
+
+  /**
+   * Like `getInt64`, but rounds. Our own code uses the rounding getters for positions, ids and times. It must not throw
+   * on a value that another process wrote, and it reads the largest int64 as 2^63.
+   *
+   * @internal
+   */
+  getRoundedInt64(offset: number): number {
     return loadInt64(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8));
   }
 
   /** Like `getInt64`, but stores the result in `target[0]`, so V8 need not allocate a heap number for it. */
   getInt64Into(offset: number, target: Float64Array): void {
+    this.getRoundedInt64Into(offset, target);
+    if (!isSafeInteger(target[0])) {
+      target[0] = this.getInt64(offset);
+    }
+  }
+
+  /** @internal */
+  getRoundedInt64Into(offset: number, target: Float64Array): void {
     loadInt64Into(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), target);
   }
 
@@ -249,6 +273,12 @@ export class AtomicBuffer implements Int64Views, CopyViews {
 
   /** Load with acquire order. */
   getInt64Volatile(offset: number): number {
+    const value = this.getRoundedInt64Volatile(offset);
+    return isSafeInteger(value) ? value : toExactNumber(this.getBigInt64Volatile(offset), 'getBigInt64Volatile');
+  }
+
+  /** @internal */
+  getRoundedInt64Volatile(offset: number): number {
     return loadInt64Volatile(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8));
   }
 
@@ -264,6 +294,12 @@ export class AtomicBuffer implements Int64Views, CopyViews {
 
   /** Atomic addition. @returns the previous value. */
   getAndAddInt64(offset: number, delta: number): number {
+    this.getInt64Volatile(offset); // throws before anything has changed
+    return this.getRoundedAndAddInt64(offset, delta);
+  }
+
+  /** @internal */
+  getRoundedAndAddInt64(offset: number, delta: number): number {
     return getAndAddInt64(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), delta);
   }
 
@@ -309,8 +345,14 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     );
   }
 
-  /** Loads an int64 as a number, exact up to 2^53. Any alignment. Can tear if another thread writes the field. */
+  /** Loads an int64 as a number. Any alignment. Can tear if another thread writes the field. */
   getInt64Unaligned(offset: number): number {
+    const value = this.getRoundedInt64Unaligned(offset);
+    return isSafeInteger(value) ? value : toExactNumber(this.getBigInt64(offset), 'getBigInt64');
+  }
+
+  /** @internal */
+  getRoundedInt64Unaligned(offset: number): number {
     return this.view.getInt32(offset + 4, true) * 4294967296 + this.view.getUint32(offset, true);
   }
 

@@ -29,8 +29,8 @@ describe('64-bit fields', () => {
     fc.assert(
       fc.property(fc.oneof(anyBits, exact.map(BigInt)), (bits) => {
         const buffer = fieldWith(bits);
-        expect(buffer.getInt64(8)).toBe(Number(bits));
-        expect(buffer.getInt64Volatile(8)).toBe(Number(bits));
+        expect(buffer.getRoundedInt64(8)).toBe(Number(bits));
+        expect(buffer.getRoundedInt64Volatile(8)).toBe(Number(bits));
       }),
       { numRuns: 500 },
     );
@@ -43,7 +43,7 @@ describe('64-bit fields', () => {
           const buffer = fieldWith(before);
           buffer[store](8, value);
           expect(buffer.getBigInt64(8)).toBe(BigInt(value));
-          expect([buffer.getInt64(0), buffer.getInt64(16)]).toEqual([0, 0]);
+          expect([buffer.getRoundedInt64(0), buffer.getRoundedInt64(16)]).toEqual([0, 0]);
         }
       }),
       { numRuns: 500 },
@@ -56,7 +56,7 @@ describe('64-bit fields', () => {
         const buffer = fieldWith(before);
         buffer[store](8, INT64_MAX_AS_NUMBER);
         expect(buffer.getBigInt64(8)).toBe(INT64_MAX);
-        expect(buffer.getInt64(8)).toBe(INT64_MAX_AS_NUMBER);
+        expect(buffer.getRoundedInt64(8)).toBe(INT64_MAX_AS_NUMBER);
       }
     }
   });
@@ -68,14 +68,14 @@ describe('64-bit fields', () => {
       expect(() => buffer.putInt64Release(8, value)).toThrow(RangeError);
       expect(() => buffer.putInt64Volatile(8, value)).toThrow(RangeError);
     }
-    expect(buffer.getInt64(8)).toBe(5);
+    expect(buffer.getRoundedInt64(8)).toBe(5);
   });
 
   it('add like 64-bit integers, wrapping around', () => {
     fc.assert(
       fc.property(anyBits, exact, (before, delta) => {
         const buffer = fieldWith(before);
-        expect(buffer.getAndAddInt64(8, delta)).toBe(Number(before));
+        expect(buffer.getRoundedAndAddInt64(8, delta)).toBe(Number(before));
         expect(buffer.getBigInt64(8)).toBe(BigInt.asIntN(64, before + BigInt(delta)));
       }),
       { numRuns: 500 },
@@ -88,7 +88,7 @@ describe('64-bit fields', () => {
         const buffer = fieldWith(BigInt(before));
         expect(buffer.compareAndSetInt64(8, expected, value)).toBe(before === expected);
         expect(buffer.compareAndSetInt64(8, before === expected ? value : before, 77)).toBe(true);
-        expect(buffer.getInt64(8)).toBe(77);
+        expect(buffer.getRoundedInt64(8)).toBe(77);
       }),
     );
     const buffer = fieldWith(INT64_MAX);
@@ -103,7 +103,7 @@ describe('64-bit fields', () => {
         const buffer = AtomicBuffer.allocate(24);
         buffer.putInt64Unaligned(offset, value);
         expect(buffer.getBigInt64(offset)).toBe(BigInt(value));
-        expect(buffer.getInt64Unaligned(offset)).toBe(value);
+        expect(buffer.getRoundedInt64Unaligned(offset)).toBe(value);
       }),
     );
   });

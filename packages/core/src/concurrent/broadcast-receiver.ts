@@ -55,7 +55,7 @@ export class BroadcastReceiver {
     this.tailIntentOffset = capacity + TAIL_INTENT_OFFSET;
     this.tailOffset = capacity + BROADCAST_TAIL_OFFSET;
     this.latestOffset = capacity + LATEST_POSITION_OFFSET;
-    this.cursor = this.nextRecord = buffer.getInt64Volatile(this.latestOffset);
+    this.cursor = this.nextRecord = buffer.getRoundedInt64Volatile(this.latestOffset);
   }
 
   /** The position after the last message that was received. */
@@ -65,7 +65,7 @@ export class BroadcastReceiver {
 
   /** Whether `receiveNext` would find a message. */
   get hasNext(): boolean {
-    return this.buffer.getInt64Volatile(this.tailOffset) > this.nextRecord;
+    return this.buffer.getRoundedInt64Volatile(this.tailOffset) > this.nextRecord;
   }
 
   /**
@@ -76,14 +76,14 @@ export class BroadcastReceiver {
    *   next call continues after the latest record.
    */
   receiveNext(): boolean {
-    const tail = this.buffer.getInt64Volatile(this.tailOffset);
+    const tail = this.buffer.getRoundedInt64Volatile(this.tailOffset);
     let position = this.nextRecord;
     if (!(tail > position)) {
       return false;
     }
     if (!this.isNotOverwritten(position)) {
       this.lappedCount++;
-      position = this.buffer.getInt64Volatile(this.latestOffset);
+      position = this.buffer.getRoundedInt64Volatile(this.latestOffset);
     }
     let recordLength = this.readRecordHeader(position);
     if (recordLength > 0 && this.typeId === PADDING_TYPE_ID) {
@@ -133,7 +133,7 @@ export class BroadcastReceiver {
   }
 
   private isNotOverwritten(position: number): boolean {
-    return position + this.capacity > this.buffer.getInt64Volatile(this.tailIntentOffset);
+    return position + this.capacity > this.buffer.getRoundedInt64Volatile(this.tailIntentOffset);
   }
 }
 

@@ -50,7 +50,7 @@ export class BroadcastTransmitter {
 
   /** The position after the last message that was transmitted. */
   get position(): number {
-    return this.buffer.getInt64(this.tailOffset);
+    return this.buffer.getRoundedInt64(this.tailOffset);
   }
 
   /** Broadcasts a message. @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long. */
@@ -58,7 +58,7 @@ export class BroadcastTransmitter {
     checkMessage(typeId, length, this.maxMessageLength);
     source.boundsCheck(offset, length);
     const buffer = this.buffer;
-    let tail = buffer.getInt64(this.tailOffset);
+    let tail = buffer.getRoundedInt64(this.tailOffset);
     let recordIndex = tail & (this.capacity - 1);
     const requiredBytes = alignRecord(length + RECORD_HEADER_LENGTH);
     const bytesToBufferEnd = this.capacity - recordIndex;

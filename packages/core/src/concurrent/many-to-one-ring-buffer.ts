@@ -120,7 +120,7 @@ export class ManyToOneRingBuffer {
   read(handler: MessageHandler, limit: number): number {
     const buffer = this.buffer;
     const capacity = this.capacity;
-    const head = buffer.getInt64(this.headOffset);
+    const head = buffer.getRoundedInt64(this.headOffset);
     if (!(head >= 0 && (head & 7) === 0)) {
       throwCorruptPosition('head', head);
     }
@@ -141,7 +141,7 @@ export class ManyToOneRingBuffer {
         typeId = buffer.getInt32(recordIndex + RECORD_TYPE_OFFSET);
         const recordEnd = head + consumedBytes + length;
         if (recordEnd > tail) {
-          tail = buffer.getInt64Volatile(this.tailOffset);
+          tail = buffer.getRoundedInt64Volatile(this.tailOffset);
         }
         const hasValidLength = length >= RECORD_HEADER_LENGTH && length <= capacity - recordIndex && recordEnd <= tail;
         if (!hasValidLength || (typeId < 1 && typeId !== PADDING_TYPE_ID)) {
@@ -172,12 +172,12 @@ export class ManyToOneRingBuffer {
 
   /** Returns a new id that is unique among all users of this ring. */
   nextCorrelationId(): number {
-    return this.buffer.getAndAddInt64(this.capacity + CORRELATION_COUNTER_OFFSET, 1);
+    return this.buffer.getRoundedAndAddInt64(this.capacity + CORRELATION_COUNTER_OFFSET, 1);
   }
 
   /** Time of the consumer's last heartbeat, epoch ms; 0 before the first one, -1 after the consumer has closed. */
   get consumerHeartbeatTimeMs(): number {
-    return this.buffer.getInt64Volatile(this.capacity + CONSUMER_HEARTBEAT_OFFSET);
+    return this.buffer.getRoundedInt64Volatile(this.capacity + CONSUMER_HEARTBEAT_OFFSET);
   }
 
   putConsumerHeartbeatTimeMs(timeMs: number): void {
@@ -186,12 +186,12 @@ export class ManyToOneRingBuffer {
 
   /** Total number of bytes claimed so far. */
   get producerPosition(): number {
-    return this.buffer.getInt64Volatile(this.tailOffset);
+    return this.buffer.getRoundedInt64Volatile(this.tailOffset);
   }
 
   /** Total number of bytes consumed so far. */
   get consumerPosition(): number {
-    return this.buffer.getInt64Volatile(this.headOffset);
+    return this.buffer.getRoundedInt64Volatile(this.headOffset);
   }
 
   /** The number of bytes claimed but not yet consumed. Other threads may change it at any time. */
@@ -222,15 +222,15 @@ export class ManyToOneRingBuffer {
   private claim(requiredBytes: number): number {
     const buffer = this.buffer;
     const capacity = this.capacity;
-    let head = buffer.getInt64Volatile(this.headCacheOffset);
+    let head = buffer.getRoundedInt64Volatile(this.headCacheOffset);
     for (;;) {
-      const tail = buffer.getInt64Volatile(this.tailOffset);
+      const tail = buffer.getRoundedInt64Volatile(this.tailOffset);
       const tailIndex = tail & this.mask;
       const bytesToBufferEnd = capacity - tailIndex;
       const padding = requiredBytes > bytesToBufferEnd ? bytesToBufferEnd : 0;
       // The claim, including any padding for wrapping around, must not overwrite unconsumed records.
       if (tail + padding + requiredBytes - head > capacity) {
-        head = buffer.getInt64Volatile(this.headOffset);
+        head = buffer.getRoundedInt64Volatile(this.headOffset);
         if (tail + padding + requiredBytes - head > capacity) {
           return INSUFFICIENT_CAPACITY;
         }
@@ -241,7 +241,7 @@ export class ManyToOneRingBuffer {
       }
       // Other threads may have moved the head past the tail that was read above. The ring is corrupt only if the head
       // is also past the current tail.
-      if (head > tail && buffer.getInt64Volatile(this.tailOffset) === tail) {
+      if (head > tail && buffer.getRoundedInt64Volatile(this.tailOffset) === tail) {
         throwCorruptPosition('head', head);
       }
       if (buffer.compareAndSetInt64(this.tailOffset, tail, tail + padding + requiredBytes)) {

@@ -52,8 +52,8 @@ export class OneToOneRingBuffer {
     this.mask = capacity - 1;
     this.tailOffset = capacity + TAIL_POSITION_OFFSET;
     this.headOffset = capacity + HEAD_POSITION_OFFSET;
-    this.head = this.cachedHead = buffer.getInt64Volatile(this.headOffset);
-    this.tail = this.cachedTail = buffer.getInt64Volatile(this.tailOffset);
+    this.head = this.cachedHead = buffer.getRoundedInt64Volatile(this.headOffset);
+    this.tail = this.cachedTail = buffer.getRoundedInt64Volatile(this.tailOffset);
   }
 
   /**
@@ -90,7 +90,7 @@ export class OneToOneRingBuffer {
     const requiredBytes = alignRecord(length + RECORD_HEADER_LENGTH);
     const newTail = this.tail + this.wrapPaddingFor(requiredBytes) + requiredBytes;
     if (newTail - this.cachedHead > this.capacity) {
-      this.cachedHead = this.buffer.getInt64Volatile(this.headOffset);
+      this.cachedHead = this.buffer.getRoundedInt64Volatile(this.headOffset);
     }
     return newTail - this.cachedHead <= this.capacity;
   }
@@ -113,7 +113,7 @@ export class OneToOneRingBuffer {
       while (messageCount < limit) {
         const head = this.head;
         if (head >= this.cachedTail) {
-          this.cachedTail = buffer.getInt64Volatile(this.tailOffset);
+          this.cachedTail = buffer.getRoundedInt64Volatile(this.tailOffset);
           if (head >= this.cachedTail) {
             break;
           }
@@ -149,8 +149,8 @@ export class OneToOneRingBuffer {
 
   /** The number of bytes offered but not yet drained. Another thread may change it at any time. */
   get size(): number {
-    const head = this.buffer.getInt64Volatile(this.headOffset);
-    return Math.min(Math.max(this.buffer.getInt64Volatile(this.tailOffset) - head, 0), this.capacity);
+    const head = this.buffer.getRoundedInt64Volatile(this.headOffset);
+    return Math.min(Math.max(this.buffer.getRoundedInt64Volatile(this.tailOffset) - head, 0), this.capacity);
   }
 
   private wrapPaddingFor(requiredBytes: number): number {

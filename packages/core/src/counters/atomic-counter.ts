@@ -125,17 +125,17 @@ export class AtomicCounter {
 
   /** Adds 1 atomically. @returns the previous value. */
   increment(): number {
-    return this.buffer.getAndAddInt64(this.offset, 1);
+    return this.buffer.getRoundedAndAddInt64(this.offset, 1);
   }
 
   /** Subtracts 1 atomically. @returns the previous value. */
   decrement(): number {
-    return this.buffer.getAndAddInt64(this.offset, -1);
+    return this.buffer.getRoundedAndAddInt64(this.offset, -1);
   }
 
   /** Adds `delta` atomically. @returns the previous value. */
   getAndAdd(delta: number): number {
-    return this.buffer.getAndAddInt64(this.offset, delta);
+    return this.buffer.getRoundedAndAddInt64(this.offset, delta);
   }
 
   /** Adds 1, for a counter with a single writer. @returns the previous value. */

@@ -9,6 +9,7 @@
 import { AeronError, checkArgument, Expect, withFields } from '@aeron/base/internal';
 import { ExpectObject } from '../base/expect-object.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
+import { toExactNumber } from '../buffer/exact-number.ts';
 import {
   COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET,
   COUNTER_KEY_OFFSET,
@@ -74,7 +75,7 @@ export class CountersReader {
     checkArgument('consumer', consumer, Expect.function);
     for (let id = this.nextAllocated(0); id !== NULL_COUNTER_ID; id = this.nextAllocated(id + 1)) {
       const label = this.getCounterLabel(id);
-      consumer(this.getCounterValue(id), id, label);
+      consumer(this.getRoundedCounterValue(id), id, label);
     }
   }
 
@@ -133,10 +134,19 @@ export class CountersReader {
   /**
    * Returns the value of a counter, read with acquire order.
    *
-   * @throws AeronError INVALID_ARGUMENT for an id that is out of range, as do all `getCounter…` methods.
+   * @throws AeronError INVALID_ARGUMENT for an id that is out of range, as do all `getCounter…` methods; RangeError
+   *   if a number would round the value.
    */
   getCounterValue(counterId: number): number {
-    return this.valuesBuffer.getInt64Volatile(this.offsetOf(counterId));
+    const value = this.getRoundedCounterValue(counterId);
+    return Number.isSafeInteger(value)
+      ? value
+      : toExactNumber(this.getCounterValueBigInt(counterId), 'getCounterValueBigInt');
+  }
+
+  /** @internal */
+  getRoundedCounterValue(counterId: number): number {
+    return this.valuesBuffer.getRoundedInt64Volatile(this.offsetOf(counterId));
   }
 
   /** Returns the exact 64-bit value of a counter as a bigint, read with acquire ordering. */
@@ -144,9 +154,17 @@ export class CountersReader {
     return this.valuesBuffer.getBigInt64Volatile(this.offsetOf(counterId));
   }
 
-  /** Returns the registration id, which is often a correlation id. A value above 2^53 loses precision. */
+  /** Returns the registration id, which is often a correlation id. @throws RangeError if a number would round it. */
   getCounterRegistrationId(counterId: number): number {
-    return this.valuesBuffer.getInt64Volatile(this.offsetOf(counterId) + COUNTER_REGISTRATION_ID_OFFSET);
+    const value = this.getRoundedRegistrationId(counterId);
+    return Number.isSafeInteger(value)
+      ? value
+      : toExactNumber(this.getCounterRegistrationIdBigInt(counterId), 'getCounterRegistrationIdBigInt');
+  }
+
+  /** @internal */
+  getRoundedRegistrationId(counterId: number): number {
+    return this.valuesBuffer.getRoundedInt64Volatile(this.offsetOf(counterId) + COUNTER_REGISTRATION_ID_OFFSET);
   }
 
   /** Returns the exact 64-bit registration id as a bigint. */
@@ -156,12 +174,20 @@ export class CountersReader {
 
   /** Id of the client that owns the counter; 0 for counters of the driver, -1 for static counters. */
   getCounterOwnerId(counterId: number): number {
-    return this.valuesBuffer.getInt64(this.offsetOf(counterId) + COUNTER_OWNER_ID_OFFSET);
+    return this.valuesBuffer.getRoundedInt64(this.offsetOf(counterId) + COUNTER_OWNER_ID_OFFSET);
   }
 
-  /** An id chosen by the owner, such as the registration id of a stream; 0 if there is none. Imprecise above 2^53. */
+  /** An id chosen by the owner, such as a stream's registration id, or 0. @throws RangeError instead of rounding. */
   getCounterReferenceId(counterId: number): number {
-    return this.valuesBuffer.getInt64(this.offsetOf(counterId) + COUNTER_REFERENCE_ID_OFFSET);
+    const value = this.getRoundedReferenceId(counterId);
+    return Number.isSafeInteger(value)
+      ? value
+      : toExactNumber(this.getCounterReferenceIdBigInt(counterId), 'getCounterReferenceIdBigInt');
+  }
+
+  /** @internal */
+  getRoundedReferenceId(counterId: number): number {
+    return this.valuesBuffer.getRoundedInt64(this.offsetOf(counterId) + COUNTER_REFERENCE_ID_OFFSET);
   }
 
   /** Returns the exact 64-bit reference id as a bigint. */
@@ -179,9 +205,11 @@ export class CountersReader {
     return this.metaDataBuffer.getInt32(this.metadataOffsetOf(counterId) + COUNTER_TYPE_ID_OFFSET);
   }
 
-  /** The time in epoch ms from which the id can be reused. It is the largest int64 while the counter is allocated. */
+  /** The time in epoch ms from which the id can be reused. It is 2^63 while the counter is allocated. */
   getFreeForReuseDeadlineMs(counterId: number): number {
-    return this.metaDataBuffer.getInt64(this.metadataOffsetOf(counterId) + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET);
+    return this.metaDataBuffer.getRoundedInt64(
+      this.metadataOffsetOf(counterId) + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET,
+    );
   }
 
   /** The label, at most 380 bytes of UTF-8. */
@@ -214,7 +242,7 @@ export class CountersReader {
   private hasRegistrationId(counterId: number, registrationId: number | bigint): boolean {
     return typeof registrationId === 'bigint'
       ? this.getCounterRegistrationIdBigInt(counterId) === registrationId
-      : this.getCounterRegistrationId(counterId) === registrationId;
+      : this.getRoundedRegistrationId(counterId) === registrationId;
   }
 
   private throwOutOfRange(counterId: number): never {

@@ -118,12 +118,12 @@ export function readErrorLog(log: AtomicBuffer, consumer: ErrorConsumer, sinceMs
     if (length < ERROR_TEXT_OFFSET) {
       break;
     }
-    const lastObservationMs = log.getInt64Volatile(offset + ERROR_LAST_OBSERVATION_OFFSET);
+    const lastObservationMs = log.getRoundedInt64Volatile(offset + ERROR_LAST_OBSERVATION_OFFSET);
     if (lastObservationMs >= sinceMs) {
       errorCount++;
       consumer(
         log.getInt32(offset + ERROR_OBSERVATION_COUNT_OFFSET),
-        log.getInt64(offset + ERROR_FIRST_OBSERVATION_OFFSET),
+        log.getRoundedInt64(offset + ERROR_FIRST_OBSERVATION_OFFSET),
         lastObservationMs,
         log.getUtf8(offset + ERROR_TEXT_OFFSET, length - ERROR_TEXT_OFFSET),
       );

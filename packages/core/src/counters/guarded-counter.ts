@@ -31,7 +31,7 @@ export interface CounterReference {
 }
 
 export function counterReference(counters: CountersReader, counterId: number): CounterReference {
-  return { counterId, registrationId: counters.getCounterRegistrationId(counterId) };
+  return { counterId, registrationId: counters.getRoundedRegistrationId(counterId) };
 }
 
 /**
@@ -50,7 +50,7 @@ export function readCounter<T>(
   if (counterId === NULL_COUNTER_ID) {
     return undefined;
   }
-  const registrationId = counters.getCounterRegistrationId(counterId);
+  const registrationId = counters.getRoundedRegistrationId(counterId);
   if (counters.getCounterState(counterId) !== CounterState.ALLOCATED) {
     return undefined;
   }
@@ -75,7 +75,7 @@ function isSameCounter(counters: CountersReader, counterId: number, registration
   fenceBeforeAcquire(); // the fields must be read before these checks
   return (
     counters.getCounterState(counterId) === CounterState.ALLOCATED &&
-    counters.getCounterRegistrationId(counterId) === registrationId
+    counters.getRoundedRegistrationId(counterId) === registrationId
   );
 }
 
@@ -102,7 +102,7 @@ export function readCounters<T>(
 /** Returns the value of the counter with this type and registration id, or undefined if there is none. */
 export function counterValueOf(counters: CountersReader, typeId: number, registrationId: number): number | undefined {
   return readCounters(counters, typeId, (id) =>
-    counters.getCounterRegistrationId(id) === registrationId ? counters.getCounterValue(id) : undefined,
+    counters.getRoundedRegistrationId(id) === registrationId ? counters.getRoundedCounterValue(id) : undefined,
   )[0];
 }
 
@@ -137,7 +137,7 @@ export class GuardedCounter {
     const { metaDataBuffer, valuesBuffer } = this.#counters;
     return (
       metaDataBuffer.getInt32Volatile(this.#stateOffset) === CounterState.ALLOCATED &&
-      valuesBuffer.getInt64Volatile(this.#registrationIdOffset) === this.#reference.registrationId
+      valuesBuffer.getRoundedInt64Volatile(this.#registrationIdOffset) === this.#reference.registrationId
     );
   }
 
@@ -148,7 +148,7 @@ export class GuardedCounter {
   get(): number | undefined {
     const value = this.#counter.get();
     // Checked after the read: when an id is reused, the registration id changes before the value does.
-    return this.#counters.getCounterRegistrationId(this.#reference.counterId) === this.#reference.registrationId
+    return this.#counters.getRoundedRegistrationId(this.#reference.counterId) === this.#reference.registrationId
       ? value
       : undefined;
   }

@@ -8,13 +8,14 @@
 import { AeronError, checkArgument, Expect, withFields } from '@aeron/base/internal';
 import { ExpectObject } from '../base/expect-object.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
+import { toExactNumber } from '../buffer/exact-number.ts';
 import { CounterState, counterOffset } from './counters-descriptor.ts';
 import type { CountersReader } from './counters-reader.ts';
 
 /** A counter that belongs to another client or to the driver. Read-only. */
 export class ReadableCounter {
   readonly counterId: number;
-  readonly registrationId: number;
+  private readonly exactRegistrationId: bigint;
   private readonly reader: CountersReader;
   private readonly values: AtomicBuffer;
   private readonly offset: number;
@@ -39,19 +40,33 @@ export class ReadableCounter {
     }
     this.reader = reader;
     this.counterId = counterId;
-    this.registrationId = secondId === undefined ? reader.getCounterRegistrationId(counterId) : firstId;
+    this.exactRegistrationId =
+      secondId === undefined ? reader.getCounterRegistrationIdBigInt(counterId) : BigInt(firstId);
     this.values = reader.valuesBuffer;
     this.offset = counterOffset(counterId);
   }
 
-  /** The value with acquire order: everything that the writer stored before the value is visible. */
+  /** The counter's registration id. @throws RangeError if a number would round it. */
+  get registrationId(): number {
+    return toExactNumber(this.exactRegistrationId, 'CountersReader.getCounterRegistrationIdBigInt');
+  }
+
+  /**
+   * The value with acquire order: everything that the writer stored before the value is visible.
+   *
+   * @throws RangeError if a number would round the value.
+   */
   get(): number {
-    return this.values.getInt64Volatile(this.offset);
+    return this.exact(this.values.getRoundedInt64Volatile(this.offset));
   }
 
   /** Returns the value without memory ordering, so it may be stale. That is sufficient for statistics. */
   getPlain(): number {
-    return this.values.getInt64(this.offset);
+    return this.exact(this.values.getRoundedInt64(this.offset));
+  }
+
+  private exact(value: number): number {
+    return Number.isSafeInteger(value) ? value : toExactNumber(this.getBigInt(), 'getBigInt');
   }
 
   /** Returns the exact 64-bit value as a bigint. */
@@ -82,7 +97,7 @@ export class ReadableCounter {
   /** A string for logs: id, value and label. */
   toString(): string {
     const isMapped = this.values.bytes.length > 0; // The memory is unmapped once the client has closed.
-    const content = isMapped ? ` value=${this.get()} label=${this.label}` : '';
+    const content = isMapped ? ` value=${this.getBigInt()} label=${this.label}` : '';
     return `ReadableCounter{counterId=${this.counterId} isClosed=${this.closed}${content}}`;
   }
 

@@ -58,11 +58,11 @@ export class MarkFileHeader {
   }
 
   get pid(): number {
-    return this.#buffer.getInt64Volatile(this.#layout.pid);
+    return this.#buffer.getRoundedInt64Volatile(this.#layout.pid);
   }
 
   get activityTimestampMs(): number {
-    return this.#buffer.getInt64Volatile(this.#layout.activityTimestamp);
+    return this.#buffer.getRoundedInt64Volatile(this.#layout.activityTimestamp);
   }
 
   /** Whether a Java Aeron component has claimed the file and is still starting. */
@@ -113,7 +113,7 @@ export class MarkFileHeader {
   hasMatchingLockMarker(lockScope: string): boolean {
     return (
       !this.isJavaOwnerStarting &&
-      this.#buffer.getInt64Volatile(this.#layout.lockMark) === this.#computeLockMarker(lockScope)
+      this.#buffer.getRoundedInt64Volatile(this.#layout.lockMark) === this.#computeLockMarker(lockScope)
     );
   }
 
@@ -131,7 +131,7 @@ export class MarkFileHeader {
 
   /** Computes the marker that shows the file is locked: a hash (1 to 2^52) of lock scope, process id and start time. */
   #computeLockMarker(lockScope: string): number {
-    const startMs = this.#buffer.getInt64Volatile(this.#layout.startTimestamp);
+    const startMs = this.#buffer.getRoundedInt64Volatile(this.#layout.startTimestamp);
     const text = `${lockScope} ${this.pid} ${startMs}`;
     return hash(text, 0x811c9dc5) * 2 ** 20 + (hash(text, 0x01000193) >>> 12) + 1;
   }

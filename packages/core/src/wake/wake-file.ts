@@ -206,7 +206,7 @@ export function namedWaitQueue(file: WakeFile | undefined, name: WaitQueueName):
  */
 export function counterWaitQueue(file: WakeFile | undefined, counters: CountersReader, counterId: number): WaitQueue {
   const index = WAIT_QUEUE_NAMES.length + (counterId & (COUNTER_WAIT_QUEUE_COUNT - 1));
-  return file?.waitQueueAt(index, (counters.getCounterRegistrationId(counterId) << 1) | 1) ?? NO_WAIT_QUEUE;
+  return file?.waitQueueAt(index, (counters.getRoundedRegistrationId(counterId) << 1) | 1) ?? NO_WAIT_QUEUE;
 }
 
 /**

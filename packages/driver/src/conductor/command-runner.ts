@@ -323,6 +323,6 @@ function copyCommand(buffer: AtomicBuffer, offset: number, length: number): Atom
 /** Reads the correlation id of a message that may be malformed, so that an error can be sent to its client. */
 function correlationIdOf(buffer: AtomicBuffer, offset: number, length: number): number {
   return length >= CORRELATION_ID_END_OFFSET
-    ? buffer.getInt64Unaligned(offset + CORRELATION_ID_OFFSET)
+    ? buffer.getRoundedInt64Unaligned(offset + CORRELATION_ID_OFFSET)
     : UNKNOWN_CORRELATION_ID;
 }

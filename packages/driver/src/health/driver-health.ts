@@ -60,7 +60,7 @@ function archiveHealth(counters: CountersReader, archiveId: bigint, nowMs: numbe
   const belongsToArchive = (key: AtomicBuffer): boolean => readArchiveId(key) === archiveId;
   const storageStates = readCounters(counters, STORAGE_LOW.typeId, (id) =>
     belongsToArchive(counters.getCounterKey(id))
-      ? { isLow: counters.getCounterValue(id) === 1, label: counters.getCounterLabel(id) }
+      ? { isLow: counters.getRoundedCounterValue(id) === 1, label: counters.getCounterLabel(id) }
       : undefined,
   );
   // No counters means that the archive has stopped, because the driver then frees them.

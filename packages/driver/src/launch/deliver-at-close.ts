@@ -101,7 +101,7 @@ function openStreams({ files, mapper }: Platform, directory: string): StreamToDe
     }
     const receipts = new Receipts(log.metadata);
     if (receipts.isDeliveredAtClose && !isPublicationRevoked(log.metadata)) {
-      const registrationId = log.metadata.getInt64(LOG_METADATA_CORRELATION_ID_OFFSET);
+      const registrationId = log.metadata.getRoundedInt64(LOG_METADATA_CORRELATION_ID_OFFSET);
       streams.push({ log, receipts, registrationId, position: producerPositionOf(log) });
     } else {
       log.close();
@@ -121,8 +121,8 @@ function undeliveredStreams(
 ): Map<StreamToDeliver, string> {
   const minSubscriberPositions = new Map<number, number>();
   const subscribers = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => ({
-    registrationId: counters.getCounterReferenceId(id),
-    position: counters.getCounterValue(id),
+    registrationId: counters.getRoundedReferenceId(id),
+    position: counters.getRoundedCounterValue(id),
   }));
   for (const { registrationId, position } of subscribers) {
     minSubscriberPositions.set(

@@ -30,7 +30,7 @@ export class CopiedCounter {
 
   /** The value, which loses precision above 2^53. */
   get value(): number {
-    return this.#copy.getCounterValue(this.id);
+    return this.#copy.getRoundedCounterValue(this.id);
   }
 
   /** The value with all 64 bits. */
@@ -39,7 +39,7 @@ export class CopiedCounter {
   }
 
   get registrationId(): number {
-    return this.#copy.getCounterRegistrationId(this.id);
+    return this.#copy.getRoundedRegistrationId(this.id);
   }
 
   get ownerId(): number {
@@ -64,7 +64,7 @@ export class CopiedCounter {
   }
 
   keyInt64(offset: number): number {
-    return this.#copy.metaDataBuffer.getInt64(counterMetadataOffset(this.id) + COUNTER_KEY_OFFSET + offset);
+    return this.#copy.metaDataBuffer.getRoundedInt64(counterMetadataOffset(this.id) + COUNTER_KEY_OFFSET + offset);
   }
 }
 

@@ -20,7 +20,7 @@ export function stuckAgents(
 ): string[] {
   const heartbeats = readCounters(counters, typeId, (id) =>
     isWatched(counters.getCounterKey(id))
-      ? ([counters.getCounterLabel(id).split(' ', 1)[0], counters.getCounterValue(id)] as const)
+      ? ([counters.getCounterLabel(id).split(' ', 1)[0], counters.getRoundedCounterValue(id)] as const)
       : undefined,
   );
   return findStuckAgents(heartbeats, nowMs);

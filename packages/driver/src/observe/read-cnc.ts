@@ -58,7 +58,7 @@ export function readCncHeader({ clock, host }: ObserverPlatform, file: OpenFile)
     );
   }
   const trailer = readFileRange(file, toClients.offset - RING_BUFFER_TRAILER_LENGTH, RING_BUFFER_TRAILER_LENGTH);
-  const ageMs = clock.epochMs() - trailer.getInt64(CONSUMER_HEARTBEAT_OFFSET);
+  const ageMs = clock.epochMs() - trailer.getRoundedInt64(CONSUMER_HEARTBEAT_OFFSET);
   const namespace = header.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
   const hasProcessExited = namespace !== 0 && namespace === host.pidNamespace && !host.isProcessAlive(metadata.pid);
   return { ...metadata, isRunning: ageMs <= DRIVER_TIMEOUT_MS && !hasProcessExited };

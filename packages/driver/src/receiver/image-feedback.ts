@@ -167,8 +167,8 @@ export class ImageFeedback {
   /** Passes the measured round-trip time to congestion control, unless the reply's timestamps are implausible. */
   onRttMeasurement({ buffer, offset }: ReceivedDatagram): void {
     const { receiver, state } = this.#dependencies;
-    const echoTimestampNs = buffer.getInt64Unaligned(offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET);
-    const receptionDeltaNs = buffer.getInt64Unaligned(offset + RTT_MEASUREMENT_RECEPTION_DELTA_NS_OFFSET);
+    const echoTimestampNs = buffer.getRoundedInt64Unaligned(offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET);
+    const receptionDeltaNs = buffer.getRoundedInt64Unaligned(offset + RTT_MEASUREMENT_RECEPTION_DELTA_NS_OFFSET);
     this.credit.hasResponded ||=
       echoTimestampNs === this.#probeTimestampNs || echoTimestampNs === this.#previousProbeTimestampNs;
     const sinceSentNs = receiver.clock.nanoTime() - echoTimestampNs;
@@ -352,7 +352,7 @@ export class ImageFeedback {
       const timestampOffset = rtt.offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET;
       buffer.putInt64Unaligned(timestampOffset, receiver.clock.nanoTime());
       this.#previousProbeTimestampNs = this.#probeTimestampNs;
-      this.#probeTimestampNs = buffer.getInt64Unaligned(timestampOffset);
+      this.#probeTimestampNs = buffer.getRoundedInt64Unaligned(timestampOffset);
       endpoint.send(rtt, connections);
     }
   }

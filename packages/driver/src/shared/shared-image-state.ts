@@ -130,7 +130,7 @@ export class SharedImageState {
    */
   readStatusMessage(): number {
     const changeNumber = this.#buffer.getInt32Volatile(this.#slotOffset + SM_END_OFFSET);
-    const position = this.#buffer.getInt64Volatile(this.#slotOffset + SM_POSITION_OFFSET);
+    const position = this.#buffer.getRoundedInt64Volatile(this.#slotOffset + SM_POSITION_OFFSET);
     const windowLength = this.#buffer.getInt32Volatile(this.#slotOffset + SM_WINDOW_OFFSET);
     if (this.#buffer.getInt32Volatile(this.#slotOffset + SM_BEGIN_OFFSET) !== changeNumber) {
       return WRITE_IN_PROGRESS;
@@ -232,7 +232,7 @@ export class SharedImageState {
 
   /** Writer: conductor. The end of the memory reservation: the receiver may write only below it. 0 means no limit. */
   get reservedPosition(): number {
-    return this.#buffer.getInt64Volatile(this.#slotOffset + RESERVED_POSITION_OFFSET);
+    return this.#buffer.getRoundedInt64Volatile(this.#slotOffset + RESERVED_POSITION_OFFSET);
   }
   set reservedPosition(position: number) {
     scratchCell.value = position;
@@ -249,7 +249,7 @@ export class SharedImageState {
 
   /** Writer: receiver. When the last packet of the stream arrived. */
   get lastPacketTimeNs(): number {
-    return this.#buffer.getInt64Volatile(this.#slotOffset + LAST_PACKET_TIME_OFFSET);
+    return this.#buffer.getRoundedInt64Volatile(this.#slotOffset + LAST_PACKET_TIME_OFFSET);
   }
 
   /** Conductor: reads `lastPacketTimeNs` into the cell without allocating. @returns whether the value changed. */
@@ -276,7 +276,7 @@ export class SharedImageState {
 
   /** Writer: receiver. The last measured round-trip time. `rttChangeNumber` changes with each measurement. */
   get rttNs(): number {
-    return this.#buffer.getInt64Volatile(this.#slotOffset + RTT_OFFSET);
+    return this.#buffer.getRoundedInt64Volatile(this.#slotOffset + RTT_OFFSET);
   }
   get rttChangeNumber(): number {
     return this.#buffer.getInt32Volatile(this.#slotOffset + RTT_CHANGE_OFFSET);
@@ -314,7 +314,7 @@ export class SharedImageState {
 
   /** Writer: receiver. The position in its last status message. It inserts no packets below this position. */
   get sentSmPosition(): number {
-    return this.#buffer.getInt64Volatile(this.#slotOffset + SENT_SM_POSITION_OFFSET);
+    return this.#buffer.getRoundedInt64Volatile(this.#slotOffset + SENT_SM_POSITION_OFFSET);
   }
 
   putSentSmPosition(position: Int64Cell): void {

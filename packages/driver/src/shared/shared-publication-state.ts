@@ -79,7 +79,7 @@ export class SharedPublicationState {
 
   /** Writer: sender. The sender no longer resends data below this position. */
   get resendStartPosition(): number {
-    return this.#buffer.getInt64Volatile(this.#slotOffset + RESEND_START_POSITION_OFFSET);
+    return this.#buffer.getRoundedInt64Volatile(this.#slotOffset + RESEND_START_POSITION_OFFSET);
   }
 
   putResendStart(position: Int64Cell): void {
@@ -121,7 +121,7 @@ export class SharedPublicationState {
 
   /** Writer: conductor. Position of the fastest spy. The sender follows it if spies simulate a connection. */
   get maxSpyPosition(): number {
-    return this.#buffer.getInt64Volatile(this.#slotOffset + MAX_SPY_POSITION_OFFSET);
+    return this.#buffer.getRoundedInt64Volatile(this.#slotOffset + MAX_SPY_POSITION_OFFSET);
   }
   set maxSpyPosition(value: number) {
     this.#buffer.putInt64Release(this.#slotOffset + MAX_SPY_POSITION_OFFSET, value);

@@ -81,7 +81,7 @@ export class LossReportEntry {
     const buffer = this.#buffer;
     const offset = this.#offset;
     buffer.putInt64Release(offset + LOSS_REPORT_ENTRY_LAST_OBSERVATION_TIMESTAMP_MS_OFFSET, timestampMs);
-    buffer.getAndAddInt64(offset + LOSS_REPORT_ENTRY_TOTAL_BYTES_LOST_OFFSET, bytesLost);
-    buffer.getAndAddInt64(offset + LOSS_REPORT_ENTRY_OBSERVATION_COUNT_OFFSET, 1);
+    buffer.getRoundedAndAddInt64(offset + LOSS_REPORT_ENTRY_TOTAL_BYTES_LOST_OFFSET, bytesLost);
+    buffer.getRoundedAndAddInt64(offset + LOSS_REPORT_ENTRY_OBSERVATION_COUNT_OFFSET, 1);
   }
 }

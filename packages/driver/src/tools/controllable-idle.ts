@@ -44,7 +44,7 @@ export async function* setControllableIdle(context: ToolContext, status: number)
     if (counterId === NULL_COUNTER_ID) {
       throw new AeronError('AERON', 'Could not find ControllableIdleStrategy status.');
     }
-    const previous = counters.getCounterValue(counterId);
+    const previous = counters.getRoundedCounterValue(counterId);
     counters.valuesBuffer.putInt64Release(counterOffset(counterId), status);
     if (previous === ControllableIdle.NOT_CONTROLLED) {
       context.printWarning(

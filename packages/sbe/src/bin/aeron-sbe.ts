@@ -15,7 +15,7 @@ const NO_EXTENSION = 'none';
 const settings = settingsTable({
   int64: choice(['bigint', 'number'], {
     default: 'bigint',
-    doc: 'TypeScript type for 64-bit integers. With `number`, values are exact only up to 2^53.',
+    doc: 'TypeScript type for 64-bit integers. With `number`, reading a value that needs rounding throws.',
   }),
   importExtension: choice(['.js', '.ts', NO_EXTENSION], {
     default: '.js',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the accessors of fixed-length fields. Offsets are literals, so each accessor is a small function. */
 import { type Constant, ENCODING_LENGTH, type Field, type FieldType, type Schema } from '../model/model.ts';
-import { is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
+import { is64Bit, readBigint, readNumberField, writeInt64, writeNumber } from '../model/numbers.ts';
 import {
   emitCheckedElement,
   emitCheckedValue,
@@ -118,7 +118,9 @@ function scalarAccessors(field: Field, value: Value, schema: Schema, at: string,
   const blocks = [emitScalarGetter(field, value)];
   if (altGetter !== undefined) {
     const isExact = altGetter.value.type === 'bigint';
-    const doc = isExact ? `All 64 bits of \`${field.name}\`.` : `\`${field.name}\` as a number, exact to 2^53.`;
+    const doc = isExact
+      ? `All 64 bits of \`${field.name}\`.`
+      : `\`${field.name}\` as a number. Throws instead of rounding.`;
     const absent = isExact && !canBeUndefined(field) ? `${field.absent}n` : field.absent;
     blocks.push(emitScalarGetter({ ...field, name: altGetter.name, doc, absent }, altGetter.value));
   }
@@ -185,7 +187,7 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
   const read =
     isBigint && is64Bit(encoding)
       ? readBigint(encoding, isLittleEndian, elementAt)
-      : readNumber(encoding, isLittleEndian, elementAt);
+      : readNumberField(encoding, schema, elementAt, field.nullValue);
   const wire = emitCheckedElement(field, owner);
   const writeOffsetExpr = `${at} + index * ${ENCODING_LENGTH[encoding]}`;
   const write = is64Bit(encoding)
@@ -246,8 +248,15 @@ function isScalar(type: FieldType): type is ScalarType {
  * Builds the expressions for a scalar of this type.
  *
  * @param at an expression for the value's offset in the buffer.
+ * @param bigintName the property that has the value as a bigint, if there is one.
  */
-function scalarExpressions(type: ScalarType, nullValue: string | undefined, schema: Schema, at: string): Value {
+function scalarExpressions(
+  type: ScalarType,
+  nullValue: string | undefined,
+  schema: Schema,
+  at: string,
+  bigintName?: string,
+): Value {
   const { isLittleEndian } = schema;
   const nullLiteral = nullLiteralsOf(type, nullValue ?? '');
   if (type.kind === 'bigint') {
@@ -282,7 +291,7 @@ function scalarExpressions(type: ScalarType, nullValue: string | undefined, sche
     wire:
       type.kind === 'enum' && is64Bit(encoding)
         ? readBigint(encoding, isLittleEndian, at)
-        : readNumber(encoding, isLittleEndian, at),
+        : readNumberField(encoding, schema, at, nullValue, bigintName),
     decode,
     encode,
     write: (wire) =>
@@ -342,7 +351,7 @@ function alternateGetter(field: Field, schema: Schema, at: string): { name: stri
   }
   if (type.kind === 'bigint' && type.withNumber) {
     const number = { kind: 'number', encoding: type.encoding, withExact: false } as const;
-    return { name: `${name}Number`, value: scalarExpressions(number, nullValue, schema, at) };
+    return { name: `${name}Number`, value: scalarExpressions(number, nullValue, schema, at, name) };
   }
   return undefined;
 }

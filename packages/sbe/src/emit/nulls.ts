@@ -42,7 +42,7 @@ function emitNullTest(field: Field, { isLittleEndian }: Schema): string {
     return field.sinceVersion > 0 ? `this.${field.name}?.isNull === true` : `this.${field.name}.isNull`;
   }
   const { encoding, count, at, value } = elementsOf(field);
-  // A getter also returns an empty value for other bytes: a string ends at its first 0, and a 64-bit number is rounded.
+  // A getter also returns an empty value for other bytes: a string ends at its first 0.
   if (field.type.kind === 'text' && value === '0') {
     return `this.${field.name} === ''`;
   }

@@ -33,16 +33,40 @@ export function is64Bit(encoding: Encoding | 'char'): encoding is 'i64' | 'u64' 
   return encoding === 'i64' || encoding === 'u64';
 }
 
-/** Returns an expression that reads a number. With a 64-bit encoding, the number is exact only up to 2^53. */
+/** Returns an expression that reads a length, a count or a field of up to 32 bits. It rounds beyond 2^53. */
 export function readNumber(encoding: Encoding, isLittleEndian: boolean, at: string, buffer = 'this.buffer'): string {
+  if (is64Bit(encoding)) {
+    return `Number(${emitDataViewRead(encoding, isLittleEndian, at, buffer)})`;
+  }
   const method = BUFFER_METHODS[encoding];
   if (method !== undefined && (isLittleEndian || ONE_BYTE_ENCODINGS.includes(encoding))) {
     return `${buffer}.get${method}(${at})`;
   }
-  if (is64Bit(encoding)) {
-    return `${encoding === 'i64' ? 'getInt64Data' : 'getUint64Data'}(${buffer}, ${at}, ${isLittleEndian})`;
-  }
   return emitDataViewRead(encoding, isLittleEndian, at, buffer);
+}
+
+/**
+ * Returns an expression that reads a field as a number. In a user's schema, it throws instead of rounding.
+ *
+ * @param bigintName the property that has the field as a bigint, if there is one.
+ */
+export function readNumberField(
+  encoding: Encoding,
+  { isLittleEndian, isUserSchema }: Schema,
+  at: string,
+  nullValue: string | undefined,
+  bigintName?: string,
+): string {
+  if (!is64Bit(encoding)) {
+    return readNumber(encoding, isLittleEndian, at);
+  }
+  if (!isUserSchema && encoding === 'i64' && isLittleEndian) {
+    return `this.buffer.getRoundedInt64Unaligned(${at})`;
+  }
+  const alternative = bigintName === undefined ? 'codecs generated with --int64 bigint' : `the property ${bigintName}`;
+  const nullArgument = nullValue === undefined ? '' : `, ${nullValue}n`;
+  const read = encoding === 'i64' ? 'getInt64Data' : 'getUint64Data';
+  return `${read}(this.buffer, ${at}, ${isLittleEndian}, '${alternative}'${nullArgument})`;
 }
 
 function emitDataViewRead(encoding: Encoding, isLittleEndian: boolean, at: string, buffer: string): string {

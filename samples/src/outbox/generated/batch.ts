@@ -292,9 +292,9 @@ export class BatchFlyweight implements SbeFlyweight {
     return this.buffer.view.getBigUint64(this.offset, true);
   }
 
-  /** `requestId` as a number, exact to 2^53. */
+  /** `requestId` as a number. Throws instead of rounding. */
   get requestIdNumber(): number {
-    return getUint64Data(this.buffer, this.offset, true);
+    return getUint64Data(this.buffer, this.offset, true, 'the property requestId');
   }
 
   set requestId(value: number | bigint) {

@@ -9,6 +9,7 @@ import {
   decodeMessage,
   describeMessage,
   encodeMessage,
+  getInt64Data,
   getUint64Data,
   invalidMessage,
   NO_BUFFER,
@@ -100,9 +101,9 @@ export class BuyFlyweight implements SbeFlyweight {
     return this.buffer.view.getBigUint64(this.offset, true);
   }
 
-  /** `requestId` as a number, exact to 2^53. */
+  /** `requestId` as a number. Throws instead of rounding. */
   get requestIdNumber(): number {
-    return getUint64Data(this.buffer, this.offset, true);
+    return getUint64Data(this.buffer, this.offset, true, 'the property requestId');
   }
 
   set requestId(value: number | bigint) {
@@ -114,9 +115,9 @@ export class BuyFlyweight implements SbeFlyweight {
     return this.buffer.getBigInt64(this.offset + 8);
   }
 
-  /** `deadlineMs` as a number, exact to 2^53. */
+  /** `deadlineMs` as a number. Throws instead of rounding. */
   get deadlineMsNumber(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return getInt64Data(this.buffer, this.offset + 8, true, 'the property deadlineMs');
   }
 
   set deadlineMs(value: number | bigint) {

@@ -219,7 +219,7 @@ class CounterPositionWaits {
     if (aeron.isClosed || this.#client.session !== this.#session) {
       return undefined;
     }
-    const recordedPosition = aeron.countersReader.getCounterValue(this.#counterId);
+    const recordedPosition = aeron.countersReader.getRoundedCounterValue(this.#counterId);
     // After reading the value, check that the counter was not freed and reused in the meantime.
     if (!RecordingPos.isActive(aeron.countersReader, this.#counterId, this.#recordingId)) {
       return undefined;

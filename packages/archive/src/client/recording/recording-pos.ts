@@ -63,7 +63,7 @@ export const RecordingPos = Object.freeze({
     // For speed, read only the recording id from the key. Then recheck the counter's state, because the key of a freed
     // counter reads as recording id 0.
     const offset = counterMetadataOffset(counterId) + COUNTER_KEY_OFFSET;
-    if (!isRecordingCounter(counters, counterId) || counters.metaDataBuffer.getInt64(offset) !== recordingId) {
+    if (!isRecordingCounter(counters, counterId) || counters.metaDataBuffer.getRoundedInt64(offset) !== recordingId) {
       return false;
     }
     fenceBeforeAcquire();
@@ -82,7 +82,7 @@ export function findActiveRecording(
   return readCounters(counters, ARCHIVE_COUNTERS.RECORDING_POSITION.typeId, (counterId) => {
     const key = readRecordingCounterKey(counters.getCounterKey(counterId));
     return key !== undefined && matches(key) && (archiveId === ANY_ARCHIVE || key.archiveId === archiveId)
-      ? { counterId, recordingId: key.recordingId, position: counters.getCounterValue(counterId) }
+      ? { counterId, recordingId: key.recordingId, position: counters.getRoundedCounterValue(counterId) }
       : undefined;
   })[0];
 }

@@ -173,7 +173,10 @@ export class Replays {
 
   #readLimitCounter(counterId: number): { readonly counter: CounterReference; readonly position: number } {
     const counters = this.#dependencies.aeron.countersReader;
-    const read = (id: number) => ({ counter: counterReference(counters, id), position: counters.getCounterValue(id) });
+    const read = (id: number) => ({
+      counter: counterReference(counters, id),
+      position: counters.getRoundedCounterValue(id),
+    });
     const bound =
       counterId < 0 || counterId > counters.maxCounterId ? undefined : readCounter(counters, counterId, read);
     if (bound === undefined) {

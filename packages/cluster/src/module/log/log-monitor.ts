@@ -173,7 +173,7 @@ export class LogMonitor {
     const positions = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => {
       const stream = readStreamCounterKey(counters.getCounterKey(id));
       const isLogStream = stream?.sessionId === image.sessionId && stream.streamId === config.logStreamId;
-      return isLogStream ? counters.getCounterValue(id) : undefined;
+      return isLogStream ? counters.getRoundedCounterValue(id) : undefined;
     });
     return Math.min(...positions) >= commitPosition && recording.position >= image.position + image.lag;
   }

@@ -157,7 +157,7 @@ export class SnapshotProgress {
       readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => {
         const stream = readStreamCounterKey(counters.getCounterKey(id));
         const isWatched = stream !== undefined && streamIds.includes(stream.streamId);
-        return isWatched ? ([id, counters.getCounterValue(id)] as const) : undefined;
+        return isWatched ? ([id, counters.getRoundedCounterValue(id)] as const) : undefined;
       }),
     );
     return [...this.#positions].some(([id, position]) => position !== previousPositions.get(id));

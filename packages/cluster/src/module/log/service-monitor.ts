@@ -52,7 +52,7 @@ export class ServiceMonitor {
 
   /** Sums the named time counter over all services. Java services don't have these counters. */
   totalNs(name: TimeCounter): number {
-    return this.#timeCounterIds[name].reduce((sum, id) => sum + this.#counters.getCounterValue(id), 0);
+    return this.#timeCounterIds[name].reduce((sum, id) => sum + this.#counters.getRoundedCounterValue(id), 0);
   }
 
   /** @throws AgentTerminationError if a service is gone: without it the member can't follow the log. */
@@ -71,7 +71,7 @@ export class ServiceMonitor {
 /** Reads the log position of a service's current entry, and its progress counter. Both are 0 for a Java service. */
 function readEntryProgress(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
   const readIfOwnedByClient = (id: number) =>
-    counters.getCounterOwnerId(id) === clientId ? counters.getCounterValue(id) : undefined;
+    counters.getCounterOwnerId(id) === clientId ? counters.getRoundedCounterValue(id) : undefined;
   return {
     position: readCounters(counters, CLUSTER_COUNTERS.CONTAINER_ENTRY.typeId, readIfOwnedByClient).at(-1) ?? 0,
     stepCount: readCounters(counters, CLUSTER_COUNTERS.CONTAINER_ENTRY_STEPS.typeId, readIfOwnedByClient).at(-1) ?? 0,
@@ -180,7 +180,7 @@ export class ServiceStallDetector {
       const serviceId = this.#clientIds.indexOf(counters.getCounterOwnerId(id));
       const stream = serviceId >= 0 ? readStreamCounterKey(counters.getCounterKey(id)) : undefined;
       const isLogStream = stream?.sessionId === log.sessionId && stream.streamId === log.streamId;
-      return isLogStream ? { serviceId, position: counters.getCounterValue(id) } : undefined;
+      return isLogStream ? { serviceId, position: counters.getRoundedCounterValue(id) } : undefined;
     });
     const noLaggingService = { serviceId: -1, position: commitPosition };
     return services.reduce(

@@ -463,7 +463,7 @@ function isFromNewMember(buffer: AtomicBuffer, offset: number, length: number): 
 
 /** Reads the sender's wall clock time from the trailer of a message. The message must have a trailer. */
 export function wallMsOfTrailer(buffer: AtomicBuffer, offset: number, length: number): number {
-  return buffer.getInt64Unaligned(offset + length - TRAILER_LENGTH + TRAILER_OFFSETS.wallMs);
+  return buffer.getRoundedInt64Unaligned(offset + length - TRAILER_LENGTH + TRAILER_OFFSETS.wallMs);
 }
 
 /** Returns the sender's incarnation id, or `NO_INCARNATION` if it has none or the message has no trailer. */
@@ -473,7 +473,7 @@ export function incarnationIdOfTrailer(buffer: AtomicBuffer, offset: number, len
 
 function incarnationFieldOf(buffer: AtomicBuffer, offset: number, length: number): number {
   const at = offset + length - TRAILER_LENGTH + TRAILER_OFFSETS.incarnationId;
-  return hasTrailer(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_INCARNATION;
+  return hasTrailer(buffer, offset, length) ? buffer.getRoundedInt64Unaligned(at) : NO_INCARNATION;
 }
 
 function hashValues(values: readonly (string | number)[]): number {

@@ -113,12 +113,12 @@ export class NodeProcess {
     if (id === undefined) {
       return undefined;
     }
-    const registrationId = counters.getCounterRegistrationId(id);
+    const registrationId = counters.getRoundedRegistrationId(id);
     const counter = new AtomicCounter(counters.valuesBuffer, id);
     this.#counters.set(name, {
       counter,
       isStillAllocated: () =>
-        counters.nextAllocated(id) === id && counters.getCounterRegistrationId(id) === registrationId,
+        counters.nextAllocated(id) === id && counters.getRoundedRegistrationId(id) === registrationId,
     });
     return counter;
   }
@@ -343,7 +343,7 @@ class DriverTraffic {
   }
 
   #sum(counterId: number, otherCounterId: number): number {
-    return this.#counters.getCounterValue(counterId) + this.#counters.getCounterValue(otherCounterId);
+    return this.#counters.getRoundedCounterValue(counterId) + this.#counters.getRoundedCounterValue(otherCounterId);
   }
 }
 

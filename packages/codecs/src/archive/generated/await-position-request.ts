@@ -70,7 +70,7 @@ export class AwaitPositionRequestFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -87,7 +87,7 @@ export class AwaitPositionRequestFlyweight implements SbeFlyweight {
   }
 
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set recordingId(value: number) {
@@ -95,7 +95,7 @@ export class AwaitPositionRequestFlyweight implements SbeFlyweight {
   }
 
   get position(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set position(value: number) {

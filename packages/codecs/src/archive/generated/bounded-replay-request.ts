@@ -81,7 +81,7 @@ export class BoundedReplayRequestFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -107,7 +107,7 @@ export class BoundedReplayRequestFlyweight implements SbeFlyweight {
 
   /** Where the replay starts. -1: at the start of the recording. */
   get position(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set position(value: number) {
@@ -116,7 +116,7 @@ export class BoundedReplayRequestFlyweight implements SbeFlyweight {
 
   /** Bytes to replay. -1: to the end, following a live recording. */
   get length(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   set length(value: number) {

@@ -79,7 +79,7 @@ export class CatalogHeaderFlyweight implements SbeFlyweight {
   }
 
   get nextRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set nextRecordingId(value: number) {

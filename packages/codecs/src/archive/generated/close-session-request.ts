@@ -57,7 +57,7 @@ export class CloseSessionRequestFlyweight implements SbeFlyweight {
   }
 
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {

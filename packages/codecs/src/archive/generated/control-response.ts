@@ -77,7 +77,7 @@ export class ControlResponseFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -95,7 +95,7 @@ export class ControlResponseFlyweight implements SbeFlyweight {
 
   /** Result of the request. Its meaning depends on the request and on `code`. */
   get relevantId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   /** All 64 bits of `relevantId`. */

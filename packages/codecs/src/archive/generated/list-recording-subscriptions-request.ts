@@ -78,7 +78,7 @@ export class ListRecordingSubscriptionsRequestFlyweight implements SbeFlyweight 
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {

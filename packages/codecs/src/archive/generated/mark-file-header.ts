@@ -101,7 +101,7 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Epoch, ms. -1 after a clean exit. */
   get activityTimestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set activityTimestamp(value: number) {
@@ -110,7 +110,7 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Epoch, ms. */
   get startTimestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set startTimestamp(value: number) {
@@ -118,7 +118,7 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
   }
 
   get pid(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set pid(value: number) {
@@ -169,7 +169,7 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Since version 2; -1 from an older sender. */
   get archiveId(): number {
-    return this.actingVersion < 2 ? -1 : this.buffer.getInt64Unaligned(this.offset + 56);
+    return this.actingVersion < 2 ? -1 : this.buffer.getRoundedInt64Unaligned(this.offset + 56);
   }
 
   /** All 64 bits of `archiveId`. Since version 2; -1n from an older sender. */

@@ -68,7 +68,7 @@ export class PositionAtTimeRequestFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -85,7 +85,7 @@ export class PositionAtTimeRequestFlyweight implements SbeFlyweight {
   }
 
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set recordingId(value: number) {
@@ -94,7 +94,7 @@ export class PositionAtTimeRequestFlyweight implements SbeFlyweight {
 
   /** Epoch, ms. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set timestamp(value: number) {

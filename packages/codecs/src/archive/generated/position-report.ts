@@ -69,7 +69,7 @@ export class PositionReportFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -87,7 +87,7 @@ export class PositionReportFlyweight implements SbeFlyweight {
 
   /** The recorded or the durable position, as requested. */
   get position(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set position(value: number) {
@@ -96,7 +96,7 @@ export class PositionReportFlyweight implements SbeFlyweight {
 
   /** -1: the recording is active. */
   get stopPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set stopPosition(value: number) {

@@ -68,7 +68,7 @@ export class PurgeSegmentsRequestFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -94,7 +94,7 @@ export class PurgeSegmentsRequestFlyweight implements SbeFlyweight {
 
   /** First position that the recording keeps. It must be the start of a segment. */
   get newStartPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set newStartPosition(value: number) {

@@ -77,7 +77,7 @@ export class ReadFileRequestFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -94,7 +94,7 @@ export class ReadFileRequestFlyweight implements SbeFlyweight {
   }
 
   get position(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set position(value: number) {

@@ -77,7 +77,7 @@ export class RecordingCorruptionFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -94,7 +94,7 @@ export class RecordingCorruptionFlyweight implements SbeFlyweight {
   }
 
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set recordingId(value: number) {
@@ -103,7 +103,7 @@ export class RecordingCorruptionFlyweight implements SbeFlyweight {
 
   /** The first frame that is known to be corrupt. */
   get intactPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set intactPosition(value: number) {
@@ -112,7 +112,7 @@ export class RecordingCorruptionFlyweight implements SbeFlyweight {
 
   /** Nothing beyond it was ever acknowledged. -1: unknown. */
   get ackedPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   set ackedPosition(value: number) {

@@ -100,7 +100,7 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -117,7 +117,7 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
   }
 
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set recordingId(value: number) {
@@ -126,7 +126,7 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
 
   /** Epoch, ms. */
   get startTimestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set startTimestamp(value: number) {
@@ -135,7 +135,7 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
 
   /** Epoch, ms. -1: the recording is active. */
   get stopTimestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   set stopTimestamp(value: number) {
@@ -143,7 +143,7 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
   }
 
   get startPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 40);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 40);
   }
 
   set startPosition(value: number) {
@@ -152,7 +152,7 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
 
   /** -1: the recording is active. */
   get stopPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 48);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 48);
   }
 
   set stopPosition(value: number) {

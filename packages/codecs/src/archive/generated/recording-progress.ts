@@ -59,7 +59,7 @@ export class RecordingProgressFlyweight implements SbeFlyweight {
   }
 
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set recordingId(value: number) {
@@ -67,7 +67,7 @@ export class RecordingProgressFlyweight implements SbeFlyweight {
   }
 
   get startPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set startPosition(value: number) {
@@ -75,7 +75,7 @@ export class RecordingProgressFlyweight implements SbeFlyweight {
   }
 
   get position(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set position(value: number) {

@@ -70,7 +70,7 @@ export class RecordingSignalEventFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -87,7 +87,7 @@ export class RecordingSignalEventFlyweight implements SbeFlyweight {
   }
 
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set recordingId(value: number) {
@@ -95,7 +95,7 @@ export class RecordingSignalEventFlyweight implements SbeFlyweight {
   }
 
   get subscriptionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set subscriptionId(value: number) {
@@ -104,7 +104,7 @@ export class RecordingSignalEventFlyweight implements SbeFlyweight {
 
   /** Position of the recording at that moment. -1: none. */
   get position(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   set position(value: number) {

@@ -73,7 +73,7 @@ export class RecordingStartedFlyweight implements SbeFlyweight {
   }
 
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set recordingId(value: number) {
@@ -81,7 +81,7 @@ export class RecordingStartedFlyweight implements SbeFlyweight {
   }
 
   get startPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set startPosition(value: number) {

@@ -58,7 +58,7 @@ export class RecordingStoppedFlyweight implements SbeFlyweight {
   }
 
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set recordingId(value: number) {
@@ -66,7 +66,7 @@ export class RecordingStoppedFlyweight implements SbeFlyweight {
   }
 
   get startPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set startPosition(value: number) {
@@ -74,7 +74,7 @@ export class RecordingStoppedFlyweight implements SbeFlyweight {
   }
 
   get stopPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set stopPosition(value: number) {

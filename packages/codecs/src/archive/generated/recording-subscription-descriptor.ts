@@ -76,7 +76,7 @@ export class RecordingSubscriptionDescriptorFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -93,7 +93,7 @@ export class RecordingSubscriptionDescriptorFlyweight implements SbeFlyweight {
   }
 
   get subscriptionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set subscriptionId(value: number) {

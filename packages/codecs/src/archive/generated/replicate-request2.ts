@@ -87,7 +87,7 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -123,7 +123,7 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
 
   /** Where the copy ends. -1: at the end of the source recording. */
   get stopPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   set stopPosition(value: number) {

@@ -72,7 +72,7 @@ export class RetentionRequestFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -90,7 +90,7 @@ export class RetentionRequestFlyweight implements SbeFlyweight {
 
   /** -1: no limit. */
   get maxAgeMs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set maxAgeMs(value: number) {
@@ -99,7 +99,7 @@ export class RetentionRequestFlyweight implements SbeFlyweight {
 
   /** -1: no limit. */
   get maxBytes(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set maxBytes(value: number) {
@@ -108,7 +108,7 @@ export class RetentionRequestFlyweight implements SbeFlyweight {
 
   /** -1: no limit. */
   get maxCount(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   set maxCount(value: number) {

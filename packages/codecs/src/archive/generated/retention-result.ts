@@ -69,7 +69,7 @@ export class RetentionResultFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -86,7 +86,7 @@ export class RetentionResultFlyweight implements SbeFlyweight {
   }
 
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set recordingId(value: number) {
@@ -95,7 +95,7 @@ export class RetentionResultFlyweight implements SbeFlyweight {
 
   /** -1: the whole recording. */
   get newStartPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set newStartPosition(value: number) {
@@ -104,7 +104,7 @@ export class RetentionResultFlyweight implements SbeFlyweight {
 
   /** Recorded bytes beyond the limits. */
   get deletedBytes(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   set deletedBytes(value: number) {

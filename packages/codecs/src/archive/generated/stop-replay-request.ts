@@ -67,7 +67,7 @@ export class StopReplayRequestFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -85,7 +85,7 @@ export class StopReplayRequestFlyweight implements SbeFlyweight {
 
   /** From the response that started the replay. */
   get replaySessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   /** All 64 bits of `replaySessionId`. */

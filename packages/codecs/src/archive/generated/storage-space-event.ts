@@ -61,7 +61,7 @@ export class StorageSpaceEventFlyweight implements SbeFlyweight {
   }
 
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -69,7 +69,7 @@ export class StorageSpaceEventFlyweight implements SbeFlyweight {
   }
 
   get usableBytes(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set usableBytes(value: number) {
@@ -77,7 +77,7 @@ export class StorageSpaceEventFlyweight implements SbeFlyweight {
   }
 
   get thresholdBytes(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set thresholdBytes(value: number) {

@@ -68,7 +68,7 @@ export class TruncateRecordingRequestFlyweight implements SbeFlyweight {
 
   /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set controlSessionId(value: number) {
@@ -94,7 +94,7 @@ export class TruncateRecordingRequestFlyweight implements SbeFlyweight {
 
   /** New stop position. */
   get position(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set position(value: number) {

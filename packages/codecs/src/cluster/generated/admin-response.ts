@@ -75,7 +75,7 @@ export class AdminResponseFlyweight implements SbeFlyweight {
 
   /** Session id that the cluster assigned to the client when it connected. */
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clusterSessionId(value: number) {

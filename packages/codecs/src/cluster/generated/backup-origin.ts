@@ -82,7 +82,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
 
   /** Identifies the cluster since it was bootstrapped or restored. 0: it has none. */
   get incarnationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set incarnationId(value: number) {
@@ -91,7 +91,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
 
   /** Distinguishes the member's directory from one with the same path on another machine. */
   get diskId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set diskId(value: number) {

@@ -104,7 +104,7 @@ export class BackupQueryFlyweight implements SbeFlyweight {
     if (this.actingVersion < 16) {
       return -1;
     }
-    const value = this.buffer.getInt64Unaligned(this.offset + 16);
+    const value = this.buffer.getRoundedInt64Unaligned(this.offset + 16);
     return value === -(2 ** 63) ? -1 : value;
   }
 

@@ -124,7 +124,7 @@ export class BackupResponseSnapshots {
 
   /** Recording id in the member's archive. */
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set recordingId(value: number) {
@@ -133,7 +133,7 @@ export class BackupResponseSnapshots {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set leadershipTermId(value: number) {
@@ -142,7 +142,7 @@ export class BackupResponseSnapshots {
 
   /** Where the term starts. */
   get termBaseLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set termBaseLogPosition(value: number) {
@@ -151,7 +151,7 @@ export class BackupResponseSnapshots {
 
   /** Position at which the snapshot was taken. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set logPosition(value: number) {
@@ -160,7 +160,7 @@ export class BackupResponseSnapshots {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   /** All 64 bits of `timestamp`. */
@@ -286,7 +286,7 @@ export class BackupResponseFlyweight implements SbeFlyweight {
 
   /** Recording of the log in the member's archive. */
   get logRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logRecordingId(value: number) {
@@ -294,7 +294,7 @@ export class BackupResponseFlyweight implements SbeFlyweight {
   }
 
   get logLeadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set logLeadershipTermId(value: number) {
@@ -302,7 +302,7 @@ export class BackupResponseFlyweight implements SbeFlyweight {
   }
 
   get logTermBaseLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set logTermBaseLogPosition(value: number) {
@@ -310,7 +310,7 @@ export class BackupResponseFlyweight implements SbeFlyweight {
   }
 
   get lastLeadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   set lastLeadershipTermId(value: number) {
@@ -318,7 +318,7 @@ export class BackupResponseFlyweight implements SbeFlyweight {
   }
 
   get lastTermBaseLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 40);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 40);
   }
 
   set lastTermBaseLogPosition(value: number) {

@@ -114,7 +114,7 @@ export class BackupSummaryTerms {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -123,7 +123,7 @@ export class BackupSummaryTerms {
 
   /** Where the next term starts. -1: this is the last term. */
   get endPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set endPosition(value: number) {
@@ -231,7 +231,7 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
 
   /** How far cluster time was ahead of the wall clocks when skew was last detected. 0: it never was. */
   get aheadMs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set aheadMs(value: number) {
@@ -240,7 +240,7 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
 
   /** Position from which cluster time was correct again. -1: it is still ahead. */
   get aheadEndPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set aheadEndPosition(value: number) {

@@ -55,7 +55,7 @@ export class CallCostFlyweight implements SbeFlyweight {
   }
 
   get durationNs(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set durationNs(value: number) {

@@ -62,7 +62,7 @@ export class CancelTimerFlyweight implements SbeFlyweight {
 
   /** Chosen by the service; identifies the timer. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   /** All 64 bits of `correlationId`. */

@@ -60,7 +60,7 @@ export class CandidateTermFlyweight implements SbeFlyweight {
 
   /** Latest leadership term in which the member was a candidate or voted. -1: none. */
   get candidateTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set candidateTermId(value: number) {
@@ -69,7 +69,7 @@ export class CandidateTermFlyweight implements SbeFlyweight {
 
   /** Epoch, ms. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set timestamp(value: number) {
@@ -77,7 +77,7 @@ export class CandidateTermFlyweight implements SbeFlyweight {
   }
 
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set logPosition(value: number) {

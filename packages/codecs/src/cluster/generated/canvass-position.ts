@@ -61,7 +61,7 @@ export class CanvassPositionFlyweight implements SbeFlyweight {
 
   /** Leadership term of the last entry in the sender's log. */
   get logLeadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logLeadershipTermId(value: number) {
@@ -70,7 +70,7 @@ export class CanvassPositionFlyweight implements SbeFlyweight {
 
   /** End position of the sender's log. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logPosition(value: number) {
@@ -79,7 +79,7 @@ export class CanvassPositionFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set leadershipTermId(value: number) {

@@ -82,7 +82,7 @@ export class ChallengeResponseFlyweight implements SbeFlyweight {
 
   /** Session id that the cluster assigned to the client when it connected. */
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set clusterSessionId(value: number) {

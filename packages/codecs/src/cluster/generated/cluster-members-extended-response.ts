@@ -159,7 +159,7 @@ export class ClusterMembersExtendedResponseActiveMembers {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -168,7 +168,7 @@ export class ClusterMembersExtendedResponseActiveMembers {
 
   /** Position of the log. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logPosition(value: number) {
@@ -177,7 +177,7 @@ export class ClusterMembersExtendedResponseActiveMembers {
 
   /** Cluster time at which the member last appended to its log, ns. */
   get timeOfLastAppendNs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   /** All 64 bits of `timeOfLastAppendNs`. */
@@ -460,7 +460,7 @@ export class ClusterMembersExtendedResponsePassiveMembers {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -469,7 +469,7 @@ export class ClusterMembersExtendedResponsePassiveMembers {
 
   /** Position of the log. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logPosition(value: number) {
@@ -478,7 +478,7 @@ export class ClusterMembersExtendedResponsePassiveMembers {
 
   /** Cluster time at which the member last appended to its log, ns. */
   get timeOfLastAppendNs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   /** All 64 bits of `timeOfLastAppendNs`. */
@@ -712,7 +712,7 @@ export class ClusterMembersExtendedResponseFlyweight implements SbeFlyweight {
 
   /** Cluster time, ns. */
   get currentTimeNs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   /** All 64 bits of `currentTimeNs`. */

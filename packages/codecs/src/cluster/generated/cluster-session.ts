@@ -77,7 +77,7 @@ export class ClusterSessionFlyweight implements SbeFlyweight {
   }
 
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clusterSessionId(value: number) {
@@ -94,7 +94,7 @@ export class ClusterSessionFlyweight implements SbeFlyweight {
   }
 
   get openedLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set openedLogPosition(value: number) {
@@ -103,7 +103,7 @@ export class ClusterSessionFlyweight implements SbeFlyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get timeOfLastActivity(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   /** All 64 bits of `timeOfLastActivity`. */

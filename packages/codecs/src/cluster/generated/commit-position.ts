@@ -59,7 +59,7 @@ export class CommitPositionFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -68,7 +68,7 @@ export class CommitPositionFlyweight implements SbeFlyweight {
 
   /** Position to which a quorum has recorded the log. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logPosition(value: number) {

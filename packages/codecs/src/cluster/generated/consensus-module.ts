@@ -60,7 +60,7 @@ export class ConsensusModuleFlyweight implements SbeFlyweight {
 
   /** Id of the next client session. */
   get nextSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set nextSessionId(value: number) {

@@ -56,7 +56,7 @@ export class DeletedFilesFlyweight implements SbeFlyweight {
 
   /** Position of the oldest deletion whose file is still on disk. -1: there is none. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logPosition(value: number) {

@@ -55,7 +55,7 @@ export class JoinClusterFlyweight implements SbeFlyweight {
   }
 
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {

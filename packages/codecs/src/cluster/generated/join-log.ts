@@ -75,7 +75,7 @@ export class JoinLogFlyweight implements SbeFlyweight {
 
   /** Position of the log. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logPosition(value: number) {
@@ -84,7 +84,7 @@ export class JoinLogFlyweight implements SbeFlyweight {
 
   /** Where the service stops reading this log. */
   get maxLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set maxLogPosition(value: number) {

@@ -57,7 +57,7 @@ export class LogStateQueryFlyweight implements SbeFlyweight {
 
   /** Chosen by the requester. The response carries it. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set correlationId(value: number) {

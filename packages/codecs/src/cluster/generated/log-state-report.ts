@@ -121,7 +121,7 @@ export class LogStateReportSnapshots {
 
   /** Recording id in the member's archive. */
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set recordingId(value: number) {
@@ -130,7 +130,7 @@ export class LogStateReportSnapshots {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set leadershipTermId(value: number) {
@@ -139,7 +139,7 @@ export class LogStateReportSnapshots {
 
   /** Where the term starts. */
   get termBaseLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set termBaseLogPosition(value: number) {
@@ -148,7 +148,7 @@ export class LogStateReportSnapshots {
 
   /** Position at which the snapshot was taken. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set logPosition(value: number) {
@@ -157,7 +157,7 @@ export class LogStateReportSnapshots {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   /** All 64 bits of `timestamp`. */
@@ -309,7 +309,7 @@ export class LogStateReportInitialMembers {
 
   /** A disk that started the sender's incarnation from that backup. */
   get diskId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set diskId(value: number) {
@@ -409,7 +409,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
 
   /** Chosen by the requester. The response carries it. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set correlationId(value: number) {
@@ -418,7 +418,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
 
   /** Latest term in which the sender voted or took part. */
   get candidateTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set candidateTermId(value: number) {
@@ -426,7 +426,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
   }
 
   get logStartPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set logStartPosition(value: number) {
@@ -435,7 +435,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
 
   /** End position of the sender's log. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set logPosition(value: number) {
@@ -496,7 +496,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
 
   /** Last term of the log. */
   get logLeadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 56);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 56);
   }
 
   set logLeadershipTermId(value: number) {
@@ -505,7 +505,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
 
   /** A random number assigned to the sender's directory with its first record. */
   get diskId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 64);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 64);
   }
 
   set diskId(value: number) {
@@ -514,7 +514,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
 
   /** Identifies the cluster since it was bootstrapped or restored. 0: it has none. */
   get incarnationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 72);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 72);
   }
 
   set incarnationId(value: number) {
@@ -541,7 +541,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
 
   /** Identifies the backup from which the sender was restored. 0 if there is none. */
   get sourceId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 88);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 88);
   }
 
   set sourceId(value: number) {

@@ -120,7 +120,7 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Epoch, ms. -1 after a clean exit. */
   get activityTimestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set activityTimestamp(value: number) {
@@ -129,7 +129,7 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Epoch, ms. */
   get startTimestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set startTimestamp(value: number) {
@@ -137,7 +137,7 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
   }
 
   get pid(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set pid(value: number) {
@@ -146,7 +146,7 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Old releases stored it here. Now it is in the node state. */
   get candidateTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   set candidateTermId(value: number) {

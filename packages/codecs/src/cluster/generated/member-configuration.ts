@@ -258,7 +258,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
 
   /** Latest term whose leader is known to have had these members. */
   get termId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set termId(value: number) {
@@ -267,7 +267,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
 
   /** Term that ended with the change to these members. -1: they are the initial members. */
   get changeTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set changeTermId(value: number) {

@@ -83,7 +83,7 @@ export class MemberRequestFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set leadershipTermId(value: number) {
@@ -92,7 +92,7 @@ export class MemberRequestFlyweight implements SbeFlyweight {
 
   /** -1 unless a client sends it. */
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set clusterSessionId(value: number) {

@@ -127,7 +127,7 @@ export class MemberResponseStates {
 
   /** -1: the leader has never had contact with the member. */
   get lastContactAgeMs(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set lastContactAgeMs(value: number) {
@@ -136,7 +136,7 @@ export class MemberResponseStates {
 
   /** -1: unknown. */
   get lagBytes(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set lagBytes(value: number) {

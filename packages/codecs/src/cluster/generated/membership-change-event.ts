@@ -78,7 +78,7 @@ export class MembershipChangeEventFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -87,7 +87,7 @@ export class MembershipChangeEventFlyweight implements SbeFlyweight {
 
   /** Position of the log at this entry. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logPosition(value: number) {
@@ -96,7 +96,7 @@ export class MembershipChangeEventFlyweight implements SbeFlyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   /** All 64 bits of `timestamp`. */

@@ -68,7 +68,7 @@ export class MinReaderMarkerFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -77,7 +77,7 @@ export class MinReaderMarkerFlyweight implements SbeFlyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   /** All 64 bits of `timestamp`. */
@@ -91,7 +91,7 @@ export class MinReaderMarkerFlyweight implements SbeFlyweight {
 
   /** End of the entry that raised the version, or -1 for the baseline of a release. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set logPosition(value: number) {

@@ -72,7 +72,7 @@ export class ModuleHelloFlyweight implements SbeFlyweight {
 
   /** Identifies the cluster since it was bootstrapped or restored. 0: it has none. */
   get incarnationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set incarnationId(value: number) {

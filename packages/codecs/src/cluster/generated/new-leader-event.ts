@@ -70,7 +70,7 @@ export class NewLeaderEventFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -79,7 +79,7 @@ export class NewLeaderEventFlyweight implements SbeFlyweight {
 
   /** Session id that the cluster assigned to the client when it connected. */
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set clusterSessionId(value: number) {

@@ -71,7 +71,7 @@ export class NewLeadershipTermEventFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -80,7 +80,7 @@ export class NewLeadershipTermEventFlyweight implements SbeFlyweight {
 
   /** Position of the log at this entry. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logPosition(value: number) {
@@ -89,7 +89,7 @@ export class NewLeadershipTermEventFlyweight implements SbeFlyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   /** All 64 bits of `timestamp`. */
@@ -103,7 +103,7 @@ export class NewLeadershipTermEventFlyweight implements SbeFlyweight {
 
   /** Position of the log at the start of the term. */
   get termBaseLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set termBaseLogPosition(value: number) {

@@ -78,7 +78,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
 
   /** Leadership term of the last entry in the receiver's log. */
   get logLeadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logLeadershipTermId(value: number) {
@@ -87,7 +87,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
 
   /** Term that follows it in the leader's log. -1: none. */
   get nextLeadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set nextLeadershipTermId(value: number) {
@@ -96,7 +96,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
 
   /** Where that term starts. The receiver truncates its log there. -1: none. */
   get nextTermBaseLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set nextTermBaseLogPosition(value: number) {
@@ -105,7 +105,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
 
   /** Where that term ends. -1: it has not ended. */
   get nextLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set nextLogPosition(value: number) {
@@ -114,7 +114,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
 
   /** Current term. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   set leadershipTermId(value: number) {
@@ -123,7 +123,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
 
   /** Where the current term starts. */
   get termBaseLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 40);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 40);
   }
 
   set termBaseLogPosition(value: number) {
@@ -132,7 +132,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
 
   /** End position of the leader's log. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 48);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 48);
   }
 
   set logPosition(value: number) {
@@ -141,7 +141,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
 
   /** Recording of the log in the leader's archive. */
   get leaderRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 56);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 56);
   }
 
   set leaderRecordingId(value: number) {
@@ -150,7 +150,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 64);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 64);
   }
 
   /** All 64 bits of `timestamp`. */
@@ -198,7 +198,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
 
   /** Since version 15; -1 from an older sender. */
   get commitPosition(): number {
-    return this.actingVersion < 15 ? -1 : this.buffer.getInt64Unaligned(this.offset + 88);
+    return this.actingVersion < 15 ? -1 : this.buffer.getRoundedInt64Unaligned(this.offset + 88);
   }
 
   set commitPosition(value: number) {

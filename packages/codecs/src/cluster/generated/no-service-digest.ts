@@ -56,7 +56,7 @@ export class NoServiceDigestFlyweight implements SbeFlyweight {
   }
 
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logPosition(value: number) {

@@ -72,7 +72,7 @@ export class NodeStateClusterMembersFlyweight implements SbeFlyweight {
   }
 
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {

@@ -59,7 +59,7 @@ export class ReadPositionRequestFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -68,7 +68,7 @@ export class ReadPositionRequestFlyweight implements SbeFlyweight {
 
   /** Number of the heartbeat. It increases within a term. */
   get round(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set round(value: number) {

@@ -58,7 +58,7 @@ export class ReadPositionFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -67,7 +67,7 @@ export class ReadPositionFlyweight implements SbeFlyweight {
 
   /** Number of the heartbeat. It increases within a term. */
   get round(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set round(value: number) {
@@ -85,7 +85,7 @@ export class ReadPositionFlyweight implements SbeFlyweight {
 
   /** A committed position that passed the read barrier. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 20);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 20);
   }
 
   set logPosition(value: number) {

@@ -70,7 +70,7 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
   }
 
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clusterSessionId(value: number) {
@@ -79,7 +79,7 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
 
   /** Arrival time of the query, on the clock of StandbyMark. */
   get timeMs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set timeMs(value: number) {
@@ -97,7 +97,7 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
 
   /** Increases with each query. A service reports the last one that it handled in ServiceCosts. */
   get queryId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 20);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 20);
   }
 
   set queryId(value: number) {

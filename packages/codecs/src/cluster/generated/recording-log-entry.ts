@@ -65,7 +65,7 @@ export class RecordingLogEntryFlyweight implements Flyweight {
 
   /** Recording of the log or of a snapshot. */
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set recordingId(value: number) {
@@ -74,7 +74,7 @@ export class RecordingLogEntryFlyweight implements Flyweight {
 
   /** The field at offset 8. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set leadershipTermId(value: number) {
@@ -83,7 +83,7 @@ export class RecordingLogEntryFlyweight implements Flyweight {
 
   /** Where the term starts. */
   get termBaseLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set termBaseLogPosition(value: number) {
@@ -92,7 +92,7 @@ export class RecordingLogEntryFlyweight implements Flyweight {
 
   /** Where the term ends, or where the snapshot was taken. -1: the term has not ended. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set logPosition(value: number) {
@@ -101,7 +101,7 @@ export class RecordingLogEntryFlyweight implements Flyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   set timestamp(value: number) {

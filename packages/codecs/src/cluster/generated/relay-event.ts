@@ -72,7 +72,7 @@ export class RelayEventFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -81,7 +81,7 @@ export class RelayEventFlyweight implements SbeFlyweight {
 
   /** The gateway's own session. */
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set clusterSessionId(value: number) {
@@ -90,7 +90,7 @@ export class RelayEventFlyweight implements SbeFlyweight {
 
   /** Chosen by the gateway, and never reused for another connection. */
   get connectionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set connectionId(value: number) {
@@ -99,7 +99,7 @@ export class RelayEventFlyweight implements SbeFlyweight {
 
   /** -1 unless the code is OPENED. */
   get relayedSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set relayedSessionId(value: number) {

@@ -71,7 +71,7 @@ export class RelayRequestFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -80,7 +80,7 @@ export class RelayRequestFlyweight implements SbeFlyweight {
 
   /** The gateway's own session. */
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set clusterSessionId(value: number) {
@@ -89,7 +89,7 @@ export class RelayRequestFlyweight implements SbeFlyweight {
 
   /** Chosen by the gateway, and never reused for another connection. */
   get connectionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set connectionId(value: number) {

@@ -55,7 +55,7 @@ export class ReleaseFilesFlyweight implements SbeFlyweight {
 
   /** Position of the oldest snapshot that the member retains. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logPosition(value: number) {

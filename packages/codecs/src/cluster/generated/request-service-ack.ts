@@ -57,7 +57,7 @@ export class RequestServiceAckFlyweight implements SbeFlyweight {
 
   /** Position of the log. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logPosition(value: number) {

@@ -59,7 +59,7 @@ export class RequestVoteFlyweight implements SbeFlyweight {
 
   /** Leadership term of the last entry in the sender's log. */
   get logLeadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logLeadershipTermId(value: number) {
@@ -68,7 +68,7 @@ export class RequestVoteFlyweight implements SbeFlyweight {
 
   /** End position of the candidate's log. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logPosition(value: number) {
@@ -77,7 +77,7 @@ export class RequestVoteFlyweight implements SbeFlyweight {
 
   /** Leadership term that the candidate wants to start. */
   get candidateTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set candidateTermId(value: number) {

@@ -69,7 +69,7 @@ export class RewriteRequestFlyweight implements SbeFlyweight {
 
   /** End of the last corrupt block. */
   get end(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set end(value: number) {

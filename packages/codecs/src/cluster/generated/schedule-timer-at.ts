@@ -63,7 +63,7 @@ export class ScheduleTimerAtFlyweight implements SbeFlyweight {
   }
 
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   /** All 64 bits of `correlationId`. */
@@ -77,7 +77,7 @@ export class ScheduleTimerAtFlyweight implements SbeFlyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get deadline(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   /** All 64 bits of `deadline`. */
@@ -91,7 +91,7 @@ export class ScheduleTimerAtFlyweight implements SbeFlyweight {
 
   /** End of the entry that the service is processing. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set logPosition(value: number) {

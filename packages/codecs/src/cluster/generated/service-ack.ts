@@ -66,7 +66,7 @@ export class ServiceAckFlyweight implements SbeFlyweight {
 
   /** Position of the log. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logPosition(value: number) {
@@ -75,7 +75,7 @@ export class ServiceAckFlyweight implements SbeFlyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   /** All 64 bits of `timestamp`. */
@@ -89,7 +89,7 @@ export class ServiceAckFlyweight implements SbeFlyweight {
 
   /** Counts the acknowledgements of the service from 0. */
   get ackId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set ackId(value: number) {
@@ -98,7 +98,7 @@ export class ServiceAckFlyweight implements SbeFlyweight {
 
   /** Recording of a snapshot, or client id of the service when it starts. -1: it failed. */
   get relevantId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set relevantId(value: number) {

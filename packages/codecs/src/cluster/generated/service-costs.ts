@@ -111,7 +111,7 @@ export class ServiceCostsSessions {
   }
 
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clusterSessionId(value: number) {
@@ -119,7 +119,7 @@ export class ServiceCostsSessions {
   }
 
   get durationNs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set durationNs(value: number) {
@@ -128,7 +128,7 @@ export class ServiceCostsSessions {
 
   /** Bytes of the log that the service rejected as invalid. */
   get rejectedLength(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set rejectedLength(value: number) {
@@ -218,7 +218,7 @@ export class ServiceCostsFlyweight implements SbeFlyweight {
 
   /** The service has applied the log up to here. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logPosition(value: number) {
@@ -227,7 +227,7 @@ export class ServiceCostsFlyweight implements SbeFlyweight {
 
   /** The last query that the service handled. */
   get queryId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set queryId(value: number) {

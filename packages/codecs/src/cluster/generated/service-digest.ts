@@ -70,7 +70,7 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
 
   /** Position of the previous snapshot, where the hashed range starts. */
   get startPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set startPosition(value: number) {
@@ -79,7 +79,7 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
 
   /** Position where the hashed range ends. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logPosition(value: number) {

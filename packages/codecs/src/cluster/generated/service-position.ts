@@ -55,7 +55,7 @@ export class ServicePositionFlyweight implements SbeFlyweight {
   }
 
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logPosition(value: number) {

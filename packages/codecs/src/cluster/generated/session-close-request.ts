@@ -59,7 +59,7 @@ export class SessionCloseRequestFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -68,7 +68,7 @@ export class SessionCloseRequestFlyweight implements SbeFlyweight {
 
   /** Session id that the cluster assigned to the client when it connected. */
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set clusterSessionId(value: number) {

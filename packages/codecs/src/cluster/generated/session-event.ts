@@ -76,7 +76,7 @@ export class SessionEventFlyweight implements SbeFlyweight {
 
   /** Session id that the cluster assigned to the client when it connected. */
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clusterSessionId(value: number) {
@@ -94,7 +94,7 @@ export class SessionEventFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set leadershipTermId(value: number) {
@@ -132,7 +132,7 @@ export class SessionEventFlyweight implements SbeFlyweight {
     if (this.actingVersion < 13) {
       return -1;
     }
-    const value = this.buffer.getInt64Unaligned(this.offset + 36);
+    const value = this.buffer.getRoundedInt64Unaligned(this.offset + 36);
     return value === -(2 ** 63) ? -1 : value;
   }
 

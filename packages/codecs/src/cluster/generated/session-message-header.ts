@@ -67,7 +67,7 @@ export class SessionMessageHeaderFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -76,7 +76,7 @@ export class SessionMessageHeaderFlyweight implements SbeFlyweight {
 
   /** Session of the client. Messages of services have ids that use all 64 bits and are negative in the log. */
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   /** All 64 bits of `clusterSessionId`. */
@@ -90,7 +90,7 @@ export class SessionMessageHeaderFlyweight implements SbeFlyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   /** All 64 bits of `timestamp`. */

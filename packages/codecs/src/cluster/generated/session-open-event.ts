@@ -77,7 +77,7 @@ export class SessionOpenEventFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -94,7 +94,7 @@ export class SessionOpenEventFlyweight implements SbeFlyweight {
   }
 
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set clusterSessionId(value: number) {
@@ -103,7 +103,7 @@ export class SessionOpenEventFlyweight implements SbeFlyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   /** All 64 bits of `timestamp`. */

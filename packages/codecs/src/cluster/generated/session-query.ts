@@ -69,7 +69,7 @@ export class SessionQueryFlyweight implements SbeFlyweight {
   }
 
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clusterSessionId(value: number) {
@@ -78,7 +78,7 @@ export class SessionQueryFlyweight implements SbeFlyweight {
 
   /** A service responds once it has applied the log up to this position, which is committed. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logPosition(value: number) {
@@ -87,7 +87,7 @@ export class SessionQueryFlyweight implements SbeFlyweight {
 
   /** Increases with each query. A service reports the last one that it handled in ServiceCosts. */
   get queryId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set queryId(value: number) {

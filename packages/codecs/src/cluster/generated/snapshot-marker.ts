@@ -63,7 +63,7 @@ export class SnapshotMarkerFlyweight implements SbeFlyweight {
 
   /** 1: consensus module, 2: service. */
   get typeId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set typeId(value: number) {
@@ -71,7 +71,7 @@ export class SnapshotMarkerFlyweight implements SbeFlyweight {
   }
 
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logPosition(value: number) {
@@ -80,7 +80,7 @@ export class SnapshotMarkerFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set leadershipTermId(value: number) {

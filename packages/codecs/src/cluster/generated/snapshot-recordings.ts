@@ -126,7 +126,7 @@ export class SnapshotRecordingsSnapshots {
 
   /** Recording id in the member's archive. */
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set recordingId(value: number) {
@@ -135,7 +135,7 @@ export class SnapshotRecordingsSnapshots {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set leadershipTermId(value: number) {
@@ -144,7 +144,7 @@ export class SnapshotRecordingsSnapshots {
 
   /** Where the term starts. */
   get termBaseLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set termBaseLogPosition(value: number) {
@@ -153,7 +153,7 @@ export class SnapshotRecordingsSnapshots {
 
   /** Position at which the snapshot was taken. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set logPosition(value: number) {
@@ -162,7 +162,7 @@ export class SnapshotRecordingsSnapshots {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   /** All 64 bits of `timestamp`. */

@@ -56,7 +56,7 @@ export class SnapshotWrittenFlyweight implements SbeFlyweight {
   }
 
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logPosition(value: number) {
@@ -65,7 +65,7 @@ export class SnapshotWrittenFlyweight implements SbeFlyweight {
 
   /** -1 if the snapshot failed. */
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set recordingId(value: number) {

@@ -55,7 +55,7 @@ export class StandbyMarkFlyweight implements SbeFlyweight {
   }
 
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set logPosition(value: number) {
@@ -64,7 +64,7 @@ export class StandbyMarkFlyweight implements SbeFlyweight {
 
   /** Time on the module's monotonic clock. */
   get timeMs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set timeMs(value: number) {

@@ -127,7 +127,7 @@ export class StandbySnapshotSnapshots {
 
   /** Recording id in the standby's archive. */
   get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set recordingId(value: number) {
@@ -136,7 +136,7 @@ export class StandbySnapshotSnapshots {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set leadershipTermId(value: number) {
@@ -145,7 +145,7 @@ export class StandbySnapshotSnapshots {
 
   /** Where the term starts. */
   get termBaseLogPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set termBaseLogPosition(value: number) {
@@ -154,7 +154,7 @@ export class StandbySnapshotSnapshots {
 
   /** Position at which the snapshot was taken. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set logPosition(value: number) {
@@ -163,7 +163,7 @@ export class StandbySnapshotSnapshots {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 32);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 32);
   }
 
   /** All 64 bits of `timestamp`. */

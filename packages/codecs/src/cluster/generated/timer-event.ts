@@ -64,7 +64,7 @@ export class TimerEventFlyweight implements SbeFlyweight {
 
   /** Leadership term. Each election starts a new one. */
   get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set leadershipTermId(value: number) {
@@ -73,7 +73,7 @@ export class TimerEventFlyweight implements SbeFlyweight {
 
   /** Chosen by the service that scheduled the timer. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   /** All 64 bits of `correlationId`. */
@@ -87,7 +87,7 @@ export class TimerEventFlyweight implements SbeFlyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get timestamp(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   /** All 64 bits of `timestamp`. */

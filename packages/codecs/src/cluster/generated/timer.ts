@@ -63,7 +63,7 @@ export class TimerFlyweight implements SbeFlyweight {
 
   /** Chosen by the service; identifies the timer. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   /** All 64 bits of `correlationId`. */
@@ -77,7 +77,7 @@ export class TimerFlyweight implements SbeFlyweight {
 
   /** Cluster time, in the time unit of the cluster. */
   get deadline(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   /** All 64 bits of `deadline`. */

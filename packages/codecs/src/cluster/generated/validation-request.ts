@@ -73,7 +73,7 @@ export class ValidationRequestFlyweight implements SbeFlyweight {
   }
 
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clusterSessionId(value: number) {
@@ -82,7 +82,7 @@ export class ValidationRequestFlyweight implements SbeFlyweight {
 
   /** As in SessionQuery. It is -1 for an early validation, which does not wait. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logPosition(value: number) {
@@ -91,7 +91,7 @@ export class ValidationRequestFlyweight implements SbeFlyweight {
 
   /** Increases with each query. A service reports the last one that it handled in ServiceCosts. */
   get queryId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set queryId(value: number) {

@@ -56,7 +56,7 @@ export class ValidationResultFlyweight implements SbeFlyweight {
   }
 
   get clusterSessionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clusterSessionId(value: number) {
@@ -64,7 +64,7 @@ export class ValidationResultFlyweight implements SbeFlyweight {
   }
 
   get queryId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set queryId(value: number) {

@@ -60,7 +60,7 @@ export class VoteFlyweight implements SbeFlyweight {
 
   /** Leadership term that the candidate wants to start. */
   get candidateTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set candidateTermId(value: number) {
@@ -69,7 +69,7 @@ export class VoteFlyweight implements SbeFlyweight {
 
   /** Leadership term of the last entry in the sender's log. */
   get logLeadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set logLeadershipTermId(value: number) {
@@ -78,7 +78,7 @@ export class VoteFlyweight implements SbeFlyweight {
 
   /** End position of the voter's log. */
   get logPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set logPosition(value: number) {

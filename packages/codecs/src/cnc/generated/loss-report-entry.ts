@@ -75,7 +75,7 @@ export class LossReportEntryFlyweight implements Flyweight {
 
   /** 0 ends the report. Stored last. */
   get observationCount(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set observationCount(value: number) {
@@ -84,7 +84,7 @@ export class LossReportEntryFlyweight implements Flyweight {
 
   /** The field at offset 8. */
   get totalBytesLost(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set totalBytesLost(value: number) {
@@ -93,7 +93,7 @@ export class LossReportEntryFlyweight implements Flyweight {
 
   /** Epoch ms. */
   get firstObservationTimestampMs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set firstObservationTimestampMs(value: number) {
@@ -102,7 +102,7 @@ export class LossReportEntryFlyweight implements Flyweight {
 
   /** Epoch ms. */
   get lastObservationTimestampMs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set lastObservationTimestampMs(value: number) {

@@ -60,7 +60,7 @@ export class CounterMessageFlyweight implements Flyweight {
 
   /** Id of the client. */
   get clientId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clientId(value: number) {
@@ -69,7 +69,7 @@ export class CounterMessageFlyweight implements Flyweight {
 
   /** Assigned by the client. The response contains it. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set correlationId(value: number) {

@@ -56,7 +56,7 @@ export class PublicationMessageFlyweight implements Flyweight {
 
   /** Id of the client. */
   get clientId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clientId(value: number) {
@@ -65,7 +65,7 @@ export class PublicationMessageFlyweight implements Flyweight {
 
   /** Assigned by the client. The response contains it. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set correlationId(value: number) {

@@ -46,7 +46,7 @@ export class CorrelatedMessageFlyweight implements Flyweight {
 
   /** Id of the client. */
   get clientId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clientId(value: number) {
@@ -55,7 +55,7 @@ export class CorrelatedMessageFlyweight implements Flyweight {
 
   /** Assigned by the client. The response contains it. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set correlationId(value: number) {

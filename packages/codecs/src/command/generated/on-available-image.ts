@@ -68,7 +68,7 @@ export class ImageBuffersReadyFlyweight implements Flyweight {
 
   /** Id of the image. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set correlationId(value: number) {
@@ -95,7 +95,7 @@ export class ImageBuffersReadyFlyweight implements Flyweight {
 
   /** The field at offset 16. */
   get subscriptionRegistrationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set subscriptionRegistrationId(value: number) {

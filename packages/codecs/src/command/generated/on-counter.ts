@@ -43,7 +43,7 @@ export class CounterUpdateFlyweight implements Flyweight {
 
   /** Registration id of the counter. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set correlationId(value: number) {

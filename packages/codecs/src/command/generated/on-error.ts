@@ -50,7 +50,7 @@ export class ErrorResponseFlyweight implements Flyweight {
 
   /** Correlation id of the rejected command. */
   get offendingCommandCorrelationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set offendingCommandCorrelationId(value: number) {

@@ -46,7 +46,7 @@ export class NextAvailableSessionIdFlyweight implements Flyweight {
 
   /** Correlation id of the command. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set correlationId(value: number) {

@@ -42,7 +42,7 @@ export class OperationSucceededFlyweight implements Flyweight {
 
   /** Correlation id of the command. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set correlationId(value: number) {

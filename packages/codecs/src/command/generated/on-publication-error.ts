@@ -79,7 +79,7 @@ export class PublicationErrorFrameFlyweight implements Flyweight {
 
   /** Registration id of the publication. */
   get registrationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set registrationId(value: number) {
@@ -88,7 +88,7 @@ export class PublicationErrorFrameFlyweight implements Flyweight {
 
   /** -1 unless the publication has manual destinations. */
   get destinationRegistrationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set destinationRegistrationId(value: number) {

@@ -65,7 +65,7 @@ export class PublicationBuffersReadyFlyweight implements Flyweight {
 
   /** Correlation id of the command. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set correlationId(value: number) {
@@ -74,7 +74,7 @@ export class PublicationBuffersReadyFlyweight implements Flyweight {
 
   /** Registration id of the publication that created the log. */
   get registrationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set registrationId(value: number) {

@@ -43,7 +43,7 @@ export class StaticCounterFlyweight implements Flyweight {
 
   /** Correlation id of the command. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set correlationId(value: number) {

@@ -45,7 +45,7 @@ export class SubscriptionReadyFlyweight implements Flyweight {
 
   /** Correlation id of the command. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set correlationId(value: number) {

@@ -56,7 +56,7 @@ export class ImageMessageFlyweight implements Flyweight {
 
   /** Id of the image. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set correlationId(value: number) {
@@ -65,7 +65,7 @@ export class ImageMessageFlyweight implements Flyweight {
 
   /** The field at offset 8. */
   get subscriptionRegistrationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set subscriptionRegistrationId(value: number) {

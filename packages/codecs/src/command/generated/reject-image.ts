@@ -59,7 +59,7 @@ export class RejectImageFlyweight implements Flyweight {
 
   /** Id of the client. */
   get clientId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clientId(value: number) {
@@ -68,7 +68,7 @@ export class RejectImageFlyweight implements Flyweight {
 
   /** Assigned by the client. The response contains it. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set correlationId(value: number) {
@@ -77,7 +77,7 @@ export class RejectImageFlyweight implements Flyweight {
 
   /** The field at offset 16. */
   get imageCorrelationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set imageCorrelationId(value: number) {
@@ -86,7 +86,7 @@ export class RejectImageFlyweight implements Flyweight {
 
   /** Stream position at which the client stopped. */
   get position(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set position(value: number) {

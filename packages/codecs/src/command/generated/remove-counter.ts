@@ -48,7 +48,7 @@ export class RemoveCounterFlyweight implements Flyweight {
 
   /** Id of the client. */
   get clientId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clientId(value: number) {
@@ -57,7 +57,7 @@ export class RemoveCounterFlyweight implements Flyweight {
 
   /** Assigned by the client. The response contains it. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set correlationId(value: number) {
@@ -66,7 +66,7 @@ export class RemoveCounterFlyweight implements Flyweight {
 
   /** Registration id of the counter. */
   get registrationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set registrationId(value: number) {

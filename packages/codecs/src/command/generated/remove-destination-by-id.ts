@@ -55,7 +55,7 @@ export class DestinationByIdMessageFlyweight implements Flyweight {
 
   /** Id of the client. */
   get clientId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clientId(value: number) {
@@ -64,7 +64,7 @@ export class DestinationByIdMessageFlyweight implements Flyweight {
 
   /** Assigned by the client. The response contains it. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set correlationId(value: number) {
@@ -73,7 +73,7 @@ export class DestinationByIdMessageFlyweight implements Flyweight {
 
   /** Registration id of the publication. */
   get resourceRegistrationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set resourceRegistrationId(value: number) {
@@ -82,7 +82,7 @@ export class DestinationByIdMessageFlyweight implements Flyweight {
 
   /** Correlation id of the command that added the destination. */
   get destinationRegistrationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set destinationRegistrationId(value: number) {

@@ -55,7 +55,7 @@ export class RemovePublicationFlyweight implements Flyweight {
 
   /** Id of the client. */
   get clientId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clientId(value: number) {
@@ -64,7 +64,7 @@ export class RemovePublicationFlyweight implements Flyweight {
 
   /** Assigned by the client. The response contains it. */
   get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 8);
   }
 
   set correlationId(value: number) {
@@ -73,7 +73,7 @@ export class RemovePublicationFlyweight implements Flyweight {
 
   /** Registration id of the publication. */
   get registrationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 16);
   }
 
   set registrationId(value: number) {
@@ -87,7 +87,7 @@ export class RemovePublicationFlyweight implements Flyweight {
 
   /** Missing in commands of clients before 1.48. */
   get flags(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set flags(value: number) {

@@ -138,7 +138,7 @@ export class RttMeasurementFlyweight implements Flyweight {
 
   /** Time between reception and reply in ns. */
   get receptionDeltaNs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getRoundedInt64Unaligned(this.offset + 24);
   }
 
   set receptionDeltaNs(value: number) {

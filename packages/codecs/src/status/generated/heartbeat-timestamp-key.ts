@@ -43,7 +43,7 @@ export class HeartbeatTimestampKeyFlyweight implements Flyweight {
 
   /** The field at offset 0. */
   get clientId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set clientId(value: number) {

@@ -56,7 +56,7 @@ export class StreamCounterKeyFlyweight implements Flyweight {
 
   /** The field at offset 0. */
   get registrationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+    return this.buffer.getRoundedInt64Unaligned(this.offset);
   }
 
   set registrationId(value: number) {

@@ -686,9 +686,9 @@ export class CarFlyweight implements SbeFlyweight {
     return this.buffer.view.getBigUint64(this.offset, true);
   }
 
-  /** `serialNumber` as a number, exact to 2^53. */
+  /** `serialNumber` as a number. Throws instead of rounding. */
   get serialNumberNumber(): number {
-    return getUint64Data(this.buffer, this.offset, true);
+    return getUint64Data(this.buffer, this.offset, true, 'the property serialNumber');
   }
 
   set serialNumber(value: number | bigint) {

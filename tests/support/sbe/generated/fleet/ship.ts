@@ -785,9 +785,9 @@ export class ShipFlyweight implements SbeFlyweight {
     return this.buffer.view.getBigInt64(this.offset);
   }
 
-  /** `id` as a number, exact to 2^53. */
+  /** `id` as a number. Throws instead of rounding. */
   get idNumber(): number {
-    return getInt64Data(this.buffer, this.offset, false);
+    return getInt64Data(this.buffer, this.offset, false, 'the property id');
   }
 
   set id(value: number | bigint) {
@@ -923,9 +923,9 @@ export class ShipFlyweight implements SbeFlyweight {
     return value === 18446744073709551615n ? undefined : value;
   }
 
-  /** `builtAt` as a number, exact to 2^53. */
+  /** `builtAt` as a number. Throws instead of rounding. */
   get builtAtNumber(): number | undefined {
-    const value = getUint64Data(this.buffer, this.offset + 57, false);
+    const value = getUint64Data(this.buffer, this.offset + 57, false, 'the property builtAt', 18446744073709551615n);
     return value === 2 ** 64 ? undefined : value;
   }
 
@@ -977,12 +977,12 @@ export class ShipFlyweight implements SbeFlyweight {
     return value === -9223372036854775808n ? undefined : value;
   }
 
-  /** `cargo` as a number, exact to 2^53. Since version 3; undefined from an older sender. */
+  /** `cargo` as a number. Throws instead of rounding. Since version 3; undefined from an older sender. */
   get cargoNumber(): number | undefined {
     if (this.actingVersion < 3) {
       return undefined;
     }
-    const value = getInt64Data(this.buffer, this.offset + 91, false);
+    const value = getInt64Data(this.buffer, this.offset + 91, false, 'the property cargo', -9223372036854775808n);
     return value === -(2 ** 63) ? undefined : value;
   }
 
