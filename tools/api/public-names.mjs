@@ -33,7 +33,7 @@ function matches(text, pattern, prefix) {
 }
 
 /** The exports of an entry point, and the members and string values in their declarations. */
-export function reportNames(entry, report) {
+function reportNames(entry, report) {
   const source = ts.createSourceFile('report.ts', /```ts\n(.*)```/s.exec(report)[1], ts.ScriptTarget.Latest, true);
   const lines = [];
   const addParts = (owner, node) => {
@@ -54,7 +54,7 @@ export function reportNames(entry, report) {
   return lines;
 }
 
-export function settingNames(page) {
+function settingNames(page) {
   const rows = page.matchAll(/^\| `(\w+)` \| (?:`([\w.]+)`|–) \| ([^|]*?) \|/gm);
   return Array.from(rows).flatMap(([, option, property, value]) => [
     `setting option ${option}`,
@@ -63,6 +63,6 @@ export function settingNames(page) {
   ]);
 }
 
-export function helpNames(program, help) {
+function helpNames(program, help) {
   return [`export commands ${program}`, ...matches(help, /^ {2}(?:-\w, )?(--[\w-]+)/gm, `option ${program}`)];
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the packages when npm installs this repository from a git URL. npm then packs the `files` of the root manifest,
-// and links each `@aeron/…` dependency of that manifest into the user's project.
+// Builds the packages when npm installs this repository from a git URL. npm then packs the `files` of the root
+// manifest, and links each `@aeron/…` dependency of that manifest into the user's project.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBundled, ensureDeclared } from './build.mjs';

@@ -226,10 +226,19 @@ const catalogMigration: Fixture = {
     const config = { archiveDirectoryName: ARCHIVE_DIRECTORY, catalogCapacity: 1024, catalogFileSyncLevel: 0 };
     const catalog = new Catalog(config, platform);
     catalog.add({
-      ...{ startTimestamp: 0, stopTimestamp: 1, initialTermId: 7, mtuLength: 1408, sessionId: 1, streamId: 1 },
-      ...{ startPosition: OLD_START_POSITION, stopPosition: OLD_START_POSITION + 2 * OLD_SEGMENT_LENGTH },
-      ...{ segmentFileLength: OLD_SEGMENT_LENGTH, termBufferLength: OLD_START_POSITION },
-      ...{ strippedChannel: 'aeron:ipc', originalChannel: 'aeron:ipc', sourceIdentity: 'aeron:ipc' },
+      startTimestamp: 0,
+      stopTimestamp: 1,
+      initialTermId: 7,
+      mtuLength: 1408,
+      sessionId: 1,
+      streamId: 1,
+      startPosition: OLD_START_POSITION,
+      stopPosition: OLD_START_POSITION + 2 * OLD_SEGMENT_LENGTH,
+      segmentFileLength: OLD_SEGMENT_LENGTH,
+      termBufferLength: OLD_START_POSITION,
+      strippedChannel: 'aeron:ipc',
+      originalChannel: 'aeron:ipc',
+      sourceIdentity: 'aeron:ipc',
     });
     catalog.close();
     const catalogBytes = toOldCatalogFormat(files.read(`${ARCHIVE_DIRECTORY}/archive.catalog`));

@@ -4,7 +4,7 @@
  * accept both. Writers use only the current names. See docs/reference/FORMATS.md#earlier-stored-names.
  */
 
-export const EARLIER_NAMES: ReadonlyMap<string, string> = new Map(
+const EARLIER_NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries({
     // aeron-commit
     damage: 'corruption',

@@ -52,7 +52,13 @@ function setUp({ role = 'LEADER', isJavaModule = false, acceptsChangedCode = fal
     logger: {},
   } as never);
   return {
-    ...{ guard, service, state, hold, posted, events, ioObserver },
+    guard,
+    service,
+    state,
+    hold,
+    posted,
+    events,
+    ioObserver,
     /** Applies an entry after which the service declares `value`. */
     apply(logPosition: number, value: number | Error): void {
       state.logPosition = logPosition;

@@ -25,7 +25,7 @@ interface Table {
  */
 export interface StoredCodec<Value> {
   encode(value: Value): Record<string, unknown>;
-  /** Converts the stored names back to the names in the code, including earlier stored names. It does not validate the data. */
+  /** Converts current and earlier stored names to the names in the code. It does not validate the data. */
   decode(stored: unknown): Value;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Validates snapshot files and the responses of other `aeron-view` processes. Unknown properties are dropped. */
-import { withCurrentKeys } from '@aeron/base/internal';
+import { withCurrentKeys } from '@aeron/base/internal-earlier-names';
 import type { DriverState } from '@aeron/driver/internal-findings';
 import * as v from 'valibot';
 import { PHASES, SNAPSHOT_FORMAT, type Snapshot } from './snapshot.ts';
