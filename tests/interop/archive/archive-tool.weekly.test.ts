@@ -100,7 +100,12 @@ describe.each<ArchiveKind>(['node', 'java'])('on the directory of an archive of 
     const theirs = await outcomeOf(javaToolAlone, cut, ['verify']);
     // Java's tool makes the same change, but does not name it.
     const lines = own.lines.filter((line) => !line.includes('mark-valid'));
-    expect([{ ...own, lines }, theirs.status]).toEqual([{ ...theirs, status: 1 }, JAVA_FAILURE]);
+    // Ours words the problem differently if the recording has frame checksums.
+    const comparable = (line: string) => (archiveKind === 'node' ? line.replace(/ ERR: .*/, ' ERR') : line);
+    expect([{ ...own, lines: lines.map(comparable) }, theirs.status]).toEqual([
+      { ...theirs, lines: theirs.lines.map(comparable), status: 1 },
+      JAVA_FAILURE,
+    ]);
   });
 
   it('rejects the same: an unknown command', async () => {
@@ -159,13 +164,24 @@ function withoutVariables(line: string): string {
     .replace('INFO: Mark file', 'INFO: mark file');
 }
 
+/** Our tool updates bytes 12 to 31 of each catalog entry that it changes. Java Aeron does not use them. */
+function withoutRecoveryMarks(name: string, content: Buffer): Buffer {
+  const headerLength = 32;
+  let offset = headerLength;
+  while (name.endsWith('.catalog') && offset + headerLength <= content.length && content.readInt32LE(offset) > 0) {
+    content.fill(0, offset + 12, offset + headerLength);
+    offset += headerLength + content.readInt32LE(offset);
+  }
+  return content;
+}
+
 /** Ours leaves a catalog as long as it was, for further recordings; Java Aeron's `compact` makes it shorter. */
 function contentOf(directory: string): Record<string, string> {
   const names = readdirSync(directory).filter((name) => /\.(catalog|rec)$/.test(name));
   return Object.fromEntries(
     names.map((name) => [
       name,
-      readFileSync(join(directory, name))
+      withoutRecoveryMarks(name, readFileSync(join(directory, name)))
         .toString('hex')
         .replace(/(00)+$/, ''),
     ]),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, the same is proven by the archive's test of integrity for our side, and interop/archive/directories for
-// protected recordings.
+// recordings with our frame checksums.
 /**
  * Recordings with checksums: the tool of the other implementation verifies them, and its archive when it replays them.
  */

@@ -123,7 +123,7 @@ function recordings(end: 'stop' | 'kill', options: object): Fixture {
 /** The archive has found that the last durable message is missing, and has stored that in the commit file. */
 const corruption: Fixture = {
   async write() {
-    const session = await new Session().start({ protectRecordings: true });
+    const session = await new Session().start({ fileSyncLevel: 1 });
     const { fixture } = session;
     await (await session.record(1000, textsOf(5))).stop();
     await fixture.advance(5000, 10);
@@ -277,7 +277,7 @@ const catalogMigration: Fixture = {
 export const ARCHIVE_FIXTURES: Readonly<Record<string, Fixture>> = {
   'archive-stopped': recordings('stop', {}),
   'archive-killed': recordings('kill', {}),
-  'archive-protected-killed': recordings('kill', { protectRecordings: true }),
+  'archive-protected-killed': recordings('kill', { fileSyncLevel: 1 }),
   'archive-corrupt': corruption,
   'archive-pending-deletion': pendingDeletion,
   'archive-pending-migration': pendingMigration,

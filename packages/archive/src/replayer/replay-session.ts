@@ -57,7 +57,7 @@ export class ReplaySession {
   readonly #reader: SegmentReader;
   readonly #store: SegmentStore;
   readonly #connectDeadlineNs: number;
-  #verifier: FrameVerifier | undefined;
+  #verifier: FrameVerifier;
   /** The position of the last individually verified frame, to avoid verifying it again while the replay waits. */
   #verifiedPosition = -1;
   #limitCounter: GuardedCounter | undefined;
@@ -89,7 +89,7 @@ export class ReplaySession {
     }
     this.#store = new SegmentStore(files, config.archiveDirectoryName);
     this.#reader = new SegmentReader(this.#store, command);
-    this.#verifier = command.spans && new FrameVerifier(command, command.spans);
+    this.#verifier = new FrameVerifier(command, command.spans ?? []);
     this.#connectDeadlineNs = clock.nanoTime() + config.connectTimeoutNs;
     this.#publication = openPublication(command, dependencies, job);
     this.#prefaulter = new PagePrefaulter(files, command.logFile, command.termBufferLength, command.replayPosition);
@@ -228,7 +228,7 @@ export class ReplaySession {
   /** Verifies the current frame separately, for cases in which `#sendBlock` does not read it. */
   #isFrameCorrupt(): boolean {
     const position = this.#position;
-    if (this.#verifier === undefined || position === this.#verifiedPosition) {
+    if (position === this.#verifiedPosition) {
       return false;
     }
     this.#verifiedPosition = position;
@@ -249,8 +249,8 @@ export class ReplaySession {
     const end =
       bodyOffset + this.#reader.read(position + DATA_HEADER_BLOCK_LENGTH, termBuffer.bytes, bodyOffset, bodyLength);
     fileIo?.add(end - offset, clock.nanoTime() - startNs);
-    const intactEnd = this.#verifier?.findEndOfIntactFrames(termBuffer, offset, frameLength, end, position) ?? end;
-    const hasFrameChecksum = this.#verifier !== undefined && this.#verifier.lastEpoch !== NO_EPOCH;
+    const intactEnd = this.#verifier.findEndOfIntactFrames(termBuffer, offset, frameLength, end, position);
+    const hasFrameChecksum = this.#verifier.lastEpoch !== NO_EPOCH;
     const corruptOffset =
       checksum === undefined || hasFrameChecksum
         ? -1
@@ -264,8 +264,10 @@ export class ReplaySession {
     // zero the bytes that were read beyond the block's end, such as an incomplete frame
     termBuffer.setMemory(blockEnd, end - blockEnd, 0);
     if (blockEnd === offset) {
+      // Applications that configure Java Aeron's checksum get its message.
+      const corruption = checksum === undefined ? 'corrupt frame' : 'CRC checksum mismatch';
       return this.#fail(
-        `${intactEnd === offset ? 'corrupt frame' : 'frame from another recording'} at position=${position}`,
+        `${intactEnd === offset ? corruption : 'frame from another recording'} at position=${position}`,
       );
     }
     this.#publication.commitBlock(frameLength, blockEnd - offset);

@@ -42,7 +42,7 @@ export interface StartReplayCommand {
   /** The length in bytes. */
   readonly termBufferLength: number;
   readonly initialTermId: number;
-  /** The recording's epochs, against which each frame is verified. If omitted, that verification is skipped. */
+  /** The recording's epochs, against which each frame is verified. If omitted, only the headers are checked. */
   readonly spans?: readonly EpochSpan[] | undefined;
 }
 

@@ -4,10 +4,20 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Aeron } from '@aeron/client';
+import { alignFrame, DATA_HEADER_SESSION_ID_OFFSET, FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { MarkFileHeaderFlyweight } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, type MappedFile, readErrorLog } from '@aeron/core/internal';
 
 const FILE_TIME_RESOLUTION_MS = 20;
+
+/** Our archive stores a checksum in place of each frame's session id. */
+function withoutSessionIds(segment: Buffer): Buffer {
+  for (let offset = 0; offset + FRAME_ALIGNMENT <= segment.length; ) {
+    segment.writeInt32LE(0, offset + DATA_HEADER_SESSION_ID_OFFSET);
+    offset += Math.max(alignFrame(segment.readInt32LE(offset)), FRAME_ALIGNMENT);
+  }
+  return segment;
+}
 
 export class ObservedDirectory {
   readonly path: string;
@@ -37,7 +47,11 @@ export class ObservedDirectory {
     const path = join(this.path, name);
     const { ctimeMs } = statSync(path);
     const key = `${name} ${ctimeMs}`;
-    const hash = this.#hashes.get(key) ?? createHash('sha1').update(readFileSync(path)).digest('hex');
+    const hash =
+      this.#hashes.get(key) ??
+      createHash('sha1')
+        .update(withoutSessionIds(readFileSync(path)))
+        .digest('hex');
     if (Date.now() > ctimeMs + FILE_TIME_RESOLUTION_MS) {
       this.#hashes.set(key, hash);
     }
