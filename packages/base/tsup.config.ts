@@ -2,4 +2,10 @@
 import { defineConfig } from 'tsup';
 import { packageBuild } from '../../tools/build/tsup-preset.ts';
 
-export default defineConfig(packageBuild({ index: 'src/index.ts', internal: 'src/internal.ts' }));
+export default defineConfig(
+  packageBuild({
+    index: 'src/index.ts',
+    internal: 'src/internal.ts',
+    'internal-earlier-names': 'src/internal-earlier-names.ts',
+  }),
+);
