@@ -226,14 +226,14 @@ describe('a publication with autoRecover', () => {
     vault.isPaused = fault === 'pause';
     await (fault === 'kill' ? vault.end('archive', 'kill') : undefined);
     const last = publication.offerAsync('new');
-    await fixture.advance(7900, STEP_MS);
+    await fixture.advance(7800, STEP_MS);
     vault.isPaused = false;
     await fixture.advance(50, STEP_MS);
     await vault.start();
     await settle(client.awaitDurable(0, await settle(last)));
     expect(await readToEnd()).toEqual(['old', 'new']);
     const outageMs = Number(/outageMs=(\d+)/.exec(reports.join())?.[1]);
-    expect(outageMs).toBeGreaterThanOrEqual(7900);
+    expect(outageMs).toBeGreaterThanOrEqual(7800);
     expect(outageMs).toBeLessThan((fixture.world.nowNs - startNs) / 1e6 + 1100);
   });
 
