@@ -4,9 +4,11 @@ import { Aeron, BACK_PRESSURED, readable, writable } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';
 import { freePort } from '../support/ports.ts';
 import { SystemFixture } from '../support/system-fixture.ts';
+import { SHORT_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(60_000);
+useTimeouts(SHORT_TIMEOUTS.receiver);
 
 let fixture: SystemFixture;
 let driver: MediaDriver;
@@ -20,7 +22,6 @@ beforeAll(async () => {
     ipcTermBufferLength: '64k',
     publicationTermBufferLength: '64k',
     timerIntervalNs: '20ms',
-    publicationConnectionTimeoutNs: '2s',
   });
   aeron = await Aeron.connect({
     aeronDirectoryName: driver.aeronDirectoryName,

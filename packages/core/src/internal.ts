@@ -159,6 +159,7 @@ export * from './platform/node/node-platform.ts';
 export * from './platform/node/tcp-segments.ts';
 export * from './platform/node/threads.ts';
 export { nodeThreadContext } from './platform/node/threads.ts';
+export { allocateUntransferable } from './platform/node/untransferable.ts';
 export * from './platform/platform.ts';
 export { preferredAddress } from './platform/preferred-address.ts';
 export * from './platform/socket-limits.ts';

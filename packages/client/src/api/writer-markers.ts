@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Publishes the markers that tell readers whether a writable stream finished. See codecs/logbuffer/writer-marker.ts. */
+/** Publishes the markers that show whether a writable stream finished. See codecs/logbuffer/writer-marker.ts. */
 import { FRAME_ALIGNMENT, WRITER_DONE_MARKER, WRITER_OPEN_MARKER, writerMarker } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { NS_PER_MS, withFields } from '@aeron/core/internal';

@@ -3,10 +3,9 @@
  * Copies messages out of a log, so that the application may keep them. Allocating memory costs more than copying a
  * small message, so consecutive copies share a block. Memory is never reused, and a kept message retains its block.
  */
-import { markAsUntransferable } from 'node:worker_threads';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
-import { copyFragment } from '@aeron/core/internal';
+import { allocateUntransferable, copyFragment } from '@aeron/core/internal';
 import { Header } from './header.ts';
 import type { Image } from './image.ts';
 import { Message } from './message.ts';
@@ -25,10 +24,8 @@ function ensureBlockSpace(length: number): boolean {
     return false;
   }
   if (blockOffset + length >= block.capacity) {
-    const memory = Buffer.allocUnsafeSlow(BLOCK_LENGTH);
-    // Otherwise, transferring one message to a worker would empty the other messages in the block.
-    markAsUntransferable(memory.buffer);
-    block = new AtomicBuffer(memory);
+    // Transferring one message to a worker must not empty the other messages in the block.
+    block = new AtomicBuffer(allocateUntransferable(BLOCK_LENGTH));
     blockOffset = 0;
   }
   return true;
