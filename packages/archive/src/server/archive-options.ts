@@ -47,7 +47,7 @@ export interface ArchiveDependencies extends ServerDependencies {
   readonly authorisationService?: AuthorisationService;
   /**
    * The payload checksum of recordings and replays. Replaces the settings `recordChecksum` and `replayChecksum`. Needs
-   * INVOKER mode, or SHARED mode with `callingThread`. It replaces the default checksum as a module in `recordChecksum` does.
+   * INVOKER mode, or SHARED mode with `callingThread`. It acts like a module in `recordChecksum`.
    */
   readonly checksum?: Checksum;
   /** The invoker of a media driver in the same thread. Both the driver and the archive must be in INVOKER mode. */

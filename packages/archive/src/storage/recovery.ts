@@ -222,7 +222,7 @@ class Recovery {
   }
 
   /**
-   * Whether a recording had stopped, was synced, and is followed by zeros. The rest of its last segment then need not be
+   * Whether a recording had stopped, was synced, and is followed by zeros. The rest of its last segment need not be
    * read at every startup, which is slow if the file is not sparse. An extension clears that rest in any case.
    */
   #hasCleanEnd({ descriptor, durablePosition }: CommitRecord, segments: readonly number[]): boolean {

@@ -31,7 +31,7 @@ import {
 export interface VerifyOptions {
   /** The recording to verify. If this is left out, all recordings are verified. */
   readonly recordingId?: number | undefined;
-  /** Check all segments of recordings without frame checksums, not only the last one. Others are always checked whole. */
+  /** Check all segments of a recording without frame checksums, not only the last. Others are checked whole. */
   readonly isComplete?: boolean;
   /** The checksum for verifying frames and descriptors: a function, or a name as in the setting `recordChecksum`. */
   readonly checksum?: string | Checksum | undefined;
