@@ -104,6 +104,27 @@ function rows(service: typeof rowsV1): Workload {
   };
 }
 
+const agingEvents = defineService({ version: 1, events: { put: v.number() }, limits: { eventMaxAgeMs: 1000 } }).command(
+  'put',
+  v.number(),
+  ({ emit }, n) => emit('put', n),
+);
+
+/** A consumer asks for deleted events. The releases hashed that rejection differently, and the log does not tell. */
+const BEHIND: Workload = {
+  nodes: 1,
+  service: () => createTypedService(agingEvents),
+  use: (cluster) =>
+    withClient(cluster, agingEvents, async (client) => {
+      await client.put(1);
+      await cluster.advance(4000);
+      const behind = collect(client.events.consume('late', { from: { offset: 0 } }), () => undefined, 1);
+      assert.deepEqual(await Promise.all([codeOf(client.put(2)), codeOf(behind)]), [null, 'MESSAGES_DELETED']);
+    }),
+  read: (cluster) => withClient(cluster, agingEvents, async (client) => (await client.status()).checkpoint),
+  resume: (cluster) => withClient(cluster, agingEvents, (client) => client.put(3)),
+};
+
 const TOPIC_SERVER: Workload = {
   nodes: 1,
   service: () => createTypedService(topicService),
@@ -184,6 +205,7 @@ export const TYPED_FIXTURES: Readonly<Record<string, Fixture>> = {
   'typed-log': clusterFixture(rows(rowsV1), false),
   'typed-snapshot': clusterFixture(rows(rowsV1), true),
   'typed-upgraded': clusterFixture(rows(rowsV2), true),
+  'typed-behind': clusterFixture(BEHIND, false),
   'topics-log': clusterFixture(TOPIC_SERVER, false),
   'topics-snapshot': clusterFixture(TOPIC_SERVER, true),
 };

@@ -479,8 +479,12 @@ export class Executor implements TopicHost {
   /** A version keeps hashing our error codes as the release did that activated it. */
   #hashOf({ result, dataHash }: Rejection): number {
     const code = result.outcome.code as string;
-    const isEarlier = this.#currentActivation() === 'earlier' && Object.hasOwn(CALL_ERRORS, code);
-    return mixHashString(dataHash, isEarlier ? earlierNameOf(code) : code);
+    const earlierCode = Object.hasOwn(CALL_ERRORS, code) ? earlierNameOf(code) : code;
+    const activation = this.#currentActivation();
+    const state = this.#state;
+    state.hasAmbiguousResults ||=
+      earlierCode !== code && activation === 'either' && mayHaveEarlierNames(activation, state.scalars.featureLevel);
+    return mixHashString(dataHash, activation === 'earlier' ? earlierCode : code);
   }
 
   #currentActivation(): Activation {

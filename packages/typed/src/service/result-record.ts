@@ -53,13 +53,13 @@ export class ResultRecord {
   }
 
   /** Records the hash after an entry, or compares it during a replay. @throws AgentTerminationError on a mismatch. */
-  onEntry(hash: number): void {
+  onEntry(hash: number, isComparable = true): void {
     const { logPosition, time } = this.#cluster;
     const expected = this.#expectedRecord;
     if (expected !== undefined && logPosition < expected.logPosition) {
       return;
     }
-    if (logPosition === expected?.logPosition && time === expected.time && hash !== expected.hash) {
+    if (logPosition === expected?.logPosition && time === expected.time && hash !== expected.hash && isComparable) {
       this.#onResultMismatch(logPosition);
     }
     this.#expectedRecord = undefined;

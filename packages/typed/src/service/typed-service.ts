@@ -110,7 +110,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
         requests.time.onEntry();
         cluster.addToDigest(state.scalars.resultHash);
         options.onEntry?.(state, cluster);
-        record.onEntry(state.scalars.resultHash);
+        record.onEntry(state.scalars.resultHash, !state.hasAmbiguousResults);
         observer.onChange();
         if (service.doBackgroundWork === undefined && announcer.mayHaveAnnouncement) {
           scheduleBackgroundWork(false);

@@ -84,6 +84,11 @@ const SCALARS_CODEC = storedCodec<Partial<ServiceState['scalars']>>({
 export class ServiceState {
   /** The feature levels that this member can run. This field is not replicated. */
   readonly supportedLevels: SupportedLevels;
+  /**
+   * Whether an entry since the start has failed with a code that two releases hashed differently, in a log that either
+   * can have written. A stored result hash then proves nothing. This field is not replicated.
+   */
+  hasAmbiguousResults = false;
   readonly scalars = {
     /** 0 until a service version is active. A snapshot stores this field first, because it determines the format. */
     featureLevel: 0,

@@ -171,7 +171,7 @@ export class RecordedHashes {
         ? this.#storedRecord
         : undefined;
     const hash = snapshot === undefined ? recorded?.hash : await resultHashOf(snapshot);
-    if (hash !== undefined && hash !== state.scalars.resultHash) {
+    if (hash !== undefined && hash !== state.scalars.resultHash && !state.hasAmbiguousResults) {
       const range = `fromPosition=${this.verifiedPosition} toPosition=${logPosition}`;
       return {
         snapshot,
