@@ -27,11 +27,11 @@ describe('settings of the archive', () => {
   });
 
   it.each([
-    { options: { protectRecordings: true } as never },
-    { properties: { 'aeron.archive.protect.recordings': 'true' } },
-    { environment: { AERON_ARCHIVE_PROTECT_RECORDINGS: 'true' } },
-  ])('reject the removed switch for checksums: %j', (sources) => {
-    expect(() => resolveArchiveConfig(sources, { host: HOST, files: FILES })).toThrow(/protect\.?recordings/i);
+    [{}, 0],
+    [{ protectRecordings: true }, 1],
+    [{ protectRecordings: true, fileSyncLevel: 2 }, 2],
+  ])('derive the sync level from %j', (options, expected) => {
+    expect(resolveArchiveConfig({ options }, { host: HOST, files: FILES }).fileSyncLevel).toBe(expected);
   });
 
   it.each([

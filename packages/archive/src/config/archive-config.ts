@@ -7,7 +7,6 @@
 
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
 import {
-  ConfigurationError,
   type Files,
   type Host,
   joinSettings,
@@ -74,11 +73,10 @@ export function resolveArchiveConfig(
   sources: SettingsSources<typeof archiveSettings>,
   { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical'> },
 ): ArchiveConfig {
-  rejectRemovedSetting(sources);
   const settings = resolveSettings(archiveSettings, sources, ARCHIVE_RULES);
   const archiveDirectoryName = files.canonical(settings.archiveDirectoryName);
   const anyPort = ephemeralPortChannel(settings);
-  const { fileSyncLevel = 0 } = settings;
+  const { protectRecordings, fileSyncLevel = Number(protectRecordings) } = settings;
   return Object.freeze({
     ...settings,
     archiveDirectoryName,
@@ -90,16 +88,6 @@ export function resolveArchiveConfig(
     replicationChannel: settings.replicationChannel ?? anyPort,
     replicationResponseChannel: settings.replicationResponseChannel ?? anyPort,
   });
-}
-
-/** Ignoring this setting would silently lower the sync level, because it implied level 1. */
-function rejectRemovedSetting({ environment, properties }: SettingsSources<typeof archiveSettings>): void {
-  const value = environment?.['AERON_ARCHIVE_PROTECT_RECORDINGS'] ?? properties?.['aeron.archive.protect.recordings'];
-  if (value !== undefined) {
-    throw new ConfigurationError(
-      withFields`removed setting: aeron.archive.protect.recordings=${value}. Every recording has checksums. To sync data before it counts as recorded, set aeron.archive.file.sync.level=1`,
-    );
-  }
 }
 
 /** Builds a channel with an ephemeral port on the control channel's host, or on localhost if that is a wildcard. */

@@ -190,7 +190,7 @@ function invalidateRecording(
 /**
  * Rebuilds a lost list of epochs from the frames. Each extension has a new epoch, and only the commit file lists the
  * epochs. Without that list, truncated frames in an old copy of a segment would pass as valid. See
- * docs/internals/archive.md#protected-recordings.
+ * docs/internals/archive.md#checksums-and-the-commit-file.
  *
  * A record that was restored from the catalog accepts many epochs at each position. The returned record accepts only
  * the epoch of the frame that is there now. Building it reads the whole recording. After an ordinary crash no epoch is
