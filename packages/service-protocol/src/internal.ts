@@ -140,6 +140,7 @@ export {
   standbyOutcomeFields,
   withOldestPendingId,
 } from './wire/envelope.ts';
+export { parseExactJson } from './wire/exact-json.ts';
 export {
   between,
   COUNT,

@@ -2,8 +2,8 @@
 /** The commands of aeron-topics that connect to a running topic server. */
 
 import { ConfigurationError } from '@aeron/core';
-import { type CommandInfo, formatHumanSize, withFields } from '@aeron/core/internal';
-import { CallError, corruptionAdvice, EVERY_CALLER } from '@aeron/service-protocol/internal';
+import { type CommandInfo, formatHumanSize, isAeronError, withFields } from '@aeron/core/internal';
+import { CallError, corruptionAdvice, EVERY_CALLER, parseExactJson } from '@aeron/service-protocol/internal';
 import {
   parseTopicSettings as checkedSettingsOf,
   getIncarnationId,
@@ -505,8 +505,11 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
 
 function parseJson(text: string, line: number): never {
   try {
-    return JSON.parse(text) as never;
+    return parseExactJson(text) as never;
   } catch (cause) {
+    if (isAeronError(cause)) {
+      throw new ConfigurationError(withFields`${cause.message} line=${line}. Write it as a string`, { cause });
+    }
     throw new ConfigurationError(
       withFields`each value must be JSON if --typed is set or the encoding of the topic is "values": line=${line}: ${(cause as Error).message}`,
       {

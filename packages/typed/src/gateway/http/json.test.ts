@@ -23,3 +23,25 @@ it('counts values without parsing them, and no characters of strings', () => {
     expect(() => countOf(`[${Array(1000).fill(item)}]`)).toThrow('too many values');
   }
 });
+
+describe('a JSON number', () => {
+  const parse = (text: string): unknown => parseJson(Buffer.from(text));
+
+  it.each(['1234567890123456789', '-9007199254740993', '1152921504606846976', '1152921504606847000', '1e999'])(
+    'is rejected if it would change: %s',
+    (number) => {
+      expect(() => parse(`{"text":"\\"","ids":[1,${number}]}`)).toThrow(
+        expect.objectContaining({ code: 'INVALID_INPUT', message: expect.stringContaining(`number=${number}`) }),
+      );
+    },
+  );
+
+  it.each([
+    '9007199254740991',
+    '9007199254740992',
+    '100000000000000000000',
+    '0.12345678901234568',
+    '1.5e300',
+    '"1234567890123456789"',
+  ])('is accepted if it stays the same: %s', (number) => expect(parse(`[${number}]`)).toEqual([JSON.parse(number)]));
+});

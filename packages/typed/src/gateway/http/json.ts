@@ -5,7 +5,14 @@
  * value survives a round trip. See docs/internals/typed-services.md#the-gateway.
  */
 import { isDate } from 'node:util/types';
-import { errorMessageOf, MAX_DECODED_DEPTH, SLOTS_PER_VALUE, slotCountOf } from '@aeron/service-protocol/internal';
+import { isAeronError } from '@aeron/core';
+import {
+  errorMessageOf,
+  MAX_DECODED_DEPTH,
+  parseExactJson,
+  SLOTS_PER_VALUE,
+  slotCountOf,
+} from '@aeron/service-protocol/internal';
 import { rejection } from '../access/rejection.ts';
 
 /** The maximum number of values in a JSON document. More would not fit into a message. */
@@ -140,9 +147,15 @@ function digitsAt(bytes: Buffer, start: number): string {
 /** @throws CallError INVALID_INPUT. */
 export function parseJson(bytes: Uint8Array, what = 'the body'): unknown {
   try {
-    return fromJson(JSON.parse(decoder.decode(bytes)), 0);
+    return fromJson(parseExactJson(decoder.decode(bytes)), 0);
   } catch (error) {
-    throw rejection('INVALID_INPUT', `${what} is not valid JSON: ${errorMessageOf(error)}`);
+    const problem = errorMessageOf(error);
+    throw rejection(
+      'INVALID_INPUT',
+      isAeronError(error)
+        ? `${what} is rejected: ${problem}. Send a large integer as {"$bigint": "DIGITS"}, or as a string`
+        : `${what} is not valid JSON: ${problem}`,
+    );
   }
 }
 
