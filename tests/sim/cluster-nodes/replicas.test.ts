@@ -83,6 +83,22 @@ it('a standby with the key of a replica follows, but neither adds itself, change
     },
   ));
 
+it('a client with the key of a replica can query, but its messages reach no service', () =>
+  simulate(
+    {
+      ...OPTIONS,
+      nodes: 1,
+      service: () => Object.assign(service(), { onQuery: (session: ClientSession) => void session.send('read') }),
+      prepare: (cluster) => giveKeys(cluster, ['clients']),
+    },
+    async (cluster) => {
+      const client = await cluster.connect();
+      expect((await client.query('count', () => true)).text()).toBe('read');
+      await expect(count(client)).rejects.toMatchObject({ code: 'CLUSTER_SESSION_LOST' });
+      expect((await cluster.awaitLeader()).service.count).toBe(0);
+    },
+  ));
+
 it('a voter whose key becomes that of a replica counts for no quorum, and cannot lead', () =>
   simulate({ ...OPTIONS, prepare: (cluster) => giveKeys(cluster, []) }, async (cluster) => {
     const demoted = await cluster.awaitLeader();

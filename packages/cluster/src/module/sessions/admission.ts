@@ -55,6 +55,10 @@ export class Admission implements CostListener, DiversionListener {
     return this.#serviceLink.capabilities.hasTypedCalls && this.#validation.isPossible;
   }
 
+  get hasTypedCalls(): boolean {
+    return this.#serviceLink.capabilities.hasTypedCalls;
+  }
+
   /** Must be called when the leadership term has ended. */
   reset(): void {
     this.#fairness.reset();

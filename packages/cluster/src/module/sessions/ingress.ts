@@ -362,6 +362,11 @@ export class ClientRequests {
     }
     state.sessions.onActivity(senderId, platform.clock.nanoTime() / NS_PER_MS);
     const isQuery = timestamp === QUERY_MARK && this.#queries.accepts(payloadLength);
+    // A typed service needs such messages to register a client, and rejects the commands itself.
+    if (!isQuery && image.identity.startsWith('replica:') && !this.#admission.hasTypedCalls) {
+      this.#rejectReplica(clusterSessionId, image);
+      return ControlledAction.CONTINUE;
+    }
     let isConsumed: boolean;
     if (relayQueue !== undefined) {
       isConsumed = this.#relayedClients.onMessage(relayQueue, incoming, isQuery);
@@ -385,6 +390,12 @@ export class ClientRequests {
     const details = withFields`clusterSessionId=${clusterSessionId} length=${length} maxMessageLength=${publisher.publication?.maxMessageLength}`;
     const text = withFields`a message is too large for the log, so its session was closed. Raise term-length in aeron.cluster.log.channel: ${details}`;
     onError(new AeronError('REQUEST_REJECTED', text));
+  }
+
+  #rejectReplica(clusterSessionId: number, { identity }: Image): void {
+    this.#dependencies.state.sessions.close(clusterSessionId, 'SERVICE_ACTION');
+    const text = withFields`a replica key is read-only, so a session that sent a message with it was closed. Use a key with the role client: clusterSessionId=${clusterSessionId} sender=${identity}`;
+    this.#dependencies.warn(identity, () => new AeronError('REQUEST_REJECTED', text));
   }
 
   #canUseSession(leadershipTermId: number, clusterSessionId: number, header: Header): boolean {
