@@ -104,7 +104,7 @@ async function checkFormatHeaders(cluster: SimulatedCluster, recorded: Files): P
     filesOf(cluster.world, HOST, '/data/cluster'),
     '/data/cluster/member-state-0.dat',
   );
-  const expected = `${FORMATS.clusterLog.magic}=${SUPPORTED_LEVELS.newestLevel}`;
+  const expected = `${FORMATS.clusterLog.magic}=${FORMATS.clusterLog.version}`;
   if (!formatHeaders.includes(expected)) {
     throw new Error(`the record of the member lacks the format header of its feature level: ${expected}. ${advice}`);
   }

@@ -323,34 +323,42 @@ describe('events', () => {
   });
 
   it.each([undefined, 'new'])('start at the oldest while each command drops one: consumer=%s', (name) =>
-    simulateService({ service: bankWith({ eventDiskBytes: 3000 }), nodes: 1 }, async ({ connect }) => {
-      const client = await connect();
-      await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id))));
-      let isOver = false;
-      const write = async (): Promise<void> => {
-        while (!isOver) {
-          await client.transfer(pay(0, 0n));
-        }
-      };
-      const read = offsets(name === undefined ? client.events.read() : client.events.consume(name), 30).finally(() => {
-        isOver = true;
-      });
-      const [seen] = await Promise.all([read, write()]);
-      expect(seen).toEqual(seen.map((_, index) => (seen[0] as number) + index));
-      expect(seen[0]).toBeGreaterThan(0);
-    }),
+    simulateService(
+      { service: bankWith({ eventDiskBytes: 3000, whenEventsFull: 'drop' }), nodes: 1 },
+      async ({ connect }) => {
+        const client = await connect();
+        await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id))));
+        let isOver = false;
+        const write = async (): Promise<void> => {
+          while (!isOver) {
+            await client.transfer(pay(0, 0n));
+          }
+        };
+        const read = offsets(name === undefined ? client.events.read() : client.events.consume(name), 30).finally(
+          () => {
+            isOver = true;
+          },
+        );
+        const [seen] = await Promise.all([read, write()]);
+        expect(seen).toEqual(seen.map((_, index) => (seen[0] as number) + index));
+        expect(seen[0]).toBeGreaterThan(0);
+      },
+    ),
   );
 
   it('do not wait for a slow consumer, which then gets an error', async () => {
-    await simulateService({ service: bankWith({ eventDiskBytes: 3000 }), nodes: 1 }, async ({ connect }) => {
-      const client = await connect();
-      await client.transfer(pay(0));
-      const slow = client.events.consume('slow');
-      await slow.next();
-      await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id + 1))));
-      await expect(slow.next()).rejects.toThrow(/consumer=slow offset=1 firstOffset=\d+.*MESSAGES_DELETED/);
-      const { offset } = await client.events.resetConsumer('slow', 'start');
-      expect(await offsets(client.events.consume('slow'), 1)).toEqual([offset]);
-    });
+    await simulateService(
+      { service: bankWith({ eventDiskBytes: 3000, whenEventsFull: 'drop' }), nodes: 1 },
+      async ({ connect }) => {
+        const client = await connect();
+        await client.transfer(pay(0));
+        const slow = client.events.consume('slow');
+        await slow.next();
+        await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id + 1))));
+        await expect(slow.next()).rejects.toThrow(/consumer=slow offset=1 firstOffset=\d+.*MESSAGES_DELETED/);
+        const { offset } = await client.events.resetConsumer('slow', 'start');
+        expect(await offsets(client.events.consume('slow'), 1)).toEqual([offset]);
+      },
+    );
   });
 });

@@ -83,7 +83,7 @@ export const NO_RULES: Rules = {
     deadLetterDiskBytes: Number.MAX_SAFE_INTEGER,
     eventDiskBytes: 1024 * MIB,
     eventMaxAgeMs: Number.MAX_SAFE_INTEGER,
-    whenEventsFull: 'drop',
+    whenEventsFull: 'drop', // From feature level 2 on, only a declared `drop` deletes unread events.
   },
   declaredLimits: new Set(),
   permissions: new Map(),

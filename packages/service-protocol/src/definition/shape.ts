@@ -275,9 +275,9 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
   /** The age at which events are deleted. By default there is no age limit. */
   readonly eventMaxAgeMs: number;
   /**
-   * What happens when events reach `eventMaxAgeMs` or `eventDiskBytes`. With `drop`, the default, the oldest events are
-   * deleted. With `reject`, events stay until every named consumer has handled them, and commands that emit are
-   * rejected at `eventDiskBytes`.
+   * What happens when events reach `eventMaxAgeMs` or `eventDiskBytes`. By default, events stay until every named
+   * consumer has handled them, and commands that emit are rejected at `eventDiskBytes`. `reject` does the same, and
+   * also requires the permission `consumers` for a consumer. With `drop`, the oldest events are deleted, read or not.
    */
   readonly whenEventsFull: 'drop' | 'reject';
 }

@@ -47,7 +47,7 @@ export const RESOURCES = {
     owner: 'the service',
     limit: '1 GiB',
     atLimit:
-      'events are dropped or commands are rejected, according to whenEventsFull. Start the lagging consumer, or remove it with dropConsumer',
+      'commands that emit events are rejected, unless whenEventsFull is drop. Start the lagging consumer, or remove it with dropConsumer',
     needsFreeDisk: true,
   },
   topicDiskBytes: {

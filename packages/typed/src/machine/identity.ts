@@ -4,6 +4,7 @@
 import type { ClientSession } from '@aeron/cluster';
 import { MEMBER_PRINCIPAL } from '@aeron/cluster/internal';
 import { isValidName } from '@aeron/core/internal';
+import { rejection, type StoredOutcome } from './budgets.ts';
 
 const identities = new WeakMap<ClientSession, string>();
 
@@ -24,6 +25,13 @@ export function identityOf(session: ClientSession): string {
 /** Whether the session has member permissions. In a cluster with keys, a keyless client needs `MEMBER_PRINCIPAL`. */
 export function isMember(session: ClientSession): boolean {
   return session.isKeyless ? identityOf(session) === MEMBER_PRINCIPAL : mayBeMember(session);
+}
+
+const READ_ONLY_KEY = rejection('FORBIDDEN', 'a replica key is read-only. Use a key with the role client');
+
+/** Rejects the service's own commands for a replica key. Before feature level 2, only built-in commands did that. */
+export function readOnlyRejectionOf({ keyRole }: ClientSession, featureLevel: number): StoredOutcome | undefined {
+  return keyRole === 'replica' && featureLevel >= 2 ? READ_ONLY_KEY : undefined;
 }
 
 /** Whether the session could belong to a member. True for all sessions if the cluster does not identify clients. */

@@ -29,7 +29,7 @@ import {
   unpackOutcome,
   workOfBytes,
 } from '../machine/budgets.ts';
-import { identityOf } from '../machine/identity.ts';
+import { identityOf, readOnlyRejectionOf } from '../machine/identity.ts';
 import type { Reply } from '../machine/replies.ts';
 import { applySinkStep } from '../topics/service/sink-step.ts';
 import type { RequestDependencies } from './executor.ts';
@@ -143,6 +143,10 @@ export class Commands {
     const apply = (): Execution => {
       if (isBuiltInCommand(name)) {
         return this.#topics.applyCommand(session, client, name, command);
+      }
+      const readOnlyRejection = readOnlyRejectionOf(session, state.scalars.featureLevel);
+      if (readOnlyRejection !== undefined) {
+        return readOnlyRejection;
       }
       if (step !== undefined) {
         return applySinkStep(this.#dependencies, session, step, () =>

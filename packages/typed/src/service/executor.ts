@@ -42,7 +42,7 @@ import type { TableStore } from '../state/tables.ts';
 import { claimServiceTopics, requirePublishCapacity, serviceRecordOf } from '../topics/service/service-topics.ts';
 import type { TimeEstimate } from '../topics/service/time-estimate.ts';
 import type { PermissionCheck, TopicHost } from '../topics/service/topic-host.ts';
-import { isTopicFull } from '../topics/store/retention.ts';
+import { isTopicFull, slowestConsumerOf } from '../topics/store/retention.ts';
 import { type ClusterValues, runDeterministically } from './deterministic-globals.ts';
 import { requireWithinTimeout, validInputOf } from './valid-input.ts';
 
@@ -440,9 +440,11 @@ export class Executor implements TopicHost {
   #requireEventCapacity(): void {
     const { topics } = this.#state;
     const { limits } = this.rules;
-    if (this.#effects?.hasEvents && isTopicFull(topics.get(EVENTS_TOPIC))) {
-      const problem = 'event storage is full, because a consumer is lagging';
-      throw new Rejection(rejection('LIMIT_REACHED', `${problem}: eventDiskBytes=${limits.eventDiskBytes}`));
+    const events = this.#effects?.hasEvents ? topics.get(EVENTS_TOPIC) : undefined;
+    if (events !== undefined && isTopicFull(events)) {
+      const details = `consumer=${slowestConsumerOf(events)?.name} eventDiskBytes=${limits.eventDiskBytes}`;
+      const advice = 'Run that consumer, remove it with dropConsumer, or raise the limit';
+      reject('LIMIT_REACHED', `event storage is full, because a consumer has unread events: ${details}. ${advice}`);
     }
   }
 

@@ -130,6 +130,7 @@ export class Upgrades {
     if (level > scalars.featureLevel && !scalars.isFeatureLevelHeld) {
       requireFeatureLevel(supportedLevels, level);
       scalars.featureLevel = level;
+      configureEventsTopic(this.#dependencies);
       this.#listener.onSwitch(true);
     }
   }

@@ -35,7 +35,7 @@ import {
 } from '@aeron/service-protocol/internal';
 import { unpackOutcome } from '../machine/budgets.ts';
 import { CallerQuotas, formatUsage, highestUsageOf, type Usage } from '../machine/caller-quotas.ts';
-import { identityOf, isMember } from '../machine/identity.ts';
+import { identityOf, isMember, readOnlyRejectionOf } from '../machine/identity.ts';
 import { checkBuiltIn, checkRequest } from '../topics/service/built-in-commands.ts';
 import { rejectionOfStep } from '../topics/service/sink-step.ts';
 import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
@@ -221,7 +221,8 @@ export class Validation {
     const isBuiltIn = isBuiltInCommand(name);
     const outcome = isBuiltIn
       ? checkBuiltIn(this.#dependencies, session, name, command)
-      : (rejectionOfStep(this.#dependencies, session, command) ??
+      : (readOnlyRejectionOf(session, state.scalars.featureLevel)?.outcome ??
+        rejectionOfStep(this.#dependencies, session, command) ??
         executor.check(name, input, identity, this.#newestRules));
     if (outcome.code === null) {
       return {

@@ -253,7 +253,7 @@ export class Guard {
   #mayUseEventConsumer(topic: string, consumer: string): boolean {
     const { events, limits } = this.#host.rules;
     // A caller needs no permission for its own consumer of events. There are two exceptions: a service without events,
-    // and one with `whenEventsFull: 'reject'`, where a lagging consumer could make other callers' commands fail.
+    // and one that declares `whenEventsFull: 'reject'`, so that only trusted consumers can make commands fail.
     const isAllowedByDefault =
       limits.whenEventsFull === 'drop' && events.size > 0 && this.#ownsConsumer(topic, consumer);
     return (

@@ -150,7 +150,7 @@ function changeSettings(
   };
 }
 
-/** Creates or configures the events topic from the limits of a newly activated service version. */
+/** Creates or configures the events topic from the feature level and the limits of the service version. */
 export function configureEventsTopic({
   executor: { entryContext, rules },
   state: { topics },
@@ -160,7 +160,9 @@ export function configureEventsTopic({
     ...DEFAULT_SETTINGS,
     maxAgeMs: eventMaxAgeMs === Number.MAX_SAFE_INTEGER ? null : eventMaxAgeMs,
     maxBytes: eventDiskBytes,
-    keepUnread: whenEventsFull === 'reject',
+    keepUnread: rules.declaredLimits.has('whenEventsFull')
+      ? whenEventsFull === 'reject'
+      : topics.scalars.featureLevel >= 2,
     encoding: 'values' as const,
   };
   const events =

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Which messages a topic deletes automatically, and when. */
-import { effectiveSettings, inheritedMaxAgeMsOf, oldestNeededOffsetOf, type Topic } from './topic.ts';
+import { type Consumer, effectiveSettings, inheritedMaxAgeMsOf, oldestNeededOffsetOf, type Topic } from './topic.ts';
 import type { Trim } from './topic-log.ts';
 
 /** The fraction of the age limit by which deletion is delayed, so that one log entry deletes many messages. */
@@ -16,6 +16,12 @@ export function retainedOffsetOf(topic: Topic): number {
     offset = Math.min(offset, oldestNeededOffsetOf(consumer));
   }
   return offset;
+}
+
+/** The consumer that keeps the oldest messages of a topic with `keepUnread`. */
+export function slowestConsumerOf(topic: Topic): Consumer | undefined {
+  const offset = retainedOffsetOf(topic);
+  return [...topic.consumers.values()].find((consumer) => oldestNeededOffsetOf(consumer) === offset);
 }
 
 export function exceedsMaxBytes({ log, settings }: Topic): boolean {
