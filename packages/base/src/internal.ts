@@ -26,6 +26,7 @@ export * from './waiting/deadline-timer.ts';
 export * from './waiting/event-loop-yielder.ts';
 export * from './waiting/on-abort.ts';
 export * from './waiting/pending-calls.ts';
+export type { RequestKey, RequestLimits } from './waiting/queued-request.ts';
 export * from './waiting/real-time.ts';
 export * from './waiting/request-queue.ts';
 export * from './waiting/time.ts';

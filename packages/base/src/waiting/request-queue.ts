@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a client's requests to a cluster until they get a response. Requests are sent in the order of the calls, and
- * each response settles one request. This file is in the base package, because both `ClusterClient` and the thin client
- * use it.
+ * Keeps a client's requests to a cluster until they get a response. Requests and one-way messages are sent in the order
+ * of the calls, and each response settles one request. This file is in the base package, because both `ClusterClient`
+ * and the thin client use it.
  */
 
 import { AeronError, toError } from '../values/aeron-error.ts';
 import type { Bytes } from '../values/bytes.ts';
 import { requireSyncResult } from '../values/callback-results.ts';
 import { type MessageText, withFields } from '../values/message-text.ts';
-import { type PendingCall, PendingCalls } from './pending-calls.ts';
+import { PendingCalls } from './pending-calls.ts';
+import { PredicateMatcher } from './predicate-matcher.ts';
+import { QueuedRequest, type RequestKey, type RequestLimits, RequestList } from './queued-request.ts';
 import { realTime } from './real-time.ts';
 import { ResponseProgress } from './response-progress.ts';
 import { type NanoClock, NS_PER_MS } from './time.ts';
@@ -22,6 +24,8 @@ const MAX_SESSION_CLOSES = 3;
  * connected for 5 s. It is below 10 s, because a leader with a blocked service keeps running for at least 10 s.
  */
 const POISON_QUERY_AFTER_NS = 7e9;
+/** How many keys of abandoned requests are remembered, so that no match function gets their late responses. */
+const MAX_ABANDONED_KEYS = 4096;
 
 /** A protocol in which one message can carry several requests or responses. */
 export interface Envelope {
@@ -31,38 +35,6 @@ export interface Envelope {
   pack(items: readonly Uint8Array[]): Uint8Array;
   /** Calls `onResponse` for each response in a message. */
   unpack(data: Bytes, onResponse: (id: number, response: unknown) => void): void;
-}
-
-/** How a request is sent, and how long it waits. */
-export interface RequestLimits {
-  readonly signal: AbortSignal | undefined;
-  readonly timeoutMs: number;
-  /**
-   * The user's timeout option as `name=value`, for the error message. Set if part of that timeout has already elapsed,
-   * so that `timeoutMs` is only the remainder.
-   */
-  readonly timeoutOptionText?: MessageText | undefined;
-  /** Whether the timeout restarts whenever an earlier request of this client gets a response. */
-  readonly extendsTimeoutOnProgress: boolean;
-  readonly idempotent: boolean;
-  readonly isQuery: boolean;
-  /** Called each time that the request is sent. */
-  readonly onSent: (() => void) | undefined;
-  /**
-   * The upper bound of the request's packed length in bytes, if the envelope packs the request into a shared message. 0
-   * if the request is sent as a separate message.
-   */
-  readonly itemLength: number;
-  /**
-   * Whether the request may still be sent after the cluster's incarnation has changed. That is safe if the response
-   * tells the caller which writes the new incarnation has lost.
-   */
-  readonly survivesIncarnation?: boolean;
-  /**
-   * Whether this is a long poll: the service delays the response until it has something to report. A long wait then
-   * does not mean that the service hangs.
-   */
-  readonly isLongPoll?: boolean;
 }
 
 export function incarnationChangedError(incarnationId: string | undefined, lastIncarnationId: string): AeronError {
@@ -88,6 +60,8 @@ interface RequestQueueDependencies<Outgoing, Incoming> {
   maxLength(): number | undefined;
   /** Called when a request completes and no request with a correlation key remains pending. */
   onIdle?(): void;
+  /** Asks for a new session, in which no late response can arrive. It is called until `onSessionLost` follows. */
+  replaceSession?(): void;
 }
 
 export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
@@ -96,10 +70,13 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   readonly #dependencies: RequestQueueDependencies<Outgoing, Incoming>;
   readonly #calls: PendingCalls<QueuedRequest>;
   readonly #unsentRequests = new RequestList();
-  readonly #sentWithPredicate = new RequestList();
+  readonly #matcher: PredicateMatcher<Incoming>;
+  readonly #abandonedKeys = new Set<unknown>();
   readonly #progress = new ResponseProgress();
   readonly #onResponse = (key: unknown, response: unknown): void => {
+    this.#isResponding = true;
     const request = this.#calls.take(normalizeKey(key));
+    this.#isResponding = false;
     if (request !== undefined) {
       this.#minCompletedSequence = Math.min(this.#minCompletedSequence, request.sequence);
       request.resolve(response);
@@ -109,26 +86,44 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   /** The sequence number of the earliest request that got a response since the last poll. */
   #minCompletedSequence = Number.POSITIVE_INFINITY;
   #keyedRequestCount = 0;
+  /** Whether the request that is leaving `#calls` has a response, and so is not abandoned. */
+  #isResponding = false;
   /** Whether a microtask is scheduled to send the unsent requests. Requests added before it runs can be batched. */
   #isSendScheduled = false;
 
   constructor(dependencies: RequestQueueDependencies<Outgoing, Incoming>) {
     this.#dependencies = dependencies;
+    this.#matcher = new PredicateMatcher({
+      resolve: (request, message) => this.#onResponse(request.key, message),
+      fail: (request, error) => this.#calls.fail(request, error),
+    });
     this.#calls = new PendingCalls({
       clock: dependencies.clock,
-      timeoutError: ({ timeoutMs, timeoutOptionText = withFields`timeoutMs=${Math.ceil(timeoutMs)}` }) =>
+      timeoutError: ({ match, timeoutMs, timeoutOptionText = withFields`timeoutMs=${Math.ceil(timeoutMs)}` }) =>
         new AeronError(
           'TIMEOUT',
-          withFields`timed out waiting for a response from the cluster: ${timeoutOptionText}${dependencies.describeStall()}`,
+          withFields`timed out waiting for ${match === undefined ? 'the cluster to accept the message' : 'a response from the cluster'}: ${timeoutOptionText}${dependencies.describeStall()}`,
         ),
       extend: (request) => {
         if (request.extendsTimeoutOnProgress) {
-          request.deadlineNs = this.#progress.lastProgressNs(request.sequence) + request.timeoutMs * NS_PER_MS;
+          // A request with an unconfirmed response waits for the responses to later requests.
+          const sequence = this.#matcher.isUnconfirmed(request) ? this.#nextSequence : request.sequence;
+          request.deadlineNs = this.#progress.lastProgressNs(sequence) + request.timeoutMs * NS_PER_MS;
         }
       },
       onRemoved: (request) => {
-        request.list?.remove(request);
-        this.#keyedRequestCount -= typeof request.match === 'function' ? 0 : 1;
+        const wasSent = request.list !== this.#unsentRequests;
+        if (!wasSent) {
+          this.#unsentRequests.remove(request);
+        }
+        if (typeof request.match === 'function') {
+          this.#matcher.onRemoved(request);
+        } else if (request.match !== undefined) {
+          this.#keyedRequestCount--;
+          if (wasSent && !this.#isResponding && this.envelope === undefined) {
+            this.#rememberAbandonedKey(request.key);
+          }
+        }
         if (this.#keyedRequestCount === 0) {
           dependencies.onIdle?.();
         }
@@ -164,6 +159,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return (this.#calls.get(normalizeKey(key))?.itemLength ?? 0) > 0;
   }
 
+  /** Queues a message. Without `keyOrPredicate`, it is a one-way message, and the promise resolves when it is sent. */
   add<Response>(message: unknown, keyOrPredicate: QueuedRequest['match'], limits: RequestLimits): Promise<Response> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs, itemLength } = limits;
@@ -172,7 +168,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
       if (!(timeoutMs >= 0)) {
         throw new AeronError('INVALID_ARGUMENT', withFields`expected a timeout of 0 or more: timeoutMs=${timeoutMs}`);
       }
-      if (typeof match !== 'function') {
+      if (typeof match !== 'function' && match !== undefined) {
         this.#checkKey(match);
         this.#keyedRequestCount++;
       }
@@ -196,6 +192,18 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return this.#unsentRequests.size > 0;
   }
 
+  /** Whether the next unsent request waits for the responses to earlier ones, rather than for the transport. */
+  get awaitsTurn(): boolean {
+    const { first } = this.#unsentRequests;
+    return first !== undefined && this.#matcher.mustWait(first);
+  }
+
+  /** Returns a function that tells whether all messages that are unsent now have been sent or have failed. */
+  mark(): () => boolean {
+    const endSequence = this.#nextSequence;
+    return () => (this.#unsentRequests.first?.sequence ?? endSequence) >= endSequence;
+  }
+
   /** Fails the expired requests, and sends the unsent ones. @returns how many requests were sent. */
   poll(): number {
     if (this.#minCompletedSequence < this.#nextSequence && this.#calls.size > 0) {
@@ -206,10 +214,14 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return this.send();
   }
 
+  /** Whether `onMessage` needs the incoming messages. That includes the late responses to abandoned requests. */
+  get expectsResponses(): boolean {
+    return this.#calls.size > 0 || this.#matcher.hasAbandoned;
+  }
+
   onMessage(message: Incoming): void {
-    const request = this.#findByKey(message) ?? this.#findByPredicate(message);
-    if (request !== undefined) {
-      this.#onResponse(request.key, message);
+    if (!this.#matchByKey(message)) {
+      this.#minCompletedSequence = Math.min(this.#matcher.onMessage(message), this.#minCompletedSequence);
     }
   }
 
@@ -219,6 +231,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
    * that has blocked the service is already in the log, so the next leader runs it anyway.
    */
   requeueIdempotent(): void {
+    this.#matcher.discardUnconfirmed();
     for (const request of this.#calls.all()) {
       const waitedNs =
         this.#dependencies.leaderLastSeenNs() -
@@ -257,6 +270,8 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
       this.#calls.fail(request, sessionLostError('the session was lost before the cluster responded'));
     }
     this.requeueIdempotent();
+    this.#matcher.onSessionLost();
+    this.#abandonedKeys.clear();
   }
 
   /** Fails pending requests without `survivesIncarnation`, as their callers assumed the old incarnation's state. */
@@ -296,6 +311,13 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     let count = 0;
     this.#isSendScheduled = false;
     for (let first = this.#unsentRequests.first; first !== undefined; first = this.#unsentRequests.first) {
+      if (this.#matcher.mustWait(first)) {
+        break;
+      }
+      if (this.#matcher.needsNewSession(first)) {
+        this.#dependencies.replaceSession?.();
+        break;
+      }
       const requests = this.#nextBatch(first);
       try {
         const message =
@@ -334,8 +356,10 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   }
 
   readonly #onSent = (request: QueuedRequest): void => {
-    if (typeof request.match === 'function') {
-      this.#sentWithPredicate.push(request);
+    if (request.match === undefined) {
+      this.#calls.take(request.key)?.resolve(undefined);
+    } else if (typeof request.match === 'function') {
+      this.#matcher.onSent(request);
     } else {
       request.list?.remove(request);
     }
@@ -361,138 +385,33 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return requests;
   }
 
-  #findByKey(message: Incoming): QueuedRequest | undefined {
-    if (this.#keyedRequestCount === 0) {
-      return undefined;
+  #rememberAbandonedKey(key: unknown): void {
+    if (this.#abandonedKeys.add(key).size > MAX_ABANDONED_KEYS) {
+      this.#abandonedKeys.delete(this.#abandonedKeys.values().next().value);
+    }
+  }
+
+  /** @returns whether the message is the response to a request with a key, which may have been abandoned. */
+  #matchByKey(message: Incoming): boolean {
+    if (this.#keyedRequestCount === 0 && this.#abandonedKeys.size === 0) {
+      return false;
     }
     try {
       this.envelope?.unpack(message.data, this.#onResponse);
       const key = requireSyncResult('correlationIdOf', this.#dependencies.correlationIdOf?.(message));
-      return key === undefined ? undefined : this.#calls.get(normalizeKey(key));
+      if (key === undefined || this.#calls.get(normalizeKey(key)) === undefined) {
+        return this.#abandonedKeys.delete(normalizeKey(key));
+      }
+      this.#onResponse(key, message);
+      return true;
     } catch (error) {
       this.#dependencies.onError(toError(error));
-      return undefined;
+      return false;
     }
-  }
-
-  #findByPredicate(message: Incoming): QueuedRequest | undefined {
-    let request = this.#sentWithPredicate.first;
-    while (request !== undefined) {
-      const { match, next } = request;
-      try {
-        if (typeof match === 'function' && requireSyncResult('match', match(message as never))) {
-          return request;
-        }
-      } catch (error) {
-        this.#calls.fail(request, error);
-      }
-      // A predicate may have aborted the next request, which removes it from the list. If so, restart the search.
-      request = next === undefined || next.list !== undefined ? next : this.#sentWithPredicate.first;
-    }
-    return undefined;
   }
 }
 
 /** Converts a small bigint to a number: SBE decodes an int64 as a bigint, and `5n` and `5` are different `Map` keys. */
 function normalizeKey<Key>(key: Key): Key | number {
   return typeof key === 'bigint' && Number.isSafeInteger(Number(key)) ? Number(key) : key;
-}
-
-// A linked list of requests in the order of their calls. Unlike with a Set, finding the first request stays fast after
-// many removals.
-
-/** Identifies the request that a message responds to. `1` and `1n` are the same key, and `'1'` is another. */
-export type RequestKey = number | bigint | string;
-
-class QueuedRequest implements PendingCall {
-  readonly key: unknown;
-  /** The number of this request among all requests of the client, in the order of the calls. */
-  sequence = 0;
-  addedAtNs = 0;
-  deadlineNs = Number.POSITIVE_INFINITY;
-  readonly signal: AbortSignal | undefined;
-  readonly extendsTimeoutOnProgress: boolean;
-  /** Either a complete message, or an item that the envelope packs into a shared message. */
-  readonly message: unknown;
-  /** The upper bound of the packed length, if the envelope packs `message` into a shared message. Otherwise 0. */
-  readonly itemLength: number;
-  readonly match: RequestKey | ((message: never) => boolean);
-  readonly idempotent: boolean;
-  readonly isQuery: boolean;
-  readonly survivesIncarnation: boolean;
-  readonly isLongPoll: boolean;
-  readonly onSent: (() => void) | undefined;
-  readonly timeoutMs: number;
-  readonly timeoutOptionText: MessageText | undefined;
-  readonly resolve: (response: unknown) => void;
-  readonly reject: (reason: unknown) => void;
-  /** The number of times that the service closed the session while this was the oldest pending request. */
-  closeCount = 0;
-  /** When the request was last sent. Set only for queries. */
-  sentAtNs = 0;
-  list: RequestList | undefined;
-  previous: QueuedRequest | undefined;
-  next: QueuedRequest | undefined;
-
-  constructor(
-    message: unknown,
-    match: QueuedRequest['match'],
-    limits: RequestLimits,
-    resolve: (response: never) => void,
-    reject: (reason: unknown) => void,
-  ) {
-    this.key = typeof match === 'function' ? resolve : match;
-    this.message = message;
-    this.match = match;
-    this.signal = limits.signal;
-    this.extendsTimeoutOnProgress = limits.extendsTimeoutOnProgress;
-    this.itemLength = limits.itemLength;
-    this.idempotent = limits.idempotent;
-    this.isQuery = limits.isQuery;
-    this.survivesIncarnation = limits.survivesIncarnation ?? false;
-    this.isLongPoll = limits.isLongPoll ?? false;
-    this.onSent = limits.onSent;
-    this.timeoutMs = limits.timeoutMs;
-    this.timeoutOptionText = limits.timeoutOptionText;
-    this.resolve = resolve as (response: unknown) => void;
-    this.reject = reject;
-  }
-}
-
-class RequestList {
-  first: QueuedRequest | undefined;
-  size = 0;
-  #last: QueuedRequest | undefined;
-
-  /** Moves the request to the end of this list. */
-  push(request: QueuedRequest): void {
-    request.list?.remove(request);
-    request.list = this;
-    request.previous = this.#last;
-    if (this.#last === undefined) {
-      this.first = request;
-    } else {
-      this.#last.next = request;
-    }
-    this.#last = request;
-    this.size++;
-  }
-
-  remove(request: QueuedRequest): void {
-    const { previous, next } = request;
-    if (previous === undefined) {
-      this.first = next;
-    } else {
-      previous.next = next;
-    }
-    if (next === undefined) {
-      this.#last = previous;
-    } else {
-      next.previous = previous;
-    }
-    request.list = undefined;
-    request.previous = undefined;
-    request.next = undefined;
-    this.size--;
-  }
 }

@@ -8,18 +8,19 @@
 import type { EventEmitter } from 'node:events';
 import {
   type Aeron,
+  BACK_PRESSURED,
   CLOSED,
   type MessageBytes,
   type MessageParts,
   NOT_CONNECTED,
-  type OfferOptions,
   type Subscription,
 } from '@aeron/client';
-import { OfferQueue, RETRY_SOON, SessionRunner, WakeSource } from '@aeron/client/internal';
+import { checkMessage, RETRY_SOON, SessionRunner } from '@aeron/client/internal';
 import { ControlledAction } from '@aeron/client/low-level';
 import {
   AeronError,
   type AtomicBuffer,
+  checkOptions,
   isAeronError,
   type MessageText,
   NS_PER_MS,
@@ -27,6 +28,7 @@ import {
   type RequestLimits,
   RequestQueue,
   toMilliseconds,
+  WAIT_OPTIONS,
   withFields,
 } from '@aeron/core/internal';
 import { AdminRequests } from './admin-requests.ts';
@@ -50,6 +52,14 @@ type ClientEvents = Pick<EventEmitter<ClusterClientEvents>, 'emit' | 'listenerCo
 /** Supplies the permits that limit concurrent connects: `permit` for the first attempt, then `acquirePermit`. */
 export type ConnectPermitSource = { readonly permit: ConnectPermit } & Pick<ClusterLinkListener, 'acquirePermit'>;
 
+const ONE_WAY_LIMITS = {
+  extendsTimeoutOnProgress: false,
+  idempotent: false,
+  isQuery: false,
+  onSent: undefined,
+  itemLength: 0,
+};
+
 export class ClientPoller {
   readonly link: ClusterLink;
   readonly status: ConnectionStatus;
@@ -58,7 +68,6 @@ export class ClientPoller {
   readonly #config: ClusterClientConfig;
   readonly #events: ClientEvents;
   readonly #runner: SessionRunner;
-  readonly #offers: OfferQueue;
   readonly #messageQueues = new MessageQueues((result) => {
     this.#runner.wake();
     return this.link.aeron.waitSchedule.yielder.settleFairly(result);
@@ -66,8 +75,6 @@ export class ClientPoller {
   /** Whether a new request has already woken the runner for the next poll. */
   #isPollScheduled = false;
   #hadSession = false;
-  /** The number of calls of `offerAsync` that have not settled. */
-  #pendingOfferCount = 0;
   /** Whether a message that expects no response was sent. If so, `close` waits for its delivery. */
   #hasSentOneWayMessage = false;
   #isClosed = false;
@@ -116,6 +123,7 @@ export class ClientPoller {
       leaderLastSeenNs: () => (config.settings.readFromStandby ? Number.NEGATIVE_INFINITY : this.link.leaderSeenNs),
       describeStall: () => this.#unavailableReason(),
       maxLength: () => this.link.maxMessageLength,
+      replaceSession: () => this.link.replaceSession(),
     });
     this.adminRequests = new AdminRequests({
       clock: config.platform.clock,
@@ -123,20 +131,6 @@ export class ClientPoller {
       nextCorrelationId: () => this.link.aeron.nextCorrelationId(),
       until: (what, probe, options) => this.#pollUntil(what, probe, options),
     });
-    const poller = this;
-    this.#offers = new OfferQueue(
-      {
-        offer: (message) => this.offer(message, false),
-        get isClosed() {
-          return poller.#isClosed;
-        },
-        channel: config.channels.ingress,
-        streamId: config.settings.ingressStreamId,
-      },
-      config.platform,
-      // this wake source is never signalled, because each poll retries the queued offers anyway
-      new WakeSource(aeron.waitSchedule),
-    );
     this.#runner = new SessionRunner(this, config);
   }
 
@@ -174,6 +168,10 @@ export class ClientPoller {
     if (this.#isClosed) {
       return CLOSED;
     }
+    if (this.requests.hasUnsentRequests) {
+      // The message must not overtake the queued ones.
+      return this.status.isConnected ? BACK_PRESSURED : NOT_CONNECTED;
+    }
     const result = this.link.offer(message, isQuery);
     if (result > 0) {
       this.#hasSentOneWayMessage = true;
@@ -182,22 +180,23 @@ export class ClientPoller {
     return result === CLOSED ? NOT_CONNECTED : result;
   }
 
-  async offerAsync(
-    message: MessageBytes | MessageParts,
-    options?: Omit<OfferOptions, 'reservedValueSupplier'>,
-  ): Promise<void> {
-    this.#pendingOfferCount++;
-    this.#runner.wake();
-    try {
-      await this.link.aeron.waitSchedule.yielder.settleFairly(this.#offers.offer(message, options));
-    } finally {
-      this.#pendingOfferCount--;
-    }
+  async offerAsync(message: MessageBytes | MessageParts, options: ClusterWaitOptions = {}): Promise<void> {
+    checkMessage(message);
+    checkOptions('options', options, WAIT_OPTIONS);
+    const { signal } = options;
+    const timeoutMs = toMilliseconds('timeoutMs', options.timeoutMs) ?? Number.POSITIVE_INFINITY;
+    signal?.throwIfAborted();
+    const sent =
+      this.offer(message, false) > 0
+        ? Promise.resolve()
+        : this.addRequest<void>(message, undefined, { ...ONE_WAY_LIMITS, signal, timeoutMs });
+    this.#hasSentOneWayMessage = true;
+    await this.link.aeron.waitSchedule.yielder.settleFairly(sent);
   }
 
   addRequest<Response>(
     message: unknown,
-    match: RequestKey | ((message: ClusterMessage) => boolean),
+    match: RequestKey | ((message: ClusterMessage) => boolean) | undefined,
     limits: RequestLimits,
   ): Promise<Response> {
     if (this.#isClosed) {
@@ -221,7 +220,7 @@ export class ClientPoller {
 
   async flush(options: ClusterWaitOptions): Promise<void> {
     const { signal, timeoutMs } = options;
-    const areQueuedOffersSent = this.#offers.mark();
+    const areQueuedOffersSent = this.requests.mark();
     const ingress = await this.#pollUntil(
       () => 'the leader to accept the messages',
       () => (areQueuedOffersSent() ? this.link.session?.ingressPublication : undefined),
@@ -232,10 +231,11 @@ export class ClientPoller {
 
   async close(): Promise<void> {
     const { deliveries } = this.link.aeron;
-    if (!this.#offers.isEmpty && this.status.isConnected && deliveries.closeTimeoutNs > 0) {
-      await deliveries.until(this.#offers.mark());
-    }
     this.requests.send();
+    const mustSend = this.#hasSentOneWayMessage && this.requests.hasUnsentRequests;
+    if (mustSend && this.status.isConnected && deliveries.closeTimeoutNs > 0) {
+      await deliveries.until(this.requests.mark());
+    }
     const ingress =
       this.status.isConnected && !this.link.aeron.isClosed ? this.link.session?.ingressPublication : undefined;
     if (ingress !== undefined && (this.#hasSentOneWayMessage || this.requests.hasPendingCommands)) {
@@ -244,7 +244,6 @@ export class ClientPoller {
     this.#isClosed = true;
     this.#runner.stop();
     this.status.outageListener?.clear();
-    this.#offers.close();
     this.requests.failAll(closedError());
     this.#messageQueues.end();
     await this.link.close();
@@ -257,11 +256,9 @@ export class ClientPoller {
   poll(): number {
     this.#isPollScheduled = false;
     const workCount = this.link.poll() + this.requests.poll();
-    this.#offers.retry();
     this.status.afterPoll();
     const failure = this.status.driverFailure();
     if (failure !== undefined) {
-      this.#offers.close(failure);
       this.requests.failAll(failure);
       this.#messageQueues.end({ reason: failure });
     }
@@ -273,12 +270,7 @@ export class ClientPoller {
   }
 
   get isAwaited(): boolean {
-    return (
-      this.#pendingOfferCount > 0 ||
-      this.requests.size > 0 ||
-      this.#events.listenerCount('message') > 0 ||
-      this.#messageQueues.isAwaited
-    );
+    return this.requests.size > 0 || this.#events.listenerCount('message') > 0 || this.#messageQueues.isAwaited;
   }
 
   get awaitsOnlyMessages(): boolean {
@@ -286,7 +278,7 @@ export class ClientPoller {
   }
 
   get nextPollNs(): number {
-    const hasUnsent = this.#pendingOfferCount > 0 || this.adminRequests.size > 0 || this.requests.hasUnsentRequests;
+    const hasUnsent = this.adminRequests.size > 0 || (this.requests.hasUnsentRequests && !this.requests.awaitsTurn);
     const mustRetry = hasUnsent && !this.awaitsOnlyMessages;
     return mustRetry ? RETRY_SOON : Math.min(this.link.nextPollNs, this.requests.nextDeadlineNs);
   }
@@ -299,7 +291,7 @@ export class ClientPoller {
     if (this.#isThrottled()) {
       return ControlledAction.ABORT; // redelivered once the `messages()` loop has capacity
     }
-    if (this.#messageQueues.size > 0 || this.requests.size > 0 || this.#events.listenerCount('message') > 0) {
+    if (this.#messageQueues.size > 0 || this.requests.expectsResponses || this.#events.listenerCount('message') > 0) {
       const data = Buffer.allocUnsafe(length);
       data.set(buffer.subarray(offset, length));
       // The timestamp is the last field before the payload.
@@ -323,7 +315,6 @@ export class ClientPoller {
   }
 
   #onIncarnationChanged(error: AeronError): void {
-    this.#offers.close(error);
     this.requests.onIncarnationChanged(error);
     this.adminRequests.failAll(error);
     if (!this.#events.emit('incarnationChanged', error)) {

@@ -136,8 +136,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /**
    * Offers a message, without waiting.
    *
-   * @returns the same as `Publication.offer`: NOT_CONNECTED while there is no leader or no session, CLOSED only after
-   * `close`.
+   * @returns the same as `Publication.offer`: NOT_CONNECTED while there is no leader or no session, BACK_PRESSURED
+   * while earlier calls wait to be sent, CLOSED only after `close`.
    */
   offer(message: MessageBytes | MessageParts): number {
     checkMessage(message);
@@ -152,7 +152,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   /**
    * Sends a message. The call waits while the cluster is busy or elects a leader, and while there is no session.
-   * Messages are sent in the order of the calls. Do not change the bytes until the promise settles.
+   * All messages, requests and queries of a client are sent in the order of the calls. Do not change the bytes until
+   * the promise settles.
    *
    * The promise resolves when the message is sent. Only a response from the service confirms that the cluster has
    * handled it: see `request`.
@@ -174,8 +175,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * await client.request(order, orderId);
    *
    * @param match the key that `correlationIdOf` reads from the response, or a function that recognises the response.
-   *   Each message is tried against the functions of all pending requests, oldest first. So keys are faster, unless the
-   *   responses arrive in order.
+   *   Keys are faster. A request whose function has no parameter, such as `() => true`, is sent only after the earlier
+   *   ones have completed. If a late response could match this request, the client first opens a new session.
    * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLUSTER_INCARNATION_CHANGED, CLOSED; the signal's reason. After
    *   any of these errors, it is unknown whether the cluster has handled the message. INVALID_ARGUMENT if a pending
    *   request has the same key, or if `match` is a key and `correlationIdOf` is not set.

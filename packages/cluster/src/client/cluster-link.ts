@@ -5,7 +5,7 @@
  */
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
-import type { AeronError } from '@aeron/core';
+import { AeronError } from '@aeron/core';
 import { Backoff, incarnationChangedError } from '@aeron/core/internal';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { firstTermIdOf, type SessionKey } from '../state/session-owner.ts';
@@ -89,6 +89,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   #lastSentNs = 0;
   #hasSentSinceLastPoll = false;
   #openedNs = 0;
+  #mustReplaceSession = false;
   readonly #reconnectBackoff = new Backoff(INITIAL_BACKOFF_NS, MAX_BACKOFF_NS);
 
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, permit: ConnectPermit) {
@@ -129,6 +130,11 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     return result;
   }
 
+  /** Makes the next poll close the session, so that the link opens another. Does nothing while there is no leader. */
+  replaceSession(): void {
+    this.#mustReplaceSession = this.session?.state === 'CONNECTED';
+  }
+
   poll(): number {
     const session = this.#session;
     if (session === undefined) {
@@ -147,6 +153,15 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       this.#onSessionLost(session.aeron.closeReason ?? new Error('the Aeron client was closed'));
     } else if (session.isClosed) {
       this.#onSessionLost(session.closeReason ?? new Error('the session was closed'));
+    } else if (this.#mustReplaceSession) {
+      session.close().catch(this.#config.errorHandler);
+      this.#knownLossCause = 'REQUEST_ABANDONED';
+      this.#onSessionLost(
+        new AeronError(
+          'CLUSTER_SESSION_LOST',
+          'the client closed the session, because a late response to an abandoned request could match the next request',
+        ),
+      );
     } else {
       this.#sendKeepAlive(session);
     }
@@ -175,6 +190,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   #onSessionLost(reason: Error): void {
     this.#lastTermId = this.#session?.leadershipTermId ?? -1;
     this.#session = undefined;
+    this.#mustReplaceSession = false;
     this.awaitsLeader = false;
     const isClosedByService = this.#knownLossCause === 'CLOSED_BY_SERVICE';
     if (isClosedByService) {
@@ -276,13 +292,15 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
  * - `CONNECTION_LOST`: the leader is the same. The network failed, or this process sent nothing for too long.
  * - `CLOSED_BY_SERVICE`: a service closed the session.
  * - `DRIVER_LOST`: the client lost its own media driver.
+ * - `REQUEST_ABANDONED`: a request timed out or was aborted, and its late response could have matched the next request.
  */
 export type SessionLossCause =
   | 'CLUSTER_RESTARTED'
   | 'LEADER_CHANGED'
   | 'CONNECTION_LOST'
   | 'CLOSED_BY_SERVICE'
-  | 'DRIVER_LOST';
+  | 'DRIVER_LOST'
+  | 'REQUEST_ABANDONED';
 
 /** Infers why a session was lost. @param lastTermId the lost session's last leadership term. */
 function inferLossCause(lastTermId: number, { detail, leadershipTermId }: OpenedSession): SessionLossCause {

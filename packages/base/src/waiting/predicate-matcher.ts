@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Finds the request of a response by the requests' match functions. Aeron's cluster protocol has no correlation id, and
+ * a function may accept the response to another request. Four rules keep such a response from the wrong caller:
+ *
+ * 1. A function without a parameter, such as `() => true`, can't tell responses apart. So its request is sent alone.
+ * 2. A request that was abandoned after it was sent keeps its place, and consumes its late response.
+ * 3. A message that several requests accept belongs to the oldest only if the service skipped none of them. So the
+ *    response is unconfirmed until each of them has one.
+ * 4. An abandoned request that never gets a response would consume that of the next. So if the functions are known to
+ *    be ambiguous, the next request is sent in a new session.
+ */
+
+import { AeronError } from '../values/aeron-error.ts';
+import { requireSyncResult } from '../values/callback-results.ts';
+import { type QueuedRequest, RequestList } from './queued-request.ts';
+
+/** How many later requests are also tried against a response. The limit keeps the time per response constant. */
+const MAX_RIVALS = 64;
+/** With this many abandoned requests, the session is replaced, because each message is tried against all of them. */
+const MAX_ABANDONED = 1024;
+
+interface MatcherOwner<Incoming> {
+  /** Both methods must ignore a request that has already completed. */
+  resolve(request: QueuedRequest, message: Incoming): void;
+  fail(request: QueuedRequest, error: unknown): void;
+}
+
+export class PredicateMatcher<Incoming> {
+  readonly #owner: MatcherOwner<Incoming>;
+  /** The sent requests that have no response, including the abandoned ones. */
+  readonly #sent = new RequestList();
+  readonly #abandoned = new Set<QueuedRequest>();
+  /** The pending requests that have an unconfirmed response. */
+  readonly #unconfirmed = new Map<QueuedRequest, Incoming>();
+  /** For a request in `#sent`, the earlier requests whose responses its own response confirms. */
+  readonly #dependents = new Map<QueuedRequest, QueuedRequest[]>();
+  /** The last request with a parameterless function that was sent. */
+  #lastBlind: QueuedRequest | undefined;
+  /** Whether two requests have ever accepted the same message. */
+  #isAmbiguous = false;
+
+  constructor(owner: MatcherOwner<Incoming>) {
+    this.#owner = owner;
+  }
+
+  get hasAbandoned(): boolean {
+    return this.#abandoned.size > 0;
+  }
+
+  isUnconfirmed(request: QueuedRequest): boolean {
+    return this.#unconfirmed.has(request);
+  }
+
+  /** Whether `next` may be sent only after earlier requests have completed. */
+  mustWait(next: QueuedRequest): boolean {
+    if (typeof next.match !== 'function') {
+      return false;
+    }
+    const isBlindPending = this.#lastBlind?.list === this.#sent && !this.#abandoned.has(this.#lastBlind);
+    const needsSessionAlone = isBlind(next) || isBlindPending || this.needsNewSession(next);
+    // Further requests could keep a response unconfirmed forever.
+    return this.#unconfirmed.size > 0 || (needsSessionAlone && this.#sent.size > this.#abandoned.size);
+  }
+
+  needsNewSession(next: QueuedRequest): boolean {
+    return (
+      this.#abandoned.size > 0 &&
+      typeof next.match === 'function' &&
+      (isBlind(next) ||
+        this.#isAmbiguous ||
+        this.#lastBlind?.list === this.#sent ||
+        this.#abandoned.size >= MAX_ABANDONED)
+    );
+  }
+
+  onSent(request: QueuedRequest): void {
+    this.#sent.push(request);
+    if (isBlind(request)) {
+      this.#lastBlind = request;
+    }
+  }
+
+  /** Call it when a request has completed, with or without a response. */
+  onRemoved(request: QueuedRequest): void {
+    this.#unconfirmed.delete(request);
+    if (request.list === this.#sent) {
+      this.#abandoned.add(request);
+    }
+  }
+
+  /** Call it when responses may have been lost, because counting them then confirms nothing. */
+  discardUnconfirmed(): void {
+    this.#unconfirmed.clear();
+    this.#dependents.clear();
+  }
+
+  onSessionLost(): void {
+    for (const request of this.#abandoned) {
+      this.#sent.remove(request);
+    }
+    this.#abandoned.clear();
+  }
+
+  /** @returns the sequence number of the request that accepted the message, or infinity if none did. */
+  onMessage(message: Incoming): number {
+    const request = this.#find(this.#sent.first, message, Number.POSITIVE_INFINITY);
+    if (request === undefined) {
+      return Number.POSITIVE_INFINITY;
+    }
+    const rival = this.#find(request.next, message, MAX_RIVALS);
+    const answered = this.#dependents.get(request) ?? [];
+    this.#dependents.delete(request);
+    this.#sent.remove(request);
+    if (!this.#abandoned.delete(request)) {
+      answered.push(request);
+      this.#unconfirmed.set(request, message);
+    }
+    if (rival === undefined) {
+      for (const each of answered.filter((candidate) => this.#unconfirmed.has(candidate))) {
+        this.#owner.resolve(each, this.#unconfirmed.get(each) as Incoming);
+      }
+    } else {
+      this.#isAmbiguous = true;
+      this.#dependents.set(rival, this.#dependents.get(rival)?.concat(answered) ?? answered);
+      if (request.isQuery && !rival.isQuery) {
+        // A command can overtake a query, so the order of the responses says nothing.
+        for (const each of [...answered, rival]) {
+          this.#owner.fail(each, ambiguousQueryError());
+        }
+      }
+    }
+    return request.sequence;
+  }
+
+  /** Returns the first of `limit` requests that accepts the message. A function can't unlink a request from `#sent`. */
+  #find(first: QueuedRequest | undefined, message: Incoming, limit: number): QueuedRequest | undefined {
+    for (let request = first, count = 0; request !== undefined && count < limit; request = request.next, count++) {
+      try {
+        if (typeof request.match === 'function' && requireSyncResult('match', request.match(message as never))) {
+          return request;
+        }
+      } catch (error) {
+        // A function that is tried as a rival need not understand the response to another request.
+        if (limit !== MAX_RIVALS) {
+          this.#owner.fail(request, error);
+        }
+      }
+    }
+    return undefined;
+  }
+}
+
+function isBlind({ match }: QueuedRequest): boolean {
+  return typeof match === 'function' && match.length === 0;
+}
+
+function ambiguousQueryError(): AeronError {
+  return new AeronError(
+    'INVALID_ARGUMENT',
+    'the match functions of a query and of a later request accept the same response, and the request may have been applied. Put an id in each message, and match by that id',
+  );
+}
