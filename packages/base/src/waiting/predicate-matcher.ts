@@ -103,9 +103,10 @@ export class PredicateMatcher<Incoming> {
   }
 
   /** @returns the sequence number of the request that accepted the message, or infinity if none did. */
-  onMessage(message: Incoming): number {
+  onMessage(message: Incoming, isFromEarlierTerm: boolean): number {
     const request = this.#find(this.#sent.first, message, Number.POSITIVE_INFINITY);
-    if (request === undefined) {
+    // A retry gets its own response. If it took this one, its own would go to the next request.
+    if (request === undefined || (request.isRetry && isFromEarlierTerm)) {
       return Number.POSITIVE_INFINITY;
     }
     const rival = this.#find(request.next, message, MAX_RIVALS);

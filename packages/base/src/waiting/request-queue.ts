@@ -219,9 +219,13 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return this.#calls.size > 0 || this.#matcher.hasAbandoned;
   }
 
-  onMessage(message: Incoming): void {
+  /** @param isFromEarlierTerm whether the message was sent before the last leader change. */
+  onMessage(message: Incoming, isFromEarlierTerm = false): void {
     if (!this.#matchByKey(message)) {
-      this.#minCompletedSequence = Math.min(this.#matcher.onMessage(message), this.#minCompletedSequence);
+      this.#minCompletedSequence = Math.min(
+        this.#matcher.onMessage(message, isFromEarlierTerm),
+        this.#minCompletedSequence,
+      );
     }
   }
 
@@ -249,6 +253,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
           new AeronError('TIMEOUT', withFields`${problem}: waitedMs=${Math.round(waitedNs / NS_PER_MS)}`),
         );
       } else if (request.idempotent || request.list === this.#unsentRequests) {
+        request.isRetry ||= request.list !== this.#unsentRequests;
         this.#unsentRequests.push(request);
       }
     }

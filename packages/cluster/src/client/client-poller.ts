@@ -300,7 +300,11 @@ export class ClientPoller {
         : buffer.getBigInt64(offset - BigInt64Array.BYTES_PER_ELEMENT);
       const message = new ClusterMessage(data, exactTimestamp);
       this.#messageQueues.push(message);
-      this.requests.onMessage(message);
+      // The term id is the first of the header's three fields. A standby's term can lag behind that of the session.
+      const termId = buffer.getRoundedInt64(offset - 3 * BigInt64Array.BYTES_PER_ELEMENT);
+      const isFromEarlierTerm =
+        termId < (this.link.session?.leadershipTermId ?? 0) && !this.#config.settings.readFromStandby;
+      this.requests.onMessage(message, isFromEarlierTerm);
       this.#events.emit('message', message);
     }
     return ControlledAction.CONTINUE;
