@@ -10,6 +10,7 @@ export { DISK_EXHAUSTED, DISK_LEVEL_TIMER_IDS, DISK_OK, type DiskLevel } from '.
 // Re-exported here because importing the main entry would load the consensus module and the tools.
 export { FILE_BLOCK_HEADER_BYTES } from './files/file-blocks.ts';
 export { storedMembers } from './files/member-record.ts';
+export { readStoredResults, type StoredResult, TYPED_RESULTS_FILE_NAME } from './files/results-file.ts';
 export { DEFAULT_ADDRESS, isSingleAddress, parseMemberAddresses, replyEndpointsOf } from './launcher/port-plan.ts';
 export { ENTRY_OVERHEAD_LENGTH, SESSION_HEADER_LENGTH } from './protocol/session-header.ts';
 export { deadlineOf, type EntryTime, nowMsOf } from './service/cluster-time.ts';

@@ -4,6 +4,7 @@ import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { isAeronError } from '@aeron/core';
 import { variants } from '../../support/variants.ts';
+import { tool } from '../releases/fixture.ts';
 import { createTally } from './tally-service.ts';
 
 interface Sum extends ClusteredService {
@@ -73,10 +74,10 @@ it.each(differences)('a %s that differs in %s rebuilds its state, without any sn
 it('a member that diverges again warns once that it discards its log', async () => {
   let oddName = '';
   const { trace } = await simulate({ ...options, stepMs: 4 }, async (cluster) => {
-    await add(await cluster.connect());
     const odd = await nodeWith(cluster, 'FOLLOWER');
     oddName = odd.host.name;
     cluster.deploy(odd, { service: () => ({ ...createSum(), step: () => 9 }) });
+    await add(await cluster.connect());
     await cluster.until(() => reports(odd) !== '');
     await agreement(cluster, 1);
   });
@@ -101,7 +102,9 @@ it('a leader responds after a failure only if the others have failed, too', () =
     expect(await add(client)).toBe('1');
     expect(cluster.nowMs - startMs).toBeLessThan(150);
     await failOnce(await nodeWith(cluster, 'LEADER'));
-    await expect(client.request('add', () => true, { timeoutMs: 2500 })).rejects.toMatchObject({ code: 'TIMEOUT' });
+    // If the restarted leader wins the election, it closes the session.
+    const code = expect.stringMatching(/^(TIMEOUT|CLUSTER_SESSION_LOST)$/);
+    await expect(client.request('add', () => true, { timeoutMs: 2500 })).rejects.toMatchObject({ code });
     await agreement(cluster, 3);
   }));
 
@@ -130,9 +133,9 @@ describe('members with different versions that disagree', () => {
 
   it('report that first, keep their data, and agree again when the deployment is rolled back', async () => {
     const { trace } = await simulate({ ...options, ...earlier, stepMs: 4 }, async (cluster) => {
-      await add(await cluster.connect());
       const upgraded = await nodeWith(cluster, 'FOLLOWER');
       cluster.deploy(upgraded, later);
+      await add(await cluster.connect());
       const restartCount = () => upgraded.errors.filter((error) => isAeronError(error, 'TERMINATED')).length;
       await cluster.until(() => upgraded.isReady || restartCount() >= 3);
       expect(upgraded.isReady).toBe(false);
@@ -186,6 +189,8 @@ describe('members with different versions that disagree', () => {
       const node = await cluster.awaitLeader();
       await add(await cluster.connect());
       await cluster.advance(100);
+      node.kill();
+      node.disk.delete('/data/cluster/service-0-results.dat');
       cluster.deploy(node, later);
       await cluster.until(() => disagreements(node).length > 0);
       expect(disagreements(node)[0]).toMatch(/^versions 1.0.1 and 1.0.0 .* sent fewer messages/);
@@ -193,17 +198,88 @@ describe('members with different versions that disagree', () => {
   });
 });
 
-it('all members continue if no majority agrees', () =>
-  simulate(options, async (cluster) => {
-    const client = await cluster.connect();
-    await cluster.settle();
-    for (const node of cluster.nodes) {
-      sumOf(node).step = () => node.id + 5;
-    }
-    await add(client);
-    await cluster.snapshot();
-    expect(cluster.nodes.map((node) => reports(node) !== '' && sumOf(node).total)).toEqual([5, 6, 7]);
-  }));
+describe('if no majority agrees', () => {
+  const expectNoResponse = (client: ClusterClient): Promise<void> =>
+    expect(client.request('add', () => true, { timeoutMs: 1500 })).rejects.toMatchObject({ code: 'TIMEOUT' });
+
+  it('the cluster stops responding, also after a restart, and continues from one member', () =>
+    simulate({ ...options, stepMs: 4 }, async (cluster) => {
+      const client = await cluster.connect();
+      const leader = await nodeWith(cluster, 'LEADER');
+      for (const node of cluster.nodes) {
+        sumOf(node).step = () => node.id + 5;
+      }
+      const acknowledged = Number(await add(client));
+      await cluster.until(() => cluster.nodes.every((node) => !node.isReady), 1000);
+      for (const node of cluster.nodes) {
+        sumOf(node).step = () => 0;
+      }
+      await expectNoResponse(client);
+
+      await tool(cluster, leader.host.name, '/data/cluster', 'shutdown');
+      await cluster.until(() => cluster.nodes.every((node) => !node.isRunning));
+      for (const node of cluster.nodes) {
+        cluster.deploy(node, { service: () => ({ ...createSum(), step: () => 0 }) });
+      }
+      await cluster.until(() => cluster.leader !== undefined);
+      await expectNoResponse(await cluster.connect());
+      expect(cluster.nodes.filter((node) => node.isReady)).toEqual([]);
+
+      for (const node of cluster.nodes) {
+        node.kill();
+      }
+      await tool(cluster, leader.host.name, '/data/cluster', 'force-new-cluster');
+      leader.start();
+      await cluster.until(() => leader.isReady);
+      expect(Number(await add(await cluster.connect()))).toBe(acknowledged);
+    }));
+
+  it('while a member is down, the cluster responds again once that member has decided the vote', () =>
+    simulate({ ...options, stepMs: 4 }, async (cluster) => {
+      const client = await cluster.connect();
+      const absent = await nodeWith(cluster, 'FOLLOWER');
+      absent.kill();
+      sumOf(await nodeWith(cluster, 'FOLLOWER')).step = () => 9;
+      await add(client);
+      await cluster.until(() => cluster.nodes.every((node) => !node.isReady), 2000);
+      await expectNoResponse(client);
+      absent.start();
+      await agreement(cluster, 2);
+      expect(await add(client)).toBe('3');
+    }));
+});
+
+describe('code that changes the results of the log', () => {
+  const edited = { service: (): Sum => ({ ...createSum(), step: () => 2 }) };
+  const refusalOf = async (cluster: SimulatedCluster<Sum>, node: SimulatedNode<Sum>): Promise<string> => {
+    await cluster.until(() => !node.isRunning);
+    return node.errors.map(({ message }) => message).findLast((text) => text.includes('results that differ')) ?? '';
+  };
+
+  it.each([1, 3])('stops each of %d members, until it is rolled back or accepted', (nodes) =>
+    simulate({ ...options, nodes, stepMs: 4, allowsNodeFailures: true }, async (cluster) => {
+      await add(await cluster.connect());
+      await cluster.advance(1500);
+      const deploy = (release: { service: () => Sum }): void => {
+        for (const node of cluster.nodes) {
+          cluster.deploy(node, release);
+        }
+      };
+      for (const accepts of [false, true]) {
+        deploy(edited);
+        for (const node of cluster.nodes) {
+          const path = /new results, delete (\S+)/.exec(await refusalOf(cluster, node))?.[1];
+          expect(path).toBe('/data/cluster/service-0-results.dat');
+          if (accepts) {
+            node.disk.delete(path as string);
+          }
+        }
+        deploy(accepts ? edited : { service: createSum });
+        await agreement(cluster, accepts ? 2 : 1);
+      }
+    }),
+  );
+});
 
 it('correct services raise no alarm through faults, also if they respond only as leader, or name their member', () => {
   const responding = (responseOf: (cluster: Cluster) => string[]) => (): Sum => ({

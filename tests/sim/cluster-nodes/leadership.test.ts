@@ -455,7 +455,9 @@ it.each([
       cluster.world.network.filters.push(({ targetPort }) => logEndpoint?.endsWith(`:${targetPort}`) === true);
       follower.start();
       await cluster.until(() => follower.role === 'FOLLOWER');
-      await Promise.all(Array.from({ length: messageCount }, () => client.request('x'.repeat(1000), () => true)));
+      await Promise.all(
+        Array.from({ length: messageCount }, () => client.request('x'.repeat(1000), (_message) => true)),
+      );
       await cluster.advance(3000);
       cluster.heal();
       await cluster.until(() => countOf(follower) === countOf(leader));

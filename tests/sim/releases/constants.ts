@@ -18,7 +18,7 @@ const REPLICATED = [
 ];
 /** Only one member runs each of these, or no member does. */
 const LOCAL =
-  /\.test\.ts$|\/fixtures\/|\/(announcer|built-in-queries|byte-pool|gateway-frames|inspect-consumer|inspection|observer|read-messages|result-record|validation|topic-reader|topic-usage|tracing|waiting-readers|worker-responses)\.ts$/;
+  /\.test\.ts$|\/fixtures\/|\/(announcer|built-in-queries|byte-pool|gateway-frames|inspect-consumer|inspection|observer|read-messages|validation|topic-reader|topic-usage|tracing|waiting-readers|worker-responses)\.ts$/;
 
 /** Prose is no rule, so each string that has a space counts as the same. */
 function isProse(text: string): boolean {

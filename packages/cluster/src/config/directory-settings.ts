@@ -101,7 +101,7 @@ export const directorySettings = settingsTable(
     isAppVersionStrict: boolean({
       property: 'aeron.cluster.app.version.strict',
       default: true,
-      doc: 'Whether a member rejects peers and log entries whose app version has a different minor version. Ignored if an app version validator is set. If false, the member applies such entries, as Java Aeron does, which can change the results of already acknowledged calls.',
+      doc: 'Whether a member rejects peers and log entries whose app version has a different minor version. Ignored if an app version validator is set. If false, the member applies such entries, as Java Aeron does, and stops only if their results differ from those that it stored.',
     }),
     acceptedSnapshotVersion: semanticVersion({
       property: 'aeron.cluster.accept.snapshot.version',

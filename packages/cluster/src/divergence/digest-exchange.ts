@@ -101,6 +101,15 @@ export class DigestExchange {
     return Math.max(startPosition, agreed?.ownDigest.logPosition ?? 0);
   }
 
+  /** Whether a majority has confirmed a digest that covers the given one, or a snapshot that was taken after it. */
+  isConfirmedLater({ serviceId, startPosition, logPosition }: ServiceDigest): boolean {
+    const { recent = [], snapshots = [] } = this.#byService.get(serviceId) ?? {};
+    return [...snapshots, ...recent].some(
+      ({ ownDigest: own, isConfirmed }) =>
+        isConfirmed && own.logPosition >= logPosition && (own.startPosition === startPosition || own.hasSnapshot),
+    );
+  }
+
   onOwnDigest(digest: ServiceDigest): void {
     const { serviceId, startPosition, logPosition } = digest;
     const digests = this.#byService.get(serviceId) ?? {

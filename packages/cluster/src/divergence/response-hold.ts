@@ -14,11 +14,13 @@ export class ResponseHold {
   releasedPosition = 0;
   /** Set by `RollbackGuard` to defer all responses. */
   isBlocked = false;
+  /** Set while no majority of the members agrees on the state. It defers all responses, without a time limit. */
+  isSuspended = false;
   #deadlinePosition = 0;
   #deadlineNs = 0;
 
   get isHolding(): boolean {
-    return this.isBlocked || this.failedPosition > this.releasedPosition;
+    return this.isBlocked || this.isSuspended || this.failedPosition > this.releasedPosition;
   }
 
   release(logPosition: number): void {

@@ -248,6 +248,7 @@ export class ActiveMember {
           serviceLink.post('ReleaseResponses', { serviceId, logPosition });
         }
       },
+      suspendResponses: (isSuspended) => serviceLink.post('SuspendResponses', { isSuspended }),
       transferLeadership: () => this.maintenance.transferLeadership(-1, { reject: shared.onError }),
     });
   }

@@ -57,6 +57,7 @@ import { ModuleLink } from './module-link.ts';
 import { ModuleRequests } from './module-requests.ts';
 import { OnlineFileRepair } from './online-file-repair.ts';
 import { ReplayCost } from './replay-cost.ts';
+import { ResultRecord } from './result-record.ts';
 import { RollbackGuard } from './rollback-guard.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
@@ -153,7 +154,7 @@ async function assemble(
   const { service } = plan;
   const link = new ModuleLink(publication, serviceId);
   const meter = new CostMeter(link, state, serviceId);
-  const ioObserver = newIoObserver(plan, state, link);
+  const ioObserver = newIoObserver(plan, state, link, onError);
   const countError = (): void => {
     if (!counters.errors.isClosed) {
       counters.errors.increment();
@@ -294,14 +295,17 @@ async function assemble(
 }
 
 function newIoObserver(
-  { config, service, observer }: ContainerPlan,
+  { config, service, observer, platform, logger }: ContainerPlan,
   state: ServiceLogState,
   link: ModuleLink,
+  onError: ServerErrorHandler['onError'],
 ): ServiceIoObserver {
   const digests = config.checksDivergence
     ? new DigestBuilder(config, state, (digest) => link.postDigest(digest))
     : undefined;
-  const ioObserver = new ServiceIoObserver(state, digests, observer);
+  const hasTypedCalls = service.hasTypedCalls === true;
+  const results = new ResultRecord({ platform, config, state, hasTypedCalls, logger, onError });
+  const ioObserver = new ServiceIoObserver(state, digests, results, observer);
   if (service.onRoleChange !== undefined) {
     ioObserver.onMemberSpecificRead('usesRole');
   }
@@ -461,6 +465,7 @@ class ServiceAgent implements Agent {
     this.#lifecycle.terminate();
     const { sessions, readers, link, requests, aeron, files } = this.#dependencies;
     files.close();
+    this.#dependencies.ioObserver.results.close();
     if (!aeron.isClosed) {
       sessions.disconnectAll();
       readers.close();

@@ -402,7 +402,7 @@ export class SessionEgress {
   #sendQueuedMessages(nowNs: number): number {
     this.#publication ??= this.#gateway === undefined ? this.#pollPublication(nowNs) : this.#gateway.#publication;
     const publication = this.#publication;
-    if (publication === undefined || this.#dependencies.hold.isBlocked) {
+    if (publication === undefined || this.#dependencies.hold.isBlocked || this.#dependencies.hold.isSuspended) {
       return 0;
     }
     let sent = 0;

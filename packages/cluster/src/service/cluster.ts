@@ -4,7 +4,6 @@ import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
 import { checkFields } from '@aeron/codecs/internal';
 import { CancelTimerFlyweight, CLUSTER_FIELD_TYPES } from '@aeron/codecs/internal-cluster';
 import { type ComponentLogger, checkArgument, type ErrorHandler, Expect, toExactNumber } from '@aeron/core/internal';
-import { readCopies } from '../files/member-record.ts';
 import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
 import { messageView } from '../protocol/clone-message.ts';
 import type {
@@ -108,16 +107,6 @@ export class Cluster {
    */
   get announcedMembers(): AnnouncedMembers | null | undefined {
     return this.#state.members ?? (this.#state.memberId === -1 ? undefined : null);
-  }
-
-  /**
-   * Whether this member restarted because its state differed from the state of the other members. If so, a service must
-   * discard what it cached from the last run. This method reads the disk, so call it in `onStart`.
-   * @internal
-   */
-  hasDiverged(): boolean {
-    const copies = readCopies(this.aeron.platform.files, this.context.config.clusterDirectoryName);
-    return copies.some((record) => record?.divergence !== undefined);
   }
 
   /** The role of this member. The replicated state must not depend on it. */
@@ -311,12 +300,14 @@ export class Cluster {
    * Adds a 32-bit hash to the digest that the members compare. Pass a hash of what the entry changed. Without this
    * call, the members detect that their states differ only when their responses or snapshots differ.
    *
-   * @throws the errors of `scheduleTimer`.
+   * @param isComparable whether a replay must reproduce the hash that this member stored for the entry.
+   * @throws the errors of `scheduleTimer`; AgentTerminationError if the stored hash differs.
    * @internal
    */
-  addToDigest(hash: number): void {
+  addToDigest(hash: number, isComparable = true): void {
     this.#callbacks.requireEntry('addToDigest');
     this.#ioObserver.onOutput('digest', hash | 0);
+    this.#ioObserver.results.onStateHash(hash | 0, isComparable);
   }
 
   /**

@@ -128,7 +128,7 @@ const executionSettings = settingsTable(
     checksDivergence: boolean({
       property: 'aeron.cluster.service.divergence.check',
       default: true,
-      doc: "Whether members compare hashes of their services' actions to detect divergence. A member that differs from the majority rebuilds its state.",
+      doc: "Whether members compare hashes of their services' actions to detect divergence. A member that differs from the majority rebuilds its state, and without a majority the cluster stops responding. A member also checks a replay of its log against the hashes that it stored.",
     }),
     skipPositions: list({
       property: 'aeron.cluster.service.skip.positions',

@@ -53,6 +53,23 @@ export class DigestBuilder {
     this.#onDigest = onDigest;
   }
 
+  get entryHash(): number {
+    return this.#entryHash;
+  }
+
+  get actionHash(): number {
+    return this.#actionHash;
+  }
+
+  get responseHash(): number {
+    return this.#responseHash;
+  }
+
+  /** Whether the response hash may depend on this member having been the leader. */
+  get mayHaveLeaderResponses(): boolean {
+    return this.usesRole && this.#roleHash !== 0;
+  }
+
   /** Sends an empty digest to tell the module that this service joins the comparison, and from which position. */
   onStart(logPosition: number): void {
     this.#resetHashesAt(logPosition);

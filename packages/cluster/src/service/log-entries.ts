@@ -85,7 +85,7 @@ export class LogEntries {
 
   constructor(dependencies: LogEntriesDependencies) {
     this.#dependencies = dependencies;
-    this.versions = new VersionMonitor(dependencies.config, dependencies.logger, dependencies.onError);
+    this.versions = new VersionMonitor(dependencies);
     const { service, callbacks } = dependencies;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       TimerEvent: (event, header) => {
@@ -330,11 +330,13 @@ class VersionMonitor {
   readonly #rule: AppVersionRule;
   readonly #logger: ComponentLogger;
   readonly #onError: ErrorHandler;
+  readonly #ioObserver: ServiceIoObserver;
   #hasNewVersionMismatch = false;
   #readyAtNs = Number.POSITIVE_INFINITY;
   #reportedVersion: number | undefined;
 
-  constructor(rule: AppVersionRule, logger: ComponentLogger, onError: ErrorHandler) {
+  constructor({ config: rule, logger, onError, ioObserver }: LogEntriesDependencies) {
+    this.#ioObserver = ioObserver;
     this.#logger = logger;
     this.logVersion = rule.appVersion;
     this.#rule = rule;
@@ -376,6 +378,7 @@ class VersionMonitor {
       );
     }
     this.#reportedVersion = this.logVersion;
+    this.#ioObserver.results.hasAppliedOtherVersion = true;
     this.#hasNewVersionMismatch = true;
     if (isSameMinor(appVersion, this.logVersion)) {
       // This is normal in a rolling upgrade. The divergence check still reports any difference in results.

@@ -83,6 +83,9 @@ export class ModuleRequests {
         state.incarnationId = incarnationId === NO_INCARNATION ? undefined : incarnationText(incarnationId);
         link.hasExtendedProtocol = true;
       },
+      SuspendResponses: ({ isSuspended }) => {
+        link.hold.isSuspended = isSuspended;
+      },
       ReleaseResponses: ({ serviceId, logPosition }) => link.onReleaseResponses(serviceId, logPosition),
       ReleaseFiles: ({ logPosition }) => {
         dependencies.files.releasedPosition = logPosition;

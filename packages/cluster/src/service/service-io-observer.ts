@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Passes the inputs and outputs of a service to the divergence check, and to the observer of a simulation. */
+/** Passes the inputs and outputs of a service to the checks of its results, and to the observer of a simulation. */
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import type { PayloadSource } from '@aeron/codecs/internal';
 import { AeronError, withFields } from '@aeron/core/internal';
 import { messageView, toByteArray } from '../protocol/clone-message.ts';
 import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { DigestBuilder } from './digest-builder.ts';
+import type { ResultRecord } from './result-record.ts';
 import type { CallbackName, OutputKind, ServiceObserver } from './service-observer.ts';
 
 const EMPTY: PayloadSource = new Uint8Array(0);
 
 export class ServiceIoObserver {
   readonly digests: DigestBuilder | undefined;
+  readonly results: ResultRecord;
   /** A fatal error, which terminates the service even if it is caught. Once it is set, every output throws it. */
   termination: Error | undefined;
   entryListener: { onEntry(): void; onEntryEnd(): void } | undefined;
@@ -19,7 +21,13 @@ export class ServiceIoObserver {
   readonly #observer: ServiceObserver | undefined;
   #isInEntry = false;
 
-  constructor(state: ServiceLogState, digests: DigestBuilder | undefined, observer: ServiceObserver | undefined) {
+  constructor(
+    state: ServiceLogState,
+    digests: DigestBuilder | undefined,
+    results: ResultRecord,
+    observer: ServiceObserver | undefined,
+  ) {
+    this.results = results;
     this.#state = state;
     this.digests = digests;
     this.#observer = observer;
@@ -27,6 +35,7 @@ export class ServiceIoObserver {
 
   onStart(): void {
     const logPosition = Math.max(0, this.#state.logPosition);
+    this.results.open();
     this.digests?.onStart(logPosition);
     this.#observer?.onStart(logPosition);
   }
@@ -99,9 +108,13 @@ export class ServiceIoObserver {
     this.#isInEntry = false;
     this.#observer?.onEntryEnd();
     this.entryListener?.onEntryEnd();
+    if (this.digests !== undefined) {
+      this.results.onEntryEnd(this.digests);
+    }
   }
 
   onSnapshotBegin(): void {
+    this.results.onSnapshotBegin();
     this.digests?.onSnapshotBegin();
     this.#observer?.onSnapshotBegin();
   }

@@ -26,7 +26,7 @@ export const FORMATS = {
   migration: { magic: 'aeron-migration', version: 1, fileName: /^migration-\d+-to-\d+\.dat$/ },
   checkpoint: { magic: 'aeron-checkpoint', version: 1, fileName: /\.checkpoint$/ },
   memberRecord: { magic: 'aeron-member', version: 1, fileName: /^member-state-[01]\.dat$/ },
-  results: { magic: 'aeron-results', version: 1, fileName: /^typed-results\.dat$/ },
+  results: { magic: 'aeron-results', version: 1, fileName: /^(typed|service-\d+)-results\.dat$/ },
   restorePoint: { magic: 'aeron-point', version: 1, fileName: /^(\d+\.point|unfinished)$/ },
   serviceFile: { magic: 'aeron-service-file', version: 2 },
   topicSegment: { magic: 'aeron-topic', version: 1 },

@@ -25,7 +25,6 @@ import { Announcer, type MemberCredentials } from './announcer.ts';
 import { AuditLog } from './audit-log.ts';
 import { Observer } from './observer.ts';
 import { Requests } from './requests.ts';
-import { ResultRecord } from './result-record.ts';
 import { loadState, NO_VERSION, nextVersion } from './versions.ts';
 
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
@@ -108,18 +107,16 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       onChange: () => options.onChange?.(state.tables, state.scalars.version),
       onEntryEnd() {
         requests.time.onEntry();
-        cluster.addToDigest(state.scalars.resultHash);
+        cluster.addToDigest(state.scalars.resultHash, !state.hasAmbiguousResults);
         options.onEntry?.(state, cluster);
-        record.onEntry(state.scalars.resultHash, !state.hasAmbiguousResults);
         observer.onChange();
         if (service.doBackgroundWork === undefined && announcer.mayHaveAnnouncement) {
           scheduleBackgroundWork(false);
         }
       },
     });
-    const record = new ResultRecord(cluster);
     const observer = new Observer(cluster, state, requests);
-    closeables = [announcer, record, observer];
+    closeables = [announcer, observer];
     if (state.scalars.version > 0) {
       scheduleBackgroundWork(false);
     }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The command `inspect`. It prints a typed service's past calls, or its tables at any retained log position. */
 
+import { readStoredResults, type StoredResult, TYPED_RESULTS_FILE_NAME } from '@aeron/cluster/internal';
 import { type ClusterToolContext, type ReplayStart, StoredLog, targetPositionOf } from '@aeron/cluster/internal-tool';
 import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files, withFields } from '@aeron/core/internal';
 import { failureMessage } from '@aeron/service-protocol/internal';
 import { readSections } from '../machine/sections.ts';
-import { newestRecord, RESULTS_FILE_NAME } from '../service/result-record.ts';
 import { importRules, type PastCall, type ReplayedService, withReplayedServices } from './replayed-service.ts';
 import type { TypedToolCall } from './tool-call.ts';
 
@@ -150,15 +150,15 @@ export class RecordedHashes {
   /** The position up to which the replay's results are verified. */
   verifiedPosition: number;
   /** The newest record in the member's results file. Undefined for a backup, which has no such file. */
-  readonly #storedRecord: ReturnType<typeof newestRecord>;
+  readonly #storedRecord: StoredResult | undefined;
   readonly #snapshots: ReadonlyMap<number, ReplayStart>;
 
   constructor(files: Files, { clusterDirectory, starts }: StoredLog, start: ReplayStart) {
     this.verifiedPosition = start.logPosition;
-    const path = `${clusterDirectory}/${RESULTS_FILE_NAME}`;
+    const path = `${clusterDirectory}/${TYPED_RESULTS_FILE_NAME}`;
     this.#storedRecord =
       clusterDirectory !== undefined && files.kind(path) === 'file'
-        ? newestRecord(new DataView(new Uint8Array(files.read(path)).buffer), path)
+        ? readStoredResults(files.read(path), path).at(-1)
         : undefined;
     this.#snapshots = new Map(starts.map((each) => [each.logPosition, each]));
   }
@@ -167,7 +167,7 @@ export class RecordedHashes {
   async check({ cluster: { logPosition, time }, state }: ReplayedService): Promise<HashMismatch | undefined> {
     const snapshot = this.#snapshots.get(logPosition);
     const recorded =
-      this.#storedRecord?.logPosition === logPosition && this.#storedRecord.time === time
+      this.#storedRecord?.logPosition === logPosition && this.#storedRecord.key === time
         ? this.#storedRecord
         : undefined;
     const hash = snapshot === undefined ? recorded?.hash : await resultHashOf(snapshot);

@@ -49,3 +49,11 @@ export const releaseResponses = message(
   { logPosition: i64.at(0), serviceId: i32.at(8) },
   { doc: "From the leader's module to a service: no majority disagrees with its actions up to this position." },
 );
+
+export const suspendResponses = message(
+  cluster,
+  1133,
+  'SuspendResponses',
+  { isSuspended: boolean32.at(0) },
+  { doc: 'From a module to its services: whether they must withhold all responses, because no majority agrees.' },
+);

@@ -16,6 +16,7 @@ import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import { requestRepairAtRestart } from '../recovery/repair-member.ts';
+import { Disagreement } from './disagreement.ts';
 
 const READINESS_SUBJECT = 'divergence';
 /** How long a snapshot waits for the members to agree on its digests. If too few are running, they never agree. */
@@ -37,6 +38,7 @@ interface GuardedMember {
   trySnapshot(): boolean;
   transferLeadership(): void;
   releaseResponses(serviceId: number, logPosition: number): void;
+  suspendResponses(isSuspended: boolean): void;
 }
 
 /**
@@ -68,6 +70,7 @@ export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<vo
 export class DivergenceGuard {
   readonly #dependencies: ModuleDependencies;
   readonly #member: GuardedMember;
+  readonly #disagreement: Disagreement;
   /** The start position of the last reported digest mismatch, by service and peer. It prevents duplicate reports. */
   readonly #reportedMismatches = new Map<string, number>();
   /** The log position up to which each service was allowed to send its delayed responses, by service id. */
@@ -81,6 +84,7 @@ export class DivergenceGuard {
   constructor(dependencies: ModuleDependencies, member: GuardedMember) {
     this.#dependencies = dependencies;
     this.#member = member;
+    this.#disagreement = new Disagreement(dependencies, member.digests, member.suspendResponses);
     member.digests.isRebuilding = dependencies.memberFiles.record.divergence !== undefined;
   }
 
@@ -98,6 +102,8 @@ export class DivergenceGuard {
       this.#terminationError ??= this.#prepareStateRebuild(own, opposingVote.difference, opposingVote.majority);
       throw this.#terminationError;
     }
+    this.#disagreement.onComparison(comparison);
+    this.#disagreement.poll(this.#dependencies.platform.clock.nanoTime());
     this.#releaseResponses(comparison);
     for (const other of others) {
       const opposition = findOpposingMajority(other, allDigests, digests.quorum);
@@ -127,6 +133,7 @@ export class DivergenceGuard {
     const { digests, links, view } = this.#member;
     const { current } = digests;
     digests.requestMissingDigests(current, nowNs, links);
+    this.#disagreement.poll(nowNs);
     for (const comparison of current) {
       this.#releaseResponses(comparison);
     }
@@ -191,6 +198,9 @@ export class DivergenceGuard {
       );
       const isTimedOut = nowNs - startNs >= (isForShutdown() ? SHORT_VOTE_TIMEOUT_NS : DIGEST_VOTE_TIMEOUT_NS);
       if (undecided.length === 0 || (isTimedOut && !undecided.every(awaitsSlowMember))) {
+        if (undecided.length === 0) {
+          this.#disagreement.onSnapshot(digests.at(logPosition));
+        }
         return undecided.length === 0;
       }
       yield 'AWAIT_VOTE';

@@ -92,6 +92,7 @@ import { SnapshotWrittenFlyweight } from './snapshot-written.ts';
 import { StandbyMarkFlyweight } from './standby-mark.ts';
 import { StandbySnapshotFlyweight } from './standby-snapshot.ts';
 import { StopCatchupFlyweight } from './stop-catchup.ts';
+import { SuspendResponsesFlyweight } from './suspend-responses.ts';
 import { TerminationAckFlyweight } from './termination-ack.ts';
 import { TerminationPositionFlyweight } from './termination-position.ts';
 import { TimerEventFlyweight } from './timer-event.ts';
@@ -188,6 +189,7 @@ export const CLUSTER_SCHEMA = {
     ServiceDigest: { templateId: 1130, sinceVersion: 0, Flyweight: ServiceDigestFlyweight },
     NoServiceDigest: { templateId: 1131, sinceVersion: 0, Flyweight: NoServiceDigestFlyweight },
     ReleaseResponses: { templateId: 1132, sinceVersion: 0, Flyweight: ReleaseResponsesFlyweight },
+    SuspendResponses: { templateId: 1133, sinceVersion: 0, Flyweight: SuspendResponsesFlyweight },
     ReadHeartbeat: { templateId: 1140, sinceVersion: 0, Flyweight: ReadHeartbeatFlyweight },
     ReadHeartbeatAck: { templateId: 1141, sinceVersion: 0, Flyweight: ReadHeartbeatAckFlyweight },
     AcceptQueries: { templateId: 1142, sinceVersion: 0, Flyweight: AcceptQueriesFlyweight },

@@ -111,6 +111,7 @@ export * from './snapshot-written.ts';
 export * from './standby-mark.ts';
 export * from './standby-snapshot.ts';
 export * from './stop-catchup.ts';
+export * from './suspend-responses.ts';
 export * from './termination-ack.ts';
 export * from './termination-position.ts';
 export * from './timer.ts';
