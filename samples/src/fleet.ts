@@ -4,6 +4,7 @@
  * any number of each process.
  */
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { connect } from '@aeron/thin-client';
 import { Argument, program } from 'commander';
 import { bill, drive, keepJournal, openDatabase, openTrips } from './fleet/fleet.ts';
@@ -13,6 +14,7 @@ import { runProgram } from './support/program.ts';
 program.addArgument(new Argument('<role>').choices(['vehicle', 'journal', 'billing', 'site']));
 program
   .option('--url <urls...>', 'gateways of the topic server', ['http://localhost:9080'])
+  .option('--token-file <path>', 'the token of the gateways', 'aeron-topics-data/gateway.token')
   .option('--database <path>', 'SQLite', 'fleet.db');
 program
   .option('--name <name>', 'name of the vehicle', 'taxi-1')
@@ -23,7 +25,8 @@ program
 const options = program.parse().opts();
 
 await runProgram('fleet', async (signal) => {
-  await using client = await connect({ url: options.url, signal }); // Aeron
+  const token = readFileSync(options.tokenFile, 'utf8').trim();
+  await using client = await connect({ url: options.url, token, signal }); // Aeron
   const trips = await openTrips(client);
   const stopped = once(signal, 'abort');
   switch (program.args[0]) {
@@ -38,7 +41,7 @@ await runProgram('fleet', async (signal) => {
       break;
     default: {
       const { server, url } = await serveSite(options.url, options.http);
-      console.log(`fleet: ${url}`);
+      console.log(`fleet: ${url}/#${token}`);
       await stopped;
       server.close();
     }

@@ -4,8 +4,9 @@
  * leader half-way. `npm start -- topics` runs it. The exit code is 1 if a trip is missing, duplicated, or out of order.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -42,10 +43,18 @@ await runProgram('topics-demo', async (interruption) => {
   const failure = new AbortController();
   const gateways = peers.map((_, id) => `http://localhost:${basePort + 100 * id + GATEWAY_PORT_OFFSET}`);
   const { server, url } = await serveSite(gateways, 'localhost:0');
-  const shared = ['--members', peers.join(), '--gateway-origins', url];
+  const [token, tokenFile] = [randomUUID(), join(directory, 'gateway.token')];
+  await writeFile(tokenFile, token, { mode: 0o600 });
+  const shared = ['--members', peers.join(), '--gateway-origins', url, '--gateway-token-file', tokenFile];
   const members = peers.map((self, id) => startMember(self, shared, join(directory, `member-${id}`), failure));
   try {
-    await runFleet(peers, url, members, join(directory, 'fleet.db'), AbortSignal.any([interruption, failure.signal]));
+    await runFleet(
+      peers,
+      `${url}/#${token}`,
+      members,
+      join(directory, 'fleet.db'),
+      AbortSignal.any([interruption, failure.signal]),
+    );
   } finally {
     server.close();
     const running = members.filter((member) => member.exitCode === null && member.signalCode === null);

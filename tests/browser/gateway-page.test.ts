@@ -24,11 +24,12 @@ it('a declared page follows and publishes, and a foreign one changes nothing', a
   const directory = mkdtempSync(join(tmpdir(), 'aeron-page-'));
   const gateway = { address: 'localhost:0', origins: [`http://localhost:${port}`] };
   const member = await serve({ self: await freeAddress(), directory, gateway });
+  const token = member.gatewayToken;
   const viewer = await Viewer.launch();
   const { page } = viewer;
   try {
-    await http(`${member.gatewayUrl}/topics/trips/messages`, { json: { km: 3 } });
-    await page.goto(`http://localhost:${port}`);
+    await http(`${member.gatewayUrl}/topics/trips/messages`, { json: { km: 3 }, token });
+    await page.goto(`http://localhost:${port}/#${token}`);
     await page.getByRole('button').click();
     await page.getByText('5 km').waitFor();
     expect(await page.getByRole('listitem').allTextContents()).toEqual(['3 km', '5 km']);
@@ -36,7 +37,7 @@ it('a declared page follows and publishes, and a foreign one changes nothing', a
     await page.goto(`http://127.0.0.1:${port}`);
     const url = `${member.gatewayUrl}/topics/planted/messages`;
     await page.evaluate(`Promise.allSettled([fetch('${url}', { method: 'POST', mode: 'no-cors', body: 'a' })])`);
-    expect((await http(url)).status).toBe(404);
+    expect((await http(url, { token })).status).toBe(404);
   } finally {
     await viewer.close();
     site.close();

@@ -3,10 +3,11 @@
 import { join } from 'node:path';
 import { Child } from '../support/child.ts';
 import { bundleForBrowsers } from '../support/clients/bundles.ts';
-import { planSuiteMembers, startSuiteMember } from '../support/clients/members.ts';
+import { planSuiteMembers, startSuiteMember, tokenFileOf } from '../support/clients/members.ts';
 import { SUITE } from '../support/clients/suite.ts';
 import type { runSuite } from '../support/clients/suite-client.ts';
 import type { ClusterNodes } from '../support/cluster-nodes.ts';
+import { LOCAL_TOKEN } from '../support/gateway-http.ts';
 import { freePort } from '../support/ports.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
@@ -23,10 +24,20 @@ let url: string;
 let viewer: Viewer;
 
 const startMember = () =>
-  startSuiteMember(nodes, 0, { gateway: { address: nodes.addresses[0] as string, origins: [`http://${site}`] } });
+  startSuiteMember(nodes, 0, {
+    gateway: { address: nodes.addresses[0] as string, tokenFile: tokenFileOf(nodes), origins: [`http://${site}`] },
+  });
 
 function fleet(...words: string[]): Child {
-  const child = new Child(FLEET, [...words, '--url', url, '--database', join(nodes.rootDirectory, 'fleet.db')]);
+  const child = new Child(FLEET, [
+    ...words,
+    '--url',
+    url,
+    '--token-file',
+    tokenFileOf(nodes),
+    '--database',
+    join(nodes.rootDirectory, 'fleet.db'),
+  ]);
   programs.push(child);
   return child;
 }
@@ -39,7 +50,7 @@ beforeAll(async () => {
     () => server.stdout.includes(site),
     () => `the site: ${server.stderr}`,
   );
-  await viewer.page.goto(`http://${site}`);
+  await viewer.page.goto(`http://${site}/#${LOCAL_TOKEN}`);
 });
 
 afterAll(async () => {
@@ -51,7 +62,7 @@ it('passes the suite, as an ordinary bundle of the built package', async () => {
   const body = bundleForBrowsers('./suite-client.ts');
   await viewer.page.route('**/suite.js', (route) => route.fulfill({ body, contentType: 'text/javascript' }));
   const passed = await viewer.page.evaluate<ReturnType<typeof runSuite>>(
-    `import('/suite.js').then((suite) => suite.runSuite('${url}'))`,
+    `import('/suite.js').then((suite) => suite.runSuite('${url}', '${LOCAL_TOKEN}'))`,
   );
   expect(passed).toEqual(Object.keys(SUITE));
 });

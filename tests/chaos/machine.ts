@@ -72,6 +72,7 @@ export class ChaosMachine {
     clearTimeout(this.#restart);
     const env = {
       AERON_CLUSTER_AUTHORISATION_SERVICE_SUPPLIER: 'ALLOW_ALL', // so that a replaced member may add itself
+      AERON_SECURITY_TRUST_NETWORK: 'true',
       ...this.environment,
       AERON_DIR: `/dev/shm/${this.name}`,
       CHAOS_REPORT_FILE: this.reportFile,

@@ -10,9 +10,10 @@ import { connect as connectThin } from '@aeron/thin-client';
 import { type ClientOf, type ConnectionChange, connect } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
-import { planSuiteMembers, startSuiteMember } from '../support/clients/members.ts';
+import { planSuiteMembers, startSuiteMember, tokenFileOf } from '../support/clients/members.ts';
 import { numbersBelow, type Shop, SUITE, shop, take } from '../support/clients/suite.ts';
 import type { ClusterNodes } from '../support/cluster-nodes.ts';
+import { LOCAL_TOKEN } from '../support/gateway-http.ts';
 import { freePort } from '../support/ports.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
@@ -37,7 +38,10 @@ const leaderUrl = () => urls[leaderId()] as string;
 async function startEnded(): Promise<void> {
   const peers = nodes.addresses;
   const start = async (id: number) => {
-    urls[id] = await startSuiteMember(nodes, id, { members: peers, gateway: peers[id] as string });
+    urls[id] = await startSuiteMember(nodes, id, {
+      members: peers,
+      gateway: { address: peers[id], tokenFile: tokenFileOf(nodes) },
+    });
   };
   await Promise.all(nodes.memberIds.filter((id) => !nodes.runningIds.includes(id)).map(start));
 }
@@ -52,7 +56,7 @@ beforeAll(async () => {
   });
   clients.udp = await connect(shop, { members: nodes.addresses, ...optionsOf(changes.udp) });
   const url = [leaderUrl(), ...urls];
-  clients.gateway = await connect(shop, { url, ...optionsOf(changes.gateway) });
+  clients.gateway = await connect(shop, { url, token: LOCAL_TOKEN, ...optionsOf(changes.gateway) });
 });
 
 afterAll(async () => {
@@ -90,11 +94,12 @@ it('a client over UDP waits for a name that does not resolve yet, until its time
 
 it('a process exits on its own when its thin client waits for nothing, and aeron-topics takes a URL @weekly', async () => {
   const url = leaderUrl();
-  const script = `const client = await (await import('@aeron/thin-client')).connect({ url: '${url}' });
+  const script = `const client = await (await import('@aeron/thin-client')).connect({ url: '${url}', token: '${LOCAL_TOKEN}' });
     await (await client.topic('notes')).publish('hello');`;
   const child = new Child('--eval', [script], { execArgv: ['--input-type=module'], cwd: __dirname });
   expect(await child.ended).toMatchObject({ code: 0 });
-  const tool = (...words: string[]) => new Child(TOOL, [...words, '--url', url, '--timeout', '100s']).ended;
+  const tool = (...words: string[]) =>
+    new Child(TOOL, [...words, '--url', url, '--token-file', tokenFileOf(nodes), '--timeout', '100s']).ended;
   expect(await tool('tail', 'notes', '--end', 'now')).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/hello/),

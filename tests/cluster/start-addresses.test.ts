@@ -64,6 +64,7 @@ describeUnless(namespacesProblem())('a command with a wrong address', () => {
       cwd: root,
       env: {
         PATH: process.env['PATH'],
+        AERON_SECURITY_TRUST_NETWORK: 'true',
         AERON_ARCHIVE_DIR: join(directory, 'archive'),
         AERON_CLUSTER_DIR: join(directory, 'cluster'),
       },

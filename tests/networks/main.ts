@@ -85,7 +85,11 @@ async function run(hasKeys: boolean): Promise<void> {
   // As in Docker, only the members know their names.
   const withNames = ['sh', '-c', 'mount --bind /run/hosts /etc/hosts; exec "$@"', '-'];
   // The end of the namespaces removes the processes and their files.
-  const nodes = await ClusterNodes.plan({ count: IDS.length, hasShippedDriverDirectories: true });
+  const nodes = await ClusterNodes.plan({
+    count: IDS.length,
+    hasShippedDriverDirectories: true,
+    environment: { AERON_SECURITY_TRUST_NETWORK: String(!hasKeys) },
+  });
   const members = IDS.map((id) => {
     const options = { self: peers[id], members: peers, step: 1, ...memberKeys[id] };
     return nodes.serve(id, MEMBER, options, { command: ['ip', 'netns', 'exec', `m${id}`, ...withNames] });

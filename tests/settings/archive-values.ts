@@ -25,6 +25,7 @@ export const ARCHIVE_VALUES: Rows = {
     'Members copy from each other through that channel, so they cannot do without it.',
   ),
   'aeron.archive.control.channel': PLANNED,
+  'aeron.security.trust.network': PLANNED,
   // A Java member needs the same stream id on both control channels.
   'aeron.archive.control.stream.id': simulated([11]),
   'aeron.archive.local.control.channel': scripted(['aeron:ipc?term-length=128k|alias=local']),

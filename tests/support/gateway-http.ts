@@ -2,12 +2,27 @@
 /** Keys with their tokens, and HTTP requests that may have any header. */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { type IncomingMessage, type RequestOptions, request } from 'node:http';
+import { join } from 'node:path';
 import { encodeKey } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
 import { issueToken } from '../../packages/driver/src/tools/issue-token.ts';
 
 export const HOUR_MS = 3_600_000;
+
+/** The token of the tests' gateways that have no token issuer. */
+export const LOCAL_TOKEN = 'the-local-token-of-a-test-gateway';
+
+/** What `resolveGatewayConfig` needs to know about a member without keys, apart from its rules. */
+export const KEYLESS_MEMBER = { defaultPort: 0, hasAuthenticator: false, readLocalToken: () => LOCAL_TOKEN };
+
+/** @returns the path of a new file with `LOCAL_TOKEN`. */
+export function writeLocalToken(directory: string): string {
+  const path = join(directory, 'gateway.token');
+  writeFileSync(path, LOCAL_TOKEN, { mode: 0o600 });
+  return path;
+}
 
 export function newKey(name: string, role = 'client', cluster = '') {
   const secret = randomBytes(32);

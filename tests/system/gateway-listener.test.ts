@@ -22,7 +22,7 @@ import { type ClientOptions, WebSocket } from 'ws';
 import { resolveGatewayConfig } from '../../packages/typed/src/gateway/config/gateway-config.ts';
 import type { GatewayOptions } from '../../packages/typed/src/gateway/config/options.ts';
 import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
-import { HOUR_MS, http, newKey } from '../support/gateway-http.ts';
+import { HOUR_MS, http, KEYLESS_MEMBER, LOCAL_TOKEN, newKey } from '../support/gateway-http.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 
@@ -57,7 +57,7 @@ async function start(options: GatewayOptions = {}, member: Partial<Parameters<ty
       return { onFrame: (frame) => peer.send(frame), close: () => sessions.delete(peer) };
     },
   };
-  const plan = resolveGatewayConfig(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES, ...member });
+  const plan = resolveGatewayConfig(options, { ...KEYLESS_MEMBER, rules: NO_RULES, ...member });
   const { url, close } = await listen(plan, entrance, ({ message }) => errors.push(message), logger);
   const port = Number(new URL(url).port);
   closers.push(close);
@@ -156,8 +156,8 @@ describe('tokens', () => {
     );
     const edited = await start({ peersFile: write('edited', live.line.replace('production', 'staging')) });
     expect((await edited.open(live.token)).first).toEqual(rejected('UNAUTHENTICATED', '"aud"'));
-    const unprotected = await start();
-    expect((await unprotected.open(live.token)).first).toEqual(rejected('UNAUTHENTICATED', 'aud=aeron:production'));
+    const keyless = await start();
+    expect((await keyless.open(live.token)).first).toEqual(rejected('UNAUTHENTICATED', 'missing or wrong'));
     await expect(start({ peersFile: shared })).rejects.toThrow('clusters=production,staging');
   });
 
@@ -289,35 +289,34 @@ describe('tokens', () => {
 
   it('are required beside an authenticator', async () => {
     const { open } = await start({}, { hasAuthenticator: true });
-    expect((await open(null)).first).toEqual(rejected('UNAUTHENTICATED', 'no token issuer'));
+    expect((await open(LOCAL_TOKEN)).first).toEqual(rejected('UNAUTHENTICATED', 'no token issuer'));
   });
 });
 
-it('a gateway without tokens rejects foreign pages and undeclared proxies', async () => {
+it('a gateway without an issuer needs its local token, and rejects foreign pages', async () => {
   const origin = 'https://app.example';
   const { page, open } = await start({ origins: [origin] });
   for (const headers of [
     { origin: 'https://app.example.evil' },
     { origin: 'http://localhost:1' },
     { origin: 'null' },
-    { host: 'evil.example', origin: 'http://evil.example' },
-    { host: '127.0.0.1.evil.example' },
-    { 'sec-fetch-site': 'cross-site' },
-    { 'x-forwarded-for': '10.0.0.1' },
   ] as Record<string, string>[]) {
-    const response = await http(page, { headers });
+    const response = await http(page, { token: LOCAL_TOKEN, headers });
     expect([headers, response.status, response.headers['access-control-allow-origin']]).toEqual([
       headers,
       403,
       undefined,
     ]);
-    await expect(open(null, { headers })).rejects.toThrow('403');
+    await expect(open(LOCAL_TOKEN, { headers })).rejects.toThrow('403');
   }
+  // After DNS rebinding, a page has the origin of the gateway.
+  expect((await http(page, { headers: { host: 'evil.example', origin: 'http://evil.example' } })).status).toBe(401);
+  expect((await open(null)).first).toEqual(rejected('UNAUTHENTICATED'));
   for (const method of ['OPTIONS', 'GET']) {
     const allowed = { status: 200, headers: { 'access-control-allow-origin': origin } };
-    expect(await http(page, { method, headers: { origin } })).toMatchObject(allowed);
+    expect(await http(page, { method, token: LOCAL_TOKEN, headers: { origin } })).toMatchObject(allowed);
   }
-  expect((await open(null, { origin })).first).toMatchObject({ caller: '', expiresInMs: null });
+  expect((await open(LOCAL_TOKEN, { origin })).first).toMatchObject({ caller: '', expiresInMs: null });
 });
 
 it('without TLS it serves only its proxies, but tells any caller whether it is ready', async () => {
@@ -358,7 +357,7 @@ it('only a port that was chosen must be free', async () => {
 
 it('it tells its clients that it is shutting down', async () => {
   const { open, close, sessions } = await start();
-  const peer = await open(null);
+  const peer = await open(LOCAL_TOKEN);
   await close();
   expect([await peer.next(), sessions.size]).toEqual([rejected('UNAVAILABLE'), 0]);
 });
@@ -416,7 +415,7 @@ describe('a hostile peer', () => {
   });
 
   it('is charged for the pongs between its fragments, which stay in memory with them', async () => {
-    const { socket, next } = await (await start()).open(null);
+    const { socket, next } = await (await start()).open(LOCAL_TOKEN);
     for (let count = 0; count < 20; count++) {
       socket.send(Buffer.of(1), { fin: false });
       Array.from({ length: 480 }, () => socket.pong(Buffer.alloc(125)));
@@ -427,7 +426,7 @@ describe('a hostile peer', () => {
 
   it('is charged for the memory of short responses, until they have left', async () => {
     const { open, sessions } = await start();
-    await open(null);
+    await open(LOCAL_TOKEN);
     const [peer] = sessions;
     Array.from({ length: 100 }, () => peer?.send(encodeControlFrame({ type: 'pong' })));
     expect(peer?.bufferedLength).toBeGreaterThan(100 * 256);
@@ -436,7 +435,7 @@ describe('a hostile peer', () => {
 
   it('loses its unread responses with its connection, because they count against no quota then', async () => {
     const { open, sessions } = await start();
-    const { closed, frames } = await open(null);
+    const { closed, frames } = await open(LOCAL_TOKEN);
     const [peer] = sessions;
     peer?.send(Buffer.alloc(MAX_FRAME_LENGTH));
     peer?.close();
@@ -447,7 +446,7 @@ describe('a hostile peer', () => {
     const { url } = await start();
     const json = Array(65_000).fill({});
     // This relay opens no session, so the requests wait.
-    const responses = Array.from({ length: 17 }, () => http(`${url}/topics/a/messages`, { json }));
+    const responses = Array.from({ length: 17 }, () => http(`${url}/topics/a/messages`, { json, token: LOCAL_TOKEN }));
     expect((await Promise.race(responses)).status).toBe(429);
   });
 

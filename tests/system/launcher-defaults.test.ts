@@ -25,7 +25,7 @@ interface Place {
 
 /** The launcher, how to start it, and settings for which it has another default. The values are as it prints them. */
 const LAUNCHERS: [string, (place: Place) => string[], Record<string, string>][] = [
-  ['aeronmd', () => [bin('driver', 'aeronmd')], { 'aeron.file.access': 'owner' }],
+  ['aeronmd', () => [bin('driver', 'aeronmd')], { 'aeron.file.access': 'group' }],
   [
     'aeron-archive',
     () => [bin('archive', 'aeron-archive'), '-Daeron.archive.control.channel.enabled=false'],

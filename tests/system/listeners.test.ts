@@ -13,6 +13,7 @@ import { serveHealth } from '../../packages/driver/src/health/health-server.ts';
 import { DefaultNameResolver } from '../../packages/driver/src/naming/name-resolvers.ts';
 import { resolveGatewayConfig } from '../../packages/typed/src/gateway/config/gateway-config.ts';
 import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
+import { KEYLESS_MEMBER } from '../support/gateway-http.ts';
 import { until } from '../support/until.ts';
 
 const root = join(__dirname, '..', '..');
@@ -76,10 +77,7 @@ describe('where localhost is ::1 first, and 127.0.0.1 too', () => {
   });
 
   it('the gateway accepts 127.0.0.1', async () => {
-    const plan = resolveGatewayConfig(
-      { address: 'localhost:0' },
-      { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES },
-    );
+    const plan = resolveGatewayConfig({ address: 'localhost:0' }, { ...KEYLESS_MEMBER, rules: NO_RULES });
     const { url, close } = await listen(plan, {} as never, () => undefined);
     await expectToAccept(Number(new URL(url).port)).finally(close);
   });

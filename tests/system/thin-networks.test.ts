@@ -23,7 +23,7 @@ import { resolveGatewayConfig } from '../../packages/typed/src/gateway/config/ga
 import type { GatewayOptions } from '../../packages/typed/src/gateway/config/options.ts';
 import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
 import { Child } from '../support/child.ts';
-import { http } from '../support/gateway-http.ts';
+import { http, KEYLESS_MEMBER, LOCAL_TOKEN } from '../support/gateway-http.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 
@@ -46,7 +46,7 @@ async function start(options: GatewayOptions = {}) {
     const onFrame = (frame: Uint8Array) => peer.send(decodeControlFrame(frame)?.type === 'ping' ? pong : frame);
     return { onFrame, close: () => sessions.delete(peer) };
   };
-  const plan = resolveGatewayConfig(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES });
+  const plan = resolveGatewayConfig(options, { ...KEYLESS_MEMBER, rules: NO_RULES });
   const { url, close } = await listen(plan, { unavailableReason: undefined, accept }, ignore);
   closers.push(close);
   const statusOf = async (token: string) => (await http(`${url}/openapi.json`, { token })).status;
@@ -142,7 +142,7 @@ describe('an identity provider', () => {
   it('is asked for a new key even while forged tokens take all waiting slots', async () => {
     const { jwks, sign } = await startWithProvider();
     const options = { provider: { jwks, issuer: 'login', audience: 'events' } };
-    const plan = resolveGatewayConfig(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES });
+    const plan = resolveGatewayConfig(options, { ...KEYLESS_MEMBER, rules: NO_RULES });
     const tokens = new Tokens(plan, ignore);
     const admit = (token: string) => tokens.admit({ address: '', network: '', hasEnded: false, end: ignore }, token);
     const forged = `${Buffer.from('{"typ":"aeron-key+jwt"}').toString('base64url')}.a.a`;
@@ -181,7 +181,8 @@ describe('an identity provider', () => {
 
 it('an app may have an origin with its own scheme', async () => {
   const { url } = await start({ origins: ['capacitor://localhost'] });
-  const statusOf = async (origin: string) => (await http(`${url}/openapi.json`, { headers: { origin } })).status;
+  const statusOf = async (origin: string) =>
+    (await http(`${url}/openapi.json`, { token: LOCAL_TOKEN, headers: { origin } })).status;
   expect(await Promise.all(['capacitor://localhost', 'tauri://localhost', 'null'].map(statusOf))).toEqual([
     200, 403, 403,
   ]);

@@ -17,7 +17,7 @@ await client.close();
 
 async function publishOurs() {
   const { connect } = await import('@aeron/thin-client');
-  const connection = await connect({ url: text('address') });
+  const connection = await connect({ url: text('address'), token: text('token') });
   await (await connection.topic('first')).publish('hello');
   return connection;
 }

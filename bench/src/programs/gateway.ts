@@ -12,6 +12,7 @@ import { namedValue } from '../workloads/workload.ts';
 import { integer, text } from './arguments.ts';
 import { JobEnvironment } from './everyday/job-environment.ts';
 import { startServers } from './everyday/nats-jobs.ts';
+import { createGatewayToken } from './gateway-token.ts';
 import { PEERS } from './topics/logs.ts';
 import { BACKLOG_COUNT, IN_FLIGHT, message, publishWhile, rateOf } from './topics/throughput.ts';
 
@@ -25,6 +26,7 @@ const FOLLOWED_COUNT = 10;
 /** A member updates its metrics once a second. */
 const METRICS_DELAY_MS = 2500;
 const JOBS = { start: timeStart, bundle: measureBundleSize, rates: compareRates, followers: follow };
+let token = '';
 
 if (text('job') === 'member') {
   const [id, peers] = [integer('id'), PEERS.slice(0, integer('count'))];
@@ -33,7 +35,7 @@ if (text('job') === 'member') {
     self: peers[id],
     members: peers,
     directory: text('data'),
-    gateway: GATEWAYS[id],
+    gateway: { address: GATEWAYS[id], tokenFile: text('tokenFile') },
     health,
   });
   process.once('SIGTERM', member.close);
@@ -43,14 +45,16 @@ if (text('job') === 'member') {
 }
 
 function startMembers(environment: JobEnvironment, count: number): void {
+  const { tokenFile, ...created } = createGatewayToken(environment.disk);
+  token = created.token;
   for (let id = 0; id < count; id++) {
-    const args = { job: 'member', id, count, data: `${environment.disk}/member${id}` };
+    const args = { job: 'member', id, count, tokenFile, data: `${environment.disk}/member${id}` };
     environment.start({ ...ours.program('gateway', args, {}), endsBySignal: true });
   }
 }
 
 async function connectThin(environment: JobEnvironment, memberId = 0): Promise<TopicServerCalls> {
-  return environment.own(await connect({ url: `http://${GATEWAYS[memberId]}`, connectTimeoutMs: '90s' }));
+  return environment.own(await connect({ url: `http://${GATEWAYS[memberId]}`, token, connectTimeoutMs: '90s' }));
 }
 
 async function mediansOf(count: number, measure: () => Promise<Values>): Promise<Values> {
@@ -74,7 +78,9 @@ async function timeStart(environment: JobEnvironment): Promise<Values> {
     await (await jetstreamManager(connection)).streams.add({ name: 'first', subjects: ['first'] });
     address = connection.getServer();
   }
-  return mediansOf(START_COUNT, () => new Program(ours.program('first-publish', { system, address }, {})).result());
+  return mediansOf(START_COUNT, () =>
+    new Program(ours.program('first-publish', { system, address, token }, {})).result(),
+  );
 }
 
 async function measureBundleSize(): Promise<Values> {

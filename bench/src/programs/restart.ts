@@ -7,6 +7,7 @@ import { ours, topicServer } from '../contenders/contender.ts';
 import type { Command } from '../contenders/program.ts';
 import { text } from './arguments.ts';
 import { JobEnvironment } from './everyday/job-environment.ts';
+import { createGatewayToken } from './gateway-token.ts';
 import type { FloorMessage } from './restart-floor.ts';
 
 const PORTS = [19370, 19380, 19390];
@@ -23,6 +24,7 @@ interface Clients {
 
 const isFloor = text('system') === 'floor';
 const environment = new JobEnvironment();
+const { token, tokenFile } = createGatewayToken(environment.disk);
 console.log(JSON.stringify(await environment.closeAfter(measure())));
 
 async function measure(): Promise<Record<string, number>> {
@@ -67,7 +69,13 @@ function maxCallLatenciesMs(
 
 function commandOf(id: number): Command {
   const path = `${environment.disk}/${id}`;
-  const options = [`--self=${PEERS[id]}`, `--gateway=${PEERS[id]}`, `--members=${PEERS}`, `--directory=${path}`];
+  const options = [
+    `--self=${PEERS[id]}`,
+    `--gateway=${PEERS[id]}`,
+    `--gateway-token-file=${tokenFile}`,
+    `--members=${PEERS}`,
+    `--directory=${path}`,
+  ];
   const command = isFloor ? ours.program('restart-floor', { id, ports: PORTS.join(), path }, {}) : topicServer(options);
   return { ...command, endsBySignal: true };
 }
@@ -77,7 +85,7 @@ async function ourClients(): Promise<Clients> {
   const leaderId = udp.cluster.session?.leaderMemberId ?? 0;
   // The thin client starts at the leader's gateway. That is the worst case, because it must also change its gateway.
   const url = PEERS.map((_, index) => `ws://${PEERS[(leaderId + index) % PEERS.length]}`);
-  const thin = environment.own(await connect({ url }));
+  const thin = environment.own(await connect({ url, token }));
   const [udpTopic, thinTopic] = [await udp.topic('udp'), await thin.topic('thin')];
   return { leaderId, calls: { UDP: () => udpTopic.publish('x'), thin: () => thinTopic.publish('x') } };
 }

@@ -27,6 +27,7 @@ export * from './eventlog/logged-messages.ts';
 export * from './index.ts';
 export * from './keys/key-text.ts';
 export * from './keys/key-token.ts';
+export { CREATE_KEYS_ADVICE, checkListening } from './keys/listening-check.ts';
 export * from './logbuffer/concurrent-append.ts';
 export * from './logbuffer/exclusive-append.ts';
 export * from './logbuffer/frame-descriptor.ts';

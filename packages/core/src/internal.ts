@@ -128,6 +128,7 @@ export { COMMON_OPTION_KINDS, SERVER_DEPENDENCY_KINDS } from './config/server-de
 export * from './config/setting-kinds.ts';
 export * from './config/settings.ts';
 export * from './config/settings-text.ts';
+export { trustNetworkSetting } from './config/trust-network-setting.ts';
 export * from './counters/atomic-counter.ts';
 export * from './counters/counters-manager.ts';
 export * from './counters/distinct-error-log.ts';

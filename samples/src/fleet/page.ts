@@ -14,10 +14,12 @@ declare const document: {
     replaceChildren(...texts: string[]): void;
   };
 };
+declare const location: { readonly hash: string };
 
 try {
   const url = (await (await fetch('/gateways')).json()) as string[];
-  const client = await connect({ url, onConnectionChange }); // Aeron
+  // The site does not serve the token, because every local user can reach the site.
+  const client = await connect({ url, token: location.hash.slice(1), onConnectionChange }); // Aeron
   const trips = await client.topic('trips', { schema: Trip }); // Aeron
   showProblem('');
   await Promise.all([showTrips(trips), showLag(trips)]);

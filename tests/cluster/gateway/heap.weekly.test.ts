@@ -24,7 +24,7 @@ import { Worker } from 'node:worker_threads';
 import { connect, serve } from '@aeron/topics';
 const [self, gateway] = process.argv.slice(2);
 const member = await serve({ self, members: [self], directory: process.argv[1], gateway });
-const client = await connect({ url: 'http://' + gateway, connectTimeoutMs: '60s' });
+const client = await connect({ url: 'http://' + gateway, token: member.gatewayToken, connectTimeoutMs: '60s' });
 const topic = await client.topic('news');
 const channel = new BroadcastChannel('fill');
 channel.postMessage(0);

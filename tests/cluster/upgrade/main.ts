@@ -17,6 +17,7 @@ import type * as topics from '@aeron/topics';
 import { SUPPORTED_LEVELS } from '../../../packages/cluster/src/config/feature-levels.ts';
 import { Child, type Ended } from '../../support/child.ts';
 import { ClusterNodes } from '../../support/cluster-nodes.ts';
+import { LOCAL_TOKEN, writeLocalToken } from '../../support/gateway-http.ts';
 import { requireCorrect } from '../../support/topics/checker.ts';
 import type { WorkloadClient } from '../../support/topics/program.ts';
 import { connectThroughTunnel, crash } from '../../support/topics/thin-clients.ts';
@@ -49,6 +50,8 @@ deepStrictEqual(versionOf('new'), NEW_VERSION);
 notStrictEqual(versionOf('old'), NEW_VERSION);
 
 const nodes = await ClusterNodes.plan({ parentDirectory: tmpdir(), hasShippedDriverDirectories: true });
+// A variable, because a build that lacks the option would reject it.
+process.env['AERON_TOPICS_GATEWAY_TOKEN_FILE'] = writeLocalToken(nodes.rootDirectory);
 const peers = nodes.addresses;
 for (const id of nodes.memberIds) {
   start(id, 'old');
@@ -79,7 +82,9 @@ const workload = new TopicWorkload(
 const plannedMs = { leader: 0, follower: 0 };
 await workload.start();
 const kinds = KINDS.map((kind) => ({ ...kind, library: libraryOf(kind.build) }));
-const probes = new Child(join(import.meta.dirname, 'probes.mjs'), [JSON.stringify({ peers, kinds })]);
+const probes = new Child(join(import.meta.dirname, 'probes.mjs'), [
+  JSON.stringify({ peers, kinds, token: LOCAL_TOKEN }),
+]);
 const probed = probes.ended.then(({ code, stderr }) => deepStrictEqual(code, 0, `a probe has failed:\n${stderr}`));
 await until(() => probes.stdout !== '', 'the probes have connected', 120_000);
 
@@ -131,7 +136,7 @@ async function connect({ build, way }: (typeof KINDS)[0]): Promise<WorkloadClien
   const ports = peers.map((peer) => Number(peer.split(':')[1]));
   return way === 'udp'
     ? library.connect({ ...options, members: peers })
-    : connectThroughTunnel(ports, (url) => library.connect({ ...options, url }));
+    : connectThroughTunnel(ports, (url) => library.connect({ ...options, url, token: LOCAL_TOKEN }));
 }
 
 /** Of the calls that the probes have printed from this offset on. */

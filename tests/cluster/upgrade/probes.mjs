@@ -7,11 +7,11 @@ import { strictEqual } from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 
 const PAUSE_MS = 20;
-const { peers, kinds } = JSON.parse(process.argv[2]);
+const { peers, kinds, token } = JSON.parse(process.argv[2]);
 
 async function open({ build, way, library }) {
   const { connect } = await import(library);
-  const target = way === 'udp' ? { members: peers } : { url: peers.map((peer) => `ws://${peer}`) };
+  const target = way === 'udp' ? { members: peers } : { url: peers.map((peer) => `ws://${peer}`), token };
   const client = await connect({ ...target, errorHandler: () => undefined, connectTimeoutMs: 120_000 });
   return { way, client, topic: await client.topic(`probe-${build}-${way}`) };
 }

@@ -83,7 +83,10 @@ async function restore(fixture: ToolFixture, directory: string, kind: NodeKind, 
 it(
   'the Java backup copies our node',
   async () => {
-    await using fixture = await ToolFixture.start('ours', { [AUTHENTICATOR]: SECURITY });
+    await using fixture = await ToolFixture.start('ours', {
+      [AUTHENTICATOR]: SECURITY,
+      'aeron.archive.authenticator.supplier': 'io.aeron.security.DefaultAuthenticatorSupplier',
+    });
     const { directory, endpoints } = await prepare(fixture);
     await fixture.peer.call('backup', `${directory}-driver`, directory, endpoints, `localhost:${await freePort()}`);
     await follow(fixture, directory, async () => String(await fixture.peer.call('backup-status')));

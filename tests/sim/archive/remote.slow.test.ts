@@ -65,6 +65,7 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
         ...common,
         archiveDirectoryName: '/data/archive',
         segmentFileLength: '256k',
+        trustNetwork: true,
         controlChannel: `${controlOf(host)}${hasKeys ? '|security=clients' : ''}`,
         logger: testLogger((text) => void notices.push(text)),
         platform: wakeDrivenPlatform(newPlatform(), world.seed),

@@ -71,7 +71,7 @@ export const KEYS_FIXTURE: Fixture = {
           return [name, role, encodeKey(platform.cryptography.keyPair(decodeKey(privateKey)).publicKey), cluster];
         }),
       );
-      const config = { needsTokens: true, peersFile: pathOf('peers.txt'), revokedFile: pathOf('revoked.txt') };
+      const config = { peersFile: pathOf('peers.txt'), revokedFile: pathOf('revoked.txt') };
       const tokens = new Tokens(config as GatewayConfig, assert.ifError);
       // A gateway reads its files again before it rejects an unknown key.
       const timer = setInterval(() => tokens.check(), 1);

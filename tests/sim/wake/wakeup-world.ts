@@ -14,6 +14,7 @@ export const AT_ONCE_MS = 0.9;
 
 const TURN_NS = 10_000;
 const PROPERTIES = {
+  'aeron.security.trust.network': 'true',
   'aeron.driver.dormant.park.period': '2s',
   // These would limit the park period.
   'aeron.timer.interval': '5s',

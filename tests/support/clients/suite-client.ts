@@ -4,8 +4,8 @@ import { connect } from '@aeron/thin-client';
 import { SUITE, shop } from './suite.ts';
 
 /** @returns the titles of the checks that have passed. */
-export async function runSuite(url: string): Promise<string[]> {
-  const client = await connect(shop, { url, connectTimeoutMs: '90s' });
+export async function runSuite(url: string, token: string): Promise<string[]> {
+  const client = await connect(shop, { url, token, connectTimeoutMs: '90s' });
   const passed: string[] = [];
   for (const [title, check] of Object.entries(SUITE)) {
     await check(client, `check-${passed.length}`);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The settings for how clients connect to the archive, and how it responds to them. */
 import { ParameterProblem, URI_PARAMETERS } from '@aeron/codecs/internal';
-import { boolean, duration, integer, list, settingsTable, size, text } from '@aeron/core/internal';
+import { boolean, duration, integer, list, settingsTable, size, text, trustNetworkSetting } from '@aeron/core/internal';
 
 /** Returns a validator that checks a setting against the bounds of the corresponding channel URI parameter. */
 const uriParameterCheck =
@@ -24,6 +24,7 @@ export const controlSettings = settingsTable(
       default: 'aeron:udp?endpoint=localhost:8010',
       doc: 'UDP channel on which the archive accepts clients.',
     }),
+    trustNetwork: trustNetworkSetting,
     controlStreamId: integer({
       property: 'aeron.archive.control.stream.id',
       default: 10,

@@ -10,6 +10,7 @@ import { createPeerWarner, failClosed } from '@aeron/client/internal';
 import {
   archiveEvents,
   ChannelUri,
+  checkListening,
   createEventSource,
   DirectoryRegistration,
   hasTransportSecurity,
@@ -115,6 +116,10 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
   const { markFile, errors, events, directoryRegistration, aeron } = resources;
   const { onError } = errors;
   try {
+    checkListening('an archive', config.controlChannelEnabled ? [ChannelUri.parse(config.controlChannel)] : [], {
+      hasKeys: hasTransportSecurity(aeron.countersReader),
+      trustNetwork: config.trustNetwork,
+    });
     const archiveId = config.archiveId ?? BigInt(aeron.clientId);
     const counters = await addServerCounters(aeron, archiveId, config);
     errors.counter = counters.errors;

@@ -110,6 +110,7 @@ export class ArchiveFixture {
       aeronDirectoryName: AERON_DIRECTORY,
       archiveDirectoryName: ARCHIVE_DIRECTORY,
       threadingMode: 'INVOKER',
+      trustNetwork: true,
       segmentFileLength: '256k',
       replayLingerTimeoutNs: '10ms', // With the default, each test that reads a replay to its end would take seconds.
       platform: woken,

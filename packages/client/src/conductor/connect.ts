@@ -12,6 +12,7 @@
 import {
   type CncFile,
   cncFilePath,
+  defaultAeronDirectory,
   hasDriverProcessExited,
   mapCncFile,
   siblingDriverDirectories,
@@ -40,8 +41,8 @@ interface ConnectFailure {
 /**
  * Waits for a driver.
  *
- * @throws DriverTimeoutError when no driver is found within `driverTimeoutMs`; AeronError CNC_VERSION, CNC_CORRUPT; the
- *   signal's reason.
+ * @throws DriverTimeoutError when no driver is found within `driverTimeoutMs`; AeronError CNC_VERSION, CNC_CORRUPT,
+ *   FILE_ACCESS; the signal's reason.
  * @source aeron-client/Aeron.Context
  */
 export async function connectToDriver(config: ClientConfig): Promise<DriverConnection> {
@@ -79,6 +80,7 @@ function tryConnect(config: ClientConfig): DriverConnection | ConnectFailure {
     return toConnectFailure(error);
   }
   try {
+    rejectOtherUsersDriver(config);
     const toDriver = new ManyToOneRingBuffer(cnc.toDriver);
     const failure = checkHeartbeat(cnc, toDriver, config);
     if (failure === undefined) {
@@ -89,6 +91,24 @@ function tryConnect(config: ClientConfig): DriverConnection | ConnectFailure {
   } catch (error) {
     cnc.close();
     throw error;
+  }
+}
+
+/**
+ * Any user can create the default directory before this user's driver does, and would then receive every message. So
+ * only a directory with another name may belong to another user.
+ */
+function rejectOtherUsersDriver({ platform: { files, host }, aeronDirectory }: ClientConfig): void {
+  const defaultDirectory = defaultAeronDirectory(host);
+  const name = defaultDirectory.slice(defaultDirectory.lastIndexOf('/') + 1);
+  const isDefault = aeronDirectory.endsWith(name) && aeronDirectory === files.canonical(defaultDirectory);
+  const paths = isDefault ? [aeronDirectory, cncFilePath(aeronDirectory)] : [];
+  const path = paths.find((each) => files.kind(each) !== 'none' && files.isOwnedByOtherUser?.(each));
+  if (path !== undefined) {
+    throw new AeronError(
+      'FILE_ACCESS',
+      withFields`refusing to use another user's media driver in this user's default directory: path=${path}. To share a driver between users, give it and its clients another directory (aeron.dir)`,
+    );
   }
 }
 

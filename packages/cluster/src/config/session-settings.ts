@@ -10,6 +10,7 @@ import {
   integer,
   settingsTable,
   text,
+  trustNetworkSetting,
 } from '@aeron/core/internal';
 
 const NO_TIMER_WHEEL_REASON = 'timers are always stored in a priority heap';
@@ -54,6 +55,7 @@ export const sessionSettings = settingsTable(
       min: 1,
       doc: "Maximum number of log fragments that a member reads in one iteration of its work loop. A fragmented entry counts as two fragments, and a batch of small entries as one. Java Aeron's default is 50.",
     }),
+    trustNetwork: trustNetworkSetting,
     authenticatorSupplier: text({
       property: 'aeron.cluster.authenticator.supplier',
       default: 'io.aeron.security.DefaultAuthenticatorSupplier',

@@ -38,6 +38,7 @@ import { socketDefaults } from '../config/socket-defaults.ts';
 import { storedMembers } from '../files/member-record.ts';
 import { planConsensusModule } from '../module/base/consensus-module-options.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
+import { mayOpenArchivePort } from './archive-port.ts';
 import {
   type NodeSources,
   rejectNewerFileFormats,
@@ -158,6 +159,8 @@ class NodeLauncher implements Reloadable {
   /** Whether this thread invokes the driver. If so, incoming datagrams wake the thread. */
   readonly #invokesDriver: boolean;
   readonly #invokesArchive: boolean;
+  /** Undefined if the driver runs in another process. */
+  readonly #hasKeys: boolean | undefined;
   readonly #agent: NodeAgent;
   /** Handles the errors that no component has logged. */
   readonly #onError: ErrorHandler;
@@ -183,6 +186,7 @@ class NodeLauncher implements Reloadable {
     });
     const driver = this.#hasPart('driver') ? resolveDriverConfig(this.#sources, nodePlatform()) : undefined;
     this.#invokesDriver = driver?.threadingMode === 'INVOKER';
+    this.#hasKeys = driver && driver.securityKeyFile !== undefined;
     this.#invokesArchive =
       this.#hasPart('archive') && resolveSettings(archiveSettings, this.#sources).threadingMode === 'INVOKER';
     if ((this.#invokesDriver || this.#invokesArchive) && !this.#hasPart('module')) {
@@ -300,17 +304,23 @@ class NodeLauncher implements Reloadable {
   /** Starts the archive. If it can't bind, logs the address errors that the consensus module would have reported. */
   async #startArchive(): Promise<Component> {
     const config = resolveConsensusModuleConfig(this.#sources, this.#platform);
+    const { files } = this.#platform;
+    const isPortOpen = await mayOpenArchivePort({ sources: this.#sources, config, files, hasKeys: this.#hasKeys });
     const addresses = new AddressCheck(memberEndpoints(config), this.#platform);
     try {
-      return await this.#launchArchive(config.member.archiveEndpoint);
+      return await this.#launchArchive(config.member.archiveEndpoint, isPortOpen);
     } catch (error) {
       addresses.explainFailure(this.#options.logger);
       throw error;
     }
   }
 
-  async #launchArchive(endpoint: string): Promise<Component> {
-    const options = { ...this.#commonOptions, controlChannel: `aeron:udp?endpoint=${endpoint}` };
+  async #launchArchive(endpoint: string, isPortOpen: boolean): Promise<Component> {
+    const options = {
+      ...this.#commonOptions,
+      controlChannel: `aeron:udp?endpoint=${endpoint}`,
+      ...(!isPortOpen && { controlChannelEnabled: false }),
+    };
     if (!this.#invokesArchive) {
       return Archive.launch(options);
     }

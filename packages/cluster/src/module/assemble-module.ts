@@ -9,7 +9,7 @@
 import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { delay, failClosed } from '@aeron/client/internal';
-import { clusterEvents, createEventSource, DirectoryRegistration } from '@aeron/codecs/internal';
+import { checkListening, clusterEvents, createEventSource, DirectoryRegistration } from '@aeron/codecs/internal';
 import {
   checkNoNewerFiles,
   createIdleStrategy,
@@ -23,6 +23,7 @@ import {
 import { AddressCheck, memberEndpoints, startWithAddressCheck } from '../config/address-check.ts';
 import { addressOf } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
+import { listeningChannels } from '../config/listening-channels.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import type { StoredMembership } from '../consensus/addresses.ts';
 import { identify, wrongOwnerRejection } from '../consensus/plan-start.ts';
@@ -39,6 +40,7 @@ import {
 import { MemberFiles } from '../files/member-files.ts';
 import { hasMemberRecord } from '../files/member-record.ts';
 import { isRemoved } from '../files/removal-marker.ts';
+import { isSecure } from '../protocol/client-security.ts';
 import { SlewedClock } from '../state/cluster-clock.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
 import { SuppliedClock } from '../state/supplied-clock.ts';
@@ -163,6 +165,8 @@ async function connect(plan: ConsensusModulePlan, resources: Resources): Promise
     ...(signal === undefined ? {} : { signal }),
   });
   try {
+    const { trustNetwork } = config;
+    checkListening('a cluster member', listeningChannels(config), { hasKeys: isSecure(aeron), trustNetwork });
     await awaitFreeClusterId(aeron, config.clusterId, signal);
     return await assemble(plan, resources, aeron);
   } catch (error) {

@@ -8,5 +8,5 @@ export const fileAccessSetting = choice(['owner', 'group', 'umask'], {
   default: 'owner',
   doc:
     'Permissions of new files and directories: `owner` (modes 600 and 700), `group` (660 and 2770), or `umask` (as the umask allows). ' +
-    'Existing files and directories keep their modes. For `aeronmd` without security keys, the default is `umask`.',
+    'Existing files and directories keep their modes.',
 });

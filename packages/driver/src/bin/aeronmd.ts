@@ -41,12 +41,8 @@ void runProgram({
       shutDownGracefully = () => end(undefined);
     });
     signal.addEventListener('abort', () => shutDownGracefully());
-    // Without security keys, the umask decides which OS users can access the driver's files as clients, as in Java
-    // Aeron. With security keys, the messages are meant to be secret, so the files stay private by default.
-    const defaults = resolve().securityKeyFile === undefined ? { 'aeron.file.access': 'umask' } : {};
     const driver = await MediaDriver.launch({
       ...sources,
-      properties: { ...defaults, ...sources.properties },
       logger,
       callingThread: 'owner',
       onTerminationRequested: shutDownGracefully,

@@ -35,7 +35,7 @@ const MIN_REGISTER_TIMEOUT_MS = 5000;
 export interface UrlConnectOptions extends OutageOptions {
   /** A gateway's URL, with the scheme `http`, `https`, `ws` or `wss`. The client tries a list of URLs in order. */
   readonly url: string | URL | readonly (string | URL)[];
-  /** Identifies the caller, if the gateway requires that. Pass a function if the client must outlive a token. */
+  /** Identifies the caller. Every gateway requires a token. Pass a function if the client must outlive a token. */
   readonly token?: TokenSource | undefined;
   /** Sends the token to other machines even without TLS, so anyone on the path can read and use it. Default: false. */
   readonly allowInsecureToken?: boolean | undefined;

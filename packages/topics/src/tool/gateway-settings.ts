@@ -19,6 +19,12 @@ export const gatewaySettings = settingsTable({
   gatewayOrigins: list(
     gatewayRow('.origins', 'The web origins that may use the gateway, such as https://app.example.com.'),
   ),
+  gatewayTokenFile: text(
+    gatewayRow(
+      '.token.file',
+      'The file with the token of a gateway without keys or a token issuer. It is created if it is missing. Default: gateway.token in --directory.',
+    ),
+  ),
   gatewayPeersFile: text(
     gatewayRow(
       '.peers.file',
@@ -56,6 +62,7 @@ export const GATEWAY_OPTIONS: Readonly<Record<Name, string>> = {
   gatewayKey: '--gateway-key <path>',
   gatewayProxies: '--gateway-proxies <networks>',
   gatewayOrigins: '--gateway-origins <origins>',
+  gatewayTokenFile: '--gateway-token-file <path>',
   gatewayPeersFile: '--gateway-peers-file <path>',
   gatewayJwks: '--gateway-jwks <url|path>',
   gatewayIssuer: '--gateway-issuer <iss>',
@@ -80,6 +87,7 @@ export function gatewayOf(settings: GatewaySettings): ServeOptions['gateway'] {
     address: gateway,
     proxies: settings.gatewayProxies,
     origins: settings.gatewayOrigins,
+    tokenFile: settings.gatewayTokenFile,
     peersFile: settings.gatewayPeersFile,
     revokedFile: settings.gatewayRevokedFile,
     maxConnections: settings.gatewayMaxConnections,

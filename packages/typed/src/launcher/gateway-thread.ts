@@ -3,6 +3,7 @@
  * Runs the gateway of a member in a dedicated thread. So the service's handlers can't delay the gateway's clients, and
  * unauthenticated traffic can't delay the member. See docs/internals/typed-services.md#the-gateway.
  */
+import { resolve } from 'node:path';
 import {
   type Component,
   type NodeReporting,
@@ -12,9 +13,11 @@ import {
 import { AeronError } from '@aeron/core';
 import {
   ComponentLogger,
+  fileAccessSetting,
   nodePlatform,
   realTime,
   resolveSettings,
+  settingsTable,
   startServerThread,
   threadModule,
   withFields,
@@ -25,6 +28,7 @@ import { type GatewayConfig, resolveGatewayConfig } from '../gateway/config/gate
 import { serveInputChecks } from '../gateway/config/input-checks.ts';
 import { gatewayHeapMiB } from '../gateway/config/limits.ts';
 import type { GatewayOptions } from '../gateway/config/options.ts';
+import { readLocalToken } from './local-token.ts';
 
 /** The offset from the member's UDP port to the gateway's default TCP port: 9000 gives 9080. */
 const GATEWAY_PORT_OFFSET = 80;
@@ -37,12 +41,20 @@ export interface GatewayData {
   readonly encodedCredentials: Uint8Array | undefined;
 }
 
+interface GatewayMember {
+  readonly self: string;
+  readonly directory: string;
+  readonly sources: NodeSources;
+  readonly rules: Rules;
+}
+
 /** @throws ConfigurationError. */
 export function memberGatewayConfig(
   option: true | string | GatewayOptions,
-  { self, sources, rules }: { readonly self: string; readonly sources: NodeSources; readonly rules: Rules },
+  { self, directory, sources, rules }: GatewayMember,
 ): GatewayConfig {
   const { securityKeyFile, securityPeersFile } = resolveSettings(securitySettings, sources);
+  const { fileAccess } = resolveSettings(settingsTable({ fileAccess: fileAccessSetting }), sources);
   const authenticatorOf = (nodeSources: NodeSources) =>
     resolveSettings(sessionSettings, nodeSources).authenticatorSupplier;
   return resolveGatewayConfig(option, {
@@ -52,6 +64,8 @@ export function memberGatewayConfig(
     cluster: inspectKeys({ securityKeyFile, securityPeersFile }, nodePlatform())?.cluster,
     hasAuthenticator: authenticatorOf(sources) !== authenticatorOf({ properties: {}, environment: {} }),
     rules,
+    readLocalToken: (path = resolve(directory, 'gateway.token')) =>
+      readLocalToken(nodePlatform({ fileAccess }).files, path),
   });
 }
 

@@ -89,7 +89,10 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions, Pattern
    * needs its own directory.
    */
   readonly directory: string;
-  /** `host:port` of this member; default `localhost:9000`. The member uses that UDP port and the next five. */
+  /**
+   * `host:port` of this member; default `localhost:9000`. The member uses that UDP port and the next five. Any host but
+   * loopback needs keys.
+   */
   readonly self?: string | undefined;
   /**
    * The addresses of the cluster's initial members, including `self`. All members must list them in the same order.
@@ -141,6 +144,8 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
   readonly memberId: number;
   /** The URL of the member's gateway, such as `http://localhost:9080`. Undefined without the option `gateway`. */
   readonly gatewayUrl: string | undefined;
+  /** The token from the gateway's `tokenFile`. Undefined without a gateway, or if it takes tokens from an issuer. */
+  readonly gatewayToken: string | undefined;
   /**
    * Resolves when the member stops cleanly, which includes its removal from the cluster. Rejects if the member fails.
    * That rejection terminates the process unless you handle it.
@@ -178,7 +183,9 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const readStoredMembers = () =>
     storedMembers(nodePlatform().files, sources.properties['aeron.cluster.dir'] as string);
   const gatewayConfigs =
-    gateway === false ? [] : [memberGatewayConfig(gateway, { self, sources, rules: service.rules })];
+    gateway === false
+      ? []
+      : [memberGatewayConfig(gateway, { self, directory: options.directory, sources, rules: service.rules })];
   let gatewayUrl: string | undefined;
   let node: RunningNode;
   preferArenas();
@@ -228,6 +235,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   return {
     memberId: readStoredMembers().memberId,
     gatewayUrl,
+    gatewayToken: gatewayConfigs[0]?.localToken,
     // Derive a new promise, so that Node reports an unhandled rejection unless the caller handles it.
     closed: member.closed.then(),
     async connect(overrides) {

@@ -20,7 +20,7 @@ import { defineService } from '@aeron/thin-client';
 import { portableHost } from '@aeron/thin-client/internal';
 import * as v from 'valibot';
 import { WebSocket } from 'ws';
-import { http } from '../../../../tests/support/gateway-http.ts';
+import { http, KEYLESS_MEMBER, LOCAL_TOKEN } from '../../../../tests/support/gateway-http.ts';
 import { variants } from '../../../../tests/support/variants.ts';
 import { resolveGatewayConfig } from '../gateway/config/gateway-config.ts';
 import { serveInputChecks } from '../gateway/config/input-checks.ts';
@@ -54,12 +54,12 @@ async function gatewayTo(client: TestClient, rules: Rules = defineService({ vers
       close: async () => undefined,
     };
   });
-  const plan = resolveGatewayConfig(true, { defaultPort: 0, hasAuthenticator: false, rules });
+  const plan = resolveGatewayConfig(true, { ...KEYLESS_MEMBER, rules });
   const endChecks = serveInputChecks(plan, rules);
   const { url, close } = await listen(plan, relay, console.error);
   return {
     url,
-    call: (path: string, json?: unknown) => http(url + path, { json }),
+    call: (path: string, json?: unknown) => http(url + path, { json, token: LOCAL_TOKEN }),
     close: () =>
       close()
         .then(endChecks)
@@ -136,7 +136,7 @@ it.concurrent.each(clients)('%s', async (_, caller) => {
     const frames = on(socket, 'message');
     const next = async (): Promise<Buffer> => (await frames.next()).value[0];
     await once(socket, 'open');
-    socket.send(encodeControlFrame({ type: 'open', token: null }));
+    socket.send(encodeControlFrame({ type: 'open', token: LOCAL_TOKEN }));
     expect([await next(), await next()].map(decodeControlFrame)).toMatchObject([{ type: 'accepted' }, { round: 1 }]);
     socket.send(encodeControlFrame({ type: 'begin', round: 1 }));
     const wrong: unknown[] = [];

@@ -99,6 +99,7 @@ export class Machine {
           ...common,
           archiveDirectoryName: ARCHIVE_DIRECTORY,
           segmentFileLength: '256k',
+          trustNetwork: true,
           controlChannel: CONTROL_CHANNEL,
         });
   }

@@ -115,6 +115,7 @@ export class BackupFixture {
       archive: {
         ...common,
         archiveDirectoryName: `${BACKUP}/archive`,
+        trustNetwork: true,
         controlChannel: `aeron:udp?endpoint=${VAULT}:8010`,
       },
     });

@@ -47,6 +47,7 @@ export const RELEASE_OPTIONS: OptionKinds<Release> = {
  */
 export const SIMULATION_PROPERTIES: Readonly<Record<string, string>> = {
   'aeron.dir': '/dev/shm/aeron',
+  'aeron.security.trust.network': 'true', // nothing real can reach a simulated host
   'aeron.term.buffer.length': '64k',
   'aeron.ipc.term.buffer.length': '256k',
   'aeron.counters.buffer.length': '1m',

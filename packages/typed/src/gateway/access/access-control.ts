@@ -5,7 +5,7 @@ import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 import { AeronError, type MessageText, withFields } from '@aeron/base/internal';
 import type { ComponentLogger } from '@aeron/core/internal';
-import { allowsPlaintext, type CallError } from '@aeron/service-protocol/internal';
+import type { CallError } from '@aeron/service-protocol/internal';
 import type { GatewayConfig } from '../config/gateway-config.ts';
 import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { TimeSlices, threadHost } from '../relay/time-slices.ts';
@@ -70,36 +70,24 @@ export class AccessControl {
     }
   }
 
-  /** Checks the source address, host and origin of a request. @returns the rejection, if any. */
+  /** Checks the source address and origin of a request. @returns the rejection, if any. */
   rejectionOf({ headers, socket }: IncomingMessage): CallError | undefined {
-    const { needsTokens, origins, proxies, tls } = this.config;
-    const { host = '', origin, 'sec-fetch-site': site } = headers;
+    const { origins, proxies, tls } = this.config;
+    const { host = '', origin } = headers;
     const forbidden = (text: string): CallError => rejection('FORBIDDEN', text);
     if (proxies.length > 0 && tls === undefined && !this.#isProxy(socket.remoteAddress)) {
       return forbidden(
         `a gateway without TLS accepts connections only from its proxies: address=${socket.remoteAddress}`,
       );
     }
-    // Prevents DNS rebinding: a web page can point its own host name at 127.0.0.1, and would then pass the origin
-    // check.
-    if (!needsTokens && !allowsPlaintext(host.replace(/:\d+$/, ''))) {
-      return forbidden(`a gateway without token authentication accepts only requests for localhost: host=${host}`);
-    }
-    if (!needsTokens && PROXY_HEADERS.some((name) => name in headers)) {
-      return forbidden(
-        'a gateway without token authentication rejects proxied requests. Declare the proxy in proxies (--gateway-proxies)',
-      );
-    }
-    // Browsers send no `Origin` for an image, script or frame, so use `Sec-Fetch-Site` to detect cross-site requests.
     const isAllowed =
-      origin === undefined
-        ? needsTokens || site === undefined || site === 'none' || site === 'same-origin'
-        : origins.includes(origin) || origins.includes('*') || origin.replace(/^https?:\/\//, '') === host;
-    const problem =
-      origin === undefined
-        ? `cross-site request without an Origin header: site=${site}. Use fetch or a WebSocket`
-        : `origin not allowed: origin=${origin}. Add it to origins (--gateway-origins)`;
-    return isAllowed ? undefined : forbidden(problem);
+      origin === undefined ||
+      origins.includes(origin) ||
+      origins.includes('*') ||
+      origin.replace(/^https?:\/\//, '') === host;
+    return isAllowed
+      ? undefined
+      : forbidden(`origin not allowed: origin=${origin}. Add it to origins (--gateway-origins)`);
   }
 
   /**

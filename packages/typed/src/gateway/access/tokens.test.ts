@@ -75,7 +75,7 @@ async function withGateway(
     write(files);
     const provider = files.jwks && { jwks: pathOf('jwks'), issuer: ISSUER, audience: 'shop', claim };
     const paths = { peersFile: pathOf('peers'), revokedFile: pathOf('revoked') };
-    const tokens = new Tokens({ needsTokens: true, provider, ...paths, ...config } as GatewayConfig, () => undefined);
+    const tokens = new Tokens({ provider, ...paths, ...config } as GatewayConfig, () => undefined);
     const change = (changes: Files): void => {
       write(changes);
       tokens.check();
@@ -211,13 +211,16 @@ describe('the token of a key', () => {
     ));
 
   it.each([
-    ['no token', undefined, /^caller $/],
-    ['any text', 'text', /^caller $/],
-    ['a token of an unnamed cluster', billing.token, /^caller $/],
-    ['a token of an identity provider', newProvider().issue(), /^caller $/],
-    ['a token of a named cluster', newPeer({ cluster: 'production' }).token, /for another cluster/],
-  ])('is not needed by an open gateway, which gets %s', (_, token, decision) =>
-    withGateway({}, async ({ outcomeOf }) => expect(await outcomeOf(token)).toMatch(decision), { needsTokens: false }),
+    ['no token', undefined, /missing or wrong/],
+    ['an empty token', '', /missing or wrong/],
+    ['a part of it', 'secre', /missing or wrong/],
+    ['a token of a key', billing.token, /missing or wrong/],
+    ['a token of an identity provider', newProvider().issue(), /missing or wrong/],
+    ['that token', 'secret', /^caller $/],
+  ])('does not replace the local token of a gateway, which gets %s', (_, token, decision) =>
+    withGateway({}, async ({ outcomeOf }) => expect(await outcomeOf(token)).toMatch(decision), {
+      localToken: 'secret',
+    }),
   );
 });
 

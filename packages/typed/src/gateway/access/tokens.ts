@@ -4,7 +4,7 @@
  * and requests that use the token. See ADR 283.
  */
 
-import { createPublicKey, type KeyObject } from 'node:crypto';
+import { createHash, createPublicKey, type KeyObject, timingSafeEqual } from 'node:crypto';
 import { BlockList, isIPv6 } from 'node:net';
 import { AeronError, isValidName, withFields } from '@aeron/base/internal';
 import {
@@ -19,7 +19,7 @@ import {
 } from '@aeron/codecs/internal';
 import { checkFormatVersion, FORMATS, parseFormatVersion } from '@aeron/core/internal';
 import { CallError, errorMessageOf, MAX_TOKEN_LENGTH } from '@aeron/service-protocol/internal';
-import { decodeJwt, decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
+import { decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
 import { type GatewayConfig, TOKEN_ADVICE } from '../config/gateway-config.ts';
 import { SerialQueues } from './gateway-quotas.ts';
 import { type ProviderKeys, providerKeys, verifyWithMatchingKeys } from './provider-keys.ts';
@@ -134,8 +134,13 @@ export class Tokens {
    * revocation. @throws CallError UNAUTHENTICATED or UNAVAILABLE.
    */
   async admit(bearer: Bearer, token: string | undefined): Promise<VerifiedToken> {
-    if (!this.#config.needsTokens) {
-      rejectNamedCluster(token);
+    const { localToken } = this.#config;
+    if (localToken !== undefined) {
+      if (!timingSafeEqual(digestOf(token ?? ''), digestOf(localToken))) {
+        throw unauthenticatedError(
+          "the token is missing or wrong: this gateway accepts only the token in its token file, by default gateway.token in its member's directory",
+        );
+      }
       return ANONYMOUS;
     }
     if (this.#peers === undefined && this.#providerKeys === undefined) {
@@ -351,23 +356,9 @@ function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
   return clusters[0];
 }
 
-/**
- * Rejects a token that was issued for a named cluster. Call this only if the gateway requires no tokens. Such a
- * gateway's cluster has no name, so the client has connected to the wrong gateway.
- */
-function rejectNamedCluster(token: string | undefined): void {
-  let audience: unknown;
-  try {
-    const isKeyToken = token && token.length <= MAX_TOKEN_LENGTH && headerOf(token).typ === KEY_TOKEN_TYPE;
-    audience = isKeyToken ? decodeJwt(token).aud : undefined;
-  } catch {
-    return; // the string is not a token, so there is no cluster name to check
-  }
-  if (typeof audience === 'string' && audience !== audienceOf('')) {
-    throw unauthenticatedError(
-      `the token is for another cluster: its signing key belongs to a named cluster, but this cluster uses no keys and therefore has no name: aud=${audience.slice(0, 64)}`,
-    );
-  }
+/** Digests have equal lengths, which a comparison in constant time needs. */
+function digestOf(token: string): Buffer {
+  return createHash('sha256').update(token).digest();
 }
 
 /**

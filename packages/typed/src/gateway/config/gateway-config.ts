@@ -18,6 +18,8 @@ export interface MemberInfo {
   readonly cluster?: string | undefined;
   readonly hasAuthenticator: boolean;
   readonly rules: Rules;
+  /** Returns the token in the given file, or in the member's default file. */
+  readonly readLocalToken: (tokenFile: string | undefined) => string;
 }
 
 /** The validated options of a gateway, with defaults. Plain data, so it can be passed to the gateway's thread. */
@@ -32,7 +34,8 @@ export interface GatewayConfig extends Pick<GatewayOptions, 'tls' | 'peersFile' 
    * gateway on the default address connects lazily, because it often has no clients and a session costs memory and CPU.
    */
   readonly connectsAtStart: boolean;
-  readonly needsTokens: boolean;
+  /** The only accepted token, if nothing in the cluster identifies callers. Its holder has full access. */
+  readonly localToken: string | undefined;
   readonly cluster: MemberInfo['cluster'];
   readonly proxies: readonly Subnet[];
   readonly origins: readonly string[];
@@ -51,6 +54,7 @@ const GATEWAY_OPTION_TYPES: OptionKinds<GatewayOptions> = {
   tls: Expect.record,
   proxies: Expect.listOf(Expect.name),
   origins: Expect.listOf(Expect.name),
+  tokenFile: Expect.name,
   peersFile: Expect.name,
   provider: Expect.record,
   revokedFile: Expect.name,
@@ -86,10 +90,14 @@ export function resolveGatewayConfig(option: true | string | GatewayOptions, inf
     checkProvider(provider);
   }
   const hasIssuer = peersFile !== undefined || provider !== undefined;
-  const needsTokens = hasIssuer || info.hasAuthenticator || info.securityKeyFile !== undefined;
+  const identifiesCallers = hasIssuer || info.hasAuthenticator || info.securityKeyFile !== undefined;
+  requireValid(
+    !identifiesCallers || options.tokenFile === undefined,
+    withFields`tokenFile is only for a gateway without keys, an authenticator or a token issuer: tokenFile=${options.tokenFile}`,
+  );
   requireValid(
     hasIssuer || (allowsPlaintext(host) && proxies.length === 0),
-    withFields`a gateway on a non-loopback address or behind a proxy requires tokens, but no token issuer is configured: address=${address}. ${TOKEN_ADVICE}`,
+    withFields`a gateway on a non-loopback address or behind a proxy requires a token issuer: address=${address}. ${TOKEN_ADVICE}`,
   );
   requireValid(
     allowsPlaintext(host) || tls !== undefined || proxies.length > 0,
@@ -97,17 +105,9 @@ export function resolveGatewayConfig(option: true | string | GatewayOptions, inf
   );
   requireValid(
     hasIssuer || revokedFile === undefined,
-    withFields`revokedFile is set, but the gateway does not use tokens: revokedFile=${revokedFile}`,
+    withFields`revokedFile is set, but the gateway has no token issuer: revokedFile=${revokedFile}`,
   );
-  for (const origin of origins) {
-    requireValid(
-      origin !== '*' || needsTokens,
-      `allowing all origins requires token authentication, because otherwise any web page could use the gateway: origins=*`,
-    );
-    if (origin !== '*') {
-      checkOrigin(origin);
-    }
-  }
+  origins.filter((origin) => origin !== '*').forEach(checkOrigin);
   requireValid(
     !allowsPlaintext(host) || proxies.length === 0 || proxies.map(parseProxySubnet).some(includesLoopback),
     withFields`no proxy can reach a gateway that listens on loopback: address=${address} proxies=${proxies}. Use a different address (--gateway)`,
@@ -117,7 +117,6 @@ export function resolveGatewayConfig(option: true | string | GatewayOptions, inf
     port: Number(port),
     isDefaultPort: options.address === undefined,
     connectsAtStart: options.address !== undefined,
-    needsTokens,
     cluster: info.cluster,
     tls,
     proxies: proxies.map(parseProxySubnet),
@@ -128,6 +127,7 @@ export function resolveGatewayConfig(option: true | string | GatewayOptions, inf
     maxConnections: options.maxConnections ?? GATEWAY_LIMITS.connectionCount,
     service: describeService(info.rules),
     checkChannel: `aeron-gateway-${randomUUID()}`,
+    localToken: identifiesCallers ? undefined : info.readLocalToken(options.tokenFile),
   };
 }
 

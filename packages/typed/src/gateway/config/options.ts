@@ -5,23 +5,29 @@
 export interface GatewayOptions {
   /**
    * The `host:port` at which the gateway listens. The default host is `localhost`. The default port is the port of
-   * `self` plus 80, or any free port if that port is taken. On a host other than loopback, the gateway must require
-   * tokens, and you must also give `tls` or `proxies`.
+   * `self` plus 80, or any free port if that port is taken. On a host other than loopback, the gateway needs a token
+   * issuer, and you must also give `tls` or `proxies`.
    */
   readonly address?: string | undefined;
   /** The certificate chain and its private key, as PEM files. */
   readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined;
   /**
    * The addresses or networks of the proxies that terminate TLS, such as `10.0.0.0/8`. If proxies are given, the
-   * gateway requires tokens. With proxies but without `tls`, the gateway serves only requests from these proxies,
+   * gateway needs a token issuer. With proxies but without `tls`, the gateway serves only requests from these proxies,
    * except for `/ready`.
    */
   readonly proxies?: readonly string[] | undefined;
   /**
    * The origins of the web pages that may use the gateway, such as `https://app.example.com` or
-   * `capacitor://localhost`. `*` allows all origins, and is valid only if the gateway requires tokens. Default: none.
+   * `capacitor://localhost`. `*` allows all origins. Default: none.
    */
   readonly origins?: readonly string[] | undefined;
+  /**
+   * The file with the token of a gateway that has no keys and no other token issuer. It is created if it is missing,
+   * and read only at startup. Members that share the file accept the same token. Default: `gateway.token` in the
+   * member's directory.
+   */
+  readonly tokenFile?: string | undefined;
   /**
    * The path of a peers file. Each key with the role `client` in that file can sign tokens, which identify the caller
    * by the key's name. Default: `securityPeersFile`.

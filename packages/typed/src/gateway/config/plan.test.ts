@@ -9,17 +9,23 @@ const first = defineService({ version: 1 }).command(
   () => 1,
 );
 const config = (option: unknown, info: Partial<MemberInfo> = {}) =>
-  resolveGatewayConfig(option as true, { defaultPort: 9080, hasAuthenticator: false, rules: first.rules, ...info });
+  resolveGatewayConfig(option as true, {
+    defaultPort: 9080,
+    hasAuthenticator: false,
+    rules: first.rules,
+    readLocalToken: (path = 'default') => `token in ${path}`,
+    ...info,
+  });
 const provider = { jwks: 'https://a/keys', issuer: 'a', audience: 'b' };
 const tls = { certFile: 'a', keyFile: 'b' };
 
 it.each([
-  ['0.0.0.0:80', 'requires tokens'],
-  ['127.0.0.1.example.com:80', 'requires tokens'],
-  [{ address: '[::]:80', tls }, 'requires tokens'],
-  [{ proxies: ['127.0.0.1'] }, 'requires tokens'],
+  ['0.0.0.0:80', 'requires a token issuer'],
+  ['127.0.0.1.example.com:80', 'requires a token issuer'],
+  [{ address: '[::]:80', tls }, 'requires a token issuer'],
+  [{ proxies: ['127.0.0.1'] }, 'requires a token issuer'],
   [{ address: 'a:80', provider, proxies: [] }, 'requires TLS'],
-  [{ origins: ['*'] }, 'any web page'],
+  [{ provider, tokenFile: 'a' }, 'tokenFile=a'],
   [{ origins: ['null'] }, 'origin=null'],
   [{ origins: ['https://a/'] }, 'without a path'],
   [{ origins: ['https://*.example.com'] }, 'cannot be a pattern'],
@@ -35,18 +41,19 @@ it.each([
   [{ provider: { ...provider, jwks: 'http://a/keys' } }, 'over https'],
   [{ provider: { ...provider, audience: '' } }, 'gateway.provider: audience must be a non-empty string'],
   [{ provider, proxies: ['10.0.0.0/33'] }, 'proxy=10.0.0.0/33'],
-  [{ revokedFile: 'a' }, 'does not use tokens'],
+  [{ revokedFile: 'a' }, 'no token issuer'],
   [{ revoked: 'a' }, 'unknown option: revoked='],
   ['9080', 'host:port'],
 ])('rejects %j', (option, problem) => {
   expect(() => config(option)).toThrow(problem);
 });
 
-it('needs no tokens only if nothing distinguishes callers', () => {
-  expect(config(true)).toMatchObject({ host: 'localhost', port: 9080, needsTokens: false });
+it('has a local token only if nothing distinguishes callers', () => {
+  expect(config(true)).toMatchObject({ host: 'localhost', port: 9080, localToken: 'token in default' });
+  expect(config({ tokenFile: 'a' }).localToken).toBe('token in a');
   const keys = { securityKeyFile: 'a', securityPeersFile: 'b' };
   for (const each of [config(true, keys), config(true, { hasAuthenticator: true }), config({ provider })]) {
-    expect(each.needsTokens).toBe(true);
+    expect(each.localToken).toBeUndefined();
   }
 });
 

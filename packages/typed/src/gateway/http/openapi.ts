@@ -14,7 +14,7 @@ const EVENT_STREAM_SCHEMA = {
     'A stream of server-sent events. The data of each event is one message, and its id is the checkpoint from which to resume. An event named "failure" carries an error instead.',
 };
 
-export function openApiOf(routes: readonly Route[], { service, needsTokens }: GatewayConfig): object {
+export function openApiOf(routes: readonly Route[], { service }: GatewayConfig): object {
   const paths: Record<string, object> = {};
   const schemas: Record<string, JsonSchema> = { Error: errorSchemaOf(service.errors) };
   /** Moves a schema that refers to its own parts into `components/schemas`, so that its `$ref`s can be resolved. */
@@ -36,7 +36,7 @@ export function openApiOf(routes: readonly Route[], { service, needsTokens }: Ga
     openapi: '3.1.0',
     info: { title: 'Aeron gateway', version: String(service.version), description: DESCRIPTION },
     paths,
-    security: needsTokens ? [{ token: [] }] : [],
+    security: [{ token: [] }],
     components: {
       schemas,
       responses: { Error: { description: 'The call failed.', content } },

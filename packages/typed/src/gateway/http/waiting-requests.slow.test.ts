@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { defineService } from '@aeron/thin-client';
-import { http } from '../../../../../tests/support/gateway-http.ts';
+import { http, KEYLESS_MEMBER, LOCAL_TOKEN } from '../../../../../tests/support/gateway-http.ts';
 import { variants } from '../../../../../tests/support/variants.ts';
 import { GatewayQuotas } from '../access/gateway-quotas.ts';
 import { resolveGatewayConfig } from '../config/gateway-config.ts';
@@ -23,13 +23,13 @@ const PATH = '/topics/a/messages';
 const HELD_BODY = 'content-type: application/json\r\ncontent-length: 4\r\n';
 const STREAM = 'accept: text/event-stream\r\n';
 
-const head = (line: string, more = ''): string => `${line} HTTP/1.1\r\nhost: localhost\r\n${more}\r\n`;
+const head = (line: string, more = ''): string =>
+  `${line} HTTP/1.1\r\nhost: localhost\r\nauthorization: Bearer ${LOCAL_TOKEN}\r\n${more}\r\n`;
 const fill = (unit: string, length = 15_000): string => ''.padEnd(length, unit);
 
 function start() {
   const config = resolveGatewayConfig(true, {
-    defaultPort: 0,
-    hasAuthenticator: false,
+    ...KEYLESS_MEMBER,
     rules: defineService({ version: 1 }).rules,
   });
   const connection = { onFrame: () => undefined, close: () => undefined };
@@ -130,7 +130,7 @@ it('rejects a URL with too many parts, and quotes little of a request', async ()
   const { url, close } = await start();
   try {
     const responses = [
-      await http(`${url}/topics?${fill('a&', 100)}`),
+      await http(`${url}/topics?${fill('a&', 100)}`, { token: LOCAL_TOKEN }),
       await http(`${url}${fill('/a', 100)}`),
       await http(`${url}/topics`, { headers: { origin: fill('a') } }),
     ];
