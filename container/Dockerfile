@@ -43,13 +43,14 @@ ENTRYPOINT ["aeronmd"]
 
 FROM node:${NODE_VERSION}-slim AS archive
 COPY --from=archive-files /opt/aeron /opt/aeron
-# An empty folder. A new volume that is mounted here gets its owner.
+# Empty folders. A new volume that is mounted on one gets its owner.
 COPY --from=build --chown=node:node /packed/recordings /var/lib/aeron-archive
+COPY --from=build --chown=node:node /packed/recordings /var/lib/aeron-keys
 ENV NODE_ENV=production \
     PATH=/opt/aeron/node_modules/.bin:$PATH \
     AERON_DIR=/dev/shm/aeron \
     AERON_ARCHIVE_DIR=/var/lib/aeron-archive \
-    AERON_ARCHIVE_CONTROL_CHANNEL=aeron:udp?endpoint=0.0.0.0:8010
+    AERON_ARCHIVE_CONTROL_CHANNEL=aeron:udp?endpoint=localhost:8010
 USER node
 HEALTHCHECK --interval=10s --timeout=30s --start-period=300s CMD ["driver-tool", "alive"]
 ENTRYPOINT ["aeron-archive"]

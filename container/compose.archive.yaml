@@ -13,8 +13,6 @@ services:
     restart: unless-stopped
     stop_grace_period: 30s
     environment:
-      # The clients use shared memory. The archive has no keys, so it accepts no requests from the network.
-      AERON_ARCHIVE_CONTROL_CHANNEL: aeron:udp?endpoint=localhost:8010
       AERON_IPC_TERM_BUFFER_LENGTH: 4m
       # The oldest recordings go when there are more bytes.
       AERON_ARCHIVE_RETENTION_MAX_BYTES: 10g

@@ -108,7 +108,6 @@ describe('an authenticator without keys', () => {
     const address = await freeAddress();
     await run([...memberAt(address), AUTHENTICATOR, ...options]).untilPrinted(/leads/);
     const endpoint = address.replace(/\d+$/, (port) => String(Number(port) + 1));
-    // Only a port that the member has left free can be bound.
     await using driver = await MediaDriver.launchEmbedded();
     const { aeronDirectoryName } = driver;
     const controlRequestChannel = `aeron:udp?endpoint=${endpoint}`;
@@ -116,6 +115,7 @@ describe('an authenticator without keys', () => {
       ArchiveClient.connect({ aeronDirectoryName, controlRequestChannel, messageTimeoutNs: '1s' }),
     ).rejects.toMatchObject({ code: 'TIMEOUT' });
     await using aeron = await Aeron.connect({ aeronDirectoryName });
+    // Only a port that the member has left free can be bound.
     await aeron.addSubscription(controlRequestChannel, 1);
   });
 
@@ -164,7 +164,12 @@ describe('another user', () => {
   );
 
   onUnix("can't use the default gateway, whose token is private and survives a restart", async () => {
-    const options = { self: await freeAddress(), directory: pathOf('data'), gateway: 'localhost:0' };
+    const options = {
+      self: await freeAddress(),
+      directory: pathOf('data'),
+      gateway: 'localhost:0',
+      properties: { 'aeron.log.level': 'error' },
+    };
     const tokenFile = pathOf('data/gateway.token');
     const first = await serve(options);
     await first.close();

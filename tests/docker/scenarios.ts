@@ -52,11 +52,11 @@ export const SCENARIOS: Readonly<Record<string, (shell: Shell) => Promise<void>>
 
   /** The guide's client runs on a host whose name resolves to 127.0.1.1. */
   async archive(shell) {
-    const [, command = ''] = blockWith('containers.md', '--hostname vault').split('\n');
-    await shell.run(command.replace('--rm', '-d --name archive'));
+    const [, ...commands] = blockWith('containers.md', '--hostname vault').split('\n');
+    await shell.run(inPrivateDirectory(commands.join('\n')));
     await shell.untilHealthy('archive');
     await shell.untilLogged('archive', 'Archive is ready');
-    const client = blockWith('containers.md', 'ArchiveClient.connect');
+    const client = withPrivateKeys(blockWith('containers.md', 'ArchiveClient.connect'));
     assert.match(await shell.runModule(client), /^recording 0 is on the disk$/m);
     // A client that asks for responses at localhost is told what to set.
     const naive = client.replace(/controlResponseChannel:.*/, '').replaceAll('vault', 'localhost');
@@ -66,9 +66,10 @@ export const SCENARIOS: Readonly<Record<string, (shell: Shell) => Promise<void>>
   /** The cluster serves clients inside and outside its network, survives a restart of its leader, and a reboot. */
   async cluster(shell) {
     const client = 'container-client-1';
-    const guideClient = blockWith('containers.md', 'ClusterClient.connect');
+    const guideClient = withPrivateKeys(blockWith('containers.md', 'ClusterClient.connect'));
     await shell.composeUp('compose.cluster.yaml');
     await shell.untilLogged(client, 'came back');
+    await shell.run(inPrivateDirectory(blockWith('containers.md', 'cp client:')));
     await shell.checkCleanStart();
 
     const [, leaderId] = /Connected to member (\d)/.exec(await shell.run(`docker logs ${client}`)) ?? [];
@@ -95,9 +96,10 @@ export const SCENARIOS: Readonly<Record<string, (shell: Shell) => Promise<void>>
 
   /** Each gateway requires a token. No acknowledged write is lost in a reboot or a power failure under traffic. */
   async topics(shell) {
-    const aeronKey = 'PATH=/usr/local/bin /opt/aeron/node_modules/.bin/aeron-key';
-    await shell.run(`mkdir container/peers
-      ${aeronKey} new shop.key --cluster production --role client --peers container/peers/peers.txt`);
+    const newToken = (): Promise<string> =>
+      shell.run(
+        "docker compose -f container/compose.topics.yaml run --rm -T keys 'aeron-key token shop/shop.key' 2>/dev/null",
+      );
     await shell.composeUp('compose.topics.yaml');
     await shell.untilHealthy(...NODES);
     await shell.checkCleanStart();
@@ -114,7 +116,7 @@ export const SCENARIOS: Readonly<Record<string, (shell: Shell) => Promise<void>>
     const acknowledged = (): string[] => shell.read('acknowledged.txt').split('\n').slice(0, -1);
     const outages = { reboot: shell.machine.reboot, 'power failure': shell.machine.cutPower };
     for (const [name, outage] of Object.entries(outages).filter(([, each]) => each !== undefined)) {
-      const token = await shell.run(`${aeronKey} token shop.key`);
+      const token = await newToken();
       const count = acknowledged().length;
       // systemd stops units in the reverse order, so the writer continues while Docker shuts down.
       await shell.run(`systemd-run -q --collect -u aeron-writer -p Before=docker.service -p RequiresMountsFor=$PWD \\
@@ -123,9 +125,7 @@ export const SCENARIOS: Readonly<Record<string, (shell: Shell) => Promise<void>>
       await outage?.call(shell.machine);
       await shell.run('systemctl stop aeron-writer || true');
       await shell.untilHealthy(...NODES);
-      const stored = new Set(
-        (await shell.runModule(readerWith(await shell.run(`${aeronKey} token shop.key`)))).split('\n'),
-      );
+      const stored = new Set((await shell.runModule(readerWith(await newToken()))).split('\n'));
       const lost = acknowledged().filter((line) => !stored.has(line));
       console.log(`       ${name}: acknowledged=${acknowledged().length} found=${acknowledged().length - lost.length}`);
       assert.deepEqual(lost, []);
@@ -142,11 +142,16 @@ export const SCENARIOS: Readonly<Record<string, (shell: Shell) => Promise<void>>
     shell.write('aeron.service', blockWith('production.md', '[Service]'));
     // The misspelt setting causes a warning.
     const members = 'aeron.cluster.members=0,a:9002,a:9003,a:9004,a:9005,a:9001';
+    const keys = 'aeron.security.key.file=data/a.key\naeron.security.peers.file=data/peers.txt';
     const directories = 'aeron.cluster.dir=data/cluster\naeron.archive.dir=data/archive';
-    shell.write('member.properties', `aeron.cluster.member.id=0\n${members}\n${directories}\naeron.log.formta=json\n`);
+    shell.write(
+      'member.properties',
+      `aeron.cluster.member.id=0\n${members}\n${keys}\n${directories}\naeron.log.formta=json\n`,
+    );
     await shell.run(`
       useradd --system aeron
       install -d -o aeron /opt/aeron/data
+      (cd /opt/aeron; runuser -u aeron -- /usr/local/bin/node node_modules/.bin/aeron-key new data/a.key --role member --peers data/peers.txt)
       cp member.properties /opt/aeron; cp aeron.service /etc/systemd/system
       systemd-analyze verify /etc/systemd/system/aeron.service
       systemctl enable --now aeron`);
@@ -180,6 +185,15 @@ export const SCENARIOS: Readonly<Record<string, (shell: Shell) => Promise<void>>
     assert.deepEqual([...seen].sort(), ['ERROR', 'INFO', 'WARN']);
   },
 };
+
+/** Makes a guide's commands copy the keys to the machine's own disk. The shared directory may not keep file modes. */
+function inPrivateDirectory(commands: string): string {
+  return `${commands.replace('$file .;', '$file /opt/aeron;')}\nsync`;
+}
+
+function withPrivateKeys(module: string): string {
+  return module.replaceAll("File: '", "File: '/opt/aeron/");
+}
 
 function blockWith(page: string, text: string): string {
   const guide = readFileSync(join(ROOT, 'docs/guides/operating', page), 'utf8');

@@ -84,20 +84,22 @@ describe('Dockerfile', () => {
 
 describe.each(COMPOSE_FILES)('%s', (file) => {
   const { services, volumes }: ComposeFile = parse(readFileSync(join(directory, file), 'utf8'), { merge: true });
-  const servers = Object.entries(services).filter(([, { build }]) => SERVERS.includes(build.target));
+  // The service `keys` runs once, and has no media driver.
+  const withDriver = Object.entries(services).filter(([name]) => name !== 'keys');
+  const servers = withDriver.filter(([, { build }]) => SERVERS.includes(build.target));
 
   it.each(Object.entries(services))('%s uses a stage of the Dockerfile, and waits for health checks', (_, service) => {
     const { build, depends_on = {} } = service;
     expect(existsSync(join(directory, build.context, build.dockerfile))).toBe(true);
     expect(environmentOf(fixture(build.target))['AERON_DIR']).toBe('/dev/shm/aeron');
     for (const [name, { condition }] of Object.entries(depends_on)) {
-      expect(condition).toBe('service_healthy');
+      expect(condition).toBe(name === 'keys' ? 'service_completed_successfully' : 'service_healthy');
       expect(SERVERS).toContain(services[name]?.build.target);
     }
   });
 
   // With less, the driver warns at its start. With `ipc`, an application never finds a restarted driver.
-  it.each(Object.entries(services))('%s has 1 GiB of shared memory, its own or in a volume', (_, service) => {
+  it.each(withDriver)('%s has 1 GiB of shared memory, its own or in a volume', (_, service) => {
     const [volume] = service.volumes?.find((each) => each.endsWith(':/dev/shm'))?.split(':') ?? [];
     expect(service.ipc).toBeUndefined();
     expect(volume === undefined ? service.shm_size : volumes[volume]).toEqual(
@@ -107,6 +109,15 @@ describe.each(COMPOSE_FILES)('%s', (file) => {
 
   it.each(servers)('%s returns after a reboot', (_, { restart }) => {
     expect(restart).toBe('unless-stopped');
+  });
+
+  it('gives each member a key that no other member can read', () => {
+    const members = servers.filter(([, { build }]) => build.target === 'cluster');
+    for (const [name, { environment, volumes: mounts }] of members) {
+      const volume = mounts?.find((each) => each.endsWith(':/run/aeron-key:ro'))?.split(':')[0];
+      expect(environment?.['AERON_SECURITY_KEY_FILE']).toBe(`/run/aeron-key/${name}.key`);
+      expect(services['keys']?.volumes).toContain(`${volume}:/keys/${name}`);
+    }
   });
 
   it('sets only known settings of driver and archive', () => {

@@ -275,7 +275,7 @@ it.each([{}, { getBuiltinModule: process.getBuiltinModule }])(
       clearTimeout,
       queueMicrotask,
       process: { versions: { node: '22.0.0' }, ...more },
-      options: { url, signal: stop.signal },
+      options: { url, token: LOCAL_TOKEN, signal: stop.signal },
       onError,
     });
     await until(() => sessions.size + onError.mock.calls.length > 0, 'a session');
@@ -296,7 +296,7 @@ it.each([
   const note = (event: unknown) => events.push(event);
   const onResponse = (response: Uint8Array) => note(frame.equals(response));
   const frame = Buffer.alloc(1 + 10 * 16_384, 'abcdefg').fill(RESPONSE_FRAME, 0, 1);
-  const plan = { open: needsParts ? openStandard : open, host: portableHost(note) };
+  const plan = { open: needsParts ? openStandard : open, token: LOCAL_TOKEN, host: portableHost(note) };
   const link = new GatewayLink(plan, {
     onResponse,
     onReady: note,
@@ -319,7 +319,7 @@ it.each([
 onLinux('a stopped process keeps its session only while its own kernel reaches the gateway @weekly', async () => {
   const [direct, tunnelled] = [await start(), await start()];
   const freeze = async (url: string, sessions: Set<unknown>): Promise<number> => {
-    const { child } = startClient({ url });
+    const { child } = startClient({ url, token: LOCAL_TOKEN });
     await until(() => sessions.size === 1, 'a session');
     child.signal('SIGSTOP');
     return performance.now();

@@ -103,7 +103,10 @@ spec:
             - { name: AERON_SECURITY_KEY_FILE, value: /run/aeron-key/own.key }
             - { name: AERON_SECURITY_PEERS_FILE, value: /run/aeron-peers/peers.txt }
             - { name: AERON_SECURITY_REQUIRED, value: 'true' }
-            {{- else if not (hasKey .Values.env "AERON_CLUSTER_AUTHORISATION_SERVICE_SUPPLIER") }}
+            {{- else }}
+            - { name: AERON_SECURITY_TRUST_NETWORK, value: 'true' }
+            {{- end }}
+            {{- if not (or .Values.keys.secretName (hasKey .Values.env "AERON_CLUSTER_AUTHORISATION_SERVICE_SUPPLIER")) }}
             # Without keys, nothing else lets a new pod add its member.
             - { name: AERON_CLUSTER_AUTHORISATION_SERVICE_SUPPLIER, value: ALLOW_ALL }
             {{- end }}

@@ -13,6 +13,7 @@ import { checkConfig, formatFinding } from './config-doctor.ts';
 import { planMembers } from './port-plan.ts';
 
 const members = (...hosts: string[]): string => formatClusterMembers(planMembers(hosts));
+const TRUST = { 'aeron.security.trust.network': 'true' };
 const GOOD = members('a', 'b', 'c');
 
 /** All problems for member 0, on machine a. */
@@ -27,7 +28,7 @@ async function problems(
   prepare?.(world, platform);
   const timer = setInterval(() => world.step(1e6));
   const findings = await checkConfig(
-    { properties: { 'aeron.cluster.members': list }, environment: {} },
+    { properties: { ...TRUST, 'aeron.cluster.members': list }, environment: {} },
     platform,
   ).finally(() => clearInterval(timer));
   return findings.filter(({ level }) => level !== 'ok').map(formatFinding);
@@ -112,14 +113,17 @@ it('explains keys: a member that trusts this node, one that does not, and what t
     return findings.filter(({ check }) => check === 'security').map(formatFinding);
   };
   const logged = expect.stringMatching(/^warning .* logged: a peer is sending unencrypted datagrams.*address=10.0.0.9/);
-  expect(await examine({ ...KEY_PROPERTIES, 'aeron.cluster.log.channel': 'aeron:udp?security=off' })).toEqual([
-    expect.stringMatching(/^ok .* It trusts members=3 replicas=0 clients=0/),
-    expect.stringMatching(/^warning .* logChannel has security=off/),
-    expect.stringMatching(/^ok .* member 1 responded with key b /),
-    expect.stringMatching(/^warning .* member 2 did not respond/),
-    logged,
-  ]);
-  expect(await examine({})).toEqual([expect.stringMatching(/^ok .* no keys/), logged]);
+  expect(await examine({ ...KEY_PROPERTIES, ...TRUST, 'aeron.cluster.log.channel': 'aeron:udp?security=off' })).toEqual(
+    [
+      expect.stringMatching(/^ok .* It trusts members=3 replicas=0 clients=0/),
+      expect.stringMatching(/^warning .* logChannel has security=off/),
+      expect.stringMatching(/^ok .* member 1 responded with key b /),
+      expect.stringMatching(/^warning .* member 2 did not respond/),
+      logged,
+    ],
+  );
+  expect(await examine({})).toEqual([expect.stringMatching(/^error .*aeron.security.trust.network/)]);
+  expect(await examine(TRUST)).toEqual([expect.stringMatching(/^ok .* no keys/), logged]);
   expect(await examine({ ...KEY_PROPERTIES, 'aeron.security.key.file': '/keys/peers.txt' })).toEqual([
     expect.stringMatching(/^error .* not a private key/),
   ]);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `aeron-cluster config doctor`: finds errors in the settings of a node before it starts. It changes nothing. */
 
-import { ChannelUri, cncFilePath, mapCncFile } from '@aeron/codecs/internal';
+import { ChannelUri, checkListening, cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import {
   isAeronError,
   type Platform,
@@ -21,6 +21,7 @@ import {
 import { AddressCheck, memberEndpoints, portFindings } from '../config/address-check.ts';
 import { checkLoopback, checkNames, describeEndpoint, type ResolvedEndpoint } from '../config/address-findings.ts';
 import { type ConsensusModuleConfig, resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
+import { listeningChannels } from '../config/listening-channels.ts';
 
 type Values = Readonly<Record<string, string | undefined>>;
 
@@ -138,6 +139,8 @@ async function checkSecurity(
   const loggedFindings = loggedProblems(driver, platform);
   try {
     const keys = inspectKeys(driver, platform);
+    const { trustNetwork } = config;
+    checkListening('a cluster member', listeningChannels(config), { hasKeys: keys !== undefined, trustNetwork });
     if (keys === undefined) {
       return [
         finding('ok', 'this node has no keys: its UDP traffic is neither encrypted nor authenticated'),

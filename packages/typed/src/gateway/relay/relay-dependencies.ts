@@ -41,7 +41,7 @@ export interface RelayAcceptor {
   /**
    * Opens a session for a client whose token has been checked. The peer then gets `ready`, `unavailable` or `rejected`.
    *
-   * @param caller the name in the token. It is empty if the gateway needs no tokens.
+   * @param caller the name in the token. It is empty for the gateway's local token.
    */
   accept(caller: string, peer: Peer): Connection;
 }
