@@ -198,7 +198,7 @@ describe('no schema runs for a caller whose permission has just been revoked', (
     const { check, revoke, rules, client } = start();
     const { url, call, close } = await gatewayTo(client, rules);
     const post = (name: string, key: string) =>
-      http(`${url}/commands/${name}`, { json: [], headers: { 'idempotency-key': key } });
+      http(`${url}/commands/${name}`, { token: LOCAL_TOKEN, json: [], headers: { 'idempotency-key': key } });
     const first = await post('order', 'used');
     revoke();
     const responses = [

@@ -131,7 +131,7 @@ it('rejects a URL with too many parts, and quotes little of a request', async ()
   try {
     const responses = [
       await http(`${url}/topics?${fill('a&', 100)}`, { token: LOCAL_TOKEN }),
-      await http(`${url}${fill('/a', 100)}`),
+      await http(`${url}${fill('/a', 100)}`, { token: LOCAL_TOKEN }),
       await http(`${url}/topics`, { headers: { origin: fill('a') } }),
     ];
     expect(responses.map(({ status }) => status)).toEqual([414, 414, 403]);
