@@ -26,7 +26,7 @@ const HELP_FIELDS = ['doc', 'description', 'examples'];
 /** The first three tools take a directory before the command. Without it, the line does not work as it is printed. */
 const COMMAND =
   /\b(?:(cluster-tool|archive-tool|aeron-typed) \S+(?: ([a-z-]+))?|(aeron-(?:topics|cluster|key)|driver-tool) ([a-z][a-z-]*))/g;
-const OPTION = /(?<= )--[a-z][a-z-]+/g;
+const OPTION = /(?<= )--[a-z][a-z\d-]+/g;
 /** Options of Node and of npx. */
 const FOREIGN_OPTIONS = ['--max-old-space-size', '--import', '--no-install'];
 const TABLES: Readonly<Record<string, object>> = {
