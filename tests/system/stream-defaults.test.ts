@@ -77,6 +77,15 @@ it('a readable stream ends normally when a plain publisher closes', async () => 
   expect(await outcome).toBe(4);
 });
 
+it('a readable stream fails if its publisher closes before it has started to write', async () => {
+  const subscription = await aeron.addSubscription('aeron:ipc', streamId);
+  const publication = await aeron.addPublication('aeron:ipc', streamId);
+  const outcome = lengthOrErrorCode(readable(subscription, { endOnDisconnect: true }));
+  await publication.waitForSubscriber();
+  publication.close();
+  expect(await outcome).toBe('IMAGE_LOST');
+});
+
 it('a readable stream fails if its subscription closes before the writer has finished', async () => {
   const subscription = await aeron.addSubscription('aeron:ipc', streamId);
   const stream = writable(await aeron.addPublication('aeron:ipc', streamId), { autoClose: true });

@@ -114,8 +114,14 @@ async function nextChunk(
   for (;;) {
     const result = await iterator.next();
     if (result.done) {
+      const details = withFields`channel=${subscription.channel} streamId=${subscription.streamId}`;
+      if (iterator.hasReachedEnd && !iterator.wasWritten) {
+        throw new AeronError(
+          'IMAGE_LOST',
+          withFields`publisher closed or crashed before it wrote anything: ${details}`,
+        );
+      }
       if (endOnDisconnect && subscription.isClosed && !iterator.hasReachedEnd) {
-        const details = withFields`channel=${subscription.channel} streamId=${subscription.streamId}`;
         throw new AeronError('CLOSED', withFields`subscription was closed before the end of the stream: ${details}`);
       }
       return undefined;

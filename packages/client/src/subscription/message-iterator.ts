@@ -82,6 +82,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   #wasImageRemoved = false;
   #lostImage: Image | undefined;
   #hasReachedEnd = false;
+  #wasRemovedImageWritten = false;
   #failure: { readonly reason: unknown } | undefined;
 
   /** @internal */
@@ -110,6 +111,11 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   /** Whether the iteration has ended because all publishers ended their streams. @internal */
   get hasReachedEnd(): boolean {
     return this.#hasReachedEnd;
+  }
+
+  /** @internal Whether any publisher has written a frame. Even an empty writable stream writes its markers. */
+  get wasWritten(): boolean {
+    return this.#wasRemovedImageWritten || this.#subscription.images.some(isWritten);
   }
 
   /**
@@ -255,6 +261,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
 
   #onImageRemoved(image: Image): void {
     this.#wasImageRemoved = true;
+    this.#wasRemovedImageWritten ||= isWritten(image);
     if (this.#reader.deliveredPosition(image) < image.endOfStreamPosition || isCutShort(image)) {
       this.#lostImage ??= image;
     }
@@ -357,4 +364,8 @@ export async function* messageBatches(
     removeListener();
     reader.releaseReader(owner);
   }
+}
+
+function isWritten({ position, joinPosition }: Image): boolean {
+  return position > joinPosition;
 }
