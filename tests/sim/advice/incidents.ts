@@ -65,6 +65,9 @@ const pattern = (source: string): RegExp => new RegExp(source, 's');
 const isDown = (...nodes: readonly Node[]): RegExp =>
   pattern(`^Members? ${idsOf(...nodes).replace(',', ', ')} .* down`);
 
+/** Without this file, a member with changed code passes its replay check, and only its peers notice the change. */
+const RESULTS_FILE = '/data/cluster/service-0-results.dat';
+
 export const INCIDENTS: Readonly<Record<string, Incident>> = {
   'a follower crashes': {
     async inject({ leader, first }) {
@@ -292,6 +295,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     async inject({ cluster, first, write }) {
       const service = () => ({ ...createWriteList(), writes: [7] });
       await first.stop();
+      first.disk.delete(RESULTS_FILE);
       cluster.deploy(first, { service, appVersion: '0.0.2' });
       first.start();
       await cluster.until(() => first.role !== undefined);
@@ -305,13 +309,14 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
         node.service?.writes.push(node.id);
       }
       await cluster.snapshot();
-      return { reporters: cluster.nodes, says: /diverged between members.*CLUSTER_DIVERGED/, isServing: true };
+      return { reporters: cluster.nodes, says: /no majority of the members agrees.*CLUSTER_DIVERGED/ };
     },
   },
   'a member diverges again after its restart, and the other archives are unreachable': {
     async inject({ cluster, leader, first, second }) {
       await first.stop();
       blockArchives(cluster, [leader, second]);
+      first.disk.delete(RESULTS_FILE);
       cluster.deploy(first, { service: () => ({ ...createWriteList(), writes: [7] }) });
       first.start();
       await cluster.until(() => first.errors.some((error) => isAeronError(error, 'CLUSTER_DIVERGED')));

@@ -114,6 +114,7 @@ export const OTHER_ADVICE: Readonly<Record<string, OtherTest>> = {
   'start all members with aeron.cluster.service.skip.positions': HANG,
   'Remove that position from aeron.cluster.service.skip.positions': HANG,
   'To accept the new results, delete': by(UPGRADES, 'as soon as it would change past results'),
+  'continue from one member': by('tests/sim/cluster-nodes/divergence.test.ts', 'and continues from one member'),
   'Deploy the newer code': by(UPGRADES, 'starts when all members run it'),
   'Deploy code that still has this version': by(UPGRADES, 'has dropped the rules of entries in its log'),
   'Restore the earlier definitions, and make the change in a new version': by(UPGRADES, 'but no new command'),
