@@ -36,6 +36,9 @@ describeUnless(helm === undefined ? 'the test needs Helm or micromamba' : undefi
   () => {
     it('demands keys, has the same pods for all replicas, and sets the variables that its commands read', () => {
       expect(() => render()).toThrow('the members need keys');
+      const trustsNetwork = (setting: string): boolean =>
+        JSON.stringify(render(setting)('StatefulSet')).includes('AERON_SECURITY_TRUST_NETWORK');
+      expect(['keys.secretName=keys', 'keys.insecure=true'].map(trustsNetwork)).toEqual([false, true]);
       const three = render('keys.secretName=keys');
       const { replicas, template } = render('keys.secretName=keys', 'replicas=5')('StatefulSet').spec;
       expect([replicas, template]).toEqual([5, three('StatefulSet').spec.template]);

@@ -86,7 +86,7 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
   'driver/src/observe/clusters.ts': [['redrive', by('tests/cluster/topics.test.ts', 'and redrives the dead letters')]],
   'driver/src/observe/read-errors.ts': [['list', HINT]],
   'driver/src/security/key-files.ts': [['new', SETTING]],
-  'codecs/src/keys/listening-check.ts': [['new', by('tests/cluster/access-defaults.test.ts', 'starts with %s')]],
+  'codecs/src/uri/listening-check.ts': [['new', by('tests/cluster/access-defaults.test.ts', 'starts with %s')]],
   'codecs/src/keys/key-text.ts': [['show', SETTING]],
   'typed/src/gateway/access/tokens.ts': [
     ['token', ONE_CALL],

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Keeps a server that stores data or accepts commands off the network, unless keys protect it. */
 import { ConfigurationError, isLoopbackEndpoint, joinMessages, withFields } from '@aeron/core/internal';
-import type { ChannelUri } from '../uri/channel-uri.ts';
+import type { ChannelUri } from './channel-uri.ts';
 
 export const CREATE_KEYS_ADVICE =
   'Create keys with `aeron-key new node0.key node1.key node2.key --cluster production --role member --peers peers.txt`, and give the media driver its key in aeron.security.key.file, and peers.txt in aeron.security.peers.file';
