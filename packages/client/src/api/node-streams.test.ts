@@ -25,6 +25,21 @@ async function turnUntil(fixture: SubscriptionFixture, done: () => boolean): Pro
 }
 
 describe('readable', () => {
+  it.each([false, true])('leaves the other messages unread after a break: objectMode=%s', async (objectMode) => {
+    const fixture = new SubscriptionFixture();
+    publish(fixture.addImage().log, 50);
+    let isDone = false;
+    void (async () => {
+      for await (const _ of readable(fixture.subscription, { objectMode })) {
+        await settle();
+        break;
+      }
+      isDone = true;
+    })();
+    await turnUntil(fixture, () => isDone);
+    expect(fixture.subscription.poll(() => undefined, 100)).toBe(49);
+  });
+
   it('delivers the bytes of all messages and ends with the publishers', async () => {
     const fixture = new SubscriptionFixture();
     const { log } = fixture.addImage();

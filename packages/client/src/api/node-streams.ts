@@ -31,7 +31,7 @@ import { WriterMarkers } from './writer-markers.ts';
 export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
   /** Delivers {@link Message} objects. By default each chunk holds the bytes of one message. */
   readonly objectMode?: boolean;
-  /** How much the stream may buffer: bytes, or messages in object mode. Defaults to Node's default. */
+  /** The bytes, or messages in object mode, to read ahead. Default 0, because a destroyed stream discards them. */
   readonly highWaterMark?: number;
   /** Closes the subscription when the stream ends or is destroyed. Default false. */
   readonly autoClose?: boolean;
@@ -52,11 +52,11 @@ function checkReadableArguments(subscription: Subscription, options: ReadableOpt
  */
 export function readable(subscription: Subscription, options: ReadableOptions = {}): Readable {
   checkReadableArguments(subscription, options);
-  const { objectMode = false, highWaterMark, autoClose = false, ...messagesOptions } = options;
+  const { objectMode = false, highWaterMark = 0, autoClose = false, ...messagesOptions } = options;
   const iterator = subscription.messages(messagesOptions);
   return new Readable({
     objectMode,
-    ...(highWaterMark === undefined ? {} : { highWaterMark }),
+    highWaterMark,
     read(): void {
       nextChunk(iterator, subscription, options).then(
         (chunk) => this.push(chunk ?? null),

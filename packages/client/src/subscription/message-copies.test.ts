@@ -19,6 +19,22 @@ function framesOf(log: MemoryLog, payload: Uint8Array, fragmentLength: number): 
 }
 
 describe('copied messages', () => {
+  it('still arrive after a byte stream has taken the memory of an earlier one', () => {
+    const fixture = new SubscriptionFixture();
+    const { log } = fixture.addImage();
+    const reader = new MessageReader(fixture.subscription);
+    for (const text of ['a', 'b']) {
+      log.append({ payload: Buffer.from(text) });
+    }
+    const { data } = reader.read(MODE) as Message;
+    try {
+      new ReadableStream({ type: 'bytes', start: (controller) => controller.enqueue(data as never) });
+    } catch {
+      // Later versions of Node reject an untransferable block.
+    }
+    expect(reader.read(MODE)?.text()).toBe('b');
+  });
+
   it('keep their content and position, however their frames arrive', () => {
     const length = fc.oneof(fc.nat(100), fc.nat(3000), fc.integer({ min: 16_300, max: 16_400 }), fc.nat(70_000));
     const lengths = fc.array(length, { maxLength: 12 });

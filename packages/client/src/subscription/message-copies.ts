@@ -23,7 +23,8 @@ function ensureBlockSpace(length: number): boolean {
   if (length > MAX_SHARED_LENGTH) {
     return false;
   }
-  if (blockOffset + length >= block.capacity) {
+  // On Node 20, a byte stream can detach even an untransferable block. Its length is then 0.
+  if (blockOffset + length >= block.bytes.length) {
     // Transferring one message to a worker must not empty the other messages in the block.
     block = new AtomicBuffer(allocateUntransferable(BLOCK_LENGTH));
     blockOffset = 0;
@@ -105,10 +106,11 @@ export class CopiedRun {
 
   /** Takes the next message. @returns undefined if there is none, or if something else has read from the image. */
   take(): Message | undefined {
-    if (this.#index === this.#count) {
+    const header = this.#header;
+    if (this.#index === this.#count || header.buffer.bytes.length === 0) {
+      this.#index = this.#count;
       return undefined;
     }
-    const header = this.#header;
     const image = header.context as Image;
     const frameLength = this.#frameLengths[this.#index++] as number;
     const alignedLength = alignFrame(frameLength);
