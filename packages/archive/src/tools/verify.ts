@@ -173,7 +173,9 @@ class Verifier {
       return `${prefix} ${problem}`;
     }
     if (lastSegmentBase === undefined) {
-      return undefined;
+      return stopPosition > startPosition
+        ? `${prefix} no segment file exists: stopPosition=${stopPosition}`
+        : undefined;
     }
     const end = lastSegmentBase + segmentFileLength;
     if (startPosition >= end || stopPosition > end) {

@@ -23,6 +23,7 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import { clusterRetentionProblem } from '../../config/recording-settings.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import { positionAtTime, readTimeIndexEntries } from '../../storage/time-index.ts';
+import { requireKnownEnd } from '../base/known-end.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { RequestedRecording } from '../recording/recordings.ts';
 import { tokenOf } from '../replay/replay-tokens.ts';
@@ -161,9 +162,12 @@ export const REQUESTS = {
     requireRecording(dependencies.catalog, recordingId);
     return recordings.find(checkRecordingIdRange(recordingId))?.position ?? NULL_POSITION;
   },
-  MaxRecordedPositionRequest: ({ recordingId }, { dependencies, recordings }) => {
-    const { stopPosition } = requireRecording(dependencies.catalog, recordingId);
-    return recordings.find(checkRecordingIdRange(recordingId))?.position ?? stopPosition;
+  MaxRecordedPositionRequest: ({ recordingId }, { dependencies, recordings }, { session }) => {
+    const recording = requireRecording(dependencies.catalog, recordingId);
+    if (!session.shouldProtectRecordings) {
+      requireKnownEnd(dependencies.catalog, recording);
+    }
+    return recordings.find(checkRecordingIdRange(recordingId))?.position ?? recording.stopPosition;
   },
   DurablePositionRequest: ({ recordingId }, { recordings }) => recordings.durablePosition(recordingId),
   AwaitPositionRequest: withDeferredResponse(({ recordingId, position, isDurable }, { positionWaits }, request) =>

@@ -77,6 +77,44 @@ it('a replication fails at a corrupt frame, and does not copy it', async () => {
   expect(texts).toEqual(MESSAGES.slice(0, Math.min(texts.length, 10)));
 });
 
+describe('a corrupt frame after the durable position of a killed recording', () => {
+  beforeEach(async () => {
+    await record({ isDurable: false });
+    await archive.restart('kill', () => flip(36));
+  });
+
+  it('fails a replay, unless that ends before it', async () => {
+    const read = async (end: number | 'now' | 'stopped'): Promise<string[]> => {
+      const texts: string[] = [];
+      for await (const message of archive.client.replay(0, { end })) {
+        texts.push(message.text());
+      }
+      return texts;
+    };
+    await expect(fixture.settle(read('now'))).rejects.toThrow(`position=${CORRUPT_POSITION}`);
+    await expect(fixture.settle(read('stopped'))).rejects.toThrow(`position=${CORRUPT_POSITION}`);
+    expect(await fixture.settle(read(CORRUPT_POSITION))).toEqual(MESSAGES.slice(0, 10));
+  });
+
+  it('fails a replication', async () => {
+    const { controlChannel, controlStreamId } = fixture.archive.config;
+    const errors: string[] = [];
+    const errorHandler = ({ message }: Error) => void errors.push(message);
+    const client = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect(), errorHandler }));
+    await fixture.settle(client.replicate(0, controlStreamId, controlChannel));
+    await fixture.until(() => errors.length > 0);
+    expect(errors.join()).toContain(`position=${CORRUPT_POSITION}`);
+  });
+});
+
+it('verify reports a recording whose segment files are all gone', async () => {
+  await record();
+  await fixture.stopArchive();
+  archive.replaceFile('0-0.rec', undefined);
+  archive.replaceFile('0.commit', undefined);
+  expect(await fixture.settle(verify(toolContext()))).toBe(false);
+});
+
 it('the checksum command does not make a corrupt frame valid', async () => {
   await record();
   await fixture.stopArchive();

@@ -16,6 +16,7 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import { requireKnownEnd } from '../base/known-end.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/control-session.ts';
 import type { IntegrityChecker } from '../recording/integrity-checker.ts';
@@ -88,6 +89,11 @@ export class Replays {
     const recording = requireRecording(this.#dependencies.catalog, requested.recordingId);
     const limitPosition = (bound ?? this.#recordings.find(recording.recordingId))?.position;
     const range = replayRange(recording, requested, limitPosition);
+    const isToEnd = requested.length < 0 || range.replayPosition + requested.length > range.replayLimit;
+    // A cluster lists the corruption of its recordings itself, and a bounded replay has its own end.
+    if (isToEnd && bound === undefined && !request.session.shouldProtectRecordings) {
+      requireKnownEnd(this.#dependencies.catalog, recording);
+    }
     const session = new ActiveReplay(this.#dependencies, request, {
       replayId: this.#nextReplayId++,
       recording,
