@@ -166,7 +166,7 @@ describe('a command', () => {
       // Two clients have no order, and this command must run before its client's registration expires.
       await untilApplied(cluster, 1);
       void client.transfer(pay(4), { timeoutMs: 1 }).catch(() => undefined);
-      const registration = client.cluster.offer(Uint8Array.of(0x94, 0, 99, 1, 42));
+      const registration = await client.cluster.offerAsync(Uint8Array.of(0x94, 0, 99, 1, 42));
       await untilApplied(cluster, 2);
       cluster.leader?.kill();
       cluster.heal();
