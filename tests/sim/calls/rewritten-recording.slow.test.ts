@@ -39,11 +39,12 @@ async function openFixture() {
     );
   let archive = await connect();
   let recorded: RecordedPublication;
-  const record = async (texts: readonly string[]): Promise<number> => {
+  const record = async (texts: readonly string[], onStarted = (): void => undefined): Promise<number> => {
     const isKnown = (await fixture.settle(archive.listRecording(0))) !== undefined;
     recorded = await fixture.settle(
       isKnown ? archive.extendRecording(0) : archive.addRecordedPublication(IPC, STREAM_ID),
     );
+    onStarted();
     for (const text of texts) {
       await fixture.settle(archive.awaitRecorded(0, await fixture.settle(recorded.publication.offerAsync(text))));
     }
@@ -70,8 +71,10 @@ async function openFixture() {
       return [path, file.readData().slice(), file.length];
     });
   });
-  disk.faults.syncMs = Number.POSITIVE_INFINITY;
-  await record(LOST);
+  // A recording starts only after a sync.
+  await record(LOST, () => {
+    disk.faults.syncMs = Number.POSITIVE_INFINITY;
+  });
   const stopSynced = (): Promise<void> => {
     disk.faults.syncMs = 0;
     return stop();

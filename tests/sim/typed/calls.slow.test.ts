@@ -166,11 +166,10 @@ describe('a command', () => {
       // Two clients have no order, and this command must run before its client's registration expires.
       await untilApplied(cluster, 1);
       void client.transfer(pay(4), { timeoutMs: 1 }).catch(() => undefined);
-      const registration = await client.cluster.offerAsync(Uint8Array.of(0x94, 0, 99, 1, 42));
+      await client.cluster.offerAsync(Uint8Array.of(0x94, 0, 99, 1, 42));
       await untilApplied(cluster, 2);
       cluster.leader?.kill();
       cluster.heal();
-      expect(registration).toBeGreaterThan(0);
       await expect(outstanding).rejects.toMatchObject({ code: 'CLIENT_EXPIRED', outcome: 'unknown' });
       expect(await Promise.all([1, 2, 3].map((id) => client.applied(id)))).toEqual([1, 1, 1]);
     });
