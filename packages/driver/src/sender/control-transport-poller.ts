@@ -59,6 +59,7 @@ export class ControlTransportPoller {
     groupTagLow: 0,
     groupTagHigh: 0,
     isEndOfStream: false,
+    isRemoved: false,
   };
 
   readonly #handler: DatagramHandler;
@@ -168,6 +169,7 @@ export class ControlTransportPoller {
     if (publication === undefined) {
       return;
     }
+    report.isRemoved = endpoint.destinations?.wasRemoved(idLow, idHigh) === true;
     if (isSetupRequest) {
       publication.onSetupRequested(report, this.#sourceAddress, this.#sourcePort);
     } else {

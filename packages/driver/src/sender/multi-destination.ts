@@ -232,11 +232,9 @@ export class MultiDestination {
     return this.#destinations.flatMap(({ address, isReceiverIdKnown }) => (isReceiverIdKnown ? [] : (address ?? [])));
   }
 
-  /** Whether this receiver no longer gets data, because a command removed its destinations. @cold */
+  /** Whether this receiver no longer gets data, because a command removed its destinations. */
   wasRemoved(idLow: number, idHigh: number): boolean {
-    const belongsToReceiver = ({ isReceiverIdKnown, receiverIdLow, receiverIdHigh }: Destination): boolean =>
-      isReceiverIdKnown && receiverIdLow === idLow && receiverIdHigh === idHigh;
-    return this.#removedDestinations.some(belongsToReceiver) && !this.#destinations.some(belongsToReceiver);
+    return hasReceiver(this.#removedDestinations, idLow, idHigh) && !hasReceiver(this.#destinations, idLow, idHigh);
   }
 
   #indexOf(idLow: number, idHigh: number, sourceAddress: string, sourcePort: number): number {
@@ -307,6 +305,16 @@ export class MultiDestination {
   #publishCount(): void {
     this.#destinationCountCounter?.set(this.#destinations.length);
   }
+}
+
+function hasReceiver(destinations: readonly Destination[], idLow: number, idHigh: number): boolean {
+  for (let i = 0; i < destinations.length; i++) {
+    const { isReceiverIdKnown, receiverIdLow, receiverIdHigh } = destinations[i] as Destination;
+    if (isReceiverIdKnown && receiverIdLow === idLow && receiverIdHigh === idHigh) {
+      return true;
+    }
+  }
+  return false;
 }
 
 function isSameAddress(one: SocketAddress | undefined, other: SocketAddress): boolean {

@@ -19,6 +19,8 @@ export interface ReceiverReport {
   groupTagLow: number;
   groupTagHigh: number;
   isEndOfStream: boolean;
+  /** Whether a command removed the receiver's destination, so that it gets no more data. */
+  isRemoved?: boolean;
 }
 
 /** Returns the low 32 bits of a value, as `ReceiverReport` stores them. */

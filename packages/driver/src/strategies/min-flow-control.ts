@@ -77,19 +77,15 @@ export class MinFlowControl implements FlowControl {
   onStatusMessage(report: ReceiverReport, senderLimit: number, nowNs: number): number {
     const belongsToGroup = this.#belongsToGroup(report);
     const windowEnd = report.position + report.windowLength;
+    const isLeaving = report.isEndOfStream || report.isRemoved === true;
     const tracked = belongsToGroup ? this.#find(report.receiverIdLow, report.receiverIdHigh) : undefined;
     if (tracked !== undefined) {
       tracked.windowEnd = windowEnd;
       tracked.lastReportNs = nowNs;
-      tracked.isLeaving = report.isEndOfStream;
+      tracked.isLeaving = isLeaving;
     }
     let minWindowEnd = this.#minWindowEnd(nowNs);
-    if (
-      tracked === undefined &&
-      belongsToGroup &&
-      !report.isEndOfStream &&
-      this.#shouldTrack(windowEnd, minWindowEnd, report)
-    ) {
+    if (tracked === undefined && belongsToGroup && !isLeaving && this.#shouldTrack(windowEnd, minWindowEnd, report)) {
       this.#add(report, windowEnd, nowNs);
       minWindowEnd = Math.min(minWindowEnd, windowEnd);
     }
@@ -101,7 +97,7 @@ export class MinFlowControl implements FlowControl {
   }
 
   onSetupTriggered(report: ReceiverReport): void {
-    this.#isSetupRequested ||= this.#belongsToGroup(report);
+    this.#isSetupRequested ||= this.#belongsToGroup(report) && report.isRemoved !== true;
   }
 
   onSetupSent(senderLimit: number, nowNs: number): number {
