@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The modes of all files that a member and a stand-alone driver create. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { freeAddress } from '../support/ports.ts';
 import { describeUnless, NOT_LINUX } from '../support/skips.ts';
@@ -42,10 +42,9 @@ describeUnless(NOT_LINUX)('new files', () => {
     });
   });
 
-  it('of aeronmd follow the umask, unless it has keys', async () => {
+  it('of aeronmd are private, with or without keys', async () => {
     await withFixture(async (fixture) => {
-      const [open, secret, probe] = [fixture.newDirectory(), fixture.newDirectory(), join(fixture.directory, 'probe')];
-      writeFileSync(probe, '');
+      const [open, secret] = [fixture.newDirectory(), fixture.newDirectory()];
       execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', '--role', 'member', '--peers', 'peers.txt'], {
         cwd: fixture.directory,
       });
@@ -55,7 +54,7 @@ describeUnless(NOT_LINUX)('new files', () => {
       };
       await Promise.all([fixture.startDriver(open), fixture.startDriver(secret, keys)]);
       const paths = [join(open, 'cnc.dat'), secret, join(secret, 'cnc.dat')];
-      expect(paths.map(modeOf)).toEqual([modeOf(probe), '700', '600']);
+      expect(paths.map(modeOf)).toEqual(['600', '700', '600']);
     });
   });
 });

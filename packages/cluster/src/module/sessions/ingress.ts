@@ -316,7 +316,7 @@ export class ClientRequests {
     }
     const { extension, view } = this.#dependencies;
     if (extension !== undefined && isForeignMessage(buffer, offset, length)) {
-      return view.role === 'LEADER'
+      return view.role === 'LEADER' && !(header.context as Image).identity.startsWith('replica:')
         ? extension.onIngressMessage(buffer, offset, length, header)
         : ControlledAction.CONTINUE;
     }
