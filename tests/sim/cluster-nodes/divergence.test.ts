@@ -247,6 +247,36 @@ describe('if no majority agrees', () => {
       await agreement(cluster, 2);
       expect(await add(client)).toBe('3');
     }));
+
+  const watchingRole = { ...options, stepMs: 4, service: (): Sum => ({ ...createSum(), onRoleChange() {} }) };
+
+  it('a leader whose responses are not compared stops responding too, and so does the next one', () =>
+    simulate(watchingRole, async (cluster) => {
+      const client = await cluster.connect();
+      const leader = await nodeWith(cluster, 'LEADER');
+      for (const node of cluster.nodes) {
+        sumOf(node).step = () => node.id + 5;
+      }
+      await add(client);
+      await cluster.until(() => cluster.nodes.every((node) => !node.isReady), 2000);
+      await expectNoResponse(client);
+      leader.kill();
+      await cluster.until(() => cluster.leader !== undefined);
+      await expectNoResponse(await cluster.connect());
+      expect(cluster.nodes.filter((node) => node.isReady)).toEqual([]);
+    }));
+
+  it('is not the case if a leader whose responses are not compared has the same as one follower', () =>
+    simulate(watchingRole, async (cluster) => {
+      const client = await cluster.connect();
+      const leader = await nodeWith(cluster, 'LEADER');
+      const odd = await nodeWith(cluster, 'FOLLOWER');
+      sumOf(odd).step = () => 9;
+      await add(client);
+      await cluster.throughout(2000, () => expect(leader.isReady).toBe(true));
+      await agreement(cluster, 1);
+      expect(await add(client)).toBe('2');
+    }));
 });
 
 describe('code that changes the results of the log', () => {
@@ -277,6 +307,36 @@ describe('code that changes the results of the log', () => {
         deploy(accepts ? edited : { service: createSum });
         await agreement(cluster, accepts ? 2 : 1);
       }
+    }),
+  );
+
+  it.each([
+    ['with a new version', { appVersion: '0.0.2' }],
+    ['without a new version', {}],
+  ])('stops each member of a rolling deployment %s, before the others can outvote it', (_, version) =>
+    simulate({ ...options, stepMs: 4, allowsNodeFailures: true }, async (cluster) => {
+      const client = await cluster.connect();
+      const leader = await nodeWith(cluster, 'LEADER');
+      // The replay must pass several digests, and last long enough for a vote on them.
+      for (let period = 0; period < 6; period++) {
+        for (let count = 0; count < 1500; count++) {
+          await client.offerAsync('add');
+        }
+        await cluster.advance(600);
+      }
+      await agreement(cluster, 9000);
+      const followers = cluster.nodes.filter((node) => node !== leader);
+      for (const node of followers) {
+        cluster.deploy(node, { ...edited, ...version });
+        await cluster.until(() => !node.isRunning || reports(node) !== '');
+        expect(reports(node)).toBe('');
+        expect(await refusalOf(cluster, node)).not.toBe('');
+      }
+      expect(reports(leader)).toBe('');
+      for (const node of followers) {
+        cluster.deploy(node, { service: createSum });
+      }
+      await agreement(cluster, 9000);
     }),
   );
 });

@@ -5,7 +5,13 @@
  * is started by whichever reaches the position later.
  */
 import type { Voters } from '../consensus/configuration.ts';
-import { confirmsDigest, findMismatch, type ServiceDigest } from './service-digest.ts';
+import {
+  confirmsDigest,
+  findMismatch,
+  hasEqualResponses,
+  hasResponseMismatch,
+  type ServiceDigest,
+} from './service-digest.ts';
 
 /**
  * The number of recent digests to retain, which covers about two minutes under load. A member that lags further behind
@@ -101,12 +107,18 @@ export class DigestExchange {
     return Math.max(startPosition, agreed?.ownDigest.logPosition ?? 0);
   }
 
-  /** Whether a majority has confirmed a digest that covers the given one, or a snapshot that was taken after it. */
-  isConfirmedLater({ serviceId, startPosition, logPosition }: ServiceDigest): boolean {
+  /**
+   * Whether a majority has confirmed a digest that covers the given comparison, or a snapshot that was taken after it.
+   * Responses that were not compared can't settle a conflict about responses.
+   */
+  isConfirmedLater({ ownDigest, hasResponseConflict }: Comparison): boolean {
+    const { serviceId, startPosition, logPosition } = ownDigest;
     const { recent = [], snapshots = [] } = this.#byService.get(serviceId) ?? {};
     return [...snapshots, ...recent].some(
-      ({ ownDigest: own, isConfirmed }) =>
-        isConfirmed && own.logPosition >= logPosition && (own.startPosition === startPosition || own.hasSnapshot),
+      ({ ownDigest: own, isConfirmed, hasResponseQuorum }) =>
+        isConfirmed &&
+        own.logPosition >= logPosition &&
+        (own.hasSnapshot || (own.startPosition === startPosition && (hasResponseQuorum || !hasResponseConflict))),
     );
   }
 
@@ -205,6 +217,13 @@ export class Comparison {
   isMismatched = false;
   /** Whether a majority of the voters has the same digest. */
   isConfirmed = false;
+  /** Whether a majority of the voters, with or without this member, has equal response hashes. */
+  hasResponseQuorum = false;
+  /**
+   * Whether two members contradict each other in their responses, and no majority says which is right. A member whose
+   * responses are not compared matches both, so that match is no confirmation.
+   */
+  hasResponseConflict = false;
   /** When to next query the members that have not responded. */
   dueNs = Number.NEGATIVE_INFINITY;
   readonly #respondedMemberIds = new Set<number>();
@@ -258,7 +277,14 @@ export class Comparison {
   #tallyDigests(): void {
     const matchCount = this.otherDigests.filter((each) => confirmsDigest(each, this.ownDigest)).length;
     const mismatchCount = this.otherDigests.filter((each) => findMismatch(each, this.ownDigest) !== undefined).length;
-    this.isConfirmed = matchCount + (this.#voters.includesSelf ? 1 : 0) >= this.#voters.quorum;
+    const { includesSelf, quorum } = this.#voters;
+    const ownVotes = includesSelf ? [this.ownDigest] : [];
+    this.hasResponseQuorum = hasEqualResponses([...ownVotes, ...this.otherDigests], quorum);
+    // A member that is rebuilding its state has been outvoted before, so it can't contradict the others.
+    this.hasResponseConflict =
+      !this.hasResponseQuorum &&
+      hasResponseMismatch([this.ownDigest, ...this.otherDigests.filter(({ isRebuilding }) => !isRebuilding)]);
+    this.isConfirmed = matchCount + ownVotes.length >= quorum && !this.hasResponseConflict;
     this.isMismatched = mismatchCount > 0;
     this.hasInconclusiveResponse =
       matchCount + mismatchCount + this.awaitedMemberIds.size < this.#voters.otherIds.length;

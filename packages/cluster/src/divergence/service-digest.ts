@@ -57,6 +57,19 @@ export function confirmsDigest(other: ServiceDigest, own: ServiceDigest): boolea
   return findMismatch(own, other) === undefined && (!own.hasSnapshot || haveComparableSnapshots(own, other));
 }
 
+/** Whether two of the digests contradict each other in their responses. */
+export function hasResponseMismatch(digests: readonly ServiceDigest[]): boolean {
+  return digests.some((a) => digests.some((b) => findMismatch(a, b) === 'responseHash'));
+}
+
+/** Whether a quorum agrees and has equal response hashes, as opposed to hashes that were not compared. */
+export function hasEqualResponses(digests: readonly ServiceDigest[], quorum: number): boolean {
+  return digests.some(
+    (a) =>
+      digests.filter((b) => a.responseHash === b.responseHash && findMismatch(a, b) === undefined).length >= quorum,
+  );
+}
+
 /** Finds a quorum whose members agree with each other, and differ from `checked`. */
 export function findOpposingMajority<Digest extends ServiceDigest>(
   checked: Digest,

@@ -300,11 +300,16 @@ function newIoObserver(
   link: ModuleLink,
   onError: ServerErrorHandler['onError'],
 ): ServiceIoObserver {
-  const digests = config.checksDivergence
-    ? new DigestBuilder(config, state, (digest) => link.postDigest(digest))
-    : undefined;
   const hasTypedCalls = service.hasTypedCalls === true;
   const results = new ResultRecord({ platform, config, state, hasTypedCalls, logger, onError });
+  const digests = config.checksDivergence
+    ? new DigestBuilder(
+        config,
+        state,
+        (digest) => link.postDigest(digest),
+        (position) => results.isUnchecked(position),
+      )
+    : undefined;
   const ioObserver = new ServiceIoObserver(state, digests, results, observer);
   if (service.onRoleChange !== undefined) {
     ioObserver.onMemberSpecificRead('usesRole');

@@ -10,7 +10,12 @@ const BYTES = Uint8Array.of(1, 2, 3);
 function digestsOf({ start = 0, snapshotEnd = 7, snapshot = [1, 2] } = {}): ServiceDigest[] {
   const digests: ServiceDigest[] = [];
   const state = { role: 'FOLLOWER', timeUnit: 'MILLIS' } as ServiceLogState;
-  const builder = new DigestBuilder({ serviceId: 0, appVersion: 1 }, state, (digest) => digests.push(digest));
+  const builder = new DigestBuilder(
+    { serviceId: 0, appVersion: 1 },
+    state,
+    (digest) => digests.push(digest),
+    () => false,
+  );
   builder.onStart(start);
   for (let n = start + 1; n <= 17; n++) {
     Object.assign(state, { logPosition: n, time: 100 * n });

@@ -31,6 +31,7 @@ export class DigestBuilder {
   readonly #origin: Origin;
   readonly #state: ServiceLogState;
   readonly #onDigest: (digest: ServiceDigest) => void;
+  readonly #isWithheld: (logPosition: number) => boolean;
   #startPosition = 0;
   #logPosition = 0;
   #postedPosition = 0;
@@ -47,10 +48,17 @@ export class DigestBuilder {
   #digestAtSnapshot: ServiceDigest | undefined;
   readonly #pendingDigests: ServiceDigest[] = [];
 
-  constructor({ serviceId, appVersion }: Origin, state: ServiceLogState, onDigest: (digest: ServiceDigest) => void) {
+  /** @param isWithheld whether the member must stay out of the vote on the results up to a position. */
+  constructor(
+    { serviceId, appVersion }: Origin,
+    state: ServiceLogState,
+    onDigest: (digest: ServiceDigest) => void,
+    isWithheld: (logPosition: number) => boolean,
+  ) {
     this.#origin = { serviceId, appVersion };
     this.#state = state;
     this.#onDigest = onDigest;
+    this.#isWithheld = isWithheld;
   }
 
   get entryHash(): number {
@@ -132,7 +140,10 @@ export class DigestBuilder {
 
   onSnapshotEnd(hasSnapshot: boolean): void {
     if (this.#digestAtSnapshot !== undefined) {
-      this.#onDigest({ ...this.#digestAtSnapshot, hasSnapshot, snapshotHash: this.#snapshotHash });
+      // The digest of a complete snapshot is never withheld, because the module would store the snapshot without a vote.
+      if (hasSnapshot || !this.#isWithheld(this.#digestAtSnapshot.logPosition)) {
+        this.#onDigest({ ...this.#digestAtSnapshot, hasSnapshot, snapshotHash: this.#snapshotHash });
+      }
       this.#digestAtSnapshot = undefined;
       for (const digest of this.#pendingDigests.splice(0)) {
         this.#onDigest(digest);
@@ -169,7 +180,7 @@ export class DigestBuilder {
 
   /** Posts a digest, if there are new entries since the last one. */
   post(): void {
-    if (this.#logPosition > this.#postedPosition) {
+    if (this.#logPosition > this.#postedPosition && !this.#isWithheld(this.#logPosition)) {
       this.#postedPosition = this.#logPosition;
       if (this.#digestAtSnapshot === undefined) {
         this.#onDigest(this.#digest());

@@ -59,7 +59,8 @@ export class ResultRecord {
     try {
       this.#file = new ResultsFile(platform, this.#path);
       this.#expected = this.#file.stored;
-      // If this member has diverged from the majority, the replay is expected to differ.
+      // If this member has diverged from the majority, the replay is expected to differ. Edited code is refused before
+      // it can be outvoted, because the service withholds its digests until the check has passed.
       if (readCopies(platform.files, config.clusterDirectoryName).some((record) => record?.divergence !== undefined)) {
         this.#discard();
       }
@@ -67,6 +68,12 @@ export class ResultRecord {
       const text = withFields`cannot record results, so the member cannot detect whether a log replay produces different results: path=${this.#path}: ${toError(cause).message}`;
       onError(new AeronError('FILE_ACCESS', text, { category: 'WARN', cause }));
     }
+  }
+
+  /** Whether the replay has yet to reproduce a stored hash that was taken at or after the given position. */
+  isUnchecked(logPosition: number): boolean {
+    const last = this.#expected.at(-1);
+    return last !== undefined && logPosition <= last.logPosition && this.#dependencies.state.role !== 'LEADER';
   }
 
   /** Handles a typed service's hash after an entry. @throws AgentTerminationError on a mismatch. */

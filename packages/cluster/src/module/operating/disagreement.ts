@@ -43,9 +43,9 @@ export class Disagreement {
   /** Handles a comparison that changed, and in which no majority opposes this member. */
   onComparison(comparison: Comparison): void {
     const own = comparison.ownDigest;
-    const disputed = this.#disputes.get(own.serviceId)?.ownDigest;
+    const disputed = this.#disputes.get(own.serviceId);
     if (disputed === undefined) {
-      if (this.#isDisputed(comparison) && !this.#digests.isConfirmedLater(own)) {
+      if (this.#isDisputed(comparison) && !this.#digests.isConfirmedLater(comparison)) {
         this.#disputes.set(own.serviceId, comparison);
       }
     } else if (this.#digests.isConfirmedLater(disputed)) {
@@ -91,8 +91,11 @@ export class Disagreement {
   }
 
   /** A member that is rebuilding its state has been outvoted before, so it can't dispute the state of the others. */
-  #isDisputed({ ownDigest: own, otherDigests: others, isConfirmed }: Comparison): boolean {
-    return !isConfirmed && others.some((other) => !other.isRebuilding && findMismatch(own, other) !== undefined);
+  #isDisputed({ ownDigest: own, otherDigests: others, isConfirmed, hasResponseConflict }: Comparison): boolean {
+    return (
+      hasResponseConflict ||
+      (!isConfirmed && others.some((other) => !other.isRebuilding && findMismatch(own, other) !== undefined))
+    );
   }
 
   #removeMarker(): void {
