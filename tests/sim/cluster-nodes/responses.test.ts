@@ -21,7 +21,7 @@ function createEcho(): ClusteredService & { readonly seen: string[] } {
       } else if (text === 'after') {
         respondLate();
         session?.send(text);
-      } else if (text !== 'ignored') {
+      } else if (!text.startsWith('ignored')) {
         session?.send(text);
       }
     },
@@ -110,3 +110,80 @@ it('offers and requests that wait for a leader arrive in the order of the calls'
     expect(cluster.leader?.service?.seen).toEqual(['1', '2', '3', '4']);
     leader.start();
   }));
+
+it('a new session opens only after the sent messages have arrived', () =>
+  simulate(options, async (cluster) => {
+    const client = await cluster.connect();
+    expect(await ask(client, 'ignored', blind)).toBe('TIMEOUT');
+    // Only the large message is lost, so a new session could open meanwhile.
+    const large = 'ignored'.padEnd(1200, '.');
+    cluster.world.network.filters.push(({ content }) => content.length > large.length);
+    await client.offerAsync(large);
+    const last = client.request('last', blind, { timeoutMs: 20_000 });
+    await cluster.advance(3000);
+    cluster.heal();
+    await last;
+    expect(cluster.leader?.service?.seen).toEqual(['ignored', large, 'last']);
+  }));
+
+/** Echoes each message, which has the form `key:name:delayMs`, after its delay. */
+function createDelayedEcho(): ClusteredService {
+  let cluster: Cluster;
+  const responses: (() => unknown)[] = [];
+  return {
+    onStart(given) {
+      cluster = given;
+    },
+    onSessionMessage(session, timestamp, buffer, offset, length) {
+      const text = buffer.getUtf8(offset, length);
+      cluster.scheduleTimer(responses.push(() => session?.send(text)) - 1, timestamp + Number(text.split(':')[2]));
+    },
+    onTimerEvent: (id) => void responses[Number(id)]?.(),
+  };
+}
+
+const delayed = { ...options, service: createDelayedEcho };
+const byKey = { correlationIdOf: (message: ClusterMessage) => message.text().split(':')[0] };
+
+it('a new session opens only after the sent requests with a key have completed', () =>
+  simulate(delayed, async (cluster) => {
+    const client = await cluster.connect(byKey);
+    const keyed = client.request('k:A:1500', 'k');
+    expect(await ask(client, 'x:B:9000', blind)).toBe('TIMEOUT');
+    const responses = await Promise.all([keyed, client.request('x:C:0', blind)]);
+    expect(responses.map((message) => message.text())).toEqual(['k:A:1500', 'x:C:0']);
+  }));
+
+it.each([
+  ['a function without a parameter', () => blind, false],
+  ['a function that accepts every response', () => loose, false],
+  ['one key', () => 'x', false],
+  ['functions that tell the responses apart', (text: string) => (m: ClusterMessage) => m.text() === text, true],
+])('the second response to a retried request reaches no later request, with %s', (_name, matchOf, keepsSession) =>
+  simulate({ ...delayed, nodes: 3 }, async (cluster) => {
+    const client = await cluster.connect(byKey);
+    const leader = await cluster.awaitLeader();
+    const sessionId = client.session?.clusterSessionId;
+    const request = async (text: string) =>
+      (await client.request(text, matchOf(text), { idempotent: true, timeoutMs: 40_000 })).text();
+    const first = request('x:A:5000');
+    await cluster.advance(200);
+    leader.kill();
+    expect([await first, await request('x:B:5000')]).toEqual(['x:A:5000', 'x:B:5000']);
+    expect(client.session?.clusterSessionId === sessionId).toBe(keepsSession);
+    leader.start();
+  }),
+);
+
+it.each([
+  ['in a new session', 0],
+  ['while it waits for another request', 1500],
+])('a request that reuses an abandoned key does not get the late response %s', (_name, otherDelayMs) =>
+  simulate(delayed, async (cluster) => {
+    const client = await cluster.connect(byKey);
+    const other = client.request(`8:other:${otherDelayMs}`, '8');
+    await expect(client.request('7:place:1000', '7', { timeoutMs: 500 })).rejects.toMatchObject({ code: 'TIMEOUT' });
+    expect((await client.request('7:cancel:1000', '7')).text()).toBe('7:cancel:1000');
+    await other;
+  }),
+);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Finds the request of a response by the requests' match functions. Aeron's cluster protocol has no correlation id, and
- * a function may accept the response to another request. Four rules keep such a response from the wrong caller:
+ * a function may accept the response to another request. Five rules keep such a response from the wrong caller:
  *
  * 1. A function without a parameter, such as `() => true`, can't tell responses apart. So its request is sent alone.
  * 2. A request that was abandoned after it was sent keeps its place, and consumes its late response.
@@ -9,6 +9,8 @@
  *    response is unconfirmed until each of them has one.
  * 4. An abandoned request that never gets a response would consume that of the next. So if the functions are known to
  *    be ambiguous, the next request is sent in a new session.
+ * 5. A request that was resent in the same session may get a response for each attempt. So a later request that could
+ *    accept the extra response is sent in a new session.
  */
 
 import { AeronError } from '../values/aeron-error.ts';
@@ -35,6 +37,8 @@ export class PredicateMatcher<Incoming> {
   readonly #unconfirmed = new Map<QueuedRequest, Incoming>();
   /** For a request in `#sent`, the earlier requests whose responses its own response confirms. */
   readonly #dependents = new Map<QueuedRequest, QueuedRequest[]>();
+  /** The latest responses to retries in this session. Each shows what an extra response would look like. */
+  readonly #retryResponses: Incoming[] = [];
   /** The last request with a parameterless function that was sent. */
   #lastBlind: QueuedRequest | undefined;
   /** Whether two requests have ever accepted the same message. */
@@ -58,19 +62,21 @@ export class PredicateMatcher<Incoming> {
       return false;
     }
     const isBlindPending = this.#lastBlind?.list === this.#sent && !this.#abandoned.has(this.#lastBlind);
-    const needsSessionAlone = isBlind(next) || isBlindPending || this.needsNewSession(next);
+    const needsSessionAlone = isBlind(next) || isBlindPending;
     // Further requests could keep a response unconfirmed forever.
     return this.#unconfirmed.size > 0 || (needsSessionAlone && this.#sent.size > this.#abandoned.size);
   }
 
   needsNewSession(next: QueuedRequest): boolean {
+    if (typeof next.match !== 'function' || (this.#abandoned.size === 0 && this.#retryResponses.length === 0)) {
+      return false;
+    }
     return (
-      this.#abandoned.size > 0 &&
-      typeof next.match === 'function' &&
-      (isBlind(next) ||
-        this.#isAmbiguous ||
-        this.#lastBlind?.list === this.#sent ||
-        this.#abandoned.size >= MAX_ABANDONED)
+      isBlind(next) ||
+      this.#isAmbiguous ||
+      this.#lastBlind?.list === this.#sent ||
+      this.#abandoned.size >= MAX_ABANDONED ||
+      this.#retryResponses.some((response) => acceptsForeignResponse(next, response))
     );
   }
 
@@ -100,6 +106,7 @@ export class PredicateMatcher<Incoming> {
       this.#sent.remove(request);
     }
     this.#abandoned.clear();
+    this.#retryResponses.length = 0;
   }
 
   /** @returns the sequence number of the request that accepted the message, or infinity if none did. */
@@ -108,6 +115,9 @@ export class PredicateMatcher<Incoming> {
     // A retry gets its own response. If it took this one, its own would go to the next request.
     if (request === undefined || (request.isRetry && isFromEarlierTerm)) {
       return Number.POSITIVE_INFINITY;
+    }
+    if (request.isRetry && this.#retryResponses.push(message) > MAX_RIVALS) {
+      this.#retryResponses.shift();
     }
     const rival = this.#find(request.next, message, MAX_RIVALS);
     const answered = this.#dependents.get(request) ?? [];
@@ -154,6 +164,14 @@ export class PredicateMatcher<Incoming> {
 
 function isBlind({ match }: QueuedRequest): boolean {
   return typeof match === 'function' && match.length === 0;
+}
+
+function acceptsForeignResponse({ match }: QueuedRequest, response: unknown): boolean {
+  try {
+    return typeof match === 'function' && requireSyncResult('match', match(response as never));
+  } catch {
+    return false; // a function need not understand the response to another request
+  }
 }
 
 function ambiguousQueryError(): AeronError {

@@ -64,7 +64,7 @@ export class QueuedRequest implements PendingCall {
   readonly reject: (reason: unknown) => void;
   /** The number of times that the service closed the session while this was the oldest pending request. */
   closeCount = 0;
-  /** Whether the request was queued again after it had been sent. */
+  /** Whether the request was queued again after it had been sent in the current session. */
   isRetry = false;
   /** When the request was last sent. Set only for queries. */
   sentAtNs = 0;

@@ -24,7 +24,7 @@ const MAX_SESSION_CLOSES = 3;
  * connected for 5 s. It is below 10 s, because a leader with a blocked service keeps running for at least 10 s.
  */
 const POISON_QUERY_AFTER_NS = 7e9;
-/** How many keys of abandoned requests are remembered, so that no match function gets their late responses. */
+/** How many keys of abandoned requests are remembered, so that no other request gets their late responses. */
 const MAX_ABANDONED_KEYS = 4096;
 
 /** A protocol in which one message can carry several requests or responses. */
@@ -60,7 +60,10 @@ interface RequestQueueDependencies<Outgoing, Incoming> {
   maxLength(): number | undefined;
   /** Called when a request completes and no request with a correlation key remains pending. */
   onIdle?(): void;
-  /** Asks for a new session, in which no late response can arrive. It is called until `onSessionLost` follows. */
+  /**
+   * Asks for a new session, in which no late response can arrive. It is called on each poll while the next request needs
+   * one and no sent request is pending.
+   */
   replaceSession?(): void;
 }
 
@@ -71,7 +74,8 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   readonly #calls: PendingCalls<QueuedRequest>;
   readonly #unsentRequests = new RequestList();
   readonly #matcher: PredicateMatcher<Incoming>;
-  readonly #abandonedKeys = new Set<unknown>();
+  /** The keys that may still get a response. The value is true after a retry, when the number of responses is unknown. */
+  readonly #abandonedKeys = new Map<unknown, boolean>();
   readonly #progress = new ResponseProgress();
   readonly #onResponse = (key: unknown, response: unknown): void => {
     this.#isResponding = true;
@@ -117,11 +121,14 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
           this.#unsentRequests.remove(request);
         }
         if (typeof request.match === 'function') {
+          if (!wasSent && request.isRetry) {
+            this.#matcher.onSent(request); // the earlier attempt may still get a response
+          }
           this.#matcher.onRemoved(request);
         } else if (request.match !== undefined) {
           this.#keyedRequestCount--;
-          if (wasSent && !this.#isResponding && this.envelope === undefined) {
-            this.#rememberAbandonedKey(request.key);
+          if (this.envelope === undefined && (request.isRetry || (wasSent && !this.#isResponding))) {
+            this.#rememberAbandonedKey(request);
           }
         }
         if (this.#keyedRequestCount === 0) {
@@ -195,7 +202,17 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   /** Whether the next unsent request waits for the responses to earlier ones, rather than for the transport. */
   get awaitsTurn(): boolean {
     const { first } = this.#unsentRequests;
-    return first !== undefined && this.#matcher.mustWait(first);
+    return (
+      first !== undefined && (this.#matcher.mustWait(first) || (this.#hasSentRequests && this.#needsNewSession(first)))
+    );
+  }
+
+  get #hasSentRequests(): boolean {
+    return this.#calls.size > this.#unsentRequests.size;
+  }
+
+  #needsNewSession(next: QueuedRequest): boolean {
+    return (this.#abandonedKeys.size > 0 && this.#abandonedKeys.has(next.key)) || this.#matcher.needsNewSession(next);
   }
 
   /** Returns a function that tells whether all messages that are unsent now have been sent or have failed. */
@@ -275,6 +292,9 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
       this.#calls.fail(request, sessionLostError('the session was lost before the cluster responded'));
     }
     this.requeueIdempotent();
+    for (const request of this.#calls.all()) {
+      request.isRetry = false; // no response to an earlier attempt can arrive in the next session
+    }
     this.#matcher.onSessionLost();
     this.#abandonedKeys.clear();
   }
@@ -319,8 +339,10 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
       if (this.#matcher.mustWait(first)) {
         break;
       }
-      if (this.#matcher.needsNewSession(first)) {
-        this.#dependencies.replaceSession?.();
+      if (this.#needsNewSession(first)) {
+        if (!this.#hasSentRequests) {
+          this.#dependencies.replaceSession?.();
+        }
         break;
       }
       const requests = this.#nextBatch(first);
@@ -390,9 +412,9 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return requests;
   }
 
-  #rememberAbandonedKey(key: unknown): void {
-    if (this.#abandonedKeys.add(key).size > MAX_ABANDONED_KEYS) {
-      this.#abandonedKeys.delete(this.#abandonedKeys.values().next().value);
+  #rememberAbandonedKey({ key, isRetry }: QueuedRequest): void {
+    if (this.#abandonedKeys.set(key, isRetry).size > MAX_ABANDONED_KEYS) {
+      this.#abandonedKeys.delete(this.#abandonedKeys.keys().next().value);
     }
   }
 
@@ -403,9 +425,16 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     }
     try {
       this.envelope?.unpack(message.data, this.#onResponse);
-      const key = requireSyncResult('correlationIdOf', this.#dependencies.correlationIdOf?.(message));
-      if (key === undefined || this.#calls.get(normalizeKey(key)) === undefined) {
-        return this.#abandonedKeys.delete(normalizeKey(key));
+      const key = normalizeKey(requireSyncResult('correlationIdOf', this.#dependencies.correlationIdOf?.(message)));
+      // A pending request with an abandoned key has not been sent, so the message can't be its response.
+      if (this.#abandonedKeys.size > 0 && this.#abandonedKeys.has(key)) {
+        if (this.#abandonedKeys.get(key) === false) {
+          this.#abandonedKeys.delete(key);
+        }
+        return true;
+      }
+      if (key === undefined || this.#calls.get(key) === undefined) {
+        return false;
       }
       this.#onResponse(key, message);
       return true;

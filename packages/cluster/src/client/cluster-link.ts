@@ -3,7 +3,7 @@
  * Keeps a session with a cluster open: sends keep-alives, and opens a new session when the session is lost. The link
  * does work only when `poll` is called.
  */
-import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
+import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED, type Publication } from '@aeron/client';
 import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
 import { AeronError } from '@aeron/core';
 import { Backoff, incarnationChangedError } from '@aeron/core/internal';
@@ -90,6 +90,8 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   #hasSentSinceLastPoll = false;
   #openedNs = 0;
   #mustReplaceSession = false;
+  /** The flush that precedes the replacement of the session. A later message makes it obsolete. */
+  #flush: { readonly ingress: Publication; hasEnded: boolean } | undefined;
   readonly #reconnectBackoff = new Backoff(INITIAL_BACKOFF_NS, MAX_BACKOFF_NS);
 
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, permit: ConnectPermit) {
@@ -126,13 +128,32 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   offer(message: MessageBytes | MessageParts, isQuery: boolean): number {
     const { session } = this;
     const result = (isQuery ? session?.offerQuery(message) : session?.offer(message)) ?? NOT_CONNECTED;
-    this.#hasSentSinceLastPoll ||= result > 0;
+    if (result > 0) {
+      this.#hasSentSinceLastPoll = true;
+      this.#mustReplaceSession = false;
+      this.#flush = undefined;
+    }
     return result;
   }
 
-  /** Makes the next poll close the session, so that the link opens another. Does nothing while there is no leader. */
+  /**
+   * Makes a poll close the session once the sent messages have reached the leader's machine, so that the link opens
+   * another. Call it until the session is lost. Does nothing while there is no leader.
+   */
   replaceSession(): void {
-    this.#mustReplaceSession = this.session?.state === 'CONNECTED';
+    const ingress = this.session?.state === 'CONNECTED' ? this.session.ingressPublication : undefined;
+    if (ingress !== undefined && this.#flush?.ingress !== ingress) {
+      const flush = { ingress, hasEnded: false };
+      const onEnded = (): void => {
+        flush.hasEnded = true;
+      };
+      this.#flush = flush;
+      // Without a timeout, the flush fails only if the messages can never arrive. `sessionLost` reports that risk.
+      ingress
+        .flush({ signal: this.#closeController.signal, timeoutMs: Number.POSITIVE_INFINITY })
+        .then(onEnded, onEnded);
+    }
+    this.#mustReplaceSession = ingress !== undefined && this.#flush?.hasEnded === true;
   }
 
   poll(): number {
@@ -159,7 +180,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       this.#onSessionLost(
         new AeronError(
           'CLUSTER_SESSION_LOST',
-          'the client closed the session, because a late response to an abandoned request could match the next request',
+          'the client closed the session, because a late response to an earlier request could match the next request',
         ),
       );
     } else {
@@ -191,6 +212,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     this.#lastTermId = this.#session?.leadershipTermId ?? -1;
     this.#session = undefined;
     this.#mustReplaceSession = false;
+    this.#flush = undefined;
     this.awaitsLeader = false;
     const isClosedByService = this.#knownLossCause === 'CLOSED_BY_SERVICE';
     if (isClosedByService) {
@@ -292,7 +314,8 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
  * - `CONNECTION_LOST`: the leader is the same. The network failed, or this process sent nothing for too long.
  * - `CLOSED_BY_SERVICE`: a service closed the session.
  * - `DRIVER_LOST`: the client lost its own media driver.
- * - `REQUEST_ABANDONED`: a request timed out or was aborted, and its late response could have matched the next request.
+ * - `REQUEST_ABANDONED`: a request timed out, was aborted or was resent, and a late response could have matched the
+ *   next request.
  */
 export type SessionLossCause =
   | 'CLUSTER_RESTARTED'
