@@ -16,7 +16,7 @@ const PRESETS: Readonly<Record<string, readonly string[]>> = {
 const USUAL_KIB: Readonly<Record<string, number>> = {
   agent: 150,
   archive: 1500,
-  base: 190,
+  base: 230,
   client: 800,
   cluster: 2900,
   codecs: 3200,

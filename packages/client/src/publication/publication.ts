@@ -84,7 +84,7 @@ export interface PublicationConductor extends ResourceConductor {
   releasePublication(publication: Publication): void;
 }
 
-/** What a writable stream needs to publish its markers. See api/writer-markers.ts. @internal */
+/** What a writable stream needs to publish its markers. See api/writer-markers.ts. */
 export interface MarkablePublication {
   readonly channel: string;
   readonly streamId: number;
