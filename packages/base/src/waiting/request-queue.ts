@@ -61,8 +61,8 @@ interface RequestQueueDependencies<Outgoing, Incoming> {
   /** Called when a request completes and no request with a correlation key remains pending. */
   onIdle?(): void;
   /**
-   * Asks for a new session, in which no late response can arrive. It is called on each poll while the next request needs
-   * one and no sent request is pending.
+   * Asks for a new session, in which no late response can arrive. It is called on each poll while the next request
+   * needs one and no sent request is pending.
    */
   replaceSession?(): void;
 }
@@ -74,7 +74,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   readonly #calls: PendingCalls<QueuedRequest>;
   readonly #unsentRequests = new RequestList();
   readonly #matcher: PredicateMatcher<Incoming>;
-  /** The keys that may still get a response. The value is true after a retry, when the number of responses is unknown. */
+  /** The keys that may still get a response. The value is true after a retry, which makes their number unknown. */
   readonly #abandonedKeys = new Map<unknown, boolean>();
   readonly #progress = new ResponseProgress();
   readonly #onResponse = (key: unknown, response: unknown): void => {

@@ -140,7 +140,7 @@ export class DigestBuilder {
 
   onSnapshotEnd(hasSnapshot: boolean): void {
     if (this.#digestAtSnapshot !== undefined) {
-      // The digest of a complete snapshot is never withheld, because the module would store the snapshot without a vote.
+      // The digest of a complete snapshot is never withheld, or the module would store the snapshot without a vote.
       if (hasSnapshot || !this.#isWithheld(this.#digestAtSnapshot.logPosition)) {
         this.#onDigest({ ...this.#digestAtSnapshot, hasSnapshot, snapshotHash: this.#snapshotHash });
       }
