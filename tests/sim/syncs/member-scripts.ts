@@ -14,6 +14,7 @@ import {
   neededBlockRanges,
   serviceFilesDirectory,
 } from '@aeron/cluster/files/service-file-list';
+import { Disagreement } from '@aeron/cluster/module/operating/disagreement';
 import { RepairSpace } from '@aeron/cluster/module/recovery/repair-space';
 import { FileCopier } from '@aeron/cluster/recordings/copy-files';
 import { SourcePool } from '@aeron/cluster/recordings/fetch-file';
@@ -56,6 +57,25 @@ function watchMember(cuts: PowerCuts) {
   const member = openMember(machine.platform);
   cuts.watch(machine.host, (platform) => describeMember(openMember(platform)), 'vote=-1');
   return { ...machine, member };
+}
+
+/** Starts the part of a member that suspends its responses. No later digest settles a dispute. */
+function startDisagreement(platform: Platform, suspendResponses: (isSuspended: boolean) => void): Disagreement {
+  const readiness = { clear: () => undefined, report: () => undefined };
+  const dependencies = { platform, readiness, config: { clusterDirectoryName: DIRECTORY } };
+  return new Disagreement(
+    dependencies as never,
+    { quorum: 2, isConfirmedLater: () => false } as never,
+    suspendResponses,
+  );
+}
+
+function describeResponses(platform: Platform): string {
+  let state = 'responding';
+  startDisagreement(platform, (isSuspended) => {
+    state = isSuspended ? 'suspended' : 'responding';
+  }).poll(0);
+  return state;
 }
 
 /** A service's file of one block, and a source that has it. */
@@ -302,6 +322,25 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
       },
     }),
   ),
+  {
+    title: 'a member stays suspended from a disputed snapshot until a confirmed one',
+    needs: ['disagreement.ts onSnapshot replaceFile', 'disagreement.ts #removeMarker syncDirectory'],
+    async run(cuts) {
+      const { host, platform } = newMachine();
+      const disagreement = startDisagreement(platform, () => undefined);
+      const comparison = (isConfirmed: boolean) =>
+        ({
+          ownDigest: { serviceId: 0, hasSnapshot: true },
+          otherDigests: [],
+          isConfirmed,
+          hasResponseConflict: !isConfirmed,
+        }) as never;
+      cuts.watch(host, describeResponses, 'responding');
+      disagreement.onComparison(comparison(false));
+      await cuts.change('suspended', () => disagreement.onSnapshot([comparison(false)]));
+      await cuts.change('responding', () => disagreement.onSnapshot([comparison(true)]));
+    },
+  },
   {
     title: 'a vote during a change in the background loses neither of them',
     needs: [],
