@@ -120,23 +120,23 @@ export class PredicateMatcher<Incoming> {
       this.#retryResponses.shift();
     }
     const rival = this.#find(request.next, message, MAX_RIVALS);
-    const answered = this.#dependents.get(request) ?? [];
+    const matched = this.#dependents.get(request) ?? [];
     this.#dependents.delete(request);
     this.#sent.remove(request);
     if (!this.#abandoned.delete(request)) {
-      answered.push(request);
+      matched.push(request);
       this.#unconfirmed.set(request, message);
     }
     if (rival === undefined) {
-      for (const each of answered.filter((candidate) => this.#unconfirmed.has(candidate))) {
+      for (const each of matched.filter((candidate) => this.#unconfirmed.has(candidate))) {
         this.#owner.resolve(each, this.#unconfirmed.get(each) as Incoming);
       }
     } else {
       this.#isAmbiguous = true;
-      this.#dependents.set(rival, this.#dependents.get(rival)?.concat(answered) ?? answered);
+      this.#dependents.set(rival, this.#dependents.get(rival)?.concat(matched) ?? matched);
       if (request.isQuery && !rival.isQuery) {
         // A command can overtake a query, so the order of the responses says nothing.
-        for (const each of [...answered, rival]) {
+        for (const each of [...matched, rival]) {
           this.#owner.fail(each, ambiguousQueryError());
         }
       }

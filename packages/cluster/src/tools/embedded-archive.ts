@@ -5,6 +5,7 @@ import { AeronArchive } from '@aeron/archive/low-level';
 import { randomAeronDirectory } from '@aeron/codecs/internal';
 import type { Logger } from '@aeron/core';
 import { type LogCode, loggerFromSink, withoutErrorMessages } from '@aeron/core/internal';
+import { SYNC_DEFAULTS } from '../launcher/node-defaults.ts';
 import type { ClusterToolContext } from './tool-context.ts';
 
 /**
@@ -12,7 +13,7 @@ import type { ClusterToolContext } from './tool-context.ts';
  * the driver treat its clients as dead.
  */
 const DEFAULT_PROPERTIES = {
-  'aeron.archive.file.sync.level': '1',
+  ...SYNC_DEFAULTS,
   'aeron.term.buffer.sparse.file': 'true',
   'aeron.client.liveness.timeout': '600s',
   'aeron.driver.timeout': '600000',

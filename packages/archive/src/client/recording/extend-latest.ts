@@ -25,7 +25,7 @@ export async function extendLatest(
     if (first !== undefined) {
       return first;
     }
-    // Not the last id, which on a Java archive may be that of another loser's recording.
+    // Another call won the race. Take the first id, because on a Java archive a later one may be about to be purged.
     [latestId] = await feedRecordingIds(client, channel, streamId, options);
   }
   const descriptor = await awaitRecordingStopped(client, latestId, options);
