@@ -7,7 +7,14 @@
  */
 import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_FLAGS_OFFSET } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
-import { checkArgument, copyBytes, copyFragment, Expect, LONG_MESSAGE_LENGTH, withFields } from '@aeron/core/internal';
+import {
+  checkArgument,
+  copyBytes,
+  Expect,
+  joinFragments,
+  MIN_GROUPED_MESSAGE_LENGTH,
+  withFields,
+} from '@aeron/core/internal';
 import { Header } from './header.ts';
 
 export const MAX_CAPACITY = 2147483639;
@@ -107,19 +114,14 @@ export class BufferBuilder {
       bytesPerFragment === length ? 0 : (Math.ceil(length / bytesPerFragment) - 1) * DATA_HEADER_BLOCK_LENGTH;
     source.boundsCheck(sourceOffset, length + headersLength);
     const target = this.#buffer;
-    for (
-      let targetOffset = this.#limit, from = sourceOffset;
-      targetOffset < requiredCapacity;
-      targetOffset += bytesPerFragment
-    ) {
-      // The best copy function depends on the message length, which is not known yet. Use the buffer's capacity as an
-      // estimate: it shows whether this session has sent large messages.
-      if (target.capacity >= LONG_MESSAGE_LENGTH) {
-        copyFragment(target, targetOffset, source, from, Math.min(bytesPerFragment, requiredCapacity - targetOffset));
-      } else {
-        copyBytes(target, targetOffset, source, from, Math.min(bytesPerFragment, requiredCapacity - targetOffset));
+    // The message's length is not known yet. The buffer's capacity shows whether this session has sent large messages.
+    if (target.capacity >= MIN_GROUPED_MESSAGE_LENGTH) {
+      joinFragments(target, this.#limit, source, sourceOffset, length, bytesPerFragment, DATA_HEADER_BLOCK_LENGTH);
+    } else {
+      for (let to = this.#limit, from = sourceOffset; to < requiredCapacity; to += bytesPerFragment) {
+        copyBytes(target, to, source, from, Math.min(bytesPerFragment, requiredCapacity - to));
+        from += bytesPerFragment + DATA_HEADER_BLOCK_LENGTH;
       }
-      from += bytesPerFragment + DATA_HEADER_BLOCK_LENGTH;
     }
     this.#limit = requiredCapacity;
   }

@@ -5,7 +5,8 @@
  */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
-import { allocateUntransferable, copyFragment } from '@aeron/core/internal';
+import { allocateUntransferable, copyFragment, joinFragments } from '@aeron/core/internal';
+import type { BufferBuilder } from './buffer-builder.ts';
 import { Header } from './header.ts';
 import type { Image } from './image.ts';
 import { Message } from './message.ts';
@@ -14,9 +15,28 @@ const BLOCK_LENGTH = 64 * 1024;
 /** A longer copy gets its own memory, so that at most this much of a block stays unused. */
 const MAX_SHARED_LENGTH = BLOCK_LENGTH / 4;
 const MAX_RUN_FRAMES = 256;
+/** A thread that has allocated this much for copies counts as a busy reader. */
+const BUSY_READER_BYTES = 64 * 1024 * 1024;
+/** Just below the largest block that adjusts glibc's thresholds. */
+const THRESHOLD_BLOCK_LENGTH = 31 * 1024 * 1024;
 
 let block = AtomicBuffer.allocate(0);
 let blockOffset = 0;
+let allocatedBytes = 0;
+
+/**
+ * After each garbage collection, glibc returns the freed copies to the kernel, and the next copies fault their pages in
+ * again. That costs three times as much as copying. Once glibc has freed a large block, it keeps up to twice that size
+ * (mallopt(3), M_MMAP_THRESHOLD). So a busy reader discards one such block, whose pages it never touches.
+ */
+function countAllocation(length: number): void {
+  if (allocatedBytes < BUSY_READER_BYTES) {
+    allocatedBytes += length;
+    if (allocatedBytes >= BUSY_READER_BYTES) {
+      Buffer.allocUnsafeSlow(THRESHOLD_BLOCK_LENGTH);
+    }
+  }
+}
 
 /** Makes room for `length` bytes in the current block. @returns false if they need their own memory. */
 function ensureBlockSpace(length: number): boolean {
@@ -28,12 +48,14 @@ function ensureBlockSpace(length: number): boolean {
     // Transferring one message to a worker must not empty the other messages in the block.
     block = new AtomicBuffer(allocateUntransferable(BLOCK_LENGTH));
     blockOffset = 0;
+    countAllocation(BLOCK_LENGTH);
   }
   return true;
 }
 
 function allocate(length: number): { readonly buffer: AtomicBuffer; readonly offset: number } {
   if (!ensureBlockSpace(length)) {
+    countAllocation(length);
     return { buffer: new AtomicBuffer(Buffer.allocUnsafeSlow(length)), offset: 0 };
   }
   const offset = blockOffset;
@@ -54,17 +76,26 @@ export function copyMessage(source: AtomicBuffer, sourceOffset: number, length: 
  *
  * @param header the first fragment, whose frame length is `frameLength`.
  * @param logLength the result of `Image.fragmentedLengthAt`.
+ * @param builder if given, its memory is reused for the message.
  */
-export function copyFragmentedMessage(header: Header, frameLength: number, logLength: number): Message {
-  const source = header.buffer;
+export function copyFragmentedMessage(
+  header: Header,
+  frameLength: number,
+  logLength: number,
+  builder: BufferBuilder | undefined,
+): Message {
   const length = logLength - Math.ceil(logLength / frameLength) * DATA_HEADER_BLOCK_LENGTH;
-  const fragmentLength = frameLength - DATA_HEADER_BLOCK_LENGTH;
-  const { buffer, offset } = allocate(length);
-  let from = header.offset + DATA_HEADER_BLOCK_LENGTH;
-  for (let copied = 0; copied < length; copied += fragmentLength, from += frameLength) {
-    copyFragment(buffer, offset + copied, source, from, Math.min(fragmentLength, length - copied));
-  }
+  const payloadLength = frameLength - DATA_HEADER_BLOCK_LENGTH;
+  const from = header.offset + DATA_HEADER_BLOCK_LENGTH;
   const position = (header.context as Image).positionAt(header.offset + alignFrame(logLength));
+  if (builder !== undefined) {
+    builder.reset();
+    builder.appendFragments(header.buffer, from, length, payloadLength);
+    builder.reset();
+    return new Message(builder.buffer.view, 0, length, header, position);
+  }
+  const { buffer, offset } = allocate(length);
+  joinFragments(buffer, offset, header.buffer, from, length, payloadLength, DATA_HEADER_BLOCK_LENGTH);
   return new Message(buffer.view, offset, length, header, position);
 }
 

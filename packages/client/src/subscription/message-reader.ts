@@ -143,9 +143,7 @@ export class MessageReader {
       emptyImageCount = 0;
       this.#fragmentsReadFromImage++;
       this.fragmentsRead++;
-      const message =
-        (mode.copy ? this.#copyWholeMessage(image, header, mode) : undefined) ??
-        this.#consumeFrame(image, header, mode);
+      const message = this.#takeWholeMessage(image, header, mode) ?? this.#consumeFrame(image, header, mode);
       if (message !== undefined) {
         return message;
       }
@@ -204,24 +202,37 @@ export class MessageReader {
     }
   }
 
-  /** The fast paths for copies. @returns undefined if the frame must be consumed separately. */
-  #copyWholeMessage(image: Image, header: Header, mode: ReadMode): Message | undefined {
+  /** The fast paths for runs of copies and for fragments. @returns undefined if the frame must be consumed alone. */
+  #takeWholeMessage(image: Image, header: Header, mode: ReadMode): Message | undefined {
     const { offset, frameLength, flags } = header;
-    if ((flags & UNFRAGMENTED) === UNFRAGMENTED) {
+    if (mode.copy && (flags & UNFRAGMENTED) === UNFRAGMENTED) {
       this.#run.fill(image, header, mode.fragmentLimit - this.#fragmentsReadFromImage + 1);
       return this.#run.take();
     }
-    const isFirstFragment = mode.assemble && (flags & DATA_HEADER_BEGIN_FLAG) !== 0;
+    const isFirstFragment = mode.assemble && (flags & UNFRAGMENTED) === DATA_HEADER_BEGIN_FLAG;
     const logLength = isFirstFragment ? image.fragmentedLengthAt(offset, frameLength) : 0;
-    const message = logLength === 0 ? undefined : copyFragmentedMessage(header, frameLength, logLength);
-    if (message === undefined || !image.isStillReadable(offset)) {
+    if (logLength === 0) {
+      return undefined;
+    }
+    const builder = mode.copy ? undefined : this.#assemblyOf(image).builder;
+    const message = copyFragmentedMessage(header, frameLength, logLength, builder);
+    if (!image.isStillReadable(offset)) {
       return undefined;
     }
     const furtherFragmentCount = Math.ceil(logLength / frameLength) - 1;
     this.fragmentsRead += furtherFragmentCount;
     this.#fragmentsReadFromImage += furtherFragmentCount;
-    image.advanceTo(message.position);
+    this.#markDelivered(image, message.position, !mode.copy);
     return message;
+  }
+
+  #markDelivered(image: Image, position: number, isView: boolean): void {
+    if (isView) {
+      this.#lastViewImage = image;
+      this.#lastViewEndPosition = position;
+    } else {
+      image.advanceTo(position);
+    }
   }
 
   #consumeFrame(image: Image, header: Header, mode: ReadMode): Message | undefined {
@@ -238,12 +249,7 @@ export class MessageReader {
     if (!image.isStillReadable(header.offset)) {
       return undefined;
     }
-    if (message === undefined || mode.copy) {
-      image.advanceTo(position);
-    } else {
-      this.#lastViewImage = image;
-      this.#lastViewEndPosition = position;
-    }
+    this.#markDelivered(image, position, message !== undefined && !mode.copy);
     return message;
   }
 

@@ -16,7 +16,8 @@
 import {
   AtomicBuffer,
   copyFragment,
-  LONG_MESSAGE_LENGTH,
+  FRAGMENT_GROUP_BYTES,
+  MIN_GROUPED_MESSAGE_LENGTH,
   requireSyncResult,
   storeInt32Release,
 } from '@aeron/core/internal';
@@ -79,8 +80,8 @@ function writeFragments(
   length: number,
   supplier: ReservedValueSupplier | undefined,
 ): void {
-  if (length >= LONG_MESSAGE_LENGTH && supplier === undefined) {
-    writeLongMessage(log, source, offset, length);
+  if (supplier === undefined && (length >= MIN_GROUPED_MESSAGE_LENGTH || !(source instanceof AtomicBuffer))) {
+    writeFragmentGroups(log, source, offset, length);
     return;
   }
   const { termBuffer, termId, maxPayloadLength } = log;
@@ -171,43 +172,45 @@ function supplyReservedValue(
   }
 }
 
-// Writes the fragments of a large message in groups. The first frame of a group is committed last, so that subscribers
-// do not read cache lines that are still being written. Until then, that frame's negative length spans the rest of the
-// claimed space. If the process dies, the driver therefore turns all of that space into padding.
-
 /**
- * The payload of one group of fragments, written in about 10 µs. Subscribers read a group while the next is written.
+ * Writes a message in groups of fragments, so that subscribers read a group while the next is written. The caller has
+ * claimed the space and checked `source`'s range.
+ *
+ * One call copies a group's payload, and its fragments are then moved apart to make room for their headers. Meanwhile,
+ * payload lies where headers belong. So the group's first frame is committed last, and until then its negative length
+ * spans the rest of the claimed space. If the process dies, the driver turns all of that space into padding.
  */
-const FRAGMENT_GROUP_BYTES = 64 * 1024;
-
-/** Writes a large message in groups of fragments. The caller has claimed the space and checked `source`'s range. */
-function writeLongMessage(log: PublicationLog, source: PayloadSource, offset: number, length: number): void {
+function writeFragmentGroups(log: PublicationLog, source: PayloadSource, offset: number, length: number): void {
   const { termBuffer, termId, maxPayloadLength } = log;
-  const words = termBuffer.int32;
-  let frameOffset = log.frameOffset;
-  const claimEnd = frameOffset + framedLength(log, length);
-  let written = 0;
-  while (written < length) {
-    const groupOffset = frameOffset;
-    const firstFrameLength = Math.min(length - written, maxPayloadLength) + DATA_HEADER_LENGTH;
-    const groupEnd = Math.min(written + FRAGMENT_GROUP_BYTES, length);
+  const { int32: words, bytes } = termBuffer;
+  const stride = maxPayloadLength + DATA_HEADER_LENGTH;
+  const maxGroupLength = Math.ceil(FRAGMENT_GROUP_BYTES / maxPayloadLength) * maxPayloadLength;
+  let groupOffset = log.frameOffset;
+  const claimEnd = groupOffset + framedLength(log, length);
+  for (let written = 0; written < length; written += maxGroupLength) {
+    const groupLength = Math.min(length - written, maxGroupLength);
+    const count = Math.ceil(groupLength / maxPayloadLength);
+    const payloadOffset = groupOffset + DATA_HEADER_LENGTH;
     words[groupOffset >> 2] = groupOffset - claimEnd;
-    while (written < groupEnd) {
-      const payloadLength = Math.min(length - written, maxPayloadLength);
-      const frameLength = payloadLength + DATA_HEADER_LENGTH;
-      if (source instanceof AtomicBuffer) {
-        copyFragment(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, offset + written, payloadLength);
-      } else {
-        copyPayload(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, offset + written, payloadLength);
-      }
-      if (frameOffset !== groupOffset) {
-        words[frameOffset >> 2] = frameLength;
+    if (source instanceof AtomicBuffer) {
+      copyFragment(termBuffer, payloadOffset, source, offset + written, groupLength);
+    } else {
+      copyPayload(termBuffer, payloadOffset, source, offset + written, groupLength);
+    }
+    for (let i = count - 1; i >= 0; i--) {
+      const frameOffset = groupOffset + i * stride;
+      const start = i * maxPayloadLength;
+      const end = Math.min(start + maxPayloadLength, groupLength);
+      if (i > 0) {
+        bytes.copyWithin(frameOffset + DATA_HEADER_LENGTH, payloadOffset + start, payloadOffset + end);
+        words[frameOffset >> 2] = end - start + DATA_HEADER_LENGTH;
+        words[(frameOffset + DATA_HEADER_RESERVED_VALUE_OFFSET) >> 2] = 0;
+        words[(frameOffset + DATA_HEADER_RESERVED_VALUE_OFFSET + 4) >> 2] = 0;
       }
       writeHeaderFields(log, words, termId, frameOffset);
-      putFragmentFlags(termBuffer, frameOffset, written === 0, written + payloadLength === length);
-      frameOffset += frameLength; // all but the last fragment are aligned
-      written += payloadLength;
+      putFragmentFlags(termBuffer, frameOffset, written + start === 0, written + end === length);
     }
-    storeInt32Release(words, groupOffset >> 2, firstFrameLength);
+    storeInt32Release(words, groupOffset >> 2, Math.min(groupLength, maxPayloadLength) + DATA_HEADER_LENGTH);
+    groupOffset += count * stride;
   }
 }

@@ -21,7 +21,7 @@ describe('a long message', () => {
     const grouped = openLog(mtu);
     const single = openLog(mtu);
     for (const source of [SOURCE, new AtomicBuffer(SOURCE)]) {
-      for (const length of [32_768, 65_536, 66_049, 200_001]) {
+      for (const length of [1377, 2048, 2752, 32_768, 33_024, 33_025, 65_536, 66_049, 200_001]) {
         appendMessageExclusive(grouped, source, 3, length, undefined);
         appendMessageExclusive(single, source, 3, length, () => 0n); // a supplier needs the frames one by one
       }

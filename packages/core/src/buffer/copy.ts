@@ -38,8 +38,13 @@ const MAX_UNALIGNED_LOOP_BYTES = 128;
 const BULK_COPY_MIN_BYTES = 256;
 /** Up to this length, an array is copied byte by byte. */
 const MAX_BYTE_LOOP_BYTES = 32;
-/** Only messages of at least this length are copied with `copyFragment`, because it creates garbage on Node 20. */
-export const LONG_MESSAGE_LENGTH = 32 * 1024;
+/** Shorter messages are copied fragment by fragment, because copying a long range creates garbage on Node 20. */
+export const MIN_GROUPED_MESSAGE_LENGTH = HAS_FAST_BUFFER_COPY ? 0 : 32 * 1024;
+/**
+ * Fragments are copied in groups of this size, and then moved into place while they are in the cache. For 1376 bytes on
+ * Node 24, `copyWithin` takes 35 ns and `Buffer.copy` 90 ns.
+ */
+export const FRAGMENT_GROUP_BYTES = 32 * 1024;
 /** At or above this length, a fragment is copied by a native call instead of a loop. */
 const MIN_NATIVE_COPY_BYTES = 1024;
 
@@ -101,9 +106,9 @@ export function copyArray(
 }
 
 /**
- * Copies a fragment of a large message into or out of a log buffer. Another core last used that memory, so its cache
- * lines must be fetched. `memcpy` fetches more cache lines at a time than a loop over words does. The caller must check
- * the bounds of both ranges.
+ * Copies frames, or a part of a large message, into or out of a log buffer. Another core last used that memory, so
+ * its cache lines must be fetched. `memcpy` fetches more cache lines at a time than a loop over words does. The caller
+ * must check the bounds of both ranges.
  */
 export function copyFragment(
   target: CopyViews,
@@ -118,6 +123,43 @@ export function copyFragment(
     copyArray(target.bytes, targetOffset, source.bytes, sourceOffset, length);
   } else {
     target.bytes.set(createView(source, sourceOffset, length), targetOffset);
+  }
+}
+
+/**
+ * Joins the payloads of adjacent fragments. The caller must check the bounds. The bytes of `target` after the result
+ * may be overwritten.
+ *
+ * @param length the total length of the payloads.
+ * @param payloadLength the length of each payload but the last.
+ * @param gapLength the bytes between two payloads in `source`.
+ */
+export function joinFragments(
+  target: CopyViews,
+  targetOffset: number,
+  source: CopyViews,
+  sourceOffset: number,
+  length: number,
+  payloadLength: number,
+  gapLength: number,
+): void {
+  const stride = payloadLength + gapLength;
+  const end = targetOffset + length;
+  let from = sourceOffset;
+  for (let to = targetOffset; to < end; ) {
+    const room = Math.min(target.capacity - to, FRAGMENT_GROUP_BYTES);
+    const remainingCount = Math.ceil((end - to) / payloadLength);
+    const isLastGroup = end - to + (remainingCount - 1) * gapLength <= room;
+    const count = isLastGroup ? remainingCount : Math.max(Math.floor((room + gapLength) / stride), 1);
+    const groupLength = Math.min(count * payloadLength, end - to);
+    const copiedEnd = to + groupLength + (count - 1) * gapLength;
+    copyFragment(target, to, source, from, copiedEnd - to);
+    for (let i = 1; i < count; i++) {
+      const start = to + i * stride;
+      target.bytes.copyWithin(to + i * payloadLength, start, Math.min(start + payloadLength, copiedEnd));
+    }
+    to += groupLength;
+    from += count * stride;
   }
 }
 

@@ -2,14 +2,15 @@
 
 import { FRAME, ipcFlowFixture } from '../testing/flow-fixtures.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
-import { LogMemoryManager } from './log-memory.ts';
+import { KEEP_PAGES_NS, LogMemoryManager } from './log-memory.ts';
+import type { LogReservation } from './log-reservation.ts';
 
 const PAGE = 4096;
 const RING = 3 * TERM_LENGTH;
 const SECOND = 1e9;
 
 /** An IPC stream whose log records which pages hold memory. */
-function stream({ isSparse = true, hasHoles = true } = {}) {
+function stream({ isSparse = true, hasHoles = true, reservation = undefined as object | undefined } = {}) {
   const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
   const { terms, termLength, length } = log.mapped;
   const [subscriber, counter] = [subscribe(), log.newCounter()];
@@ -36,6 +37,7 @@ function stream({ isSparse = true, hasHoles = true } = {}) {
       log: { terms, termLength, length, discard },
       use: flow,
       isSparse,
+      reservation: reservation as LogReservation | undefined,
       counter,
       discardAhead,
       pausePublishers: hold,
@@ -79,11 +81,14 @@ describe('the memory of a log', () => {
     expect(terms[0]?.getInt32(4 * PAGE)).toBe(FRAME);
   });
 
-  it('is kept for a fast stream, and is released when it has slowed down, except for a margin', () => {
+  it('is kept between the bursts of a fast stream, and is then released, except for a margin', () => {
     const { tick, publish, held } = stream();
-    publish(9 * 1024 * 1024);
-    tick();
-    expect(held()).toEqual({ real: RING, shown: RING });
+    for (let burst = 0; burst < 2; burst++) {
+      publish(9 * 1024 * 1024);
+      tick();
+      tick(KEEP_PAGES_NS - SECOND);
+      expect(held()).toEqual({ real: RING, shown: RING });
+    }
     tick();
     expect(held()).toEqual({ real: TERM_LENGTH / 4, shown: TERM_LENGTH / 4 });
     publish(TERM_LENGTH / 2);
@@ -91,10 +96,21 @@ describe('the memory of a log', () => {
     expect(held()).toEqual({ real: 0, shown: 0 });
   });
 
+  it('is released right after a burst if the budget has little room', () => {
+    const reservation = { mustReleasePages: false, mayKeepUnusedPages: false, reconcile: () => undefined };
+    const { tick, publish, held } = stream({ reservation });
+    publish(9 * 1024 * 1024);
+    tick();
+    expect(held().real).toBe(RING);
+    tick();
+    expect(held().real).toBe(TERM_LENGTH / 4);
+  });
+
   it('is released ahead of the publishers only while they are paused', () => {
     const { tick, publish, hooks, publisherLimit } = stream();
     publish(RING);
     tick();
+    tick(KEEP_PAGES_NS - SECOND);
     const limit = publisherLimit.get();
     const limits: number[] = [];
     hooks.onDiscard = () => limits.push(publisherLimit.get());
@@ -107,6 +123,7 @@ describe('the memory of a log', () => {
     const { log, flow, terms, subscriber, tick, publish, hooks, errors, publisherLimit } = stream();
     publish(RING + FRAME);
     tick();
+    tick(KEEP_PAGES_NS - SECOND);
     const limits: number[] = [];
     hooks.onWait = () => {
       limits.push(publisherLimit.get());
@@ -127,6 +144,7 @@ describe('the memory of a log', () => {
     const { log, terms, tick, publish, hooks, errors } = stream();
     publish(RING + FRAME);
     tick();
+    tick(KEEP_PAGES_NS - SECOND);
     hooks.onDiscardAhead = jest.fn().mockImplementationOnce(() => {
       log.simulateCrashAfterClaim(TERM_LENGTH / 2);
       terms[0]?.putInt32(TERM_LENGTH / 2, 42);
@@ -139,6 +157,7 @@ describe('the memory of a log', () => {
     const { log, tick, publish, hooks, held } = stream();
     publish(RING + FRAME);
     tick();
+    tick(KEEP_PAGES_NS - SECOND);
     hooks.onDiscardAhead = jest.fn().mockImplementationOnce(() => log.simulateCrashAfterClaim(FRAME));
     tick();
     tick();
@@ -149,6 +168,7 @@ describe('the memory of a log', () => {
     const { log, tick, publish, hooks, errors } = stream();
     publish(RING + FRAME);
     tick();
+    tick(KEEP_PAGES_NS - SECOND);
     hooks.onDiscard = () => log.simulateCrashAfterClaim(TERM_LENGTH / 2);
     tick();
     expect(errors).toMatchObject([{ code: 'LOG_BUFFER_CORRUPT' }]);

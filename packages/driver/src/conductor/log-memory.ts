@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Keeps the memory of a log close to the size of its backlog, by releasing unneeded pages to the file system. A fast
- * stream keeps its pages, because a page fault costs ten times as much as writing the page. See
+ * stream keeps its pages, also between bursts, because a page fault costs ten times as much as writing the page. See
  * docs/internals/transport.md#memory-of-logs. Conductor only.
  *
  *     released   ┐     not needed     needed          written     reach
@@ -17,6 +17,8 @@ import type { LogReservation } from './log-reservation.ts';
 
 /** A stream also counts as fast above this many terms per second, because a small log then reuses its pages quickly. */
 const FAST_TERMS_PER_SECOND = 2;
+/** A stream keeps its pages for this long after it was last fast, so that its next burst finds them. */
+export const KEEP_PAGES_NS = 20 * NS_PER_SECOND;
 /** Above this rate, a stream that is not fast releases pages every `BUSY_RELEASE_INTERVAL_NS`, not only at ticks. */
 const BUSY_BYTES_PER_SECOND = 256 * 1024;
 const BUSY_RELEASE_INTERVAL_NS = 50_000_000;
@@ -84,6 +86,8 @@ export class LogMemory {
   /** The end position of the margin ahead of the writer, whose pages were not released. */
   #marginEnd = 0;
   #isFast = false;
+  #hasBusyRate = false;
+  #lastFastNs = Number.NEGATIVE_INFINITY;
   #rateSamplePosition: number;
   #rateSampleNs: number;
 
@@ -123,8 +127,8 @@ export class LogMemory {
       const writtenEnd = this.#fields.use.writtenPosition();
       this.#measureThroughput(writtenEnd, nowNs);
       this.#reportUsage(writtenEnd);
-      const shouldReleasePages =
-        this.#canDiscard && (!this.#isFast || this.#fields.reservation?.mustReleasePages === true);
+      const shouldReleasePages = this.#canDiscard && !this.#keepsPages(nowNs);
+      this.isBusy = shouldReleasePages && this.#hasBusyRate;
       const length = shouldReleasePages
         ? this.#discard(Math.min(neededEnd, writtenEnd), writtenEnd, nowNs, pauseEndNs ?? nowNs + PUBLISHER_PAUSE_NS)
         : 0;
@@ -142,6 +146,14 @@ export class LogMemory {
     }
   }
 
+  #keepsPages(nowNs: number): boolean {
+    const { reservation } = this.#fields;
+    if (this.#isFast) {
+      return reservation?.mustReleasePages !== true;
+    }
+    return nowNs - this.#lastFastNs < KEEP_PAGES_NS && reservation?.mayKeepUnusedPages !== false;
+  }
+
   #measureThroughput(writtenEnd: number, nowNs: number): void {
     const length = writtenEnd - this.#rateSamplePosition;
     const intervalNs = nowNs - this.#rateSampleNs;
@@ -151,7 +163,8 @@ export class LogMemory {
     }
     const rate = (length * NS_PER_SECOND) / intervalNs;
     this.#isFast = rate > this.#fastBytesPerSecond;
-    this.isBusy = this.#canDiscard && !this.#isFast && rate > BUSY_BYTES_PER_SECOND;
+    this.#hasBusyRate = !this.#isFast && rate > BUSY_BYTES_PER_SECOND;
+    this.#lastFastNs = this.#isFast ? nowNs : this.#lastFastNs;
     this.#rateSamplePosition = writtenEnd;
     this.#rateSampleNs = nowNs;
   }

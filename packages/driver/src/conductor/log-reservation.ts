@@ -135,6 +135,13 @@ export class LogReservation {
     return this.isStarved || (this.#budget.isStarved && this.#reservedLength > this.#budget.fairShareBytes);
   }
 
+  /** Whether the log may keep pages between bursts, which must leave room for other fast streams of its owner. */
+  get mayKeepUnusedPages(): boolean {
+    return (
+      !this.mustReleasePages && this.#budget.hasAmpleRoom && this.owner.mayReserve(this.#totalTermsLength, 'growth')
+    );
+  }
+
   /** Whether the owner is over its quota and this log can still grow, through writes beyond its reservation. */
   get isOverQuota(): boolean {
     return this.#minLength < this.#totalTermsLength && this.owner.isOverQuota();

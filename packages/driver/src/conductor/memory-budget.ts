@@ -127,6 +127,11 @@ export class MemoryBudget {
     return hasWaitingMessage || this.#total.reserved > this.#limitBytesFor('growth');
   }
 
+  /** Whether at most half of the budget is reserved, so that logs may keep pages that they do not use now. */
+  get hasAmpleRoom(): boolean {
+    return this.#total.reserved <= this.#currentBudgetBytes / 2;
+  }
+
   /** Whether reservations exceed the highest limit. The cause is another process, or a write without a reservation. */
   get isExceeded(): boolean {
     return this.#total.reserved > this.#limitBytesFor('stream');
