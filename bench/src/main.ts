@@ -12,6 +12,7 @@ import { prepareJavaPrograms } from './java/maven.ts';
 import { runMicro } from './micro-runner.ts';
 import { HELP, type Options, parseOptions } from './options.ts';
 import { overload } from './overload.ts';
+import { comparePaired } from './paired/compare.ts';
 import { describeMachine, machine } from './report/machine.ts';
 import { rowsOf } from './report/rows.ts';
 import { Samples } from './report/samples.ts';
@@ -29,6 +30,7 @@ const COMMANDS = {
   docs: async () => say(`wrote ${(await writeDocs(ROOT)).join(', ')}`),
   headlines: (options: Options) => measureHeadlines(ROOT, options),
   micro: ({ micro }: Options) => runMicro(ROOT, micro ?? ''),
+  paired: (options: Options) => comparePaired(ROOT, options),
   sweep,
   overload,
   restart,

@@ -3,12 +3,17 @@
 import { parseArgs } from 'node:util';
 import { BASELINE_PATH } from './counts/baseline.ts';
 import { MIN_ROUNDS, RECORD_PATH } from './headlines/record.ts';
+import type { PairedOptions } from './paired/plan.ts';
+import { PAIRED_PEERS, PAIRED_WORKLOADS } from './paired/workloads.ts';
 import { FULL, QUICK, type Scale } from './workloads/scale.ts';
+
+const PAIRED_ROUNDS = 8;
 
 export const HELP = `npm run bench -- [options]
   --quick         only the most telling workloads, briefly: within two minutes
   --headlines     all figures of docs/performance.md, in five rounds; --only takes jobs, such as replicated.typed
   --record        with --headlines: saves each measurement in ${RECORD_PATH}, and skips those that are there; with --count: saves the baseline
+  --paired        compares this build with others or with peers, in alternating slices; see below
   --sweep         looks for cliffs over lengths of messages and numbers of streams; --only takes ways, such as udp or udp.length
   --overload      offers a typed service 0.5 to 10 times its capacity: answered calls, and the p99 of another client
   --restart       the longest call while a follower or the leader restarts, beside a bare program
@@ -20,9 +25,32 @@ export const HELP = `npm run bench -- [options]
   --json FILE     also writes everything that was measured
   --docs          measures nothing: writes docs/performance.md and the charts of the README from that record
   --micro [TEXT]  runs the micro-benchmarks of bench/micro, or those whose file name contains the text
-  --list          names the workloads`;
+  --list          names the workloads
 
-const COMMAND_FLAGS = ['help', 'list', 'docs', 'headlines', 'micro', 'sweep', 'overload', 'restart', 'count'] as const;
+With --paired:
+  --against LIST  directories of built checkouts, and peers: ${PAIRED_PEERS.join(', ')}
+  --only LIST     ${Object.keys(PAIRED_WORKLOADS).join(', ')}
+  --sizes LIST    message lengths, such as 32,mixed,2k; mixed is 40 to 3,000 bytes
+  --loads LIST    for workloads with calls: calls in flight or per second, such as 1,200,2000/s
+  --rounds N      slices of each side for each size and load; the default is ${PAIRED_ROUNDS}
+  --slice MS      the duration of a slice
+  --pause MS      a pause before each round, which turns the slices into bursts
+  --warm-up MS    the load on each side before the first round
+  --env NAME=VALUE  a variable for the processes of this build only; can be repeated`;
+
+const COMMAND_FLAGS = [
+  'help',
+  'list',
+  'docs',
+  'headlines',
+  'paired',
+  'micro',
+  'sweep',
+  'overload',
+  'restart',
+  'count',
+] as const;
+const PAIRED_FLAGS = ['against', 'sizes', 'loads', 'slice', 'pause', 'warm-up', 'env'] as const;
 
 export interface Options {
   readonly scale: Scale;
@@ -33,6 +61,7 @@ export interface Options {
   readonly isRecorded: boolean;
   readonly isProfiled: boolean;
   readonly micro: string | undefined;
+  readonly paired: PairedOptions;
   readonly command: (typeof COMMAND_FLAGS)[number] | 'run';
 }
 
@@ -50,6 +79,14 @@ export function parseOptions(args: readonly string[]): Options {
       ours: { type: 'boolean', default: false },
       rounds: { type: 'string' },
       micro: { type: 'boolean', default: false },
+      paired: { type: 'boolean', default: false },
+      against: { type: 'string' },
+      sizes: { type: 'string' },
+      loads: { type: 'string' },
+      slice: { type: 'string' },
+      pause: { type: 'string' },
+      'warm-up': { type: 'string' },
+      env: { type: 'string', multiple: true },
       sweep: { type: 'boolean', default: false },
       overload: { type: 'boolean', default: false },
       restart: { type: 'boolean', default: false },
@@ -66,7 +103,12 @@ export function parseOptions(args: readonly string[]): Options {
   if (values.record && !values.headlines && !values.count) {
     throw new Error('--record needs --headlines or --count');
   }
-  const base = values.quick ? QUICK : { ...FULL, ...(values.headlines && { rounds: MIN_ROUNDS }) };
+  const misplaced = PAIRED_FLAGS.find((flag) => values[flag] !== undefined && !values.paired);
+  if (misplaced !== undefined) {
+    throw new Error(`--${misplaced} needs --paired`);
+  }
+  const rounds = values.headlines ? MIN_ROUNDS : values.paired ? PAIRED_ROUNDS : FULL.rounds;
+  const base = values.quick ? QUICK : { ...FULL, rounds };
   const command = COMMAND_FLAGS.find((flag) => values[flag]) ?? 'run';
   return {
     scale: values.rounds === undefined ? base : { ...base, rounds: countOf('--rounds', values.rounds) },
@@ -77,6 +119,15 @@ export function parseOptions(args: readonly string[]): Options {
     isRecorded: values.record,
     isProfiled: values.profile,
     micro: values.micro ? (positionals[0] ?? '') : undefined,
+    paired: {
+      against: listOf(values.against ?? ''),
+      sizes: values.sizes?.split(','),
+      loads: values.loads?.split(','),
+      sliceMs: values.slice === undefined ? undefined : countOf('--slice', values.slice),
+      pauseMs: values.pause === undefined ? undefined : countOf('--pause', values.pause, 0),
+      warmUpMs: values['warm-up'] === undefined ? undefined : countOf('--warm-up', values['warm-up'], 0),
+      variables: values.env ?? [],
+    },
     command,
   };
 }
@@ -85,10 +136,10 @@ function listOf(text: string): string[] {
   return text.split(',').filter((part) => part !== '');
 }
 
-function countOf(option: string, text: string): number {
+function countOf(option: string, text: string, min = 1): number {
   const count = Number(text);
-  if (!Number.isInteger(count) || count < 1) {
-    throw new Error(`${option} must be a whole number above 0: ${text}`);
+  if (!Number.isInteger(count) || count < min) {
+    throw new Error(`${option} must be a whole number from ${min}: ${text}`);
   }
   return count;
 }

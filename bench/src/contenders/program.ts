@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A process that prints its result as one line of JSON, at the end of its output. */
 import { basename } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { Subprocess } from '../../../tests/support/child.ts';
 
 /** Much longer than any program needs, even on a busy machine. */
@@ -13,6 +15,8 @@ export type Values = Readonly<Record<string, number>>;
 export interface Command {
   readonly command: string;
   readonly args: readonly string[];
+  /** Variables besides those of this process. */
+  readonly env?: Readonly<Record<string, string>>;
   /** Stopped by SIGTERM instead of the end of its input. */
   readonly endsBySignal?: boolean;
   /** How long it is meant to run, if that is more than some seconds. */
@@ -32,9 +36,10 @@ export class Program {
   readonly #endsBySignal: boolean;
   readonly #limitMs: number;
   #timeoutNotice = '';
+  #lines: AsyncIterator<string> | undefined;
 
-  constructor({ command, args, endsBySignal = false, plannedMs = 0 }: Command) {
-    const child = new Subprocess(command, args);
+  constructor({ command, args, env, endsBySignal = false, plannedMs = 0 }: Command) {
+    const child = new Subprocess(command, args, { env: { ...process.env, ...env } });
     this.#child = child;
     this.#endsBySignal = endsBySignal;
     this.#limitMs = plannedMs + EXIT_TIMEOUT_MS;
@@ -56,6 +61,19 @@ export class Program {
 
   writeLine(text: string): void {
     this.#child.process.stdin?.write(`${text}\n`);
+  }
+
+  /** Sends one line of JSON. @returns the next line of JSON that it prints. @throws Error if it exits first. */
+  async ask(request: unknown): Promise<Values> {
+    this.#lines ??= createInterface({ input: this.#child.process.stdout as Readable })[Symbol.asyncIterator]();
+    this.writeLine(JSON.stringify(request));
+    for (let line = await this.#lines.next(); !line.done; line = await this.#lines.next()) {
+      if (line.value.startsWith('{')) {
+        return JSON.parse(line.value) as Values;
+      }
+    }
+    await this.#untilEnd();
+    throw new Error(this.errorOutput());
   }
 
   /** Sends the signal, and waits until the program has exited. */

@@ -64,7 +64,7 @@ async function measureCalls(call: Call): Promise<Values> {
     timePacedCalls(call, { perSecond, length: CALL_LENGTH, warmUpMs: 0, durationMs });
   const coldCallMs = await medianMs(call, 0.1 * warmUpMs);
   await timeCalls(call, WARM_UP_CALLERS, 0.2 * warmUpMs);
-  await timeCalls(call, WARM_UP_CALLERS, 0.3 * warmUpMs, 0, CALL_LENGTH);
+  await timeCalls(call, WARM_UP_CALLERS, 0.3 * warmUpMs, CALL_LENGTH);
   await paced(WARM_UP_RATE, 0.15 * warmUpMs);
   await medianMs(call, 0.25 * warmUpMs);
   const callMs = await medianMs(call, windowMs);
@@ -82,7 +82,7 @@ async function measureJavaTail(): Promise<Values> {
 }
 
 async function medianMs(call: Call, durationMs: number, length?: number): Promise<number> {
-  return (await timeCalls(call, 1, durationMs, 0, length)).p50Us / 1000;
+  return (await timeCalls(call, 1, durationMs, length)).p50Us / 1000;
 }
 
 async function measureTopics(open: OpenLog, topicsWarmUpMs: number): Promise<Values> {
@@ -94,7 +94,7 @@ async function measureTopics(open: OpenLog, topicsWarmUpMs: number): Promise<Val
   const work = (): Promise<number> => backlog.work(`w${consumerCount++}`).then(() => BACKLOG_COUNT);
   const measure = async (durationMs: number): Promise<Values> => ({
     publishMs: await medianMs(live.publish, durationMs, MESSAGE_LENGTH),
-    publishRate: (await timeCalls(live.publish, IN_FLIGHT, durationMs, 0, MESSAGE_LENGTH)).perSecond / 1000,
+    publishRate: (await timeCalls(live.publish, IN_FLIGHT, durationMs, MESSAGE_LENGTH)).perSecond / 1000,
     workRate: await rateOf(durationMs, work),
   });
   while (performance.now() < warmAtMs) {

@@ -6,7 +6,6 @@ import { cluster } from './cluster.ts';
 import { disturbance } from './disturbance.ts';
 import { driverLifecycle } from './driver-lifecycle.ts';
 import { eventLog } from './event-log.ts';
-import { everyday } from './everyday.ts';
 import { gateway } from './gateway.ts';
 import { groups } from './groups.ts';
 import { ipcCosts } from './ipc-costs.ts';
@@ -21,6 +20,7 @@ import { threads } from './threads.ts';
 import { topics } from './topics.ts';
 import { typed } from './typed.ts';
 import { udp } from './udp.ts';
+import { webServer } from './web-server.ts';
 import type { Workload } from './workload.ts';
 
 export const WORKLOADS: readonly Workload[] = [
@@ -41,7 +41,7 @@ export const WORKLOADS: readonly Workload[] = [
   ...archive,
   ...cluster,
   ...typed,
-  ...everyday,
+  webServer,
   topics,
   ...gateway,
   ...attacks,

@@ -221,7 +221,7 @@ export const cluster: readonly Workload[] = [
 ];
 
 /** In % of a core. */
-export async function loadOf(member: Program, durationMs: number): Promise<number> {
+async function loadOf(member: Program, durationMs: number): Promise<number> {
   const before = processFootprint(member.pid);
   await sleep(durationMs);
   if (member.hasEnded) {

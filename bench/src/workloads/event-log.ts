@@ -75,7 +75,7 @@ function ipcRate(
     async (driver) => {
       const place = { channel: 'aeron:ipc', stream: 1001, length: 32 };
       const { warmUpMs, windowMs } = scale;
-      const subscriber = driver.start('subscriber', { ...place, reading: 'poll', warmUpMs, windowMs });
+      const subscriber = driver.start('subscriber', { ...place, warmUpMs, windowMs });
       const publisher = driver.start('publisher', { ...place, kind: 'exclusive' });
       const [result] = await Promise.all([subscriber.result(), publisher.result()]);
       return megaRate(result);

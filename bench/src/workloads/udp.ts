@@ -98,6 +98,6 @@ function peersOf(length: number, mode: PeerRun['mode'], values: PeerRun['values'
   const both = { mode, length, transport: 'network', values } as const;
   return [
     ...(length <= DATAGRAM_LENGTH_MAX ? [{ ...both, peer: 'dgram' } as const] : []),
-    { ...both, peer: 'zeromq.js' } as const,
+    ...(mode === 'round-trips' ? [{ ...both, peer: 'zeromq.js' } as const] : []),
   ];
 }

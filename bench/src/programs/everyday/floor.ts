@@ -9,7 +9,7 @@ import { fdatasync, openSync, writevSync } from 'node:fs';
 import { createConnection, createServer, type Socket } from 'node:net';
 import { freePort } from '../../../../tests/support/ports.ts';
 import { integer, text } from '../arguments.ts';
-import { type Call, type JobEnvironment, onceStarted } from './job-environment.ts';
+import { type JobEnvironment, onceStarted } from './job-environment.ts';
 
 const HOST = '127.0.0.1';
 const MEMBER_IDS = [0, 1, 2];
@@ -44,11 +44,6 @@ export async function startFloor(environment: JobEnvironment): Promise<() => Pro
       return new Promise((resolve) => waiting.push(resolve));
     };
   };
-}
-
-export async function floorJob(environment: JobEnvironment): Promise<Call> {
-  const request = await (await startFloor(environment))();
-  return (message) => request(KINDS.echo, message);
 }
 
 /** Positions count frames. What arrives during a sync shares the next write and the next sync. */

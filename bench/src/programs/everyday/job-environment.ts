@@ -45,7 +45,7 @@ export class JobEnvironment {
   }
 
   startResponder(args: ProgramArguments): void {
-    this.start({ ...ours.program('everyday', { ...args, role: 'responder' }, {}), endsBySignal: true });
+    this.start({ ...ours.program('responder', args, {}), endsBySignal: true });
   }
 
   own<Client extends { close(): Promise<void> }>(client: Client): Client {
@@ -59,6 +59,17 @@ export class JobEnvironment {
       (sum, { pid }) => sum + processFootprint(pid)[name],
       0,
     );
+  }
+
+  /** @returns the result of the job, its duration, and the CPU time of all processes meanwhile. */
+  async time<Result>(job: () => Promise<Result>): Promise<{ result: Result; elapsedMs: number; cpuMs: number }> {
+    const serversStartMs = this.total('cpuMs', false);
+    const [startUsage, startMs] = [process.cpuUsage(), performance.now()];
+    const result = await job();
+    const elapsedMs = performance.now() - startMs;
+    // Read apart from the others, so that reading their CPU time is not counted.
+    const { user, system } = process.cpuUsage(startUsage);
+    return { result, elapsedMs, cpuMs: (user + system) / 1000 + this.total('cpuMs', false) - serversStartMs };
   }
 
   /** If the job fails, this prints the last output of each server, which often shows the cause. */

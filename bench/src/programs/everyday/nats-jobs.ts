@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The everyday jobs with NATS: core requests, JetStream, and JetStream with three replicas that sync each write. */
+/** The everyday jobs with NATS: core requests, and JetStream with three replicas that sync each write. */
 import { writeFileSync } from 'node:fs';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
@@ -14,9 +14,9 @@ const TIMEOUT = { timeout: 20_000 };
 export const NATS_JOBS = {
   ipc: requests,
   udp: requests,
-  archive: (environment: JobEnvironment) => stored(environment, 1),
-  cluster: (environment: JobEnvironment) => stored(environment, 3),
-  typed: (environment: JobEnvironment) => stored(environment, 3),
+  cluster: replicated,
+  typed: replicated,
+  topics: replicated,
 };
 
 export async function respondByNats(): Promise<void> {
@@ -30,11 +30,22 @@ async function requests(environment: JobEnvironment): Promise<Call> {
   return (message) => connection.request(SUBJECT, message, TIMEOUT);
 }
 
-async function stored(environment: JobEnvironment, replicaCount: number): Promise<Call> {
-  const connection = await startServers(environment, replicaCount);
-  const stream = { name: SUBJECT, subjects: [SUBJECT], num_replicas: replicaCount };
-  await onceStarted(async () => (await jetstreamManager(connection, { timeout: 1500 })).streams.add(stream));
-  const client = jetstream(connection, TIMEOUT);
+/** It connects to the stream's leader, as our clients do. */
+async function replicated(environment: JobEnvironment): Promise<Call> {
+  const { commands, listens } = await planServers(environment, 3);
+  commands.forEach((command) => void environment.start(command));
+  const connectTo = async (id: number) =>
+    environment.own(await onceStarted(() => connect({ servers: listens[id] as string })));
+  const first = await connectTo(0);
+  const leaderId = await onceStarted(async () => {
+    const { streams } = await jetstreamManager(first, { timeout: 500 });
+    const leader = (await streams.add({ name: SUBJECT, subjects: [SUBJECT], num_replicas: 3 })).cluster?.leader;
+    if (!leader) {
+      throw new Error('the stream has no leader');
+    }
+    return Number(leader.slice(1));
+  });
+  const client = jetstream(await connectTo(leaderId), TIMEOUT);
   return (message) => client.publish(SUBJECT, message);
 }
 

@@ -3,17 +3,16 @@
 import { ArchiveClient } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
 import { ClusterClient } from '@aeron/cluster';
+import * as topicClient from '@aeron/topics';
 import * as typedCluster from '@aeron/typed';
 import * as v from 'valibot';
-import { freePort } from '../../../../tests/support/ports.ts';
-import { aeronArchive, type Contender, type DriverProperties, ours } from '../../contenders/contender.ts';
+import { freeAddress, freePort } from '../../../../tests/support/ports.ts';
+import { aeronArchive, type Contender, type DriverProperties, ours, topicServer } from '../../contenders/contender.ts';
 import { connect, text } from '../arguments.ts';
 import { type Call, type JobEnvironment, onceStarted } from './job-environment.ts';
 
 const STREAMS = { requestStreamId: 1, responseStreamId: 2 };
 const ENDPOINTS_PER_MEMBER = 5;
-/** `serve` also uses the ports after its own, so these can't be chosen by the system. */
-const TYPED_PEERS = ['localhost:19340', 'localhost:19350', 'localhost:19360'];
 
 const echo = typedCluster
   .defineService({ version: 1, state: { last: typedCluster.table<Uint8Array, number>() } })
@@ -25,9 +24,9 @@ const echo = typedCluster
 export const OUR_JOBS = {
   ipc: (environment: JobEnvironment) => requests(environment, false),
   udp: (environment: JobEnvironment) => requests(environment, true),
-  archive,
   cluster,
   typed,
+  topics,
 };
 
 export async function respond(): Promise<void> {
@@ -35,7 +34,11 @@ export async function respond(): Promise<void> {
 }
 
 export async function serveEcho(): Promise<void> {
-  const member = await typedCluster.serve(echo, { self: text('self'), members: TYPED_PEERS, directory: text('data') });
+  const member = await typedCluster.serve(echo, {
+    self: text('self'),
+    members: text('members').split(','),
+    directory: text('data'),
+  });
   process.once('SIGTERM', member.close);
 }
 
@@ -55,14 +58,19 @@ async function requests(environment: JobEnvironment, isUdp: boolean): Promise<Ca
   return (message) => requester.request(message);
 }
 
-async function archive(environment: JobEnvironment): Promise<Call> {
+/** Starts an archive with its driver. @returns a recorded publication over IPC, and its client. */
+export async function startRecording(environment: JobEnvironment) {
   const aeronDirectoryName = `${environment.memory}/driver`;
   environment.start(
-    aeronArchive({ 'aeron.dir': aeronDirectoryName, 'aeron.archive.dir': `${environment.disk}/archive` }),
+    aeronArchive({
+      'aeron.dir': aeronDirectoryName,
+      'aeron.archive.dir': `${environment.disk}/archive`,
+      'aeron.archive.control.channel': `aeron:udp?endpoint=${await freeEndpoint()}`,
+    }),
   );
   const client = environment.own(await ArchiveClient.connect({ aeronDirectoryName }));
   const { publication, recording } = await client.addRecordedPublication('aeron:ipc', 1001);
-  return async (message) => client.awaitRecorded(recording.recordingId, await publication.offerAsync(message));
+  return { client, publication, recording };
 }
 
 /** @returns their ingress endpoints. */
@@ -102,11 +110,33 @@ async function cluster(environment: JobEnvironment): Promise<Call> {
 }
 
 async function typed(environment: JobEnvironment): Promise<Call> {
-  for (const [id, self] of TYPED_PEERS.entries()) {
-    environment.startResponder({ system: 'typed', self, data: `${environment.disk}/member${id}` });
+  const members = await freeMemberAddresses();
+  for (const [id, self] of members.entries()) {
+    environment.startResponder({
+      system: 'typed',
+      self,
+      members: members.join(),
+      data: `${environment.disk}/member${id}`,
+    });
   }
-  const client = environment.own(await onceStarted(() => typedCluster.connect(echo, { members: TYPED_PEERS })));
+  const client = environment.own(await onceStarted(() => typedCluster.connect(echo, { members })));
   return (message) => client.echo(new Uint8Array(message));
+}
+
+async function topics(environment: JobEnvironment): Promise<Call> {
+  const members = await freeMemberAddresses();
+  for (const [id, self] of members.entries()) {
+    environment.start(
+      topicServer([`--self=${self}`, `--members=${members}`, `--directory=${environment.disk}/member${id}`]),
+    );
+  }
+  const client = environment.own(await onceStarted(() => topicClient.connect({ members })));
+  const topic = await client.topic('calls');
+  return (message) => topic.publish(message);
+}
+
+async function freeMemberAddresses(): Promise<string[]> {
+  return [await freeAddress(), await freeAddress(), await freeAddress()];
 }
 
 export async function freeEndpoint(): Promise<string> {

@@ -14,25 +14,26 @@ interface MessageSocket extends AsyncIterable<readonly Uint8Array[]> {
 interface ZeroMq {
   readonly version: string;
   readonly Pair: new () => MessageSocket;
-  readonly Push: new () => MessageSocket;
-  readonly Pull: new () => MessageSocket;
+  readonly Push: new (options?: { sendHighWaterMark: number }) => MessageSocket;
+  readonly Pull: new (options?: { receiveHighWaterMark: number }) => MessageSocket;
 }
 
 /** A computed name, so that the compiler does not look for the package. */
 const PACKAGE: string = 'zeromq';
 
-async function open({ role, address, isOneWay, onMessage }: LinkOptions): Promise<Link> {
-  const { Pair, Push, Pull } = (await import(PACKAGE)) as ZeroMq;
-  const socket = isOneWay ? (role === 'main' ? new Pull() : new Push()) : new Pair();
+export function loadZeroMq(): Promise<ZeroMq> {
+  return import(PACKAGE);
+}
+
+async function open({ role, address, onMessage }: LinkOptions): Promise<Link> {
+  const socket = new (await loadZeroMq()).Pair();
   socket.linger = 0;
   if (role === 'main') {
     await socket.bind(address);
   } else {
     socket.connect(address);
   }
-  if (!isOneWay || role === 'main') {
-    void receive(socket, onMessage);
-  }
+  void receive(socket, onMessage);
   return { send: (bytes) => socket.send(bytes), close: () => socket.close() };
 }
 

@@ -4,12 +4,12 @@
  * so a pause counts for every call that it delays. That includes up to a millisecond of Node's timer.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nextMessage } from '../everyday/call-times.ts';
+import { type Lengths, nextMessage } from '../everyday/call-times.ts';
 import type { Call } from '../everyday/job-environment.ts';
 
 interface Pace {
   readonly perSecond: number;
-  readonly length: number;
+  readonly length: Lengths;
   readonly warmUpMs: number;
   readonly durationMs: number;
 }

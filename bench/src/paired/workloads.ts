@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The workloads of `--paired`. All use `await` and default settings. */
+
+export const PAIRED_PEERS = ['tcp', 'zeromq', 'nats', 'java'] as const;
+
+export type PairedPeer = (typeof PAIRED_PEERS)[number];
+
+/** `java` is Java Aeron's driver with our clients. */
+export type System = 'ours' | PairedPeer;
+
+/** A length in bytes. `mixed` is 40 to 3,000 bytes. */
+export type Size = number | 'mixed';
+
+/** Calls that start as soon as earlier ones have completed, or on a schedule. */
+export type Load = { readonly inFlight: number } | { readonly perSecond: number };
+
+/** One turn of one side. */
+export interface Slice {
+  readonly size: Size;
+  readonly load: Load | undefined;
+  readonly durationMs: number;
+}
+
+export interface PairedWorkload {
+  readonly peers: readonly PairedPeer[];
+  readonly sizes: readonly Size[];
+  /** Only workloads with calls have loads. */
+  readonly loads?: readonly Load[];
+  /** For each side, before the first round. */
+  readonly warmUpMs: number;
+  readonly sliceMs: number;
+  /** Before each round. It turns the slices into bursts. */
+  readonly pauseMs: number;
+}
+
+const ONE_WAY = {
+  peers: PAIRED_PEERS,
+  sizes: [32, 'mixed', 2048, 65_536],
+  warmUpMs: 1600,
+  sliceMs: 200,
+  pauseMs: 0,
+} as const;
+const BURSTS = { ...ONE_WAY, sizes: ['mixed'], pauseMs: 1000 } as const;
+const ROUND_TRIPS = { ...ONE_WAY, peers: ['nats'], sizes: [32], loads: [{ inFlight: 1 }] } as const;
+/** V8 compacts the heap some seconds after the start, and the driver frees the pages of quiet streams. */
+const IDLE = { peers: ['java'], sizes: [1024], warmUpMs: 8000, sliceMs: 300, pauseMs: 0 } as const;
+const REPLICATED = {
+  peers: ['nats'],
+  sizes: [2048],
+  loads: [{ inFlight: 200 }, { perSecond: 2000 }],
+  warmUpMs: 6000,
+  sliceMs: 300,
+  pauseMs: 0,
+} as const;
+
+export const PAIRED_WORKLOADS = {
+  ipc: ONE_WAY,
+  'ipc-no-copy': ONE_WAY,
+  'ipc-bursts': BURSTS,
+  udp: ONE_WAY,
+  'udp-bursts': BURSTS,
+  'udp-1500': { ...ONE_WAY, peers: ['tcp', 'zeromq', 'java'] },
+  'udp-loss': { ...ONE_WAY, peers: ['java'], sizes: ['mixed'] },
+  'ipc-round-trip': ROUND_TRIPS,
+  'udp-round-trip': ROUND_TRIPS,
+  'ipc-idle': IDLE,
+  'udp-idle': IDLE,
+  record: { ...ONE_WAY, peers: [], sizes: [32, 'mixed', 65_536] },
+  cluster: REPLICATED,
+  typed: REPLICATED,
+  topics: REPLICATED,
+} as const satisfies Record<string, PairedWorkload>;
+
+export type PairedName = keyof typeof PAIRED_WORKLOADS;
+
+/** What a slice may report, in the order of the output. */
+export const PAIRED_MEASURES = {
+  megabytesPerSecond: 'MB/s',
+  callsPerSecond: 'calls/s',
+  p50Us: 'p50 µs',
+  p99Us: 'p99 µs',
+  cpuUs: 'CPU µs each',
+  cpuPercent: 'CPU %',
+  memoryMiB: 'MiB',
+} as const;
+
+export type Measures = { readonly [Name in keyof typeof PAIRED_MEASURES]?: number };

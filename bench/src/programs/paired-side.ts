@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One side of a workload of `--paired`. It starts its own servers, and runs a slice for each request. */
+import type { PairedName, System } from '../paired/workloads.ts';
+import { text } from './arguments.ts';
+import { JobEnvironment } from './everyday/job-environment.ts';
+import { NATS_JOBS } from './everyday/nats-jobs.ts';
+import { OUR_JOBS } from './everyday/our-jobs.ts';
+import { calls } from './paired/calls.ts';
+import { type RunSlice, serveSlices } from './paired/requests.ts';
+import { idle, LOSS, oneWay, record } from './paired/streams.ts';
+
+const system = text('system') as System;
+const environment = new JobEnvironment();
+
+const callsOf = (job: keyof typeof OUR_JOBS) => () =>
+  calls(environment, (system === 'nats' ? NATS_JOBS : OUR_JOBS)[job](environment));
+
+const STARTS: Readonly<Record<PairedName, () => Promise<RunSlice>>> = {
+  ipc: () => oneWay(environment, system, { media: 'ipc' }),
+  'ipc-no-copy': () => oneWay(environment, system, { media: 'ipc', copy: false }),
+  'ipc-bursts': () => oneWay(environment, system, { media: 'ipc' }),
+  udp: () => oneWay(environment, system, { media: 'udp' }),
+  'udp-bursts': () => oneWay(environment, system, { media: 'udp' }),
+  'udp-1500': () => oneWay(environment, system, { media: 'udp', hasLink: true }),
+  'udp-loss': () => oneWay(environment, system, { media: 'udp', properties: LOSS }),
+  'ipc-round-trip': callsOf('ipc'),
+  'udp-round-trip': callsOf('udp'),
+  'ipc-idle': () => idle(environment, system, 'ipc'),
+  'udp-idle': () => idle(environment, system, 'udp'),
+  record: () => record(environment),
+  cluster: callsOf('cluster'),
+  typed: callsOf('typed'),
+  topics: callsOf('topics'),
+};
+
+/** An interrupted run still stops its servers and removes its directories. */
+const interrupted = new Promise<void>((resolve) => {
+  process.on('SIGINT', resolve).on('SIGTERM', resolve);
+});
+process.stdout.on('error', () => undefined); // the benchmark has exited, so the input ends too
+
+await environment.closeAfter(Promise.race([serveSlices(STARTS[text('workload') as PairedName]), interrupted]));
+process.exit(0);
