@@ -115,6 +115,12 @@ for (const [role, longestMs] of Object.entries(plannedMs)) {
   const outcome = longestMs <= TARGET_MS ? 'meets' : 'misses';
   console.log(`a planned restart of a ${role} ${outcome} the target: maxCallMs=${longestMs} targetMs=${TARGET_MS}`);
 }
+const acknowledged = [...workload.history.publishes.entries()].filter(
+  ([, { topic, offset }]) => topic === 'endless' && offset !== undefined,
+);
+const found = new Set(workload.history.remains['endless']?.messages.map(({ call }) => call));
+const foundCount = acknowledged.filter(([call]) => found.has(call)).length;
+console.log(`in the topic without retention: acknowledged=${acknowledged.length} found=${foundCount}`);
 console.log(`publishes=${workload.confirmedCount} probes=${probes.stdout.split('\n').length - 1}\n1 passed, 0 failed`);
 process.exit(0);
 

@@ -66,6 +66,18 @@ it.each([blind, loose])('the response to an aborted request reaches nobody, with
   }),
 );
 
+it('a request that accepts anything does not get the response to a one-way message', () =>
+  simulate(options, async (cluster) => {
+    const client = await cluster.connect();
+    await client.offerAsync('direct');
+    const first = client.request('first', blind);
+    const queued = client.offerAsync('queued');
+    const second = client.request('second', blind);
+    await queued;
+    expect([(await first).text(), (await second).text()]).toEqual(['first', 'second']);
+    expect(cluster.leader?.service?.seen).toEqual(['direct', 'first', 'queued', 'second']);
+  }));
+
 it('concurrent requests get no response of another if the service skips or delays one', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();

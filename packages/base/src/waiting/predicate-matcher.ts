@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Finds the request of a response by the requests' match functions. Aeron's cluster protocol has no correlation id, and
- * a function may accept the response to another request. Five rules keep such a response from the wrong caller:
+ * a function may accept the response to another request. Six rules keep such a response from the wrong caller:
  *
  * 1. A function without a parameter, such as `() => true`, can't tell responses apart. So its request is sent alone.
  * 2. A request that was abandoned after it was sent keeps its place, and consumes its late response.
@@ -11,6 +11,7 @@
  *    be ambiguous, the next request is sent in a new session.
  * 5. A request that was resent in the same session may get a response for each attempt. So a later request that could
  *    accept the extra response is sent in a new session.
+ * 6. The service may also respond to a one-way message. So a later request as in rule 1 is sent in a new session.
  */
 
 import { AeronError } from '../values/aeron-error.ts';
@@ -43,6 +44,7 @@ export class PredicateMatcher<Incoming> {
   #lastBlind: QueuedRequest | undefined;
   /** Whether two requests have ever accepted the same message. */
   #isAmbiguous = false;
+  #hasSentOneWayMessage = false;
 
   constructor(owner: MatcherOwner<Incoming>) {
     this.#owner = owner;
@@ -68,6 +70,9 @@ export class PredicateMatcher<Incoming> {
   }
 
   needsNewSession(next: QueuedRequest): boolean {
+    if (this.#hasSentOneWayMessage && isBlind(next)) {
+      return true;
+    }
     if (typeof next.match !== 'function' || (this.#abandoned.size === 0 && this.#retryResponses.length === 0)) {
       return false;
     }
@@ -85,6 +90,10 @@ export class PredicateMatcher<Incoming> {
     if (isBlind(request)) {
       this.#lastBlind = request;
     }
+  }
+
+  onOneWayMessageSent(): void {
+    this.#hasSentOneWayMessage = true;
   }
 
   /** Call it when a request has completed, with or without a response. */
@@ -107,6 +116,7 @@ export class PredicateMatcher<Incoming> {
     }
     this.#abandoned.clear();
     this.#retryResponses.length = 0;
+    this.#hasSentOneWayMessage = false;
   }
 
   /** @returns the sequence number of the request that accepted the message, or infinity if none did. */

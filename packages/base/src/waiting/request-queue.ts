@@ -221,6 +221,11 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return () => (this.#unsentRequests.first?.sequence ?? endSequence) >= endSequence;
   }
 
+  /** Call it for a message that was sent past this queue. */
+  onOneWayMessageSent(): void {
+    this.#matcher.onOneWayMessageSent();
+  }
+
   /** Fails the expired requests, and sends the unsent ones. @returns how many requests were sent. */
   poll(): number {
     if (this.#minCompletedSequence < this.#nextSequence && this.#calls.size > 0) {
@@ -384,6 +389,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
 
   readonly #onSent = (request: QueuedRequest): void => {
     if (request.match === undefined) {
+      this.onOneWayMessageSent();
       this.#calls.take(request.key)?.resolve(undefined);
     } else if (typeof request.match === 'function') {
       this.#matcher.onSent(request);

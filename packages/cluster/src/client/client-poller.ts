@@ -175,6 +175,7 @@ export class ClientPoller {
     const result = this.link.offer(message, isQuery);
     if (result > 0) {
       this.#hasSentOneWayMessage = true;
+      this.requests.onOneWayMessageSent();
       this.#runner.wake();
     }
     return result === CLOSED ? NOT_CONNECTED : result;

@@ -176,11 +176,11 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       this.#onSessionLost(session.closeReason ?? new Error('the session was closed'));
     } else if (this.#mustReplaceSession) {
       session.close().catch(this.#config.errorHandler);
-      this.#knownLossCause = 'REQUEST_ABANDONED';
+      this.#knownLossCause = 'AMBIGUOUS_RESPONSE';
       this.#onSessionLost(
         new AeronError(
           'CLUSTER_SESSION_LOST',
-          'the client closed the session, because a late response to an earlier request could match the next request',
+          'the client closed the session, because a response to an earlier message could match the next request',
         ),
       );
     } else {
@@ -314,8 +314,8 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
  * - `CONNECTION_LOST`: the leader is the same. The network failed, or this process sent nothing for too long.
  * - `CLOSED_BY_SERVICE`: a service closed the session.
  * - `DRIVER_LOST`: the client lost its own media driver.
- * - `REQUEST_ABANDONED`: a request timed out, was aborted or was resent, and a late response could have matched the
- *   next request.
+ * - `AMBIGUOUS_RESPONSE`: the next request could have accepted the response to an earlier message, such as a request
+ *   that timed out.
  */
 export type SessionLossCause =
   | 'CLUSTER_RESTARTED'
@@ -323,7 +323,7 @@ export type SessionLossCause =
   | 'CONNECTION_LOST'
   | 'CLOSED_BY_SERVICE'
   | 'DRIVER_LOST'
-  | 'REQUEST_ABANDONED';
+  | 'AMBIGUOUS_RESPONSE';
 
 /** Infers why a session was lost. @param lastTermId the lost session's last leadership term. */
 function inferLossCause(lastTermId: number, { detail, leadershipTermId }: OpenedSession): SessionLossCause {

@@ -4,7 +4,7 @@ import { ConfigurationError, isLoopbackEndpoint, joinMessages, withFields } from
 import type { ChannelUri } from './channel-uri.ts';
 
 export const CREATE_KEYS_ADVICE =
-  'Create keys with `aeron-key new node0.key node1.key node2.key --cluster production --role member --peers peers.txt`, and give the media driver its key in aeron.security.key.file, and peers.txt in aeron.security.peers.file';
+  'Create keys with `aeron-key new node0.key node1.key node2.key --cluster production --role member --peers peers.txt`, and those of applications with --role client. Give each process its key in aeron.security.key.file, and peers.txt in aeron.security.peers.file (for aeron-topics: --security-key-file and --security-peers-file)';
 
 export interface ListeningPolicy {
   /** Whether the server's media driver has keys. */
