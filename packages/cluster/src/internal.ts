@@ -5,7 +5,6 @@ export { updateCrc32 } from '@aeron/archive/internal';
 export { formatClusterMembers, formatIngressEndpoints, memberFromAddress } from './config/cluster-members.ts';
 export { directorySettings } from './config/directory-settings.ts';
 export { requireFeatureLevel, SUPPORTED_LEVELS, type SupportedLevels } from './config/feature-levels.ts';
-export { socketDefaults } from './config/socket-defaults.ts';
 export { DISK_EXHAUSTED, DISK_LEVEL_TIMER_IDS, DISK_OK, type DiskLevel } from './consensus/disk-levels.ts';
 // Re-exported here because importing the main entry would load the consensus module and the tools.
 export { FILE_BLOCK_HEADER_BYTES } from './files/file-blocks.ts';

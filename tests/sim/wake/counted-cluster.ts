@@ -52,13 +52,10 @@ const properties = {
   'aeron.archive.file.sync.level': '1',
   'aeron.archive.max.concurrent.recordings': '100',
   'aeron.cluster.ingress.channel': 'aeron:udp',
-  // The lengths that `serve` has where the system allows long socket buffers.
+  // The lengths that `serve` has.
   'aeron.term.buffer.length': '4m',
   'aeron.cluster.log.channel': 'aeron:udp?term-length=16m',
   'aeron.archive.segment.file.length': '32m',
-  'aeron.socket.so_rcvbuf': '4m',
-  'aeron.rcv.initial.window.length': '1m',
-  'aeron.receiver.io.vector.capacity': '16',
 };
 const world = new WakeupWorld(1, properties, true);
 const meters = startMeters(import.meta.url, world.world);

@@ -3,10 +3,8 @@
 
 import { resolveConnectOptions } from '@aeron/client/internal';
 import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';
-import { ChannelUri } from '@aeron/codecs/internal';
 import type { Duration } from '@aeron/core';
 import type { ArgumentKind, RequestKey, SettingsOptions } from '@aeron/core/internal';
-import { chooseReceiveBufferSizes } from '../config/socket-defaults.ts';
 import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';
 import type { ClusterMessage } from './egress-stream.ts';
@@ -57,33 +55,6 @@ export function resolveClusterConnect(
     ...config,
     channels: clusterChannels(config.settings, config.platform),
   });
-}
-
-/**
- * Raises the egress receiver window to match a node's ingress window. With the smaller default window, a busy client
- * would send requests faster than it can receive responses, and the leader would eventually close its session. A
- * channel with a fixed port is unchanged, because other subscriptions may share its socket.
- */
-export async function withEgressWindow(
-  config: ClusterClientConfig,
-  { properties = {} }: ClusterClientOptions,
-): Promise<ClusterClientConfig> {
-  const { channels, platform } = config;
-  const uri = ChannelUri.parse(channels.egress);
-  if (uri.get('endpoint')?.endsWith(':0') !== true || uri.containsKey('rcv-wnd')) {
-    return config;
-  }
-  const lengths = await chooseReceiveBufferSizes(platform, [
-    properties,
-    platform.host.environment,
-    { egress: channels.egress },
-  ]);
-  if (lengths === undefined) {
-    return config;
-  }
-  uri.put('so-rcvbuf', String(lengths.bufferLength));
-  uri.put('rcv-wnd', String(lengths.windowLength));
-  return Object.freeze({ ...config, channels: { ...channels, egress: uri.toString() } });
 }
 
 /** The timeout and the abort signal of a call that waits for the cluster. */

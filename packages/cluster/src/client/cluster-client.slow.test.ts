@@ -53,25 +53,14 @@ describe('a ClusterClient', () => {
     });
   });
 
-  const WINDOWS = [
-    ['aeron:udp?endpoint=localhost:0', '1048576'],
-    ['aeron:udp?endpoint=localhost:0|rcv-wnd=64k', '64k'],
-    ['aeron:udp?endpoint=localhost:0|so-rcvbuf=256k', undefined],
-    ['aeron:udp?endpoint=localhost:20999', undefined],
-  ] as const;
-  const windows = variants(WINDOWS, (_, index) => index === 0);
-
-  it.each(windows)(
-    'receives from %s with the window %s, and sends no lengths to the members',
-    async (egressChannel, window) => {
-      const client = connecting({ egressChannel });
-      const { correlationId, responseChannel } = await first().awaitConnectRequest();
-      await first().respond(correlationId, 'OK');
-      const { hooks } = await fixture.settle(client);
-      expect(/rcv-wnd=(\w+)/.exec(String(hooks.session?.egressSubscription.channel))?.[1]).toBe(window);
-      expect(responseChannel).not.toMatch(/rcv/);
-    },
-  );
+  it('keeps its window and socket buffer to itself', async () => {
+    const client = connecting({ egressChannel: 'aeron:udp?endpoint=localhost:0|rcv-wnd=64k|so-rcvbuf=256k' });
+    const { correlationId, responseChannel } = await first().awaitConnectRequest();
+    await first().respond(correlationId, 'OK');
+    const { hooks } = await fixture.settle(client);
+    expect(hooks.session?.egressSubscription.channel).toContain('rcv-wnd=64k');
+    expect(responseChannel).not.toMatch(/rcv/);
+  });
 
   it('responds to a challenge', async () => {
     const client = connecting({

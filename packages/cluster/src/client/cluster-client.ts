@@ -32,7 +32,6 @@ import {
   type ClusterRequestOptions,
   type ClusterWaitOptions,
   resolveClusterConnect,
-  withEgressWindow,
 } from './cluster-client-options.ts';
 import type { ClusterClientEvents, ClusterSessionInfo } from './cluster-link.ts';
 import { connectLimiterOf } from './connect-limiter.ts';
@@ -80,7 +79,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *   AUTHENTICATION_REJECTED; ConfigurationError; whatever connecting to the media driver throws; the signal's reason.
    */
   static async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
-    const config = await withEgressWindow(resolveClusterConnect(options, CONNECT_OPTIONS), options);
+    const config = resolveClusterConnect(options, CONNECT_OPTIONS);
     const { signal, correlationIdOf, connectTimeoutMs = 0 } = options;
     const { clock } = config.platform;
     const connectDeadlineNs = clock.nanoTime() + toMilliseconds('connectTimeoutMs', connectTimeoutMs) * NS_PER_MS;

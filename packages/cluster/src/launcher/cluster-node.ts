@@ -34,7 +34,6 @@ import { platformOptions, resolveDriverConfig } from '@aeron/driver/internal';
 import { AddressCheck, memberEndpoints } from '../config/address-check.ts';
 import { resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { directorySettings } from '../config/directory-settings.ts';
-import { socketDefaults } from '../config/socket-defaults.ts';
 import { storedMembers } from '../files/member-record.ts';
 import { planConsensusModule } from '../module/base/consensus-module-options.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
@@ -290,9 +289,7 @@ class NodeLauncher implements Reloadable {
   }
 
   async #startDriver(): Promise<Component> {
-    const { properties, environment } = this.#sources;
-    const socketProperties = await socketDefaults(this.#platform, [properties, environment]);
-    const options = { ...this.#commonOptions, ...withDefaults(this.#sources, socketProperties) };
+    const options = this.#commonOptions;
     if (!this.#invokesDriver) {
       return MediaDriver.launch(options);
     }

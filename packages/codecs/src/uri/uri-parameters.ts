@@ -171,12 +171,17 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     sides: 'PS',
     doc: 'Length of the socket receive buffer in bytes. The value 0 selects the default of the operating system.',
   },
-  receiverWindowLength: { name: 'rcv-wnd', kind: size(), sides: 'S', doc: 'Initial receiver window in bytes.' },
+  receiverWindowLength: {
+    name: 'rcv-wnd',
+    kind: size(),
+    sides: 'S',
+    doc: 'Fixed receiver window in bytes. By default, the window adapts to the traffic.',
+  },
   receiverBacklogBytes: {
     name: 'rcv-backlog',
     kind: size(),
     sides: 'S',
-    doc: 'Lets the receiver window grow by up to this many bytes, to buffer data for subscribers or to keep a high-latency link busy. The window never grows beyond half the term length. This parameter applies only to static congestion control, and Java Aeron ignores it. A cluster sets it for its log.',
+    doc: 'How many bytes the receiver window may grow beyond its initial length. The default is 4 MiB, or 0 if you set the window. The window never grows beyond half the term length. This parameter does not apply to cc=cubic, and Java Aeron ignores it.',
   },
   mediaReceiveTimestampOffset: {
     name: 'media-rcv-ts-offset',

@@ -97,6 +97,21 @@ export function resolveSettings<T extends SettingsTable>(
   return config;
 }
 
+/** Whether a source gives the setting a value, even one that equals the default. */
+export function isSettingSet<T extends SettingsTable>(
+  table: T,
+  key: keyof T['rows'] & string,
+  sources: SettingsSources<T>,
+): boolean {
+  const input = findSuppliedValue(
+    key,
+    table.rows[key] as Setting<unknown, unknown>,
+    sources.options ?? {},
+    sources,
+  )?.input;
+  return input !== undefined && !isReset(input);
+}
+
 /**
  * Splits the options into settings and injected dependencies, and validates the dependencies. Undefined dependencies
  * are left out.
@@ -174,11 +189,14 @@ function findSuppliedValue<T>(
 }
 
 function parseSettingValue(row: Setting<unknown, unknown>, input: unknown): Parsed<unknown> {
-  if (typeof input === 'string') {
-    const trimmed = input.trim();
-    return trimmed === '' || trimmed === RESET_TO_DEFAULT_VALUE ? { value: row.defaultValue } : row.parse(trimmed);
+  if (isReset(input)) {
+    return { value: row.defaultValue };
   }
-  return row.accept(input);
+  return typeof input === 'string' ? row.parse(input.trim()) : row.accept(input);
+}
+
+function isReset(input: unknown): boolean {
+  return typeof input === 'string' && ['', RESET_TO_DEFAULT_VALUE].includes(input.trim());
 }
 
 function unknownOptions(validNames: readonly string[], options: object): string[] {

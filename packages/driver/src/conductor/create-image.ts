@@ -9,6 +9,7 @@ import {
   type DriverCounterRow,
   ErrorCode,
   initialiseLog,
+  LOG_METADATA_MAX_WINDOW_LENGTH_OFFSET,
   parameterProblem,
   putIdentity,
   SharedReservation,
@@ -191,6 +192,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
       position: track(newPosition({ registrationId: correlationId, sessionId }, link, joinPosition, dependencies)),
     }));
     const { counters, naksSent, logMemory, ...parts } = allocateCounters(spec, dependencies, track);
+    log.metadata.putInt32(LOG_METADATA_MAX_WINDOW_LENGTH_OFFSET, parts.congestionControl.maxWindowLength);
     const stateIndex = stateSlots.allocate();
     track({ close: () => stateSlots.free(stateIndex) });
     const state = new SharedImageState(stateSlot(resources.stateMemory, stateIndex));
@@ -255,8 +257,11 @@ function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencie
   };
   const { channel } = endpoint;
   const stream = { channel, streamId, sessionId, correlationId, termLength, mtuLength };
+  const { defaultReceive, maxReceive } = dependencies.resources.socketBufferLimits;
+  const requestedLength = endpoint.bufferLengths.socketReceiveBufferLength || defaultReceive;
+  const socketBufferLength = Math.min(requestedLength, maxReceive || requestedLength);
   return {
-    congestionControl: createCongestionControl(stream, dependencies, (row) =>
+    congestionControl: createCongestionControl(stream, socketBufferLength, dependencies, (row) =>
       newCounter(row, NO_CLIENT_ID, channel.uri),
     ),
     hwmPosition: newCounter(DRIVER_COUNTERS.RECEIVER_HWM),

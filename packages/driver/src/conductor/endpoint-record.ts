@@ -4,6 +4,7 @@
 import { ChannelEndpointStatus } from '@aeron/codecs/internal';
 import { AeronError, type AtomicCounter, StateMachine, type Transitions } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
+import { receiveBufferLengthOf } from '../config/socket-buffer-limits.ts';
 import type { SocketBufferLengths } from '../shared/agent-commands.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
 
@@ -34,10 +35,11 @@ export abstract class EndpointRecord {
 }
 
 /** The socket buffer lengths for an endpoint of this channel. Values in the URI override the driver's settings. */
-export function bufferLengthsOf(channel: UdpChannel, { config }: BaseDependencies): SocketBufferLengths {
+export function bufferLengthsOf(channel: UdpChannel, { config, resources }: BaseDependencies): SocketBufferLengths {
   return {
     socketSendBufferLength: channel.socketSendBufferLength || config.socketSendBufferLength,
-    socketReceiveBufferLength: channel.socketReceiveBufferLength || config.socketReceiveBufferLength,
+    socketReceiveBufferLength:
+      channel.socketReceiveBufferLength || receiveBufferLengthOf(config, resources.socketBufferLimits),
   };
 }
 

@@ -128,7 +128,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     this.highWaterMark.value = joinPosition;
     this.smPosition.value = joinPosition;
     this.reservation = fields.reservation;
-    this.lookaheadBytes = fields.congestionControl.maxWindowLength;
+    this.lookaheadBytes = fields.congestionControl.initialWindowLength;
     this.targetWindowLength = fields.congestionControl.initialWindowLength;
     this.reservedPosition.value = Number.POSITIVE_INFINITY;
     this.slowest = joinPosition;
@@ -183,7 +183,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     progress.hasFoundLoss = this.lossDetector.hasFoundLoss && !this.isSenderIdle;
     const isStatusMessageForced = congestionControl.onTrackRebuild(progress, now.ns);
     const targetWindow = congestionControl.windowLength;
-    if (this.highWaterMark.value + this.lookaheadBytes > this.reservedPosition.value) {
+    if (this.highWaterMark.value + Math.max(this.lookaheadBytes, targetWindow) > this.reservedPosition.value) {
       this.extendReservation(targetWindow);
     }
     const window =
@@ -339,18 +339,24 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     const { receivedLength } = state;
     const allowedBytes =
       receivedLength < RECEIVED_LENGTH_CAP ? MAX_USED_TO_RECEIVED_RATIO * receivedLength : Number.POSITIVE_INFINITY;
-    const { maxWindowLength } = this.congestionControl;
-    const isSenderBeyondWindow = this.highWaterMark.value > this.smPosition.value + maxWindowLength;
+    const { initialWindowLength } = this.congestionControl;
+    const isSenderBeyondWindow = this.highWaterMark.value > this.smPosition.value + this.targetWindowLength;
+    // The reservation follows the current window, so an idle stream reserves nothing for a window that it may never get.
     this.lookaheadBytes = isSenderBeyondWindow
-      ? Math.max(maxWindowLength, Math.min(MULTICAST_LOOKAHEAD_BYTES, this.termLength / 2))
-      : maxWindowLength;
+      ? Math.max(windowLength, Math.min(MULTICAST_LOOKAHEAD_BYTES, this.termLength / 2))
+      : windowLength;
     reservation.onWritten(Math.min(this.highWaterMark.value, reservation.end));
     // Grow the window only as data arrives. Otherwise many idle streams could use up their peer's memory quota.
-    const trafficLimit = reservation.owner.isWellUnderQuota(maxWindowLength)
+    const trafficLimit = reservation.owner.isWellUnderQuota(windowLength)
       ? Number.POSITIVE_INFINITY
       : MAX_RESERVED_TO_USED_RATIO * reservation.usedLength;
-    const neededLength = Math.min(windowLength, MIN_IMAGE_WINDOW_LENGTH + trafficLimit / 2);
-    const maxLength = Math.min(maxWindowLength + allowedBytes, trafficLimit);
+    // The stream is short of memory only if it can't have its initial window. Growth uses the memory that is left.
+    const neededLength = Math.min(
+      windowLength,
+      Math.max(initialWindowLength, MIN_IMAGE_WINDOW_LENGTH),
+      MIN_IMAGE_WINDOW_LENGTH + trafficLimit / 2,
+    );
+    const maxLength = Math.min(initialWindowLength + allowedBytes, trafficLimit);
     reservation.extend(this.slowest + neededLength, this.highWaterMark.value + this.lookaheadBytes, maxLength);
     if (reservation.end !== this.reservedPosition.value) {
       this.reservedPosition.value = reservation.end;

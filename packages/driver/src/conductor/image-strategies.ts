@@ -7,8 +7,8 @@ import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { congestionControlName } from '../rules/network-subscription-rules.ts';
 import { type GroupConsideration, receiverWindowLength } from '../rules/subscription-params.ts';
+import { AdaptiveWindow } from '../strategies/adaptive-window.ts';
 import {
-  BacklogCongestionControl,
   type CongestionControl,
   type CongestionControlRequest,
   CubicCongestionControl,
@@ -24,6 +24,10 @@ import type { BaseDependencies } from './base-dependencies.ts';
 
 /** The minimum delay from which the NAK retry interval is computed, because a channel may have `nak-delay=0`. */
 const NAK_DELAY_MIN_NS = 1000;
+/** How far a window that nobody has set may grow. */
+const DEFAULT_WINDOW_GROWTH_BYTES = 4 * 1024 * 1024;
+/** Such a window also stays within this part of a term, so that it and the padding after it fit into half a term. */
+const MAX_WINDOW_TERM_FRACTION = 1 / 3;
 
 /**
  * Whether the stream may have other receivers that lose the same data, as with multicast.
@@ -84,12 +88,14 @@ interface CongestionDependencies extends Pick<BaseDependencies, 'config' | 'cloc
 /**
  * Creates an image's congestion control strategy.
  *
+ * @param socketBufferLength the length of the receive buffer of the image's sockets.
  * @param newCounter allocates a counter that is freed with the image.
  * @throws AeronError INVALID_ARGUMENT if the strategy does not exist.
  * @source aeron-driver/DefaultCongestionControlSupplier
  */
 export function createCongestionControl(
   stream: CongestionStream,
+  socketBufferLength: number,
   { config, clock, resources }: CongestionDependencies,
   newCounter: (row: CubicCounterRow) => AtomicCounter,
 ): CongestionControl {
@@ -101,12 +107,22 @@ export function createCongestionControl(
     return supplier({ ...stream, maxWindowLength, nowNs });
   }
   const uri = parseChannel(channel.uri, 'udp');
-  if (congestionControlName(uri, config.congestionControlSupplier) === 'static') {
-    const backlogLength = uriParameter(uri, 'receiverBacklogBytes') ?? 0;
-    const windowLengthWithBacklog = receiverWindowLength(termLength, maxWindowLength + backlogLength);
-    return windowLengthWithBacklog > maxWindowLength
-      ? new BacklogCongestionControl(maxWindowLength, windowLengthWithBacklog)
-      : new StaticWindowCongestionControl(maxWindowLength);
+  const name = congestionControlName(uri, config.congestionControlSupplier);
+  if (name !== 'cubic') {
+    const isWindowSet = name === 'static' || channel.receiverWindowLength > 0 || config.isWindowSet;
+    const initialWindowLength = maxWindowLength;
+    const defaultGrowthBytes = isWindowSet
+      ? 0
+      : Math.min(DEFAULT_WINDOW_GROWTH_BYTES, Math.floor(termLength * MAX_WINDOW_TERM_FRACTION) - initialWindowLength);
+    const growthBytes = uriParameter(uri, 'receiverBacklogBytes') ?? defaultGrowthBytes;
+    const grownLength = receiverWindowLength(termLength, initialWindowLength + growthBytes);
+    return grownLength > initialWindowLength
+      ? new AdaptiveWindow({
+          initialWindowLength,
+          maxWindowLength: grownLength,
+          socketBufferLength: isWindowSet ? initialWindowLength : socketBufferLength,
+        })
+      : new StaticWindowCongestionControl(initialWindowLength);
   }
   const rtt = newCounter(DRIVER_COUNTERS.CUBIC_RTT);
   const window = newCounter(DRIVER_COUNTERS.CUBIC_WINDOW);

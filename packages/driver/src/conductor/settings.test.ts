@@ -137,19 +137,31 @@ describe('the NAK delay of an image', () => {
 
 describe('the congestion control of an image', () => {
   const stream = { streamId: 1, sessionId: 2, correlationId: 3, termLength: 1024 * 1024, mtuLength: 1408 };
-  const make = (options: DriverOptions, uri = ENDPOINT) => {
+  const make = (options: DriverOptions, uri = ENDPOINT, receiverWindowLength = 0) => {
     const shown: Record<string, number> = {};
     const control = createCongestionControl(
-      { ...stream, channel: { ...udpChannel(), uri } },
+      { ...stream, channel: { ...udpChannel(), uri, receiverWindowLength } },
+      212_992,
       { config: resolve(options), clock: new CachedClock(), resources: { suppliers: {} } },
       ({ label }) => ({ set: (value: number) => (shown[label] = value) }) as never,
     );
     return { control, shown };
   };
 
-  it('is a static window by default', () => {
-    expect(make({}).control).toMatchObject({ name: 'static', initialWindowLength: 128 * 1024 });
-    expect(make({ initialWindowLength: '64k' }).control.initialWindowLength).toBe(64 * 1024);
+  it('adapts by default, within a third of a term', () => {
+    const maxWindowLength = Math.floor(stream.termLength / 3);
+    expect(make({}).control).toMatchObject({ name: 'adaptive', initialWindowLength: 128 * 1024, maxWindowLength });
+  });
+
+  it('keeps a window that the user sets, even if it equals the default', () => {
+    const fixed = { name: 'static', maxWindowLength: 128 * 1024 };
+    expect(make({ initialWindowLength: '128k' }).control).toMatchObject(fixed);
+    expect(make({}, ENDPOINT, 128 * 1024).control).toMatchObject(fixed);
+    expect(make({}, `${ENDPOINT}|cc=static`).control).toMatchObject(fixed);
+    expect(make({}, `${ENDPOINT}|rcv-backlog=64k`, 64 * 1024).control.maxWindowLength).toBe(128 * 1024);
+  });
+
+  it('follows the setting, and then the channel', () => {
     expect(make({ congestionControlSupplier: 'cubic' }).control.name).toBe('cubic');
     expect(make({}, `${ENDPOINT}|cc=cubic`).control.name).toBe('cubic');
     expect(make({ congestionControlSupplier: 'static' }, `${ENDPOINT}|cc=cubic`).control.name).toBe('static');

@@ -20,6 +20,7 @@ import {
   formatSize,
   type Host,
   INT32_MAX,
+  isSettingSet,
   joinSettings,
   type NodePlatformOptions,
   resolveSettings,
@@ -67,6 +68,8 @@ export type DriverConfig = {
 } & {
   /** @internal Whether the logs that are created for peers are sparse. */
   readonly peerSparseFile: boolean;
+  /** @internal Whether the user has set `initialWindowLength`, so that receiver windows do not adapt. */
+  readonly isWindowSet: boolean;
 };
 
 /** The ratio of a counter's metadata length (512 bytes) to its value length (128 bytes). */
@@ -135,6 +138,7 @@ export function resolveDriverConfig(
     aeronDirectoryName,
     // Peers choose their own term length, so their logs stay sparse even if local logs are preallocated.
     peerSparseFile: unscaledConfig.termBufferSparseFile,
+    isWindowSet: isSettingSet(driverSettings, 'initialWindowLength', sources),
   });
 }
 

@@ -22,6 +22,21 @@ export type SocketBufferConfig = Pick<
   'mtuLength' | 'initialWindowLength' | 'socketReceiveBufferLength' | 'socketSendBufferLength'
 >;
 
+/** The bounds of the default receive buffer. The kernel allocates memory only for the datagrams that wait in it. */
+const MIN_RECEIVE_BUFFER_LENGTH = 128 * 1024;
+const MAX_RECEIVE_BUFFER_LENGTH = 4 * 1024 * 1024;
+
+/** The receive buffer length of a socket whose channel specifies none. 0 selects the operating system's default. */
+export function receiveBufferLengthOf(
+  config: Pick<DriverConfig, 'socketReceiveBufferLength'>,
+  { maxReceive }: Pick<SocketBufferLimits, 'maxReceive'>,
+): number {
+  return (
+    config.socketReceiveBufferLength ??
+    Math.min(Math.max(maxReceive, MIN_RECEIVE_BUFFER_LENGTH), MAX_RECEIVE_BUFFER_LENGTH)
+  );
+}
+
 export interface SocketBufferProbe {
   readonly datagrams: Pick<Datagrams, 'bufferLimits'>;
   readonly host: Pick<Host, 'operatingSystem'>;
@@ -55,7 +70,7 @@ export async function probeSocketBuffers(
 export function socketBufferWarnings(config: SocketBufferConfig, limits: SocketBufferLimits): readonly MessageText[] {
   const requested: readonly [option: string, property: string, asked: number, max: number][] = [
     ['SO_SNDBUF', 'aeron.socket.so_sndbuf', config.socketSendBufferLength, limits.maxSend],
-    ['SO_RCVBUF', 'aeron.socket.so_rcvbuf', config.socketReceiveBufferLength, limits.maxReceive],
+    ['SO_RCVBUF', 'aeron.socket.so_rcvbuf', receiveBufferLengthOf(config, limits), limits.maxReceive],
   ];
   return requested
     .filter(([, , length, max]) => max > 0 && length > max)
@@ -66,9 +81,9 @@ export function socketBufferWarnings(config: SocketBufferConfig, limits: SocketB
 }
 
 export function socketBufferProblems(config: SocketBufferConfig, limits: SocketBufferLimits): readonly MessageText[] {
-  const { mtuLength, initialWindowLength, socketSendBufferLength, socketReceiveBufferLength } = config;
+  const { mtuLength, initialWindowLength, socketSendBufferLength } = config;
   const sendLength = socketSendBufferLength || limits.defaultSend;
-  const receiveLength = socketReceiveBufferLength || limits.defaultReceive;
+  const receiveLength = receiveBufferLengthOf(config, limits) || limits.defaultReceive;
   const problems: MessageText[] = [];
   if (sendLength > 0 && mtuLength > sendLength) {
     problems.push(

@@ -21,8 +21,7 @@ export const socketSettings = settingsTable(
       isClamped: true,
       isBasic: true,
       ...sizeParameter('socketRcvbufLength'),
-      default: '128k',
-      doc: 'Length of the receive buffer of sockets. 0: default of the operating system. Must be at least the initial receiver window.',
+      doc: 'Length of the receive buffer of sockets. 0: default of the operating system. Must be at least the initial receiver window. Default: as large as the system allows, up to 4 MiB.',
     }),
     socketSendBufferLength: size({
       property: 'aeron.socket.so_sndbuf',
@@ -56,7 +55,7 @@ export const socketSettings = settingsTable(
     receiverIoVectorCapacity: integer({
       property: 'aeron.receiver.io.vector.capacity',
       isClamped: true,
-      default: 4,
+      default: 16,
       min: 1,
       max: 16,
       doc:

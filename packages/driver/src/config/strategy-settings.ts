@@ -121,7 +121,7 @@ export const strategySettings = settingsTable(
         aeron_static_window_congestion_control_strategy_supplier: 'static',
         aeron_cubic_congestion_control_strategy_supplier: 'cubic',
       },
-      doc: 'Congestion control algorithm with which receivers size their window. `default` follows the `cc` parameter of the channel, and uses a fixed window if the channel has none.',
+      doc: 'Congestion control algorithm with which receivers size their window. `default` follows the `cc` parameter of the channel. If the channel has none, the window adapts to the traffic, unless you set its length.',
     }),
     cubicMeasureRtt: boolean({
       property: 'aeron.CubicCongestionControl.measureRtt',

@@ -12,7 +12,7 @@ export const subscriptionSettings = settingsTable(
       uriParameter: 'rcv-wnd',
       default: '128k',
       max: String(INT32_MAX),
-      doc: 'Maximum bytes by which a sender can be ahead of the receiver. The driver uses at most half the term length. The value must be at least the MTU and fit into the socket receive buffer.',
+      doc: 'Bytes by which a sender can be ahead of the receiver. By default, the window starts at this length and adapts to the traffic. If you set it, the window is fixed. The driver uses at most half the term length. The value must be at least the MTU and fit into the socket receive buffer.',
     }),
     statusMessageTimeoutNs: duration({
       property: 'aeron.rcv.status.message.timeout',

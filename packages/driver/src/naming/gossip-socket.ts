@@ -80,7 +80,7 @@ export class GossipSocket {
       this.#socket = this.#dependencies.datagrams.open({
         bind,
         sendBufferLength: this.#config.socketSendBufferLength,
-        receiveBufferLength: this.#config.socketReceiveBufferLength,
+        receiveBufferLength: this.#config.socketReceiveBufferLength ?? 0,
       });
     }
     if (this.#socket.state === 'failed') {

@@ -25,7 +25,7 @@ export interface DriverNameResolverConfig {
   readonly resolverBootstrapNeighborResolutionIntervalNs: number;
   readonly mtuLength: number;
   readonly socketSendBufferLength: number;
-  readonly socketReceiveBufferLength: number;
+  readonly socketReceiveBufferLength: number | undefined;
 }
 
 export interface DriverNameResolverDependencies extends NameResolverDependencies {

@@ -4,6 +4,7 @@ import {
   IMAGES_DIRECTORY,
   LOG_METADATA_BLOCK_LENGTH,
   LOG_METADATA_INITIAL_TERM_ID_OFFSET,
+  LOG_METADATA_MAX_WINDOW_LENGTH_OFFSET,
   LOG_METADATA_MTU_LENGTH_OFFSET,
   LOG_METADATA_RECEIVER_WINDOW_LENGTH_OFFSET,
   LOG_METADATA_TERM_LENGTH_OFFSET,
@@ -19,6 +20,7 @@ const MAX_PUBLICATIONS_TO_READ = 128;
 
 /** The lengths in an image's log metadata. A length is 0 if the driver does not store it there. */
 export interface ImageLengths {
+  /** The length to which the receiver window can grow. */
   readonly receiverWindowLength: number;
   readonly termLength: number;
   readonly mtuLength: number;
@@ -50,7 +52,9 @@ export function readPublisherPositions(
 
 export function readImageLengths(files: Files, directory: string, id: number): ImageLengths | undefined {
   return readMetadata(files, `${directory}/${IMAGES_DIRECTORY}/${id}.logbuffer`, (metadata) => ({
-    receiverWindowLength: metadata.getInt32(LOG_METADATA_RECEIVER_WINDOW_LENGTH_OFFSET),
+    receiverWindowLength:
+      metadata.getInt32(LOG_METADATA_MAX_WINDOW_LENGTH_OFFSET) ||
+      metadata.getInt32(LOG_METADATA_RECEIVER_WINDOW_LENGTH_OFFSET),
     termLength: metadata.getInt32(LOG_METADATA_TERM_LENGTH_OFFSET),
     mtuLength: metadata.getInt32(LOG_METADATA_MTU_LENGTH_OFFSET),
   }));

@@ -136,11 +136,11 @@ function receiverWindowOf(
   lengths: ImageLengths | undefined,
   cubicLength: number | undefined,
 ): ReceiverWindow {
-  const sizeOf = (name: string) => parseSize(channelParameter(channel, name) ?? '');
-  const configured = lengths?.receiverWindowLength || (sizeOf('rcv-wnd') ?? DEFAULT_RECEIVER_WINDOW_LENGTH);
+  const channelLength = parseSize(channelParameter(channel, 'rcv-wnd') ?? '');
+  const configured = lengths?.receiverWindowLength || (channelLength ?? DEFAULT_RECEIVER_WINDOW_LENGTH);
   const maxLength = (lengths?.termLength || Number.POSITIVE_INFINITY) / 2;
   return {
-    length: cubicLength || Math.min(configured + (sizeOf('rcv-backlog') ?? 0), maxLength),
+    length: cubicLength || Math.min(configured, maxLength),
     mtuLength: lengths?.mtuLength ?? 0,
   };
 }

@@ -184,7 +184,7 @@ describe('a UDP channel for a subscription', () => {
   });
 
   it('chooses its congestion control unless the setting does', () => {
-    expect(congestionControlName(uriOf('endpoint=a:1'), 'default')).toBe('static');
+    expect(congestionControlName(uriOf('endpoint=a:1'), 'default')).toBeUndefined();
     expect(congestionControlName(uriOf('endpoint=a:1|cc=static'), 'default')).toBe('static');
     expect(congestionControlName(uriOf('endpoint=a:1|cc=cubic'), 'default')).toBe('cubic');
     expect(congestionControlName(uriOf('endpoint=a:1|cc=cubic'), 'static')).toBe('static');

@@ -30,7 +30,7 @@ export type CongestionControlName = 'static' | 'cubic';
 
 /**
  * Returns the congestion control strategy that the channel's `cc` parameter names. If the settings name a strategy,
- * that one takes precedence.
+ * that one takes precedence. Returns undefined if neither names one.
  *
  * @param supplier the value of the setting `congestionControlSupplier`.
  * @throws AeronError INVALID_ARGUMENT for an unknown strategy.
@@ -39,12 +39,12 @@ export type CongestionControlName = 'static' | 'cubic';
 export function congestionControlName(
   uri: ChannelUri,
   supplier: 'default' | CongestionControlName,
-): CongestionControlName {
+): CongestionControlName | undefined {
   if (supplier !== 'default') {
     return supplier;
   }
-  const text = uri.get('cc') ?? 'static';
-  if (text === 'static' || text === 'cubic') {
+  const text = uri.get('cc');
+  if (text === undefined || text === 'static' || text === 'cubic') {
     return text;
   }
   throw new AeronError(

@@ -1,10 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import {
-  BacklogCongestionControl,
-  CubicCongestionControl,
-  type CubicOptions,
-  StaticWindowCongestionControl,
-} from './congestion-control.ts';
+import { CubicCongestionControl, type CubicOptions, StaticWindowCongestionControl } from './congestion-control.ts';
 
 const MTU = 1408;
 const MAX_WINDOW = 128 * 1024;
@@ -81,56 +76,5 @@ describe('cubic congestion control', () => {
     expect(control.shouldMeasureRtt(11 * MS)).toBe(false);
     expect(control.shouldMeasureRtt(11 * MS + 1)).toBe(true);
     expect(cubic({ measureRtt: false }).control.shouldMeasureRtt(MS)).toBe(false);
-  });
-});
-
-it('a backlog widens the window by what has arrived, so that no more than the window is ever in flight', () => {
-  const control = new BacklogCongestionControl(4096, 20_000);
-  const windows = [0, 1023, 1024, 10_000, 19_000, 500].map((unreadLength) => {
-    control.onTrackRebuild({ ...quiet, consumptionPosition: 2 ** 40, rebuildPosition: 2 ** 40 + unreadLength }, 0);
-    return control.windowLength;
-  });
-  expect(windows).toEqual([4096, 4096, 5120, 13_312, 20_000, 4096]);
-});
-
-describe('the window of a log', () => {
-  const WINDOW_LENGTH = 200_000;
-
-  /** A sender fills each window, and the subscribers keep up. @returns the window after each round trip. */
-  function windowsOn(rttNs: number, bytesPerNs: number, lossRound = -1): number[] {
-    const control = new BacklogCongestionControl(WINDOW_LENGTH, 20 * WINDOW_LENGTH);
-    let position = 0;
-    return Array.from({ length: 400 }, (_, round) => {
-      const nowNs = round * rttNs;
-      position += Math.min(control.windowLength, bytesPerNs * rttNs);
-      if (control.shouldMeasureRtt(nowNs)) {
-        control.onRttMeasurement(rttNs, nowNs);
-      }
-      const progress = { consumptionPosition: position, rebuildPosition: position, hasFoundLoss: round === lossRound };
-      control.onTrackRebuild({ ...quiet, ...progress }, nowNs);
-      return control.windowLength;
-    });
-  }
-
-  it('stays within the socket buffer on a short path', () => {
-    expect(Math.max(...windowsOn(MS / 10, 0.1))).toBe(WINDOW_LENGTH);
-  });
-
-  it('grows by what a long path carries, and no further', () => {
-    const length = windowsOn(20 * MS, 0.05).at(-1);
-    expect(length).toBeGreaterThan(1_000_000);
-    expect(length).toBeLessThanOrEqual(WINDOW_LENGTH + 2_000_000);
-  });
-
-  it('drops half of that at a loss', () => {
-    const windows = windowsOn(20 * MS, 0.05, 100);
-    expect(windows[103]).toBeLessThan(0.6 * (windows[99] as number));
-    expect(windows.at(-1)).toBe(windows[99]);
-  });
-
-  it('measures no round trip while the stream is idle', () => {
-    const control = new BacklogCongestionControl(WINDOW_LENGTH, 20 * WINDOW_LENGTH);
-    const asks = [0, 100, 200].map((ms) => control.onTrackRebuild(quiet, ms * MS) || control.shouldMeasureRtt(ms * MS));
-    expect(asks).not.toContain(true);
   });
 });

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { resolve } from 'node:path';
-import { socketDefaults } from '@aeron/cluster/internal';
 import type { NodeSources } from '@aeron/cluster/internal-launcher';
 import { allowedSpace, randomAeronDirectory } from '@aeron/codecs/internal';
 import type { Logger } from '@aeron/core';
@@ -12,7 +11,6 @@ interface DriverRequirements {
   readonly securityKeyFile?: string | undefined;
   readonly securityPeersFile?: string | undefined;
   readonly properties?: NodeSources['properties'] | undefined;
-  readonly egressChannel?: string | undefined;
   readonly errorHandler?: ErrorHandler | undefined;
   readonly logger?: Logger | undefined;
 }
@@ -53,14 +51,13 @@ function driverKeyOf({
   securityKeyFile,
   securityPeersFile,
   properties = {},
-  egressChannel,
   errorHandler,
   logger,
 }: DriverRequirements) {
   const variables = Object.entries(nodePlatform().host.environment).filter(([name]) => name.startsWith('AERON_'));
   const settings = [...variables, ...Object.entries(properties)].filter(([, value]) => value !== undefined).sort();
   const files = [securityKeyFile, securityPeersFile].map((path) => path && resolve(path));
-  return JSON.stringify([files, settings, egressChannel, errorHandler === undefined, logger === undefined]);
+  return JSON.stringify([files, settings, errorHandler === undefined, logger === undefined]);
 }
 
 function launchSharedDriver(key: string, requirements: DriverRequirements): SharedDriver {
@@ -96,10 +93,8 @@ function unregisterDriver(key: string, shared: SharedDriver): void {
 }
 
 async function launch(options: DriverRequirements): Promise<MediaDriver> {
-  const { securityKeyFile, securityPeersFile, properties = {}, errorHandler, egressChannel } = options;
-  const platform = nodePlatform();
-  const { host, files } = platform;
-  const sockets = await socketDefaults(platform, [properties, host.environment, { egressChannel }]);
+  const { securityKeyFile, securityPeersFile, properties = {}, errorHandler } = options;
+  const { host, files } = nodePlatform();
   // Use a random directory, because another driver may be using the directory in AERON_DIR.
   const aeronDirectoryName = randomAeronDirectory(host);
   const termLength = typedTermDefaults(allowedSpace(files, aeronDirectoryName))['aeron.term.buffer.length'];
@@ -114,7 +109,6 @@ async function launch(options: DriverRequirements): Promise<MediaDriver> {
       'aeron.term.buffer.length': termLength,
       // Leave the sockets unconnected, because a connected socket keeps its source address after the host's IP changes.
       'aeron.driver.connect': 'false',
-      ...sockets,
       ...properties,
     },
     ...(errorHandler && { errorHandler }),

@@ -16,12 +16,6 @@ const RETRY_DELAY_NS = 20_000_000;
 /** How long to retry opening a socket, while the driver may still be closing the previous log's socket on that port. */
 const OPEN_RETRY_TIMEOUT_NS = 1_000_000_000;
 
-/**
- * A follower's default `rcv-backlog`: how many unread bytes of the log it may buffer. Services read only committed
- * entries, so without this buffer each commit could advance by at most one receiver window.
- */
-const DEFAULT_RECEIVE_BACKLOG = '4m';
-
 /** The stream parameters of the log. They must be the same for the whole log, on all members. */
 export interface LogFormat {
   readonly initialTermId: number;
@@ -100,13 +94,12 @@ export function followerChannel(
   uri.put('group', 'true');
   uri.put('rejoin', 'false');
   const log = ChannelUri.parse(logChannel);
-  for (const key of ['so-rcvbuf', 'rcv-wnd', 'security']) {
+  for (const key of ['so-rcvbuf', 'rcv-wnd', 'rcv-backlog', 'security']) {
     const value = log.get(key);
     if (value !== undefined) {
       uri.put(key, value);
     }
   }
-  uri.put('rcv-backlog', log.get('rcv-backlog', DEFAULT_RECEIVE_BACKLOG));
   uri.put('alias', 'log-cm');
   return uri.toString();
 }

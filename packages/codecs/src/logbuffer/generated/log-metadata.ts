@@ -84,8 +84,10 @@
  *   500 |                                     untetheredLingerTimeoutNs                                     |
  *   504 |                                                                                                   |
  *       +------------------------+------------------------+------------------------+------------------------+
- *   508 |                                       reserved (3252 bytes)                                       |
+ *   508 |                                       reserved (3248 bytes)                                       |
  *       |                                                ...                                                |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3756 |                                          maxWindowLength                                          |
  *       +------------------------+------------------------+------------------------+------------------------+
  *  3760 |                                         reservedPosition                                          |
  *  3764 |                                                                                                   |
@@ -173,6 +175,8 @@ export const LOG_METADATA_IS_PUBLICATION_REVOKED_OFFSET = 496;
 export const LOG_METADATA_TYPE_OFFSET = 497;
 /** Not aligned to 8: no ordered access. */
 export const LOG_METADATA_UNTETHERED_LINGER_TIMEOUT_NS_OFFSET = 500;
+/** Extension: the length to which an image's receiver window can grow. */
+export const LOG_METADATA_MAX_WINDOW_LENGTH_OFFSET = 3756;
 /** Extension: the driver has reserved memory up to here. 0 means no limit. */
 export const LOG_METADATA_RESERVED_POSITION_OFFSET = 3760;
 /** Extension: the number of bytes that a publisher requests from the driver. */
