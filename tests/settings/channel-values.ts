@@ -26,6 +26,7 @@ export const CHANNEL_VALUES: Rows = {
   fc: scripted(['max', 'min,g:/1,t:30s', 'tagged,g:7/1'], { 'control-mode': 'dynamic', gtag: '7' }),
   gtag: scripted(['-9223372036854775808']),
   sparse: scripted([false]),
+  pmtud: scripted([false]),
   eos: scripted([false]),
   tether: scripted([false]),
   group: scripted([true, false]),

@@ -81,3 +81,4 @@ export * from './uri/channel-uri-builder.ts';
 export * from './uri/group-channels.ts';
 export { CREATE_KEYS_ADVICE, checkListening } from './uri/listening-check.ts';
 export * from './uri/parameter-kinds.ts';
+export * from './uri/recorded-mtu.ts';

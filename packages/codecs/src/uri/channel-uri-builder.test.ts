@@ -39,6 +39,7 @@ const EXAMPLES: { [K in UriParameterKey]: readonly [value: unknown, text: string
   spiesSimulateConnection: [true, 'true'],
   socketSndbufLength: [1000, '1000'],
   socketRcvbufLength: [0, '0'],
+  pathMtuDiscovery: [true, 'true'],
   receiverBacklogBytes: [4096, '4k'],
   receiverWindowLength: [131072, '128k'],
   mediaReceiveTimestampOffset: ['reserved', 'reserved'],

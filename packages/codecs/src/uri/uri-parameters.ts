@@ -69,7 +69,13 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'mtu',
     kind: size({ min: 2 * FRAME_ALIGNMENT, max: MAX_UDP_PAYLOAD_LENGTH, multipleOf: FRAME_ALIGNMENT }),
     sides: 'P',
-    doc: 'Maximum frame length in bytes, including the header.',
+    doc: 'Maximum frame length in bytes, including the header. It also limits the length of datagrams, unless the channel has pmtud=true.',
+  },
+  pathMtuDiscovery: {
+    name: 'pmtud',
+    kind: boolean(),
+    sides: 'P',
+    doc: 'Whether a datagram may hold as many frames as the network path allows. The default is true, unless the channel has an mtu. It has no effect if the driver has the setting aeron.mtu.length, and Java Aeron ignores it.',
   },
   termLength: {
     name: 'term-length',

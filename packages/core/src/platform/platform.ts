@@ -358,6 +358,16 @@ export interface DatagramSocket {
    */
   sendBatch(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number;
   /**
+   * The longest datagram that the local route to `target` carries without IP fragmentation; 0 if there is no route. The
+   * rest of the path may allow less. The method is absent if the transport can't find that out. It is slow.
+   */
+  maxLengthTo?(target: SocketAddress): number;
+  /**
+   * While this is true, a datagram that exceeds the route's MTU is not sent, as if the socket were busy. By default, the
+   * operating system fragments it. Setting the current value again costs nothing. Present with `maxLengthTo`.
+   */
+  setDontFragment?(isForbidden: boolean): void;
+  /**
    * Starts to connect the socket to another address. Never throws; see `isReconnecting` and `reconnectError` for the
    * result. If the reconnect fails, the socket stays open, and sends to its previous address or to none. `reconnect`
    * may then be called again.

@@ -18,6 +18,7 @@ import {
   checkSendTimestampOffset,
   checkSpiesSimulateConnection,
   flowControlParameter,
+  mayExceedMtu,
   newPublicationParams,
   responseImage,
 } from '../rules/network-publication-rules.ts';
@@ -103,7 +104,8 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
     endpoint ??= sendEndpoints.open(channel, registrationId);
     yield* awaitOpen(endpoint.status);
     const image = findResponseImage(params, dependencies);
-    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, reservation };
+    const followsPath = mayExceedMtu(uri, endpoint.channel, config);
+    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, reservation, followsPath };
     publication = createNetworkPublication(spec, dependencies);
     linkAndRespond(request, publication, image, dependencies);
     linkSubscriptions(publication, dependencies);
@@ -199,6 +201,7 @@ export interface NetworkPublicationSpec extends Omit<PublicationFields, 'counter
   /** The flow control strategy: the value of the channel's `fc` parameter. */
   readonly flowControl: string | undefined;
   readonly endpoint: SendEndpointRecord;
+  readonly followsPath: boolean;
 }
 
 /** The owner id of counters that belong to no client. */
@@ -282,6 +285,7 @@ function senderSpec(
     senderNaksReceivedCounterId: counters.senderNaksReceived.id,
     flowControlReceiversCounterId: counters.flowControlReceivers?.id ?? NO_COUNTER,
     flowControl: spec.flowControl,
+    followsPath: spec.followsPath,
     isMulticastSemantics: hasGroupSemantics(endpoint.channel),
   };
 }

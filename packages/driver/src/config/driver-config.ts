@@ -70,6 +70,8 @@ export type DriverConfig = {
   readonly peerSparseFile: boolean;
   /** @internal Whether the user has set `initialWindowLength`, so that receiver windows do not adapt. */
   readonly isWindowSet: boolean;
+  /** @internal Whether the user has set `mtuLength`, so that it also limits datagrams. */
+  readonly isMtuSet: boolean;
 };
 
 /** The ratio of a counter's metadata length (512 bytes) to its value length (128 bytes). */
@@ -139,6 +141,7 @@ export function resolveDriverConfig(
     // Peers choose their own term length, so their logs stay sparse even if local logs are preallocated.
     peerSparseFile: unscaledConfig.termBufferSparseFile,
     isWindowSet: isSettingSet(driverSettings, 'initialWindowLength', sources),
+    isMtuSet: isSettingSet(driverSettings, 'mtuLength', sources),
   });
 }
 

@@ -33,7 +33,7 @@ export const publicationSettings = settingsTable(
       isBasic: true,
       ...sizeParameter('mtu'),
       default: '1408',
-      doc: 'Maximum datagram length of a network publication, including the frame header of 32 bytes. Must be a multiple of 32 and fit into the initial receiver window and the send buffer.',
+      doc: 'Maximum frame length of a network publication, including the header of 32 bytes. By default, a datagram holds as many frames as the path allows. If you set this length, it also limits datagrams. Must be a multiple of 32 and fit into the initial receiver window and the send buffer.',
     }),
     ipcMtuLength: size({
       property: 'aeron.ipc.mtu.length',

@@ -12,6 +12,7 @@ import {
   DATA_HEADER_FLAGS_OFFSET,
   DATA_HEADER_SESSION_ID_OFFSET,
   DATA_HEADER_STREAM_ID_OFFSET,
+  RTT_MEASUREMENT_BLOCK_LENGTH,
   RTT_MEASUREMENT_FLAGS_OFFSET,
   RTT_MEASUREMENT_REPLY_FLAG,
   RTT_MEASUREMENT_SESSION_ID_OFFSET,
@@ -243,7 +244,9 @@ export class DataPacketDispatcher {
     }
     if ((buffer.getUint8(offset + RTT_MEASUREMENT_FLAGS_OFFSET) & RTT_MEASUREMENT_REPLY_FLAG) !== 0) {
       this.#dependencies.replyToRttMeasurement(datagram);
-      image.sendReceipt();
+      if (datagram.length === RTT_MEASUREMENT_BLOCK_LENGTH) {
+        image.sendReceipt(); // a longer request only probes the path
+      }
     } else {
       image.onRttMeasurement(datagram);
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Validates the UDP channel of a publication, including conflicts with existing streams. Pure functions. */
-import { type ChannelUri, computeMaxMessageLength, TERM_MIN_LENGTH } from '@aeron/codecs/internal';
+import { type ChannelUri, computeMaxMessageLength, TERM_MIN_LENGTH, uriFlag } from '@aeron/codecs/internal';
 import { AeronError, joinMessages, type MessageText, withFields } from '@aeron/core/internal';
 import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import { hasGroupSemantics, isMultiDestination, type UdpChannel } from '../channels/udp-channel.ts';
@@ -165,4 +165,17 @@ export function newPublicationParams(params: PublicationParams): PublicationPara
 
 function throwInvalidArgument(problem: MessageText): never {
   throw new AeronError('INVALID_ARGUMENT', problem);
+}
+
+/**
+ * Whether a publication's datagrams may be longer than its MTU. A multicast group has receivers that the sender does not
+ * know, and a send timestamp is written only into the first frame of a datagram.
+ */
+export function mayExceedMtu(
+  uri: ChannelUri,
+  channel: UdpChannel,
+  { isMtuSet }: { readonly isMtuSet: boolean },
+): boolean {
+  const isRequested = uriFlag(uri, 'pathMtuDiscovery', !uri.containsKey('mtu'));
+  return isRequested && !isMtuSet && !channel.isMulticast && channel.sendTimestampOffset === undefined;
 }

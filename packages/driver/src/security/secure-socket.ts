@@ -198,6 +198,16 @@ export class SecureSocket implements DatagramSocket {
   }
 
   /** @cold */
+  maxLengthTo(target: SocketAddress): number {
+    const address = this.destinationOf(this.#table.connected ?? target);
+    return Math.max((this.#socket.maxLengthTo?.(address) ?? 0) - SECURITY_OVERHEAD, 0);
+  }
+
+  setDontFragment(isForbidden: boolean): void {
+    this.#socket.setDontFragment?.(isForbidden);
+  }
+
+  /** @cold */
   reconnect(target: SocketAddress): void {
     this.#table.close();
     this.#table.connected = target;

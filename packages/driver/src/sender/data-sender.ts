@@ -2,7 +2,7 @@
 /**
  * Sends committed frames directly from the mapped terms, up to the sender limit. Runs in each pass of the sender.
  *
- *     sender position ─▶ whole frames, at most an MTU each ─▶ a batch of datagrams ─▶ … ─▶ new sender position
+ *     sender position ─▶ whole frames, at most a datagram each ─▶ a batch of datagrams ─▶ … ─▶ new sender position
  *                        up to maxSendsPerPass batches, or until the limit, a frame not committed, or a short send;
  *                        at most what fits into a receive buffer of the default length
  *
@@ -15,15 +15,19 @@ import {
   computeTermOffsetFromPosition,
   indexByPosition,
   type LogBuffers,
+  MAX_UDP_PAYLOAD_LENGTH,
   nextPartitionIndex,
 } from '@aeron/codecs/internal';
-import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
+import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
+import type { PathMtu } from './path-mtu.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 import { TermBatch } from './term-batch.ts';
 
 /** The maximum number of bytes that one `send` call handles, so that lengths fit into an int32. */
 const MAX_WINDOW_LENGTH = 0x40000000;
+/** Limits a batch of long datagrams, so that one stream does not delay the others for long. */
+const MAX_BATCH_LENGTH = 2 * MAX_UDP_PAYLOAD_LENGTH;
 
 export interface DataSenderOptions {
   readonly log: Pick<LogBuffers, 'terms' | 'termLength' | 'initialTermId'>;
@@ -54,6 +58,7 @@ export class DataSender {
   readonly #limit: AtomicCounter;
   readonly #backPressureEvents: AtomicCounter;
   readonly #batch: TermBatch;
+  readonly #path: PathMtu | undefined;
   readonly #scratchCell = new Int64Cell();
   /** The next frame's term buffer. Set only if the last `send` found no more data, and did not stop at a term's end. */
   #nextFrameTerm: AtomicBuffer | undefined = undefined;
@@ -61,7 +66,9 @@ export class DataSender {
   /** Whether data was sent since the last back-pressure event, so that each stall counts once. */
   #hasSentSinceBackPressure = false;
 
-  constructor(options: DataSenderOptions) {
+  /** @param path undefined if datagrams must not exceed the MTU. */
+  constructor(options: DataSenderOptions, path: PathMtu | undefined) {
+    this.#path = path;
     this.#terms = options.log.terms;
     this.#termLength = options.log.termLength;
     this.#mtuLength = options.mtuLength;
@@ -80,7 +87,7 @@ export class DataSender {
   }
 
   /** Sends data and moves the sender position past it and any padding. @returns the bytes sent, including headers. */
-  send(): number {
+  send(now: CycleTime): number {
     const termLength = this.#termLength;
     const cell = this.#scratchCell;
     this.#position.getInto(cell);
@@ -108,8 +115,9 @@ export class DataSender {
         partitionIndex = nextPartitionIndex(partitionIndex);
       }
       const term = this.#terms[partitionIndex] as AtomicBuffer;
-      const count = batch.collect(term, termOffset, Math.min(window, maxBurstLength) - length, this.#mtuLength);
-      isBackPressured = batch.isBackPressured && window <= maxBurstLength;
+      const maxLength = Math.min(window - length, maxBurstLength - length, MAX_BATCH_LENGTH);
+      const count = this.#collect(term, termOffset, maxLength, now);
+      isBackPressured = batch.isBackPressured && maxLength === window - length;
       if (count === 0) {
         this.#nextFrameTerm = isBackPressured || termOffset === termLength ? undefined : term;
         this.#nextFrameOffset = termOffset;
@@ -123,6 +131,7 @@ export class DataSender {
       termOffset += advanceLength;
       if (sentCount !== count) {
         this.#counters.onShortSend();
+        this.#path?.onShortSend(now);
         break;
       }
       if (isBackPressured) {
@@ -139,6 +148,17 @@ export class DataSender {
       this.#countBackPressure();
     }
     return bytesSent;
+  }
+
+  /** Fills the batch. @returns the number of datagrams. */
+  #collect(term: AtomicBuffer, termOffset: number, maxLength: number, now: CycleTime): number {
+    const batch = this.#batch;
+    const path = this.#path;
+    batch.collect(term, termOffset, maxLength, path?.datagramLength ?? this.#mtuLength);
+    if (path !== undefined && batch.length > this.#mtuLength && path.onBacklog(batch.length, now)) {
+      batch.collect(term, termOffset, maxLength, path.datagramLength);
+    }
+    return batch.count;
   }
 
   /** Counts a back-pressure event if the window is too small to send. A stall counts once, until data is sent again. */

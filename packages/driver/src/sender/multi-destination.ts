@@ -227,6 +227,11 @@ export class MultiDestination {
     }
   }
 
+  /** @cold */
+  addresses(): SocketAddress[] {
+    return this.#destinations.flatMap(({ address }) => address ?? []);
+  }
+
   /** The destinations from which no status message has arrived yet. @cold */
   unresponsiveAddresses(): SocketAddress[] {
     return this.#destinations.flatMap(({ address, isReceiverIdKnown }) => (isReceiverIdKnown ? [] : (address ?? [])));

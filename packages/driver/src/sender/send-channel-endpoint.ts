@@ -16,6 +16,7 @@ import {
   AtomicBuffer,
   type Clock,
   type DatagramHandler,
+  type DatagramSocket,
   type Job,
   type SocketAddress,
 } from '@aeron/core/internal';
@@ -152,6 +153,17 @@ export class SendChannelEndpoint implements DestinationSocket {
     return this.sockets.data.maxBatchSize;
   }
 
+  /** The socket that sends this endpoint's datagrams. */
+  get dataSocket(): DatagramSocket {
+    return this.#path?.socket ?? this.sockets.data;
+  }
+
+  /** The addresses to which `send` sends. @cold */
+  addresses(): SocketAddress[] {
+    const address = this.#path?.socket === undefined ? this.#address : this.#path.target;
+    return this.destinations?.addresses() ?? (address === undefined ? [] : [address]);
+  }
+
   /** Sends a batch of datagrams. @returns how many leading datagrams of the batch were accepted. */
   sendBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch): number {
     return this.#sendBatch(buffer, offset, batch, undefined);
@@ -173,7 +185,7 @@ export class SendChannelEndpoint implements DestinationSocket {
       this.#logBatch(buffer, offset, batch, address);
     }
     try {
-      return (path?.socket ?? this.sockets.data).sendBatch(buffer.bytes, offset, batch.lengths, batch.count, address);
+      return this.dataSocket.sendBatch(buffer.bytes, offset, batch.lengths, batch.count, address);
     } catch (error) {
       this.#onSendError(error, address);
       return 0;
@@ -190,7 +202,7 @@ export class SendChannelEndpoint implements DestinationSocket {
       this.#events.logFrame('FRAME_OUT', address.address, address.port, buffer, offset, length);
     }
     try {
-      return (path?.socket ?? this.sockets.data).send(buffer.bytes, offset, length, address);
+      return this.dataSocket.send(buffer.bytes, offset, length, address);
     } catch (error) {
       this.#onSendError(error, address);
       return 0;

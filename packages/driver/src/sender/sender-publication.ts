@@ -5,6 +5,7 @@
  *
  *     each run     SETUP frame, until a receiver has reported or when one requests it      ConnectionSetup
  *                  data, up to the sender limit                                            DataSender
+ *                  with much data: probes for longer datagrams                             PathMtu
  *                  without data: a heartbeat                                               Heartbeats
  *                  without data: flow control of idle streams, timeouts of receivers       StreamReceivers
  *                  delayed retransmissions                                                 LossRepair
@@ -20,6 +21,7 @@ import {
   computePosition,
   type LogBuffers,
   producerPosition,
+  RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET,
   RTT_MEASUREMENT_RECEIVER_ID_OFFSET,
   type RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
@@ -39,6 +41,7 @@ import { conductorWakeStepLength, type StreamWakes } from '../shared/stream-wake
 import type { FlowControl, ReceiverReport } from '../strategies/flow-control.ts';
 import { ConnectionSetup } from './connection-setup.ts';
 import { DataSender } from './data-sender.ts';
+import { PathMtu } from './path-mtu.ts';
 import { ReceiptRequests } from './receipt-round.ts';
 import { StreamReceivers } from './receiver-liveness.ts';
 import { LossRepair } from './resender.ts';
@@ -87,6 +90,8 @@ export class SenderPublication {
   readonly #clock: CachedClock;
   readonly #frames: StreamFrames;
   readonly #setup: ConnectionSetup;
+  /** Undefined if datagrams must not exceed the MTU. */
+  readonly #path: PathMtu | undefined;
   readonly #dataSender: DataSender;
   readonly #heartbeats: Heartbeats;
   readonly #receivers: StreamReceivers;
@@ -128,7 +133,8 @@ export class SenderPublication {
     this.#frames = frames;
     this.#receivers = receivers;
     this.#setup = new ConnectionSetup({ ...stream, frames, receivers });
-    this.#dataSender = new DataSender({ ...data, maxSendsPerPass: config.maxMessagesPerSend });
+    this.#path = spec.followsPath ? new PathMtu({ spec, output, frames, liveness }) : undefined;
+    this.#dataSender = new DataSender({ ...data, maxSendsPerPass: config.maxMessagesPerSend }, this.#path);
     this.#heartbeats = new Heartbeats({ ...stream, frames, schedule: options.schedule, slackNs: config.timerSlackNs });
     const { outbox } = options;
     this.#lossRepair = new LossRepair({ ...data, config, events, liveness, setup: this.#setup, naksReceived, outbox });
@@ -169,7 +175,7 @@ export class SenderPublication {
       this.#setup.sendFastSetup(now);
     }
     const shortSendCount = this.#counters.shortSendCount;
-    let bytesSent = dataSender.send();
+    let bytesSent = dataSender.send(now);
     const hasSent = bytesSent > 0;
     let mustPoll = shortSendCount !== this.#counters.shortSendCount;
     if (hasSent) {
@@ -267,10 +273,12 @@ export class SenderPublication {
 
   /** Called when a receiver is about to join. */
   expectReceiver(): void {
+    this.#path?.reset();
     this.#setup.expectReceiver(this.#clock.now);
   }
 
   onDestinationAdded(): void {
+    this.#path?.reset();
     this.#setup.onDestinationAdded(this.#clock.now);
     this.#wake();
   }
@@ -281,6 +289,7 @@ export class SenderPublication {
       return;
     }
     this.lastStatusMessageNs = this.#clock.nanoTime();
+    this.#path?.reset();
     this.#setup.onSetupRequested(this.#clock.now);
     this.#wake();
     this.#receivers.onSetupRequested(report);
@@ -294,7 +303,12 @@ export class SenderPublication {
     this.#receipts.onStatusMessage(report);
     this.#setup.onStatusMessage();
     this.#wake();
+    const { liveness } = this.#receivers;
+    const { receiverCount } = liveness;
     this.#receivers.onStatusMessage(report, now);
+    if (liveness.receiverCount > receiverCount) {
+      this.#path?.reset();
+    }
     if (this.#receivers.hasReceivers && this.#onConnected?.(this) === true) {
       this.#onConnected = undefined;
     }
@@ -303,6 +317,7 @@ export class SenderPublication {
   onNak(range: NakRange): void {
     this.#receipts.round?.onNak();
     this.#wake();
+    this.#path?.onLoss(this.#clock.now);
     this.#lossRepair.onNak(range, this.#clock.now);
   }
 
@@ -313,7 +328,13 @@ export class SenderPublication {
     }
   }
 
-  onRttReply({ buffer, offset }: RttMeasurementFlyweight): void {
+  /** Handles a reply to a probe. Only the probes for the path's MTU have a timestamp. */
+  onRttReply(reply: RttMeasurementFlyweight): void {
+    const { buffer, offset } = reply;
+    if (buffer.getInt32(offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET) !== 0) {
+      this.#path?.onReply(reply);
+      return;
+    }
     const receiverIdOffset = offset + RTT_MEASUREMENT_RECEIVER_ID_OFFSET;
     this.#receipts.round?.onRttReply(buffer.getInt32(receiverIdOffset), buffer.getInt32(receiverIdOffset + 4));
   }

@@ -5,7 +5,8 @@
  *
  * @hot
  */
-import type { AtomicBuffer, SocketAddress } from '@aeron/core/internal';
+import type { AtomicBuffer, DatagramSocket, SocketAddress } from '@aeron/core/internal';
+import { SMALL_DATAGRAM_BYTES } from '../channels/path-problems.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { EndpointSockets } from './endpoint-sockets.ts';
@@ -21,6 +22,8 @@ export interface OutputEndpoint {
   readonly acceptsPaths: boolean;
   readonly multicastTtl: number;
   readonly maxBatchSize: number;
+  readonly dataSocket: DatagramSocket;
+  addresses(): SocketAddress[];
   send(buffer: AtomicBuffer, offset: number, length: number): number;
   sendTo(buffer: AtomicBuffer, offset: number, length: number, address: SocketAddress): number;
   sendBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch): number;
@@ -32,6 +35,8 @@ export interface OutputEndpoint {
 export class StreamOutput {
   readonly endpoint: OutputEndpoint;
   readonly isResponse: boolean;
+  /** Whether a datagram that exceeds the route's MTU is a short send. Otherwise the operating system fragments it. */
+  isFragmentationForbidden = false;
   #requesterAddress: SocketAddress | undefined;
 
   constructor(endpoint: OutputEndpoint, isResponse: boolean) {
@@ -42,6 +47,9 @@ export class StreamOutput {
 
   /** Sends one datagram. @returns bytes accepted; less than `length` is a short send. */
   send(buffer: AtomicBuffer, offset: number, length: number): number {
+    if (length > SMALL_DATAGRAM_BYTES) {
+      this.endpoint.dataSocket.setDontFragment?.(this.isFragmentationForbidden);
+    }
     if (!this.isResponse) {
       return this.endpoint.send(buffer, offset, length);
     }
@@ -61,11 +69,20 @@ export class StreamOutput {
 
   /** Sends a batch of datagrams. @returns how many were accepted. Fewer than `batch.count` is a short send. */
   sendBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch): number {
+    this.endpoint.dataSocket.setDontFragment?.(this.isFragmentationForbidden);
     if (!this.isResponse) {
       return this.endpoint.sendBatch(buffer, offset, batch);
     }
     const requester = this.#requesterAddress;
     return requester === undefined ? 0 : this.endpoint.sendBatchTo(buffer, offset, batch, requester);
+  }
+
+  /** The longest datagram that the send buffer and the routes to all destinations allow; 0 if unknown. @cold */
+  maxRouteLength(): number {
+    const socket = this.endpoint.dataSocket;
+    const addresses = this.isResponse ? [this.#requesterAddress ?? []].flat() : this.endpoint.addresses();
+    const lengths = addresses.map((address) => socket.maxLengthTo?.(address) ?? 0);
+    return lengths.length === 0 ? 0 : Math.min(socket.sendBufferLength >> 1, ...lengths);
   }
 
   /** Called when a receiver requests a SETUP. A response publication sends to that receiver from now on. */

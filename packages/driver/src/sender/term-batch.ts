@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Consecutive datagrams from one term, which one call can send. Each datagram consists of complete committed frames, up
- * to the MTU. A padding frame ends the batch, because the next frame is in another term. The object is refilled for
+ * to a maximum length. A padding frame ends the batch, because the next frame is in another term. The object is refilled for
  * each batch. Runs in the sender.
  *
  * @hot
@@ -14,6 +14,8 @@ export class TermBatch {
   readonly lengths: Int32Array;
   /** Number of datagrams. */
   count: number;
+  /** The total length of the datagrams that `collect` found. */
+  length = 0;
   /** The length of the padding after the last datagram. The padding is not sent. */
   padding: number;
   /** Whether the batch ended because the flow control window was exhausted. */
@@ -30,7 +32,7 @@ export class TermBatch {
   }
 
   /** Fills the batch from a term, with at most `windowLength` bytes including padding. @returns the datagram count. */
-  collect(term: AtomicBuffer, termOffset: number, windowLength: number, mtuLength: number): number {
+  collect(term: AtomicBuffer, termOffset: number, windowLength: number, datagramLength: number): number {
     const limit = this.lengths.length;
     let count = 0;
     let length = 0;
@@ -41,7 +43,7 @@ export class TermBatch {
         isBackPressured = true;
         break;
       }
-      const available = this.#scanner.scan(term, termOffset + length, Math.min(windowLength - length, mtuLength));
+      const available = this.#scanner.scan(term, termOffset + length, Math.min(windowLength - length, datagramLength));
       if (available <= 0) {
         isBackPressured = available < 0; // the next frame exceeds the window
         break;
@@ -52,6 +54,7 @@ export class TermBatch {
       count++;
     }
     this.count = count;
+    this.length = length;
     this.padding = padding;
     this.isBackPressured = isBackPressured;
     return count;

@@ -57,6 +57,8 @@ export interface SenderPublicationSpec extends PublicationParams {
   /** The `fc` parameter, or undefined for the configured strategy. */
   readonly flowControl: string | undefined;
   readonly isMulticastSemantics: boolean;
+  /** Whether datagrams may be longer than the MTU, if the path allows that. */
+  readonly followsPath: boolean;
 }
 
 /** Conductor → sender. */

@@ -288,6 +288,7 @@ export class SenderHarness {
       flowControlReceiversCounterId: counterId + 4,
       flowControl: undefined,
       isMulticastSemantics: false,
+      followsPath: false,
       ...overrides,
     };
     const { sessionId, streamId } = spec;

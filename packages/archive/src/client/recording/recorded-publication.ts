@@ -8,6 +8,7 @@ import {
   composeVersion,
   computeTermIdFromPosition,
   computeTermOffsetFromPosition,
+  keepPathMtuDiscovery,
 } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS, pickWaitOptions, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
@@ -137,6 +138,9 @@ function withArchiveAsSubscriber({ sharesDriver }: ArchiveSession, channel: stri
 /** Removes what describes one publication from its channel, so that another publication can use the channel. */
 export function withoutPublicationParameters(channel: string): string {
   const uri = ChannelUri.parse(channel);
+  if (uri.isUdp && uri.containsKey('mtu')) {
+    uri.put('pmtud', uri.get('pmtud', 'false')); // an mtu that the user chose keeps limiting datagrams
+  }
   for (const name of PUBLICATION_PARAMETERS) {
     uri.remove(name);
   }
@@ -164,7 +168,9 @@ export async function addExtendingPublication(
   options: ExtendOptions & AddOptions,
 ): Promise<AddedPublication> {
   const { recordingId, streamId, sessionId, stopPosition, initialTermId, termBufferLength } = descriptor;
-  const uri = ChannelUri.parse(options.channel ?? withoutPublicationParameters(descriptor.originalChannel));
+  const uri = keepPathMtuDiscovery(
+    ChannelUri.parse(options.channel ?? withoutPublicationParameters(descriptor.originalChannel)),
+  );
   const reason = 'the channel does not continue the recording';
   requireParameter(uri, 'mtu', descriptor.mtuLength, reason);
   requireParameter(uri, 'termLength', termBufferLength, reason);

@@ -6,6 +6,7 @@ import {
   computeTermIdFromPosition,
   computeTermOffsetFromPosition,
   type Identity,
+  keepPathMtuDiscovery,
   PeerQuotas,
   quotaBoundsOf,
   uriParameter,
@@ -218,7 +219,7 @@ export class Replays {
       const uri = ChannelUri.parse(requested.channel);
       permissions.restrictChannel(uri);
       const eos = uriParameter(uri, 'eos');
-      const channel = publicationChannel(uri, identity, {
+      const channel = publicationChannel(keepPathMtuDiscovery(uri), identity, {
         initialTermId,
         termId: computeTermIdFromPosition(position, termBufferLength, initialTermId),
         termOffset: computeTermOffsetFromPosition(position, termBufferLength),

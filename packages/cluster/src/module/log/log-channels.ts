@@ -7,7 +7,7 @@
  */
 
 import type { Subscription } from '@aeron/client';
-import { ChannelUri, preferFastestReceiver } from '@aeron/codecs/internal';
+import { ChannelUri, keepPathMtuDiscovery, preferFastestReceiver } from '@aeron/codecs/internal';
 import { awaitPromise, type Clock, type Task, until } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -70,7 +70,7 @@ export function publicationChannel(
     }
   } else {
     uri.initialPosition(position, format.initialTermId, format.termBufferLength);
-    uri.put('mtu', String(format.mtuLength));
+    keepPathMtuDiscovery(uri).put('mtu', String(format.mtuLength));
   }
   return uri.toString();
 }

@@ -40,6 +40,8 @@ export class SimulatedNetwork {
   readonly sockets = new SocketTable();
   /** Maximum length of a datagram in bytes. Longer ones fail with EMSGSIZE. */
   datagramLengthMax = 65507;
+  /** The longest datagram that a route between hosts carries without fragmentation. `filters` can drop shorter ones. */
+  routeLengthMax = 8972;
   /** Applies to all sockets. A value above 1 tests drivers that send and receive several datagrams at once. */
   maxBatchSize = 1;
   /** The `burstLength` of all sockets. */

@@ -37,6 +37,7 @@ interface SocketNetwork {
   readonly maxBatchSize: number;
   readonly burstLength: number;
   readonly datagramLengthMax: number;
+  readonly routeLengthMax: number;
   readonly sockets: { bind(socket: SimulatedSocket): number | undefined; unbind(socket: SimulatedSocket): void };
   send(socket: SimulatedSocket, content: Uint8Array, target: SocketAddress): number;
 }
@@ -60,6 +61,7 @@ export class SimulatedSocket implements DatagramSocket {
   readonly #receiveQueue: ReceivedDatagram[] = [];
   #receiveQueueBytes = 0;
   #hasPendingRefusal = false;
+  #isFragmentationForbidden = false;
   #release: () => void = () => {};
 
   get maxBatchSize(): number {
@@ -141,11 +143,24 @@ export class SimulatedSocket implements DatagramSocket {
     if (to === undefined) {
       throw new Error('an unconnected socket requires a target address');
     }
+    if (this.#isFragmentationForbidden && length > this.maxLengthTo(to)) {
+      return 0;
+    }
     return this.#network.send(this, pooledCopy(source, offset, length), to) === length ? length : 0;
   }
 
   sendBatch(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
     return sendEach(this, source, offset, lengths, count, target);
+  }
+
+  maxLengthTo({ address }: SocketAddress): number {
+    const { datagramLengthMax, routeLengthMax } = this.#network;
+    const isLocal = isLoopback(address) || this.host.addresses.includes(address);
+    return isLocal ? datagramLengthMax : Math.min(routeLengthMax, datagramLengthMax);
+  }
+
+  setDontFragment(isForbidden: boolean): void {
+    this.#isFragmentationForbidden = isForbidden;
   }
 
   reconnect(target: SocketAddress): void {

@@ -19,7 +19,7 @@ import type { MemoryAddresses } from '../native/memory-addresses.ts';
 import { type NativeSockets, SO_RCVBUF, SO_SNDBUF, Sockaddr, systemCallError } from '../native/native-sockets.ts';
 import type { SockaddrCache } from './address-caches.ts';
 import type { ReceiveBatch } from './receive-batch.ts';
-import { CONTENT_REGISTER, type SendBatch, TARGET_REGISTER } from './send-batch.ts';
+import { CONTENT_REGISTER, MESSAGE_LENGTH_MAX, type SendBatch, TARGET_REGISTER } from './send-batch.ts';
 import type { SocketOpener } from './socket-opener.ts';
 import type { SocketSelector, SocketWatch } from './socket-selector.ts';
 import { isTransient } from './transient-errors.ts';
@@ -76,6 +76,7 @@ export class BatchSocket implements DatagramSocket {
   /** Whether the last poll reached its limit, so that more datagrams may be waiting. */
   #hasBacklog = false;
   #segmentLengthMax: number;
+  #isFragmentationForbidden = false;
 
   constructor(options: DatagramOptions, dependencies: BatchDependencies) {
     this.state = 'failed';
@@ -139,6 +140,23 @@ export class BatchSocket implements DatagramSocket {
   }
 
   /** @cold */
+  maxLengthTo(target: SocketAddress): number {
+    const { opener, segmentLengthMax } = this.#dependencies;
+    if (this.#segmentLengthMax > 0) {
+      this.#segmentLengthMax = segmentLengthMax; // the route that lowered it may have changed
+    }
+    const length = this.state === 'open' ? opener.maxLengthTo(this.#options.bind, target) : 0;
+    return Math.min(length, MESSAGE_LENGTH_MAX);
+  }
+
+  setDontFragment(isForbidden: boolean): void {
+    if (isForbidden !== this.#isFragmentationForbidden && this.state === 'open') {
+      this.#dependencies.opener.setDontFragment(this.#descriptor, this.#options.bind, isForbidden);
+      this.#isFragmentationForbidden = isForbidden;
+    }
+  }
+
+  /** @cold */
   reconnect(target: SocketAddress): void {
     if (this.state !== 'open') {
       return;
@@ -198,7 +216,7 @@ export class BatchSocket implements DatagramSocket {
 
   #onNothingReceived(count: number): number {
     const errno = count < 0 ? this.#dependencies.native.errno() : 0;
-    if (errno !== 0 && !isTransient(errno)) {
+    if (errno !== 0 && !isTransient(errno) && !isRouteTooSmall(errno, 0)) {
       throwSystemCallError('recvmmsg', errno, 0);
     }
     return 0;
@@ -206,7 +224,7 @@ export class BatchSocket implements DatagramSocket {
 
   /** Handles a failed send of one datagram: returns 0 for a transient error, and throws any other error. */
   #onSendError(errno: number, length: number): number {
-    if (!isTransient(errno)) {
+    if (!isTransient(errno) && !isRouteTooSmall(errno, length)) {
       throwSystemCallError('send', errno, length);
     }
     return 0;
@@ -222,7 +240,7 @@ export class BatchSocket implements DatagramSocket {
   #shouldRetryBatch(errno: number, length: number, isPartial: boolean): boolean {
     if (this.#dependencies.sendBatch.unsentCount > 1 && SEGMENTATION_ERRORS.has(errno)) {
       // The kernel could not split the message: the path does not support packets of this length, or the device can't
-      // compute their checksums. Both causes are permanent, so this socket lowers its maximum segment length.
+      // compute their checksums. Both causes persist, so this socket lowers its maximum segment length.
       this.#segmentLengthMax = errno === EINVAL || errno === EMSGSIZE ? length - 1 : 0;
       return true;
     }
@@ -231,6 +249,14 @@ export class BatchSocket implements DatagramSocket {
     }
     return false;
   }
+}
+
+/**
+ * Whether an error only says that the route's MTU is too small for a valid datagram. If a router reports that, the next
+ * call on a connected socket fails, whatever it sends or receives.
+ */
+function isRouteTooSmall(errno: number, length: number): boolean {
+  return errno === EMSGSIZE && length <= MESSAGE_LENGTH_MAX;
 }
 
 function totalLength(lengths: Int32Array, count: number): number {

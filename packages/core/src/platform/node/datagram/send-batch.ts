@@ -27,7 +27,7 @@ import { NativeBlock } from './native-block.ts';
 /** The maximum number of messages per `sendmmsg` call. */
 const SEND_BATCH_MAX = 64;
 /** Maximum length of a message, for IPv4 and IPv6. */
-const MESSAGE_LENGTH_MAX = 65507;
+export const MESSAGE_LENGTH_MAX = 65507;
 /** The length (CMSG_LEN) of the control message that holds the 16-bit UDP_SEGMENT value. */
 const SEGMENT_CONTROL_LENGTH = ControlMessage.VALUE + 2;
 

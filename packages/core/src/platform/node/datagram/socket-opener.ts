@@ -15,6 +15,8 @@ const SECOND_ARG_OFFSET = 64;
 const INT_LENGTH = 4;
 const IPV4_LENGTH = 4;
 const IPV6_LENGTH = 16;
+const IPV4_AND_UDP_HEADER_LENGTH = 28;
+const IPV6_AND_UDP_HEADER_LENGTH = 48;
 
 /** Opens and configures UDP sockets. Each thread has one instance. */
 export class SocketOpener {
@@ -93,9 +95,40 @@ export class SocketOpener {
 
   /** Returns the length of a socket buffer. @param option SO_RCVBUF or SO_SNDBUF. */
   bufferLength(descriptor: number, option: number): number {
+    return this.#getIntOption(descriptor, linux.SOL_SOCKET, option);
+  }
+
+  /** See `DatagramSocket.maxLengthTo`. Only a connected socket has a route, so this opens one, which sends nothing. */
+  maxLengthTo(local: SocketAddress, target: SocketAddress): number {
+    let descriptor = -1;
+    try {
+      descriptor = this.open({ bind: { ...local, port: 0 }, connect: target }, false);
+      return local.family === 'IPv6'
+        ? this.#getIntOption(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MTU) - IPV6_AND_UDP_HEADER_LENGTH
+        : this.#getIntOption(descriptor, linux.IPPROTO_IP, linux.IP_MTU) - IPV4_AND_UDP_HEADER_LENGTH;
+    } catch {
+      return 0; // Sending reports a missing route. In every other case, datagrams only stay small.
+    } finally {
+      if (descriptor >= 0) {
+        this.#native.close(descriptor);
+      }
+    }
+  }
+
+  /** See `DatagramSocket.setDontFragment`. */
+  setDontFragment(descriptor: number, { family }: SocketAddress, isForbidden: boolean): void {
+    const mode = isForbidden ? linux.PMTUDISC_DO : linux.PMTUDISC_WANT;
+    if (family === 'IPv6') {
+      this.#setIntOption(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MTU_DISCOVER, mode);
+    } else {
+      this.#setIntOption(descriptor, linux.IPPROTO_IP, linux.IP_MTU_DISCOVER, mode);
+    }
+  }
+
+  #getIntOption(descriptor: number, level: number, option: number): number {
     const { address } = this.#scratch;
     this.#scratch.putInt32(SECOND_ARG_OFFSET, INT_LENGTH);
-    const result = this.#native.getsockopt(descriptor, linux.SOL_SOCKET, option, address, address + SECOND_ARG_OFFSET);
+    const result = this.#native.getsockopt(descriptor, level, option, address, address + SECOND_ARG_OFFSET);
     this.#requireSuccess('getsockopt', result, `option=${option}`);
     return this.#scratch.getInt32(0);
   }

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Datagrams grow to what the path allows, and shrink with it. Every byte of every message is checked. */
+import { FrameType, SystemCounterId } from '@aeron/codecs/internal';
+import type { DriverOptions } from '@aeron/driver';
+import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import { Consumer, Producer } from './traffic.ts';
+import { type UdpNode, UdpWorld } from './udp-world.ts';
+
+const B = '10.0.0.2';
+const C = '10.0.0.3';
+const TO_B = `aeron:udp?endpoint=${B}:40001`;
+const JUMBO = 8972;
+const ETHERNET = 1472;
+
+class Fixture {
+  readonly world = new UdpWorld(1);
+  readonly network = this.world.world.network;
+  readonly consumers: Consumer[] = [];
+  /** The longest datagram that the path to an address carries. The path drops longer ones silently. */
+  readonly pathLengths = new Map<string, number>();
+  #producer: Producer | undefined;
+  #longest = 0;
+
+  constructor() {
+    this.network.maxBatchSize = 64;
+    this.network.filters.push(({ content, targetAddress }) => {
+      this.#longest = Math.max(this.#longest, content[4] === 0 && content[6] === FrameType.RTTM ? 0 : content.length);
+      return content.length > (this.pathLengths.get(targetAddress) ?? Number.POSITIVE_INFINITY);
+    });
+  }
+
+  node(host: string, options: DriverOptions = {}): Promise<UdpNode> {
+    return this.world.node(host, { publicationTermBufferLength: '1m', ...options });
+  }
+
+  subscribe(node: UdpNode, channel: string): void {
+    this.consumers.push(new Consumer(this.world.addSubscription(node, channel)));
+  }
+
+  publish(node: UdpNode, channel: string) {
+    const publication = this.world.addExclusivePublication(node, channel);
+    this.#producer = new Producer(publication);
+    return publication;
+  }
+
+  /** Sends a burst every 20 ms, until all subscribers have everything. @returns the longest datagram, probes aside. */
+  transfer(burstCount: number): number {
+    const producer = this.#producer as Producer;
+    const poll = () => this.consumers.map((consumer) => consumer.poll());
+    this.#longest = 0;
+    for (let i = 0; i < burstCount; i++) {
+      this.world.until('a burst', () => poll().length > 0 && producer.offer(30) > 0);
+      this.world.elapse(20, poll);
+    }
+    this.world.until(
+      'delivery',
+      () => poll().length > 0 && this.consumers.every(({ next }) => next === producer.count),
+    );
+    expect(this.world.nodes.flatMap(({ errors }) => errors)).toEqual([]);
+    return this.#longest;
+  }
+
+  /** @returns the longest datagram once the length has adapted. */
+  settledLength(burstCount = 20): number {
+    this.transfer(burstCount);
+    return this.transfer(5);
+  }
+}
+
+async function pair(parameters = '', options: DriverOptions = {}) {
+  const fixture = new Fixture();
+  const [a, b] = [await fixture.node('a', options), await fixture.node('b')];
+  fixture.subscribe(b, TO_B);
+  fixture.publish(a, TO_B + parameters);
+  return { fixture, a, b };
+}
+
+/** Whether datagrams hold as many whole frames as fit into `length`. */
+function expectFilled(actual: number, length: number): void {
+  expect(actual).toBeLessThanOrEqual(length);
+  expect(actual).toBeGreaterThan(length - 1408);
+}
+
+it('follow a route that shrinks and grows, without a loss', async () => {
+  const { fixture, a } = await pair();
+  expectFilled(fixture.settledLength(), JUMBO);
+  fixture.network.routeLengthMax = ETHERNET;
+  expect(fixture.transfer(5)).toBeLessThanOrEqual(ETHERNET);
+  fixture.network.routeLengthMax = JUMBO;
+  expectFilled(fixture.settledLength(60), JUMBO);
+  expect(a.system(SystemCounterId.NAK_MESSAGES_RECEIVED)).toBe(0);
+});
+
+it.each([ETHERNET, 8472])('never exceed a path that silently drops datagrams above %i bytes', async (length) => {
+  const { fixture, a } = await pair();
+  fixture.pathLengths.set(B, length);
+  expectFilled(fixture.transfer(30), length);
+  expect(a.system(SystemCounterId.NAK_MESSAGES_RECEIVED)).toBe(0);
+});
+
+it('fall back when the path starts to drop them, and grow when it stops', async () => {
+  const { fixture } = await pair();
+  expectFilled(fixture.settledLength(), JUMBO);
+  fixture.pathLengths.set(B, ETHERNET);
+  expect(fixture.settledLength()).toBeLessThanOrEqual(ETHERNET);
+  fixture.pathLengths.clear();
+  expectFilled(fixture.settledLength(60), JUMBO);
+});
+
+it('stay long under random loss', async () => {
+  const { fixture, a } = await pair();
+  fixture.network.setDefaultLink({ lossRate: 0.03, reorderRate: 0.03, duplicateRate: 0.03 });
+  expectFilled(fixture.settledLength(50), JUMBO);
+  expect(a.system(SystemCounterId.RETRANSMITS_SENT)).toBeGreaterThan(0);
+});
+
+it.each([
+  ['|mtu=1408', {}, 1408],
+  ['|mtu=4096', {}, 4096],
+  ['|pmtud=false', {}, 1408],
+  ['|pmtud=true', { mtuLength: 1408 }, 1408],
+  ['|channel-snd-ts-offset=reserved', {}, 1408],
+  ['|mtu=1408|pmtud=true', {}, JUMBO],
+])('with the channel %s and the settings %j have up to %i bytes', async (parameters, options, length) => {
+  const { fixture } = await pair(parameters, options);
+  expectFilled(fixture.transfer(10), length);
+});
+
+it.each(['manual', 'dynamic'])('follow the smallest path of several %s destinations', async (mode) => {
+  const fixture = new Fixture();
+  const [a, b, c] = [await fixture.node('a'), await fixture.node('b'), await fixture.node('c')];
+  const control = '|control=10.0.0.1:40000';
+  const publication = fixture.publish(a, `aeron:udp?control-mode=${mode}${control}`);
+  const join = (node: UdpNode, address: string): void => {
+    const channel = `aeron:udp?endpoint=${address}:40001`;
+    fixture.subscribe(node, mode === 'manual' ? channel : channel + control);
+    if (mode === 'manual') {
+      publication.asyncAddDestination(channel);
+    }
+  };
+  join(b, B);
+  expectFilled(fixture.settledLength(), JUMBO);
+  fixture.pathLengths.set(C, ETHERNET);
+  join(c, C);
+  fixture.world.elapse(1500);
+  expect(fixture.transfer(30)).toBeLessThanOrEqual(ETHERNET);
+  expect(a.system(SystemCounterId.NAK_MESSAGES_RECEIVED)).toBe(0);
+});
+
+it('reach a receiver that starts late behind a smaller path', async () => {
+  const fixture = new Fixture();
+  const [a, b, c] = [await fixture.node('a'), await fixture.node('b'), await fixture.node('c')];
+  const publication = fixture.publish(a, 'aeron:udp?control-mode=manual');
+  fixture.subscribe(b, TO_B);
+  publication.asyncAddDestination(TO_B);
+  publication.asyncAddDestination(`aeron:udp?endpoint=${C}:40001`);
+  fixture.pathLengths.set(C, ETHERNET);
+  expectFilled(fixture.settledLength(), JUMBO);
+  fixture.subscribe(c, `aeron:udp?endpoint=${C}:40001`);
+  expect(fixture.settledLength(70)).toBeLessThanOrEqual(ETHERNET);
+});
+
+it('leave room for encryption', async () => {
+  const fixture = new Fixture();
+  const { world } = fixture.world;
+  const key = (name: string) => testKey(world.platform('a').cryptography, name);
+  writeKeys(world, 'a', key('a'), [key('b')]);
+  writeKeys(world, 'b', key('b'), [key('a')]);
+  const [a, b] = [await fixture.node('a', KEY_OPTIONS), await fixture.node('b', KEY_OPTIONS)];
+  fixture.subscribe(b, TO_B);
+  fixture.publish(a, TO_B);
+  expectFilled(fixture.settledLength(), JUMBO);
+  fixture.network.routeLengthMax = ETHERNET;
+  expect(fixture.settledLength()).toBeLessThanOrEqual(ETHERNET);
+});
