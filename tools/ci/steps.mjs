@@ -165,6 +165,7 @@ export const WEEKLY_STEPS = [
   ['topics-scale', 'npm run topics-scale'],
   ['backup-speed', 'npm run backup-speed'],
   ['networks', 'npm run script -- tests/networks/main.ts'],
+  ['path-mtu', 'npm run script -- tests/networks/path-mtu.ts'],
   ['hour', 'npm run hour'],
 ].map(([name, command]) => step(name, command, WEEKLY_STEP_MINUTES));
 

@@ -18,6 +18,8 @@ class Fixture {
   readonly consumers: Consumer[] = [];
   /** The longest datagram that the path to an address carries. The path drops longer ones silently. */
   readonly pathLengths = new Map<string, number>();
+  /** How many padded datagrams were sent. */
+  paddedCount = 0;
   #producer: Producer | undefined;
   #longest = 0;
 
@@ -25,6 +27,7 @@ class Fixture {
     this.network.maxBatchSize = 64;
     this.network.filters.push(({ content, targetAddress }) => {
       this.#longest = Math.max(this.#longest, content[4] === 0 && content[6] === FrameType.RTTM ? 0 : content.length);
+      this.paddedCount += content[6] === 0xff && content[7] === 0xff ? 1 : 0;
       return content.length > (this.pathLengths.get(targetAddress) ?? Number.POSITIVE_INFINITY);
     });
   }
@@ -158,6 +161,40 @@ it('reach a receiver that starts late behind a smaller path', async () => {
   expectFilled(fixture.settledLength(), JUMBO);
   fixture.subscribe(c, `aeron:udp?endpoint=${C}:40001`);
   expect(fixture.settledLength(70)).toBeLessThanOrEqual(ETHERNET);
+});
+
+describe('padding', () => {
+  it('is used on Ethernet, and survives loss and reordering', async () => {
+    const { fixture, b } = await pair();
+    fixture.network.routeLengthMax = ETHERNET;
+    fixture.transfer(20);
+    expect(fixture.paddedCount).toBeGreaterThan(100);
+    fixture.network.setDefaultLink({ lossRate: 0.1, reorderRate: 0.1, duplicateRate: 0.1 });
+    fixture.transfer(5);
+    fixture.paddedCount = 0;
+    fixture.transfer(10);
+    expect([fixture.paddedCount, b.system(SystemCounterId.INVALID_PACKETS)]).toEqual([0, 0]);
+  });
+
+  it('is not used if one receiver does not announce it, or a destination is silent', async () => {
+    const fixture = new Fixture();
+    const [a, b, c] = [await fixture.node('a'), await fixture.node('b'), await fixture.node('c')];
+    const toC = `aeron:udp?endpoint=${C}:40001`;
+    fixture.network.routeLengthMax = ETHERNET;
+    // The replies of C look like those of Java.
+    fixture.network.filters.push(({ content, sourceAddress }) => {
+      content.fill(0, 5, sourceAddress === C && content[6] === FrameType.RTTM && content[5] === 0x40 ? 6 : 5);
+      return false;
+    });
+    const publication = fixture.publish(a, 'aeron:udp?control-mode=manual');
+    fixture.subscribe(b, TO_B);
+    publication.asyncAddDestination(TO_B);
+    publication.asyncAddDestination(toC);
+    fixture.transfer(20);
+    fixture.subscribe(c, toC);
+    fixture.transfer(30);
+    expect(fixture.paddedCount).toBe(0);
+  });
 });
 
 it('leave room for encryption', async () => {

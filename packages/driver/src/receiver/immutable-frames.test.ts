@@ -3,6 +3,7 @@
 import { alignFrame, FrameType } from '@aeron/codecs/internal';
 import { AtomicBuffer, type DatagramSocket } from '@aeron/core/internal';
 import fc from 'fast-check';
+import { PADDED_HEADER_LENGTH, putPaddedHeader } from '../shared/padded-datagram.ts';
 import { FuzzSocket } from '../testing/datagram-fuzz.ts';
 import {
   dataFrame,
@@ -21,6 +22,10 @@ import {
 /** The streams start shortly before the end of a term, far beyond 2^32. */
 const START = 100_000 * TERM_LENGTH - 1024;
 const SPAN = 4096;
+/** The part of the second term that is checked. It holds two datagrams of the longest kind. */
+const CHECKED_LENGTH = 8 * SPAN;
+
+const ZEROS = new Uint8Array(32);
 
 type Poll = Parameters<DatagramSocket['poll']>;
 
@@ -82,7 +87,7 @@ class Fixture {
     const { terms } = this.harness.image.log;
     const termCount = Math.floor(START / TERM_LENGTH);
     const [first, second] = [terms[termCount % 3], terms[(termCount + 1) % 3]] as [AtomicBuffer, AtomicBuffer];
-    return Buffer.concat([first.bytes.subarray(START % TERM_LENGTH), second.bytes.subarray(0, 2 * SPAN)]);
+    return Buffer.concat([first.bytes.subarray(START % TERM_LENGTH), second.bytes.subarray(0, CHECKED_LENGTH)]);
   }
 }
 
@@ -112,6 +117,14 @@ function datagramOf(start: number, specs: readonly FrameSpec[]): Uint8Array {
   return Buffer.concat(frames);
 }
 
+/** Pads a datagram to `length`. The filler is not zero, so that it would show in the log. */
+function padded(frames: Uint8Array, length: number): Uint8Array {
+  const bytes = new Uint8Array(PADDED_HEADER_LENGTH + length).fill(0xee);
+  putPaddedHeader(new DataView(bytes.buffer), 0, frames.length);
+  bytes.set(frames, PADDED_HEADER_LENGTH);
+  return bytes;
+}
+
 /** Checks that the log consists of disjoint, valid frames and zeros. @returns the frames, by their offsets. */
 function framesOf(log: Buffer): Map<number, string> {
   const frames = new Map<number, string>();
@@ -119,7 +132,7 @@ function framesOf(log: Buffer): Map<number, string> {
     const length = log.readInt32LE(at);
     const end = at + Math.max(alignFrame(length), 32);
     if (length === 0) {
-      if (log.subarray(at, end).some((byte) => byte !== 0)) {
+      if (log.compare(ZEROS, 0, 32, at, end) !== 0) {
         throw new Error(`bytes outside of a frame: offset=${at}`);
       }
     } else {
@@ -136,7 +149,12 @@ function framesOf(log: Buffer): Map<number, string> {
 it.each([true, false])('readers see only validated frames that never change: reliable=%s', (isReliable) => {
   const step = fc.record({
     slot: fc.integer({ min: 0, max: 48 }),
-    specs: fc.array(frameSpec, { minLength: 1, maxLength: 4 }),
+    // The second kind is longer than the MTU.
+    specs: fc.oneof(
+      { weight: 6, arbitrary: fc.array(frameSpec, { minLength: 1, maxLength: 4 }) },
+      fc.array(frameSpec, { minLength: 20, maxLength: 40 }),
+    ),
+    fillerLength: fc.constantFrom(undefined, undefined, 0, 5, 64, 1000),
     kind: fc.constantFrom('single', 'single', 'single', 'offload', 'offload at the end', 'gap'),
   });
   let takenCount = 0;
@@ -144,14 +162,17 @@ it.each([true, false])('readers see only validated frames that never change: rel
     fc.property(fc.array(step, { minLength: 2, maxLength: 12 }), (steps) => {
       const fixture = new Fixture(isReliable);
       let before = new Map<number, string>();
-      for (const { slot, specs, kind } of steps) {
+      for (const { slot, specs, kind, fillerLength } of steps) {
         const highest = fixture.harness.image.hwmPosition.get();
         const position = kind === 'offload at the end' && highest < START + SPAN ? highest : START + 32 * slot;
         const first = datagramOf(position, specs);
         if (kind === 'gap') {
-          fixture.reportGap(position, first.length);
+          fixture.reportGap(position, Math.min(first.length, SPAN));
         } else {
-          fixture.send(first, ...(kind === 'single' ? [] : [datagramOf(position + first.length, specs)]));
+          const datagrams = [first, ...(kind === 'single' ? [] : [datagramOf(position + first.length, specs)])];
+          fixture.send(
+            ...datagrams.map((each) => (fillerLength === undefined ? each : padded(each, first.length + fillerLength))),
+          );
         }
         const after = framesOf(fixture.bytes());
         expect([...before].filter(([at, frame]) => after.get(at) !== frame)).toEqual([]);
@@ -190,6 +211,31 @@ it('fills the gaps from retransmissions that are split at other frame boundaries
     }),
     { numRuns: 60 },
   );
+});
+
+it.each([
+  ['consecutive', [0, 1, 2], 1],
+  ['reordered', [0, 2, 1], 0],
+])('writes only the frames of %s padded datagrams', (_name, order, takenCount) => {
+  const fixture = new Fixture();
+  fixture.send(padFrame(START, 1024));
+  const frames = [
+    dataFrame(START + 1024, payloadOf(96, 1)),
+    dataFrame(START + 1152, payloadOf(0, 2)),
+    dataFrame(START + 1184, payloadOf(32, 3)),
+  ];
+  fixture.send(...order.map((index) => padded(frames[index] as Uint8Array, 128)));
+  expect(fixture.bytes().toString('hex', 1024, 2048)).toBe(Buffer.concat(frames, 1024).toString('hex'));
+  expect(fixture.socket.takenCount).toBe(takenCount);
+});
+
+it.each([-1, 0, 39, 41, 137, 2 ** 31 - 1])('discards a padded datagram whose header has the length %i', (length) => {
+  const fixture = new Fixture();
+  const datagram = padded(dataFrame(START, payloadOf(32, 1)), 128);
+  new DataView(datagram.buffer).setInt32(0, length, true);
+  fixture.send(datagram, datagram);
+  expect(framesOf(fixture.bytes()).size).toBe(0);
+  expect(fixture.harness.image.hwmPosition.get()).toBe(START);
 });
 
 it('does not turn the payload of an earlier datagram into a frame header', () => {

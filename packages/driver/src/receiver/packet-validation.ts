@@ -25,6 +25,7 @@ import {
   FrameType,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
+import { PADDED_HEADER_LENGTH, paddedFramesLength } from '../shared/padded-datagram.ts';
 
 /** The result for an invalid packet, which is dropped and counted. */
 export const INVALID_PACKET = -1;
@@ -106,21 +107,58 @@ export function canMergeIntoOnePacket(
   if (((length | segmentLength) & (FRAME_ALIGNMENT - 1)) !== 0) {
     return false;
   }
-  const sessionId = view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true);
-  const streamId = view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true);
-  const termId = view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true);
-  const termOffset = view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
-  for (let datagramOffset = offset; datagramOffset < offset + length; datagramOffset += segmentLength) {
-    if (
-      view.getUint8(datagramOffset + DATA_HEADER_VERSION_OFFSET) !== FRAME_PROTOCOL_VERSION ||
-      view.getUint16(datagramOffset + DATA_HEADER_TYPE_OFFSET, true) !== FrameType.DATA ||
-      view.getInt32(datagramOffset + DATA_HEADER_SESSION_ID_OFFSET, true) !== sessionId ||
-      view.getInt32(datagramOffset + DATA_HEADER_STREAM_ID_OFFSET, true) !== streamId ||
-      view.getInt32(datagramOffset + DATA_HEADER_TERM_ID_OFFSET, true) !== termId ||
-      view.getInt32(datagramOffset + DATA_HEADER_TERM_OFFSET_OFFSET, true) !== termOffset + datagramOffset - offset
-    ) {
+  for (let distance = 0; distance < length; distance += segmentLength) {
+    if (!continuesPacket(view, offset, offset + distance, distance)) {
       return false;
     }
   }
   return true;
+}
+
+/**
+ * Moves the frames of adjacent padded datagrams together, if they hold consecutive data of one term of one stream. The
+ * resulting packet starts after the first header, and has neither headers nor zeros. It is not validated yet.
+ *
+ * @param segmentLength the length of each datagram but the last.
+ * @returns the packet's length, or 0 if the buffer is unchanged.
+ */
+export function mergePaddedDatagrams(
+  { view, bytes }: AtomicBuffer,
+  offset: number,
+  length: number,
+  segmentLength: number,
+): number {
+  const start = offset + PADDED_HEADER_LENGTH;
+  const end = offset + length;
+  let packetLength = 0;
+  for (let at = offset; at < end; at += segmentLength) {
+    const framesLength = paddedFramesLength(view, at, Math.min(segmentLength, end - at));
+    const isValid = framesLength > 0 && (framesLength & (FRAME_ALIGNMENT - 1)) === 0;
+    if (!isValid || !continuesPacket(view, start, at + PADDED_HEADER_LENGTH, packetLength)) {
+      return 0;
+    }
+    packetLength += framesLength;
+  }
+  for (let at = offset, to = start; at < end; at += segmentLength) {
+    const framesLength = paddedFramesLength(view, at, segmentLength);
+    bytes.copyWithin(to, at + PADDED_HEADER_LENGTH, at + PADDED_HEADER_LENGTH + framesLength);
+    to += framesLength;
+  }
+  return packetLength;
+}
+
+/** Whether the header at `offset` belongs to a data frame that is `distance` bytes after the one at `first` in a term. */
+function continuesPacket(view: DataView, first: number, offset: number, distance: number): boolean {
+  return (
+    view.getUint8(offset + DATA_HEADER_VERSION_OFFSET) === FRAME_PROTOCOL_VERSION &&
+    view.getUint16(offset + DATA_HEADER_TYPE_OFFSET, true) === FrameType.DATA &&
+    view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true) ===
+      view.getInt32(first + DATA_HEADER_SESSION_ID_OFFSET, true) &&
+    view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true) ===
+      view.getInt32(first + DATA_HEADER_STREAM_ID_OFFSET, true) &&
+    view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) ===
+      view.getInt32(first + DATA_HEADER_TERM_ID_OFFSET, true) &&
+    view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true) ===
+      view.getInt32(first + DATA_HEADER_TERM_OFFSET_OFFSET, true) + distance
+  );
 }

@@ -15,6 +15,7 @@ import {
   isSetupValid,
   isTrusted,
   type NakFlyweight,
+  RTT_MEASUREMENT_BLOCK_LENGTH,
   RTT_MEASUREMENT_RECEIVER_ID_OFFSET,
   RttMeasurementFlyweight,
   SetupFlyweight,
@@ -30,12 +31,13 @@ import {
 } from '@aeron/core/internal';
 import { DESTINATION_TIMEOUT_NS, routeIdOf, type UdpChannel } from '../channels/udp-channel.ts';
 import type { SetupRejection } from '../shared/agent-commands.ts';
+import { ACCEPTS_PADDING_FLAG, PADDED_HEADER_LENGTH } from '../shared/padded-datagram.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import { type EndpointLoss, NO_LOSS_GENERATORS } from '../strategies/loss-generator.ts';
 import { ControlFrames } from './control-frames.ts';
 import { DataPacketDispatcher, type DispatcherDependencies } from './data-packet-dispatcher.ts';
 import type { ImageConnections } from './image-connections.ts';
-import { canMergeIntoOnePacket } from './packet-validation.ts';
+import { canMergeIntoOnePacket, mergePaddedDatagrams } from './packet-validation.ts';
 import { type OpenEndpointCommand, type ReceiveTransport, sendError, TransportTable } from './receive-transport.ts';
 import { ReceivedDatagram } from './received-datagram.ts';
 import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
@@ -288,7 +290,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       const request = this.#rtt.wrap(datagram.buffer, datagram.offset);
       rtt.sessionId = request.sessionId;
       rtt.streamId = request.streamId;
-      rtt.flags = 0;
+      rtt.flags = datagram.length > RTT_MEASUREMENT_BLOCK_LENGTH ? ACCEPTS_PADDING_FLAG : 0; // a longer one is a path probe
       rtt.echoTimestampNs = request.echoTimestampNs;
       rtt.receptionDeltaNs = 0;
       this.#sendOrCountFailure(transport, rtt, this.controlAddressOf(datagram));
@@ -358,12 +360,13 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     this.#datagramCount = (this.#datagramCount + 1) | 0;
     try {
       datagram.wrap(bytes, offset, length);
+      datagram.removePadding();
       datagram.transportIndex = transportIndex;
       datagram.sourceAddress = sourceAddress;
       datagram.sourcePort = sourcePort;
       datagram.sender = this.transports.all[transportIndex]?.secureSocket?.sender;
       if (this.#events.isOn.FRAME_IN) {
-        this.#events.logFrame('FRAME_IN', sourceAddress, sourcePort, datagram.buffer, offset, length);
+        this.#events.logFrame('FRAME_IN', sourceAddress, sourcePort, datagram.buffer, datagram.offset, datagram.length);
       }
       this.#dispatch(datagram);
     } catch (error) {
@@ -383,17 +386,21 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       datagram.sourceAddress = address;
       datagram.sourcePort = port;
       datagram.sender = this.transports.all[transportIndex]?.secureSocket?.sender;
-      const mayMergeDatagrams = !this.#events.isOn.FRAME_IN && this.#loss.data === undefined;
-      if (
-        !(
-          mayMergeDatagrams &&
-          canMergeIntoOnePacket(datagram.buffer, offset, length, segmentLength) &&
-          this.dispatcher.onBatch(datagram)
-        )
-      ) {
+      if (this.#events.isOn.FRAME_IN || this.#loss.data !== undefined) {
         return false;
       }
-      this.#noteActivity(datagram);
+      const mergedLength = mergePaddedDatagrams(datagram.buffer, offset, length, segmentLength);
+      if (mergedLength > 0) {
+        datagram.wrap(bytes, offset + PADDED_HEADER_LENGTH, mergedLength);
+        this.#dispatch(datagram);
+      } else if (
+        canMergeIntoOnePacket(datagram.buffer, offset, length, segmentLength) &&
+        this.dispatcher.onBatch(datagram)
+      ) {
+        this.#noteActivity(datagram);
+      } else {
+        return false;
+      }
     } catch (error) {
       this.#dependencies.outbox.onError(error, true);
     }

@@ -9,6 +9,7 @@
 import type { Identity } from '@aeron/codecs/internal';
 import { AtomicBuffer, type SocketAddress } from '@aeron/core/internal';
 import type { PeerKey } from '../security/keyring.ts';
+import { PADDED_HEADER_LENGTH, paddedFramesLength } from '../shared/padded-datagram.ts';
 
 export class ReceivedDatagram {
   buffer: AtomicBuffer;
@@ -40,6 +41,15 @@ export class ReceivedDatagram {
     }
     this.offset = offset;
     this.length = length;
+  }
+
+  /** If this is a padded datagram, reduces it to its frames. */
+  removePadding(): void {
+    const framesLength = paddedFramesLength(this.buffer.view, this.offset, this.length);
+    if (framesLength > 0) {
+      this.offset += PADDED_HEADER_LENGTH;
+      this.length = framesLength;
+    }
   }
 
   /**

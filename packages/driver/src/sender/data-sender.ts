@@ -143,6 +143,7 @@ export class DataSender {
     }
     this.isDrained = this.#nextFrameTerm !== undefined;
     if (bytesSent > 0) {
+      this.#path?.padding?.onSent(bytesSent, this.isDrained, now);
       this.#hasSentSinceBackPressure = true;
     } else if (isBackPressured && this.#hasSentSinceBackPressure) {
       this.#countBackPressure();
@@ -158,6 +159,7 @@ export class DataSender {
     if (path !== undefined && batch.length > this.#mtuLength && path.onBacklog(batch.length, now)) {
       batch.collect(term, termOffset, maxLength, path.datagramLength);
     }
+    path?.pad(term, termOffset, batch);
     return batch.count;
   }
 

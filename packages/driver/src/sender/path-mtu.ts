@@ -17,12 +17,16 @@ import {
   RTT_MEASUREMENT_REPLY_FLAG,
   RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
-import { AtomicBuffer, Backoff, type CycleTime } from '@aeron/core/internal';
+import { AtomicBuffer, Backoff, type CycleTime, UNBOUNDED_BURST } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
+import { ACCEPTS_PADDING_FLAG, PADDED_HEADER_LENGTH } from '../shared/padded-datagram.ts';
 import { joinWords } from '../strategies/flow-control.ts';
+import { PaddedBatch } from './padded-batch.ts';
+import { PaddingPolicy } from './padding-policy.ts';
 import { MAX_LIVE_RECEIVERS, type ReceiverLiveness } from './receiver-liveness.ts';
 import { HeartbeatFlags, type StreamFrames } from './stream-frames.ts';
 import type { StreamOutput } from './stream-output.ts';
+import type { TermBatch } from './term-batch.ts';
 
 /** Probing starts after this much data could have used longer datagrams, so probes never outweigh the data. */
 const BACKLOG_BEFORE_PROBING_BYTES = 128 * 1024;
@@ -33,8 +37,10 @@ const SHORT_SEND_CHECK_INTERVAL_NS = 20_000_000;
 /** After a loss, a length stays in use for this long without a new confirmation. A later reply restores it. */
 const PROBE_TIMEOUT_NS = 100_000_000;
 const MAX_PROBE_INTERVAL_NS = 30_000_000_000;
-/** The lengths to try below the route's: for jumbo frames behind a tunnel or gateway, and for Ethernet. */
-const FALLBACK_LENGTHS = [8192, 1416];
+/** The lengths to try below the route's: for jumbo frames behind a tunnel or gateway, and for one padded frame. */
+const FALLBACK_LENGTHS = [8192, 1408 + PADDED_HEADER_LENGTH];
+/** Longer datagrams gain nothing from offload, and so are not padded. */
+const MAX_PADDED_LENGTH = 16 * 1024;
 
 export interface PathMtuOptions {
   readonly spec: SenderPublicationSpec;
@@ -48,14 +54,20 @@ interface Round {
   readonly id: number;
   /** The longest probe that each receiver has replied to. */
   readonly lengths: Map<bigint, number>;
+  /** Whether a receiver has replied that can't read padded datagrams. */
+  hasPlainReceiver: boolean;
 }
 
 /** The memory of the probes of all streams in this thread. Only the header is ever written. */
 let probeFrame: RttMeasurementFlyweight | undefined;
+/** All streams of this thread share it too, because a batch is sent as soon as it is padded. */
+let paddedBatch: PaddedBatch | undefined;
 
 export class PathMtu {
   /** The maximum length of the frames in one datagram. It is at least the stream's MTU. */
   datagramLength: number;
+  /** Defined while all receivers accept padded datagrams, and the path has room for them. */
+  padding: PaddingPolicy | undefined = undefined;
   readonly #options: PathMtuOptions;
   readonly #backoff = new Backoff(2 * PROBE_TIMEOUT_NS, MAX_PROBE_INTERVAL_NS);
   #backlogBytes = 0;
@@ -64,6 +76,7 @@ export class PathMtu {
   #confirmedLength = 0;
   #round: Round | undefined = undefined;
   #roundCount = 0;
+  #isPaddingAccepted = false;
   /** Whether a loss started the round. The length then falls back to what this round confirms in time. */
   #isVerifying = false;
   #lastCheckNs = Number.NEGATIVE_INFINITY;
@@ -88,8 +101,17 @@ export class PathMtu {
     return datagramLength !== this.datagramLength;
   }
 
-  /** The socket rejects a datagram that has become too long for the route. */
+  /** Pads the batch at `termOffset`, if that helps. */
+  pad(term: AtomicBuffer, termOffset: number, batch: TermBatch): void {
+    if (batch.count > 1 && this.padding?.shouldPad === true) {
+      const padded = paddedBatch ?? createPaddedBatch();
+      batch.padded = padded.tryFill(term, termOffset, batch.lengths, batch.count) ? padded : undefined;
+    }
+  }
+
+  /** The socket is full, or rejects a datagram that has become too long for the route. */
   onShortSend(now: CycleTime): void {
+    this.padding?.onCongestion();
     if (this.#confirmedLength > 0 && now.ns >= this.#lastCheckNs + SHORT_SEND_CHECK_INTERVAL_NS) {
       this.#readRoute(now);
     }
@@ -97,18 +119,24 @@ export class PathMtu {
 
   /** Called for each NAK. The path may have started to drop long datagrams, so they need a new confirmation. */
   onLoss(now: CycleTime): void {
+    this.padding?.onCongestion();
     if (this.#confirmedLength > 0 && (!this.#isVerifying || now.ns >= this.#nextCheckNs)) {
       this.#verify(now);
     }
   }
 
   /** Handles the reply to a probe, whose timestamp holds the round and the length. @cold */
-  onReply({ echoTimestampNs, receiverId }: RttMeasurementFlyweight): void {
+  onReply({ echoTimestampNs, receiverId, flags }: RttMeasurementFlyweight): void {
     const round = this.#round;
     if (round?.id === Number(echoTimestampNs >> 32n) && round.lengths.size < MAX_LIVE_RECEIVERS) {
       const length = Number(BigInt.asUintN(32, echoTimestampNs));
       round.lengths.set(receiverId, Math.max(length, round.lengths.get(receiverId) ?? 0));
-      this.#confirm(Math.max(this.#confirmedLength, this.#lengthConfirmedInRound()));
+      round.hasPlainReceiver ||= (flags & ACCEPTS_PADDING_FLAG) === 0;
+      const confirmedLength = this.#lengthConfirmedInRound();
+      if (confirmedLength > 0) {
+        this.#isPaddingAccepted = !round.hasPlainReceiver;
+        this.#confirm(Math.max(this.#confirmedLength, confirmedLength));
+      }
     }
   }
 
@@ -167,9 +195,9 @@ export class PathMtu {
     this.#lastCheckNs = now.ns;
     if (length !== this.#routeLength) {
       this.#routeLength = length;
-      this.#confirm(this.#confirmedLength);
       this.#probeSoon();
     }
+    this.#confirm(this.#confirmedLength);
   }
 
   /** @cold */
@@ -178,11 +206,20 @@ export class PathMtu {
     this.#nextProbeNs = Number.NEGATIVE_INFINITY;
   }
 
+  /** @cold */
   #confirm(length: number): void {
-    const { spec, output } = this.#options;
+    const { spec, output, liveness } = this.#options;
     const usableLength = Math.min(length, this.#routeLength);
+    const mayPad =
+      this.#isPaddingAccepted &&
+      usableLength >= spec.mtuLength + PADDED_HEADER_LENGTH &&
+      usableLength <= MAX_PADDED_LENGTH &&
+      output.burstLength === UNBOUNDED_BURST && // the socket has offload
+      (output.endpoint.destinations?.count ?? 1) <= liveness.receiverCount; // a silent destination could be any driver
+    const framesLength = (usableLength - (mayPad ? PADDED_HEADER_LENGTH : 0)) & -FRAME_ALIGNMENT;
     this.#confirmedLength = usableLength > spec.mtuLength ? usableLength : 0;
-    this.datagramLength = Math.max(usableLength & -FRAME_ALIGNMENT, spec.mtuLength);
+    this.datagramLength = Math.max(framesLength, spec.mtuLength);
+    this.padding = mayPad ? (this.padding ?? new PaddingPolicy()) : undefined;
     output.isFragmentationForbidden = this.#confirmedLength > 0;
   }
 
@@ -200,7 +237,7 @@ export class PathMtu {
   #probe(): void {
     const { spec, output } = this.#options;
     const id = ++this.#roundCount;
-    this.#round = { id, lengths: new Map() };
+    this.#round = { id, lengths: new Map(), hasPlainReceiver: false };
     probeFrame ??= new RttMeasurementFlyweight().wrap(AtomicBuffer.allocate(MAX_UDP_PAYLOAD_LENGTH), 0);
     const fallbackLengths = FALLBACK_LENGTHS.filter((length) => length > spec.mtuLength && length < this.#routeLength);
     output.isFragmentationForbidden = true;
@@ -219,4 +256,10 @@ export class PathMtu {
     }
     output.isFragmentationForbidden = this.#confirmedLength > 0;
   }
+}
+
+/** @cold */
+function createPaddedBatch(): PaddedBatch {
+  paddedBatch = new PaddedBatch();
+  return paddedBatch;
 }

@@ -185,7 +185,10 @@ export class SendChannelEndpoint implements DestinationSocket {
       this.#logBatch(buffer, offset, batch, address);
     }
     try {
-      return this.dataSocket.sendBatch(buffer.bytes, offset, batch.lengths, batch.count, address);
+      const { padded, lengths, count } = batch;
+      return padded === undefined
+        ? this.dataSocket.sendBatch(buffer.bytes, offset, lengths, count, address)
+        : this.dataSocket.sendBatch(padded.buffer.bytes, 0, padded.lengths, count, address);
     } catch (error) {
       this.#onSendError(error, address);
       return 0;

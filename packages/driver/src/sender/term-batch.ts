@@ -8,6 +8,7 @@
  */
 import { TermScanner } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
+import type { PaddedBatch } from './padded-batch.ts';
 
 export class TermBatch {
   /** Length of each datagram. */
@@ -20,6 +21,8 @@ export class TermBatch {
   padding: number;
   /** Whether the batch ended because the flow control window was exhausted. */
   isBackPressured: boolean;
+  /** If set, the socket gets this copy instead of the datagrams in the term. `collect` clears it. */
+  padded: PaddedBatch | undefined = undefined;
   readonly #scanner: TermScanner;
 
   /** @param limit maximum number of datagrams. */
@@ -55,6 +58,7 @@ export class TermBatch {
     }
     this.count = count;
     this.length = length;
+    this.padded = undefined;
     this.padding = padding;
     this.isBackPressured = isBackPressured;
     return count;
