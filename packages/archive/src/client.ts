@@ -47,6 +47,7 @@ export type {
 export type { AutoRecoverOptions, PositionWaitOptions } from './client/recording/recorded-publications.ts';
 export type { RecoveringPublication } from './client/recording/recovering-publication.ts';
 export type { RecordOptions, SourceLocationName, StartedRecording } from './client/recording/start-recording.ts';
+export type { RecordingGap, UnwaitedRecordingOptions } from './client/recording/unwaited-recording.ts';
 export type { Replay } from './client/replay/replay.ts';
 export * from './common/archive-error.ts';
 export type { RecordingCorruption } from './common/recording-corruption.ts';

@@ -40,6 +40,7 @@ export * from './logbuffer/log-parameters.ts';
 export * from './logbuffer/log-wait-queues.ts';
 export * from './logbuffer/message-parts.ts';
 export * from './logbuffer/metadata.ts';
+export * from './logbuffer/newest-message.ts';
 export * from './logbuffer/offer-result.ts';
 export * from './logbuffer/packed-messages.ts';
 export * from './logbuffer/payload-copy.ts';

@@ -17,6 +17,7 @@ import {
   pickWaitOptions,
   rejectOnThrow,
   toMilliseconds,
+  WAIT_OPTIONS,
   withFields,
 } from '@aeron/core/internal';
 import type { ArchiveError } from '../common/archive-error.ts';
@@ -72,6 +73,7 @@ import {
   SOURCE_LOCATION,
   type StartedRecording,
 } from './recording/start-recording.ts';
+import type { UnwaitedRecordingOptions } from './recording/unwaited-recording.ts';
 
 /** Read-only requests, which can be retried if the connection is lost while they are pending. */
 const READ_ONLY_REQUESTS: readonly ArchiveRequestName[] = [
@@ -267,14 +269,14 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * @param channel the channel to publish to. If the archive uses another media driver, this is a UDP channel with an
    *   endpoint on the archive's machine.
    * @param options with `extendLatest`, the publication continues the stream's newest recording, if there is one.
-   * Racing calls never create two recordings.
+   * Racing calls never create two recordings. With `waitForArchive: false`, the publication outlives its recording.
    * @throws ArchiveError MAX_RECORDINGS or STORAGE_SPACE, or ACTIVE_RECORDING if a recording to extend does not stop in
    *   time; otherwise as `request` and `Aeron.addPublication`.
    */
   addRecordedPublication(
     channel: string,
     streamId: number,
-    options?: RecordedPublicationOptions & { readonly autoRecover?: false },
+    options?: RecordedPublicationOptions & UnwaitedRecordingOptions & { readonly autoRecover?: false },
   ): Promise<RecordedPublication>;
   /** Adds a publication that continues its recording after a restart of the archive, without losing messages. */
   addRecordedPublication(
@@ -285,10 +287,22 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   async addRecordedPublication(
     channel: string,
     streamId: number,
-    options: RecordedPublicationOptions = {},
+    options: RecordedPublicationOptions & UnwaitedRecordingOptions = {},
   ): Promise<RecordedPublication<unknown>> {
     checkChannelAndStreamId(channel, streamId);
-    checkOptions('options', options, { ...AUTO_RECOVER_OPTIONS, extendLatest: Expect.boolean });
+    if (options?.waitForArchive === false) {
+      checkOptions<Omit<typeof options, 'extendLatest'>>('options', options, {
+        ...WAIT_OPTIONS,
+        waitForArchive: Expect.boolean,
+        onGap: Expect.function,
+      });
+      return await this.#publications.addUnwaited(channel, streamId, options);
+    }
+    checkOptions<Omit<typeof options, 'onGap'>>('options', options, {
+      ...AUTO_RECOVER_OPTIONS,
+      extendLatest: Expect.boolean,
+      waitForArchive: Expect.boolean,
+    });
     if (options.extendLatest || (options as Partial<AutoRecoverOptions>).autoRecover) {
       checkExtendableChannel(channel);
     }

@@ -34,6 +34,8 @@ export interface StartRecordingCommand extends SyncedRecording, SyncPolicy {
   readonly type: 'startRecording';
   /** Path of the image's log. */
   readonly logFile: string;
+  /** Whether the channel has `latest=true`, so that the driver may clear frames before they are recorded. */
+  readonly mayBeOverrun?: boolean;
   /** The join position of the image. It must equal the stop position if the recording is extended. */
   readonly joinPosition: number;
   /** The subscriber position of the image. The recorder advances this counter itself, without the Image object. */

@@ -16,6 +16,7 @@ import {
   FRAME_ALIGNMENT,
   indexByPosition,
   isPaddingFrame,
+  KeptRange,
   LogBuffers,
   logWaitQueue,
   scanTermBlock,
@@ -82,6 +83,8 @@ export class RecordingSession {
   lastWriteNs = Number.NEGATIVE_INFINITY;
   readonly #dependencies: RecordingDependencies;
   readonly #log: LogBuffers;
+  /** Only if the driver does not wait for this recording. */
+  readonly #keptRange: KeptRange | undefined;
   /** Wakes the threads that wait for the counter `rec-pos`. */
   readonly #recordedWaitQueue: WaitQueue;
   /** Wakes the publisher each time the subscriber position crosses a multiple of `#wakeUpStepLength`. */
@@ -114,6 +117,7 @@ export class RecordingSession {
       this.#log.close();
       throw error;
     }
+    this.#keptRange = command.mayBeOverrun ? new KeptRange(metadata) : undefined;
     this.#recordedWaitQueue = signallingCounterWaitQueue(wakeFile, counters, command.recordingPosition.counterId);
     this.#consumedWaitQueue = logWaitQueue(wakeFile, metadata, 'consumed');
     this.#wakeUpStepLength = consumedSignalIntervalBytes(metadata);
@@ -146,15 +150,25 @@ export class RecordingSession {
     const length = scanTermBlock(termBuffer, offset, offset + this.#dependencies.config.fileIoMaxLength) - offset;
     if (length === 0) {
       this.#checkEndOfStream(nowNs);
+      if (this.#keptRange !== undefined && !this.isDraining && position < endOfStreamPosition(this.#log.metadata)) {
+        checkKept(this.#keptRange, position);
+      }
       return 0;
     }
     const { clock, fileIo } = this.#dependencies;
     const writtenLength = isPaddingFrame(termBuffer, offset) ? DATA_HEADER_BLOCK_LENGTH : length;
     const startNs = clock.nanoTime();
-    writer.append(termBuffer, offset, length);
+    const source = this.#keptRange === undefined ? termBuffer : this.#dependencies.copyBuffer();
+    const sourceOffset = this.#keptRange === undefined ? offset : 0;
+    if (this.#keptRange !== undefined) {
+      source.putBytes(0, termBuffer, offset, Math.min(writtenLength, source.capacity));
+      checkKept(this.#keptRange, position);
+    }
+    const isMessageEnded = hasMessageEnd(source, sourceOffset, length);
+    writer.append(source, sourceOffset, length);
     const endNs = clock.nanoTime();
     this.sync.writtenPosition = writer.position;
-    this.sync.partialMessagePosition = hasMessageEnd(termBuffer, offset, length)
+    this.sync.partialMessagePosition = isMessageEnded
       ? Number.POSITIVE_INFINITY
       : Math.min(this.sync.partialMessagePosition, position);
     this.publishPosition(endNs);
@@ -201,6 +215,15 @@ export class RecordingSession {
     this.#dataWatch.close();
     this.#log.close();
     this.writer.close(); // closed last, because it throws if the disk fails
+  }
+}
+
+function checkKept(keptRange: KeptRange, position: number): void {
+  if (!keptRange.includes(position)) {
+    throw new AeronError(
+      'STREAM_GAP',
+      withFields`the recording fell too far behind a stream that does not wait for it: position=${position}`,
+    );
   }
 }
 
@@ -344,7 +367,9 @@ class SegmentWriter implements OpenSegment {
       return;
     }
     const buffer = this.#dependencies.copyBuffer();
-    buffer.putBytes(0, termBuffer, offset, length);
+    if (termBuffer !== buffer) {
+      buffer.putBytes(0, termBuffer, offset, length);
+    }
     if (checksum !== undefined && (this.#protection === undefined || isBuiltInChecksum(checksum))) {
       storePayloadChecksums(checksum, buffer, length);
     } else if (this.#protection !== undefined) {

@@ -52,6 +52,8 @@ export interface ImageSubscription {
   readonly isClosed: boolean;
   /** @internal Notified when there may be something new to read. */
   readonly wakeSource: WakeSource;
+  /** @internal Whether the channel has `latest=true`. */
+  readonly isLatest?: boolean;
   /** Closes the subscription and all its images. */
   close(): void;
 }
@@ -301,5 +303,13 @@ export function corruptPositionError(image: ImageErrorInfo, position: number): A
       withFields`invalid subscriber position, so the stream of this publisher is no longer readable: position=${position}`,
       withFields`counterId=${image.subscriberPositionId} sessionId=${image.sessionId}`,
     ]),
+  );
+}
+
+/** A handler would see the log itself, which the driver may clear at any time for such a subscription. */
+export function notPollableError({ channel }: ImageSubscription): AeronError {
+  return new AeronError(
+    'INVALID_ARGUMENT',
+    withFields`a subscription with latest=true cannot be polled: channel=${channel}. Use messages() or batches()`,
   );
 }

@@ -37,7 +37,13 @@ import { checkPollArguments } from '../waiting/arguments.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import { ControlledAction } from './handlers.ts';
 import { Header } from './header.ts';
-import { corruptFrameError, corruptPositionError, type ImageParameters, ImageState } from './image-state.ts';
+import {
+  corruptFrameError,
+  corruptPositionError,
+  type ImageParameters,
+  ImageState,
+  notPollableError,
+} from './image-state.ts';
 import { TERM_ID_WORD_INDEX, UNFRAGMENTED_HEADER_WORD } from './message-batch-scanner.ts';
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
@@ -334,6 +340,13 @@ export class Image extends ImageState {
     }
   }
 
+  /** Like `advanceTo`, for a reader that does not use the polls. @internal */
+  skipTo(position: number): void {
+    if (position > this.position) {
+      this.#storePosition(position);
+    }
+  }
+
   /** @internal */
   override closeLocally(): void {
     super.closeLocally();
@@ -506,6 +519,9 @@ export class Image extends ImageState {
   }
 
   #enterTerm(position: number): number {
+    if (this.subscription.isLatest === true) {
+      throw notPollableError(this.subscription);
+    }
     const maxPosition = computeMaxPossiblePosition(this.termBufferLength);
     if (position === maxPosition) {
       return NOTHING_READABLE; // The stream reached its maximum position, so there is no next term.

@@ -53,7 +53,8 @@ function ensureBlockSpace(length: number): boolean {
   return true;
 }
 
-function allocate(length: number): { readonly buffer: AtomicBuffer; readonly offset: number } {
+/** Returns memory for a copy that the application may keep. */
+export function allocateCopy(length: number): { readonly buffer: AtomicBuffer; readonly offset: number } {
   if (!ensureBlockSpace(length)) {
     countAllocation(length);
     return { buffer: new AtomicBuffer(Buffer.allocUnsafeSlow(length)), offset: 0 };
@@ -66,7 +67,7 @@ function allocate(length: number): { readonly buffer: AtomicBuffer; readonly off
 
 /** Copies the arguments of a fragment handler into a message. */
 export function copyMessage(source: AtomicBuffer, sourceOffset: number, length: number, header: Header): Message {
-  const { buffer, offset } = allocate(length);
+  const { buffer, offset } = allocateCopy(length);
   buffer.putBytes(offset, source, sourceOffset, length);
   return new Message(buffer.view, offset, length, header, header.position);
 }
@@ -94,7 +95,7 @@ export function copyFragmentedMessage(
     builder.reset();
     return new Message(builder.buffer.view, 0, length, header, position);
   }
-  const { buffer, offset } = allocate(length);
+  const { buffer, offset } = allocateCopy(length);
   joinFragments(buffer, offset, header.buffer, from, length, payloadLength, DATA_HEADER_BLOCK_LENGTH);
   return new Message(buffer.view, offset, length, header, position);
 }
@@ -124,7 +125,7 @@ export class CopiedRun {
       length += alignFrame(this.#frameLengths[i] as number);
     }
     const header = this.#header;
-    header.buffer = isShared ? block : allocate(maxLength).buffer;
+    header.buffer = isShared ? block : allocateCopy(maxLength).buffer;
     header.offset = isShared ? blockOffset : 0;
     blockOffset += isShared ? length : 0;
     copyFragment(header.buffer, header.offset, term, termOffset, length);

@@ -14,6 +14,7 @@ import { BufferBuilder } from './buffer-builder.ts';
 import type { FragmentHandler } from './handlers.ts';
 import type { Header } from './header.ts';
 import type { Image } from './image.ts';
+import { LatestMessageReader } from './latest-message.ts';
 import { Message } from './message.ts';
 import { CopiedRun, copyFragmentedMessage, copyMessage } from './message-copies.ts';
 import type { StreamGaps } from './stream-gaps.ts';
@@ -29,6 +30,7 @@ export interface IteratedSubscription {
 /** The part of a subscription that the reader uses. */
 export interface MessageSource {
   readonly images: readonly Image[];
+  readonly isLatest?: boolean;
 }
 
 export interface ReadMode {
@@ -56,6 +58,7 @@ export class MessageReader {
   readonly #source: MessageSource;
   readonly #gaps: StreamGaps | undefined;
   readonly #assemblies = new WeakMap<Image, Assembly>();
+  readonly #latestReaders = new WeakMap<Image, LatestMessageReader>();
   readonly #run = new CopiedRun();
   #imageIndex = 0;
   #fragmentsReadFromImage = 0;
@@ -127,7 +130,10 @@ export class MessageReader {
     this.#markLastViewRead();
     this.fragmentsRead = 0;
     this.#throwIfGap();
-    const { images } = this.#source;
+    const { images, isLatest } = this.#source;
+    if (isLatest === true) {
+      return this.#readLatest(images);
+    }
     let emptyImageCount = 0;
     while (emptyImageCount < images.length && this.fragmentsRead < mode.fragmentLimit) {
       if (this.#imageIndex >= images.length || this.#fragmentsReadFromImage >= mode.fragmentLimit) {
@@ -144,6 +150,22 @@ export class MessageReader {
       this.#fragmentsReadFromImage++;
       this.fragmentsRead++;
       const message = this.#takeWholeMessage(image, header, mode) ?? this.#consumeFrame(image, header, mode);
+      if (message !== undefined) {
+        return message;
+      }
+    }
+    return undefined;
+  }
+
+  /** Returns the newest message of the next image that has one. */
+  #readLatest(images: readonly Image[]): Message | undefined {
+    for (let i = 0; i < images.length; i++) {
+      this.#advanceImage(images.length);
+      const image = images[this.#imageIndex] as Image;
+      const reader = this.#latestReaders.get(image) ?? new LatestMessageReader(image);
+      this.#latestReaders.set(image, reader);
+      const message = reader.read();
+      this.fragmentsRead += Number(message !== undefined || reader.wasOverrun);
       if (message !== undefined) {
         return message;
       }

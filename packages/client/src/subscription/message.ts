@@ -35,6 +35,11 @@ export class Message {
   readonly streamId: number = 0;
   /** Stream position after the message. */
   readonly position: number;
+  /**
+   * The bytes of the stream that are missing before this message, including frame headers. They were skipped because of
+   * `latest=true`, or were not recorded because of `waitForArchive: false`. Otherwise 0.
+   */
+  readonly skippedBytes: number = 0;
   readonly #view: DataView;
   readonly #offset: number = 0;
   readonly #reservedLow: number = 0;
@@ -82,6 +87,11 @@ export class Message {
   /** Replaces the stream id of a replay with that of its recording. @internal */
   restoreStreamId(streamId: number): void {
     (this as { streamId: number }).streamId = streamId;
+  }
+
+  /** @internal */
+  markSkipped(length: number): void {
+    (this as { skippedBytes: number }).skippedBytes = length;
   }
 
   /** Decodes the payload as UTF-8. */

@@ -69,5 +69,7 @@ function streamKeyOf({ sessionId, initialTermId }: Image): string {
 
 function acceptsLoss({ subscription, wasRejected }: Image): boolean {
   const uri = ChannelUri.parse(subscription.channel);
-  return wasRejected || uri.get('tether') === 'false' || uri.get('reliable') === 'false';
+  return (
+    wasRejected || subscription.isLatest === true || uri.get('tether') === 'false' || uri.get('reliable') === 'false'
+  );
 }

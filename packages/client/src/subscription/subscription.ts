@@ -8,7 +8,7 @@
  * @hot
  */
 
-import { ChannelUri, connectionAdvice, NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
+import { ChannelUri, connectionAdvice, NO_CHANNEL_STATUS_ID, uriFlag } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { checkArgument, checkOptions, Expect, WAIT_OPTIONS, withFields } from '@aeron/core/internal';
 import { checkPollArguments } from '../waiting/arguments.ts';
@@ -18,6 +18,7 @@ import { WakeSource } from '../waiting/wait-schedule.ts';
 import { type EventWaitOptions, waitFor } from '../waiting/waiter.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import type { Image } from './image.ts';
+import { notPollableError } from './image-state.ts';
 import type { Message } from './message.ts';
 import {
   BATCHES_OPTIONS,
@@ -78,6 +79,8 @@ export class Subscription {
   /** @internal Notified when there may be something new to read. */
   readonly wakeSource: WakeSource;
 
+  /** @internal */
+  readonly isLatest: boolean;
   readonly #conductor: SubscriptionConductor;
   #images: readonly Image[] = NO_IMAGES;
   #roundRobinIndex = 0;
@@ -93,6 +96,7 @@ export class Subscription {
     this.#conductor = parameters.conductor;
     this.wakeSource = new WakeSource(parameters.conductor.waitSchedule);
     this.channel = parameters.channel;
+    this.isLatest = this.channel.includes('latest') && uriFlag(ChannelUri.parse(this.channel), 'latest', false);
     this.streamId = parameters.streamId;
     this.registrationId = parameters.registrationId;
     this.availableImageHandler = parameters.availableImageHandler;
@@ -256,6 +260,9 @@ export class Subscription {
    */
   startPolling(handler: FragmentHandler, options?: PollingOptions): Polling {
     this.#checkOpen();
+    if (this.isLatest) {
+      throw notPollableError(this);
+    }
     return new Polling(this, this.#conductor, this.#reader, this.#gaps, handler, options);
   }
 

@@ -36,6 +36,7 @@ const EXAMPLES: { [K in UriParameterKey]: readonly [value: unknown, text: string
   tether: [false, 'false'],
   group: ['infer', 'infer'],
   rejoin: [true, 'true'],
+  latest: [true, 'true'],
   spiesSimulateConnection: [true, 'true'],
   socketSndbufLength: [1000, '1000'],
   socketRcvbufLength: [0, '0'],

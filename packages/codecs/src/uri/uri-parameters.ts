@@ -147,6 +147,12 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     sides: 'S',
     doc: 'Whether a slow subscription back pressures the stream. If false, a slow subscription is disconnected from the stream after a timeout.',
   },
+  latest: {
+    name: 'latest',
+    kind: boolean(),
+    sides: 'S',
+    doc: 'Whether loops over the subscription get only the newest message of each publisher. Such a subscription never back pressures the stream. Needs aeronmd.',
+  },
   group: {
     name: 'group',
     kind: inferableBoolean(),

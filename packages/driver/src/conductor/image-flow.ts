@@ -155,6 +155,14 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     return this.rebuildPosition;
   }
 
+  protected override get readableEnd(): number {
+    return Math.min(this.highWaterMark.value, this.reservedPosition.value);
+  }
+
+  protected override get maxKeptLength(): number {
+    return (this.reservation?.isStarved ? this.smWindowLength : this.termLength) / 2;
+  }
+
   /** The position up to which the image has no gaps. */
   get rebuildPosition(): number {
     return this.rebuildCounter.getPlain();
@@ -220,7 +228,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   /** Returns the lowest position that a subscriber may still read. Also requests an early status message. */
   neededPosition(): number {
     this.isStatusMessageRequested = true;
-    return this.slowestPositionCappedAt(this.state.sentSmPosition);
+    return this.neededPositionCappedAt(this.state.sentSmPosition);
   }
 
   writtenPosition(): number {

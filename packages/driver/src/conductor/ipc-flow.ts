@@ -73,7 +73,7 @@ export class IpcFlow extends PublisherFlow {
     if (newLimit < this.tripLimit && !this.hasCleaningBacklog) {
       return 0;
     }
-    this.cleanBehind(0);
+    this.cleanBehind(this.proxy === undefined ? 0 : Math.max(this.slowest - this.proxy.keptPosition, 0));
     if (this.slowest - this.cleaner.position <= this.termLength) {
       this.setWindow(window);
       this.tripLimit = newLimit + (window < this.windowLength ? 1 : this.tripGain);
@@ -87,7 +87,7 @@ export class IpcFlow extends PublisherFlow {
   }
 
   override neededPosition(): number {
-    return this.joinPosition();
+    return this.neededPositionCappedAt(this.consumedPosition);
   }
 
   /** Lowers the publisher limit when there are no subscribers, so the publisher can't write data that nobody reads. */

@@ -102,7 +102,7 @@ function fixture(overrides: { isExclusive?: boolean } = {}) {
       NO_DRIVER_EVENTS,
     );
     const position = log.newCounter();
-    position.set(publication.joinPosition);
+    position.set(publication.joinPositionOf(link));
     link.link(publication, position);
     publication.addSubscriber(link, position);
     environment.subscriptionLinks.add(link);
@@ -299,7 +299,7 @@ describe('IpcPublication', () => {
 
   it('continues without a slow untethered subscriber, which rejoins at the position of the others', () => {
     const { log, environment, publication, subscribe } = fixture();
-    const { position: tethered } = subscribe();
+    const { position: tethered, link } = subscribe();
     subscribe({ isTether: false });
     publication.track();
     log.publishToPosition(TERM_LENGTH / 2);
@@ -307,9 +307,9 @@ describe('IpcPublication', () => {
     publication.track();
     publication.onTimeEvent(5 * SECOND);
     expect(environment.take()).toEqual(['unavailable']);
-    expect(publication.joinPosition).toBe(0);
+    expect(publication.joinPositionOf(link)).toBe(0);
     publication.onTimeEvent(10 * SECOND);
-    expect(publication.joinPosition).toBe(TERM_LENGTH / 2);
+    expect(publication.joinPositionOf(link)).toBe(TERM_LENGTH / 2);
     publication.onTimeEvent(20 * SECOND);
     expect(environment.take()).toEqual(['available']);
     expect(environment.newPositions()).toEqual([TERM_LENGTH / 2]);

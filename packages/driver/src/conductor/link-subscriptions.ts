@@ -36,7 +36,7 @@ function linkIfMatching(stream: Subscribable, link: SubscriptionLink, dependenci
     return;
   }
   try {
-    linkAtPosition(newPosition(stream, link, stream.joinPosition, dependencies), stream, link, dependencies);
+    linkAtPosition(newPosition(stream, link, stream.joinPositionOf(link), dependencies), stream, link, dependencies);
   } catch (error) {
     // All counters are in use. Report the error, and continue with the other subscriptions.
     dependencies.onError(toError(error));

@@ -55,7 +55,7 @@ export class PublicationFlow extends PublisherFlow {
   }
 
   override neededPosition(): number {
-    return this.slowestPositionCappedAt(this.state.resendStartPosition);
+    return this.neededPositionCappedAt(this.state.resendStartPosition);
   }
 
   override update(hasConsumers: boolean): number {

@@ -166,11 +166,6 @@ export class PublicationImage implements TrackedStream, Subscribable {
     return this.#isRebuilding && this.#flow.hasGap;
   }
 
-  get joinPosition(): number {
-    this.#updateFlow(); // the flow control state may be out of date, because the receiver does not signal each packet
-    return this.#flow.joinPosition();
-  }
-
   get isAcceptingSubscriptions(): boolean {
     if (this.#subscribers.isEmpty) {
       return false;
@@ -191,13 +186,20 @@ export class PublicationImage implements TrackedStream, Subscribable {
     return link.matchesImage(this.endpoint, this.streamId, this.sessionId, this.#identity);
   }
 
+  joinPositionOf(link: SubscriptionLink): number {
+    this.#updateFlow(); // the flow control state may be out of date, because the receiver does not signal each packet
+    return this.#subscribers.joinPositionOf(link);
+  }
+
   addSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.#subscribers.add(link, position);
+    this.#job.followData(this.#flow.proxy !== undefined);
     this.#job.wake();
   }
 
   removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.#subscribers.remove(link, position);
+    this.#job.followData(this.#flow.proxy !== undefined);
     this.#job.wake();
     if (this.#subscribers.isEmpty) {
       this.#isRebuilding = false;

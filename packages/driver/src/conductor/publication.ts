@@ -174,11 +174,6 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     return this.flow.hasMoved;
   }
 
-  get joinPosition(): number {
-    this.track(); // the flow control state may be out of date, because subscribers do not signal each message
-    return this.flow.joinPosition();
-  }
-
   get hasReachedEndOfLife(): boolean {
     return this.state === 'DONE';
   }
@@ -212,8 +207,14 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     putIsPublicationRevoked(this.log.metadata, true);
   }
 
+  joinPositionOf(link: SubscriptionLink): number {
+    this.track(); // the flow control state may be out of date, because subscribers do not signal each message
+    return this.subscribers.joinPositionOf(link);
+  }
+
   addSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.subscribers.add(link, position);
+    this.#job.followData(this.flow.proxy !== undefined);
     this.#job.wake();
     if (this.hasConsumers) {
       this.setConnected(true);
@@ -222,6 +223,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.subscribers.remove(link, position);
+    this.#job.followData(this.flow.proxy !== undefined);
     this.#job.wake();
     if (!this.hasConsumers) {
       this.setConnected(false);

@@ -91,6 +91,14 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
       : this.windowLength;
   }
 
+  protected override get readableEnd(): number {
+    return this.producers.value;
+  }
+
+  protected override get maxKeptLength(): number {
+    return (this.lookahead?.reservation.isStarved ? this.usableWindowLength : this.termLength) / 2;
+  }
+
   /** @cold Adjusts the reservation to the recent traffic. Called at each timer tick, before `update`. */
   updateReservation(nowNs: number): void {
     if (this.lookahead?.onTick(this.samplePublisherPosition(), this.slowest, nowNs) === true) {

@@ -162,6 +162,12 @@ function addLink(
   const { clients, clientProxy, config, events, subscriptionLinks } = dependencies;
   const params = subscriptionParams(parseChannel(channel, linkKind.kind === 'ipc' ? 'ipc' : 'udp'), config);
   const isDestination = 'registrationId' in request;
+  if (isDestination && params.isLatest) {
+    throw new ControlProtocolError(
+      ErrorCode.INVALID_CHANNEL,
+      withFields`a destination cannot have latest=${true}: channel=${channel}`,
+    );
+  }
   const registrationId = isDestination ? request.registrationId : correlationId;
   const { streamId, client } = isDestination
     ? findMultiDestinationSubscription(registrationId, dependencies)

@@ -6,7 +6,7 @@
  * @hot
  */
 import { logWaitQueue } from '@aeron/codecs/internal';
-import type { AtomicBuffer, CycleTime, Job, WaitQueue } from '@aeron/core/internal';
+import type { AtomicBuffer, CycleTime, Job, WaitQueue, Watch } from '@aeron/core/internal';
 import { type BaseDependencies, ConductorStage } from './base-dependencies.ts';
 
 /**
@@ -47,6 +47,7 @@ export class StreamJob {
   readonly #job: Job;
   readonly #stateIndex: number;
   readonly #receivesWakeUps: boolean;
+  #dataWatch: Watch | undefined;
   #idlePollCount = 0;
 
   constructor(stream: TrackedStream, stateIndex: number, metadata: AtomicBuffer, dependencies: BaseDependencies) {
@@ -76,6 +77,16 @@ export class StreamJob {
   /** Schedules an update of the stream, after the conductor itself has changed something. */
   wake(): void {
     this.#job.wake();
+  }
+
+  /** @cold Sets whether new frames wake the conductor. It needs that while it reads the stream for subscribers. */
+  followData(isFollowing: boolean): void {
+    if (isFollowing && this.#receivesWakeUps) {
+      this.#dataWatch ??= this.#job.watch(this.data);
+    } else {
+      this.#dataWatch?.close();
+      this.#dataWatch = undefined;
+    }
   }
 
   doWork(now: CycleTime): number {

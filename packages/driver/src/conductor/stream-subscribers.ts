@@ -14,6 +14,7 @@ import {
 } from '@aeron/core/internal';
 import { combinedTimeouts, type UntetheredTimeouts } from '../rules/untethered-timeouts.ts';
 import { newPosition, notifyAvailable, notifyUnavailable } from './link-subscriptions.ts';
+import { ProxySubscriber } from './proxy-subscriber.ts';
 import { StalledSubscribers } from './stalled-subscribers.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import type { SubscribedFlow } from './subscribed-flow.ts';
@@ -66,8 +67,16 @@ export class StreamSubscribers {
     return this.#positions.size === 0;
   }
 
+  joinPositionOf(link: SubscriptionLink): number {
+    return (link.params.isLatest ? this.#flow.proxy?.joinPosition : undefined) ?? this.#flow.joinPosition();
+  }
+
   add(link: SubscriptionLink, position: AtomicCounter): void {
     this.#positions.set(position, link);
+    if (link.params.isLatest) {
+      this.#addToProxy(position);
+      return;
+    }
     this.#flow.addSubscriber(position);
     const timeouts = combinedTimeouts(link.params.untetheredFromUri, this.#timeouts);
     this.#untetheredSubscriptions.add(link, position, timeouts, this.#dependencies.clock.nanoTime());
@@ -84,7 +93,7 @@ export class StreamSubscribers {
   checkSlowSubscribers(nowNs: number): void {
     const { usableWindowLength, endPosition } = this.#flow;
     for (const [position, link] of this.#positions) {
-      if (link.isTether) {
+      if (link.isTether && !link.params.isLatest) {
         this.#stalledSubscribers.check(position, endPosition - 0.75 * usableWindowLength, nowNs);
       }
     }
@@ -108,6 +117,7 @@ export class StreamSubscribers {
   /** Called instead of `checkSlowSubscribers` while the stream drains. */
   checkUntetheredDraining(nowNs: number): void {
     this.#untetheredSubscriptions.checkDraining(nowNs);
+    this.#flow.proxy?.onDrainingTick(nowNs);
   }
 
   /** Removes all subscribers and frees their counters. */
@@ -115,6 +125,24 @@ export class StreamSubscribers {
     this.#untetheredSubscriptions.clear();
     for (const position of [...this.#positions.keys()]) {
       this.#closePosition(position);
+    }
+  }
+
+  #addToProxy(position: AtomicCounter): void {
+    const flow = this.#flow;
+    if (flow.proxy === undefined) {
+      flow.proxy = new ProxySubscriber(this.#stream.log, position.get());
+      flow.addSubscriber(flow.proxy.counter);
+    }
+    flow.proxy.positions.add(position);
+  }
+
+  #removeFromProxy(position: AtomicCounter): void {
+    const { proxy } = this.#flow;
+    if (proxy?.positions.delete(position) && proxy.positions.size === 0) {
+      proxy.close();
+      this.#flow.proxy = undefined;
+      this.#flow.removeSubscriber(proxy.counter);
     }
   }
 
@@ -146,6 +174,7 @@ export class StreamSubscribers {
 
   #closePosition(position: AtomicCounter): void {
     this.#flow.removeSubscriber(position);
+    this.#removeFromProxy(position);
     this.#stalledSubscribers.remove(position);
     const client = this.#positions.get(position)?.client;
     this.#positions.delete(position);

@@ -9,11 +9,14 @@
  * @hot
  */
 import { type AtomicCounter, Int64Cell } from '@aeron/core/internal';
+import type { ProxySubscriber } from './proxy-subscriber.ts';
 
 /** @source aeron-driver/Subscribable */
 export abstract class SubscribedFlow {
   /** Whether any position changed in the last update. */
   hasMoved = true;
+  /** Exists while the stream has subscribers with `latest=true`. Its counter is one of the subscribers. */
+  proxy: ProxySubscriber | undefined = undefined;
   /** How far the stream may be ahead of its slowest subscriber. */
   abstract readonly windowLength: number;
   /**
@@ -33,6 +36,12 @@ export abstract class SubscribedFlow {
   /** The end of the data that is available to the subscribers. */
   abstract get endPosition(): number;
 
+  /** The position before which frames may be read without allocating a page. */
+  protected abstract get readableEnd(): number;
+
+  /** How much of the log may be kept for the subscribers of `proxy` without slowing the stream. */
+  protected abstract get maxKeptLength(): number;
+
   /** The position at which a new subscriber starts. */
   abstract joinPosition(): number;
 
@@ -47,6 +56,10 @@ export abstract class SubscribedFlow {
 
   /** Whether all subscribers have consumed the stream up to `position`. */
   haveSubscribersReached(position: number): boolean {
+    this.proxy?.advance(this.readableEnd, this.maxKeptLength);
+    if (this.proxy?.isDrained(position) === false) {
+      return false;
+    }
     for (let i = 0; i < this.positions.length; i++) {
       if ((this.positions[i] as AtomicCounter).get() < position) {
         return false;
@@ -68,6 +81,7 @@ export abstract class SubscribedFlow {
   /** Lowers `slowest` and raises `fastest` to the positions of the subscribers. Sets `hasMoved` if one has moved. */
   protected scanSubscribers(): void {
     const { positions, lastPositions } = this;
+    this.proxy?.advance(this.readableEnd, this.maxKeptLength);
     for (let i = 0; i < positions.length; i++) {
       const position = lastPositions[i] as Int64Cell;
       if ((positions[i] as AtomicCounter).getInto(position)) {
@@ -85,6 +99,11 @@ export abstract class SubscribedFlow {
       slowest = Math.min(slowest, (this.positions[i] as AtomicCounter).get());
     }
     return slowest;
+  }
+
+  /** Returns the position from which a subscriber may still read, if it is below `limit`, else `limit`. */
+  protected neededPositionCappedAt(limit: number): number {
+    return Math.min(this.slowestPositionCappedAt(limit), this.proxy?.keptPosition ?? limit);
   }
 
   /** @cold */

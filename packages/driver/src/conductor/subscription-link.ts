@@ -4,6 +4,7 @@
  * spy destinations has one link for each destination, all with the same registration id. Conductor only.
  */
 
+import type { ScannedLog } from '@aeron/codecs/internal';
 import type { AtomicCounter, ManagedResource } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
@@ -20,12 +21,12 @@ export interface Subscribable {
   readonly streamId: number;
   /** Address of the publisher as clients see it. */
   readonly sourceIdentity: string;
-  readonly log: { readonly path: string };
-  /** The position at which a new subscriber starts. */
-  readonly joinPosition: number;
+  readonly log: ScannedLog & { readonly path: string };
   readonly isAcceptingSubscriptions: boolean;
   /** Whether the subscription matches the channel, the stream id and the session id. */
   matchesSubscription(link: SubscriptionLink): boolean;
+  /** The position at which the subscription starts. */
+  joinPositionOf(link: SubscriptionLink): number;
   addSubscriber(link: SubscriptionLink, position: AtomicCounter): void;
   /** Removes a subscriber, and frees its position counter. */
   removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void;

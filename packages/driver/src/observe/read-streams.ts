@@ -164,7 +164,7 @@ function readSubscriber(
     isTethered: isTethered(counter),
     consumed,
     backlogBytes: available - value,
-    stalledMs: trends.conditionDurationMs(`stalled ${sourceId} ${id}`, value < available, value),
+    stalledMs: trends.conditionDurationMs(`stalled ${sourceId} ${id}`, value < available && !isLatest(counter), value),
     windowFullMs: trends.conditionDurationMs(
       `window ${sourceId} ${id}`,
       windowFullThreshold !== undefined && available - value >= windowFullThreshold,
@@ -172,8 +172,13 @@ function readSubscriber(
   };
 }
 
-function isTethered({ label }: CopiedCounter): boolean {
-  return !label.includes('tether=false');
+function isTethered(counter: CopiedCounter): boolean {
+  return !counter.label.includes('tether=false') && !isLatest(counter);
+}
+
+/** Such a subscriber is meant to lag. */
+function isLatest({ label }: CopiedCounter): boolean {
+  return label.includes('latest=true');
 }
 
 function streamIdentityOf(counter: CopiedCounter): Pick<ImageState, 'streamId' | 'sessionId' | 'channel'> {

@@ -26,6 +26,8 @@ export interface SubscriptionParams {
   readonly isRejoin: boolean;
   readonly isSparse: boolean;
   readonly isTether: boolean;
+  /** Whether flow control ignores the subscription. */
+  readonly isLatest: boolean;
   readonly isResponse: boolean;
   readonly group: GroupConsideration;
   readonly receiverWindowLength: number;
@@ -71,6 +73,7 @@ export function subscriptionParams(
     isRejoin: uriFlag(uri, 'rejoin', settings.rejoinStream),
     isSparse: uriFlag(uri, 'sparse', settings.peerSparseFile),
     isTether: uriFlag(uri, 'tether', settings.tetherSubscriptions),
+    isLatest: isLatest(uri),
     isResponse: uri.hasControlModeResponse,
     group: group(uri, settings.receiverGroupConsideration),
     receiverWindowLength: receiverWindowLength(termLength, windowLength),
@@ -84,6 +87,13 @@ export function subscriptionParams(
 /** Limits a receiver window length to half a term. */
 export function receiverWindowLength(termLength: number, configuredLength: number): number {
   return Math.min(configuredLength, termLength / 2);
+}
+
+function isLatest(uri: ChannelUri): boolean {
+  const value = uriFlag(uri, 'latest', false);
+  return value && uri.get('control-mode') === 'manual'
+    ? throwInvalidUri(uri, withFields`latest=${value} cannot be combined with control-mode=${'manual'}`)
+    : value;
 }
 
 function sessionId(uri: ChannelUri): number | undefined {

@@ -11,6 +11,7 @@ import {
   type RecordingSubscriptionDescriptorFields,
   type RecordingSubscriptionDescriptorFlyweight,
 } from '@aeron/codecs/internal-archive';
+import { skippedBytesOf } from '../../common/recording-gap.ts';
 
 /** The fields of a response that only serve to match it to its request. */
 type RequestFields = 'controlSessionId' | 'correlationId';
@@ -21,7 +22,10 @@ type RequestFields = 'controlSessionId' | 'correlationId';
  *
  * @source aeron-archive/RecordingDescriptorConsumer
  */
-export type RecordingDescriptor = Omit<RecordingDescriptorFields, RequestFields>;
+export type RecordingDescriptor = Omit<RecordingDescriptorFields, RequestFields> & {
+  /** Only after a gap: the bytes of the stream that are missing between its previous recording and this one. */
+  readonly skippedBytes?: number;
+};
 
 /**
  * A subscription that the archive uses to record a stream.
@@ -37,7 +41,8 @@ export function copyDescriptor(
   message: RecordingDescriptorFlyweight | RecordingSubscriptionDescriptorFlyweight,
 ): RecordingDescriptor | RecordingSubscriptionDescriptor {
   const { controlSessionId, correlationId, ...descriptor } = message.toObject();
-  return descriptor;
+  const skippedBytes = 'startPosition' in descriptor ? skippedBytesOf(descriptor) : 0;
+  return skippedBytes === 0 ? descriptor : { ...descriptor, skippedBytes };
 }
 
 // The signals with which an archive notifies a client of changes to its recordings and replications.

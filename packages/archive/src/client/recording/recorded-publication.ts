@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Publications that are recorded from their first message on. */
 
-import type { ExclusivePublication } from '@aeron/client';
+import type { ExclusivePublication, Publication } from '@aeron/client';
 import { NULL_VALUE } from '@aeron/client/low-level';
 import {
   ChannelUri,
@@ -13,6 +13,7 @@ import {
 import { AeronError, NS_PER_MS, pickWaitOptions, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { FIRST_RECORDING_PARAMETER, requireParameter } from '../../common/feed-channel.ts';
+import { PREVIOUS_STOP_PARAMETER } from '../../common/recording-gap.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -60,7 +61,9 @@ const PUBLICATION_PARAMETERS = [
   'init-term-id',
   'term-id',
   'term-offset',
+  'latest',
   FIRST_RECORDING_PARAMETER,
+  PREVIOUS_STOP_PARAMETER,
 ] as const;
 
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
@@ -84,28 +87,56 @@ export async function addRecordedPublication(
   streamId: number,
   options: AddOptions & { readonly recordingId?: number; readonly isFirstRecording?: boolean },
 ): Promise<AddedPublication> {
-  checkNotControlStream(client.config, channel, streamId);
-  // Wait for an archive session first: while there is none, the media driver may be down too.
-  const session = await client.awaitSession(options);
-  checkChannelRecordable(session, channel);
-  const publication = await client.aeron.addExclusivePublication(withArchiveAsSubscriber(session, channel), streamId);
+  const publication = await addPublicationToRecord(client, channel, streamId, options);
   options.onAdded?.(publication);
   try {
-    const uri = ChannelUri.parse(ChannelUri.addSessionId(publication.channel, publication.sessionId));
+    const uri = sessionChannelOf(publication);
     if (options.isFirstRecording) {
       uri.put(FIRST_RECORDING_PARAMETER, 'true');
     }
-    const target = { channel: uri.toString(), streamId, recordingId: options.recordingId };
-    let onEnd: ((end: RecordingEnd) => void) | undefined;
-    const ended = new Promise<RecordingEnd>((resolve) => {
-      onEnd = resolve;
-    });
-    const recording = await startRecording(client, target, { ...pickWaitOptions(options), autoStop: true }, onEnd);
-    return { publication, recording, ended };
+    return await recordPublication(client, publication, uri, options);
   } catch (error) {
     publication.close();
     throw error;
   }
+}
+
+export async function addPublicationToRecord(
+  client: ArchiveAccess,
+  channel: string,
+  streamId: number,
+  options: ArchiveWaitOptions,
+): Promise<ExclusivePublication> {
+  checkNotControlStream(client.config, channel, streamId);
+  // Wait for an archive session first: while there is none, the media driver may be down too.
+  const session = await client.awaitSession(options);
+  checkChannelRecordable(session, channel);
+  return await client.aeron.addExclusivePublication(withArchiveAsSubscriber(session, channel), streamId);
+}
+
+/** The channel that selects only this publication. */
+export function sessionChannelOf({ channel, sessionId }: Publication): ChannelUri {
+  return ChannelUri.parse(ChannelUri.addSessionId(channel, sessionId));
+}
+
+/** Resolves once the archive is recording the publication. */
+export async function recordPublication(
+  client: ArchiveAccess,
+  publication: ExclusivePublication,
+  uri: ChannelUri,
+  options: ArchiveWaitOptions & { readonly recordingId?: number },
+): Promise<AddedPublication> {
+  const target = { channel: uri.toString(), streamId: publication.streamId, recordingId: options.recordingId };
+  let onEnd: ((end: RecordingEnd) => void) | undefined;
+  const ended = new Promise<RecordingEnd>((resolve) => {
+    onEnd = resolve;
+  });
+  const recording = await startRecording(client, target, { ...pickWaitOptions(options), autoStop: true }, onEnd);
+  return { publication, recording, ended };
+}
+
+export function finalPosition(publication: Publication): number {
+  return publication.isClosed ? publication.closedPosition : publication.position;
 }
 
 /** Rejects an IPC channel if the archive uses another driver. The check needs archive protocol 1.12 or later. */

@@ -25,10 +25,16 @@ import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import type { DurabilityLevel, PositionAck } from './await-recorded.ts';
-import { type AddedPublication, notRecordedError, type RecordedPublication } from './recorded-publication.ts';
+import {
+  type AddedPublication,
+  finalPosition,
+  notRecordedError,
+  type RecordedPublication,
+} from './recorded-publication.ts';
 import type { RecordedWaits } from './recorded-waits.ts';
 import { type PositionWait, RecoveringPublication } from './recovering-publication.ts';
 import type { RecordingEnd } from './start-recording.ts';
+import { UnwaitedRecording, type UnwaitedRecordingOptions } from './unwaited-recording.ts';
 
 /** The maximum number of recordings for which the last publication is remembered. Only finished ones are evicted. */
 const MAX_TRACKED_RECORDINGS = 1000;
@@ -115,24 +121,50 @@ export class RecordedPublications {
     const added = await openPublication();
     const { publication, recording } = added;
     const { recordingId } = recording;
-    evictEntries(this.#lastPublicationEntries, recordingId, (entry) => entry.publication.isClosed);
-    evictEntries(this.#recoveringPublications, recordingId, ({ hasEnded }) => hasEnded);
     if (autoRecover) {
+      this.#evict(recordingId);
       const wait: PositionWait = (durability, position, options) =>
         this.#waitAndVerify(durability, recordingId, position, options);
       const recovering = new RecoveringPublication(this.#client, added, maxUnackedBytes, wait);
       this.#recoveringPublications.set(recordingId, recovering);
       return { publication: recovering, recording };
     }
-    const entry = {
-      publication,
-      session: this.#client.session,
-      ackedPosition: recording.position,
-      hasEnded: false,
-    };
-    this.#lastPublicationEntries.set(recordingId, entry);
+    const entry = this.#addEntry(added);
     void added.ended.then((end) => this.#onEnded(recordingId, entry, end));
     return { publication, recording };
+  }
+
+  /** Adds a publication with `waitForArchive: false`. */
+  async addUnwaited(
+    channel: string,
+    streamId: number,
+    options: ArchiveWaitOptions & UnwaitedRecordingOptions,
+  ): Promise<RecordedPublication> {
+    const { publication, recording } = await UnwaitedRecording.add(
+      this.#client,
+      channel,
+      streamId,
+      options,
+      (added) => {
+        const entry = this.#addEntry(added);
+        void added.ended.then(() => {
+          entry.hasEnded = true;
+        });
+      },
+    );
+    return { publication, recording };
+  }
+
+  #addEntry({ publication, recording }: AddedPublication): PublicationEntry {
+    const entry = { publication, session: this.#client.session, ackedPosition: recording.position, hasEnded: false };
+    this.#evict(recording.recordingId);
+    this.#lastPublicationEntries.set(recording.recordingId, entry);
+    return entry;
+  }
+
+  #evict(recordingId: number): void {
+    evictEntries(this.#lastPublicationEntries, recordingId, (entry) => entry.publication.isClosed || entry.hasEnded);
+    evictEntries(this.#recoveringPublications, recordingId, ({ hasEnded }) => hasEnded);
   }
 
   /** The recovering publications that are open, or still have unacknowledged messages. */
@@ -276,10 +308,6 @@ export class RecordedPublications {
       (lastEntry.publication.isConnected || lastEntry.publication.isClosed)
     );
   }
-}
-
-function finalPosition(publication: Publication): number {
-  return publication.isClosed ? publication.closedPosition : publication.position;
 }
 
 /** Removes the entry for `recordingId`. If the map is full, also evicts the oldest finished entries. */

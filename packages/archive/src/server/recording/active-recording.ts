@@ -282,6 +282,7 @@ export class ActiveRecording implements Session {
       ...durability.describe(recording),
       ...policy,
       logFile: image.filePath,
+      mayBeOverrun: image.subscription.isLatest === true,
       joinPosition,
       subscriberPosition: counterReference(aeron.countersReader, subscriberPositionId),
       recordingPosition: counterReference(aeron.countersReader, counter.id),

@@ -84,7 +84,18 @@
  *   500 |                                     untetheredLingerTimeoutNs                                     |
  *   504 |                                                                                                   |
  *       +------------------------+------------------------+------------------------+------------------------+
- *   508 |                                       reserved (3248 bytes)                                       |
+ *   508 |                                       reserved (3204 bytes)                                       |
+ *       |                                                ...                                                |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3712 |                                           keptPosition                                            |
+ *  3716 |                                                                                                   |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3720 |                                          newestPosition                                           |
+ *  3724 |                                                                                                   |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3728 |                                          hasKeptPosition                                          |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3732 |                                        reserved (24 bytes)                                        |
  *       |                                                ...                                                |
  *       +------------------------+------------------------+------------------------+------------------------+
  *  3756 |                                          maxWindowLength                                          |
@@ -175,6 +186,12 @@ export const LOG_METADATA_IS_PUBLICATION_REVOKED_OFFSET = 496;
 export const LOG_METADATA_TYPE_OFFSET = 497;
 /** Not aligned to 8: no ordered access. */
 export const LOG_METADATA_UNTETHERED_LINGER_TIMEOUT_NS_OFFSET = 500;
+/** Extension: for subscribers with latest=true, the log is intact from here on. */
+export const LOG_METADATA_KEPT_POSITION_OFFSET = 3712;
+/** Extension: the start of the newest message that the driver has seen. */
+export const LOG_METADATA_NEWEST_POSITION_OFFSET = 3720;
+/** Extension: 1 once the driver has written the two previous fields. */
+export const LOG_METADATA_HAS_KEPT_POSITION_OFFSET = 3728;
 /** Extension: the length to which an image's receiver window can grow. */
 export const LOG_METADATA_MAX_WINDOW_LENGTH_OFFSET = 3756;
 /** Extension: the driver has reserved memory up to here. 0 means no limit. */

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Records a publication that never waits for its archive. The archive subscribes with `latest=true`, which flow control
+ * ignores. Each time a recording ends early, a new one starts at the stream's next message.
+ */
+import type { ExclusivePublication, Subscription } from '@aeron/client';
+import { delay, requireKeptRange } from '@aeron/client/internal';
+import { ChannelUri, DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import { AeronError, Backoff, NULL_COUNTER_ID, pickWaitOptions, withFields } from '@aeron/core/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
+import { PREVIOUS_STOP_PARAMETER } from '../../common/recording-gap.ts';
+import type { ArchiveAccess } from '../control/archive-access.ts';
+import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
+import {
+  type AddedPublication,
+  addPublicationToRecord,
+  finalPosition,
+  recordPublication,
+  sessionChannelOf,
+} from './recorded-publication.ts';
+import type { RecordingEnd } from './start-recording.ts';
+
+const MIN_RETRY_DELAY_MS = 20;
+const MAX_RETRY_DELAY_MS = 500;
+
+/** A part of a stream that was not recorded. */
+export interface RecordingGap {
+  /** The recording that ended at `fromPosition`. */
+  readonly previousRecordingId: number;
+  /** The recording that starts at `toPosition`. Undefined if the publication was closed first. */
+  readonly recordingId: number | undefined;
+  /** If the archive can no longer tell where the previous recording ended, its start position. */
+  readonly fromPosition: number;
+  readonly toPosition: number;
+}
+
+/** The options of a publication that never waits for its archive. */
+export interface UnwaitedRecordingOptions {
+  /**
+   * If false, a slow, hung or restarting archive never delays the stream. The recording then ends, and a new one starts
+   * as soon as possible. The archive must use this client's media driver. Default true.
+   */
+  readonly waitForArchive?: boolean | undefined;
+  /** Receives each gap of such a publication. By default, the error handler gets NOT_RECORDED. */
+  readonly onGap?: ((gap: RecordingGap) => void) | undefined;
+}
+
+export class UnwaitedRecording {
+  readonly #client: ArchiveAccess;
+  readonly #publication: ExclusivePublication;
+  readonly #onGap: UnwaitedRecordingOptions['onGap'];
+  readonly #onStarted: (added: AddedPublication) => void;
+  /** Keeps the publication connected while it has no other subscriber. It is never read. */
+  #placeholder: Subscription | undefined;
+
+  private constructor(
+    client: ArchiveAccess,
+    publication: ExclusivePublication,
+    onGap: UnwaitedRecordingOptions['onGap'],
+    onStarted: (added: AddedPublication) => void,
+  ) {
+    this.#client = client;
+    this.#publication = publication;
+    this.#onGap = onGap;
+    this.#onStarted = onStarted;
+  }
+
+  /** Adds the publication, and resolves with its first recording. @param onStarted gets each recording. */
+  static async add(
+    client: ArchiveAccess,
+    channel: string,
+    streamId: number,
+    options: ArchiveWaitOptions & UnwaitedRecordingOptions,
+    onStarted: (added: AddedPublication) => void,
+  ): Promise<AddedPublication> {
+    const limits = pickWaitOptions(options);
+    if (!(await client.awaitSession(limits)).sharesDriver) {
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`waitForArchive=${false} needs an archive that uses this client's media driver: channel=${channel}. Record on this machine, and replicate the recordings`,
+      );
+    }
+    const publication = await addPublicationToRecord(client, channel, streamId, limits);
+    const self = new UnwaitedRecording(client, publication, options.onGap, onStarted);
+    try {
+      const prefix = ChannelUri.parse(channel).isUdp ? 'aeron-spy:' : '';
+      self.#placeholder = await client.aeron.addSubscription(`${prefix}${self.#channel()}`, streamId);
+      const image = await self.#placeholder.waitForImage(limits);
+      requireKeptRange(image);
+      image.dataWatch.close();
+      const added = await self.#record(undefined, limits);
+      void self.#keepRecording(added);
+      return added;
+    } catch (error) {
+      self.#placeholder?.close();
+      publication.close();
+      throw error;
+    }
+  }
+
+  #channel(): ChannelUri {
+    const uri = sessionChannelOf(this.#publication);
+    uri.put('latest', 'true');
+    for (const name of ['init-term-id', 'term-id', 'term-offset']) {
+      uri.remove(name);
+    }
+    return uri;
+  }
+
+  async #record(previousStop: number | undefined, limits: ArchiveWaitOptions): Promise<AddedPublication> {
+    const uri = this.#channel();
+    if (previousStop !== undefined) {
+      uri.put(PREVIOUS_STOP_PARAMETER, String(previousStop));
+    }
+    const added = await recordPublication(this.#client, this.#publication, uri, limits);
+    const { subscriptionId } = added.recording;
+    const counters = this.#client.aeron.countersReader;
+    const id = counters.findByTypeIdAndRegistrationId(DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, subscriptionId);
+    if (id !== NULL_COUNTER_ID && !counters.getCounterLabel(id).includes('latest=true')) {
+      await this.#client.tryStopRecording(subscriptionId, limits);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`this archive would delay the stream despite waitForArchive=${false}. Use aeron-archive of this release`,
+      );
+    }
+    this.#onStarted(added);
+    return added;
+  }
+
+  async #keepRecording(first: AddedPublication): Promise<void> {
+    for (let added: AddedPublication | undefined = first; added !== undefined; ) {
+      added = await this.#resume(added, await added.ended);
+    }
+    this.#placeholder?.close();
+  }
+
+  /** @returns the next recording, or undefined once the publication is closed. */
+  async #resume({ recording }: AddedPublication, end: RecordingEnd): Promise<AddedPublication | undefined> {
+    const { config } = this.#client;
+    const previousRecordingId = recording.recordingId;
+    let { stopPosition } = end;
+    let next: AddedPublication | undefined;
+    let reportedCode: string | undefined;
+    if (!this.#publication.isClosed) {
+      const text = withFields`recording was interrupted, and the stream continues without it until it resumes: recordingId=${previousRecordingId}: ${end.cause.message}`;
+      config.errorHandler(new AeronError('RECORDING_INTERRUPTED', text, { cause: end.cause }));
+    }
+    const backoff = new Backoff(MIN_RETRY_DELAY_MS, MAX_RETRY_DELAY_MS);
+    while (next === undefined && !this.#publication.isClosed) {
+      try {
+        await this.#client.awaitSession({ timeoutMs: MAX_RETRY_DELAY_MS });
+        stopPosition ??= await this.#stopPositionOf(previousRecordingId, recording.position);
+        next = stopPosition === undefined ? undefined : await this.#record(stopPosition, {});
+      } catch (error) {
+        // The client itself reports a lost connection. Other causes, such as a full disk, are reported once each.
+        if (error instanceof ArchiveError && error.errorCode !== reportedCode) {
+          reportedCode = error.errorCode;
+          config.errorHandler(error);
+        }
+      }
+      if (next === undefined) {
+        await delay(config.platform.scheduler, backoff.next());
+      }
+    }
+    this.#report({
+      previousRecordingId,
+      recordingId: next?.recording.recordingId,
+      fromPosition: stopPosition ?? recording.position,
+      toPosition: next?.recording.position ?? finalPosition(this.#publication),
+    });
+    return next;
+  }
+
+  /** @returns undefined while the recording is active, as it is if only the control session was lost. */
+  async #stopPositionOf(recordingId: number, startPosition: number): Promise<number | undefined> {
+    const { stopPosition = startPosition } = (await this.#client.listRecording(recordingId)) ?? {};
+    return stopPosition < 0 ? undefined : stopPosition;
+  }
+
+  #report(gap: RecordingGap): void {
+    const { errorHandler } = this.#client.config;
+    const { previousRecordingId, recordingId = 'none', fromPosition, toPosition } = gap;
+    if (toPosition <= fromPosition) {
+      return;
+    }
+    if (this.#onGap === undefined) {
+      const details = withFields`previousRecordingId=${previousRecordingId} recordingId=${recordingId} fromPosition=${fromPosition} toPosition=${toPosition}`;
+      errorHandler(new AeronError('NOT_RECORDED', withFields`a part of the stream was not recorded: ${details}`));
+    } else {
+      Promise.resolve(gap).then(this.#onGap).catch(errorHandler);
+    }
+  }
+}
