@@ -8,6 +8,7 @@ export default defineConfig(
     client: 'src/client.ts',
     'low-level': 'src/low-level.ts',
     internal: 'src/internal.ts',
+    testing: 'src/testing.ts',
     tool: 'src/tool.ts',
     // Beside the index, because a thread's entry file is resolved in the directory of the code that starts it.
     'archive-thread': 'src/bin/archive-thread.ts',

@@ -15,8 +15,10 @@ import {
   NS_PER_MS,
   toError,
 } from '@aeron/core/internal';
+import type { Timeline } from '@aeron/core/internal-testing';
 import {
   invokeWithSyncLimit,
+  PolledAgent,
   type SimulatedPlatform,
   testLogger,
   wakeDrivenPlatform,
@@ -41,9 +43,7 @@ import type { ClusteredService } from '../../service/clustered-service.ts';
 import { planContainer } from '../../service/container-options.ts';
 import type { ServiceObserver } from '../../service/service-observer.ts';
 import { findClusterCounter } from '../../status/cluster-counter-details.ts';
-import { PolledAgent } from './polled-agent.ts';
 import { ServiceThread } from './service-thread.ts';
-import type { Timeline } from './timeline.ts';
 
 /** The period in which Linux enforces a CPU limit. */
 const CPU_PERIOD_MS = 100;

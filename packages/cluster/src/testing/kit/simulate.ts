@@ -2,13 +2,13 @@
 /** `simulate` runs one simulation, and turns any failure into an error that names the seed. */
 import { ConfigurationError } from '@aeron/core';
 import { checkArgument, checkOptions, Expect, type OptionKinds, toError, toMilliseconds } from '@aeron/core/internal';
+import { Timeline } from '@aeron/core/internal-testing';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { FaultOptions } from './random-faults.ts';
 import { FAULT_OPTIONS } from './random-faults.ts';
 import { runUpgrade } from './random-upgrade.ts';
 import { SimulatedCluster, type SimulationOptions } from './simulated-cluster.ts';
 import { RELEASE_OPTIONS } from './simulation-options.ts';
-import { Timeline } from './timeline.ts';
 
 const MAX_NODES = 9;
 const DEFAULT_TIME_LIMIT_MS = 600_000;

@@ -13,11 +13,14 @@ import {
   toMilliseconds,
 } from '@aeron/core/internal';
 import {
+  formatErrorForTrace,
   invokeWithSyncLimit,
   type MemoryPool,
+  PolledAgent,
   type SeededRandom,
   type SimulatedHost,
   type SimulatedWorld,
+  type Timeline,
   testLogger,
   wakeDrivenPlatform,
 } from '@aeron/core/internal-testing';
@@ -30,7 +33,6 @@ import { planMembers } from '../../launcher/port-plan.ts';
 import { ControlToggle } from '../../module/base/control-toggle.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import { AppliedEntries } from './applied-entries.ts';
-import { PolledAgent } from './polled-agent.ts';
 import { EXPECT_FAULT_NAME, FAULTS, type FaultName, type FaultOptions, runFaults } from './random-faults.ts';
 import { type NodeSetup, SimulatedNode } from './simulated-node.ts';
 import {
@@ -41,7 +43,6 @@ import {
   type Release,
   SIMULATION_PROPERTIES,
 } from './simulation-options.ts';
-import { formatErrorForTrace, type Timeline } from './timeline.ts';
 
 /** The options of `simulate`. */
 export interface SimulationOptions<Service extends ClusteredService = ClusteredService> extends Release<Service> {

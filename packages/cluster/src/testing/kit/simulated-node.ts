@@ -10,7 +10,7 @@ import {
   Expect,
   isAeronError,
 } from '@aeron/core/internal';
-import { changesDisk, type SimulatedHost } from '@aeron/core/internal-testing';
+import { changesDisk, formatErrorForTrace, type SimulatedHost, type Timeline } from '@aeron/core/internal-testing';
 import { addressOf, type ClusterMember, parseClusterMembers } from '../../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../../consensus/states.ts';
 import { healthOf } from '../../launcher/node-health.ts';
@@ -19,7 +19,6 @@ import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { AppliedEntries } from './applied-entries.ts';
 import { type MemberCode, NodeProcess } from './node-process.ts';
 import { appVersionIn, type ModuleFactory, type ServiceFactory } from './simulation-options.ts';
-import { formatErrorForTrace, type Timeline } from './timeline.ts';
 
 /** Whether only the process crashes, or the machine loses power. */
 export type CrashKind = 'kill' | 'power';

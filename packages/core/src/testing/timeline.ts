@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Drives virtual time: runs the duty cycles of all agents, advances the clocks, and resumes scripts that wait. */
-import { isAeronError, NS_PER_MS, realTime } from '@aeron/core/internal';
-import { type MemoryPool, SimulatedWorld } from '@aeron/core/internal-testing';
+import { isAeronError, NS_PER_MS, realTime } from '@aeron/base/internal';
+import type { MemoryPool } from '../platform/sim/memory.ts';
+import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import type { PolledAgent } from './polled-agent.ts';
 
 /** While no agent has work, the simulation's time step doubles, up to this length. */
