@@ -20,7 +20,7 @@ const LOOPBACK_MTU = '8k';
 
 /** This term length holds the responses to two concurrent reads, so that the archive need not queue them. */
 const RESPONSE_TERM_LENGTH = '4m';
-/** The receiver window for file responses. It equals that of the default log channel. */
+/** The receiver window for file responses. */
 const WINDOW_LENGTH = '512k';
 
 export class MemberSources {
