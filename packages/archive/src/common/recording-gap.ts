@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The gap before a recording that resumes a stream. It is stored in the channel, so Aeron's catalog stays unchanged. */
+/** The gap before a recording that resumes a stream. The channel stores it, so the catalog's format is Aeron's. */
 import { ChannelUri } from '@aeron/codecs/internal';
 
 /** A channel parameter of a recording request: the stop position of the stream's previous recording. */

@@ -307,8 +307,8 @@ export function corruptPositionError(image: ImageErrorInfo, position: number): A
 }
 
 /** A handler would see the log itself, which the driver may clear at any time for such a subscription. */
-export function notPollableError({ channel }: ImageSubscription): AeronError {
-  return new AeronError(
+export function throwNotPollable({ channel }: ImageSubscription): never {
+  throw new AeronError(
     'INVALID_ARGUMENT',
     withFields`a subscription with latest=true cannot be polled: channel=${channel}. Use messages() or batches()`,
   );

@@ -42,7 +42,7 @@ import {
   corruptPositionError,
   type ImageParameters,
   ImageState,
-  notPollableError,
+  throwNotPollable,
 } from './image-state.ts';
 import { TERM_ID_WORD_INDEX, UNFRAGMENTED_HEADER_WORD } from './message-batch-scanner.ts';
 
@@ -520,7 +520,7 @@ export class Image extends ImageState {
 
   #enterTerm(position: number): number {
     if (this.subscription.isLatest === true) {
-      throw notPollableError(this.subscription);
+      throwNotPollable(this.subscription);
     }
     const maxPosition = computeMaxPossiblePosition(this.termBufferLength);
     if (position === maxPosition) {

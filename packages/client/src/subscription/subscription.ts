@@ -18,7 +18,7 @@ import { WakeSource } from '../waiting/wait-schedule.ts';
 import { type EventWaitOptions, waitFor } from '../waiting/waiter.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import type { Image } from './image.ts';
-import { notPollableError } from './image-state.ts';
+import { throwNotPollable } from './image-state.ts';
 import type { Message } from './message.ts';
 import {
   BATCHES_OPTIONS,
@@ -261,7 +261,7 @@ export class Subscription {
   startPolling(handler: FragmentHandler, options?: PollingOptions): Polling {
     this.#checkOpen();
     if (this.isLatest) {
-      throw notPollableError(this);
+      throwNotPollable(this);
     }
     return new Polling(this, this.#conductor, this.#reader, this.#gaps, handler, options);
   }
