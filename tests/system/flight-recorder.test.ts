@@ -160,9 +160,10 @@ it.each(variants([2000, 20_000], (pauseMs) => pauseMs === 2000))(
           reported.map((gap) => gap.toPosition - gap.fromPosition),
         );
         let previous = 0;
-        for (const { recordingId } of recordings) {
+        for (const { recordingId, skippedBytes: gapBytes = 0 } of recordings) {
           let isFirst = true;
-          for await (const { data } of archive.replay(recordingId)) {
+          for await (const { data, skippedBytes } of archive.replay(recordingId)) {
+            expect(skippedBytes).toBe(isFirst ? gapBytes : 0);
             const sequence = data.readInt32LE();
             expect(isFirst ? sequence > previous : sequence === previous + 1).toBe(true);
             expect(data.length === length && data.subarray(4).equals(data.subarray(0, -4))).toBe(true);

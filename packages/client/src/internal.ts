@@ -41,6 +41,7 @@ export {
 } from './servers/session-runner.ts';
 export { Header } from './subscription/header.ts';
 export { requireKeptRange } from './subscription/latest-message.ts';
+export type { RecordingOrigin } from './subscription/message.ts';
 export { MAX_BATCH_MESSAGES, MessageBatchScanner } from './subscription/message-batch-scanner.ts';
 export { MessageReader, type ReadMode } from './subscription/message-reader.ts';
 export { checkPollArguments } from './waiting/arguments.ts';

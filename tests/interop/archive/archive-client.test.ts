@@ -42,6 +42,12 @@ describe('an ArchiveClient of a Java archive', () => {
       archive.getDurablePosition(recordingId),
       archive.getPositionAtTime(recordingId, new Date()),
       archive.applyRetention({ maxCount: 0 }),
+      archive.replay([recordingId]).next(),
+      archive.replay(recordingId, { speed: 1 }).next(),
+      archive
+        .replay(recordingId)
+        .next()
+        .then(({ value }) => value?.recordingTimeMs),
     ];
     for (const each of await Promise.allSettled(requested)) {
       expect(each).toMatchObject({ status: 'rejected', reason: { code: 'ARCHIVE' } });

@@ -39,7 +39,7 @@ import { checkAsyncRequestArgs, requestAsync } from './control/request-async.ts'
 import { SaveQueue } from './following/checkpoint.ts';
 import { type ConsumeOptions, Consumer } from './following/consumer.ts';
 import {
-  checkReplayOptions,
+  checkReplayArguments,
   type RecordingMessagesOptions,
   recordingMessages,
 } from './following/recording-messages.ts';
@@ -86,6 +86,7 @@ const READ_ONLY_REQUESTS: readonly ArchiveRequestName[] = [
   'ListRecordingSubscriptionsRequest',
   'MaxRecordedPositionRequest',
   'PositionAtTimeRequest',
+  'ReadTimesRequest',
   'RecordingPositionRequest',
   'StartPositionRequest',
   'StopPositionRequest',
@@ -380,16 +381,21 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * The messages of a recording, without a gap: any data lost in transit is read again.
+   * The messages of a recording, without a gap: any data lost in transit is read again. A list of recordings is merged
+   * in the order of `recordingTimeMs`.
    *
    *     for await (const message of archive.replay(recordingId, { end: 'stopped' })) …
+   *     for await (const message of archive.replay([camera, lidar], { from, end, speed: 2 })) …
    *
    * @throws FollowError if the recording does not have the next message; AeronError ARCHIVE_DISCONNECTED if the archive
-   * is unavailable for `reconnectTimeoutNs`.
+   * is unavailable for `reconnectTimeoutNs`; ARCHIVE if a list, a speed or a date needs times that the archive does not
+   * have, as is the case with a Java archive.
    */
-  replay(recordingId: number, options: RecordingMessagesOptions = {}): AsyncGenerator<Message, undefined> {
-    checkArgument('recordingId', recordingId, Expect.safeInteger);
-    checkReplayOptions(options);
+  replay(
+    recordingId: number | readonly number[],
+    options: RecordingMessagesOptions = {},
+  ): AsyncGenerator<Message, undefined> {
+    checkReplayArguments(recordingId, options);
     return recordingMessages(this, recordingId, options);
   }
 

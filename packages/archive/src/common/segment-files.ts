@@ -43,11 +43,19 @@ export const DELETED_SEGMENT_SUFFIX = '.rec.del';
 /** The suffix of a file that is prepared in advance. It becomes the next segment once the current segment is full. */
 export const PREPARED_SEGMENT_SUFFIX = '.rec.next';
 
+/** The suffix of the file that holds the time index of a segment. */
+export const TIME_FILE_SUFFIX = '.time';
+
 const SEGMENT_NAME_PATTERN = /^(\d{1,16})-(\d{1,16})\.rec$/;
 
 /** Name of the file that begins at `basePosition`. */
 export function segmentFileName(recordingId: number, basePosition: number): string {
   return `${recordingId}-${basePosition}${SEGMENT_SUFFIX}`;
+}
+
+/** Name of the time file that belongs to a segment file. */
+export function timeFileName(segmentName: string): string {
+  return segmentName.slice(0, -SEGMENT_SUFFIX.length) + TIME_FILE_SUFFIX;
 }
 
 /** @returns undefined for a file that is not a segment. */

@@ -32,6 +32,8 @@ export interface SyncPolicy {
 /** Records an image from its join position on. */
 export interface StartRecordingCommand extends SyncedRecording, SyncPolicy {
   readonly type: 'startRecording';
+  /** Whether the recorder writes the time index. */
+  readonly indexesTimes: boolean;
   /** Path of the image's log. */
   readonly logFile: string;
   /** Whether the channel has `latest=true`, so that the driver may clear frames before they are recorded. */
@@ -62,6 +64,12 @@ export interface DrainRecordingCommand {
   readonly recordingId: number;
 }
 
+/** The recorder writes the time index from now on, because a replication has stopped copying it. */
+export interface IndexTimesCommand {
+  readonly type: 'indexTimes';
+  readonly recordingId: number;
+}
+
 /** Syncs all written data of a recording to disk now. The recorder replies `recordingDurable`. */
 export interface SyncRecordingCommand extends SyncedRecording {
   readonly type: 'syncRecording';
@@ -73,6 +81,7 @@ export type RecorderCommand =
   | StartRecordingCommand
   | StopRecordingCommand
   | DrainRecordingCommand
+  | IndexTimesCommand
   | SyncRecordingCommand;
 
 /** The reason why a recording or replay ended early. The client that requested it gets this error. */

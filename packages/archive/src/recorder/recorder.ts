@@ -44,7 +44,7 @@ const MAX_BUSY_CYCLE_NS = 500_000;
 const MAX_EMPTY_POLLS = 400;
 
 /** The dependencies that the recorder's thread provides. */
-export interface RecorderDependencies extends Omit<RecordingDependencies, 'store' | 'copyBuffer'> {
+export interface RecorderDependencies extends Omit<RecordingDependencies, 'store' | 'copyBuffer' | 'onError'> {
   readonly config: RecordingDependencies['config'] &
     SyncDependencies['config'] &
     Pick<ArchiveConfig, 'lowStorageSpaceThreshold'>;
@@ -101,7 +101,7 @@ export class Recorder implements Agent {
       buffer ??= AtomicBuffer.allocate(fileIoMaxLength);
       return buffer;
     };
-    this.#dependencies = { ...dependencies, store, copyBuffer };
+    this.#dependencies = { ...dependencies, store, copyBuffer, onError };
     this.#queues = queues;
     this.#onError = onError;
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);
@@ -168,6 +168,8 @@ export class Recorder implements Agent {
     recording.job.wake();
     if (command.type === 'drainRecording') {
       recording.session.isDraining = true;
+    } else if (command.type === 'indexTimes') {
+      recording.session.indexTimes();
     } else {
       this.#stop(recording.session);
     }

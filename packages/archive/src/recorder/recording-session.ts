@@ -26,6 +26,7 @@ import {
   type AtomicBuffer,
   type Clock,
   type CountersReader,
+  type ErrorHandler,
   type FileMapper,
   type Files,
   GuardedCounter,
@@ -48,6 +49,7 @@ import { clearTail, copyRange, type SegmentStore } from '../storage/segment-stor
 import { NextSegment } from './next-segment.ts';
 import type { ArchiveFailure, StartRecordingCommand, SyncPolicy } from './recorder-commands.ts';
 import type { OpenSegment, RecordingSync } from './recording-sync.ts';
+import { RecordingTimes } from './recording-times.ts';
 
 /** Minimum interval between end-of-stream checks, which allocate and contend for the publisher's cache line. */
 const END_CHECK_INTERVAL_NS = 50_000;
@@ -58,6 +60,8 @@ const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
 
 /** The dependencies that all recordings share. */
 export interface RecordingDependencies extends SegmentDependencies {
+  readonly clock: Pick<Clock, 'nanoTime' | 'epochMs'>;
+  readonly onError: ErrorHandler;
   readonly counters: CountersReader;
   readonly wakeFile?: WakeFile | undefined;
   readonly mapper: FileMapper;
@@ -95,6 +99,7 @@ export class RecordingSession {
   readonly #job: Job;
   readonly #subscriberPosition: GuardedCounter;
   readonly #recordingPosition: GuardedCounter;
+  #times: RecordingTimes | undefined;
   #publishedPosition: number;
   #nextEndCheckNs = 0;
 
@@ -112,8 +117,10 @@ export class RecordingSession {
     const { metadata, termLength } = this.#log;
     try {
       checkSegmentLength(segmentFileLength, termLength);
+      this.#times = command.indexesTimes ? new RecordingTimes(dependencies, command, joinPosition) : undefined;
       this.writer = new SegmentWriter(dependencies, command, joinPosition, command.protection);
     } catch (error) {
+      this.#times?.close();
       this.#log.close();
       throw error;
     }
@@ -167,6 +174,7 @@ export class RecordingSession {
     const isMessageEnded = hasMessageEnd(source, sourceOffset, length);
     writer.append(source, sourceOffset, length);
     const endNs = clock.nanoTime();
+    this.#times?.onBlockWritten(writer.position);
     this.sync.writtenPosition = writer.position;
     this.sync.partialMessagePosition = isMessageEnded
       ? Number.POSITIVE_INFINITY
@@ -184,6 +192,10 @@ export class RecordingSession {
       this.#checkEndOfStream(nowNs);
     }
     return length;
+  }
+
+  indexTimes(): void {
+    this.#times ??= new RecordingTimes(this.#dependencies, this.sync.recording, this.writer.position);
   }
 
   #checkEndOfStream(nowNs: number): void {
@@ -213,6 +225,7 @@ export class RecordingSession {
   close(): void {
     this.sync.segment = this.sync.segment === this.writer ? undefined : this.sync.segment;
     this.#dataWatch.close();
+    this.#times?.close();
     this.#log.close();
     this.writer.close(); // closed last, because it throws if the disk fails
   }
@@ -337,7 +350,9 @@ class SegmentWriter implements OpenSegment {
       return undefined;
     }
     // Remove any other file that was created under the segment's name after the deletion.
-    this.#dependencies.store.remove(this.#recording.recordingId, this.basePosition);
+    if (this.#dependencies.store.has(this.#recording.recordingId, this.basePosition)) {
+      this.#dependencies.files.deleteFile(this.#pathOf(this.basePosition));
+    }
     const file = this.#createSegmentFile(this.basePosition);
     try {
       copyRange(this.file, file, 0, this.position - this.basePosition);

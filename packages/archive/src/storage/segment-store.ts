@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The segment files of an archive directory. */
 import { type FileMode, type Files, type OpenFile, syncFile, withOpenFile } from '@aeron/core/internal';
-import { listSegments, type RecordingGeometry, segmentBasePosition, segmentFileName } from '../common/segment-files.ts';
+import {
+  listSegments,
+  parseSegmentFileName,
+  type RecordingGeometry,
+  segmentBasePosition,
+  segmentFileName,
+  timeFileName,
+} from '../common/segment-files.ts';
 
 const COPY_CHUNK_LENGTH = 1024 * 1024;
 const READ_CHUNK_LENGTH = 64 * 1024;
@@ -17,6 +24,20 @@ export class SegmentStore {
 
   pathOf(recordingId: number, basePosition: number): string {
     return `${this.directory}/${segmentFileName(recordingId, basePosition)}`;
+  }
+
+  timeFilePathOf(recordingId: number, basePosition: number): string {
+    return timeFileName(this.pathOf(recordingId, basePosition));
+  }
+
+  /** Adds the time file of each segment to a list of files to delete. It comes first, so that it is never left over. */
+  withTimeFiles(names: readonly string[]): string[] {
+    return names.flatMap((name) => {
+      const hasTimeFile =
+        parseSegmentFileName(name) !== undefined &&
+        this.files.kind(`${this.directory}/${timeFileName(name)}`) === 'file';
+      return hasTimeFile ? [timeFileName(name), name] : [name];
+    });
   }
 
   has(recordingId: number, basePosition: number): boolean {
@@ -41,11 +62,13 @@ export class SegmentStore {
     return listSegments(this.files.list(this.directory));
   }
 
-  /** Deletes a segment file. @returns whether it existed. */
+  /** Deletes a segment file and its time file. @returns whether it existed. */
   remove(recordingId: number, basePosition: number): boolean {
     const exists = this.has(recordingId, basePosition);
     if (exists) {
-      this.files.deleteFile(this.pathOf(recordingId, basePosition));
+      for (const name of this.withTimeFiles([segmentFileName(recordingId, basePosition)])) {
+        this.files.deleteFile(`${this.directory}/${name}`);
+      }
     }
     return exists;
   }

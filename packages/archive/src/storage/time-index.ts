@@ -1,213 +1,135 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Maps times to positions of a recording, so that a client can read it from a point in time. The file
- * `<recordingId>.time` lies beside the segments, and has an entry for each second in which the recording has grown:
- *
- * ```
- * | format header (32 bytes) | ms since 1970 (8 bytes) | position (8 bytes) | next entry …
- * ```
- *
- * An entry says that everything before its position was recorded before its time. If entries are missing, a search just
- * finds an earlier position. The file therefore needs no syncs. For the same reason, a search also works for recordings
- * of other archives, which have no such file.
- */
+/** Maps the positions of a recording to times, and back. See docs/internals/archive.md#the-time-index. */
 import {
-  AtomicBuffer,
-  encodeFormatHeaders,
-  type Files,
-  FORMAT_HEADER_LENGTH,
-  FORMATS,
-  type OpenFile,
-  skipFormatHeaders,
-  withOpenFile,
-} from '@aeron/core/internal';
-import type { RecordingDescriptor } from './recording-descriptor.ts';
-import type { SegmentStore } from './segment-store.ts';
+  DATA_HEADER_BEGIN_FLAG,
+  DATA_HEADER_BLOCK_LENGTH,
+  DATA_HEADER_FLAGS_OFFSET,
+  DATA_HEADER_TERM_OFFSET_OFFSET,
+} from '@aeron/codecs/internal';
+import { AtomicBuffer } from '@aeron/core/internal';
+import { type RecordingGeometry, segmentBasePosition, TIME_FILE_SUFFIX } from '../common/segment-files.ts';
+import { MAX_TIME_ENTRIES, type TimeEntry, UNKNOWN_TIME } from '../common/time-entries.ts';
+import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import { SegmentReader, type SegmentStore } from './segment-store.ts';
+import { coarseTimeFileName, readTimeFile } from './time-file.ts';
 
-type SearchRange = Pick<RecordingDescriptor, 'recordingId' | 'startPosition' | 'segmentFileLength'>;
+type IndexedRecording = RecordingGeometry & Pick<RecordingDescriptor, 'stopPosition' | 'stopTimestamp' | 'mtuLength'>;
 
-const ENTRY_LENGTH = 16;
-const POSITION_OFFSET = 8;
 /** A safety margin, because the modification time of a file may be a little earlier than its last write. */
 const MODIFIED_TIME_MARGIN_MS = 1000;
 
-/** The most bytes of index entries in one response. They fit in one message at the minimum term length. */
-const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
+export class TimeIndex {
+  readonly #store: SegmentStore;
+  readonly #recording: IndexedRecording;
+  readonly #endPosition: number;
 
-const FORMAT_HEADER = encodeFormatHeaders(FORMATS.timeIndex);
-const entryBuffer = AtomicBuffer.allocate(ENTRY_LENGTH);
-
-export function timeIndexFileName(recordingId: number): string {
-  return `${recordingId}.time`;
-}
-
-/** Writes the time index entries of an active recording. */
-export class TimeIndexWriter {
-  readonly #file: OpenFile;
-  #length: number;
-  #position: number;
-
-  /** @param joinPosition the position at which the recording continues. Entries for later positions are dropped. */
-  constructor(files: Files, path: string, joinPosition: number) {
-    this.#file = files.open(path, 'open-or-create');
-    this.#length = findLastEntry(this.#file, (_, position) => position <= joinPosition).end;
-    this.#file.truncate(this.#length);
-    this.#position = joinPosition;
+  /** @param endPosition the recorded position, read before the index. */
+  constructor(store: SegmentStore, recording: IndexedRecording, endPosition: number) {
+    this.#store = store;
+    this.#recording = recording;
+    this.#endPosition = endPosition;
   }
 
-  /** Adds an entry if the recording has grown. @returns whether one was added. @throws Error of the file system. */
-  recordPosition(position: number, epochMs: number): boolean {
-    if (position <= this.#position) {
-      return false;
+  /**
+   * The next entries after a position. Where the files have none, the result is an estimate, or `UNKNOWN_TIME` if the
+   * recording has no index at all. So the result is empty only at the end of the recording.
+   */
+  entriesAfter(position: number): readonly TimeEntry[] {
+    const from = Math.max(position, this.#recording.startPosition);
+    if (position >= 0 && position < from) {
+      return [{ timeMs: UNKNOWN_TIME, position: from }]; // deleted since the reader received the data
     }
-    this.#position = position;
-    entryBuffer.putInt64(0, epochMs);
-    entryBuffer.putInt64(POSITION_OFFSET, position);
-    const bytes = this.#length === 0 ? Buffer.concat([FORMAT_HEADER, entryBuffer.bytes]) : entryBuffer.bytes;
-    this.#file.write(this.#length, bytes, 0, bytes.length);
-    this.#length += bytes.length;
-    return true;
+    const entries = this.storedEntriesAfter(from);
+    if (entries.length > 0 || from >= this.#endPosition) {
+      return entries;
+    }
+    const estimate = this.#estimate(from);
+    return [this.#exists(from) ? estimate : { timeMs: UNKNOWN_TIME, position: this.#endPosition }];
   }
 
-  close(): void {
-    this.#file.close();
+  /** The next entries that the files hold. */
+  storedEntriesAfter(position: number, maxCount = MAX_TIME_ENTRIES): readonly TimeEntry[] {
+    const { files, directory } = this.#store;
+    const { recordingId, startPosition } = this.#recording;
+    const from = Math.max(position, startPosition);
+    const [fine = [], coarse = []] = [this.#pathAt(from), `${directory}/${coarseTimeFileName(recordingId)}`].map(
+      (path) => readTimeFile(files, path, from, maxCount, this.#endPosition).after,
+    );
+    // A recording has both versions if different releases have written its parts.
+    const [firstFine, firstCoarse] = [fine[0]?.position ?? Infinity, coarse[0]?.position ?? Infinity];
+    return firstCoarse <= firstFine
+      ? coarse.filter((entry) => entry.position <= firstFine)
+      : fine.filter((entry) => entry.position <= firstCoarse);
   }
-}
 
-/**
- * Finds the position that a recording had reached at the time `epochMs`.
- *
- * @param endPosition the recorded position, read before this call.
- * @returns the highest known position before which everything was recorded by that time. It is never before the start
- * of the recording.
- */
-export function positionAtTime(
-  store: SegmentStore,
-  recording: SearchRange,
-  endPosition: number,
-  epochMs: number,
-): number {
-  const position = Math.max(positionInIndex(store, recording, epochMs), positionBySegments(store, recording, epochMs));
-  return Math.min(Math.max(position, recording.startPosition), endPosition);
-}
-
-/** Reads the next batch of raw index entries whose positions are greater than `position`. */
-export function readTimeIndexEntries(
-  { files, directory }: SegmentStore,
-  recordingId: number,
-  position: number,
-): Uint8Array {
-  const path = `${directory}/${timeIndexFileName(recordingId)}`;
-  if (files.kind(path) !== 'file') {
-    return new Uint8Array(0);
-  }
-  return withOpenFile(files, path, 'read', (file) => {
-    const bytes = new Uint8Array(MAX_READ_LENGTH);
-    const { end } = findLastEntry(file, (_, each) => each <= position);
-    const length = end === 0 ? 0 : file.read(end, bytes, 0, bytes.length);
-    return bytes.subarray(0, length - (length % ENTRY_LENGTH));
-  });
-}
-
-/** The position of the last entry up to `endPosition`; 0 if there is none. */
-export function lastIndexedPosition(
-  { files, directory }: SegmentStore,
-  recordingId: number,
-  endPosition: number,
-): number {
-  const path = `${directory}/${timeIndexFileName(recordingId)}`;
-  return files.kind(path) === 'file'
-    ? withOpenFile(
-        files,
-        path,
-        'read',
-        (file) => findLastEntry(file, (_, position) => position <= endPosition).position,
-      )
-    : 0;
-}
-
-/**
- * Appends entries from the index of another archive. They came over the network, so an entry is accepted only if it is
- * in order, and is between `position` and `endPosition`.
- *
- * @param position the position of the last entry in the file.
- * @returns the position of the last entry afterwards.
- */
-export function appendTimeIndexEntries(
-  { files, directory }: SegmentStore,
-  recordingId: number,
-  bytes: Uint8Array,
-  { position, endPosition }: { readonly position: number; readonly endPosition: number },
-): number {
-  const entries = new AtomicBuffer(new Uint8Array(bytes));
-  let writer: TimeIndexWriter | undefined;
-  let lastPosition = position;
-  try {
-    for (let offset = 0; offset + ENTRY_LENGTH <= bytes.length; offset += ENTRY_LENGTH) {
-      const [epochMs, next] = [offset, offset + POSITION_OFFSET].map((at) => Number(entries.getBigInt64(at))) as [
-        number,
-        number,
-      ];
-      if (next > lastPosition && next <= endPosition && Number.isSafeInteger(epochMs)) {
-        writer ??= new TimeIndexWriter(files, `${directory}/${timeIndexFileName(recordingId)}`, position);
-        writer.recordPosition(next, epochMs);
-        lastPosition = next;
+  /** The position before which all data was recorded before `timeMs`. It may be inside a fragmented message. */
+  positionAt(timeMs: number): number {
+    let low = Math.min(this.#recording.startPosition, this.#endPosition);
+    for (let high = this.#endPosition; low < high; ) {
+      const middle = Math.floor((low + high) / 2);
+      const entry = this.storedEntriesAfter(middle, 1)[0] ?? this.#estimate(middle);
+      if (entry.timeMs < timeMs) {
+        low = entry.position;
+      } else {
+        high = middle;
       }
     }
-  } finally {
-    writer?.close();
+    return low;
   }
-  return lastPosition;
-}
 
-/** Like `positionAtTime`, but uses only the index. @returns 0 if the index has no entry before that time. */
-export function positionInIndex(
-  { files, directory }: SegmentStore,
-  { recordingId }: SearchRange,
-  epochMs: number,
-): number {
-  const path = `${directory}/${timeIndexFileName(recordingId)}`;
-  // Exclude entries from the same millisecond, because they may cover a message that arrived after the given time.
-  return files.kind(path) === 'file'
-    ? withOpenFile(files, path, 'read', (file) => findLastEntry(file, (entryMs) => entryMs < epochMs).position)
-    : 0;
-}
-
-/** Estimates the position at a time: the end of the last segment file that was modified before that time. */
-function positionBySegments(store: SegmentStore, recording: SearchRange, epochMs: number): number {
-  const { recordingId, segmentFileLength } = recording;
-  const basePositions = store.list().get(recordingId) ?? [];
-  const latestMs = epochMs - MODIFIED_TIME_MARGIN_MS;
-  const lastOlderSegmentBase = basePositions.findLast((base) => store.modifiedMs(recordingId, base) <= latestMs);
-  return lastOlderSegmentBase === undefined ? 0 : lastOlderSegmentBase + segmentFileLength;
-}
-
-/**
- * Binary-searches for the last entry that satisfies `predicate`. A file without an intact header counts as empty.
- * @returns `position`, the entry's stream position (0 if none), and `end`, the file offset after it (0 without a
- *   header).
- */
-function findLastEntry(file: OpenFile, predicate: (epochMs: number, position: number) => boolean) {
-  const length = file.length();
-  const formatHeader = new Uint8Array(FORMAT_HEADER_LENGTH);
-  if (length >= FORMAT_HEADER_LENGTH) {
-    file.read(0, formatHeader, 0, FORMAT_HEADER_LENGTH);
-  }
-  if (skipFormatHeaders(FORMAT_HEADER, formatHeader, file.path) === undefined) {
-    return { position: 0, end: 0 };
-  }
-  let position = 0;
-  let low = FORMAT_HEADER_LENGTH / ENTRY_LENGTH;
-  let high = Math.floor(length / ENTRY_LENGTH);
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    file.read(middle * ENTRY_LENGTH, entryBuffer.bytes, 0, ENTRY_LENGTH);
-    if (predicate(entryBuffer.getRoundedInt64(0), entryBuffer.getRoundedInt64(POSITION_OFFSET))) {
-      position = entryBuffer.getRoundedInt64(POSITION_OFFSET);
-      low = middle + 1;
-    } else {
-      high = middle;
+  /** Like `positionAt`, but moves back to the start of a fragmented message, which has the time of its last fragment. */
+  messagePositionAt(timeMs: number): number {
+    const { startPosition, termBufferLength, mtuLength } = this.#recording;
+    const position = this.positionAt(timeMs);
+    const termStart = position - (position % termBufferLength);
+    const reader = new SegmentReader(this.#store, this.#recording);
+    const header = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH);
+    try {
+      // A message stays in one term, and all its fragments but the last are as long as the MTU.
+      for (let at = position; at >= Math.max(termStart, startPosition) && reader.open(at); at -= mtuLength) {
+        reader.read(at, header.bytes, 0, DATA_HEADER_BLOCK_LENGTH);
+        if (header.getInt32(0) === 0 || header.getInt32(DATA_HEADER_TERM_OFFSET_OFFSET) !== at - termStart) {
+          break;
+        }
+        if ((header.getUint8(DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_BEGIN_FLAG) !== 0) {
+          return at;
+        }
+      }
+      return position;
+    } finally {
+      reader.close();
     }
   }
-  return { position, end: low * ENTRY_LENGTH };
+
+  /** The time of the data from a position to the end of its segment, for which the files have no entry. */
+  #estimate(position: number): TimeEntry {
+    const { recordingId, segmentFileLength, stopPosition, stopTimestamp } = this.#recording;
+    const basePosition = segmentBasePosition(this.#recording, position);
+    const end = Math.min(basePosition + segmentFileLength, this.#endPosition);
+    const isActive = stopPosition === NULL_POSITION;
+    const { before } = readTimeFile(this.#store.files, this.#pathAt(position), position, 0);
+    if (before !== undefined && isActive && end === this.#endPosition) {
+      // The recorder adds an entry before the first block of each millisecond counts as recorded.
+      return { timeMs: before.timeMs, position: end };
+    }
+    const modifiedMs = this.#store.has(recordingId, basePosition)
+      ? Math.ceil(this.#store.modifiedMs(recordingId, basePosition))
+      : UNKNOWN_TIME;
+    const latestMs = before === undefined ? modifiedMs + MODIFIED_TIME_MARGIN_MS : modifiedMs;
+    const timeMs = Math.max(isActive ? latestMs : Math.min(latestMs, stopTimestamp), before?.timeMs ?? 0);
+    return { timeMs, position: end };
+  }
+
+  #exists(position: number): boolean {
+    const { files, directory } = this.#store;
+    const { recordingId } = this.#recording;
+    const isTimeFile = (name: string): boolean =>
+      name === coarseTimeFileName(recordingId) ||
+      (name.startsWith(`${recordingId}-`) && name.endsWith(TIME_FILE_SUFFIX));
+    return files.kind(this.#pathAt(position)) === 'file' || files.list(directory).some(isTimeFile);
+  }
+
+  #pathAt(position: number): string {
+    return this.#store.timeFilePathOf(this.#recording.recordingId, segmentBasePosition(this.#recording, position));
+  }
 }

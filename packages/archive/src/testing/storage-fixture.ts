@@ -128,6 +128,7 @@ export class StorageFixture {
     this.sendToRecorder({
       type: 'startRecording',
       recordingId: recording.recordingId,
+      indexesTimes: false,
       logFile: stream.logFile,
       joinPosition: stream.position,
       startPosition: recording.startPosition,

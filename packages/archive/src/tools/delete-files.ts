@@ -5,7 +5,7 @@ import { checkArgument, Expect } from '@aeron/core/internal';
 import { segmentBasePosition, segmentFileName } from '../common/segment-files.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { descriptorProblem, NULL_POSITION } from '../storage/recording-descriptor.ts';
-import { timeIndexFileName } from '../storage/time-index.ts';
+import { coarseTimeFileName } from '../storage/time-file.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
 import { type ArchiveToolContext, checkToolContext, segmentStoreOf, withArchiveStopped } from './tool-context.ts';
 
@@ -62,7 +62,7 @@ export async function deleteOrphanedSegments(context: ArchiveToolContext, record
       const orphaned = (segments.get(recording.recordingId) ?? []).filter((base) => isOrphaned(recording, base));
       deleteFiles(
         context,
-        orphaned.map((base) => segmentFileName(recording.recordingId, base)),
+        segmentStoreOf(context).withTimeFiles(orphaned.map((base) => segmentFileName(recording.recordingId, base))),
       );
     }
   });
@@ -77,8 +77,8 @@ function isOrphaned(recording: RecordingDescriptor, basePosition: number): boole
 }
 
 function isFileOf(recordingId: number, name: string): boolean {
-  const isSegment = name.startsWith(`${recordingId}-`) && /\.rec(\.del)?$/.test(name);
-  return isSegment || name === timeIndexFileName(recordingId);
+  const isSegment = name.startsWith(`${recordingId}-`) && /\.(rec|rec\.del|time)$/.test(name);
+  return isSegment || name === coarseTimeFileName(recordingId);
 }
 
 function deleteFiles({ platform, directory, print }: ArchiveToolContext, names: readonly string[]): void {

@@ -10,7 +10,7 @@ import {
   type RetentionLimits,
   retainedRecording,
 } from '../storage/retention-plan.ts';
-import { timeIndexFileName } from '../storage/time-index.ts';
+import { coarseTimeFileName } from '../storage/time-file.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
 import { type ArchiveToolContext, checkToolContext, segmentStoreOf, withArchiveStopped } from './tool-context.ts';
 
@@ -96,7 +96,7 @@ function applyDeletions(context: ArchiveToolContext, deletions: readonly Retenti
   const segments = segmentStoreOf(context).list();
   for (const { recordingId, newStartPosition, basePositions } of deletions) {
     const isEntireRecording = newStartPosition === undefined;
-    const timeIndex = `${context.directory}/${timeIndexFileName(recordingId)}`;
+    const timeIndex = `${context.directory}/${coarseTimeFileName(recordingId)}`;
     if (isEntireRecording && files.kind(timeIndex) === 'file') {
       files.deleteFile(timeIndex);
     }

@@ -11,7 +11,7 @@ import {
   DATA_HEADER_SESSION_ID_OFFSET,
   DATA_HEADER_STREAM_ID_OFFSET,
 } from '@aeron/codecs/internal';
-import { toExactNumber } from '@aeron/core/internal';
+import { AeronError, toExactNumber } from '@aeron/core/internal';
 import type { Header } from './header.ts';
 import type { Image } from './image.ts';
 
@@ -23,6 +23,12 @@ const BufferView = Reflect.get(Buffer, Symbol.species) as new (
   offset: number,
   length: number,
 ) => Buffer;
+
+/** The recording from which a message was replayed. Messages of the same millisecond share one object. @internal */
+export interface RecordingOrigin {
+  readonly recordingId: number;
+  readonly timeMs: number | undefined;
+}
 
 /** A received message. Its getters read little-endian numbers, and throw a RangeError outside of the payload. */
 export class Message {
@@ -40,6 +46,8 @@ export class Message {
    * `latest=true`, or were not recorded because of `waitForArchive: false`. Otherwise 0.
    */
   readonly skippedBytes: number = 0;
+  /** @internal */
+  origin: RecordingOrigin | undefined;
   readonly #view: DataView;
   readonly #offset: number = 0;
   readonly #reservedLow: number = 0;
@@ -82,6 +90,27 @@ export class Message {
   /** The 64-bit value that the publisher wrote into the frame header. 0 by default. */
   get reservedValue(): bigint {
     return (BigInt(this.#reservedHigh) << 32n) | BigInt(this.#reservedLow >>> 0);
+  }
+
+  /** The recording that the message was read from. Undefined for a message from a subscription. */
+  get recordingId(): number | undefined {
+    return this.origin?.recordingId;
+  }
+
+  /**
+   * When the archive recorded the last byte of the message, in ms since the Unix epoch, by the archive's clock.
+   *
+   * @throws AeronError ARCHIVE if the message has no recording time.
+   */
+  get recordingTimeMs(): number {
+    const timeMs = this.origin?.timeMs;
+    if (timeMs === undefined) {
+      throw new AeronError(
+        'ARCHIVE',
+        `the message has no recording time: position=${this.position}. Only replay and consume provide one, with the option times. Java archives and clusters store none, and retention deletes it with the data`,
+      );
+    }
+    return timeMs;
   }
 
   /** Replaces the stream id of a replay with that of its recording. @internal */

@@ -21,7 +21,7 @@ export interface Format {
 
 export const FORMATS = {
   commitFile: { magic: 'aeron-commit', version: 2, fileName: /^\d+\.commit$/ },
-  timeIndex: { magic: 'aeron-time-index', version: 1, fileName: /^\d+\.time$/ },
+  timeIndex: { magic: 'aeron-time-index', version: 2, fileName: /^\d+(-\d+)?\.time$/ },
   pendingChanges: { magic: 'aeron-pending', version: 1, fileName: /^archive-pending\.dat$/ },
   migration: { magic: 'aeron-migration', version: 1, fileName: /^migration-\d+-to-\d+\.dat$/ },
   checkpoint: { magic: 'aeron-checkpoint', version: 1, fileName: /\.checkpoint$/ },

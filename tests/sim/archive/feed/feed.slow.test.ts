@@ -501,7 +501,7 @@ describe('a reader', () => {
     const { plain, read, until } = await open();
     const { publication, reader } = await plain();
     const [fromLive, bounded, stopped] = [
-      read({ from: 'live' }),
+      read({ from: 'now' }),
       read({ live, end: 128 }),
       read({ live, end: 'stopped' }),
     ];

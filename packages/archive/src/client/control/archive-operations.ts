@@ -190,7 +190,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
 
   /**
    * The position that a recording had at a point in time. All messages recorded after that time come after this
-   * position. Some older messages may come after it too, usually less than a second's worth.
+   * position. Where the time index is coarse or missing, some older messages come after it too.
    *
    * @throws the errors of `getDurablePosition`.
    */

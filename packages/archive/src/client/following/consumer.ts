@@ -23,17 +23,17 @@ import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { type Checkpoint, CheckpointFile, isCheckpoint, type SaveQueue } from './checkpoint.ts';
 import { type Fingerprint, hashOfMessage, RunningFingerprint } from './fingerprint.ts';
 import { recordingNotFound, recordingRewritten } from './follow-error.ts';
-import { type FollowListener, RecordingFollower } from './follow-recording.ts';
+import type { FollowListener } from './follow-recording.ts';
 import type { LiveChannel } from './live-stream.ts';
 import { MessageStream, pullMessages } from './pull-messages.ts';
 import {
-  checkLiveChannel,
-  FRAGMENT_LIMIT,
+  checkLiveOptions,
   READ_OPTIONS,
   type ReplayAddress,
   recordingMessages,
   replayAddress,
 } from './recording-messages.ts';
+import { RecordingReader } from './recording-reader.ts';
 
 const DEFAULT_DIRECTORY = 'aeron-consumers';
 const DEFAULT_SAVE_INTERVAL_MS = 1000;
@@ -63,6 +63,8 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
   readonly saveIntervalMs?: Duration | undefined;
   /** The live stream, which is read once the consumer has caught up. By default all data comes from the archive. */
   readonly live?: LiveChannel | undefined;
+  /** Whether messages have their `recordingTimeMs`. Default false, since each time costs a round trip to the archive. */
+  readonly times?: boolean | undefined;
   /** Default true: you may keep each message. If false, a message is valid only until the next one is requested. */
   readonly copy?: boolean | undefined;
   /** Aborts the iteration, which then rejects with the reason of the signal. */
@@ -88,8 +90,8 @@ export class Consumer implements AsyncIterable<Message> {
   readonly #options: ConsumeOptions;
   readonly #file: CheckpointFile;
   readonly #saveQueue: SaveQueue;
-  /** The starting checkpoint and the message stream. Undefined until iteration starts. */
-  #readState: { readonly start: Checkpoint; readonly stream: MessageStream } | undefined;
+  /** Returns the checkpoint after the last yielded message. Undefined until iteration starts. */
+  #getCheckpoint: (() => Checkpoint) | undefined;
   #savePromise: Promise<void> | undefined;
   #isSaveQueued = false;
 
@@ -97,7 +99,7 @@ export class Consumer implements AsyncIterable<Message> {
   constructor(client: ArchiveAccess, recordingId: number, options: ConsumeOptions, saveQueue: SaveQueue) {
     checkArgument('recordingId', recordingId, Expect.safeInteger);
     checkOptions('options', options, CONSUME_OPTIONS);
-    checkLiveChannel(options.live);
+    checkLiveOptions(options);
     this.#client = client;
     this.#recordingId = recordingId;
     this.#options = options;
@@ -113,14 +115,13 @@ export class Consumer implements AsyncIterable<Message> {
    * @throws AeronError INVALID_ARGUMENT before the loop starts.
    */
   get checkpoint(): Checkpoint {
-    if (this.#readState === undefined) {
+    if (this.#getCheckpoint === undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
         withFields`the consumer has no checkpoint until iteration starts: name=${this.#options.name}`,
       );
     }
-    const { start, stream } = this.#readState;
-    return checkpointAt(start, stream.position, stream.fingerprint);
+    return this.#getCheckpoint();
   }
 
   /**
@@ -198,7 +199,7 @@ export class Consumer implements AsyncIterable<Message> {
     const { replayChannel, replayStreamId, signal } = this.#options;
     const from = Math.max(startPosition, end - 1 - ((end - 1) % termBufferLength));
     const fingerprint = new RunningFingerprint();
-    const options = { from, end, replayChannel, replayStreamId, signal, copy: false };
+    const options = { from, end, replayChannel, replayStreamId, signal, copy: false, times: false };
     for await (const message of from < end ? recordingMessages(this.#client, recordingId, options) : []) {
       fingerprint.add(message.image, from, message.position, hashOfMessage(message));
     }
@@ -207,11 +208,10 @@ export class Consumer implements AsyncIterable<Message> {
 
   #follow(start: Checkpoint): AsyncGenerator<Message, undefined> {
     const client = this.#client;
-    const { live, signal, copy = true } = this.#options;
+    const { live, signal, copy = true, times = false } = this.#options;
     const saveIntervalMs = toMilliseconds('saveIntervalMs', this.#options.saveIntervalMs ?? DEFAULT_SAVE_INTERVAL_MS);
     const { recordingId, startTimestamp } = start;
     const stream = new MessageStream(start.position, start.fingerprint);
-    this.#readState = { start, stream };
     const target = {
       recordingId,
       startTimestamp,
@@ -219,23 +219,29 @@ export class Consumer implements AsyncIterable<Message> {
       live,
       ...replayAddress(client, this.#options),
     };
-    const task = new RecordingFollower(client, target, stream, this.#options).run();
-    const mode = { copy, assemble: true, fragmentLimit: FRAGMENT_LIMIT };
+    const reader = new RecordingReader(client, target, stream, { ...this.#options, copy, times });
     const processedFingerprint = new RunningFingerprint(start.fingerprint);
     let processedPosition = start.position;
     const getCheckpoint = (): Checkpoint => checkpointAt(start, processedPosition, processedFingerprint);
+    this.#getCheckpoint = () =>
+      reader.isHolding ? getCheckpoint() : checkpointAt(start, stream.position, stream.fingerprint);
     let nextSaveNs = Number.NEGATIVE_INFINITY;
     const source = {
       read: (): Message | undefined => {
-        processedPosition = stream.position;
-        processedFingerprint.copyFrom(stream.fingerprint);
-        return stream.read(mode);
+        if (!reader.isHolding) {
+          processedPosition = stream.position;
+          processedFingerprint.copyFrom(stream.fingerprint);
+        }
+        return reader.read();
       },
       get isLive() {
         return stream.isLive;
       },
       get fragmentsRead() {
-        return stream.fragmentsRead;
+        return reader.fragmentsRead;
+      },
+      get dueNs() {
+        return reader.dueNs;
       },
       work: (): boolean => {
         const nowNs = client.config.platform.clock.nanoTime();
@@ -243,10 +249,10 @@ export class Consumer implements AsyncIterable<Message> {
           nextSaveNs = nowNs + saveIntervalMs * NS_PER_MS;
           void this.#save(getCheckpoint);
         }
-        return !task.next().done;
+        return reader.work();
       },
       close: (): Promise<void> => {
-        task.return();
+        reader.close();
         return this.#save(getCheckpoint);
       },
     };

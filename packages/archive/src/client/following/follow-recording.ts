@@ -68,6 +68,8 @@ export interface FollowClient {
 export class RecordingFollower {
   /** How far the live image was ahead of the reader when the image arrived. Undefined while there is no live image. */
   joinDifference: number | undefined;
+  /** The recording, as it was before the last replay started. */
+  descriptor: RecordingDescriptor | undefined;
   readonly #client: FollowClient;
   readonly #options: FollowOptions;
   readonly #stream: SplicedStream;
@@ -103,6 +105,7 @@ export class RecordingFollower {
       const session = yield* until('AWAIT_ARCHIVE_CONNECTION', () => this.#client.session);
       try {
         const descriptor = yield* this.#recording.awaitReadPosition(session);
+        this.descriptor = descriptor;
         checkReplayLayout(this.#options.replayChannel, descriptor);
         this.#detectRecordingChange(session, descriptor);
         if (this.#hasReachedEnd(descriptor)) {
@@ -122,13 +125,18 @@ export class RecordingFollower {
     }
   }
 
+  /** The highest position that the archive is known to have recorded. */
+  get recordedPosition(): number {
+    return this.#recording.recordedPosition;
+  }
+
   get #nowNs(): number {
     return this.#client.config.platform.clock.nanoTime();
   }
 
   /** Returns a fatal error if retries fail for `reconnectTimeoutNs` while the archive is connected and not busy. */
   #persistentFailure(session: ArchiveSession, cause: Error): FollowError | undefined {
-    const isTransient = session !== this.#client.session || cause instanceof ArchiveError;
+    const isTransient = session !== this.#client.session || (cause instanceof ArchiveError && !this.#options.isMerged);
     this.#failingSinceNs = isTransient ? undefined : (this.#failingSinceNs ?? this.#nowNs);
     const deadlineNs = (this.#failingSinceNs ?? Number.POSITIVE_INFINITY) + session.config.settings.reconnectTimeoutNs;
     return this.#nowNs > deadlineNs ? new FollowError('GENERIC', cause.message, { cause }) : undefined;

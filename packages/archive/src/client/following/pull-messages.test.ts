@@ -11,6 +11,7 @@ it('does not wait between the reads of a long message', async () => {
   let readsLeft = 10_000;
   const source: MessageSource = {
     isLive: false,
+    dueNs: Infinity,
     fragmentsRead: 64,
     read: () => (--readsLeft === 0 ? message : undefined),
     work: () => true,

@@ -22,6 +22,8 @@ export interface MessageSource {
   readonly fragmentsRead: number;
   /** Whether the messages come from the live stream. If so, reading continues even if the archive is unavailable. */
   readonly isLive: boolean;
+  /** When `read` can return a message without any further event, on the monotonic clock. Infinity if unknown. */
+  readonly dueNs: number;
   /** Does the source's non-blocking background work. @returns false if there will be no more messages. */
   work(): boolean;
   /** Called once, however the iteration ends. */
@@ -65,10 +67,11 @@ export async function* pullMessages(
           backoffEndNs = nowNs + backoff.next();
         }
         waiter.source = client.aeron.waitSchedule.anyEventSource;
-        waiter.wakeAt(backoffEndNs);
+        const { dueNs } = source;
+        waiter.wakeAt(Math.min(backoffEndNs, dueNs));
         await nextIteration(
           waiter,
-          isIdle,
+          isIdle && dueNs > nowNs,
           !client.isConnected || client.session?.isAwaited === true || hasInvokedAgents(client.aeron, client.config),
         );
       }

@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `for await` over the messages of a recording. If the replay is lost, a new one starts after the last message. */
+/** `for await` over the messages of recordings. If the replay is lost, a new one starts after the last message. */
 import type { Message } from '@aeron/client';
 import { MAX_POSITION } from '@aeron/codecs/internal';
-import { checkOptions, Expect, type OptionKinds } from '@aeron/core/internal';
+import { AeronError, checkArgument, checkOptions, Expect, type OptionKinds, withFields } from '@aeron/core/internal';
+import { decodeTimeEntries, UNKNOWN_TIME } from '../../common/time-entries.ts';
+import { checkDistinct, noTimesError, RECORDING_IDS, SPEED } from '../../common/time-merge.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import { FROM_START } from '../control/replay-params.ts';
-import { type FollowListener, FROM_LIVE, RecordingFollower } from './follow-recording.ts';
+import { type FollowListener, FROM_LIVE } from './follow-recording.ts';
 import type { LiveChannel } from './live-stream.ts';
+import { MergedMessages, type TimedRecording } from './merged-messages.ts';
 import { MessageStream, pullMessages } from './pull-messages.ts';
+import { RecordingReader } from './recording-reader.ts';
 import { checkReplayChannel, chooseReplayChannel } from './replay-channel.ts';
 
 /** The default stream id of replays. */
 export const DEFAULT_REPLAY_STREAM_ID = 40;
-/** The number of fragments to read before yielding to the event loop. */
-export const FRAGMENT_LIMIT = 64;
+const MAX_CONCURRENT_QUERIES = 32;
 
 /** Where the archive replays to. The default channel is derived from the control response channel, with a free port. */
 export interface ReplayAddress {
@@ -24,20 +27,31 @@ export interface ReplayAddress {
 /** Which range of a recording to read, and how to read it. */
 export interface RecordingMessagesOptions extends FollowListener, ReplayAddress {
   /**
-   * Where to start reading: `start` (the default), `live` for the next message that is published, a `Date` (see
-   * `getPositionAtTime`), or the end position of the last message that you read. With a position, nothing checks that
+   * Where to start reading: `start` (the default), `now` for the next message, a `Date` for the first message recorded
+   * at that time or later, or the end position of the last message that you read. With a position, nothing checks that
    * the recording's earlier data is still what you read. `consume` does check that for its checkpoint.
    */
-  readonly from?: number | 'start' | 'live' | Date | undefined;
+  readonly from?: number | 'start' | 'now' | Date | undefined;
   /**
-   * Where the iteration ends: a position or a keyword. `now` ends at the current recorded position. `stopped` ends when
-   * the recording has stopped and everything was read. `never` keeps waiting even then, because the recording may be
-   * extended. The default is `now`, or `never` if the `live` option is set or `from` is `'live'`.
+   * Where the iteration ends. `now` ends at the current recorded position. A `Date` ends before the first message
+   * recorded at that time or later, and at the latest where `now` does. `stopped` ends when the recording has stopped
+   * and everything was read. `never` keeps waiting even then, because the recording may be extended. The default is
+   * `now`, or `never` if the `live` option is set or `from` is `'now'`.
    */
-  readonly end?: number | 'now' | 'stopped' | 'never' | undefined;
+  readonly end?: number | 'now' | 'stopped' | 'never' | Date | undefined;
+  /**
+   * Delivers the messages at their recorded intervals, divided by this number: 1 is the original speed. An application
+   * that falls behind gets them without delay until it has caught up. By default nothing is delayed.
+   */
+  readonly speed?: number | undefined;
+  /**
+   * Whether messages have their `recordingTimeMs`. Default true, unless `live` is set. A reader that follows the end of
+   * a recording waits one round trip to the archive for each time.
+   */
+  readonly times?: boolean | undefined;
   /**
    * The live stream. The iteration switches to it after it has read all older data from the archive. Without this
-   * option, all data comes from the archive. The option is ignored if `end` is a position or `now`.
+   * option, all data comes from the archive. The option is ignored if `end` is a position, a `Date` or `now`.
    */
   readonly live?: LiveChannel | undefined;
   /** Default true: you may keep each message. If false, a message is valid only until the next one is requested. */
@@ -58,53 +72,109 @@ export const READ_OPTIONS = {
   replayChannel: Expect.ascii,
   replayStreamId: Expect.int32,
   live: Expect.record,
+  times: Expect.boolean,
   copy: Expect.boolean,
   signal: Expect.signal,
 };
 
 /** @throws AeronError INVALID_ARGUMENT. */
-export function checkReplayOptions(options: RecordingMessagesOptions): void {
+export function checkReplayArguments(recordings: number | readonly number[], options: RecordingMessagesOptions): void {
+  checkArgument('recordingId', recordings, RECORDING_IDS);
   checkOptions('options', options, {
     ...READ_OPTIONS,
-    from: Expect.either(Expect.integer(FROM_LIVE, MAX_POSITION), Expect.date, Expect.oneOf('start', 'live')),
-    end: Expect.either(Expect.limit(0), Expect.oneOf('now', 'stopped', 'never')),
+    from: Expect.either(Expect.oneOf('start', 'now'), Expect.date, Expect.integer(FROM_START, MAX_POSITION)),
+    end: Expect.either(Expect.oneOf('now', 'stopped', 'never'), Expect.date, Expect.limit(0)),
+    speed: SPEED,
   });
-  checkLiveChannel(options.live);
+  checkLiveOptions(options);
+  const { from, end, speed, times, live } = options;
+  if (typeof recordings !== 'number') {
+    checkDistinct(recordings);
+    // A position belongs to one recording, and an idle recording that is followed would hold up the others.
+    checkArgument('from of a list of recordings', from ?? 'start', Expect.either(Expect.oneOf('start'), Expect.date));
+    checkArgument('end of a list of recordings', end ?? 'now', Expect.either(Expect.oneOf('now'), Expect.date));
+  }
+  if (from === 'now' && end instanceof Date) {
+    throw new AeronError('INVALID_ARGUMENT', "from: 'now' cannot be combined with a Date as end. Use a signal to stop");
+  }
+  if (needsTimes(recordings, options) && times === false) {
+    throw new AeronError('INVALID_ARGUMENT', 'times: false cannot be combined with a list, a speed or a Date as end');
+  }
+  if (live !== undefined && (typeof recordings !== 'number' || speed !== undefined)) {
+    throw new AeronError('INVALID_ARGUMENT', 'live cannot be combined with a list of recordings or a speed');
+  }
 }
 
 /** @throws AeronError INVALID_ARGUMENT. */
-export function checkLiveChannel(live: LiveChannel | undefined): void {
+export function checkLiveOptions({ live, times }: Pick<RecordingMessagesOptions, 'live' | 'times'>): void {
   if (live !== undefined) {
     checkOptions('live', live, { channel: Expect.required(Expect.ascii), streamId: Expect.required(Expect.int32) });
+    if (times) {
+      const text = withFields`times cannot be combined with live, because a live message has not been recorded yet: streamId=${live.streamId}`;
+      throw new AeronError('INVALID_ARGUMENT', text);
+    }
   }
+}
+
+function needsTimes(recordings: number | readonly number[], { speed, end }: RecordingMessagesOptions): boolean {
+  return typeof recordings !== 'number' || speed !== undefined || end instanceof Date;
 }
 
 /** @throws FollowError if reading can't continue without a gap. */
 export async function* recordingMessages(
   client: ArchiveAccess,
-  recordingId: number,
+  recordings: number | readonly number[],
   options: RecordingMessagesOptions,
 ): AsyncGenerator<Message, undefined> {
-  const { copy = true, signal } = options;
+  const { from, speed, signal, copy = true } = options;
   const address = replayAddress(client, options);
-  // Ignore the live stream if there is an end position, because only a replay can stop at a position.
-  const live = typeof options.end === 'number' || options.end === 'now' ? undefined : options.live;
-  const stream = new MessageStream(await startPosition(client, recordingId, { ...options, live }));
-  const end = await resolveEndPosition(client, recordingId, options);
-  const target = { recordingId, ...address, live, end };
-  const followerTask = new RecordingFollower(client, target, stream, options).run();
-  const source = {
-    read: () => stream.read({ copy, assemble: true, fragmentLimit: FRAGMENT_LIMIT }),
-    get isLive() {
-      return stream.isLive;
-    },
-    get fragmentsRead() {
-      return stream.fragmentsRead;
-    },
-    work: () => !followerTask.next().done,
-    close: () => void followerTask.return(),
+  if (typeof recordings === 'number' && !needsTimes(recordings, options)) {
+    // Ignore the live stream if there is an end position, because only a replay can stop at a position.
+    const live = typeof options.end === 'number' || options.end === 'now' ? undefined : options.live;
+    const stream = new MessageStream(await startPosition(client, recordings, { ...options, live }));
+    const target = { recordingId: recordings, ...address, live, end: await endPosition(client, recordings, options) };
+    const times = options.times ?? live === undefined;
+    return yield* pullMessages(
+      client,
+      new RecordingReader(client, target, stream, { ...options, copy, times }),
+      signal,
+    );
+  }
+  const recordingIds = [recordings].flat();
+  const prepare = async (recordingId: number): Promise<TimedRecording> => {
+    const position = await startPosition(client, recordingId, { ...options, live: undefined });
+    const end = await endPosition(client, recordingId, options);
+    const target = { recordingId, ...address, end, isMerged: recordingIds.length > 1 };
+    return {
+      recordingId,
+      firstTimeMs: await firstTimeMs(client, recordingId, position, signal),
+      createReader: () =>
+        new RecordingReader(client, target, new MessageStream(position), { ...options, copy: true, times: true }),
+    };
   };
-  return yield* pullMessages(client, source, signal);
+  const prepared: TimedRecording[] = [];
+  for (let i = 0; i < recordingIds.length; i += MAX_CONCURRENT_QUERIES) {
+    prepared.push(...(await Promise.all(recordingIds.slice(i, i + MAX_CONCURRENT_QUERIES).map(prepare))));
+  }
+  const [fromMs, endMs] = [from, options.end].map((each) => (each instanceof Date ? each.getTime() : undefined));
+  return yield* pullMessages(client, new MergedMessages(client, prepared, { fromMs, endMs, speed }), signal);
+}
+
+/** The time of the first data after a position. @throws AeronError ARCHIVE if the archive has no times. */
+async function firstTimeMs(
+  client: ArchiveAccess,
+  recordingId: number,
+  position: number,
+  signal: AbortSignal | undefined,
+): Promise<number> {
+  // A Java archive would ignore the second request. The first one detects that.
+  await client.getPositionAtTime(recordingId, new Date(0), { signal });
+  const { descriptors } = await client.request('ReadTimesRequest', { recordingId, position }, { signal });
+  const [first] = decodeTimeEntries(descriptors[0] ?? new Uint8Array(0), position);
+  if (first?.timeMs === UNKNOWN_TIME) {
+    throw noTimesError(recordingId);
+  }
+  return first?.timeMs ?? Number.MIN_SAFE_INTEGER;
 }
 
 /** Returns the channel and stream id on which the archive replays to this client. */
@@ -129,18 +199,18 @@ async function startPosition(
   if (from instanceof Date) {
     return await client.getPositionAtTime(recordingId, from, { signal });
   }
-  if (from === 'live' || from === FROM_LIVE) {
+  if (from === 'now') {
     return live === undefined ? await client.getMaxRecordedPosition(recordingId, { signal }) : FROM_LIVE;
   }
   return from === 'start' ? FROM_START : from;
 }
 
-async function resolveEndPosition(
+async function endPosition(
   client: ArchiveAccess,
   recordingId: number,
-  { from, live, end = live !== undefined || from === 'live' ? 'never' : 'now', signal }: RecordingMessagesOptions,
+  { from, live, end = live !== undefined || from === 'now' ? 'never' : 'now', signal }: RecordingMessagesOptions,
 ): Promise<number | 'stopped' | undefined> {
-  if (end === 'now') {
+  if (end === 'now' || end instanceof Date) {
     return await client.getMaxRecordedPosition(recordingId, { signal });
   }
   return end === 'never' || (typeof end === 'number' && end >= MAX_POSITION) ? undefined : end;

@@ -166,17 +166,12 @@ describe('the messages of a recording', () => {
     for (let i = 0; i < 30; i++) {
       times.push(new Date(archive.config.platform.clock.epochMs()));
       await publish(1);
-      await fixture.advance(300 * (i % 5));
+      await fixture.advance(1 + 100 * (i % 5));
     }
-    const isOlderByASecond = (number: number, time: Date): boolean =>
-      (times[number]?.getTime() ?? 0) < time.getTime() - 1100;
     for (const [index, time] of times.entries()) {
-      const numbers = await fixture.settle(read({ from: time }));
-      expect(numbers).toEqual(upTo(30).slice(numbers[0]));
-      expect(numbers[0]).toBeLessThanOrEqual(index);
-      expect(isOlderByASecond(numbers[0] ?? 0, time)).toBe(false);
+      expect(await fixture.settle(read({ from: time }))).toEqual(upTo(30).slice(index));
+      expect(await fixture.settle(read({ end: time }))).toEqual(upTo(index));
     }
-    await fixture.advance(1000); // longer than the resolution of the time index
     expect(await fixture.settle(read({ from: new Date(archive.config.platform.clock.epochMs()) }))).toEqual([]);
   });
 

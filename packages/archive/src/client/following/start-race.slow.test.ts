@@ -7,7 +7,7 @@ const CHANNEL = 'aeron:ipc?term-length=64k';
 const STREAM_ID = 1001;
 const READER_COUNT = 20;
 
-it.each(['live', 'a position'])(
+it.each(['now', 'a position'])(
   'readers that start from %s while the publisher closes get the next message',
   async (start) => {
     const fixture = await ArchiveFixture.open();
@@ -20,7 +20,7 @@ it.each(['live', 'a position'])(
       return publication;
     };
     const readOne = async (position: number): Promise<unknown> => {
-      for await (const message of archive.replay(0, { from: start === 'live' ? 'live' : position, end: 'never' })) {
+      for await (const message of archive.replay(0, { from: start === 'now' ? 'now' : position, end: 'never' })) {
         return message.text();
       }
       return 'ended';

@@ -2,7 +2,7 @@
 /** Moves all segments of one recording to the start or the end of another one. */
 import { type MessageText, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { segmentBasePosition, segmentFileName } from '../../common/segment-files.ts';
+import { segmentBasePosition, segmentFileName, timeFileName } from '../../common/segment-files.ts';
 import type { Catalog } from '../../storage/catalog.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { SegmentStore } from '../../storage/segment-store.ts';
@@ -76,6 +76,9 @@ export function applyMigration(
   for (const [from, to] of renames) {
     if (files.kind(`${directory}/${to}`) === 'none') {
       files.rename(`${directory}/${from}`, `${directory}/${to}`);
+    }
+    if (files.kind(`${directory}/${timeFileName(from)}`) === 'file') {
+      files.rename(`${directory}/${timeFileName(from)}`, `${directory}/${timeFileName(to)}`);
     }
   }
   // No power failure needs this sync. It detects a failing directory before the catalog changes.

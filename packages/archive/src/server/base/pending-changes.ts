@@ -196,17 +196,18 @@ function recordingIdsOf(change: PendingChange): number[] {
 /** @returns the log message; undefined if the last run had already deleted all files. */
 function finishDeletion(
   { fileNames }: PendingDeletion,
-  { files, directory }: SegmentStore,
+  store: SegmentStore,
   catalog: Catalog,
 ): MessageText | undefined {
+  const { files, directory } = store;
   const unusedNames = fileNames.filter((name) => !isInUse(name, catalog));
-  const paths = unusedNames.map((name) => `${directory}/${name}`).filter((path) => files.kind(path) === 'file');
-  for (const path of paths) {
-    files.deleteFile(path);
+  const names = unusedNames.filter((name) => files.kind(`${directory}/${name}`) === 'file');
+  for (const name of store.withTimeFiles(names)) {
+    files.deleteFile(`${directory}/${name}`);
   }
-  return paths.length === 0
+  return names.length === 0
     ? undefined
-    : withFields`completed an interrupted segment file deletion: count=${paths.length}`;
+    : withFields`completed an interrupted segment file deletion: count=${names.length}`;
 }
 
 /** Whether a recording has data in this file. If so, a pending deletion must leave the file alone. */

@@ -20,9 +20,10 @@ import {
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
 import { type Task, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { encodeTimeEntries } from '../../common/time-entries.ts';
 import { clusterRetentionProblem } from '../../config/recording-settings.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
-import { positionAtTime, readTimeIndexEntries } from '../../storage/time-index.ts';
+import { TimeIndex } from '../../storage/time-index.ts';
 import { requireKnownEnd } from '../base/known-end.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { RequestedRecording } from '../recording/recordings.ts';
@@ -173,9 +174,13 @@ export const REQUESTS = {
   AwaitPositionRequest: withDeferredResponse(({ recordingId, position, isDurable }, { positionWaits }, request) =>
     positionWaits.add(request, recordingId, position, isDurable),
   ),
-  ReadTimesRequest: ({ recordingId, position }, { dependencies }, { session, correlationId }) => {
-    requireRecording(dependencies.catalog, recordingId);
-    session.responses.fileChunk(correlationId, readTimeIndexEntries(dependencies.store, recordingId, position));
+  ReadTimesRequest: ({ recordingId, position }, { dependencies, recordings }, { session, correlationId }) => {
+    const recording = requireRecording(dependencies.catalog, recordingId);
+    const active = recordings.find(recordingId);
+    const index = new TimeIndex(dependencies.store, recording, active?.position ?? recording.stopPosition);
+    // The times of a replication arrive after its data, so missing ones must not be estimated.
+    const entries = active?.hasCopiedTimes ? index.storedEntriesAfter(position) : index.entriesAfter(position);
+    session.responses.fileChunk(correlationId, encodeTimeEntries(entries));
   },
   ProtectRecordingsRequest: (_message, { dependencies }, { session }) => {
     // Check the retention settings here, because a member or backup in another process can't see them.
@@ -193,7 +198,7 @@ export const REQUESTS = {
   PositionAtTimeRequest: ({ recordingId, timestamp }, { dependencies, recordings }) => {
     const recording = requireRecording(dependencies.catalog, recordingId);
     const endPosition = recordings.find(recordingId)?.position ?? recording.stopPosition;
-    return positionAtTime(dependencies.store, recording, endPosition, timestamp);
+    return new TimeIndex(dependencies.store, recording, endPosition).messagePositionAt(timestamp);
   },
 
   ShareFilesRequest: ({ clusterId, directory }, { sharedFiles }) =>

@@ -26,7 +26,7 @@ import {
   type RetentionLimits,
   retainedRecording,
 } from '../../storage/retention-plan.ts';
-import { positionInIndex } from '../../storage/time-index.ts';
+import { TimeIndex } from '../../storage/time-index.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { DeletionClient } from '../recording/deletions.ts';
@@ -219,7 +219,9 @@ export class Retention implements Session {
       if (recording === undefined || streamIds?.includes(recording.streamId) === false) {
         continue;
       }
-      const expiredUpToPosition = positionInIndex(store, recording, platform.clock.epochMs() - maxAgeMs);
+      const expiredUpToPosition = new TimeIndex(store, recording, position).positionAt(
+        platform.clock.epochMs() - maxAgeMs,
+      );
       if (expiredUpToPosition > Math.max(segmentBasePosition(recording, position), recording.startPosition)) {
         const problem = withFields`retention cannot delete expired data because it is in the last segment of an active recording: recordingId=${recordingId}`;
         const advice = 'Have the publisher start a new recording regularly, or use a topic from @aeron/topics';

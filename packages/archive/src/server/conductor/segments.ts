@@ -27,7 +27,7 @@ import { copyEpochsToDestination } from '../../storage/commit-record-changes.ts'
 import { frameProblem } from '../../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { SegmentStore } from '../../storage/segment-store.ts';
-import { timeIndexFileName } from '../../storage/time-index.ts';
+import { coarseTimeFileName } from '../../storage/time-file.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import {
   applyMigration,
@@ -133,7 +133,7 @@ export class Segments {
     check();
     deletions.checkNoDeletionOrMove(recordingId);
     const segments = this.#segmentFileNames(recordingId, () => true);
-    const timeIndexFileNames = [timeIndexFileName(recordingId)].filter(
+    const timeIndexFileNames = [coarseTimeFileName(recordingId)].filter(
       (name) => store.files.kind(`${store.directory}/${name}`) === 'file',
     );
     deletions.start(request, {

@@ -15,7 +15,6 @@ import type { RecordingStoppedReply, SyncPolicy } from '../../recorder/recorder-
 import { beginEpoch, hasUnprotectedFrames } from '../../storage/commit-record-changes.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { bootTag } from '../../storage/recovery-mark.ts';
-import { TimeIndexWriter, timeIndexFileName } from '../../storage/time-index.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
@@ -265,7 +264,7 @@ export class ActiveRecording implements Session {
   #start(counter: Counter, policy: SyncPolicy): void {
     const { image, recording } = this.#info;
     const { joinPosition, subscriberPositionId } = image;
-    const { aeron, durability, logger, recorder, recordingEvents, sessions } = this.#dependencies;
+    const { aeron, durability, logger, recorder, recordingEvents } = this.#dependencies;
     counter.set(joinPosition);
     this.#publishFailure(undefined);
     this.#signal(this.#info.startSignal, joinPosition);
@@ -281,13 +280,14 @@ export class ActiveRecording implements Session {
       type: 'startRecording',
       ...durability.describe(recording),
       ...policy,
+      // A cluster's log has its own timestamps.
+      indexesTimes: !this.hasCopiedTimes && !this.#request.session.shouldProtectRecordings,
       logFile: image.filePath,
       mayBeOverrun: image.subscription.isLatest === true,
       joinPosition,
       subscriberPosition: counterReference(aeron.countersReader, subscriberPositionId),
       recordingPosition: counterReference(aeron.countersReader, counter.id),
     });
-    sessions.add(new TimeIndexSession(this.#dependencies, this));
   }
 
   #announceProgress(): number {
@@ -319,71 +319,5 @@ export class ActiveRecording implements Session {
         reason: this.#stopReason,
       });
     }
-  }
-}
-
-// Adds an entry to the time index of an active recording once a second. If the disk fails, the recording continues
-// without a time index.
-
-interface IndexedRecording {
-  readonly recordingId: number;
-  readonly position: number;
-  readonly hasCopiedTimes: boolean;
-  readonly isDone: boolean;
-}
-
-const TIME_INDEX_INTERVAL_NS = 1e9;
-
-class TimeIndexSession implements Session {
-  readonly isDormant = true;
-  readonly #dependencies: ConductorDependencies;
-  readonly #recording: IndexedRecording;
-  /** When the index is opened, its entries beyond this position are discarded. */
-  #joinPosition: number;
-  #wasCopyingTimeIndex: boolean;
-  #index: TimeIndexWriter | undefined;
-  #nextEntryNs = 0;
-
-  constructor(dependencies: ConductorDependencies, recording: IndexedRecording) {
-    this.#dependencies = dependencies;
-    this.#recording = recording;
-    this.#joinPosition = recording.position;
-    this.#wasCopyingTimeIndex = recording.hasCopiedTimes;
-  }
-
-  get isDone(): boolean {
-    return this.#recording.isDone;
-  }
-
-  doWork(nowNs: number): number {
-    if (nowNs < this.#nextEntryNs) {
-      return 0;
-    }
-    this.#nextEntryNs = nowNs + TIME_INDEX_INTERVAL_NS;
-    return this.#recordTime();
-  }
-
-  close(): void {
-    try {
-      this.#recordTime();
-    } finally {
-      this.#index?.close();
-    }
-  }
-
-  #recordTime(): number {
-    const { platform, config } = this.#dependencies;
-    // Read the position before the time, so that the data before the position is never newer than the entry's time.
-    const { position, recordingId } = this.#recording;
-    if (this.#wasCopyingTimeIndex) {
-      this.#joinPosition = position;
-      this.#wasCopyingTimeIndex = this.#recording.hasCopiedTimes;
-    }
-    if (position === this.#joinPosition) {
-      return 0;
-    }
-    const path = `${config.archiveDirectoryName}/${timeIndexFileName(recordingId)}`;
-    this.#index ??= new TimeIndexWriter(platform.files, path, this.#joinPosition);
-    return this.#index.recordPosition(position, platform.clock.epochMs()) ? 1 : 0;
   }
 }

@@ -145,13 +145,14 @@ export class Deletions {
     yield* plan.finish?.() ?? [];
     unlock();
     request.ok(plan.count);
-    for (const fileName of plan.fileNames) {
+    const fileNames = this.#dependencies.store.withTimeFiles(plan.fileNames);
+    for (const fileName of fileNames) {
       const canStartDeletion = (): boolean =>
         this.#nowNs !== this.#lastDeletionCycleNs && this.#lastDeletion?.state !== 'pending';
       yield* until('AWAIT_TURN', () => canStartDeletion() || undefined);
       this.#lastDeletionCycleNs = this.#nowNs;
       yield* this.#deleteFile(request, fileName);
-      if (fileName !== plan.fileNames.at(-1)) {
+      if (fileName !== fileNames.at(-1)) {
         yield DELETED_FILE;
       }
     }

@@ -93,7 +93,14 @@ export class ReplicationSession implements Session {
       this.#recordingSubscription?.stop(reason);
     } else {
       // After the merge, data is recorded as it is published, so use this archive's clock for timestamps.
-      this.#request.timeSource = undefined;
+      this.#stopCopyingTimes();
+    }
+  }
+
+  #stopCopyingTimes(): void {
+    this.#request.timeSource = undefined;
+    if (!this.#request.session.shouldProtectRecordings) {
+      this.#dependencies.recorder.send({ type: 'indexTimes', recordingId: this.#dstRecordingId });
     }
   }
 
@@ -177,6 +184,7 @@ export class ReplicationSession implements Session {
         srcRecordingId: recording.recordingId,
         dstRecordingId: recordingId,
         position: () => this.#position,
+        onFailure: () => this.#stopCopyingTimes(),
       };
       this.#timeIndexCopier = yield* TimeIndexCopier.open(this.#dependencies, source, copy, 'REPLICATE_DESCRIPTOR');
       this.#request.timeSource = this.#timeIndexCopier && recording;

@@ -8,17 +8,23 @@ import { type Task, toError, until, withFields } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { appendTimeIndexEntries, lastIndexedPosition } from '../../storage/time-index.ts';
+import { segmentBasePosition } from '../../common/segment-files.ts';
+import { decodeTimeEntries, UNKNOWN_TIME } from '../../common/time-entries.ts';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { coarseTimeFileName, readTimeFile } from '../../storage/time-file.ts';
+import { TimeIndexWriter } from '../../storage/time-index-writer.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import { requireRecording } from '../rules/recording-rules.ts';
 
-/** The interval at which the source is asked for new entries. The source adds an entry once a second. */
-const POLL_INTERVAL_NS = 1e9;
+/** The interval at which the source is asked for the times of new data. Readers of the copy wait for them. */
+const POLL_INTERVAL_NS = 20_000_000;
 
 interface ReplicatedRecording {
   readonly srcRecordingId: number;
   readonly dstRecordingId: number;
   /** Returns the position up to which the destination recording is written. */
   readonly position: () => number;
+  readonly onFailure: () => void;
 }
 
 export class TimeIndexCopier {
@@ -28,6 +34,8 @@ export class TimeIndexCopier {
   /** The position of the last entry in the local time index. */
   #indexedPosition: number;
   #request: ArchiveRequest<Uint8Array> | undefined;
+  /** The position of the copy when the request was sent. */
+  #requestedPosition = 0;
   #nextPollNs = 0;
   #hasFailed = false;
 
@@ -35,7 +43,11 @@ export class TimeIndexCopier {
     this.#dependencies = dependencies;
     this.#source = source;
     this.#copy = copy;
-    this.#indexedPosition = lastIndexedPosition(dependencies.store, copy.dstRecordingId, copy.position());
+    this.#indexedPosition = lastIndexedPosition(dependencies, this.#recording, copy.position());
+  }
+
+  get #recording(): RecordingDescriptor {
+    return requireRecording(this.#dependencies.catalog, this.#copy.dstRecordingId);
   }
 
   /**
@@ -68,17 +80,21 @@ export class TimeIndexCopier {
    */
   poll(): boolean {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
-    if (this.#hasFailed || nowNs < this.#nextPollNs) {
+    if (this.#hasFailed || nowNs < this.#nextPollNs || this.#indexedPosition >= this.#copy.position()) {
       return true;
     }
-    this.#request ??= this.#source.request('ReadTimesRequest', {
-      recordingId: this.#copy.srcRecordingId,
-      position: this.#indexedPosition,
-    });
+    if (this.#request === undefined) {
+      this.#requestedPosition = this.#copy.position();
+      this.#request = this.#source.request('ReadTimesRequest', {
+        recordingId: this.#copy.srcRecordingId,
+        position: this.#indexedPosition,
+      });
+    }
     const request = this.#request;
     if (request.isDone) {
       this.#request = undefined;
-      this.#nextPollNs = this.#append(request) ? 0 : nowNs + POLL_INTERVAL_NS;
+      const hasMore = this.#append(request) && this.#indexedPosition < this.#requestedPosition;
+      this.#nextPollNs = hasMore ? 0 : nowNs + POLL_INTERVAL_NS;
     }
     return false;
   }
@@ -99,16 +115,44 @@ export class TimeIndexCopier {
       if (error !== undefined) {
         throw error;
       }
-      this.#indexedPosition = appendTimeIndexEntries(store, dstRecordingId, bytes, {
-        position,
-        endPosition: copiedPosition(),
-      });
+      const entries = decodeTimeEntries(bytes, position, copiedPosition());
+      const writer = new TimeIndexWriter(store, this.#recording, position);
+      try {
+        const knownEntries = entries.filter(({ timeMs }) => timeMs !== UNKNOWN_TIME);
+        if (knownEntries.length > 0) {
+          writer.resume();
+          writer.addCopied(knownEntries);
+        }
+      } finally {
+        writer.close();
+      }
+      this.#indexedPosition = entries.at(-1)?.position ?? position;
     } catch (thrown) {
       this.#hasFailed = true;
+      this.#copy.onFailure();
       const details = withFields`recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;
-      const text = withFields`copying the time index failed, so the replicated recording has no time index beyond this position. The next replication copies the rest of the index: ${details}`;
+      const text = withFields`copying the time index failed, so later messages get the time at which they are copied: ${details}`;
       onError(new ArchiveError('GENERIC', text, { category: 'WARN' }));
     }
     return this.#indexedPosition > position;
   }
+}
+
+/** The position of the last entry up to `endPosition`, or the start of the recording if there is none. */
+function lastIndexedPosition(
+  { store }: ConductorDependencies,
+  recording: RecordingDescriptor,
+  endPosition: number,
+): number {
+  const { recordingId, startPosition, segmentFileLength } = recording;
+  const lastIn = (path: string) => readTimeFile(store.files, path, endPosition, 0).before?.position;
+  const position = Math.max(startPosition, lastIn(`${store.directory}/${coarseTimeFileName(recordingId)}`) ?? 0);
+  let base = segmentBasePosition(recording, endPosition);
+  for (; base + segmentFileLength > position; base -= segmentFileLength) {
+    const lastPosition = lastIn(store.timeFilePathOf(recordingId, base));
+    if (lastPosition !== undefined) {
+      return Math.max(position, lastPosition);
+    }
+  }
+  return position;
 }

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The messages of one or more recordings of an archive, by time. */
+import type { Message } from '@aeron/client';
+import { type MergeInput, type MergeOptions, TimeMerge } from '../../common/time-merge.ts';
+import type { ArchiveAccess } from '../control/archive-access.ts';
+import type { MessageSource } from './pull-messages.ts';
+import type { RecordingReader } from './recording-reader.ts';
+
+export interface TimedRecording {
+  readonly recordingId: number;
+  readonly firstTimeMs: number;
+  readonly createReader: () => RecordingReader;
+}
+
+export class MergedMessages implements MessageSource {
+  readonly isLive = false;
+  fragmentsRead = 0;
+  readonly #merge: TimeMerge;
+  readonly #openReaders = new Set<RecordingReader>();
+  /** Whether a reader has ended or has received a time, so that the next `read` can make progress. */
+  #hasNews = false;
+
+  constructor({ config }: ArchiveAccess, recordings: readonly TimedRecording[], options: MergeOptions) {
+    const inputs = recordings.map((recording) => this.#inputOf(recording));
+    this.#merge = new TimeMerge(inputs, options, config.platform.clock);
+  }
+
+  get dueNs(): number {
+    return this.#hasNews ? 0 : this.#merge.dueNs;
+  }
+
+  read(): Message | undefined {
+    this.fragmentsRead = 0;
+    const message = this.#merge.read();
+    this.fragmentsRead ||= message === undefined ? 0 : 1;
+    return message;
+  }
+
+  work(): boolean {
+    this.#hasNews = false;
+    for (const reader of this.#openReaders) {
+      const wasWaiting = reader.dueNs > 0;
+      if (!reader.work()) {
+        this.#openReaders.delete(reader);
+      }
+      this.#hasNews ||= reader.isEnded || (wasWaiting && reader.dueNs === 0);
+    }
+    return !this.#merge.isEnded;
+  }
+
+  close(): void {
+    this.#merge.close();
+  }
+
+  #inputOf({ recordingId, firstTimeMs, createReader }: TimedRecording): MergeInput {
+    let reader: RecordingReader | undefined;
+    return {
+      recordingId,
+      firstTimeMs,
+      get isEnded() {
+        return reader?.isEnded === true;
+      },
+      open: () => {
+        if (reader === undefined) {
+          reader = createReader();
+          this.#openReaders.add(reader);
+        }
+      },
+      read: () => {
+        const message = reader?.read();
+        this.fragmentsRead += reader?.fragmentsRead ?? 0;
+        return message;
+      },
+      close: () => {
+        if (reader !== undefined) {
+          this.#openReaders.delete(reader);
+          reader.close();
+        }
+      },
+    };
+  }
+}
