@@ -43,6 +43,7 @@ const programs = programBuild({
   'response-client': 'src/response-client.ts',
   'response-server': 'src/response-server.ts',
   'segment-inspector': 'src/segment-inspector.ts',
+  sensors: 'src/sensors.ts',
   'sharded-bank': 'src/sharded-bank.ts',
   'streaming-exclusive-publisher': 'src/streaming-exclusive-publisher.ts',
   'streaming-publisher': 'src/streaming-publisher.ts',

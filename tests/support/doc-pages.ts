@@ -34,6 +34,7 @@ const WEEKLY_PAGES = [
   'docs/guides/aeron/coming-from-',
   'docs/guides/aeron/fan-out',
   'docs/guides/aeron/ipc',
+  'docs/guides/aeron/sensors',
   'docs/guides/aeron/udp',
   'docs/guides/operating/',
   'docs/guides/topics/',
@@ -44,7 +45,10 @@ const WEEKLY_PAGES = [
   'samples/',
 ];
 /** A page that continues another one starts with the files of that one. */
-const EARLIER_PAGES: Readonly<Record<string, string>> = { 'docs/guides/second-release.md': 'docs/guides/tutorial.md' };
+const EARLIER_PAGES: Readonly<Record<string, string>> = {
+  'docs/guides/second-release.md': 'docs/guides/tutorial.md',
+  'docs/guides/operating/archive.md': 'docs/guides/aeron/archive.md',
+};
 const IN_A_FRESH_CLONE = /^npm (start|test)\b/m;
 export const LIMIT_MS = 60_000;
 

@@ -90,6 +90,12 @@ describe('embedded samples', () => {
     expect(sample.output.match(/^update \d+/gm)).toEqual([1, 2, 3].map((count) => `update ${first + count}`));
   });
 
+  it('sensors shows the last frame, and replays every message', async () => {
+    const sample = new Sample('sensors', []);
+    expect(await sample.status).toBe(0);
+    expect(sample.output).toMatch(/frame 5\nreplayed camera=5 lidar=10 imu=500$/m);
+  });
+
   it.each([
     ['embedded-ipc-throughput', []],
     ['embedded-ipc-throughput', ['-e']],
