@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** docs/platforms.md must state the fallback of each Linux-only facility that the packages use. */
+/** docs/internals/linux-facilities.md must state the fallback of each Linux-only facility that the packages use. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -17,6 +17,6 @@ it('the table of Linux-only facilities names exactly the source files that use o
     )
     .filter((path) => path.endsWith('.ts') && !NOT_PRODUCT.test(path))
     .filter((path) => LINUX_ONLY.test(readFileSync(join(ROOT, path), 'utf8').replace(COMMENT, '')));
-  const [, table = ''] = readFileSync(join(ROOT, 'docs', 'platforms.md'), 'utf8').split('## Linux-only facilities');
+  const table = readFileSync(join(ROOT, 'docs', 'internals', 'linux-facilities.md'), 'utf8');
   expect([...new Set(table.match(/packages\/[\w/.-]+\.ts/g))].sort()).toEqual(users.sort());
 });

@@ -170,8 +170,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * Sends a message and waits for its response. Requests are sent in the order of the calls. One response settles one
    * request. Do not change the bytes until the promise settles.
    *
-   * const client = await ClusterClient.connect({ ingressEndpoints, correlationIdOf: orderIdOf }); const response =
-   * await client.request(order, orderId);
+   * ```ts
+   * const client = await ClusterClient.connect({ ingressEndpoints, correlationIdOf: orderIdOf });
+   * const response = await client.request(order, orderId);
+   * ```
    *
    * @param match the key that `correlationIdOf` reads from the response, or a function that recognises the response.
    *   Keys are faster. A request whose function has no parameter, such as `() => true`, is sent only after the earlier
@@ -272,7 +274,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * Like every membership change, this call needs authorisation, is safe to retry, and resolves when a quorum has
    * stored the change. After an abort, the change may still happen.
    *
-   * @param address `host:port` as given to `serve`, or all endpoints as in `aeron.clusterKey.member.endpoints`.
+   * @param address `host:port` as given to `serve`, or all endpoints as in `aeron.cluster.member.endpoints`.
    * @throws AeronError CLUSTER with the reason if the cluster rejects the change; otherwise as `members`.
    */
   async addMember(

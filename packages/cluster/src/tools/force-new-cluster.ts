@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `forceFromRecord-new-cluster`: after a majority of the members is lost, makes this member the sole member of a new
+ * `force-new-cluster`: after a majority of the members is lost, makes this member the sole member of a new
  * incarnation. See docs/internals/recovery.md#incarnations.
  */
 import type { ArchivedRecording } from '@aeron/archive/internal';

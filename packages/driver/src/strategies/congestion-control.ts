@@ -89,9 +89,9 @@ export interface CubicOptions {
   readonly initialRttNs: number;
   /** Whether the window grows at least as fast as that of standard TCP. */
   readonly tcpMode: boolean;
-  /** Called with each round-trip time in ns, for the counter `rcv-cc-cubicWindowMtus-rtt`. */
+  /** Called with each round-trip time in ns, for the counter `rcv-cc-cubic-rtt`. */
   readonly onRtt: (rttNs: number) => void;
-  /** Called when the window has changed, with its length in bytes, for the counter `rcv-cc-cubicWindowMtus-wnd`. */
+  /** Called when the window has changed, with its length in bytes, for the counter `rcv-cc-cubic-wnd`. */
   readonly onWindow: (windowLength: number) => void;
 }
 

@@ -204,9 +204,11 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
 /**
  * Starts the definition of a replicated service.
  *
- * const counter = defineService({ version: 1, state: { counts: table<number>() } }) .command('add', v.string(), ({
- * state }, id) => state.counts.set(id, (state.counts.get(id) ?? 0) + 1)) .query('count', v.string(), ({ state }, id) =>
- * state.counts.get(id) ?? 0);
+ * ```ts
+ * const counter = defineService({ version: 1, state: { counts: table<number>() } })
+ *   .command('add', v.string(), ({ state }, id) => state.counts.set(id, (state.counts.get(id) ?? 0) + 1))
+ *   .query('count', v.string(), ({ state }, id) => state.counts.get(id) ?? 0);
+ * ```
  *
  * @throws ConfigurationError for an invalid definition. The methods of the result can throw it too.
  */
