@@ -262,7 +262,7 @@ describe('an MTU black hole that only a response hits', () => {
       client.on('message', (message) => responses.push(message.text()));
       client.offer('long');
       // A leader that commits nothing steps down after 10 s. Waiting longer shows that this one stays.
-      const request = client.request('short', () => true, { timeoutMs: 15_000 });
+      const request = client.request('short', (message) => message.text() === 'short', { timeoutMs: 15_000 });
       await expect(request).rejects.toMatchObject({ code: 'TIMEOUT' });
       expect([cluster.leader === leader, leader?.isReady, client.isConnected]).toEqual([true, true, true]);
 
