@@ -123,6 +123,7 @@ it.each([
   ['|pmtud=false', {}, 1408],
   ['|pmtud=true', { mtuLength: 1408 }, 1408],
   ['|channel-snd-ts-offset=reserved', {}, 1408],
+  ['|term-length=128k', {}, 4096],
   ['|mtu=1408|pmtud=true', {}, JUMBO],
 ])('with the channel %s and the settings %j have up to %i bytes', async (parameters, options, length) => {
   const { fixture } = await pair(parameters, options);

@@ -39,6 +39,11 @@ const PROBE_TIMEOUT_NS = 100_000_000;
 const MAX_PROBE_INTERVAL_NS = 30_000_000_000;
 /** The lengths to try below the route's: for jumbo frames behind a tunnel or gateway, and for one padded frame. */
 const FALLBACK_LENGTHS = [8192, 1408 + PADDED_HEADER_LENGTH];
+/**
+ * A Java receiver ignores heartbeats that are more than half a term ahead, so it never requests the data before a term's
+ * padding if it has lost too much of that data. With datagrams this short, that takes many losses in a row.
+ */
+const MIN_DATAGRAMS_PER_TERM = 32;
 /** Longer datagrams gain nothing from offload, and so are not padded. */
 const MAX_PADDED_LENGTH = 16 * 1024;
 
@@ -191,7 +196,8 @@ export class PathMtu {
 
   /** @cold */
   #readRoute(now: CycleTime): void {
-    const length = Math.min(this.#options.output.maxRouteLength(), MAX_UDP_PAYLOAD_LENGTH);
+    const { spec, output } = this.#options;
+    const length = Math.min(output.maxRouteLength(), spec.termLength / MIN_DATAGRAMS_PER_TERM, MAX_UDP_PAYLOAD_LENGTH);
     this.#lastCheckNs = now.ns;
     if (length !== this.#routeLength) {
       this.#routeLength = length;
