@@ -72,6 +72,7 @@ export const ARCHIVE_VALUES: Rows = {
 
   'aeron.archive.retention.max.age': scripted(['2s'], RETENTION),
   'aeron.archive.retention.max.bytes': scripted(['64k'], RETENTION),
+  'aeron.archive.retention.stream.max.bytes': scripted(['1001:1g,1002:64k'], RETENTION),
   'aeron.archive.retention.max.count': scripted([1], RETENTION),
   'aeron.archive.retention.stream.ids': scripted(['1001,1002'], {
     ...RETENTION,

@@ -76,7 +76,7 @@ async function checkStream(
   };
   await Promise.all([send(), expectAll(subscription, receiving)]);
   // Retention may have deleted the beginning by now.
-  if (!Object.keys(drawn).some((name) => name.startsWith('aeron.archive.retention.max'))) {
+  if (!Object.keys(drawn).some((name) => name.startsWith('aeron.archive.retention.') && name.includes('.max.'))) {
     await expectAll(archive.replay(recordingId), `the replay of ${sending}`);
   }
 }

@@ -59,6 +59,7 @@ export {
   optionsProblem,
   type PendingCall,
   PendingCalls,
+  parseSize,
   pickWaitOptions,
   plainText,
   printable,

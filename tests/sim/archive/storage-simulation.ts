@@ -267,7 +267,7 @@ export class StorageSimulation implements SimulatedRun {
         catalog.setDurablePosition(recordingId, position);
         catalog.makeDurable();
         model.durablePosition = Math.max(model.durablePosition, position);
-      } else {
+      } else if (reply.type === 'recordingStopped') {
         this.#log.note('stopped', `${recordingId}@${position} ${reply.error?.message ?? ''}`);
         catalog.update(recordingId, { stopPosition: position, stopTimestamp: 1 });
         model.onStopped(position);

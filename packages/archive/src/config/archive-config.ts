@@ -22,6 +22,7 @@ import { controlSettings } from './control-settings.ts';
 import { grantsProblem } from './grants.ts';
 import { IDLE_STRATEGY_RULES } from './idle-strategies.ts';
 import { directorySettings, recordingSettings, retentionSettings } from './recording-settings.ts';
+import { streamLimitsProblem } from './stream-limits.ts';
 import { threadSettings } from './thread-settings.ts';
 
 /** Every setting of the archive, in the order of the documentation. */
@@ -65,6 +66,7 @@ const ARCHIVE_RULES: readonly SettingsRule<Settings>[] = [
   ['catalog sync level', catalogSyncProblem],
   ['aeron.archive.grants', (c) => grantsProblem(c.grants)],
   ['retention streams', retentionStreamsProblem],
+  ['disk limits of streams', (c) => streamLimitsProblem(c.retentionStreamMaxBytes)],
   ...IDLE_STRATEGY_RULES,
 ];
 

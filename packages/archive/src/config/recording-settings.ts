@@ -15,6 +15,7 @@ import {
   size,
   text,
 } from '@aeron/core/internal';
+import { streamLimits } from './stream-limits.ts';
 
 // The settings for recording, replay and replication.
 
@@ -148,7 +149,11 @@ export const retentionSettings = settingsTable(
     retentionMaxBytes: size({
       property: 'aeron.archive.retention.max.bytes',
       isBasic: true,
-      doc: 'Maximum total size of all recordings, in bytes. Above this size, the oldest segment files are deleted. Unset: no limit.',
+      doc: 'Disk limit for all recordings together, in bytes. The oldest segment files are deleted before a new one is written. Each active recording can exceed the limit by one segment. Unset: no limit.',
+    }),
+    retentionStreamMaxBytes: list({
+      property: 'aeron.archive.retention.stream.max.bytes',
+      doc: 'Disk limits of single streams, such as 1001:20g,1002:500m. The recordings of such a stream are neither counted nor deleted for aeron.archive.retention.max.bytes.',
     }),
     retentionMaxCount: integer({
       property: 'aeron.archive.retention.max.count',
@@ -157,7 +162,7 @@ export const retentionSettings = settingsTable(
     }),
     retentionStreamIds: list({
       property: 'aeron.archive.retention.stream.ids',
-      doc: 'Streams to which the retention limits apply. Recordings of other streams are neither deleted nor counted. Unset: all streams.',
+      doc: 'Streams to which the limits on age, total size and count apply. Recordings of other streams are neither deleted nor counted for these limits. Unset: all streams.',
     }),
     retentionDryRun: boolean({
       property: 'aeron.archive.retention.dry.run',
@@ -244,16 +249,18 @@ export function clusterRetentionProblem(
   config: SettingsConfig<typeof retentionSettings>,
   clusterStreamIds: readonly number[],
 ): string | undefined {
-  const key = (['retentionMaxAgeNs', 'retentionMaxBytes', 'retentionMaxCount'] as const).find(
-    (each) => config[each] !== undefined,
-  );
   const coversClusterStreams = config.retentionStreamIds?.some((id) => clusterStreamIds.includes(Number(id))) ?? true;
-  if (key === undefined || !coversClusterStreams || config.retentionDryRun) {
+  const key = clusterStreamIds.some((id) => streamLimits(config.retentionStreamMaxBytes).has(id))
+    ? 'retentionStreamMaxBytes'
+    : (['retentionMaxAgeNs', 'retentionMaxBytes', 'retentionMaxCount'] as const).find(
+        (each) => coversClusterStreams && config[each] !== undefined,
+      );
+  if (key === undefined || config.retentionDryRun) {
     return undefined;
   }
   const row = retentionSettings.rows[key];
   return (
-    `${row.property}=${row.format(config[key])} would delete the cluster's log or snapshots. ` +
+    `${row.property}=${row.format(config[key] as never)} would delete the cluster's log or snapshots. ` +
     'To limit the disk usage of the cluster, use aeron.cluster.retention.snapshots. To apply archive retention to other streams, list only those streams in aeron.archive.retention.stream.ids'
   );
 }

@@ -34,6 +34,8 @@ export interface StartRecordingCommand extends SyncedRecording, SyncPolicy {
   readonly type: 'startRecording';
   /** Whether the recorder writes the time index. */
   readonly indexesTimes: boolean;
+  /** Whether the recorder must ask for each segment, with `segmentNeeded`. */
+  readonly hasDiskLimit: boolean;
   /** Path of the image's log. */
   readonly logFile: string;
   /** Whether the channel has `latest=true`, so that the driver may clear frames before they are recorded. */
@@ -70,6 +72,13 @@ export interface IndexTimesCommand {
   readonly recordingId: number;
 }
 
+/** The response to `segmentNeeded`: the recording may be written up to `writeLimit`. */
+export interface GrantSegmentCommand {
+  readonly type: 'grantSegment';
+  readonly recordingId: number;
+  readonly writeLimit: number;
+}
+
 /** Syncs all written data of a recording to disk now. The recorder replies `recordingDurable`. */
 export interface SyncRecordingCommand extends SyncedRecording {
   readonly type: 'syncRecording';
@@ -82,6 +91,7 @@ export type RecorderCommand =
   | StopRecordingCommand
   | DrainRecordingCommand
   | IndexTimesCommand
+  | GrantSegmentCommand
   | SyncRecordingCommand;
 
 /** The reason why a recording or replay ended early. The client that requested it gets this error. */
@@ -112,6 +122,15 @@ export interface RecordingDurableReply {
   readonly recordingId: number;
   readonly position: number;
   readonly revision: number;
+}
+
+/** A recording with a disk limit needs the segment that holds `position`, which is its current write limit. */
+export interface SegmentNeededReply {
+  readonly type: 'segmentNeeded';
+  readonly recordingId: number;
+  readonly position: number;
+  /** Whether everything before the position is written, so that the recording waits. */
+  readonly isBlocked: boolean;
 }
 
 /** A sync failed, so data after the last durable position may be lost, although it is still readable. */
@@ -148,4 +167,9 @@ export function warningText(warning: RecordingWarning): MessageText {
   return withFields`${problem}: usableBytes=${usableBytes} thresholdBytes=${thresholdBytes}`;
 }
 
-export type RecorderReply = RecordingStoppedReply | RecordingDurableReply | SyncFailedReply | RecordingWarningReply;
+export type RecorderReply =
+  | RecordingStoppedReply
+  | RecordingDurableReply
+  | SegmentNeededReply
+  | SyncFailedReply
+  | RecordingWarningReply;

@@ -44,7 +44,8 @@ const MAX_BUSY_CYCLE_NS = 500_000;
 const MAX_EMPTY_POLLS = 400;
 
 /** The dependencies that the recorder's thread provides. */
-export interface RecorderDependencies extends Omit<RecordingDependencies, 'store' | 'copyBuffer' | 'onError'> {
+export interface RecorderDependencies
+  extends Omit<RecordingDependencies, 'store' | 'copyBuffer' | 'onError' | 'sendReply'> {
   readonly config: RecordingDependencies['config'] &
     SyncDependencies['config'] &
     Pick<ArchiveConfig, 'lowStorageSpaceThreshold'>;
@@ -101,7 +102,13 @@ export class Recorder implements Agent {
       buffer ??= AtomicBuffer.allocate(fileIoMaxLength);
       return buffer;
     };
-    this.#dependencies = { ...dependencies, store, copyBuffer, onError };
+    this.#dependencies = {
+      ...dependencies,
+      store,
+      copyBuffer,
+      onError,
+      sendReply: (reply) => queues.replies.send(reply),
+    };
     this.#queues = queues;
     this.#onError = onError;
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);
@@ -168,6 +175,8 @@ export class Recorder implements Agent {
     recording.job.wake();
     if (command.type === 'drainRecording') {
       recording.session.isDraining = true;
+    } else if (command.type === 'grantSegment') {
+      recording.session.writeLimit.raise(command.writeLimit);
     } else if (command.type === 'indexTimes') {
       recording.session.indexTimes();
     } else {

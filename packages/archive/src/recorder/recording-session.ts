@@ -47,9 +47,10 @@ import { type RecordingGeometry, segmentBasePosition } from '../common/segment-f
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import { clearTail, copyRange, type SegmentStore } from '../storage/segment-store.ts';
 import { NextSegment } from './next-segment.ts';
-import type { ArchiveFailure, StartRecordingCommand, SyncPolicy } from './recorder-commands.ts';
+import type { ArchiveFailure, RecorderReply, StartRecordingCommand, SyncPolicy } from './recorder-commands.ts';
 import type { OpenSegment, RecordingSync } from './recording-sync.ts';
 import { RecordingTimes } from './recording-times.ts';
+import { WriteLimit } from './write-limit.ts';
 
 /** Minimum interval between end-of-stream checks, which allocate and contend for the publisher's cache line. */
 const END_CHECK_INTERVAL_NS = 50_000;
@@ -62,6 +63,7 @@ const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
 export interface RecordingDependencies extends SegmentDependencies {
   readonly clock: Pick<Clock, 'nanoTime' | 'epochMs'>;
   readonly onError: ErrorHandler;
+  readonly sendReply: (reply: RecorderReply) => void;
   readonly counters: CountersReader;
   readonly wakeFile?: WakeFile | undefined;
   readonly mapper: FileMapper;
@@ -72,6 +74,7 @@ export interface RecordingDependencies extends SegmentDependencies {
 export class RecordingSession {
   readonly sync: RecordingSync;
   readonly writer: Readonly<SegmentWriter>;
+  readonly writeLimit: WriteLimit;
   /** Whether data counts as recorded only once it is durable. */
   readonly requiresSync: boolean;
   /** Whether the stream has ended or the image is gone. */
@@ -108,6 +111,7 @@ export class RecordingSession {
     const { joinPosition, segmentFileLength } = command;
     const { counters, mapper, wakeFile } = dependencies;
     this.sync = sync;
+    this.writeLimit = new WriteLimit(command, dependencies.sendReply);
     this.requiresSync = command.syncLevel > 0;
     this.#publishedPosition = joinPosition;
     this.#dependencies = dependencies;
@@ -147,6 +151,7 @@ export class RecordingSession {
     const { writer } = this;
     const { position } = writer;
     this.hasMore = false;
+    this.writeLimit.onWritten(position);
     this.isThrottled = this.requiresSync && position - this.sync.durablePosition > MAX_UNSYNCED_LENGTH;
     if (this.sync.isStopped || this.isThrottled) {
       return 0;
@@ -162,6 +167,9 @@ export class RecordingSession {
       }
       return 0;
     }
+    if (position >= this.writeLimit.position) {
+      return 0; // the grant of the next segment wakes the job
+    }
     const { clock, fileIo } = this.#dependencies;
     const writtenLength = isPaddingFrame(termBuffer, offset) ? DATA_HEADER_BLOCK_LENGTH : length;
     const startNs = clock.nanoTime();
@@ -172,7 +180,7 @@ export class RecordingSession {
       checkKept(this.#keptRange, position);
     }
     const isMessageEnded = hasMessageEnd(source, sourceOffset, length);
-    writer.append(source, sourceOffset, length);
+    writer.append(source, sourceOffset, length, this.writeLimit.position);
     const endNs = clock.nanoTime();
     this.#times?.onBlockWritten(writer.position);
     this.sync.writtenPosition = writer.position;
@@ -185,6 +193,7 @@ export class RecordingSession {
       this.#consumedWaitQueue.signal(); // This signal must come after the subscriber position was moved past the block.
     }
     this.lastWriteNs = endNs;
+    this.writeLimit.onWritten(writer.position);
     fileIo?.add(writtenLength, endNs - startNs);
     const end = offset + length;
     this.hasMore = end === termLength || termBuffer.getInt32Volatile(end) > 0;
@@ -316,8 +325,12 @@ class SegmentWriter implements OpenSegment {
     return this.#nextSegment?.isDiskNearlyFull === true;
   }
 
-  /** Appends a block of whole data frames, or one padding frame. If it throws, `position` has not moved. */
-  append(termBuffer: AtomicBuffer, offset: number, length: number): void {
+  /**
+   * Appends a block of whole data frames, or one padding frame. If it throws, `position` has not moved.
+   *
+   * @param writeLimit no disk space is reserved beyond this position.
+   */
+  append(termBuffer: AtomicBuffer, offset: number, length: number, writeLimit: number): void {
     const { segmentFileLength } = this.#recording;
     if (this.position - this.basePosition === segmentFileLength) {
       this.#rollOver();
@@ -326,7 +339,7 @@ class SegmentWriter implements OpenSegment {
     this.#write(segmentOffset, termBuffer, offset, length);
     this.position += length;
     const bytesPastMidpoint = segmentOffset + length - segmentFileLength / 2;
-    if (bytesPastMidpoint > 0) {
+    if (bytesPastMidpoint > 0 && writeLimit > this.basePosition + segmentFileLength) {
       this.#prepareNext(2 * bytesPastMidpoint);
     }
     if (segmentOffset + length === segmentFileLength) {

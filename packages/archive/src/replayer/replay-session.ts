@@ -180,6 +180,7 @@ export class ReplaySession {
       this.#state = 'ENDED';
       return 1;
     }
+    this.#reader.closeIfPassed(this.#position);
     if (this.#position >= this.#readLimit) {
       return this.#refreshReadLimit() ? 1 : 0;
     }

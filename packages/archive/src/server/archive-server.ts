@@ -54,11 +54,13 @@ import {
 } from './conductor/archive-agents.ts';
 import { ArchiveConductor } from './conductor/archive-conductor.ts';
 import { ControlSessions } from './conductor/control-sessions.ts';
+import { DiskLimits } from './conductor/disk-limits.ts';
 import { hasRetention, Retention } from './conductor/retention.ts';
 import { Scrubber } from './conductor/scrubber.ts';
 import { createOperations } from './conductor/server-operations.ts';
 import { ArchiveIdCheck, checkEndpoints } from './conductor/start-checks.ts';
 import { type ArchiveStorage, openStorage, usesNativeFileFormat } from './open-storage.ts';
+import { diskLimitsOf } from './rules/disk-limit-rules.ts';
 
 export interface ArchiveServer extends Server {
   readonly archiveId: bigint;
@@ -135,6 +137,9 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
       createConductorDependencies(setup, resources, { archiveId, counters, queues, recordingEvents }),
     );
     operations.dependencies.sessions.add(new Scrubber(operations));
+    if (operations.dependencies.diskLimits.length > 0) {
+      operations.dependencies.sessions.add(new DiskLimits(operations));
+    }
     if (hasRetention(config)) {
       operations.dependencies.sessions.add(new Retention(operations, setup.hooks.logger));
     }
@@ -202,6 +207,7 @@ function createConductorDependencies(
     store: storage.store,
     hasCustomChecksum: storage.hasCustomChecksum,
     warnWeakSettings: storage.warnWeakSettings,
+    diskLimits: diskLimitsOf(config),
     durability: new Durability({ ...storage, recorder, sessions }),
     recorder,
     replayer: new AgentOutbox(queues.proxy('to-replayer')),

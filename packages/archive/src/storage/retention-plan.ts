@@ -22,6 +22,8 @@ export interface RetainedSegment {
   readonly basePosition: number;
   /** When the file was last written, on the same clock as the `nowMs` of `planRetention`. */
   readonly modifiedMs: number;
+  /** The length of the segment's time file, if it counts towards `maxBytes`. */
+  readonly indexLength?: number;
 }
 
 export interface RetainedRecording {
@@ -124,9 +126,9 @@ function toDeletion({ descriptor, segments }: RetainedRecording, count: number):
 function segmentCandidates(recording: RetainedRecording): SegmentCandidate[] {
   const { startPosition, stopPosition, segmentFileLength } = recording.descriptor;
   const end = stopPosition === NULL_POSITION ? Number.MAX_SAFE_INTEGER : stopPosition;
-  return recording.segments.map(({ basePosition, modifiedMs }, index) => {
+  return recording.segments.map(({ basePosition, modifiedMs, indexLength = 0 }, index) => {
     const length = Math.min(end, basePosition + segmentFileLength) - Math.max(startPosition, basePosition);
-    return { recording, index, modifiedMs, length: Math.max(0, length) };
+    return { recording, index, modifiedMs, length: Math.max(0, length) + indexLength };
   });
 }
 

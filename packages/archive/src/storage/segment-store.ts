@@ -30,6 +30,11 @@ export class SegmentStore {
     return timeFileName(this.pathOf(recordingId, basePosition));
   }
 
+  timeFileLength(recordingId: number, basePosition: number): number {
+    const path = this.timeFilePathOf(recordingId, basePosition);
+    return this.files.kind(path) === 'file' ? this.files.length(path) : 0;
+  }
+
   /** Adds the time file of each segment to a list of files to delete. It comes first, so that it is never left over. */
   withTimeFiles(names: readonly string[]): string[] {
     return names.flatMap((name) => {
@@ -249,6 +254,13 @@ export class SegmentReader {
     this.#file = this.#store.open(this.#geometry.recordingId, basePosition, 'read');
     this.#basePosition = basePosition;
     return true;
+  }
+
+  /** Closes the open segment if it ends before `position`. An open file would keep its disk space after a deletion. */
+  closeIfPassed(position: number): void {
+    if (position - this.#basePosition >= this.#geometry.segmentFileLength) {
+      this.close();
+    }
   }
 
   /** Reads from the open segment, which must hold `position`. @returns the number of bytes read. */

@@ -129,6 +129,7 @@ export class StorageFixture {
       type: 'startRecording',
       recordingId: recording.recordingId,
       indexesTimes: false,
+      hasDiskLimit: false,
       logFile: stream.logFile,
       joinPosition: stream.position,
       startPosition: recording.startPosition,

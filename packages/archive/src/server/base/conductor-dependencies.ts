@@ -12,6 +12,7 @@ import type { RecorderCommand } from '../../recorder/recorder-commands.ts';
 import type { ReplayerCommand } from '../../replayer/replayer-commands.ts';
 import type { Catalog } from '../../storage/catalog.ts';
 import type { SegmentStore } from '../../storage/segment-store.ts';
+import type { DiskLimit } from '../rules/disk-limit-rules.ts';
 import type { Durability } from './durability.ts';
 import type { PendingChanges } from './pending-changes.ts';
 import type { RecordingEvents } from './recording-events.ts';
@@ -28,6 +29,7 @@ export interface ConductorDependencies {
   readonly markFile: MarkFile;
   readonly catalog: Catalog;
   readonly store: SegmentStore;
+  readonly diskLimits: readonly DiskLimit[];
   readonly durability: Durability;
   /** Whether frames are recorded with a checksum that only the application can verify. */
   readonly hasCustomChecksum: boolean;

@@ -40,7 +40,7 @@ describe('an archive with limits', () => {
     expect(start).toBe(2 * SEGMENT_LENGTH);
     const messages = await replayMessages(fixture, client, recordingId, start);
     expect(messages.slice(1)).toEqual(messagesFrom(MESSAGES - messages.length + 1, messages.length - 1));
-    expect(notices).toEqual([expect.stringMatching(/^retention deleted: recordingId=0 part=before position 524288 /)]);
+    expect(notices.at(-1)).toMatch(/^retention deleted: recordingId=0 part=before position 524288 /);
     await fixture.throughout(
       3 * INTERVAL_MS,
       () => {

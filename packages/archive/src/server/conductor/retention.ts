@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Applies retention limits, which come from the settings or from a client's request. Each pass over the recordings runs
+ * Applies the configured limits on age and count, and the limits of a client's request. Each pass runs
  * in small steps, so that the conductor is not blocked. It deletes with the same operations that serve a client's
  * purge. These operations refuse to delete data that is being recorded or replayed.
  */
@@ -32,9 +32,10 @@ import type { ControlRequest } from '../control/control-request.ts';
 import type { DeletionClient } from '../recording/deletions.ts';
 import { subjectOf, toOwnedResource } from '../rules/permissions.ts';
 import { actionIdsOf } from './request-permissions.ts';
+import type { PurgeOptions } from './segments.ts';
 import type { ServerOperations } from './server-operations.ts';
 
-const RETENTION_INTERVAL_NS = 60_000_000_000;
+export const RETENTION_INTERVAL_NS = 60_000_000_000;
 const result = new RetentionResultFlyweight();
 
 interface RetentionRules extends RetentionLimits {
@@ -51,7 +52,7 @@ interface RetentionOutcome extends RetentionDeletion {
   readonly problem?: string;
 }
 
-const WAITING_FOR_DISK = 'WAITING';
+export const WAITING_FOR_DISK = 'WAITING';
 
 /** One run over all recordings. Each step yields the outcome of a deletion, `WAITING_FOR_DISK` or undefined. */
 type RetentionPass = Generator<RetentionOutcome | typeof WAITING_FOR_DISK | undefined, undefined>;
@@ -112,27 +113,29 @@ function effectiveLimits(
 
 /**
  * Applies one planned deletion, and returns once the catalog change is durable. The files are deleted afterwards, and
- * errors at that stage are logged.
+ * errors at that stage are logged. An eviction returns only when the files are gone.
  */
-function* applyDeletion(
+export function* applyDeletion(
   { segments }: ServerOperations,
   deletion: RetentionDeletion,
+  options: PurgeOptions = {},
 ): Generator<typeof WAITING_FOR_DISK, RetentionOutcome> {
   let outcome: RetentionOutcome | undefined;
+  const onDeleted = (): void => {
+    outcome ??= { ...deletion, isDeleted: true };
+  };
   const client: DeletionClient = {
-    ok: () => {
-      outcome ??= { ...deletion, isDeleted: true };
-    },
+    ok: options.isEviction ? () => undefined : onDeleted,
     fail: (error) => {
       outcome ??= { ...deletion, isDeleted: false, problem: toError(error).message };
     },
-    signal: () => undefined,
+    signal: onDeleted,
   };
   try {
     if (deletion.newStartPosition === undefined) {
-      segments.purge(client, deletion.recordingId);
+      segments.purge(client, deletion.recordingId, options);
     } else {
-      segments.purgeSegments(client, deletion.recordingId, deletion.newStartPosition);
+      segments.purgeSegments(client, deletion.recordingId, deletion.newStartPosition, options);
     }
   } catch (error) {
     client.fail(error);
@@ -144,23 +147,45 @@ function* applyDeletion(
 }
 
 export function hasRetention(config: ArchiveConfig): boolean {
-  const { retentionMaxAgeNs, retentionMaxBytes, retentionMaxCount } = config;
-  return [retentionMaxAgeNs, retentionMaxBytes, retentionMaxCount].some((limit) => limit !== undefined);
+  return config.retentionMaxAgeNs !== undefined || config.retentionMaxCount !== undefined;
 }
 
-/** Periodically applies the configured retention limits, and logs each deletion. */
+/** Logs what retention does, without repeating the last message about a recording. */
+export class RetentionLog {
+  readonly #logger: ComponentLogger;
+  readonly #lastMessages = new Map<number, string>();
+
+  constructor(logger: ComponentLogger) {
+    this.#logger = logger;
+  }
+
+  add(outcome: RetentionOutcome): void {
+    const { recordingId, problem, isDeleted } = outcome;
+    this.logOnce(recordingId, problem === undefined ? 'RETENTION' : 'RETENTION_DELAYED', formatOutcome(outcome));
+    if (isDeleted) {
+      this.#lastMessages.delete(recordingId);
+    }
+  }
+
+  logOnce(recordingId: number, code: LogCode, text: MessageText): void {
+    if (this.#lastMessages.get(recordingId) !== plainText(text)) {
+      this.#lastMessages.set(recordingId, plainText(text));
+      this.#logger.log(code, text);
+    }
+  }
+}
+
+/** Periodically applies the configured limits on age and count, and logs each deletion. */
 export class Retention implements Session {
   readonly isDone = false;
   readonly #archive: ServerOperations;
-  readonly #logger: ComponentLogger;
-  /** The last log message per recording id, used to suppress duplicates. */
-  readonly #lastLogMessages = new Map<number, string>();
+  readonly #log: RetentionLog;
   #nextPassNs: number | undefined;
   #pass: RetentionPass | undefined;
 
   constructor(archive: ServerOperations, logger: ComponentLogger) {
     this.#archive = archive;
-    this.#logger = logger;
+    this.#log = new RetentionLog(logger);
   }
 
   get isDormant(): boolean {
@@ -180,11 +205,7 @@ export class Retention implements Session {
         return 0;
       }
       if (value !== undefined) {
-        this.#logOnce(
-          value.recordingId,
-          value.problem === undefined ? 'RETENTION' : 'RETENTION_DELAYED',
-          formatOutcome(value),
-        );
+        this.#log.add(value);
       }
       if (done !== true) {
         return 1;
@@ -225,15 +246,8 @@ export class Retention implements Session {
       if (expiredUpToPosition > Math.max(segmentBasePosition(recording, position), recording.startPosition)) {
         const problem = withFields`retention cannot delete expired data because it is in the last segment of an active recording: recordingId=${recordingId}`;
         const advice = 'Have the publisher start a new recording regularly, or use a topic from @aeron/topics';
-        this.#logOnce(recordingId, 'RETENTION_DELAYED', withFields`${problem}. ${advice}`);
+        this.#log.logOnce(recordingId, 'RETENTION_DELAYED', withFields`${problem}. ${advice}`);
       }
-    }
-  }
-
-  #logOnce(recordingId: number, code: LogCode, text: MessageText): void {
-    if (this.#lastLogMessages.get(recordingId) !== plainText(text)) {
-      this.#lastLogMessages.set(recordingId, plainText(text));
-      this.#logger.log(code, text);
     }
   }
 }
@@ -241,7 +255,6 @@ export class Retention implements Session {
 function retentionRules(config: ArchiveConfig): RetentionRules {
   return {
     maxAgeMs: config.retentionMaxAgeNs === undefined ? undefined : config.retentionMaxAgeNs / NS_PER_MS,
-    maxBytes: config.retentionMaxBytes,
     maxCount: config.retentionMaxCount,
     streamIds: config.retentionStreamIds?.map(Number),
     isDryRun: config.retentionDryRun,

@@ -50,6 +50,11 @@ export interface SegmentsCollaborators {
   readonly deletions: Deletions;
 }
 
+export interface PurgeOptions {
+  /** Whether replays that still need the data are stopped with an error. By default they make the purge fail. */
+  readonly isEviction?: boolean;
+}
+
 export class Segments {
   readonly #dependencies: ConductorDependencies;
   readonly #operations: SegmentsCollaborators;
@@ -99,7 +104,7 @@ export class Segments {
         durability.onTruncated(recordingId);
       },
       *finish() {
-        yield* until('AWAIT_REPLAYS', () => stoppedReplays.every((replay) => replay.isDone) || undefined);
+        yield* awaitReplays(stoppedReplays);
         if (truncatesSegment) {
           yield* sessions.acquireSyncPermit();
           clearTail();
@@ -112,13 +117,13 @@ export class Segments {
    * Deletes a recording. Responds with its segment count. @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING,
    * GENERIC.
    */
-  purge(request: DeletionClient, recordingId: number): void {
+  purge(request: DeletionClient, recordingId: number, { isEviction = false }: PurgeOptions = {}): void {
     const { replays, deletions } = this.#operations;
     const { catalog, durability, store } = this.#dependencies;
     const { stopPosition } = requireRecording(catalog, recordingId);
     const check = (): void => {
       const recording = requireRecording(catalog, recordingId);
-      if (replays.of(recordingId).length > 0) {
+      if (!isEviction && replays.of(recordingId).length > 0) {
         throw new ArchiveError('ACTIVE_RECORDING', `cannot purge recording with active replay ${recordingId}`);
       }
       checkStopped(recording, 'purge');
@@ -136,15 +141,21 @@ export class Segments {
     const timeIndexFileNames = [coarseTimeFileName(recordingId)].filter(
       (name) => store.files.kind(`${store.directory}/${name}`) === 'file',
     );
+    let stoppedReplays: readonly ActiveReplay[] = [];
+    const compactCatalog = (): Task<void> => this.#compactCatalog();
     deletions.start(request, {
       recordingId,
       fileNames: [...segments, ...timeIndexFileNames],
       count: segments.length,
       check,
-      apply: () => catalog.updateWithoutSync(recordingId, { state: RecordingState.DELETED }),
-      finish: () => {
+      apply: () => {
+        catalog.updateWithoutSync(recordingId, { state: RecordingState.DELETED });
+        stoppedReplays = this.#evictReplays(recordingId, Number.POSITIVE_INFINITY);
+      },
+      *finish() {
         durability.onPurged(recordingId);
-        return this.#compactCatalog();
+        yield* awaitReplays(stoppedReplays);
+        yield* compactCatalog();
       },
     });
   }
@@ -166,8 +177,14 @@ export class Segments {
   }
 
   /** Detaches and deletes the segments before a position, and responds with the count. @throws ArchiveError. */
-  purgeSegments(request: DeletionClient, recordingId: number, newStartPosition: number): void {
-    const recording = this.#checkNewStartPosition(recordingId, newStartPosition);
+  purgeSegments(
+    request: DeletionClient,
+    recordingId: number,
+    newStartPosition: number,
+    { isEviction = false }: PurgeOptions = {},
+  ): void {
+    const recording = this.#checkNewStartPosition(recordingId, newStartPosition, isEviction);
+    let stoppedReplays: readonly ActiveReplay[] = [];
     this.#operations.deletions.checkNoDeletionOrMove(recordingId);
     const firstBasePosition = segmentBasePosition(recording, recording.startPosition);
     const fileNames = this.#segmentFileNames(
@@ -178,8 +195,12 @@ export class Segments {
       recordingId,
       fileNames,
       count: fileNames.length,
-      check: () => void this.#checkNewStartPosition(recordingId, newStartPosition),
-      apply: () => this.#dependencies.catalog.updateWithoutSync(recordingId, { startPosition: newStartPosition }),
+      check: () => void this.#checkNewStartPosition(recordingId, newStartPosition, isEviction),
+      apply: () => {
+        this.#dependencies.catalog.updateWithoutSync(recordingId, { startPosition: newStartPosition });
+        stoppedReplays = this.#evictReplays(recordingId, newStartPosition);
+      },
+      finish: () => awaitReplays(stoppedReplays),
     });
   }
 
@@ -302,13 +323,28 @@ export class Segments {
     }
   }
 
+  /** Stops the replays that still need data before a position. It runs with the catalog change, so none can restart. */
+  #evictReplays(recordingId: number, newStartPosition: number): readonly ActiveReplay[] {
+    const replays = this.#operations.replays.of(recordingId).filter(({ position }) => position < newStartPosition);
+    for (const replay of replays) {
+      const text = withFields`the replay was stopped, because the disk limit deleted its next data: recordingId=${recordingId} position=${replay.position}`;
+      const error = new ArchiveError('INVALID_POSITION', text);
+      replay.fail(error);
+      replay.stop(error.message);
+    }
+    return replays;
+  }
+
   /** @throws ArchiveError unless the start of the recording may be moved to `newStartPosition`. */
-  #checkNewStartPosition(recordingId: number, newStartPosition: number): RecordingDescriptor {
+  #checkNewStartPosition(recordingId: number, newStartPosition: number, isEviction = false): RecordingDescriptor {
     const recording = requireRecording(this.#dependencies.catalog, recordingId);
     const endPosition = this.#operations.recordings.find(recordingId)?.position ?? recording.stopPosition;
     checkNewStartPosition(recording, newStartPosition, endPosition);
     const replays = this.#operations.replays.of(recordingId).filter(({ position }) => position < newStartPosition);
-    checkNoReplays(replays, withFields`invalid detach: replay in progress - newStartPosition=${newStartPosition}`);
+    checkNoReplays(
+      isEviction ? [] : replays,
+      withFields`invalid detach: replay in progress - newStartPosition=${newStartPosition}`,
+    );
     return recording;
   }
 
@@ -321,6 +357,10 @@ export class Segments {
       return segment !== undefined && isWanted(segment.basePosition);
     });
   }
+}
+
+function* awaitReplays(replays: readonly ActiveReplay[]): Task<void> {
+  yield* until('AWAIT_REPLAYS', () => replays.every((replay) => replay.isDone) || undefined);
 }
 
 /** @throws ArchiveError if there are any replays. The message lists them. */

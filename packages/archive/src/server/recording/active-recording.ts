@@ -18,6 +18,7 @@ import { bootTag } from '../../storage/recovery-mark.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
+import type { SegmentRequest } from '../rules/disk-limit-rules.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
 
 type State = 'INIT' | 'RECORDING' | 'INACTIVE' | 'STOPPED';
@@ -43,6 +44,9 @@ export interface ActiveRecordingInfo {
 }
 
 export class ActiveRecording implements Session {
+  /** With a disk limit: the position up to which the recorder may write, and its request for more. */
+  writeLimit: number;
+  segmentRequest: SegmentRequest | undefined;
   readonly #dependencies: ConductorDependencies;
   /** The request that started the recording. */
   readonly #request: ControlRequest;
@@ -66,6 +70,7 @@ export class ActiveRecording implements Session {
     this.#request = request;
     this.#info = info;
     this.#announcedPosition = info.image.joinPosition;
+    this.writeLimit = info.image.joinPosition;
     this.#state = new StateMachine<State>(`recording-${recordingId}`, TRANSITIONS, 'INIT', (oldState, newState) =>
       this.#logTransition(oldState, newState),
     );
@@ -97,6 +102,12 @@ export class ActiveRecording implements Session {
 
   get isDone(): boolean {
     return this.#state.current === 'STOPPED';
+  }
+
+  grantSegment(writeLimit: number): void {
+    this.writeLimit = writeLimit;
+    this.segmentRequest = undefined;
+    this.#dependencies.recorder.send({ type: 'grantSegment', recordingId: this.recordingId, writeLimit });
   }
 
   /** Stops the recording at its current position. */
@@ -264,7 +275,7 @@ export class ActiveRecording implements Session {
   #start(counter: Counter, policy: SyncPolicy): void {
     const { image, recording } = this.#info;
     const { joinPosition, subscriberPositionId } = image;
-    const { aeron, durability, logger, recorder, recordingEvents } = this.#dependencies;
+    const { aeron, config, diskLimits, durability, logger, recorder, recordingEvents } = this.#dependencies;
     counter.set(joinPosition);
     this.#publishFailure(undefined);
     this.#signal(this.#info.startSignal, joinPosition);
@@ -282,6 +293,7 @@ export class ActiveRecording implements Session {
       ...policy,
       // A cluster's log has its own timestamps.
       indexesTimes: !this.hasCopiedTimes && !this.#request.session.shouldProtectRecordings,
+      hasDiskLimit: !config.retentionDryRun && diskLimits.some(({ covers }) => covers(recording.streamId)),
       logFile: image.filePath,
       mayBeOverrun: image.subscription.isLatest === true,
       joinPosition,

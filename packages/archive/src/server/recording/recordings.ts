@@ -8,6 +8,7 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import { FIRST_RECORDING_PARAMETER, recordingKey } from '../../common/feed-channel.ts';
 import { losslessChannel } from '../../common/lossless-channel.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
+import { clusterRetentionProblem } from '../../config/recording-settings.ts';
 import { type RecorderReply, type RecordingWarning, warningText } from '../../recorder/recorder-commands.ts';
 import { corruptionText } from '../../storage/commit-file.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
@@ -37,6 +38,8 @@ export interface RequestedRecording {
 export class Recordings {
   /** The disk space status, replaced on each change. Undefined until space first runs low. */
   storageSpace: StorageSpace | undefined;
+  /** Whether a recording has stopped or has asked for a segment since the disk limits were last checked. */
+  needsDiskCheck = false;
   readonly #problems = new ActiveProblems<'lowSpace'>();
   readonly #dependencies: ConductorDependencies;
   readonly #requesterIdentities = new WeakMap<RecordingSubscription, Identity>();
@@ -88,6 +91,7 @@ export class Recordings {
       this.#checkExtendable(extendedRecordingId, streamId);
     }
     this.#checkSpace(request.session.shouldProtectRecordings);
+    this.#checkClusterRetention(request, streamId);
     const uri = ChannelUri.parse(requested.channel);
     const isFirstRecording = uri.remove(FIRST_RECORDING_PARAMETER) !== undefined;
     const channel = isFirstRecording ? uri.toString() : requested.channel;
@@ -215,8 +219,16 @@ export class Recordings {
   onReply(reply: RecorderReply): void {
     if (reply.type === 'recordingStopped') {
       this.find(reply.recordingId)?.onStopped(reply);
+      this.needsDiskCheck = true;
       if (reply.error?.code === 'STORAGE_SPACE') {
         this.#updateSpace({ failedRecordingCount: (this.storageSpace?.failedRecordingCount ?? 0) + 1 });
+      }
+    } else if (reply.type === 'segmentNeeded') {
+      const recording = this.find(reply.recordingId);
+      // A request with a lower position was sent before the last grant arrived.
+      if (recording?.writeLimit === reply.position) {
+        recording.segmentRequest = reply;
+        this.needsDiskCheck = true;
       }
     } else if (reply.type === 'recordingDurable') {
       this.#dependencies.durability.onDurable(reply);
@@ -277,6 +289,14 @@ export class Recordings {
   /** @throws ArchiveError while the end of the recording is being truncated, deleted or moved. */
   checkEndIdle(recordingId: number): void {
     this.#deletions.checkEndIdle(recordingId);
+  }
+
+  /** Only here does the archive learn the streams of a member that runs in another process. */
+  #checkClusterRetention({ session }: ControlRequest, streamId: number): void {
+    const problem = session.shouldProtectRecordings && clusterRetentionProblem(this.#dependencies.config, [streamId]);
+    if (problem) {
+      throw new ArchiveError('GENERIC', problem);
+    }
   }
 
   #checkExtendable(recordingId: number, streamId: number): void {
