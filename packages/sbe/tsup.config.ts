@@ -2,4 +2,6 @@
 import { defineConfig } from 'tsup';
 import { packageBuild } from '../../tools/build/tsup-preset.ts';
 
-export default defineConfig(packageBuild({ index: 'src/index.ts', 'bin/aeron-sbe': 'src/bin/aeron-sbe.ts' }));
+export default defineConfig(
+  packageBuild({ index: 'src/index.ts', internal: 'src/internal.ts', 'bin/aeron-sbe': 'src/bin/aeron-sbe.ts' }),
+);

@@ -11,6 +11,7 @@
 export type { Checksum } from './checksum/checksum.ts';
 export * from './client.ts';
 export type { ArchiveConfig } from './config/archive-config.ts';
+export { ArchiveDirectory, type DirectoryReplayOptions, type RecordedMessage } from './directory/archive-directory.ts';
 export { ArchivingMediaDriver, type ArchivingMediaDriverOptions } from './launcher/archiving-media-driver.ts';
 export { Archive } from './server/archive.ts';
 export type { ArchiveDependencies, ArchiveOptions } from './server/archive-options.ts';

@@ -43,6 +43,7 @@ export { Header } from './subscription/header.ts';
 export { requireKeptRange } from './subscription/latest-message.ts';
 export type { RecordingOrigin } from './subscription/message.ts';
 export { MAX_BATCH_MESSAGES, MessageBatchScanner } from './subscription/message-batch-scanner.ts';
+export { copyMessage } from './subscription/message-copies.ts';
 export { MessageReader, type ReadMode } from './subscription/message-reader.ts';
 export { checkPollArguments } from './waiting/arguments.ts';
 export { DriverShutdownError } from './waiting/client-errors.ts';

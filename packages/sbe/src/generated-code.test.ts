@@ -3,7 +3,7 @@
 import { inspect } from 'node:util';
 import * as runtime from '@aeron/codecs/sbe';
 import { loadGenerated } from '../../../tests/support/sbe/load-generated.ts';
-import { decodeMessages } from './commands/decode.ts';
+import { createDecoder } from './commands/decode.ts';
 import { readSchema } from './schema/schema.ts';
 
 const u16 = (...names: string[]): string =>
@@ -114,12 +114,7 @@ it.each(['bigint', 'number'] as const)('gives exact JSON, also without generated
   };
   expect(JSON.parse(JSON.stringify(order))).toEqual(fields);
   const capture = Uint8Array.of(9, ...order.buffer.bytes, 9, ...order.buffer.bytes.slice(0, -1));
-  const messages = decodeMessages(
-    readSchema(FILE, () => FILE, int64),
-    capture,
-    0,
-    1,
-  );
+  const messages = createDecoder(readSchema(FILE, () => FILE, int64))(capture, 0, 1);
   expect(messages.next().value).toEqual({ offset: 1, message: 'Order', version: 1, fields });
   expect(() => messages.next()).toThrow('failed to decode the message at offset=86');
 });

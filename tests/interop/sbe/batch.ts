@@ -8,9 +8,9 @@ import { fileURLToPath } from 'node:url';
 import * as runtime from '@aeron/codecs/sbe';
 import { buildSync } from 'esbuild';
 import fc from 'fast-check';
-import { readIncludedFile, readSchemaFile } from '../../../packages/sbe/src/bin/schema-files.ts';
-import { decodeMessages } from '../../../packages/sbe/src/commands/decode.ts';
+import { createDecoder } from '../../../packages/sbe/src/commands/decode.ts';
 import { generateSbe } from '../../../packages/sbe/src/commands/generate.ts';
+import { readIncludedFile, readSchemaFile } from '../../../packages/sbe/src/commands/schema-files.ts';
 import { type ParsedSchema, readSchema } from '../../../packages/sbe/src/schema/schema.ts';
 import { valuesOf } from '../../../tools/codegen/sbe-values.ts';
 import { runMaven } from '../../support/maven.ts';
@@ -135,7 +135,7 @@ function compare({ model, create, sent }: Ours, directory: string, successor: st
       strictEqual(Buffer.from(written).toString('hex'), hex);
     }
     deepStrictEqual(
-      Array.from(decodeMessages(model, bytes), ({ fields }) => fields),
+      Array.from(createDecoder(model)(bytes), ({ fields }) => fields),
       [message.toJSON()],
     );
   }

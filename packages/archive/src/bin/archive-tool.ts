@@ -9,6 +9,7 @@ import {
   EXIT_FAILURE,
   findCommand,
   integer,
+  list,
   NS_PER_MS,
   nodePlatform,
   printOnTerminal,
@@ -30,6 +31,10 @@ const settings = settingsTable({
   maxAgeNs: duration({ doc: 'Maximum age of the data to retain, such as 7d.' }),
   maxBytes: size({ doc: 'Maximum number of recorded bytes to retain, such as 10g.' }),
   maxCount: integer({ min: 0, doc: 'Maximum number of recordings to retain.' }),
+  from: text({ doc: 'Export the messages from this time on, such as 2026-12-18T10:30:00Z.' }),
+  to: text({ doc: 'Export the messages before this time.' }),
+  streams: list({ doc: 'Export only these streams, optionally with names, such as 1001:camera,1002:lidar.' }),
+  schema: text({ doc: 'SBE schema (XML) with which JSON Lines are decoded. It needs the package @aeron/sbe.' }),
 });
 
 /** One stdin reader for all questions, because closing a reader would discard the answers that it has buffered. */
@@ -56,9 +61,14 @@ void runProgram(
       maxAgeNs: '--max-age <duration>',
       maxBytes: '--max-bytes <size>',
       maxCount: '--max-count <n>',
+      from: '--from <time>',
+      to: '--to <time>',
+      streams: '--streams <list>',
+      schema: '--schema <file>',
     },
     examples: [
       'archive-tool /data/archive list',
+      'archive-tool /data/archive export run.mcap --from 2026-12-18T10:30:00Z',
       'archive-tool /data/archive verify 7 -a',
       'archive-tool /data/archive retain --max-bytes 10g --dry-run',
     ],
@@ -97,6 +107,11 @@ void runProgram(
           maxAgeMs: options.maxAgeNs === undefined ? undefined : options.maxAgeNs / NS_PER_MS,
           maxBytes: options.maxBytes,
           maxCount: options.maxCount,
+          from: options.from,
+          to: options.to,
+          streams: options.streams,
+          schema: options.schema,
+          signal: context.signal,
         }),
       ).finally(() => terminal?.close()); // an open terminal would keep the process alive
       // Fail if a confirmation was declined. Otherwise a script with empty stdin would change nothing but exit with 0.

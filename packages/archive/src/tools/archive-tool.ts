@@ -6,6 +6,7 @@
  */
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { AeronError, type CommandInfo, toByteCount } from '@aeron/core/internal';
+import type { ExportOptions } from '../export/export-options.ts';
 import type { RetentionLimits } from '../storage/retention-plan.ts';
 import { addChecksums } from './add-checksums.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
@@ -13,6 +14,7 @@ import { changeState } from './change-state.ts';
 import { compact, deleteOrphanedSegments } from './delete-files.ts';
 import { describe, describeAll, describeRecording, printErrors } from './describe.ts';
 import { dump } from './dump.ts';
+import { exportRecordings } from './export.ts';
 import { list } from './list.ts';
 import { migrate } from './migrate.ts';
 import { retain } from './retain.ts';
@@ -21,7 +23,7 @@ import { readMarkFileContents, withArchiveStopped } from './tool-context.ts';
 import { verify } from './verify.ts';
 
 /** Values of the command-line options. */
-export interface ArchiveToolOptions extends RetentionLimits {
+export interface ArchiveToolOptions extends RetentionLimits, ExportOptions {
   readonly isComplete: boolean;
   readonly checksum: string | undefined;
   readonly isDryRun: boolean;
@@ -65,6 +67,13 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     doc: 'Prints recordings with their data. Asks whether to continue after every [limit] fragments.',
     options: ['yes'],
     run: (context, [limit]) => dump(context, limit === undefined ? undefined : parseId(limit)),
+  },
+  export: {
+    group: 'Inspect',
+    usage: '<file> [recordingIds...]',
+    doc: 'Writes recordings in time order into one file: MCAP for a name that ends with .mcap, or JSON Lines for .jsonl.',
+    options: ['from', 'to', 'streams', 'schema', 'yes'],
+    run: (context, [file = '', ...ids], options) => exportRecordings(context, file, ids.map(parseId), options),
   },
   errors: {
     group: 'Inspect',

@@ -2,13 +2,12 @@
 /** `list`: a table of the recordings. It changes nothing, so it also works on a running archive. */
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { alignColumns, formatHumanDuration, formatHumanSize } from '@aeron/core/internal';
+import { skippedBytesOf } from '../common/recording-gap.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findIntactEnd } from '../storage/recording-end.ts';
 import { readCatalog } from './catalog-view.ts';
 import { descriptorInfo, printCatalogProblems } from './describe.ts';
 import { type ArchiveToolContext, checkToolContext, isArchiveRunning, segmentStoreOf } from './tool-context.ts';
-
-const HEADING = ['ID', 'STREAM', 'STATE', 'SIZE', 'STARTED', 'STOPPED', 'CHANNEL'];
 
 /** Prints each recording that is not deleted, with its size and its age. */
 export function list(context: ArchiveToolContext): void {
@@ -22,7 +21,10 @@ export function list(context: ArchiveToolContext): void {
     timeMs < 0 ? '-' : `${formatHumanDuration(Math.max(0, Math.round(nowMs - timeMs)))} ago`;
   const rows: unknown[][] = [];
   const jsonRows: object[] = [];
-  for (const recording of recordings.filter(({ state }) => state !== RecordingState.DELETED)) {
+  const listed = recordings.filter(({ state }) => state !== RecordingState.DELETED);
+  const gaps = new Map(listed.map((each) => [each, descriptorProblem(each) === undefined ? skippedBytesOf(each) : 0]));
+  const hasGaps = [...gaps.values()].some((length) => length > 0);
+  for (const [recording, skippedBytes] of gaps) {
     const { recordingId, streamId, startPosition, startTimestamp, stopTimestamp, originalChannel } = recording;
     const status = statusOf(recording, isRunning);
     // An active recording has no stop position, so scan its last segment to find where it ends.
@@ -31,18 +33,29 @@ export function list(context: ArchiveToolContext): void {
         ? findIntactEnd(store, recording, segments.get(recordingId)?.at(-1) ?? 0).position
         : recording.stopPosition;
     const bytes = Math.max(0, endPosition - startPosition);
-    jsonRows.push({ ...descriptorInfo(recording), status, bytes });
+    jsonRows.push({ ...descriptorInfo(recording), status, bytes, ...(skippedBytes > 0 && { skippedBytes }) });
     rows.push([
       recordingId,
       streamId,
       status,
       formatHumanSize(bytes),
+      ...(hasGaps ? [skippedBytes > 0 ? formatHumanSize(skippedBytes) : '-'] : []),
       formatAge(startTimestamp),
       formatAge(stopTimestamp),
       originalChannel,
     ]);
   }
-  const [heading, ...lines] = alignColumns([HEADING, ...rows]);
+  const columns = [
+    'ID',
+    'STREAM',
+    'STATE',
+    'SIZE',
+    ...(hasGaps ? ['GAP BEFORE'] : []),
+    'STARTED',
+    'STOPPED',
+    'CHANNEL',
+  ];
+  const [heading, ...lines] = alignColumns([columns, ...rows]);
   for (const [index, line] of lines.entries()) {
     context.print(index === 0 ? `${heading}\n${line}` : line, jsonRows[index]);
   }

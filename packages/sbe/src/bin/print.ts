@@ -5,9 +5,8 @@ import { addAbortSignal } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { AeronError, boolean, settingsTable, size, withFields } from '@aeron/core/internal';
 import type { Program } from '@aeron/core/internal-program';
-import { decodeMessages } from '../commands/decode.ts';
-import { readSchema } from '../schema/schema.ts';
-import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';
+import { loadDecoder } from '../commands/decode.ts';
+import { advise } from '../commands/schema-files.ts';
 
 const settings = settingsTable({
   hex: boolean({ default: false, doc: 'Read the input as hexadecimal text, with two digits per byte.' }),
@@ -29,11 +28,11 @@ export const printProgram: Program<typeof settings> = {
   run: async (context) => {
     const [path = '', capture] = context.arguments;
     const { hex, offset, prefix } = context.resolve();
-    const schema = readSchema(readSchemaFile(path), readIncludedFile, 'bigint');
+    const decode = loadDecoder(path);
     const input = await (capture === undefined
       ? buffer(addAbortSignal(context.signal, process.stdin))
       : readFile(capture));
-    for (const message of decodeMessages(schema, hex ? parseHex(input.toString()) : input, offset, prefix)) {
+    for (const message of decode(hex ? parseHex(input.toString()) : input, offset, prefix)) {
       context.print(JSON.stringify(message), message);
     }
     return undefined;

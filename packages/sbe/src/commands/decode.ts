@@ -4,8 +4,9 @@ import { AtomicBuffer, type SbeJson, SbeJsonReader } from '@aeron/codecs/sbe';
 import { AeronError, withFields } from '@aeron/core/internal';
 import { blockLayout, compositeLayout, type LayoutTypes } from '../emit/layouts.ts';
 import type { Definition } from '../model/model.ts';
-import type { ParsedSchema } from '../schema/schema.ts';
+import { type ParsedSchema, readSchema } from '../schema/schema.ts';
 import { parseEnumValue } from '../schema/values.ts';
+import { readIncludedFile, readSchemaFile } from './schema-files.ts';
 
 /** One message that was decoded from captured bytes. */
 export interface DecodedMessage {
@@ -24,17 +25,31 @@ export interface DecodedMessage {
  * @param prefixLength bytes to skip in front of each message, such as a framing header.
  * @throws AeronError INVALID_MESSAGE with the offset of the first message that can't be read.
  */
-export function* decodeMessages(
-  { schema, definitions, messages }: ParsedSchema,
-  bytes: Uint8Array,
-  start = 0,
-  prefixLength = 0,
-): Generator<DecodedMessage> {
-  const { header, isLittleEndian } = schema;
+export type MessageDecoder = (bytes: Uint8Array, start?: number, prefixLength?: number) => Generator<DecodedMessage>;
+
+type Layouts = ReadonlyMap<number, { readonly name: string; readonly layout: ReturnType<typeof blockLayout> }>;
+
+/** Reads a schema file. @throws SchemaError. */
+export function loadDecoder(path: string): MessageDecoder {
+  return createDecoder(readSchema(readSchemaFile(path), readIncludedFile, 'bigint'));
+}
+
+export function createDecoder({ schema, definitions, messages }: ParsedSchema): MessageDecoder {
   const types = layoutTypes(definitions);
-  const byTemplateId = new Map(
+  const layouts = new Map(
     messages.map((each) => [each.templateId, { name: each.name, layout: blockLayout(each, types) }]),
   );
+  return (bytes, start = 0, prefixLength = 0) => decodeMessages(schema, layouts, bytes, start, prefixLength);
+}
+
+function* decodeMessages(
+  schema: ParsedSchema['schema'],
+  byTemplateId: Layouts,
+  bytes: Uint8Array,
+  start: number,
+  prefixLength: number,
+): Generator<DecodedMessage> {
+  const { header, isLittleEndian } = schema;
   const buffer = new AtomicBuffer(bytes);
   let end = start;
   while (end !== bytes.length) {

@@ -88,12 +88,7 @@ export function checkReplayArguments(recordings: number | readonly number[], opt
   });
   checkLiveOptions(options);
   const { from, end, speed, times, live } = options;
-  if (typeof recordings !== 'number') {
-    checkDistinct(recordings);
-    // A position belongs to one recording, and an idle recording that is followed would hold up the others.
-    checkArgument('from of a list of recordings', from ?? 'start', Expect.either(Expect.oneOf('start'), Expect.date));
-    checkArgument('end of a list of recordings', end ?? 'now', Expect.either(Expect.oneOf('now'), Expect.date));
-  }
+  checkListRange(recordings, options);
   if (from === 'now' && end instanceof Date) {
     throw new AeronError('INVALID_ARGUMENT', "from: 'now' cannot be combined with a Date as end. Use a signal to stop");
   }
@@ -102,6 +97,15 @@ export function checkReplayArguments(recordings: number | readonly number[], opt
   }
   if (live !== undefined && (typeof recordings !== 'number' || speed !== undefined)) {
     throw new AeronError('INVALID_ARGUMENT', 'live cannot be combined with a list of recordings or a speed');
+  }
+}
+
+/** A position belongs to one recording, and an idle recording that is followed would hold up the others. */
+export function checkListRange(recordings: number | readonly number[], { from, end }: RecordingMessagesOptions): void {
+  if (typeof recordings !== 'number') {
+    checkDistinct(recordings);
+    checkArgument('from of a list of recordings', from ?? 'start', Expect.either(Expect.oneOf('start'), Expect.date));
+    checkArgument('end of a list of recordings', end ?? 'now', Expect.either(Expect.oneOf('now'), Expect.date));
   }
 }
 
@@ -116,7 +120,7 @@ export function checkLiveOptions({ live, times }: Pick<RecordingMessagesOptions,
   }
 }
 
-function needsTimes(recordings: number | readonly number[], { speed, end }: RecordingMessagesOptions): boolean {
+export function needsTimes(recordings: number | readonly number[], { speed, end }: RecordingMessagesOptions): boolean {
   return typeof recordings !== 'number' || speed !== undefined || end instanceof Date;
 }
 

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads recordings straight from the files of an archive directory. */
+import type { Message } from '@aeron/client';
+import { onAbort } from '@aeron/client/internal';
+import { MAX_POSITION } from '@aeron/codecs/internal';
+import {
+  checkArgument,
+  checkNoNewerFiles,
+  checkOptions,
+  Expect,
+  ExpectObject,
+  NS_PER_MS,
+  nodePlatform,
+  type Platform,
+  withFields,
+} from '@aeron/core/internal';
+import type { RecordingFilter } from '../client/control/archive-access.ts';
+import type { RecordingDescriptor } from '../client/control/recording-descriptor.ts';
+import { FollowError, recordingNotFound } from '../client/following/follow-error.ts';
+import { checkListRange, needsTimes, type RecordingMessagesOptions } from '../client/following/recording-messages.ts';
+import { skippedBytesOf } from '../common/recording-gap.ts';
+import { noTimesError, RECORDING_IDS, SPEED, TimeMerge } from '../common/time-merge.ts';
+import { frameProblem } from '../storage/frame-cursor.ts';
+import type { RecordingDescriptor as CatalogEntry } from '../storage/recording-descriptor.ts';
+import { SegmentStore } from '../storage/segment-store.ts';
+import { findExtent, readDirectoryCatalog } from './directory-catalog.ts';
+import { StoredReader } from './stored-reader.ts';
+
+/** Files are read synchronously, so an iteration yields to the event loop at this interval. */
+const TIME_SLICE_NS = 2_000_000;
+
+/** A message that was read from a file, and therefore has no image. */
+export type RecordedMessage = Omit<Message, 'image'>;
+
+/** The options of `ArchiveDirectory.replay`. They mean the same as in `ArchiveClient.replay`. */
+export interface DirectoryReplayOptions extends Pick<RecordingMessagesOptions, 'speed' | 'signal'> {
+  /** Where to start reading. Default `start`. */
+  readonly from?: number | 'start' | Date | undefined;
+  /** Where to stop. By default, and at the latest, that is the end of the recording when the iteration starts. */
+  readonly end?: number | 'now' | Date | undefined;
+}
+
+/**
+ * The recordings in an archive's directory, or in a copy of it. Reading needs no media driver and no archive, and writes
+ * nothing. An archive may be recording into the directory.
+ */
+export class ArchiveDirectory {
+  readonly #platform: Platform;
+  readonly #store: SegmentStore;
+
+  private constructor(platform: Platform, store: SegmentStore) {
+    this.#platform = platform;
+    this.#store = store;
+  }
+
+  /**
+   * Opens a directory. Files are open only during an iteration, so there is nothing to close.
+   *
+   * @throws AeronError FILE_ACCESS if it is not an archive directory, FORMAT_TOO_NEW.
+   */
+  static open(path: string, options: { readonly platform?: Platform | undefined } = {}): ArchiveDirectory {
+    checkArgument('path', path, Expect.name);
+    checkOptions('options', options, { platform: ExpectObject.platform });
+    const { platform = nodePlatform() } = options;
+    const store = new SegmentStore(platform.files, platform.files.canonical(path));
+    readDirectoryCatalog(store);
+    checkNoNewerFiles(store.files, store.directory);
+    return new ArchiveDirectory(platform, store);
+  }
+
+  /** The recordings, oldest first. The stop position is -1 if a recording is active, or if its archive was killed. */
+  recordings(filter: Omit<RecordingFilter, 'signal' | 'timeoutMs'> = {}): RecordingDescriptor[] {
+    checkOptions('filter', filter, {
+      fromRecordingId: Expect.nonNegativeInteger,
+      streamId: Expect.int32,
+      channel: Expect.ascii,
+      sessionId: Expect.int32,
+    });
+    const { fromRecordingId = 0, streamId, channel = '', sessionId } = filter;
+    return readDirectoryCatalog(this.#store)
+      .recordings.filter(
+        (each) =>
+          each.recordingId >= fromRecordingId &&
+          each.streamId === (streamId ?? each.streamId) &&
+          each.sessionId === (sessionId ?? each.sessionId) &&
+          each.originalChannel.includes(channel),
+      )
+      .map(({ controlSessionId, correlationId, state, ...descriptor }) => {
+        const skippedBytes = skippedBytesOf(descriptor);
+        return skippedBytes === 0 ? descriptor : { ...descriptor, skippedBytes };
+      });
+  }
+
+  /**
+   * The messages of a recording, or of a list of recordings in time order, as `ArchiveClient.replay` yields them.
+   *
+   *     for await (const message of directory.replay([camera, lidar], { from, end })) …
+   *
+   * @throws FollowError if a recording or its next message does not exist; AeronError FILE_ACCESS at corrupt data;
+   * ARCHIVE if a list, a speed or a date needs times that a recording does not have.
+   */
+  replay(
+    recordingId: number | readonly number[],
+    options: DirectoryReplayOptions = {},
+  ): AsyncGenerator<RecordedMessage, undefined> {
+    checkArgument('recordingId', recordingId, RECORDING_IDS);
+    checkOptions('options', options, {
+      from: Expect.either(Expect.oneOf('start'), Expect.date, Expect.integer(0, MAX_POSITION)),
+      end: Expect.either(Expect.oneOf('now'), Expect.date, Expect.limit(0)),
+      speed: SPEED,
+      signal: Expect.signal,
+    });
+    checkListRange(recordingId, options);
+    return this.#replay(recordingId, options);
+  }
+
+  async *#replay(ids: number | readonly number[], options: DirectoryReplayOptions): AsyncGenerator<Message, undefined> {
+    const { from, end, speed, signal } = options;
+    const entries = new Map(readDirectoryCatalog(this.#store).recordings.map((each) => [each.recordingId, each]));
+    const readers = [ids].flat().map((id) => this.#createReader(id, entries.get(id), options));
+    if (typeof ids === 'number' && !needsTimes(ids, options)) {
+      const [reader] = readers as [StoredReader];
+      reader.open();
+      return yield* pullStored(this.#platform, reader, signal);
+    }
+    const untimed = readers.find((reader) => !reader.hasTimes);
+    if (untimed !== undefined) {
+      throw noTimesError(untimed.recordingId);
+    }
+    const [fromMs, endMs] = [from, end].map((each) => (each instanceof Date ? each.getTime() : undefined));
+    return yield* pullStored(
+      this.#platform,
+      new TimeMerge(readers, { fromMs, endMs, speed }, this.#platform.clock),
+      signal,
+    );
+  }
+
+  #createReader(
+    recordingId: number,
+    entry: CatalogEntry | undefined,
+    { from, end }: DirectoryReplayOptions,
+  ): StoredReader {
+    if (entry === undefined) {
+      throw recordingNotFound(recordingId);
+    }
+    const extent = findExtent(this.#store, entry);
+    if (
+      typeof from === 'number' &&
+      from !== extent.endPosition &&
+      (from < entry.startPosition || from > extent.endPosition || frameProblem(this.#store, entry, from) !== undefined)
+    ) {
+      const details = withFields`recordingId=${recordingId} position=${from} startPosition=${entry.startPosition} endPosition=${extent.endPosition}`;
+      throw new FollowError('INVALID_START_POSITION', withFields`no message starts at this position: ${details}`);
+    }
+    const endPosition = Math.min(extent.endPosition, typeof end === 'number' ? end : MAX_POSITION);
+    return new StoredReader(
+      this.#store,
+      { ...extent, endPosition },
+      {
+        from: from === 'start' ? undefined : from,
+        onLoss: ({ error }) => {
+          throw error;
+        },
+      },
+    );
+  }
+}
+
+/** Iterates over a source whose `read` returns nothing only at its end, or until `dueNs`. */
+export async function* pullStored(
+  { clock, scheduler }: Pick<Platform, 'clock' | 'scheduler'>,
+  source: Pick<TimeMerge, 'read' | 'close' | 'isEnded'> & { readonly dueNs?: number },
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Message, undefined> {
+  let handle: unknown;
+  let resume = (): void => undefined;
+  const removeListener = onAbort(signal, () => resume());
+  try {
+    for (let sliceEndNs = 0; ; ) {
+      signal?.throwIfAborted();
+      const message = source.read();
+      if (message !== undefined) {
+        yield message;
+      } else if (source.isEnded) {
+        return undefined;
+      }
+      const nowNs = clock.nanoTime();
+      if (message === undefined || nowNs >= sliceEndNs) {
+        const delayMs = message === undefined ? ((source.dueNs ?? 0) - nowNs) / NS_PER_MS : 0;
+        await new Promise<void>((resolve) => {
+          resume = resolve;
+          handle = delayMs > 0 ? scheduler.after(Math.min(delayMs, 60_000), resolve, true) : scheduler.soon(resolve);
+        });
+        sliceEndNs = clock.nanoTime() + TIME_SLICE_NS;
+      }
+    }
+  } finally {
+    if (handle !== undefined) {
+      scheduler.cancel(handle);
+    }
+    removeListener();
+    source.close();
+  }
+}

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `export`: writes recordings into one file, in time order. It changes nothing, so it also works on a running archive. */
+import type { Message } from '@aeron/client';
+import {
+  AeronError,
+  checkNoNewerFiles,
+  formatHumanSize,
+  nodePlatform,
+  Progress,
+  plainText,
+  withFields,
+} from '@aeron/core/internal';
+import { checkDistinct, noTimesError, TimeMerge } from '../common/time-merge.ts';
+import { pullStored } from '../directory/archive-directory.ts';
+import { findExtent, readDirectoryCatalog } from '../directory/directory-catalog.ts';
+import type { Loss } from '../directory/stored-frames.ts';
+import { StoredReader } from '../directory/stored-reader.ts';
+import { type ExportOptions, parseStreams, parseTime } from '../export/export-options.ts';
+import { type ExportedStream, ExportFile, type ExportWriter } from '../export/export-writer.ts';
+import { createJsonLinesWriter, loadDecoder } from '../export/json-lines-writer.ts';
+import { createMcapWriter } from '../export/mcap-writer.ts';
+import { corruptionText } from '../storage/commit-file.ts';
+import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
+import { TimeIndex } from '../storage/time-index.ts';
+import { findRecording } from './catalog-view.ts';
+import { printCatalogProblems } from './describe.ts';
+import { type ArchiveToolContext, segmentStoreOf } from './tool-context.ts';
+
+/** @returns false if data was corrupt or was deleted before it was read. The file then has everything else. */
+export function exportRecordings(
+  context: ArchiveToolContext,
+  path: string,
+  recordingIds: readonly number[],
+  options: ExportOptions,
+): Promise<boolean> {
+  return new Export(context, options).run(path, recordingIds);
+}
+
+class Export {
+  readonly #context: ArchiveToolContext;
+  readonly #options: ExportOptions;
+  readonly #from: Date | undefined;
+  readonly #to: Date | undefined;
+  readonly #progress: Progress;
+  /** How far each recording has been exported, by id. */
+  readonly #positions = new Map<number | undefined, number>();
+  readonly #countsByStream = new Map<number, number>();
+  readonly #undecodedStreamIds = new Set<number>();
+  #isComplete = true;
+
+  constructor(context: ArchiveToolContext, options: ExportOptions) {
+    this.#context = context;
+    this.#options = options;
+    this.#from = parseTime('--from', options.from);
+    this.#to = parseTime('--to', options.to);
+    this.#progress = new Progress(context.platform.clock, (line) => context.printProgress?.(line));
+  }
+
+  async run(path: string, recordingIds: readonly number[]): Promise<boolean> {
+    const { platform, confirm, print } = this.#context;
+    const { schema } = this.#options;
+    const isMcap = this.#checkArguments(path);
+    const decode = schema === undefined ? undefined : await loadDecoder(schema);
+    if (platform.files.kind(path) !== 'none' && !(await confirm(`${path} will be replaced. Continue?`))) {
+      return false;
+    }
+    const { recordings, streams } = this.#select(recordingIds);
+    this.#progress.begin('exporting');
+    const readers = recordings.map((recording) => this.#createReader(recording));
+    const bytes = await this.#writeFile(path, readers, async (file) =>
+      isMcap
+        ? createMcapWriter(file, streams)
+        : createJsonLinesWriter(file, streams, decode, (streamId, error) => this.#onUndecoded(streamId, error)),
+    );
+    for (const { streamId, name } of streams) {
+      const messageCount = this.#countsByStream.get(streamId) ?? 0;
+      print(`${name}: ${messageCount} messages`, { streamId, name, messageCount });
+    }
+    const isComplete = this.#isComplete;
+    print(`wrote ${path}, ${formatHumanSize(bytes)}${isComplete ? '' : ', without the data that was lost'}`, {
+      path,
+      bytes,
+      isComplete,
+    });
+    return isComplete;
+  }
+
+  /** @returns whether the format is MCAP. */
+  #checkArguments(path: string): boolean {
+    const { from, to, schema } = this.#options;
+    const isMcap = path.endsWith('.mcap');
+    if (!isMcap && !path.endsWith('.jsonl')) {
+      throw new AeronError('INVALID_ARGUMENT', `the file name must end with .mcap or .jsonl: ${path}`);
+    }
+    if (isMcap && schema !== undefined) {
+      throw new AeronError('INVALID_ARGUMENT', `--schema applies only to a .jsonl file: ${path}`);
+    }
+    if (this.#from !== undefined && this.#to !== undefined && this.#from >= this.#to) {
+      throw new AeronError('INVALID_ARGUMENT', withFields`--from must be before --to: from=${from} to=${to}`);
+    }
+    return isMcap;
+  }
+
+  #select(recordingIds: readonly number[]): { recordings: RecordingDescriptor[]; streams: ExportedStream[] } {
+    const context = this.#context;
+    checkDistinct(recordingIds);
+    const names = parseStreams(this.#options.streams ?? []);
+    const catalog = readDirectoryCatalog(segmentStoreOf(context));
+    checkNoNewerFiles(context.platform.files, context.directory);
+    if (recordingIds.length === 0) {
+      printCatalogProblems(context, catalog.problems);
+      this.#isComplete = catalog.problems.length === 0;
+      for (const recordingId of catalog.unreadableIds) {
+        this.#reportLoss(`the recording is hidden, or its catalog entry is corrupt: recordingId=${recordingId}`, {
+          recordingId,
+        });
+      }
+    }
+    const recordings = (
+      recordingIds.length > 0 ? recordingIds.map((id) => findRecording(catalog.recordings, id)) : catalog.recordings
+    ).filter(({ streamId }) => names.size === 0 || names.has(streamId));
+    const channels = new Map(recordings.map(({ streamId, strippedChannel }) => [streamId, strippedChannel]));
+    const streams = [...(names.size > 0 ? names : channels).keys()].map((streamId) => {
+      const channel = channels.get(streamId);
+      if (channel === undefined) {
+        throw new AeronError(
+          'INVALID_ARGUMENT',
+          withFields`no recording of this stream was found: streamId=${streamId}`,
+        );
+      }
+      return { streamId, channel, name: names.get(streamId) ?? `stream-${streamId}` };
+    });
+    return { recordings, streams };
+  }
+
+  #createReader(recording: RecordingDescriptor): StoredReader {
+    const { recordingId, startTimestamp } = recording;
+    const store = segmentStoreOf(this.#context);
+    const extent = findExtent(store, recording);
+    const onLoss = ({ error }: Loss): void => this.#reportLoss(error.message, error.fields);
+    const reader = new StoredReader(store, extent, { from: this.#from, onLoss, defaultTimeMs: startTimestamp });
+    if (!reader.hasTimes) {
+      if ((this.#from ?? this.#to) !== undefined) {
+        throw noTimesError(recordingId);
+      }
+      const text = `the recording has no times, so all its messages get its start time: recordingId=${recordingId}`;
+      this.#context.print(text, { recordingId, hasTimes: false });
+    }
+    const endPosition =
+      this.#to === undefined
+        ? extent.endPosition
+        : new TimeIndex(store, recording, extent.endPosition).positionAt(this.#to.getTime());
+    // The reader finds any corruption before the end by itself.
+    if (
+      extent.corruption !== undefined &&
+      extent.corruption.position >= extent.endPosition &&
+      endPosition === extent.endPosition
+    ) {
+      this.#reportLoss(plainText(corruptionText(recordingId, extent.corruption)), { recordingId });
+    }
+    this.#progress.expect(Math.max(endPosition - reader.startPosition, 0));
+    this.#positions.set(recordingId, reader.startPosition);
+    return reader;
+  }
+
+  /** The file gets its name only when it is complete. @returns its length. */
+  async #writeFile(
+    path: string,
+    readers: readonly StoredReader[],
+    createWriter: (file: ExportFile) => Promise<ExportWriter>,
+  ): Promise<number> {
+    const { files, clock } = this.#context.platform;
+    const { signal, scheduler = nodePlatform().scheduler } = this.#options;
+    const partPath = `${path}.part`;
+    const file = files.open(partPath, 'open-or-create');
+    const output = new ExportFile(file);
+    try {
+      try {
+        file.truncate(0);
+        const writer = await createWriter(output);
+        const merge = new TimeMerge(readers, { fromMs: this.#from?.getTime(), endMs: this.#to?.getTime() }, clock);
+        for await (const message of pullStored({ clock, scheduler }, merge, signal)) {
+          this.#count(message);
+          await writer.add(message);
+        }
+        await writer.end();
+        file.syncData();
+      } finally {
+        file.close();
+      }
+      files.rename(partPath, path);
+    } catch (error) {
+      files.deleteFile(partPath);
+      throw error;
+    }
+    return output.length;
+  }
+
+  #count({ streamId, recordingId, position, skippedBytes, recordingTimeMs }: Message): void {
+    this.#countsByStream.set(streamId, (this.#countsByStream.get(streamId) ?? 0) + 1);
+    this.#progress.advance(position - (this.#positions.get(recordingId) ?? position));
+    this.#positions.set(recordingId, position);
+    if (skippedBytes > 0) {
+      const time = new Date(recordingTimeMs).toISOString();
+      const text = `the stream has a gap: streamId=${streamId} recordingId=${recordingId} skippedBytes=${skippedBytes} before=${time}`;
+      this.#context.print(text, { streamId, recordingId, skippedBytes, before: time });
+    }
+  }
+
+  #reportLoss(problem: string, fields: object): void {
+    this.#isComplete = false;
+    this.#context.print(problem, { ...fields, problem });
+  }
+
+  #onUndecoded(streamId: number, { message }: Error): void {
+    if (!this.#undecodedStreamIds.has(streamId)) {
+      this.#undecodedStreamIds.add(streamId);
+      const text = `messages that do not match the schema are written as base64: streamId=${streamId}: ${message}`;
+      this.#context.print(text, { streamId, decodeError: message });
+    }
+  }
+}
