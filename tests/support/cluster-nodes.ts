@@ -42,7 +42,8 @@ const SETTINGS = {
   'aeron.archive.segment.file.length': '1048576',
 } as const;
 
-type Properties = Readonly<Record<string, string>>;
+/** `undefined` leaves a setting of the tests at the product's default. */
+type Properties = Readonly<Record<string, string | undefined>>;
 
 /** The options of `serve`, and whatever else the program of a node reads. */
 type ServeArgument = Readonly<Record<string, unknown>> & { readonly properties?: object | undefined };
@@ -437,7 +438,7 @@ export class ClusterNodes implements AsyncDisposable {
 }
 
 function definesOf(properties: Properties): string[] {
-  return Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
+  return Object.entries(properties).flatMap(([name, value]) => (value === undefined ? [] : `-D${name}=${value}`));
 }
 
 function remove(...paths: string[]): void {

@@ -70,3 +70,19 @@ it(
   },
   400 * SECONDS,
 );
+
+it(
+  'a member with the default log channel follows the first leader if that is a Java member with its default',
+  async () => {
+    const LOG_CHANNEL = 'aeron.cluster.log.channel';
+    const java = ofKind('java', {}, { [LOG_CHANNEL]: 'aeron:udp?term-length=64m' });
+    await using nodes = await startMixedNodes(
+      [java, (all, memberId) => all.runProgram(memberId, { [LOG_CHANNEL]: undefined })],
+      { properties: { 'aeron.cluster.appointed.leader.id': '0' } },
+    );
+    expect(await untilCaughtUp(nodes)).toBe(0);
+    await using client = await CountingClient.connect(nodes.ingressEndpoints);
+    await client.ask('with both members');
+  },
+  120 * SECONDS,
+);

@@ -6,9 +6,10 @@ import { ClusterClient, type ClusteredService, ConsensusModule } from '@aeron/cl
 import { healthOf } from '@aeron/cluster/launcher/node-health';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { warningLogger } from '@aeron/core/internal-testing';
-import { count, hasReported, createCounter as service } from './counter-service.ts';
+import { count, expectCount, hasReported, createCounter as service } from './counter-service.ts';
 
 const MEMBERS = 'aeron.cluster.members';
+const DEFAULT_TERMS = { 'aeron.cluster.log.channel': undefined, 'aeron.term.buffer.length': undefined };
 
 it('a member of another cluster is rejected, and causes no election', () =>
   simulate({ service }, async (cluster) => {
@@ -104,6 +105,28 @@ it('a member reports that its log keeps the old term length', async () => {
     await cluster.recover();
   });
   expect(trace.filter((line) => line.includes('the existing log still uses term-length=262144'))).toHaveLength(1);
+});
+
+it.each([1, 3])('the default log of %i members has the shortest terms that take a message of 2 MiB', (nodes) =>
+  simulate({ service, nodes, properties: DEFAULT_TERMS }, async (cluster) => {
+    const client = await cluster.connect();
+    await client.offerAsync(Buffer.alloc(2 * 1024 ** 2 - 32));
+    await expectCount(cluster, 1);
+    const larger = await cluster.connect({ ingressChannel: 'aeron:udp?term-length=64m' });
+    await expect(larger.request(Buffer.alloc(2 * 1024 ** 2), () => true)).rejects.toMatchObject({
+      code: 'CLUSTER_SESSION_LOST',
+    });
+  }),
+);
+
+it('a log keeps its term length without a warning if the setting is unset', async () => {
+  const { trace } = await simulate({ service, nodes: 1 }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    node.kill();
+    delete node.properties['aeron.cluster.log.channel'];
+    await cluster.recover();
+  });
+  expect(trace.filter((line) => line.includes('the existing log still uses'))).toEqual([]);
 });
 
 it('an empty member takes the format of the log from the cluster, whatever its own setting', () =>

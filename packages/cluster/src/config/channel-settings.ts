@@ -73,8 +73,9 @@ export const channelSettings = settingsTable(
     }),
     logChannel: text({
       property: 'aeron.cluster.log.channel',
-      default: 'aeron:udp?term-length=64m',
-      doc: 'Channel on which the leader sends the log. If the channel has no endpoint, the leader sends to the log endpoint of each member.',
+      doc:
+        'Channel on which the leader sends the log. If the channel has no endpoint, the leader sends to the log endpoint of each member. ' +
+        "Unset: `aeron:udp?term-length=16m`. A cluster that bootstraps with Java members uses Java Aeron's default of `64m`.",
     }),
     logStreamId: integer({ property: 'aeron.cluster.log.stream.id', default: 100, doc: 'Stream id of the log.' }),
     followerCatchupChannel: text({

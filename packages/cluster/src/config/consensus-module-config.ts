@@ -54,6 +54,9 @@ export interface DerivedModuleSettings {
   /** The absolute path of the services' cluster directory. */
   readonly servicesDirectoryName: string;
   readonly replicationChannel: string;
+  readonly logChannel: string;
+  /** Whether `logChannel` is the default, whose term length yields to that of an existing log or of Java members. */
+  readonly hasDefaultLogChannel: boolean;
   /** Defaults to 10 s. */
   readonly leaderHeartbeatTimeoutNs: number;
   /**
@@ -83,6 +86,13 @@ export type ConsensusModuleConfig = Omit<
 
 /** Parameters that the log channel must not set, because the consensus module derives them from the log's recording. */
 const LOG_POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'] as const;
+
+/**
+ * A busy member keeps all three terms in memory. These terms are the shortest that fit the largest message of a default
+ * ingress channel, which is an eighth of a term.
+ */
+const DEFAULT_LOG_CHANNEL = 'aeron:udp?term-length=16m';
+export const JAVA_LOG_CHANNEL = 'aeron:udp?term-length=64m';
 
 const JAVA_HEARTBEAT_TIMEOUT_NS = 10e9;
 const JAVA_CANVASS_TIMEOUT_NS = 60e9;
@@ -140,6 +150,8 @@ export function resolveConsensusModuleConfig(
     replicationChannel:
       settings.replicationChannel ??
       `aeron:udp?endpoint=${ChannelUri.replacePortWithWildcard(member.archiveEndpoint) ?? member.archiveEndpoint}`,
+    logChannel: settings.logChannel ?? DEFAULT_LOG_CHANNEL,
+    hasDefaultLogChannel: settings.logChannel === undefined,
     ...electionTimeouts(settings),
     members,
     member,
@@ -198,7 +210,7 @@ function joinProblem({ isStandby, join, rejoinEnabled }: Settings): string | und
   return rejoinEnabled ? undefined : 'aeron.cluster.join requires aeron.cluster.rejoin.enabled=true';
 }
 
-function logChannelProblem({ logChannel }: Settings): string | undefined {
+function logChannelProblem({ logChannel = DEFAULT_LOG_CHANNEL }: Settings): string | undefined {
   const uri = ChannelUri.parse(logChannel);
   const positionParameter = LOG_POSITION_PARAMETERS.find((key) => uri.containsKey(key));
   return positionParameter === undefined

@@ -25,6 +25,7 @@ import {
   withFields,
   withPolling,
 } from '@aeron/core/internal';
+import { JAVA_LOG_CHANNEL } from '../../config/consensus-module-config.ts';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
 import {
   assessDisk,
@@ -34,6 +35,7 @@ import {
   type RecoveryPlan,
   snapshotServiceCount,
 } from '../../consensus/plan-recovery.ts';
+import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import {
   findIncompleteFiles,
   missingDataText,
@@ -388,7 +390,7 @@ function* openLog(
   shouldStoreOrigin: boolean,
 ): Task<{ readonly recording: LogRecording; readonly startPosition: number }> {
   const { archive, memberFiles, recordingLog } = disk;
-  const recordingId = recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(disk, 0, clusterFormat));
+  const recordingId = recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(forNewLog(disk), 0, clusterFormat));
   const descriptor = yield* describeRecording(archive, recordingId);
   assert(descriptor !== undefined, `log recording not found in the archive: recordingId=${recordingId}`);
   const logOrigin = shouldStoreOrigin ? { recordingId, origin: recordingIdentity(descriptor) } : undefined;
@@ -402,12 +404,20 @@ function* openLog(
   return { recording: new LogRecording(archive, recordingId, format, position), startPosition };
 }
 
+/** A Java leader reports no format, and a follower's log must match its log. So the default is Java Aeron's there. */
+function forNewLog(disk: DiskAccess): DiskAccess {
+  const hasJavaMembers = disk.memberFiles.record.incarnationId === NO_INCARNATION;
+  return hasJavaMembers && disk.config.hasDefaultLogChannel
+    ? { ...disk, config: { ...disk.config, logChannel: JAVA_LOG_CHANNEL } }
+    : disk;
+}
+
 /** Logs if the configured term length or MTU is ignored, because the recorded log has a different one. */
 function warnIfFormatDiffers({ config, logger }: ModuleDependencies, { termBufferLength, mtuLength }: LogFormat): void {
   const uri = ChannelUri.parse(config.logChannel);
   for (const [key, recorded] of Object.entries({ 'term-length': termBufferLength, mtu: mtuLength })) {
     const configured = uri.get(key);
-    if (configured !== undefined && parseSize(configured) !== recorded) {
+    if (!config.hasDefaultLogChannel && configured !== undefined && parseSize(configured) !== recorded) {
       logger.log(
         'SETTING_NOT_APPLIED',
         `the existing log still uses ${key}=${recorded}, though aeron.cluster.log.channel has ${key}=${configured}; ` +
