@@ -376,7 +376,7 @@ export class ActiveMember {
     this.#clients.admission.checkDelay(nowNs);
     const { commitPosition } = view;
     this.#metrics.sampleCommitLatency(nowNs, commitPosition);
-    if (this.#groupCommit.isReleasedBy(commitPosition)) {
+    if (this.#groupCommit.onProgress(nowNs, commitPosition, this.#logDependencies.recording.position)) {
       this.#ingressJob.wake();
     }
     const sentCount = this.#links.flushDeferredCommits(nowNs);
