@@ -43,7 +43,7 @@ function peer(root: string, name: PairedPeer): Side {
   return sideOf(name, name, programsOf(root), `java=${JSON.stringify(java)}`);
 }
 
-/** Both builds run the same programs. The other one gets a copy of them, from which `@aeron` resolves to its packages. */
+/** Both builds run the same programs. The other gets a copy of them, in which `@aeron` resolves to its packages. */
 function otherBuild(root: string, checkout: string): Side {
   const packages = join(checkout, 'node_modules', '@aeron');
   if (!existsSync(join(packages, 'client', 'dist'))) {
