@@ -363,7 +363,7 @@ export interface DatagramSocket {
    */
   maxLengthTo?(target: SocketAddress): number;
   /**
-   * While this is true, a datagram that exceeds the route's MTU is not sent, as if the socket were busy. By default, the
+   * If true, a datagram that exceeds the route's MTU is not sent, as if the socket were busy. By default, the
    * operating system fragments it. Setting the current value again costs nothing. Present with `maxLengthTo`.
    */
   setDontFragment?(isForbidden: boolean): void;

@@ -349,7 +349,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
       receivedLength < RECEIVED_LENGTH_CAP ? MAX_USED_TO_RECEIVED_RATIO * receivedLength : Number.POSITIVE_INFINITY;
     const { initialWindowLength } = this.congestionControl;
     const isSenderBeyondWindow = this.highWaterMark.value > this.smPosition.value + this.targetWindowLength;
-    // The reservation follows the current window, so an idle stream reserves nothing for a window that it may never get.
+    // The reservation follows the current window, so an idle stream reserves nothing for growth.
     this.lookaheadBytes = isSenderBeyondWindow
       ? Math.max(windowLength, Math.min(MULTICAST_LOOKAHEAD_BYTES, this.termLength / 2))
       : windowLength;

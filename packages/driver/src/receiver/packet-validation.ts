@@ -147,7 +147,7 @@ export function mergePaddedDatagrams(
   return packetLength;
 }
 
-/** Whether the header at `offset` belongs to a data frame that is `distance` bytes after the one at `first` in a term. */
+/** Whether the header at `offset` is that of a data frame `distance` bytes after the one at `first` in a term. */
 function continuesPacket(view: DataView, first: number, offset: number, distance: number): boolean {
   return (
     view.getUint8(offset + DATA_HEADER_VERSION_OFFSET) === FRAME_PROTOCOL_VERSION &&

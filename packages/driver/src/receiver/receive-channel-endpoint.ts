@@ -290,7 +290,8 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       const request = this.#rtt.wrap(datagram.buffer, datagram.offset);
       rtt.sessionId = request.sessionId;
       rtt.streamId = request.streamId;
-      rtt.flags = datagram.length > RTT_MEASUREMENT_BLOCK_LENGTH ? ACCEPTS_PADDING_FLAG : 0; // a longer one is a path probe
+      // A longer request is a path probe.
+      rtt.flags = datagram.length > RTT_MEASUREMENT_BLOCK_LENGTH ? ACCEPTS_PADDING_FLAG : 0;
       rtt.echoTimestampNs = request.echoTimestampNs;
       rtt.receptionDeltaNs = 0;
       this.#sendOrCountFailure(transport, rtt, this.controlAddressOf(datagram));

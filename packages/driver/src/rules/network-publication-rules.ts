@@ -168,7 +168,7 @@ function throwInvalidArgument(problem: MessageText): never {
 }
 
 /**
- * Whether a publication's datagrams may be longer than its MTU. A multicast group has receivers that the sender does not
+ * Whether a publication's datagrams may exceed its MTU. A multicast group has receivers that the sender does not
  * know, and a send timestamp is written only into the first frame of a datagram.
  */
 export function mayExceedMtu(

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides whether a stream pads its datagrams. Padding spends bandwidth to save CPU time, so it must stop if the link is
+ * Decides whether a stream pads its datagrams. Padding spends bandwidth to save CPU time, so it stops if the link is
  * the bottleneck. The stream is measured in periods. Runs in the sender.
  *
  * - After a loss or a full socket, the stream does not pad until a period has passed without one.
- * - A link with a long queue shows neither. So a stream that never catches up with its publisher compares its throughput
+ * - A link with a long queue shows neither. So a stream with a constant backlog compares its throughput
  *   with and without padding, and keeps the faster for a number of periods.
  *
  * @hot

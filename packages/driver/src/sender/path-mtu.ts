@@ -40,7 +40,7 @@ const MAX_PROBE_INTERVAL_NS = 30_000_000_000;
 /** The lengths to try below the route's: for jumbo frames behind a tunnel or gateway, and for one padded frame. */
 const FALLBACK_LENGTHS = [8192, 1408 + PADDED_HEADER_LENGTH];
 /**
- * A Java receiver ignores heartbeats that are more than half a term ahead, so it never requests the data before a term's
+ * A Java receiver ignores heartbeats more than half a term ahead, so it never requests the data before a term's
  * padding if it has lost too much of that data. With datagrams this short, that takes many losses in a row.
  */
 const MIN_DATAGRAMS_PER_TERM = 32;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Consecutive datagrams from one term, which one call can send. Each datagram consists of complete committed frames, up
- * to a maximum length. A padding frame ends the batch, because the next frame is in another term. The object is refilled for
- * each batch. Runs in the sender.
+ * to a maximum length. A padding frame ends the batch, because the next frame is in another term. The object is
+ * refilled for each batch. Runs in the sender.
  *
  * @hot
  */

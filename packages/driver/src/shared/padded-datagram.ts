@@ -5,7 +5,7 @@
  *
  *     | header: length without the zeros, version 0, flags 1, type EXT | frames | zeros |
  *
- * The header makes any other receiver discard the datagram. Without it, that receiver would copy the zeros into its term.
+ * The header makes any other receiver discard the datagram. Without it, the zeros would end up in a term.
  *
  * @hot
  */
