@@ -36,14 +36,14 @@ export interface PairedWorkload {
 const ONE_WAY = {
   peers: PAIRED_PEERS,
   sizes: [32, 'mixed', 2048, 65_536],
-  warmUpMs: 1600,
-  sliceMs: 200,
+  warmUpMs: 1200,
+  sliceMs: 150,
   pauseMs: 0,
 } as const;
 const BURSTS = { ...ONE_WAY, sizes: ['mixed'], pauseMs: 1000 } as const;
 const ROUND_TRIPS = { ...ONE_WAY, peers: ['nats'], sizes: [32], loads: [{ inFlight: 1 }] } as const;
 /** V8 compacts the heap some seconds after the start, and the driver frees the pages of quiet streams. */
-const IDLE = { peers: ['java'], sizes: [1024], warmUpMs: 8000, sliceMs: 300, pauseMs: 0 } as const;
+const IDLE = { peers: ['java'], sizes: [1024], warmUpMs: 4000, sliceMs: 300, pauseMs: 0 } as const;
 const REPLICATED = {
   peers: ['nats'],
   sizes: [2048],
