@@ -1,3 +1,3 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For `archive-tool export`. This entry point is not a public API. */
-export { loadDecoder } from './commands/decode.ts';
+export { loadDecoder } from './bin/schema-files.ts';

@@ -41,8 +41,8 @@ export interface DirectoryReplayOptions extends Pick<RecordingMessagesOptions, '
 }
 
 /**
- * The recordings in an archive's directory, or in a copy of it. Reading needs no media driver and no archive, and writes
- * nothing. An archive may be recording into the directory.
+ * The recordings in an archive's directory, or in a copy of it. Reading needs no media driver and no archive, and
+ * writes nothing. An archive may be recording into the directory.
  */
 export class ArchiveDirectory {
   readonly #platform: Platform;

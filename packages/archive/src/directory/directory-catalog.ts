@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the recordings of an archive directory, and where they end. It changes nothing, so an archive may be running. */
+/** Finds the recordings of an archive directory, and where they end. An archive may be running. */
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';

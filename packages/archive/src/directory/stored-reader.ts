@@ -112,7 +112,7 @@ export class StoredReader implements MergeInput {
     const header = this.#header;
     // A message has the reserved value of its first fragment, and the position of its last one.
     header.buffer.putBytes(0, buffer, offset, isFirst ? DATA_HEADER_BLOCK_LENGTH : DATA_HEADER_RESERVED_VALUE_OFFSET);
-    header.buffer.putInt32(DATA_HEADER_SESSION_ID_OFFSET, this.#extent.descriptor.sessionId); // in place of the checksum
+    header.buffer.putInt32(DATA_HEADER_SESSION_ID_OFFSET, this.#extent.descriptor.sessionId); // over the checksum
     const start = isFirst ? 0 : this.#fragmentsLength;
     this.#fragmentsLength = isLast || start < 0 ? -1 : start + length;
     if (isFirst && isLast) {

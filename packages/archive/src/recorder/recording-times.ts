@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Writes the time index of an active recording. If that fails, the recording continues, because its data matters more. */
+/** Writes the time index of an active recording. If that fails, the recording continues: its data matters more. */
 import { type Clock, type ErrorHandler, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../common/archive-error.ts';
 import type { RecordingGeometry } from '../common/segment-files.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The position up to which a recording with a disk limit may be written. The conductor raises it segment by segment. */
+/** The position up to which a recording with a disk limit may be written. The conductor raises it by segments. */
 import type { SegmentNeededReply, StartRecordingCommand } from './recorder-commands.ts';
 
 /** The next segment is requested when this share of the current one is left, so that writing need not wait for it. */

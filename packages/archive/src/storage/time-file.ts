@@ -24,7 +24,7 @@ export function coarseTimeFileName(recordingId: number): string {
 
 /** Where a position is in a time file. */
 export interface TimeFileSplit {
-  /** The file offset after the last entry up to the position. 0 if the file has no intact header, and counts as empty. */
+  /** The file offset after the last entry up to the position. 0 if the file has no intact header. */
   readonly offset: number;
   /** The last entry up to the position. */
   readonly before: TimeEntry | undefined;

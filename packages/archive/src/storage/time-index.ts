@@ -77,7 +77,7 @@ export class TimeIndex {
     return low;
   }
 
-  /** Like `positionAt`, but moves back to the start of a fragmented message, which has the time of its last fragment. */
+  /** Like `positionAt`, but moves back to the start of a fragmented message, whose last fragment sets its time. */
   messagePositionAt(timeMs: number): number {
     const { startPosition, termBufferLength, mtuLength } = this.#recording;
     const position = this.positionAt(timeMs);

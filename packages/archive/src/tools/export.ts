@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `export`: writes recordings into one file, in time order. It changes nothing, so it also works on a running archive. */
+/** `export`: writes recordings into one file, in time order. It changes nothing, so an archive may be running. */
 import type { Message } from '@aeron/client';
 import {
   AeronError,

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { boolean, choice, EXIT_FAILURE, settingsTable } from '@aeron/core/internal';
 import { type Program, printDiagnostic, runProgram } from '@aeron/core/internal-program';
 import { GENERATED_FILE_MARKER, generateSbe } from '../commands/generate.ts';
-import { advise, readIncludedFile, readSchemaFile } from '../commands/schema-files.ts';
 import { printProgram } from './print.ts';
+import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';
 
 /** With `--import-extension none`, the module names in imports have no file extension. */
 const NO_EXTENSION = 'none';

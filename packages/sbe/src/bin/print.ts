@@ -5,8 +5,7 @@ import { addAbortSignal } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { AeronError, boolean, settingsTable, size, withFields } from '@aeron/core/internal';
 import type { Program } from '@aeron/core/internal-program';
-import { loadDecoder } from '../commands/decode.ts';
-import { advise } from '../commands/schema-files.ts';
+import { advise, loadDecoder } from './schema-files.ts';
 
 const settings = settingsTable({
   hex: boolean({ default: false, doc: 'Read the input as hexadecimal text, with two digits per byte.' }),

@@ -4,9 +4,8 @@ import { AtomicBuffer, type SbeJson, SbeJsonReader } from '@aeron/codecs/sbe';
 import { AeronError, withFields } from '@aeron/core/internal';
 import { blockLayout, compositeLayout, type LayoutTypes } from '../emit/layouts.ts';
 import type { Definition } from '../model/model.ts';
-import { type ParsedSchema, readSchema } from '../schema/schema.ts';
+import type { ParsedSchema } from '../schema/schema.ts';
 import { parseEnumValue } from '../schema/values.ts';
-import { readIncludedFile, readSchemaFile } from './schema-files.ts';
 
 /** One message that was decoded from captured bytes. */
 export interface DecodedMessage {
@@ -28,11 +27,6 @@ export interface DecodedMessage {
 export type MessageDecoder = (bytes: Uint8Array, start?: number, prefixLength?: number) => Generator<DecodedMessage>;
 
 type Layouts = ReadonlyMap<number, { readonly name: string; readonly layout: ReturnType<typeof blockLayout> }>;
-
-/** Reads a schema file. @throws SchemaError. */
-export function loadDecoder(path: string): MessageDecoder {
-  return createDecoder(readSchema(readSchemaFile(path), readIncludedFile, 'bigint'));
-}
 
 export function createDecoder({ schema, definitions, messages }: ParsedSchema): MessageDecoder {
   const types = layoutTypes(definitions);

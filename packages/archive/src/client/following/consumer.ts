@@ -63,7 +63,7 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
   readonly saveIntervalMs?: Duration | undefined;
   /** The live stream, which is read once the consumer has caught up. By default all data comes from the archive. */
   readonly live?: LiveChannel | undefined;
-  /** Whether messages have their `recordingTimeMs`. Default false, since each time costs a round trip to the archive. */
+  /** Whether messages have their `recordingTimeMs`. Default false, as it adds a round trip to the archive. */
   readonly times?: boolean | undefined;
   /** Default true: you may keep each message. If false, a message is valid only until the next one is requested. */
   readonly copy?: boolean | undefined;

@@ -49,7 +49,7 @@ export interface FollowOptions {
   readonly startTimestamp?: number | undefined;
   /** Text to append to errors. It tells the user how to continue if the next message is missing from the recording. */
   readonly advice?: string | undefined;
-  /** Whether other replays wait for this one. A busy archive may then never have a free replay, so waiting is limited. */
+  /** Whether other replays wait for this one. A busy archive may then stay busy, so waiting for it is limited. */
   readonly isMerged?: boolean | undefined;
   /**
    * Whether the reader behaves as Java's PersistentSubscription does. It uses the replay channel as given. It fails if

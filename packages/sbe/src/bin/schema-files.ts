@@ -2,7 +2,9 @@
 /** Reads schema files for the commands of aeron-sbe. */
 import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, normalize } from 'node:path';
+import { createDecoder, type MessageDecoder } from '../commands/decode.ts';
 import { SchemaError, type SchemaFile } from '../schema/element.ts';
+import { readSchema } from '../schema/schema.ts';
 
 const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
 
@@ -17,6 +19,11 @@ export function readSchemaFile(path: string): SchemaFile {
 /** Reads an included schema file. A relative `href` is resolved against the including file, `from`. */
 export function readIncludedFile(href: string, from: string): SchemaFile {
   return readSchemaFile(isAbsolute(href) ? href : join(dirname(from), href));
+}
+
+/** Creates a decoder from a schema file. @throws SchemaError. */
+export function loadDecoder(path: string): MessageDecoder {
+  return createDecoder(readSchema(readSchemaFile(path), readIncludedFile, 'bigint'));
 }
 
 /** Suppresses the generic advice for a `SchemaError`, whose message already gives the location and the fix. */
