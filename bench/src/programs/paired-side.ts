@@ -33,11 +33,9 @@ const STARTS: Readonly<Record<PairedName, () => Promise<RunSlice>>> = {
   topics: callsOf('topics'),
 };
 
-/** An interrupted run still stops its servers and removes its directories. */
-const interrupted = new Promise<void>((resolve) => {
-  process.on('SIGINT', resolve).on('SIGTERM', resolve);
-});
+// An exit kills the servers and removes the directories, which the default action of a signal would not.
+process.on('SIGINT', () => process.exit(1)).on('SIGTERM', () => process.exit(1));
 process.stdout.on('error', () => undefined); // the benchmark has exited, so the input ends too
 
-await environment.closeAfter(Promise.race([serveSlices(STARTS[text('workload') as PairedName]), interrupted]));
+await environment.closeAfter(serveSlices(STARTS[text('workload') as PairedName]));
 process.exit(0);

@@ -24,6 +24,7 @@ export class JobEnvironment {
 
   constructor() {
     mkdirSync(this.memory);
+    process.once('exit', () => this.#removeDirectories());
   }
 
   /** The processes that were started. */
@@ -89,8 +90,12 @@ export class JobEnvironment {
   async #close(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.close()));
     await Promise.all(this.#programs.map((program) => program.stop()));
+    this.#removeDirectories();
+  }
+
+  #removeDirectories(): void {
     for (const directory of [this.disk, this.memory]) {
-      rmSync(directory, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
     }
   }
 }
