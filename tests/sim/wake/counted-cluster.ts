@@ -87,10 +87,13 @@ async function countTyped(): Promise<Record<string, Costs>> {
 }
 
 async function countShortMessages(): Promise<Costs> {
-  const client = await world.within(10_000, ClusterClient.connect(options()));
-  const loop = async (): Promise<void> => {
+  const connecting = ClusterClient.connect({ ...options(), correlationIdOf: ({ data }) => data.readInt32LE() });
+  const client = await world.within(10_000, connecting);
+  const loop = async (_: unknown, id: number): Promise<void> => {
+    const message = Buffer.from(MESSAGE);
+    message.writeInt32LE(id);
     for (let i = 0; i < SHORT_ROUNDS; i++) {
-      await client.request(MESSAGE, () => true);
+      await client.request(message, id);
     }
   };
   const send = async (): Promise<void> => {
