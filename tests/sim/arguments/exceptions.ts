@@ -63,6 +63,7 @@ export const ALSO_VALID: Readonly<Record<string, readonly BadValue[]>> = {
     [...HUGE, 'fraction'],
   ),
   ...each('durationMs, delayMs, offsetMs, maxAgeMs, nowNs, decision, DriverDirectory driverTimeoutMs', ['fraction']),
+  ...each('speed', [...HUGE, 'fraction']),
   ...each(
     `recordCount, subscriptionCount, fragmentLimit, blockLengthLimit, maxMessages, maxConcurrentRequests, maxSpins,
     maxYields, dump limit, NodeDisk count, limitPosition, deadline, end, AeronArchive length`,
