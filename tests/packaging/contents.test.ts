@@ -15,7 +15,7 @@ const PRESETS: Readonly<Record<string, readonly string[]>> = {
 /** The unpacked size, by the directory of the package. */
 const USUAL_KIB: Readonly<Record<string, number>> = {
   agent: 150,
-  archive: 1500,
+  archive: 1880,
   base: 230,
   client: 800,
   cluster: 2900,
