@@ -24,6 +24,8 @@ export interface MergeInput {
   readonly isEnded: boolean;
   /** Idempotent. Recordings are opened only when they are needed, because each one takes a replay or a file. */
   open(): void;
+  /** From now on, data that is deleted from the start of the recording counts as lost, and no longer moves the start. */
+  fixStart(): void;
   /** Returns the next message, if one is available. It stays valid. */
   read(): Message | undefined;
   /** Idempotent. */
@@ -76,6 +78,7 @@ export class TimeMerge {
   /** The recording time of the last paced message, and when it was due. Lateness therefore does not add up. */
   #lastTimeMs = Number.NaN;
   #lastDueNs = 0;
+  #hasStarted = false;
 
   constructor(inputs: readonly MergeInput[], options: MergeOptions, clock: Pick<Clock, 'nanoTime'>) {
     const { fromMs = -Infinity, endMs = Infinity, speed = Infinity } = options;
@@ -105,6 +108,12 @@ export class TimeMerge {
       }
       if (cursor === undefined) {
         return undefined;
+      }
+      if (!this.#hasStarted) {
+        this.#hasStarted = true;
+        for (const input of this.#waiting) {
+          input.fixStart();
+        }
       }
       this.#openAhead(cursor.timeMs);
       return this.#isDue(cursor.timeMs) ? takeHead(cursor) : undefined;

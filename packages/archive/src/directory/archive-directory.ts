@@ -152,17 +152,13 @@ export class ArchiveDirectory {
       const details = withFields`recordingId=${recordingId} position=${from} startPosition=${entry.startPosition} endPosition=${extent.endPosition}`;
       throw new FollowError('INVALID_START_POSITION', withFields`no message starts at this position: ${details}`);
     }
-    const endPosition = Math.min(extent.endPosition, typeof end === 'number' ? end : MAX_POSITION);
-    return new StoredReader(
-      this.#store,
-      { ...extent, endPosition },
-      {
-        from: from === 'start' ? undefined : from,
-        onLoss: ({ error }) => {
-          throw error;
-        },
+    return new StoredReader(this.#store, extent, {
+      from: from === 'start' ? undefined : from,
+      end: typeof end === 'number' ? end : undefined,
+      onLoss: ({ error }) => {
+        throw error;
       },
-    );
+    });
   }
 }
 

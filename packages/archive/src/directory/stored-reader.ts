@@ -22,6 +22,8 @@ import { type Loss, StoredFrames } from './stored-frames.ts';
 export interface StoredReaderOptions {
   /** A position, or a time. By default reading begins with the oldest data that still exists. */
   readonly from?: number | Date | undefined;
+  /** Reading ends with the message that contains this position. */
+  readonly end?: number | undefined;
   /** Called for data that is corrupt or was deleted. If it returns, reading continues after that data. */
   readonly onLoss: (loss: Loss) => void;
   /** The time of messages that have none. */
@@ -47,14 +49,16 @@ export class StoredReader implements MergeInput {
   /** The length of the fragments so far; -1 while no message has begun. */
   #fragmentsLength = -1;
   #skippedBytes: number;
+  #isStartFixed: boolean;
 
   constructor(store: SegmentStore, extent: RecordingExtent, options: StoredReaderOptions) {
     const { descriptor, endPosition } = extent;
     const { from = descriptor.startPosition } = options;
     this.recordingId = descriptor.recordingId;
     this.#store = store;
-    this.#extent = extent;
+    this.#extent = { ...extent, endPosition: Math.min(endPosition, options.end ?? endPosition) };
     this.#options = options;
+    this.#isStartFixed = options.from !== undefined;
     this.#index = new TimeIndex(store, descriptor, endPosition);
     this.startPosition = from instanceof Date ? this.#index.messagePositionAt(from.getTime()) : from;
     this.#skippedBytes = this.startPosition === descriptor.startPosition ? skippedBytesOf(descriptor) : 0;
@@ -70,6 +74,10 @@ export class StoredReader implements MergeInput {
     if (this.#frames === undefined && !this.isEnded) {
       this.#frames = new StoredFrames(this.#store, this.#extent, this.startPosition, (loss) => this.#onLoss(loss));
     }
+  }
+
+  fixStart(): void {
+    this.#isStartFixed = true;
   }
 
   read(): Message | undefined {
@@ -98,7 +106,7 @@ export class StoredReader implements MergeInput {
   #onLoss(loss: Loss): void {
     this.#fragmentsLength = -1;
     // Under a disk limit, the oldest data can go at any moment. Until a message was read, the start just moves.
-    if (!(loss.isDeleted && this.#origin === undefined && this.#options.from === undefined)) {
+    if (!(loss.isDeleted && this.#origin === undefined && !this.#isStartFixed)) {
       this.#options.onLoss(loss);
       this.#skippedBytes += loss.length;
     }

@@ -23,7 +23,10 @@ export function parseTime(option: string, text: string | undefined): Date | unde
   const [, date = '', day] = ISO_TIME.exec(text) ?? [];
   // A Date would accept February 30.
   if (new Date(date).getUTCDate() !== Number(day) || Number.isNaN(Date.parse(text))) {
-    throw new AeronError('INVALID_ARGUMENT', `${option} must be a time such as 2026-12-18T10:30:00Z: ${text}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `${option} must be a time with a zone, such as 2026-12-18T10:30:00Z: ${text}`,
+    );
   }
   return new Date(text);
 }

@@ -19,6 +19,8 @@ export class TimeIndexWriter {
   /** The end and the time of the last block. */
   #position: number;
   #timeMs = Number.NaN;
+  /** Times never decrease, because the search for a time would miss messages after a step of the clock. */
+  #minTimeMs = Number.NEGATIVE_INFINITY;
   /** The position of the last entry in the file. */
   #storedPosition: number;
 
@@ -45,11 +47,13 @@ export class TimeIndexWriter {
     }
     const basePosition = segmentBasePosition(this.#recording, position);
     const { before, after } = readTimeFile(files, this.#store.timeFilePathOf(recordingId, basePosition), position, 1);
+    this.#minTimeMs = (before ?? coarse.before)?.timeMs ?? this.#minTimeMs;
     const indexedPosition = Math.max(before?.position ?? 0, coarse.before?.position ?? 0, startPosition, basePosition);
     if (indexedPosition < position) {
       const modifiedMs = Math.ceil(this.#store.modifiedMs(recordingId, basePosition));
       const timeMs = (after[0] ?? coarse.after[0])?.timeMs ?? Math.max(modifiedMs, before?.timeMs ?? 0);
       this.#write(this.#open(), encodeTimeEntries([{ timeMs, position }]), TIME_ENTRY_LENGTH);
+      this.#minTimeMs = timeMs;
     }
   }
 
@@ -57,7 +61,9 @@ export class TimeIndexWriter {
    * Adds a block of frames that ends at `position`. Only the first block of a millisecond causes a write. The others
    * get one entry together, with the next write.
    */
-  add(timeMs: number, position: number): void {
+  add(clockMs: number, position: number): void {
+    const timeMs = Math.max(clockMs, this.#minTimeMs);
+    this.#minTimeMs = timeMs;
     if (timeMs === this.#timeMs && position <= this.#segmentEnd) {
       this.#position = position;
       return;

@@ -28,6 +28,8 @@ export interface StreamSimulationOptions {
 export interface SimulatedStreams {
   readonly aeron: Aeron;
   readonly archive: ArchiveClient;
+  /** The virtual date, which recording times use. `Date.now()` stays real. */
+  now(): Date;
   /** Lets virtual time pass. */
   advance(durationMs: Duration): Promise<void>;
 }
@@ -69,5 +71,5 @@ async function launch(timeline: Timeline, properties: Readonly<Record<string, st
     const endMs = timeline.nowMs + toMilliseconds('durationMs', durationMs);
     await timeline.when(() => timeline.nowMs >= endMs);
   };
-  return { aeron: archive.aeron, archive, advance };
+  return { aeron: archive.aeron, archive, advance, now: () => new Date(archive.config.platform.clock.epochMs()) };
 }

@@ -9,7 +9,8 @@ import type { RecordingReader } from './recording-reader.ts';
 export interface TimedRecording {
   readonly recordingId: number;
   readonly firstTimeMs: number;
-  readonly createReader: () => RecordingReader;
+  /** @param isStartFixed see `MergeInput.fixStart`. */
+  readonly createReader: (isStartFixed: boolean) => RecordingReader;
 }
 
 export class MergedMessages implements MessageSource {
@@ -54,15 +55,19 @@ export class MergedMessages implements MessageSource {
 
   #inputOf({ recordingId, firstTimeMs, createReader }: TimedRecording): MergeInput {
     let reader: RecordingReader | undefined;
+    let isStartFixed = false;
     return {
       recordingId,
       firstTimeMs,
       get isEnded() {
         return reader?.isEnded === true;
       },
+      fixStart: () => {
+        isStartFixed = true;
+      },
       open: () => {
         if (reader === undefined) {
-          reader = createReader();
+          reader = createReader(isStartFixed);
           this.#openReaders.add(reader);
         }
       },

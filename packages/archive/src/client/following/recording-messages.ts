@@ -148,12 +148,16 @@ export async function* recordingMessages(
   const prepare = async (recordingId: number): Promise<TimedRecording> => {
     const position = await startPosition(client, recordingId, { ...options, live: undefined });
     const end = await endPosition(client, recordingId, options);
+    const descriptor = position === FROM_START ? await client.listRecording(recordingId, { signal }) : undefined;
+    const fixedPosition = descriptor?.startPosition ?? position;
     const target = { recordingId, ...address, end, isMerged: recordingIds.length > 1 };
     return {
       recordingId,
       firstTimeMs: await firstTimeMs(client, recordingId, position, signal),
-      createReader: () =>
-        new RecordingReader(client, target, new MessageStream(position), { ...options, copy: true, times: true }),
+      createReader: (isStartFixed) => {
+        const stream = new MessageStream(isStartFixed ? fixedPosition : position);
+        return new RecordingReader(client, target, stream, { ...options, copy: true, times: true });
+      },
     };
   };
   const prepared: TimedRecording[] = [];

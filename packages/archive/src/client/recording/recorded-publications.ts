@@ -150,6 +150,7 @@ export class RecordedPublications {
         void added.ended.then(() => {
           entry.hasEnded = true;
         });
+        return entry;
       },
     );
     return { publication, recording };

@@ -29,8 +29,9 @@ export interface RecordingGap {
   readonly previousRecordingId: number;
   /** The recording that starts at `toPosition`. Undefined if the publication was closed first. */
   readonly recordingId: number | undefined;
-  /** If the archive can no longer tell where the previous recording ended, its start position. */
+  /** If the archive cannot tell where the previous recording ended, the last position that it acknowledged. */
   readonly fromPosition: number;
+  /** The end of the gap. */
   readonly toPosition: number;
 }
 
@@ -45,11 +46,15 @@ export interface UnwaitedRecordingOptions {
   readonly onGap?: ((gap: RecordingGap) => void) | undefined;
 }
 
+/** Gets each recording, and returns its state, which the waits for positions update. */
+type StartListener = (added: AddedPublication) => { readonly ackedPosition: number };
+
 export class UnwaitedRecording {
   readonly #client: ArchiveAccess;
   readonly #publication: ExclusivePublication;
   readonly #onGap: UnwaitedRecordingOptions['onGap'];
-  readonly #onStarted: (added: AddedPublication) => void;
+  readonly #onStarted: StartListener;
+  #acked = { ackedPosition: 0 };
   /** Keeps the publication connected while it has no other subscriber. It is never read. */
   #placeholder: Subscription | undefined;
 
@@ -57,7 +62,7 @@ export class UnwaitedRecording {
     client: ArchiveAccess,
     publication: ExclusivePublication,
     onGap: UnwaitedRecordingOptions['onGap'],
-    onStarted: (added: AddedPublication) => void,
+    onStarted: StartListener,
   ) {
     this.#client = client;
     this.#publication = publication;
@@ -65,13 +70,13 @@ export class UnwaitedRecording {
     this.#onStarted = onStarted;
   }
 
-  /** Adds the publication, and resolves with its first recording. @param onStarted gets each recording. */
+  /** Adds the publication, and resolves with its first recording. */
   static async add(
     client: ArchiveAccess,
     channel: string,
     streamId: number,
     options: ArchiveWaitOptions & UnwaitedRecordingOptions,
-    onStarted: (added: AddedPublication) => void,
+    onStarted: StartListener,
   ): Promise<AddedPublication> {
     const limits = pickWaitOptions(options);
     if (!(await client.awaitSession(limits)).sharesDriver) {
@@ -123,7 +128,7 @@ export class UnwaitedRecording {
         withFields`this archive would delay the stream despite waitForArchive=${false}. Use aeron-archive of this release`,
       );
     }
-    this.#onStarted(added);
+    this.#acked = this.#onStarted(added);
     return added;
   }
 
@@ -138,7 +143,9 @@ export class UnwaitedRecording {
   async #resume({ recording }: AddedPublication, end: RecordingEnd): Promise<AddedPublication | undefined> {
     const { config } = this.#client;
     const previousRecordingId = recording.recordingId;
+    const acked = this.#acked;
     let { stopPosition } = end;
+    let hasAsked = false;
     let next: AddedPublication | undefined;
     let reportedCode: string | undefined;
     if (!this.#publication.isClosed) {
@@ -149,8 +156,12 @@ export class UnwaitedRecording {
     while (next === undefined && !this.#publication.isClosed) {
       try {
         await this.#client.awaitSession({ timeoutMs: MAX_RETRY_DELAY_MS });
-        stopPosition ??= await this.#stopPositionOf(previousRecordingId, recording.position);
-        next = stopPosition === undefined ? undefined : await this.#record(stopPosition, {});
+        stopPosition ??= await this.#stopPositionOf(previousRecordingId, acked.ackedPosition);
+        next = hasAsked ? await this.#stopUnnoticedRecording(previousRecordingId) : undefined;
+        if (next === undefined && stopPosition !== undefined) {
+          hasAsked = true;
+          next = await this.#record(stopPosition, {});
+        }
       } catch (error) {
         // The client itself reports a lost connection. Other causes, such as a full disk, are reported once each.
         if (error instanceof ArchiveError && error.errorCode !== reportedCode) {
@@ -165,15 +176,32 @@ export class UnwaitedRecording {
     this.#report({
       previousRecordingId,
       recordingId: next?.recording.recordingId,
-      fromPosition: stopPosition ?? recording.position,
+      fromPosition: stopPosition ?? acked.ackedPosition,
       toPosition: next?.recording.position ?? finalPosition(this.#publication),
     });
     return next;
   }
 
+  /** The archive can start a recording after its request has timed out. Nothing would signal the end of that one. */
+  async #stopUnnoticedRecording(previousRecordingId: number): Promise<AddedPublication | undefined> {
+    const publication = this.#publication;
+    const { streamId, sessionId } = publication;
+    const recordingId = await this.#client.findLastMatchingRecording(previousRecordingId + 1, '', streamId, sessionId);
+    const descriptor = recordingId < 0 ? undefined : await this.#client.listRecording(recordingId);
+    if (descriptor === undefined) {
+      return undefined;
+    }
+    await this.#client.tryStopRecordingByIdentity(recordingId);
+    const recording = { recordingId, subscriptionId: -1, position: descriptor.startPosition };
+    const cause = new AeronError('TIMEOUT', 'the archive started the recording after the request had timed out');
+    const added = { publication, recording, ended: Promise.resolve({ cause }) };
+    this.#acked = this.#onStarted(added);
+    return added;
+  }
+
   /** @returns undefined while the recording is active, as it is if only the control session was lost. */
-  async #stopPositionOf(recordingId: number, startPosition: number): Promise<number | undefined> {
-    const { stopPosition = startPosition } = (await this.#client.listRecording(recordingId)) ?? {};
+  async #stopPositionOf(recordingId: number, ackedPosition: number): Promise<number | undefined> {
+    const { stopPosition = ackedPosition } = (await this.#client.listRecording(recordingId)) ?? {};
     return stopPosition < 0 ? undefined : stopPosition;
   }
 

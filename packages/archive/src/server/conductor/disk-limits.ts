@@ -9,7 +9,7 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import { type RetainedSegment, retainedRecording } from '../../storage/retention-plan.ts';
 import type { Session } from '../base/sessions.ts';
 import { type DiskLimit, type LimitedRecording, planDiskLimit } from '../rules/disk-limit-rules.ts';
-import { applyDeletion, RETENTION_INTERVAL_NS, RetentionLog, WAITING_FOR_DISK } from './retention.ts';
+import { applyDeletion, belongsToCluster, RETENTION_INTERVAL_NS, RetentionLog, WAITING_FOR_DISK } from './retention.ts';
 import type { ServerOperations } from './server-operations.ts';
 
 const RETRY_DELAY_NS = 100_000_000;
@@ -113,7 +113,7 @@ export class DiskLimits implements Session {
     // The positions are read before the files are listed, so that no segment before a position is missed.
     const all = [...catalog.matching()];
     const states = all
-      .filter(({ streamId }) => covers(streamId))
+      .filter((descriptor) => covers(descriptor.streamId) && !belongsToCluster(catalog, descriptor))
       .map((descriptor) => {
         const active = recordings.find(descriptor.recordingId);
         return {

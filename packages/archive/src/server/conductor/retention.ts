@@ -57,6 +57,19 @@ export const WAITING_FOR_DISK = 'WAITING';
 /** One run over all recordings. Each step yields the outcome of a deletion, `WAITING_FOR_DISK` or undefined. */
 type RetentionPass = Generator<RetentionOutcome | typeof WAITING_FOR_DISK | undefined, undefined>;
 
+/**
+ * Whether a recording is a cluster's log or snapshot. A member rejects a limit for such a stream only when it next
+ * records that stream, and the older recordings must survive until then.
+ */
+export function belongsToCluster(
+  catalog: ServerOperations['dependencies']['catalog'],
+  { recordingId, strippedChannel }: { readonly recordingId: number; readonly strippedChannel: string },
+): boolean {
+  const commitRecord = catalog.commitRecords.get(recordingId);
+  const hasClusterFormat = commitRecord !== undefined && (commitRecord.version ?? 1) === 1;
+  return hasClusterFormat && /[?|]alias=(log|snapshot)(\||$)/.test(strippedChannel);
+}
+
 function* retentionPass(archive: ServerOperations, rules: RetentionRules): RetentionPass {
   const { catalog } = archive.dependencies;
   const { segmentTimes } = archive;
@@ -67,7 +80,7 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
   const notBeforeMs = segmentTimes.notBeforeMs(allRecordings);
   const descriptors = allRecordings
     .filter(({ streamId }) => rules.streamIds?.includes(streamId) !== false)
-    .filter((recording) => rules.mayDelete?.(recording) !== false);
+    .filter((recording) => rules.mayDelete?.(recording) !== false && !belongsToCluster(catalog, recording));
   const recordings = new Map<number, RetainedRecording>();
   for (const descriptor of descriptors) {
     const { recordingId, startPosition } = descriptor;
