@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One instance of each public class, and a valid value for each parameter, beside a simulated member. */
-import { ArchiveClient } from '@aeron/archive';
+
+import { ArchiveClient, ArchiveDirectory } from '@aeron/archive';
 import { AeronArchive, PersistentSubscription, ReplayMerge } from '@aeron/archive/low-level';
+import { type SimulatedStreams, simulateStreams } from '@aeron/archive/testing';
 import { Aeron, AtomicBuffer, BufferClaim, ChannelUri, DriverDirectory, FragmentAssembler } from '@aeron/client';
 import {
   BufferBuilder,
@@ -53,7 +55,8 @@ export type ArgumentFixture = Awaited<ReturnType<typeof openFixture>>;
 
 export async function withFixture(script: (fixture: ArgumentFixture) => Promise<void>): Promise<void> {
   const options = { nodes: 1, service: () => new ProbedService() };
-  await simulate(options, async (simulated) => script(await openFixture(simulated)));
+  const streams = await simulateStreams(async (given) => given);
+  await simulate(options, async (simulated) => script(await openFixture(simulated, streams)));
 }
 
 /** A member has either a service or an extension, so the extension's control comes from a separate cluster. */
@@ -71,7 +74,7 @@ export async function withExtension(script: (row: Row) => void): Promise<void> {
   );
 }
 
-async function openFixture(simulated: SimulatedCluster<ProbedService>) {
+async function openFixture(simulated: SimulatedCluster<ProbedService>, simulatedStreams: SimulatedStreams) {
   const node = await simulated.awaitLeader();
   const { service } = node;
   const platform = simulated.world.platform('node0');
@@ -135,8 +138,9 @@ async function openFixture(simulated: SimulatedCluster<ProbedService>) {
     ...each('channel replayChannel srcControlChannel liveChannel uri', IPC),
     ...each('label suffix reason name alias channelFragment key defaultValue text', 'text'),
     ...each('handler consumer delegate errorHandler program read open write act transform check', doNothing),
-    ...each('print confirm promptToContinue script onRtt onWindow', doNothing),
+    ...each('print confirm promptToContinue script test onGap onRtt onWindow', doNothing),
     ...each('isForced isDryRun measureRtt tcpMode isTagged objectMode autoRecover extendLatest', true),
+    waitForArchive: false,
     ...each('message first second buffer source metadata values', buffer),
     ...each('endpoint resolvedEndpoint address', 'node0:7777'),
     ...each('counters reader', aeron.countersReader),
@@ -239,6 +243,11 @@ async function openFixture(simulated: SimulatedCluster<ProbedService>) {
     // The simulation assembles its module without this class. A call that is not rejected fails for lack of its fields.
     ConsensusModule: { instance: Object.create(ConsensusModule.prototype) },
     ClusterTool: { instance: new ClusterTool('/data/cluster', { platform }), values: { command: 'pid', args: 'text' } },
+    ArchiveDirectory: {
+      instance: ArchiveDirectory.open('/data/archive', { platform }),
+      values: { path: '/data/archive' },
+    },
+    SimulatedStreams: { instance: simulatedStreams },
     SimulatedCluster: {
       instance: simulated,
       values: {

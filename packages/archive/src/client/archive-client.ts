@@ -17,7 +17,6 @@ import {
   pickWaitOptions,
   rejectOnThrow,
   toMilliseconds,
-  WAIT_OPTIONS,
   withFields,
 } from '@aeron/core/internal';
 import type { ArchiveError } from '../common/archive-error.ts';
@@ -73,7 +72,7 @@ import {
   SOURCE_LOCATION,
   type StartedRecording,
 } from './recording/start-recording.ts';
-import type { UnwaitedRecordingOptions } from './recording/unwaited-recording.ts';
+import { isUnwaited, UNWAITED_OPTIONS, type UnwaitedRecordingOptions } from './recording/unwaited-recording.ts';
 
 /** Read-only requests, which can be retried if the connection is lost while they are pending. */
 const READ_ONLY_REQUESTS: readonly ArchiveRequestName[] = [
@@ -291,19 +290,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     options: RecordedPublicationOptions & UnwaitedRecordingOptions = {},
   ): Promise<RecordedPublication<unknown>> {
     checkChannelAndStreamId(channel, streamId);
-    if (options?.waitForArchive === false) {
-      checkOptions<Omit<typeof options, 'extendLatest'>>('options', options, {
-        ...WAIT_OPTIONS,
-        waitForArchive: Expect.boolean,
-        onGap: Expect.function,
-      });
+    checkOptions('options', options, { ...AUTO_RECOVER_OPTIONS, ...UNWAITED_OPTIONS, extendLatest: Expect.boolean });
+    if (isUnwaited(options)) {
       return await this.#publications.addUnwaited(channel, streamId, options);
     }
-    checkOptions<Omit<typeof options, 'onGap'>>('options', options, {
-      ...AUTO_RECOVER_OPTIONS,
-      extendLatest: Expect.boolean,
-      waitForArchive: Expect.boolean,
-    });
     if (options.extendLatest || (options as Partial<AutoRecoverOptions>).autoRecover) {
       checkExtendableChannel(channel);
     }

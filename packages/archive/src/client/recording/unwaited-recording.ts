@@ -6,7 +6,7 @@
 import type { ExclusivePublication, Subscription } from '@aeron/client';
 import { delay, requireKeptRange } from '@aeron/client/internal';
 import { ChannelUri, DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import { AeronError, Backoff, NULL_COUNTER_ID, pickWaitOptions, withFields } from '@aeron/core/internal';
+import { AeronError, Backoff, Expect, NULL_COUNTER_ID, pickWaitOptions, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { PREVIOUS_STOP_PARAMETER } from '../../common/recording-gap.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
@@ -44,6 +44,22 @@ export interface UnwaitedRecordingOptions {
   readonly waitForArchive?: boolean | undefined;
   /** Receives each gap of such a publication. By default, the error handler gets NOT_RECORDED. */
   readonly onGap?: ((gap: RecordingGap) => void) | undefined;
+}
+
+export const UNWAITED_OPTIONS = { waitForArchive: Expect.boolean, onGap: Expect.function };
+
+/** @throws AeronError INVALID_ARGUMENT if an option does not apply to the chosen kind of publication. */
+export function isUnwaited(options: UnwaitedRecordingOptions): boolean {
+  const { waitForArchive = true } = options;
+  const otherNames = waitForArchive ? ['onGap'] : ['autoRecover', 'maxUnackedBytes', 'extendLatest'];
+  const option = otherNames.find((name) => Reflect.get(options, name));
+  if (option !== undefined) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`these options cannot be combined: option=${option} waitForArchive=${waitForArchive}`,
+    );
+  }
+  return !waitForArchive;
 }
 
 /** Gets each recording, and returns its state, which the waits for positions update. */
