@@ -24,7 +24,7 @@ export interface MergeInput {
   readonly isEnded: boolean;
   /** Idempotent. Recordings are opened only when they are needed, because each one takes a replay or a file. */
   open(): void;
-  /** From now on, data that is deleted from the start of the recording counts as lost, and no longer moves the start. */
+  /** From now on, data that is deleted from the start counts as lost, instead of moving the start. */
   fixStart(): void;
   /** Returns the next message, if one is available. It stays valid. */
   read(): Message | undefined;
