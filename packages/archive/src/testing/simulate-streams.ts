@@ -30,7 +30,11 @@ export interface SimulatedStreams {
   readonly archive: ArchiveClient;
   /** The virtual date, which recording times use. `Date.now()` stays real. */
   now(): Date;
-  /** Lets virtual time pass. */
+  /**
+   * Lets virtual time pass.
+   *
+   * @throws `INVALID_ARGUMENT` if the duration is invalid.
+   */
   advance(durationMs: Duration): Promise<void>;
 }
 
