@@ -11,6 +11,17 @@ function findingsFor(path: string, body: string): string[] {
 
 describe('tidy', () => {
   it.each([
+    ['queue', 'class A { #items: number[] = []; f() { this.#items.shift(); } }', true],
+    ['queue', 'class A { #items: number[] = []; f() { this.#items.splice(0, 2); } }', true],
+    ['queue', 'class A { #items: number[] = []; f() { this.#items.splice(0); } }', false],
+    ['queue', 'class A { #items = new Queue(); f() { this.#items.shift(); } }', false],
+    ['abort-listener', "signal?.addEventListener('abort', stop);", true],
+    ['abort-listener', 'onAbort(signal, stop);', false],
+  ])('checks the rule %s in: %s', (rule, body, isRejected) => {
+    expect(findingsFor('packages/client/src/a.ts', body).includes(rule)).toBe(isRejected);
+  });
+
+  it.each([
     [String.raw`/^(GET|HEAD) (\/[^ ?]*)\S* HTTP/`, true],
     [String.raw`/^(\w+\s?)*$/`, true],
     [String.raw`/\d+$/`, true],

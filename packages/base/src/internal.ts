@@ -17,6 +17,7 @@ export * from './values/nearest-name.ts';
 export * from './values/node-module.ts';
 export * from './values/printable.ts';
 export * from './values/quantities.ts';
+export * from './values/queue.ts';
 export * from './values/replicated-hashes.ts';
 export * from './values/warning-codes.ts';
 export * from './values/widen-strings.ts';

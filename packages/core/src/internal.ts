@@ -65,6 +65,7 @@ export {
   printable,
   printableLines,
   putBatchHeader,
+  Queue,
   type RequestKey,
   type RequestLimits,
   RequestQueue,

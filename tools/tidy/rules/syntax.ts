@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Rules on single expressions and classes: needless spreads, lists of packages, calls of `stat`, timers that a test can
- * fake, and classes with too many fields.
+ * fake, queues in arrays, abort listeners, and classes with too many fields.
  */
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
@@ -51,6 +51,18 @@ const CHECKS: readonly Check[] = [
     message: "use realTime of @aeron/base, because an application's test may fake the timers and clocks of its thread",
     alsoInTests: false,
     isViolated: usesGlobalTime,
+  },
+  {
+    rule: 'queue',
+    message: 'use Queue of @aeron/base, because removing from the front of a long array moves all of its items',
+    alsoInTests: false,
+    isViolated: (node) => isProduct(node) && removesFromFrontOfField(node),
+  },
+  {
+    rule: 'abort-listener',
+    message: "use onAbort of @aeron/base, because Node searches all of a signal's listeners whenever one is added",
+    alsoInTests: false,
+    isViolated: addsAbortListener,
   },
   {
     rule: 'fields',
@@ -105,6 +117,36 @@ function usesGlobalTime(node: ts.Node): boolean {
     (ts.isImportDeclaration(node) && node.moduleSpecifier.getText().includes('node:timers'));
   const { fileName } = node.getSourceFile();
   return isUse && /^packages\/[^/]+\/src\//.test(fileName) && !OWN_THREAD.test(fileName);
+}
+
+function isProduct(node: ts.Node): boolean {
+  const { fileName } = node.getSourceFile();
+  return /^packages\/[^/]+\/src\//.test(fileName) && !/\/(testing|fixtures|conformance)\//.test(fileName);
+}
+
+/** Finds `this.items.shift()` and `this.items.splice(0, count)` on a field that is declared as an array. */
+function removesFromFrontOfField(node: ts.Node): boolean {
+  if (!ts.isCallExpression(node)) {
+    return false;
+  }
+  const [, field, method] = /^this\.(#?\w+)\.(shift|splice)$/.exec(node.expression.getText()) ?? [];
+  const isAtFront = method === 'shift' || (node.arguments.length === 2 && node.arguments[0]?.getText() === '0');
+  const members = field !== undefined && isAtFront ? ts.findAncestor(node, ts.isClassLike)?.members : undefined;
+  const declaration = members?.filter(ts.isPropertyDeclaration).find(({ name }) => name.getText() === field);
+  return declaration?.type !== undefined && ts.isArrayTypeNode(declaration.type);
+}
+
+/** The signals of programs and of the gateway's requests are our own, and have a fixed number of listeners. */
+const OWN_SIGNAL = /\/(bin|program|launcher|gateway)\/|\/on-abort\.ts$/;
+
+function addsAbortListener(node: ts.Node): boolean {
+  return (
+    ts.isCallExpression(node) &&
+    node.arguments[0]?.getText() === "'abort'" &&
+    node.expression.getText().endsWith('.addEventListener') &&
+    isProduct(node) &&
+    !OWN_SIGNAL.test(node.getSourceFile().fileName)
+  );
 }
 
 function listsPackages(node: ts.Node): boolean {

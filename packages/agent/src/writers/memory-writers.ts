@@ -66,7 +66,7 @@ export class CollectingWriter implements EventWriter {
     this.#events.push(event);
     if (this.#events.length > this.#maxEvents) {
       const discardCount = Math.ceil(this.#maxEvents / 10);
-      this.#events.splice(0, discardCount); // remove many at once, because each splice moves the whole array
+      this.#events = this.#events.slice(discardCount); // drop many at once, because each time copies the array
       this.#missingCount += discardCount;
     }
   }

@@ -12,6 +12,7 @@ import {
   type ErrorHandler,
   type Job,
   NS_PER_MS,
+  Queue,
   Schedule,
   type Task,
   toError,
@@ -85,7 +86,7 @@ export class Recorder implements Agent {
   readonly #removeSyncEndListener: () => void;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
   /** The cleanup tasks of failed recordings. Each step blocks on a sync, so only one runs per duty cycle. */
-  readonly #cleanupTasks: Task<void>[] = [];
+  readonly #cleanupTasks = new Queue<Task<void>>();
   readonly #cleanupJob: Job;
   #lastDiskCheckNs = 0;
   #nextDiskCheckNs = 0;
@@ -283,7 +284,7 @@ export class Recorder implements Agent {
   }
 
   #pollCleanup(): number {
-    const [task] = this.#cleanupTasks;
+    const task = this.#cleanupTasks.at(0);
     if (task?.next().done === true) {
       this.#cleanupTasks.shift();
     }

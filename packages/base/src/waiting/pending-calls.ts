@@ -41,11 +41,8 @@ export class PendingCalls<Call extends PendingCall> {
   readonly #slotByKey = new Map<unknown, number>();
   readonly #slots: (Call | undefined)[] = [];
   readonly #freeSlots: number[] = [];
-  /**
-   * The pending calls, grouped by abort signal. Each group shares one listener, because Node searches all of a signal's
-   * listeners whenever one is added.
-   */
-  readonly #callsBySignal = new Map<AbortSignal, { readonly calls: Set<Call>; readonly removeListener: () => void }>();
+  /** For each slot, the function that removes the call's abort listener. */
+  readonly #listenerRemovers: ((() => void) | undefined)[] = [];
   readonly #timer: DeadlineTimer | undefined;
   #nextDeadlineNs = Number.POSITIVE_INFINITY;
 
@@ -79,9 +76,7 @@ export class PendingCalls<Call extends PendingCall> {
     const slot = this.#freeSlots.pop() ?? this.#slots.length;
     this.#slots[slot] = call;
     this.#slotByKey.set(call.key, slot);
-    if (call.signal !== undefined) {
-      this.#callsForSignal(call.signal).add(call);
-    }
+    this.#listenerRemovers[slot] = call.signal && this.#failOnAbort(call, call.signal);
     if (call.deadlineNs < this.#nextDeadlineNs) {
       this.#nextDeadlineNs = call.deadlineNs;
       this.#timer?.fireBy(call.deadlineNs);
@@ -98,13 +93,8 @@ export class PendingCalls<Call extends PendingCall> {
     this.#slotByKey.delete(key);
     this.#slots[slot] = undefined;
     this.#freeSlots.push(slot);
-    if (call.signal !== undefined) {
-      const group = this.#callsBySignal.get(call.signal);
-      if (group?.calls.delete(call) && group.calls.size === 0) {
-        group.removeListener();
-        this.#callsBySignal.delete(call.signal);
-      }
-    }
+    this.#listenerRemovers[slot]?.();
+    this.#listenerRemovers[slot] = undefined;
     this.#owner.onRemoved?.(call);
     return call;
   }
@@ -152,18 +142,7 @@ export class PendingCalls<Call extends PendingCall> {
     this.#timer?.fireBy(this.#nextDeadlineNs);
   }
 
-  #callsForSignal(signal: AbortSignal): Set<Call> {
-    let group = this.#callsBySignal.get(signal);
-    if (group === undefined) {
-      const calls = new Set<Call>();
-      const removeListener = onAbort(signal, () => {
-        for (const call of calls) {
-          this.fail(call, signal.reason);
-        }
-      });
-      group = { calls, removeListener };
-      this.#callsBySignal.set(signal, group);
-    }
-    return group.calls;
+  #failOnAbort(call: Call, signal: AbortSignal): () => void {
+    return onAbort(signal, () => this.fail(call, signal.reason));
   }
 }

@@ -16,6 +16,7 @@
 
 import { AeronError } from '../values/aeron-error.ts';
 import { requireSyncResult } from '../values/callback-results.ts';
+import { Queue } from '../values/queue.ts';
 import { type QueuedRequest, RequestList } from './queued-request.ts';
 
 /** How many later requests are also tried against a response. The limit keeps the time per response constant. */
@@ -39,7 +40,7 @@ export class PredicateMatcher<Incoming> {
   /** For a request in `#sent`, the earlier requests whose responses its own response confirms. */
   readonly #dependents = new Map<QueuedRequest, QueuedRequest[]>();
   /** The latest responses to retries in this session. Each shows what an extra response would look like. */
-  readonly #retryResponses: Incoming[] = [];
+  readonly #retryResponses = new Queue<Incoming>();
   /** The last request with a parameterless function that was sent. */
   #lastBlind: QueuedRequest | undefined;
   /** Whether two requests have ever accepted the same message. */
@@ -81,7 +82,7 @@ export class PredicateMatcher<Incoming> {
       this.#isAmbiguous ||
       this.#lastBlind?.list === this.#sent ||
       this.#abandoned.size >= MAX_ABANDONED ||
-      this.#retryResponses.some((response) => acceptsForeignResponse(next, response))
+      [...this.#retryResponses].some((response) => acceptsForeignResponse(next, response))
     );
   }
 
@@ -115,7 +116,7 @@ export class PredicateMatcher<Incoming> {
       this.#sent.remove(request);
     }
     this.#abandoned.clear();
-    this.#retryResponses.length = 0;
+    this.#retryResponses.clear();
     this.#hasSentOneWayMessage = false;
   }
 

@@ -16,6 +16,7 @@ import {
   type EventLoopYielder,
   Expect,
   ExpectObject,
+  onAbort,
   toMilliseconds,
   WAIT_OPTIONS,
   withFields,
@@ -183,7 +184,7 @@ export interface WritableOptions {
 export function writable(publication: WritablePublication, options: WritableOptions = {}): Writable {
   const writer = new ChunkWriter(publication, options);
   const { highWaterMark, signal } = options;
-  const onAbort = (): void => {
+  const handleAbort = (): void => {
     stream.destroy(signal?.reason);
   };
   const stream = new Writable({
@@ -195,15 +196,15 @@ export function writable(publication: WritablePublication, options: WritableOpti
       writer.end().then(() => callback(), callback);
     },
     destroy(error, callback): void {
-      signal?.removeEventListener('abort', onAbort);
+      removeListener();
       writer.abort(error);
       callback(error);
     },
   });
+  const removeListener = onAbort(signal, handleAbort);
   if (signal?.aborted) {
-    onAbort();
+    handleAbort();
   }
-  signal?.addEventListener('abort', onAbort, { once: true });
   return stream;
 }
 
@@ -214,24 +215,32 @@ export function writableStream(
 ): WritableStream<Uint8Array> {
   const writer = new ChunkWriter(publication, options);
   const { highWaterMark, signal } = options;
+  let removeListener: () => void;
   return new WritableStream<Uint8Array>(
     {
       start(controller): void {
-        const onAbort = (): void => {
+        const handleAbort = (): void => {
           writer.abort(signal?.reason);
           controller.error(signal?.reason);
         };
         if (signal?.aborted) {
-          onAbort();
+          handleAbort();
         }
-        signal?.addEventListener('abort', onAbort, { once: true });
+        removeListener = onAbort(signal, handleAbort);
         // The controller's signal fires as soon as the stream is aborted. The `abort` callback below runs only after
         // the current write finishes.
         const controllerSignal = (controller as unknown as { readonly signal: AbortSignal }).signal;
-        controllerSignal.addEventListener('abort', () => writer.abort(controllerSignal.reason), { once: true });
+        onAbort(controllerSignal, () => {
+          removeListener();
+          writer.abort(controllerSignal.reason);
+        });
       },
-      write: (chunk) => writer.write(chunk),
-      close: () => writer.end(),
+      write: (chunk) =>
+        writer.write(chunk).catch((error) => {
+          removeListener();
+          throw error;
+        }),
+      close: () => writer.end().finally(removeListener),
       abort: (reason) => writer.abort(reason),
     },
     highWaterMark === undefined ? { highWaterMark: 1 } : { highWaterMark, size: (chunk) => chunk.byteLength },

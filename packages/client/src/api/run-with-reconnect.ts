@@ -8,7 +8,9 @@
  *      └───────────┴── the client has closed because of an error: wait for the program to end, then connect again
  * ```
  */
+
 import { AeronError, isAeronError } from '@aeron/core';
+import { onAbort } from '@aeron/core/internal';
 
 /** The members of `Aeron` that `runWithReconnect` uses. */
 interface RunClient {
@@ -64,9 +66,9 @@ async function runOnce<Client extends RunClient, Result>(
   const runAbortController = new AbortController();
   const onClose = (): void =>
     runAbortController.abort(aeron.closeReason ?? new AeronError('CLOSED', 'Aeron client is closed'));
-  const onAbort = (): void => runAbortController.abort(signal?.reason);
+  const handleAbort = (): void => runAbortController.abort(signal?.reason);
   aeron.once('close', onClose);
-  signal?.addEventListener('abort', onAbort, { once: true });
+  const removeListener = onAbort(signal, handleAbort);
   try {
     const result = await program(aeron, runAbortController.signal);
     return aeron.closeReason === undefined ? { result } : undefined;
@@ -77,7 +79,7 @@ async function runOnce<Client extends RunClient, Result>(
     // Ignore this error: it follows from losing the driver, which was already reported to the error handler.
     return undefined;
   } finally {
-    signal?.removeEventListener('abort', onAbort);
+    removeListener();
     aeron.off('close', onClose);
     await aeron.close();
   }

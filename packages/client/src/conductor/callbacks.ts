@@ -7,7 +7,7 @@
  */
 import type { EventEmitter } from 'node:events';
 import type { CountersReader } from '@aeron/core';
-import { type ComponentLogger, ignoredSettingNotices, toError } from '@aeron/core/internal';
+import { type ComponentLogger, ignoredSettingNotices, Queue, toError } from '@aeron/core/internal';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { ClientGuard } from '../waiting/client-guard.ts';
@@ -44,7 +44,7 @@ export class Callbacks {
   readonly #events: EventEmitter<AeronEvents>;
   readonly #dependencies: ClientDependencies;
   readonly #logger: ComponentLogger;
-  readonly #pendingEmits: (() => void)[] = [];
+  readonly #pendingEmits = new Queue<() => void>();
   readonly #loggedWarnings = new Set<string>();
   #isFlushing = false;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Validates messages, message parts and batches, and converts them to the form in which they are appended to a log. */
 
-import { checkMessageRange, isInBounds } from '@aeron/codecs/internal';
+import { checkMessageRange, isInBounds, throwInvalidLength } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { checkArgument, checkDuplicatePackage, Expect, INT32_MAX, throwInvalidArgument } from '@aeron/core/internal';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
@@ -91,6 +91,20 @@ export function checkMessage(message: unknown): void {
   } else if (message instanceof DirectBufferVector || !isValidMessage(message, Number.POSITIVE_INFINITY)) {
     throwInvalidMessage('message', message);
   }
+}
+
+/** Rejects a message that could never be sent, so that it does not wait. @throws AeronError INVALID_ARGUMENT. */
+export function checkTotalLength(message: MessageBytes | MessageParts, maxLength: number): void {
+  if (!isValidMessage(message, maxLength)) {
+    const length = [message].flat().reduce((sum, part) => sum + byteLengthOf(part), 0);
+    if (length > maxLength) {
+      throwInvalidLength('message exceeds maxMessageLength', length, maxLength);
+    }
+  }
+}
+
+function byteLengthOf(part: MessageParts[number]): number {
+  return typeof part === 'string' ? Buffer.byteLength(part) : toVector(part).length;
 }
 
 /** Validates a message and its optional offset and length. @throws AeronError INVALID_ARGUMENT. */

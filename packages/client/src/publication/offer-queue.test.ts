@@ -63,6 +63,43 @@ describe('an awaited offer', () => {
     expect(fixture.loop.pendingCount).toBe(0);
   });
 
+  it.each([
+    ['bytes', (length: number) => new Uint8Array(length)],
+    ['text', (length: number) => 'é'.repeat(length / 2)],
+    ['parts', (length: number) => [new Uint8Array(length - 2), 'é']],
+  ])('rejects too long %s without waiting for a subscriber', async (_, messageOf) => {
+    const fixture = new PublicationFixture();
+    fixture.limit = 0;
+    fixture.isConnected = false;
+    const publication = fixture.concurrent();
+    const longest = publication.offerAsync(messageOf(publication.maxMessageLength));
+    const tooLong = publication.offerAsync(messageOf(publication.maxMessageLength + 2));
+    await expect(tooLong).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+    fixture.limit = TERM_LENGTH / 2;
+    await fixture.loop.runIteration();
+    await expect(longest).resolves.toBeGreaterThan(publication.maxMessageLength);
+  });
+
+  it.each([1, 2, 7])('publishes the other offers in order if all but each %dth is aborted', async (step) => {
+    const fixture = new PublicationFixture();
+    fixture.limit = 0;
+    const publication = fixture.exclusive();
+    const controller = new AbortController();
+    const texts = Array.from({ length: 50 }, (_, index) => String(index));
+    const isKept = (text: string): boolean => Number(text) % step === 0 && text !== '20';
+    const offers = Promise.allSettled(
+      texts.map((text) => publication.offerAsync(text, isKept(text) ? {} : { signal: controller.signal })),
+    );
+    controller.abort();
+    fixture.limit = TERM_LENGTH / 2;
+    await fixture.loop.runIteration();
+    const positions = (await offers).flatMap((offer) => (offer.status === 'fulfilled' ? [offer.value] : []));
+    expect(fixture.read().map(({ text, position }) => [text, position])).toEqual(
+      texts.filter(isKept).map((text, index) => [text, positions[index]]),
+    );
+    expect(publication.hasPendingOffers).toBe(false);
+  });
+
   it('retries on each event loop iteration first, then once per millisecond', async () => {
     const fixture = new PublicationFixture();
     fixture.limit = 0;

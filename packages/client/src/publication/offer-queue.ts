@@ -9,12 +9,13 @@ import { alignFrame, connectionAdvice, DATA_HEADER_BLOCK_LENGTH } from '@aeron/c
 import { AeronError } from '@aeron/core';
 import {
   checkOptions,
-  DeadlineTimer,
   Expect,
   type MessageText,
   NS_PER_MS,
   type OptionKinds,
-  onAbort,
+  type PendingCall,
+  PendingCalls,
+  Queue,
   WAIT_OPTIONS,
   withFields,
 } from '@aeron/core/internal';
@@ -25,7 +26,7 @@ import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
 import type { MessageBytes, MessageParts, ReservedValueSupplier } from './message-parts.ts';
-import { checkMessage, toVector } from './message-parts.ts';
+import { checkMessage, checkTotalLength, toVector } from './message-parts.ts';
 import {
   ADMIN_ACTION,
   errorString,
@@ -56,6 +57,7 @@ export interface OfferTarget {
   readonly offerNext?: (messages: readonly DirectBufferVector[], from: number) => number;
   /** Stream position after the last batch. */
   readonly endPosition?: number;
+  readonly maxMessageLength: number;
   readonly isClosed: boolean;
   readonly channel: string;
   readonly streamId: number;
@@ -64,17 +66,16 @@ export interface OfferTarget {
 type OfferQueuePlatform = Pick<ResourceConductor, 'clock' | 'scheduler'> &
   Partial<Pick<ResourceConductor, 'closeReason'>>;
 
-interface PendingOffer {
-  readonly sequence: number;
+interface PendingOffer extends PendingCall {
+  /** The sequence number of the offer. */
+  readonly key: number;
   readonly message: AwaitableMessage;
   readonly supplier: ReservedValueSupplier | undefined;
   /** The message as a vector. Undefined if the message cannot be published in a batch. */
   readonly vector: DirectBufferVector | undefined;
-  readonly deadlineNs: number;
   lastResult: number;
   resolve(position: number): void;
-  reject(reason: unknown): void;
-  dispose(): void;
+  hasFailed: boolean;
 }
 
 export class OfferQueue {
@@ -82,17 +83,25 @@ export class OfferQueue {
   failure: Error | undefined = undefined;
   readonly #publication: OfferTarget;
   readonly #conductor: OfferQueuePlatform;
-  readonly #entries: PendingOffer[] = [];
+  /** A failed offer stays here until it is first, or until half of the offers have failed. */
+  readonly #entries = new Queue<PendingOffer>();
   readonly #batch: DirectBufferVector[] = [];
   readonly #onScheduled = (): void => this.#publishPending();
   readonly #waiter: Waiter;
-  readonly #deadlineTimer: DeadlineTimer;
+  /** The offers that have a timeout or a signal. */
+  readonly #limitedOffers: PendingCalls<PendingOffer>;
+  #failedCount = 0;
   #nextSequence = 0;
 
   /** @param windowWakeSource wakes this queue when the publisher limit may have advanced. */
   constructor(publication: OfferTarget, conductor: OfferQueuePlatform, windowWakeSource: WakeSource) {
     this.#waiter = new Waiter(windowWakeSource, { eagerPolls: ATTEMPTS_BEFORE_SLEEP });
-    this.#deadlineTimer = new DeadlineTimer(conductor, (nowNs) => this.#expire(nowNs));
+    const { clock, scheduler } = conductor;
+    this.#limitedOffers = new PendingCalls({
+      clock,
+      scheduler,
+      timeoutError: ({ lastResult }) => this.#timeoutError(lastResult),
+    });
     this.#publication = publication;
     this.#conductor = conductor;
   }
@@ -104,7 +113,7 @@ export class OfferQueue {
   /** Returns a function that tells whether the offers that are pending now have all settled. */
   mark(): () => boolean {
     const endSequence = this.#nextSequence;
-    return () => (this.#entries[0]?.sequence ?? endSequence) >= endSequence;
+    return () => (this.#entries.at(0)?.key ?? endSequence) >= endSequence;
   }
 
   /** Publishes a message, or queues it if it cannot be published yet. */
@@ -146,33 +155,39 @@ export class OfferQueue {
   /** Rejects all pending offers with `reason`, which defaults to `failure` or else a CLOSED error. */
   close(reason = this.failure): void {
     this.#waiter.cancel();
-    this.#deadlineTimer.clear();
-    for (const entry of this.#entries.splice(0)) {
-      entry.dispose();
-      entry.reject(
-        reason ?? closedError('the publication was closed while an offer was pending', this.#conductor.closeReason),
-      );
+    const reasonOf = (): Error =>
+      reason ?? closedError('the publication was closed while an offer was pending', this.#conductor.closeReason);
+    while (this.#entries.length > 0) {
+      this.#fail(this.#entries.at(0) as PendingOffer, reasonOf());
     }
+    this.#limitedOffers.failAll(reasonOf); // stops the timer
   }
 
   #enqueue(message: AwaitableMessage, options: OfferOptions): Promise<number> {
+    checkTotalLength(message, this.#publication.maxMessageLength);
     const { clock } = this.#conductor;
     const { signal, reservedValueSupplier: supplier } = options;
     const timeoutMs = timeoutOptionMs(options);
     return new Promise((resolve, reject) => {
       const entry: PendingOffer = {
-        sequence: this.#nextSequence++,
+        key: this.#nextSequence++,
         message,
         supplier,
         vector: supplier === undefined && !isMultipart(message) ? toVector(message) : undefined,
         deadlineNs: timeoutMs === undefined ? Number.POSITIVE_INFINITY : clock.nanoTime() + timeoutMs * NS_PER_MS,
         lastResult: 0,
         resolve,
-        reject,
-        dispose: onAbort(signal, () => this.#fail(entry, signal?.reason)),
+        signal,
+        hasFailed: false,
+        reject: (reason) => {
+          this.#removeFailed(entry);
+          reject(reason);
+        },
       };
       this.#entries.push(entry);
-      this.#deadlineTimer.fireBy(entry.deadlineNs);
+      if (signal !== undefined || timeoutMs !== undefined) {
+        this.#limitedOffers.add(entry);
+      }
       if (this.#entries.length === 1) {
         this.#waiter.expectWork();
         this.#waiter.yieldToEventLoop(this.#onScheduled);
@@ -181,7 +196,7 @@ export class OfferQueue {
   }
 
   #publishPending(): void {
-    for (let entry = this.#entries[0]; entry !== undefined; entry = this.#entries[0]) {
+    for (let entry = this.#entries.at(0); entry !== undefined; entry = this.#entries.at(0)) {
       const isBatch = entry.vector !== undefined && this.#publication.offerNext !== undefined;
       if (isBatch ? this.#tryOfferBatch(entry) : this.#tryOffer(entry)) {
         this.#waiter.recordWork(1);
@@ -203,8 +218,9 @@ export class OfferQueue {
     if (result < 0) {
       return this.#onOfferFailure(entry, result);
     }
-    this.#remove(entry);
-    entry.resolve(result);
+    this.#resolveFirst(result);
+    this.#dropFailed();
+    this.#waiter.wake();
     return true;
   }
 
@@ -213,8 +229,8 @@ export class OfferQueue {
     const batch = this.#batch;
     batch.length = 0;
     for (let i = 0; i < this.#entries.length && i < MAX_BATCH_COUNT; i++) {
-      const vector = this.#entries[i]?.vector;
-      if (vector === undefined) {
+      const { vector, hasFailed } = this.#entries.at(i) as PendingOffer;
+      if (vector === undefined || hasFailed) {
         break;
       }
       batch.push(vector);
@@ -238,17 +254,21 @@ export class OfferQueue {
    * `endPosition`, and the other positions are computed backwards from there.
    */
   #resolvePublished(count: number): void {
-    const published = this.#entries.splice(0, count);
     let position = this.#publication.endPosition ?? 0;
     for (let i = 1; i < count; i++) {
-      position -= frameLengthOf(published[i]);
+      position -= frameLengthOf(this.#entries.at(i));
     }
     for (let i = 0; i < count; i++) {
-      const entry = published[i] as PendingOffer;
-      position += i === 0 ? 0 : frameLengthOf(entry);
-      entry.dispose();
-      entry.resolve(position);
+      position += i === 0 ? 0 : frameLengthOf(this.#entries.at(0));
+      this.#resolveFirst(position);
     }
+    this.#dropFailed();
+  }
+
+  #resolveFirst(position: number): void {
+    const entry = this.#entries.shift() as PendingOffer;
+    this.#limitedOffers.take(entry.key);
+    entry.resolve(position);
   }
 
   /** Handles a negative offer result. Returns true if it is not retryable, in which case the entry is rejected. */
@@ -259,16 +279,6 @@ export class OfferQueue {
     }
     this.#fail(entry, this.#nonRetryableError(result));
     return true;
-  }
-
-  #expire(nowNs: number): void {
-    for (const entry of [...this.#entries]) {
-      if (nowNs >= entry.deadlineNs) {
-        this.#fail(entry, this.#timeoutError(entry.lastResult));
-      } else {
-        this.#deadlineTimer.fireBy(entry.deadlineNs);
-      }
-    }
   }
 
   #describeStream(): MessageText {
@@ -293,18 +303,27 @@ export class OfferQueue {
   }
 
   #fail(entry: PendingOffer, reason: unknown): void {
-    this.#remove(entry);
+    this.#limitedOffers.take(entry.key);
     entry.reject(reason);
   }
 
-  #remove(entry: PendingOffer): void {
-    entry.dispose();
-    const index = this.#entries.indexOf(entry);
-    if (index === 0) {
-      this.#entries.shift();
+  #removeFailed(entry: PendingOffer): void {
+    const wasFirst = entry === this.#entries.at(0);
+    entry.hasFailed = true;
+    this.#failedCount++;
+    this.#dropFailed();
+    if (wasFirst) {
       this.#waiter.wake();
-    } else if (index > 0) {
-      this.#entries.splice(index, 1);
+    }
+  }
+
+  #dropFailed(): void {
+    for (; this.#entries.at(0)?.hasFailed; this.#failedCount--) {
+      this.#entries.shift();
+    }
+    if (2 * this.#failedCount > this.#entries.length) {
+      this.#entries.retain(({ hasFailed }) => !hasFailed);
+      this.#failedCount = 0;
     }
   }
 }

@@ -14,6 +14,7 @@ import {
   type IdleStrategy,
   type OptionKinds,
   onAbort,
+  Queue,
   withFields,
 } from '@aeron/core/internal';
 import type { ResourceConductor } from '../waiting/resource-conductor.ts';
@@ -74,7 +75,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   readonly #shouldEndOnDisconnect: boolean;
   readonly #onScheduled = (): void => this.#resolvePendingCalls();
   /** Pending calls of `next`, in order. Usually none or one. */
-  readonly #pendingNextCalls: Request[] = [];
+  readonly #pendingNextCalls = new Queue<Request>();
   #removeAbortListener: () => void = () => undefined;
   #hasStarted = false;
   #isDone = false;
@@ -288,7 +289,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     this.#releaseResources();
     const failure = this.#failure;
     this.#failure = undefined;
-    for (const { resolve, reject } of this.#pendingNextCalls.splice(0)) {
+    for (const { resolve, reject } of this.#pendingNextCalls.take()) {
       if (failure === undefined) {
         resolve(DONE);
       } else {

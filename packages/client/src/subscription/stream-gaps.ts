@@ -5,7 +5,7 @@
  */
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
-import { withFields } from '@aeron/core/internal';
+import { Queue, withFields } from '@aeron/core/internal';
 import type { Image } from './image.ts';
 
 /** Limits the memory that publishers can occupy. The oldest entries are dropped. */
@@ -16,7 +16,7 @@ const ADVICE =
 export class StreamGaps {
   /** Where reading stopped, for the sessions whose images were closed before the end of their streams. */
   readonly #interruptedPositions = new Map<string, number>();
-  readonly #unreported: AeronError[] = [];
+  readonly #unreported = new Queue<AeronError>();
 
   /** @param position the end of the last message that the application has received from the image. */
   onImageRemoved(image: Image, position: number): void {

@@ -4,6 +4,7 @@
  * would all wait for the same media drivers, and none would finish in time. Later clients contact only the leader that
  * an earlier client found. See docs/internals/consensus.md#client-sessions.
  */
+import { onAbort } from '@aeron/core/internal';
 
 /**
  * The initial limit on concurrent connects. It is low, because the first clients must contact every member to find the
@@ -68,9 +69,9 @@ export class ConnectLimiter {
     return new Promise((resolve, reject) => {
       const leaveQueue = (): void => {
         queue.waiters.delete(waiter);
-        signal?.removeEventListener('abort', onAbort);
+        removeListener();
       };
-      const onAbort = (): void => {
+      const handleAbort = (): void => {
         leaveQueue();
         reject(signal?.reason);
       };
@@ -80,7 +81,7 @@ export class ConnectLimiter {
       };
       const waiter = { isOverdue, begin };
       queue.waiters.add(waiter);
-      signal?.addEventListener('abort', onAbort);
+      const removeListener = onAbort(signal, handleAbort);
     });
   }
 

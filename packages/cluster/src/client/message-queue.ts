@@ -3,6 +3,7 @@
  * A small queue of messages for one `for await` loop. While the queue is full, the client stops reading, so that back
  * pressure reaches the cluster.
  */
+import { onAbort, Queue } from '@aeron/core/internal';
 import type { ClusterMessage } from './egress-stream.ts';
 
 const MAX_QUEUED_MESSAGES = 64;
@@ -37,15 +38,15 @@ export class MessageQueues {
 
   /** Opens the queue for a new loop. @param signal when it fires, the loop rejects with the signal's reason. */
   open(signal: AbortSignal | undefined): MessageQueue {
-    const onAbort = (): void => queue.end({ reason: signal?.reason });
+    const handleAbort = (): void => queue.end({ reason: signal?.reason });
     const queue = new MessageQueue((ended) => {
       this.#queues.delete(ended);
-      signal?.removeEventListener('abort', onAbort);
+      removeListener();
     }, this.#onTaken);
     this.#queues.add(queue);
-    signal?.addEventListener('abort', onAbort, { once: true });
+    const removeListener = onAbort(signal, handleAbort);
     if (signal?.aborted) {
-      onAbort();
+      handleAbort();
     }
     return queue;
   }
@@ -76,8 +77,8 @@ export class MessageQueues {
 export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undefined> {
   readonly #onEnd: (queue: MessageQueue) => void;
   readonly #onTaken: OnTaken;
-  readonly #messages: ClusterMessage[] = [];
-  readonly #pendingReads: Request[] = [];
+  readonly #messages = new Queue<ClusterMessage>();
+  readonly #pendingReads = new Queue<Request>();
   #queuedBytes = 0;
   #isDone = false;
   #failure: { readonly reason: unknown } | undefined;
@@ -125,7 +126,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     this.#isDone = true;
     this.#failure = failure;
     this.#onEnd(this);
-    for (const { resolve, reject } of this.#pendingReads.splice(0)) {
+    for (const { resolve, reject } of this.#pendingReads.take()) {
       if (this.#failure === undefined) {
         resolve(DONE);
       } else {
@@ -141,7 +142,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   }
 
   async return(): Promise<IteratorResult<ClusterMessage, undefined>> {
-    this.#messages.length = 0;
+    this.#messages.clear();
     this.end();
     return DONE;
   }

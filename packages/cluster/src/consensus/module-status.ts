@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The state of the consensus module. The leader rolls back a change if the entry that caused it is never committed. */
+import { Queue } from '@aeron/core/internal';
 import type { Effect } from './effects.ts';
 import type { ControlAction } from './inputs.ts';
 import { NULL_VALUE } from './messages.ts';
@@ -21,7 +22,7 @@ export class ModuleStatus {
   terminationDeadlineMs = 0;
   haveServicesTerminated = false;
   readonly #effects: Effect[];
-  readonly #uncommittedChanges: UncommittedChange[] = [];
+  readonly #uncommittedChanges = new Queue<UncommittedChange>();
 
   constructor(effects: Effect[]) {
     this.#effects = effects;
@@ -50,7 +51,7 @@ export class ModuleStatus {
   }
 
   onCommit(commitPosition: number): void {
-    while ((this.#uncommittedChanges[0]?.logPosition ?? Number.POSITIVE_INFINITY) <= commitPosition) {
+    while ((this.#uncommittedChanges.at(0)?.logPosition ?? Number.POSITIVE_INFINITY) <= commitPosition) {
       this.#uncommittedChanges.shift();
     }
   }
@@ -58,7 +59,7 @@ export class ModuleStatus {
   /** Rolls back all uncommitted state changes when an election starts, because their log entries may be lost. */
   onElection(commitPosition: number): void {
     this.onCommit(commitPosition);
-    const [first] = this.#uncommittedChanges.splice(0);
+    const [first] = this.#uncommittedChanges.take();
     if (first !== undefined) {
       this.change(first.previousState, 'its entry was not committed');
     }

@@ -8,6 +8,7 @@
  * These steps prove that no later leader existed when the query arrived, so the query misses no write. They do not
  * depend on clocks.
  */
+import { Queue } from '@aeron/core/internal';
 import type { Voters } from './configuration.ts';
 import type { ConsensusView } from './consensus-rules.ts';
 import type { ConsensusSettings } from './member-setup.ts';
@@ -35,7 +36,7 @@ export class ReadRules<Query extends Read> {
   #barrier = new ReadBarrier([]);
   /** The leadership term of the barrier and of all waiting reads. */
   #termId = NULL_VALUE;
-  #pendingReads: { readonly query: Query; readonly round: number }[] = [];
+  #pendingReads = new Queue<{ readonly query: Query; readonly round: number }>();
   #pendingBytes = 0;
   #retryAtMs = 0;
 
@@ -114,7 +115,7 @@ export class ReadRules<Query extends Read> {
       this.#pendingBytes -= query.payload.length;
       count++;
     }
-    this.#pendingReads.splice(0, count);
+    this.#pendingReads.take(count);
     return workCount + count;
   }
 
@@ -138,7 +139,7 @@ export class ReadRules<Query extends Read> {
   }
 
   #clear(): void {
-    this.#pendingReads = [];
+    this.#pendingReads.clear();
     this.#pendingBytes = 0;
   }
 }

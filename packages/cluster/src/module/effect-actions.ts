@@ -7,6 +7,7 @@ import {
   type CycleTime,
   isAeronError,
   NS_PER_MS,
+  Queue,
   type Task,
   toError,
   until,
@@ -51,7 +52,7 @@ export class RuleRunner {
   readonly #now: CycleTime;
   readonly #clock: StallFreeClock;
   readonly #onEffect: (effect: Effect) => void;
-  readonly #queuedInputs: Input[] = [];
+  readonly #queuedInputs = new Queue<Input>();
   #isStepping = false;
 
   constructor(view: ConsensusView, now: CycleTime, heartbeatIntervalNs: number, onEffect: (effect: Effect) => void) {

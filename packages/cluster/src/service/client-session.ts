@@ -17,6 +17,7 @@ import {
   AtomicBuffer,
   type ErrorHandler,
   type MessageText,
+  Queue,
   toError,
   withFields,
 } from '@aeron/core/internal';
@@ -178,7 +179,7 @@ export class SessionEgress {
   #isLeader = false;
   #pendingPublication: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
-  #queuedMessages: WaitingMessage[] = [];
+  #queuedMessages = new Queue<WaitingMessage>();
   #queuedBytes = 0;
   /** Batches small responses to consecutive entries of this session. Used only while the queue is empty. */
   #batch: SessionBatch | undefined;
@@ -252,7 +253,7 @@ export class SessionEgress {
     this.#pendingPublication?.cancel();
     this.#pendingPublication = undefined;
     this.#publication = undefined;
-    this.#queuedMessages = [];
+    this.#queuedMessages.clear();
     this.#adjustQueuedBytes(-this.#queuedBytes);
     this.#dependencies.busy.delete(this);
     if (this.#pendingClose !== undefined) {
@@ -332,7 +333,7 @@ export class SessionEgress {
     // If the flow control window is open, the first queued message is only waiting for the driver to reserve memory.
     // That is not the client's fault, so don't count it as unread.
     const isWindowOpen = (this.#publication?.availableWindow ?? 0) > 0;
-    const unreadLength = this.#queuedBytes - (isWindowOpen ? (this.#queuedMessages[0]?.bytes.length ?? 0) : 0);
+    const unreadLength = this.#queuedBytes - (isWindowOpen ? (this.#queuedMessages.at(0)?.bytes.length ?? 0) : 0);
     if (unreadLength > maxWaitingLength || ownerQueuedBytes > CALLER_QUEUE_LIMIT_FACTOR * maxWaitingLength) {
       this.#closeSlowestOf(this.#owner());
     }
@@ -417,7 +418,7 @@ export class SessionEgress {
       this.#adjustQueuedBytes(-QUEUED_MESSAGE_OVERHEAD - bytes.length);
       sent++;
     }
-    this.#queuedMessages.splice(0, sent);
+    this.#queuedMessages.take(sent);
     const { busy } = this.#dependencies;
     if (this.#queuedMessages.length === 0) {
       busy.delete(this);

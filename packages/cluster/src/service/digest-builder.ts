@@ -8,7 +8,7 @@
 
 import { updateCrc32 } from '@aeron/archive/internal';
 import type { PayloadSource } from '@aeron/codecs/internal';
-import { digestBytes, digestLong, digestView, digestWord, MAX_DIGEST_BYTES } from '@aeron/core/internal';
+import { digestBytes, digestLong, digestView, digestWord, MAX_DIGEST_BYTES, Queue } from '@aeron/core/internal';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
 import { toByteArray } from '../protocol/clone-message.ts';
 import { UNITS_PER_MS } from '../state/cluster-clock.ts';
@@ -46,7 +46,7 @@ export class DigestBuilder {
   #snapshotHash = 0;
   /** The digest at the position of the snapshot being written. Later digests queue behind it, to keep the order. */
   #digestAtSnapshot: ServiceDigest | undefined;
-  readonly #pendingDigests: ServiceDigest[] = [];
+  readonly #pendingDigests = new Queue<ServiceDigest>();
 
   /** @param isWithheld whether the member must stay out of the vote on the results up to a position. */
   constructor(
@@ -145,7 +145,7 @@ export class DigestBuilder {
         this.#onDigest({ ...this.#digestAtSnapshot, hasSnapshot, snapshotHash: this.#snapshotHash });
       }
       this.#digestAtSnapshot = undefined;
-      for (const digest of this.#pendingDigests.splice(0)) {
+      for (const digest of this.#pendingDigests.take()) {
         this.#onDigest(digest);
       }
     }

@@ -17,7 +17,7 @@ import {
   ServicePositionFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
-import { AeronError, AtomicBuffer, withFields } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, Queue, withFields } from '@aeron/core/internal';
 import { ResponseHold } from '../divergence/response-hold.ts';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
 import { cloneMessage } from '../protocol/clone-message.ts';
@@ -46,7 +46,7 @@ export class ModuleLink {
   readonly #header = newSessionHeader();
   readonly #buffer = AtomicBuffer.allocate(MAX_REQUEST_LENGTH);
   readonly #costs = new ServiceCostsFlyweight();
-  readonly #offerQueue: (() => number)[] = [];
+  readonly #offerQueue = new Queue<() => number>();
   #nextAckId = 0;
   #timerEventCount = 0;
 
@@ -137,9 +137,9 @@ export class ModuleLink {
   flush(): number {
     let sent = 0;
     for (
-      let offer = this.#offerQueue[0];
+      let offer = this.#offerQueue.at(0);
       offer !== undefined && this.#isAccepted(offer());
-      offer = this.#offerQueue[0]
+      offer = this.#offerQueue.at(0)
     ) {
       this.#offerQueue.shift();
       sent++;

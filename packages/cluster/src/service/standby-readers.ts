@@ -7,7 +7,7 @@
  * request to join the next log.
  */
 import type { ReaderQueryFlyweight, SessionOpenEventFlyweight } from '@aeron/codecs/internal-cluster';
-import type { Clock } from '@aeron/core/internal';
+import { type Clock, Queue } from '@aeron/core/internal';
 import type { ClientSession } from './client-session.ts';
 import { MAX_POLL_NS } from './log-entries.ts';
 import type { QueryDependencies } from './service-queries.ts';
@@ -51,7 +51,7 @@ export class StandbyReaders {
   readonly #dependencies: ReaderDependencies;
   readonly #readers = new Map<number, Reader>();
   /** The freshness marks whose log position the service has not reached yet. */
-  readonly #marks: FreshnessMark[] = [];
+  readonly #marks = new Queue<FreshnessMark>();
   /** The time of the last freshness mark that the service has reached, on the consensus module's clock. */
   #freshAsOfMs = Number.NEGATIVE_INFINITY;
   #chunks: Uint8Array[] = [];
@@ -153,7 +153,11 @@ export class StandbyReaders {
 
   #consumeMarks(): void {
     const { logPosition } = this.#dependencies.state;
-    for (let mark = this.#marks[0]; mark !== undefined && mark.logPosition <= logPosition; mark = this.#marks[0]) {
+    for (
+      let mark = this.#marks.at(0);
+      mark !== undefined && mark.logPosition <= logPosition;
+      mark = this.#marks.at(0)
+    ) {
       this.#freshAsOfMs = Math.max(this.#freshAsOfMs, mark.timeMs);
       this.#marks.shift();
     }

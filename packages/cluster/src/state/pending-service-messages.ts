@@ -8,7 +8,7 @@
  *
  * @source aeron-cluster/PendingServiceMessageTracker
  */
-import { AeronError, joinMessages, withFields } from '@aeron/core/internal';
+import { AeronError, joinMessages, Queue, withFields } from '@aeron/core/internal';
 
 export interface PendingServiceMessage {
   /**
@@ -41,7 +41,7 @@ export class PendingServiceMessages {
   readonly serviceId: number;
   #nextId: bigint;
   #lastLoggedId: bigint;
-  #queue: QueuedMessage[] = [];
+  #queue = new Queue<QueuedMessage>();
   /** The number of messages at the head of the queue that this leader has appended. */
   #appendedCount = 0;
 
@@ -87,7 +87,8 @@ export class PendingServiceMessages {
   append(append: (message: PendingServiceMessage) => number | undefined): number {
     const end = Math.min(this.#queue.length, this.#appendedCount + MAX_APPENDS_PER_CALL);
     let count = 0;
-    for (const message of this.#queue.slice(this.#appendedCount, end)) {
+    while (this.#appendedCount + count < end) {
+      const message = this.#queue.at(this.#appendedCount + count) as QueuedMessage;
       message.logPosition = append(message);
       if (message.logPosition === undefined) {
         break;
@@ -101,12 +102,12 @@ export class PendingServiceMessages {
   /** On the leader: drops the messages that are committed. */
   onCommit(commitPosition: number): void {
     let count = 0;
-    while (count < this.#appendedCount && (this.#queue[count]?.logPosition ?? Infinity) <= commitPosition) {
+    while (count < this.#appendedCount && (this.#queue.at(count)?.logPosition ?? Infinity) <= commitPosition) {
       count++;
     }
     if (count > 0) {
-      this.#lastLoggedId = (this.#queue[count - 1] as QueuedMessage).clusterSessionId;
-      this.#queue.splice(0, count);
+      this.#lastLoggedId = (this.#queue.at(count - 1) as QueuedMessage).clusterSessionId;
+      this.#queue.take(count);
       this.#appendedCount -= count;
     }
   }
@@ -114,8 +115,7 @@ export class PendingServiceMessages {
   /** Called when a member that is not the leader reads a message of this service in the log. */
   onLogged(clusterSessionId: bigint): void {
     this.#lastLoggedId = clusterSessionId;
-    const count = this.#queue.findIndex((message) => message.clusterSessionId > clusterSessionId);
-    this.#queue.splice(0, count === -1 ? this.#queue.length : count);
+    this.#queue.take(this.#queue.countWhile((message) => message.clusterSessionId <= clusterSessionId));
   }
 
   /**
@@ -123,7 +123,7 @@ export class PendingServiceMessages {
    * fragments of an entry that it appended itself.
    */
   onRemainingLogged(logPosition: number): void {
-    const [first] = this.#queue;
+    const first = this.#queue.at(0);
     if (first?.logPosition === logPosition) {
       this.onLogged(first.clusterSessionId);
     }
@@ -137,7 +137,7 @@ export class PendingServiceMessages {
 
   /** Returns the state for a snapshot. It is the same on all members whose services have applied the same log. */
   snapshot(): PendingServiceMessagesState {
-    const messages = this.#queue.map(({ clusterSessionId, payload }) => ({ clusterSessionId, payload }));
+    const messages = Array.from(this.#queue, ({ clusterSessionId, payload }) => ({ clusterSessionId, payload }));
     // Skips the ids of logged messages that the local service did not send, so that the snapshot has no gap.
     const nextServiceSessionId = this.#nextId > this.#lastLoggedId ? this.#nextId : this.#lastLoggedId + 1n;
     return { nextServiceSessionId, logServiceSessionId: this.#lastLoggedId, messages };
@@ -163,11 +163,13 @@ export class PendingServiceMessages {
     }
     this.#nextId = nextServiceSessionId;
     this.#lastLoggedId = logServiceSessionId;
-    this.#queue = messages.map(({ clusterSessionId, payload }) => ({
-      clusterSessionId,
-      payload: payload.slice(),
-      logPosition: undefined,
-    }));
+    this.#queue = new Queue(
+      messages.map(({ clusterSessionId, payload }) => ({
+        clusterSessionId,
+        payload: payload.slice(),
+        logPosition: undefined,
+      })),
+    );
     this.#appendedCount = 0;
   }
 }

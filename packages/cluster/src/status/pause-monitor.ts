@@ -7,6 +7,7 @@ import {
   type MessageText,
   NS_PER_MS,
   type Platform,
+  Queue,
   type ThreadTimes,
   type ThreadWatch,
   withFields,
@@ -89,7 +90,7 @@ export class PauseMonitor {
   /** Returns the longest unit of work since this function was last called. */
   takeLongestWork: (() => TimedWork | undefined) | undefined;
   readonly #dependencies: PauseMonitorDependencies;
-  readonly #stalls: Stall[] = [];
+  readonly #stalls = new Queue<Stall>();
   /** Measures the thread's CPU and GC times. Undefined until the first `poll`, and in a simulation. */
   #watch: ThreadWatch | undefined;
   #sample: ThreadTimes | undefined;
@@ -122,7 +123,7 @@ export class PauseMonitor {
     this.#earlierSample = clock.nanoTime() >= this.nextPollNs ? this.#sample : undefined;
     this.#sample = this.#watch?.times();
     this.takeLongestWork?.();
-    for (let stall = this.#stalls[0]; stall && nowNs - stall.endNs >= REPORT_DELAY_NS; stall = this.#stalls[0]) {
+    for (let stall = this.#stalls.at(0); stall && nowNs - stall.endNs >= REPORT_DELAY_NS; stall = this.#stalls.at(0)) {
       this.#stalls.shift();
       const { durationNs, endNs } = stall;
       const gcNs = this.#watch?.gcNs(clock.nanoTime() - endNs + durationNs, durationNs) ?? 0;

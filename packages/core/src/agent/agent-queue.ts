@@ -4,6 +4,7 @@
  * queue in agent-queues.ts connects agents in different threads. Commands must be plain data, so that they work with
  * both queues.
  */
+import { Queue } from '@aeron/base/internal';
 import type { Job } from './schedule.ts';
 
 /** Maximum number of commands in a queue, as in Java Aeron. */
@@ -28,7 +29,7 @@ export interface AgentInbox<Command> {
 
 /** A queue between agents of one thread. Commands wait here, so no agent is re-entered during its own duty cycle. */
 export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbox<Command> {
-  readonly #commands: Command[] = [];
+  readonly #commands = new Queue<Command>();
   readonly #capacity: number;
   #job: Job | undefined;
 
@@ -83,7 +84,7 @@ export class AgentOutbox<Command> {
   readonly #proxy: AgentProxy<Command>;
   readonly #onFailedOffer: (() => void) | undefined;
   /** The commands that did not fit into the queue, oldest first. */
-  readonly #backlog: Command[] = [];
+  readonly #backlog = new Queue<Command>();
   #job: Job | undefined = undefined;
 
   /** @param onFailedOffer called whenever an offer fails because the queue is full, so that failures can be counted. */
@@ -120,7 +121,7 @@ export class AgentOutbox<Command> {
   /** Sends the waiting commands while the queue has free space. @returns how many were sent. */
   flush(): number {
     let count = 0;
-    for (let next = this.#backlog[0]; next !== undefined && this.#tryOffer(next); next = this.#backlog[0]) {
+    for (let next = this.#backlog.at(0); next !== undefined && this.#tryOffer(next); next = this.#backlog.at(0)) {
       this.#backlog.shift();
       count++;
     }
@@ -129,7 +130,7 @@ export class AgentOutbox<Command> {
 
   /** Removes and returns the unsent commands. Use it when the receiving agent has stopped. */
   takeUnsent(): Command[] {
-    return this.#backlog.splice(0);
+    return this.#backlog.take();
   }
 
   #tryOffer(command: Command): boolean {

@@ -19,7 +19,7 @@ import {
   RTT_MEASUREMENT_STREAM_ID_OFFSET,
   type SetupFlyweight,
 } from '@aeron/codecs/internal';
-import { AeronError, type CycleTime, withFields } from '@aeron/core/internal';
+import { AeronError, type CycleTime, Queue, withFields } from '@aeron/core/internal';
 import type { ReceivedDatagram } from './received-datagram.ts';
 import { type DispatchedImage, SESSION_ACTIONS } from './session-states.ts';
 import { StreamInterest } from './stream-interest.ts';
@@ -64,14 +64,13 @@ export class DataPacketDispatcher {
   readonly #streamSessionLimit: number;
   readonly #interests: Map<number, StreamInterest<Image>>;
   /** Sessions that await a SETUP, oldest first. An entry is ignored if its session's state or deadline has changed. */
-  readonly #pendingSetups: PendingSetup[];
+  readonly #pendingSetups = new Queue<PendingSetup>();
 
   /** @param streamSessionLimit maximum number of images per stream. */
   constructor(dependencies: DispatcherDependencies, streamSessionLimit: number) {
     this.#dependencies = dependencies;
     this.#streamSessionLimit = streamSessionLimit;
     this.#interests = new Map();
-    this.#pendingSetups = [];
   }
 
   /** Whether there is a subscription to any stream. */
@@ -256,7 +255,7 @@ export class DataPacketDispatcher {
   expirePendingSetups(now: CycleTime): number {
     const pending = this.#pendingSetups;
     let count = 0;
-    for (let next = pending[0]; next !== undefined && next.deadlineNs - now.ns < 0; next = pending[0]) {
+    for (let next = pending.at(0); next !== undefined && next.deadlineNs - now.ns < 0; next = pending.at(0)) {
       pending.shift();
       const { streamId, sessionId, deadlineNs } = next;
       const interest = this.#interests.get(streamId);

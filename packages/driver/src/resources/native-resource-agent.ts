@@ -14,6 +14,7 @@ import {
   type FileSync,
   type Job,
   NS_PER_MS,
+  Queue,
   type Schedule,
   toError,
 } from '@aeron/core/internal';
@@ -56,9 +57,9 @@ export class NativeResourceAgent implements Agent {
   readonly #dependencies: NativeResourceDependencies;
   readonly #maxDeletionsPerCycle: number;
   /** The file deletions that have not been confirmed yet, oldest first. */
-  readonly #pendingDeletions: { readonly log: LogId; readonly deletion: FileSync }[] = [];
+  readonly #pendingDeletions = new Queue<{ readonly log: LogId; readonly deletion: FileSync }>();
   /** The pending log creations. They run sequentially, so that each one sees the actual free space. */
-  readonly #pendingLogCreations: Generator<void, void>[] = [];
+  readonly #pendingLogCreations = new Queue<Generator<void, void>>();
   /** The name resolutions in progress. Each one has a timeout. */
   #resolutions: PendingResolution[] = [];
   readonly #responses: AgentOutbox<NativeResourceResponse>;
@@ -115,8 +116,8 @@ export class NativeResourceAgent implements Agent {
     while (this.#dependencies.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) > 0) {
       this.#responses.flush();
     }
-    this.#pendingLogCreations.splice(0)[0]?.return();
-    for (const { log } of this.#pendingDeletions.splice(0)) {
+    this.#pendingLogCreations.take()[0]?.return();
+    for (const { log } of this.#pendingDeletions.take()) {
       this.#dependencies.store.delete(log);
     }
     this.#dependencies.channels.resolver.close();
@@ -145,7 +146,7 @@ export class NativeResourceAgent implements Agent {
     if (this.#pendingLogCreations.length === 0) {
       return 0;
     }
-    if (this.#pendingLogCreations[0]?.next().done) {
+    if (this.#pendingLogCreations.at(0)?.next().done) {
       this.#pendingLogCreations.shift();
     }
     return 1;
@@ -209,7 +210,7 @@ export class NativeResourceAgent implements Agent {
     if (countBefore === 0) {
       return 0; // return early, because `splice` would allocate an array in each pass
     }
-    for (const { log, deletion } of this.#pendingDeletions.splice(0, this.#maxDeletionsPerCycle)) {
+    for (const { log, deletion } of this.#pendingDeletions.take(this.#maxDeletionsPerCycle)) {
       // Also check whether the file exists, because `deletion.state` is updated only between event loop iterations.
       if (deletion.state === 'done' || !this.#dependencies.store.exists(log)) {
         continue;

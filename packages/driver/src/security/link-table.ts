@@ -95,7 +95,7 @@ export class LinkTable {
     dependencies.onHandshakeResponse(link.name);
     dependencies.onAccepted(peer, address.address);
     dependencies.counters.handshakes.increment();
-    const staged = link.queuedDatagrams.splice(0).filter(({ atMs }) => dependencies.nowMs - atMs < RESPONSE_TIMEOUT_MS);
+    const staged = link.queuedDatagrams.take().filter(({ atMs }) => dependencies.nowMs - atMs < RESPONSE_TIMEOUT_MS);
     for (const { bytes } of staged) {
       this.#sendEncrypted(link, session, bytes);
     }

@@ -5,7 +5,7 @@
  *
  * @hot
  */
-import type { Aead, SocketAddress } from '@aeron/core/internal';
+import { type Aead, Queue, type SocketAddress } from '@aeron/core/internal';
 import type { OwnKey, PeerKey } from './keyring.ts';
 import {
   LINK_IDLE_TIMEOUT_MS,
@@ -57,7 +57,7 @@ export class Link {
   hasReportedNoResponse = false;
   /** Whether it is normal for this address to be unreachable. If so, a missing handshake response is not reported. */
   mayBeUnreachable = false;
-  queuedDatagrams: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];
+  queuedDatagrams = new Queue<{ readonly bytes: Uint8Array; readonly atMs: number }>();
 
   constructor(name: SocketAddress, isOutbound: boolean, nowMs: number) {
     this.name = name;

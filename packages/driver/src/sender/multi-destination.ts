@@ -14,7 +14,7 @@
  * @source aeron-driver/MultiSndDestination
  */
 
-import type { AtomicBuffer, AtomicCounter, Clock, SocketAddress } from '@aeron/core/internal';
+import { type AtomicBuffer, type AtomicCounter, type Clock, Queue, type SocketAddress } from '@aeron/core/internal';
 import { DESTINATION_TIMEOUT_NS } from '../channels/udp-channel.ts';
 import type { TermBatch } from './term-batch.ts';
 
@@ -49,7 +49,7 @@ export class MultiDestination {
   readonly mode: 'manual' | 'dynamic';
   readonly #destinations: Destination[] = [];
   /** Recently removed manual destinations. Their receivers keep sending status messages until they time out. */
-  readonly #removedDestinations: Destination[] = [];
+  readonly #removedDestinations = new Queue<Destination>();
   readonly #clock: Clock;
   readonly #destinationCountCounter: AtomicCounter | undefined;
   #startIndex = 0;
@@ -312,9 +312,13 @@ export class MultiDestination {
   }
 }
 
-function hasReceiver(destinations: readonly Destination[], idLow: number, idHigh: number): boolean {
+function hasReceiver(
+  destinations: readonly Destination[] | Queue<Destination>,
+  idLow: number,
+  idHigh: number,
+): boolean {
   for (let i = 0; i < destinations.length; i++) {
-    const { isReceiverIdKnown, receiverIdLow, receiverIdHigh } = destinations[i] as Destination;
+    const { isReceiverIdKnown, receiverIdLow, receiverIdHigh } = destinations.at(i) as Destination;
     if (isReceiverIdKnown && receiverIdLow === idLow && receiverIdHigh === idHigh) {
       return true;
     }

@@ -10,7 +10,7 @@
  * Therefore `NAK_FREE_REPLY_COUNT` replies without a NAK count as a receipt.
  */
 import { type LogBuffers, producerPosition, Receipts } from '@aeron/codecs/internal';
-import { type AtomicCounter, Backoff, type CycleTime } from '@aeron/core/internal';
+import { type AtomicCounter, Backoff, type CycleTime, Queue } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { ReceiverReport } from '../strategies/flow-control.ts';
 import type { MultiDestination } from './multi-destination.ts';
@@ -76,7 +76,7 @@ export class ReceiptRequests {
   readonly #receipts: Receipts;
   /** The number of requests that have been served, including those of the current round. */
   #servedRequestCount = 0;
-  readonly #lostReceivers: LostReceiver[] = [];
+  readonly #lostReceivers = new Queue<LostReceiver>();
   /** The abandoned position, apart from that of `#lostReceivers`. */
   #finalAbandonedPosition = 0;
 
@@ -144,9 +144,9 @@ export class ReceiptRequests {
   /** A lost receiver that returns with its old image gets the missing data by retransmission. */
   #checkReturn(report: ReceiverReport): void {
     for (let i = 0; i < this.#lostReceivers.length; i++) {
-      const { idLow, idHigh, maxResumePosition, publishedPosition } = this.#lostReceivers[i] as LostReceiver;
+      const { idLow, idHigh, maxResumePosition, publishedPosition } = this.#lostReceivers.at(i) as LostReceiver;
       if (idLow === report.receiverIdLow && idHigh === report.receiverIdHigh) {
-        this.#lostReceivers.splice(i, 1);
+        this.#lostReceivers.removeAt(i);
         this.#abandon(report.isEndOfStream || report.position > maxResumePosition ? publishedPosition : 0);
         return;
       }

@@ -4,7 +4,7 @@
  * implementation, or from Java or C Aeron. Waits for a driver that is starting.
  */
 import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
-import { AeronError, isAeronError, type MessageText, withFields } from '@aeron/core/internal';
+import { AeronError, isAeronError, type MessageText, onAbort, withFields } from '@aeron/core/internal';
 import type { ToolContext, ToolPlatform } from './tool-context.ts';
 
 const POLL_INTERVAL_MS = 10;
@@ -60,11 +60,11 @@ export function sleep(
       return;
     }
     const end = (): void => {
-      signal.removeEventListener('abort', end);
+      removeListener();
       platform.scheduler.cancel(timer);
       resolve();
     };
     const timer = platform.scheduler.after(durationMs, end, true);
-    signal.addEventListener('abort', end);
+    const removeListener = onAbort(signal, end);
   });
 }

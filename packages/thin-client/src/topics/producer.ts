@@ -4,7 +4,7 @@
  * exactly once, even across a failover.
  */
 
-import { type Bytes, fail, realTime } from '@aeron/base/internal';
+import { type Bytes, fail, onAbort, Queue, realTime } from '@aeron/base/internal';
 import {
   CallError,
   errorMessageOf,
@@ -57,7 +57,7 @@ export class Producer {
   readonly #link: TopicLink;
   readonly #topic: string;
   /** The batches that have not been sent, oldest first. */
-  #queue: Batch[] = [];
+  #queue = new Queue<Batch>();
   /** The batches that the service rejected, which must be resent under a new client id. */
   #rejectedBatches: Batch[] = [];
   #inFlightBatchCount = 0;
@@ -135,15 +135,15 @@ export class Producer {
       <Value>(settle: (value: Value) => void) =>
       (value: Value): void => {
         cancel?.();
-        signal?.removeEventListener('abort', onAbort);
+        removeListener();
         settle(value);
       };
     const abandon = (code: string, text: string, cause: unknown): void =>
       withCleanup(reject)(new CallError(code, `publish: ${text}: topic=${this.#topic}`, { outcome: 'unknown', cause }));
-    const onAbort = (): void => abandon('ABORTED', errorMessageOf(signal?.reason), signal?.reason);
+    const handleAbort = (): void => abandon('ABORTED', errorMessageOf(signal?.reason), signal?.reason);
     const onTimeout = (): void => abandon('TIMEOUT', `no response from the cluster within ${timeoutMs} ms`, undefined);
     const cancel = timeoutMs === undefined ? undefined : this.#link.after(timeoutMs, onTimeout);
-    signal?.addEventListener('abort', onAbort);
+    const removeListener = onAbort(signal, handleAbort);
     return { record, resolve: withCleanup(resolve), reject: withCleanup(reject) };
   }
 
@@ -158,7 +158,9 @@ export class Producer {
     }
     if (this.#inFlightBatchCount === 0) {
       this.#queue =
-        this.#rejectedBatches.length === 0 ? this.#queue : [...this.#rejectedBatches.splice(0), ...this.#queue];
+        this.#rejectedBatches.length === 0
+          ? this.#queue
+          : new Queue([...this.#rejectedBatches.splice(0), ...this.#queue]);
       this.#registration = this.#link.calls.registration;
     }
     if (this.#queue.length === 0 && this.#inFlightBatchCount === 0) {
@@ -236,7 +238,7 @@ export class Producer {
     const text = `publish: the message was not sent, because an earlier call failed: topic=${this.#topic}`;
     const error = new CallError(cause.code, text, { outcome: 'not-applied', cause });
     const nowMs = this.#link.nowMs();
-    for (const batch of this.#queue.splice(0)) {
+    for (const batch of this.#queue.take()) {
       if (cause.code === 'TIMEOUT' && batch.deadlineMs > nowMs) {
         this.#queue.push(batch);
       } else {

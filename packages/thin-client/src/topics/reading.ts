@@ -3,7 +3,7 @@
  * The loops that read a topic, either anonymously or as a named consumer. Each read request carries the loop's cursor,
  * so a failover causes neither gaps nor duplicates.
  */
-import { fail, isAeronError, withFields } from '@aeron/base/internal';
+import { fail, isAeronError, onAbort, Queue, withFields } from '@aeron/base/internal';
 import {
   type Acquired,
   bufferOf,
@@ -72,17 +72,17 @@ export class Fetcher {
   #cursor: TopicCursor | undefined;
   #readerId: number | undefined;
   #abort = new AbortController();
-  #pendingReads: { readonly offset: number; readonly result: Promise<ReadResult> }[] = [];
+  #pendingReads = new Queue<{ readonly offset: number; readonly result: Promise<ReadResult> }>();
   /** A schema validation error, deferred until the messages before the invalid one have been returned. */
   #deferredError: unknown;
-  readonly #onAbort = (): void => this.#abort.abort();
+  readonly #removeAbortListener: () => void;
 
   constructor(source: TopicSource, params: Omit<ReadParams, 'end'>, consumer: string | null = null, epoch = 0) {
     this.#source = source;
     this.#params = params;
     this.#consumerAndEpoch = { consumer, epoch };
     source.link.readLoopCount++;
-    params.signal?.addEventListener('abort', this.#onAbort);
+    this.#removeAbortListener = onAbort(params.signal, () => this.#abort.abort());
   }
 
   async endAt(end: StartOrAge): Promise<void> {
@@ -117,7 +117,7 @@ export class Fetcher {
   close(): void {
     this.#discardReads();
     this.#source.link.readLoopCount--;
-    this.#params.signal?.removeEventListener('abort', this.#onAbort);
+    this.#removeAbortListener();
   }
 
   #locate(from: StartOrAge): Promise<TopicCursor> {
@@ -197,7 +197,7 @@ export class Fetcher {
   #discardReads(): void {
     this.#abort.abort();
     this.#abort = new AbortController();
-    this.#pendingReads = [];
+    this.#pendingReads.clear();
     if (this.#readerId !== undefined) {
       this.#source.link.stop(this.#readerId);
       this.#readerId = undefined;
@@ -465,15 +465,14 @@ export function untilAborted<Result>(
   onLate?: (result: Result) => unknown,
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
-    const onAbort = (): void => {
+    const handleAbort = (): void => {
       reject(signal?.reason);
       pending.then(onLate, () => undefined);
     };
-    signal?.addEventListener('abort', onAbort);
-    const end = (): void => signal?.removeEventListener('abort', onAbort);
-    pending.then(resolve, reject).finally(end);
+    const removeListener = onAbort(signal, handleAbort);
+    pending.then(resolve, reject).finally(removeListener);
     if (signal?.aborted) {
-      onAbort();
+      handleAbort();
     }
   });
 }

@@ -6,7 +6,7 @@
  * Whenever the client is unsure which commands have run, it reacquires the consumer. That fences the commands that are
  * still in flight, and tells the client where to continue. See docs/internals/typed-services.md#consumers.
  */
-import { AeronError, Backoff, captureAsyncContext, fail, withFields } from '@aeron/base/internal';
+import { AeronError, Backoff, captureAsyncContext, fail, onAbort, withFields } from '@aeron/base/internal';
 import {
   type Acquired,
   CallError,
@@ -94,7 +94,7 @@ export async function sink(source: TopicSource, command: unknown, params: SinkPa
     stopController.abort();
     return Promise.allSettled([running]);
   };
-  signal?.addEventListener('abort', stop);
+  const removeListener = onAbort(signal, stop);
   link.beforeClose.add(stop);
   try {
     await untilAborted(running, stopController.signal);
@@ -104,7 +104,7 @@ export async function sink(source: TopicSource, command: unknown, params: SinkPa
     }
     await link.linger(running);
   } finally {
-    signal?.removeEventListener('abort', stop);
+    removeListener();
     link.beforeClose.delete(stop);
   }
 }

@@ -5,7 +5,7 @@
  * docs/internals/typed-services.md#workers.
  */
 
-import { AeronError, captureAsyncContext, type Duration, printable, withFields } from '@aeron/base/internal';
+import { AeronError, captureAsyncContext, type Duration, onAbort, printable, withFields } from '@aeron/base/internal';
 import {
   bufferOf,
   CallError,
@@ -113,7 +113,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     if (signal?.aborted) {
       return;
     }
-    signal?.addEventListener('abort', stop);
+    const removeListener = onAbort(signal, stop);
     link.handlers.add(stop);
     link.beforeClose.add(finish);
     link.readLoopCount++;
@@ -124,7 +124,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     link.readLoopCount--;
     link.handlers.delete(stop);
     link.beforeClose.delete(finish);
-    signal?.removeEventListener('abort', stop);
+    removeListener();
     this.#timer?.cancel();
     this.#cancelReport?.();
     if (this.#failure !== undefined && !hasCode(this.#failure.error, 'CLOSED')) {

@@ -3,7 +3,7 @@
  * Samples the state of the drivers, and stores the samples as time series. HTTP requests trigger the sampling. While
  * there are no requests, a slow timer triggers it.
  */
-import { NS_PER_MS, type Platform } from '@aeron/core/internal';
+import { NS_PER_MS, type Platform, Queue } from '@aeron/core/internal';
 import { type DriverState, groupIntoClusters } from '@aeron/driver/internal-findings';
 import type { MachineObserver } from '@aeron/driver/internal-observe';
 import { flowKeyOfSeries, measure } from '../snapshot/series.ts';
@@ -145,7 +145,7 @@ export class TimeSeries {
    */
   readonly #series = new Map<string, { readonly column: number; readonly sinceMs: number; lastMs: number }>();
   readonly #freeColumns: number[] = [];
-  readonly #samples: SampleRow[] = [];
+  readonly #samples = new Queue<SampleRow>();
   #averages: SampleRow[] = [];
 
   /**
@@ -204,15 +204,12 @@ export class TimeSeries {
   }
 
   #downsample(nowMs: number): void {
-    for (let first = this.#samples[0]; first !== undefined; first = this.#samples[0]) {
+    for (let first = this.#samples.at(0); first !== undefined; first = this.#samples.at(0)) {
       const endMs = first.timeMs + AVERAGING_WINDOW_MS;
       if (endMs > nowMs - FIVE_MINUTES_MS) {
         break;
       }
-      const rows = this.#samples.splice(
-        0,
-        this.#samples.findIndex(({ timeMs }) => timeMs >= endMs),
-      );
+      const rows = this.#samples.take(this.#samples.countWhile(({ timeMs }) => timeMs < endMs));
       const values = first.values.map(
         (_, column) => rows.reduce((sum, row) => sum + (row.values[column] ?? 0), 0) / rows.length,
       );

@@ -6,7 +6,7 @@
 import { errorString, isRetryable } from '@aeron/client';
 import { type PendingCall, PendingCalls, RETRY_SOON } from '@aeron/client/internal';
 import { offerAdvice } from '@aeron/client/low-level';
-import { AeronError, type Clock, isAeronError, NS_PER_MS, withFields } from '@aeron/core/internal';
+import { AeronError, type Clock, isAeronError, NS_PER_MS, Queue, withFields } from '@aeron/core/internal';
 import type { ArchiveRequest } from './archive-request.ts';
 
 export interface QueuedArchiveRequest {
@@ -28,9 +28,9 @@ export class ArchiveRequestQueue {
   readonly #maxAttempts: number;
   /** Keyed by correlation id. */
   readonly #entries: PendingCalls<Entry>;
-  readonly #unsentEntries = new Set<Entry>();
+  readonly #unsentEntries = new Queue<Entry>();
   /** Listings that wait for `#activeListing` to finish. They are sent before any request in `#unsentEntries`. */
-  readonly #deferredListings = new Set<Entry>();
+  readonly #deferredListings = new Queue<Entry>();
   /** The listing request that was sent and has not finished yet. */
   #activeListing: Entry | undefined;
 
@@ -39,7 +39,6 @@ export class ArchiveRequestQueue {
     this.#clock = clock;
     this.#maxAttempts = maxAttempts;
     const onRemoved = (entry: Entry): void => {
-      this.#dequeue(entry);
       this.#activeListing = entry === this.#activeListing ? undefined : this.#activeListing;
     };
     this.#entries = new PendingCalls({ clock, timeoutError, onRemoved });
@@ -51,10 +50,7 @@ export class ArchiveRequestQueue {
 
   /** The time by which `send` or `expire` must be called even if nothing wakes the thread. */
   get nextPollNs(): number {
-    if (this.#unsentEntries.size > 0 || (this.#deferredListings.size > 0 && this.#activeListing === undefined)) {
-      return RETRY_SOON;
-    }
-    return this.#entries.nextDeadlineNs;
+    return this.#nextToSend() === undefined ? this.#entries.nextDeadlineNs : RETRY_SOON;
   }
 
   add(pending: QueuedArchiveRequest): void {
@@ -74,7 +70,7 @@ export class ArchiveRequestQueue {
       isSent: false,
     };
     this.#entries.add(entry);
-    this.#unsentEntries.add(entry);
+    this.#unsentEntries.push(entry);
   }
 
   /** Finds the pending request with this correlation id. */
@@ -113,23 +109,27 @@ export class ArchiveRequestQueue {
   }
 
   #nextToSend(): Entry | undefined {
-    if (this.#activeListing === undefined && this.#deferredListings.size > 0) {
-      return this.#deferredListings.values().next().value;
+    const listing = this.#firstUnsent(this.#deferredListings);
+    if (this.#activeListing === undefined && listing !== undefined) {
+      return listing;
     }
-    while (this.#unsentEntries.size > 0) {
-      const entry = this.#unsentEntries.values().next().value as Entry;
-      if (this.#activeListing === undefined || entry.remainingCount === undefined) {
-        return entry;
-      }
-      this.#unsentEntries.delete(entry);
-      this.#deferredListings.add(entry);
+    let entry = this.#firstUnsent(this.#unsentEntries);
+    while (this.#activeListing !== undefined && entry?.remainingCount !== undefined) {
+      this.#unsentEntries.shift();
+      this.#deferredListings.push(entry);
+      entry = this.#firstUnsent(this.#unsentEntries);
     }
-    return undefined;
+    return entry;
   }
 
-  #dequeue(entry: Entry): void {
-    this.#unsentEntries.delete(entry);
-    this.#deferredListings.delete(entry);
+  /** Drops the requests at the front that were sent or have ended. */
+  #firstUnsent(queue: Queue<Entry>): Entry | undefined {
+    let entry = queue.at(0);
+    while (entry !== undefined && (entry.isSent || this.#entries.get(entry.key) !== entry)) {
+      queue.shift();
+      entry = queue.at(0);
+    }
+    return entry;
   }
 
   /** Offers a request. @returns false if it must be retried, which blocks the later requests. */
@@ -144,7 +144,6 @@ export class ArchiveRequestQueue {
     }
     if (result > 0) {
       entry.isSent = true;
-      this.#dequeue(entry);
       this.#activeListing = entry.remainingCount === undefined ? this.#activeListing : entry;
       return true;
     }

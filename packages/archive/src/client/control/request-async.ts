@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A promise-based wrapper around the polled requests of an archive session. */
-import { checkOptions, NS_PER_MS, toMilliseconds, WAIT_OPTIONS } from '@aeron/core/internal';
+import { checkOptions, NS_PER_MS, onAbort, toMilliseconds, WAIT_OPTIONS } from '@aeron/core/internal';
 import type { ArchiveWaitOptions } from './archive-operations.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
 import { checkNewRequest } from './archive-proxy.ts';
@@ -33,19 +33,19 @@ export function requestAsync<Name extends ArchiveRequestName>(
     const { signal, timeoutMs, ...observer } = options;
     signal?.throwIfAborted();
     const timeoutNs = timeoutMs === undefined ? undefined : toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
-    const onAbort = (): void => {
+    const handleAbort = (): void => {
       session.abandon(request);
       reject(signal?.reason);
     };
     const onDone = (completedRequest: ArchiveRequest<unknown>): void => {
-      signal?.removeEventListener('abort', onAbort);
+      removeListener();
       if (completedRequest.error === undefined) {
         resolve(completedRequest as ArchiveRequest<DescriptorOf<Name>>);
       } else {
         reject(completedRequest.error);
       }
     };
-    signal?.addEventListener('abort', onAbort, { once: true });
+    const removeListener = onAbort(signal, handleAbort);
     const request = session.request(name, fields, { ...observer, timeoutNs, onDone });
   });
 }

@@ -12,6 +12,7 @@ import {
   FORMATS,
   type OpenFile,
   type Platform,
+  Queue,
   replaceFileInBackground,
   storedCodec,
   syncParentDirectories,
@@ -153,7 +154,7 @@ export class CheckpointFile {
 
 /** Limits concurrent saves. Each save blocks the thread briefly, so saves by many consumers could starve reading. */
 export class SaveQueue {
-  readonly #queuedSaves: (() => void)[] = [];
+  readonly #queuedSaves = new Queue<() => void>();
   #runningCount = 0;
 
   async run(save: () => Promise<void>): Promise<void> {

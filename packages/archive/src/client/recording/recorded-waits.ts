@@ -6,7 +6,7 @@
 
 import { type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { NULL_COUNTER_ID } from '@aeron/core';
-import { counterWaitQueue, NS_PER_MS, toMilliseconds, type Watch } from '@aeron/core/internal';
+import { counterWaitQueue, NS_PER_MS, Queue, toMilliseconds, type Watch } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -133,8 +133,6 @@ export class RecordedWaits {
 interface Waiter extends PendingCall {
   readonly position: number;
   readonly options: ArchiveWaitOptions;
-  /** Whether the waiter is still in `#waiters`, the list that is sorted by position. */
-  isInSortedList: boolean;
   resolve(position: number | Promise<PositionAck>): void;
 }
 
@@ -148,8 +146,8 @@ class CounterPositionWaits {
   readonly #sendRequest: PositionQuery;
   readonly #watch: Watch;
   readonly #pending: PendingCalls<Waiter>;
-  /** Sorted by position. */
-  readonly #waiters: Waiter[] = [];
+  /** Sorted by position. Waits that have failed stay here until they are reached, or outnumber the pending ones. */
+  readonly #waiters = new Queue<Waiter>();
 
   constructor(
     client: ArchiveAccess,
@@ -167,17 +165,16 @@ class CounterPositionWaits {
     const { clock, scheduler } = client.config.platform;
     const timeoutError = ({ position, options }: Waiter) =>
       positionTimeoutError('recorded', recordingId, position, options);
-    const onRemoved = (waiter: Waiter): void => {
-      const index = waiter.isInSortedList ? this.#waiters.indexOf(waiter) : -1;
-      if (index >= 0) {
-        this.#waiters.splice(index, 1);
+    const onRemoved = (): void => {
+      if (this.#waiters.length > 2 * this.#pending.size) {
+        this.#waiters.retain(({ key }) => this.#pending.get(key) !== undefined);
       }
     };
     this.#pending = new PendingCalls({ clock, scheduler, timeoutError, onRemoved });
   }
 
   get isAwaited(): boolean {
-    return this.#waiters.length > 0;
+    return this.#pending.size > 0;
   }
 
   /** @returns the recorded position, at least `position`. */
@@ -196,16 +193,14 @@ class CounterPositionWaits {
         options,
         deadlineNs,
         signal,
-        isInSortedList: true,
         resolve,
         reject,
       };
-      const waiters = this.#waiters;
-      let index = waiters.length;
-      for (; index > 0 && (waiters[index - 1] as Waiter).position > position; index--) {
-        waiters[index] = waiters[index - 1] as Waiter;
+      let index = this.#waiters.length;
+      while (index > 0 && (this.#waiters.at(index - 1) as Waiter).position > position) {
+        index--;
       }
-      waiters[index] = waiter;
+      this.#waiters.insert(index, waiter);
       this.#pending.add(waiter);
     });
   }
@@ -225,15 +220,9 @@ class CounterPositionWaits {
       return undefined;
     }
     let count = 0;
-    for (
-      let waiter = this.#waiters[0];
-      waiter && waiter.position <= recordedPosition;
-      waiter = this.#waiters[++count]
-    ) {
-      waiter.isInSortedList = false;
-      this.#pending.take(waiter.key)?.resolve(recordedPosition);
+    for (; (this.#waiters.at(0)?.position ?? Number.POSITIVE_INFINITY) <= recordedPosition; count++) {
+      this.#pending.take(this.#waiters.shift()?.key)?.resolve(recordedPosition);
     }
-    this.#waiters.splice(0, count);
     if (this.isAwaited) {
       this.#watch.requestArm();
     }
@@ -244,11 +233,10 @@ class CounterPositionWaits {
   close(): void {
     const nowNs = this.#client.config.platform.clock.nanoTime();
     this.#watch.close();
-    for (const { key, position, options, deadlineNs, resolve } of this.#waiters.splice(0)) {
+    for (const { key, position, options, deadlineNs } of this.#waiters.take()) {
       const timeoutMs = Math.max(Math.ceil((deadlineNs - nowNs) / NS_PER_MS), 0);
       const retryOptions = Number.isFinite(timeoutMs) ? { ...options, timeoutMs } : options;
-      this.#pending.take(key);
-      resolve(this.#sendRequest(position, retryOptions));
+      this.#pending.take(key)?.resolve(this.#sendRequest(position, retryOptions));
     }
   }
 }

@@ -375,7 +375,16 @@ export class RecoveringPublication {
       const textLength = this.#textEncoder.encode(message);
       return this.#offerRange(this.#textEncoder.buffer, 0, textLength);
     }
-    const bytes = message instanceof Uint8Array ? message : Buffer.concat([message].flat().map(partToBytes));
+    if (Array.isArray(message) && offset === undefined) {
+      // The parts are joined only for the retained copy, so a rejected offer copies nothing.
+      const parts = message.map(partToBytes);
+      const result = this.#publication.offer(parts);
+      const joined = Buffer.concat(result > 0 ? parts : []);
+      return this.#retain(result, joined, 0, joined.length);
+    }
+    const bytes = Array.isArray(message)
+      ? Buffer.concat(message.map(partToBytes))
+      : partToBytes(message as MessageBytes);
     return this.#offerRange(bytes, offset ?? 0, length ?? bytes.length);
   }
 

@@ -20,7 +20,7 @@ import {
   DATA_HEADER_RESERVED_VALUE_OFFSET,
   DATA_HEADER_VERSION_OFFSET,
 } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, copyInt64Words, type Task, withFields } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, copyInt64Words, Queue, type Task, withFields } from '@aeron/core/internal';
 
 const CHUNK_LENGTH = 256 * 1024;
 const LENGTH_OFFSET = 8;
@@ -49,7 +49,7 @@ export class UnackedMessages {
   /** The offset of the last entry in `newestBuffer`. */
   #lastEntryOffset = 0;
   /** The chunks that are full, oldest first. */
-  readonly #fullChunks: FullChunk[] = [];
+  readonly #fullChunks = new Queue<FullChunk>();
   readonly #spareBuffers: AtomicBuffer[] = [];
   #releasedPosition = 0;
 
@@ -90,13 +90,13 @@ export class UnackedMessages {
 
   /** Frees the chunks whose messages all end at or before a position. */
   release(position: number): void {
-    const count = this.#fullChunks.findLastIndex(({ endPosition }) => endPosition <= position) + 1;
+    const count = this.#fullChunks.countWhile(({ endPosition }) => endPosition <= position);
     // If the ack advanced without freeing a chunk, the stream is slow, so keep only one spare buffer.
     if (count === 0 && position > this.#releasedPosition) {
       this.#spareBuffers.splice(1);
     }
     this.#releasedPosition = position;
-    for (const chunk of this.#fullChunks.splice(0, count)) {
+    for (const chunk of this.#fullChunks.take(count)) {
       this.startPosition = Math.max(this.startPosition, chunk.endPosition);
       if (chunk.buffer.capacity === CHUNK_LENGTH) {
         this.#spareBuffers.push(chunk.buffer);
@@ -106,7 +106,7 @@ export class UnackedMessages {
 
   /** Frees all memory. */
   clear(): void {
-    this.#fullChunks.length = 0;
+    this.#fullChunks.clear();
     this.#spareBuffers.length = 0;
     this.newestBuffer = AtomicBuffer.allocate(0);
     this.#usedLength = 0;

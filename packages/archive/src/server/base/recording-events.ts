@@ -5,6 +5,7 @@
  *
  * @source aeron-archive/RecordingEventsProxy
  */
+
 import type { ExclusivePublication, Image } from '@aeron/client';
 import {
   RecordingProgressFlyweight,
@@ -12,6 +13,7 @@ import {
   RecordingStoppedFlyweight,
 } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core';
+import { Queue } from '@aeron/core/internal';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { Session } from './sessions.ts';
 
@@ -31,7 +33,7 @@ export class RecordingEvents implements Session {
   readonly isDone = false;
   readonly isDormant = true;
   readonly #publication: ExclusivePublication;
-  readonly #backlog: Uint8Array[] = [];
+  readonly #backlog = new Queue<Uint8Array>();
   #backlogBytes = 0;
 
   constructor(publication: ExclusivePublication) {
@@ -59,7 +61,11 @@ export class RecordingEvents implements Session {
 
   doWork(): number {
     let count = 0;
-    for (let next = this.#backlog[0]; next !== undefined && this.#offer(next, next.length); next = this.#backlog[0]) {
+    for (
+      let next = this.#backlog.at(0);
+      next !== undefined && this.#offer(next, next.length);
+      next = this.#backlog.at(0)
+    ) {
       this.#backlog.shift();
       this.#backlogBytes -= EVENT_OVERHEAD_BYTES + next.length;
       count++;

@@ -14,7 +14,7 @@ import {
   StorageSpaceEventFlyweight,
 } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core';
-import { toError, withFields } from '@aeron/core/internal';
+import { Queue, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveEvents } from '../../common/archive-events.ts';
 import type { PositionReport } from '../../common/position-report.ts';
@@ -37,7 +37,7 @@ const DISCONNECT_REASONS: ReadonlyMap<number, DisconnectReason> = new Map([
 
 class ResponseChannel {
   readonly #publication: ExclusivePublication;
-  readonly #unsentMessages: Uint8Array[] = [];
+  readonly #unsentMessages = new Queue<Uint8Array>();
   #disconnectReason: DisconnectReason | undefined;
 
   constructor(publication: ExclusivePublication) {
@@ -88,9 +88,9 @@ class ResponseChannel {
   flush(): number {
     let count = 0;
     for (
-      let next = this.#unsentMessages[0];
+      let next = this.#unsentMessages.at(0);
       next !== undefined && this.#tryOffer(next, next.length);
-      next = this.#unsentMessages[0]
+      next = this.#unsentMessages.at(0)
     ) {
       this.#unsentMessages.shift();
       count++;

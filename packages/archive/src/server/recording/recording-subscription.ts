@@ -3,7 +3,7 @@
 
 import type { Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
-import { toError, withFields } from '@aeron/core/internal';
+import { Queue, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { isSameFeed } from '../../common/feed-channel.ts';
 import { NULL_POSITION, NULL_TIMESTAMP, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -42,7 +42,7 @@ export class RecordingSubscription implements Session {
   readonly #onClosed: (subscription: RecordingSubscription) => void;
   readonly #pendingSubscription: PendingResource<Subscription>;
   /** New images, queued until the next duty cycle because an image handler must not call the Aeron client. */
-  readonly #newImages: Image[] = [];
+  readonly #newImages = new Queue<Image>();
   readonly #recordings = new Set<ActiveRecording>();
   #subscription: Subscription | undefined;
   #isStopped = false;
@@ -127,7 +127,7 @@ export class RecordingSubscription implements Session {
       this.#request.ok(this.registrationId);
     }
     const { length } = this.#newImages;
-    for (let image = this.#newImages[0]; image !== undefined && !this.#isStopped; image = this.#newImages[0]) {
+    for (let image = this.#newImages.at(0); image !== undefined && !this.#isStopped; image = this.#newImages.at(0)) {
       this.#hasHadImage = true;
       image.dataWatch.close(); // the conductor needs no wake-ups for data, because the recorder watches the log
       if (!this.#tryToRecord(image)) {

@@ -17,7 +17,7 @@ import {
   type ValidationRequestFields,
 } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import type { AtomicBuffer, Job } from '@aeron/core/internal';
+import { type AtomicBuffer, type Job, Queue } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { Role } from '../../consensus/states.ts';
 import { cloneMessage } from '../../protocol/clone-message.ts';
@@ -92,7 +92,7 @@ export class ServiceLink {
       this.#router.route(buffer, offset, length, { end: offset + length }) ?? ControlledAction.CONTINUE,
   );
   /** The messages that `post` has queued and that have not been sent yet, in order. */
-  readonly #offerQueue: (() => boolean)[] = [];
+  readonly #offerQueue = new Queue<() => boolean>();
   readonly #idsAcceptingQueries = new Set<number>();
   readonly #idsAcceptingReaders = new Set<number>();
   readonly #idsReportingCosts = new Set<number>();
@@ -237,7 +237,7 @@ export class ServiceLink {
   /** Sends the queued messages, and reads requests. @returns the number of fragments read. */
   poll(router: ServiceRouter): number {
     this.#router = router;
-    while (this.#offerQueue[0]?.() === true) {
+    while (this.#offerQueue.at(0)?.() === true) {
       this.#offerQueue.shift();
     }
     return this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AeronError, isAeronError, type Task, toError } from '@aeron/core/internal';
+import { AeronError, isAeronError, Queue, type Task, toError } from '@aeron/core/internal';
 
 /** Receives the result of a task. */
 export interface TaskResultHandler<Result> {
@@ -9,7 +9,7 @@ export interface TaskResultHandler<Result> {
 
 /** Runs tasks one after the other. */
 export class TaskQueue {
-  readonly #jobs: { readonly task: Task<unknown>; readonly outcome: TaskResultHandler<unknown> }[] = [];
+  readonly #jobs = new Queue<{ readonly task: Task<unknown>; readonly outcome: TaskResultHandler<unknown> }>();
   #isClosed = false;
 
   get isClosed(): boolean {
@@ -29,7 +29,7 @@ export class TaskQueue {
 
   /** Advances the current task. An error fails only that task. @throws AgentTerminationError from a task. */
   poll(): void {
-    const job = this.#jobs[0];
+    const job = this.#jobs.at(0);
     if (job === undefined) {
       return;
     }
@@ -52,7 +52,7 @@ export class TaskQueue {
 
   close(): void {
     this.#isClosed = true;
-    for (const { task, outcome } of this.#jobs.splice(0)) {
+    for (const { task, outcome } of this.#jobs.take()) {
       task.return(undefined);
       outcome.reject(new AeronError('CLOSED', 'the consensus module is closed'));
     }

@@ -12,7 +12,7 @@ import type { Image } from '@aeron/client';
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
 import { type Identity, keyRoleOf } from '@aeron/codecs/internal';
 import { RelayCode, type RelayEventFields, type RelayRequestFields } from '@aeron/codecs/internal-cluster';
-import { AtomicBuffer, isValidName, NS_PER_MS } from '@aeron/core/internal';
+import { AtomicBuffer, isValidName, NS_PER_MS, Queue } from '@aeron/core/internal';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { isSecure } from '../../protocol/client-security.ts';
 import { cloneMessage } from '../../protocol/clone-message.ts';
@@ -42,7 +42,7 @@ interface Gateway {
   /** The ids of the gateway's relayed sessions by connection id, including sessions from earlier terms. */
   readonly sessionIds: Map<number, number>;
   readonly callers: Map<string, CallerQueue>;
-  readonly unsentEvents: RelayEventFields[];
+  readonly unsentEvents: Queue<RelayEventFields>;
 }
 
 /** The memory used by one caller's queued messages at one gateway, and whether the caller is throttled. */
@@ -57,7 +57,7 @@ export interface RelayQueue {
   readonly caller: string;
   /** The identity whose admission account these messages count against. */
   readonly identity: Identity;
-  readonly waiting: { readonly incoming: IngressMessage; readonly isQuery: boolean }[];
+  readonly waiting: Queue<{ readonly incoming: IngressMessage; readonly isQuery: boolean }>;
 }
 
 export class RelayedClients implements RelayedSessionManager {
@@ -134,8 +134,7 @@ export class RelayedClients implements RelayedSessionManager {
   pollQueues(): number {
     let admittedCount = 0;
     for (const relayQueue of this.#dependencies.view.isAppending ? this.nonEmptyQueues : []) {
-      const throttledIndex = relayQueue.waiting.findIndex(({ incoming, isQuery }) => !this.#offer(incoming, isQuery));
-      const count = throttledIndex < 0 ? relayQueue.waiting.length : throttledIndex;
+      const count = relayQueue.waiting.countWhile(({ incoming, isQuery }) => this.#offer(incoming, isQuery));
       if (count > 0) {
         this.#dequeue(relayQueue, count);
         admittedCount += count;
@@ -192,7 +191,13 @@ export class RelayedClients implements RelayedSessionManager {
 
   #tryAddGateway({ clusterSessionId, connectionId }: RelayRequestFields, image: Image): Gateway | undefined {
     const { sessions } = this.#dependencies.state;
-    const gateway: Gateway = { clusterSessionId, image, sessionIds: new Map(), callers: new Map(), unsentEvents: [] };
+    const gateway: Gateway = {
+      clusterSessionId,
+      image,
+      sessionIds: new Map(),
+      callers: new Map(),
+      unsentEvents: new Queue(),
+    };
     const isMember = this.#isMember(clusterSessionId, image.identity);
     if (isMember === undefined) {
       sessions.close(clusterSessionId, 'TIMEOUT'); // the gateway reconnects, and this leader then authenticates it
@@ -275,7 +280,7 @@ export class RelayedClients implements RelayedSessionManager {
   #addQueue(clusterSessionId: number, gateway: Gateway, caller: string): void {
     if (!this.relayQueues.has(clusterSessionId)) {
       const identity = relayedOwnerOf(caller) ?? gateway.image.identity;
-      this.relayQueues.set(clusterSessionId, { gateway, caller, identity, waiting: [] });
+      this.relayQueues.set(clusterSessionId, { gateway, caller, identity, waiting: new Queue() });
       this.#sessionCountsByCaller.set(caller, (this.#sessionCountsByCaller.get(caller) ?? 0) + 1);
     }
   }
@@ -301,7 +306,7 @@ export class RelayedClients implements RelayedSessionManager {
 
   /** Removes the first `count` messages of a queue. */
   #dequeue(relayQueue: RelayQueue, count: number): void {
-    const removed = relayQueue.waiting.splice(0, count);
+    const removed = relayQueue.waiting.take(count);
     this.#adjustQueuedBytes(
       relayQueue,
       -removed.reduce((sum, { incoming }) => sum + QUEUED_OVERHEAD_BYTES + incoming.length, 0),
@@ -339,7 +344,7 @@ export class RelayedClients implements RelayedSessionManager {
 
   #flush({ clusterSessionId, unsentEvents }: Gateway): void {
     const stream = this.#openClients.get(clusterSessionId)?.stream;
-    while (unsentEvents[0] !== undefined && stream?.send('RelayEvent', unsentEvents[0])) {
+    while (unsentEvents.length > 0 && stream?.send('RelayEvent', unsentEvents.at(0) as RelayEventFields)) {
       unsentEvents.shift();
     }
   }

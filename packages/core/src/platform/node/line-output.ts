@@ -6,7 +6,7 @@
  */
 
 import { constants, fstatSync, openSync, writeSync } from 'node:fs';
-import { realTime } from '@aeron/base/internal';
+import { Queue, realTime } from '@aeron/base/internal';
 import { type WriteResult, WriterThread } from './writer-thread.ts';
 
 const MAX_QUEUED_BYTES = 1024 * 1024;
@@ -25,7 +25,7 @@ class NonBlockingOutput {
   readonly #descriptor: number;
   /** The thread that performs blocking writes. Undefined if writes can't block, or if the thread can't run. */
   #writer: WriterThread | undefined;
-  readonly #queue: QueuedText[] = [];
+  readonly #queue = new Queue<QueuedText>();
   #queuedBytes = 0;
   #droppedCount = 0;
   #state: 'IDLE' | 'WRITING' | 'WAITING' = 'IDLE';
@@ -68,7 +68,7 @@ class NonBlockingOutput {
 
   #startWriter(): WriterThread | undefined {
     const onResult = (result: WriteResult): void => {
-      const [first] = this.#queue;
+      const first = this.#queue.at(0);
       if (first === undefined || this.#onResult(first, result)) {
         this.#drain();
       } else {
@@ -87,7 +87,7 @@ class NonBlockingOutput {
   }
 
   #drain(): void {
-    const first = this.#queue[0];
+    const first = this.#queue.at(0);
     this.#state = 'IDLE';
     if (first !== undefined && this.#writer !== undefined) {
       this.#state = 'WRITING';
@@ -104,7 +104,7 @@ class NonBlockingOutput {
 
   /** Writes the queued lines in this thread. @returns false if a write would have blocked. */
   #writeNow(): boolean {
-    for (let first = this.#queue[0]; first !== undefined; first = this.#queue[0]) {
+    for (let first = this.#queue.at(0); first !== undefined; first = this.#queue.at(0)) {
       const { bytes } = first;
       if (
         !this.#onResult(
@@ -131,7 +131,7 @@ class NonBlockingOutput {
         this.#queue.shift();
       }
     } else {
-      this.#droppedCount += this.#queue.splice(0).reduce((sum, { lineCount }) => sum + lineCount, 0);
+      this.#droppedCount += this.#queue.take().reduce((sum, { lineCount }) => sum + lineCount, 0);
       this.#queuedBytes = 0;
     }
     return true;

@@ -3,7 +3,7 @@
 
 import * as fs from 'node:fs';
 import { PerformanceObserver } from 'node:perf_hooks';
-import { realTime } from '@aeron/base/internal';
+import { Queue, realTime } from '@aeron/base/internal';
 import type { ThreadTimes, ThreadWatch } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 
@@ -26,7 +26,7 @@ export function blockingSync(sync: (descriptor: number) => void, descriptor: num
 
 export class NodeThreadWatch implements ThreadWatch {
   readonly #schedstatBuffer = Buffer.alloc(128);
-  readonly #gcEntries: { readonly startMs: number; readonly endMs: number }[] = [];
+  readonly #gcEntries = new Queue<{ readonly startMs: number; readonly endMs: number }>();
   readonly #observer: PerformanceObserver | undefined;
   /** The descriptor of the file with the Linux scheduler's statistics for this thread. Undefined on other systems. */
   #schedstatDescriptor: number | undefined;
@@ -45,7 +45,7 @@ export class NodeThreadWatch implements ThreadWatch {
             this.#gcEntries.push({ startMs: startTime, endMs: startTime + duration });
           }
         }
-        this.#gcEntries.splice(0, this.#gcEntries.length - MAX_GC_ENTRIES);
+        this.#gcEntries.take(this.#gcEntries.length - MAX_GC_ENTRIES);
       });
       this.#observer.observe({ entryTypes: ['gc'] });
     }

@@ -441,6 +441,8 @@ class DirectoryJournal<Node> {
 
   #commitAgedEntries(nowMs: number): void {
     const firstRecent = this.#entries.findIndex(({ timeMs }) => nowMs - timeMs < COMMIT_INTERVAL_MS);
-    this.#entries.splice(0, firstRecent < 0 ? this.#entries.length : firstRecent);
+    if (firstRecent !== 0) {
+      this.#entries = firstRecent < 0 ? [] : this.#entries.slice(firstRecent);
+    }
   }
 }

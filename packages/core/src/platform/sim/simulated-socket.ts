@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A datagram socket of a simulated process. Like a real one, it is bound some time after it was opened. */
-import { isLoopback } from '@aeron/base/internal';
+import { isLoopback, Queue } from '@aeron/base/internal';
 import type {
   DatagramBatchHandler,
   DatagramHandler,
@@ -58,7 +58,7 @@ export class SimulatedSocket implements DatagramSocket {
   /** The address that the socket is connected to, if any. */
   peer: SocketAddress | undefined = undefined;
   readonly #network: SocketNetwork;
-  readonly #receiveQueue: ReceivedDatagram[] = [];
+  readonly #receiveQueue = new Queue<ReceivedDatagram>();
   #receiveQueueBytes = 0;
   #hasPendingRefusal = false;
   #isFragmentationForbidden = false;
@@ -178,7 +178,7 @@ export class SimulatedSocket implements DatagramSocket {
       this.#network.sockets.unbind(this);
     }
     this.state = 'closed';
-    this.#receiveQueue.length = 0;
+    this.#receiveQueue.clear();
     this.#receiveQueueBytes = 0;
     this.#release();
   }
@@ -209,10 +209,11 @@ export class SimulatedSocket implements DatagramSocket {
    * @returns the bytes that the handler consumed.
    */
   #offerBatch(onBatch: DatagramBatchHandler, context: number): number {
-    const { content: first, sourceAddress, sourcePort } = this.#receiveQueue[0] as ReceivedDatagram;
+    const { content: first, sourceAddress, sourcePort } = this.#receiveQueue.at(0) as ReceivedDatagram;
     let count = 0;
     let length = 0;
-    for (const { content, ...source } of this.#receiveQueue.slice(0, this.maxBatchSize)) {
+    for (let i = 0; i < Math.min(this.#receiveQueue.length, this.maxBatchSize); i++) {
+      const { content, ...source } = this.#receiveQueue.at(i) as ReceivedDatagram;
       const isSameSource = source.sourceAddress === sourceAddress && source.sourcePort === sourcePort;
       const fits =
         content.length > 0 && content.length <= first.length && length + content.length <= receiveBuffer.length;
@@ -226,7 +227,7 @@ export class SimulatedSocket implements DatagramSocket {
     if (count < 2 || !onBatch(receiveBuffer, 0, length, sourceAddress, sourcePort, context, first.length)) {
       return 0;
     }
-    this.#receiveQueue.splice(0, count);
+    this.#receiveQueue.take(count);
     this.#receiveQueueBytes -= length;
     return length;
   }

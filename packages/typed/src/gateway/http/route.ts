@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The definition of a route. The router, the input checks and the OpenAPI document are all derived from it. */
-import { parseDurationMs } from '@aeron/base/internal';
+import { onAbort, parseDurationMs } from '@aeron/base/internal';
 import {
   type CallInput,
   COUNT,
@@ -155,7 +155,7 @@ export async function longPoll<Result>(
   const controller = new AbortController();
   const end = (): void => controller.abort();
   const timer = setTimeout(end, waitMs);
-  signal.addEventListener('abort', end);
+  const removeListener = onAbort(signal, end);
   try {
     return await poll(reader, { signal: controller.signal, timeoutMs: Number.POSITIVE_INFINITY, isLongPoll: true });
   } catch (error) {
@@ -165,7 +165,7 @@ export async function longPoll<Result>(
     return undefined;
   } finally {
     clearTimeout(timer);
-    signal.removeEventListener('abort', end);
+    removeListener();
     link.stop(reader);
   }
 }

@@ -5,7 +5,7 @@
  * docs/internals/typed-services.md#the-gateway.
  */
 
-import { AeronError, withFields } from '@aeron/base/internal';
+import { AeronError, Queue, withFields } from '@aeron/base/internal';
 import {
   BUILT_IN_CALLS,
   type CallErrorCode,
@@ -200,7 +200,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   readonly #dependencies: RelayDependencies;
   readonly #peer: Peer;
   /** Received frames that wait for the caller's time slice. While there are any, reading from the client is paused. */
-  readonly #inbox: Uint8Array[] = [];
+  readonly #inbox = new Queue<Uint8Array>();
   #inboxLength = 0;
   /** `ready`: the relay has sent a `ready` frame and awaits `begin`. This handshake repeats with each new leader. */
   #state: 'leaderless' | 'ready' | 'running' | 'closed' = 'leaderless';
@@ -267,7 +267,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   close(): void {
     if (this.#state !== 'closed') {
       this.#state = 'closed';
-      this.#inbox.length = 0;
+      this.#inbox.clear();
       this.#dependencies.slices.cancel(this);
       this.#dependencies.sessions.close(this.session);
       this.#endFollowers();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Caches the newest messages of a topic that one shared read has fetched. The cache has no gaps, and does no I/O. */
 
+import { Queue } from '@aeron/core/internal';
 import {
   BATCH_OVERHEAD_LENGTH,
   type ReadResult,
@@ -21,7 +22,7 @@ export class TopicTail {
   end: TopicCursor;
   /** The memory used by the tail, in bytes. */
   length = 0;
-  readonly #chunks: Chunk[] = [];
+  readonly #chunks = new Queue<Chunk>();
 
   constructor(end: TopicCursor) {
     this.end = end;
@@ -40,7 +41,7 @@ export class TopicTail {
 
   /** Discards the oldest responses, until the rest fits in `maxBytes` and none was fetched before `oldestMs`. */
   trim(maxBytes: number, oldestMs: number): void {
-    for (let [first] = this.#chunks; first !== undefined; [first] = this.#chunks) {
+    for (let first = this.#chunks.at(0); first !== undefined; first = this.#chunks.at(0)) {
       if (this.length <= maxBytes && first.fetchedMs >= oldestMs) {
         return;
       }
@@ -55,7 +56,10 @@ export class TopicTail {
    * @returns undefined if the tail begins after `start`.
    */
   read(start: TopicCursor, maxBytes: number): ReadResult | undefined {
-    const firstIndex = this.#chunks.findLastIndex((chunk) => chunk.start.offset <= start.offset);
+    let firstIndex = this.#chunks.length - 1;
+    while (firstIndex >= 0 && (this.#chunks.at(firstIndex) as Chunk).start.offset > start.offset) {
+      firstIndex--;
+    }
     if (firstIndex < 0) {
       return undefined;
     }
@@ -78,7 +82,7 @@ export class TopicTail {
 
   *#batchesFrom(firstIndex: number): Generator<RecordBatch> {
     for (let index = firstIndex; index < this.#chunks.length; index++) {
-      yield* this.#chunks[index]?.batches ?? [];
+      yield* this.#chunks.at(index)?.batches ?? [];
     }
   }
 }
