@@ -18,7 +18,7 @@ import {
   text,
   withFields,
 } from '@aeron/core/internal';
-import { runProgram } from '@aeron/core/internal-program';
+import { drainOutput, runProgram } from '@aeron/core/internal-program';
 import { COMMANDS } from '../tools/archive-tool.ts';
 import type { ArchiveToolContext } from '../tools/tool-context.ts';
 
@@ -89,6 +89,7 @@ void runProgram(
         platform,
         directory: path,
         print: context.print,
+        drain: () => drainOutput(context.signal),
         printProgress: printOnTerminal,
         confirm: async (question) => {
           const isConfirmed = options.yes || (await prompt(`${question} (type yes)`)) === 'yes';

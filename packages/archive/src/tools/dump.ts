@@ -56,6 +56,7 @@ async function dumpRecording(
   let count = 0;
   while (frame.endPosition < end && frame.next()) {
     printFrame(context, recordingId, frame, computeTermOffsetFromPosition(frame.position, recording.termBufferLength));
+    await context.drain?.();
     count++;
     if (count % frameLimit === 0) {
       if (streamLength !== NULL_POSITION) {

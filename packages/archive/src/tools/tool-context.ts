@@ -33,6 +33,8 @@ export interface ArchiveToolContext {
   readonly directory: string;
   /** Receives each result. `text` is human-readable. `info` is machine-readable, and is omitted for a plain notice. */
   readonly print: (text: string, info?: object) => void;
+  /** Resolves when `print` can take more. `dump` waits for it after each frame. */
+  readonly drain?: () => Promise<void>;
   /** Receives a progress line every few seconds while a command reads a large amount of data. */
   readonly printProgress?: (line: string) => void;
   /** Asks the user for confirmation before data is deleted permanently. */
@@ -47,6 +49,7 @@ const TOOL_CONTEXT_TYPES: OptionKinds<ArchiveToolContext> = {
   platform: Expect.required(ExpectObject.platform),
   directory: Expect.required(Expect.name),
   print: Expect.required(Expect.function),
+  drain: Expect.function,
   printProgress: Expect.function,
   confirm: Expect.required(Expect.function),
   promptToContinue: Expect.required(Expect.function),

@@ -99,9 +99,22 @@ export function printDiagnostic(text: string, level: LogLevel = 'error'): void {
 export async function print(text: ProgramText): Promise<void> {
   for await (const chunk of text) {
     if (!process.stdout.write(chunk)) {
-      await once(process.stdout, 'drain');
+      await drainOutput();
     }
   }
+}
+
+/**
+ * Waits until standard output accepts more. A command calls it between results whose number has no bound. It always
+ * yields to the event loop, so that the command notices a closed pipe or a signal.
+ *
+ * @throws the signal's reason.
+ */
+export async function drainOutput(signal?: AbortSignal): Promise<void> {
+  await (process.stdout.writableNeedDrain
+    ? once(process.stdout, 'drain', { signal })
+    : new Promise<void>((resolve) => realTime.setImmediate(resolve)));
+  signal?.throwIfAborted();
 }
 
 /** Exits if the output can't be written. A reader that closes the pipe, as `head` does, is not a failure. */

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { addAbortSignal } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { AeronError, boolean, settingsTable, size, withFields } from '@aeron/core/internal';
-import type { Program } from '@aeron/core/internal-program';
+import { drainOutput, type Program } from '@aeron/core/internal-program';
 import { advise, loadDecoder } from './schema-files.ts';
 
 const settings = settingsTable({
@@ -33,6 +33,7 @@ export const printProgram: Program<typeof settings> = {
       : readFile(capture));
     for (const message of decode(hex ? parseHex(input.toString()) : input, offset, prefix)) {
       context.print(JSON.stringify(message), message);
+      await drainOutput(context.signal);
     }
     return undefined;
   },

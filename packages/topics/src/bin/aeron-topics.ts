@@ -6,7 +6,13 @@ import { readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { enableEarlyOptimisation } from '@aeron/cluster/internal-launcher';
 import { ConfigurationError, findCommand, printable } from '@aeron/core/internal';
-import { type Program, type ProgramContext, printDiagnostic, runProgram } from '@aeron/core/internal-program';
+import {
+  drainOutput,
+  type Program,
+  type ProgramContext,
+  printDiagnostic,
+  runProgram,
+} from '@aeron/core/internal-program';
 import { CallError, type TokenSource, type TopicServerCalls } from '@aeron/typed';
 import { loadTypedToolProgram, servedMemberSettings } from '@aeron/typed/internal';
 import { connect, serve } from '../server/topic-server.ts';
@@ -220,7 +226,7 @@ async function runClient({ resolve, signal, sources, has }: Context, name: strin
       warn: (text) => printDiagnostic(`aeron-topics: warning: ${text}`, 'warn'),
       async print(lines) {
         if (lines.length > 0 && !process.stdout.write(`${lines.map(printable).join('\n')}\n`)) {
-          await once(process.stdout, 'drain', { signal });
+          await drainOutput(signal);
         }
       },
     },
