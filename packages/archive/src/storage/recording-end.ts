@@ -11,7 +11,7 @@ import type { CommitRecord } from './commit-file.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
-import type { SegmentStore } from './segment-store.ts';
+import type { SegmentBases, SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
 /** When recovery verifies a frame's checksum, it also tries this many epochs after the last known one. */
@@ -226,8 +226,8 @@ export function findIntactEnd(
 }
 
 /** Finds where an active recording ends: after the last complete frame in its last segment file. */
-export function findStopPosition(store: SegmentStore, recording: RecordingDescriptor): number {
-  return findIntactEnd(store, recording, store.list().get(recording.recordingId)?.at(-1) ?? 0).position;
+export function findStopPosition(store: SegmentStore, recording: RecordingDescriptor, segments: SegmentBases): number {
+  return findIntactEnd(store, recording, segments.get(recording.recordingId)?.at(-1) ?? 0).position;
 }
 
 function hasLostData(frame: FrameCursor, checksum: Checksum | undefined, mayHaveMissingBlocks: boolean): boolean {

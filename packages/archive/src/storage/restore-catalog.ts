@@ -14,7 +14,7 @@ import { type CommitFileContent, type CommitRecord, listCommitFiles, readCommitF
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { findStopPosition } from './recording-end.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
-import type { SegmentStore } from './segment-store.ts';
+import type { SegmentBases, SegmentStore } from './segment-store.ts';
 import { isResourceExhausted, READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
 /**
@@ -46,12 +46,13 @@ export function restoreCatalog(
     .filter(
       (id) => Boolean(catalog.recoveryMark(id)?.generation) && catalog.describe(id)?.state !== RecordingState.DELETED,
     );
+  const segments = store.list();
   const commitFiles = new Map<number, FoundCommitFile>();
   for (const recordingId of new Set([...listCommitFiles(files, directory), ...protectedIds])) {
     const content = readCommitFile(files, directory, recordingId);
     const superseded = supersededCopy(catalog, recordingId, content.record);
     commitFiles.set(recordingId, { ...content, superseded });
-    const outcome = restoreEntry(catalog, store, recordingId, recordWithSyncMarker(content));
+    const outcome = restoreEntry(catalog, store, segments, recordingId, recordWithSyncMarker(content));
     if (outcome !== undefined) {
       logger.log('FILE_CORRUPT', withFields`${outcome}: recordingId=${recordingId}`);
     }
@@ -109,6 +110,7 @@ function recordWithSyncMarker({ record, syncMarker }: CommitFileContent): Commit
 function restoreEntry(
   catalog: Catalog,
   store: SegmentStore,
+  segments: SegmentBases,
   recordingId: number,
   record: CommitRecord | undefined,
 ): string | undefined {
@@ -129,15 +131,14 @@ function restoreEntry(
   if (record === undefined) {
     return invalidateRecording(catalog, recordingId, entry);
   }
-  if (
-    entry === undefined &&
-    record.durablePosition > record.descriptor.startPosition &&
-    !store.list().has(recordingId)
-  ) {
+  if (entry === undefined && record.durablePosition > record.descriptor.startPosition && !segments.has(recordingId)) {
     // Java Aeron has purged the recording and compacted the catalog
     return invalidateRecording(catalog, recordingId, entry);
   }
-  catalog.putProtected(isIntact || entry === undefined ? record : withExternalChanges(store, record, entry), 'always');
+  catalog.putProtected(
+    isIntact || entry === undefined ? record : withExternalChanges(store, segments, record, entry),
+    'always',
+  );
   return 'restored a catalog entry that was stale, corrupt, or changed by another Aeron implementation';
 }
 
@@ -262,12 +263,17 @@ function* epochRanges(
  *
  * @returns the record, with the accepted changes of the entry.
  */
-function withExternalChanges(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
+function withExternalChanges(
+  store: SegmentStore,
+  segments: SegmentBases,
+  record: CommitRecord,
+  entry: RecordingDescriptor,
+): CommitRecord {
   if (descriptorProblem(entry) !== undefined) {
     return record;
   }
   if (isExtended(store, record, entry)) {
-    return withExtension(store, record, entry);
+    return withExtension(store, segments, record, entry);
   }
   const committedDescriptor = record.descriptor;
   const { startPosition, stopPosition, stopTimestamp, state, strippedChannel, originalChannel } = entry;
@@ -336,8 +342,14 @@ function isExtended(
 }
 
 /** Updates the record of a recording that Java Aeron has extended, possibly after truncating it to any position. */
-function withExtension(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
-  const stopPosition = entry.stopPosition === NULL_POSITION ? findStopPosition(store, entry) : entry.stopPosition;
+function withExtension(
+  store: SegmentStore,
+  segments: SegmentBases,
+  record: CommitRecord,
+  entry: RecordingDescriptor,
+): CommitRecord {
+  const stopPosition =
+    entry.stopPosition === NULL_POSITION ? findStopPosition(store, entry, segments) : entry.stopPosition;
   const { position } = verifyFrames(store, entry, record.spans, entry.startPosition, stopPosition);
   const firstNewFrame = verifyFrameAt(store, entry, position);
   const isCorruption =

@@ -12,6 +12,13 @@ import {
 
 const COPY_CHUNK_LENGTH = 1024 * 1024;
 const READ_CHUNK_LENGTH = 64 * 1024;
+/** For a range of more segments, one listing of the directory is cheaper than looking up each name. */
+const MAX_LOOKUP_COUNT = 1000;
+
+/** The base positions of each recording's segment files, lowest first, by recording id. */
+export type SegmentBases = ReadonlyMap<number, readonly number[]>;
+
+type StoredGeometry = RecordingGeometry & { readonly stopPosition: number };
 
 export class SegmentStore {
   readonly files: Files;
@@ -62,9 +69,36 @@ export class SegmentStore {
     return this.files.open(this.pathOf(recordingId, basePosition), mode);
   }
 
-  /** Lists the base positions of each recording's segment files, lowest first, by recording id. */
-  list(): ReadonlyMap<number, readonly number[]> {
+  /** Lists the whole directory, so call it once for all recordings. */
+  list(): SegmentBases {
     return listSegments(this.files.list(this.directory));
+  }
+
+  /**
+   * Finds the segment files of a recording whose base position is in a range, including those renamed for deletion. It
+   * looks up the possible names, so its cost does not depend on the other recordings in the directory.
+   *
+   * @param to exclusive. Without it, the search ends at the first missing file after the stop position.
+   */
+  fileNamesOf(recording: StoredGeometry, from: number, to = Number.POSITIVE_INFINITY): string[] {
+    const { recordingId, startPosition, stopPosition, segmentFileLength } = recording;
+    const firstBase = segmentBasePosition(recording, startPosition);
+    const end = Number.isFinite(to) ? to : Math.max(startPosition, stopPosition) + segmentFileLength;
+    if (end - from > MAX_LOOKUP_COUNT * segmentFileLength) {
+      return this.files.list(this.directory).filter((name) => {
+        const segment = parseSegmentFileName(name.replace(/\.del$/, ''));
+        return segment?.recordingId === recordingId && segment.basePosition >= from && segment.basePosition < to;
+      });
+    }
+    const names: string[] = [];
+    let base = firstBase + Math.ceil((from - firstBase) / segmentFileLength) * segmentFileLength;
+    for (let isFound = true; base < to && (base < end || isFound); base += segmentFileLength) {
+      const name = segmentFileName(recordingId, base);
+      const found = [name, `${name}.del`].filter((each) => this.files.kind(`${this.directory}/${each}`) === 'file');
+      names.push(...found);
+      isFound = found.length > 0;
+    }
+    return names;
   }
 
   /** Deletes a segment file and its time file. @returns whether it existed. */
@@ -117,9 +151,9 @@ export class SegmentStore {
     const bases: number[] = [];
     let base = segmentBasePosition(recording, position) + segmentFileLength;
     for (; this.has(recordingId, base); base += segmentFileLength) {
-      bases.unshift(base);
+      bases.push(base);
     }
-    for (const each of bases) {
+    for (const each of bases.reverse()) {
       this.remove(recordingId, each);
     }
     if (bases.length > 0) {

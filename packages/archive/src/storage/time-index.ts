@@ -7,7 +7,7 @@ import {
   DATA_HEADER_TERM_OFFSET_OFFSET,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
-import { type RecordingGeometry, segmentBasePosition, TIME_FILE_SUFFIX } from '../common/segment-files.ts';
+import { type RecordingGeometry, segmentBasePosition } from '../common/segment-files.ts';
 import { MAX_TIME_ENTRIES, type TimeEntry, UNKNOWN_TIME } from '../common/time-entries.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { SegmentReader, type SegmentStore } from './segment-store.ts';
@@ -122,11 +122,14 @@ export class TimeIndex {
 
   #exists(position: number): boolean {
     const { files, directory } = this.#store;
-    const { recordingId } = this.#recording;
-    const isTimeFile = (name: string): boolean =>
-      name === coarseTimeFileName(recordingId) ||
-      (name.startsWith(`${recordingId}-`) && name.endsWith(TIME_FILE_SUFFIX));
-    return files.kind(this.#pathAt(position)) === 'file' || files.list(directory).some(isTimeFile);
+    const { recordingId, startPosition, segmentFileLength } = this.#recording;
+    const isFile = (path: string): boolean => files.kind(path) === 'file';
+    let exists = isFile(this.#pathAt(position)) || isFile(`${directory}/${coarseTimeFileName(recordingId)}`);
+    let base = segmentBasePosition(this.#recording, startPosition);
+    for (; !exists && base <= this.#endPosition; base += segmentFileLength) {
+      exists = isFile(this.#store.timeFilePathOf(recordingId, base));
+    }
+    return exists;
   }
 
   #pathAt(position: number): string {

@@ -103,8 +103,10 @@ function printInterruptedRecordings(context: ArchiveToolContext, recordings: rea
   if (active.length === 0 || isArchiveRunning(context)) {
     return;
   }
+  const store = segmentStoreOf(context);
+  const segments = store.list();
   for (const recording of active) {
-    const position = findStopPosition(segmentStoreOf(context), recording);
+    const position = findStopPosition(store, recording, segments);
     context.print(
       `(recordingId=${recording.recordingId}) marked as active, but the archive is not running. It will have stopPosition=${position} after the archive's next start`,
     );

@@ -19,14 +19,14 @@ export async function extendLatest(
   streamId: number,
   options: ArchiveWaitOptions,
 ): Promise<AddedPublication> {
-  let latestId = (await feedRecordingIds(client, channel, streamId, options)).at(-1);
+  let latestId = await newestRecordingId(client, channel, streamId, options);
   while (latestId === undefined) {
     const first = await addFirstRecording(client, channel, streamId, options);
     if (first !== undefined) {
       return first;
     }
     // Another call won the race. Take the first id, because on a Java archive a later one may be about to be purged.
-    [latestId] = await feedRecordingIds(client, channel, streamId, options);
+    latestId = await firstRecordingId(client, channel, streamId, options);
   }
   const descriptor = await awaitRecordingStopped(client, latestId, options);
   return await addExtendingPublication(client, descriptor, { ...options, channel });
@@ -44,7 +44,7 @@ async function addFirstRecording(
     added = await addRecordedPublication(client, channel, streamId, { ...options, isFirstRecording: true });
     // A Java archive accepts all racing requests. The lowest id wins, and each loser deletes its empty recording.
     const { recordingId } = added.recording;
-    if ((await feedRecordingIds(client, channel, streamId, options)).every((id) => id >= recordingId)) {
+    if ((await firstRecordingId(client, channel, streamId, options, 0, recordingId)) === undefined) {
       return added;
     }
     added.publication.close();
@@ -60,18 +60,47 @@ async function addFirstRecording(
   return undefined;
 }
 
-/** @returns the ids of a feed's recordings, oldest first. */
-async function feedRecordingIds(
+/** The protocol lists only forwards. So this doubles the id until no recording follows it, and then bisects. */
+async function newestRecordingId(
   client: ArchiveAccess,
   channel: string,
   streamId: number,
   options: ArchiveWaitOptions,
-): Promise<number[]> {
-  const ids: number[] = [];
-  for await (const { recordingId, originalChannel } of listRecordings(client, { ...options, streamId })) {
-    if (isSameFeed(originalChannel, channel)) {
-      ids.push(recordingId);
+): Promise<number | undefined> {
+  let newestId: number | undefined;
+  for (let low = 0, high = Number.POSITIVE_INFINITY; low < high; ) {
+    const fromId = Number.isFinite(high) ? Math.floor((low + high) / 2) : 2 * low;
+    const id = await firstRecordingId(client, channel, streamId, options, fromId, high);
+    if (id === undefined) {
+      high = fromId;
+    } else {
+      newestId = id;
+      low = id + 1;
     }
   }
-  return ids;
+  return newestId;
+}
+
+/** @returns the lowest id of a feed's recordings that is at least `fromRecordingId`, and below `endId`. */
+async function firstRecordingId(
+  client: ArchiveAccess,
+  channel: string,
+  streamId: number,
+  options: ArchiveWaitOptions,
+  fromRecordingId = 0,
+  endId = Number.POSITIVE_INFINITY,
+): Promise<number | undefined> {
+  for await (const { recordingId, originalChannel } of listRecordings(client, {
+    ...options,
+    streamId,
+    fromRecordingId,
+  })) {
+    if (recordingId >= endId) {
+      break;
+    }
+    if (isSameFeed(originalChannel, channel)) {
+      return recordingId;
+    }
+  }
+  return undefined;
 }

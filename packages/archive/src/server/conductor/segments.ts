@@ -22,7 +22,7 @@ import {
   withOpenFile,
 } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { parseSegmentFileName, segmentBasePosition } from '../../common/segment-files.ts';
+import { segmentBasePosition } from '../../common/segment-files.ts';
 import { copyEpochsToDestination } from '../../storage/commit-record-changes.ts';
 import { frameProblem } from '../../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -83,10 +83,7 @@ export class Segments {
     if (truncatesSegment && !isAtCorruption && frameProblem(store, recording, position) !== undefined) {
       throw new ArchiveError('GENERIC', `${position} position not aligned to a data header`);
     }
-    const fileNames = this.#segmentFileNames(
-      recordingId,
-      (base) => position === startPosition || base > basePosition || (base === basePosition && !keepsPartOfSegment),
-    );
+    const fileNames = store.fileNamesOf(recording, position === startPosition ? 0 : position);
     const clearTail = (): void => this.#clearTail(recording, position);
     let stoppedReplays: readonly ActiveReplay[] = [];
     deletions.start(request, {
@@ -137,7 +134,7 @@ export class Segments {
     };
     check();
     deletions.checkNoDeletionOrMove(recordingId);
-    const segments = this.#segmentFileNames(recordingId, () => true);
+    const segments = store.fileNamesOf(requireRecording(catalog, recordingId), 0);
     const timeIndexFileNames = [coarseTimeFileName(recordingId)].filter(
       (name) => store.files.kind(`${store.directory}/${name}`) === 'file',
     );
@@ -172,7 +169,7 @@ export class Segments {
     const recording = requireRecording(this.#dependencies.catalog, recordingId);
     this.#operations.deletions.checkNoDeletionOrMove(recordingId);
     const firstBasePosition = segmentBasePosition(recording, recording.startPosition);
-    const fileNames = this.#segmentFileNames(recordingId, (base) => base < firstBasePosition);
+    const fileNames = this.#dependencies.store.fileNamesOf(recording, 0, firstBasePosition);
     this.#operations.deletions.start(request, { recordingId, fileNames, count: fileNames.length });
   }
 
@@ -187,10 +184,7 @@ export class Segments {
     let stoppedReplays: readonly ActiveReplay[] = [];
     this.#operations.deletions.checkNoDeletionOrMove(recordingId);
     const firstBasePosition = segmentBasePosition(recording, recording.startPosition);
-    const fileNames = this.#segmentFileNames(
-      recordingId,
-      (base) => base >= firstBasePosition && base < newStartPosition,
-    );
+    const fileNames = this.#dependencies.store.fileNamesOf(recording, firstBasePosition, newStartPosition);
     this.#operations.deletions.start(request, {
       recordingId,
       fileNames,
@@ -221,7 +215,7 @@ export class Segments {
    */
   migrate(request: ControlRequest, sourceId: number, destinationId: number): void {
     const { deletions } = this.#operations;
-    const { stopPosition } = requireRecording(this.#dependencies.catalog, sourceId);
+    const source = requireRecording(this.#dependencies.catalog, sourceId);
     const recordingIds = [sourceId, destinationId];
     recordingIds.forEach((recordingId) => void deletions.checkNoDeletionOrMove(recordingId));
     const migration = this.#checkMigration(sourceId, destinationId);
@@ -229,7 +223,7 @@ export class Segments {
     const release = (): void => releaseReservations.forEach((each) => void each());
     const deleteEmptySegments = (): void => {
       release();
-      const fileNames = this.#segmentFileNames(sourceId, (base) => base >= stopPosition);
+      const fileNames = this.#dependencies.store.fileNamesOf(source, source.stopPosition);
       deletions.start(request, {
         recordingId: sourceId,
         removesRecordingEnd: true,
@@ -346,16 +340,6 @@ export class Segments {
       withFields`invalid detach: replay in progress - newStartPosition=${newStartPosition}`,
     );
     return recording;
-  }
-
-  /** Lists the segment files of a recording, including those renamed to `.del` for deletion. */
-  #segmentFileNames(recordingId: number, isWanted: (basePosition: number) => boolean): readonly string[] {
-    const { store } = this.#dependencies;
-    const prefix = `${recordingId}-`;
-    return store.files.list(store.directory).filter((name) => {
-      const segment = name.startsWith(prefix) ? parseSegmentFileName(name.replace(/\.del$/, '')) : undefined;
-      return segment !== undefined && isWanted(segment.basePosition);
-    });
   }
 }
 
