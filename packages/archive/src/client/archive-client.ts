@@ -379,14 +379,14 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * @throws FollowError if the recording does not have the next message; AeronError ARCHIVE_DISCONNECTED if the archive
    * is unavailable for `reconnectTimeoutNs`; ARCHIVE if a list, a speed or a date needs times that the archive does not
-   * have, as is the case with a Java archive.
+   * have, as is the case with a Java archive; ArchiveError MAX_REPLAYS if the archive has no free replay.
    */
   replay(
     recordingId: number | readonly number[],
     options: RecordingMessagesOptions = {},
   ): AsyncGenerator<Message, undefined> {
     checkReplayArguments(recordingId, options);
-    return recordingMessages(this, recordingId, options);
+    return recordingMessages(this, recordingId, options, { failsAtReplayLimit: true });
   }
 
   /**

@@ -79,6 +79,7 @@ export class RecordingFollower {
   /** When the current series of consecutive failures began. Only failures while the archive is connected count. */
   #failingSinceNs: number | undefined;
   #replaysWithoutProgress = 0;
+  #hasReplayed = false;
   #nextRetryWarningNs = Number.NEGATIVE_INFINITY;
   /** The position that the last replay reached. It exceeds `#stream.position` if the last message is incomplete. */
   #replayedPosition = FROM_LIVE;
@@ -114,6 +115,10 @@ export class RecordingFollower {
         yield* this.#continueReading(session, descriptor);
         this.#failingSinceNs = undefined;
       } catch (error) {
+        const isAtReplayLimit = error instanceof ArchiveError && error.errorCode === 'MAX_REPLAYS';
+        if (isAtReplayLimit && this.#options.failsAtReplayLimit && !this.#hasReplayed) {
+          throw error;
+        }
         const failure =
           toFatalFollowError(error, this.#options.advice) ?? this.#persistentFailure(session, toError(error));
         if (failure !== undefined) {
@@ -315,6 +320,7 @@ export class RecordingFollower {
         this.#warnIfLiveImageMissing(live);
         yield this.#stream.live === undefined ? 'REPLAY' : 'ATTEMPT_SWITCH';
       }
+      this.#hasReplayed = true;
       this.#replayedPosition = replay.image.position;
       this.#recording.recordedPosition = Math.max(this.#recording.recordedPosition, this.#reachedPosition);
       if (

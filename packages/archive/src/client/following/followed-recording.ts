@@ -51,6 +51,8 @@ export interface FollowOptions {
   readonly advice?: string | undefined;
   /** Whether other replays wait for this one. A busy archive may then stay busy, so waiting for it is limited. */
   readonly isMerged?: boolean | undefined;
+  /** Whether MAX_REPLAYS for the first replay ends the read. A read that has begun always waits for a free replay. */
+  readonly failsAtReplayLimit?: boolean | undefined;
   /**
    * Whether the reader behaves as Java's PersistentSubscription does. It uses the replay channel as given. It fails if
    * another publisher takes over the live channel. It also fails after a short wait if a running archive has stopped

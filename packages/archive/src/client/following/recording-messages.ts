@@ -129,6 +129,7 @@ export async function* recordingMessages(
   client: ArchiveAccess,
   recordings: number | readonly number[],
   options: RecordingMessagesOptions,
+  { failsAtReplayLimit = false } = {},
 ): AsyncGenerator<Message, undefined> {
   const { from, speed, signal, copy = true } = options;
   const address = replayAddress(client, options);
@@ -136,7 +137,8 @@ export async function* recordingMessages(
     // Ignore the live stream if there is an end position, because only a replay can stop at a position.
     const live = typeof options.end === 'number' || options.end === 'now' ? undefined : options.live;
     const stream = new MessageStream(await startPosition(client, recordings, { ...options, live }));
-    const target = { recordingId: recordings, ...address, live, end: await endPosition(client, recordings, options) };
+    const end = await endPosition(client, recordings, options);
+    const target = { recordingId: recordings, ...address, live, end, failsAtReplayLimit };
     const times = options.times ?? live === undefined;
     return yield* pullMessages(
       client,
@@ -150,7 +152,8 @@ export async function* recordingMessages(
     const end = await endPosition(client, recordingId, options);
     const descriptor = position === FROM_START ? await client.listRecording(recordingId, { signal }) : undefined;
     const fixedPosition = descriptor?.startPosition ?? position;
-    const target = { recordingId, ...address, end, isMerged: recordingIds.length > 1 };
+    const isMerged = recordingIds.length > 1;
+    const target = { recordingId, ...address, end, isMerged, failsAtReplayLimit: failsAtReplayLimit && !isMerged };
     return {
       recordingId,
       firstTimeMs: await firstTimeMs(client, recordingId, position, signal),
