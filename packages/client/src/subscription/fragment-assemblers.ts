@@ -56,7 +56,7 @@ export class FragmentAssembler {
       return;
     }
     if ((flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
-      beginMessage(this.#builders.findOrCreate(header.sessionId), buffer, offset, length, header);
+      beginMessage(this.#builders.findOrCreate(header), buffer, offset, length, header);
       return;
     }
     const builder = this.#builders.find(header.sessionId);
@@ -103,7 +103,7 @@ export class ControlledFragmentAssembler {
       return this.delegate(buffer, offset, length, header);
     }
     if ((flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
-      beginMessage(this.#builders.findOrCreate(header.sessionId), buffer, offset, length, header);
+      beginMessage(this.#builders.findOrCreate(header), buffer, offset, length, header);
       return ControlledAction.CONTINUE;
     }
     const builder = this.#builders.find(header.sessionId);

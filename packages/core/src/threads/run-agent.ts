@@ -166,7 +166,7 @@ export class EventLoopUsage {
       dns: {
         lookup: (host) => {
           const lookup = names.lookup(host);
-          this.#lookups.push(lookup);
+          this.#lookups = [...this.#lookups.filter(isPending), lookup];
           return lookup;
         },
       },
@@ -182,7 +182,7 @@ export class EventLoopUsage {
   get isNeededForNetwork(): boolean {
     const { datagrams } = this.#platform;
     if (this.#lookups.length > 0) {
-      this.#lookups = this.#lookups.filter(({ state }) => state === 'pending');
+      this.#lookups = this.#lookups.filter(isPending);
     }
     const hasSockets = datagrams.wait === undefined && this.#hasSockets();
     return hasSockets || this.#lookups.length > 0;
@@ -201,6 +201,10 @@ export class EventLoopUsage {
     }
     return this.#sockets.length > 0;
   }
+}
+
+function isPending({ state }: NameLookup): boolean {
+  return state === 'pending';
 }
 
 function isClosed({ state }: DatagramSocket): boolean {

@@ -94,7 +94,8 @@ export const VERBATIM: Schema = { '~standard': { version: 1, validate: (value) =
 /** Returns a topic's decoder. Without a schema, values are the stored bytes, even if the producer used a schema. */
 export function valueDecoder(topic: string, schema: Schema | undefined): MessageDecoder {
   return (record, offset, timeMs, checkpoint) => {
-    const { key, id, headers, value: bytes, isPacked } = record;
+    const { key, id, headers, isPacked } = record;
+    const bytes = detachedFromBatch(record.value);
     let value: unknown = bytes;
     if (schema === VERBATIM) {
       value = { key, id, headers, value: bytes, isPacked };
@@ -130,7 +131,8 @@ export function deadLetterDecoder(decodeMessage: MessageDecoder): MessageDecoder
     try {
       return decodeMessage(record, offset, timeMs, checkpoint);
     } catch (error) {
-      const { key, id, headers, value, isPacked } = record;
+      const { key, id, headers, isPacked } = record;
+      const value = detachedFromBatch(record.value);
       const unpacked = isPacked ? decode(value) : undefined;
       const invalid = {
         problem: errorMessageOf((error as Error).cause ?? error),
@@ -143,9 +145,14 @@ export function deadLetterDecoder(decodeMessage: MessageDecoder): MessageDecoder
 
 /** Decodes an event. It needs no validation, because the service checked the event when it was emitted. */
 export const decodeEvent: MessageDecoder = ({ key, headers, value }, offset, timeMs, checkpoint) => {
-  const { name, data } = unpackedValue(value) as { name: string; data?: unknown };
+  const { name, data } = unpackedValue(detachedFromBatch(value)) as { name: string; data?: unknown };
   return { offset, timeMs, key, headers, name, data, checkpoint };
 };
+
+/** Copies a value that is a small part of its batch. Otherwise a value that the application keeps retains the batch. */
+function detachedFromBatch(value: Uint8Array): Uint8Array {
+  return 2 * value.length >= value.buffer.byteLength ? value : BYTES.from(value);
+}
 
 function unpackedValue(bytes: Uint8Array): unknown {
   const value = decode(bytes);
