@@ -37,5 +37,6 @@ it('every option of an application that is a duration or a size accepts a string
   const numbersOnly = names.flatMap(
     (name) => readFileSync(join(API, name), 'utf8').match(/^ +readonly \w+(Ms|Ns|Length|Bytes)\?: number\b.*/gm) ?? [],
   );
-  expect(numbersOnly).toEqual([]);
+  // This one is a result, in the descriptor of a recording.
+  expect(numbersOnly.filter((line) => !line.includes(' skippedBytes?'))).toEqual([]);
 });

@@ -36,6 +36,7 @@ describe('subscriptionParams', () => {
       isSparse: true,
       isTether: true,
       isResponse: false,
+      isLatest: false,
       group: 'infer',
       receiverWindowLength: 32 * KIB,
       untethered: { windowLimitNs: 5e9, lingerNs: 4e9, restingNs: 10e9 },
