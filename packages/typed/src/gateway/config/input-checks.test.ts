@@ -11,9 +11,9 @@ it('the schema for a long input over HTTP has a timeout', async () => {
   const end = serveInputChecks({ checkChannel }, rules);
   const channel = new BroadcastChannel(checkChannel);
   const check = async (input: string) => {
-    channel.postMessage(['id', { version: 1, name: 'put', input, hasKey: false }]);
+    channel.postMessage(['id', [{ version: 1, name: 'put', input, hasKey: false }]]);
     const [event] = await once(channel as unknown as EventTarget, 'message');
-    return event.data[1];
+    return event.data[1][0];
   };
   const text = 'a'.repeat(3000);
   try {
@@ -32,9 +32,25 @@ it('the trial of a schema leaves the bytes of an input over HTTP as they are', a
   const end = serveInputChecks({ checkChannel }, rules);
   const channel = new BroadcastChannel(checkChannel);
   try {
-    channel.postMessage(['id', { version: 1, name: 'put', input: new Uint8Array(5000), hasKey: false }]);
+    channel.postMessage(['id', [{ version: 1, name: 'put', input: new Uint8Array(5000), hasKey: false }]]);
     const [event] = await once(channel as unknown as EventTarget, 'message');
-    expect(event.data[1].stored[0]).toBe(1);
+    expect(event.data[1][0].stored[0]).toBe(1);
+  } finally {
+    channel.close();
+    end();
+  }
+});
+
+it('a batch ends after a slow check', async () => {
+  const slow = v.check(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5) === 'timed-out');
+  const { rules } = defineService({ version: 1 }).command('put', v.pipe(v.unknown(), slow), () => 1);
+  const checkChannel = 'input checks of a slow batch';
+  const end = serveInputChecks({ checkChannel }, rules);
+  const channel = new BroadcastChannel(checkChannel);
+  try {
+    channel.postMessage(['id', [1, 2].map((input) => ({ version: 1, name: 'put', input, hasKey: false }))]);
+    const [event] = await once(channel as unknown as EventTarget, 'message');
+    expect(event.data[1]).toMatchObject([{ stored: 1 }]);
   } finally {
     channel.close();
     end();

@@ -17,6 +17,9 @@ import {
   versionsOf,
 } from '@aeron/service-protocol/internal';
 
+/** No further check of a batch starts after this time, so that slow checks can't add up to a long pause. */
+const MAX_BATCH_MS = 2;
+
 export interface InputCheckRequest {
   readonly version: number;
   readonly name: string;
@@ -34,12 +37,27 @@ export interface InputCheckResponse {
 export function serveInputChecks({ checkChannel }: { readonly checkChannel: string }, rules: Rules): () => void {
   const channel = new BroadcastChannel(checkChannel);
   channel.onmessage = (event) => {
-    const [id, request] = (event as { data: [string, InputCheckRequest] }).data;
-    const startMs = performance.now();
-    channel.postMessage([id, { ...checkInput(rules, request), durationMs: performance.now() - startMs }]);
+    const [id, requests] = (event as { data: [string, InputCheckRequest[]] }).data;
+    channel.postMessage([id, checkBatch(rules, requests)]);
   };
   channel.unref();
   return () => channel.close();
+}
+
+/** @returns the responses for the first requests, at least one. */
+function checkBatch(rules: Rules, requests: readonly InputCheckRequest[]): InputCheckResponse[] {
+  const responses: InputCheckResponse[] = [];
+  const endMs = performance.now() + MAX_BATCH_MS;
+  for (const request of requests) {
+    const startMs = performance.now();
+    const result = checkInput(rules, request);
+    const nowMs = performance.now();
+    responses.push({ ...result, durationMs: nowMs - startMs });
+    if (nowMs >= endMs) {
+      break;
+    }
+  }
+  return responses;
 }
 
 function checkInput(

@@ -102,7 +102,7 @@ export function serviceRoutes(
         const { name } = description;
         const version = await precheckCommand(call, description, idempotencyKey);
         const createRequest = () => ({ version, name, input: inputOf(call), hasKey: idempotencyKey !== undefined });
-        const storedInput = await checker.check(exchange, createRequest);
+        const storedInput = await checker.check(exchange, { length: call.body.length, createRequest });
         return toJson(await link.calls.command(name, undefined, storedInput, { signal, idempotencyKey }));
       },
     });

@@ -35,10 +35,46 @@ export class FairQueue<Item> {
   /** Returns the next caller and its items, which stay queued. That caller then moves to the back of the order. */
   nextCaller(): readonly [caller: string, items: Iterable<Item>] {
     for (const [caller, items] of this.#byCaller) {
-      this.#byCaller.delete(caller);
-      this.#byCaller.set(caller, items);
+      this.moveToBack(caller);
       return [caller, items];
     }
     return ['', []];
+  }
+
+  moveToBack(caller: string): void {
+    const items = this.#byCaller.get(caller);
+    if (items !== undefined) {
+      this.#byCaller.delete(caller);
+      this.#byCaller.set(caller, items);
+    }
+  }
+
+  /** Returns the next items in round-robin order, and changes nothing. */
+  peek(maxCount: number): Item[] {
+    const result: Item[] = [];
+    // A caller is visited again after all others, because each visit appends its cursor.
+    const cursors: Iterator<Item>[] = [];
+    for (const items of this.#byCaller.values()) {
+      if (cursors.push(items.values()) === maxCount) {
+        break;
+      }
+    }
+    for (const cursor of cursors) {
+      const next = cursor.next();
+      if (!next.done) {
+        cursors.push(cursor);
+        if (result.push(next.value) === maxCount) {
+          break;
+        }
+      }
+    }
+    return result;
+  }
+
+  /** Removes a caller. @returns its items. */
+  takeAll(caller: string): Item[] {
+    const items = [...(this.#byCaller.get(caller) ?? [])];
+    this.#byCaller.delete(caller);
+    return items;
   }
 }
