@@ -6,6 +6,7 @@ export {
   checkBoolean,
   checkBytes,
   checkChar,
+  checkDecodedText,
   checkDouble,
   checkElements,
   checkEnum,

@@ -5,3 +5,4 @@ export { AeronError } from '@aeron/base';
 export { withFields } from '@aeron/base/internal';
 export { AtomicBuffer } from './buffer/atomic-buffer.ts';
 export { toExactNumber } from './buffer/exact-number.ts';
+export { encodeUtf8, isAscii, writeLatin1 } from './buffer/text.ts';

@@ -4,13 +4,13 @@
  * names the field and the value. `owner` is the message, group or composite of the field. `nullValue` represents "no
  * value" on the wire, so it is rejected as a value.
  */
+import { encodeUtf8, isAscii } from '@aeron/core/internal-portable';
 import type { FixedTextEncoding } from './values.ts';
 
 const MAX_VALUE_TEXT_LENGTH = 60;
-const MAX_ASCII = 0x7f;
-const MAX_BYTE = 0xff;
-const LONE_SURROGATE = /\p{Surrogate}/u;
-const TEXT_ENCODER = new TextEncoder();
+/** UTF-8 needs at most this many bytes for each UTF-16 code unit. */
+export const MAX_BYTES_PER_CHARACTER = 3;
+const NOT_LATIN1 = /[\u0100-\uffff]/;
 const ENUM_VALUES_CACHE = new WeakMap<object, ReadonlySet<unknown>>();
 
 /** Throws the error for an invalid value. */
@@ -56,12 +56,12 @@ export function checkInt64(
   if (typeof value !== 'bigint' && !Number.isSafeInteger(value)) {
     throwInvalidField(owner, field, value, 'a bigint, or an integer below 2^53');
   }
-  if (value < min || value > max) {
+  // V8 compares a number with a bigint much more slowly than it converts the number.
+  const exact = typeof value === 'bigint' ? value : BigInt(value);
+  if (exact < min || exact > max) {
     throwInvalidField(owner, field, value, `an integer from ${min} to ${max}`);
   }
-  return nullValue !== undefined && value >= nullValue && value <= nullValue
-    ? throwNullValue(owner, field, value)
-    : value;
+  return exact === nullValue ? throwNullValue(owner, field, value) : value;
 }
 
 /** Validates a double. NaN is allowed if the schema states no range, or if NaN is the field's null value. */
@@ -177,21 +177,25 @@ export function checkText(
       ? checkBytes(owner, field, value, maxLength)
       : throwInvalidField(owner, field, value, 'a string');
   }
-  const isSingleByte = hasCodesUpTo(value, encoding === 'latin1' ? MAX_BYTE : MAX_ASCII);
-  if (!isSingleByte && (encoding !== 'utf8' || LONE_SURROGATE.test(value))) {
+  const isSingleByte = encoding === 'latin1' ? !NOT_LATIN1.test(value) : isAscii(value);
+  if (!isSingleByte && (encoding !== 'utf8' || !value.isWellFormed())) {
     throwInvalidField(owner, field, value, `text in ${encoding}`);
   }
-  const bytes = isSingleByte ? value : TEXT_ENCODER.encode(value);
+  const bytes = isSingleByte ? value : encodeUtf8(value);
   return bytes.length > maxLength ? throwInvalidField(owner, field, value, `at most ${maxLength} bytes`) : bytes;
 }
 
-function hasCodesUpTo(text: string, maxCode: number): boolean {
-  for (let i = 0; i < text.length; i++) {
-    if (text.charCodeAt(i) > maxCode) {
-      return false;
-    }
+/** Like `checkText`, for text that was just decoded. Such UTF-8 is well-formed, so only its length can be wrong. */
+export function checkDecodedText(
+  owner: string,
+  field: string,
+  value: string,
+  maxLength: number,
+  encoding: FixedTextEncoding,
+): void {
+  if (encoding !== 'utf8' || value.length * MAX_BYTES_PER_CHARACTER > maxLength) {
+    checkText(owner, field, value, maxLength, encoding);
   }
-  return true;
 }
 
 /** Throws if a field, an enumeration value or a flag does not exist in the schema version of the wrapped message. */

@@ -5,11 +5,18 @@ import { throwInvalidField } from './checks.ts';
 import type { SbeFlyweight } from './flyweight.ts';
 import { SbeJsonReader } from './json.ts';
 import type { SbeLayout, SbeNumberLayout } from './layout.ts';
+import { isRecord, maxVariableLength } from './measure.ts';
 
-/** UTF-8 needs at most this many bytes for each UTF-16 code unit. */
-const MAX_BYTES_PER_CHARACTER = 3;
-const MAX_PREFIX_LENGTH = 8;
-const FIELD_NAMES_CACHE = new WeakMap<SbeLayout, ReadonlySet<string>>();
+/**
+ * Creating an AtomicBuffer takes longer than encoding a short message, so messages up to these lengths pass through a
+ * shared one. For decoding, that costs a copy.
+ */
+const MAX_SHARED_ENCODE_LENGTH = 256 * 1024;
+const MAX_SHARED_DECODE_LENGTH = 8 * 1024;
+
+/** All zeros. It is taken away while in use, because a getter of the values may encode another message. */
+let idleEncodeBuffer: AtomicBuffer | undefined;
+let decodeBuffer: AtomicBuffer | undefined;
 
 /** The options of a generated `encode`. */
 export interface SbeEncodeOptions {
@@ -43,101 +50,79 @@ export function encodeMessage<Values>(
   { name, headerLength, blockLength }: SbeMessageType,
   layout: SbeLayout,
   values: Values,
-  options: SbeEncodeOptions = {},
+  options?: SbeEncodeOptions,
 ): Uint8Array {
-  for (const [option, value] of Object.entries(asRecord(name, 'encode options', options))) {
+  const version = options === undefined ? undefined : versionOf(name, options);
+  const maxLength = headerLength + blockLength + maxVariableLength(name, layout, values);
+  if (maxLength > MAX_SHARED_ENCODE_LENGTH) {
+    const buffer = AtomicBuffer.allocate(maxLength);
+    return buffer.bytes.slice(0, message.wrapAndApplyHeader(buffer, 0, version).set(values).encodedLength);
+  }
+  const buffer = idleEncodeBuffer ?? AtomicBuffer.allocate(MAX_SHARED_ENCODE_LENGTH);
+  idleEncodeBuffer = undefined;
+  let usedLength = buffer.capacity;
+  try {
+    usedLength = message.wrapAndApplyHeader(buffer, 0, version).set(values).encodedLength;
+    // A view of a pool would be faster, but its `buffer` would show other messages, and keeping it would retain them.
+    return buffer.bytes.slice(0, usedLength);
+  } finally {
+    buffer.bytes.fill(0, 0, usedLength);
+    idleEncodeBuffer = buffer;
+  }
+}
+
+function versionOf(name: string, options: SbeEncodeOptions): number | undefined {
+  if (!isRecord(options)) {
+    throwInvalidField(name, 'encode options', options, 'an object');
+  }
+  for (const option of Object.keys(options)) {
     if (option !== 'version') {
-      throwInvalidField(name, `encode option ${option}`, value, 'no option other than version');
+      throwInvalidField(name, `encode option ${option}`, options[option], 'no option other than version');
     }
     // Reject an explicit `version: undefined`. It is probably a bug, and must not default to the newest version.
-    if (value === undefined) {
-      throwInvalidField(name, 'encode option version', value, 'a version of the schema');
+    if (options.version === undefined) {
+      throwInvalidField(name, 'encode option version', undefined, 'a version of the schema');
     }
   }
-  const bytes = new Uint8Array(
-    headerLength + blockLength + maxVariableLength(name, 'encode values', name, layout, values),
-  );
-  const { encodedLength } = message.wrapAndApplyHeader(new AtomicBuffer(bytes), 0, options.version).set(values);
-  return encodedLength === bytes.length ? bytes : bytes.slice(0, encodedLength);
-}
-
-function asRecord(owner: string, field: string, value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as Record<string, unknown>)
-    : throwInvalidField(owner, field, value, 'an object');
+  return options.version as number | undefined;
 }
 
 /**
- * Returns an upper bound for the encoded length of a message's groups and variable-length data. This function also
- * rejects properties that the layout does not have, at any depth. `set` checks the values later.
- */
-function maxVariableLength(owner: string, field: string, path: string, layout: SbeLayout, input: unknown): number {
-  const values = asRecord(owner, field, input);
-  const names = fieldNamesOf(layout);
-  for (const name of Object.keys(values)) {
-    if (!names.has(name)) {
-      throw new RangeError(`unknown field ${path}.${name}: the fields are ${[...names].join(', ') || 'none'}`);
-    }
-  }
-  for (const { name, composite } of layout.fields ?? []) {
-    if (composite !== undefined && values[name] !== undefined && values[name] !== null) {
-      maxVariableLength(path, name, `${path}.${name}`, composite, values[name]);
-    }
-  }
-  let length = 0;
-  for (const { name, headerLength, elementBytes, elements } of layout.groups ?? []) {
-    const list = values[name] ?? [];
-    length += headerLength;
-    for (const [index, element] of (Array.isArray(list)
-      ? list
-      : throwInvalidField(path, name, list, 'an array')
-    ).entries()) {
-      length +=
-        elementBytes + maxVariableLength(path, `${name}[${index}]`, `${path}.${name}[${index}]`, elements, element);
-    }
-  }
-  for (const { name } of layout.data ?? []) {
-    const value = values[name];
-    length += MAX_PREFIX_LENGTH + (ArrayBuffer.isView(value) ? value.byteLength : 0);
-    length += typeof value === 'string' ? value.length * MAX_BYTES_PER_CHARACTER : 0;
-  }
-  return length;
-}
-
-function fieldNamesOf(layout: SbeLayout): ReadonlySet<string> {
-  let names = FIELD_NAMES_CACHE.get(layout);
-  if (names === undefined) {
-    const { fields = [], groups = [], data = [] } = layout;
-    names = new Set([...fields, ...groups, ...data].map(({ name }) => name));
-    FIELD_NAMES_CACHE.set(layout, names);
-  }
-  return names;
-}
-
-/**
- * Validates untrusted bytes, and wraps the flyweight `message` around them.
+ * Validates untrusted bytes, and wraps the flyweight `message` around them. It is valid only until the next call.
  *
  * @throws AeronError INVALID_MESSAGE if the bytes are a different message, or are incomplete; RangeError if they are
  * not a byte array.
  */
 export function decodeMessage<F extends SbeFlyweight>(message: F, type: SbeMessageType, bytes: Uint8Array): F {
-  const { name, headerLength, isLittleEndian, ids } = type;
-  const buffer = toAtomicBuffer(name, 'decode bytes', bytes);
-  const invalid = (problem: string) => new AeronError('INVALID_MESSAGE', `invalid ${name}: ${problem}`);
-  if (bytes.length < headerLength) {
-    throw invalid(`the message is shorter than its header: length=${bytes.length}`);
-  }
-  const header = new SbeJsonReader(buffer, 0, isLittleEndian);
-  for (const [id, [layoutOfId, expected]] of Object.entries(ids)) {
-    if (header.peek(layoutOfId) !== expected) {
-      throw invalid(`expected ${id}=${expected}, actual=${header.peek(layoutOfId)}`);
-    }
-  }
-  const problem = message.wrap(buffer, 0).validate(bytes.length);
+  const buffer = toDecodeBuffer(type.name, bytes);
+  const problem =
+    bytes.length < type.headerLength
+      ? `the message is shorter than its header: length=${bytes.length}`
+      : (idProblem(buffer, type, 'schemaId') ??
+        idProblem(buffer, type, 'templateId') ??
+        message.wrap(buffer, 0).validate(bytes.length));
   if (problem !== undefined) {
-    throw invalid(problem);
+    throw new AeronError('INVALID_MESSAGE', `invalid ${type.name}: ${problem}`);
   }
   return message;
+}
+
+function toDecodeBuffer(name: string, bytes: Uint8Array): AtomicBuffer {
+  if (!(bytes instanceof Uint8Array && bytes.length <= MAX_SHARED_DECODE_LENGTH)) {
+    return toAtomicBuffer(name, 'decode bytes', bytes);
+  }
+  decodeBuffer ??= AtomicBuffer.allocate(MAX_SHARED_DECODE_LENGTH);
+  decodeBuffer.bytes.set(bytes);
+  return decodeBuffer;
+}
+
+function idProblem(buffer: AtomicBuffer, type: SbeMessageType, id: 'schemaId' | 'templateId'): string | undefined {
+  const [layout, expected] = type.ids[id];
+  const actual =
+    layout.encoding === 'u16' && layout.constant === undefined
+      ? buffer.view.getUint16(layout.offset, type.isLittleEndian)
+      : new SbeJsonReader(buffer, 0, type.isLittleEndian).peek(layout);
+  return actual === expected ? undefined : `expected ${id}=${expected}, actual=${actual}`;
 }
 
 /** Wraps a RangeError from a failed field check in an AeronError INVALID_MESSAGE. Other errors pass through. */

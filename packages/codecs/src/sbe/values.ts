@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Accesses fixed fields that AtomicBuffer has no method for: 64-bit numbers of either byte order, text and arrays. */
-import { AeronError, type AtomicBuffer, toExactNumber } from '@aeron/core/internal-portable';
+import { AeronError, type AtomicBuffer, toExactNumber, writeLatin1 } from '@aeron/core/internal-portable';
 
 const TWO_POW_32 = 2 ** 32;
 const BIGINT_PROPERTY = 'the bigint property of the field';
@@ -100,15 +100,28 @@ export function putOctets(buffer: AtomicBuffer, offset: number, value: Uint8Arra
     buffer.putUint8Array(offset, value);
     return;
   }
-  for (let i = 0; i < value.length; i++) {
-    buffer.putUint8(offset + i, value.charCodeAt(i));
-  }
+  buffer.boundsCheck(offset, value.length);
+  writeLatin1(buffer.bytes, offset, value);
 }
 
 /** Writes the result of `checkText` or `checkBytes`, and pads the field with zeros. */
 export function putFixedOctets(buffer: AtomicBuffer, offset: number, length: number, value: Uint8Array | string): void {
   putOctets(buffer, offset, value);
   buffer.setMemory(offset + value.length, length - value.length, 0);
+}
+
+/** Collects the elements of an array field. `Array.from` takes several times as long. */
+export function readArray<Element>(count: number, elementAt: (index: number) => Element): Element[] {
+  const elements: Element[] = [];
+  for (let i = 0; i < count; i++) {
+    elements.push(elementAt(i));
+  }
+  return elements;
+}
+
+/** Copies the elements of a group, with a cursor that is before the first one. */
+export function readGroup<Fields>(cursor: { readonly count: number; next(): { toObject(): Fields } }): Fields[] {
+  return readArray(cursor.count, () => cursor.next().toObject());
 }
 
 /** Checks an array index. @returns `index`. @throws RangeError unless it is an integer from 0 to `count - 1`. */

@@ -10,7 +10,6 @@
  * @hot
  */
 import { type CopyViews, copyArray, copyBytes } from './copy.ts';
-import { decodeLatin1, decodeUtf8 } from './decode-text.ts';
 import { toExactNumber } from './exact-number.ts';
 import {
   compareAndSetInt64,
@@ -24,6 +23,7 @@ import {
   storeInt64Volatile,
 } from './int64.ts';
 import { IS_STRONGLY_ORDERED, storeInt32Release } from './memory-order.ts';
+import { decodeLatin1, decodeUtf8, encodeUtf8, writeAscii } from './text.ts';
 
 const { add, compareExchange, load, store } = Atomics;
 const { isSafeInteger } = Number;
@@ -419,10 +419,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   /** Writes a string as ASCII, with `?` for other characters, as Java Aeron does. @returns the bytes written. */
   putAscii(offset: number, value: string): number {
     this.boundsCheck(offset, value.length);
-    for (let i = 0; i < value.length; i++) {
-      const code = value.charCodeAt(i);
-      this.view.setUint8(offset + i, code < 0x80 ? code : 0x3f);
-    }
+    writeAscii(this.bytes, offset, value);
     return value.length;
   }
 
@@ -434,7 +431,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
 
   /** @cold Writes a string as UTF-8. @returns the number of bytes written. */
   putUtf8(offset: number, value: string): number {
-    const bytes = new TextEncoder().encode(value);
+    const bytes = encodeUtf8(value);
     this.putUint8Array(offset, bytes);
     return bytes.length;
   }

@@ -126,9 +126,14 @@ function putData(data: Data, { name: owner, schema }: Scope): string {
   return call('putByteData', checkedData(data, `'${owner}'`, 'value'));
 }
 
-function checkedData({ name, encoding, maxLength }: Data, owner: string, value: string): string {
+function checkedData(
+  { name, encoding, maxLength }: Data,
+  owner: string,
+  value: string,
+  textCheck = 'checkText',
+): string {
   const checkArguments = `${owner}, '${name}', ${value}, ${maxLength}`;
-  return encoding === 'bytes' ? `checkBytes(${checkArguments})` : `checkText(${checkArguments}, '${encoding}')`;
+  return encoding === 'bytes' ? `checkBytes(${checkArguments})` : `${textCheck}(${checkArguments}, '${encoding}')`;
 }
 
 /**
@@ -139,7 +144,7 @@ function checkedData({ name, encoding, maxLength }: Data, owner: string, value: 
 export function objectMethods(block: Block, scope: Scope, additionalChecks: readonly string[] = []): string[][] {
   const read = [
     ...block.fields.map(emitToObjectProperty),
-    ...block.groups.map(({ name }) => `${name}: Array.from(this.${name}, (element) => element.toObject()),`),
+    ...block.groups.map(({ name }) => `${name}: readGroup(this.${name}),`),
     ...block.data.map(({ name, encoding }) => `${name}: this.${name}${encoding === 'bytes' ? '.slice()' : ''},`),
   ];
   const writeEmptyTail = `this.buffer.putUint8Array(this.offset + this.actingBlockLength, ${emptyTail(block, scope)});`;
@@ -172,7 +177,7 @@ export function objectMethods(block: Block, scope: Scope, additionalChecks: read
         ? `${elements(group)};`
         : `if (this.actingVersion >= ${group.sinceVersion}) {\n${elements(group)};\n}`,
     ),
-    ...block.data.map((data) => `${checkedData(data, owner, `values.${data.name}`)};`),
+    ...block.data.map((data) => `${checkedData(data, owner, `values.${data.name}`, 'checkDecodedText')};`),
   ];
   return emitPlainObjectMethods(scope.name, scope.schema, { read, checks, write });
 }

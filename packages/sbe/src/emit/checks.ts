@@ -66,7 +66,7 @@ export function emitToObjectChecks(field: Field, owner: string): string[] {
   const { name, type, length, absent, flags } = field;
   const value = `values.${name}`;
   if (type.kind === 'text') {
-    return [`checkText(${owner}, '${name}', ${value}, ${length}, '${type.encoding}');`];
+    return [`checkDecodedText(${owner}, '${name}', ${value}, ${length}, '${type.encoding}');`];
   }
   if (type.kind === 'array') {
     return [`for (const element of ${value}) {`, `void (${emitCheckedElement(field, owner)});`, '}'];

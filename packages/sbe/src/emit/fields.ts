@@ -198,7 +198,7 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
     getter(
       name,
       `${element}[]`,
-      `${versionGuard}Array.from({ length: ${count} }, (_, index) => this.${name}At(index))`,
+      `${versionGuard}readArray(${count}, (index) => this.${name}At(index))`,
       `${doc} All ${count} as a new array.`.trim(),
     ),
     setter(name, `readonly ${isBigint ? '(number | bigint)' : element}[]`, [

@@ -18,6 +18,7 @@ import {
   NO_BUFFER,
   putByteData,
   putInt64Data,
+  readGroup,
   type SbeEncodeOptions,
   type SbeFlyweight,
   type SbeInput,
@@ -348,7 +349,7 @@ export class BatchFlyweight implements SbeFlyweight {
     const values = {
       requestId: this.requestId,
       deletedSequence: this.deletedSequence,
-      sales: Array.from(this.sales, (element) => element.toObject()),
+      sales: readGroup(this.sales),
     };
     try {
       checkInt64('Batch', 'requestId', values.requestId, 0n, 18446744073709551615n);

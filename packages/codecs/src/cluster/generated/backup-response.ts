@@ -10,6 +10,7 @@ import {
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
+  readGroup,
   type SbeFlyweight,
   tooShortError,
 } from '../../sbe/flyweight.ts';
@@ -418,7 +419,7 @@ export class BackupResponseFlyweight implements SbeFlyweight {
       commitPositionCounterId: this.commitPositionCounterId,
       leaderMemberId: this.leaderMemberId,
       memberId: this.memberId,
-      snapshots: Array.from(this.snapshots, (element) => element.toObject()),
+      snapshots: readGroup(this.snapshots),
       clusterMembers: this.clusterMembers,
     };
   }

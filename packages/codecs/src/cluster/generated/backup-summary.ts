@@ -7,6 +7,7 @@ import {
   getExactInt64,
   NO_BUFFER,
   putInt64Data,
+  readGroup,
   type SbeFlyweight,
   tooShortError,
 } from '../../sbe/flyweight.ts';
@@ -286,7 +287,7 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
       correlationId: this.correlationId,
       aheadMs: this.aheadMs,
       aheadEndPosition: this.aheadEndPosition,
-      terms: Array.from(this.terms, (element) => element.toObject()),
+      terms: readGroup(this.terms),
     };
   }
 

@@ -13,6 +13,7 @@ import {
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
+  readGroup,
   type SbeFlyweight,
   tooShortError,
 } from '../../sbe/flyweight.ts';
@@ -805,8 +806,8 @@ export class ClusterMembersExtendedResponseFlyweight implements SbeFlyweight {
       currentTimeNs: exactValue(this.currentTimeNsExact),
       leaderMemberId: this.leaderMemberId,
       memberId: this.memberId,
-      activeMembers: Array.from(this.activeMembers, (element) => element.toObject()),
-      passiveMembers: Array.from(this.passiveMembers, (element) => element.toObject()),
+      activeMembers: readGroup(this.activeMembers),
+      passiveMembers: readGroup(this.passiveMembers),
     };
   }
 

@@ -7,6 +7,7 @@ import {
   fieldTooShortError,
   NO_BUFFER,
   putInt64Data,
+  readGroup,
   type SbeFlyweight,
   tooShortError,
 } from '../../sbe/flyweight.ts';
@@ -618,8 +619,8 @@ export class LogStateReportFlyweight implements SbeFlyweight {
       hasLostData: this.hasLostData,
       isBootstrapping: this.isBootstrapping,
       sourceId: this.sourceId,
-      snapshots: Array.from(this.snapshots, (element) => element.toObject()),
-      initialMembers: Array.from(this.initialMembers, (element) => element.toObject()),
+      snapshots: readGroup(this.snapshots),
+      initialMembers: readGroup(this.initialMembers),
     };
   }
 

@@ -10,6 +10,7 @@ import {
   fieldTooShortError,
   NO_BUFFER,
   putAsciiData,
+  readGroup,
   type SbeFlyweight,
   tooShortError,
 } from '../../sbe/flyweight.ts';
@@ -362,7 +363,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
       isCommitted: this.isCommitted,
       isResponse: this.isResponse,
       joinId: this.joinId,
-      members: Array.from(this.members, (element) => element.toObject()),
+      members: readGroup(this.members),
     };
   }
 

@@ -9,6 +9,7 @@ import {
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
+  readGroup,
   type SbeFlyweight,
   tooShortError,
 } from '../../sbe/flyweight.ts';
@@ -408,7 +409,7 @@ export class MemberResponseFlyweight implements SbeFlyweight {
       memberId: this.memberId,
       code: this.code,
       targetId: this.targetId,
-      states: Array.from(this.states, (element) => element.toObject()),
+      states: readGroup(this.states),
       text: this.text,
     };
   }

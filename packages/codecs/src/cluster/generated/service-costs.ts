@@ -5,6 +5,7 @@ import {
   describeMessage,
   fieldTooShortError,
   NO_BUFFER,
+  readGroup,
   type SbeFlyweight,
   tooShortError,
 } from '../../sbe/flyweight.ts';
@@ -281,7 +282,7 @@ export class ServiceCostsFlyweight implements SbeFlyweight {
       logPosition: this.logPosition,
       queryId: this.queryId,
       serviceId: this.serviceId,
-      sessions: Array.from(this.sessions, (element) => element.toObject()),
+      sessions: readGroup(this.sessions),
     };
   }
 

@@ -12,6 +12,7 @@ import {
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
+  readGroup,
   type SbeFlyweight,
   tooShortError,
 } from '../../sbe/flyweight.ts';
@@ -336,7 +337,7 @@ export class SnapshotRecordingsFlyweight implements SbeFlyweight {
   toObject(): SnapshotRecordingsFields {
     return {
       correlationId: this.correlationId,
-      snapshots: Array.from(this.snapshots, (element) => element.toObject()),
+      snapshots: readGroup(this.snapshots),
       memberEndpoints: this.memberEndpoints,
     };
   }

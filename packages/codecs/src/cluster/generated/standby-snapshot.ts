@@ -11,6 +11,7 @@ import {
   putAsciiData,
   putByteData,
   putInt64Data,
+  readGroup,
   type SbeFlyweight,
   tooShortError,
 } from '../../sbe/flyweight.ts';
@@ -409,7 +410,7 @@ export class StandbySnapshotFlyweight implements SbeFlyweight {
       correlationId: this.correlationId,
       version: this.version,
       responseStreamId: this.responseStreamId,
-      snapshots: Array.from(this.snapshots, (element) => element.toObject()),
+      snapshots: readGroup(this.snapshots),
       responseChannel: this.responseChannel,
       encodedCredentials: this.encodedCredentials.slice(),
     };

@@ -5,6 +5,7 @@ import {
   arrayIndex,
   type AtomicBuffer,
   checkBoolean,
+  checkDecodedText,
   checkElements,
   checkEnum,
   checkFloat,
@@ -25,6 +26,8 @@ import {
   putByteData,
   putFixedOctets,
   putInt64Data,
+  readArray,
+  readGroup,
   type SbeEncodeOptions,
   type SbeFlyweight,
   type SbeInput,
@@ -209,7 +212,7 @@ export class CarFuelFigures {
     try {
       checkInteger('CarFuelFigures', 'speed', values.speed, 0, 65535);
       checkFloat('CarFuelFigures', 'mpg', values.mpg, -Infinity, Infinity);
-      checkText('CarFuelFigures', 'usageDescription', values.usageDescription, 1073741824, 'ascii');
+      checkDecodedText('CarFuelFigures', 'usageDescription', values.usageDescription, 1073741824, 'ascii');
     } catch (error) {
       throw invalidMessage(error);
     }
@@ -556,7 +559,7 @@ export class CarPerformanceFigures {
   toObject(): CarPerformanceFiguresFields {
     const values = {
       octaneRating: this.octaneRating,
-      acceleration: Array.from(this.acceleration, (element) => element.toObject()),
+      acceleration: readGroup(this.acceleration),
     };
     try {
       checkInteger('CarPerformanceFigures', 'octaneRating', values.octaneRating, 90, 110);
@@ -724,7 +727,7 @@ export class CarFlyweight implements SbeFlyweight {
 
   /** All 4 as a new array. */
   get someNumbers(): number[] {
-    return Array.from({ length: 4 }, (_, index) => this.someNumbersAt(index));
+    return readArray(4, (index) => this.someNumbersAt(index));
   }
 
   set someNumbers(value: readonly number[]) {
@@ -910,8 +913,8 @@ export class CarFlyweight implements SbeFlyweight {
       vehicleCode: this.vehicleCode,
       extras: this.extras,
       engine: this.engine.toObject(),
-      fuelFigures: Array.from(this.fuelFigures, (element) => element.toObject()),
-      performanceFigures: Array.from(this.performanceFigures, (element) => element.toObject()),
+      fuelFigures: readGroup(this.fuelFigures),
+      performanceFigures: readGroup(this.performanceFigures),
       manufacturer: this.manufacturer,
       model: this.model,
       activationCode: this.activationCode,
@@ -923,12 +926,12 @@ export class CarFlyweight implements SbeFlyweight {
       for (const element of values.someNumbers) {
         void (checkInteger('Car', 'someNumbers', element, 0, 4294967295));
       }
-      checkText('Car', 'vehicleCode', values.vehicleCode, 6, 'ascii');
+      checkDecodedText('Car', 'vehicleCode', values.vehicleCode, 6, 'ascii');
       checkElements('Car', 'fuelFigures', values.fuelFigures, 0, 65534);
       checkElements('Car', 'performanceFigures', values.performanceFigures, 0, 65534);
-      checkText('Car', 'manufacturer', values.manufacturer, 1073741824, 'utf8');
-      checkText('Car', 'model', values.model, 1073741824, 'utf8');
-      checkText('Car', 'activationCode', values.activationCode, 1073741824, 'ascii');
+      checkDecodedText('Car', 'manufacturer', values.manufacturer, 1073741824, 'utf8');
+      checkDecodedText('Car', 'model', values.model, 1073741824, 'utf8');
+      checkDecodedText('Car', 'activationCode', values.activationCode, 1073741824, 'ascii');
     } catch (error) {
       throw invalidMessage(error);
     }

@@ -4,6 +4,7 @@
 import {
   type AtomicBuffer,
   checkBoolean,
+  checkDecodedText,
   checkInteger,
   checkObject,
   checkText,
@@ -122,7 +123,7 @@ export class EngineFlyweight {
     try {
       checkInteger(this.fieldPath, 'capacity', values.capacity, 0, 65535);
       checkInteger(this.fieldPath, 'numCylinders', values.numCylinders, 0, 255);
-      checkText(this.fieldPath, 'manufacturerCode', values.manufacturerCode, 3, 'ascii');
+      checkDecodedText(this.fieldPath, 'manufacturerCode', values.manufacturerCode, 3, 'ascii');
       checkInteger(this.fieldPath, 'efficiency', values.efficiency, 0, 100);
     } catch (error) {
       throw invalidMessage(error);

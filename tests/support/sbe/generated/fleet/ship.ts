@@ -7,6 +7,7 @@ import {
   checkAbsent,
   checkBytes,
   checkChar,
+  checkDecodedText,
   checkElements,
   checkEnum,
   checkFloat,
@@ -27,6 +28,8 @@ import {
   putByteData,
   putFixedOctets,
   putInt64Data,
+  readArray,
+  readGroup,
   type SbeEncodeOptions,
   type SbeFlyweight,
   type SbeInput,
@@ -210,7 +213,7 @@ export class ShipRoutesLegsStops {
     };
     try {
       checkInteger('ShipRoutesLegsStops', 'minutes', values.minutes, -128, 127);
-      checkText('ShipRoutesLegsStops', 'reason', values.reason, 254, 'utf8');
+      checkDecodedText('ShipRoutesLegsStops', 'reason', values.reason, 254, 'utf8');
     } catch (error) {
       throw invalidMessage(error);
     }
@@ -418,12 +421,12 @@ export class ShipRoutesLegs {
   toObject(): ShipRoutesLegsFields {
     const values = {
       to: this.to.toObject(),
-      stops: Array.from(this.stops, (element) => element.toObject()),
+      stops: readGroup(this.stops),
       harbour: this.harbour,
     };
     try {
       checkElements('ShipRoutesLegs', 'stops', values.stops, 0, 254);
-      checkText('ShipRoutesLegs', 'harbour', values.harbour, 254, 'utf8');
+      checkDecodedText('ShipRoutesLegs', 'harbour', values.harbour, 254, 'utf8');
     } catch (error) {
       throw invalidMessage(error);
     }
@@ -644,7 +647,7 @@ export class ShipRoutes {
   toObject(): ShipRoutesFields {
     const values = {
       number: this.number,
-      legs: Array.from(this.legs, (element) => element.toObject()),
+      legs: readGroup(this.legs),
       chart: this.chart.slice(),
     };
     try {
@@ -856,7 +859,7 @@ export class ShipFlyweight implements SbeFlyweight {
 
   /** All 2 as a new array. */
   get identifiers(): bigint[] {
-    return Array.from({ length: 2 }, (_, index) => this.identifiersAt(index));
+    return readArray(2, (index) => this.identifiersAt(index));
   }
 
   set identifiers(value: readonly (number | bigint)[]) {
@@ -877,7 +880,7 @@ export class ShipFlyweight implements SbeFlyweight {
 
   /** All 3 as a new array. */
   get temperatures(): number[] {
-    return Array.from({ length: 3 }, (_, index) => this.temperaturesAt(index));
+    return readArray(3, (index) => this.temperaturesAt(index));
   }
 
   set temperatures(value: readonly number[]) {
@@ -1113,7 +1116,7 @@ export class ShipFlyweight implements SbeFlyweight {
       home: this.home.toObject(),
       speed: this.speed,
       cargo: this.cargo,
-      routes: Array.from(this.routes, (element) => element.toObject()),
+      routes: readGroup(this.routes),
       name: this.name,
       photo: this.photo.slice(),
     };
@@ -1148,7 +1151,7 @@ export class ShipFlyweight implements SbeFlyweight {
         checkInt64('Ship', 'cargo', values.cargo, -9223372036854775808n, 9223372036854775807n, -9223372036854775808n);
       }
       checkElements('Ship', 'routes', values.routes, 0, 65534);
-      checkText('Ship', 'name', values.name, 254, 'utf8');
+      checkDecodedText('Ship', 'name', values.name, 254, 'utf8');
       checkBytes('Ship', 'photo', values.photo, 65534);
     } catch (error) {
       throw invalidMessage(error);
