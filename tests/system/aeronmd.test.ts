@@ -189,6 +189,15 @@ describe('aeronmd', () => {
     },
   );
 
+  it.each([
+    ['a member list on several lines', 'aeron.cluster.members=0,a:1|\n1,b:1\n', 'utf8', /a\.properties line=2/],
+    ['a file in UTF-16', 'aeron.mtu.length=8k', 'utf16le', /a\.properties.*UTF-8/],
+  ] as const)('does not start with %s', async (_, text, encoding, pattern) => {
+    writeFileSync(join(parent, 'a.properties'), text, encoding);
+    const ended = await start(`-Daeron.dir=${newDirectory()}`, join(parent, 'a.properties')).ended;
+    expect(ended).toMatchObject({ code: 2, stderr: expect.stringMatching(pattern) });
+  });
+
   it('warns about a property with a mistyped name @weekly', async () => {
     const { code, stderr } = await start('-Daeron.theading.mode=SHARED', '-Daeron.mtu.length=soon').ended;
     expect(code).toBe(2);

@@ -130,6 +130,7 @@ export { COMMON_OPTION_KINDS, SERVER_DEPENDENCY_KINDS } from './config/server-de
 export * from './config/setting-kinds.ts';
 export * from './config/settings.ts';
 export * from './config/settings-text.ts';
+export { decodeTextFile } from './config/text-file.ts';
 export { trustNetworkSetting } from './config/trust-network-setting.ts';
 export * from './counters/atomic-counter.ts';
 export * from './counters/counters-manager.ts';
@@ -150,6 +151,7 @@ export * from './platform/file-names.ts';
 export * from './platform/newer-files.ts';
 export * from './platform/node/configured-module.ts';
 export { DATAGRAM_TRANSPORTS } from './platform/node/datagram/choose-transport.ts';
+export { namingPath, withPath } from './platform/node/error-path.ts';
 export { expectDebugger } from './platform/node/host.ts';
 export { resolveHost } from './platform/node/host-address.ts';
 export { preferArenas } from './platform/node/mapping/arenas.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { findMisspeltNames } from './nearest-name.ts';
+import { nearestName } from './nearest-name.ts';
 
 const KNOWN = ['aeron.dir', 'aeron.threading.mode', 'aeron.term.buffer.length', 'aeron.mtu.length'];
 
-describe('findMisspeltNames', () => {
+describe('nearestName', () => {
   it.each([
     ['aeron.theading.mode', 'aeron.threading.mode'],
     ['aeron.dri', 'aeron.dir'],
@@ -11,11 +11,11 @@ describe('findMisspeltNames', () => {
     ['aeron.mtu.lengths', 'aeron.mtu.length'],
     ['Aeron.dir', 'aeron.dir'],
   ])('suggests for %s the name %s', (given, known) => {
-    expect(findMisspeltNames([given], KNOWN)).toEqual([{ given, known }]);
+    expect(nearestName(given, KNOWN)).toBe(known);
   });
 
-  it('accepts known names, and names that another program may know', () => {
+  it('suggests nothing for other names', () => {
     const others = ['aeron.client.name', 'aeron.event.log', 'aeron.event.buffer.length', 'aeron.archive.dir', 'x', ''];
-    expect(findMisspeltNames([...KNOWN, ...others], KNOWN)).toEqual([]);
+    expect(others.flatMap((name) => nearestName(name, KNOWN) ?? [])).toEqual([]);
   });
 });

@@ -1,24 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds misspelt names of settings and commands. Processes ignore properties that they do not know, as Java Aeron does,
-// because one properties file can serve a driver, a client and an archive. But a name that differs from a known name by
-// only a letter or two is treated as a mistake.
+// Finds misspelt names of settings and commands.
 
 /** The maximum number of missing, added or replaced letters for which a name counts as a misspelling. */
 const MAX_EDIT_DISTANCE = 2;
-
-export interface MisspeltName {
-  readonly given: string;
-  readonly known: string;
-}
-
-export function findMisspeltNames(given: readonly string[], known: readonly string[]): readonly MisspeltName[] {
-  return given
-    .filter((name) => !known.includes(name))
-    .flatMap((name) => {
-      const nearest = nearestName(name, known);
-      return nearest === undefined ? [] : [{ given: name, known: nearest }];
-    });
-}
 
 export function nearestName(name: string, known: readonly string[]): string | undefined {
   let best: string | undefined;

@@ -31,8 +31,25 @@ describe('a properties text', () => {
     expect(parseProperties('path=C:\\\\\nnext=1')).toEqual({ path: 'C:\\', next: '1' });
   });
 
-  it('supports the escapes of Java, and keeps others unchanged', () => {
-    expect(parseProperties('a\\:b=tab\\there\\u0041\\q')).toEqual({ 'a:b': 'tab\thereA\\q' });
+  it('supports the escapes of Java', () => {
+    expect(parseProperties('a\\:b=tab\\there\\u0041\\q')).toEqual({ 'a:b': 'tab\thereAq' });
+  });
+
+  it('can have a space as the separator', () => {
+    expect(parseProperties('aeron.dir /run:1')).toEqual({ 'aeron.dir': '/run:1' });
+  });
+
+  it('ends a continued line at a blank line', () => {
+    expect(parseProperties('a=1\\\n\nb=2')).toEqual({ a: '1', b: '2' });
+  });
+
+  it.each(['C:\\data', 'C:\\temp', 'C:\\users', '.\\.data'])('is rejected if %s would lose its backslash', (path) => {
+    expect(() => parseProperties(`aeron.dir=${path}`, 'driver.properties')).toThrow(/driver\.properties/);
+    expect(parseProperties(`aeron.dir=${path.replace('\\', '\\\\')}`)).toEqual({ 'aeron.dir': path });
+  });
+
+  it('is rejected if a setting of ours is in quotes', () => {
+    expect(() => parseProperties('a="1"\naeron.dir="/a"', 'driver.properties')).toThrow(/driver\.properties line=2/);
   });
 
   it('can have an empty value, which unsets a setting', () => {
@@ -43,7 +60,7 @@ describe('a properties text', () => {
     expect(parseProperties('a=1\na=2')).toEqual({ a: '2' });
   });
 
-  it.each(['no separator', '=nameless', '   :'])('is rejected with the number of the invalid line: %j', (line) => {
+  it.each(['aeron.dir', '=nameless', '   :'])('is rejected with the number of the invalid line: %j', (line) => {
     expect(() => parseProperties(`# first\n${line}\n`, 'driver.properties')).toThrow(/driver\.properties line=2/);
   });
 

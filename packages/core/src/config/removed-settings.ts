@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The properties of earlier releases that are gone. An unknown property may belong to another program, so it is
- * ignored. These were ours, and ignoring one would change what a deployment does.
+ * The properties of earlier releases that are gone. They are rejected, because ignoring one would change what a
+ * deployment does.
  */
 import { environmentNameOf } from './settings.ts';
 
 type Values = Readonly<Record<string, string | undefined>>;
 
 /** What to do instead of each. */
-const REMOVED_SETTINGS: Readonly<Record<string, string>> = {
+export const REMOVED_SETTINGS: Readonly<Record<string, string>> = {
   'aeron.archive.retention.interval': 'Delete it',
   'aeron.archive.scrub.interval': 'Delete it',
   'aeron.cluster.admission.ahead': 'Delete it',

@@ -10,8 +10,9 @@ import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ConfigurationError, withFields } from '@aeron/base/internal';
-import { parseProperties } from '../config/properties.ts';
+import { type PropertyLine, parsePropertyLines } from '../config/properties.ts';
 import { environmentNameOf } from '../config/settings.ts';
+import { decodeTextFile } from '../config/text-file.ts';
 
 const HTTP_TIMEOUT_MS = 10_000;
 const MAX_REDIRECTS = 1;
@@ -33,26 +34,29 @@ export function setProperty(settings: ProgramSettings, name: string, value: stri
 }
 
 /**
- * Sets all properties of a file.
+ * Sets all properties of a file, and returns its lines.
  *
  * @param presets directory of the presets, if there are any.
  * @throws ConfigurationError if the file can't be read or has a malformed line.
  */
-export async function loadProperties(settings: ProgramSettings, source: string, presets?: URL): Promise<void> {
-  const text = await readSource(source, presets);
-  for (const [name, value] of Object.entries(parseProperties(text, source))) {
+export async function loadProperties(
+  settings: ProgramSettings,
+  source: string,
+  presets?: URL,
+): Promise<PropertyLine[]> {
+  const lines = parsePropertyLines(decodeTextFile(await readSource(source, presets), source), source);
+  for (const { name, value } of lines) {
     setProperty(settings, name, value);
   }
+  return lines;
 }
 
-async function readSource(source: string, presets: URL | undefined): Promise<string> {
+async function readSource(source: string, presets: URL | undefined): Promise<Uint8Array> {
   try {
     if (source.startsWith('http://')) {
       return await readHttp(source, MAX_REDIRECTS);
     }
-    return await (source.startsWith('file://')
-      ? readFile(fileURLToPath(source), 'utf8')
-      : readFileOrPreset(source, presets));
+    return await (source.startsWith('file://') ? readFile(fileURLToPath(source)) : readFileOrPreset(source, presets));
   } catch (cause) {
     throw new ConfigurationError(withFields`failed to load properties: source=${source}: ${reasonOf(cause)}`, {
       cause,
@@ -61,15 +65,15 @@ async function readSource(source: string, presets: URL | undefined): Promise<str
 }
 
 /** Reads a properties file, or the preset of that name if the file can't be read. */
-async function readFileOrPreset(path: string, presets: URL | undefined): Promise<string> {
+async function readFileOrPreset(path: string, presets: URL | undefined): Promise<Uint8Array> {
   try {
-    return await readFile(path, 'utf8');
+    return await readFile(path);
   } catch (error) {
     const preset = presets === undefined || basename(path) !== path ? undefined : new URL(path, presets);
     if (preset === undefined || !existsSync(preset)) {
       throw error;
     }
-    return await readFile(preset, 'utf8');
+    return await readFile(preset);
   }
 }
 
@@ -83,7 +87,7 @@ function reasonOf(error: unknown): string {
   return String(code ?? cause?.code ?? cause?.message ?? message);
 }
 
-async function readHttp(url: string, redirectsLeft: number): Promise<string> {
+async function readHttp(url: string, redirectsLeft: number): Promise<Uint8Array> {
   const response = await fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(HTTP_TIMEOUT_MS) });
   if (response.status === 301 || response.status === 302) {
     const location = response.headers.get('location');
@@ -95,9 +99,9 @@ async function readHttp(url: string, redirectsLeft: number): Promise<string> {
   if (response.status !== 200) {
     throw new Error(`status ${response.status}`);
   }
-  const text = await response.text();
-  if (text.length > CONTENT_LENGTH_MAX) {
-    throw new Error(`the response has more than ${CONTENT_LENGTH_MAX} characters`);
+  const content = new Uint8Array(await response.arrayBuffer());
+  if (content.length > CONTENT_LENGTH_MAX) {
+    throw new Error(`the response has more than ${CONTENT_LENGTH_MAX} bytes`);
   }
-  return text;
+  return content;
 }

@@ -3,11 +3,12 @@
  * Runs a command-line program: reads its command line and properties files, shuts down gracefully on signals, prints
  * errors with advice, and sets the exit code.
  */
+
 import { readdirSync } from 'node:fs';
 import { inspect } from 'node:util';
 import {
+  ConfigurationError,
   errorLogMessage,
-  findMisspeltNames,
   isAeronError,
   realTime,
   systemErrorOf,
@@ -15,7 +16,7 @@ import {
 } from '@aeron/base/internal';
 import { logSettings } from '../config/log-settings.ts';
 import { resolveSettings, selectsEvents } from '../config/resolve-settings.ts';
-import { environmentName, environmentNameOf, type SettingsTable } from '../config/settings.ts';
+import type { SettingsTable } from '../config/settings.ts';
 import { ComponentLogger } from '../log/component-logger.ts';
 import { type StandardLogger, standardLogger } from '../log/standard-logger.ts';
 import { type CommandLine, type CommandLineDefinition, ProgramExit, parseCommandLine } from './command-line.ts';
@@ -32,6 +33,7 @@ import {
   USAGE_ADVICE,
 } from './program-process.ts';
 import { loadProperties, type ProgramSettings } from './program-settings.ts';
+import { KnownSettings } from './unknown-settings.ts';
 
 /** @aeron/agent, if loaded, sets this hook to receive the settings that a server reads from files. */
 const EVENT_LOG_SETTINGS_HOOK = Symbol.for('@aeron/agent/settings');
@@ -183,9 +185,11 @@ async function createProgramContext<T extends SettingsTable>(
   const commandLine = parseCommandLine(definition, args);
   const isPropertiesFile = (word: string): boolean =>
     program.presets !== undefined && (program.arguments === undefined || word.endsWith('.properties'));
-  for (const source of commandLine.arguments.filter(isPropertiesFile)) {
-    await loadProperties(commandLine.sources, source, program.presets);
-  }
+  const warnings = await loadSettings(
+    { ...program, otherSettings },
+    commandLine.sources,
+    commandLine.arguments.filter(isPropertiesFile),
+  );
   const logOptions = resolveSettings(logSettings, hasLogOptions ? commandLine.sources : { environment: {} });
   const output = standardLogger({ ...logOptions, usesStandardOutput: !commandLine.has('--json') });
   const logger: StandardLogger = {
@@ -198,7 +202,7 @@ async function createProgramContext<T extends SettingsTable>(
     },
   };
   const programLogger = new ComponentLogger(program.name, logger);
-  for (const text of misspeltNameWarnings(definition, Object.keys(commandLine.sources.properties))) {
+  for (const text of warnings) {
     if (hasLogOptions) {
       programLogger.log('SETTING_NOT_APPLIED', text);
     } else {
@@ -256,16 +260,31 @@ function withPropertiesFiles<T extends SettingsTable>(program: Program<T>): Comm
   return { ...program, arguments: [{ usage: '[properties...]', doc }] };
 }
 
-function misspeltNameWarnings(
-  { settings, otherSettings = [] }: CommandLineDefinition,
-  names: readonly string[],
-): string[] {
-  const rows = [settings, ...otherSettings].flatMap((table) => Object.values(table?.rows ?? {}));
-  const knownNames = rows.flatMap(({ property }) => property ?? []);
-  // Compare environment variable names, which makes property names case-insensitive, as in the C driver.
-  const variables = new Set(rows.map(environmentName));
-  const unknown = names.filter((given) => !variables.has(environmentNameOf(given)));
-  return findMisspeltNames(unknown, knownNames).map(
-    (each) => `unknown setting ${each.given} is ignored, did you mean ${each.known}?`,
-  );
+/**
+ * Loads the properties files into `sources`.
+ *
+ * @returns a warning for each unknown setting.
+ * @throws ConfigurationError if a server has an unknown setting that could change membership or security.
+ */
+async function loadSettings(
+  {
+    settings,
+    otherSettings = [],
+    presets,
+    isServer,
+  }: Pick<Program, 'settings' | 'otherSettings' | 'presets' | 'isServer'>,
+  sources: ProgramSettings,
+  files: readonly string[],
+): Promise<string[]> {
+  const known = new KnownSettings(settings === undefined ? otherSettings : [settings, ...otherSettings]);
+  const unknown = [known.checkEnvironment(process.env), known.checkNames(Object.keys(sources.properties))];
+  for (const file of files) {
+    unknown.push(known.checkFile(file, await loadProperties(sources, file, presets)));
+  }
+  const critical = unknown.flat().filter(({ isCritical }) => isCritical);
+  if (isServer === true && critical.length > 0) {
+    const heading = 'refusing to ignore what may be a setting for membership or security. Correct or remove it:';
+    throw new ConfigurationError([heading, ...critical.map(({ text }) => text)].join('\n  '));
+  }
+  return unknown.flat().map(({ text }) => text);
 }

@@ -23,10 +23,12 @@ import {
   ConfigurationError,
   checkFormatVersion,
   choice,
+  decodeTextFile,
   durationInMs,
   FORMATS,
   findCommand,
   list,
+  namingPath,
   nodePlatform,
   type OpenFile,
   parseFormatVersion,
@@ -159,7 +161,7 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
       throw new ConfigurationError(withFields`duplicate key name: name=${duplicate.entry.name}. ${advice}`);
     }
     for (const { path, key } of keys) {
-      fs.writeFileSync(path, formatPrivateKey(key, cluster), { flag: 'wx', mode: 0o600 });
+      namingPath(path, () => fs.writeFileSync(path, formatPrivateKey(key, cluster), { flag: 'wx', mode: 0o600 }));
     }
     return `${oldContent}${oldContent === '' || oldContent.endsWith('\n') ? '' : '\n'}${lines.join('\n')}\n`;
   };
@@ -207,7 +209,7 @@ function createToken([path = '']: readonly string[], { lifetimeMs }: Options): R
 
 function listPeers(_names: readonly string[], options: Options): Result[] {
   const path = requirePeersFile(options);
-  const { peers, problems } = parsePeers(fs.readFileSync(path, 'utf8'));
+  const { peers, problems } = parsePeers(decodeTextFile(nodePlatform().files.read(path), path));
   if (problems.length > 0) {
     throw new AeronError('FILE_ACCESS', `${path}: ${problems.join('; ')}`);
   }
@@ -305,7 +307,7 @@ function editFile(path: string, edit: (text: string) => string): void {
     }
     const oldContent = Buffer.alloc(file.length());
     file.read(0, oldContent, 0, oldContent.length);
-    const newContent = Buffer.from(edit(oldContent.toString()));
+    const newContent = Buffer.from(edit(decodeTextFile(oldContent, path)));
     // Running drivers may read the file at any time. If the new content is shorter, newlines overwrite the rest of the
     // old content, so that the file is also valid between the write and the truncation.
     const padded = Buffer.concat([newContent, Buffer.alloc(Math.max(0, oldContent.length - newContent.length), '\n')]);

@@ -16,6 +16,7 @@ import {
   type ComponentLogger,
   ConfigurationError,
   checkFormatVersion,
+  decodeTextFile,
   type Files,
   FORMATS,
   type MessageText,
@@ -233,7 +234,7 @@ function readText(files: Files, setting: string, path: string, forbiddenBits: nu
     if (content === undefined || content.length > KEY_FILE_LENGTH_MAX) {
       throw new Error(`the file is larger than ${KEY_FILE_LENGTH_MAX} bytes`);
     }
-    return new TextDecoder().decode(content);
+    return decodeTextFile(content, path);
   } catch (cause) {
     throw new ConfigurationError(`${setting}=${path}: ${toError(cause).message}`);
   }

@@ -3,7 +3,7 @@
 /** Generates TypeScript from an SBE schema file, or decodes and prints captured messages with that schema. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { boolean, choice, EXIT_FAILURE, settingsTable } from '@aeron/core/internal';
+import { boolean, choice, EXIT_FAILURE, namingPath, settingsTable } from '@aeron/core/internal';
 import { type Program, printDiagnostic, runProgram } from '@aeron/core/internal-program';
 import { GENERATED_FILE_MARKER, generateSbe } from '../commands/generate.ts';
 import { printProgram } from './print.ts';
@@ -54,7 +54,7 @@ const generateProgram: Program<typeof settings> = {
     }
     mkdirSync(directory, { recursive: true });
     for (const { name, text } of changedFiles) {
-      writeFileSync(join(directory, name), text);
+      namingPath(join(directory, name), () => writeFileSync(join(directory, name), text));
     }
     for (const name of obsoleteFileNames) {
       rmSync(join(directory, name));
@@ -96,7 +96,7 @@ function reportChanges(names: readonly string[], schema: string, directory: stri
 }
 
 function readText(path: string): string | undefined {
-  return readIfExists(() => readFileSync(path, 'utf8'));
+  return readIfExists(() => namingPath(path, () => readFileSync(path, 'utf8')));
 }
 
 function readIfExists<T>(read: () => T): T | undefined {

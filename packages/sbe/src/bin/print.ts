@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { addAbortSignal } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { AeronError, boolean, settingsTable, size, withFields } from '@aeron/core/internal';
+import { AeronError, boolean, decodeTextFile, settingsTable, size, withFields, withPath } from '@aeron/core/internal';
 import { drainOutput, type Program } from '@aeron/core/internal-program';
 import { advise, loadDecoder } from './schema-files.ts';
 
@@ -30,8 +30,12 @@ export const printProgram: Program<typeof settings> = {
     const decode = loadDecoder(path);
     const input = await (capture === undefined
       ? buffer(addAbortSignal(context.signal, process.stdin))
-      : readFile(capture));
-    for (const message of decode(hex ? parseHex(input.toString()) : input, offset, prefix)) {
+      : readFile(capture).catch((error) => Promise.reject(withPath(error, capture))));
+    for (const message of decode(
+      hex ? parseHex(decodeTextFile(input, capture ?? 'standard input')) : input,
+      offset,
+      prefix,
+    )) {
       context.print(JSON.stringify(message), message);
       await drainOutput(context.signal);
     }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads schema files for the commands of aeron-sbe. */
-import { readFileSync } from 'node:fs';
+
 import { dirname, isAbsolute, join, normalize } from 'node:path';
+import { decodeTextFile, nodePlatform } from '@aeron/core/internal';
 import { createDecoder, type MessageDecoder } from '../commands/decode.ts';
 import { SchemaError, type SchemaFile } from '../schema/element.ts';
 import { readSchema } from '../schema/schema.ts';
@@ -10,10 +11,10 @@ const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', f
 
 /** Reads a file in the encoding that it declares. */
 export function readSchemaFile(path: string): SchemaFile {
-  const bytes = readFileSync(path);
+  const bytes = Buffer.from(nodePlatform().files.read(path));
   const declaredEncoding = /^<\?xml[^>]*encoding=["'](?!utf)([\w-]+)/i.exec(bytes.toString('latin1'))?.[1];
   const encoding = BYTE_ORDER_MARKS[bytes.toString('hex', 0, 2)] ?? declaredEncoding;
-  return { path: normalize(path), text: new TextDecoder(encoding).decode(bytes) };
+  return { path: normalize(path), text: decodeTextFile(bytes, path, encoding) };
 }
 
 /** Reads an included schema file. A relative `href` is resolved against the including file, `from`. */

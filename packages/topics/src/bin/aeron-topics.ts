@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The aeron-topics command runs a member of a topic server, or acts as its client (see tool/commands.ts). */
 import { once } from 'node:events';
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { enableEarlyOptimisation } from '@aeron/cluster/internal-launcher';
-import { ConfigurationError, findCommand, printable } from '@aeron/core/internal';
+import { ConfigurationError, decodeTextFile, findCommand, nodePlatform, printable } from '@aeron/core/internal';
 import {
   drainOutput,
   type Program,
@@ -159,12 +159,21 @@ async function runServer(
   return undefined;
 }
 
+async function* inputLines(signal: AbortSignal): AsyncGenerator<string> {
+  // Latin-1 keeps each byte, so that the lines before an invalid one are published, and the error has its number.
+  const input = process.stdin.setEncoding('latin1');
+  let number = 0;
+  for await (const line of createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY, signal })) {
+    yield decodeTextFile(Buffer.from(line, 'latin1'), `stdin:${++number}`);
+  }
+}
+
 /** Reads the token from a file or the environment. It is never a command-line argument, which other users can see. */
 function tokenOf({ tokenFile }: ToolSettings): TokenSource | undefined {
   if (tokenFile === undefined) {
     return process.env['AERON_TOKEN'] || undefined;
   }
-  const read = (): string => readFileSync(tokenFile, 'utf8');
+  const read = (): string => decodeTextFile(nodePlatform().files.read(tokenFile), tokenFile);
   try {
     const info = statSync(tokenFile, { bigint: true });
     if (process.platform !== 'win32' && info.isFile() && (info.mode & 0o007n) !== 0n) {
@@ -222,7 +231,7 @@ async function runClient({ resolve, signal, sources, has }: Context, name: strin
       settings,
       isJson: has('--json'),
       signal,
-      input: () => createInterface({ input: process.stdin, crlfDelay: Number.POSITIVE_INFINITY, signal }),
+      input: () => inputLines(signal),
       warn: (text) => printDiagnostic(`aeron-topics: warning: ${text}`, 'warn'),
       async print(lines) {
         if (lines.length > 0 && !process.stdout.write(`${lines.map(printable).join('\n')}\n`)) {

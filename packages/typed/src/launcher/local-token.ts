@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The token of a gateway that has no token issuer. Only users who can read its file can use the gateway. */
 import { randomBytes } from 'node:crypto';
-import { appendFileSync, readFileSync, statSync, truncateSync } from 'node:fs';
+import { appendFileSync, statSync, truncateSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { ConfigurationError, type Files, withFields } from '@aeron/core/internal';
+import { ConfigurationError, decodeTextFile, type Files, namingPath, withFields } from '@aeron/core/internal';
 
 const TOKEN_BYTES = 32;
 const TOKEN_PATTERN = /^[\w-]{32,512}$/;
@@ -24,10 +24,10 @@ export function readLocalToken(files: Files, file: string): string {
   if (size === 0n) {
     // Members that share the file may start together. Each appends a token, and all keep the first.
     const line = `${randomBytes(TOKEN_BYTES).toString('hex')}\n`;
-    appendFileSync(path, line, { flush: true });
+    namingPath(path, () => appendFileSync(path, line, { flush: true }));
     truncateSync(path, line.length);
   }
-  const token = readFileSync(path, 'utf8').split('\n', 1).join().trim();
+  const token = decodeTextFile(files.read(path), path).split('\n', 1).join().trim();
   if (!TOKEN_PATTERN.test(token)) {
     throw new ConfigurationError(
       withFields`the gateway's token must be 32 to 512 letters, digits, hyphens or underscores: path=${path}. Delete the file to get a new token`,

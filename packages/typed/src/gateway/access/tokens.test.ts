@@ -49,7 +49,7 @@ function newBearer(address = '10.0.0.1') {
   return { address, network: address, hasEnded: false, reasons, end, nextEnd };
 }
 
-type Files = Partial<Record<'peers' | 'jwks' | 'revoked', string>>;
+type Files = Partial<Record<'peers' | 'jwks' | 'revoked', string | Buffer>>;
 
 interface Gateway {
   readonly tokens: Tokens;
@@ -281,4 +281,31 @@ describe('the token of an identity provider', () => {
       change({ jwks: newProvider().jwks });
       expect(await decision).toContain("not signed by any of the identity provider's keys");
     }));
+});
+
+describe('a file from another system', () => {
+  const { jwks, issue } = newProvider();
+  const { line, token } = newPeer();
+
+  it.each(['\r\n', '\r'])('is read with a byte order mark and the line ending %j', (end) => {
+    const saved = (...lines: string[]): string => `\ufeff${lines.join(end)}${end}`;
+    const files = { jwks: saved(jwks), peers: saved('# keys', line), revoked: saved('user:ann', 'user:zoë') };
+    return withGateway(files, async ({ outcomeOf }) => {
+      expect(await outcomeOf(token)).toBe('caller billing');
+      expect(await outcomeOf(issue())).toContain('revoked');
+      expect(await outcomeOf(issue({ sub: 'zoë' }))).toContain('revoked');
+    });
+  });
+
+  it.each([
+    ['UTF-16', Buffer.from('\ufeffuser:ann\r\n', 'utf16le')],
+    ['UTF-16 without a byte order mark', Buffer.from('user:ann\r\n', 'utf16le')],
+    ['Windows-1252', Buffer.from('user:zoë\r\n', 'latin1')],
+  ])('in %s stops the start, and lifts no revocation later', async (_, revoked) => {
+    await expect(withGateway({ jwks, revoked }, async () => undefined)).rejects.toThrow(/revoked.*UTF-8/);
+    await withGateway({ jwks, revoked: 'user:ann' }, async ({ change, outcomeOf }) => {
+      change({ revoked });
+      expect(await outcomeOf(issue())).toContain('revoked');
+    });
+  });
 });

@@ -3,6 +3,7 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { AeronError, ConfigurationError, type MessageText, plainText, withFields } from '@aeron/base/internal';
+import { decodeTextFile } from '@aeron/core/internal';
 import { errorMessageOf } from '@aeron/service-protocol/internal';
 import type { OnError } from './rejection.ts';
 
@@ -47,16 +48,26 @@ export class WatchedFiles<Value> {
       return hasChanged;
     } catch (cause) {
       const problem = this.#describeLoadFailure(cause);
-      if (plainText(problem) !== this.#lastReportedProblem) {
+      // Each edit that fails is reported, even for the same reason, because its author expects it to take effect.
+      const identity = [plainText(problem), ...this.#paths.map(modifiedNsOf)].join();
+      if (identity !== this.#lastReportedProblem) {
         onError(new AeronError('GATEWAY_KEYS', withFields`${problem}. Continuing with the previously loaded contents`));
       }
-      this.#lastReportedProblem = plainText(problem);
+      this.#lastReportedProblem = identity;
       return false;
     }
   }
 
   #describeLoadFailure(cause: unknown): MessageText {
     return withFields`the gateway cannot load a file: file=${this.#paths.join()}: ${errorMessageOf(cause)}`;
+  }
+}
+
+function modifiedNsOf(path: string): bigint | undefined {
+  try {
+    return statSync(path, { bigint: true }).mtimeNs;
+  } catch {
+    return undefined; // reading the file has failed for the same reason
   }
 }
 
@@ -68,5 +79,5 @@ function readText(path: string): string {
   if (info.mode & 0o002n && process.platform !== 'win32') {
     throw new Error('the file is world-writable. Run chmod o-w on it');
   }
-  return readFileSync(path, 'utf8');
+  return decodeTextFile(readFileSync(path), path);
 }
