@@ -10,6 +10,7 @@ import { readFileSync } from 'node:fs';
 import type { NativeMemory } from '../native/memory-calls.ts';
 import { nativeMemory } from '../native/native-memory.ts';
 import { unmapAtThreadExit } from '../native/thread-exit.ts';
+import { collectBeforeExit } from './exit-collection.ts';
 
 /** The length of a narrow (ordinary) arena. It is below 2 GiB, so that offsets in it stay 32-bit integers. */
 const NARROW_ARENA_LENGTH = 2 ** 31 - 2 ** 21;
@@ -117,6 +118,7 @@ export function needsArena(length: number): boolean {
 
 /** Records a mapping that has its own ArrayBuffer. */
 export function countStandalone(length: number): void {
+  collectBeforeExit(length);
   standaloneCount +=
     length >= MIN_LARGE_MAPPING_LENGTH ? Math.max(Math.floor(length / V8_FULL_GC_THRESHOLD_BYTES), 1) : 0;
 }
@@ -158,6 +160,7 @@ function newArena(length: number, minAddress: bigint): Slot | undefined {
     return undefined;
   }
   const memory = native.view(address, length);
+  collectBeforeExit(length);
   unmapWhenCollected(memory, native, address, length);
   return advanceSlot({ address, memory, memoryOffset: 0 }, Number(-address & BigInt(SLOT_ALIGNMENT - 1)));
 }
