@@ -22,7 +22,7 @@ import { type ClientOptions, WebSocket } from 'ws';
 import { resolveGatewayConfig } from '../../packages/typed/src/gateway/config/gateway-config.ts';
 import type { GatewayOptions } from '../../packages/typed/src/gateway/config/options.ts';
 import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
-import { HOUR_MS, http, KEYLESS_MEMBER, LOCAL_TOKEN, newKey } from '../support/gateway-http.ts';
+import { HOUR_MS, http, KEYLESS_MEMBER, LOCAL_TOKEN, newKey, openHttp } from '../support/gateway-http.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 
@@ -135,6 +135,31 @@ it('rejects by name what a newer release has written, and serves a client that o
   await expect(start({ peersFile: write('newer', 'aeron-peers-2\n') })).rejects.toThrow('aeron-peers version=2');
   const revokedFile = write('newer', 'aeron-revocations-2\n');
   await expect(start({ peersFile, revokedFile })).rejects.toThrow('aeron-revocations version=2');
+});
+
+it('follows the rules of HTTP for HEAD, absolute targets, 405, 426 and CORS', async () => {
+  const { url, page } = await start({ peersFile });
+  const { token } = shop;
+  const get = await http(page, { token, headers: { origin: url } });
+  expect(get.headers['access-control-expose-headers']).toBe('*');
+  const head = await openHttp(page, { token, method: 'HEAD' });
+  expect([head.statusCode, head.headers['content-length']]).toEqual([200, get.headers['content-length']]);
+  const headers = { accept: 'text/event-stream' };
+  const stream = await openHttp(`${url}/topics/a/messages`, { token, method: 'HEAD', headers });
+  expect([stream.statusCode, stream.headers['content-type'], await stream.toArray()]).toEqual([
+    200,
+    headers.accept,
+    [],
+  ]);
+  expect(await http(url, { token, path: page })).toMatchObject({ status: 200, body: get.body });
+  expect(await http(`${url}/topics`, { token, method: 'PUT' })).toMatchObject({
+    status: 405,
+    headers: { allow: 'GET, HEAD' },
+  });
+  expect(await http(url, { headers: { 'sec-websocket-key': 'a' } })).toMatchObject({
+    status: 426,
+    headers: { upgrade: 'websocket' },
+  });
 });
 
 describe('tokens', () => {

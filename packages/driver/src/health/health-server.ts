@@ -15,7 +15,7 @@ const PROBES = new Map<string, (health: Health) => boolean>([
 ]);
 const METRICS_PATH = '/metrics';
 const ENDPOINT_PATTERN = /^\[?(.+?)\]?:(\d{1,5})$/;
-const REQUEST_LINE = /^(GET|HEAD) (\/[^\s?]*)(?:\?\S*)? HTTP\/1\.[01]\r?\n/;
+const REQUEST_LINE = /^(GET|HEAD) (?:https?:\/\/[^\s/?]+)?(\/[^\s?]*)(?:\?\S*)? HTTP\/1\.[01]\r?\n/;
 const END_OF_HEAD = /\r?\n\r?\n/;
 const STATUS = {
   ok: '200 OK',

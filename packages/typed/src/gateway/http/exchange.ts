@@ -11,6 +11,7 @@ import { MAX_JSON_EXPANSION_RATIO, type Steps } from './packed-json.ts';
 
 export const JSON_TYPE = 'application/json';
 export const STREAM_TYPE = 'text/event-stream';
+const STREAM_HEADERS = { 'content-type': STREAM_TYPE, 'x-accel-buffering': 'no' };
 /**
  * A response up to this length does not count against the caller's quota, so a caller whose quota is full can still
  * learn the outcome of its request.
@@ -176,13 +177,19 @@ export class Exchange extends ClientAccess {
     }
   }
 
+  /** Answers a HEAD request for an event stream. */
+  respondWithStreamHead(): void {
+    this.response.writeHead(200, STREAM_HEADERS);
+    this.#finish('');
+  }
+
   /** Sends a part of an event stream. @throws CallError LIMIT_REACHED. */
   stream(bytes: Uint8Array, isEndOfEvent: boolean, onSent: () => void): void {
     const { response } = this;
     const { length } = bytes;
     this.chargeBytes(length);
     if (!response.headersSent) {
-      response.writeHead(200, { 'content-type': STREAM_TYPE, 'x-accel-buffering': 'no' }).flushHeaders();
+      response.writeHead(200, STREAM_HEADERS).flushHeaders();
     }
     this.#drainTimer = this.#startDrainTimer();
     this.#hasSentPartialEvent = !isEndOfEvent;

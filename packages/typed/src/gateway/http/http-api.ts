@@ -25,6 +25,8 @@ import { TOPIC_ROUTES } from './topic-routes.ts';
 import { WORK_ROUTES } from './work-routes.ts';
 
 const TOKEN_PARAMETER = 'access_token';
+/** The scheme and authority of a target in absolute form, which a server must accept (RFC 9112, 3.2.2). */
+const ABSOLUTE_FORM_PATTERN = /^https?:\/\/[^/?]*\/?/i;
 const NO_BODY = Buffer.alloc(0);
 /** The maximum bytes of heap per received byte, for a string that is decoded from a URL or from JSON. */
 const HEAP_BYTES_PER_INPUT_BYTE = 2;
@@ -69,7 +71,7 @@ export class HttpApi {
 
   async #serve(exchange: Exchange): Promise<void> {
     const { request, response } = exchange;
-    const [path = '', search = ''] = (request.url ?? '').split(/\?(.*)/);
+    const [path = '', search = ''] = (request.url ?? '').replace(ABSOLUTE_FORM_PATTERN, '/').split(/\?(.*)/);
     response.setHeader('cache-control', 'no-store').setHeader('x-content-type-options', 'nosniff');
     if (path === '/ready') {
       // This route needs no token. So the response omits why the gateway is not ready, which would reveal members.
@@ -81,6 +83,7 @@ export class HttpApi {
       throw rejected;
     }
     if ('sec-websocket-key' in request.headers) {
+      response.setHeader('upgrade', 'websocket').setHeader('connection', 'upgrade, close');
       throw new RequestError(426, UPGRADE_NOT_FORWARDED_TEXT);
     }
     if (setCorsHeaders(exchange) === 'preflight') {
@@ -90,7 +93,7 @@ export class HttpApi {
     // Parsed input can be many times larger than its text. So keep it across an await only if it is charged to the
     // caller's quota.
     const { caller } = await exchange.admit(tokenOf(request, search));
-    if (path === '/openapi.json' && request.method === 'GET') {
+    if (path === '/openapi.json' && methodOf(request) === 'GET') {
       return exchange.respond(200, this.#openApi);
     }
     exchange.chargeBytes(HEAP_BYTES_PER_INPUT_BYTE * (path.length + search.length));
@@ -115,6 +118,9 @@ export class HttpApi {
       return;
     }
     const selection = request.headers.accept?.includes(STREAM_TYPE) ? route.streamOf?.(input) : undefined;
+    if (selection !== undefined && request.method === 'HEAD') {
+      return exchange.respondWithStreamHead();
+    }
     if (selection !== undefined) {
       this.#accessControl.openLimiter.count(caller);
       exchange.source = new EventStream(exchange, this.#streams, caller, selection);
@@ -142,7 +148,8 @@ export class HttpApi {
   }
 
   /** Finds the route for a request. @returns the route, and the values of its path parameters. */
-  #findRoute({ request: { method }, response }: Exchange, path: string): [Route, object] {
+  #findRoute({ request, response }: Exchange, path: string): [Route, object] {
+    const method = methodOf(request);
     const parts = splitUrlPart(path, '/', 'path').map((part) => encodeSegment(decodeSegment(part)));
     const [matches] = this.#router.match('ALL', parts.join('/'));
     const [route, names = {}] = matches.find(([each]) => each.method === method) ?? [];
@@ -155,10 +162,15 @@ export class HttpApi {
     if (matches.length === 0) {
       throw rejection('UNKNOWN_CALL', `route not found: path=${path.slice(0, 200)}. /openapi.json lists all routes`);
     }
-    const allowed = matches.map(([each]) => each.method).join(', ');
+    const allowed = matches.map(([each]) => (each.method === 'GET' ? 'GET, HEAD' : each.method)).join(', ');
     response.setHeader('allow', allowed);
-    throw new RequestError(405, `method not allowed: method=${method}. Use ${allowed}`);
+    throw new RequestError(405, `method not allowed: method=${request.method}. Use ${allowed}`);
   }
+}
+
+/** HEAD is served as GET, and Node omits the body. */
+function methodOf({ method }: IncomingMessage): string | undefined {
+  return method === 'HEAD' ? 'GET' : method;
 }
 
 /** Sets the CORS headers for an accepted origin. They never allow credentials, since the gateway ignores cookies. */
@@ -168,10 +180,11 @@ function setCorsHeaders({ request: { method, headers }, response }: Exchange): '
   }
   response.setHeader('access-control-allow-origin', headers.origin).setHeader('vary', 'origin');
   if (method !== 'OPTIONS') {
+    response.setHeader('access-control-expose-headers', '*');
     return 'request';
   }
   response
-    .setHeader('access-control-allow-methods', 'GET, POST')
+    .setHeader('access-control-allow-methods', 'GET, HEAD, POST')
     .setHeader('access-control-allow-headers', 'authorization, *')
     .setHeader('access-control-allow-private-network', 'true')
     .setHeader('access-control-max-age', '600');
@@ -182,8 +195,9 @@ function setCorsHeaders({ request: { method, headers }, response }: Exchange): '
  * Returns the token of a request. Proxies log URLs, so a token belongs in the `Authorization` header. Only an event
  * stream may have it in the URL, because an EventSource can't set headers.
  */
-function tokenOf({ method, headers }: IncomingMessage, search: string): string | undefined {
-  const mayBeInUrl = method === 'GET' && headers.accept?.includes(STREAM_TYPE);
+function tokenOf(request: IncomingMessage, search: string): string | undefined {
+  const { headers } = request;
+  const mayBeInUrl = methodOf(request) === 'GET' && headers.accept?.includes(STREAM_TYPE);
   const tokenFromUrl = () => parseQuery(search).find(([name]) => name === TOKEN_PARAMETER)?.[1];
   return /^bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? (mayBeInUrl ? tokenFromUrl() : undefined);
 }
