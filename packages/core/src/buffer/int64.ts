@@ -7,6 +7,9 @@
  * Small negative values and the largest int64 have the bit pattern of a NaN, which a double may not preserve. So the
  * largest int64 and all negative values are read as BigInts. That is slower, but rare.
  *
+ * A value below 2^52 has the bit pattern of a denormal double. A native library that was built with `-ffast-math` makes
+ * the CPU treat those as zero, and V8 may then copy them as 0. So a double that appears to be 0 is never trusted.
+ *
  * `loadInt64Volatile` acquires and `storeInt64Release` releases on every CPU, because both include an ordered access to
  * the low word.
  *
@@ -33,6 +36,10 @@ export interface Int64Views {
   readonly bigInt64: BigInt64Array;
 }
 
+function isZero({ int32 }: Int64Views, index: number): boolean {
+  return ((int32[index << 1] as number) | (int32[(index << 1) + 1] as number)) === 0;
+}
+
 /**
  * Plain load. Does not tear.
  *
@@ -43,7 +50,7 @@ export function loadInt64(views: Int64Views, index: number): number {
   // An index out of range gives undefined, which is stored as NaN. The check below detects that.
   scratchFloat[0] = views.float64[index] as number;
   const high = scratchWords[1] as number;
-  if (high < 0 || (high & NAN_EXPONENT_MASK) === NAN_EXPONENT_MASK) {
+  if (high >>> 0 >= NAN_EXPONENT_MASK || ((high | (scratchWords[0] as number)) === 0 && !isZero(views, index))) {
     return Number(load(views.bigInt64, index));
   }
   return high * TWO_POW_32 + ((scratchWords[0] as number) >>> 0);
@@ -56,7 +63,7 @@ export function loadInt64(views: Int64Views, index: number): number {
 export function loadInt64Into(views: Int64Views, index: number, target: Float64Array): void {
   scratchFloat[0] = views.float64[index] as number;
   const high = scratchWords[1] as number;
-  if (high < 0 || (high & NAN_EXPONENT_MASK) === NAN_EXPONENT_MASK) {
+  if (high >>> 0 >= NAN_EXPONENT_MASK || ((high | (scratchWords[0] as number)) === 0 && !isZero(views, index))) {
     target[0] = Number(load(views.bigInt64, index));
   } else {
     target[0] = high * TWO_POW_32 + ((scratchWords[0] as number) >>> 0);
@@ -76,7 +83,7 @@ export function loadInt64Volatile(views: Int64Views, index: number): number {
   for (;;) {
     scratchFloat[0] = views.float64[index] as number;
     const high = scratchWords[1] as number;
-    if (high < 0 || (high & NAN_EXPONENT_MASK) === NAN_EXPONENT_MASK) {
+    if (high >>> 0 >= NAN_EXPONENT_MASK || ((high | (scratchWords[0] as number)) === 0 && !isZero(views, index))) {
       return Number(load(views.bigInt64, index));
     }
     const low = scratchWords[0] as number;
@@ -97,7 +104,12 @@ export function storeInt64(views: Int64Views, index: number, value: number): voi
   const high = (value / TWO_POW_32) | 0;
   scratchWords[1] = high;
   scratchWords[0] = (value - high * TWO_POW_32) | 0;
-  views.float64[index] = scratchFloat[0] as number;
+  const bits = scratchFloat[0] as number;
+  if (bits === 0 && value >= 1) {
+    store(views.bigInt64, index, toBigInt(floor(value)));
+  } else {
+    views.float64[index] = bits;
+  }
 }
 
 /**
@@ -133,6 +145,7 @@ export function loadInt64VolatileCell(views: Int64Views, index: number, cell: In
   if (
     high >= 0 &&
     high < NAN_EXPONENT_MASK &&
+    ((high | low) !== 0 || isZero(views, index)) &&
     (IS_STRONGLY_ORDERED ? views.int32[index << 1] : load(views.int32, index << 1)) === low
   ) {
     cell.value = high * TWO_POW_32 + (low >>> 0);

@@ -2,8 +2,8 @@
 /** Replaces files atomically and durably, so that an update survives a power failure. */
 import type { FileMode, FileSync, Files, OpenFile } from './platform.ts';
 
-/** The error codes for a missing permission. Windows uses EPERM. */
-const PERMISSION_ERROR_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM']);
+/** The errors for another user's directory, and those of fsync(2) on a file system such as squashfs or erofs. */
+const NOT_SYNCABLE_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM', 'EINVAL', 'EROFS']);
 
 /** Replaces a file, and returns once that is durable. After a crash, the file has either its old or its new content. */
 export function replaceFile(files: Files, path: string, content: Uint8Array): void {
@@ -68,8 +68,8 @@ export function* syncEachParentDirectory(files: Files, directory: string): Gener
     try {
       files.syncDirectory(directory.slice(0, end) || '/');
     } catch (error) {
-      if (PERMISSION_ERROR_CODES.has((error as { readonly code?: unknown }).code)) {
-        return; // The directory belongs to another user, so it is not new and needs no sync.
+      if (NOT_SYNCABLE_CODES.has((error as { readonly code?: unknown }).code)) {
+        return; // This process can't have created the directory, so it is not new and needs no sync.
       }
       throw error;
     }

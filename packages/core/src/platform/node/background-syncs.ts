@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Syncs and deletes files in the background, in Node's thread pool. */
+
 import * as fs from 'node:fs';
 import type { FileSync } from '../platform.ts';
+import { withPath } from './error-path.ts';
 
 interface Descriptor {
   syncCount: number;
@@ -20,10 +22,10 @@ export class BackgroundSyncs {
   /** Descriptors with syncs in progress. */
   readonly #descriptors = new Map<number, Descriptor>();
 
-  start(descriptor: number, includesMetadata: boolean): FileSync {
+  start(path: string, descriptor: number, includesMetadata: boolean): FileSync {
     const sync: MutableSync = { state: 'pending', error: undefined };
     const startSync = includesMetadata ? fs.fsync : fs.fdatasync;
-    startSync(descriptor, (error) => this.#onSynced(descriptor, sync, error));
+    startSync(descriptor, (error) => this.#onSynced(path, descriptor, sync, error));
     const descriptorState = this.#descriptors.get(descriptor) ?? { syncCount: 0, isClosing: false };
     descriptorState.syncCount++;
     this.#descriptors.set(descriptor, descriptorState);
@@ -51,13 +53,14 @@ export class BackgroundSyncs {
     }
   }
 
-  #onSynced(descriptor: number, sync: MutableSync, error: Error | null): void {
+  #onSynced(path: string, descriptor: number, sync: MutableSync, error: Error | null): void {
     sync.error = error ?? undefined;
     const descriptorState = this.#descriptors.get(descriptor);
     if (descriptorState !== undefined && --descriptorState.syncCount === 0) {
       this.#descriptors.delete(descriptor);
       sync.error ??= descriptorState.isClosing ? tryClose(descriptor) : undefined;
     }
+    sync.error &&= withPath(sync.error, path);
     this.#onEnded(sync);
   }
 

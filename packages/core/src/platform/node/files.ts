@@ -2,11 +2,13 @@
 /** Implements `Files` on the real file system. All calls block. */
 
 import * as fs from 'node:fs';
+import * as os from 'node:os';
 import * as path from 'node:path';
 import { type CgroupMemory, type MemoryLimit, memoryLimitOf, usableBytesOf } from '../memory-limit.ts';
 import type { FileMode, FileSync, Files, OpenFile, PathKind } from '../platform.ts';
 import { BackgroundSyncs } from './background-syncs.ts';
 import { cgroupMemory } from './cgroup.ts';
+import { namingPath } from './error-path.ts';
 import {
   type FileAccess,
   isOwnedByOtherUser,
@@ -14,6 +16,7 @@ import {
   openForWriting,
   rejectUntrustedSymlinks,
 } from './native/file-access.ts';
+import { fragmentSizeOf } from './native/fragment-size.ts';
 import { NodeOpenFile } from './open-file.ts';
 import { blockingSync } from './thread-watch.ts';
 
@@ -121,7 +124,7 @@ export class NodeFiles implements Files {
   startDirectorySync(name: string): FileSync {
     const descriptor = openDirectory(name);
     try {
-      return this.#syncs.start(descriptor, true);
+      return this.#syncs.start(name, descriptor, true);
     } finally {
       this.#syncs.close(descriptor);
     }
@@ -130,14 +133,14 @@ export class NodeFiles implements Files {
   syncDirectory(name: string): void {
     const descriptor = openDirectory(name);
     try {
-      blockingSync(fs.fsyncSync, descriptor);
+      namingPath(name, () => blockingSync(fs.fsyncSync, descriptor));
     } finally {
       fs.closeSync(descriptor);
     }
   }
 
   read(name: string): Uint8Array {
-    const content = fs.readFileSync(name);
+    const content = namingPath(name, () => fs.readFileSync(name));
     clearLastStat();
     return new Uint8Array(content.buffer, content.byteOffset, content.byteLength);
   }
@@ -153,9 +156,9 @@ export class NodeFiles implements Files {
   #write(name: string, content: Uint8Array, flag: number): void {
     const descriptor = openForWriting(name, O_WRONLY | O_CREAT | flag, this.#access);
     try {
-      fs.writeFileSync(descriptor, content);
+      namingPath(name, () => fs.writeFileSync(descriptor, content));
     } finally {
-      fs.closeSync(descriptor);
+      namingPath(name, () => fs.closeSync(descriptor));
     }
   }
 
@@ -187,9 +190,20 @@ export class NodeFiles implements Files {
 }
 
 function fileSystemOf(name: string) {
-  const { type, blocks, bavail, bsize } = fs.statfsSync(nearestExistingAncestor(path.resolve(name)));
-  const totalBytes = blocks === 0 ? Number.POSITIVE_INFINITY : blocks * bsize;
-  return { isInMemory: type === TMPFS_TYPE, totalBytes, freeBytes: bavail * bsize };
+  const existing = nearestExistingAncestor(path.resolve(name));
+  const { type, blocks, bavail, bsize, frsize }: fs.StatsFs & { frsize?: number } = fs.statfsSync(existing);
+  const isInMemory = type === TMPFS_TYPE;
+  if (blocks === 0) {
+    // The file system reports no size, as a tmpfs without a limit does. It then reports no free blocks either.
+    return {
+      isInMemory,
+      totalBytes: Number.POSITIVE_INFINITY,
+      freeBytes: isInMemory ? os.freemem() : Number.MAX_SAFE_INTEGER,
+    };
+  }
+  // On Linux, `bsize` is only the preferred size of a transfer. On virtiofs, that is 256 blocks.
+  const blockBytes = frsize || fragmentSizeOf(existing) || bsize;
+  return { isInMemory, totalBytes: blocks * blockBytes, freeBytes: bavail * blockBytes };
 }
 
 /** Opens a directory, and returns a descriptor that can be synced. */

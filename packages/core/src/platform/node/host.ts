@@ -29,10 +29,22 @@ function runBeforeExitCallbacks(): void {
   }
 }
 
-/** The value of `--max-old-space-size` with which the process was started. */
+/** The size of the old generation that the process was started with, in MiB or as a share of the memory. */
 export function heapOptionMiB(): number | undefined {
-  const options = `${process.env['NODE_OPTIONS']} ${process.execArgv.join(' ')}`;
-  return Number([...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]) || undefined;
+  const percentage = nodeOption('max-old-space-size-percentage');
+  if (percentage === undefined) {
+    return nodeOption('max-old-space-size');
+  }
+  // Without a limit, `constrainedMemory` is 0 or the largest uint64.
+  const limitBytes = process.constrainedMemory();
+  const memoryBytes = limitBytes > 0 && limitBytes < 2 ** 64 ? limitBytes : os.totalmem();
+  return Math.floor((Math.floor(memoryBytes / 1024 ** 2) * percentage) / 100);
+}
+
+/** The value of a numeric option with which the process was started. */
+export function nodeOption(name: string): number | undefined {
+  const options = `${process.env['NODE_OPTIONS']} ${process.execArgv.join(' ')}`.replaceAll('_', '-');
+  return Number([...options.matchAll(new RegExp(`--${name}[= ]+"?([\\d.]+)`, 'g'))].at(-1)?.[1]) || undefined;
 }
 
 /** Implements `Host` for the real process. `environment` is a copy, so later changes of `process.env` are ignored. */

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An open file of the operating system. */
+
 import * as fs from 'node:fs';
 import type { FileSync, OpenFile } from '../platform.ts';
 import type { BackgroundSyncs } from './background-syncs.ts';
+import { namingPath, withPath } from './error-path.ts';
 import { tryLock } from './file-lock.ts';
 import { reserveSpace } from './mapping/reserve-space.ts';
 import { bindKoffi, lazyBinding } from './native/bind-koffi.ts';
@@ -23,11 +25,15 @@ export class NodeOpenFile implements OpenFile {
   }
 
   length(): number {
-    return Number(fs.fstatSync(this.#descriptor, { bigint: true }).size);
+    return Number(this.#stats().size);
   }
 
   linkCount(): number {
-    return Number(fs.fstatSync(this.#descriptor, { bigint: true }).nlink);
+    return Number(this.#stats().nlink);
+  }
+
+  #stats(): fs.BigIntStats {
+    return namingPath(this.path, () => fs.fstatSync(this.#descriptor, { bigint: true }));
   }
 
   nextHole(position: number): number | undefined {
@@ -40,41 +46,49 @@ export class NodeOpenFile implements OpenFile {
 
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number {
     let total = 0;
-    while (total < length) {
-      const count = fs.readSync(this.#descriptor, target, targetOffset + total, length - total, position + total);
-      if (count === 0) {
-        break;
+    try {
+      while (total < length) {
+        const count = fs.readSync(this.#descriptor, target, targetOffset + total, length - total, position + total);
+        if (count === 0) {
+          break;
+        }
+        total += count;
       }
-      total += count;
+    } catch (error) {
+      throw withPath(error, this.path);
     }
     return total;
   }
 
   write(position: number, source: Uint8Array, sourceOffset: number, length: number): void {
     let total = tryDirectWrite(this.#descriptor, source, sourceOffset, length, position);
-    while (total < length) {
-      total += fs.writeSync(this.#descriptor, source, sourceOffset + total, length - total, position + total);
+    try {
+      while (total < length) {
+        total += fs.writeSync(this.#descriptor, source, sourceOffset + total, length - total, position + total);
+      }
+    } catch (error) {
+      throw withPath(error, this.path);
     }
   }
 
   truncate(length: number): void {
-    fs.ftruncateSync(this.#descriptor, length);
+    namingPath(this.path, () => fs.ftruncateSync(this.#descriptor, length));
   }
 
   allocate(length: number, reservedLength = 0): void {
-    reserveSpace(this.path, this.#descriptor, length, reservedLength);
+    namingPath(this.path, () => reserveSpace(this.path, this.#descriptor, length, reservedLength));
   }
 
   syncData(): void {
-    blockingSync(fs.fdatasyncSync, this.#descriptor);
+    namingPath(this.path, () => blockingSync(fs.fdatasyncSync, this.#descriptor));
   }
 
   sync(): void {
-    blockingSync(fs.fsyncSync, this.#descriptor);
+    namingPath(this.path, () => blockingSync(fs.fsyncSync, this.#descriptor));
   }
 
   startSync(includesMetadata = false): FileSync {
-    return this.#syncs.start(this.#descriptor, includesMetadata);
+    return this.#syncs.start(this.path, this.#descriptor, includesMetadata);
   }
 
   tryLock(): 'locked' | 'busy' | 'unsupported' {
@@ -95,7 +109,7 @@ export class NodeOpenFile implements OpenFile {
       const descriptor = this.#descriptor;
       this.#descriptor = -1; // a second close could hit another file that reuses the descriptor
       this.#isLocked = false;
-      this.#syncs.close(descriptor);
+      namingPath(this.path, () => this.#syncs.close(descriptor));
     }
   }
 }

@@ -7,7 +7,7 @@ import { setFlagsFromString } from 'node:v8';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import type { ThreadContext, ThreadHandle, Threads } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
-import { heapOptionMiB, isDebugged } from './host.ts';
+import { heapOptionMiB, isDebugged, nodeOption } from './host.ts';
 import { bindAllNow } from './native/bind-koffi.ts';
 import { hasPackageSymlinks, installedUrl } from './native/installed-file.ts';
 import { isBunOrDeno } from './native/runtime.ts';
@@ -84,25 +84,26 @@ function isWatchReport(message: unknown): boolean {
   return typeof message === 'object' && message !== null && ('watch:import' in message || 'watch:require' in message);
 }
 
-/** One object for each thread that is starting. While the set is not empty, `--max-old-space-size` is disabled. */
+/** One object for each thread that is starting. While the set is not empty, the heap options are disabled. */
 const heapOptionSuspensions = new Set<object>();
 
 /**
- * Turns `--max-old-space-size` off while a thread starts, because V8 prefers that option to the thread's own limit.
+ * Turns the options for the heap's size off while a thread starts, because V8 prefers them to the thread's own limit.
  * Heaps that exist already keep their sizes.
  *
- * @returns an idempotent function that turns the option on again.
+ * @returns an idempotent function that turns the options on again.
  */
 function suspendHeapOption(): () => void {
-  const optionMiB = heapOptionMiB();
+  const options = Object.entries({
+    'max-old-space-size': heapOptionMiB(),
+    'max-heap-size': nodeOption('max-heap-size'),
+  }).filter(([, sizeMiB]) => sizeMiB !== undefined && !isBunOrDeno());
   const suspension = {};
-  if (optionMiB !== undefined && !isBunOrDeno()) {
-    heapOptionSuspensions.add(suspension);
-    setFlagsFromString('--max-old-space-size=0');
-  }
+  heapOptionSuspensions.add(suspension);
+  options.forEach(([name]) => void setFlagsFromString(`--${name}=0`));
   return () => {
     if (heapOptionSuspensions.delete(suspension) && heapOptionSuspensions.size === 0) {
-      setFlagsFromString(`--max-old-space-size=${optionMiB}`);
+      options.forEach(([name, sizeMiB]) => void setFlagsFromString(`--${name}=${sizeMiB}`));
     }
   };
 }

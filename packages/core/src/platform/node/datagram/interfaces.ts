@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lists the active network interfaces. On Linux, it reads from sysfs the properties that Node does not report. */
+
 import * as fs from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import { ConfigurationError, toError } from '@aeron/base/internal';
 import type { NetworkInterface } from '../../platform.ts';
 
 const IFF_MULTICAST = 0x1000;
@@ -10,7 +12,7 @@ const SYSFS = '/sys/class/net';
 /** Returns one entry per address. `supportsMulticast` is exact on Linux, and true on other platforms. */
 export function listInterfaces(): readonly NetworkInterface[] {
   const interfaces: NetworkInterface[] = [];
-  for (const [name, addresses] of Object.entries(networkInterfaces())) {
+  for (const [name, addresses] of Object.entries(addressesByInterface())) {
     const flags = readSysfs(name, 'flags');
     // The scope id of a link-local address is the interface's index. That id is preferred to the index in sysfs,
     // because a network namespace may see the sysfs of another namespace.
@@ -37,8 +39,17 @@ export function listInterfaces(): readonly NetworkInterface[] {
  * @throws Error ENODEV.
  */
 export function requireInterface(name: string | undefined): void {
-  if (name !== undefined && networkInterfaces()[name] === undefined) {
+  if (name !== undefined && addressesByInterface()[name] === undefined) {
     throw Object.assign(new Error(`ENODEV: no such interface: ${name}`), { code: 'ENODEV' });
+  }
+}
+
+function addressesByInterface(): ReturnType<typeof networkInterfaces> {
+  try {
+    return networkInterfaces();
+  } catch (cause) {
+    const advice = "In a sandbox, allow AF_NETLINK, for example in systemd's RestrictAddressFamilies";
+    throw new ConfigurationError(`cannot list the network interfaces: ${toError(cause).message}. ${advice}`, { cause });
   }
 }
 

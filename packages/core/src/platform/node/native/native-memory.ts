@@ -15,7 +15,6 @@ const MAP_PRIVATE = 2;
 const MAP_FIXED = 0x10;
 /** The `madvise` advice that punches a hole in a file. Linux only. */
 const MADV_REMOVE = 9;
-const INVALID_ADVICE = -1;
 /** Linux's MAP_NORESERVE, which reserves no swap space. It is 0 (not used) on architectures with a different value. */
 const MAP_NO_RESERVE_LINUX = ['mips', 'mipsel', 'ppc', 'ppc64'].includes(process.arch) ? 0 : 0x4000;
 
@@ -92,11 +91,24 @@ function bind(koffi: Koffi): NativeMemory {
   const syncFlag = MS_SYNC_BY_PLATFORM[process.platform] ?? 0;
   const fixedAnonymousFlags = FIXED_ANONYMOUS_BY_PLATFORM[process.platform] ?? 0;
   const noReserve = process.platform === 'linux' ? MAP_NO_RESERVE_LINUX : 0;
-  // Test `madvise` with invalid advice, which real Linux rejects. QEMU's user-mode emulation ignores all `madvise`
-  // calls and reports success, so discarding pages there would leave old frames in a log buffer.
-  const canDiscard = process.platform === 'linux' && madvise(null, 0, INVALID_ADVICE) !== 0;
   const isMapFailed = (address: unknown): boolean =>
     address === null || BigInt.asIntN(addressBits, address as bigint) === -1n;
+  const memset = library.func('void *memset(void *, int, size_t)');
+  const memchr = library.func('void *memchr(void *, int, size_t)');
+  // Try it on a page of shared memory. gVisor rejects the advice, and QEMU's user-mode emulation reports success but
+  // keeps the content, which would leave old frames in a log buffer.
+  const canDiscardPage = (): boolean => {
+    const flags = MAP_SHARED | (fixedAnonymousFlags & ~MAP_FIXED);
+    const page = mmap(null, pageLength, PROTECTION_READ | PROTECTION_WRITE, flags, -1, 0);
+    if (isMapFailed(page)) {
+      return false;
+    }
+    memset(page, 1, 1);
+    const isDiscarded = madvise(page, pageLength, MADV_REMOVE) === 0 && memchr(page, 1, 1) === null;
+    munmap(page, pageLength);
+    return isDiscarded;
+  };
+  const canDiscard = process.platform === 'linux' && canDiscardPage();
   return {
     map: (length, { isWritable }, descriptor, offset, fixedAddress) => {
       const { protection, flags } = protectionAndFlags(isWritable);
