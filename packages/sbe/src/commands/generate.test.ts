@@ -4,7 +4,8 @@
  * tools/codegen/sbe-messages.slow.test.ts.
  */
 
-import type { SchemaFile } from '../schema/element.ts';
+import { SchemaError, type SchemaFile } from '../schema/element.ts';
+import { readSchema } from '../schema/schema.ts';
 import { generateSbe } from './generate.ts';
 
 const HEADER = `<composite name="messageHeader">
@@ -267,5 +268,33 @@ describe('options', () => {
   it('change the ends of module names', () => {
     expect(codeOf(text, 'index.ts')).toContain("export * from './test.js';");
     expect(codeOf(text, 'index.ts', { importExtension: '' })).toContain("export * from './test';");
+  });
+});
+
+describe('nesting', () => {
+  const levels = (count: number, level: (index: number) => string): string[] =>
+    Array.from({ length: count }, (_, index) => level(index));
+  const groups = (count: number): string =>
+    schema('', `${levels(count, (id) => `<group name="g${id}" id="${id}">`).join('')}${'</group>'.repeat(count)}`);
+  const link = (index: number): string =>
+    `<composite name="c${index}">${index === 0 ? '<type name="a" primitiveType="int8"/>' : `<ref name="a" type="c${index - 1}"/>`}</composite>`;
+  const chain = (links: readonly string[]): string =>
+    schema(links.join(''), `<field name="a" id="1" type="c${links.length - 1}"/>`);
+
+  it.each([
+    ['groups', groups(63)],
+    ['references', chain(levels(64, link).reverse())],
+  ])('of %s is accepted up to the limit', (_, text) => {
+    expect(readSchema({ path: PATH, text }, () => ({ path: PATH, text }), 'bigint').messages).toHaveLength(1);
+  });
+
+  it.each([
+    ['64 groups', groups(64)],
+    ['3,000 groups', groups(3000)],
+    ['100,000 groups', groups(100_000)],
+    ['3,000 references to earlier types', chain(levels(3000, link))],
+    ['3,000 references to later types', chain(levels(3000, link).reverse())],
+  ])('of %s is rejected', (_, text) => {
+    expect(() => generateSbe({ path: PATH, text })).toThrow(SchemaError);
   });
 });

@@ -22,6 +22,11 @@ export class SchemaError extends Error {
   }
 }
 
+/** Reading a schema and generating its code are recursive, so deeper nesting could overflow the stack. */
+export const MAX_NESTING_DEPTH = 64;
+export const NESTING_PROBLEM = `is nested more than ${MAX_NESTING_DEPTH} levels deep`;
+export const NESTING_ADVICE = 'Use fewer levels of groups or composites.';
+
 /** Receives a warning about a problem that does not prevent the use of the schema. */
 export type Warn = (warning: SchemaError) => void;
 
@@ -115,6 +120,7 @@ export function readElements(
   file: SchemaFile,
   readInclude: ReadInclude,
   includeChain: readonly string[] = [],
+  depth = 0,
 ): Element {
   const { root } = parse(file);
   if (root === null) {
@@ -124,7 +130,7 @@ export function readElements(
       'Start the schema with <sbe:messageSchema>.',
     );
   }
-  return new FileReader(file, readInclude, [...includeChain, file.path]).read(root);
+  return new FileReader(file, readInclude, [...includeChain, file.path]).read(root, depth);
 }
 
 function parse({ path, text }: SchemaFile): ReturnType<typeof parseXml> {
@@ -138,7 +144,10 @@ function parse({ path, text }: SchemaFile): ReturnType<typeof parseXml> {
       const [reason = ''] = error.message.split('\n');
       throw new SchemaError(`${path}:${error.line}`, 'the file is not well-formed XML', reason);
     }
-    throw error;
+    // The parser is recursive too, and has no limit of its own.
+    throw error instanceof RangeError
+      ? new SchemaError(`${path}:1`, `an element ${NESTING_PROBLEM}`, NESTING_ADVICE)
+      : error;
   }
 }
 
@@ -161,13 +170,18 @@ class FileReader {
     this.#includeChain = includeChain;
   }
 
-  read(node: XmlElement): Element {
+  read(node: XmlElement, depth: number): Element {
     const location = `${this.#file.path}:${this.#lineAt(node.start)}`;
     const tag = node.name.replace(/^.*:/, '');
-    if (tag === 'include') {
-      return this.#include(new Element(tag, node.attributes, [], '', location));
+    if (depth > MAX_NESTING_DEPTH) {
+      throw new Element(tag, node.attributes, [], '', location).error(NESTING_PROBLEM, NESTING_ADVICE);
     }
-    const children = node.children.filter((child) => child instanceof XmlElement).map((child) => this.read(child));
+    if (tag === 'include') {
+      return this.#include(new Element(tag, node.attributes, [], '', location), depth);
+    }
+    const children = node.children
+      .filter((child) => child instanceof XmlElement)
+      .map((child) => this.read(child, depth + 1));
     return new Element(tag, node.attributes, children, directTextOf(node), location);
   }
 
@@ -178,7 +192,7 @@ class FileReader {
     return this.#line;
   }
 
-  #include(element: Element): Element {
+  #include(element: Element, depth: number): Element {
     const href = element.require('href');
     if (element.get('xpointer') !== undefined) {
       throw element.error(
@@ -195,6 +209,6 @@ class FileReader {
     if (this.#includeChain.includes(included.path)) {
       throw element.error(`includes ${href}, which includes this file`, 'Remove one of the two includes.');
     }
-    return readElements(included, this.#readInclude, this.#includeChain);
+    return readElements(included, this.#readInclude, this.#includeChain, depth);
   }
 }

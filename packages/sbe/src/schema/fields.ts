@@ -23,6 +23,8 @@ export interface ResolvedType {
   readonly newerValues?: readonly NewerValue[];
   /** The last version that added a member to the composite, or to a composite inside it. */
   readonly extendedInVersion?: number;
+  /** The number of levels of composites. */
+  readonly depth?: number;
 }
 
 /** The expression that a getter returns for an absent field, by kind. Kinds that are not listed return undefined. */

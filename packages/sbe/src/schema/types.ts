@@ -4,7 +4,7 @@
 import type { Constant, Definition, Encoding, Field, FieldType, Named, NewerValue, Schema } from '../model/model.ts';
 import { capitalized, kebab, upperSnake } from '../model/names.ts';
 import { is64Bit } from '../model/numbers.ts';
-import type { Element, Warn } from './element.ts';
+import { type Element, MAX_NESTING_DEPTH, NESTING_ADVICE, NESTING_PROBLEM, type Warn } from './element.ts';
 import { accessorSuffixesOf, fieldOf, fieldOffsetOf, type ResolvedType } from './fields.ts';
 import { MemberNames } from './member-names.ts';
 import { PRIMITIVE_NAMES, type Primitive, primitiveOf } from './primitives.ts';
@@ -159,7 +159,10 @@ export class Types {
       const path = [...this.#resolutionStack, element].map(({ name }) => name).join(' → ');
       throw element.error(`makes a composite contain itself: ${path}`, 'Remove the reference.');
     }
-    this.#resolutionStack.push(element);
+    // Each level of a chain of references is a composite and a <ref>.
+    if (this.#resolutionStack.push(element) > 2 * MAX_NESTING_DEPTH + 1) {
+      throw element.error(NESTING_PROBLEM, NESTING_ADVICE);
+    }
     const resolved = this.#resolvedTypes.get(element) ?? {
       isOptional: element.get('presence') === 'optional',
       ...this.#resolveByTag(element, owner),
@@ -297,6 +300,10 @@ export class Types {
     const fields: Field[] = [];
     const constants: Constant[] = [];
     const { members, length } = this.membersOf(element);
+    const depth = 1 + members.reduce((max, [, resolved]) => Math.max(max, resolved.depth ?? 0), 0);
+    if (depth > MAX_NESTING_DEPTH) {
+      throw element.error(NESTING_PROBLEM, NESTING_ADVICE);
+    }
     for (const [child, resolved, offset] of members) {
       const nameAndDoc = { name: names.add(child, accessorSuffixesOf(resolved.type)), doc: child.doc || resolved.doc };
       if (resolved.constant === undefined) {
@@ -316,6 +323,7 @@ export class Types {
       type: { kind: 'composite', name: named.name },
       length,
       doc,
+      depth,
       extendedInVersion: Math.max(0, ...memberVersions),
     };
   }
