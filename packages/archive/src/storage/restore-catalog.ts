@@ -47,15 +47,21 @@ export function restoreCatalog(
       (id) => Boolean(catalog.recoveryMark(id)?.generation) && catalog.describe(id)?.state !== RecordingState.DELETED,
     );
   const segments = store.list();
+  const invalidatedIds: number[] = [];
   const commitFiles = new Map<number, FoundCommitFile>();
   for (const recordingId of new Set([...listCommitFiles(files, directory), ...protectedIds])) {
     const content = readCommitFile(files, directory, recordingId);
     const superseded = supersededCopy(catalog, recordingId, content.record);
     commitFiles.set(recordingId, { ...content, superseded });
-    const outcome = restoreEntry(catalog, store, segments, recordingId, recordWithSyncMarker(content));
+    const outcome = restoreEntry(catalog, store, segments, recordingId, recordWithSyncMarker(content), invalidatedIds);
     if (outcome !== undefined) {
       logger.log('FILE_CORRUPT', withFields`${outcome}: recordingId=${recordingId}`);
     }
+  }
+  if (invalidatedIds.length > 0) {
+    // This rewrites the whole catalog, so it runs once. It comes first, because only commit files may hold these ids.
+    catalog.makeDurable();
+    invalidatedIds.forEach((recordingId) => void catalog.commitRecords.remove(recordingId));
   }
   return commitFiles;
 }
@@ -113,6 +119,7 @@ function restoreEntry(
   segments: SegmentBases,
   recordingId: number,
   record: CommitRecord | undefined,
+  invalidatedIds: number[],
 ): string | undefined {
   const entry = catalog.describe(recordingId);
   const mark = catalog.recoveryMark(recordingId);
@@ -129,11 +136,11 @@ function restoreEntry(
     return 'restored a commit file from the catalog';
   }
   if (record === undefined) {
-    return invalidateRecording(catalog, recordingId, entry);
+    return invalidateRecording(catalog, recordingId, entry, invalidatedIds);
   }
   if (entry === undefined && record.durablePosition > record.descriptor.startPosition && !segments.has(recordingId)) {
     // Java Aeron has purged the recording and compacted the catalog
-    return invalidateRecording(catalog, recordingId, entry);
+    return invalidateRecording(catalog, recordingId, entry, invalidatedIds);
   }
   catalog.putProtected(
     isIntact || entry === undefined ? record : withExternalChanges(store, segments, record, entry),
@@ -175,14 +182,14 @@ function invalidateRecording(
   catalog: Catalog,
   recordingId: number,
   entry: RecordingDescriptor | undefined,
+  invalidatedIds: number[],
 ): string | undefined {
   const wasProtected = entry === undefined || catalog.recoveryMark(recordingId)?.boot === 0;
   catalog.nextRecordingId = recordingId + 1;
   if (wasProtected && entry?.state === RecordingState.VALID) {
     catalog.update(recordingId, { state: RecordingState.INVALID });
   }
-  catalog.makeDurable();
-  catalog.commitRecords.remove(recordingId);
+  invalidatedIds.push(recordingId);
   return wasProtected
     ? 'recording removed from the catalog because its recording descriptor is corrupt or missing'
     : undefined;

@@ -132,6 +132,18 @@ describe('replay by time', () => {
     });
   });
 
+  it('replays more recordings one after the other than the archive replays at once, also if each is left early', async () => {
+    const { ids } = await record([1001], 20, 0, 8000);
+    const readFirstMessages = async (): Promise<number> => {
+      let count = 0;
+      for (let i = 0; i < 12; i++) {
+        count += (await collect(archive.replay(ids[0] as number), 1)).length;
+      }
+      return count;
+    };
+    expect(await fixture.settle(readFirstMessages())).toBe(12);
+  });
+
   it.each([1, 4])('keeps the intervals at speed %d', async (speed) => {
     const { ids } = await record([1001, 1002], 50, 20);
     const errorsMs: number[] = [];
