@@ -253,6 +253,27 @@ describe('assemblers for several sessions', () => {
     expect(assembler.delegate).toBeInstanceOf(Function);
   });
 
+  it.each([FragmentAssembler, ControlledFragmentAssembler])('free the buffers of closed images: %p', (Assembler) => {
+    const fixture = new SubscriptionFixture();
+    const received: Received[] = [];
+    const assembler = new Assembler(collectControlled(received));
+    const begin = (sessionId: number) => {
+      const added = fixture.addImage({ sessionId });
+      added.log.append({ payload: bytes(32), flags: BEGIN });
+      added.image.poll(assembler.onFragment, 10);
+      return added;
+    };
+    const open = begin(0);
+    const closedIds = Array.from({ length: 20 }, (_, index) => index + 1);
+    for (const sessionId of closedIds) {
+      fixture.subscription.removeImage(begin(sessionId).image.correlationId);
+    }
+    open.log.append({ payload: bytes(32), flags: END });
+    open.image.poll(assembler.onFragment, 10);
+    expect(received.map(({ sessionId }) => sessionId)).toEqual([0]);
+    expect(closedIds.filter((sessionId) => assembler.freeSessionBuffer(sessionId))).toEqual([20]);
+  });
+
   it('of one image drop an incomplete message on clear', () => {
     const fixture = new SubscriptionFixture();
     const { log, image } = fixture.addImage();

@@ -7,6 +7,8 @@ import type { Bytes } from '@aeron/base/internal';
 
 /** The functions of `Buffer` that this package may use. */
 interface BytesFactory {
+  /** Unlike `allocUnsafe` and `from`, it never returns a part of a shared pool. */
+  alloc(length: number): Bytes;
   allocUnsafe(length: number): Bytes;
   byteLength(text: string): number;
   /** @returns 0 if the bytes are equal. */
@@ -58,7 +60,8 @@ class BrowserBytes extends Uint8Array {
 }
 
 export const BROWSER_BYTES: BytesFactory = {
-  allocUnsafe: (length) => new BrowserBytes(length) as Uint8Array as Bytes,
+  alloc: (length) => new BrowserBytes(length) as Uint8Array as Bytes,
+  allocUnsafe: (length) => BROWSER_BYTES.alloc(length),
   byteLength: (text) => encoder.encode(text).length,
   compare: (one, other) => Number(one.length !== other.length || one.some((byte, index) => byte !== other[index])),
   concat(parts) {

@@ -151,7 +151,12 @@ export const decodeEvent: MessageDecoder = ({ key, headers, value }, offset, tim
 
 /** Copies a value that is a small part of its batch. Otherwise a value that the application keeps retains the batch. */
 function detachedFromBatch(value: Uint8Array): Uint8Array {
-  return 2 * value.length >= value.buffer.byteLength ? value : BYTES.from(value);
+  if (2 * value.length >= value.buffer.byteLength) {
+    return value;
+  }
+  const copy = BYTES.alloc(value.length);
+  copy.set(value);
+  return copy;
 }
 
 function unpackedValue(bytes: Uint8Array): unknown {
