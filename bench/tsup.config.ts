@@ -13,6 +13,7 @@ const PROGRAMS = [
   'cluster-service',
   'count-calls',
   'counted-client',
+  'curves',
   'driver-collections',
   'duplex',
   'first-message',

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { JAVA_AERON_VERSION } from '../../tests/support/maven.ts';
 import { JAVA, javaContender } from './contenders/contender.ts';
 import { count } from './counts/count.ts';
+import { curves } from './curves.ts';
 import { measureHeadlines } from './headlines/measure.ts';
 import { writeDocs } from './headlines/publish.ts';
 import { prepareJavaPrograms } from './java/maven.ts';
@@ -32,6 +33,7 @@ const COMMANDS = {
   micro: ({ micro }: Options) => runMicro(ROOT, micro ?? ''),
   paired: (options: Options) => comparePaired(ROOT, options),
   sweep,
+  curves,
   overload,
   restart,
   count: (options: Options) => count(ROOT, options),

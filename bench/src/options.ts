@@ -14,7 +14,8 @@ export const HELP = `npm run bench -- [options]
   --headlines     all figures of docs/performance.md, in five rounds; --only takes jobs, such as replicated.typed
   --record        with --headlines: saves each measurement in ${RECORD_PATH}, and skips those that are there; with --count: saves the baseline
   --paired        compares this build with others or with peers, in alternating slices; see below
-  --sweep         looks for cliffs over lengths of messages and numbers of streams; --only takes ways, such as udp or udp.length
+  --sweep         times each interface at a usual size and ten times that, and fails on superlinear growth; --only takes rows, such as archive or ipc.backlog
+  --curves        looks for cliffs over lengths of messages and numbers of streams; --only takes ways, such as udp or udp.length
   --overload      offers a typed service 0.5 to 10 times its capacity: answered calls, and the p99 of another client
   --restart       the longest call while a follower or the leader restarts, beside a bare program
   --count         counts instructions with valgrind, and fails if they exceed ${BASELINE_PATH}; --only takes raw, typed, publish, start or kernel
@@ -46,6 +47,7 @@ const COMMAND_FLAGS = [
   'paired',
   'micro',
   'sweep',
+  'curves',
   'overload',
   'restart',
   'count',
@@ -88,6 +90,7 @@ export function parseOptions(args: readonly string[]): Options {
       'warm-up': { type: 'string' },
       env: { type: 'string', multiple: true },
       sweep: { type: 'boolean', default: false },
+      curves: { type: 'boolean', default: false },
       overload: { type: 'boolean', default: false },
       restart: { type: 'boolean', default: false },
       count: { type: 'boolean', default: false },

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cliffsOf } from './sweep.ts';
+import { isSuperlinear } from './sweep.ts';
 
-it('a cliff is a step that is more than three times slower', () => {
-  const points = [
-    [1, 90],
-    [3, 30],
-    [10, 3],
-    [30, 100],
-  ] as const;
-  expect(cliffsOf({ way: 'any', axis: 'streams', points })).toEqual(['streams from 3 to 10: 10.0 times slower']);
+it.each([
+  [false, 120, false],
+  [false, 1000, true],
+  [true, 12, false],
+  [true, 100, true],
+])('with isConstant=%s, growth from 10 ms to %d ms is too fast: %s', (isConstant, cpuMs, expected) => {
+  const row = { size: 1, unit: 'messages', isConstant };
+  expect(isSuperlinear({ row, usual: { cpuMs: 10, elapsedMs: 10 }, large: { cpuMs, elapsedMs: 10 } })).toBe(expected);
 });

@@ -1,107 +1,101 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `npm run bench -- --sweep`: looks for performance cliffs. It measures each send and read mode over all lengths of
- * messages and numbers of streams that the default settings allow.
+ * `npm run bench -- --sweep`: times each public interface at a usual size and at ten times that size, and fails if the
+ * cost grows faster than the job. It judges CPU time, which depends little on the load of the machine.
  */
 import { ours } from './contenders/contender.ts';
-import { Program, type Values } from './contenders/program.ts';
+import { Program } from './contenders/program.ts';
 import type { Options } from './options.ts';
+import { SWEEP_GROUPS } from './programs/sweep/groups.ts';
+import type { RowInfo } from './programs/sweep/row.ts';
 import { describeMachine } from './report/machine.ts';
 
-const KIB = 1024;
-const MIB = 1024 * KIB;
-const LENGTHS = [32, 128, 512, 2 * KIB, 8 * KIB, 32 * KIB, 128 * KIB, 512 * KIB, 2 * MIB, 8 * MIB];
-const STREAM_COUNTS = [1, 3, 10, 30, 100, 300, 1000];
-/** The length of the messages while the number of streams changes. */
-const SHORT_LENGTH = 128;
-/** Requests and cluster messages have a header, which counts towards the maximum message length. */
-const HEADER_BYTES = 64;
-const CLIFF_FACTOR = 3;
-/** The time that is planned for each stream of a point. Opening the streams takes far longer than measuring them. */
-const PLANNED_MS_PER_STREAM = 100;
+const SIZE_FACTOR = 10;
+/** Caches and garbage collection make a large job somewhat slower per item. A quadratic job has an excess of 10. */
+const MAX_EXCESS = 2.5;
+const ROUNDS = 3;
+const WORST_ROW_COUNT = 5;
 
-interface SweepTarget {
-  readonly name: string;
-  readonly medium: 'ipc' | 'udp' | 'archive' | 'cluster';
-  readonly maxLength: number;
-  readonly maxStreamCount: number;
+interface Cost {
+  readonly cpuMs: number;
+  readonly elapsedMs: number;
 }
 
-const IPC = { medium: 'ipc', maxLength: 8 * MIB, maxStreamCount: 1000 } as const;
-const UDP = { medium: 'udp', maxLength: 2 * MIB, maxStreamCount: 1000 } as const;
-const ARCHIVE = { medium: 'archive', maxLength: 8 * MIB, maxStreamCount: 1000 } as const;
-
-export const SWEEP_TARGETS = {
-  await: { ...IPC, name: 'offerAsync, for await' },
-  poll: { ...IPC, name: 'offer, startPolling' },
-  batch: { ...IPC, name: 'offerBatch, batches' },
-  node: { ...IPC, name: 'Node streams' },
-  web: { ...IPC, name: 'web streams' },
-  request: { ...IPC, name: 'request', maxLength: IPC.maxLength - HEADER_BYTES },
-  udp: { ...UDP, name: 'UDP: offerAsync, for await' },
-  'udp-request': { ...UDP, name: 'UDP: request', maxLength: UDP.maxLength - HEADER_BYTES },
-  record: { ...ARCHIVE, name: 'archive: record' },
-  replay: { ...ARCHIVE, name: 'archive: replay' },
-  consume: { ...ARCHIVE, name: 'archive: consume' },
-  cluster: { medium: 'cluster', name: 'cluster: request', maxLength: 2 * MIB - HEADER_BYTES, maxStreamCount: 1 },
-} as const satisfies Record<string, SweepTarget>;
-
-export type SweepModeId = keyof typeof SWEEP_TARGETS;
-
-/** Of the rates along each axis. */
-const UNITS = { length: 'MiB/s', streams: 'k messages/s' } as const;
-
-type Axis = keyof typeof UNITS;
-
-/** The throughput of one mode along one axis, in the unit of that axis. */
-export interface Curve {
-  readonly way: string;
-  readonly axis: Axis;
-  readonly points: readonly (readonly [x: number, rate: number])[];
+export interface Measured {
+  readonly id: string;
+  readonly row: RowInfo;
+  readonly usual: Cost;
+  readonly large: Cost;
 }
 
-/** @returns the exit code. A cliff is not a failure, because a busy machine causes cliffs too. */
-export async function sweep({ isQuick, only }: Options): Promise<number> {
+/** @returns the exit code, which is 1 if a row grows too fast or fails. */
+export async function sweep({ only }: Options): Promise<number> {
+  const isChosen = (id: string): boolean => only.length === 0 || only.some((text) => id.includes(text));
+  const groups = Object.entries(SWEEP_GROUPS)
+    .map(([name, { rows }]) => ({ name, rows: Object.entries(rows).filter(([key]) => isChosen(`${name}.${key}`)) }))
+    .filter(({ rows }) => rows.length > 0);
+  if (groups.length === 0) {
+    throw new Error(`--only matches no row: ${only.join(',')}`);
+  }
   console.log(describeMachine());
-  for (const modeId of Object.keys(SWEEP_TARGETS) as SweepModeId[]) {
-    for (const axis of Object.keys(UNITS) as Axis[]) {
-      const isChosen = only.length === 0 || only.includes(modeId) || only.includes(`${modeId}.${axis}`);
-      if (isChosen && (axis === 'length' || SWEEP_TARGETS[modeId].maxStreamCount > 1)) {
-        const curve = await measure(modeId, axis, isQuick ? 200 : 600);
-        console.log([curveText(curve), ...cliffsOf(curve).map((cliff) => `  cliff: ${cliff}`)].join('\n'));
+  const results: Measured[] = [];
+  const failedIds: string[] = [];
+  for (const { name, rows } of groups) {
+    let program: Program | undefined;
+    for (const [key, row] of rows) {
+      const id = `${name}.${key}`;
+      program ??= new Program(ours.program('sweep', { group: name }, {}));
+      try {
+        const measured = { id, row, ...(await measure(program, key, row)) };
+        results.push(measured);
+        console.log(rowText(measured));
+      } catch (error) {
+        failedIds.push(id);
+        console.log(`${id} FAILED: ${(error as Error).message}`);
+        program = undefined;
       }
     }
+    await program?.stop();
   }
-  return 0;
+  const worst = results.toSorted((one, other) => excessOf(other) - excessOf(one)).slice(0, WORST_ROW_COUNT);
+  console.log(['', 'The rows that grow most:', ...worst.map(rowText)].join('\n'));
+  failedIds.push(...results.filter(isSuperlinear).map(({ id }) => id));
+  if (failedIds.length > 0) {
+    console.log(`FAILED: ${failedIds.join(', ')}`);
+  }
+  return failedIds.length > 0 ? 1 : 0;
 }
 
-/** Longer messages should carry at least as many bytes in a second, and more streams as many messages. */
-export function cliffsOf({ axis, points }: Curve): string[] {
-  return points.slice(1).flatMap(([x, rate], index) => {
-    const [earlierX, earlierRate] = points[index] as readonly [number, number];
-    const factor = earlierRate / rate;
-    return factor > CLIFF_FACTOR ? [`${axis} from ${earlierX} to ${x}: ${factor.toFixed(1)} times slower`] : [];
-  });
+/** How many times more the large job costs than it should. */
+function excessOf({ row, usual, large }: Omit<Measured, 'id'>): number {
+  return large.cpuMs / usual.cpuMs / (row.isConstant ? 1 : SIZE_FACTOR);
 }
 
-async function measure(modeId: SweepModeId, axis: Axis, windowMs: number): Promise<Curve> {
-  const { name, maxLength, maxStreamCount } = SWEEP_TARGETS[modeId];
-  const xs =
-    axis === 'length'
-      ? [...LENGTHS.filter((length) => length < maxLength), maxLength]
-      : STREAM_COUNTS.filter((count) => count <= maxStreamCount);
-  const names = xs.map((x) => (axis === 'length' ? `${x}/1` : `${SHORT_LENGTH}/${x}`));
-  const args = { way: modeId, points: names.join(), warmUpMs: windowMs / 2, windowMs };
-  const streamCount = axis === 'length' ? xs.length : xs.reduce((sum, x) => sum + x);
-  const plannedMs = streamCount * PLANNED_MS_PER_STREAM;
-  const rates: Values = await new Program({ ...ours.program('sweep', args, {}), plannedMs }).result();
-  const points = xs.map((x, index) => {
-    const perSecond = rates[names[index] as string] as number;
-    return [x, Number((axis === 'length' ? (perSecond * x) / MIB : perSecond / 1000).toPrecision(3))] as const;
-  });
-  return { way: name, axis, points };
+export function isSuperlinear(measured: Omit<Measured, 'id'>): boolean {
+  return excessOf(measured) > MAX_EXCESS;
 }
 
-function curveText({ way, axis, points }: Curve): string {
-  return `${way}, ${UNITS[axis]} by ${axis}: ${points.map(([x, rate]) => `${x}=${rate}`).join(' ')}`;
+/** Takes the cheapest round, because noise only adds time. The large job is repeated only while it looks too slow. */
+async function measure(program: Program, key: string, row: RowInfo): Promise<Pick<Measured, 'usual' | 'large'>> {
+  const cheaper = async (size: number, best?: Cost): Promise<Cost> => {
+    const cost = (await program.ask({ key, size })) as unknown as Cost;
+    return best === undefined || cost.cpuMs < best.cpuMs ? cost : best;
+  };
+  let usual = await cheaper(row.size);
+  for (let round = 1; round < ROUNDS; round++) {
+    usual = await cheaper(row.size, usual);
+  }
+  let large = await cheaper(SIZE_FACTOR * row.size);
+  for (let round = 1; round < ROUNDS && isSuperlinear({ row, usual, large }); round++) {
+    large = await cheaper(SIZE_FACTOR * row.size, large);
+  }
+  return { usual, large };
+}
+
+function rowText(measured: Measured): string {
+  const { id, row, usual, large } = measured;
+  const costText = ({ cpuMs, elapsedMs }: Cost): string =>
+    `${cpuMs.toFixed(1).padStart(8)} ms CPU ${`(${elapsedMs.toFixed(0)} ms)`.padEnd(10)}`;
+  const verdict = `excess ${excessOf(measured).toFixed(1)}${isSuperlinear(measured) ? ' SUPERLINEAR' : ''}`;
+  return `${id.padEnd(28)} ${`${row.size} ${row.unit}`.padEnd(30)} ${costText(usual)} x10: ${costText(large)} ${verdict}`;
 }

@@ -146,6 +146,7 @@ export const WEEKLY_STEPS = [
   ['valgrind', `${INSTALL} valgrind`],
   ['counts', 'npm run bench -- --count'],
   ['sweep', 'npm run bench -- --sweep'],
+  ['curves', 'npm run bench -- --curves'],
   ['settings', 'npm run script -- tests/settings/main.ts simulated real'],
   ['settings-java', 'npm run script -- tests/settings/main.ts java'],
   ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],

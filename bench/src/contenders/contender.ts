@@ -12,6 +12,7 @@ import type { Command } from './program.ts';
 export type ProgramName =
   | 'publisher'
   | 'subscriber'
+  | 'curves'
   | 'sweep'
   | 'duplex'
   | 'turns'

@@ -13,7 +13,7 @@ import {
   writable,
   writableStream,
 } from '@aeron/client';
-import type { SweepModeId } from '../../sweep.ts';
+import type { CurveModeId } from '../../curves.ts';
 import type { Call } from '../everyday/job-environment.ts';
 
 /** The bytes that may be in flight at a time. Without a limit, 1,000 streams could fill 1,000 logs. */
@@ -26,7 +26,7 @@ const BATCH_COUNT = 100;
 const RECORDED_LENGTH = 64 << 20;
 const MAX_RECORDED_COUNT = 200_000;
 
-/** One point of the sweep, as one of its two threads sees it. */
+/** One point of a curve, as one of its two threads sees it. */
 export interface Point {
   readonly aeron: Aeron;
   readonly channel: string;
@@ -41,7 +41,7 @@ export interface Point {
   readonly call?: Call | undefined;
 }
 
-interface SweepMode {
+interface CurveMode {
   /** Runs in the measuring thread, and counts what arrives. */
   readonly near: (point: Point) => Promise<unknown>;
   /** Runs in another thread, with its own client. */
@@ -60,9 +60,9 @@ const offerAsync = sending(
     () =>
       publication.offerAsync(message, { signal }),
 );
-const requests: SweepMode = { near: request, far: respond };
+const requests: CurveMode = { near: request, far: respond };
 
-export const SWEEP_MODES: Readonly<Record<SweepModeId, SweepMode>> = {
+export const CURVE_MODES: Readonly<Record<CurveModeId, CurveMode>> = {
   await: { near: iterate, far: offerAsync },
   poll: {
     near: reading((subscription, point) => {
@@ -148,7 +148,7 @@ function count({ arrived }: Point, length: number): void {
   arrived[0] = (arrived[0] as number) + length;
 }
 
-function reading(read: (subscription: Subscription, point: Point) => Promise<unknown>): SweepMode['near'] {
+function reading(read: (subscription: Subscription, point: Point) => Promise<unknown>): CurveMode['near'] {
   return async (point) => {
     const { aeron, channel, signal, streamIds } = point;
     const subscriptions = await Promise.all(streamIds.map((id) => aeron.addSubscription(channel, id)));
@@ -168,7 +168,7 @@ async function forEachPublication<T>(point: Point, use: (publication: Publicatio
 type Send = () => Promise<unknown> | boolean | { readonly count: number };
 
 /** One loop sends on all streams round-robin. */
-function sending(prepare: (publication: Publication, point: Point) => Send): SweepMode['near'] {
+function sending(prepare: (publication: Publication, point: Point) => Send): CurveMode['near'] {
   return async (point) => {
     const { arrived, message, signal } = point;
     const sends = await forEachPublication(point, (publication) => prepare(publication, point));
@@ -234,7 +234,7 @@ function respond(point: Point): Promise<unknown> {
   );
 }
 
-function archiving(use: (archive: ArchiveClient, point: Point) => Promise<unknown>): SweepMode['near'] {
+function archiving(use: (archive: ArchiveClient, point: Point) => Promise<unknown>): CurveMode['near'] {
   return async (point) => {
     const archive = await ArchiveClient.connect({ aeron: point.aeron, messageTimeoutNs: SET_UP_MS * 1e6 });
     await use(archive, point).finally(() => archive.close());
@@ -250,7 +250,7 @@ interface Recorded {
 /** Records some messages on each stream, and then reads all streams concurrently, in a loop. */
 function rereading(
   open: (archive: ArchiveClient, recorded: Recorded, point: Point) => AsyncIterable<{ readonly length: number }>,
-): SweepMode['near'] {
+): CurveMode['near'] {
   return archiving(async (archive, point) => {
     const { channel, message, signal, streamIds } = point;
     const messageCount = Math.ceil(Math.min(MAX_RECORDED_COUNT, RECORDED_LENGTH / message.length) / streamIds.length);
