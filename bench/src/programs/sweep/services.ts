@@ -13,7 +13,10 @@ import { atOnce, group, inTurn, nextId, type Row, read, row, times } from './row
 const VALUE = Buffer.alloc(200, 97);
 const HTTP_CONNECTION_COUNT = 32;
 
-const service = defineService({ version: 1, state: { counts: table<number, number>() } })
+/** Keeps the error of a failed row at the start of the output. */
+const WARNINGS_ONLY = { debug() {}, info() {}, warn: console.warn, error: console.error };
+
+const service = defineService({ version: 1, topics: true, state: { counts: table<number, number>() } })
   .command('add', v.number(), ({ state }, id) => void state.counts.set(id, (state.counts.get(id) ?? 0) + 1))
   .command('echo', v.string(), (_, text) => text)
   .command('echoList', v.array(v.object({ id: v.number(), name: v.string() })), (_, items) => items)
@@ -21,7 +24,12 @@ const service = defineService({ version: 1, state: { counts: table<number, numbe
 
 async function open(environment: JobEnvironment, isWebSocket: boolean) {
   const self = await freeAddress();
-  const member = await serve(service, { self, directory: `${environment.disk}/member`, gateway: true });
+  const member = await serve(service, {
+    self,
+    directory: `${environment.disk}/member`,
+    gateway: true,
+    logger: WARNINGS_ONLY,
+  });
   const [url, token] = [member.gatewayUrl as string, member.gatewayToken as string];
   const connectClient = () =>
     isWebSocket ? connectByUrl(service, { url, token }) : connect(service, { members: [self] });
@@ -78,7 +86,7 @@ const CALL_ROWS: Record<string, Row<Fixture>> = {
   }),
   queries: row(3000, 'queries', ({ client }, count) => atOnce(count, (id) => client.count(id))),
   'echo-text': row(40_000, 'bytes per call', ({ client }, length) => inTurn(10, () => client.echo('x'.repeat(length)))),
-  'echo-list': row(1000, 'items per call', ({ client }, count) => inTurn(5, () => client.echoList(itemsOf(count)))),
+  'echo-list': row(300, 'items per call', ({ client }, count) => inTurn(5, () => client.echoList(itemsOf(count)))),
   sessions: row(3, 'sessions', ({ connectClient }, count) =>
     inTurn(count, async () => {
       await using client = await connectClient();
@@ -138,7 +146,7 @@ export const http = group((environment) => open(environment, true), {
   'echo-text': row(40_000, 'bytes per call', ({ fetchBody }, length) =>
     inTurn(10, () => fetchBody('/commands/echo', 'x'.repeat(length))),
   ),
-  'echo-list': row(1000, 'items per call', ({ fetchBody }, count) =>
+  'echo-list': row(300, 'items per call', ({ fetchBody }, count) =>
     inTurn(5, () => fetchBody('/commands/echoList', itemsOf(count))),
   ),
   publish: row(200, 'messages', async (fixture, count) => {
