@@ -53,7 +53,7 @@ export class LogBuffersRegistry {
   unmapExpired(nowNs: number): number {
     const expired = this.#lingeringLogs.filter((log) => nowNs > log.lingerDeadlineNs);
     if (expired.length > 0) {
-      this.#lingeringLogs = this.#lingeringLogs.filter((log) => !expired.includes(log));
+      this.#lingeringLogs = this.#lingeringLogs.filter((log) => nowNs <= log.lingerDeadlineNs);
       for (const log of expired) {
         log.close();
       }

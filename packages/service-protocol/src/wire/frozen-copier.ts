@@ -3,7 +3,9 @@
  * Makes frozen copies of plain data. It accepts only values that stay the same when they are encoded and decoded.
  * Otherwise a member that loads a snapshot would differ from a member that has applied the log.
  */
+
 import { AeronError, fnv1a, type MessageText, mixHashString, mixHashWord, withFields } from '@aeron/base/internal';
+import { BYTES } from './bytes.ts';
 
 export const MAX_DEPTH = 64;
 /** The maximum length of a value's header in MessagePack. */
@@ -11,7 +13,6 @@ const HEADER_LENGTH = 9;
 export const MAX_BIGINT_DIGITS = 1000;
 /** Matches strings that do not survive encoding: those with a leading byte order mark or a lone surrogate. */
 const LOSSY_STRING = /^\ufeff|\p{Cs}/u;
-const BEYOND_ASCII = /[\x80-\uffff]/;
 const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
 /**
  * Up to this length, hashing in a loop is faster than the native CRC-32. The native call would also make V8 move a
@@ -265,7 +266,8 @@ export class FrozenCopier {
     let hash = this.hash + HASH_TYPE_TAGS.text;
     let charCodeBits = 0;
     if (text.length > MAX_JS_HASH_LENGTH) {
-      charCodeBits = BEYOND_ASCII.test(text) ? (BEYOND_LATIN_1.test(text) ? 0xffff : 0xff) : 0;
+      // Counting the UTF-8 bytes is a much faster test for ASCII than a regular expression.
+      charCodeBits = BYTES.byteLength(text) > text.length ? (BEYOND_LATIN_1.test(text) ? 0xffff : 0xff) : 0;
       hash = mixHashWord(hash, text.length);
       hash = this.#continueCrc32 === undefined ? hash : mixHashWord(hash, this.#continueCrc32(0, text));
     } else {
