@@ -30,4 +30,4 @@ export {
   type StoredRecording,
   storedRecordings,
 } from './storage/stored-recordings.ts';
-export { formatLocalTime, sbeText } from './tools/describe.ts';
+export { sbeText } from './tools/describe.ts';

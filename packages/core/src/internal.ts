@@ -3,6 +3,7 @@
 
 export {
   type ArgumentKind,
+  addToGroup,
   assert,
   Backoff,
   batchCallCount,
@@ -105,10 +106,12 @@ export {
 export * from './base/error-data.ts';
 export * from './base/expect-object.ts';
 export * from './base/formats.ts';
+export * from './base/heap.ts';
 export * from './base/hex-dump.ts';
 export * from './base/is-approved.ts';
 export * from './base/state-machine.ts';
 export * from './base/stored-names.ts';
+export * from './base/token-bucket.ts';
 export * from './base/version.ts';
 export * from './buffer/copy.ts';
 export * from './buffer/exact-number.ts';
@@ -176,6 +179,7 @@ export * from './program/exit-codes.ts';
 export * from './program/human-format.ts';
 export * from './program/json-output.ts';
 export * from './program/progress.ts';
+export * from './program/time-format.ts';
 export * from './threads/agent-threads.ts';
 export * from './threads/invoked-server.ts';
 export * from './threads/local-server.ts';

@@ -3,7 +3,15 @@
 
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
 import { ARCHIVE_MARK_SCHEMA, ARCHIVE_SCHEMA, RecordingState } from '@aeron/codecs/internal-archive';
-import { checkArgument, distinctErrors, Expect, formatErrorLog, printable } from '@aeron/core/internal';
+import {
+  checkArgument,
+  distinctErrors,
+  Expect,
+  formatDateTime,
+  formatErrorLog,
+  formatTime,
+  printable,
+} from '@aeron/core/internal';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findStopPosition } from '../storage/recording-end.ts';
 import { type CatalogView, findRecording, readCatalog } from './catalog-view.ts';
@@ -47,11 +55,11 @@ export function descriptorInfo(recording: RecordingDescriptor): object {
 /** Prints the mark file header and the catalog capacity. */
 export function printArchive(context: ArchiveToolContext): void {
   const { markFile, header } = readMarkFileContents(context);
-  const now = formatLocalTime(context.platform.clock.epochMs()).slice(11);
+  const now = formatTime(context.platform.clock.epochMs());
   const { capacity } = readCatalog(context);
   const lines = [
     `INFO: mark file exists: ${markFile}`,
-    `${now} (start: ${formatLocalTime(header.startTimestamp)}, activity: ${formatLocalTime(header.activityTimestamp)})`,
+    `${now} (start: ${formatDateTime(header.startTimestamp)}, activity: ${formatDateTime(header.activityTimestamp)})`,
     sbeText(MARK_FILE_HEADER, header),
     `Catalog capacity in bytes: ${capacity}`,
   ];
@@ -111,21 +119,6 @@ function printInterruptedRecordings(context: ArchiveToolContext, recordings: rea
       `(recordingId=${recording.recordingId}) marked as active, but the archive is not running. It will have stopPosition=${position} after the archive's next start`,
     );
   }
-}
-
-/** `yyyy-MM-dd HH:mm:ss` in the time zone of this machine. */
-export function formatLocalTime(epochMs: number): string {
-  const date = new Date(epochMs);
-  const [year, ...rest] = [
-    date.getFullYear(),
-    date.getMonth() + 1,
-    date.getDate(),
-    date.getHours(),
-    date.getMinutes(),
-    date.getSeconds(),
-  ];
-  const [month, day, hours, minutes, seconds] = rest.map((part) => String(part).padStart(2, '0'));
-  return `${year}-${month}-${day} ${hours}:${minutes}:${seconds}`;
 }
 
 // Messages as the Java tools print them: `[Name](sbeTemplateId=…|…):field=value|text='value'`.

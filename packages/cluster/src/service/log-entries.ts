@@ -125,7 +125,7 @@ export class LogEntries {
       this.#router.route(buffer, offset, length, header);
       return;
     }
-    const { service, callbacks, meter, sessions, state, ioObserver } = this.#dependencies;
+    const { service, callbacks, meter, sessions, state } = this.#dependencies;
     const { clusterSessionId } = this.#message.wrap(buffer, offset);
     this.#advanceToEntry(header, this.#message);
     this.versions.check(state.logPosition);
@@ -136,7 +136,6 @@ export class LogEntries {
     const payload = this.#buffers.copyRange(buffer, offset + SESSION_HEADER_LENGTH, payloadLength);
     const headerCopy = this.#buffers.copyHeader(header);
     meter.onMessage(session, payloadLength);
-    ioObserver.onEntry('onSessionMessage', session?.id ?? -1, payload, 0, payloadLength);
     callbacks.applyMessage(service, session, payload, headerCopy);
   }
 

@@ -48,15 +48,15 @@ export class RollbackGuard {
   #hasVersionReadFailed = false;
   #isInEntry = false;
   /**
-   * The rises of `minReaderVersion` whose markers have not been applied yet, in ascending order. Followers track them
+   * The changes of `minReaderVersion` whose markers have not been applied yet, in ascending order. Followers track them
    * too, because they may become leader.
    */
   #pendingChanges: readonly MinReaderVersionChange[] = [];
-  /** The log position of the last rise that this service noticed, or of the snapshot that it loaded. */
+  /** The log position of the last change that this service noticed, or of the snapshot that it loaded. */
   #noticedPosition = 0;
   /** The term in which this service requested the markers. The module drops the requests when that term ends. */
   #requestedTermId: number | undefined;
-  /** The term of the last snapshot since the last rise. */
+  /** The term of the last snapshot since the last change. */
   #snapshotTermId: number | undefined;
   #snapshot: { readonly appVersion: number; readonly logPosition: number } | undefined;
 
@@ -66,19 +66,19 @@ export class RollbackGuard {
   }
 
   /** @throws AeronError CLUSTER_APP_VERSION if the snapshot has a pending marker that requires a newer version. */
-  onSnapshotLoad(appVersion: number, leaderVersion: number, pendingRises: readonly MinReaderVersionChange[]): void {
+  onSnapshotLoad(appVersion: number, leaderVersion: number, pendingChanges: readonly MinReaderVersionChange[]): void {
     const { config, logger, state } = this.#dependencies;
-    for (const versionChange of pendingRises) {
-      requireReplayableLog(versionChange, config, logger);
+    for (const change of pendingChanges) {
+      requireReplayableLog(change, config, logger);
     }
     this.#snapshot = { appVersion, logPosition: state.logPosition };
     this.#noticedPosition = state.logPosition;
     this.#leaderVersion = leaderVersion;
-    this.#pendingChanges = pendingRises;
+    this.#pendingChanges = pendingChanges;
   }
 
   /**
-   * Drops the rises that the leader does not track, because its build declares nothing or it never replayed them. A
+   * Drops the changes that the leader does not track, because its build declares nothing or it never replayed them. A
    * leader requests its markers before it acknowledges a snapshot, so they precede the next snapshot of the same term.
    */
   onSnapshotRequest(): void {
@@ -90,9 +90,7 @@ export class RollbackGuard {
   }
 
   snapshotEntries(): SnapshotEntry[] {
-    const markers = this.#pendingChanges.map(
-      (versionChange): SnapshotEntry => ['MinReaderMarker', this.#marker(versionChange)],
-    );
+    const markers = this.#pendingChanges.map((change): SnapshotEntry => ['MinReaderMarker', this.#marker(change)]);
     const appVersion = this.#leaderVersion;
     return appVersion === this.#dependencies.config.appVersion
       ? markers
@@ -144,9 +142,9 @@ export class RollbackGuard {
         this.#requestedTermId = undefined;
       }
     }
-    const highestRise = this.#pendingChanges.at(-1);
-    if (highestRise !== undefined && !config.acceptsChangedCode) {
-      requireLeaderNewEnough(this.#leaderVersion, highestRise, config);
+    const highestChange = this.#pendingChanges.at(-1);
+    if (highestChange !== undefined && !config.acceptsChangedCode) {
+      requireLeaderNewEnough(this.#leaderVersion, highestChange, config);
     }
     if (minReaderVersion < this.#baselineVersion) {
       this.#reportBaseline(minReaderVersion);
@@ -174,9 +172,7 @@ export class RollbackGuard {
         requireSameBuild(marker, config);
       }
     } else {
-      this.#pendingChanges = this.#pendingChanges.filter(
-        (versionChange) => versionChange.minReaderVersion > marker.minReaderVersion,
-      );
+      this.#pendingChanges = this.#pendingChanges.filter((change) => change.minReaderVersion > marker.minReaderVersion);
       this.#updateResponseHold();
       sessions.poll(clock.nanoTime()); // sends the responses now, because the next entry may block them again
     }
@@ -186,8 +182,8 @@ export class RollbackGuard {
     const { link, state } = this.#dependencies;
     if (this.#pendingChanges.length > 0 && this.#canRequestMarker && this.#requestedTermId !== state.leadershipTermId) {
       this.#requestedTermId = state.leadershipTermId;
-      for (const versionChange of this.#pendingChanges) {
-        link.post(new MinReaderMarkerFlyweight(), this.#marker(versionChange));
+      for (const change of this.#pendingChanges) {
+        link.post(new MinReaderMarkerFlyweight(), this.#marker(change));
       }
     }
     this.#updateResponseHold();
@@ -199,9 +195,9 @@ export class RollbackGuard {
     return state.role === 'LEADER' && link.hasExtendedProtocol;
   }
 
-  #marker(versionChange: MinReaderVersionChange): MinReaderMarkerFields {
+  #marker(change: MinReaderVersionChange): MinReaderMarkerFields {
     const { config, state } = this.#dependencies;
-    return { ...versionChange, serviceId: config.serviceId, leadershipTermId: state.leadershipTermId, timestamp: 0 };
+    return { ...change, serviceId: config.serviceId, leadershipTermId: state.leadershipTermId, timestamp: 0 };
   }
 
   #reportBaseline(minReaderVersion: number): void {

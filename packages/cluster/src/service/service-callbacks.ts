@@ -160,13 +160,14 @@ export class ServiceCallbacks {
     this.#endEntry();
   }
 
-  /** Like `applyEntry`, but allocates no closure. The caller has already notified the `ServiceIoObserver`. */
+  /** Like `applyEntry`, but allocates no closure. */
   applyMessage(
     service: MessageCallbacks,
     session: ClientSession | undefined,
     payload: AtomicBuffer,
     header: Header,
   ): void {
+    this.#ioObserver.onEntry('onSessionMessage', session?.id ?? -1, payload, 0, payload.capacity);
     const { progress, state } = this.#dependencies;
     const shouldApply = progress.begin(state.logPosition);
     const previous = this.#currentCallback;

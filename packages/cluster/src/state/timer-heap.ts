@@ -5,6 +5,7 @@
  *
  * @source aeron-cluster/PriorityHeapTimerService
  */
+import { Heap } from '@aeron/core/internal';
 
 /** A timer. The service chooses its id and deadline, which may use all 64 bits. */
 export interface Timer {
@@ -23,7 +24,7 @@ const MIN_STALE_TIMERS_TO_COMPACT = 64;
 
 export class TimerHeap {
   /** The heap also holds cancelled and rescheduled timers. Only the timers in `#byId` are valid. */
-  #heap: Timer[] = [];
+  #heap = new Heap(compareTimers);
   readonly #byId = new Map<bigint, Timer>();
 
   get size(): number {
@@ -32,7 +33,7 @@ export class TimerHeap {
 
   /** A lower bound for the next deadline. After a poll that expires no timer, it is in the future. */
   get earliestDeadline(): number {
-    return Number(this.#heap[0]?.deadline ?? Number.POSITIVE_INFINITY);
+    return Number(this.#heap.first?.deadline ?? Number.POSITIVE_INFINITY);
   }
 
   get(correlationId: bigint): Timer | undefined {
@@ -42,10 +43,9 @@ export class TimerHeap {
   /** Schedules a timer, replacing any timer with the same id. */
   schedule(timer: Timer): void {
     this.#byId.set(timer.correlationId, timer);
-    this.#push(timer);
+    this.#heap.push(timer);
     if (this.#heap.length > MIN_STALE_TIMERS_TO_COMPACT + 2 * this.#byId.size) {
-      // Rebuild the heap from the current timers. A sorted array is a valid heap.
-      this.#heap = [...this.#byId.values()].sort(compareTimers);
+      this.#heap = new Heap(compareTimers, this.#byId.values());
     }
   }
 
@@ -57,12 +57,12 @@ export class TimerHeap {
   /** Passes each timer that is due at `now` to the handler, earliest first. @returns the number of expired timers. */
   poll(now: number, onExpired: TimerHandler): number {
     let count = 0;
-    for (let first = this.#heap[0]; first !== undefined && count < TIMER_POLL_LIMIT; first = this.#heap[0]) {
+    for (let first = this.#heap.first; first !== undefined && count < TIMER_POLL_LIMIT; first = this.#heap.first) {
       const isCurrent = this.#byId.get(first.correlationId) === first;
       if (isCurrent && (first.deadline > now || !onExpired(first))) {
         break;
       }
-      this.#removeFirst();
+      this.#heap.pop();
       if (isCurrent) {
         this.#byId.delete(first.correlationId);
         count++;
@@ -73,44 +73,6 @@ export class TimerHeap {
 
   timers(): Iterable<Timer> {
     return this.#byId.values();
-  }
-
-  #push(timer: Timer): void {
-    const heap = this.#heap;
-    let index = heap.length;
-    while (index > 0) {
-      const parentIndex = (index - 1) >>> 1;
-      const parent = heap[parentIndex] as Timer;
-      if (compareTimers(parent, timer) <= 0) {
-        break;
-      }
-      heap[index] = parent;
-      index = parentIndex;
-    }
-    heap[index] = timer;
-  }
-
-  #removeFirst(): void {
-    const heap = this.#heap;
-    const last = heap.pop();
-    if (last === undefined || heap.length === 0) {
-      return;
-    }
-    let index = 0;
-    for (;;) {
-      let childIndex = 2 * index + 1;
-      const right = heap[childIndex + 1];
-      if (right !== undefined && compareTimers(right, heap[childIndex] as Timer) < 0) {
-        childIndex++;
-      }
-      const child = heap[childIndex];
-      if (child === undefined || compareTimers(last, child) <= 0) {
-        break;
-      }
-      heap[index] = child;
-      index = childIndex;
-    }
-    heap[index] = last;
   }
 }
 

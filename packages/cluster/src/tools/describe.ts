@@ -1,10 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that describe a node: its mark files, its errors, and its latest snapshot. */
-import { formatLocalTime, sbeText } from '@aeron/archive/internal';
+import { sbeText } from '@aeron/archive/internal';
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
 import { CLUSTER_MARK_SCHEMA, CLUSTER_SCHEMA, CloseReason, ClusterComponentType } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { distinctErrors, EXIT_SUCCESS, formatErrorLog, type Print } from '@aeron/core/internal';
+import {
+  distinctErrors,
+  EXIT_SUCCESS,
+  formatDateTime,
+  formatErrorLog,
+  formatTime,
+  type Print,
+} from '@aeron/core/internal';
 import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots } from '../files/recording-log-entry.ts';
 import { enumNames } from '../protocol/enum-names.ts';
@@ -46,8 +53,8 @@ async function printMarkFiles(
 ): Promise<number> {
   const printMarkFile = (mark: MarkInfo): void => {
     const { componentType, startTimestamp, activityTimestamp } = mark.header;
-    const [, now] = formatLocalTime(context.platform.clock.epochMs()).split(' ');
-    const times = `start: ${formatLocalTime(startTimestamp)}, activity: ${formatLocalTime(activityTimestamp)}`;
+    const now = formatTime(context.platform.clock.epochMs());
+    const times = `start: ${formatDateTime(startTimestamp)}, activity: ${formatDateTime(activityTimestamp)}`;
     printDetails(`Type: ${componentName(componentType)} ${now} (${times})`, mark);
   };
   const module = (await awaitMarkFile(context)) ? readMark(context) : undefined;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that send a request to the running member: `transfer-leadership`, `purge` and membership changes. */
 
-import { formatLocalTime } from '@aeron/archive/internal';
 import { ClusterComponentType, type OperatorResponseFields } from '@aeron/codecs/internal-cluster';
 import {
   AeronError,
   ConfigurationError,
   DURATION_FORMS,
   EXIT_SUCCESS,
+  formatDateTime,
   NS_PER_MS,
   parseDurationNs,
   withFields,
@@ -156,7 +156,7 @@ export async function backupQuery(context: ClusterToolContext, [delay]: readonly
       return fail(context, 'the backup is not running');
     }
     context.print(
-      `${formatLocalTime(nowMs)} ${delay === undefined ? 'next' : 'setting next'}: ${formatLocalTime(nextQueryMs)}`,
+      `${formatDateTime(nowMs)} ${delay === undefined ? 'next' : 'setting next'}: ${formatDateTime(nextQueryMs)}`,
       {
         nextQueryMs,
       },

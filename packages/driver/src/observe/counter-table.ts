@@ -2,6 +2,7 @@
 /** A copy of a driver's counters. Tools read it, because other processes may change the originals at any time. */
 import {
   AtomicBuffer,
+  addToGroup,
   COUNTER_KEY_OFFSET,
   COUNTER_LENGTH,
   COUNTER_METADATA_LENGTH,
@@ -113,10 +114,4 @@ export class CounterTable {
   of({ typeId }: CounterType): readonly CopiedCounter[] {
     return this.#byType.get(typeId) ?? [];
   }
-}
-
-export function addToGroup<K, V>(groups: Map<K, V[]>, key: K, value: V): void {
-  const group = groups.get(key) ?? [];
-  group.push(value);
-  groups.set(key, group);
 }

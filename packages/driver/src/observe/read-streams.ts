@@ -7,8 +7,8 @@ import {
   STREAM_COUNTER_KEY_STREAM_ID_OFFSET,
   type StreamLoss,
 } from '@aeron/codecs/internal';
-import { parseSize } from '@aeron/core/internal';
-import { addToGroup, type CopiedCounter, type CounterType } from './counter-table.ts';
+import { addToGroup, parseSize } from '@aeron/core/internal';
+import type { CopiedCounter, CounterType } from './counter-table.ts';
 import type { ImageState, PublicationState, SubscriberState } from './driver-state.ts';
 import { channelParameter } from './format.ts';
 import { clientOf } from './read-clients.ts';

@@ -4,7 +4,7 @@
  * key. Under load, mac2 must also prove that the sender can receive at its address: mac2 is computed from a cookie that
  * was sent to that address. Neither check creates state.
  */
-import type { Cryptography } from '@aeron/core/internal';
+import { type Cryptography, TokenBucket } from '@aeron/core/internal';
 import { hasMac, mac1Of, macOf } from './handshake-macs.ts';
 import type { PeerKey } from './keyring.ts';
 import {
@@ -43,38 +43,14 @@ const CHECKS_PER_WINDOW = (MAC_CHECK_RATE_PER_SOURCE * WINDOW_MS) / 1000;
 const COOKIES_PER_WINDOW = (SOURCE_COOKIE_REPLY_RATE * WINDOW_MS) / 1000;
 const KNOWN_ADDRESSES_MAX = 65_536;
 
-export class TokenBucket {
-  readonly #tokensPerMs: number;
-  readonly #burst: number;
-  #tokens: number;
-  #lastMs = 0;
-
-  constructor(perSecond: number) {
-    this.#tokensPerMs = perSecond / 1000;
-    this.#burst = Math.max(HANDSHAKE_BURST, this.#tokensPerMs * BURST_MS);
-    this.#tokens = this.#burst;
-  }
-
-  take(nowMs: number): boolean {
-    this.#tokens = Math.min(this.#burst, this.#tokens + (nowMs - this.#lastMs) * this.#tokensPerMs);
-    this.#lastMs = nowMs;
-    if (this.#tokens < 1) {
-      return false;
-    }
-    this.#tokens--;
-    return true;
-  }
-
-  /** Takes `count` more tokens for work that is already done. The balance may go negative, but not below `-count`. */
-  charge(count: number): void {
-    this.#tokens = Math.max(this.#tokens - count, -count);
-  }
+export function bucketFor(perSecond: number): TokenBucket {
+  return new TokenBucket(perSecond, Math.max(HANDSHAKE_BURST, (perSecond * BURST_MS) / 1000));
 }
 
 /** The rate limits on mac1 checks and cookie replies for one class of sources, such as unknown or connected peers. */
 class RateLimitClass {
-  readonly checks = new TokenBucket(MAC_CHECK_RATE);
-  readonly cookieReplies = new TokenBucket(COOKIE_REPLY_RATE);
+  readonly checks = bucketFor(MAC_CHECK_RATE);
+  readonly cookieReplies = bucketFor(COOKIE_REPLY_RATE);
   readonly reserved: TokenBucket | undefined;
 
   constructor(reserved?: TokenBucket) {
@@ -93,13 +69,13 @@ interface SourceUsage {
 export class FloodGuard {
   readonly #limitClasses = {
     unknownAddress: new RateLimitClass(),
-    knownAddress: new RateLimitClass(new TokenBucket(RESERVED_HANDSHAKE_RATE)),
-    connected: new RateLimitClass(new TokenBucket(RESERVED_HANDSHAKE_RATE)),
+    knownAddress: new RateLimitClass(bucketFor(RESERVED_HANDSHAKE_RATE)),
+    connected: new RateLimitClass(bucketFor(RESERVED_HANDSHAKE_RATE)),
   };
   readonly #knownAddresses = new Set<string>();
   readonly #crypto: Cryptography;
-  readonly #cookielessBucket = new TokenBucket(COOKIELESS_HANDSHAKE_RATE);
-  readonly #withCookieBucket = new TokenBucket(COOKIE_HANDSHAKE_RATE);
+  readonly #cookielessBucket = bucketFor(COOKIELESS_HANDSHAKE_RATE);
+  readonly #withCookieBucket = bucketFor(COOKIE_HANDSHAKE_RATE);
   /** The number of handshakes per host in the current second. The map is bounded, because adding is rate limited. */
   readonly #countsByHost = new Map<string, number>();
   /**

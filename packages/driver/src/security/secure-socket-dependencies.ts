@@ -14,7 +14,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { type DropReason, DropReporter } from './drop-reporter.ts';
-import { FloodGuard, TokenBucket } from './flood-guard.ts';
+import { bucketFor, FloodGuard } from './flood-guard.ts';
 import { Keyring, type PeerKey } from './keyring.ts';
 import { KEY_GUESS_RATE } from './limits.ts';
 import type { SharedKeys } from './shared-keys.ts';
@@ -69,7 +69,7 @@ export class SecureSocketDependencies {
   readonly guard: FloodGuard;
   readonly publishedPorts: readonly string[];
   readonly isPublishedToClients: boolean;
-  readonly keyGuessBucket = new TokenBucket(KEY_GUESS_RATE);
+  readonly keyGuessBucket = bucketFor(KEY_GUESS_RATE);
   readonly createAead: (key: Uint8Array) => Aead;
   /** Scratch buffers for outgoing and incoming datagrams. Their content is valid only during one call. */
   readonly encrypted = new Uint8Array(ENCRYPT_BUFFER_LENGTH);

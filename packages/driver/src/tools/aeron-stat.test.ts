@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import { formatTime } from '@aeron/core/internal';
 import { type TestDriverFiles, TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
 import { aeronStat, type StatOptions } from './aeron-stat.ts';
 import type { ScreenLine, ScrollKey } from './live-stat.ts';
 import { liveStat, type StatTerminal } from './live-stat.ts';
-import { formatTime } from './text.ts';
 
 const STREAM = { registrationId: 5, sessionId: -7, streamId: 1001, channel: 'aeron:ipc' };
 const ONCE: StatOptions = { updateIntervalMs: 1000, watch: false, filter: { type: /^1$/ } };

@@ -13,7 +13,8 @@ import {
   SYSTEM_COUNTER_TYPE_ID,
   SYSTEM_COUNTERS,
 } from '@aeron/codecs/internal';
-import { addToGroup, type CopiedCounter } from '../observe/counter-table.ts';
+import { addToGroup } from '@aeron/core/internal';
+import type { CopiedCounter } from '../observe/counter-table.ts';
 
 const KEY_LAYOUT_BY_TYPE_ID = new Map<number, string>(
   Object.values(DRIVER_COUNTERS).map(({ typeId, key }) => [typeId, key]),

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { CommandId } from '@aeron/codecs/internal';
+import { formatDateTime, formatTime } from '@aeron/core/internal';
 import { type TestDriverFiles, TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
 import { driverTool } from './driver-tool.ts';
-import { formatDateTime, formatTime } from './text.ts';
 
 let harness: ToolHarness;
 let driver: TestDriverFiles;

@@ -6,10 +6,10 @@
  */
 
 import { formatVersion, requestDriverTermination } from '@aeron/codecs/internal';
-import { AeronError, withFields } from '@aeron/core/internal';
+import { AeronError, formatDateTime, formatTime, withFields } from '@aeron/core/internal';
 import { checkDriverAlive, openCncFile } from './driver-files.ts';
 import { type DriverFileInfo, driverInfo } from './driver-snapshot.ts';
-import { formatDateTime, formatTime, jsonLine } from './text.ts';
+import { jsonLine } from './text.ts';
 import { joinLines, type ToolContext } from './tool-context.ts';
 
 export type DriverToolTask = 'describe' | 'alive' | 'pid' | 'terminate';

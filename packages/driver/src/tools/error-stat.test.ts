@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AtomicBuffer, DistinctErrorLog } from '@aeron/core/internal';
+import { AtomicBuffer, DistinctErrorLog, formatTimestamp } from '@aeron/core/internal';
 import { TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
 import { errorStat } from './error-stat.ts';
-import { formatTimestamp } from './text.ts';
 
 const MARK_FILE = '/tmp/mark.dat';
 const LOG_OFFSET = 4096;

@@ -11,12 +11,13 @@ import {
   AtomicBuffer,
   type DistinctError,
   distinctErrors,
+  formatTimestamp,
   plainText,
   printableError,
   withFields,
 } from '@aeron/core/internal';
 import { driverStoppedMessage, openCncFile } from './driver-files.ts';
-import { formatTimestamp, jsonLine } from './text.ts';
+import { jsonLine } from './text.ts';
 import { cncFileLine, joinLines, type ToolContext } from './tool-context.ts';
 
 const LOG_ALIGNMENT = 8;

@@ -3,12 +3,11 @@
 import { type LogBuffers, PublicationLog, packTail } from '@aeron/codecs/internal';
 import { appendMessage, claimFrame, locateTail } from '@aeron/codecs/testing/append';
 import { createLog } from '@aeron/codecs/testing/test-log';
-import { AtomicBuffer } from '@aeron/core/internal';
+import { AtomicBuffer, formatLongDate } from '@aeron/core/internal';
 import { ipcLogParameters } from '../conductor/log-parameters.ts';
 import { DEFAULT_PUBLICATION_PARAMS, TERM_LENGTH } from '../testing/ipc-log.ts';
 import { ToolHarness } from '../testing/tool-harness.ts';
 import { bodyText, framesOf, type InspectOptions, inspectLog } from './log-inspector.ts';
-import { formatLongDate } from './text.ts';
 
 const PATH = '/tmp/5.logbuffer';
 const RULE = '='.repeat(70);

@@ -20,8 +20,8 @@ import {
   RawTail,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { printableLines } from '@aeron/core/internal';
-import { formatLongDate, jsonLine } from './text.ts';
+import { formatLongDate, printableLines } from '@aeron/core/internal';
+import { jsonLine } from './text.ts';
 import { joinLines, type ToolContext } from './tool-context.ts';
 
 const SEPARATOR_LINE = '='.repeat(70);

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { lossReportPath, readLossReport } from '@aeron/codecs/internal';
-import { AtomicBuffer } from '@aeron/core/internal';
+import { AtomicBuffer, formatTimestamp } from '@aeron/core/internal';
 import fc from 'fast-check';
 import { TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
 import { lossStat } from './loss-stat.ts';
-import { formatTimestamp } from './text.ts';
 
 const HEADER =
   '#OBSERVATION_COUNT,TOTAL_BYTES_LOST,FIRST_OBSERVATION,LAST_OBSERVATION,SESSION_ID,STREAM_ID,CHANNEL,SOURCE';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** loss-stat: shows the losses of each stream as comma-separated values. @source aeron-samples/LossStat, loss_stat.c */
 import { cncFilePath, lossReportPath, readLossReport, type StreamLoss } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, printable } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, formatTimestamp, printable } from '@aeron/core/internal';
 import { openCncFile } from './driver-files.ts';
-import { formatTimestamp, jsonLine } from './text.ts';
+import { jsonLine } from './text.ts';
 import { joinLines, type ToolContext } from './tool-context.ts';
 
 const HEADER =

@@ -9,11 +9,11 @@ import {
   readSystemCounterKey,
   SYSTEM_COUNTER_TYPE_ID,
 } from '@aeron/codecs/internal';
-import { printable } from '@aeron/core/internal';
+import { formatTime, printable } from '@aeron/core/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
 import { CHANNEL_STATUS_TYPE_IDS, counterInfo } from './counter-info.ts';
 import { type DriverSnapshot, heartbeatAgeMs } from './driver-snapshot.ts';
-import { digitCount, formatTime, groupDigits } from './text.ts';
+import { digitCount, groupDigits } from './text.ts';
 
 export const SEPARATOR_LENGTH = 70;
 const VALUE_WIDTH = 26;

@@ -1,14 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import { formatDateTime, formatLongDate, formatTime, formatTimestamp } from '@aeron/core/internal';
 import fc from 'fast-check';
-import {
-  digitCount,
-  formatDateTime,
-  formatLongDate,
-  formatTime,
-  formatTimestamp,
-  groupDigits,
-  jsonLine,
-} from './text.ts';
+import { digitCount, groupDigits, jsonLine } from './text.ts';
 
 describe('numbers', () => {
   it('are grouped by three digits', () => {

@@ -4,6 +4,7 @@
  * commits without the slowest voter. Once that voter has fallen out of the leader's log buffer, it can't catch up,
  * because the leader appends as fast as the voter can record. See docs/internals/consensus.md#replication.
  */
+import { NS_PER_MS, TokenBucket } from '@aeron/core/internal';
 
 /**
  * The leader waits only for a voter that lags by more than this. With small term buffers, a voter drops off the live
@@ -17,7 +18,8 @@ const MAX_WAIT_NS = 1_000_000_000;
 const MAX_WAIT_FRACTION = 0.25;
 
 export class IngressThrottle {
-  #waitBudgetNs = MAX_WAIT_NS;
+  /** A token is a nanosecond of waiting. */
+  readonly #waitBudget = new TokenBucket(MAX_WAIT_FRACTION * 1e9, MAX_WAIT_NS);
   #lastCheckNs = 0;
   #lastSlowestPosition = -1;
   #lastProgressNs = 0;
@@ -35,15 +37,15 @@ export class IngressThrottle {
     const elapsedNs = nowNs - this.#lastCheckNs;
     const isLagging = commitPosition - slowestPosition > Math.max(termLength / 2, MIN_LAG_LENGTH);
     this.#lastCheckNs = nowNs;
-    this.#waitBudgetNs = Math.min(
-      this.#waitBudgetNs + MAX_WAIT_FRACTION * elapsedNs - (this.#isWaiting ? elapsedNs : 0),
-      MAX_WAIT_NS,
-    );
+    if (this.#isWaiting) {
+      this.#waitBudget.charge(elapsedNs);
+    }
+    const isBudgetSpent = this.#waitBudget.balanceAt(nowNs / NS_PER_MS) <= 0;
     if (slowestPosition !== this.#lastSlowestPosition) {
       this.#lastSlowestPosition = slowestPosition;
       this.#lastProgressNs = nowNs;
     }
-    this.#isDisabled = isLagging && (this.#isDisabled || this.#waitBudgetNs <= 0);
+    this.#isDisabled = isLagging && (this.#isDisabled || isBudgetSpent);
     this.#isWaiting = isLagging && !this.#isDisabled && nowNs - this.#lastProgressNs < STALL_TIMEOUT_NS;
     return this.#isWaiting;
   }

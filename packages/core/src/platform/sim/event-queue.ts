@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Implements virtual time. Callbacks run in time order, and callbacks with the same time run in insertion order. */
+import { Heap } from '../../base/heap.ts';
 
 /** A scheduled event, which is also the handle for `cancel`. Cancelling clears its `callback`. */
 export interface SimulatedEvent {
@@ -10,7 +11,7 @@ export interface SimulatedEvent {
 
 /** The queue of pending events. Virtual time advances only when this queue runs. */
 export class EventQueue {
-  readonly #heap: SimulatedEvent[] = [];
+  readonly #heap = new Heap<SimulatedEvent>((a, b) => a.timeNs - b.timeNs || a.sequence - b.sequence);
   #sequence = 0;
   #nowNs = 0;
 
@@ -27,7 +28,6 @@ export class EventQueue {
     const timeNs = this.#nowNs + Math.max(0, Math.round(delayNs));
     const event: SimulatedEvent = { timeNs, sequence: this.#sequence++, callback };
     this.#heap.push(event);
-    this.#siftUp(this.#heap.length - 1);
     return event;
   }
 
@@ -42,8 +42,8 @@ export class EventQueue {
    */
   runUntil(timeNs: number): number {
     let count = 0;
-    for (let next = this.#heap[0]; next !== undefined && next.timeNs <= timeNs; next = this.#heap[0]) {
-      this.#removeFirst();
+    for (let next = this.#heap.first; next !== undefined && next.timeNs <= timeNs; next = this.#heap.first) {
+      this.#heap.pop();
       this.#nowNs = next.timeNs;
       if (next.callback !== undefined) {
         count++;
@@ -53,51 +53,4 @@ export class EventQueue {
     this.#nowNs = Math.max(this.#nowNs, timeNs);
     return count;
   }
-
-  #removeFirst(): void {
-    const last = this.#heap.pop();
-    if (last !== undefined && this.#heap.length > 0) {
-      this.#heap[0] = last;
-      this.#siftDown();
-    }
-  }
-
-  #siftUp(start: number): void {
-    const heap = this.#heap;
-    for (let index = start; index > 0; ) {
-      const parent = (index - 1) >> 1;
-      if (!isBefore(heap[index], heap[parent])) {
-        return;
-      }
-      this.#swap(index, parent);
-      index = parent;
-    }
-  }
-
-  #siftDown(): void {
-    const heap = this.#heap;
-    for (let index = 0; ; ) {
-      const left = 2 * index + 1;
-      const child = isBefore(heap[left + 1], heap[left]) ? left + 1 : left;
-      if (!isBefore(heap[child], heap[index])) {
-        return;
-      }
-      this.#swap(index, child);
-      index = child;
-    }
-  }
-
-  #swap(a: number, b: number): void {
-    const heap = this.#heap;
-    const moved = heap[a] as SimulatedEvent;
-    heap[a] = heap[b] as SimulatedEvent;
-    heap[b] = moved;
-  }
-}
-
-function isBefore(a: SimulatedEvent | undefined, b: SimulatedEvent | undefined): boolean {
-  if (a === undefined || b === undefined) {
-    return a !== undefined;
-  }
-  return a.timeNs < b.timeNs || (a.timeNs === b.timeNs && a.sequence < b.sequence);
 }

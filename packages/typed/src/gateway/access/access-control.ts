@@ -58,7 +58,7 @@ export class AccessControl {
     this.tokens.check();
     this.rejectedTokens.report(performance.now());
     this.sockets.expire(performance.now());
-    this.openLimiter.onSecond();
+    this.openLimiter.expire(performance.now());
   }
 
   warnGatewayFull(details: MessageText): void {

@@ -38,11 +38,12 @@ it('whatever 20 callers take, the sum stays within the limit, and a further call
 
 it('a caller opens a burst of sessions, and then only some in each second', () => {
   const rate = new OpenRateLimiter(1000);
-  for (const length of [1000, 200]) {
-    Array.from({ length }, () => rate.count('a'));
-    expect(() => rate.count('a')).toThrow('rate limit exceeded');
-    rate.count('b');
-    rate.onSecond();
+  for (const [second, length] of [1000, 200].entries()) {
+    const nowMs = 1000 * second;
+    rate.expire(nowMs);
+    Array.from({ length }, () => rate.count('a', nowMs));
+    expect(() => rate.count('a', nowMs)).toThrow('rate limit exceeded');
+    rate.count('b', nowMs);
   }
 });
 

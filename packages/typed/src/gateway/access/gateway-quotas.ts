@@ -6,6 +6,7 @@
  */
 
 import { fail } from '@aeron/base/internal';
+import { TokenBucket } from '@aeron/core/internal';
 import type { CallError } from '@aeron/service-protocol/internal';
 import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { rejection } from './rejection.ts';
@@ -105,28 +106,27 @@ function largestOf<Item>(items: Iterable<Item>, sizeOf: (item: Item) => number):
 /** Bounds how fast each caller opens sessions and renews tokens. */
 export class OpenRateLimiter {
   readonly #burstCount: number;
-  readonly #counts = new Map<string, number>();
+  readonly #buckets = new Map<string, TokenBucket>();
 
   constructor(burstCount: number) {
-    this.#burstCount = burstCount;
+    this.#burstCount = Math.max(burstCount, GATEWAY_LIMITS.opensPerSecond);
   }
 
   /** Counts one session open or token renewal. @throws CallError LIMIT_REACHED. */
-  count(caller: string): void {
-    const count = (this.#counts.get(caller) ?? 0) + 1;
-    if (count > Math.max(this.#burstCount, GATEWAY_LIMITS.opensPerSecond)) {
+  count(caller: string, nowMs = performance.now()): void {
+    const bucket = this.#buckets.get(caller) ?? new TokenBucket(GATEWAY_LIMITS.opensPerSecond, this.#burstCount);
+    this.#buckets.set(caller, bucket);
+    if (!bucket.take(nowMs)) {
       const details = `caller=${caller} opensPerSecond=${GATEWAY_LIMITS.opensPerSecond}`;
       throw rejection('LIMIT_REACHED', `connection rate limit exceeded: ${details}. Reuse one client for many calls`);
     }
-    this.#counts.set(caller, count);
   }
 
-  onSecond(): void {
-    for (const [caller, count] of this.#counts) {
-      if (count > GATEWAY_LIMITS.opensPerSecond) {
-        this.#counts.set(caller, count - GATEWAY_LIMITS.opensPerSecond);
-      } else {
-        this.#counts.delete(caller);
+  /** Forgets the callers whose buckets are full again. */
+  expire(nowMs: number): void {
+    for (const [caller, bucket] of this.#buckets) {
+      if (bucket.balanceAt(nowMs) === this.#burstCount) {
+        this.#buckets.delete(caller);
       }
     }
   }
