@@ -103,8 +103,10 @@ export {
   type Announcement,
   announcementFields,
   appendOptional,
+  type CallName,
   COMMAND,
   type Command,
+  callNameOf,
   decodeAnnouncement,
   decodeFirstVersion,
   decodeOutcome,
@@ -123,6 +125,7 @@ export {
   MAX_MESSAGE_LENGTH,
   MAX_VALUE_LENGTH,
   NOT_LOGGED,
+  nameOf,
   type Outcome,
   outcomeFields,
   PROTOCOL_VERSION,
@@ -138,6 +141,8 @@ export {
   type SinkStep,
   STATUS,
   standbyOutcomeFields,
+  traceOf,
+  withinFeatureLevel,
   withOldestPendingId,
 } from './wire/envelope.ts';
 export { parseExactJson } from './wire/exact-json.ts';
@@ -254,12 +259,21 @@ export {
   type TopicSettings,
 } from './wire/topic-values.ts';
 export {
-  activeTraceparent,
+  hasOnlyTraceparent,
+  MAX_TRACE_LENGTH,
+  TRACE_CONTEXT_LEVEL,
+  type TraceContext,
+  traceContextOf,
+  withTrace,
+} from './wire/trace-context.ts';
+export {
+  activeTrace,
   currentTracer,
   hasContextManager,
   inConsumerSpan,
   parentContextOf,
   SPAN,
+  traceHeaderNames,
 } from './wire/tracing.ts';
 export { hasTooManyValues, MAX_DECODED_DEPTH, SLOTS_PER_VALUE, slotCountOf } from './wire/value-counts.ts';
 export {

@@ -138,7 +138,7 @@ export class HostileCaller {
     }
     const extra = mutations.includes('unknown-field') ? { extra: PADDING } : {};
     return (id, known) => {
-      const call = { id, name, traceparent: undefined, input: { ...inputOf(known), ...extra } };
+      const call = { id, name, trace: undefined, input: { ...inputOf(known), ...extra } };
       const oldestPendingId = mutations.includes('retained-responses') ? 0 : Math.max(0, id - WAVE_COUNT);
       const idempotencyKey = mutations.includes('keys') ? String(id >> 1).padEnd(255, 'k') : null;
       return requestFields(

@@ -135,6 +135,9 @@ async function useRawCalls(cluster: SimulatedCluster, topic: string): Promise<vo
   const send = ([name, input]: [string, object]) => calls.command(name, undefined, input);
   const { epoch } = (await send(valid('aeron.acquire', { topic }))) as { epoch: number };
   await send(valid('aeron.commitLate', { topic, epoch }));
+  const trace = { traceparent: `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`, baggage: 'tenant=one' };
+  await calls.traceSupport.learnLevel();
+  await calls.command('place', undefined, `${topic}-traced`, { trace });
   // It is rejected, because a snapshot would follow it. `loseMessage` makes one that succeeds.
   await attempt(send(valid('aeron.acceptLoss', { topic })));
   const queries = CALL_NAMES.filter(isBuiltInQuery).map((name) => [QUERY, 1000, ...valid(name)]);

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Keeps an application's `AsyncLocalStorage` values from leaking from one handler call to the next. */
 import { nodeModule } from '../values/node-module.ts';
+import { withoutTrace } from '../values/open-telemetry.ts';
 
 interface Scope {
   runInAsyncScope<Result>(run: () => Result): Result;
 }
 
 /**
- * Captures the async context of the caller. Without it, a handler would start in the context of whatever woke the
- * polling loop, such as the request of another tenant. A browser has no such contexts.
+ * Captures the async context of the caller, apart from its trace. Without it, a handler would start in the context of
+ * whatever woke the polling loop, such as the request of another tenant. A browser has no such contexts.
  *
  * @returns a function that calls `run` in that context.
  */
@@ -17,7 +18,7 @@ export function captureAsyncContext(): <Result>(run: () => Result) => Result {
   if (Resource === undefined) {
     return (run) => run();
   }
-  const capturedResource = new Resource('AERON_HANDLER');
+  const capturedResource = withoutTrace(() => new Resource('AERON_HANDLER'));
   // Before Node 24, `enterWith` modifies the current async resource. So each call runs in its own copy of the resource.
   return (run) => capturedResource.runInAsyncScope(() => new Resource('AERON_HANDLER').runInAsyncScope(run));
 }

@@ -16,7 +16,7 @@ const bytesOf = (value: unknown): Uint8Array => encode(value).slice();
 const kindIn = (bytes: Uint8Array) => callKind(bytes, 0, bytes.length);
 
 it.each(['a', 'ü'.repeat(20), 'ü'.repeat(255)])('finds the name in commands and queries: %#', (name) => {
-  const call = { id: 70_000, name, traceparent: undefined, input: 'x' };
+  const call = { id: 70_000, name, trace: undefined, input: 'x' };
   const requests = [
     [1, 2 ** 40, 7, 2 ** 52 + 1, 300, 'key', name, { list: [1n, 0.5] }],
     [1, 0, 7, 1, 0, null, [name, 'traceparent']],

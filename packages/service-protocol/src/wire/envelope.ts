@@ -12,7 +12,13 @@ import { isValidName, skipPackedValues } from '@aeron/base/internal';
 import { BUILT_IN_CALLS } from './built-in-calls.ts';
 import { COUNT, type Field, field, isCount, mapOf } from './fields.ts';
 import { SIMPLE_NAME, TOPIC_NAME } from './topic-values.ts';
-import { isTraceparent } from './tracing.ts';
+import {
+  hasOnlyTraceparent,
+  isTraceContext,
+  isTraceparent,
+  TRACE_CONTEXT_LEVEL,
+  type TraceContext,
+} from './trace-context.ts';
 
 export const PROTOCOL_VERSION = 1;
 /** The maximum length of an input, result or event, chosen to fit a development cluster's 512 KiB messages. */
@@ -48,8 +54,7 @@ export interface Hello {
 export interface HandlerCall {
   readonly id: number;
   readonly name: string;
-  /** The caller's span, as a W3C Trace Context `traceparent`. */
-  readonly traceparent: string | undefined;
+  readonly trace: TraceContext | undefined;
   readonly input: unknown;
 }
 
@@ -182,8 +187,10 @@ export const REQUEST_NAMES = {
   [SET_LIMIT]: 'setLimit',
 } as const;
 
-const CALL_NAME = field('a name, alone or with a traceparent', (value) =>
-  Array.isArray(value) ? value.length === 2 && isValidName(value[0]) && isTraceparent(value[1]) : isValidName(value),
+const CALL_NAME = field('a name, alone or with a trace context', (value) =>
+  Array.isArray(value)
+    ? value.length === 2 && isValidName(value[0]) && (isTraceparent(value[1]) || isTraceContext(value[1]))
+    : isValidName(value),
 );
 const SINK_STEP_FIELD = mapOf({ topic: TOPIC_NAME, consumer: SIMPLE_NAME, epoch: COUNT, from: COUNT, to: COUNT });
 const IDEMPOTENCY_KEY_OR_STEP = field(
@@ -213,8 +220,8 @@ function isRequest(message: unknown): message is RequestFields {
   return index === fields?.length && message.length <= index + 1;
 }
 
-/** The name of a command or a query, alone or with its `traceparent`. */
-type CallName = string | readonly [name: string, traceparent: string];
+/** The name of a command, a query or a timer: alone, with its `traceparent`, or with its whole trace context. */
+export type CallName = string | readonly [name: string, trace: string | TraceContext];
 type AnnouncementFields = readonly [
   type: typeof ANNOUNCE,
   memberId: number,
@@ -254,14 +261,13 @@ export function decodeRequest(message: unknown): Request | undefined {
       const { 1: id, 2: clientId, 3: secret, 4: oldestPendingId, 5: keyOrStep, 6: callName, 7: input } = message;
       const idempotencyKey = typeof keyOrStep === 'string' ? keyOrStep : null;
       const step = typeof keyOrStep === 'string' || keyOrStep === null ? undefined : keyOrStep;
-      const name = typeof callName === 'string' ? callName : callName[0];
-      const traceparent = typeof callName === 'string' ? undefined : callName[1];
-      return { type: COMMAND, id, clientId, secret, oldestPendingId, idempotencyKey, step, name, traceparent, input };
+      const name = nameOf(callName);
+      const trace = traceOf(callName);
+      return { type: COMMAND, id, clientId, secret, oldestPendingId, idempotencyKey, step, name, trace, input };
     }
     case QUERY: {
       const [type, id, callName, input] = message;
-      const [name, traceparent] = typeof callName === 'string' ? [callName] : callName;
-      return { type, id, name, traceparent, input };
+      return { type, id, name: nameOf(callName), trace: traceOf(callName), input };
     }
     case HELLO: {
       const [type, id, protocolVersion, secret] = message;
@@ -285,14 +291,14 @@ export function decodeRequest(message: unknown): Request | undefined {
 export function requestFields(request: Request): RequestFields {
   switch (request.type) {
     case COMMAND: {
-      const { type, id, clientId, secret, oldestPendingId, idempotencyKey, step, input } = request;
+      const { type, id, clientId, secret, oldestPendingId, idempotencyKey, step, name, trace, input } = request;
       return appendOptional(
-        [type, id, clientId, secret, oldestPendingId, step ?? idempotencyKey, callNameOf(request)],
+        [type, id, clientId, secret, oldestPendingId, step ?? idempotencyKey, callNameOf(name, trace)],
         input,
       );
     }
     case QUERY:
-      return appendOptional([QUERY, request.id, callNameOf(request)], request.input);
+      return appendOptional([QUERY, request.id, callNameOf(request.name, request.trace)], request.input);
     case HELLO:
       return [HELLO, request.id, request.protocolVersion, request.secret];
     case STATUS:
@@ -312,8 +318,23 @@ export function withOldestPendingId(command: Uint8Array, value: Uint8Array): Uin
   return [command.subarray(0, start), value, command.subarray(skipPackedValues(command, start, command.length, 1))];
 }
 
-function callNameOf({ name, traceparent }: HandlerCall): CallName {
-  return traceparent === undefined ? name : [name, traceparent];
+export function callNameOf(name: string, trace: TraceContext | undefined): CallName {
+  return trace === undefined ? name : [name, hasOnlyTraceparent(trace) ? (trace['traceparent'] as string) : trace];
+}
+
+export function nameOf(callName: CallName): string {
+  return typeof callName === 'string' ? callName : callName[0];
+}
+
+export function traceOf(callName: CallName): TraceContext | undefined {
+  const trace = typeof callName === 'string' ? undefined : callName[1];
+  return typeof trace === 'string' ? { traceparent: trace } : trace;
+}
+
+/** Returns undefined for a request that a member at this feature level would not understand, as for a malformed one. */
+export function withinFeatureLevel(request: Request | undefined, featureLevel: number): Request | undefined {
+  const trace = request?.type === COMMAND || request?.type === QUERY ? request.trace : undefined;
+  return trace === undefined || featureLevel >= TRACE_CONTEXT_LEVEL || hasOnlyTraceparent(trace) ? request : undefined;
 }
 
 /** Returns the id to use in the response to a message, or null if a malformed message has none. */

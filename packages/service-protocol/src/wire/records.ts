@@ -59,7 +59,7 @@ export function headersLengthOf(headers: MessageHeaders): number {
   return length;
 }
 
-function recordLengthOf({ key, id, headers, value, delayMs, atMs }: RecordFields): number {
+export function recordLengthOf({ key, id, headers, value, delayMs, atMs }: RecordFields): number {
   const waitLength = (delayMs ?? atMs) === undefined ? 0 : WAIT_LENGTH;
   const textLength = (key === undefined ? 0 : BYTES.byteLength(key)) + (id === undefined ? 0 : BYTES.byteLength(id));
   return PREFIX_LENGTH + textLength + headersLengthOf(headers) + waitLength + value.length;

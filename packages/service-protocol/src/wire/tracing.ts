@@ -1,72 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Optional OpenTelemetry integration. All 1.x versions of its API share their providers through one global, so this
- * package needs no dependency on it.
- */
-const OTEL_API_SYMBOL = Symbol.for('opentelemetry.js.api.1');
+/** Moves trace contexts into and out of OpenTelemetry, if the application has set it up. */
+import { EMPTY_OTEL_CONTEXT, type OtelContext, type OtelTracer, otelProviders } from '@aeron/base/internal';
+import { type TraceContext, traceContextOf } from './trace-context.ts';
+
 const SUPPRESS_TRACING = Symbol.for('OpenTelemetry SDK Context Key SUPPRESS_TRACING');
-const TRACEPARENT = /^[\da-f]{2}-[\da-f]{32}-[\da-f]{16}-[\da-f]{2}$/;
-
-type Carrier = Record<string, string | undefined>;
-type Parent = { setValue(key: symbol, value: unknown): Parent };
-export type Span = { setStatus(status: { code: number; message: string }): void; end(): void };
-export type Tracer = {
-  startActiveSpan<Result>(name: string, options: object, parent: unknown, run: (span: Span) => Result): Result;
-};
-
-interface Providers {
-  readonly trace?: { getTracer(name: string): Tracer };
-  readonly context?: { active(): Parent };
-  readonly propagation?: {
-    inject(context: unknown, carrier: Carrier, setter: object): void;
-    extract(context: unknown, carrier: Carrier, getter: object): Parent;
-  };
-}
-
-const CARRIER_ACCESSORS = {
+const W3C_HEADER_NAMES = ['traceparent', 'tracestate', 'baggage'];
+const GETTER = {
   keys: Object.keys,
-  get: (carrier: Carrier, key: string) => carrier[key],
-  set: (carrier: Carrier, key: string, value: string) => Object.assign(carrier, { [key]: value }),
+  get: (headers: TraceContext, name: string) => (Object.hasOwn(headers, name) ? headers[name] : undefined),
 };
+const SETTER = { set: (headers: [string, unknown][], name: string, value: unknown) => headers.push([name, value]) };
 
 /** The values of OpenTelemetry's `SpanKind` and `SpanStatusCode`. */
 export const SPAN = { server: 1, consumer: 4, error: 2 } as const;
 
-const providers = (): Providers | undefined => (globalThis as { [OTEL_API_SYMBOL]?: Providers })[OTEL_API_SYMBOL];
-
-export const isTraceparent = (field: unknown): boolean => typeof field === 'string' && TRACEPARENT.test(field);
-
-/** Returns the `traceparent` of the active span, or undefined if there is none. */
-export function activeTraceparent(): string | undefined {
-  const api = providers();
+/** Returns what the configured propagator writes for the active context, or undefined if that is nothing. */
+export function activeTrace(): TraceContext | undefined {
+  const api = otelProviders();
   if (api?.context === undefined) {
     return undefined;
   }
-  const carrier: Carrier = {};
-  api.propagation?.inject(api.context.active(), carrier, CARRIER_ACCESSORS);
-  return isTraceparent(carrier.traceparent) ? carrier.traceparent : undefined;
+  const headers: [string, unknown][] = [];
+  api.propagation?.inject(api.context.active(), headers, SETTER);
+  return traceContextOf(headers);
 }
 
-export const currentTracer = (): Tracer | undefined => providers()?.trace?.getTracer('@aeron/cluster');
+/** The HTTP headers that carry a trace: those of the W3C, and those of the configured propagator. */
+export function traceHeaderNames(): string[] {
+  const configured = otelProviders()?.propagation?.fields() ?? [];
+  return [...new Set([...W3C_HEADER_NAMES, ...configured.map((name) => name.toLowerCase())])];
+}
+
+export const currentTracer = (): OtelTracer | undefined => otelProviders()?.trace?.getTracer('@aeron/cluster');
 
 /** Whether the application has set up a context manager. Without one, a span can't have a parent. */
-export const hasContextManager = (): boolean => providers()?.context !== undefined;
+export const hasContextManager = (): boolean => otelProviders()?.context !== undefined;
 
-/** Returns the parent context for the span of a call. Use it only if `hasContextManager` returns true. */
-export function parentContextOf(traceparent: string | undefined, isRecorded: boolean): unknown {
-  const { context, propagation } = providers() as Required<Providers>;
-  const parent = propagation?.extract(context.active(), { traceparent }, CARRIER_ACCESSORS) ?? context.active();
+/** Returns the parent for the span of a call or a message. It has only what these headers say. */
+export function parentContextOf(headers: TraceContext | undefined, isRecorded: boolean): OtelContext {
+  const parent =
+    (headers && otelProviders()?.propagation?.extract(EMPTY_OTEL_CONTEXT, headers, GETTER)) ?? EMPTY_OTEL_CONTEXT;
   return isRecorded ? parent : parent.setValue(SUPPRESS_TRACING, true);
 }
 
 /** Runs the handler of a worker in a span whose parent is the span of the producer. */
 export function inConsumerSpan(
-  {
-    topic,
-    consumer,
-    offset,
-    traceparent,
-  }: { topic: string; consumer: string; offset: number; traceparent: string | undefined },
+  { topic, consumer, offset, headers }: { topic: string; consumer: string; offset: number; headers: TraceContext },
   run: () => unknown,
 ): unknown {
   const tracer = currentTracer();
@@ -79,7 +58,7 @@ export function inConsumerSpan(
     'messaging.consumer.group.name': consumer,
     'aeron.offset': offset,
   };
-  const parent = parentContextOf(isTraceparent(traceparent) ? traceparent : undefined, true);
+  const parent = parentContextOf(headers, true);
   return tracer.startActiveSpan(`process ${topic}`, { kind: SPAN.consumer, attributes }, parent, async (span) => {
     try {
       await run();

@@ -121,8 +121,15 @@ describe('the envelope', () => {
   it.each([
     [[0, 9, 1, 5], { type: 0, id: 9, protocolVersion: 1, secret: 5 }],
     [[1, 9, 2, 3, 4, null, 'a'], { ...command, idempotencyKey: null }],
-    [[1, 9, 2, 3, 4, 'k', ['a', traceparent], 7], { ...command, idempotencyKey: 'k', traceparent, input: 7 }],
-    [[2, 9, ['a', traceparent], null], { type: 2, id: 9, name: 'a', traceparent, input: null }],
+    [
+      [1, 9, 2, 3, 4, 'k', ['a', traceparent], 7],
+      { ...command, idempotencyKey: 'k', trace: { traceparent }, input: 7 },
+    ],
+    [[2, 9, ['a', traceparent], null], { type: 2, id: 9, name: 'a', trace: { traceparent }, input: null }],
+    [
+      [2, 9, ['a', { traceparent, baggage: 'a=b' }]],
+      { type: 2, id: 9, name: 'a', trace: { traceparent, baggage: 'a=b' } },
+    ],
     [[3, 9], { type: 3, id: 9 }],
     [[4, 1, [0, 1], 2, 3, 'o', true, 4, 's'], { type: 4, announcement, secret: 's' }],
     [[5, 9, 2], { type: 5, id: 9, version: 2 }],

@@ -16,7 +16,7 @@ import {
 } from '@aeron/base/internal';
 import {
   ACTIVATE,
-  activeTraceparent,
+  activeTrace,
   BYTES,
   CALL_ERRORS,
   CallError,
@@ -30,6 +30,7 @@ import {
   FrozenCopier,
   failureMessage,
   HELLO,
+  hasContextManager,
   isList,
   MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
@@ -45,13 +46,16 @@ import {
   requestFields,
   type Schema,
   SET_LIMIT,
+  type ServiceStatus,
   type SinkStep,
   STATUS,
   storedInputOf,
+  type TraceContext,
   validate,
   withOldestPendingId,
 } from '@aeron/service-protocol/internal';
 import type { CallTransport } from './call-transport.ts';
+import { TraceSupport } from './trace-support.ts';
 
 /** The default timeout of a call. It is long enough for an election and for opening a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
@@ -70,6 +74,16 @@ const MIN_ITEM_LENGTH = 64;
 const BACKLOG_THRESHOLD = 32;
 /** The header length of a MessagePack array with fewer than 16 items. */
 const SHORT_LIST_HEADER_LENGTH = 1;
+/** A loop or a batch sends these for many callers, so they belong to the trace of none. */
+const BACKGROUND_COMMANDS: ReadonlySet<string> = new Set([
+  'aeron.publish',
+  'aeron.acquire',
+  'aeron.commit',
+  'aeron.commitLate',
+  'aeron.join',
+  'aeron.take',
+  'aeron.finish',
+]);
 const copier = new FrozenCopier('request');
 const writer = new PackedWriter();
 
@@ -114,7 +128,12 @@ export interface CommandOptions extends CallOptions {
 
 export const COMMAND_OPTION_NAMES = ['idempotencyKey', ...CALL_OPTION_NAMES];
 
-interface InternalCommandOptions extends CommandOptions {
+interface TracedCallOptions extends CallOptions {
+  /** Default: the active context. */
+  readonly trace?: TraceContext | undefined;
+}
+
+interface InternalCommandOptions extends CommandOptions, TracedCallOptions {
   readonly step?: SinkStep;
   /** Bytes that are sent in place of the empty byte array that ends the input. Don't change them during the call. */
   readonly trailingBytes?: readonly Uint8Array[];
@@ -134,6 +153,7 @@ export interface Registration {
 export class Calls {
   readonly #transport: CallTransport;
   readonly nowMs: () => number;
+  readonly traceSupport: TraceSupport<SendRequestOptions>;
   #nextId = 0;
   /** No command with a lower id is still waiting for its response. */
   #oldestPendingId = 0;
@@ -149,6 +169,7 @@ export class Calls {
   constructor(transport: CallTransport) {
     this.nowMs = transport.host.nowMs;
     this.#transport = transport;
+    this.traceSupport = new TraceSupport(transport, (options) => this.#readFeatureLevel(options));
     transport.useEnvelope({ ...ENVELOPE, pack: (lists) => this.#pack(lists) });
   }
 
@@ -188,6 +209,10 @@ export class Calls {
     try {
       const registration = this.registration ?? (await this.#hello(getOptions()));
       const incarnationId = this.#transport.incarnationId();
+      // A command can't wait for this later, because another one could overtake it.
+      if (hasContextManager()) {
+        await this.traceSupport.learnLevel(getOptions());
+      }
       // Store the registration only after all waiting calls have resumed. Otherwise a new call could overtake them.
       while (this.#waiters.size > 0) {
         this.#waiters.forEach((resolve) => void resolve(registration));
@@ -198,6 +223,22 @@ export class Calls {
       this.#registrationIncarnationId = incarnationId;
     } finally {
       this.#isRegistering = false;
+    }
+  }
+
+  async #readFeatureLevel(options?: SendRequestOptions): Promise<number> {
+    try {
+      const status = await this.sendRequest((id) => ({ type: STATUS, id }), 'status', options);
+      // A standby wraps each response, to add the age of its state.
+      const result = this.#transport.isStandby
+        ? resultOf('status', (status as { outcome: Outcome }).outcome, 'not-applied')
+        : status;
+      return (result as ServiceStatus).featureLevel;
+    } catch (error) {
+      if ((error as CallError).code === 'FORBIDDEN') {
+        return 0;
+      }
+      throw error;
     }
   }
 
@@ -227,7 +268,7 @@ export class Calls {
     if (idempotencyKey !== null && !isValidName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
-    const traceparent = activeTraceparent();
+    const trace = options.trace ?? (BACKGROUND_COMMANDS.has(name) ? undefined : activeTrace());
     const extendsTimeoutOnProgress = options.timeoutMs === undefined;
     const deadlineMs = extendsTimeoutOnProgress ? undefined : this.nowMs() + timeoutMs;
     let expiredCount = 0;
@@ -254,7 +295,7 @@ export class Calls {
         idempotencyKey,
         step,
         name,
-        traceparent,
+        trace: this.traceSupport.acceptedPartOf(trace),
         input: plain,
       });
       // On a retry, the input was decoded from the previous attempt, so it already includes the trailing bytes.
@@ -341,13 +382,15 @@ export class Calls {
     return deadlineMs === undefined ? undefined : Math.max(0, deadlineMs - this.nowMs());
   }
 
-  async query(name: string, schema: Schema, input: unknown, options?: CallOptions): Promise<unknown> {
-    const plain = checkedInput(name, schema, input);
-    return this.sendRequest(
-      (id) => ({ type: QUERY, id, name, traceparent: activeTraceparent(), input: plain }),
-      name,
-      options,
-    );
+  async query(name: string, schema: Schema, input: unknown, options?: TracedCallOptions): Promise<unknown> {
+    let plain = checkedInput(name, schema, input);
+    const wholeTrace = options?.trace ?? activeTrace();
+    if (this.traceSupport.needsLevel(wholeTrace)) {
+      plain = cloneInput(plain);
+      await this.traceSupport.learnLevel(options);
+    }
+    const trace = this.traceSupport.acceptedPartOf(wholeTrace);
+    return this.sendRequest((id) => ({ type: QUERY, id, name, trace, input: plain }), name, options);
   }
 
   /** Sends an idempotent request. @throws CallError. */

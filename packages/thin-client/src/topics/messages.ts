@@ -3,7 +3,6 @@
 
 import { type Bytes, type Duration, isValidName } from '@aeron/base/internal';
 import {
-  activeTraceparent,
   BYTES,
   CallError,
   type DecodedRecord,
@@ -22,7 +21,9 @@ import {
   recyclableCopyOf,
   type Schema,
   storedValueOf,
+  type TraceContext,
   validate,
+  withTrace,
 } from '@aeron/service-protocol/internal';
 import { invalid } from '../session/calls.ts';
 import { parseBoundedDurationMs, parseTimeMs } from './topic-link.ts';
@@ -170,29 +171,27 @@ function unpackedValue(bytes: Uint8Array): unknown {
 /**
  * Encodes a value and its options as a record. The record contains a copy of the value, and can be recycled.
  *
- * @param isTraced whether to add the active span as a header. Cluster members pass false, because each has a different
- *   span, but all must produce identical records.
  * @throws CallError INVALID_INPUT.
  */
 export function encodeMessage(
   schema: Schema | undefined,
   input: unknown,
   { key, id, headers, delay, at }: MessageOptions,
-  isTraced = true,
+  trace?: TraceContext,
 ): Bytes {
   if (schema === VERBATIM) {
     return recyclableCopyOf(plainBytes(input));
   }
-  const traceparent = isTraced ? activeTraceparent() : undefined;
-  const record = encodeRecord({
+  const fields = {
     key: key === undefined ? key : checkedShortString('key', key),
     id: id === undefined ? id : checkedShortString('id', id),
-    headers: checkedHeaders(traceparent === undefined ? headers : { traceparent, ...headers }),
+    headers: checkedHeaders(headers),
     value: schema === undefined ? plainBytes(input) : packedBytes(schema, input),
     isPacked: schema !== undefined,
     delayMs: delay === undefined ? delay : parseBoundedDurationMs('delay', delay, 0),
     atMs: at === undefined ? at : parseTimeMs('at', at),
-  });
+  };
+  const record = encodeRecord(withTrace(fields, trace));
   if (delay !== undefined && at !== undefined) {
     throw invalid(
       `a message can have the delay option or the at option, but not both: delay=${delay} at=${at.toISOString()}`,

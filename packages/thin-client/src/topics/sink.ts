@@ -201,7 +201,7 @@ class Sink {
     const sent = messages.map(async ({ offset, value, headers }) => {
       const step = { ...this.#consumerRef, epoch, from: to, to: offset + 1 };
       to = step.to;
-      await inConsumerSpan({ ...this.#consumerRef, offset, traceparent: headers.traceparent }, () =>
+      await inConsumerSpan({ ...this.#consumerRef, offset, headers }, () =>
         link.calls.command(name, schema, value, { ...NO_TIMEOUT, step }),
       );
     });

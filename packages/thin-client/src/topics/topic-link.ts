@@ -252,7 +252,7 @@ export class TopicLink {
     options?: SendRequestOptions,
   ): Promise<CallResult<Name>> {
     const result = await this.calls.sendRequest(
-      (id) => ({ type: QUERY, id, name, traceparent: undefined, input }),
+      (id) => ({ type: QUERY, id, name, trace: undefined, input }),
       name,
       options,
     );

@@ -5,6 +5,7 @@
  */
 
 import {
+  activeTrace,
   CallError,
   type ConsumerInfo,
   type ConsumerProgress,
@@ -99,7 +100,12 @@ class TopicHandle {
         rejectUnknownOptions('publish', options, PUBLISH_OPTION_NAMES);
       }
       this.#link.requireLeader('publish');
-      const record = encodeMessage(isSchema(this.#schemaOrEvents) ? this.#schemaOrEvents : undefined, value, options);
+      const record = encodeMessage(
+        isSchema(this.#schemaOrEvents) ? this.#schemaOrEvents : undefined,
+        value,
+        options,
+        activeTrace(),
+      );
       return this.#producerOf(this.name).publish(record, options);
     } catch (error) {
       return this.#link.host.yielder.settleFairly(Promise.reject(error));
@@ -239,7 +245,12 @@ class TopicHandle {
       throw invalid(`a handler can publish only to a topic that was opened by the same client: topic=${this.name}`);
     }
     rejectUnknownOptions('publish in a handler', options, HANDLER_PUBLISH_OPTIONS);
-    const record = encodeMessage(isSchema(topic.#schemaOrEvents) ? topic.#schemaOrEvents : undefined, value, options);
+    const record = encodeMessage(
+      isSchema(topic.#schemaOrEvents) ? topic.#schemaOrEvents : undefined,
+      value,
+      options,
+      activeTrace(),
+    );
     return { topic: topic.name, record };
   }
 

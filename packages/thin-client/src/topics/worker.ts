@@ -352,7 +352,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         }
         const record = decodeRecord(batch.records, start);
         const message = Object.assign(new Delivery(inFlight, this), decode(record, offset, timeMs, undefined));
-        const span = { topic, consumer, offset, traceparent: record.headers.traceparent };
+        const span = { topic, consumer, offset, headers: record.headers };
         result = this.#inContext(() => inConsumerSpan(span, () => handle(message as never)));
       }
     } catch (error) {

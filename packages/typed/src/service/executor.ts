@@ -8,6 +8,7 @@ import { earlierNameOf, isValidName, mixHashString, mixHashWord, withFields } fr
 import {
   appendOptional,
   CALL_ERRORS,
+  callNameOf,
   decodeRequest,
   type EffectiveRules,
   EVENTS_TOPIC,
@@ -30,14 +31,18 @@ import {
   type Rules,
   type Schema,
   storedInputOf,
+  TRACE_CONTEXT_LEVEL,
+  type TraceContext,
   validate,
   withEffectiveLimits,
+  withinFeatureLevel,
+  withTrace,
 } from '@aeron/service-protocol/internal';
 import { rejectUnknownOptions } from '@aeron/thin-client/internal';
 import { type Execution, Rejection, reject, rejection, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import { type Activation, activationOf, mayHaveEarlierNames, withCurrentNames } from '../machine/earlier-entries.ts';
 import type { Replies } from '../machine/replies.ts';
-import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';
+import { type ServiceState, timerHeapBytesOf } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { claimServiceTopics, requirePublishCapacity, serviceRecordOf } from '../topics/service/service-topics.ts';
 import type { TimeEstimate } from '../topics/service/time-estimate.ts';
@@ -110,6 +115,10 @@ export class Executor implements TopicHost {
   /** It is computed on first use, because an executor is created before its version becomes active. */
   #activation: Activation | undefined;
   #caller = '';
+  /** The trace context of the running command or timer, as it was logged. Its events and messages get a copy. */
+  #trace: TraceContext | undefined;
+  /** The context for new timers. A timer passes on none, or one that repeats itself would extend a trace forever. */
+  #timerTrace: TraceContext | undefined;
   #isInLog = false;
   /** Whether the current call has passed the permission check and the validation of its input. */
   #hasReachedHandler = false;
@@ -150,20 +159,28 @@ export class Executor implements TopicHost {
 
   /** Decodes a request from the log. @returns undefined if it is malformed. */
   decodeLogged(message: unknown): Request | undefined {
-    const request = decodeRequest(message);
+    const request = withinFeatureLevel(decodeRequest(message), this.#state.scalars.featureLevel);
     return request !== undefined && mayHaveEarlierNames(this.#currentActivation(), this.#state.scalars.featureLevel)
       ? withCurrentNames(request)
       : request;
   }
 
   /** Runs a command or a timer. */
-  apply(kind: Exclude<HandlerKind, 'queries'>, name: string, input: unknown, caller = ''): Execution {
+  apply(
+    kind: Exclude<HandlerKind, 'queries'>,
+    name: string,
+    input: unknown,
+    caller = '',
+    trace?: TraceContext,
+  ): Execution {
     const handler = this.rules[kind].get(name);
     if (handler === undefined) {
       return this.#unknownHandler(kind, name);
     }
     const tables = this.#tables;
     const isCommand = kind === 'commands';
+    this.#trace = this.#state.scalars.featureLevel >= TRACE_CONTEXT_LEVEL ? trace : undefined;
+    this.#timerTrace = isCommand ? this.#trace : undefined;
     this.#effects = undefined;
     const { heapBytes } = tables;
     tables.begin();
@@ -189,6 +206,9 @@ export class Executor implements TopicHost {
     } catch (thrown) {
       tables.rollBack();
       return { ...this.#failedExecution(thrown), hasRun: this.#hasReachedHandler };
+    } finally {
+      this.#trace = undefined;
+      this.#timerTrace = undefined;
     }
     this.#addToResultHash(resultCopier.hash);
     tables.commit();
@@ -517,7 +537,9 @@ export class Executor implements TopicHost {
         withFields`an event key must be 1 to ${MAX_KEY_LENGTH} bytes: name=${name}`,
       );
     }
-    const record = encodeRecord({ key, id: undefined, headers: NO_HEADERS, value, isPacked: true });
+    const record = encodeRecord(
+      withTrace({ key, id: undefined, headers: NO_HEADERS, value, isPacked: true }, this.#trace),
+    );
     if (record.length > MAX_RECORD_LENGTH) {
       const details = withFields`name=${name} length=${record.length} maxLength=${MAX_RECORD_LENGTH}`;
       throw new AeronError('INVALID_ARGUMENT', withFields`the event is too large: ${details}`);
@@ -535,7 +557,7 @@ export class Executor implements TopicHost {
   #publish(topic: string, value: unknown, options: object | undefined): void {
     const effects = this.#beginEffect('publish');
     const { topics, work } = this.#state;
-    const record = serviceRecordOf(this.rules, topic, value, options);
+    const record = serviceRecordOf(this.rules, topic, value, options, this.#trace);
     const publisher = this.#caller;
     work.spend(workOfBytes(record.length));
     effects.actions.push(() => topics.append(topics.get(topic), record, 1, this.entryContext, publisher));
@@ -558,10 +580,11 @@ export class Executor implements TopicHost {
     const schedule = (name: string, schema: Schema, input: unknown): number => {
       const effects = this.#beginEffect('scheduling a timer');
       const what = `input of the timer ${name}`;
-      const timer = appendOptional([name], copier.copy(storedInputOf(schema, input, what), what, MAX_VALUE_LENGTH));
+      const callName = callNameOf(name, this.#timerTrace);
+      const timer = appendOptional([callName], copier.copy(storedInputOf(schema, input, what), what, MAX_VALUE_LENGTH));
       this.#state.work.spend(workOfBytes(copier.length));
       effects.hash = mixHashWord(mixHashString(effects.hash, `${name} ${delayMs}`), copier.hash);
-      const heapBytes = TIMER_LENGTH + copier.heapBytes;
+      const heapBytes = timerHeapBytesOf(callName, copier.heapBytes);
       effects.timerHeapDeltaBytes += heapBytes;
       const timerId = scalars.lastTimerId + ++effects.timerCount;
       const deadline = deadlineOf(cluster, this.nowMs + Math.ceil(delayMs));

@@ -148,7 +148,7 @@ export class Observer {
   }
 
   /** Runs a call in a tracing span. Only the leader's span is recorded, although all members run each command. */
-  #trace(name: string, { traceparent, caller }: Call, execute: () => Execution): Execution {
+  #trace(name: string, { trace, caller }: Call, execute: () => Execution): Execution {
     const tracer = currentTracer();
     if (tracer === undefined || !hasContextManager()) {
       return execute();
@@ -159,7 +159,7 @@ export class Observer {
     // divergence check between members.
     this.#cluster.asQuery(() => (isLeader = true));
     const options = { kind: SPAN.server, attributes: { 'aeron.caller': caller, 'aeron.log_position': logPosition } };
-    return tracer.startActiveSpan(name, options, parentContextOf(traceparent, isLeader), (span) => {
+    return tracer.startActiveSpan(name, options, parentContextOf(trace, isLeader), (span) => {
       const execution = execute();
       if (execution.outcome.code !== null) {
         span.setStatus({ code: SPAN.error, message: execution.outcome.code });

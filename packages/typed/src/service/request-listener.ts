@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The callbacks from the replicated part of a typed service to its member-local part, such as metrics. */
 
-import type { HandlerCall, HandlerKind, Outcome } from '@aeron/service-protocol/internal';
+import type { HandlerCall, HandlerKind, Outcome, TraceContext } from '@aeron/service-protocol/internal';
 import type { Execution } from '../machine/budgets.ts';
 
 /** A command, a query or a timer, as it was received. */
@@ -11,7 +11,7 @@ export interface Call {
   readonly caller: string;
   readonly input: unknown;
   readonly idempotencyKey: string | null;
-  readonly traceparent: string | undefined;
+  readonly trace: TraceContext | undefined;
 }
 
 export interface BuiltInCall extends Pick<Call, 'name' | 'caller' | 'input'> {
@@ -37,9 +37,9 @@ export interface RequestListener {
 
 export function callOf(
   kind: HandlerKind,
-  { name, input, traceparent }: Omit<HandlerCall, 'id'>,
+  { name, input, trace }: Omit<HandlerCall, 'id'>,
   caller: string,
   idempotencyKey: string | null = null,
 ): Call {
-  return { kind, name, caller, input, idempotencyKey, traceparent };
+  return { kind, name, caller, input, idempotencyKey, trace };
 }

@@ -132,9 +132,9 @@ export class Requests {
   }
 
   onTimer(timerId: number): void {
-    onTimerEvent(this.#dependencies, timerId, (name, input) => {
-      const execute = (): Execution => this.#dependencies.executor.apply('timers', name, input);
-      const execution = this.#listener.run(callOf('timers', { name, input, traceparent: undefined }, ''), execute);
+    onTimerEvent(this.#dependencies, timerId, (name, input, trace) => {
+      const execute = (): Execution => this.#dependencies.executor.apply('timers', name, input, '', trace);
+      const execution = this.#listener.run(callOf('timers', { name, input, trace }, ''), execute);
       this.#listener.onChange();
       return execution;
     });

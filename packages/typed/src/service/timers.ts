@@ -10,6 +10,7 @@ import {
   deadlineOf,
   TIME_AHEAD_TIMER_ID,
 } from '@aeron/cluster/internal';
+import { nameOf, type TraceContext, traceOf } from '@aeron/service-protocol/internal';
 import type { Execution } from '../machine/budgets.ts';
 import { onTopicsTimer, TOPICS_TIMER_ID } from '../topics/service/topic-timer.ts';
 import type { RequestDependencies } from './executor.ts';
@@ -24,7 +25,7 @@ const MAX_RESUMED_TIMERS_PER_ENTRY = 8;
 /** The base retry delay for a timer whose topic is full. It grows by 1 ms per timer, to avoid flooding the log. */
 const TOPIC_FULL_RETRY_MS = 1000;
 
-type TimerRunner = (name: string, input: unknown) => Execution;
+type TimerRunner = (name: string, input: unknown, trace: TraceContext | undefined) => Execution;
 
 export function onTimerEvent(dependencies: RequestDependencies, timerId: number, run: TimerRunner): void {
   const { postponedTimers, scalars, timers } = dependencies.state;
@@ -77,7 +78,8 @@ function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: 
   if (timer === undefined) {
     return;
   }
-  const execution = run(timer[0], timer[1]);
+  const name = nameOf(timer[0]);
+  const execution = run(name, timer[1], traceOf(timer[0]));
   if (execution.outcome.code === 'DISK_FULL') {
     state.timers.set(timerId, timer, heapBytes);
     state.postponedTimers.add(timerId);
@@ -87,6 +89,6 @@ function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: 
     state.timers.set(timerId, timer, heapBytes);
     replies.request(() => cluster.scheduleTimer(timerId, deadline));
   } else {
-    replies.recordAnyError(execution, `the timer ${timer[0]} was dropped`);
+    replies.recordAnyError(execution, `the timer ${name} was dropped`);
   }
 }

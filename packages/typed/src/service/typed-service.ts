@@ -52,7 +52,9 @@ export interface TypedServiceOptions extends MemberCredentials {
 /**
  * Creates the service that runs a definition in a container. A module for `aeron-cluster` exports it like this:
  *
- *     export const createService = () => createTypedService(ledger);
+ * ```ts
+ * export const createService = () => createTypedService(ledger);
+ * ```
  */
 export function createTypedService(service: Definition, options: MemberCredentials = {}): ClusteredService {
   checkDeclaration('createTypedService', options, ['credentialsSupplier']);

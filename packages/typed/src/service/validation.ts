@@ -9,6 +9,7 @@
 
 import type { ClientSession } from '@aeron/cluster';
 import { DISK_EXHAUSTED, ENTRY_OVERHEAD_LENGTH } from '@aeron/cluster/internal';
+import { NS_PER_MS, TokenBucket } from '@aeron/core/internal';
 import {
   ANNOUNCE,
   BUILT_IN_CALLS,
@@ -32,6 +33,7 @@ import {
   type Rules,
   responseIdOf,
   STATUS,
+  withinFeatureLevel,
 } from '@aeron/service-protocol/internal';
 import { unpackOutcome } from '../machine/budgets.ts';
 import { CallerQuotas, formatUsage, highestUsageOf, type Usage } from '../machine/caller-quotas.ts';
@@ -41,7 +43,7 @@ import { rejectionOfStep } from '../topics/service/sink-step.ts';
 import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 
 /** The per-session rate limit for requests that may enter the log without any permission, such as HELLO. */
-const TOKEN_REFILL_INTERVAL_NS = 1e9;
+const TOKENS_PER_SECOND = 1;
 const TOKEN_BUCKET_SIZE = 8;
 /** The fraction of the disk reserve that one caller's consumer calls may use. Its other calls get the same again. */
 const CALLER_RESERVE_FRACTION = 1 / 32;
@@ -79,8 +81,8 @@ export class Validation {
   readonly #dependencies: RequestDependencies;
   readonly #newestRules: Rules;
   readonly #respondToQuery: QueryResponder;
-  /** Each session's token bucket for requests that need no permission, stored as the time when it is full again. */
-  readonly #bucketFullAtNs = new WeakMap<ClientSession, number>();
+  /** Each session's token bucket for requests that need no permission. */
+  readonly #buckets = new WeakMap<ClientSession, TokenBucket>();
   /**
    * The bytes that each caller added to the log while the disk was full. Consumer calls have a separate quota, so that
    * they can't use up the quota for calls that delete data.
@@ -173,7 +175,7 @@ export class Validation {
       if (state.work.total > maxTotalWork) {
         return;
       }
-      const decoded = decodeRequest(each);
+      const decoded = withinFeatureLevel(decodeRequest(each), state.scalars.featureLevel);
       const request = each === message || decoded?.type === COMMAND ? decoded : undefined;
       yield { id: responseIdOf(each), request, decision: this.#decide(session, request) };
     }
@@ -282,13 +284,9 @@ export class Validation {
   }
 
   #tryAcquireToken(session: ClientSession): boolean {
-    const nowNs = this.#dependencies.cluster.aeron.platform.clock.nanoTime();
-    const bucketFullAtNs = Math.max(this.#bucketFullAtNs.get(session) ?? nowNs, nowNs) + TOKEN_REFILL_INTERVAL_NS;
-    const isAllowed = bucketFullAtNs <= nowNs + TOKEN_BUCKET_SIZE * TOKEN_REFILL_INTERVAL_NS;
-    if (isAllowed) {
-      this.#bucketFullAtNs.set(session, bucketFullAtNs);
-    }
-    return isAllowed;
+    const bucket = this.#buckets.get(session) ?? new TokenBucket(TOKENS_PER_SECOND, TOKEN_BUCKET_SIZE);
+    this.#buckets.set(session, bucket);
+    return bucket.take(this.#dependencies.cluster.aeron.platform.clock.nanoTime() / NS_PER_MS);
   }
 }
 

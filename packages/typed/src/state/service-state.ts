@@ -15,6 +15,7 @@ import {
   type Announcement,
   announcementFields,
   appendOptional,
+  type CallName,
   decodeAnnouncement,
   decodeRequest,
   type EffectiveRules,
@@ -27,6 +28,7 @@ import {
   type Rules,
   requestFields,
   type ServiceLimits,
+  traceOf,
   withEffectiveLimits,
 } from '@aeron/service-protocol/internal';
 import { WorkMeter } from '../machine/budgets.ts';
@@ -49,10 +51,12 @@ import { Topics } from '../topics/store/topics.ts';
 import { OrderedMap } from './ordered-map.ts';
 import { TableStore } from './tables.ts';
 
-export type StoredTimer = readonly [name: string, input?: unknown];
+export type StoredTimer = readonly [name: CallName, input?: unknown];
 
 /** The heap size of one timer in bytes, including its entry in the consensus module of the same process. */
-export const TIMER_LENGTH = 512;
+const TIMER_LENGTH = 512;
+/** The heap size of one header of a timer's trace context, apart from its characters. */
+const TRACE_HEADER_LENGTH = 128;
 const copier = new FrozenCopier('state', updateCrc32);
 
 const SCALARS_CODEC = storedCodec<Partial<ServiceState['scalars']>>({
@@ -80,6 +84,14 @@ const SCALARS_CODEC = storedCodec<Partial<ServiceState['scalars']>>({
   timeAheadUntilMs: 'timeAheadUntilMs',
   wallStepMs: 'wallStepMs',
 });
+
+export function timerHeapBytesOf(name: CallName, inputHeapBytes: number): number {
+  let bytes = TIMER_LENGTH + inputHeapBytes;
+  for (const [header, value] of Object.entries(traceOf(name) ?? {})) {
+    bytes += TRACE_HEADER_LENGTH + header.length + value.length;
+  }
+  return bytes;
+}
 
 export class ServiceState {
   /** The feature levels that this member can run. This field is not replicated. */
@@ -218,7 +230,7 @@ export class ServiceState {
         return (timerId, [name, storedInput]: StoredTimer) => {
           // The copy also ensures that byte arrays no longer point into the chunk of the snapshot.
           const input = copier.copy(storedInput, 'input of a timer', MAX_VALUE_LENGTH);
-          this.timers.set(timerId, appendOptional([name], input), TIMER_LENGTH + copier.heapBytes);
+          this.timers.set(timerId, appendOptional([name], input), timerHeapBytesOf(name, copier.heapBytes));
         };
       case 'postponedTimers':
         return (_index, timerId) => this.postponedTimers.add(timerId);

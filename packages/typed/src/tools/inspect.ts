@@ -95,7 +95,7 @@ function withCustomJson(info: object): object {
 }
 
 function callRecord(pastCall: PastCall) {
-  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isDuplicate, traceparent } = pastCall;
+  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isDuplicate, trace } = pastCall;
   const { outcome } = pastCall;
   return {
     logPosition,
@@ -107,7 +107,7 @@ function callRecord(pastCall: PastCall) {
       : { error: { code: outcome.code, message: failureMessage(outcome), data: outcome.data } }),
     idempotencyKey: idempotencyKey ?? undefined,
     isDuplicate,
-    traceparent,
+    traceparent: trace?.['traceparent'],
   };
 }
 

@@ -2,7 +2,7 @@
 /** The real implementation of `Platform` for the current thread, based on Node and the operating system. */
 
 import diagnosticsChannel from 'node:diagnostics_channel';
-import { INT32_MAX, realTime } from '@aeron/base/internal';
+import { INT32_MAX, realTime, withoutTrace } from '@aeron/base/internal';
 import type { DiagnosticChannel, Diagnostics, Platform, Scheduler } from '../platform.ts';
 import { NodeClock } from './clock.ts';
 import { BatchTransport } from './datagram/batch-transport.ts';
@@ -65,13 +65,16 @@ interface Handle {
   cancel(): void;
 }
 
-/** Schedules callbacks with the real timers, even if a test has replaced the global ones. */
+/**
+ * Schedules callbacks with the real timers, even if a test has replaced the global ones. They drive loops that serve all
+ * requests, so they leave the trace of the request that woke the loop.
+ */
 export class NodeScheduler implements Scheduler {
   /** Wakes the event loop, which could otherwise sleep while an unref'd `setImmediate` callback is pending. */
   #wakeTimer: NodeJS.Timeout | undefined;
 
   soon(callback: () => void, keepAlive = true): unknown {
-    const immediate = realTime.setImmediate(callback);
+    const immediate = withoutTrace(() => realTime.setImmediate(callback));
     if (!keepAlive) {
       immediate.unref();
       this.#wakeTimer = this.#wakeTimer?.refresh() ?? realTime.setTimeout(() => undefined, 1).unref();
@@ -81,7 +84,9 @@ export class NodeScheduler implements Scheduler {
 
   after(delayMs: number, callback: () => void, keepAlive: boolean): unknown {
     // Cap the delay at INT32_MAX ms (almost 25 days), because Node fires a timer with a longer delay immediately.
-    const timeout = realTime.setTimeout(callback, Math.min(Math.max(1, Math.ceil(delayMs)), INT32_MAX));
+    const timeout = withoutTrace(() =>
+      realTime.setTimeout(callback, Math.min(Math.max(1, Math.ceil(delayMs)), INT32_MAX)),
+    );
     if (!keepAlive) {
       timeout.unref();
     }

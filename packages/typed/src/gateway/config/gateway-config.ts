@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { BlockList, isIP } from 'node:net';
 import { ConfigurationError, Expect, type MessageText, type OptionKinds, withFields } from '@aeron/base/internal';
 import { PORT_MAX } from '@aeron/core/internal';
-import { allowsPlaintext, checkDeclaration, type Rules } from '@aeron/service-protocol/internal';
+import { allowsPlaintext, checkDeclaration, type Rules, traceHeaderNames } from '@aeron/service-protocol/internal';
 import { GATEWAY_LIMITS } from './limits.ts';
 import type { GatewayOptions, IdentityProvider } from './options.ts';
 import { describeService, type ServiceDescription } from './service-description.ts';
@@ -43,6 +43,8 @@ export interface GatewayConfig extends Pick<GatewayOptions, 'tls' | 'peersFile' 
   readonly service: ServiceDescription;
   /** The name of the BroadcastChannel on which `serveInputChecks` listens. */
   readonly checkChannel: string;
+  /** The HTTP headers that carry a trace. The gateway's thread can't ask the application's propagator itself. */
+  readonly traceHeaderNames: readonly string[];
 }
 
 type Subnet = readonly [address: string, prefixLength: number, family: 'ipv4' | 'ipv6'];
@@ -118,6 +120,7 @@ export function resolveGatewayConfig(option: true | string | GatewayOptions, inf
     isDefaultPort: options.address === undefined,
     connectsAtStart: options.address !== undefined,
     cluster: info.cluster,
+    traceHeaderNames: traceHeaderNames(),
     tls,
     proxies: proxies.map(parseProxySubnet),
     origins,

@@ -218,7 +218,7 @@ export class EventStream implements Peer, Task, EventCacheUser {
       type: QUERY,
       id: ++this.#readId,
       name: 'aeron.read',
-      traceparent: undefined,
+      trace: undefined,
       input,
     });
     this.#isPaused = false;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One HTTP request and its response, with limits on the time and the memory that they may use. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { CallError } from '@aeron/service-protocol/internal';
+import { CallError, type TraceContext, traceContextOf } from '@aeron/service-protocol/internal';
 import { type AccessControl, ClientAccess } from '../access/access-control.ts';
 import { asCallError, rejection, rejectionMessage } from '../access/rejection.ts';
 import type { SocketState } from '../access/sockets.ts';
@@ -50,6 +50,12 @@ export class Exchange extends ClientAccess {
   /** Aborts when the client disconnects, or when the gateway ends the request. */
   get signal(): AbortSignal {
     return this.#abortController.signal;
+  }
+
+  /** The trace context in the request's headers. */
+  get trace(): TraceContext | undefined {
+    const { headers } = this.request;
+    return traceContextOf(this.accessControl.config.traceHeaderNames.map((name) => [name, headers[name]]));
   }
 
   /** Runs the request, which counts against the caller's quotas until the work ends, even if the client disconnects. */

@@ -94,6 +94,7 @@ const publish = route({
   result: objectOf({ offset: COUNT.schema, isDuplicate: FLAG.schema }),
   async run(call, { topic, 'idempotency-key': id, key, headers, delay, at, owner }) {
     const { link, signal, body, mediaType } = call;
+    const { trace } = call.exchange;
     const isJson = mediaType === JSON_TYPE;
     const optionsOf = () => ({
       id,
@@ -106,8 +107,8 @@ const publish = route({
     let record: Uint8Array | undefined;
     const encodeRecordOnce = (): Uint8Array => {
       record ??= isJson
-        ? encodeMessage(ANY_VALUE, parseJson(body), optionsOf())
-        : encodeMessage(undefined, body, optionsOf());
+        ? encodeMessage(ANY_VALUE, parseJson(body), optionsOf(), trace)
+        : encodeMessage(undefined, body, optionsOf(), trace);
       return record;
     };
     const send = async (opened: OpenedTopic) => {
@@ -120,7 +121,8 @@ const publish = route({
         );
       }
       const validatedRecord = encodeRecordOnce();
-      const records = encoding === 'bytes' && isJson ? encodeMessage(undefined, body, optionsOf()) : validatedRecord;
+      const records =
+        encoding === 'bytes' && isJson ? encodeMessage(undefined, body, optionsOf(), trace) : validatedRecord;
       const { offset, duplicates } = await link.command('aeron.publish', { topic, records }, { signal });
       return { offset: duplicates[0]?.offset ?? offset, isDuplicate: duplicates.length > 0 };
     };

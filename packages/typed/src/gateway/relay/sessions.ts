@@ -177,7 +177,7 @@ export class Sessions implements UpstreamListener {
     if (onOutcome !== undefined && session.id !== undefined) {
       session.pendingQueries.set(id, onOutcome);
     }
-    const message = encode(requestFields({ type: QUERY, id, name, traceparent: undefined, input })).slice();
+    const message = encode(requestFields({ type: QUERY, id, name, trace: undefined, input })).slice();
     const queued = this.send(session, message, true, name === 'aeron.follow' ? id : undefined);
     return () => {
       session.pendingQueries.delete(id);

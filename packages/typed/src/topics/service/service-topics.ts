@@ -2,7 +2,7 @@
 /** The topics to which the handlers of a service publish. See docs/internals/typed-services.md#consumers. */
 import { AeronError } from '@aeron/core';
 import { fail, withFields } from '@aeron/core/internal';
-import type { EffectiveRules, Rules } from '@aeron/service-protocol/internal';
+import type { EffectiveRules, Rules, TraceContext } from '@aeron/service-protocol/internal';
 import { encodeMessage, rejectUnknownOptions } from '@aeron/thin-client/internal';
 import { type Execution, Rejection } from '../../machine/budgets.ts';
 import { DEFAULT_SETTINGS, rootOf } from '../store/topic.ts';
@@ -52,7 +52,13 @@ export function claimServiceTopics(topics: Topics, host: TopicHost): void {
 }
 
 /** Builds the record for a handler's `publish`. It needs no message id, because a handler runs only once. */
-export function serviceRecordOf(rules: Rules, topic: string, value: unknown, options: object = {}): Uint8Array {
+export function serviceRecordOf(
+  rules: Rules,
+  topic: string,
+  value: unknown,
+  options: object | undefined,
+  trace: TraceContext | undefined,
+): Uint8Array {
   const schema = rules.publishes.get(topic);
   if (schema === undefined) {
     throw new AeronError(
@@ -61,7 +67,7 @@ export function serviceRecordOf(rules: Rules, topic: string, value: unknown, opt
     );
   }
   rejectUnknownOptions('publish', options, ['key', 'headers']);
-  return encodeMessage(schema === 'bytes' ? undefined : schema, value, options, false);
+  return encodeMessage(schema === 'bytes' ? undefined : schema, value, options ?? {}, trace);
 }
 
 /** Checks that the topics have room. @throws Rejection LIMIT_REACHED, with `waitsForCapacity` set. */
