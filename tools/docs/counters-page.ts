@@ -3,8 +3,14 @@
 
 import { SERVICE_METRIC_PREFIX } from '../../packages/cluster/src/launcher/node-health.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../../packages/cluster/src/status/service-metrics.ts';
-import { type CounterFamily, findFamily } from '../../packages/codecs/src/metrics/counter-families.ts';
+import {
+  type CounterFamily,
+  findFamily,
+  STREAM_LOAD_FAMILIES,
+  STREAMS_FAMILY,
+} from '../../packages/codecs/src/metrics/counter-families.ts';
 import { prometheusName } from '../../packages/codecs/src/metrics/prometheus.ts';
+import { MAX_REPORTED_STREAMS } from '../../packages/codecs/src/metrics/stream-loads.ts';
 import {
   ARCHIVE_COUNTERS,
   type ArchiveCounterKeyKind,
@@ -44,6 +50,19 @@ You can [export them as metrics](../guides/operating/monitoring.md#metrics-for-p
 
 A \`count\` only increases. A \`gauge\` can also decrease. Metrics convert ns and ms to seconds. Two metrics do not come from counters: \`aeron_up\`, and
 \`aeron_driver_heartbeat_age_seconds\`.`;
+
+const STREAMS = `## Lag and backpressure
+
+These metrics are derived from the positions of all publications and subscriptions with the same \`stream_id\` and \`media\`. Only the ${MAX_REPORTED_STREAMS} streams with backpressure
+or the most lag have series. A publisher's position is updated about once a second. Positions include frame headers.
+
+${markdownTable(
+  ['metric', 'meaning'],
+  [STREAMS_FAMILY, ...Object.values(STREAM_LOAD_FAMILIES)].map((family) => [
+    `\`${prometheusName(family, 'aeron')}\``,
+    family.help,
+  ]),
+)}`;
 
 const SYSTEM = `## System counters
 
@@ -109,6 +128,7 @@ const KEY_NAMES: Readonly<Record<CounterKeyKind, string>> = {
 export function countersPage(): string {
   return [
     INTRODUCTION,
+    STREAMS,
     SYSTEM,
     markdownTable(['id', 'label', 'kind', 'meaning', 'metric'], SYSTEM_COUNTERS.map(systemRow)),
     DRIVER,

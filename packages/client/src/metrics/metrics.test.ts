@@ -128,9 +128,11 @@ describe('Prometheus metrics', () => {
   it('work with OpenMetrics, which renames counters', async () => {
     const { harness } = await openCounters();
     const registry = openMetricsRegistry();
-    registerPrometheusMetrics(registry, harness.aeron);
+    const remove = registerPrometheusMetrics(registry, harness.aeron);
     const text = await registry.metrics();
     expect(text).toContain('# TYPE aeron_bytes_sent counter\naeron_bytes_sent_total 4096');
+    remove();
+    expect(registry.getMetricsAsArray()).toEqual([]);
     await harness.aeron.close();
   });
 
@@ -182,7 +184,7 @@ describe('Prometheus metrics', () => {
     const names = COUNTER_FAMILIES.map((family) => prometheusName(family, 'aeron'));
     expect(new Set(names).size).toBe(names.length);
     expect(names.length).toBe(
-      SYSTEM_COUNTERS.length + [DRIVER_COUNTERS, ARCHIVE_COUNTERS, CLUSTER_COUNTERS].flatMap(Object.keys).length + 5,
+      SYSTEM_COUNTERS.length + [DRIVER_COUNTERS, ARCHIVE_COUNTERS, CLUSTER_COUNTERS].flatMap(Object.keys).length + 10,
     );
     expect(
       names.filter((name) => !/^aeron(_[a-z0-9]+)+$/.test(name) || /bytes.*bytes|total.*total/.test(name)),
@@ -191,6 +193,42 @@ describe('Prometheus metrics', () => {
 });
 
 describe('OpenTelemetry metrics', () => {
+  it('lose the series of a closed counter, of a dead driver and of a stopped export, in each reader', async () => {
+    const { harness, counter, driver } = await openCounters();
+    const readers = [0, 1].map(
+      () =>
+        new PeriodicExportingMetricReader({
+          exporter: new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE),
+          exportIntervalMillis: 3_600_000,
+        }),
+    );
+    const provider = new MeterProvider({ readers });
+    const source = { countersReader: harness.aeron.countersReader, driverHeartbeatAgeMs: 0 };
+    const stop = observeOpenTelemetryMetrics(provider.getMeter('aeron'), source);
+    const collect = async () => {
+      const results = [];
+      for (const reader of readers) {
+        const metrics = (await reader.collect()).resourceMetrics.scopeMetrics.flatMap((scope) => scope.metrics);
+        results.push(
+          Object.fromEntries(metrics.map(({ descriptor, dataPoints }) => [descriptor.name, dataPoints[0]?.value])),
+        );
+      }
+      expect(results[1]).toEqual(results[0]);
+      return results[0];
+    };
+    expect(await collect()).toMatchObject({ 'aeron.counter': 17, 'aeron.bytes_sent': 4096 });
+    driver.counters.free(counter.id);
+    expect(await collect()).not.toHaveProperty(['aeron.counter']);
+    source.driverHeartbeatAgeMs = 60_000;
+    expect(await collect()).toEqual({ 'aeron.up': 0, 'aeron.driver_heartbeat_age': 60 });
+    source.driverHeartbeatAgeMs = 0;
+    expect(await collect()).toMatchObject({ 'aeron.up': 1, 'aeron.bytes_sent': 4096 });
+    stop();
+    expect(await collect()).toEqual({});
+    await harness.aeron.close();
+    await provider.shutdown();
+  });
+
   it('show the counters at the time of the collection', async () => {
     const { harness } = await openCounters();
     const exporter = new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE);

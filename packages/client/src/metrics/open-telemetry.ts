@@ -15,6 +15,7 @@ import {
   readSamples,
 } from '@aeron/codecs/internal-metrics';
 import { checkArgument, Expect } from '@aeron/core/internal';
+import { forgetSeries } from './forget-series.ts';
 
 interface InstrumentOptions {
   readonly description: string;
@@ -41,13 +42,18 @@ export interface OpenTelemetryMeter {
   removeBatchObservableCallback(callback: BatchCallback, instruments: unknown[]): void;
 }
 
+interface Series {
+  readonly instrument: unknown;
+  readonly attributes: CounterLabels;
+}
+
 /** Units in UCUM notation, as OpenTelemetry requires. */
 const UNITS = { bytes: 'By', seconds: 's' } as const;
 
 /**
  * Exports the counters of a driver through a meter.
  *
- * @returns a function that stops the export. The instruments remain, because a meter can't remove them.
+ * @returns a function that stops the export, and removes its series.
  */
 export function observeOpenTelemetryMetrics(
   meter: OpenTelemetryMeter,
@@ -65,15 +71,31 @@ export function observeOpenTelemetryMetrics(
       createInstruments(meter, family, prefix),
     ]),
   );
+  let observed = new Map<string, Series>();
+  const replaceObserved = (current: Map<string, Series>): void => {
+    for (const [key, { instrument, attributes }] of observed) {
+      if (!current.has(key)) {
+        forgetSeries(instrument, attributes);
+      }
+    }
+    observed = current;
+  };
   const observe: BatchCallback = (result) => {
+    const current = new Map<string, Series>();
     for (const sample of readSamples(source, customCounterFamilies, filter)) {
       const attributes = { ...attributesOf(sample.labels), ...commonAttributes };
-      result.observe(instruments.get(sample.family)?.[sample.suffix ?? 'value'] as never, sample.value, attributes);
+      const instrument = instruments.get(sample.family)?.[sample.suffix ?? 'value'];
+      result.observe(instrument as never, sample.value, attributes);
+      current.set(JSON.stringify([sample.family.nameParts, sample.suffix, sample.labels]), { instrument, attributes });
     }
+    replaceObserved(current);
   };
   const allInstruments = [...instruments.values()].flatMap(Object.values);
   meter.addBatchObservableCallback(observe, allInstruments);
-  return () => meter.removeBatchObservableCallback(observe, allInstruments);
+  return () => {
+    meter.removeBatchObservableCallback(observe, allInstruments);
+    replaceObserved(new Map());
+  };
 }
 
 /** OpenTelemetry has no observable histogram, so a histogram becomes three counters, as in Prometheus. */

@@ -95,6 +95,39 @@ export const CLUSTER_READY_FAMILY: CounterFamily = createFamily({
   doc: '1 if the member is the leader, or has caught up with a leader.',
 });
 
+/** The number of stream ids in use, which may be more than have series. */
+export const STREAMS_FAMILY: CounterFamily = createFamily({
+  name: 'STREAMS',
+  kind: 'gauge',
+  doc: 'Number of streams, by stream id and media.',
+});
+
+/** The metrics of a stream, by the property of `StreamLoad` that they show. */
+export const STREAM_LOAD_FAMILIES = {
+  subscriberCount: createFamily({
+    name: 'STREAM_SUBSCRIBERS',
+    kind: 'gauge',
+    doc: 'Number of subscribers, counted once for each publisher.',
+  }),
+  subscriberLagBytes: createFamily({
+    name: 'STREAM_SUBSCRIBER_LAG',
+    kind: 'gauge',
+    unit: 'bytes',
+    doc: 'Data that the slowest subscriber on this driver has not read.',
+  }),
+  senderLagBytes: createFamily({
+    name: 'STREAM_SENDER_LAG',
+    kind: 'gauge',
+    unit: 'bytes',
+    doc: 'Data that is published but not sent, for the publication with the most.',
+  }),
+  backpressuredCount: createFamily({
+    name: 'STREAM_BACKPRESSURED_PUBLICATIONS',
+    kind: 'gauge',
+    doc: 'Number of publications that reject offers, because a subscriber or the network is slow.',
+  }),
+} as const;
+
 const SYSTEM_FAMILIES: readonly CounterFamily[] = SYSTEM_COUNTERS.map(createFamily);
 
 /** The table row that describes a type of counter of a stream, a channel, a client, an archive or a cluster. */
@@ -133,6 +166,8 @@ export const COUNTER_FAMILIES: readonly CounterFamily[] = [
   HEARTBEAT_AGE_FAMILY,
   CLUSTER_UP_FAMILY,
   CLUSTER_READY_FAMILY,
+  STREAMS_FAMILY,
+  ...Object.values(STREAM_LOAD_FAMILIES),
   ...SYSTEM_FAMILIES,
   ...COUNTER_TYPE_FAMILIES.map(({ family }) => family),
   CATCH_ALL_FAMILY,

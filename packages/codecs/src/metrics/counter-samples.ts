@@ -22,6 +22,7 @@ import {
   readLocalSocketAddressKey,
   readStreamCounterKey,
 } from '../status/counter-keys.ts';
+import { DRIVER_COUNTERS } from '../status/driver-counters.ts';
 import { BUCKET_BOUNDS, bucketBoundInLabel } from '../status/latency-histogram.ts';
 import {
   CLUSTER_READY_FAMILY,
@@ -32,8 +33,11 @@ import {
   findFamily,
   HEARTBEAT_AGE_FAMILY,
   isSystemFamily,
+  STREAM_LOAD_FAMILIES,
+  STREAMS_FAMILY,
   UP_FAMILY,
 } from './counter-families.ts';
+import { MAX_REPORTED_STREAMS, type PositionCounter, streamLoadsOf } from './stream-loads.ts';
 
 /** The source of the counters: a connected client, or a `DriverDirectory`, which needs no client. */
 export type CountersSource = (
@@ -108,6 +112,7 @@ function statusSample(family: CounterFamily, value: number): CounterSample {
 
 function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSample[] {
   const samples: CounterSample[] = [];
+  const positions: PositionCounter[] = [];
   // After a server is killed and restarted, its old counters remain for a few seconds. The old and new counters have
   // the same labels, so keep only the newer one.
   const serverSamples = new Map<string, { readonly sample: CounterSample; readonly registrationId: number }>();
@@ -115,6 +120,7 @@ function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSam
     const entry = readCounter(counters, id, () => ({
       sample: createSample(counters, id, custom),
       registrationId: counters.getRoundedRegistrationId(id),
+      referenceId: counters.getRoundedReferenceId(id),
     }));
     if (entry !== undefined && clusterOrArchiveIdOf(entry.sample) !== undefined) {
       const key = `${entry.sample.typeId} ${Object.values(entry.sample.labels)}`;
@@ -122,11 +128,34 @@ function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSam
         serverSamples.set(key, entry);
       }
     } else if (entry !== undefined) {
-      samples.push(entry.sample);
+      const { sample, registrationId, referenceId } = entry;
+      const { typeId, value, labels } = sample;
+      samples.push(sample);
+      if (labels['stream_id'] !== undefined) {
+        const logId = typeId === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId ? referenceId : registrationId;
+        positions.push({
+          typeId,
+          value,
+          logId,
+          streamId: Number(labels['stream_id']),
+          channel: labels['channel'] ?? '',
+        });
+      }
     }
   }
   const newest = Array.from(serverSamples.values(), ({ sample }) => sample);
-  return [...samples, ...newest.flatMap(withDerivedSamples).flatMap(withHistograms)];
+  return [...samples, ...streamSamples(positions), ...newest.flatMap(withDerivedSamples).flatMap(withHistograms)];
+}
+
+function streamSamples(positions: readonly PositionCounter[]): CounterSample[] {
+  const loads = streamLoadsOf(positions);
+  const samples = loads.slice(0, MAX_REPORTED_STREAMS).flatMap((load) =>
+    Object.entries(STREAM_LOAD_FAMILIES).map(([property, family]) => ({
+      ...statusSample(family, load[property as keyof typeof STREAM_LOAD_FAMILIES]),
+      labels: { stream_id: String(load.streamId), media: load.media },
+    })),
+  );
+  return [statusSample(STREAMS_FAMILY, loads.length), ...samples];
 }
 
 function clusterOrArchiveIdOf({ labels }: CounterSample): string | undefined {

@@ -117,7 +117,8 @@ export function registerPrometheusMetrics(
     for (const name of families.keys()) {
       const shared = metrics.get(name);
       if (shared?.families.delete(driver) && shared.families.size === 0) {
-        registry.removeSingleMetric(shared.metric.name);
+        // The registry still knows the metric by its first name, even if it has renamed the metric since.
+        registry.removeSingleMetric(name);
         metrics.delete(name);
       }
     }

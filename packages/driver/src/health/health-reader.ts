@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the liveness, the readiness and the metrics of a process from the counters of its media driver. */
 import {
+  ARCHIVE_COUNTERS,
   type CncFile,
   cncFilePath,
   DRIVER_TIMEOUT_MS,
@@ -159,23 +160,44 @@ interface CollectedMetric {
   readonly values: readonly Value[];
 }
 
-/** The labels that are safe to expose, because they identify a component rather than a stream or a client. */
-const PUBLIC_LABELS = ['archive_id', 'agent', 'cluster_id', 'service_id', 'role', 'follower_id', 'le'];
+/** The labels that are safe to expose, because they identify no client and no address. */
+const PUBLIC_LABELS = [
+  'archive_id',
+  'agent',
+  'cluster_id',
+  'service_id',
+  'role',
+  'follower_id',
+  'le',
+  'stream_id',
+  'media',
+  'recording_id',
+];
 
 /**
- * Collects the driver's metrics, except those of individual streams. The stream metrics are numerous, and would reveal
- * the addresses of clients.
+ * Collects the driver's metrics, except those of single publications and subscriptions. These are numerous, and would
+ * reveal the addresses of clients.
  */
 function driverMetrics(countersReader: CountersReader): Promise<CollectedMetric>[] {
   const metrics: { get(): Promise<CollectedMetric> }[] = [];
   const filter = ({ labels, typeId }: CounterSample): boolean =>
-    typeId === LIMIT_COUNTER_TYPE_ID || Object.keys(labels).every((name) => PUBLIC_LABELS.includes(name));
+    typeId === LIMIT_COUNTER_TYPE_ID ||
+    typeId === ARCHIVE_COUNTERS.RECORDING_POSITION.typeId ||
+    Object.keys(labels).every((name) => PUBLIC_LABELS.includes(name));
   registerPrometheusMetrics(
     { registerMetric: (metric) => metrics.push(metric), removeSingleMetric: () => undefined },
     { countersReader },
     { filter },
   );
-  return metrics.map((metric) => metric.get());
+  return metrics.map(async (metric) => {
+    const collected = await metric.get();
+    return { ...collected, values: collected.values.map(withoutSource) };
+  });
+}
+
+/** A recording's id identifies its series, so the labels of its source can go. */
+function withoutSource({ labels: { channel: _channel, session_id: _sessionId, ...labels }, ...value }: Value): Value {
+  return { ...value, labels };
 }
 
 export function metricFamilyLines(name: string, type: string, help: string, lines: readonly string[]): string[] {
