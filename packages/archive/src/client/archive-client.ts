@@ -374,8 +374,14 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * The messages of a recording, without a gap: any data lost in transit is read again. A list of recordings is merged
    * in the order of `recordingTimeMs`.
    *
-   *     for await (const message of archive.replay(recordingId, { end: 'stopped' })) …
-   *     for await (const message of archive.replay([camera, lidar], { from, end, speed: 2 })) …
+   * ```ts
+   * for await (const message of archive.replay(recordingId, { end: 'stopped' })) {
+   *   console.log(message.text());
+   * }
+   * for await (const message of archive.replay([camera, lidar], { from, end, speed: 2 })) {
+   *   console.log(message.text());
+   * }
+   * ```
    *
    * @throws FollowError if the recording does not have the next message; AeronError ARCHIVE_DISCONNECTED if the archive
    * is unavailable for `reconnectTimeoutNs`; ARCHIVE if a list, a speed or a date needs times that the archive does not

@@ -94,7 +94,11 @@ export class ArchiveDirectory {
   /**
    * The messages of a recording, or of a list of recordings in time order, as `ArchiveClient.replay` yields them.
    *
-   *     for await (const message of directory.replay([camera, lidar], { from, end })) …
+   * ```ts
+   * for await (const message of directory.replay([camera, lidar], { from, end })) {
+   *   console.log(message.text());
+   * }
+   * ```
    *
    * @throws FollowError if a recording or its next message does not exist; AeronError FILE_ACCESS at corrupt data;
    * ARCHIVE if a list, a speed or a date needs times that a recording does not have.

@@ -38,7 +38,9 @@ function expectedType(expected: string, accepts: (value: unknown) => boolean): A
 }
 
 function integer(min: number, max = Number.MAX_SAFE_INTEGER): ArgumentKind {
-  return expectedType(`an integer from ${min} to ${max}`, (value) => isIntegerIn(value, min, max));
+  // A limit beyond 2^53 would print rounded, and no caller reaches it by accident.
+  const range = max > Number.MAX_SAFE_INTEGER ? `of ${min} or more` : `from ${min} to ${max}`;
+  return expectedType(`an integer ${range}`, (value) => isIntegerIn(value, min, max));
 }
 
 function isIntegerIn(value: unknown, min: number, max: number): boolean {

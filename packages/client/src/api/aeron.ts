@@ -131,9 +131,15 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * The process stays alive during the run. Each time connecting times out, the error handler receives the error and
    * connecting is retried.
    *
-   * @example await Aeron.run({ signal }, async (aeron, signal) => { const subscription = await
-   *   aeron.addSubscription('aeron:ipc', 1001); for await (const message of subscription.messages({ signal })) {
-   *   console.log(message.text()); } });
+   * @example
+   * ```ts
+   * await Aeron.run({ signal }, async (aeron, signal) => {
+   *   const subscription = await aeron.addSubscription('aeron:ipc', 1001);
+   *   for await (const message of subscription.messages({ signal })) {
+   *     console.log(message.text());
+   *   }
+   * });
+   * ```
    * @param options `signal` cancels the run, not only connecting.
    * @returns the result of the program. Rejects with the program's error, unless the driver was lost.
    * @throws AeronError CNC_VERSION, CNC_CORRUPT; ConfigurationError; the signal's reason.
@@ -382,8 +388,12 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Adds a requester, which sends requests to a responder and receives the responses.
    *
-   * @example const channels = { requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 }; const prices
-   *   = await aeron.addRequester(channels); const price = await prices.request('EURUSD', { timeoutMs: 1000 });
+   * @example
+   * ```ts
+   * const channels = { requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 };
+   * const prices = await aeron.addRequester(channels);
+   * const price = await prices.request('EURUSD', { timeoutMs: 1000 });
+   * ```
    * @throws ConfigurationError; the errors of `addPublication`.
    */
   addRequester(channels: RequestChannels, options: RequesterOptions = {}): Promise<Requester> {
@@ -395,8 +405,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Adds a responder, which calls `handler` for each request and sends the result to the requester.
    *
-   * @example await aeron.addResponder({ requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 },
-   *   (request) => { return priceOf(request.text()); });
+   * @example
+   * ```ts
+   * const channels = { requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 };
+   * await aeron.addResponder(channels, (request) => priceOf(request.text()));
+   * ```
    * @throws ConfigurationError; the errors of `addSubscription`.
    */
   addResponder(channels: RequestChannels, handler: RequestHandler, options: ResponderOptions = {}): Promise<Responder> {

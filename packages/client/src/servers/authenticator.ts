@@ -89,7 +89,9 @@ export interface SimplePrincipal {
 /**
  * Accepts the clients whose credentials are in its list. It never challenges.
  *
- *     new SimpleAuthenticator([{ encodedPrincipal: bytes('user'), encodedCredentials: bytes('user:password') }])
+ * ```ts
+ * new SimpleAuthenticator([{ encodedPrincipal: bytes('user'), encodedCredentials: bytes('user:password') }])
+ * ```
  *
  * @source aeron-client/SimpleAuthenticator
  */

@@ -223,9 +223,11 @@ export class Subscription {
    *
    * @param options see {@link MessagesOptions}.
    * @example
+   * ```ts
    * for await (const message of subscription.messages({ signal })) {
    *   console.log(message.text());
    * }
+   * ```
    * @cold
    */
   messages(options?: MessagesOptions): MessageIterator {
@@ -237,8 +239,14 @@ export class Subscription {
    * this is faster than `messages`.
    *
    * @throws AeronError STREAM_GAP; the signal's reason; or the client's fatal error, such as DriverTimeoutError.
-   * @example for await (const batch of subscription.batches()) { for (const message of batch) {
-   *   console.log(message.text()); } }
+   * @example
+   * ```ts
+   * for await (const batch of subscription.batches()) {
+   *   for (const message of batch) {
+   *     console.log(message.text());
+   *   }
+   * }
+   * ```
    * @cold
    */
   batches(options: BatchesOptions = {}): AsyncGenerator<Message[], undefined> {

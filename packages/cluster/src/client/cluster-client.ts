@@ -230,7 +230,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /**
    * Iterates over the messages that arrive from the cluster from now on.
    *
-   *     for await (const message of client.messages()) …
+   * ```ts
+   * for await (const message of client.messages()) {
+   *   console.log(message.text());
+   * }
+   * ```
    *
    * While the loop does not consume messages, the cluster is back pressured. While a request waits for its response, up
    * to 8,192 messages or 16 MiB are read ahead. Messages that arrive while there is neither a loop nor a listener for

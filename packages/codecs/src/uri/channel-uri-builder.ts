@@ -37,8 +37,10 @@ export type ChannelUriOptions = {
 /**
  * Creates a channel URI.
  *
- *     channelUri({ media: 'udp', endpoint: 'localhost:20121', termLength: '64k' })
- *       // aeron:udp?endpoint=localhost:20121|term-length=64k
+ * ```ts
+ * channelUri({ media: 'udp', endpoint: 'localhost:20121', termLength: '64k' });
+ * // aeron:udp?endpoint=localhost:20121|term-length=64k
+ * ```
  *
  * @throws AeronError INVALID_ARGUMENT for an invalid parameter.
  */

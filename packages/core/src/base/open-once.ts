@@ -57,11 +57,13 @@ const GLOBAL_ENTRIES_KEY = Symbol.for('aeron.open-once.1');
  * the same name share one value. A worker thread has its own value.
  *
  * @example
+ * ```ts
  * export const orders = openOnce('orders', async (use) => {
  *   const aeron = use(await Aeron.connect());
  *   return await aeron.addPublication('aeron:ipc', 1001);
  * });
  * await (await orders.get()).offerAsync('order 17');
+ * ```
  * @param open runs at the first `get`. The function passes each client and driver to `use`, which returns its argument.
  * If `open` throws, the resources passed so far are closed.
  * @throws AeronError INVALID_ARGUMENT.

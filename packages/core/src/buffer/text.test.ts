@@ -5,7 +5,7 @@ const LENGTHS = [0, 1, 11, 12, 13, 15, 16, 17, 95, 96, 97, 5000];
 
 describe.each(['a', '\u0000', 'é', '本', '😀'])('text that ends with %j', (last) => {
   const texts = LENGTHS.map((length) => 'x'.repeat(length) + last);
-  const framed = (bytes) => Uint8Array.of(9, 9, ...bytes, 9).subarray(1);
+  const framed = (bytes: Uint8Array) => Uint8Array.of(9, 9, ...bytes, 9).subarray(1);
 
   it('is decoded as Buffer decodes it, on both sides of each threshold', () => {
     for (const bytes of texts.map((text) => Buffer.from(text))) {

@@ -78,7 +78,9 @@ export function connect(options: UrlConnectOptions): Promise<TopicServerCalls>;
 /**
  * Connects to a typed service, through a gateway.
  *
- *     await using client = await connect(ledger, { url: 'https://ledger.example.com', token });
+ * ```ts
+ * await using client = await connect(ledger, { url: 'https://ledger.example.com', token });
+ * ```
  *
  * @throws the same errors as `connect` without a service.
  */

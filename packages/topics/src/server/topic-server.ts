@@ -62,7 +62,9 @@ export function serve({ directory = DEFAULT_DIRECTORY, ...options }: TopicServer
 /**
  * Connects through a gateway, as `connect` of `@aeron/thin-client` does. It needs no media driver.
  *
- *     await using client = await connect({ url: 'http://localhost:9080' });
+ * ```ts
+ * await using client = await connect({ url: 'http://localhost:9080' });
+ * ```
  */
 export function connect(options: UrlConnectOptions): Promise<TopicServerCalls>;
 /** Connects to a standby. A standby serves reads, but does not support named consumers. */

@@ -73,7 +73,9 @@ export type StandbyConnectOptions = Omit<ConnectOptions, 'members' | 'ingressEnd
 /**
  * Connects to a typed service through a gateway, as `connect` of `@aeron/thin-client` does. It needs no media driver.
  *
- *     await using client = await connect(ledger, { url: 'https://ledger.example.com', token });
+ * ```ts
+ * await using client = await connect(ledger, { url: 'https://ledger.example.com', token });
+ * ```
  */
 export function connect<S extends Shape>(service: Definition<S>, options: UrlConnectOptions): Promise<ServiceCalls<S>>;
 /**
@@ -91,7 +93,9 @@ export function connect<S extends Shape>(
  * Connects to a typed service. Unless `aeron` or `aeronDirectoryName` is given, it launches a media driver, which all
  * clients with the same keys and settings share.
  *
- *     await using client = await connect(ledger, { members: ['a:9000', 'b:9000', 'c:9000'] });
+ * ```ts
+ * await using client = await connect(ledger, { members: ['a:9000', 'b:9000', 'c:9000'] });
+ * ```
  *
  * @throws ConfigurationError; what `ClusterClient.connect` throws; CallError TIMEOUT if no version of the service
  * becomes active.

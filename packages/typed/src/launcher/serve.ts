@@ -164,7 +164,9 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
  * Runs one member of a typed service. It resolves when the member has started, which may be before there is a leader.
  * With `join`, it also waits until the cluster has assigned a member id.
  *
- *     await serve(ledger, { self: 'a:9000', members: ['a:9000', 'b:9000', 'c:9000'], directory: 'data' });
+ * ```ts
+ * await serve(ledger, { self: 'a:9000', members: ['a:9000', 'b:9000', 'c:9000'], directory: 'data' });
+ * ```
  *
  * @throws ConfigurationError, also for a schema with a regular expression that backtracks exponentially; AeronError
  * ACTIVE_DRIVER or ACTIVE_MARK_FILE if another process uses the directory; CLUSTER if the cluster declines to add the

@@ -82,7 +82,10 @@ export function checkReplayArguments(recordings: number | readonly number[], opt
   checkArgument('recordingId', recordings, RECORDING_IDS);
   checkOptions('options', options, {
     ...READ_OPTIONS,
-    from: Expect.either(Expect.oneOf('start', 'now'), Expect.date, Expect.integer(FROM_START, MAX_POSITION)),
+    from: Expect.either(Expect.oneOf('start', 'now'), Expect.date, {
+      ...Expect.integer(FROM_START, MAX_POSITION),
+      expected: 'a position',
+    }),
     end: Expect.either(Expect.oneOf('now', 'stopped', 'never'), Expect.date, Expect.limit(0)),
     speed: SPEED,
   });

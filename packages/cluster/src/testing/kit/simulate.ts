@@ -45,7 +45,9 @@ export class SimulationFailure extends Error {
  * Runs a service on a cluster with virtual time, network and disks, under random faults. Drivers, archives, consensus
  * modules and clients are the real ones.
  *
- *     await simulate({ service: createService, nodes: 3, seed, message: (random) => `add ${random.nextInt(10)}` });
+ * ```ts
+ * await simulate({ service: createService, nodes: 3, seed, message: (random) => `add ${random.nextInt(10)}` });
+ * ```
  *
  * @throws SimulationFailure if the service throws or acts differently on two members, or if the cluster does not
  * recover; ConfigurationError.
