@@ -109,7 +109,9 @@ export const archive = group(launch, {
     const options = { signal: new AbortController().signal, timeoutMs: 120_000 };
     return atOnce(count, () => client.getStopPosition(id, options));
   }),
-  listings: withRecording(200, 'listings', ({ client }, id, count) => atOnce(count, () => client.listRecording(id))),
+  listings: withRecording(200, 'listings', ({ client }, id, count) =>
+    atOnce(count, () => client.listRecording(id, { timeoutMs: 120_000 })),
+  ),
   connect: row(3, 'sessions', ({ client }, count) =>
     inTurn(count, async () => (await ArchiveClient.connect({ aeron: client.aeron })).close()),
   ),

@@ -115,10 +115,13 @@ const TOPIC_ROWS: Record<string, Row<Fixture>> = {
   }),
 };
 
-export const typed = group((environment) => open(environment, false), CALL_ROWS);
-export const websocket = group((environment) => open(environment, true), { ...CALL_ROWS, ...TOPIC_ROWS });
+export const typed = group((environment: JobEnvironment) => open(environment, false), CALL_ROWS);
+export const websocket = group((environment: JobEnvironment) => open(environment, true), {
+  ...CALL_ROWS,
+  ...TOPIC_ROWS,
+});
 
-export const topics = group((environment) => open(environment, false), {
+export const topics = group((environment: JobEnvironment) => open(environment, false), {
   ...TOPIC_ROWS,
   create: row(30, 'topics', (fixture, count) => atOnce(count, () => newTopic(fixture, 1))),
   'tool-publish': {
@@ -140,7 +143,7 @@ export const topics = group((environment) => open(environment, false), {
   },
 });
 
-export const http = group((environment) => open(environment, true), {
+export const http = group((environment: JobEnvironment) => open(environment, true), {
   commands: row(200, 'commands', ({ fetchBody }, count) => atOnce(count, (id) => fetchBody('/commands/add', id))),
   queries: row(200, 'queries', ({ fetchBody }, count) => atOnce(count, (id) => fetchBody('/queries/count', id))),
   'echo-text': row(40_000, 'bytes per call', ({ fetchBody }, length) =>

@@ -115,7 +115,7 @@ function statTool(name: string, ...args: string[]): Row<Fixture> {
   };
 }
 
-export const ipc = group((environment) => open(environment, 'aeron:ipc?'), {
+export const ipc = group((environment: JobEnvironment) => open(environment, 'aeron:ipc?'), {
   await: stream(awaitEach, iterate),
   backlog: stream(
     backlog(() => ({})),
@@ -208,12 +208,15 @@ export const ipc = group((environment) => open(environment, 'aeron:ipc?'), {
   'backlog-stat': statTool('backlog-stat'),
 });
 
-export const udp = group(async (environment) => open(environment, `aeron:udp?endpoint=${await freeEndpoint()}|`), {
-  await: stream(awaitEach, iterate),
-  backlog: stream(
-    backlog(() => ({})),
-    iterate,
-  ),
-  large: largeMessages,
-  add: addStreams,
-});
+export const udp = group(
+  async (environment: JobEnvironment) => open(environment, `aeron:udp?endpoint=${await freeEndpoint()}|`),
+  {
+    await: stream(awaitEach, iterate),
+    backlog: stream(
+      backlog(() => ({})),
+      iterate,
+    ),
+    large: largeMessages,
+    add: addStreams,
+  },
+);

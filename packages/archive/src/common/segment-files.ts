@@ -44,7 +44,7 @@ export const DELETED_SEGMENT_SUFFIX = '.rec.del';
 export const PREPARED_SEGMENT_SUFFIX = '.rec.next';
 
 /** The suffix of the file that holds the time index of a segment. */
-export const TIME_FILE_SUFFIX = '.time';
+const TIME_FILE_SUFFIX = '.time';
 
 const SEGMENT_NAME_PATTERN = /^(\d{1,16})-(\d{1,16})\.rec$/;
 
