@@ -13,7 +13,10 @@ interface SeriesMap {
 }
 
 interface Storage {
-  readonly _deltaMetricStorage?: { readonly _cumulativeMemoStorage?: SeriesMap };
+  readonly _deltaMetricStorage?: {
+    readonly _cumulativeMemoStorage?: SeriesMap;
+    readonly _activeCollectionStorage?: SeriesMap;
+  };
   readonly _temporalMetricStorage?: {
     readonly _reportHistory?: Map<
       unknown,
@@ -35,6 +38,7 @@ export function forgetSeries(instrument: unknown, attributes: CounterLabels): vo
     }
     const maps = [
       storage._deltaMetricStorage?._cumulativeMemoStorage,
+      storage._deltaMetricStorage?._activeCollectionStorage,
       ...histories.map(({ accumulations }) => accumulations),
       ...[...(storage._temporalMetricStorage?._unreportedAccumulations?.values() ?? [])].flat(),
     ];

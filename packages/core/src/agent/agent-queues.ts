@@ -3,9 +3,7 @@
  * All queues between the agents of a server, by name. Each queue has one sending and one receiving agent. The agents
  * get an AgentQueues and do not know whether the other end is in their thread.
  *
- *     interface Queues { 'to-recorder': RecorderCommand; 'from-recorder': RecorderReply }
- *     new ThreadLocalQueues<Queues>()                                    // all agents in one thread
- *     new RingQueues<Queues>(memory)                                     // in each thread, over the same memory
+ * `ThreadLocalQueues` serves agents in one thread. Each thread creates its own `RingQueues` over the same memory.
  */
 import { AeronError, assert, withFields } from '@aeron/base/internal';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
