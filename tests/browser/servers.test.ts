@@ -69,9 +69,9 @@ it('shows members, sessions, and an election on the timeline @weekly', async () 
   await viewer.press(/^Clusters/);
   {
     await using _ledger = await LedgerClient.start(nodes);
-    await viewer.sees(/Member \d leader Term \d+ Appended [1-9][\d,]* Committed [1-9]/);
-    await viewer.sees(/Member \d follower Term \d+ Appended [1-9]/);
-    await viewer.sees(/Sessions of the leader Id Client \d+/);
+    await viewer.sees(/Member \d leader Lag 0 B Term \d+ Appended [1-9][\d.]* \w+ Committed [1-9]/);
+    await viewer.sees(/Member \d follower Lag [\d.]+ \w+ Term \d+ Appended [1-9]/);
+    await viewer.sees(/Sessions of the leader Id Client Address \d+/);
     await viewer.screenshot('cluster', 4000);
   }
   // Without a majority, the election lasts until the page has shown it.
@@ -107,7 +107,7 @@ it('shows the member and the archive of a Java node', async () => {
   await using nodes = await startJavaNodes(peer);
   await viewer.open(nodes.rootDirectory);
   await viewer.press(/^Clusters/);
-  await viewer.sees(/Member 0 leader Term \d+ Appended [1-9]\d* Committed [1-9]\d* State active/);
+  await viewer.sees(/Member 0 leader Lag 0 B Term \d+ Appended [1-9]\d* B Committed [1-9]\d* B State active/);
   await viewer.press(/^Archives/);
   await viewer.sees(/Free disk space [\d.]+ .iB .* recording 0 B\/s [1-9]/);
   await viewer.sees(/Member 0 · archive /);

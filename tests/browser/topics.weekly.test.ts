@@ -57,8 +57,7 @@ it('shows why consumers wait, for each cluster, and leads with the one that is s
   });
 
   await viewer.open(...driverDirectories);
-  const { page } = viewer;
-  const findings = page.getByRole('region', { name: 'Findings' });
+  const { page, findings } = viewer;
   await viewer.sees(
     /^\d+ problems? (\d+ notices? )?critical The consumer journal .* stuck: no instance is running/,
     findings,

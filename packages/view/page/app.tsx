@@ -7,11 +7,12 @@ import { Archives } from './archives.tsx';
 import { Clusters, clusterKeysOf } from './clusters.tsx';
 import { Drivers } from './drivers.tsx';
 import { Findings } from './findings.tsx';
-import { Empty } from './parts.tsx';
+import { Empty, formatClockTime } from './parts.tsx';
 import { Streams } from './streams/streams.tsx';
 import { RangeButtons, Tools } from './tools.tsx';
 import { Topics } from './topics.tsx';
 import { useSource } from './use-source.ts';
+import { useUrlState } from './use-url-state.ts';
 import { createViewModel, type Range, TimeAxis, type ViewModel } from './view-model.ts';
 
 const TABS: Readonly<Record<string, (model: ViewModel) => number>> = {
@@ -27,6 +28,7 @@ const TAB_OF_FINDING: Readonly<Record<string, string>> = {
   ELECTION: 'Clusters',
   COMMIT_STALLED: 'Clusters',
   MEMBER_DISK_FULL: 'Clusters',
+  MEMBER_BEHIND: 'Clusters',
   MEMBER_UNREACHABLE: 'Clusters',
   NOT_READY: 'Clusters',
   CONSUMER_STUCK: 'Topics',
@@ -36,18 +38,20 @@ const TAB_OF_FINDING: Readonly<Record<string, string>> = {
 const MIN_RANGE_MS = 10_000;
 
 export function App() {
-  const [tab, setTab] = useState('Streams');
+  const [chosenTab, setTab] = useUrlState('tab');
+  const tab = Object.hasOwn(TABS, chosenTab) ? chosenTab : 'Streams';
   const [flowKey, setFlowKey] = useState('');
   const [lengthMs, setLengthMs] = useState(FIVE_MINUTES_MS);
   const [zoom, zoomTo] = useState<Range>();
-  const source = useSource(flowKey);
+  const source = useSource(flowKey, tab === 'Archives');
   const model = useMemo(() => source.snapshot && createViewModel(source.snapshot), [source.snapshot]);
   if (model === undefined) {
-    return <Empty title={source.isOffline ? 'aeron-view is not responding' : 'Loading'} />;
+    return <Empty title={source.outage ?? 'Loading'} />;
   }
   const { timeMs, plots } = model;
   const historyMs = Math.max(timeMs - (plots.timesMs[0] ?? timeMs), MIN_RANGE_MS);
   const range: Range = zoom ?? [timeMs - Math.min(lengthMs, historyMs), timeMs];
+  const isCurrent = source.mode === 'live' && source.outage === undefined;
   const show = (finding: Finding): void => {
     setFlowKey(finding.flowKey ?? '');
     setTab(finding.flowKey === undefined ? (TAB_OF_FINDING[finding.code] ?? 'Drivers') : 'Streams');
@@ -69,18 +73,18 @@ export function App() {
           <RangeButtons lengthMs={zoom === undefined ? lengthMs : undefined} onLength={setLengthMs} />
         </Tools>
       </header>
-      <main class={source.mode === 'live' && !source.isOffline ? 'is-live' : ''}>
+      <main class={isCurrent ? 'is-live' : source.outage && 'is-stale'}>
         {source.problem !== '' && (
           <p role="alert" class="card banner critical">
             {source.problem}
           </p>
         )}
-        {source.isOffline && (
+        {source.outage !== undefined && (
           <p role="alert" class="card banner warning">
-            aeron-view is not responding. This is the last state received.
+            {source.outage}. This page is stale: it shows the state at {formatClockTime(timeMs)}.
           </p>
         )}
-        <Findings model={model} onShow={show} />
+        <Findings model={model} isCurrent={isCurrent} onShow={show} />
         {model.drivers.length === 0 && (
           <Empty title="No driver is running">
             Start one with <code>npx --no-install aeronmd</code>. It appears here automatically.

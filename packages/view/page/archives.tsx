@@ -4,29 +4,51 @@ import {
   type ArchiveState,
   backlogOf,
   CLUSTER_STREAM_PURPOSES,
+  channelParameter,
   type DriverState,
   describeClient,
   describeDriver,
   describeMember,
   formatBytes,
+  formatCount,
   formatDuration,
 } from '@aeron/driver/internal-findings';
-import { Card, Empty, formatByteSize, formatChannel, formatRate, Info, Table, useTruncatedList } from './parts.tsx';
+import {
+  Card,
+  Empty,
+  Filter,
+  formatByteSize,
+  formatChannel,
+  formatRate,
+  Info,
+  Table,
+  useTruncatedList,
+} from './parts.tsx';
 import { Plot } from './plot.tsx';
+import { search } from './search.ts';
+import { useUrlState } from './use-url-state.ts';
 import type { ViewModel } from './view-model.ts';
 
 export function Archives({ model }: { model: ViewModel }) {
+  const [filter, setFilter] = useUrlState('recordings');
   const [archives, more] = useTruncatedList(
     model.drivers.flatMap((driver) => driver.archives.map((archive) => ({ driver, archive }))),
     8,
   );
   return (
     <>
-      {archives.length === 0 && (
+      {archives.length === 0 ? (
         <Empty title="No archive is running">An archive records streams to disk and replays them.</Empty>
+      ) : (
+        <Filter
+          label="Filter recordings"
+          hint="Filter by recording, stream or channel"
+          value={filter}
+          onChange={setFilter}
+        />
       )}
       {archives.map(({ driver, archive }) => (
-        <Archive key={`${driver.id}/${archive.id}`} model={model} driver={driver} archive={archive} />
+        <Archive key={`${driver.id}/${archive.id}`} model={model} driver={driver} archive={archive} filter={filter} />
       ))}
       {more}
     </>
@@ -45,11 +67,31 @@ function titleOf(
   return `${owner}${machine && ` on ${machine}`} · archive ${id}`;
 }
 
-function Archive({ model, driver, archive }: { model: ViewModel; driver: DriverState; archive: ArchiveState }) {
-  const { directory, freeBytes, written } = archive;
+interface ArchiveProps {
+  model: ViewModel;
+  driver: DriverState;
+  archive: ArchiveState;
+  filter: string;
+}
+
+function Archive({ model, driver, archive, filter }: ArchiveProps) {
+  const { directory, freeBytes, written, omittedCount, isCatalogTruncated } = archive;
   const series = (name: string): string => `archive ${driver.id}/${archive.id} ${name}`;
   const replayIds = new Set(archive.replayIds);
-  const isRunning = driver.status === 'running';
+  const status = driver.status === 'running' && archive.isHung ? 'hung' : driver.status;
+  const isRunning = status === 'running';
+  const purposeOf = (streamId: number) => (driver.members.length > 0 ? CLUSTER_STREAM_PURPOSES[streamId] : undefined);
+  const recordings = search(archive.recordings, filter, ({ id, streamId, channel }) => ({
+    names: [
+      id,
+      `recording ${id}`,
+      streamId,
+      `stream ${streamId}`,
+      channelParameter(channel, 'alias'),
+      purposeOf(streamId),
+    ],
+    text: channel,
+  }));
   const aside = (
     <>
       {directory === null ? (
@@ -57,7 +99,7 @@ function Archive({ model, driver, archive }: { model: ViewModel; driver: DriverS
       ) : (
         <code>{describeDriver({ ...driver, directory })}</code>
       )}
-      <span class={`badge ${isRunning ? 'good' : 'critical'}`}>{driver.status}</span>
+      <span class={`badge ${isRunning ? 'good' : 'critical'}`}>{status}</span>
     </>
   );
   return (
@@ -72,29 +114,42 @@ function Archive({ model, driver, archive }: { model: ViewModel; driver: DriverS
         <Plot model={model} title="Free disk space" lines={{ free: series('free') }} format={formatBytes} />
         <Info
           info={{
-            Recorded: formatByteSize(archive.recordedBytes),
+            Recorded: `${isCatalogTruncated ? 'over ' : ''}${formatByteSize(archive.recordedBytes)}`,
+            Recordings: archive.recordings.length + omittedCount,
             'Disk full in':
-              freeBytes !== null && written.rate > 0 ? formatDuration((1000 * freeBytes) / written.rate) : '–',
+              isRunning && freeBytes !== null && written.rate > 0
+                ? formatDuration((1000 * freeBytes) / written.rate)
+                : '–',
             Clients: archive.sessionCount,
           }}
         />
       </div>
       <Table
         title="Recordings"
-        rows={archive.recordings}
+        rows={recordings}
         columns={{
           Id: ({ id }) => id,
-          Stream: ({ streamId }) =>
-            driver.members.length > 0 && streamId in CLUSTER_STREAM_PURPOSES
-              ? `${CLUSTER_STREAM_PURPOSES[streamId]} · ${streamId}`
-              : streamId,
+          Stream: ({ streamId, channel }) =>
+            (purposeOf(streamId)
+              ? [purposeOf(streamId), streamId]
+              : [streamId, channelParameter(channel, 'alias') ?? []].flat()
+            ).join(' · '),
           Channel: ({ channel }) => <span title={channel}>{formatChannel(channel)}</span>,
           State: ({ recorded }) =>
-            recorded && isRunning ? <span class="badge good">recording</span> : <span class="badge idle">stopped</span>,
-          Rate: ({ recorded }) => (recorded ? formatRate(recorded.rate) : '–'),
+            recorded === null ? (
+              <span class="badge idle">stopped</span>
+            ) : (
+              <span class={`badge ${isRunning ? 'good' : 'critical'}`}>{isRunning ? 'recording' : 'interrupted'}</span>
+            ),
+          Rate: ({ recorded }) => (recorded && isRunning ? formatRate(recorded.rate) : '–'),
           Size: ({ bytes }) => formatByteSize(bytes),
         }}
       />
+      {recordings.length === 0 && filter !== '' && <p class="muted">No recording matches the filter.</p>}
+      {omittedCount > 0 && <p class="muted">Not loaded: {formatCount(omittedCount, 'older recording')}.</p>}
+      {isCatalogTruncated && (
+        <p class="muted">The catalog is too long to show. Use archive-tool to list the later recordings.</p>
+      )}
       <Table
         title="Replays"
         rows={model.flows.filter((flow) => flow.driver === driver && replayIds.has(flow.source.id))}

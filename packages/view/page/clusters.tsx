@@ -3,14 +3,29 @@
 import {
   clusterText,
   type DriverState,
+  describeClient,
   describeDriver,
   describeMember,
+  formatBytes,
+  laggingFollowers,
   type MemberState,
+  type SessionState,
   unreachableFollowers,
 } from '@aeron/driver/internal-findings';
 import { useContext } from 'preact/hooks';
 import { downMemberIds, PHASES, type Phase, phaseOf, type TimelineSpan } from '../src/snapshot/snapshot.ts';
-import { Card, Empty, formatClockTime, formatRate, Info, percent, Table, useTruncatedList } from './parts.tsx';
+import {
+  Card,
+  Empty,
+  formatByteSize,
+  formatChannel,
+  formatClockTime,
+  formatRate,
+  Info,
+  percent,
+  Table,
+  useTruncatedList,
+} from './parts.tsx';
 import { Plot } from './plot.tsx';
 import { TimeAxis, type ViewModel } from './view-model.ts';
 
@@ -21,15 +36,13 @@ const PHASE_COLORS: Readonly<Record<Phase, string>> = {
   down: 'critical',
 };
 
-const spanClusterKey = ({ clusterKey, clusterId }: TimelineSpan): string => clusterKey ?? `${clusterId}`;
-
 /**
  * Returns the keys of all clusters, including stopped ones. A new member has a temporary key until it gets an
  * incarnation id. That key is omitted, or it would appear as a separate, stopped cluster.
  */
 export function clusterKeysOf({ clusters, timeline }: ViewModel): string[] {
   const currentKeys = clusters.map(({ key }) => key);
-  const all = [...new Set([...currentKeys, ...timeline.map(spanClusterKey)])];
+  const all = [...new Set([...currentKeys, ...timeline.map(({ clusterKey }) => clusterKey)])];
   const hasGone = (key: string): boolean => !all.some((other) => other.startsWith(`${key}-`));
   return all.filter((key) => currentKeys.includes(key) || hasGone(key)).sort();
 }
@@ -53,7 +66,7 @@ export function Clusters({ model }: { model: ViewModel }) {
 
 function Cluster({ model, id }: { model: ViewModel; id: string }) {
   const cluster = model.clusters.find(({ key }) => key === id);
-  const spans = model.timeline.filter((span) => spanClusterKey(span) === id);
+  const spans = model.timeline.filter(({ clusterKey }) => clusterKey === id);
   const nodes = (cluster?.nodes ?? [])
     .map(({ driver, member }) => ({ driver, member, phase: phaseOf(driver, member) }))
     .sort((a, b) => (a.member.memberId ?? 0) - (b.member.memberId ?? 0));
@@ -66,6 +79,8 @@ function Cluster({ model, id }: { model: ViewModel; id: string }) {
   const noLeaderText = nodes.some(({ phase }) => phase === 'election')
     ? 'Electing a leader'
     : 'No leader visible to aeron-view';
+  const isDown = nodes.length > 0 && nodes.every(({ phase }) => phase === 'down');
+  const tone = leader && !degradation ? 'good' : isDown ? 'critical' : 'warning';
   const lines = Object.fromEntries(
     nodes.map(({ driver, member }) => [describeMember(member), `member ${driver.id}/${member.clusterId} commit`]),
   );
@@ -73,7 +88,7 @@ function Cluster({ model, id }: { model: ViewModel; id: string }) {
     <Card
       title={clusterText(id)}
       aside={
-        <span class={`badge ${leader && !degradation ? 'good' : 'warning'}`}>
+        <span class={`badge ${tone}`}>
           {leader
             ? `${describeMember(leader)} leads term ${leader.termId}${degradation ? `, but ${degradation}` : ''}`
             : noLeaderText}
@@ -82,7 +97,7 @@ function Cluster({ model, id }: { model: ViewModel; id: string }) {
     >
       <div class="columns">
         {nodes.map((node) => (
-          <Member key={node.driver.id} {...node} />
+          <Member key={node.driver.id} {...node} leader={leader} />
         ))}
         {missingIds.map((memberId) => (
           <MissingMember key={memberId} memberId={memberId} spans={spans} />
@@ -91,16 +106,35 @@ function Cluster({ model, id }: { model: ViewModel; id: string }) {
       <Timeline spans={spans} />
       <div class="columns">
         {nodes.length > 0 && <Plot model={model} title="Commit rate" lines={lines} format={formatRate} />}
-        <Table
-          title="Sessions of the leader"
-          rows={leader?.sessions ?? []}
-          columns={{
-            Id: (session) => session.id,
-            Client: ({ description }) => <code>{description || 'unknown to this leader'}</code>,
-          }}
-        />
+        <Sessions model={model} leader={leader} />
       </div>
     </Card>
+  );
+}
+
+/** Names each client by the name that it sent, and by the process that reads its responses. */
+function Sessions({ model: { flows, drivers }, leader }: { model: ViewModel; leader: MemberState | undefined }) {
+  const leaderDriver = drivers.find(({ members }) => members.some((member) => member === leader));
+  const egressOf = ({ egressId }: SessionState) =>
+    flows.find(({ driver, source }) => driver === leaderDriver && source.id === egressId);
+  const clientOf = (session: SessionState): string => {
+    const name = /\bname=(.*?) version=/.exec(session.description)?.[1] ?? '';
+    const client = egressOf(session)?.readers[0]?.subscriber.client;
+    return client === undefined ? name || 'unknown' : describeClient({ ...client, name: name || client.name });
+  };
+  return (
+    <Table
+      title="Sessions of the leader"
+      rows={leader?.sessions ?? []}
+      columns={{
+        Id: ({ id }) => id,
+        Client: (session) => <span title={session.description}>{clientOf(session)}</span>,
+        Address: (session) => {
+          const egress = egressOf(session);
+          return egress === undefined ? '–' : formatChannel(egress.source.channel);
+        },
+      }}
+    />
   );
 }
 
@@ -110,7 +144,8 @@ function degradationOf(leader: MemberState, downIds: readonly number[]): string 
   if (leader.problems.length > 0) {
     return 'is not ready';
   }
-  return missingCount === 0 ? undefined : `${missingCount} ${missingCount === 1 ? 'member is' : 'members are'} missing`;
+  const [count, state] = missingCount > 0 ? [missingCount, 'missing'] : [laggingFollowers(leader).length, 'behind'];
+  return count === 0 ? undefined : `${count} ${count === 1 ? 'member is' : 'members are'} ${state}`;
 }
 
 /** The card of a member that is not found on any driver in this view. */
@@ -132,20 +167,47 @@ function MissingMember({ memberId, spans }: { memberId: number; spans: readonly 
   );
 }
 
-function Member({ driver, member, phase }: { driver: DriverState; member: MemberState; phase: Phase }) {
+interface MemberProps {
+  driver: DriverState;
+  member: MemberState;
+  phase: Phase;
+  leader: MemberState | undefined;
+}
+
+/** How much committed log a member lacks. A Java leader does not report that, so commit positions are compared. */
+function lagBytesOf({ memberId, commit }: MemberState, leader: MemberState): number {
+  const reported = leader.followers.find((follower) => follower.memberId === memberId)?.lagBytes;
+  return reported ?? Math.max(0, leader.commit.value - commit.value);
+}
+
+/** Why the leader is not content with a follower, if it is not. */
+function troubleOf({ memberId }: MemberState, leader: MemberState): string | undefined {
+  const isListed = (followers: MemberState['followers']) => followers.some((each) => each.memberId === memberId);
+  if (isListed(unreachableFollowers(leader))) {
+    return 'unreachable';
+  }
+  return isListed(laggingFollowers(leader)) ? 'behind' : undefined;
+}
+
+function Member({ driver, member, phase, leader }: MemberProps) {
+  const trouble = leader && phase === 'follower' ? troubleOf(member, leader) : undefined;
   const state = phase === 'election' ? member.electionState : member.moduleState;
   const hasProblem = phase !== 'down' && member.problems.length > 0;
   return (
-    <article class={`member ${hasProblem ? 'warning' : PHASE_COLORS[phase]}`} aria-label={describeMember(member)}>
+    <article
+      class={`member ${hasProblem || trouble ? 'warning' : PHASE_COLORS[phase]}`}
+      aria-label={describeMember(member)}
+    >
       <header>
         <h3>{describeMember(member)}</h3>
-        <span class="badge">{phase}</span>
+        <span class="badge">{trouble ? `${phase}, ${trouble}` : phase}</span>
       </header>
       <Info
         info={{
+          Lag: leader ? formatBytes(lagBytesOf(member, leader)) : '–',
           Term: member.termId,
-          Appended: member.appendPosition ?? '–',
-          Committed: member.commit.value,
+          Appended: formatByteSize(member.appendPosition),
+          Committed: formatBytes(member.commit.value),
           State: phase === 'down' ? '–' : state.toLowerCase().replaceAll('_', ' '),
           Elections: member.elections.value,
           'Snapshots since start': member.snapshotCount,

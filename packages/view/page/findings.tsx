@@ -2,20 +2,25 @@
 /** The findings panel at the top of the page. Notices and symptoms are collapsed, so that root causes stand out. */
 import { describeDriver, describeUnobservedEnds, type Finding, formatCount } from '@aeron/driver/internal-findings';
 import { useState } from 'preact/hooks';
-import { useTruncatedList } from './parts.tsx';
+import { formatClockTime, useTruncatedList } from './parts.tsx';
 import type { ViewModel } from './view-model.ts';
 
 export function Findings({
-  model: { findings, drivers, flows },
+  model: { findings, drivers, flows, timeMs },
+  isCurrent,
   onShow,
 }: {
   model: ViewModel;
+  /** False if the page is paused, stale, or shows a file. */
+  isCurrent: boolean;
   onShow: (finding: Finding) => void;
 }) {
   const [hasNotices, setNotices] = useState(false);
   const problems = findings.filter(({ severity }) => severity !== 'notice');
   const noticeCount = findings.length - problems.length;
   const [visible, more] = useTruncatedList(hasNotices ? findings : problems, 3);
+  const noProblemsText = isCurrent ? 'No problems found' : 'There were no problems';
+  const summary = problems.length === 0 ? noProblemsText : formatCount(problems.length, 'problem');
   const unobservedNote = describeUnobservedEnds(flows);
   const driverLabel = ({ driverId }: Finding) => {
     const driver = drivers.length > 1 ? drivers.find(({ id }) => id === driverId) : undefined;
@@ -25,11 +30,9 @@ export function Findings({
     return null;
   }
   return (
-    <section class={`card banner ${problems[0]?.severity ?? 'good'}`} aria-label="Findings">
+    <section class={`card banner ${problems[0]?.severity ?? (isCurrent ? 'good' : 'idle')}`} aria-label="Findings">
       <header>
-        <h2 aria-live="polite">
-          {problems.length === 0 ? 'No problems found' : formatCount(problems.length, 'problem')}
-        </h2>
+        <h2 aria-live="polite">{isCurrent ? summary : `${summary} at ${formatClockTime(timeMs)}`}</h2>
         {noticeCount > 0 && (
           <button type="button" class="link" aria-expanded={hasNotices} onClick={() => setNotices(!hasNotices)}>
             {formatCount(noticeCount, 'notice')}

@@ -46,6 +46,28 @@ export function Empty({ title, children }: { title: string; children?: Component
   );
 }
 
+export function Filter({
+  label,
+  hint,
+  value,
+  onChange,
+}: {
+  label: string;
+  hint: string;
+  value: string;
+  onChange: (value: string) => void;
+}) {
+  return (
+    <input
+      type="search"
+      aria-label={label}
+      placeholder={hint}
+      value={value}
+      onInput={(event) => onChange(event.currentTarget.value)}
+    />
+  );
+}
+
 export function Info({ info }: { info: Readonly<Record<string, string | number | undefined>> }) {
   return (
     <dl>

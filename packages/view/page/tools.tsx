@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The buttons at the top: range, pause, snapshot files and theme. */
 import type { ComponentChildren } from 'preact';
-import { useContext, useRef, useState } from 'preact/hooks';
+import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { FIVE_MINUTES_MS, HOUR_MS } from '../src/snapshot/snapshot.ts';
 import { formatClockTime } from './parts.tsx';
 import type { Source } from './use-source.ts';
+import { useUrlState } from './use-url-state.ts';
 import { TimeAxis } from './view-model.ts';
 
 export function Tools({ source, timeMs, children }: { source: Source; timeMs: number; children: ComponentChildren }) {
@@ -12,9 +13,13 @@ export function Tools({ source, timeMs, children }: { source: Source; timeMs: nu
   const dialog = useRef<HTMLDialogElement>(null);
   const picker = useRef<HTMLInputElement>(null);
   const [isRedacting, setRedacting] = useState(true);
-  const { mode, isOffline } = source;
+  const [theme, setTheme] = useUrlState('theme');
+  useLayoutEffect(() => {
+    document.documentElement.style.colorScheme = theme;
+  }, [theme]);
+  const { mode, outage } = source;
   const state = {
-    live: isOffline ? 'Offline' : 'Live',
+    live: outage === undefined ? 'Live' : 'Offline',
     paused: `Paused at ${formatClockTime(timeMs)}`,
     file: `Snapshot of ${new Date(timeMs).toLocaleString()}`,
   }[mode];
@@ -33,43 +38,50 @@ export function Tools({ source, timeMs, children }: { source: Source; timeMs: nu
     source.togglePause();
   };
   return (
-    <div class="tools">
+    <>
       <span role="status" class={`badge ${state === 'Live' ? 'good' : 'warning'}`}>
         {state}
       </span>
-      <button type="button" onClick={togglePause}>
-        {mode === 'live' ? 'Pause' : 'Go live'}
-      </button>
-      {children}
-      <button type="button" onClick={() => dialog.current?.showModal()}>
-        Save
-      </button>
-      <button type="button" onClick={() => picker.current?.click()}>
-        Open
-      </button>
-      <button type="button" aria-label="Switch between light and dark mode" onClick={switchTheme}>
-        <span class="half-moon" />
-      </button>
-      <input ref={picker} hidden type="file" accept=".json" onChange={(event) => open(event.currentTarget)} />
-      <dialog ref={dialog} class="card" aria-label="Save a snapshot">
-        <form method="dialog">
-          <h2>Save a snapshot</h2>
-          <p>
-            The file holds everything on this page, with the plots. Any aeron-view can open it. It contains no messages.
-          </p>
-          <label>
-            <input type="checkbox" checked={isRedacting} onChange={() => setRedacting(!isRedacting)} /> Remove
-            addresses, paths, names and error messages
-          </label>
-          <div class="tools">
-            <button type="submit">Cancel</button>
-            <button type="submit" class="primary" onClick={() => source.save(!isRedacting)}>
-              Save file
-            </button>
-          </div>
-        </form>
-      </dialog>
-    </div>
+      <div class="tools">
+        <button type="button" onClick={togglePause}>
+          {mode === 'live' ? 'Pause' : 'Go live'}
+        </button>
+        {children}
+        <button type="button" onClick={() => dialog.current?.showModal()}>
+          Save
+        </button>
+        <button type="button" onClick={() => picker.current?.click()}>
+          Open
+        </button>
+        <button
+          type="button"
+          aria-label="Switch between light and dark mode"
+          onClick={() => setTheme(otherTheme(theme))}
+        >
+          <span class="half-moon" />
+        </button>
+        <input ref={picker} hidden type="file" accept=".json" onChange={(event) => open(event.currentTarget)} />
+        <dialog ref={dialog} class="card" aria-label="Save a snapshot">
+          <form method="dialog">
+            <h2>Save a snapshot</h2>
+            <p>
+              The file holds everything on this page, with the plots. Any aeron-view can open it. It contains no
+              messages.
+            </p>
+            <label>
+              <input type="checkbox" checked={isRedacting} onChange={() => setRedacting(!isRedacting)} /> Remove
+              addresses, paths, names and error messages
+            </label>
+            <div class="tools">
+              <button type="submit">Cancel</button>
+              <button type="submit" class="primary" onClick={() => source.save(!isRedacting)}>
+                Save file
+              </button>
+            </div>
+          </form>
+        </dialog>
+      </div>
+    </>
   );
 }
 
@@ -119,9 +131,7 @@ export function RangeButtons({
   );
 }
 
-function switchTheme(): void {
-  const { style } = document.documentElement;
-  const isDark =
-    style.colorScheme === '' ? matchMedia('(prefers-color-scheme: dark)').matches : style.colorScheme === 'dark';
-  style.colorScheme = isDark ? 'light' : 'dark';
+function otherTheme(theme: string): string {
+  const isDark = theme === '' ? matchMedia('(prefers-color-scheme: dark)').matches : theme === 'dark';
+  return isDark ? 'light' : 'dark';
 }

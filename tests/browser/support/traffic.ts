@@ -5,6 +5,10 @@ import { Aeron } from '@aeron/client';
 export const DRIVER_PROPERTIES = {
   'aeron.term.buffer.length': '1m',
   'aeron.ipc.term.buffer.length': '1m',
+  // A pause of a busy machine must not be a finding.
+  'aeron.driver.conductor.cycle.threshold': '60s',
+  'aeron.driver.sender.cycle.threshold': '60s',
+  'aeron.driver.receiver.cycle.threshold': '60s',
 };
 const MESSAGE = new Uint8Array(992);
 

@@ -10,9 +10,14 @@ import { Child } from '../../support/child.ts';
 import { until } from '../../support/until.ts';
 
 const PROGRAM = join(__dirname, '../../../packages/view/dist/bin/aeron-view.js');
+const APPLICATION = join(__dirname, 'application.mjs');
 const SCREENSHOTS = process.env['AERON_SCREENSHOTS'];
 /** Only stops a test that hangs. */
 const LIMIT_MS = 90_000;
+
+export const DESKTOP = { width: 1280, height: 720 };
+/** What a phone's browser leaves for the page. */
+export const PHONE = { width: 390, height: 664 };
 
 jest.setTimeout(3 * LIMIT_MS);
 
@@ -41,10 +46,24 @@ export class Viewer {
       throw new Error('these tests need Chromium: run node tools/ci/install-programs.mjs chromium, or set CHROMIUM');
     }
     const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-quic'] });
-    return new Viewer(
-      browser,
-      await browser.newPage({ viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce', locale: 'en-US' }),
-    );
+    return new Viewer(browser, await browser.newPage({ viewport: DESKTOP, reducedMotion: 'reduce', locale: 'en-US' }));
+  }
+
+  get findings(): Locator {
+    return this.page.getByRole('region', { name: 'Findings' });
+  }
+
+  /** The program that was started last. */
+  get lastProgram(): Child {
+    return this.#programs.at(-1) as Child;
+  }
+
+  /** Starts application.mjs, which ends with the other programs. */
+  async startApplication(role: 'subscriber' | 'embedded' | 'archive', ...args: string[]): Promise<Child> {
+    const program = new Child(APPLICATION, [role, ...args]);
+    this.#programs.push(program);
+    await program.untilPrinted(/ready/);
+    return program;
   }
 
   /** Starts aeron-view. @returns its URL. */
@@ -83,7 +102,18 @@ export class Viewer {
     if (SCREENSHOTS !== undefined) {
       await this.page.waitForTimeout(fillMs);
       await this.page.evaluate('scrollTo(0, 0); document.activeElement.blur()');
-      await this.page.screenshot({ path: join(SCREENSHOTS, `${name}.png`), fullPage: true, caret: 'initial' });
+      for (const [suffix, size] of [
+        ['-phone', PHONE],
+        ['', DESKTOP],
+      ] as const) {
+        await this.page.setViewportSize(size);
+        await this.page.waitForTimeout(100); // the plots resize in the next frame
+        await this.page.screenshot({
+          path: join(SCREENSHOTS, `${name}${suffix}.png`),
+          fullPage: true,
+          caret: 'initial',
+        });
+      }
     }
   }
 

@@ -44,7 +44,9 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
     readiness.clear('disk');
     expect(lines).toEqual([
       'not ready, because the disk is full [STORAGE_SPACE]',
-      expect.stringMatching(/^problem resolved: the disk is full \(problem=STORAGE_SPACE durationMs=\d+\)/),
+      expect.stringMatching(
+        /^problem resolved: it is no longer true that the disk is full \(problem=STORAGE_SPACE durationMs=\d+\)/,
+      ),
     ]);
     await aeron.close();
     expect(read()).toMatchObject({ isHealthy: true, isReady: true, role: 'LEADER' });

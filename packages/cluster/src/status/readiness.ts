@@ -90,7 +90,9 @@ export class Readiness {
     this.#problems.set(subject, { ...problem, code, text: plainText(text), isWarning });
     if (!problem.resolutionLoggers.has(code)) {
       const logEnd = logger.beginProblem(code);
-      problem.resolutionLoggers.set(code, () => logEnd(`problem resolved: ${plainText(text).split('. ')[0]}`));
+      problem.resolutionLoggers.set(code, () =>
+        logEnd(`problem resolved: it is no longer true that ${plainText(text).split('. ')[0]}`),
+      );
     }
     logger.log(
       isWarning ? code : 'WAITING',

@@ -4,7 +4,8 @@
 
 import { emitKeypressEvents } from 'node:readline';
 import { styleText } from 'node:util';
-import type { SettingsConfig } from '@aeron/core/internal';
+import { EXIT_FAILURE, type SettingsConfig } from '@aeron/core/internal';
+import { ProgramExit } from '@aeron/core/internal-program';
 import type { createLogUpdate } from 'log-update';
 import { aeronStat, explainStat, parseStatArguments, parseWatch, type StatOptions } from '../tools/aeron-stat.ts';
 import { type LineStyle, liveStat, type ScreenLine, type ScrollKey, type StatTerminal } from '../tools/live-stat.ts';
@@ -32,13 +33,19 @@ void runToolProgram({
   run: (context, settings, args) => {
     const options = mergeStatOptions(settings, args);
     if (settings.explain) {
-      return explainStat(context);
+      return runExplain(context);
     }
     return isInteractiveTerminal(context) && options.watch && !context.json
       ? runLive(context, options)
       : aeronStat(context, options);
   },
 });
+
+async function* runExplain(context: ToolContext): AsyncGenerator<string> {
+  if (yield* explainStat(context)) {
+    throw new ProgramExit(EXIT_FAILURE);
+  }
+}
 
 /** The live screen needs a terminal with a nonzero size. The size can be 0 in containers and terminal recorders. */
 function isInteractiveTerminal({ platform }: ToolContext): boolean {

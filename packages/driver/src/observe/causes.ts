@@ -10,6 +10,7 @@ import {
 } from './driver-state.ts';
 import type { FindingCode } from './finding-codes.ts';
 import type { Flow } from './flows.ts';
+import { formatCount } from './format.ts';
 import { streamPurposeOf } from './stream-purpose.ts';
 
 /** The findings that indicate a cluster incident. */
@@ -57,7 +58,22 @@ const SECURITY_KEY_ERROR_CODES = [
 ];
 
 /** The findings that a cluster incident causes in its members' drivers, in addition to stalled cluster streams. */
-const INCIDENT_SIDE_EFFECTS: readonly FindingCode[] = ['ERROR_LOGGED', 'CLIENT_TIMEOUTS', 'SHORT_SENDS', 'SLOW_CYCLE'];
+const INCIDENT_SIDE_EFFECTS: readonly FindingCode[] = [
+  'ERROR_LOGGED',
+  'CLIENT_TIMEOUTS',
+  'SHORT_SENDS',
+  'SLOW_CYCLE',
+  'MEMBER_BEHIND',
+];
+
+/** The findings of a stream whose other end is on a driver that has stopped. */
+const STOPPED_PEER_SYMPTOMS: readonly FindingCode[] = [
+  'SENDER_BLOCKED',
+  'SENDER_LIMITED',
+  'NOT_CONNECTED',
+  'GAP_OPEN',
+  'LOSS',
+];
 
 const SERVICE_FILE_CORRUPT = /a service file is (still )?corrupt/;
 
@@ -122,14 +138,25 @@ export function groupByCause(
   const clientDriverIds = flows
     .filter(({ source }) => source.streamId === INGRESS_STREAM_ID)
     .map(({ driver }) => driver.id);
-  const isClientSymptom = ({ code, driverId }: Finding): boolean =>
-    code === 'SHORT_SENDS' && clientDriverIds.some((id) => id === driverId);
-  const ungrouped = new Set(findings);
+  const flowsByKey = new Map<string | undefined, Flow>(flows.map((flow) => [flow.key, flow]));
+  const isClientSymptom = ({ code, driverId, flowKey }: Finding, { nodes }: Cluster): boolean => {
+    const flow = flowsByKey.get(flowKey);
+    if (flow === undefined) {
+      return code === 'SHORT_SENDS' && clientDriverIds.some((id) => id === driverId);
+    }
+    return (
+      flow.source.streamId === INGRESS_STREAM_ID &&
+      flow.readers.every(
+        (reader) => internalFlowKeys.has(flow.key) && nodes.some(({ driver }) => driver === reader.driver),
+      )
+    );
+  };
+  const ungrouped = new Set(groupUnderStoppedPeers(findings, flowsByKey));
   const incidents = clusters.flatMap((cluster) => {
     const nodesOf = ({ driverId }: Finding) => cluster.nodes.filter(({ driver }) => driver.id === driverId);
     const related = [...ungrouped].filter(
       (finding) =>
-        isClientSymptom(finding) ||
+        isClientSymptom(finding, cluster) ||
         nodesOf(finding).some(({ member }) =>
           finding.code === 'DISK_LOW'
             ? member.isDiskLow
@@ -144,7 +171,37 @@ export function groupByCause(
       withMissingLeader(withAllStoppedMembers(cause, cluster), cluster),
     );
   });
-  return [...incidents, ...deduplicateErrors(SINGLE_DRIVER_CAUSES.reduce(groupWithinDriver, [...ungrouped]))];
+  const others = SINGLE_DRIVER_CAUSES.reduce(groupWithinDriver, [...ungrouped]);
+  return [...incidents, ...groupByCulprit(deduplicateErrors(others))];
+}
+
+/** Moves the findings of each stream whose other end has stopped under the finding of that driver. */
+function groupUnderStoppedPeers(
+  findings: readonly Finding[],
+  flowsByKey: ReadonlyMap<string | undefined, Flow>,
+): Finding[] {
+  const peerIdOf = ({ code, flowKey }: Finding): string | undefined =>
+    STOPPED_PEER_SYMPTOMS.includes(code) ? flowsByKey.get(flowKey)?.stoppedPeer?.id : undefined;
+  return findings
+    .filter((finding) => peerIdOf(finding) === undefined)
+    .map((cause) =>
+      cause.code === 'DRIVER_STOPPED' || cause.code === 'APPLICATION_EXITED'
+        ? mergeSymptoms(
+            cause,
+            findings.filter((each) => peerIdOf(each) === cause.driverId),
+          )
+        : cause,
+    );
+}
+
+/** Merges the findings that blame the same process or address. The most severe one represents them. */
+function groupByCulprit(findings: readonly Finding[]): Finding[] {
+  return groupFindings(findings, (finding) => finding.culprit ?? finding).map((group) => {
+    const [worst, ...others] = group.sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+    const otherCount = new Set(group.map(({ flowKey }) => flowKey)).size - 1;
+    const note = ` The same ${worst.culprit?.split(' ')[0]} holds up ${formatCount(otherCount, 'other stream')}.`;
+    return mergeSymptoms({ ...worst, text: otherCount === 0 ? worst.text : worst.text + note }, others);
+  });
 }
 
 /** Moves the findings that match `symptom` under the first finding of their driver that matches `cause`. */
@@ -246,15 +303,20 @@ function withMissingLeader(cause: Finding, { nodes }: Cluster): Finding {
 
 /** Merges logged errors whose messages differ only in their numbers. */
 function deduplicateErrors(findings: readonly Finding[]): Finding[] {
+  return groupFindings(findings, (finding) =>
+    finding.code === 'ERROR_LOGGED' ? finding.text.replace(/\d+/g, '') : finding,
+  ).map(([first, ...others]) => mergeSymptoms(first, others));
+}
+
+function groupFindings(findings: readonly Finding[], keyOf: (finding: Finding) => unknown): [Finding, ...Finding[]][] {
   const groups = new Map<unknown, [Finding, ...Finding[]]>();
   for (const finding of findings) {
-    const key = finding.code === 'ERROR_LOGGED' ? finding.text.replace(/\d+/g, '') : finding;
-    const group = groups.get(key);
+    const group = groups.get(keyOf(finding));
     if (group === undefined) {
-      groups.set(key, [finding]);
+      groups.set(keyOf(finding), [finding]);
     } else {
       group.push(finding);
     }
   }
-  return Array.from(groups.values(), ([first, ...others]) => mergeSymptoms(first, others));
+  return [...groups.values()];
 }

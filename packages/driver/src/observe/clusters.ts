@@ -2,7 +2,13 @@
 /**
  * Groups members into clusters, and diagnoses their topic consumers. See docs/internals/typed-services.md#consumers.
  */
-import type { ConsumerState, Diagnosis, DriverState, MemberState } from './driver-state.ts';
+import {
+  type ConsumerState,
+  type Diagnosis,
+  type DriverState,
+  type MemberState,
+  MIN_REPORTED_DURATION_MS,
+} from './driver-state.ts';
 import { formatCount, formatDuration } from './format.ts';
 
 /**
@@ -89,6 +95,14 @@ const UNREACHABLE_AFTER_MS = 3000;
 /** The followers with which this leader has had no contact for `UNREACHABLE_AFTER_MS`. */
 export function unreachableFollowers({ followers }: MemberState): MemberState['followers'] {
   return followers.filter(({ lastContactMs }) => lastContactMs >= UNREACHABLE_AFTER_MS);
+}
+
+/** The followers that are in contact with this leader, but do not keep up. */
+export function laggingFollowers({ followers }: MemberState): MemberState['followers'] {
+  // A follower that has just died also falls behind. It is left out, and soon reported as unreachable.
+  return followers.filter(
+    ({ behindMs, lastContactMs }) => behindMs >= MIN_REPORTED_DURATION_MS && lastContactMs < MIN_REPORTED_DURATION_MS,
+  );
 }
 
 /** Formats a cluster's name: the cluster id, and the incarnation id if there is one. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Samples the state of one driver from its directory. It reopens the files for each sample, so it keeps working after a
- * driver restart and holds no file open.
+ * driver restart.
  */
 import {
   ARCHIVE_COUNTERS,
@@ -12,13 +12,14 @@ import {
   readLossReport,
   SYSTEM_COUNTERS,
 } from '@aeron/codecs/internal';
-import { NS_PER_MS, type OpenFile, toError } from '@aeron/core/internal';
-import type { CopiedCounter } from './counter-table.ts';
+import { isRemoved, NS_PER_MS, type OpenFile, toError } from '@aeron/core/internal';
+import { fatalErrorOf } from './causes.ts';
+import type { CopiedCounter, CounterTable } from './counter-table.ts';
 import type { AgentState, CountReading, DriverState } from './driver-state.ts';
-import { copyUsedPart, ifReadable, withFile } from './file-copies.ts';
+import { copyUsedPart, ifReadable, openFile, withFile } from './file-copies.ts';
 import { readArchiveProblems, readArchives } from './read-archives.ts';
-import { type Clients, readClients } from './read-clients.ts';
-import { copyCounters, copyErrorLog, type ObserverPlatform, readCncHeader } from './read-cnc.ts';
+import { ClientTracker } from './read-clients.ts';
+import { type CncHeader, copyCounters, copyErrorLog, type ObserverPlatform, readCncHeader } from './read-cnc.ts';
 import { readErrors } from './read-errors.ts';
 import { readImageLengths, readPublisherPositions } from './read-logs.ts';
 import type { MarkFileInfo } from './read-mark-files.ts';
@@ -29,62 +30,128 @@ import { Trends } from './trends.ts';
 
 const LOSS_REPORT_LENGTH_MAX = 1024 * 1024;
 
+/** Matches the names from `randomAeronDirectory`. */
+const EMBEDDED_DIRECTORY_PATTERN = /-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+const NO_COUNT: CountReading = { value: 0, rate: 0, recent: 0 };
+
 export class DriverObserver {
   readonly #platform: ObserverPlatform;
   readonly #id: string;
   readonly #directory: string;
-  #startTimestampMs = 0;
+  readonly #isNamed: boolean;
+  /** The CnC file of the last successful sample. If it is deleted, it still shows whether the driver shut down. */
+  #file: OpenFile | undefined;
+  #header: CncHeader | undefined;
+  /** The last state of a driver whose files were deleted although it did not shut down cleanly. */
+  #lastState: { readonly state: DriverState; readonly timeMs: number } | undefined;
+  #isMissing = false;
   #trends = new Trends();
-  #clients: Clients = new Map();
+  #clientTracker = new ClientTracker();
   #publications: DriverState['publications'] = [];
 
-  constructor(platform: ObserverPlatform, id: string, directory: string) {
+  /** @param isNamed whether the user asked for this very directory, and so expects its driver to run. */
+  constructor(platform: ObserverPlatform, id: string, directory: string, isNamed: boolean) {
     this.#platform = platform;
     this.#id = id;
     this.#directory = directory;
+    this.#isNamed = isNamed;
+  }
+
+  /** Whether the driver's files were gone at the last sample, although it did not shut down cleanly. */
+  get isMissing(): boolean {
+    return this.#isMissing;
+  }
+
+  /** The age of the driver's last known heartbeat. */
+  get heartbeatAgeMs(): number {
+    return this.#platform.clock.epochMs() - (this.#header?.heartbeatMs ?? 0);
   }
 
   /** Reads the driver's current state. It never throws: a failure gives a state with the status `unreadable`. */
   sample(markFiles: readonly MarkFileInfo[]): DriverState {
+    const { files, host } = this.#platform;
+    let file: OpenFile | undefined;
     try {
-      return withFile(this.#platform.files, cncFilePath(this.#directory), (file) => this.#read(file, markFiles));
+      file = openFile(files, cncFilePath(this.#directory));
+      const state = this.#read(file, markFiles);
+      this.close();
+      this.#lastState = undefined;
+      this.#isMissing = false;
+      // Windows keeps the name of a deleted file while it is open, so a new driver could not create its own.
+      if (host.operatingSystem !== 'win32') {
+        [this.#file, file] = [file, undefined];
+      }
+      return state;
     } catch (error) {
-      return unreadableDriver(this.#id, this.#directory, toError(error).message);
+      return this.#readDeleted(markFiles) ?? unreadableDriver(this.#id, this.#directory, toError(error).message);
+    } finally {
+      file?.close();
     }
+  }
+
+  close(): void {
+    ifReadable(() => this.#file?.close());
+    this.#file = undefined;
+  }
+
+  /** @returns the last state of a driver that failed and whose CnC file was deleted, and otherwise undefined. */
+  #readDeleted(markFiles: readonly MarkFileInfo[]): DriverState | undefined {
+    const { files, clock } = this.#platform;
+    const file = this.#file;
+    const state = file && ifReadable(() => (isRemoved(files, file) ? this.#read(file, markFiles) : undefined));
+    if (state !== undefined) {
+      this.#isMissing = this.#header?.hasShutDown !== true || fatalErrorOf(state) !== undefined;
+    }
+    if (state?.status === 'stopped') {
+      this.close();
+      this.#lastState = this.#isMissing ? { state, timeMs: clock.epochMs() } : undefined;
+    }
+    if (this.#lastState === undefined) {
+      return undefined;
+    }
+    const { state: last, timeMs } = this.#lastState;
+    return {
+      ...last,
+      errors: last.errors.map((error) => ({ ...error, ageMs: error.ageMs + clock.epochMs() - timeMs })),
+    };
   }
 
   #read(file: OpenFile, markFiles: readonly MarkFileInfo[]): DriverState {
     const { files, clock } = this.#platform;
     const directory = this.#directory;
     const header = readCncHeader(this.#platform, file);
-    if (header.startTimestampMs !== this.#startTimestampMs) {
-      this.#startTimestampMs = header.startTimestampMs;
+    if (header.startTimestampMs !== this.#header?.startTimestampMs) {
       this.#trends = new Trends();
-      this.#clients = new Map();
+      this.#clientTracker = new ClientTracker();
     }
+    this.#header = header;
     // Read the positions before the limits, so that an active publisher never appears closer to its limit than it is.
     const positions = readPublisherPositions(files, directory, this.#publications);
     const timeMs = clock.epochMs();
     const table = copyCounters(file, header);
     this.#trends.beginSample(clock.nanoTime() / NS_PER_MS);
-    this.#clients = readClients(this.#platform, table, this.#clients);
-    const sample = { table, timeMs, markFiles, trends: this.#trends, clients: this.#clients };
+    const counters = readSystemCounters(table, this.#trends);
+    this.#clientTracker.update(this.#platform, table, counters['CLIENT_TIMEOUTS'] ?? NO_COUNT);
+    const { clients, timedOutClients } = this.#clientTracker;
+    const sample = { table, timeMs, markFiles, trends: this.#trends, clients };
     const losses = ifReadable(() =>
       withFile(files, lossReportPath(directory), (report) =>
         readLossReport(copyUsedPart(report, 0, LOSS_REPORT_LENGTH_MAX)),
       ),
     );
-    const counters = readSystemCounters(sample);
     this.#publications = readPublications(sample, positions);
     const images = readImages(sample, losses ?? [], (id) => readImageLengths(files, directory, id));
     const streams = { publications: this.#publications, images };
-    return {
+    const state: DriverState = {
       id: this.#id,
       machine: '',
       directory,
       status: header.isRunning ? 'running' : 'stopped',
       problem: '',
       pid: header.pid,
+      startMs: header.startTimestampMs,
+      hasExitedWithApplication: false,
+      timedOutClients,
       version: formatVersion(counters['AERON_VERSION']?.value ?? 0),
       freeBytes: ifReadable(() => files.usableSpace(directory)) ?? null,
       counters,
@@ -98,10 +165,16 @@ export class DriverObserver {
       archiveProblems: readArchiveProblems(sample),
       members: readMembers(sample, streams),
     };
+    const isPrivate =
+      !this.#isNamed &&
+      EMBEDDED_DIRECTORY_PATTERN.test(directory) &&
+      markFiles.length + state.archives.length + state.members.length === 0 &&
+      [...clients.values()].every(({ pid }) => pid === null || pid === header.pid);
+    return { ...state, hasExitedWithApplication: isPrivate && header.hasProcessExited };
   }
 }
 
-function readSystemCounters({ table, trends }: DriverSample): Record<string, CountReading> {
+function readSystemCounters(table: CounterTable, trends: Trends): Record<string, CountReading> {
   const values = new Map(table.of({ typeId: 0 }).map(({ id, value }) => [id, value]));
   return Object.fromEntries(SYSTEM_COUNTERS.map(({ id, name }) => [name, trends.count(name, values.get(id))]));
 }
@@ -114,6 +187,9 @@ function unreadableDriver(id: string, directory: string, problem: string): Drive
     status: 'unreadable',
     problem,
     pid: 0,
+    startMs: 0,
+    hasExitedWithApplication: false,
+    timedOutClients: [],
     version: '',
     freeBytes: null,
     counters: {},
@@ -151,7 +227,7 @@ function readAgents({ table, trends }: DriverSample, counters: DriverState['coun
   const driverAgents = ['CONDUCTOR', 'SENDER', 'RECEIVER'].map((agent) => ({
     name: agent.toLowerCase(),
     maxCycleNs: counters[`${agent}_MAX_CYCLE_TIME`]?.value ?? 0,
-    slowCycles: counters[`${agent}_CYCLE_TIME_THRESHOLD_EXCEEDED`] ?? { value: 0, rate: 0, recent: 0 },
+    slowCycles: counters[`${agent}_CYCLE_TIME_THRESHOLD_EXCEEDED`] ?? NO_COUNT,
   }));
   const serverAgents = SERVER_AGENT_COUNTERS.flatMap(({ longest, slow, nameOf }) =>
     table

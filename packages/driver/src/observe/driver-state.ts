@@ -102,10 +102,34 @@ export interface ArchiveState {
   readonly written: MetricReading;
   readonly read: MetricReading;
   readonly sessionCount: number;
-  /** The active recordings, followed by the latest stopped recordings. */
+  /** Whether one of the archive's threads has stopped sending heartbeats. */
+  readonly isHung: boolean;
+  /** The active recordings, followed by the stopped recordings, latest first. */
   readonly recordings: readonly RecordingState[];
+  /** The number of stopped recordings that were left out of `recordings` to keep a response small. */
+  readonly omittedCount: number;
+  /** Whether the catalog was too long to read completely, so that the latest stopped recordings are missing. */
+  readonly isCatalogTruncated: boolean;
   /** Ids of the publications that carry replays. */
   readonly replayIds: readonly number[];
+}
+
+export interface SessionState {
+  readonly id: number;
+  /** What the client said about itself. Empty if it connected to an earlier leader. */
+  readonly description: string;
+  /** The id of the publication that carries the responses, or 0 if there is none yet. */
+  readonly egressId: number;
+}
+
+/** What a leader knows about another member. */
+export interface FollowerState {
+  readonly memberId: number;
+  readonly lastContactMs: number;
+  /** The committed log that the follower has not acknowledged. Null if the leader does not report it. */
+  readonly lagBytes: number | null;
+  /** How long the lag has exceeded what the cluster commits in a second. */
+  readonly behindMs: number;
 }
 
 export interface MemberState {
@@ -129,10 +153,10 @@ export interface MemberState {
   readonly problems: readonly string[];
   /** Whether the member has less free disk space than its storage reserve. Such a member may still be ready. */
   readonly isDiskLow: boolean;
-  /** The other members, with the time since the last contact. Only leaders report them, and Java members never do. */
-  readonly followers: readonly { readonly memberId: number; readonly lastContactMs: number }[];
+  /** The other members. Only leaders report them, and Java members never do. */
+  readonly followers: readonly FollowerState[];
   readonly snapshotCount: number;
-  readonly sessions: readonly { readonly id: number; readonly description: string }[];
+  readonly sessions: readonly SessionState[];
   /** The consumers of the typed service's topics and events. Only those with the highest lag are included. */
   readonly consumers: readonly ConsumerState[];
   /** The largest topics. */
@@ -172,6 +196,12 @@ export interface DriverState {
   /** Why the driver's state is unreadable. */
   readonly problem: string;
   readonly pid: number;
+  /** When the driver started, as epoch time, or 0 if that is unknown. A restarted driver reuses registration ids. */
+  readonly startMs: number;
+  /** Whether the driver was embedded in an application that has exited, and served no other process and no server. */
+  readonly hasExitedWithApplication: boolean;
+  /** The clients that the driver has recently removed after a timeout, as far as they can be identified. */
+  readonly timedOutClients: readonly ClientState[];
   readonly version: string;
   /** The free space on the file system that holds the driver's directory. */
   readonly freeBytes: number | null;
@@ -206,6 +236,8 @@ export interface Diagnosis {
   readonly reportedCode?: string | undefined;
   /** The member's cluster id, if the finding is about one member. Needed as several clusters can share a driver. */
   readonly clusterId?: number;
+  /** Identifies the process or the address that holds up a stream. Findings with the same culprit are one problem. */
+  readonly culprit?: string;
 }
 
 export interface Finding extends Diagnosis {

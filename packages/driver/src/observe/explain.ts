@@ -2,7 +2,7 @@
 /** The rules that implement the table "Diagnose performance problems" in docs/guides/operating/driver.md. */
 import { parseLargeDatagramsWarning } from '../channels/large-datagrams-warning.ts';
 import { fatalErrorOf, groupByCause, headlineOf, loggedErrorCode } from './causes.ts';
-import { diagnoseConsumer, groupIntoClusters, unreachableFollowers } from './clusters.ts';
+import { diagnoseConsumer, groupIntoClusters, laggingFollowers, unreachableFollowers } from './clusters.ts';
 import {
   type ArchiveState,
   type Diagnosis,
@@ -15,7 +15,15 @@ import {
 } from './driver-state.ts';
 import type { FindingCode } from './finding-codes.ts';
 import { backlogOf, bottleneckOf, buildFlows, type Flow, type FlowReader } from './flows.ts';
-import { describeClient, describeDriver, describeMember, formatBytes, formatCount, formatDuration } from './format.ts';
+import {
+  channelParameter,
+  describeClient,
+  describeDriver,
+  describeMember,
+  formatBytes,
+  formatCount,
+  formatDuration,
+} from './format.ts';
 
 /**
  * Diagnoses the drivers and returns the root causes with their symptoms, most urgent first. Within one severity the
@@ -77,7 +85,7 @@ const MEMBER_ADVICE: Readonly<Record<string, string>> = {
 
 /** The system counters whose growth indicates a problem. Each counter's name is also the code of its finding. */
 const PROBLEM_COUNTERS: Partial<
-  Record<FindingCode, { readonly text: (count: number) => string; readonly advice: string }>
+  Record<FindingCode, { readonly text: (count: number, driver: DriverState) => string; readonly advice: string }>
 > = {
   SHORT_SENDS: {
     text: (count) => `Sockets failed to send ${formatCount(count, 'datagram')}.`,
@@ -85,7 +93,8 @@ const PROBLEM_COUNTERS: Partial<
       'Check that the receiving drivers are running and reachable. If they are, raise so-sndbuf and net.core.wmem_max.',
   },
   CLIENT_TIMEOUTS: {
-    text: (count) => `The driver removed ${formatCount(count, 'client')} that exited or sent no heartbeat.`,
+    text: (count, { timedOutClients }) =>
+      `The driver removed ${formatCount(count, 'client')} that exited or sent no heartbeat${timedOutClients.length > 0 ? ': ' : ''}${timedOutClients.map(describeClient).join(', ')}.`,
     advice:
       'If the application is still running, it may be blocking its event loop or pausing for garbage collection, or the machine may be swapping. Split long work into short steps.',
   },
@@ -110,6 +119,13 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
       severity: 'warning',
       text: `Cannot read ${describeDriver(driver)}: ${driver.problem}`,
       advice: 'Check that the directory exists, and that this user has permission to read it.',
+    };
+  } else if (driver.hasExitedWithApplication) {
+    yield {
+      code: 'APPLICATION_EXITED',
+      severity: 'warning',
+      text: `Process ${driver.pid} has exited without closing its embedded driver.`,
+      advice: 'If the application crashed, restart it. After Ctrl-C, no action is needed.',
     };
   } else if (driver.status === 'stopped') {
     const downTexts = driver.members.map(
@@ -143,11 +159,12 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
   }
 }
 
-function* diagnoseRunningDriver({ counters, agents, errors, freeBytes }: DriverState): Generator<Diagnosis> {
+function* diagnoseRunningDriver(driver: DriverState): Generator<Diagnosis> {
+  const { counters, agents, errors, freeBytes } = driver;
   for (const [code, { text, advice }] of Object.entries(PROBLEM_COUNTERS)) {
     const count = counters[code]?.recent ?? 0;
     if (count > 0) {
-      yield { code: code as FindingCode, severity: 'warning', text: text(count), advice };
+      yield { code: code as FindingCode, severity: 'warning', text: text(count, driver), advice };
     }
   }
   for (const { name, slowCycles, maxCycleNs } of agents.filter((agent) => agent.slowCycles.recent > 0)) {
@@ -218,6 +235,14 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
       advice: 'Start that member, or check the network. Do not take another member down in the meantime.',
     };
   }
+  for (const { memberId, lagBytes } of laggingFollowers(member)) {
+    yield {
+      code: 'MEMBER_BEHIND',
+      severity: 'warning',
+      text: `Member ${memberId} of cluster ${member.clusterId} is ${formatBytes(lagBytes ?? 0)} behind the leader.`,
+      advice: "Check that member's disk, CPU and network. Do not take another member down until it has caught up.",
+    };
+  }
   const advice = 'A majority of the members must be running and able to reach each other.';
   if (member.electionState !== 'CLOSED') {
     const electionText =
@@ -256,18 +281,21 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
   const isBackPressured = (publication?.backPressuredMs ?? 0) >= MIN_REPORTED_DURATION_MS;
   const bottleneck = isBackPressured ? bottleneckOf(flow) : undefined;
   if (isBackPressured) {
-    yield bottleneck === undefined ? blockedByFlowControl(flow) : blockedBySubscriber(flow, bottleneck);
+    yield bottleneck === undefined
+      ? { ...blockedByFlowControl(flow), ...destinationAsCulprit(flow) }
+      : { ...blockedBySubscriber(flow, bottleneck), ...processAsCulprit(bottleneck) };
   }
   for (const reader of flow.readers.filter((each) => each !== bottleneck)) {
     const { stalledMs, backlogBytes, windowFullMs, isTethered } = reader.subscriber;
     if (windowFullMs >= MIN_REPORTED_DURATION_MS && isTethered) {
-      yield diagnoseWindowFull(flow, reader);
+      yield { ...diagnoseWindowFull(flow, reader), ...processAsCulprit(reader) };
     } else if (stalledMs >= MIN_REPORTED_DURATION_MS) {
       yield {
         code: 'SUBSCRIBER_STALLED',
         severity: backlogBytes < SMALL_BACKLOG_BYTES ? 'notice' : 'warning',
         text: `${subscriberText(flow, reader)} has not read for ${formatDuration(stalledMs)}, with ${formatBytes(backlogBytes)} waiting.`,
         advice: STALLED_SUBSCRIBER_ADVICE,
+        ...processAsCulprit(reader),
       };
     }
   }
@@ -397,6 +425,17 @@ function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
         'Retransmitted messages arrive late. The usual cause is a full socket buffer. Raise so-rcvbuf, or use a smaller receiver window (rcv-wnd).',
     };
   }
+}
+
+function processAsCulprit({ driver, subscriber: { client } }: FlowReader): Pick<Diagnosis, 'culprit'> {
+  return {
+    culprit: client.pid === null ? `process ${driver.id}/${client.id}` : `process ${driver.machine}:${client.pid}`,
+  };
+}
+
+function destinationAsCulprit({ driver, source: { channel } }: Flow): Pick<Diagnosis, 'culprit'> {
+  const endpoint = channelParameter(channel, 'endpoint');
+  return endpoint === undefined ? {} : { culprit: `address ${driver.id}/${endpoint}` };
 }
 
 function subscriberText({ source }: Flow, { driver, subscriber }: FlowReader): string {

@@ -9,11 +9,16 @@ import { AeronError, AtomicBuffer, type Files, type OpenFile, withFields } from 
 const END_MARKER_ZERO_BYTES = 1024;
 const INITIAL_READ_BYTES = 8 * END_MARKER_ZERO_BYTES;
 
-export function withFile<T>(files: Files, path: string, read: (file: OpenFile) => T): T {
+/** Opens only a regular file, because opening a FIFO would block. */
+export function openFile(files: Files, path: string): OpenFile {
   if (files.kind(path) !== 'file') {
     throw new AeronError('FILE_ACCESS', withFields`file not found: path=${path}`);
   }
-  const file = files.open(path, 'read');
+  return files.open(path, 'read');
+}
+
+export function withFile<T>(files: Files, path: string, read: (file: OpenFile) => T): T {
+  const file = openFile(files, path);
   try {
     return read(file);
   } finally {

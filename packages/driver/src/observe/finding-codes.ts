@@ -31,6 +31,7 @@ export const FINDING_CODES = {
   ELECTION: 'A cluster member is taking part in a leader election.',
   MEMBER_UNREACHABLE:
     'The cluster leader has had no contact with a member for 3 s. That member is down, paused or partitioned.',
+  MEMBER_BEHIND: 'For 2 s, a follower has lagged behind the leader by more than the cluster commits in a second.',
   COMMIT_STALLED:
     'A cluster member has new log entries, but cannot commit them yet, because too few members have acknowledged storing them.',
   CONSUMER_STUCK:
@@ -40,6 +41,8 @@ export const FINDING_CODES = {
   DEAD_LETTERS: 'A consumer has messages that failed permanently and became dead letters.',
   NOT_READY: 'A cluster member reports that it is not ready. The finding names the problem.',
   DRIVER_STOPPED: 'A driver has exited or is hung.',
+  APPLICATION_EXITED:
+    'An application exited without closing its embedded driver, which nothing else used. This is reported for 30 s.',
   UNREADABLE: "The tool cannot read a driver's `cnc.dat`, because the file is missing or corrupt.",
   VIEW_UNREACHABLE: 'The web page receives no data from the `aeron-view` on another machine.',
 };

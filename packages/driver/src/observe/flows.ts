@@ -12,6 +12,7 @@ export interface FlowReader {
 
 /** One session of a stream, from its publisher to all its subscribers. */
 export interface Flow {
+  /** Identifies the stream. A stream of a restarted driver has another key, even if it has the same registration id. */
   readonly key: string;
   /** The driver in which `source` was observed. */
   readonly driver: DriverState;
@@ -20,6 +21,8 @@ export interface Flow {
   readonly publication: PublicationState | undefined;
   readonly images: ImageState[];
   readonly readers: FlowReader[];
+  /** A driver that had the other end of the stream, and has stopped. */
+  readonly stoppedPeer: DriverState | undefined;
 }
 
 /** Builds the flows of all running drivers. Stopped drivers are left out, because their positions are out of date. */
@@ -27,9 +30,18 @@ export function buildFlows(drivers: readonly DriverState[]): Flow[] {
   const runningDrivers = drivers.filter(({ status }) => status === 'running');
   const flows: Flow[] = [];
   const flowsByMatchKey = new Map<string, Flow>();
+  const stoppedPeers = new Map(
+    drivers
+      .filter(({ status }) => status === 'stopped')
+      .flatMap((driver) =>
+        [...driver.publications, ...driver.images].map((stream) => [matchKeysOf(stream)[1], driver] as const),
+      ),
+  );
   const add = (driver: DriverState, source: StreamState, publication?: PublicationState): Flow => {
     const readers = publication?.subscribers.map((subscriber) => ({ driver, subscriber })) ?? [];
-    const flow = { key: `${driver.id}/${source.id}`, driver, source, publication, images: [], readers };
+    const key = [driver.id, driver.startMs || [], source.id].flat().join('/');
+    const stoppedPeer = publication?.sender === null ? undefined : stoppedPeers.get(matchKeysOf(source)[1]);
+    const flow = { key, driver, source, publication, images: [], readers, stoppedPeer };
     flows.push(flow);
     return flow;
   };
@@ -102,7 +114,8 @@ export function bottleneckOf({ driver: senderDriver, publication, readers }: Flo
 }
 
 /** Describes how many streams have their publisher or receivers on an unobserved driver. Undefined if none do. */
-export function describeUnobservedEnds(flows: readonly Flow[]): string | undefined {
+export function describeUnobservedEnds(allFlows: readonly Flow[]): string | undefined {
+  const flows = allFlows.filter(({ stoppedPeer }) => stoppedPeer === undefined);
   const unobserved = {
     publishers: flows.filter(({ publication }) => publication === undefined),
     receivers: flows.filter(({ publication, images }) => publication?.sender?.limit && images.length === 0),

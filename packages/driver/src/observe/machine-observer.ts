@@ -5,7 +5,7 @@
 import { cncFilePath } from '@aeron/codecs/internal';
 import { type Files, NS_PER_MS } from '@aeron/core/internal';
 import { DriverObserver } from './driver-observer.ts';
-import type { DriverState } from './driver-state.ts';
+import { type DriverState, RECENT_EVENT_WINDOW_MS } from './driver-state.ts';
 import { ifReadable, withFile } from './file-copies.ts';
 import { type ObserverPlatform, readCncHeader } from './read-cnc.ts';
 import { type MarkFileInfo, parentDirectoryOf, readMarkFileInfo } from './read-mark-files.ts';
@@ -16,6 +16,8 @@ import { type MarkFileInfo, parentDirectoryOf, readMarkFileInfo } from './read-m
  */
 const SEARCH_AFTER_SAMPLES = 15;
 const SEARCH_AFTER_MS = 15_000;
+/** Bounds the memory for drivers that vanished without a clean shutdown. */
+const MAX_MISSING_DRIVERS = 100;
 
 export class MachineObserver {
   readonly #platform: ObserverPlatform;
@@ -55,18 +57,50 @@ export class MachineObserver {
     const directories = new Set(
       this.#rootDirectories.length > 0 ? this.#driversUnderRoots(rootFiles, markFiles) : this.#discoverDrivers(),
     );
-    for (const directory of this.#observers.keys()) {
-      if (!directories.has(directory)) {
-        this.#observers.delete(directory);
-      }
-    }
-    const drivers = [...directories]
+    const all = [...new Set([...directories, ...this.#observers.keys()])]
       .sort()
       .map((directory) =>
         this.#observerOf(directory).sample(markFiles.filter((mark) => mark.driverDirectory === directory)),
       );
+    const drivers = this.#relevantDrivers(all, directories);
+    const shown = new Set(drivers);
+    for (const { directory } of all.filter((driver) => !shown.has(driver))) {
+      this.#observerOf(directory).close();
+      this.#observers.delete(directory);
+    }
     this.#detectNewServers(drivers);
     return drivers;
+  }
+
+  /** Closes the files that stay open between samples. */
+  close(): void {
+    for (const observer of this.#observers.values()) {
+      observer.close();
+    }
+  }
+
+  /**
+   * Keeps the drivers that were found, and those that vanished without a clean shutdown. A vanished driver stays until
+   * another one takes over its directory or its servers.
+   */
+  #relevantDrivers(all: readonly DriverState[], foundDirectories: ReadonlySet<string>): DriverState[] {
+    const runningServers = new Set(all.filter(({ status }) => status === 'running').flatMap(serverKeysOf));
+    const isReplaced = (driver: DriverState): boolean =>
+      serverKeysOf(driver).length > 0 && serverKeysOf(driver).every((key) => runningServers.has(key));
+    const current = all.filter(
+      (driver) =>
+        !driver.hasExitedWithApplication || this.#observerOf(driver.directory).heartbeatAgeMs < RECENT_EVENT_WINDOW_MS,
+    );
+    const missing = current
+      .filter((driver) => this.#observerOf(driver.directory).isMissing && !isReplaced(driver))
+      .sort((a, b) => b.startMs - a.startMs)
+      .slice(0, MAX_MISSING_DRIVERS);
+    // A directory that is empty because its drivers have vanished is not another problem.
+    const isEmptyParent = ({ status, directory }: DriverState): boolean =>
+      status === 'unreadable' && missing.some((driver) => driver.directory.startsWith(`${directory}/`));
+    return current.filter(
+      (driver) => missing.includes(driver) || (foundDirectories.has(driver.directory) && !isEmptyParent(driver)),
+    );
   }
 
   #searchProcesses(): void {
@@ -113,7 +147,8 @@ export class MachineObserver {
 
   #observerOf(directory: string): DriverObserver {
     const observer =
-      this.#observers.get(directory) ?? new DriverObserver(this.#platform, `d${this.#nextId++}`, directory);
+      this.#observers.get(directory) ??
+      new DriverObserver(this.#platform, `d${this.#nextId++}`, directory, this.#rootDirectories.includes(directory));
     this.#observers.set(directory, observer);
     return observer;
   }
@@ -125,6 +160,13 @@ export class MachineObserver {
   #canonical(path: string): string {
     return ifReadable(() => this.#platform.files.canonical(path)) ?? path;
   }
+}
+
+/** Identifies a driver's members, or else its archives, in a way that survives a restart on another driver. */
+function serverKeysOf({ members, archives }: DriverState): string[] {
+  return members.length > 0
+    ? members.map(({ clusterId, incarnationId, memberId }) => `${clusterId} ${incarnationId} ${memberId}`)
+    : archives.map(({ id, directory }) => directory ?? id);
 }
 
 function isCncFile(path: string): boolean {

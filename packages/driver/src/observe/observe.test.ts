@@ -38,7 +38,10 @@ beforeEach(() => {
   driver = new StubDriver();
   observer = new MachineObserver(platform, [directory]);
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
+afterEach(() => {
+  observer.close();
+  rmSync(directory, { recursive: true, force: true });
+});
 
 function findingsAfter(durationMs: number) {
   nowMs += durationMs;
@@ -144,7 +147,10 @@ it.each([
   expect([codesAfter(1000), codesAfter(29_000), codesAfter(1000)]).toEqual([[code], [code], []]);
 });
 
-it('finds a running driver, keeps it when it stops, and drops it with its file', () => {
+itUnless(NOT_POSIX).each([
+  ['keeps it without its file if it crashed', false, 'stopped'],
+  ['drops it with its file if it shut down', true, undefined],
+])('finds a running driver, keeps it when it stops, and %s', (_what, hasShutDown, expected) => {
   observer = new MachineObserver(platform, []);
   const status = () => observer.sample().find((found) => found.directory === directory)?.status;
   driver.write(files, directory, 0);
@@ -153,8 +159,25 @@ it('finds a running driver, keeps it when it stops, and drops it with its file',
   expect(status()).toBe('running');
   nowMs += 11_000;
   expect(status()).toBe('stopped');
+  driver.write(files, directory, hasShutDown ? -1 : nowMs - 11_000);
   rmSync(directory, { recursive: true });
-  expect(status()).toBeUndefined();
+  expect([status(), status()]).toEqual([expected, expected]);
+  files.createDirectories(directory);
+  driver.write(files, directory, nowMs);
+  expect(status()).toBe('running');
+});
+
+it('blames a driver that has stopped, and not the stream that waits for it', () => {
+  const peer = new StubDriver();
+  const channel = 'aeron:udp?endpoint=peer:1';
+  peer.addToStream('RECEIVER_POSITION', 2, 10, channel);
+  files.createDirectories(`${directory}/peer`);
+  peer.write(files, `${directory}/peer`, 0);
+  for (const [stage, value] of Object.entries(FULL)) {
+    driver.set(driver.addToStream(STAGES[stage as keyof typeof FULL][0], 1, 10, channel), value);
+  }
+  findingsAfter(0);
+  expect(findingsAfter(3000)).toMatchObject([{ code: 'DRIVER_STOPPED', symptoms: [{ code: 'SENDER_BLOCKED' }] }]);
 });
 
 itUnless(NOT_POSIX).each<[string, (path: string) => unknown]>([
@@ -194,7 +217,8 @@ it('turns any counters and any other files into a valid state', () => {
   fc.assert(property, { numRuns: 40, seed: 1 });
 });
 
-it('reports why a leader is not ready, for as long as that lasts', () => {
+/** Adds the counters of a healthy leader. @returns a function that adds another counter. */
+function addLeader() {
   const add = (name: ClusterCounterName, value: number, suffix = ''): number => {
     const { typeId, key, label } = clusterCounter(name, 0);
     const id = driver.add({ typeId, key: key.bytes, label: label + suffix });
@@ -204,7 +228,26 @@ it('reports why a leader is not ready, for as long as that lasts', () => {
   add('CONSENSUS_MODULE_STATE', MODULE_STATES.ACTIVE);
   add('CLUSTER_NODE_ROLE', ROLES.LEADER);
   add('ELECTION_STATE', ELECTION_STATES.CLOSED);
-  const problems = add('PROBLEMS', 1, `${NOT_READY_SEPARATOR}no quorum confirms its log`);
+  return add;
+}
+
+it.each([
+  [500, []],
+  [5000, ['MEMBER_BEHIND']],
+])('judges a follower that lags by %i bytes, while the leader commits 1000 a second', (lagBytes, expected) => {
+  const add = addLeader();
+  add('FOLLOWER_LAST_CONTACT', 100, ' followerId=1');
+  add('FOLLOWER_LAG', lagBytes, ' followerId=1');
+  const commit = add('COMMIT_POSITION', 0);
+  const codes = [1, 2, 3, 4].map((second) => {
+    driver.set(commit, 1000 * second);
+    return codesAfter(1000);
+  });
+  expect([codes[1], codes[3]]).toEqual([[], expected]);
+});
+
+it('reports why a leader is not ready, for as long as that lasts', () => {
+  const problems = addLeader()('PROBLEMS', 1, `${NOT_READY_SEPARATOR}no quorum confirms its log`);
   expect(findingsAfter(0)).toMatchObject([
     { code: 'NOT_READY', severity: 'critical', text: expect.stringContaining('because no quorum confirms its log.') },
   ]);

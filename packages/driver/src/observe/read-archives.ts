@@ -10,7 +10,7 @@ import {
 import type { Files, OpenFile } from '@aeron/core/internal';
 import type { CounterType } from './counter-table.ts';
 import type { ArchiveState, MetricReading, PublicationState, RecordingState } from './driver-state.ts';
-import { copyUsedPart, ifReadable, withFile } from './file-copies.ts';
+import { copyUsedPart, ifReadable, readFileRange, withFile } from './file-copies.ts';
 import { channelParameter } from './format.ts';
 import { findStuckAgents, STUCK_AFTER_MS } from './heartbeats.ts';
 import { channelFromLabel } from './read-streams.ts';
@@ -20,7 +20,6 @@ import { type DriverSample, MAX_SERVERS_PER_DRIVER } from './sample.ts';
 const CATALOG_HEADER_LENGTH = 32;
 /** The maximum number of catalog bytes to read, which is enough for about 60,000 recordings. */
 const CATALOG_LENGTH_MAX = 16 * 1024 * 1024;
-const MAX_STOPPED_RECORDINGS = 50;
 
 type Catalog = Map<number, { readonly startPosition: number; readonly recording: RecordingState }>;
 
@@ -42,10 +41,10 @@ export function readArchives(
       };
       const replays = publications.filter((publication) => isReplay(publication, sessions.ownerId));
       const directory = marks.find((mark) => mark.archiveId === id)?.directory;
-      const catalog =
-        directory === undefined
+      const { catalog, isCatalogTruncated = false } =
+        (directory === undefined
           ? undefined
-          : ifReadable(() => withFile(files, `${directory}/archive.catalog`, readCatalog));
+          : ifReadable(() => withFile(files, `${directory}/archive.catalog`, readCatalog))) ?? {};
       // A mark file can be on a different disk from its archive, so use its directory only if the catalog is there too.
       const archiveDir = catalog === undefined ? undefined : directory;
       const active = activeRecordings(sample, archiveId, catalog);
@@ -68,14 +67,18 @@ export function readArchives(
           replays.map(({ position }) => position),
         ),
         sessionCount: sessions.value,
-        recordings: [...active, ...stopped.slice(-MAX_STOPPED_RECORDINGS).reverse()],
+        isHung: findHungThreads(sample, id).length > 0,
+        recordings: [...active, ...stopped.reverse()],
+        omittedCount: 0,
+        isCatalogTruncated,
         replayIds: replays.map((replay) => replay.id),
       };
     });
 }
 
 /** Finds the archives that have crashed or are hung, because they can't report that themselves. */
-export function readArchiveProblems({ table, markFiles, timeMs }: DriverSample): string[] {
+export function readArchiveProblems(sample: DriverSample): string[] {
+  const { table, markFiles, timeMs } = sample;
   const ids = new Set(table.of(ARCHIVE_COUNTERS.CONTROL_SESSIONS).map(({ key }) => String(readArchiveId(key))));
   // The driver frees the counters of a crashed archive, so only the mark file remains.
   const crashed = markFiles.flatMap(({ archiveId = '', activityTimestampMs = 0, directory }) =>
@@ -83,10 +86,20 @@ export function readArchiveProblems({ table, markFiles, timeMs }: DriverSample):
       ? `archive is not running, and did not shut down gracefully: archiveId=${archiveId} directory=${directory}`
       : [],
   );
+  const hung = [...ids].slice(0, MAX_SERVERS_PER_DRIVER).flatMap((id) => findHungThreads(sample, id));
+  return [...crashed, ...hung].slice(0, MAX_SERVERS_PER_DRIVER);
+}
+
+/** Describes an archive's hung threads. A Java archive has no heartbeat counters, so its mark file is used instead. */
+function findHungThreads({ table, markFiles, timeMs }: DriverSample, archiveId: string): string[] {
   const heartbeats = table
     .of(ARCHIVE_COUNTERS.HEARTBEAT)
+    .filter(({ key }) => String(readArchiveId(key)) === archiveId)
     .map(({ label, value }) => [label.split(' ', 1)[0], value] as const);
-  return [...crashed, ...findStuckAgents(heartbeats, timeMs)].slice(0, MAX_SERVERS_PER_DRIVER);
+  const markHeartbeats = markFiles
+    .filter((mark) => mark.archiveId === archiveId)
+    .map(({ activityTimestampMs = 0 }) => ['archive', activityTimestampMs] as const);
+  return findStuckAgents(heartbeats.length > 0 ? heartbeats : markHeartbeats, timeMs);
 }
 
 /** Adds up readings. This is the fallback for an archive that has no counters for its total bytes written and read. */
@@ -124,7 +137,7 @@ function activeRecordings(
     });
 }
 
-function readCatalog(file: OpenFile): Catalog {
+function readCatalog(file: OpenFile): { catalog: Catalog; isCatalogTruncated: boolean } {
   const buffer = copyUsedPart(file, 0, CATALOG_LENGTH_MAX);
   const descriptor = new RecordingDescriptorFlyweight();
   const catalog: Catalog = new Map();
@@ -146,5 +159,6 @@ function readCatalog(file: OpenFile): Catalog {
     }
     offset = descriptorOffset + length;
   }
-  return catalog;
+  const isCatalogTruncated = buffer.capacity === CATALOG_LENGTH_MAX && readFileRange(file, offset, 4).getInt32(0) > 0;
+  return { catalog, isCatalogTruncated };
 }

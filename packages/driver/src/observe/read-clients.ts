@@ -3,21 +3,51 @@
 
 import { clientNameInLabel, DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import type { CounterTable } from './counter-table.ts';
-import type { ClientState } from './driver-state.ts';
+import { type ClientState, type CountReading, MIN_REPORTED_DURATION_MS } from './driver-state.ts';
 import { ifReadable } from './file-copies.ts';
 import type { ObserverPlatform } from './read-cnc.ts';
 
 export type Clients = ReadonlyMap<number, ClientState>;
 
-/** Reads the driver's clients. @param previous the result for the previous sample. */
-export function readClients(platform: ObserverPlatform, table: CounterTable, previous: Clients): Clients {
-  return new Map(
-    table.of(DRIVER_COUNTERS.CLIENT_HEARTBEAT).map((counter) => {
+/** The maximum number of timed out clients that are named. */
+const MAX_TIMED_OUT_CLIENTS = 10;
+
+/** Remembers a driver's clients between samples, because a client's name is deleted with its heartbeat counter. */
+export class ClientTracker {
+  /** The connected clients, and the removed ones that still own a counter. */
+  clients: Clients = new Map();
+  timedOutClients: readonly ClientState[] = [];
+  /** The age of each connected client's heartbeat in the previous sample. */
+  #heartbeatAgesMs = new Map<number, number>();
+  #timeoutCount = 0;
+
+  /** @param timeouts the driver's count of client timeouts. */
+  update(platform: ObserverPlatform, table: CounterTable, timeouts: CountReading): void {
+    const previous = this.clients;
+    const clients = new Map(
+      table.all.flatMap(({ ownerId }) => (previous.has(ownerId) ? [[ownerId, clientOf(previous, ownerId)]] : [])),
+    );
+    const heartbeatAgesMs = new Map<number, number>();
+    for (const counter of table.of(DRIVER_COUNTERS.CLIENT_HEARTBEAT)) {
       const id = counter.keyInt64(0);
-      const name = clientNameInLabel(counter.label);
-      return [id, { id, name, pid: previous.get(id)?.pid ?? processOf(platform, counter.referenceId) }];
-    }),
-  );
+      const pid = previous.get(id)?.pid ?? processOf(platform, counter.referenceId);
+      clients.set(id, { id, name: clientNameInLabel(counter.label), pid });
+      heartbeatAgesMs.set(id, platform.clock.epochMs() - counter.value);
+    }
+    // If more clients are gone than have timed out, some closed normally. Then only the silent ones are named.
+    const gone = [...this.#heartbeatAgesMs].filter(([id]) => !heartbeatAgesMs.has(id));
+    const newTimeoutCount = timeouts.value - this.#timeoutCount;
+    const timedOut = gone
+      .filter(
+        ([, ageMs]) => gone.length <= newTimeoutCount || (newTimeoutCount > 0 && ageMs >= MIN_REPORTED_DURATION_MS),
+      )
+      .map(([id]) => clientOf(previous, id));
+    this.timedOutClients =
+      timeouts.recent > 0 ? [...this.timedOutClients, ...timedOut].slice(-MAX_TIMED_OUT_CLIENTS) : [];
+    this.clients = clients;
+    this.#heartbeatAgesMs = heartbeatAgesMs;
+    this.#timeoutCount = timeouts.value;
+  }
 }
 
 export function clientOf(clients: Clients, id: number): ClientState {

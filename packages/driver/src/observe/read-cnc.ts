@@ -37,6 +37,12 @@ const COUNTERS_MAX = 65_536;
 
 export interface CncHeader extends CncMetadata {
   readonly isRunning: boolean;
+  /** Whether the driver has announced its shutdown. A driver that was killed has not. */
+  readonly hasShutDown: boolean;
+  /** Whether the driver's process is known to be gone. This is never known for Java and C drivers. */
+  readonly hasProcessExited: boolean;
+  /** The driver's last heartbeat, as epoch time. */
+  readonly heartbeatMs: number;
 }
 
 /** @throws AeronError CNC_NOT_READY, CNC_VERSION or CNC_CORRUPT. */
@@ -58,10 +64,11 @@ export function readCncHeader({ clock, host }: ObserverPlatform, file: OpenFile)
     );
   }
   const trailer = readFileRange(file, toClients.offset - RING_BUFFER_TRAILER_LENGTH, RING_BUFFER_TRAILER_LENGTH);
-  const ageMs = clock.epochMs() - trailer.getRoundedInt64(CONSUMER_HEARTBEAT_OFFSET);
+  const heartbeatMs = trailer.getRoundedInt64(CONSUMER_HEARTBEAT_OFFSET);
   const namespace = header.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
   const hasProcessExited = namespace !== 0 && namespace === host.pidNamespace && !host.isProcessAlive(metadata.pid);
-  return { ...metadata, isRunning: ageMs <= DRIVER_TIMEOUT_MS && !hasProcessExited };
+  const isRunning = clock.epochMs() - heartbeatMs <= DRIVER_TIMEOUT_MS && !hasProcessExited;
+  return { ...metadata, isRunning, hasShutDown: heartbeatMs < 0, hasProcessExited, heartbeatMs };
 }
 
 export function copyCounters(file: OpenFile, header: CncHeader): CounterTable {

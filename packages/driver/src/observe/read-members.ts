@@ -45,6 +45,7 @@ export function readMembers(sample: DriverSample, streams: Streams): MemberState
       const heartbeats = [...countersOf(CLUSTER_COUNTERS.HEARTBEAT), ...table.of(ARCHIVE_COUNTERS.HEARTBEAT)].map(
         ({ label, value }) => [label.split(' ', 1)[0], value] as const,
       );
+      const commit = trends.reading(`commit ${clusterId}`, commitPosition);
       return {
         clusterId,
         incarnationId: incarnationId > 0 ? incarnationId.toString(16).padStart(12, '0') : null,
@@ -55,7 +56,7 @@ export function readMembers(sample: DriverSample, streams: Streams): MemberState
         electionMs: trends.conditionDurationMs(`election ${clusterId}`, electionState !== 'CLOSED'),
         elections: trends.count(`elections ${clusterId}`, counterValue(CLUSTER_COUNTERS.ELECTION_COUNT)),
         termId: counterValue(CLUSTER_COUNTERS.LEADERSHIP_TERM_ID),
-        commit: trends.reading(`commit ${clusterId}`, commitPosition),
+        commit,
         appendPosition,
         uncommittedMs: trends.conditionDurationMs(
           `uncommitted ${clusterId}`,
@@ -71,11 +72,17 @@ export function readMembers(sample: DriverSample, streams: Streams): MemberState
         isDiskLow: counterValue(CLUSTER_COUNTERS.DISK_LEVEL) > 0,
         followers: countersOf(CLUSTER_COUNTERS.FOLLOWER_LAST_CONTACT).flatMap(({ label, value }) => {
           const memberId = FOLLOWER_LABEL.exec(label)?.[1];
-          return memberId === undefined ? [] : { memberId: Number(memberId), lastContactMs: value };
+          const lag = countersOf(CLUSTER_COUNTERS.FOLLOWER_LAG).find(
+            (each) => FOLLOWER_LABEL.exec(each.label)?.[1] === memberId,
+          );
+          const lagBytes = lag?.value ?? null;
+          const behindMs = trends.conditionDurationMs(`behind ${clusterId} ${memberId}`, (lagBytes ?? 0) > commit.rate);
+          return memberId === undefined ? [] : { memberId: Number(memberId), lastContactMs: value, lagBytes, behindMs };
         }),
         snapshotCount: counterValue(CLUSTER_COUNTERS.SNAPSHOT_COUNT),
-        sessions: countersOf(CLUSTER_COUNTERS.CLUSTER_SESSION).map(({ value, label }) => ({
+        sessions: countersOf(CLUSTER_COUNTERS.CLUSTER_SESSION).map(({ value, label, referenceId }) => ({
           id: value,
+          egressId: Number(referenceId),
           description: label.replace(/^cluster-session:|- clusterId=.*/g, '').trim(),
         })),
         ...readTopics(sample, clusterId),

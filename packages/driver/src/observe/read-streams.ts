@@ -120,9 +120,12 @@ export function readImages(
   });
 }
 
-/** Reads the channel from a counter's label, because the counter's key has less room and may truncate the channel. */
+/**
+ * Reads the channel from a counter's label, because the counter's key has less room and may truncate the channel. An
+ * alias can contain spaces, so the channel ends only at the join position or the archive id.
+ */
 export function channelFromLabel(label: string): string {
-  return /aeron(?:-spy)?:\S*/.exec(label)?.[0] ?? '';
+  return /aeron(?:-spy)?:.*/.exec(label)?.[0].replace(/( @\d+| - archiveId=-?\d+)$/, '') ?? '';
 }
 
 interface ReceiverWindow {

@@ -33,6 +33,13 @@ const MODULE_NAME_PATTERN = /^(consensus-module|cluster-backup)\b/;
 const SERVICE_NAME_PATTERN = /^clustered-service\b/;
 const ARCHIVE_NAME_PATTERN = /^archive($| archiveId=)/;
 
+/** Returns the part of a server's client name that identifies its streams. It contains nothing that a user chose. */
+export function serverNameOf(clientName: string): string | undefined {
+  return ARCHIVE_NAME_PATTERN.test(clientName)
+    ? 'archive'
+    : (MODULE_NAME_PATTERN.exec(clientName) ?? SERVICE_NAME_PATTERN.exec(clientName))?.[0];
+}
+
 /** Describes an internal stream of a cluster or an archive. @returns undefined for an application's stream. */
 export function streamPurposeOf(flow: Flow): string | undefined {
   const { publication, readers, source } = flow;

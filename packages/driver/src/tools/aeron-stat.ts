@@ -67,34 +67,42 @@ const SAMPLE_INTERVAL_MS = 500;
 const MAX_SHOWN_SYMPTOMS = 5;
 const EXPLAIN_DURATION_MS = MIN_REPORTED_DURATION_MS + 2 * SAMPLE_INTERVAL_MS;
 
-/** Samples the driver for a few seconds, and prints the findings. @throws the errors of `openCncFile`. */
-export async function* explainStat(context: ToolContext): AsyncGenerator<string> {
+/**
+ * Samples the driver for a few seconds, and prints the findings.
+ *
+ * @returns whether a finding is critical.
+ * @throws the errors of `openCncFile`.
+ */
+export async function* explainStat(context: ToolContext): AsyncGenerator<string, boolean> {
   // opened only to wait for a starting driver, and to fail in the same way as the other tools
   (await openCncFile(context)).close();
   const observer = new MachineObserver(context.platform, [context.directory]);
   let drivers = observer.sample();
-  for (let watchedMs = 0; watchedMs < EXPLAIN_DURATION_MS; watchedMs += SAMPLE_INTERVAL_MS) {
+  for (let watchedMs = 0; watchedMs < EXPLAIN_DURATION_MS && !context.signal.aborted; watchedMs += SAMPLE_INTERVAL_MS) {
     await sleep(context.platform, SAMPLE_INTERVAL_MS, context.signal);
-    if (context.signal.aborted) {
-      return;
-    }
     drivers = observer.sample();
+  }
+  observer.close();
+  if (context.signal.aborted) {
+    return false;
   }
   const flows = buildFlows(drivers);
   const findings = explain(drivers, flows);
   const unobserved = describeUnobservedEnds(flows);
+  const isCritical = findings.some(({ severity }) => severity === 'critical');
   if (context.json) {
     yield jsonLine({
       findings: findings.map(findingToJson),
       ...(unobserved !== undefined && { unseen: unobserved }),
     });
-    return;
+    return isCritical;
   }
   const result = findings.length === 0 ? 'no problems found' : formatCount(findings.length, 'finding');
   const summary = `Watched ${formatCount(flows.length, 'stream')} for ${EXPLAIN_DURATION_MS / 1000} s: ${result}.`;
   yield joinLines(
     [summary, ...(unobserved === undefined ? [] : [unobserved]), ...findings.flatMap(formatFinding)].map(printable),
   );
+  return isCritical;
 }
 
 function findingToJson({ code, severity, text, advice, symptoms }: Finding): object {

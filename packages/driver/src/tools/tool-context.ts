@@ -118,7 +118,10 @@ export const aeronStatSettings = settingsTable({
   watch: text({
     doc: 'Whether to keep updating the counters (default: true). With false, prints them once and exits.',
   }),
-  explain: boolean({ default: false, doc: 'Watch the whole driver for 3 s, and explain any problems.' }),
+  explain: boolean({
+    default: false,
+    doc: 'Watch the whole driver for 3 s, and explain any problems. Exits with 1 if one is critical.',
+  }),
 });
 
 export const backlogStatSettings = settingsTable({

@@ -11,6 +11,7 @@ import {
   relevanceOf,
   streamPurposeOf,
 } from '@aeron/driver/internal-findings';
+import { type Searchable, search } from '../search.ts';
 import type { ViewModel } from '../view-model.ts';
 
 const STATE_LABELS: Readonly<Record<string, string>> = {
@@ -51,14 +52,12 @@ export function titleOf(flow: Flow): string {
 }
 
 /**
- * Returns the streams that match the filter, sorted for display. Application streams precede cluster streams, because
- * one failed member causes problems on many cluster streams. Within each group, streams are sorted by problems, then by
- * traffic. Rates are rounded to a power of two, so that the rows do not reorder every second.
+ * Returns the streams that match the filter, with exact matches first. Application streams precede cluster streams,
+ * because one failed member causes problems on many cluster streams. Within each group, streams are sorted by problems,
+ * then by traffic. Rates are rounded to a power of two, so that the rows do not reorder every second.
  */
-export function rankedFlows(model: ViewModel, filter: string): Flow[] {
-  const words = filter.toLowerCase().split(' ').filter(Boolean);
-  return model.flows
-    .filter((flow) => words.every((word) => searchText(flow).includes(word)))
+export function rankedFlows(model: ViewModel, filter: string): readonly Flow[] {
+  const ranked = model.flows
     .map((flow) => ({
       flow,
       urgency: PROBLEM_COLORS.indexOf(stateOf(model, flow).tone),
@@ -75,14 +74,24 @@ export function rankedFlows(model: ViewModel, filter: string): Flow[] {
         a.flow.source.streamId - b.flow.source.streamId,
     )
     .map(({ flow }) => flow);
+  return search(ranked, filter, searchableOf);
 }
 
-function searchText(flow: Flow): string {
+function searchableOf(flow: Flow): Searchable {
   const { source, publication, readers, driver } = flow;
   const clients = [publication?.client ?? [], readers.map(({ subscriber }) => subscriber.client)].flat();
-  return ['stream', titleOf(flow), source.channel, describeDriver(driver), ...clients.map(describeClient)]
-    .join(' ')
-    .toLowerCase();
+  const { streamId, channel } = source;
+  return {
+    names: [
+      streamId,
+      `stream ${streamId}`,
+      titleOf(flow),
+      channelParameter(channel, 'alias'),
+      streamPurposeOf(flow),
+      ...clients.map(({ name }) => name),
+    ],
+    text: [channel, describeDriver(driver), ...clients.map(describeClient)].join(' '),
+  };
 }
 
 /** Returns the lowest position at each stage of a stream. A stage is undefined if it is absent or not observed. */

@@ -12,6 +12,7 @@ import type { ViewModel } from '../view-model.ts';
 import { findBlockingSubscriber, stateOf } from './flow-info.ts';
 
 const MAX_PROCESSES = 10;
+const NOT_DRAWN = -1;
 
 export interface Link {
   readonly flowRow: number;
@@ -23,7 +24,10 @@ export interface ProcessNode {
   readonly key: string;
   readonly name: string;
   readonly detail: string;
+  /** The links to the streams that are drawn. */
   readonly links: Link[];
+  /** The total rate of all the process's streams, including those that are not drawn. */
+  rate: number;
   row: number;
 }
 
@@ -31,15 +35,19 @@ type Identity = Pick<ProcessNode, 'key' | 'name' | 'detail'>;
 
 const REMOTE_PROCESS: Identity = { key: 'elsewhere', name: 'Another driver', detail: 'not visible to aeron-view' };
 
+const STOPPED_PROCESS: Identity = { key: 'stopped', name: 'Another driver', detail: 'has stopped' };
+
 export function layOut(model: ViewModel, flows: readonly Flow[]) {
   const left = new Map<string, ProcessNode>();
   const right = new Map<string, ProcessNode>();
-  for (const [flowRow, flow] of flows.entries()) {
+  for (const flow of model.flows) {
+    const flowRow = flows.indexOf(flow);
     const { publication, driver, source, readers, images } = flow;
     const { tone, word } = stateOf(model, flow);
     const isBackPressured = (publication?.backPressuredMs ?? 0) >= MIN_REPORTED_DURATION_MS;
     const blockingSubscriber = findBlockingSubscriber(flow);
-    link(left, publication ? processIdentityOf(driver, publication.client) : REMOTE_PROCESS, {
+    const peer = flow.stoppedPeer === undefined ? REMOTE_PROCESS : STOPPED_PROCESS;
+    link(left, publication ? processIdentityOf(driver, publication.client) : peer, {
       flowRow,
       rate: source.position.rate,
       problem: isBackPressured ? { tone, word } : undefined,
@@ -61,16 +69,16 @@ export function layOut(model: ViewModel, flows: readonly Flow[]) {
       images.length === 0 &&
       !source.channel.includes('ssc=true')
     ) {
-      link(right, REMOTE_PROCESS, { flowRow, rate: publication.sender.sent.rate, problem: undefined });
+      link(right, peer, { flowRow, rate: publication.sender.sent.rate, problem: undefined });
     }
   }
-  const subscribers = collapseSurplus([...right.values()]);
+  const subscribers = collapseSurplus(drawn(right));
   const rowCount = Math.max(flows.length, subscribers.length);
   const firstFlowRow = (rowCount - flows.length) / 2;
   return {
     rowCount,
     firstFlowRow,
-    publishers: assignRows([...left.values()], firstFlowRow, rowCount),
+    publishers: assignRows(drawn(left), firstFlowRow, rowCount),
     subscribers: assignRows(subscribers, firstFlowRow, rowCount),
   };
 }
@@ -85,9 +93,16 @@ function processIdentityOf({ id, machine }: DriverState, client: ClientState): I
 }
 
 function link(column: Map<string, ProcessNode>, identity: Identity, added: Link): void {
-  const node = column.get(identity.key) ?? { ...identity, links: [], row: 0 };
-  node.links.push(added);
+  const node = column.get(identity.key) ?? { ...identity, links: [], rate: 0, row: 0 };
+  node.rate += added.rate;
+  if (added.flowRow !== NOT_DRAWN) {
+    node.links.push(added);
+  }
   column.set(identity.key, node);
+}
+
+function drawn(column: ReadonlyMap<string, ProcessNode>): ProcessNode[] {
+  return [...column.values()].filter(({ links }) => links.length > 0);
 }
 
 /**
@@ -107,6 +122,7 @@ function collapseSurplus(processes: ProcessNode[]): ProcessNode[] {
       name: `${rest.length} more`,
       detail: 'select a stream to see all',
       links: [...links.values()],
+      rate: rest.reduce((sum, { rate }) => sum + rate, 0),
       row: 0,
     },
   ];

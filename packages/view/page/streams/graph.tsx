@@ -25,8 +25,8 @@ export function Graph({
       <h3>Publishers</h3>
       <Processes processes={publishers} />
       <Links processes={publishers} rowCount={rowCount} firstFlowRow={firstFlowRow} side="left" />
-      <h3>Streams</h3>
-      <div>
+      <h3 class="middle">Streams</h3>
+      <div class="middle">
         {flows.map((flow, row) => {
           const { tone, word } = stateOf(model, flow);
           return (
@@ -57,12 +57,12 @@ function Processes({ processes }: { processes: readonly ProcessNode[] }) {
   return (
     <div>
       {processes.map((node) => {
-        const { key, name, detail, links, row } = node;
+        const { key, name, detail, rate, row } = node;
         const problem = problemOf(node);
         return (
           <div key={key} class={`node ${problem?.tone ?? ''}`} style={{ top: row * ROW_HEIGHT }} title={name}>
             <b>{name}</b>
-            <span>{formatRate(links.reduce((sum, { rate }) => sum + rate, 0))}</span>
+            <span>{formatRate(rate)}</span>
             <small>{detail}</small>
             <small class="toned">{problem?.word}</small>
           </div>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The streams tab: totals, the graph, and the positions. */
 import { backlogOf, type Flow, formatBytes } from '@aeron/driver/internal-findings';
-import { useState } from 'preact/hooks';
 import {
   Card,
   Empty,
+  Filter,
   formatByteSize,
   formatChannel,
   formatFrequency,
@@ -14,6 +14,7 @@ import {
   Table,
 } from '../parts.tsx';
 import { Plot } from '../plot.tsx';
+import { useUrlState } from '../use-url-state.ts';
 import type { ViewModel } from '../view-model.ts';
 import { FlowDetail } from './flow-detail.tsx';
 import { isSkewed, rankedFlows, stagesOf, stateOf, titleOf } from './flow-info.ts';
@@ -30,30 +31,23 @@ export function Streams({
   selected: string;
   onSelect: (key: string) => void;
 }) {
-  const [filter, setFilter] = useState('');
+  const [filter, setFilter] = useUrlState('streams');
   const flows = rankedFlows(model, filter);
   const detail = model.flows.find(({ key }) => key === selected);
   const search = (
     <>
       {flows.length > GRAPH_FLOWS && (
         <span class="muted">
-          {GRAPH_FLOWS} of {formatNumber(flows.length)} streams: application streams first, sorted by problems and
-          traffic
+          {GRAPH_FLOWS} of {formatNumber(flows.length)} streams, by problems and traffic
         </span>
       )}
-      <input
-        type="search"
-        aria-label="Filter streams"
-        placeholder="Filter by stream, channel or process"
-        value={filter}
-        onInput={(event) => setFilter(event.currentTarget.value)}
-      />
+      <Filter label="Filter streams" hint="Filter by stream, channel or process" value={filter} onChange={setFilter} />
     </>
   );
   return (
     <>
-      <div class="card columns">
-        <Plot model={model} title="Throughput" lines={{ all: 'all - rate' }} format={formatRate} />
+      <div class="card columns totals">
+        <Plot model={model} title="Throughput, with frame headers" lines={{ all: 'all - rate' }} format={formatRate} />
         <Plot model={model} title="Backlog" lines={{ all: 'all - backlog' }} format={formatBytes} />
         <Plot
           model={model}
@@ -70,7 +64,15 @@ export function Streams({
       ) : (
         <>
           <Card title="Who sends to whom" aside={search}>
-            <Graph model={model} flows={flows.slice(0, GRAPH_FLOWS)} selected={selected} onSelect={onSelect} />
+            {flows.length === 0 ? (
+              <p class="muted">No stream matches the filter.</p>
+            ) : (
+              <Graph model={model} flows={flows.slice(0, GRAPH_FLOWS)} selected={selected} onSelect={onSelect} />
+            )}
+            <small>
+              A process shows the total of all its streams. Rates and positions include Aeron's 32-byte frame headers
+              and padding.
+            </small>
           </Card>
           {detail && <FlowDetail key={detail.key} model={model} flow={detail} onClose={() => onSelect('')} />}
           <div class="card positions">

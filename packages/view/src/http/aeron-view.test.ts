@@ -69,11 +69,11 @@ it('rejects a weak token, a port that is in use, and a target that is no URL', a
 it('sends the plots of 1,000 streams only with a whole snapshot', async () => {
   const plotted = async (path: string) =>
     (await snapshotAt(path)).plots.series.filter(({ name }) => /^flow .* rate/.test(name));
-  while ((await plotted('live?stream=d1/5')).length === 0) {
+  while ((await plotted('live?stream=d1/1/5')).length === 0) {
     await setTimeout(200); // plots start with the second sample
   }
   expect(await plotted('snapshot')).toHaveLength(STREAM_COUNT);
-  expect(await plotted('live?stream=d1/5')).toMatchObject([{ name: 'flow d1/5 rate' }]);
+  expect(await plotted('live?stream=d1/1/5')).toMatchObject([{ name: 'flow d1/1/5 rate' }]);
 });
 
 it('removes addresses and paths, and keeps sizes', async () => {

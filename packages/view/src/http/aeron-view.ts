@@ -147,9 +147,20 @@ function createRoutes(monitor: Monitor, token: string, logger: ComponentLogger):
       return context.body(text, 200, { 'Content-Type': `${type}; charset=utf-8` });
     });
   }
-  routes.get('/:token/live', (context) => context.json(monitor.snapshot([context.req.query('stream') ?? ''])));
-  routes.get('/:token/snapshot', (context) => context.json(monitor.snapshot('all')));
-  routes.get('/:token/drivers', (context) => context.json(monitor.localDrivers()));
+  routes.get('/:token/live', async (context) => {
+    const hasAllRecordings = context.req.query('recordings') === 'all';
+    if (!monitor.isWatched) {
+      await monitor.refreshRemotes(hasAllRecordings);
+    }
+    return context.json(monitor.snapshot([context.req.query('stream') ?? ''], hasAllRecordings));
+  });
+  routes.get('/:token/snapshot', async (context) => {
+    await monitor.refreshRemotes(true);
+    return context.json(monitor.snapshot('all'));
+  });
+  routes.get('/:token/drivers', (context) =>
+    context.json(monitor.localDrivers(context.req.query('recordings') === 'all')),
+  );
   return routes;
 }
 

@@ -15,12 +15,15 @@ import {
   SNAPSHOT_FORMAT,
   type Snapshot,
   type TimelineSpan,
+  withLatestRecordings,
 } from '../snapshot/snapshot.ts';
 import type { RemoteView } from './remote-view.ts';
 
 /** A sample is reused for this long. Each page polls once a second, so several pages share one sample. */
 const SAMPLE_TTL_MS = 800;
 const WATCH_TIMEOUT_MS = 5000;
+/** How long the first request of a page waits for the other machines. */
+const REMOTE_WAIT_MS = 1000;
 /** While no browser is polling, the sampling interval is 300 times the duration of a sample, within these limits. */
 const IDLE_BACKOFF = { factor: 300, minMs: 5000, maxMs: 60_000 };
 
@@ -36,7 +39,9 @@ export class Monitor {
   #sampleEpochMs = 0;
   #lastSampledAtMs = Number.NEGATIVE_INFINITY;
   #lastRequestAtMs = Number.NEGATIVE_INFINITY;
+  #allRecordingsRequestedAtMs = Number.NEGATIVE_INFINITY;
   #lastSampleDurationMs = 0;
+  #isClosed = false;
   #cancelTimer = (): void => undefined;
 
   constructor(platform: MonitorPlatform, observer: MachineObserver, remotes: readonly RemoteView[]) {
@@ -53,20 +58,35 @@ export class Monitor {
    * Returns this machine's drivers to other aeron-view servers. Remote drivers are omitted, so that two servers can
    * connect to each other without a loop.
    */
-  localDrivers(): readonly DriverState[] {
+  localDrivers(hasAllRecordings: boolean): readonly DriverState[] {
     this.refresh();
-    return this.#localDrivers;
+    return hasAllRecordings ? this.#localDrivers : this.#localDrivers.map(withLatestRecordings);
+  }
+
+  /** Waits briefly for fresh data from the other machines. While no page was open, their data was fetched only rarely. */
+  async refreshRemotes(hasAllRecordings: boolean): Promise<void> {
+    const responses = Promise.all(this.#remotes.map((remote) => remote.refresh(hasAllRecordings)));
+    await Promise.race([
+      responses,
+      new Promise<void>((resolve) => this.#platform.scheduler.after(REMOTE_WAIT_MS, resolve, false)),
+    ]);
   }
 
   /** Returns the current snapshot. @param flowKeys the streams whose plots to include. */
-  snapshot(flowKeys: readonly string[] | 'all'): Snapshot {
+  snapshot(flowKeys: readonly string[] | 'all', hasAllRecordings = true): Snapshot {
     this.#lastRequestAtMs = this.#nowMs();
+    if (hasAllRecordings) {
+      this.#allRecordingsRequestedAtMs = this.#lastRequestAtMs;
+    }
     this.refresh();
+    const drivers = this.#drivers(this.#remotes.filter(({ outage }) => outage === undefined));
     return {
       format: SNAPSHOT_FORMAT,
       timeMs: this.#sampleEpochMs,
-      drivers: this.#drivers(),
-      unreachable: this.#remotes.flatMap(({ machine, problem }) => (problem === undefined ? [] : { machine, problem })),
+      drivers: hasAllRecordings ? drivers : drivers.map(withLatestRecordings),
+      unreachable: this.#remotes.flatMap(({ machine, outage }) =>
+        outage === undefined ? [] : { machine, problem: outage },
+      ),
       plots: this.#timeSeries.plots((name) => {
         const flowKey = flowKeyOfSeries(name);
         return flowKeys === 'all' || flowKey === undefined || flowKeys.includes(flowKey);
@@ -78,26 +98,30 @@ export class Monitor {
   /** Takes a sample, unless the last one is less than `SAMPLE_TTL_MS` old. */
   refresh(): void {
     const startMs = this.#nowMs();
-    if (startMs - this.#lastSampledAtMs < SAMPLE_TTL_MS) {
+    if (this.#isClosed || startMs - this.#lastSampledAtMs < SAMPLE_TTL_MS) {
       return;
     }
     this.#localDrivers = this.#observer.sample();
     // plots need strictly increasing times
     this.#sampleEpochMs = Math.max(this.#platform.clock.epochMs(), this.#sampleEpochMs + 1);
-    const drivers = this.#drivers();
+    // Between two idle samples, every response grows old. Only while a page polls does that mean an outage.
+    const drivers = this.#drivers(this.#remotes.filter(({ outage }) => outage === undefined || !this.isWatched));
     if (Number.isFinite(this.#lastSampledAtMs)) {
       this.#timeSeries.add(this.#sampleEpochMs, measure(drivers)); // the first sample has no rates
     }
     this.#timeline.add(this.#sampleEpochMs, drivers);
     for (const remote of this.#remotes) {
-      void remote.refresh(); // a slow machine must not delay the others
+      // Do not wait, because a slow machine must not delay the others.
+      void remote.refresh(startMs - this.#allRecordingsRequestedAtMs < WATCH_TIMEOUT_MS);
     }
     this.#lastSampledAtMs = this.#nowMs();
     this.#scheduleSample(this.#lastSampledAtMs - startMs);
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#cancelTimer();
+    this.#observer.close();
     for (const remote of this.#remotes) {
       remote.close();
     }
@@ -117,8 +141,8 @@ export class Monitor {
     this.#cancelTimer = () => scheduler.cancel(timer);
   }
 
-  #drivers(): DriverState[] {
-    return [...this.#localDrivers, ...this.#remotes.flatMap(({ drivers }) => drivers)];
+  #drivers(remotes: readonly RemoteView[]): DriverState[] {
+    return [...this.#localDrivers, ...remotes.flatMap(({ drivers }) => drivers)];
   }
 
   #nowMs(): number {

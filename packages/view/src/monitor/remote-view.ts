@@ -6,6 +6,8 @@ import type { DriverState } from '@aeron/driver/internal-findings';
 import { parseDrivers } from '../snapshot/snapshot-schema.ts';
 
 const RESPONSE_TIMEOUT_MS = 10_000;
+/** A response that is older than this no longer shows the current state. */
+const STALE_AFTER_MS = 5000;
 const RESPONSE_LENGTH_MAX = 16 * 1024 * 1024;
 
 export class RemoteView {
@@ -17,6 +19,8 @@ export class RemoteView {
   readonly #id: string;
   readonly #url: URL;
   #request: AbortController | undefined;
+  #response: Promise<void> = Promise.resolve();
+  #respondedAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param target `name=URL`, or a URL. @throws AeronError CONFIGURATION. */
   constructor(id: string, target: string) {
@@ -29,11 +33,23 @@ export class RemoteView {
     this.machine = name ?? this.#url.host;
   }
 
-  /** Fetches the drivers again. It never rejects, and does nothing while a request is in flight. */
-  async refresh(): Promise<void> {
-    if (this.#request !== undefined) {
-      return;
+  /** Why `drivers` is not the current state of the machine, if it is not. */
+  get outage(): string | undefined {
+    return (
+      this.problem ?? (performance.now() - this.#respondedAtMs > STALE_AFTER_MS ? 'it is not responding' : undefined)
+    );
+  }
+
+  /** Fetches the drivers again, or waits for the request that is in flight. It never rejects. */
+  refresh(hasAllRecordings = false): Promise<void> {
+    if (this.#request === undefined) {
+      this.#response = this.#fetchDrivers(hasAllRecordings);
     }
+    return this.#response;
+  }
+
+  async #fetchDrivers(hasAllRecordings: boolean): Promise<void> {
+    this.#url.search = hasAllRecordings ? 'recordings=all' : '';
     const request = new AbortController();
     // The message names only the origin, because the path of the URL holds the token.
     const timeoutMessage = `the remote aeron-view timed out: url=${this.#url.origin} timeoutMs=${RESPONSE_TIMEOUT_MS}`;
@@ -44,6 +60,7 @@ export class RemoteView {
       // We add our own id prefix and machine name, so that the remote view can't pose as another machine.
       this.drivers = drivers.map((driver) => ({ ...driver, id: `${this.#id}.${driver.id}`, machine: this.machine }));
       this.problem = undefined;
+      this.#respondedAtMs = performance.now();
     } catch (error) {
       this.drivers = [];
       this.problem = toError(toError(error).cause ?? error).message;

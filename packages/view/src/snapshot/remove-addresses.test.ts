@@ -12,6 +12,7 @@ it('replaces the names of topics and consumers, and keeps their plots', () => {
     publications: [],
     images: [],
     errors: [],
+    timedOutClients: [],
     archives: [],
     archiveProblems: [],
   };

@@ -4,11 +4,13 @@
  * and no pattern finds every host name. Equal strings get equal pseudonyms, so a reader can still see which entries
  * belong together.
  */
-import type { ClientState, DriverState, StreamState } from '@aeron/driver/internal-findings';
+import { type ClientState, type DriverState, type StreamState, serverNameOf } from '@aeron/driver/internal-findings';
 import type { Snapshot } from './snapshot.ts';
 
 const REMOVED = '(removed)';
 const IDENTIFYING_PARAMETER = /^(endpoint|control|interface|response-endpoint|alias)=(.*)$/;
+/** The aliases that the servers give to their own streams. */
+const SERVER_ALIAS = /^alias=(log|reply-port)$/;
 const SAFE_PARAMETER = /^[a-z-]+=(-?\d+[kmgnu]?s?|true|false|manual|dynamic|response|min|max|cubic|static)$/;
 
 type Pseudonymise = (kind: string, text: string) => string;
@@ -47,7 +49,10 @@ function redactSeriesName(series: string, pseudonymise: Pseudonymise): string {
 }
 
 function redactDriver(driver: DriverState, pseudonymise: Pseudonymise): DriverState {
-  const redactClient = (client: ClientState) => ({ ...client, name: pseudonymise('program', client.name) });
+  const redactClient = (client: ClientState) => ({
+    ...client,
+    name: serverNameOf(client.name) ?? pseudonymise('program', client.name),
+  });
   const redactStream = <T extends StreamState>(stream: T): T => ({
     ...stream,
     channel: redactChannel(stream.channel, pseudonymise),
@@ -58,6 +63,7 @@ function redactDriver(driver: DriverState, pseudonymise: Pseudonymise): DriverSt
     machine: pseudonymise('machine', driver.machine),
     directory: pseudonymise('directory', driver.directory),
     problem: driver.problem && REMOVED,
+    timedOutClients: driver.timedOutClients.map(redactClient),
     publications: driver.publications.map((each) => ({ ...redactStream(each), client: redactClient(each.client) })),
     images: driver.images.map(redactStream),
     errors: driver.errors.map((error) => ({ ...error, text: `${errorClassOf(error.text)} ${REMOVED}` })),
@@ -70,7 +76,7 @@ function redactDriver(driver: DriverState, pseudonymise: Pseudonymise): DriverSt
     members: driver.members.map((member) => ({
       ...member,
       problems: member.problems.map((text) => `${REMOVED}${/ \[[A-Z_]+\]$/.exec(text)?.[0] ?? ''}`),
-      sessions: member.sessions.map(({ id }) => ({ id, description: REMOVED })),
+      sessions: member.sessions.map((session) => ({ ...session, description: REMOVED })),
       topics: member.topics.map((each) => ({ ...each, name: pseudonymise('name', each.name) })),
       consumers: member.consumers.map((each) => ({
         ...each,
@@ -85,6 +91,9 @@ function redactChannel(channel: string, pseudonymise: Pseudonymise): string {
   const [media = '', ...parameters] = channel.split(/[?|]/);
   const safeParameters = parameters.flatMap((parameter) => {
     const [, name, value = ''] = IDENTIFYING_PARAMETER.exec(parameter) ?? [];
+    if (SERVER_ALIAS.test(parameter)) {
+      return parameter;
+    }
     if (name !== undefined) {
       return `${name}=${pseudonymise(name === 'alias' ? 'alias' : 'address', value)}`;
     }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Validates snapshot files and the responses of other `aeron-view` processes. Unknown properties are dropped. */
+/**
+ * Validates snapshot files and the responses of other `aeron-view` processes. Unknown properties are dropped. A field is
+ * optional only if a snapshot that a release saved lacks it.
+ */
 import { withCurrentKeys } from '@aeron/base/internal-earlier-names';
 import type { DriverState } from '@aeron/driver/internal-findings';
 import * as v from 'valibot';
@@ -63,31 +66,38 @@ const archive = v.object({
   written: reading,
   read: reading,
   sessionCount: number,
-  recordings: list(recording),
+  isHung: v.optional(v.boolean(), false),
+  recordings: list(recording, 262_144),
+  omittedCount: v.optional(number, 0),
+  isCatalogTruncated: v.optional(v.boolean(), false),
   replayIds: list(number),
 });
-/** A consumer of a topic. Most fields are optional, because older releases do not write them. */
 const consumer = v.object({
   topic: text,
   name: text,
   lagMessages: number,
   lagMs: number,
-  overdueMs: v.optional(number, 0),
-  idleMs: v.optional(number, 0),
-  done: v.optional(reading, { value: 0, rate: 0 }),
-  instanceCount: v.optional(number, 0),
-  retryingCount: v.optional(number, 0),
-  delayedCount: v.optional(number, 0),
+  overdueMs: number,
+  idleMs: number,
+  done: reading,
+  instanceCount: number,
+  retryingCount: number,
+  delayedCount: number,
   deadLetterCount: nullableNumber,
 });
 const follower = v.pipe(
   v.record(v.string(), v.unknown()),
   v.transform(withCurrentKeys),
-  v.object({ memberId: number, lastContactMs: number }),
+  v.object({
+    memberId: number,
+    lastContactMs: number,
+    lagBytes: v.optional(nullableNumber, null),
+    behindMs: v.optional(number, 0),
+  }),
 );
 const member = v.object({
   clusterId: number,
-  incarnationId: v.optional(v.nullable(id), null),
+  incarnationId: v.nullable(id),
   memberId: nullableNumber,
   role: id,
   moduleState: id,
@@ -98,13 +108,13 @@ const member = v.object({
   commit: reading,
   appendPosition: nullableNumber,
   uncommittedMs: number,
-  problems: v.optional(list(text), []),
+  problems: list(text),
   isDiskLow: v.optional(v.boolean(), false),
-  followers: v.optional(list(follower), []),
+  followers: list(follower),
   snapshotCount: number,
-  sessions: list(v.object({ id: number, description: text })),
-  consumers: v.optional(list(consumer), []),
-  topics: v.optional(list(v.object({ name: text, published: reading, bytes: number })), []),
+  sessions: list(v.object({ id: number, description: text, egressId: v.optional(number, 0) })),
+  consumers: list(consumer),
+  topics: list(v.object({ name: text, published: reading, bytes: number })),
 });
 const driver = v.object({
   id,
@@ -113,6 +123,9 @@ const driver = v.object({
   status: v.picklist(['running', 'stopped', 'unreadable']),
   problem: text,
   pid: number,
+  startMs: v.optional(number, 0),
+  hasExitedWithApplication: v.optional(v.boolean(), false),
+  timedOutClients: v.optional(list(client), []),
   version: text,
   freeBytes: nullableNumber,
   counters: v.record(id, count),
@@ -137,7 +150,7 @@ const snapshot = v.object({
   timeline: list(
     v.object({
       clusterId: number,
-      clusterKey: v.exactOptional(text),
+      clusterKey: text,
       memberId: nullableNumber,
       termId: number,
       phase: v.picklist(PHASES),
@@ -162,7 +175,7 @@ function parse<T extends v.GenericSchema>(schema: T, json: string): v.InferOutpu
   const result = v.safeParse(schema, JSON.parse(json), { abortEarly: true });
   if (!result.success) {
     throw new Error(
-      `the data from the remote aeron-view is not in the format ${SNAPSHOT_FORMAT}: field=${v.getDotPath(result.issues[0])?.slice(0, 100) ?? 'all'}`,
+      `the data is not in the format ${SNAPSHOT_FORMAT}: field=${v.getDotPath(result.issues[0])?.slice(0, 100) ?? 'all'}`,
     );
   }
   return result.output;

@@ -18,8 +18,7 @@ export type Phase = (typeof PHASES)[number];
 
 export interface TimelineSpan {
   readonly clusterId: number;
-  /** Identifies the cluster. Older snapshot files do not have this field. */
-  readonly clusterKey?: string;
+  readonly clusterKey: string;
   readonly memberId: number | null;
   readonly termId: number;
   readonly phase: Phase;
@@ -40,6 +39,23 @@ export interface Snapshot {
   readonly unreachable: readonly { readonly machine: string; readonly problem: string }[];
   readonly plots: Plots;
   readonly timeline: readonly TimelineSpan[];
+}
+
+/** How many stopped recordings of each archive a response has, unless all were requested. */
+const LATEST_RECORDING_COUNT = 50;
+
+/** Leaves out the older stopped recordings, of which an archive can have tens of thousands. */
+export function withLatestRecordings(driver: DriverState): DriverState {
+  const archives = driver.archives.map((archive) => {
+    const activeCount = archive.recordings.filter(({ recorded }) => recorded !== null).length;
+    const recordings = archive.recordings.slice(0, activeCount + LATEST_RECORDING_COUNT);
+    return {
+      ...archive,
+      recordings,
+      omittedCount: archive.omittedCount + archive.recordings.length - recordings.length,
+    };
+  });
+  return { ...driver, archives };
 }
 
 export function phaseOf({ status }: DriverState, { moduleState, electionState, role }: MemberState): Phase {

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+/** State that is kept in the fragment of the URL, so that it survives a reload and can be bookmarked. */
+import { useState } from 'preact/hooks';
+
+/** The empty string is the default value, and does not appear in the URL. */
+export function useUrlState(name: string): [string, (value: string) => void] {
+  const [value, setValue] = useState(() => readFragment().get(name) ?? '');
+  const change = (next: string): void => {
+    setValue(next);
+    const fragment = readFragment();
+    if (next === '') {
+      fragment.delete(name);
+    } else {
+      fragment.set(name, next);
+    }
+    history.replaceState(null, '', `#${fragment}`);
+  };
+  return [value, change];
+}
+
+function readFragment(): URLSearchParams {
+  return new URLSearchParams(location.hash.slice(1));
+}
