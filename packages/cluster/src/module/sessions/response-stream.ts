@@ -123,9 +123,9 @@ export class ResponseStream {
     return this.isConnected && nowNs >= this.#newClientJoinedAtNs;
   }
 
-  /** Registration id of the publication; undefined until the media driver has added it. */
+  /** The id that the counters of the publication have. Undefined until the media driver has added it. */
   get publicationId(): number | undefined {
-    return this.#publication?.registrationId;
+    return this.#publication?.originalRegistrationId;
   }
 
   /** Whether the media driver rejected the channel. */
