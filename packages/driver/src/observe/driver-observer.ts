@@ -50,7 +50,7 @@ export class DriverObserver {
   #publications: DriverState['publications'] = [];
 
   /** @param isNamed whether the user asked for this very directory, and so expects its driver to run. */
-  constructor(platform: ObserverPlatform, id: string, directory: string, isNamed: boolean) {
+  constructor(platform: ObserverPlatform, id: string, directory: string, isNamed = false) {
     this.#platform = platform;
     this.#id = id;
     this.#directory = directory;

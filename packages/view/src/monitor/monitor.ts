@@ -63,7 +63,7 @@ export class Monitor {
     return hasAllRecordings ? this.#localDrivers : this.#localDrivers.map(withLatestRecordings);
   }
 
-  /** Waits briefly for fresh data from the other machines. While no page was open, their data was fetched only rarely. */
+  /** Waits briefly for fresh data from the other machines, which is fetched only rarely while no page is open. */
   async refreshRemotes(hasAllRecordings: boolean): Promise<void> {
     const responses = Promise.all(this.#remotes.map((remote) => remote.refresh(hasAllRecordings)));
     await Promise.race([

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Validates snapshot files and the responses of other `aeron-view` processes. Unknown properties are dropped. A field is
- * optional only if a snapshot that a release saved lacks it.
+ * Validates snapshot files and the responses of other `aeron-view` processes. Unknown properties are dropped. A field
+ * is optional only if a snapshot that a release saved lacks it.
  */
 import { withCurrentKeys } from '@aeron/base/internal-earlier-names';
 import type { DriverState } from '@aeron/driver/internal-findings';
