@@ -105,7 +105,10 @@ function outcomesOf(cause: Cause, operator: Operator, drivers: DriverState[], lo
   }
   const problems = explain(drivers).filter(({ severity }) => severity !== 'notice');
   check((finding ?? says).test(problems[0]?.text ?? ''), `the first finding is: ${problems[0]?.text}`);
-  check(problems.length <= MAX_PROBLEM_COUNT, `aeron-view shows ${problems.length} problems`);
+  check(
+    problems.length <= MAX_PROBLEM_COUNT,
+    `aeron-view shows too many problems: ${problems.map(({ text }) => text).join('\n')}`,
+  );
   check(
     groupIntoClusters(drivers).length <= clusterCount,
     `aeron-view shows ${groupIntoClusters(drivers).map(({ key }) => key)}`,
