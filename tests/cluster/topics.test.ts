@@ -27,7 +27,7 @@ let health: string;
 let client: TopicClient;
 let trips: Topic;
 
-async function tool(words: string, input = ''): Promise<string> {
+async function tool(words: string, input: string | Buffer = ''): Promise<string> {
   const timeout = words.startsWith('restore') ? [] : ['--timeout', '100s'];
   const child = new Child(PROGRAM, ['--members', self, ...timeout, ...words.split(' ')]);
   child.process.stdin?.end(input);
@@ -64,6 +64,14 @@ it('creates, publishes and tails, as text and as JSON', async () => {
     { id: 't', value: { km: 3 } },
     { value: { base64: '/w==' } },
   ]);
+});
+
+it('publishes lines of UTF-8, and stops at the first line in another encoding', async () => {
+  await tool('create names');
+  const input = Buffer.concat([Buffer.from('\ufeffzoë\r\n'), Buffer.from('renée\r\nann\r\n', 'latin1')]);
+  expect(await tool('publish names', input)).toMatch(/^2 .*file=stdin:2.*Lines published: 1/);
+  expect(rowsOf(await tool('tail names --from 0 --end now --json'))).toMatchObject([{ value: 'zoë' }]);
+  expect(await tool('delete names')).toMatch(/^0 /);
 });
 
 it('rejects bad input with one clear line @weekly', async () => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Writes the generated pages of docs/reference, and the setting names. With `--check` it only fails if one is stale. */
+/** Writes the pages of docs/reference and the setting names. With `--check` it only fails if one is stale. */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -29,8 +29,8 @@ const OBSERVING_ENTRY_POINTS = new Set(['internal-observe', 'internal-findings']
 /** Code that only tests use. */
 const TEST_SUPPORT = /\/testing\//;
 
-/** Part of the language as Node users know it, not of the operating system. */
-const PURE_MODULES = new Set(['node:events']);
+/** Modules that only compute, and never reach the operating system. */
+const PURE_MODULES = new Set(['node:events', 'properties-file/parser']);
 
 /** Directories and files that may reach the operating system directly. */
 const MAY_TOUCH_SYSTEM = [
