@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { OpenFile } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
-import { clearTail } from './segment-store.ts';
+import { clearTail, SegmentStore } from './segment-store.ts';
 
 const SEGMENT_LENGTH = 1024 * 1024;
 const READ_AHEAD_LENGTH = 128 * 1024;
@@ -48,4 +48,29 @@ it('finds data in a file that was truncated in the middle of a word', () => {
   file.truncate(TAIL_OFFSET);
   file.write(TAIL_OFFSET + 5, Uint8Array.of(1), 0, 1);
   expect(clearTail(file, TAIL_OFFSET, SEGMENT_LENGTH)).toBe(true);
+});
+
+describe.each([
+  ['by their names', 0, 0],
+  ['by a listing, after thousands of segments', 5000, 1],
+])('the files of a recording are found %s', (_, firstIndex, listingCount) => {
+  const baseOf = (index: number): number => (firstIndex + index) * SEGMENT_LENGTH;
+  const nameOf = (index: number): string => `7-${baseOf(index)}.rec`;
+  const geometry = { recordingId: 7, termBufferLength: SEGMENT_LENGTH, segmentFileLength: SEGMENT_LENGTH };
+  const recording = { ...geometry, startPosition: baseOf(3) + 64, stopPosition: baseOf(5) + 64 };
+
+  it('also if they are detached, half deleted, or beyond a gap or the stop position', () => {
+    const { files } = new SimulatedWorld(1).platform('archive');
+    const names = [nameOf(0), `${nameOf(1)}.del`, nameOf(3), nameOf(5), nameOf(6), nameOf(7)];
+    files.createDirectories('/archive');
+    for (const name of [...names, `77-${baseOf(3)}.rec`, `7-${baseOf(3)}.time`]) {
+      files.write(`/archive/${name}`, new Uint8Array(1));
+    }
+    const list = jest.spyOn(files, 'list');
+    const store = new SegmentStore(files, '/archive');
+    expect(store.fileNamesOf(recording, 0)).toEqual(names);
+    expect(store.fileNamesOf(recording, baseOf(3) + 64)).toEqual(names.slice(3));
+    expect(store.fileNamesOf(recording, baseOf(1), baseOf(5))).toEqual(names.slice(1, 3));
+    expect(list).toHaveBeenCalledTimes(listingCount);
+  });
 });
