@@ -301,11 +301,15 @@ function withMissingLeader(cause: Finding, { nodes }: Cluster): Finding {
     : cause;
 }
 
-/** Merges logged errors whose messages differ only in their numbers. */
+/** Merges logged errors whose messages differ only in their numbers, and the failed sends of all drivers. */
 function deduplicateErrors(findings: readonly Finding[]): Finding[] {
-  return groupFindings(findings, (finding) =>
-    finding.code === 'ERROR_LOGGED' ? finding.text.replace(/\d+/g, '') : finding,
-  ).map(([first, ...others]) => mergeSymptoms(first, others));
+  const keyOf = (finding: Finding): unknown => {
+    if (finding.code === 'ERROR_LOGGED') {
+      return finding.text.replace(/\d+/g, '');
+    }
+    return finding.code === 'SHORT_SENDS' ? finding.code : finding;
+  };
+  return groupFindings(findings, keyOf).map(([first, ...others]) => mergeSymptoms(first, others));
 }
 
 function groupFindings(findings: readonly Finding[], keyOf: (finding: Finding) => unknown): [Finding, ...Finding[]][] {
