@@ -260,7 +260,6 @@ export {
 } from './wire/topic-values.ts';
 export {
   hasOnlyTraceparent,
-  MAX_TRACE_LENGTH,
   TRACE_CONTEXT_LEVEL,
   type TraceContext,
   traceContextOf,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Knows whether the cluster accepts a whole trace context. A cluster at a lower feature level would reject the call. */
+/** Knows whether the cluster accepts a whole trace context. At a lower feature level, it would reject the call. */
 import { hasOnlyTraceparent, TRACE_CONTEXT_LEVEL, type TraceContext } from '@aeron/service-protocol/internal';
 import type { CallTransport } from './call-transport.ts';
 

@@ -66,8 +66,8 @@ interface Handle {
 }
 
 /**
- * Schedules callbacks with the real timers, even if a test has replaced the global ones. They drive loops that serve all
- * requests, so they leave the trace of the request that woke the loop.
+ * Schedules callbacks with the real timers, even if a test has replaced the global ones. They drive loops that serve
+ * all requests, so they leave the trace of the request that woke the loop.
  */
 export class NodeScheduler implements Scheduler {
   /** Wakes the event loop, which could otherwise sleep while an unref'd `setImmediate` callback is pending. */
