@@ -271,7 +271,8 @@ describe('docs/guides/operating/troubleshooting.md', () => {
       ].map(([, title]) => title),
     );
     expect(titles.length).toBeGreaterThanOrEqual(20);
-    const rows = [...readFileSync(PAGE, 'utf8').matchAll(/^\| ([^|]+?) \|.*\[test\]\(/gm)].map(([, title]) => title);
+    const tables = readFileSync(PAGE, 'utf8').match(/(?<=^\| cause \|.*\n.*\n)(\|.*\n)+/gm) ?? [];
+    const rows = tables.flatMap((table) => table.match(/(?<=^\| )[^|]+(?= \|)/gm) ?? []);
     expect(rows.sort()).toEqual(titles.sort());
   });
 });
