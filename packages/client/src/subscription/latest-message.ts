@@ -18,7 +18,8 @@ import { Message } from './message.ts';
 import { allocateCopy } from './message-copies.ts';
 
 /** @throws AeronError INVALID_ARGUMENT if the image's driver would wait for a subscription with `latest=true`. */
-export function requireKeptRange({ logBuffers, subscription }: Image): KeptRange {
+export function requireKeptRange(image: Image): KeptRange {
+  const { logBuffers, subscription } = image;
   const range = new KeptRange(logBuffers.metadata);
   if (!range.isSupported) {
     throw new AeronError(

@@ -24,7 +24,7 @@ const BufferView = Reflect.get(Buffer, Symbol.species) as new (
   length: number,
 ) => Buffer;
 
-/** The recording from which a message was replayed. Messages of the same millisecond share one object. @internal */
+/** The recording from which a message was replayed. Messages of the same millisecond share one object. */
 export interface RecordingOrigin {
   readonly recordingId: number;
   readonly timeMs: number | undefined;
