@@ -3,13 +3,20 @@
  * Entry point of the worker thread that runs a driver, so that the application's event loop can't delay the driver. In
  * SHARED mode, the thread runs all agents. In other modes, it runs only the conductor.
  */
-import { ComponentLogger, nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
+import {
+  ComponentLogger,
+  nodePlatform,
+  nodeThreadContext,
+  preferArenas,
+  serveServerThread,
+} from '@aeron/core/internal';
 import { platformOptions } from '../config/driver-config.ts';
 import { isTerminationAllowed } from '../config/termination.ts';
 import { type DriverThreadData, type DriverThreadMessage, startInCallingThread } from '../launch/start-driver.ts';
 import type { DriverHooks } from '../shared/driver-suppliers.ts';
 import { loadSuppliers } from '../shared/driver-suppliers.ts';
 
+preferArenas();
 void serveServerThread<DriverThreadData, DriverThreadMessage>(nodeThreadContext(), async (thread) => {
   const { config, socketBufferLimits } = thread.data;
   const platform = thread.platform(nodePlatform(platformOptions(config)));
