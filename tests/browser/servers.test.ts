@@ -64,7 +64,8 @@ it('shows recordings, the disk, and a replay with its reader', async () => {
 });
 
 it('shows members, sessions, and an election on the timeline @weekly', async () => {
-  await using nodes = await ClusterNodes.start({ properties: SHORT_TIMEOUTS.leader });
+  const properties = { ...SHORT_TIMEOUTS.leader, 'aeron.dir.delete.on.shutdown': 'true' };
+  await using nodes = await ClusterNodes.start({ properties });
   await viewer.open(nodes.rootDirectory);
   await viewer.press(/^Clusters/);
   {

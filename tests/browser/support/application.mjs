@@ -7,7 +7,12 @@ import { MediaDriver } from '@aeron/driver';
 const [role, aeronDirectoryName, argument] = process.argv.slice(2);
 const subscriptions = [];
 if (role === 'archive') {
-  await Archive.launch({ aeronDirectoryName, archiveDirectoryName: argument, controlChannelEnabled: false });
+  await Archive.launch({
+    aeronDirectoryName,
+    archiveDirectoryName: argument,
+    controlChannelEnabled: false,
+    maxConcurrentRecordings: 100,
+  });
 } else {
   if (role === 'embedded') {
     await MediaDriver.launch({ aeronDirectoryName, dirDeleteOnShutdown: true });
