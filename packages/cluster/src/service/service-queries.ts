@@ -74,7 +74,11 @@ export class ServiceQueries {
       callbacks.sender = session;
       const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
       const buffer = AtomicBuffer.allocate(length);
-      buffer.bytes.set(Buffer.concat(chunks));
+      let offset = 0;
+      for (const chunk of chunks) {
+        buffer.bytes.set(chunk, offset);
+        offset += chunk.length;
+      }
       meter.onQuery(session, queryId, length);
       // A pre-check (no log position) admits the message only if `onValidateEarly` returns true, and otherwise a full
       // validation follows. A full validation also admits the message if `onValidate` throws.
