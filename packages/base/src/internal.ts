@@ -9,6 +9,7 @@ export * from './values/callback-results.ts';
 export * from './values/duplicate-package.ts';
 export * from './values/earlier-names.ts';
 export * from './values/groups.ts';
+export * from './values/human-format.ts';
 export * from './values/info-codes.ts';
 export * from './values/log-message.ts';
 export * from './values/loopback.ts';

@@ -33,6 +33,8 @@ export {
   FNV_OFFSET_BASIS,
   fail,
   fnv1a,
+  formatBytes,
+  formatDuration,
   formatDurationNs,
   formatSize,
   hashCallName,
@@ -174,9 +176,9 @@ export * from './platform/socket-limits.ts';
 export * from './platform/time-units.ts';
 export { elapsedNs } from './platform/time-units.ts';
 export * from './platform/unreadable-files.ts';
+export * from './program/columns.ts';
 export { type CommandInfo, findCommand } from './program/commands.ts';
 export * from './program/exit-codes.ts';
-export * from './program/human-format.ts';
 export * from './program/json-output.ts';
 export * from './program/progress.ts';
 export * from './program/time-format.ts';

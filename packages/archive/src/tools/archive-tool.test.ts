@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { MarkFileHeaderFlyweight, RecordingState } from '@aeron/codecs/internal-archive';
-import { AtomicBuffer, findCommand, formatHumanSize, MarkFileHeader } from '@aeron/core/internal';
+import { AtomicBuffer, findCommand, formatBytes, MarkFileHeader } from '@aeron/core/internal';
 import { SeededRandom, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
@@ -116,7 +116,7 @@ it('the reference page has each command', () => {
 });
 
 it('list shows the state, the size and the age of each recording, also of an active one', async () => {
-  const sizes = [record(10_000), record(10_000), record(100_000, false)].map(formatHumanSize);
+  const sizes = [record(10_000), record(10_000), record(100_000, false)].map(formatBytes);
   await run('mark-invalid 1');
   output = [];
   await run('list');

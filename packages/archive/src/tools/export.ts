@@ -4,7 +4,7 @@ import type { Message } from '@aeron/client';
 import {
   AeronError,
   checkNoNewerFiles,
-  formatHumanSize,
+  formatBytes,
   nodePlatform,
   Progress,
   plainText,
@@ -77,7 +77,7 @@ class Export {
       print(`${name}: ${messageCount} messages`, { streamId, name, messageCount });
     }
     const isComplete = this.#isComplete;
-    print(`wrote ${path}, ${formatHumanSize(bytes)}${isComplete ? '' : ', without the data that was lost'}`, {
+    print(`wrote ${path}, ${formatBytes(bytes)}${isComplete ? '' : ', without the data that was lost'}`, {
       path,
       bytes,
       isComplete,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `list`: a table of the recordings. It changes nothing, so it also works on a running archive. */
 import { RecordingState } from '@aeron/codecs/internal-archive';
-import { alignColumns, formatHumanDuration, formatHumanSize } from '@aeron/core/internal';
+import { alignColumns, formatBytes, formatDuration } from '@aeron/core/internal';
 import { skippedBytesOf } from '../common/recording-gap.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findIntactEnd } from '../storage/recording-end.ts';
@@ -18,7 +18,7 @@ export function list(context: ArchiveToolContext): void {
   const isRunning = recordings.some(isActive) && isArchiveRunning(context);
   const nowMs = context.platform.clock.epochMs();
   const formatAge = (timeMs: number): string =>
-    timeMs < 0 ? '-' : `${formatHumanDuration(Math.max(0, Math.round(nowMs - timeMs)))} ago`;
+    timeMs < 0 ? '-' : `${formatDuration(Math.max(0, Math.round(nowMs - timeMs)))} ago`;
   const rows: unknown[][] = [];
   const jsonRows: object[] = [];
   const listed = recordings.filter(({ state }) => state !== RecordingState.DELETED);
@@ -38,8 +38,8 @@ export function list(context: ArchiveToolContext): void {
       recordingId,
       streamId,
       status,
-      formatHumanSize(bytes),
-      ...(hasGaps ? [skippedBytes > 0 ? formatHumanSize(skippedBytes) : '-'] : []),
+      formatBytes(bytes),
+      ...(hasGaps ? [skippedBytes > 0 ? formatBytes(skippedBytes) : '-'] : []),
       formatAge(startTimestamp),
       formatAge(stopTimestamp),
       originalChannel,

@@ -12,7 +12,7 @@ import {
 } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, type MarkFileHeaderFields } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import { formatHumanDuration, type GuardedCounter, isAeronError, withFields } from '@aeron/core/internal';
+import { formatDuration, type GuardedCounter, isAeronError, withFields } from '@aeron/core/internal';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { findClusterCounter, readClusterCounter } from '../status/cluster-counter-details.ts';
 import { hasExited, readMark } from './mark-files.ts';
@@ -69,7 +69,7 @@ async function watchNode(context: ClusterToolContext, isGone: () => boolean, don
     }
     hadExited = isGone();
     if (count % CHECKS_PER_PROGRESS_LINE === 0) {
-      context.printProgress(`waiting for the member: ${formatHumanDuration(count * WATCH_INTERVAL_MS)}`);
+      context.printProgress(`waiting for the member: ${formatDuration(count * WATCH_INTERVAL_MS)}`);
     }
   }
 }

@@ -2,14 +2,7 @@
 /** The commands `members`, `list-members` and `is-leader`. */
 import { formatVersion } from '@aeron/codecs/internal';
 import type { OperatorResponseFields } from '@aeron/codecs/internal-cluster';
-import {
-  alignColumns,
-  EXIT_SUCCESS,
-  formatHumanDuration,
-  formatHumanSize,
-  NS_PER_MS,
-  readCounters,
-} from '@aeron/core/internal';
+import { alignColumns, EXIT_SUCCESS, formatBytes, formatDuration, NS_PER_MS, readCounters } from '@aeron/core/internal';
 import { addressOf, memberFromEndpoints } from '../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../consensus/states.ts';
 import { type ClusterMemberInfo, memberRequestFields } from '../protocol/member-request.ts';
@@ -199,8 +192,8 @@ function formatCells(member: MemberRow): unknown[] {
     address,
     isLeader ? 'leader' : (role ?? 'standby or learner'),
     stateText(member),
-    isLeader || lagBytes === null ? '-' : formatHumanSize(lagBytes),
-    isLeader || lastContactAgeMs === null ? '-' : `${formatHumanDuration(lastContactAgeMs)} ago`,
+    isLeader || lagBytes === null ? '-' : formatBytes(lagBytes),
+    isLeader || lastContactAgeMs === null ? '-' : `${formatDuration(lastContactAgeMs)} ago`,
     appVersion ?? '-',
     build ?? '-',
     newestLevel ?? '-',

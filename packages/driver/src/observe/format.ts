@@ -2,24 +2,8 @@
 /** Formats quantities and names for display. */
 import type { ClientState, DriverState, MemberState } from './driver-state.ts';
 
-const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
-
-export function formatBytes(bytes: number): string {
-  const power = Math.min(Math.floor(Math.log2(Math.max(bytes, 1)) / 10), BYTE_UNITS.length - 1);
-  const value = bytes / 1024 ** power;
-  return `${Number(value.toFixed(power > 0 && value < 100 ? 1 : 0))} ${BYTE_UNITS[power]}`;
-}
-
-export function formatDuration(durationMs: number): string {
-  const seconds = Math.round(durationMs / 1000);
-  if (durationMs < 1000) {
-    return `${Number(durationMs.toPrecision(2))} ms`;
-  }
-  if (seconds < 120) {
-    return `${seconds} s`;
-  }
-  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
-}
+// The page of `aeron-view` uses this module, so it must not import `@aeron/core`.
+export { formatBytes, formatDuration } from '@aeron/base/internal';
 
 export function formatCount(count: number, noun: string): string {
   return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;

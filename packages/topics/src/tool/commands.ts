@@ -2,7 +2,7 @@
 /** The commands of aeron-topics that connect to a running topic server. */
 
 import { ConfigurationError } from '@aeron/core';
-import { type CommandInfo, formatHumanSize, isAeronError, withFields } from '@aeron/core/internal';
+import { type CommandInfo, formatBytes, isAeronError, withFields } from '@aeron/core/internal';
 import { CallError, corruptionAdvice, EVERY_CALLER, parseExactJson } from '@aeron/service-protocol/internal';
 import {
   parseTopicSettings as checkedSettingsOf,
@@ -393,7 +393,7 @@ async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   }
   const { topicDiskBytes } = (await call.client.status({ signal: call.signal })).diskLimits;
   if (info.maxBytes >= topicDiskBytes) {
-    const details = `maxBytes=${formatHumanSize(info.maxBytes)} topicDiskBytes=${formatHumanSize(topicDiskBytes)}`;
+    const details = `maxBytes=${formatBytes(info.maxBytes)} topicDiskBytes=${formatBytes(topicDiskBytes)}`;
     const advice = 'Lower --max-bytes, or raise the limit with aeron-typed CLUSTER_DIR set-limit topicDiskBytes SIZE';
     call.warn(
       `publishing will stop at the per-publisher disk quota (topicDiskBytes), before the topic reaches its maximum size: ${details}. ${advice}`,

@@ -2,7 +2,7 @@
 /** Parses the command-line values of aeron-topics, and formats topics, consumers and messages for its output. */
 
 import { ConfigurationError, parseDurationNs } from '@aeron/core';
-import { alignColumns, formatHumanDuration, formatHumanSize, printable, withFields } from '@aeron/core/internal';
+import { alignColumns, formatBytes, formatDuration, printable, withFields } from '@aeron/core/internal';
 import { formatOffsets, TOPIC_PERMISSIONS } from '@aeron/service-protocol/internal';
 import type {
   CallerInfo,
@@ -130,9 +130,9 @@ export function topicTable(topics: readonly TopicInfo[]): string[] {
       name,
       lostCount === 0 ? nextOffset - firstOffset : `${nextOffset - firstOffset - lostCount}, and ${lostCount} lost`,
       nextOffset,
-      formatHumanSize(bytes),
-      maxAgeMs === null ? '-' : formatHumanDuration(maxAgeMs),
-      `${maxBytes === null ? '-' : formatHumanSize(maxBytes)}${keepUnread ? ', retains unread' : ''}`,
+      formatBytes(bytes),
+      maxAgeMs === null ? '-' : formatDuration(maxAgeMs),
+      `${maxBytes === null ? '-' : formatBytes(maxBytes)}${keepUnread ? ', retains unread' : ''}`,
       encoding ?? '-',
       owner || '-',
       Object.entries(access)
@@ -152,7 +152,7 @@ export function consumerTable(consumers: readonly ConsumerInfo[]): string[] {
     each.name,
     each.kind,
     each.lagMessages,
-    formatHumanDuration(each.lagMs),
+    formatDuration(each.lagMs),
     each.kind === 'shared' ? each.deadLetterCount : '-',
     formatConsumerState(each),
     each.owner || '-',
@@ -182,7 +182,7 @@ export function inspectionLines(consumer: ConsumerInfo, inspection: Inspection |
   const tableOf = (heading: readonly string[], rows: readonly (readonly unknown[])[]): string[] =>
     rows.length === 0 ? [] : alignColumns([heading, ...rows]).map((line) => `  ${line}`);
   return [
-    `topic=${topic} consumer=${name} lag=${lagMessages} oldest=${formatHumanDuration(lagMs)}: ${state}`,
+    `topic=${topic} consumer=${name} lag=${lagMessages} oldest=${formatDuration(lagMs)}: ${state}`,
     ...tableOf(
       ['INSTANCE', 'HOST', 'PROCESS', 'HOLDS', 'STATE'],
       instances.map(({ id, host, pid, inFlightCount, isConnected }) => [
@@ -198,10 +198,10 @@ export function inspectionLines(consumer: ConsumerInfo, inspection: Inspection |
       messages.map((each) => [
         each.isRedriven ? `${REDRIVEN_PREFIX}${each.offset}` : each.offset,
         each.key ?? '-',
-        each.timeMs === null ? '-' : formatHumanDuration(Math.max(0, nowMs - each.timeMs)),
+        each.timeMs === null ? '-' : formatDuration(Math.max(0, nowMs - each.timeMs)),
         each.instance === null ? each.state : `${each.state} by ${each.instance}`,
         consumer.kind === 'shared' ? each.deliveryCount : '-',
-        each.nextAttemptMs === null ? '-' : `in ${formatHumanDuration(Math.max(0, each.nextAttemptMs - nowMs))}`,
+        each.nextAttemptMs === null ? '-' : `in ${formatDuration(Math.max(0, each.nextAttemptMs - nowMs))}`,
         each.lastError ?? '-',
       ]),
     ),
@@ -225,7 +225,7 @@ export function callerTable(callers: readonly CallerInfo[]): string[] {
     each.name,
     each.topicCount,
     each.consumerCount,
-    ...[each.topicBytes, each.deadLetterBytes, each.inFlightBytes].map(formatHumanSize),
+    ...[each.topicBytes, each.deadLetterBytes, each.inFlightBytes].map(formatBytes),
   ]);
   return alignColumns([
     ['CALLER', 'TOPICS', 'CONSUMERS', 'PUBLISHED', 'DEAD LETTER SIZE', 'IN-FLIGHT MEMORY'],
