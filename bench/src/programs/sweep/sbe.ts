@@ -69,7 +69,8 @@ function roundTrips(size: number, unit: string, valuesOf: (size: number) => obje
 
 export const sbe = group(open, {
   group: roundTrips(500, 'group elements', (count) => order(count, 10)),
-  text: roundTrips(40_000, 'characters', (length) => order(1, length)),
+  // Both sizes are above 128 KiB, from which V8 and glibc map new pages for each string and buffer.
+  text: roundTrips(200_000, 'characters', (length) => order(1, length)),
   'tool-generate': {
     size: 10,
     unit: 'message types',
