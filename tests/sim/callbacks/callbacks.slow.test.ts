@@ -44,7 +44,7 @@ const CALLBACKS = {
   'isApproved rejects all but true': 'AuthorisationService TerminationValidator',
   'a promise is awaited': `
     AeronRunCallback ArchiveToolContext.promptToContinue ArchiveToolContext.confirm Authenticator ConsumeOptions.loadCheckpoint
-    RequestHandler WritablePublication openOnce`,
+    ArchiveToolContext.drain RequestHandler WritablePublication openOnce`,
   'it is told of something, and its result is not read': `
     Aeron.addCloseHandler Aeron.printCounters Aeron.removeCloseHandler ArchiveRequestOptions.onDone
     ArchiveSessionListener ArchiveToolContext.print ArchiveToolContext.printProgress AvailableCounterHandler
@@ -53,7 +53,8 @@ const CALLBACKS = {
     CounterConsumer CounterMetadataConsumer CubicOptions.onRtt CubicOptions.onWindow DriverActivityOptions.log
     DriverDependencies.onTerminationRequested ErrorHandler FlowControlListener FollowListener Logger
     PublicationErrorFrameHandler RecordingEventsListener RequestObserver.onDisconnected RequestObserver.onAsyncError
-    RequestObserver.onSignal Subscription.forEachImage UnavailableCounterHandler UnavailableImageHandler`,
+    RequestObserver.onSignal Subscription.forEachImage UnavailableCounterHandler UnavailableImageHandler
+    UnwaitedRecordingOptions.onGap`,
   'it is a part of a duty cycle, and is trusted like our own': `
     CongestionControl FlowControl IdleStrategy LossGenerator NameResolution NameResolver NameResolverAgent`,
   'we or another library implement it': `
