@@ -7,5 +7,6 @@ export default defineConfig(
     index: 'src/index.ts',
     internal: 'src/internal.ts',
     'internal-earlier-names': 'src/internal-earlier-names.ts',
+    'internal-human-format': 'src/internal-human-format.ts',
   }),
 );

@@ -4,11 +4,12 @@ import { SUPPORTED_LEVELS } from '@aeron/cluster/config/feature-levels';
 import { defineService } from '@aeron/typed';
 import { TestService } from '@aeron/typed/service/fixtures/test-service';
 import { context, propagation, ROOT_CONTEXT } from '@opentelemetry/api';
-import { NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
+import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 import * as v from 'valibot';
 import { connect, runService } from '../releases/fixture.ts';
 
-new NodeTracerProvider().register();
+const spans = new InMemorySpanExporter();
+new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spans)] }).register();
 const headers = { traceparent: `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`, baggage: 'tenant=one' };
 const inRequest = <Result>(run: () => Result): Result => context.with(propagation.extract(ROOT_CONTEXT, headers), run);
 const shop = defineService({ version: 1, events: { done: v.string() } })
@@ -38,6 +39,17 @@ it('a timer keeps its context through a snapshot and a restart of all members', 
       ['command', headers],
       ['timer', headers],
     ]);
+  }));
+
+it('the calls of a consumer start no traces', () =>
+  runService({ rules: () => shop.rules }, { nodes: 1 }, async (cluster) => {
+    const client = await connect(cluster, shop);
+    spans.reset();
+    await client.place('command');
+    for await (const _event of client.events.consume('mailer', { from: 'start' })) {
+      break;
+    }
+    expect(spans.getFinishedSpans().map(({ name }) => name)).toEqual(['place']);
   }));
 
 it('at feature level 1, traced calls succeed in their order, and store what that level stores', () =>

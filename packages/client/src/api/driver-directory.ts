@@ -11,6 +11,7 @@ import {
   cncFilePath,
   DRIVER_TIMEOUT_MS,
   defaultAeronDirectory,
+  hasDriverProcessExited,
   heartbeatAgeMs,
   isDriverActive,
   mapCncFile,
@@ -134,9 +135,14 @@ export class DriverDirectory {
     }));
   }
 
-  /** Time since the driver's last heartbeat, or Infinity after its shutdown. @throws the errors of `driverInfo`. */
+  /** Time since the driver's last heartbeat, or Infinity after its exit. @throws the errors of `driverInfo`. */
   get driverHeartbeatAgeMs(): number {
-    return heartbeatAgeMs(this.driverInfo().heartbeatTimestampMs, this.#platform.clock.epochMs());
+    const { clock, host } = this.#platform;
+    return this.#withCnc((cnc) =>
+      hasDriverProcessExited(cnc, host)
+        ? Infinity
+        : heartbeatAgeMs(new ManyToOneRingBuffer(cnc.toDriver).consumerHeartbeatTimeMs, clock.epochMs()),
+    );
   }
 
   /** Returns an id that is unique among all clients of the driver. @throws the errors of `driverInfo`. */

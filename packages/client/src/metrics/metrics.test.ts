@@ -10,6 +10,7 @@ import {
 } from '@aeron/codecs/internal';
 import { COUNTER_FAMILIES, prometheusName, registerPrometheusMetrics } from '@aeron/codecs/internal-metrics';
 import { AtomicCounter } from '@aeron/core/internal';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import {
   AggregationTemporality,
   InMemoryMetricExporter,
@@ -19,7 +20,7 @@ import {
 import { Registry } from 'prom-client';
 import { DriverDirectory } from '../api/driver-directory.ts';
 import { ClientHarness } from '../testing/client-harness.ts';
-import { FAKE_DIRECTORY, FakeDriver } from '../testing/fake-driver.ts';
+import { FAKE_DIRECTORY, FAKE_METADATA, FakeDriver } from '../testing/fake-driver.ts';
 import { observeOpenTelemetryMetrics } from './open-telemetry.ts';
 
 const STREAM = { registrationId: 7, sessionId: -42, streamId: 1001, channel: 'aeron:udp?endpoint=a"b:1' };
@@ -113,6 +114,20 @@ describe('Prometheus metrics', () => {
     await harness.advance(8000);
     expect(await metric('aeron_up')).toBe('aeron_up 0');
     expect(await registry.metrics()).not.toContain('4096');
+  });
+
+  it('end as soon as the process of the driver is gone', async () => {
+    const world = new SimulatedWorld(1);
+    const owner = world.platform('host');
+    const driver = new FakeDriver(world, { ...FAKE_METADATA, pid: owner.host.pid });
+    driver.cnc.pidNamespace = owner.host.pidNamespace;
+    driver.heartbeat();
+    driver.cnc.publishVersion();
+    const registry = new Registry();
+    registerPrometheusMetrics(registry, new DriverDirectory(FAKE_DIRECTORY, { platform: driver.clientPlatform() }));
+    expect(await registry.metrics()).toContain('aeron_up 1');
+    owner.crash();
+    expect(await registry.metrics()).toContain('aeron_up 0');
   });
 
   it('use the names of the options for counters of the application', async () => {

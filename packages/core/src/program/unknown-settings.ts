@@ -69,7 +69,7 @@ export class KnownSettings {
         const text = `the line sets nothing: ${place}. Write it as ${meant}=value`;
         found.push({ text, isCritical: isCriticalName(meant) });
       } else if (previous !== undefined && mayContinue(previous, line)) {
-        const text = `the line sets nothing: ${place}. To continue ${previous.name}, end the line before it with a backslash`;
+        const text = `the line sets nothing: ${place}. To continue ${previous.name}, end the line before it with a backslash, and no space after that`;
         found.push({ text, isCritical: isCriticalName(previous.name) });
       } else {
         previous = undefined;

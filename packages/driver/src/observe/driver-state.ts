@@ -200,6 +200,8 @@ export interface DriverState {
   readonly startMs: number;
   /** Whether the driver was embedded in an application that has exited, and served no other process and no server. */
   readonly hasExitedWithApplication: boolean;
+  /** Whether the driver announced its shutdown. One that was killed or is hung did not. */
+  readonly hasShutDown: boolean;
   /** The clients that the driver has recently removed after a timeout, as far as they can be identified. */
   readonly timedOutClients: readonly ClientState[];
   readonly version: string;

@@ -133,12 +133,15 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
     );
     const fatal = fatalErrorOf(driver);
     const reason = fatal === undefined ? '' : ` The ${fatal.source} logged: ${headlineOf(fatal)}`;
+    const isPlanned = driver.hasShutDown && fatal === undefined;
     yield {
       code: 'DRIVER_STOPPED',
       reportedCode: fatal && loggedErrorCode(fatal),
       severity: 'critical',
-      text: `${downTexts.join('')}The driver in process ${driver.pid} has exited or is hung.${reason}`,
-      advice: "Read the driver's error log. If the process exited, restart it.",
+      text: `${downTexts.join('')}The driver in process ${driver.pid} ${isPlanned ? 'was shut down' : 'has exited or is hung'}.${reason}`,
+      advice: isPlanned
+        ? 'Start it again, or delete its directory if you no longer need it.'
+        : "Read the driver's error log. If the process exited, restart it.",
     };
   } else {
     // Skip the archive problems if the driver has a cluster member, because the member already reports them.
@@ -215,7 +218,7 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
       text: `${subject} is not ready, because ${problem}.`,
       advice:
         (reportedCode !== undefined && Object.hasOwn(MEMBER_ADVICE, reportedCode) && MEMBER_ADVICE[reportedCode]) ||
-        "Read the member's log output, and look up the problem code in the recovery guide. Keep the other members running.",
+        "Read the member's log output, and follow the recovery guide. Keep the other members running.",
       reportedCode,
     };
   }

@@ -2,8 +2,8 @@
 /** Formats quantities and names for display. */
 import type { ClientState, DriverState, MemberState } from './driver-state.ts';
 
-// The page of `aeron-view` uses this module, so it must not import `@aeron/core`.
-export { formatBytes, formatDuration } from '@aeron/base/internal';
+// The page of `aeron-view` uses this module, so it must import nothing that needs Node's types.
+export { formatBytes, formatDuration } from '@aeron/base/internal-human-format';
 
 export function formatCount(count: number, noun: string): string {
   return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;

@@ -160,6 +160,7 @@ itUnless(NOT_POSIX).each([
   nowMs += 11_000;
   expect(status()).toBe('stopped');
   driver.write(files, directory, hasShutDown ? -1 : nowMs - 11_000);
+  expect(observer.sample().find((found) => found.directory === directory)).toMatchObject({ hasShutDown });
   rmSync(directory, { recursive: true });
   expect([status(), status()]).toEqual([expected, expected]);
   files.createDirectories(directory);

@@ -16,6 +16,7 @@ import {
   isBuiltInCommand,
   type Outcome,
   parentContextOf,
+  RESERVED_PREFIX,
   RESOURCE_NAMES,
   type Resource,
   type Rules,
@@ -150,7 +151,8 @@ export class Observer {
   /** Runs a call in a tracing span. Only the leader's span is recorded, although all members run each command. */
   #trace(name: string, { trace, caller }: Call, execute: () => Execution): Execution {
     const tracer = currentTracer();
-    if (tracer === undefined || !hasContextManager()) {
+    // Consumers and batches of publishes belong to no trace, and each of their calls would start one.
+    if (tracer === undefined || !hasContextManager() || (trace === undefined && name.startsWith(RESERVED_PREFIX))) {
       return execute();
     }
     const { logPosition } = this.#cluster;

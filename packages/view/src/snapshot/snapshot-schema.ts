@@ -125,6 +125,7 @@ const driver = v.object({
   pid: number,
   startMs: v.optional(number, 0),
   hasExitedWithApplication: v.optional(v.boolean(), false),
+  hasShutDown: v.optional(v.boolean(), false),
   timedOutClients: v.optional(list(client), []),
   version: text,
   freeBytes: nullableNumber,
