@@ -182,6 +182,7 @@ export * from './program/exit-codes.ts';
 export * from './program/json-output.ts';
 export * from './program/progress.ts';
 export * from './program/time-format.ts';
+export { KnownSettings, rejectCriticalSettings } from './program/unknown-settings.ts';
 export * from './threads/agent-threads.ts';
 export * from './threads/invoked-server.ts';
 export * from './threads/local-server.ts';

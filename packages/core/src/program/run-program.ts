@@ -6,14 +6,7 @@
 
 import { readdirSync } from 'node:fs';
 import { inspect } from 'node:util';
-import {
-  ConfigurationError,
-  errorLogMessage,
-  isAeronError,
-  realTime,
-  systemErrorOf,
-  toError,
-} from '@aeron/base/internal';
+import { errorLogMessage, isAeronError, realTime, systemErrorOf, toError } from '@aeron/base/internal';
 import { logSettings } from '../config/log-settings.ts';
 import { resolveSettings, selectsEvents } from '../config/resolve-settings.ts';
 import type { SettingsTable } from '../config/settings.ts';
@@ -33,7 +26,7 @@ import {
   USAGE_ADVICE,
 } from './program-process.ts';
 import { loadProperties, type ProgramSettings } from './program-settings.ts';
-import { KnownSettings } from './unknown-settings.ts';
+import { KnownSettings, rejectCriticalSettings } from './unknown-settings.ts';
 
 /** @aeron/agent, if loaded, sets this hook to receive the settings that a server reads from files. */
 const EVENT_LOG_SETTINGS_HOOK = Symbol.for('@aeron/agent/settings');
@@ -281,10 +274,8 @@ async function loadSettings(
   for (const file of files) {
     unknown.push(known.checkFile(file, await loadProperties(sources, file, presets)));
   }
-  const critical = unknown.flat().filter(({ isCritical }) => isCritical);
-  if (isServer === true && critical.length > 0) {
-    const heading = 'refusing to ignore what may be a setting for membership or security. Correct or remove it:';
-    throw new ConfigurationError([heading, ...critical.map(({ text }) => text)].join('\n  '));
+  if (isServer === true) {
+    rejectCriticalSettings(unknown.flat());
   }
   return unknown.flat().map(({ text }) => text);
 }

@@ -3,7 +3,7 @@
  * Finds the properties and environment variables that no Aeron program reads. They are reported, because a typing
  * mistake would otherwise leave a default in force. Messages never quote their values, which may be secrets.
  */
-import { nearestName } from '@aeron/base/internal';
+import { ConfigurationError, nearestName } from '@aeron/base/internal';
 import type { PropertyLine } from '../config/properties.ts';
 import { REMOVED_SETTINGS } from '../config/removed-settings.ts';
 import { environmentNameOf, type SettingsTable } from '../config/settings.ts';
@@ -11,7 +11,7 @@ import { SETTING_NAMES } from './setting-names.ts';
 
 /** Words in the names of the settings that decide who is a member and who has access. */
 const CRITICAL_PATTERN =
-  /SECURITY|AUTH|MEMBER|ENCRYPT|REVOK|TOKEN|_TOPICS_GATEWAY|_FILE_ACCESS|_(JOIN|SELF|PEERS|KEYS?|KEYFILE|TLS|JWKS)(_|$)/;
+  /SECURITY|AUTH|MEMBER|ENCRYPT|REVOK|TOKEN|_TOPICS_GATEWAY|_FILE_ACCESS|_(JOIN|STANDBY|GRANTS?|SELF|PEERS|KEYS?|KEYFILE|TLS|JWKS)(_|$)/;
 /** Names that are in no settings table. Applications add names for event logs and samples. */
 const OTHER_NAME_PATTERN = /^AERON_(TOKEN$|MEMORY_ORDER$|DEV_NODE_INSPECTOR$|EVENT_\w+_LOG(_DISABLE)?$|SAMPLES?_)/;
 /** The variables of this project's tests and build, which the programs under test inherit. */
@@ -44,9 +44,9 @@ export class KnownSettings {
 
   checkEnvironment(environment: Readonly<Record<string, string | undefined>>): UnknownSetting[] {
     return Object.entries(environment)
-      .filter(([name, value]) => name.startsWith('AERON_') && value && !this.#has(name))
+      .filter(([name, value]) => /^aeron[._]/i.test(name) && value && !this.#hasVariable(name))
       .filter(([name, value]) => !DEVELOPMENT_PATTERN.test(name) && !SERVICE_LINK_PATTERN.test(`${name}=${value}`))
-      .map(([name]) => this.#describe(name, `environment variable ${name}`));
+      .map(([name]) => this.#describe(name, `environment variable ${name}`, true));
   }
 
   /** Checks the names of `-D` options. */
@@ -73,7 +73,8 @@ export class KnownSettings {
         found.push({ text, isCritical: isCriticalName(previous.name) });
       } else {
         previous = undefined;
-        const name = isCommand || line.name.startsWith('-') ? meant : line.name;
+        const spaced = /^aeron$/i.test(line.name) ? `aeron ${line.value.split('=')[0]}`.trim() : line.name;
+        const name = isCommand || line.name.startsWith('-') ? meant : spaced.replaceAll(' ', '_');
         if (/^aeron[._]/i.test(name) || this.#nearest(name) !== undefined) {
           found.push(this.#describe(name, `setting ${name} (${place})`));
         } else {
@@ -96,19 +97,38 @@ export class KnownSettings {
     return this.#names.has(variable) || OTHER_NAME_PATTERN.test(variable);
   }
 
-  /** Returns the known name that is spelt almost alike, or that only adds the prefix. */
-  #nearest(name: string): string | undefined {
-    const variable = environmentNameOf(name).replaceAll('-', '_');
-    const withPrefix = variable.includes('_') ? this.#names.get(`AERON_${variable}`) : undefined;
-    return withPrefix ?? this.#names.get(nearestName(variable, [...this.#names.keys()]) ?? '');
+  /** Unlike a property, a variable is read only by its exact name. */
+  #hasVariable(name: string): boolean {
+    return name === environmentNameOf(name) && this.#has(name);
   }
 
-  #describe(name: string, label: string): UnknownSetting {
+  /** Returns the known name that is spelt almost alike, or that only adds the prefix, as to the name of an option. */
+  #nearest(name: string): string | undefined {
+    const variable = environmentNameOf(name).replaceAll('-', '_');
+    const words = environmentNameOf(name.replace(/([a-z])([A-Z])/g, '$1_$2')).replaceAll('-', '_');
+    const withPrefix = words.includes('_') ? this.#names.get(`AERON_${words}`) : undefined;
+    // `aeron-topics` also reads the settings of a cluster member, such as `aeron.cluster.join`.
+    const candidates = [variable, variable.replace(/^AERON_TOPICS_/, 'AERON_CLUSTER_')];
+    const known = [...this.#names.keys()];
+    return withPrefix ?? candidates.map((each) => this.#names.get(nearestName(each, known) ?? '')).find(Boolean);
+  }
+
+  #describe(name: string, label: string, isVariable = false): UnknownSetting {
     const nearest = this.#nearest(name);
     const isCritical = (/^aeron/i.test(name) && isCriticalName(name)) || isCriticalName(nearest ?? '');
-    const suggestion = nearest !== undefined && name.startsWith('AERON_') ? environmentNameOf(nearest) : nearest;
+    const suggestion =
+      nearest !== undefined && (isVariable || name.startsWith('AERON_')) ? environmentNameOf(nearest) : nearest;
     const hint = suggestion === undefined ? '' : `, did you mean ${suggestion}?`;
     return { text: `unknown ${label}${isCritical ? '' : ' is ignored'}${hint}`, isCritical };
+  }
+}
+
+/** @throws ConfigurationError if one of these settings could change membership or security. */
+export function rejectCriticalSettings(unknown: readonly UnknownSetting[]): void {
+  const critical = unknown.filter(({ isCritical }) => isCritical);
+  if (critical.length > 0) {
+    const heading = 'refusing to ignore what may be a setting for membership or security. Correct or remove it:';
+    throw new ConfigurationError([heading, ...critical.map(({ text }) => text)].join('\n  '));
   }
 }
 

@@ -82,8 +82,21 @@ function startWatch() {
     onError: ({ message }: Error) => problems.push(message),
     logger: testLogger((text) => notices.push(text.replace(/ [0-9a-f]{12}/, ''))),
   };
-  return { watch: new KeyFileWatch(platform, paths, readKeys(files, paths), hooks), problems, notices };
+  const fileWatch = new KeyFileWatch(platform, paths, readKeys(files, paths), hooks);
+  // A change takes effect at the second check that sees it.
+  const watch = { check: () => [fileWatch.check(), fileWatch.check()].findLast(Boolean) };
+  return { fileWatch, watch, problems, notices };
 }
+
+it('ignores a line that is written only up to its addresses', () => {
+  const { fileWatch, watch, notices } = startWatch();
+  watch.check();
+  const text = fs.readFileSync(paths.securityPeersFile, 'utf8');
+  write(paths.securityPeersFile, text.slice(0, text.indexOf(' 10.0.0.1')), 0o644);
+  expect(fileWatch.check()).toBeUndefined();
+  write(paths.securityPeersFile, text, 0o644);
+  expect([watch.check(), notices]).toEqual([undefined, []]);
+});
 
 itUnless(NOT_POSIX)('follows the updates of a Kubernetes Secret, and logs each change by name', () => {
   const third = testKey(cryptography, 'third');

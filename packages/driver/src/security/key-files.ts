@@ -90,6 +90,7 @@ export class KeyFileWatch {
   readonly #hooks: WatchHooks;
   #keys: Keys;
   #peersText: string | undefined;
+  #lastReadText: string | undefined;
   #lastProblems: readonly string[] = [];
   #hasInvalidLines = false;
   #logProblemResolved: ((message: string) => void) | undefined;
@@ -116,14 +117,14 @@ export class KeyFileWatch {
       }
     };
     const privateKey = readOrRecordProblem(() => this.#readPrivateKey()) ?? before.privateKey;
-    const readPeers = (): string | undefined => readOrRecordProblem(() => readPeersText(files, securityPeersFile));
-    const text = readPeers();
+    const text = readOrRecordProblem(() => readPeersText(files, securityPeersFile));
     problems.push(...detectReplacedFiles(files, 'aeron.security.key.file', securityKeyFile));
     problems.push(...detectReplacedFiles(files, 'aeron.security.peers.file', securityPeersFile));
     let { peers } = before;
-    // Read the peers file twice, because it is edited in place. If the two reads differ, an edit is in progress, and
-    // the change is left for the next check.
-    if (text !== undefined && text !== this.#peersText && text === readPeers()) {
+    // The file is edited in place, and a half-written line can lack its addresses. So a change must last for two checks.
+    const isSettled = text === this.#lastReadText;
+    this.#lastReadText = text;
+    if (text !== undefined && text !== this.#peersText && isSettled) {
       const parsed = parsePeers(text);
       this.#peersText = text;
       peers = parsed.peers;

@@ -48,9 +48,15 @@ export function inConsumerSpan(
   { topic, consumer, offset, headers }: { topic: string; consumer: string; offset: number; headers: TraceContext },
   run: () => unknown,
 ): unknown {
-  const tracer = currentTracer();
-  if (tracer === undefined || !hasContextManager()) {
+  const manager = otelProviders()?.context;
+  if (manager === undefined) {
     return run();
+  }
+  const tracer = currentTracer();
+  const parent = parentContextOf(headers, true);
+  if (tracer === undefined) {
+    // Baggage is propagated without a tracer too, so the handler must not keep that of its starter.
+    return manager.with(parent, run);
   }
   const attributes = {
     'messaging.system': 'aeron',
@@ -58,7 +64,6 @@ export function inConsumerSpan(
     'messaging.consumer.group.name': consumer,
     'aeron.offset': offset,
   };
-  const parent = parentContextOf(headers, true);
   return tracer.startActiveSpan(`process ${topic}`, { kind: SPAN.consumer, attributes }, parent, async (span) => {
     try {
       await run();

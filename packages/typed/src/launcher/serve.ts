@@ -35,9 +35,11 @@ import { allowedSpace, defaultAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, type ErrorHandler, isAeronError, type Logger } from '@aeron/core';
 import {
   ComponentLogger,
+  KnownSettings,
   logSettings,
   nodePlatform,
   preferArenas,
+  rejectCriticalSettings,
   resolveSettings,
   type SettingsTable,
   standardLogger,
@@ -175,6 +177,7 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
 export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {
   // Reject misspelled options, which could otherwise start a member without its keys or as a single-node cluster.
   checkDeclaration('serve', { ...options }, Object.keys(OPTION_NAMES));
+  checkSettings(options);
   await checkPatterns(service.rules, options);
   const { self = DEFAULT_ADDRESS, members = [self], gateway = false, credentialsSupplier } = options;
   const sources = settingSourcesOf(options, self, members);
@@ -281,6 +284,20 @@ function warnIfKeyIsNotMember(sources: NodeSources, onError: ErrorHandler): void
   if (role !== 'member') {
     const text = withFields`calls to this member will time out, because the peers file does not list this member's key with the role member: role=${role}. Start it with a member key`;
     onError(new AeronError('SECURITY', text, { category: 'WARN' }));
+  }
+}
+
+/** Rejects the variables and properties that would be ignored, if the member could then lack keys or lead alone. */
+function checkSettings({ members, join, properties = {} }: ServeOptions): void {
+  const { environment } = nodePlatform().host;
+  const known = new KnownSettings([]);
+  rejectCriticalSettings([...known.checkEnvironment(environment), ...known.checkNames(Object.keys(properties))]);
+  const list = environment['AERON_CLUSTER_MEMBERS'] ?? properties['aeron.cluster.members'] ?? '';
+  const isJoining = (join ?? environment['AERON_CLUSTER_JOIN'] ?? properties['aeron.cluster.join']) !== undefined;
+  if (members === undefined && !isJoining && /\|\s*\d/.test(list)) {
+    throw new ConfigurationError(
+      withFields`this member does not read aeron.cluster.members, and would lead alone: found=${list}. Pass the addresses as members, or with --members`,
+    );
   }
 }
 

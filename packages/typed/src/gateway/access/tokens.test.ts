@@ -79,6 +79,7 @@ async function withGateway(
     const change = (changes: Files): void => {
       write(changes);
       tokens.check();
+      tokens.check();
     };
     const outcomeOf: Gateway['outcomeOf'] = async (token, bearer = newBearer()) => {
       const decision = tokens.admit(bearer, token).then(
@@ -143,6 +144,8 @@ describe('the token of a key', () => {
 
   it.each([
     ['its caller is revoked', { revoked: '# who\n billing  # since today' }],
+    ['its caller is revoked in quotes', { revoked: '"billing",' }],
+    ['its caller is revoked with an invisible character', { revoked: 'billing\u200b# left' }],
     ['its id is revoked', { revoked: 'id-1' }],
     ['it is revoked with another form of its signature', { revoked: `${billing.token}==` }],
     ['its key is removed', { peers: newPeer().line }],
@@ -178,6 +181,14 @@ describe('the token of a key', () => {
         return [...bearer.reasons];
       });
       expect(reasons).toEqual([[], [expect.stringContaining('the token has expired')]]);
+    }));
+
+  it('stays revoked if the file is emptied, until the file has an empty line', () =>
+    withGateway({ peers: billing.line, revoked: 'billing' }, async ({ change, outcomeOf }) => {
+      change({ revoked: '' });
+      expect(await outcomeOf(billing.token)).toContain('revoked');
+      change({ revoked: '\n' });
+      expect(await outcomeOf(billing.token)).toBe('caller billing');
     }));
 
   it('without an id is not revoked by an empty line, or by the word undefined', () => {

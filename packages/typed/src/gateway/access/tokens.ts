@@ -125,7 +125,14 @@ export class Tokens {
     this.#config = config;
     this.#onError = onError;
     this.#peers = peersFile === undefined ? undefined : new WatchedFiles([peersFile], peersOf);
-    this.#revocationFiles = revokedFile === undefined ? undefined : new WatchedFiles([revokedFile], parseRevocations);
+    const revocationsOf = (text: string): Set<string> => {
+      // A program whose output is redirected to the file leaves it empty while it runs, and if it fails.
+      if (text === '' && this.#revocationFiles !== undefined) {
+        throw new Error('the file was emptied. To lift all revocations, leave an empty line');
+      }
+      return parseRevocations(text);
+    };
+    this.#revocationFiles = revokedFile === undefined ? undefined : new WatchedFiles([revokedFile], revocationsOf);
     this.#providerKeys = provider && providerKeys(provider.jwks, onError);
   }
 
@@ -362,13 +369,18 @@ function digestOf(token: string): Buffer {
 }
 
 /**
- * Parses the revocation file. Each line names a caller, a token id or a token. A `#` may start a comment or be part of
- * a name, so the result contains both readings of such a line.
+ * Parses the revocation file. Each line names a caller, a token id or a token. A `#`, quotes, a comma and invisible
+ * characters may or may not be part of a name, so the result contains both readings of such a line.
  */
 function parseRevocations(text: string): Set<string> {
   checkFormatVersion(FORMATS.revocations, parseFormatVersion(FORMATS.revocations, text));
   const lines = text.split('\n').map((line) => line.trim());
-  const names = lines.flatMap((line) => [line, (line.split(/\s#/)[0] as string).trimEnd()]);
+  const names = lines
+    .flatMap((line) => [line, (line.split(/\s#|#\s/)[0] as string).trimEnd()])
+    .flatMap((name) => {
+      const visible = name.replace(/\p{Cf}/gu, '').trim();
+      return [name, visible.replace(/^["'“„‘]|["'”“’]?[,;]?$/g, '')];
+    });
   return new Set(names.flatMap((name) => (name === '' ? [] : [name, signedPartOf(name) || name])));
 }
 

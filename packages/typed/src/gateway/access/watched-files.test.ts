@@ -7,6 +7,17 @@ import { WatchedFiles } from './watched-files.ts';
 const directory = mkdtempSync(join(tmpdir(), 'aeron-watched-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
+it('ignores a file that is half written', () => {
+  const path = join(directory, 'saved.txt');
+  writeFileSync(path, 'ann\n', { mode: 0o600 });
+  const file = new WatchedFiles([path], (text) => text);
+  const check = (): boolean => file.check(() => undefined);
+  writeFileSync(path, 'a');
+  expect(check()).toBe(false);
+  writeFileSync(path, 'ann\nbob\n');
+  expect([check(), file.value, check(), file.value]).toEqual([false, 'ann\n', true, 'ann\nbob\n']);
+});
+
 it('keeps the last value, and reports once each edit that it cannot read', () => {
   const path = join(directory, 'revoked.txt');
   writeFileSync(path, 'ann', { mode: 0o600 });

@@ -18,6 +18,7 @@ export class WatchedFiles<Value> {
   readonly #paths: readonly string[];
   readonly #parse: (...texts: string[]) => Value;
   #loadedText: string;
+  #lastReadText: string | undefined;
   #lastReportedProblem: string | undefined;
 
   /** @throws ConfigurationError. */
@@ -38,8 +39,9 @@ export class WatchedFiles<Value> {
     try {
       const texts = this.#paths.map(readText);
       const text = texts.join();
-      // Read the files twice. If the two reads differ, the files are still being written, so ignore the change for now.
-      const hasChanged = text !== this.#loadedText && text === this.#paths.map(readText).join();
+      // A file that is saved in place is empty or half written for a moment. So a change must last for two checks.
+      const hasChanged = text !== this.#loadedText && text === this.#lastReadText;
+      this.#lastReadText = text;
       if (hasChanged) {
         this.value = this.#parse(...texts);
         this.#loadedText = text;
