@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An application with default settings that uses a media driver, an archive and a cluster, all simulated. */
-import { ArchiveClient, type RecordedPublication } from '@aeron/archive';
-import { AERON_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
+import { ArchiveClient, ArchiveDirectory, type RecordedPublication } from '@aeron/archive';
+import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { Aeron, type Publication, type Subscription } from '@aeron/client';
 import { ClusterClient } from '@aeron/cluster';
 import type { Platform } from '@aeron/core/internal';
@@ -54,6 +54,7 @@ export async function openFixture() {
     aeron,
     archive,
     recordingId: recorded.recording.recordingId,
+    openDirectory: () => ArchiveDirectory.open(ARCHIVE_DIRECTORY, { platform }),
     cluster,
     members,
     typed,

@@ -229,6 +229,13 @@ export const CALLS: Readonly<Record<string, Row>> = {
     },
     { resumes: 'covered by feed.slow.test.ts' },
   ),
+  'ArchiveDirectory.replay': call(
+    ({ openDirectory, recordingId }) => {
+      const directory = openDirectory();
+      return () => directory.replay(recordingId);
+    },
+    { ends: 'it needs no driver' },
+  ),
   'ArchiveClient.replay': call(
     ({ archive, recordingId }) =>
       () =>

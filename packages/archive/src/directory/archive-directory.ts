@@ -7,6 +7,7 @@ import {
   checkArgument,
   checkNoNewerFiles,
   checkOptions,
+  EventLoopYielder,
   Expect,
   ExpectObject,
   NS_PER_MS,
@@ -26,9 +27,6 @@ import { SegmentStore } from '../storage/segment-store.ts';
 import { findExtent, readDirectoryCatalog } from './directory-catalog.ts';
 import { StoredReader } from './stored-reader.ts';
 
-/** Files are read synchronously, so an iteration yields to the event loop at this interval. */
-const TIME_SLICE_NS = 2_000_000;
-
 /** A message that was read from a file, and therefore has no image. */
 export type RecordedMessage = Omit<Message, 'image'>;
 
@@ -46,10 +44,12 @@ export interface DirectoryReplayOptions extends Pick<RecordingMessagesOptions, '
  */
 export class ArchiveDirectory {
   readonly #platform: Platform;
+  readonly #yielder: EventLoopYielder;
   readonly #store: SegmentStore;
 
   private constructor(platform: Platform, store: SegmentStore) {
     this.#platform = platform;
+    this.#yielder = new EventLoopYielder(platform);
     this.#store = store;
   }
 
@@ -120,12 +120,13 @@ export class ArchiveDirectory {
 
   async *#replay(ids: number | readonly number[], options: DirectoryReplayOptions): AsyncGenerator<Message, undefined> {
     const { from, end, speed, signal } = options;
+    await this.#yielder.yieldIfDue();
     const entries = new Map(readDirectoryCatalog(this.#store).recordings.map((each) => [each.recordingId, each]));
     const readers = [ids].flat().map((id) => this.#createReader(id, entries.get(id), options));
     if (typeof ids === 'number' && !needsTimes(ids, options)) {
       const [reader] = readers as [StoredReader];
       reader.open();
-      return yield* pullStored(this.#platform, reader, signal);
+      return yield* pullStored(this.#platform, this.#yielder, reader, signal);
     }
     const untimed = readers.find((reader) => !reader.hasTimes);
     if (untimed !== undefined) {
@@ -134,6 +135,7 @@ export class ArchiveDirectory {
     const [fromMs, endMs] = [from, end].map((each) => (each instanceof Date ? each.getTime() : undefined));
     return yield* pullStored(
       this.#platform,
+      this.#yielder,
       new TimeMerge(readers, { fromMs, endMs, speed }, this.#platform.clock),
       signal,
     );
@@ -169,6 +171,7 @@ export class ArchiveDirectory {
 /** Iterates over a source whose `read` returns nothing only at its end, or until `dueNs`. */
 export async function* pullStored(
   { clock, scheduler }: Pick<Platform, 'clock' | 'scheduler'>,
+  yielder: EventLoopYielder,
   source: Pick<TimeMerge, 'read' | 'close' | 'isEnded'> & { readonly dueNs?: number },
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Message, undefined> {
@@ -176,22 +179,24 @@ export async function* pullStored(
   let resume = (): void => undefined;
   const removeListener = onAbort(signal, () => resume());
   try {
-    for (let sliceEndNs = 0; ; ) {
+    for (;;) {
       signal?.throwIfAborted();
       const message = source.read();
       if (message !== undefined) {
         yield message;
+        // Files are read synchronously, so nothing else lets timers and I/O run.
+        const nextIteration = yielder.yieldIfDue();
+        if (nextIteration !== undefined) {
+          await nextIteration;
+        }
       } else if (source.isEnded) {
         return undefined;
-      }
-      const nowNs = clock.nanoTime();
-      if (message === undefined || nowNs >= sliceEndNs) {
-        const delayMs = message === undefined ? ((source.dueNs ?? 0) - nowNs) / NS_PER_MS : 0;
+      } else {
+        const delayMs = ((source.dueNs ?? 0) - clock.nanoTime()) / NS_PER_MS;
         await new Promise<void>((resolve) => {
           resume = resolve;
           handle = delayMs > 0 ? scheduler.after(Math.min(delayMs, 60_000), resolve, true) : scheduler.soon(resolve);
         });
-        sliceEndNs = clock.nanoTime() + TIME_SLICE_NS;
       }
     }
   } finally {

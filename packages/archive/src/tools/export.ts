@@ -4,6 +4,7 @@ import type { Message } from '@aeron/client';
 import {
   AeronError,
   checkNoNewerFiles,
+  EventLoopYielder,
   formatBytes,
   nodePlatform,
   Progress,
@@ -179,7 +180,12 @@ class Export {
         file.truncate(0);
         const writer = await createWriter(output);
         const merge = new TimeMerge(readers, { fromMs: this.#from?.getTime(), endMs: this.#to?.getTime() }, clock);
-        for await (const message of pullStored({ clock, scheduler }, merge, signal)) {
+        for await (const message of pullStored(
+          { clock, scheduler },
+          new EventLoopYielder({ clock, scheduler }),
+          merge,
+          signal,
+        )) {
           this.#count(message);
           await writer.add(message);
         }

@@ -11,7 +11,7 @@ import {
   DATA_HEADER_SESSION_ID_OFFSET,
   DATA_HEADER_STREAM_ID_OFFSET,
 } from '@aeron/codecs/internal';
-import { AeronError, toExactNumber } from '@aeron/core/internal';
+import { AeronError, toExactNumber, withFields } from '@aeron/core/internal';
 import type { Header } from './header.ts';
 import type { Image } from './image.ts';
 
@@ -107,7 +107,7 @@ export class Message {
     if (timeMs === undefined) {
       throw new AeronError(
         'ARCHIVE',
-        `the message has no recording time: position=${this.position}. Only replay and consume provide one, with the option times. Java archives and clusters store none, and retention deletes it with the data`,
+        withFields`the message has no recording time: position=${this.position}. Only replay and consume provide one, with the option times. Java archives and clusters store none, and retention deletes it with the data`,
       );
     }
     return timeMs;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Turns a plain object into the bytes of a message, and back. Generated code exposes this as `encode` and `decode`. */
-import { AeronError, AtomicBuffer } from '@aeron/core/internal-portable';
+import { AeronError, AtomicBuffer, withFields } from '@aeron/core/internal-portable';
 import { throwInvalidField } from './checks.ts';
 import type { SbeFlyweight } from './flyweight.ts';
 import { SbeJsonReader } from './json.ts';
@@ -97,12 +97,12 @@ export function decodeMessage<F extends SbeFlyweight>(message: F, type: SbeMessa
   const buffer = toDecodeBuffer(type.name, bytes);
   const problem =
     bytes.length < type.headerLength
-      ? `the message is shorter than its header: length=${bytes.length}`
+      ? withFields`the message is shorter than its header: length=${bytes.length}`
       : (idProblem(buffer, type, 'schemaId') ??
         idProblem(buffer, type, 'templateId') ??
         message.wrap(buffer, 0).validate(bytes.length));
   if (problem !== undefined) {
-    throw new AeronError('INVALID_MESSAGE', `invalid ${type.name}: ${problem}`);
+    throw new AeronError('INVALID_MESSAGE', withFields`invalid ${type.name}: ${problem}`);
   }
   return message;
 }
