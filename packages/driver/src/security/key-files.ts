@@ -121,7 +121,7 @@ export class KeyFileWatch {
     problems.push(...detectReplacedFiles(files, 'aeron.security.key.file', securityKeyFile));
     problems.push(...detectReplacedFiles(files, 'aeron.security.peers.file', securityPeersFile));
     let { peers } = before;
-    // The file is edited in place, and a half-written line can lack its addresses. So a change must last for two checks.
+    // The file is edited in place, and a half-written line can lack its addresses. So a change must last two checks.
     const isSettled = text === this.#lastReadText;
     this.#lastReadText = text;
     if (text !== undefined && text !== this.#peersText && isSettled) {
