@@ -7,6 +7,7 @@ import { readCommitFile } from '@aeron/archive/storage/commit-file';
 import { importRecordings } from '@aeron/archive/storage/import-recordings';
 import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { toOldCatalogFormat } from '@aeron/archive/testing/old-catalog';
+import { exportRecordings } from '@aeron/archive/tools/export';
 import { migrate } from '@aeron/archive/tools/migrate';
 import { composeVersion, majorVersion } from '@aeron/codecs/internal';
 import { RecordingState } from '@aeron/codecs/internal-archive';
@@ -274,6 +275,20 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
         isForced: false,
       });
       cuts.confirm('mark=3 catalog=3 renamed=true journal=whole');
+    },
+  },
+  {
+    title: 'an export is whole if it exists, and durable when the command ends',
+    needs: ['export.ts #writeFile syncData', 'export.ts #writeFile syncDirectory'],
+    async run(cuts) {
+      const { host, platform } = newMachine();
+      openCatalog(platform);
+      const path = `${DIRECTORY}/out.mcap`;
+      // An MCAP file ends with its magic.
+      cuts.watch(host, (crashed) => textOf(crashed, path).trimEnd().slice(-5), 'none');
+      const confirm = async () => true;
+      const context = { platform, directory: DIRECTORY, print: () => undefined, confirm, promptToContinue: confirm };
+      await cuts.change('MCAP0', () => exportRecordings({ ...context, isForced: false }, path, [], {}));
     },
   },
 ];

@@ -8,6 +8,7 @@ import {
   formatBytes,
   nodePlatform,
   Progress,
+  parentDirectory,
   plainText,
   withFields,
 } from '@aeron/core/internal';
@@ -199,6 +200,8 @@ class Export {
       files.deleteFile(partPath);
       throw error;
     }
+    // The user may delete the recordings as soon as the command has ended.
+    files.syncDirectory(parentDirectory(files.canonical(path)));
     return output.length;
   }
 
