@@ -6,7 +6,7 @@
  * member would generate a different value for a random default. See docs/internals/typed-services.md#the-gateway.
  */
 import { BroadcastChannel } from 'node:worker_threads';
-import { nodePlatform } from '@aeron/core/internal';
+import { nodePlatform, type Platform } from '@aeron/core/internal';
 import {
   errorMessageOf,
   inputSizeProblem,
@@ -36,21 +36,27 @@ export interface InputCheckResponse {
 /** Serves the gateway's input checks, even after its thread restarts. @returns a function that stops serving. */
 export function serveInputChecks({ checkChannel }: { readonly checkChannel: string }, rules: Rules): () => void {
   const channel = new BroadcastChannel(checkChannel);
+  // Creating a platform takes far longer than a check.
+  const { host } = nodePlatform();
   channel.onmessage = (event) => {
     const [id, requests] = (event as { data: [string, InputCheckRequest[]] }).data;
-    channel.postMessage([id, checkBatch(rules, requests)]);
+    channel.postMessage([id, checkBatch(host, rules, requests)]);
   };
   channel.unref();
   return () => channel.close();
 }
 
 /** @returns the responses for the first requests, at least one. */
-function checkBatch(rules: Rules, requests: readonly InputCheckRequest[]): InputCheckResponse[] {
+function checkBatch(
+  host: Platform['host'],
+  rules: Rules,
+  requests: readonly InputCheckRequest[],
+): InputCheckResponse[] {
   const responses: InputCheckResponse[] = [];
   const endMs = performance.now() + MAX_BATCH_MS;
   for (const request of requests) {
     const startMs = performance.now();
-    const result = checkInput(rules, request);
+    const result = checkInput(host, rules, request);
     const nowMs = performance.now();
     responses.push({ ...result, durationMs: nowMs - startMs });
     if (nowMs >= endMs) {
@@ -61,6 +67,7 @@ function checkBatch(rules: Rules, requests: readonly InputCheckRequest[]): Input
 }
 
 function checkInput(
+  host: Platform['host'],
   rules: Rules,
   { version, name, input, hasKey }: InputCheckRequest,
 ): Omit<InputCheckResponse, 'durationMs'> {
@@ -90,7 +97,7 @@ function checkInput(
     return storedInputOf(schema, input, 'input', hasKey);
   };
   try {
-    return { stored: runWithTimeout(nodePlatform().host, input, check) };
+    return { stored: runWithTimeout(host, input, check) };
   } catch (error) {
     return { failure: { code: 'INVALID_INPUT', text: errorMessageOf(error) } };
   }
