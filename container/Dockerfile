@@ -3,7 +3,7 @@
 #   docker build -f container/Dockerfile --target archive -t aeron-archive .
 #   docker build -f container/Dockerfile --target cluster -t aeron-cluster .
 #   docker build -f container/Dockerfile --target samples -t aeron-samples .
-ARG NODE_VERSION=24
+ARG NODE_VERSION=26
 
 FROM node:${NODE_VERSION}-slim AS build
 WORKDIR /build

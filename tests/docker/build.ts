@@ -67,11 +67,11 @@ export function guestRoot(): string {
   return root;
 }
 
-/** Stands in for Docker Hub's `node:24-slim`: Debian 12, the Node and npm of this run, and the user `node`. */
+/** Stands in for Docker Hub's `node:26-slim`: Debian 12, the Node and npm of this run, and the user `node`. */
 function buildBaseImage(): void {
   const container = buildah('from', 'scratch');
   const root = buildah('mount', container);
-  run('cp', '-a', `${debianRoot('bookworm', ['--variant=minbase'])}/.`, root);
+  run('cp', '-a', `${debianRoot('bookworm', ['--variant=minbase', '--include=libatomic1'])}/.`, root);
   run('useradd', '--root', root, '--uid', '1000', '--create-home', 'node');
   cpSync(process.execPath, join(root, 'usr/local/bin/node'));
   const npm = dirname(dirname(realpathSync(run('which', 'npm'))));

@@ -10,7 +10,7 @@ import { ensureBundled, ensureDeclared } from './build.mjs';
 import { bundleSim } from './bundle-sim.mjs';
 import { compileMmapIo, ensureInstalled } from './install.mjs';
 import { installInto } from './install-into.mjs';
-import { useMainNode } from './main-node.mjs';
+import { BENCH_NODE_MAJOR, useMainNode } from './main-node.mjs';
 
 const MINIMUM_NODE = [20, 19];
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -45,7 +45,7 @@ if (!Object.hasOwn(tasks, task ?? '')) {
   console.error(`task=${task} is unknown. Use one of ${Object.keys(tasks).join(', ')}`);
   process.exit(2);
 }
-const nodePath = task === 'bench' ? useMainNode(root) : process.execPath;
+const nodePath = task === 'bench' ? useMainNode(root, BENCH_NODE_MAJOR) : process.execPath;
 if (nodePath !== process.execPath) {
   process.exit(spawnSync(nodePath, process.argv.slice(1), { stdio: 'inherit' }).status ?? 1);
 }

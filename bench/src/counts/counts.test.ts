@@ -73,10 +73,10 @@ describe('the comparison with the baseline', () => {
     });
   });
 
-  it('is made in the weekly run, because the baseline has each count for the main version of Node', () => {
+  it("is made in the weekly run, because the baseline has each count for the benchmarks' version of Node", () => {
     const committed: Counts = JSON.parse(readFileSync(join(ROOT, BASELINE_PATH), 'utf8'));
     const mainNode = readFileSync(join(ROOT, 'tools/bootstrap/main-node.mjs'), 'utf8');
-    expect(mainNode).toContain(`MAIN_NODE_MAJOR = '${majorOf(committed)}'`);
+    expect(mainNode).toContain(`BENCH_NODE_MAJOR = '${majorOf(committed)}'`);
     expect(Object.keys(committed.instructions)).toEqual([...Object.keys(LOADS), 'start']);
   });
 });

@@ -1,6 +1,6 @@
 module interop
 
-go 1.21
+go 1.27
 
 require github.com/lirm/aeron-go v0.0.0-20240606170339-8b05ad14e456
 
