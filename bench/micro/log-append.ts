@@ -105,7 +105,7 @@ function reading(): (count: number) => void {
   };
   let offset = 0;
   return (count) => {
-    for (let i = 0; i < count; ) {
+    for (let i = 0; i < count;) {
       const read = reader.read(term, offset, 10, onFrame);
       i += read;
       offset = read === 0 ? 0 : reader.offset;

@@ -107,7 +107,7 @@ function fillChunk(
   try {
     encodeChunkHead(buffer, offset, correlationId, chunk);
     const content = buffer.subarray(offset + CONTENT_OFFSET, chunk.length);
-    for (let read = 0; read < chunk.length; ) {
+    for (let read = 0; read < chunk.length;) {
       const count = readSync(file.descriptor, content, read, chunk.length - read, chunk.position + read);
       if (count === 0) {
         throw new Error(`the file was truncated while it was read: ${file.path}`);

@@ -164,7 +164,7 @@ it('serve reports why a member is rejected, also if its service first notices th
   );
   // A busy event loop. Its timers run next, and only then the messages of the member's thread.
   await new Promise(setImmediate);
-  for (const endMs = Date.now() + LIMIT_MS; existsSync(nodes.directory(1, 'driver')) && Date.now() < endMs; ) {
+  for (const endMs = Date.now() + LIMIT_MS; existsSync(nodes.directory(1, 'driver')) && Date.now() < endMs;) {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
   }
   expect([await rejection, errors.filter((text) => text.includes('shutdown'))]).toEqual([

@@ -160,7 +160,7 @@ describe('segment files of Java Aeron', () => {
       const replaySessionId = BigInt(recordingId);
       const replay = fixture.replay(each, { replaySessionId, position: startPosition, limit: stopPosition });
       const payloads: string[] = [];
-      for (let isNew = true; isNew; ) {
+      for (let isNew = true; isNew;) {
         fixture.settle();
         const frames = replay.consume();
         payloads.push(...frames.filter(({ isPadding }) => !isPadding).map(({ payload }) => payload));

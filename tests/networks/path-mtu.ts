@@ -215,7 +215,7 @@ const SCENARIOS: Record<string, () => Promise<void>> = {
     await stream.transfer(32 * MIB, () => setMtu('a', 1500));
     await stream.expect('ethernet');
     setMtu('a', 9000);
-    for (const endMs = Date.now() + 1500; Date.now() < endMs; ) {
+    for (const endMs = Date.now() + 1500; Date.now() < endMs;) {
       await stream.transfer(MIB); // the sender looks at its route once a second
     }
     await stream.expect('jumbo');

@@ -74,7 +74,7 @@ function spaceLeft(disk: SimulatedHost['disk'], directory: string): number {
 async function settle(simulation: Simulation): Promise<void> {
   const { world, plan, drivers } = simulation;
   let unblocked = 0;
-  for (let endNs = world.nowNs + plan.settleNs; world.nowNs < endNs; ) {
+  for (let endNs = world.nowNs + plan.settleNs; world.nowNs < endNs;) {
     serve(simulation);
     await turn(); // lets promises of the clients settle
     const nowUnblocked = drivers.reduce((sum, driver) => sum + unblockedCount(driver), 0);

@@ -11,8 +11,7 @@ const CLASSPATH_FILE = 'target/classpath.txt';
 
 /** How to run the Java programs, or the reason why that is not possible. */
 export type JavaPrograms =
-  | { readonly options: readonly string[]; readonly main: string }
-  | { readonly missing: string };
+  { readonly options: readonly string[]; readonly main: string } | { readonly missing: string };
 
 /** Compiles the programs. */
 export function prepareJavaPrograms(): JavaPrograms {

@@ -59,7 +59,7 @@ export class ArchiveProbe {
   /** @returns the time until all is recorded, in ns for each message. */
   async record(count: number): Promise<number> {
     const startMs = performance.now();
-    for (let sent = 0; sent < count; ) {
+    for (let sent = 0; sent < count;) {
       sent += offerSome(this.publication, this.#message, Math.min(count - sent, STEPS_PER_YIELD));
       await pause(startMs, 'room to publish');
     }
@@ -166,7 +166,7 @@ async function burst(target: ExclusivePublication, reader: Subscription, message
     await pause(startMs, 'room for a burst');
   }
   const burstStartMs = performance.now();
-  for (let remaining = Math.floor(BURST_BYTES / (message.capacity + HEADER_LENGTH)); remaining > 0; ) {
+  for (let remaining = Math.floor(BURST_BYTES / (message.capacity + HEADER_LENGTH)); remaining > 0;) {
     remaining -= offerSome(target, message, remaining);
   }
   return (performance.now() - burstStartMs) * NS_PER_MS;

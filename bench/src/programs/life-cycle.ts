@@ -61,7 +61,7 @@ async function maxGapMs(caller: Caller, event: Promise<void>): Promise<number> {
     hasEnded = true;
   });
   let longestMs = 0;
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const startMs = performance.now();
     await sleep(PAUSE_MS);
     isLast = hasEnded;
@@ -149,7 +149,7 @@ async function post(url: string, body: object): Promise<string> {
 }
 
 async function untilDone<Result>(attempt: () => Promise<Result>): Promise<Result> {
-  for (const endMs = performance.now() + TIMEOUT_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + TIMEOUT_MS; performance.now() < endMs;) {
     try {
       return await attempt();
     } catch {

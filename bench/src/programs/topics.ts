@@ -54,7 +54,7 @@ async function measure(environment: JobEnvironment): Promise<void> {
 /** @returns the median in µs. The first half warms up. */
 async function timeSingle(log: Log, durationMs: number): Promise<number> {
   const timesMs: number[] = [];
-  for (const endMs = performance.now() + 2 * durationMs; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + 2 * durationMs; performance.now() < endMs;) {
     const startMs = performance.now();
     await log.publish(message);
     timesMs.push(performance.now() - startMs);

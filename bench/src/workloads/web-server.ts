@@ -45,7 +45,7 @@ async function compareP99(
   durationMs: number,
 ): Promise<number> {
   const [ofFirst, ofSecond]: [number[], number[]] = [[], []];
-  for (const endMs = performance.now() + durationMs; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + durationMs; performance.now() < endMs;) {
     const [call, timesMs] = Math.random() < 0.5 ? [first, ofFirst] : [second, ofSecond];
     const startMs = performance.now();
     await call();

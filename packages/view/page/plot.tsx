@@ -29,7 +29,7 @@ interface PlotProps {
 export function Plot({ model: { plots }, title, lines, format }: PlotProps) {
   const { range, zoomTo } = useContext(TimeAxis);
   const container = useRef<HTMLDivElement>(null);
-  const plot = useRef<uPlot>();
+  const plot = useRef<uPlot | undefined>(undefined);
   const [hovered, setHovered] = useState<number>();
   const labels = Object.keys(lines);
   const data = Object.values(lines).map((name) => {

@@ -23,7 +23,7 @@ export async function sendFile(publication: Publication, file: FileToSend, signa
   const hash = createHash('sha256');
   const chunk = Buffer.allocUnsafe(Math.min(CHUNK_LENGTH, publication.maxMessageLength));
   try {
-    for (let position = 0; position < length; ) {
+    for (let position = 0; position < length;) {
       const { bytesRead } = await handle.read(chunk, 0, Math.min(chunk.length, length - position), position);
       if (bytesRead === 0) {
         throw new Error(`the file was truncated while it was read: ${path}`);

@@ -74,7 +74,7 @@ export class IncomingFiles {
     if (position + content.length > file.length) {
       throw new Error(`chunk beyond the end of ${file.path}: position=${position} length=${content.length}`);
     }
-    for (let written = 0; written < content.length; ) {
+    for (let written = 0; written < content.length;) {
       written += writeSync(file.descriptor, content, written, content.length - written, position + written);
     }
     this.#closeIfComplete(correlationId, file, position + content.length);

@@ -90,7 +90,6 @@ export class Viewer {
   async sees(pattern: RegExp, within: Locator = this.page.locator('body')): Promise<void> {
     let text = '';
     const matches = async (): Promise<boolean> => {
-      // biome-ignore lint/performance/useDomNodeTextContent: the tests check what is rendered
       text = (await within.innerText()).replace(/\s+/g, ' ');
       return pattern.test(text) || this.page.waitForTimeout(150).then(() => false);
     };

@@ -16,7 +16,7 @@ export function createService() {
       for (let index = 0; verb === 'append' && index < Number(count); index++) {
         files.append(`${name}${index || ''}`, Buffer.alloc(Number(size) - FILE_BLOCK_HEADER_BYTES, 'x'));
       }
-      for (let position = 0; verb === 'check' && position < files.length(name); ) {
+      for (let position = 0; verb === 'check' && position < files.length(name);) {
         position += FILE_BLOCK_HEADER_BYTES + files.read(name, position).length;
       }
       session?.send(String(files.length(name)));

@@ -139,7 +139,7 @@ function bounded(
 }
 
 function checkBlock(buffer: AtomicBuffer, offset: number, length: number, received: Received): void {
-  for (let at = offset; at < offset + length; ) {
+  for (let at = offset; at < offset + length;) {
     const frameLength = buffer.getInt32(at);
     if (buffer.getUint16(at + 6) === DATA_TYPE) {
       received.check(buffer, at + HEADER_LENGTH, frameLength - HEADER_LENGTH);

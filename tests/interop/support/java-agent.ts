@@ -93,7 +93,7 @@ export function readByJava(records: readonly EventRecord[], file: string): ReadR
 export function readRecords(file: string): ReadRecord[] {
   const content = readFileSync(file);
   const records: ReadRecord[] = [];
-  for (let at = 0; at + 8 <= content.length; ) {
+  for (let at = 0; at + 8 <= content.length;) {
     const recordEnd = at + 8 + content.readInt32BE(at + 4);
     const lineEnd = recordEnd + 2 + (recordEnd + 2 <= content.length ? content.readUInt16BE(recordEnd) : 0);
     if (lineEnd > content.length) {

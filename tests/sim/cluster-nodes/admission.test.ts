@@ -117,7 +117,7 @@ it('responds to a light call when the calls of another caller turn from cheap to
   run({}, async (cluster, light, connect) => {
     const heavy = await connect();
     await new Batch(1000, () => call(heavy, 0)).ended;
-    for (const endMs = cluster.nowMs + 700; cluster.nowMs < endMs; ) {
+    for (const endMs = cluster.nowMs + 700; cluster.nowMs < endMs;) {
       await call(heavy, 0);
     }
     new Batch(1000, () => call(heavy, 20));

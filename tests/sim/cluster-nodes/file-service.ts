@@ -36,7 +36,7 @@ export function createService(): FileService {
       const text = Buffer.from(buffer.subarray(offset, length)).toString();
       const [verb, name = '', appendLength = '0', count = '1'] = text.split(' ');
       const check = (): void => {
-        for (let position = 0; position < (files.length(name) ?? 0); ) {
+        for (let position = 0; position < (files.length(name) ?? 0);) {
           position += FILE_BLOCK_HEADER_BYTES + files.read(name, position).length;
         }
       };

@@ -583,7 +583,7 @@ it('rejects a snapshot that the old build wrote before the marker, until that is
     node.disk.delete('/data/cluster/service-0-results.dat'); // the replay check would stop the old build first
     // The old build is slow at that term's first entry, so that it completes its snapshot.
     function* delay(): Generator<void> {
-      for (const endMs = cluster.nowMs + 2000; cluster.nowMs < endMs; ) {
+      for (const endMs = cluster.nowMs + 2000; cluster.nowMs < endMs;) {
         yield;
       }
     }

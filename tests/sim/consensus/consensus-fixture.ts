@@ -201,7 +201,7 @@ export class ConsensusFixture {
 
   /** Runs until something holds. @throws if it takes longer than `limitMs`. */
   runUntil(isDone: () => boolean, limitMs: number, what: string): void {
-    for (const endMs = this.nowMs + limitMs; !isDone(); ) {
+    for (const endMs = this.nowMs + limitMs; !isDone();) {
       if (this.nowMs >= endMs) {
         throw new Error(`(e) after ${limitMs} ms there is still not ${what}`);
       }

@@ -74,7 +74,7 @@ export class ScriptedCluster extends ConsensusFixture {
   }
 
   run(durationMs: number): void {
-    for (const endMs = this.nowMs + durationMs; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + durationMs; this.nowMs < endMs;) {
       this.step();
     }
   }

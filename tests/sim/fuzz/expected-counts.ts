@@ -36,10 +36,7 @@ export interface KnownStream {
 }
 
 export type SenderOutcome =
-  | 'INVALID_PACKETS'
-  | 'STATUS_MESSAGES_RECEIVED'
-  | 'NAK_MESSAGES_RECEIVED'
-  | 'ERROR_FRAMES_RECEIVED';
+  'INVALID_PACKETS' | 'STATUS_MESSAGES_RECEIVED' | 'NAK_MESSAGES_RECEIVED' | 'ERROR_FRAMES_RECEIVED';
 
 /** @returns the type of the first frame; undefined if agents must ignore the datagram. */
 function frameType(view: DataView, offset: number, length: number): number | undefined {

@@ -79,7 +79,7 @@ async function becomesTrue(
   condition: () => boolean,
   limitMs = WAIT.timeoutMs,
 ): Promise<boolean> {
-  for (const endMs = cluster.nowMs + limitMs; !condition() && cluster.nowMs < endMs; ) {
+  for (const endMs = cluster.nowMs + limitMs; !condition() && cluster.nowMs < endMs;) {
     await cluster.advance(100);
   }
   return condition();

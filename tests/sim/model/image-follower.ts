@@ -125,7 +125,7 @@ export class ImageFollower {
   /** Checks that no message before the position is missing. */
   #skipTo(position: number): void {
     const { entries } = this.model;
-    for (let entry = entries[this.#index]; entry !== undefined && entry.end <= position; ) {
+    for (let entry = entries[this.#index]; entry !== undefined && entry.end <= position;) {
       if (entry.end > this.#position && !this.mayLose) {
         const isExpected = entry.state === 'committed' || entry.state === 'claimed';
         expectThat(!isExpected, () => `never read: ${JSON.stringify(entry)} position=${this.#position}→${position}`);

@@ -88,7 +88,7 @@ export class Subscriber {
   readonly onBlock = (buffer: AtomicBuffer, offset: number, length: number, sessionId: number): void => {
     const follower = this.#followerOfBlock(sessionId, offset, buffer.getInt32(offset + TERM_ID_OFFSET));
     const { initialTermId, termLength } = follower.model.info;
-    for (let frameOffset = offset; frameOffset < offset + length; ) {
+    for (let frameOffset = offset; frameOffset < offset + length;) {
       const frameLength = buffer.getInt32(frameOffset);
       const payloadLength = frameLength - HEADER_LENGTH;
       const termCount = (buffer.getInt32(frameOffset + TERM_ID_OFFSET) - initialTermId) | 0;

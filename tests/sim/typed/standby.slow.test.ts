@@ -140,7 +140,7 @@ it('accepts no idle leader without a quorum as proof of its age', () =>
   run({}, async ({ cluster, reader, standby }) => {
     await cluster.advance(1000);
     cluster.partition(await cluster.awaitLeader(), standby);
-    for (const cutMs = cluster.nowMs; cluster.nowMs < cutMs + 2000; ) {
+    for (const cutMs = cluster.nowMs; cluster.nowMs < cutMs + 2000;) {
       const { ageMs } = await reader.count();
       expect(cluster.nowMs - ageMs).toBeLessThanOrEqual(cutMs);
     }

@@ -87,7 +87,7 @@ async function startAll(simulation: UdpSimulation): Promise<void> {
 }
 
 async function serveFor(simulation: UdpSimulation, durationNs: number): Promise<void> {
-  for (const endNs = simulation.world.nowNs + durationNs; simulation.world.nowNs < endNs; ) {
+  for (const endNs = simulation.world.nowNs + durationNs; simulation.world.nowNs < endNs;) {
     serve(simulation);
     await new Promise((resolve) => setImmediate(resolve)); // lets promises of the clients settle
   }
@@ -137,7 +137,7 @@ function checkReceived(publication: PublicationEnd, { route, wish: requirements,
 async function publishMore(simulation: UdpSimulation): Promise<void> {
   const ends = new Set(pairs(simulation).map(({ publication }) => publication)); // all others must have no subscribers
   const left = new Map([...ends].map((end) => [end, FINAL_MESSAGES]));
-  for (const endNs = simulation.world.nowNs + DELIVERY_NS; simulation.world.nowNs < endNs; ) {
+  for (const endNs = simulation.world.nowNs + DELIVERY_NS; simulation.world.nowNs < endNs;) {
     for (const [end, count] of left) {
       if (count > 0 && offer(simulation, open(end))) {
         left.set(end, count - 1);

@@ -47,7 +47,7 @@ async function publish() {
     ? await aeron.addExclusivePublication(CHANNEL, STREAM)
     : await aeron.addPublication(CHANNEL, STREAM);
   await publication.waitForSubscriber({ timeoutMs: 30_000 });
-  for (let number = 1; number <= count; ) {
+  for (let number = 1; number <= count;) {
     number = publishFrom(publication, KINDS[way], number);
     await turn();
   }

@@ -33,7 +33,7 @@ function connectRequest() {
 
 let received = 0;
 const consume = () => subscription.poll(() => received++, 50);
-for (let sent = 0; sent < MESSAGES; ) {
+for (let sent = 0; sent < MESSAGES;) {
   const result = publication.offer(sent === 7 ? connectRequest() : Buffer.from(`message ${sent}`));
   sent += result > 0 ? 1 : 0;
   consume();

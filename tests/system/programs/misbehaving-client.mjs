@@ -25,7 +25,7 @@ await subscription.waitForImage();
 
 const ring = new ManyToOneRingBuffer(mapCncFile(nodePlatform(), cncFilePath(aeronDirectoryName)).toDriver);
 const command = AtomicBuffer.allocate(MAX_COMMAND_LENGTH);
-for (let i = 0; i < Number(count); ) {
+for (let i = 0; i < Number(count);) {
   const length = random.nextInt(MAX_COMMAND_LENGTH);
   random.fill(command.bytes);
   if (ring.write(1 + random.nextInt(COMMAND_TYPES), command, 0, length)) {

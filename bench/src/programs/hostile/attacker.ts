@@ -152,7 +152,7 @@ export class Attacker {
 function onFrames(socket: Socket, onFrame: (payload: Buffer) => void): void {
   let rest = Buffer.alloc(0);
   socket.on('data', (chunk: Buffer) => {
-    for (rest = Buffer.concat([rest, chunk]); rest.length >= 2; ) {
+    for (rest = Buffer.concat([rest, chunk]); rest.length >= 2;) {
       const marker = rest[1] as number;
       const start = marker < 126 ? 2 : marker === 126 ? 4 : 10;
       const end = start + (marker < 126 ? marker : rest.subarray(2, start).reduce((sum, byte) => 256 * sum + byte, 0));

@@ -163,7 +163,7 @@ export const ATTACKS = {
       };
       return async () => {
         for (let user = 0; user < nameCount; user++) {
-          for (let length: number = firstLength; length >= 200; ) {
+          for (let length: number = firstLength; length >= 200;) {
             const kept = await times(8, () => isKept(`guest${user}`, length));
             length = kept.includes(false) ? length >> 3 : length;
           }

@@ -142,7 +142,7 @@ async function measure(environment: JobEnvironment, plan: RoundPlan, windowMs: n
   await alice.follow();
   const attacker = environment.own(new RoleProcess('attacker', { ...plan, target }));
   await attacker.ask('prepare');
-  for (const endMs = performance.now() + WARM_UP_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + WARM_UP_MS; performance.now() < endMs;) {
     await alice.call();
   }
   const quietP99Ms = await alice.p99Ms(sleep(windowMs));

@@ -42,7 +42,7 @@ export async function search(seed: number, minutes: number): Promise<boolean> {
   console.log(`seed=${seed}`);
   const seeds = new SeededRandom(seed);
   const results: Awaited<ReturnType<typeof evaluate>>[] = [];
-  for (const endMs = performance.now() + 60_000 * minutes; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + 60_000 * minutes; performance.now() < endMs;) {
     const random = seeds.fork();
     const parent = random.chance(0.5) ? results[random.nextInt(4)]?.plan : undefined;
     results.push(await evaluate(KNOWN_PLANS[results.length] ?? draw(random, parent)));

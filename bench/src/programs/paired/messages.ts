@@ -23,7 +23,7 @@ export async function sendSlice(send: Send, { size, durationMs }: Slice): Promis
   );
   const endMs = performance.now() + durationMs;
   let [count, bytes, clockReadAt] = [0, 0, 0];
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const message = messages[count % messages.length] as Buffer;
     bytes += message.length;
     if (bytes >= clockReadAt) {

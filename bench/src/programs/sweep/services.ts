@@ -157,7 +157,7 @@ export const http = group((environment: JobEnvironment) => open(environment, tru
     await atOnce(count, (id) => fixture.fetchBody(`/topics/${name}/messages`, { id }));
   }),
   read: withTopic(2000, async ({ name }, count, { fetchBody }) => {
-    for (let offset = 0; offset < count; ) {
+    for (let offset = 0; offset < count;) {
       const page = await fetchBody(`/topics/${name}/messages?from=offset:${offset}`);
       offset += (JSON.parse(page.toString()) as { messages: unknown[] }).messages.length;
     }

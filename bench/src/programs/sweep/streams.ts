@@ -62,7 +62,7 @@ function stream(send: Send, receive: Receive, size = COUNT, unit = 'messages'): 
 
 /** @param attempt returns the number of messages that it has sent or read. */
 async function retrying(count: number, attempt: (doneCount: number) => number): Promise<void> {
-  for (let doneCount = 0; doneCount < count; ) {
+  for (let doneCount = 0; doneCount < count;) {
     const result = attempt(doneCount);
     doneCount += Math.max(0, result);
     if (result <= 0) {

@@ -27,7 +27,7 @@ thread.run(() => port.close());
  * `process.stdout` goes through the main thread, which may be busy.
  */
 function print(bytes: Uint8Array): void {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     try {
       at += writeSync(STANDARD_OUTPUT, bytes, at);
     } catch (error) {

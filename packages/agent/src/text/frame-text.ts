@@ -104,7 +104,7 @@ function formatResolutionFrame(buffer: AtomicBuffer): string {
   const frameLength = buffer.getInt32(0);
   const end = Math.min(frameLength, buffer.capacity);
   let text = `type=RES flags=${flags} frameLength=${frameLength}`;
-  for (let at = FRAME_HEADER_BLOCK_LENGTH; at < end; ) {
+  for (let at = FRAME_HEADER_BLOCK_LENGTH; at < end;) {
     const remaining = end - at;
     const entry = resolutionEntryFlyweight(buffer.getInt8(at));
     if (entry === undefined) {

@@ -29,7 +29,7 @@ export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: nu
   const { view } = block;
   const digest = FRAME_DIGESTS[version];
   const salt = Math.imul(epoch, EPOCH_FACTOR);
-  for (let offset = 0; offset < length; ) {
+  for (let offset = 0; offset < length;) {
     const frameLength = view.getInt32(offset, true);
     if (frameLength < DATA_HEADER_BLOCK_LENGTH) {
       throw new AeronError('INVALID_ARGUMENT', withFields`cannot record an invalid frame: frameLength=${frameLength}`);

@@ -17,7 +17,7 @@ import type { Checksum } from './checksum.ts';
 
 /** Computes and stores each frame's payload checksum. The block holds complete frames, starting at offset 0. */
 export function storePayloadChecksums(checksum: Checksum, block: AtomicBuffer, length: number): void {
-  for (let offset = 0; offset < length; ) {
+  for (let offset = 0; offset < length;) {
     const alignedLength = alignFrame(block.getInt32(offset));
     block.putInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, payloadChecksum(checksum, block, offset, alignedLength));
     offset += alignedLength;

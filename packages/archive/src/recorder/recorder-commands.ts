@@ -168,8 +168,4 @@ export function warningText(warning: RecordingWarning): MessageText {
 }
 
 export type RecorderReply =
-  | RecordingStoppedReply
-  | RecordingDurableReply
-  | SegmentNeededReply
-  | SyncFailedReply
-  | RecordingWarningReply;
+  RecordingStoppedReply | RecordingDurableReply | SegmentNeededReply | SyncFailedReply | RecordingWarningReply;

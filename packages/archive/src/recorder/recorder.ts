@@ -249,7 +249,7 @@ export class Recorder implements Agent {
     let totalLength = this.#recordBlock(session, nowNs);
     if (totalLength > 0) {
       const canSpin = this.#dependencies.hasDedicatedThread?.() === true;
-      for (let emptyPolls = 0; canSpin && emptyPolls < MAX_EMPTY_POLLS; ) {
+      for (let emptyPolls = 0; canSpin && emptyPolls < MAX_EMPTY_POLLS;) {
         if (session.sync.isStopped || session.lastWriteNs - nowNs > MAX_BUSY_CYCLE_NS) {
           break;
         }

@@ -251,7 +251,7 @@ function checkKept(keptRange: KeptRange, position: number): void {
 
 /** Whether any frame in a range is the last frame of a message. The range must consist of whole frames. */
 function hasMessageEnd({ view }: AtomicBuffer, offset: number, length: number): boolean {
-  for (let frameOffset = offset; frameOffset >= offset && frameOffset < offset + length; ) {
+  for (let frameOffset = offset; frameOffset >= offset && frameOffset < offset + length;) {
     if ((view.getUint8(frameOffset + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_END_FLAG) !== 0) {
       return true;
     }

@@ -104,7 +104,7 @@ export class ReplayPublication {
 
   /** Appends padding of `length` bytes, including its header. Padding beyond the maximum message length is split. */
   appendPadding(length: number): void {
-    for (let remaining = length; remaining > 0; ) {
+    for (let remaining = length; remaining > 0;) {
       const frameLength = Math.min(remaining, this.#log.maxFramedLength);
       appendPaddingExclusive(this.#log, frameLength - DATA_HEADER_BLOCK_LENGTH);
       remaining -= frameLength;

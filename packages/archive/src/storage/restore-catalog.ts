@@ -253,7 +253,7 @@ function* epochRanges(
   from: number,
   to: number,
 ): Generator<{ readonly span: EpochSpan; readonly end: number }> {
-  for (let position = from; position < to; ) {
+  for (let position = from; position < to;) {
     const { lastEpoch } = verifyFrames(store, descriptor, spans, position, position + 1);
     if (lastEpoch === NO_EPOCH) {
       return;

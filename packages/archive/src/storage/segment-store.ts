@@ -249,7 +249,7 @@ interface DataRange {
 function dataRanges(file: OpenFile, from: number, to: number): DataRange[] {
   const ranges: DataRange[] = [];
   // The length is queried for each range, so that the loop ends if another process truncates the file.
-  for (let start = file.nextData(from) ?? from; start < to && start < file.length(); ) {
+  for (let start = file.nextData(from) ?? from; start < to && start < file.length();) {
     const end = Math.min(file.nextHole(start) ?? file.length(), to);
     ranges.push({ start, end });
     start = file.nextData(end) ?? end;

@@ -68,7 +68,7 @@ export function splitTimeFile(file: OpenFile, position: number, maxCount: number
   const count = Math.floor(file.length() / TIME_ENTRY_LENGTH);
   let before: TimeEntry | undefined;
   let low = FORMAT_HEADER_LENGTH / TIME_ENTRY_LENGTH;
-  for (let high = count; low < high; ) {
+  for (let high = count; low < high;) {
     const middle = Math.floor((low + high) / 2);
     // An entry of zeros, which a power failure can leave at the end of the file, decodes as undefined.
     const [entry] = decodeTimeEntries(read(middle * TIME_ENTRY_LENGTH, TIME_ENTRY_LENGTH), 0);

@@ -65,7 +65,7 @@ export class TimeIndex {
   /** The position before which all data was recorded before `timeMs`. It may be inside a fragmented message. */
   positionAt(timeMs: number): number {
     let low = Math.min(this.#recording.startPosition, this.#endPosition);
-    for (let high = this.#endPosition; low < high; ) {
+    for (let high = this.#endPosition; low < high;) {
       const middle = Math.floor((low + high) / 2);
       const entry = this.storedEntriesAfter(middle, 1)[0] ?? this.#estimate(middle);
       if (entry.timeMs < timeMs) {

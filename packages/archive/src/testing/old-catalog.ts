@@ -9,7 +9,7 @@ const VERSION_2 = 2 << 16;
 export function toOldCatalogFormat(content: Uint8Array): Uint8Array {
   const current = new DataView(content.buffer, content.byteOffset, content.byteLength);
   const entries: Uint8Array[] = [];
-  for (let offset = HEADER_LENGTH; offset < content.length; ) {
+  for (let offset = HEADER_LENGTH; offset < content.length;) {
     const length = current.getInt32(offset, true) + HEADER_LENGTH;
     if (length === HEADER_LENGTH) {
       break;

@@ -214,7 +214,7 @@ export class TestStream {
 
   #framesFrom(start: number): readonly SentFrame[] {
     const frames: SentFrame[] = [];
-    for (let position = start; ; ) {
+    for (let position = start; ;) {
       const term = this.#buffers.terms[indexByPosition(position, this.termLength)] as AtomicBuffer;
       const offset = computeTermOffsetFromPosition(position, this.termLength);
       const frameLength = frameLengthVolatile(term, offset);

@@ -31,7 +31,7 @@ describe.each(['concurrent', 'exclusive'] as const)('offerBatch of a %s publicat
           const offset = index * 4;
           const vectors = batch.map((length) => new DirectBufferVector(source, offset, length));
           sent.push(...batch.map((length) => source.getUtf8(offset, length)));
-          for (let next = 0; next < vectors.length; ) {
+          for (let next = 0; next < vectors.length;) {
             const result = publication.offerBatch(vectors, next);
             next += Math.max(0, result);
             received.push(...fixture.read().map(({ text }) => text));
@@ -81,7 +81,7 @@ describe.each(['concurrent', 'exclusive'] as const)('offerBatch of a %s publicat
     const count = 3000;
     const buffer = new AtomicBuffer(Uint8Array.from({ length: offset + count * length }, (_, i) => 33 + (i % 89)));
     const [[packedLog, packed], [singleLog, single]] = [make(), make()];
-    for (let next = 0; next < count; ) {
+    for (let next = 0; next < count;) {
       packedLog.limit = packed.position + 10_000;
       singleLog.limit = single.position + 10_000;
       const result = packed.offerPacked(buffer, offset + next * length, length, count - next);
@@ -114,7 +114,7 @@ it('batches of several publications do not overlap', () => {
   for (let round = 0; round < 200; round++) {
     for (const [index, publication] of publications.entries()) {
       const messages = Array.from({ length: 10 }, (_, i) => Buffer.from(`${index}:${round * 10 + i}`));
-      for (let next = 0; next < messages.length; ) {
+      for (let next = 0; next < messages.length;) {
         const result = publication.offerBatch(messages, next);
         expect(result === ADMIN_ACTION || result > 0).toBe(true);
         next += Math.max(0, result);

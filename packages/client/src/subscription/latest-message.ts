@@ -88,7 +88,7 @@ export class LatestMessageReader {
     const endOffset = Math.min(firstOffset + newestEnd - newestStart, termLength);
     const { buffer, offset } = allocateCopy(endOffset - firstOffset - DATA_HEADER_BLOCK_LENGTH);
     let length = 0;
-    for (let frameOffset = firstOffset; frameOffset < endOffset; ) {
+    for (let frameOffset = firstOffset; frameOffset < endOffset;) {
       const frameLength = term.getInt32(frameOffset);
       if (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > endOffset - frameOffset) {
         break;

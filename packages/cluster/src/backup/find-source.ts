@@ -206,8 +206,7 @@ function* sendQueryAndAwaitResponse(query: BackupQuery, publication: Publication
 }
 
 type ResponseOrChallenge =
-  | BackupResponseFields
-  | { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array };
+  BackupResponseFields | { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array };
 
 function* nextResponse(
   { channel, configurations, preface, subscription }: BackupQuery,

@@ -68,8 +68,7 @@ export interface StartSettings {
 
 /** The result of `identify`. The action `join` means that the member must request its id from a running cluster. */
 export type Identity =
-  | { readonly action: 'start'; readonly membership: StoredMembership }
-  | { readonly action: 'join' };
+  { readonly action: 'start'; readonly membership: StoredMembership } | { readonly action: 'join' };
 
 /**
  * Determines the member id and the cluster configuration with which this process starts. Both come from the settings if
@@ -329,9 +328,7 @@ const NO_INCARNATION_RULES = {
 } satisfies Record<string, StartRuleCheck>;
 
 export type StartRule =
-  | keyof typeof OWN_INCARNATION_RULES
-  | keyof typeof NEW_INCARNATION_RULES
-  | keyof typeof NO_INCARNATION_RULES;
+  keyof typeof OWN_INCARNATION_RULES | keyof typeof NEW_INCARNATION_RULES | keyof typeof NO_INCARNATION_RULES;
 
 export function planStart(info: StartInfo): StartPlan & { readonly row: StartRule } {
   const rules = awaitsIncarnation(info) ? NEW_INCARNATION_RULES : { ...OWN_INCARNATION_RULES, ...NO_INCARNATION_RULES };

@@ -98,7 +98,7 @@ export class FileBlockReader {
     }
     yield* this.#load(position, position + MAX_READ_LENGTH);
     let end = this.#window.findEndOfCorruptBlock(position, this.#limit);
-    for (let from = position + 1; end === undefined && from + FILE_BLOCK_HEADER_BYTES <= this.#readableEnd; ) {
+    for (let from = position + 1; end === undefined && from + FILE_BLOCK_HEADER_BYTES <= this.#readableEnd;) {
       yield* this.#load(from, from + FILE_BLOCK_HEADER_BYTES);
       end = this.#window.findHeader(from, this.#limit);
       from = this.#window.to - FILE_BLOCK_HEADER_BYTES + 1;
@@ -109,7 +109,7 @@ export class FileBlockReader {
 
   /** Whether the position is inside an intact block, not at a boundary. Reads the file from its start. */
   *isWithinBlock(position: number): Task<boolean> {
-    for (let start = 0; start < position; ) {
+    for (let start = 0; start < position;) {
       const range = yield* this.intactRangeAt(start);
       if (range !== undefined && range.end > position) {
         return !this.#window.split(start, range.end).some(({ end }) => end === position);
@@ -178,7 +178,7 @@ function intactRangeIn(window: FileWindow, position: number, limit: number): Int
   if (first === undefined) {
     return undefined;
   }
-  for (let last = first; ; ) {
+  for (let last = first; ;) {
     const next = window.blockAt(last.end, limit);
     if (next?.previousChecksum !== last.checksum) {
       return { ...last, previousChecksum: first.previousChecksum, bytes: window.bytesOf(position, last.end) };
@@ -228,7 +228,7 @@ function* addCorruptionOf(reader: FileBlockReader, blockRange: BlockRange, corru
       addCorruptRange({ from: to, to, checksum: expected });
     }
   };
-  for (let position = blockRange.from; position < blockRange.to; ) {
+  for (let position = blockRange.from; position < blockRange.to;) {
     const range = yield* reader.intactRangeAt(position);
     const end = range?.end ?? (yield* reader.skip(position));
     if (range === undefined || (position === blockRange.from && checksumsDiffer(checksum, range.previousChecksum))) {

@@ -167,7 +167,7 @@ export class FileWindow {
     const blocks: FileBlock[] = [];
     let checksum: number | undefined;
     let rangeStart = from;
-    for (let position = from; position < to; ) {
+    for (let position = from; position < to;) {
       const header = this.blockAt(position, to);
       const end = header?.end ?? this.findEndOfCorruptBlock(position, to) ?? this.findHeader(position + 1, to) ?? to;
       if (header === undefined) {

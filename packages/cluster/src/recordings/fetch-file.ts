@@ -195,7 +195,7 @@ class BlockRangeFetch {
     const { from, to } = this.#blockRange;
     let result: FetchResult = { missing: [], problems: new Map() };
     let checksum = this.#blockRange.previousChecksum;
-    for (let position = from; position < to; ) {
+    for (let position = from; position < to;) {
       const problems = new Map(this.#request.without?.map((source) => [source, OTHER_INCARNATION_REASON]));
       const intactRange = yield* this.#readFromAnySource(position, checksum, problems);
       if (intactRange !== undefined) {

@@ -100,7 +100,7 @@ function* repairBlockRange(pool: SourcePool, target: RepairTarget, blockRange: B
 
 /** Fetches a block range into memory. If a source delivers blocks of another incarnation, retries without it. */
 function* fetchToMemory(pool: SourcePool, target: RepairTarget, blockRange: BlockRange) {
-  for (const excludedSources: FileSource[] = []; ; ) {
+  for (const excludedSources: FileSource[] = []; ;) {
     const bufferedBlocks: (readonly [position: number, bytes: Uint8Array])[] = [];
     let bufferedEnd = blockRange.from;
     const fetched = yield* fetchBlockRange(

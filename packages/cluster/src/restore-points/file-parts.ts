@@ -89,7 +89,7 @@ function* copyFile(
     progress.expect(prefix.length);
     prefix = undefined;
   }
-  for (const excludedSources: FileSource[] = []; ; ) {
+  for (const excludedSources: FileSource[] = []; ;) {
     writer.begin(file, prefix?.parts ?? [], known?.parts ?? []);
     const fetchTask = fetchFile(
       pool,
@@ -180,7 +180,7 @@ class FilePartWriter {
   }
 
   add(bytes: Uint8Array): void {
-    for (let rest = bytes; rest.length > 0; ) {
+    for (let rest = bytes; rest.length > 0;) {
       const position = this.parts.at(-1)?.endPosition ?? 0;
       const splitPosition = this.#splitPositions.at(-1) as number;
       const partLength = Math.min(splitPosition - position, PART_LENGTH);

@@ -107,7 +107,7 @@ export function* readPartFrames(
   for (const part of partsWithin(recording.parts, start, stop)) {
     const buffer = AtomicBuffer.allocate(part.length);
     store.read(part, buffer.bytes);
-    for (let offset = 0, { position } = part; position < part.endPosition; ) {
+    for (let offset = 0, { position } = part; position < part.endPosition;) {
       const frameLength = buffer.getInt32(offset);
       const termOffset = buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET);
       if (frameLength < DATA_HEADER_BLOCK_LENGTH || termOffset !== position % recording.stream.termBufferLength) {

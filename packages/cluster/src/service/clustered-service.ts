@@ -32,9 +32,7 @@ export interface SnapshotMessages extends AsyncIterable<Message> {
  * It then continues with the log while it stores the copy.
  */
 export type SnapshotContents =
-  | Iterable<MessageBytes | MessageParts>
-  | AsyncIterable<MessageBytes | MessageParts>
-  | MessageBytes;
+  Iterable<MessageBytes | MessageParts> | AsyncIterable<MessageBytes | MessageParts> | MessageBytes;
 
 /** A snapshot that is produced while the service continues with the log. Only `onTakeSnapshot` delays clients. */
 export interface BackgroundSnapshot {

@@ -206,7 +206,7 @@ export class ServiceFiles {
       yield DISK_STEP;
       return store.read(file.name, from, length);
     }
-    for (const task = new FileBlockReader(file.name, read, file.length).isWithinBlock(position); ; ) {
+    for (const task = new FileBlockReader(file.name, read, file.length).isWithinBlock(position); ;) {
       const step = task.next();
       if (step.done === true) {
         return step.value;

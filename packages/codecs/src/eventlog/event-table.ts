@@ -16,17 +16,7 @@
  * message.
  */
 export type FieldKind =
-  | 'i8'
-  | 'i32'
-  | 'i64'
-  | 'bool'
-  | 'text'
-  | 'enum'
-  | 'address'
-  | 'bytes'
-  | 'frame'
-  | 'command'
-  | 'sbe';
+  'i8' | 'i32' | 'i64' | 'bool' | 'text' | 'enum' | 'address' | 'bytes' | 'frame' | 'command' | 'sbe';
 
 /** The types of field values in calls of `log`. Addresses are numeric strings. */
 interface FieldValues {

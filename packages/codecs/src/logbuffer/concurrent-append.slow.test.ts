@@ -145,7 +145,7 @@ async function race({ producers, messageCount, seed, isExclusive }: Race): Promi
     }
   };
   try {
-    for (let idle = 0; expectedSequences.some((sequence) => sequence < messageCount); ) {
+    for (let idle = 0; expectedSequences.some((sequence) => sequence < messageCount);) {
       const offset = position % termLength;
       const read = reader.read(terms[Math.floor(position / termLength) % 3] as AtomicBuffer, offset, 50, onFrame);
       position += reader.offset - offset;

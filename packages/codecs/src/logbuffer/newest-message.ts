@@ -95,7 +95,7 @@ export class NewestMessageScanner {
       const termId = computeTermIdFromPosition(this.position, termLength, this.#initialTermId);
       const termBegin = this.position - (this.position % termLength);
       const endOffset = Math.min(limit - termBegin, termLength);
-      for (let offset = (this.position - termBegin) | 0; offset < endOffset; ) {
+      for (let offset = (this.position - termBegin) | 0; offset < endOffset;) {
         const frameLength = term.getInt32Volatile(offset);
         if (
           frameLength < DATA_HEADER_BLOCK_LENGTH ||

@@ -80,7 +80,7 @@ describe('unblocking a log', () => {
           }
         });
         view.setInt32(0, 999, true);
-        for (let result: number = ADMIN_ACTION; result < 0; ) {
+        for (let result: number = ADMIN_ACTION; result < 0;) {
           result = locateTail(log) < 0 ? ADMIN_ACTION : appendMessage(log, message, 0, 100, undefined);
           unblockLog(log.terms, log.metadata, 0, log.termLength);
         }

@@ -132,9 +132,7 @@ const SYSTEM_FAMILIES: readonly CounterFamily[] = SYSTEM_COUNTERS.map(createFami
 
 /** The table row that describes a type of counter of a stream, a channel, a client, an archive or a cluster. */
 export type CounterRow =
-  | DriverCounterRow
-  | ArchiveCounterRow
-  | (Omit<ClusterCounterRow, 'key'> & { readonly key: 'cluster' | 'none' });
+  DriverCounterRow | ArchiveCounterRow | (Omit<ClusterCounterRow, 'key'> & { readonly key: 'cluster' | 'none' });
 
 interface CounterTypeFamily {
   readonly row: CounterRow;

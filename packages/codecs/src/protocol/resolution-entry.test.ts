@@ -34,7 +34,7 @@ describe('resolution entries', () => {
           end += writeResolutionEntry(buffer, end, entry);
         }
         const read: ResolutionEntry[] = [];
-        for (let offset = 8; offset < end; ) {
+        for (let offset = 8; offset < end;) {
           const { length, ...entry } = readResolutionEntry(buffer, offset, end - offset) ?? { ...ENTRY, length: end };
           expect(length % 8).toBe(0);
           expect(length).toBe(resolutionEntryLength(entry.address.length, entry.hostName.length));

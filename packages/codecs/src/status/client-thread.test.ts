@@ -39,7 +39,7 @@ describe('the thread of a client', () => {
     await once(writer, 'message');
     const host = hostWith(NAMESPACE, THREAD_ID);
     let endedCount = 0;
-    for (const endMs = Date.now() + 1000; Date.now() < endMs; ) {
+    for (const endMs = Date.now() + 1000; Date.now() < endMs;) {
       endedCount += Number(hasClientThreadExited(counters, COUNTER_ID, host));
     }
     await writer.terminate();

@@ -359,7 +359,7 @@ export class ChannelUri {
 
 function parseParameters(uri: string, start: number): Map<string, string> {
   const parameters = new Map<string, string>();
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     const keyEnd = uri.indexOf('=', at);
     const keyText = uri.slice(at, keyEnd < 0 ? undefined : keyEnd);
     const separatorIndex = keyText.indexOf('|');

@@ -124,7 +124,7 @@ export class Job {
   /** Requests a run as soon as possible. The argument `state` is only for the schedule's own use. */
   wake(state = RUNNABLE): void {
     this.isWokenBySweep = false;
-    for (let job: Job | undefined = this; job !== undefined && job.state < state; ) {
+    for (let job: Job | undefined = this; job !== undefined && job.state < state;) {
       const { stage, schedule }: Job = job;
       const { counts } = schedule;
       if (job.state !== IDLE) {

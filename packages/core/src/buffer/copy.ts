@@ -146,7 +146,7 @@ export function joinFragments(
   const stride = payloadLength + gapLength;
   const end = targetOffset + length;
   let from = sourceOffset;
-  for (let to = targetOffset; to < end; ) {
+  for (let to = targetOffset; to < end;) {
     const room = Math.min(target.capacity - to, FRAGMENT_GROUP_BYTES);
     const remainingCount = Math.ceil((end - to) / payloadLength);
     const isLastGroup = end - to + (remainingCount - 1) * gapLength <= room;

@@ -208,7 +208,7 @@ export class ThreadOwnerRunner {
     } else if (sleeper.prepareSleep()) {
       // After a timeout, park again if the schedule allows it. That is much cheaper than a duty cycle with cold CPU
       // caches.
-      for (let parkNs = durationNs, remainingIdleNs = MAX_IDLE_NS; parkNs > 0; ) {
+      for (let parkNs = durationNs, remainingIdleNs = MAX_IDLE_NS; parkNs > 0;) {
         result = waitForAnyEvent(sleeper.wakePipe, parkNs);
         remainingIdleNs -= parkNs;
         parkNs =

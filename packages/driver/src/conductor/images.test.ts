@@ -47,7 +47,7 @@ function gaps({ state }: FixtureImage): string[] {
 
 /** Receives whole frames up to a position. */
 function receiveTo(fixture: NetworkFixture, image: FixtureImage, from: number, to: number): void {
-  for (let position = from; position < to; ) {
+  for (let position = from; position < to;) {
     position = fixture.receive(image, position, FRAME);
   }
 }

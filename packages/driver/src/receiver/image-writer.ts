@@ -78,7 +78,7 @@ export class ImageWriter {
       insertFrames(term, termOffset, buffer, offset, length);
     } else if (missing.overlaps(position, termBytes)) {
       // A retransmission, or another destination's packet, can have different frame boundaries from the original.
-      for (let frameOffset = 0; frameOffset < length; ) {
+      for (let frameOffset = 0; frameOffset < length;) {
         const alignedLength = alignFrame(
           buffer.view.getInt32(offset + frameOffset + DATA_HEADER_FRAME_LENGTH_OFFSET, true),
         );

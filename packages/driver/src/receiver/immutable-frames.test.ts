@@ -128,7 +128,7 @@ function padded(frames: Uint8Array, length: number): Uint8Array {
 /** Checks that the log consists of disjoint, valid frames and zeros. @returns the frames, by their offsets. */
 function framesOf(log: Buffer): Map<number, string> {
   const frames = new Map<number, string>();
-  for (let at = 0; at < log.length; ) {
+  for (let at = 0; at < log.length;) {
     const length = log.readInt32LE(at);
     const end = at + Math.max(alignFrame(length), 32);
     if (length === 0) {

@@ -56,7 +56,7 @@ describe.each([11, 12])('datagrams of all kinds, seed %d', (seed) => {
       const start = ((activeTermId - initialTermId) | 0) * termLength + initialTermOffset;
       expect(hwmPosition.get()).toBeLessThanOrEqual(start + termLength / 2);
       for (const term of log.terms) {
-        for (let offset = 0; offset < termLength; ) {
+        for (let offset = 0; offset < termLength;) {
           const frameLength = term.getInt32(offset);
           const isFrame = frameLength !== 0 && term.getInt32(offset + 8) === offset;
           frameCount += isFrame ? 1 : 0;

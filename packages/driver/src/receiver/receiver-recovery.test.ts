@@ -30,7 +30,7 @@ interface Frame {
 /** Frames of random lengths, each term ended by padding. */
 function makeStream(random: SeededRandom): Frame[] {
   const frames: Frame[] = [];
-  for (let position = 0; position < STREAM_LENGTH; ) {
+  for (let position = 0; position < STREAM_LENGTH;) {
     const capacity = TERM_LENGTH - (position % TERM_LENGTH);
     const bytes = dataFrame(position, payloadOf(random.nextInt(1376), frames.length));
     const frame =

@@ -191,7 +191,7 @@ describe('data', () => {
 
   it('is sent in a duty cycle after it was published, also for idle streams and across terms', () => {
     const { harness, peer, publication } = connected();
-    for (let sent = 0; sent < 2.5 * TERM_LENGTH; ) {
+    for (let sent = 0; sent < 2.5 * TERM_LENGTH;) {
       harness.pass();
       harness.pass();
       const before = publication.senderPosition;

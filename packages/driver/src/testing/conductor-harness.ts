@@ -228,7 +228,7 @@ export class ConductorHarness {
   publish(logFileName: string, position: number): void {
     const log = new PublicationLog(this.mapLog(logFileName));
     const payload = new Uint8Array(PAYLOAD_LENGTH);
-    for (let reachedPosition = 0; reachedPosition < position; ) {
+    for (let reachedPosition = 0; reachedPosition < position;) {
       locateTail(log);
       reachedPosition = Math.max(reachedPosition, appendMessage(log, payload, 0, payload.length, undefined));
     }

@@ -94,7 +94,7 @@ export class IpcLog {
 
   /** Publishes messages until the log has reached the position. */
   publishToPosition(position: number): void {
-    for (let reachedPosition = 0; reachedPosition < position; ) {
+    for (let reachedPosition = 0; reachedPosition < position;) {
       const result = this.publish(1024 - FRAME_ALIGNMENT);
       reachedPosition = result > 0 ? result : reachedPosition;
     }

@@ -170,7 +170,7 @@ export class ReceiverHarness {
 
   /** Advances time, with a duty cycle every 100 us, or every ms for longer periods. */
   run(durationNs: number, stepNs = durationNs < 100 * MS ? 100_000 : 1 * MS): void {
-    for (const endNs = this.world.nowNs + durationNs; this.world.nowNs < endNs; ) {
+    for (const endNs = this.world.nowNs + durationNs; this.world.nowNs < endNs;) {
       this.world.step(stepNs);
       this.work();
     }

@@ -255,7 +255,7 @@ export interface FrameSlot {
  */
 export function* framesOf(term: AtomicBuffer, scanOverZeroes: boolean): Generator<FrameSlot> {
   const header = new DataHeaderFlyweight();
-  for (let offset = 0; offset + HEADER_LENGTH <= term.capacity; ) {
+  for (let offset = 0; offset + HEADER_LENGTH <= term.capacity;) {
     header.wrap(term, offset);
     const { frameLength } = header;
     const bodyOffset = offset + HEADER_LENGTH;

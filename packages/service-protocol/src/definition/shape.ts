@@ -382,8 +382,7 @@ export interface SchemaIssue {
 
 /** The result of a validation. */
 export type SchemaResult<Output> =
-  | { readonly value: Output; readonly issues?: undefined }
-  | { readonly issues: readonly SchemaIssue[] };
+  { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly SchemaIssue[] };
 
 /** A schema of any library that implements Standard Schema. It must validate synchronously. */
 export interface Schema<Input = unknown, Output = Input> {

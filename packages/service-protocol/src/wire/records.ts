@@ -194,7 +194,7 @@ export function hasDueTimeAt(records: Uint8Array, start: number): boolean {
 
 function decodeHeaders(records: Bytes, start: number, end: number): MessageHeaders {
   const entries: [string, string][] = [];
-  for (let position = start; position < end; ) {
+  for (let position = start; position < end;) {
     const nameStart = position + HEADER_PREFIX_LENGTH;
     const textStart = nameStart + (records[position] as number);
     position = textStart + uint16At(records, position + 1);

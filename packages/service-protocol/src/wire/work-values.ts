@@ -43,14 +43,7 @@ export const FAILURE_REASONS = ['failed', 'deadline', 'lost', 'rejected'] as con
  * - `reset`: the consumer was reset to an earlier position.
  */
 export type RedeliveryReason =
-  | 'failed'
-  | 'deadline'
-  | 'lost'
-  | 'rejected'
-  | 'order'
-  | 'dead-letter-deferred'
-  | 'redriven'
-  | 'reset';
+  'failed' | 'deadline' | 'lost' | 'rejected' | 'order' | 'dead-letter-deferred' | 'redriven' | 'reset';
 
 /** The retry options of a shared consumer. An option is null if no worker has set it. */
 export interface RetryPolicy {

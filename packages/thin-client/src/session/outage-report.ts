@@ -12,8 +12,7 @@ const MIN_REPORTED_OUTAGE_MS = 2000;
  * neither applies, it counts from when the client detected the loss.
  */
 export type ConnectionChange =
-  | { readonly isConnected: false; readonly cause: Error }
-  | { readonly isConnected: true; readonly outageMs: number };
+  { readonly isConnected: false; readonly cause: Error } | { readonly isConnected: true; readonly outageMs: number };
 
 /** How an application is notified of outages. */
 export interface OutageOptions {

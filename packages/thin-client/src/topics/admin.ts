@@ -191,7 +191,7 @@ export function adminCalls(link: TopicLink): AdminCalls {
     async retryNow(topic, consumer, allOptions = {}) {
       rejectUnknownOptions('retryNow', allOptions, ['offset', 'isRedriven', ...CALL_OPTION_NAMES]);
       const { offset = null, isRedriven = false, ...options } = allOptions;
-      for (let count = 0, fromId = 0; ; ) {
+      for (let count = 0, fromId = 0; ;) {
         const step = await link.command('aeron.retryNow', { topic, consumer, offset, isRedriven, fromId }, options);
         count += step.count;
         if (step.nextId === null) {

@@ -170,7 +170,7 @@ class Sink {
     const start = isNew && from === 'start' ? from : { offset };
     const fetcher = new Fetcher(this.#source, { from: start, only: null, signal }, consumer, epoch);
     try {
-      for (let batchSize = 1; ; ) {
+      for (let batchSize = 1; ;) {
         const { messages, nextOffset } = (await fetcher.next()) ?? fail("a sink's cursor ended unexpectedly");
         for (; messages.length > 0; batchSize = Math.min(2 * batchSize, MAX_COMMANDS_IN_FLIGHT)) {
           signal.throwIfAborted();

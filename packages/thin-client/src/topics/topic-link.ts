@@ -60,12 +60,7 @@ const MAX_CLOCK_SKEW_MS = 1000;
  * that message. An offset is valid only in the current incarnation of the cluster, so store checkpoints instead.
  */
 export type TopicPosition =
-  | 'start'
-  | 'now'
-  | Date
-  | { readonly ageMs: number }
-  | { readonly offset: number }
-  | (string & {});
+  'start' | 'now' | Date | { readonly ageMs: number } | { readonly offset: number } | (string & {});
 
 export class TopicLink {
   readonly host: ClientHost;

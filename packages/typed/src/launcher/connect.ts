@@ -187,7 +187,7 @@ function explainTimeout(error: unknown, { config }: MediaDriver, members: readon
 /** Waits for a route to any member, because a client may start before its network or DNS is ready. */
 async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signal: AbortSignal | undefined) {
   const deadlineMs = realTime.nowMs() + timeoutMs;
-  for (let remainingMs = timeoutMs; ; ) {
+  for (let remainingMs = timeoutMs; ;) {
     signal?.throwIfAborted();
     const lookup = await findLocalAddress(endpoints);
     if (typeof lookup === 'string') {

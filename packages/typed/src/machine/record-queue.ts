@@ -79,7 +79,7 @@ class Pages {
   }
 
   write(position: number, bytes: Uint8Array, length: number): void {
-    for (let copiedLength = 0; copiedLength < length; ) {
+    for (let copiedLength = 0; copiedLength < length;) {
       const page = this.at(position + copiedLength);
       const offset = (position + copiedLength) & OFFSET_MASK;
       const count = Math.min(length - copiedLength, PAGE_LENGTH - offset);
@@ -97,7 +97,7 @@ class Pages {
   /** Returns a copy of the bytes at `position`. */
   read(position: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
-    for (let copiedLength = 0; copiedLength < length; ) {
+    for (let copiedLength = 0; copiedLength < length;) {
       const offset = (position + copiedLength) & OFFSET_MASK;
       const count = Math.min(length - copiedLength, PAGE_LENGTH - offset);
       bytes.set(new Uint8Array(this.at(position + copiedLength).buffer, offset, count), copiedLength);

@@ -159,7 +159,7 @@ it('whatever is corrupt, verify names exactly the unreadable messages, and all o
         bytes.subarray(at % bytes.length, (at % bytes.length) + length).fill(0xff);
       }
       const found: VerifyStepResult['corruption'][number][] = [];
-      for (let offset = 0; offset < offsets.length; ) {
+      for (let offset = 0; offset < offsets.length;) {
         const step = client.call<VerifyStepResult>(...valid('aeron.verify', { offset }));
         found.push(...step.corruption);
         offset = step.nextOffset;

@@ -109,7 +109,7 @@ export class Index {
     const high = this.#rangeBoundary(prefix, lt ?? lte, sign, lt != null);
     const direction = reverse ? -1 : 1;
     let [last, end] = sign === direction ? [low, high] : [high, low];
-    for (let changeCount = -1; changeCount !== this.#changeCount; ) {
+    for (let changeCount = -1; changeCount !== this.#changeCount;) {
       changeCount = this.#changeCount;
       let isFirst = true;
       for (const { 0: entry } of reverse ? this.#tree.entriesReversed(last, []) : this.#tree.entries(last, [])) {

@@ -162,7 +162,7 @@ async function runRandomScenario<S extends Shape>(
   };
   const injectFaults = async (): Promise<void> => {
     await Promise.all([cluster.runFaults({ clients: 0, ...(faults && { faults }), durationMs }), rollOut()]);
-    for (const endMs = cluster.nowMs + TIMEOUT_MS; (await observer.status()).version !== service.rules.version; ) {
+    for (const endMs = cluster.nowMs + TIMEOUT_MS; (await observer.status()).version !== service.rules.version;) {
       if (cluster.nowMs > endMs) {
         throw new Error(`the upgrade did not start: status=${JSON.stringify(await observer.status())}`);
       }

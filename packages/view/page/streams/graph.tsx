@@ -34,7 +34,7 @@ export function Graph({
               type="button"
               key={flow.key}
               class={`node stream ${tone}`}
-              style={{ top: (firstFlowRow + row) * ROW_HEIGHT }}
+              style={{ top: `${(firstFlowRow + row) * ROW_HEIGHT}px` }}
               aria-expanded={flow.key === selected}
               onClick={() => onSelect(flow.key === selected ? '' : flow.key)}
             >
@@ -60,7 +60,7 @@ function Processes({ processes }: { processes: readonly ProcessNode[] }) {
         const { key, name, detail, rate, row } = node;
         const problem = problemOf(node);
         return (
-          <div key={key} class={`node ${problem?.tone ?? ''}`} style={{ top: row * ROW_HEIGHT }} title={name}>
+          <div key={key} class={`node ${problem?.tone ?? ''}`} style={{ top: `${row * ROW_HEIGHT}px` }} title={name}>
             <b>{name}</b>
             <span>{formatRate(rate)}</span>
             <small>{detail}</small>

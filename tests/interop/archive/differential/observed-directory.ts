@@ -12,7 +12,7 @@ const FILE_TIME_RESOLUTION_MS = 20;
 
 /** Our archive stores a checksum in place of each frame's session id. */
 function withoutSessionIds(segment: Buffer): Buffer {
-  for (let offset = 0; offset + FRAME_ALIGNMENT <= segment.length; ) {
+  for (let offset = 0; offset + FRAME_ALIGNMENT <= segment.length;) {
     segment.writeInt32LE(0, offset + DATA_HEADER_SESSION_ID_OFFSET);
     offset += Math.max(alignFrame(segment.readInt32LE(offset)), FRAME_ALIGNMENT);
   }

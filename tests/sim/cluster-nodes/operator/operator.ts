@@ -83,7 +83,7 @@ export class MembershipOperator {
 
   /** Lets time pass, and writes to each new leader. */
   async watch(durationMs: number): Promise<void> {
-    for (const endMs = this.cluster.nowMs + durationMs; this.cluster.nowMs < endMs; ) {
+    for (const endMs = this.cluster.nowMs + durationMs; this.cluster.nowMs < endMs;) {
       await this.cluster.advance(CHECK_INTERVAL_MS);
       const leaders = this.#leaders.map(({ name, node }) => `${name}:${node.leadershipTermId}`).join();
       if (leaders !== this.#probedLeaders) {
@@ -96,7 +96,7 @@ export class MembershipOperator {
   /** Follows the advice of the members until all are ready, and one of them has responded. */
   async recover(): Promise<void> {
     const { cluster } = this;
-    for (const endMs = cluster.nowMs + RECOVERY_LIMIT_MS; cluster.nowMs < endMs; ) {
+    for (const endMs = cluster.nowMs + RECOVERY_LIMIT_MS; cluster.nowMs < endMs;) {
       await this.watch(CHECK_INTERVAL_MS);
       if (this.leader !== undefined && this.goal.type === 'keep') {
         await this.#tidyUp(this.leader);

@@ -55,7 +55,7 @@ export class StorageOperator {
 
   /** Only a crash justifies a failure, and then the command is run again. A new incarnation is accepted. */
   async backUp(rules: ClusterToolOptions = {}): Promise<void> {
-    for (let acceptedIncarnation: string | undefined; ; ) {
+    for (let acceptedIncarnation: string | undefined; ;) {
       await this.awaitService();
       const { crashCount } = this.#site;
       const { isDone, text } = await this.tryBackUp(undefined, {

@@ -245,7 +245,7 @@ export class Script {
     if (this.#isRemovalOver !== undefined) {
       await this.#expect('the end of the removal', this.#isRemovalOver);
       this.#isRemovalOver = undefined;
-      for (const endMs = cluster.nowMs + LIVENESS_LIMIT_MS; ; ) {
+      for (const endMs = cluster.nowMs + LIVENESS_LIMIT_MS; ;) {
         const voterCount = await this.load.countVoters();
         if (voterCount >= cluster.nodes.length) {
           return;

@@ -144,7 +144,7 @@ export class FollowedRecording {
 
   /** Waits until the recording has stopped, or was extended or truncated. */
   *awaitChange(session: ArchiveSession, initial: RecordingDescriptor): QueryTask<void> {
-    for (let last = initial; last.sessionId === initial.sessionId && last.stopPosition === initial.stopPosition; ) {
+    for (let last = initial; last.sessionId === initial.sessionId && last.stopPosition === initial.stopPosition;) {
       yield* pause(session.config.platform.clock, QUERY_STATE, QUERY_INTERVAL_MS);
       last = yield* this.describe(session, QUERY_STATE);
     }
@@ -174,7 +174,7 @@ export class FollowedRecording {
     let extent = first;
     let lastChangeNs = clock.nanoTime();
     let isReported = false;
-    for (let idleNs = 0; extent.endPosition < position && idleNs < this.#maxWaitNs(session, extent); ) {
+    for (let idleNs = 0; extent.endPosition < position && idleNs < this.#maxWaitNs(session, extent);) {
       if (idleNs >= EXPECTED_EXTENSION_DELAY_NS && !isReported) {
         isReported = true;
         const text =

@@ -249,7 +249,7 @@ export async function queryUntil<T>(
 ): Promise<T> {
   const { clock, scheduler } = config.platform;
   const deadlineNs = clock.nanoTime() + toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
-  for (const backoffMs = new Backoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS); ; ) {
+  for (const backoffMs = new Backoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS); ;) {
     signal?.throwIfAborted();
     const response = await query(Math.max(deadlineNs - clock.nanoTime(), 0) / NS_PER_MS);
     if (response !== undefined) {

@@ -68,7 +68,7 @@ async function newestRecordingId(
   options: ArchiveWaitOptions,
 ): Promise<number | undefined> {
   let newestId: number | undefined;
-  for (let low = 0, high = Number.POSITIVE_INFINITY; low < high; ) {
+  for (let low = 0, high = Number.POSITIVE_INFINITY; low < high;) {
     const fromId = Number.isFinite(high) ? Math.floor((low + high) / 2) : 2 * low;
     const id = await firstRecordingId(client, channel, streamId, options, fromId, high);
     if (id === undefined) {

@@ -41,7 +41,7 @@ export function* verifyRecording(
   recordingId: number,
   fromPosition = 0,
 ): Task<RecordingCorruption | undefined> {
-  for (let position = fromPosition; position >= 0 && (yield* canVerify(session)); ) {
+  for (let position = fromPosition; position >= 0 && (yield* canVerify(session));) {
     const { descriptors, relevantId } = yield* awaitRequest(
       session.request('VerifyRecordingRequest', { recordingId, position }),
     );

@@ -149,7 +149,7 @@ export class UnwaitedRecording {
   }
 
   async #keepRecording(first: AddedPublication): Promise<void> {
-    for (let added: AddedPublication | undefined = first; added !== undefined; ) {
+    for (let added: AddedPublication | undefined = first; added !== undefined;) {
       added = await this.#resume(added, await added.ended);
     }
     this.#placeholder?.close();

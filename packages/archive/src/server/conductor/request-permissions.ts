@@ -22,15 +22,7 @@ import { requireRecording } from '../rules/recording-rules.ts';
  * - `readsFiles`: the permission to read service files, checked like `readsAll`. A grant can't give it.
  */
 type RequiredPermission =
-  | 'session'
-  | 'selects'
-  | 'read'
-  | 'change'
-  | 'record'
-  | 'readsAll'
-  | 'readsFiles'
-  | 'unlimited'
-  | 'local';
+  'session' | 'selects' | 'read' | 'change' | 'record' | 'readsAll' | 'readsFiles' | 'unlimited' | 'local';
 
 export const REQUIREMENTS = {
   KeepAliveRequest: 'session',

@@ -75,7 +75,7 @@ export class Scrubber implements Session {
     const { dependencies, integrity, recordings } = this.#archive;
     const { catalog } = dependencies;
     const end = recordings.find(recordingId)?.position ?? catalog.find(recordingId)?.stopPosition ?? 0;
-    for (let position = 0; position >= 0 && position < end; ) {
+    for (let position = 0; position >= 0 && position < end;) {
       const recording = catalog.find(recordingId);
       const outcome = recording && integrity.verify(recording, position, MAX_READ_LENGTH);
       yield Math.min(end - position + OPEN_RECORDING_COST_BYTES, MAX_READ_LENGTH);

@@ -148,7 +148,7 @@ function lastFrames(
   }
   let start: number | undefined;
   let hash = 0;
-  for (let offset = 0; offset < buffer.capacity; ) {
+  for (let offset = 0; offset < buffer.capacity;) {
     const length = buffer.getInt32(offset);
     const isLengthValid = length >= DATA_HEADER_BLOCK_LENGTH && offset + length <= buffer.capacity;
     if (!isLengthValid || !isFrameHeaderAt(copy, readStartPosition + offset, buffer, offset)) {

@@ -36,7 +36,7 @@ function overload(clients: readonly Client[], random: SeededRandom, onDone?: (cl
   const scheduler = new FairScheduler(AHEAD_MS * NS_PER_MS);
   const log: Client[] = [];
   let doneCount = 0;
-  for (let nowMs = 0; nowMs < RUN_MS; ) {
+  for (let nowMs = 0; nowMs < RUN_MS;) {
     scheduler.beginPass(nowMs * NS_PER_MS);
     for (const client of random.shuffle(clients.filter(({ inFlightCount }) => inFlightCount === 0))) {
       const load = { callCount: 1, estimatedNs: client.priceMs * NS_PER_MS, length: 0 };

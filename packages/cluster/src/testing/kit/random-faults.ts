@@ -28,16 +28,7 @@ interface ClusterUnderTest {
 
 /** The faults that a random run can inject. */
 export type FaultName =
-  | 'kill'
-  | 'stop'
-  | 'move'
-  | 'power'
-  | 'blackout'
-  | 'partition'
-  | 'one-way'
-  | 'loss'
-  | 'pause'
-  | 'slow-service';
+  'kill' | 'stop' | 'move' | 'power' | 'blackout' | 'partition' | 'one-way' | 'loss' | 'pause' | 'slow-service';
 
 /** Options for the client load and the faults of a simulation with random faults. */
 export interface FaultOptions {
@@ -106,7 +97,7 @@ export async function runFaults(
   const clients = await Promise.all(Array.from({ length: clientCount }, () => cluster.connect()));
   let isOver = false;
   const runRounds = async (): Promise<void> => {
-    for (const endMs = cluster.nowMs + toMilliseconds('durationMs', durationMs); cluster.nowMs < endMs; ) {
+    for (const endMs = cluster.nowMs + toMilliseconds('durationMs', durationMs); cluster.nowMs < endMs;) {
       await runRound(cluster, faults);
     }
   };

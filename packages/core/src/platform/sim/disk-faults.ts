@@ -8,17 +8,7 @@ import { systemError } from './system-error.ts';
  * kind, length, time, link count or free space; `sync` covers files, directories and mapped memory.
  */
 export type DiskOperation =
-  | 'open'
-  | 'create'
-  | 'stat'
-  | 'read'
-  | 'write'
-  | 'truncate'
-  | 'allocate'
-  | 'sync'
-  | 'delete'
-  | 'rename'
-  | 'list';
+  'open' | 'create' | 'stat' | 'read' | 'write' | 'truncate' | 'allocate' | 'sync' | 'delete' | 'rename' | 'list';
 
 /** The access that processes have to a path. */
 export type Permission = 'none' | 'read-only' | 'read-write';

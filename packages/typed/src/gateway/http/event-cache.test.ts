@@ -78,7 +78,7 @@ it('a value that is converted in steps is the same as one that is decoded in one
       bytes[corruption[0]] = corruption[1];
     }
     const inSteps = (): string => {
-      for (const steps = packedToJson(bytes); ; ) {
+      for (const steps = packedToJson(bytes); ;) {
         const next = steps.next();
         if (next.done) {
           return next.value;

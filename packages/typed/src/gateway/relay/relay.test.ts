@@ -151,7 +151,7 @@ it('a tail gives each record once, from any cursor and in responses of any lengt
       places.push(...offsets.map((each) => ({ offset: each + 1, fingerprint })));
       tail.add({ batches, start: tail.end, next: { offset: offset + count, fingerprint } }, 0);
     }
-    for (let cursor = places[start % places.length] as TopicCursor; cursor.offset < tail.end.offset; ) {
+    for (let cursor = places[start % places.length] as TopicCursor; cursor.offset < tail.end.offset;) {
       const { batches = [], next = cursor } = tail.read(cursor, maxBytes) ?? {};
       const expected = places.slice(cursor.offset, next.offset).map(({ offset }) => recordOf(offset));
       const records = Buffer.concat(batches.map((run) => run.records));

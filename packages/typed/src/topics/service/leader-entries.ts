@@ -186,7 +186,7 @@ function readForWork(
   const count = Math.min(messagesToIndexOf(topics, consumer), nonFinalPartCount * rowsPerPart + rowsInLastPart);
   const rows = readIndexRows(topics, consumer, count);
   const parts: WorkReads['messageIndex'][] = [];
-  for (let end = rows.length / INDEX_ROW_LENGTH; parts.length <= nonFinalPartCount; ) {
+  for (let end = rows.length / INDEX_ROW_LENGTH; parts.length <= nonFinalPartCount;) {
     const start = Math.max(0, end - (parts.length === 0 ? rowsInLastPart : rowsPerPart));
     const part = rows.subarray(start * INDEX_ROW_LENGTH, end * INDEX_ROW_LENGTH);
     parts.unshift({ topicId: topic.log.scalars.topicId, offset: messageIndex.nextOffset + start, rows: part });
@@ -211,7 +211,7 @@ function readIndexRows(topics: Topics, consumer: SharedConsumer, count: number):
   const endOffset = messageIndex.nextOffset + count;
   const reader = topics.readerOf(topic);
   const parts: Uint8Array[] = [];
-  for (let offset = messageIndex.nextOffset, length = 0; offset < endOffset && length < AHEAD_LENGTH; ) {
+  for (let offset = messageIndex.nextOffset, length = 0; offset < endOffset && length < AHEAD_LENGTH;) {
     const batch = isStored(topic, offset) ? reader.batchAt(offset) : undefined;
     if (batch === undefined) {
       break;

@@ -113,7 +113,7 @@ function start(
     };
     /** Lets each message that it gets fail. */
     const failAll = (of: object): void => {
-      for (let { messages } = take({ ...of }); messages.length > 0; ) {
+      for (let { messages } = take({ ...of }); messages.length > 0;) {
         messages = take({ ...of, failed: messages }).messages;
       }
     };
@@ -186,7 +186,7 @@ it('dead letters have a limit, at which a message stays with its consumer', () =
   for (let round = 0; round < 10; round++) {
     codeOf('aeron.reset', { ...OF, isForced: false, from: 'start' });
     codeOf('aeron.redrive', OF);
-    for (let taken = take(); taken.messages.length > 0; ) {
+    for (let taken = take(); taken.messages.length > 0;) {
       taken = take({ failed: taken.messages });
     }
   }
@@ -371,7 +371,7 @@ describe('dead letters', () => {
     bury(eve, 'rest');
     eve.codeOf('aeron.redrive', OF);
     eve.take({ count: 0, failed: eve.take().messages });
-    for (let { messages } = eve.take(); messages.length > 0; ) {
+    for (let { messages } = eve.take(); messages.length > 0;) {
       messages = eve.take({ done: messages }).messages;
     }
     advance(660_000);

@@ -277,7 +277,7 @@ export class Deliveries {
   end(first: number, nowMs: number): void {
     const { table } = this;
     const { next, mark, state, flags, error } = table.columns;
-    for (let row = first; row !== NONE; ) {
+    for (let row = first; row !== NONE;) {
       if (state[row] !== BEHIND) {
         this.dequeue(row);
       }

@@ -264,7 +264,7 @@ export class MessageTable {
   from(id: number): number {
     const ids = this.columns.id;
     let low = 0;
-    for (let high = this.end; low < high; ) {
+    for (let high = this.end; low < high;) {
       const middle = (low + high) >>> 1;
       if (ids[middle] < id) {
         low = middle + 1;

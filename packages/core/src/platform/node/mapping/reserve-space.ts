@@ -30,7 +30,7 @@ export function reserveSpace(path: string, descriptor: number, length: number, s
 
 function writeZeros(descriptor: number, start: number, end: number): void {
   const zeros = new Uint8Array(Math.min(Math.max(end - start, 0), ZERO_CHUNK_BYTES));
-  for (let position = start; position < end; ) {
+  for (let position = start; position < end;) {
     position += fs.writeSync(descriptor, zeros, 0, Math.min(zeros.length, end - position), position);
   }
 }

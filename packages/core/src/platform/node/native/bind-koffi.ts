@@ -63,8 +63,7 @@ export function bindAllNow(): void {
 
 /** The exports of a module, or why it can't be loaded. */
 export type OptionalModule =
-  | { readonly module: unknown; readonly error?: undefined }
-  | { readonly module?: undefined; readonly error: Error };
+  { readonly module: unknown; readonly error?: undefined } | { readonly module?: undefined; readonly error: Error };
 
 /**
  * Loads a module, and returns the error instead of throwing it. File tracers such as @vercel/nft can't follow this
