@@ -7,10 +7,13 @@ import { CLASSES } from '../../tools/docs/java-page.ts';
 import { itUnless } from '../support/skips.ts';
 import { agentJar, compileEventRecords } from './support/java-agent.ts';
 import { publicClasses } from './support/java-api.ts';
-import { aeronJar } from './support/java-jar.ts';
+import { aeronClasspath } from './support/java-jar.ts';
 import { JAVA_AERON_VERSION, NOT_NEWEST } from './support/java-versions.ts';
 
-const classes = publicClasses(aeronJar(JAVA_AERON_VERSION), /^(?!.*\/(codecs|samples|shadow)\/)/);
+const classes = publicClasses(
+  aeronClasspath(JAVA_AERON_VERSION).split(':').at(-1) as string,
+  /^(?!.*\/(codecs|samples|shadow)\/)/,
+);
 /** The tables describe the newest release, so only that has exactly their names. */
 const itWithNewest = itUnless(NOT_NEWEST);
 

@@ -15,7 +15,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { Aeron, type ExclusivePublication } from '@aeron/client';
 import { shell } from '../chaos/machine.ts';
-import { aeronJar, compilePeer } from '../interop/support/java-jar.ts';
+import { aeronClasspath, compilePeer } from '../interop/support/java-jar.ts';
 import { JAVA_AERON_VERSION } from '../interop/support/java-versions.ts';
 import { Child, Subprocess } from '../support/child.ts';
 import { until } from '../support/until.ts';
@@ -68,7 +68,7 @@ async function startClient(machine: Machine, kind: Kind): Promise<Aeron> {
   const options = { stdio: ['ignore', 'ignore', 'inherit'] } as const;
   if (kind === 'java') {
     const opens = ['jdk.internal.misc', 'sun.nio.ch'].map((name) => `--add-opens=java.base/${name}=ALL-UNNAMED`);
-    const words = [...opens, ...settings, '-cp', aeronJar(JAVA_AERON_VERSION), 'io.aeron.driver.MediaDriver'];
+    const words = [...opens, ...settings, '-cp', aeronClasspath(JAVA_AERON_VERSION), 'io.aeron.driver.MediaDriver'];
     new Subprocess('ip', [...command.slice(1), 'java', ...words], options);
   } else {
     const keys = [`-Daeron.security.key.file=/run/${machine}.key`, '-Daeron.security.peers.file=/run/peers.txt'];

@@ -2,7 +2,7 @@
 /** Runs Maven for the Java side of tests and benchmarks. */
 import execa from 'execa';
 
-const JAVA_MINIMUM = 17;
+const JAVA_MINIMUM = 25;
 
 /**
  * The release of io.aeron:aeron-all for tests and benchmarks. The default is the newest one that is approved where our

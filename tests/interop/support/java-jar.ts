@@ -27,7 +27,7 @@ export type PeerClass = 'Peer' | 'ArchivePeers' | 'ClusterPeer';
 
 /** Arguments of `java` that start a peer with that version of Java Aeron. */
 export function peerArguments(aeronVersion: string, mainClass: PeerClass = 'Peer'): string[] {
-  const dependencies = aeronJar(aeronVersion);
+  const dependencies = aeronClasspath(aeronVersion);
   const classes = join(project, buildDirectory(aeronVersion), 'classes');
   return [
     '--add-opens',
@@ -46,8 +46,8 @@ export function peerArguments(aeronVersion: string, mainClass: PeerClass = 'Peer
   ];
 }
 
-/** The path of aeron-all, which `compilePeer` has fetched. */
-export function aeronJar(aeronVersion: string): string {
+/** The libraries that `compilePeer` has fetched. The last one is aeron-all. */
+export function aeronClasspath(aeronVersion: string): string {
   return readFileSync(classpathFile(aeronVersion), 'utf8').trim();
 }
 
