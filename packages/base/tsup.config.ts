@@ -8,5 +8,6 @@ export default defineConfig(
     internal: 'src/internal.ts',
     'internal-earlier-names': 'src/internal-earlier-names.ts',
     'internal-human-format': 'src/internal-human-format.ts',
+    'internal-message-text': 'src/internal-message-text.ts',
   }),
 );

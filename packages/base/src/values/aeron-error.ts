@@ -3,176 +3,121 @@
 
 import { fieldsOf, type LogFields, type MessageText, plainText } from './message-text.ts';
 import type { WARNING_CODES } from './warning-codes.ts';
-import { widenStrings } from './widen-strings.ts';
 
 /** Severity, as in Java Aeron. */
 export type ErrorCategory = 'FATAL' | 'ERROR' | 'WARN';
 
+const error = (doc: string) => ({ category: 'ERROR', doc }) as const;
+const fatal = (doc: string) => ({ category: 'FATAL', doc }) as const;
+
 /** One row per code: its default category and its meaning. */
-export const ERROR_CODES = /* @__PURE__ */ widenStrings({
-  AERON: { category: 'ERROR', doc: 'An operation failed or was rejected. The message gives the reason.' },
-  CONFIGURATION: {
-    category: 'ERROR',
-    doc: 'A setting is missing, malformed, out of range, or conflicts with another setting.',
-  },
-  REGISTRATION: { category: 'ERROR', doc: 'The driver rejected a command. `errorCode` gives the reason.' },
-  DRIVER_TIMEOUT: { category: 'FATAL', doc: 'No media driver is running, or the driver did not respond in time.' },
-  CLIENT_TIMEOUT: {
-    category: 'FATAL',
-    doc: "The driver received no heartbeat from this client in time, and released the client's resources.",
-  },
-  CONDUCTOR_SERVICE_TIMEOUT: {
-    category: 'FATAL',
-    doc: 'The driver removed this client, because its event loop was blocked or its process was suspended for longer than the liveness timeout.',
-  },
-  IMAGE_LOST: {
-    category: 'ERROR',
-    doc: 'A publisher disconnected without ending its stream, revoked it, or left a writable stream unfinished. Its last messages may be missing.',
-  },
-  STREAM_GAP: {
-    category: 'ERROR',
-    doc: 'A subscription missed messages of a publisher, because the subscriber was too slow or unreachable. Reading again continues after the gap. A channel with `tether=false` or `reliable=false` accepts gaps.',
-  },
-  ARCHIVE: { category: 'ERROR', doc: 'The archive rejected or failed a request. `errorCode` gives the reason.' },
-  NOT_RECORDED: {
-    category: 'ERROR',
-    doc: 'The archive stopped recording a stream, or failed to record it. A recorded publication closes with this error.',
-  },
-  ARCHIVE_DISCONNECTED: {
-    category: 'ERROR',
-    doc: 'The connection to the archive was lost. It is unknown whether the request was executed.',
-  },
-  CLUSTER: {
-    category: 'ERROR',
-    doc: 'A cluster rejected a request, or a cluster component failed. The message gives the reason.',
-  },
-  CLUSTER_RESTART: {
-    category: 'ERROR',
-    doc: "A cluster member stopped in order to rebuild its state. This code appears in the `cause` of the member's error. Restart the member's consensus module with new service instances.",
-  },
-  CLUSTER_SERVICE: {
-    category: 'ERROR',
-    doc: 'A replicated service threw the error in `cause`. State changes made before the error are not rolled back, and the service continues with the next log entry.',
-  },
-  CLUSTER_NOT_STANDBY: {
-    category: 'ERROR',
-    doc: 'A client with `readFromStandby` connected to a member that cannot serve its reads. Either the member is not a standby, or its service does not implement `onStandbyQuery`.',
-  },
-  CLUSTER_SESSION_LOST: {
-    category: 'ERROR',
-    doc: 'The cluster session was lost. It is unknown whether the cluster processed the last messages.',
-  },
-  CLUSTER_INCARNATION_CHANGED: {
-    category: 'ERROR',
-    doc: 'The client reconnected, but the cluster had been restored from a backup or bootstrapped again. Writes that the old cluster acknowledged may be missing.',
-  },
-  CLUSTER_PEER_REJECTED: {
-    category: 'ERROR',
-    doc: "A peer belongs to another cluster, or its settings differ from this member's. Correct the settings of the peer or of this member.",
-  },
-  CLUSTER_DIVERGED: {
-    category: 'ERROR',
-    doc: "The members' services have diverged in state or output. Look for non-deterministic code.",
-  },
-  CLUSTER_VERSIONS_DIVERGED: {
-    category: 'ERROR',
-    doc: 'Members that run different service versions have diverged in state or output. No data is discarded. Roll back the last deployment by starting each member with its previous version.',
-  },
-  CLUSTER_APP_VERSION: {
-    category: 'ERROR',
-    doc: 'The leader, a snapshot or the log has a service version that is incompatible with the deployed version. Deploy a compatible version.',
-  },
-  CLUSTER_CALL_NOT_ALLOWED: {
-    category: 'ERROR',
-    doc: 'A service called the cluster API from a context where the call is not allowed. Fix the service.',
-  },
-  LOG_GAP: {
-    category: 'ERROR',
-    doc: 'A log range that a member or a backup needs is missing. The message gives the positions.',
-  },
-  SNAPSHOT_FAILED: {
-    category: 'ERROR',
-    doc: 'A snapshot failed. The log and earlier snapshots remain valid. Fix the cause, and take another snapshot.',
-  },
-  SNAPSHOT_UNUSABLE: {
-    category: 'ERROR',
-    doc: 'A snapshot is incomplete or of the wrong type. If the member does not recover automatically, run `cluster-tool invalidate-latest-snapshot`.',
-  },
-  AUTHENTICATION_REJECTED: { category: 'ERROR', doc: "The cluster rejected this client's credentials." },
-  CHANNEL_ENDPOINT: {
-    category: 'ERROR',
-    doc: 'The network endpoint of a channel failed. `statusIndicatorId` is the id of the counter that shows the status of that endpoint.',
-  },
-  CONTROL_PROTOCOL: {
-    category: 'ERROR',
-    doc: 'A command to the media driver or its reply is invalid, or the driver is too old for the command.',
-  },
-  ACTIVE_DRIVER: {
-    category: 'ERROR',
-    doc: 'The media driver cannot start, because another driver is using the same directory.',
-  },
-  ACTIVE_MARK_FILE: {
-    category: 'ERROR',
-    doc: 'Another process is using the directory of this archive, cluster member or clustered service.',
-  },
-  CNC_NOT_READY: {
-    category: 'ERROR',
-    doc: 'The command-and-control file, through which clients reach the media driver, does not exist, or the driver is still creating it.',
-  },
-  CNC_VERSION: {
-    category: 'ERROR',
-    doc: 'The command-and-control file was written by an incompatible version of the media driver.',
-  },
-  CNC_CORRUPT: {
-    category: 'ERROR',
-    doc: 'The command-and-control file of the media driver is truncated, or its header contains invalid lengths.',
-  },
-  LOG_BUFFER_CORRUPT: { category: 'ERROR', doc: 'A log buffer file is truncated or has invalid metadata.' },
-  STORAGE_SPACE: { category: 'ERROR', doc: 'The file system is full, or a memory limit is reached.' },
-  FILE_ACCESS: { category: 'ERROR', doc: 'A file or directory is missing, or access is denied.' },
-  FORMAT_TOO_NEW: {
-    category: 'ERROR',
-    doc: 'The file or message was written by a newer release. Install that release.',
-  },
-  MAPPING: { category: 'ERROR', doc: 'A file could not be mapped into memory.' },
-  INVALID_URI: { category: 'ERROR', doc: 'A channel URI is malformed.' },
-  INVALID_MESSAGE: {
-    category: 'ERROR',
-    doc: 'A received message is truncated, or was not encoded with the expected schema.',
-  },
-  INVALID_ARGUMENT: {
-    category: 'ERROR',
-    doc: 'An argument is of the wrong type or out of range, or an option is unknown. The call had no effect.',
-  },
-  INSUFFICIENT_CAPACITY: { category: 'ERROR', doc: 'A ring buffer or another buffer in shared memory is full.' },
-  TIMEOUT: { category: 'ERROR', doc: 'An operation took longer than its `timeoutMs`.' },
-  REQUEST_FAILED: {
-    category: 'ERROR',
-    doc: "A responder failed to handle a request. The message contains the responder's error.",
-  },
-  MAX_POSITION_EXCEEDED: {
-    category: 'ERROR',
-    doc: 'A publication cannot send more messages, because its stream reached the maximum position (total bytes). Add a new publication.',
-  },
-  CLOSED: { category: 'ERROR', doc: 'The object, or the client that owns it, is closed.' },
-  REENTRANT_CALL: { category: 'ERROR', doc: 'A client was called from within one of its callbacks.' },
-  TERMINATED: {
-    category: 'FATAL',
-    doc: 'A background task (agent) of a component terminated itself. The message gives the reason.',
-  },
-  BROADCAST_LAPPED: {
-    category: 'FATAL',
-    doc: 'The client fell behind, so messages from the driver were overwritten before the client read them.',
-  },
-  BROADCAST_CORRUPT: {
-    category: 'ERROR',
-    doc: 'An invalid record was dropped from a broadcast buffer, such as the one that carries messages from the driver to its clients.',
-  },
-  RING_BUFFER_CORRUPT: {
-    category: 'ERROR',
-    doc: 'A ring buffer in shared memory had an invalid record or position. The record was dropped.',
-  },
-} as const satisfies Record<string, { category: ErrorCategory; doc: string }>);
+export const ERROR_CODES = {
+  AERON: error('An operation failed or was rejected. The message gives the reason.'),
+  CONFIGURATION: error('A setting is missing, malformed, out of range, or conflicts with another setting.'),
+  REGISTRATION: error('The driver rejected a command. `errorCode` gives the reason.'),
+  DRIVER_TIMEOUT: fatal('No media driver is running, or the driver did not respond in time.'),
+  CLIENT_TIMEOUT: fatal(
+    "The driver received no heartbeat from this client in time, and released the client's resources.",
+  ),
+  CONDUCTOR_SERVICE_TIMEOUT: fatal(
+    'The driver removed this client, because its event loop was blocked or its process was suspended for longer than the liveness timeout.',
+  ),
+  IMAGE_LOST: error(
+    'A publisher disconnected without ending its stream, revoked it, or left a writable stream unfinished. Its last messages may be missing.',
+  ),
+  STREAM_GAP: error(
+    'A subscription missed messages of a publisher, because the subscriber was too slow or unreachable. Reading again continues after the gap. A channel with `tether=false` or `reliable=false` accepts gaps.',
+  ),
+  ARCHIVE: error('The archive rejected or failed a request. `errorCode` gives the reason.'),
+  NOT_RECORDED: error(
+    'The archive stopped recording a stream, or failed to record it. A recorded publication closes with this error.',
+  ),
+  ARCHIVE_DISCONNECTED: error(
+    'The connection to the archive was lost. It is unknown whether the request was executed.',
+  ),
+  CLUSTER: error('A cluster rejected a request, or a cluster component failed. The message gives the reason.'),
+  CLUSTER_RESTART: error(
+    "A cluster member stopped in order to rebuild its state. This code appears in the `cause` of the member's error. Restart the member's consensus module with new service instances.",
+  ),
+  CLUSTER_SERVICE: error(
+    'A replicated service threw the error in `cause`. State changes made before the error are not rolled back, and the service continues with the next log entry.',
+  ),
+  CLUSTER_NOT_STANDBY: error(
+    'A client with `readFromStandby` connected to a member that cannot serve its reads. Either the member is not a standby, or its service does not implement `onStandbyQuery`.',
+  ),
+  CLUSTER_SESSION_LOST: error(
+    'The cluster session was lost. It is unknown whether the cluster processed the last messages.',
+  ),
+  CLUSTER_INCARNATION_CHANGED: error(
+    'The client reconnected, but the cluster had been restored from a backup or bootstrapped again. Writes that the old cluster acknowledged may be missing.',
+  ),
+  CLUSTER_PEER_REJECTED: error(
+    "A peer belongs to another cluster, or its settings differ from this member's. Correct the settings of the peer or of this member.",
+  ),
+  CLUSTER_DIVERGED: error("The members' services have diverged in state or output. Look for non-deterministic code."),
+  CLUSTER_VERSIONS_DIVERGED: error(
+    'Members that run different service versions have diverged in state or output. No data is discarded. Roll back the last deployment by starting each member with its previous version.',
+  ),
+  CLUSTER_APP_VERSION: error(
+    'The leader, a snapshot or the log has a service version that is incompatible with the deployed version. Deploy a compatible version.',
+  ),
+  CLUSTER_CALL_NOT_ALLOWED: error(
+    'A service called the cluster API from a context where the call is not allowed. Fix the service.',
+  ),
+  LOG_GAP: error('A log range that a member or a backup needs is missing. The message gives the positions.'),
+  SNAPSHOT_FAILED: error(
+    'A snapshot failed. The log and earlier snapshots remain valid. Fix the cause, and take another snapshot.',
+  ),
+  SNAPSHOT_UNUSABLE: error(
+    'A snapshot is incomplete or of the wrong type. If the member does not recover automatically, run `cluster-tool invalidate-latest-snapshot`.',
+  ),
+  AUTHENTICATION_REJECTED: error("The cluster rejected this client's credentials."),
+  CHANNEL_ENDPOINT: error(
+    'The network endpoint of a channel failed. `statusIndicatorId` is the id of the counter that shows the status of that endpoint.',
+  ),
+  CONTROL_PROTOCOL: error(
+    'A command to the media driver or its reply is invalid, or the driver is too old for the command.',
+  ),
+  ACTIVE_DRIVER: error('The media driver cannot start, because another driver is using the same directory.'),
+  ACTIVE_MARK_FILE: error(
+    'Another process is using the directory of this archive, cluster member or clustered service.',
+  ),
+  CNC_NOT_READY: error(
+    'The command-and-control file, through which clients reach the media driver, does not exist, or the driver is still creating it.',
+  ),
+  CNC_VERSION: error('The command-and-control file was written by an incompatible version of the media driver.'),
+  CNC_CORRUPT: error(
+    'The command-and-control file of the media driver is truncated, or its header contains invalid lengths.',
+  ),
+  LOG_BUFFER_CORRUPT: error('A log buffer file is truncated or has invalid metadata.'),
+  STORAGE_SPACE: error('The file system is full, or a memory limit is reached.'),
+  FILE_ACCESS: error('A file or directory is missing, or access is denied.'),
+  FORMAT_TOO_NEW: error('The file or message was written by a newer release. Install that release.'),
+  MAPPING: error('A file could not be mapped into memory.'),
+  INVALID_URI: error('A channel URI is malformed.'),
+  INVALID_MESSAGE: error('A received message is truncated, or was not encoded with the expected schema.'),
+  INVALID_ARGUMENT: error(
+    'An argument is of the wrong type or out of range, or an option is unknown. The call had no effect.',
+  ),
+  INSUFFICIENT_CAPACITY: error('A ring buffer or another buffer in shared memory is full.'),
+  TIMEOUT: error('An operation took longer than its `timeoutMs`.'),
+  REQUEST_FAILED: error("A responder failed to handle a request. The message contains the responder's error."),
+  MAX_POSITION_EXCEEDED: error(
+    'A publication cannot send more messages, because its stream reached the maximum position (total bytes). Add a new publication.',
+  ),
+  CLOSED: error('The object, or the client that owns it, is closed.'),
+  REENTRANT_CALL: error('A client was called from within one of its callbacks.'),
+  TERMINATED: fatal('A background task (agent) of a component terminated itself. The message gives the reason.'),
+  BROADCAST_LAPPED: fatal(
+    'The client fell behind, so messages from the driver were overwritten before the client read them.',
+  ),
+  BROADCAST_CORRUPT: error(
+    'An invalid record was dropped from a broadcast buffer, such as the one that carries messages from the driver to its clients.',
+  ),
+  RING_BUFFER_CORRUPT: error(
+    'A ring buffer in shared memory had an invalid record or position. The record was dropped.',
+  ),
+} as const;
 
 /** Code of an {@link AeronError}. The meaning of a code never changes. */
 export type AeronErrorCode = keyof typeof ERROR_CODES | keyof typeof WARNING_CODES;
