@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { CountersManager } from './counters-manager.ts';
-import { counterReference, GuardedCounter } from './guarded-counter.ts';
+import { counterReference, GuardedCounter, readCounter } from './guarded-counter.ts';
 
 it('a guarded counter stores positions on both sides of each word boundary', () => {
   const counters = new CountersManager(AtomicBuffer.allocate(2048), AtomicBuffer.allocate(512), {
@@ -29,4 +29,18 @@ it('a guarded counter neither reads nor changes the counter that has got its id'
   expect(counters.allocate('other')).toBe(counterId);
   expect([counter.isStillAllocated, counter.get(), counter.compareAndSet(0, 1)]).toEqual([false, undefined, false]);
   expect(counters.getCounterValue(counterId)).toBe(0);
+});
+
+it("reads a new counter whose registration id is set during the read, as Java's driver does", () => {
+  const counters = new CountersManager(AtomicBuffer.allocate(2048), AtomicBuffer.allocate(512), {
+    epochClock: { epochMs: () => 0 },
+    freeToReuseTimeoutMs: 0,
+    labelCharset: 'ascii',
+  });
+  const counterId = counters.allocate('rec-pos', 100);
+  const typeId = readCounter(counters, counterId, (id) => {
+    counters.setCounterRegistrationId(id, 7);
+    return counters.getCounterTypeId(id);
+  });
+  expect(typeId).toBe(100);
 });

@@ -56,15 +56,19 @@ export function readCounter<T>(
   }
   try {
     const result = read(counterId);
-    return isSameCounter(counters, counterId, registrationId) ? result : undefined;
+    if (isSameCounter(counters, counterId, registrationId)) {
+      return result;
+    }
   } catch (error) {
     // If the id was reused during the read, the read may have failed on a length from the new counter's key. So the
     // error is thrown only if the id still belongs to the same counter.
     if (isSameCounter(counters, counterId, registrationId)) {
       throw error;
     }
-    return undefined;
   }
+  // Java's driver sets the registration id only after it has allocated the counter, so this may still be the same one.
+  const hasGainedId = registrationId === 0 && counters.getRoundedRegistrationId(counterId) !== 0;
+  return hasGainedId ? readCounter(counters, counterId, read) : undefined;
 }
 
 /**
