@@ -29,6 +29,8 @@ export interface ProviderKeys {
   refresh?(): Promise<boolean>;
   /** @returns whether the keys have changed since the last call. */
   check(): boolean;
+  /** Whether the next check may apply a change that the last one saw. */
+  isSettling?(): boolean;
 }
 
 /** @throws ConfigurationError. */
@@ -42,7 +44,11 @@ export function providerKeys(jwks: string, onError: OnError): ProviderKeys {
       withFields`the key set has no public signing key, so no token can be verified: jwks=${jwks}`,
     );
   }
-  return { find: (header, token) => file.value(header, token), check: () => file.check(onError) };
+  return {
+    find: (header, token) => file.value(header, token),
+    check: () => file.check(onError),
+    isSettling: () => file.isSettling,
+  };
 }
 
 /**

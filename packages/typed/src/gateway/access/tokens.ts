@@ -101,6 +101,8 @@ export class Tokens {
   #awaitingKeysCount = 0;
   /** Resumes the verifications that wait for `check` to reload the files. */
   readonly #fileReloadWaiters: (() => void)[] = [];
+  /** Those of them that the next `check` resumes in any case. */
+  readonly #settlingWaiters: (() => void)[] = [];
   /** The cluster name in the member's key file or, if the member has no key, in the peers file as first loaded. */
   #cluster: string | undefined;
   /** The tokens whose signatures have been verified. The map is replaced with an empty one when the keys change. */
@@ -187,7 +189,11 @@ export class Tokens {
     if (this.#peers?.check(this.#onError) || hasNewProviderKeys) {
       this.#cache = new Map();
     }
-    this.#fileReloadWaiters.splice(0).forEach((resolve) => void resolve());
+    // A token may have a key that was just added, so it waits for one more check while a change is settling.
+    const ready = this.#settlingWaiters.splice(0);
+    const isSettling = this.#peers?.isSettling || this.#providerKeys?.isSettling?.();
+    (isSettling ? this.#settlingWaiters : ready).push(...this.#fileReloadWaiters.splice(0));
+    ready.forEach((resolve) => void resolve());
     for (const [bearer, verified] of this.#bearers) {
       const problem = this.#rejectionReasonOf(verified, bearer);
       if (problem !== undefined) {

@@ -34,6 +34,11 @@ export class WatchedFiles<Value> {
     }
   }
 
+  /** Whether the last check saw a change, which the next one applies if it lasts. */
+  get isSettling(): boolean {
+    return this.#lastReadText !== undefined && this.#lastReadText !== this.#loadedText;
+  }
+
   /** Rereads the files, and reports each new problem once. @returns whether the value has changed. */
   check(onError: OnError): boolean {
     try {
