@@ -34,6 +34,7 @@ const BUNDLED: Readonly<Record<string, readonly [file: string, library: string]>
   typed: ['dist/third-party-licences.txt', 'hono'],
   'service-protocol': ['dist/third-party-licences.txt', '@msgpack/msgpack'],
   archive: ['dist/third-party-licences.txt', '@mcap/core'],
+  core: ['dist/third-party-licences.txt', 'properties-file'],
   codecs: ['dist/third-party-licences.txt', 'ipaddr.js'],
   driver: ['dist/third-party-licences.txt', 'log-update'],
   view: ['dist/page/third-party-licences.txt', 'preact'],

@@ -87,7 +87,11 @@ it('a recording shows its position, without its channel', async () => {
   try {
     await using system = await start();
     const { aeronDirectoryName, metrics, scrapeUntil } = system;
-    await using _server = await Archive.launch({ aeronDirectoryName, archiveDirectoryName });
+    await using _server = await Archive.launch({
+      aeronDirectoryName,
+      archiveDirectoryName,
+      controlChannelEnabled: false,
+    });
     await using archive = await ArchiveClient.connect({ aeronDirectoryName });
     const { publication } = await archive.addRecordedPublication('aeron:ipc', 7);
     const position = await publication.offerAsync('recorded');
