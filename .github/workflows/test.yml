@@ -93,9 +93,7 @@ jobs:
           go-version: stable
           cache-dependency-path: tests/interop/go/go.sum
       # The step `chromium` uses the browser of the runner, or installs Chromium.
-      - run: bash .ci/run $STEPS
-        env:
-          STEPS: ${{ matrix.steps }}
+      - run: bash .ci/run ${{ matrix.steps }}
       - uses: ./.github/actions/keep-traces
         if: failure() || cancelled()
         with:
