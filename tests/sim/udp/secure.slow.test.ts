@@ -55,14 +55,14 @@ it('keys are added, rotated and revoked by their files, and no message is lost',
   const { world, setKeys, a, b } = await fixture();
   const send = stream(world, a, b);
   setKeys('b', 'b', 'a', 'a2');
-  expect(send(1100)).toBeGreaterThan(40);
+  expect(send(2200)).toBeGreaterThan(80);
   setKeys('a', 'a2', 'b');
-  expect(send(1100)).toBeGreaterThan(53);
+  expect(send(2200)).toBeGreaterThan(106);
   setKeys('b', 'b', 'a2');
-  expect(send(1100)).toBeGreaterThan(53);
+  expect(send(2200)).toBeGreaterThan(106);
   expect([a.errors, b.errors]).toEqual([[], []]);
   setKeys('b', 'b');
-  send(1100);
+  send(2200);
   expect(send(1100)).toBe(0);
   expect(b.errors).toEqual([expect.stringContaining("the peer's key is revoked: key=a2 ")]);
   expect(b.valuesOf(SECURITY_COUNTER_TYPE_ID)[0]).toBe(1);

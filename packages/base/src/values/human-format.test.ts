@@ -16,7 +16,7 @@ describe('quantities for people', () => {
     [0, '0 ms'],
     [0.1234, '0.12 ms'],
     [153, '153 ms'],
-    [3200, '3 s'],
+    [3700, '3 s'],
     [90_000, '1.5 min'],
     [7 * 86_400_000, '7 d'],
   ])('formats %d ms as %s', (durationMs, text) => {

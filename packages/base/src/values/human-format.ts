@@ -23,7 +23,7 @@ export function formatDuration(durationMs: number): string {
   if (durationMs < 1000) {
     return `${Number(durationMs.toPrecision(durationMs < 100 ? 2 : 3))} ms`;
   }
-  return formatInLargestUnit(durationMs, LONG_TIME_UNITS) ?? `${Math.round(durationMs / 1000)} s`;
+  return formatInLargestUnit(durationMs, LONG_TIME_UNITS) ?? `${Math.floor(durationMs / 1000)} s`;
 }
 
 function formatInLargestUnit(amount: number, units: Units): string | undefined {
