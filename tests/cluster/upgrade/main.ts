@@ -6,7 +6,7 @@
  * It goes from this build to a test build. With a directory in which the last release is installed as its argument, it
  * starts from that release instead.
  */
-import { deepStrictEqual, match, notStrictEqual } from 'node:assert/strict';
+import { deepStrictEqual, match, notStrictEqual, strictEqual } from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -115,12 +115,14 @@ for (const [role, longestMs] of Object.entries(plannedMs)) {
   const outcome = longestMs <= TARGET_MS ? 'meets' : 'misses';
   console.log(`a planned restart of a ${role} ${outcome} the target: maxCallMs=${longestMs} targetMs=${TARGET_MS}`);
 }
+// The workload also repeats ids on purpose. Such a duplicate gets an offset, but is not stored again.
 const acknowledged = [...workload.history.publishes.entries()].filter(
-  ([, { topic, offset }]) => topic === 'endless' && offset !== undefined,
+  ([, { topic, outcome }]) => topic === 'endless' && outcome === 'stored',
 );
 const found = new Set(workload.history.remains['endless']?.messages.map(({ call }) => call));
 const foundCount = acknowledged.filter(([call]) => found.has(call)).length;
 console.log(`in the topic without retention: acknowledged=${acknowledged.length} found=${foundCount}`);
+strictEqual(foundCount, acknowledged.length);
 console.log(`publishes=${workload.confirmedCount} probes=${probes.stdout.split('\n').length - 1}\n1 passed, 0 failed`);
 process.exit(0);
 
