@@ -1,21 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What one round of `--headlines` runs. A job starts its own servers, and may measure several figures on them. */
+/** What one round of `--headlines` runs. */
 import { type Contender, javaContender, ours } from '../contenders/contender.ts';
 import { Program, type Values } from '../contenders/program.ts';
-import type { JavaPrograms } from '../java/maven.ts';
 import { touchMemory } from '../run.ts';
 import { WORKLOADS } from '../workloads/all.ts';
 import { syncedCluster } from '../workloads/cluster.ts';
 import { createFixture } from '../workloads/fixture.ts';
 import { FULL, QUICK, type Scale } from '../workloads/scale.ts';
 import type { Workload } from '../workloads/workload.ts';
-
-export interface Durations extends Scale {
-  readonly replicatedWarmUpMs: number;
-  readonly replicatedWindowMs: number;
-  /** For each offered rate. */
-  readonly pacedMs: number;
-}
+import type { Durations, Job } from './job.ts';
+import { ORDINARY_JOBS } from './ordinary.ts';
 
 /** docs/performance.md describes these durations. */
 export const PUBLISHED: Durations = {
@@ -26,6 +20,7 @@ export const PUBLISHED: Durations = {
   replicatedWarmUpMs: 20_000,
   replicatedWindowMs: 2000,
   pacedMs: 4000,
+  pairedRounds: 5,
 };
 
 /** Only shows that each job runs. */
@@ -37,12 +32,8 @@ export const BRIEF: Durations = {
   replicatedWarmUpMs: 1000,
   replicatedWindowMs: 200,
   pacedMs: 300,
+  pairedRounds: 1,
 };
-
-export interface Job {
-  readonly id: string;
-  run(durations: Durations, java: JavaPrograms): Promise<Values>;
-}
 
 /** These workloads use too few new pages after their warm-up for those to matter. */
 const FEW_PAGES = { touchedBytes: 0 };
@@ -65,6 +56,7 @@ const GROUPS: readonly (readonly Job[])[] = [
   ['request.ipc', 'request.nats', 'request.udp'].map(awaitedJob),
   ['replicated.java', 'replicated.raw', 'replicated.typed', 'replicated.nats', 'replicated.topics'].map(awaitedJob),
   ['life.nats', 'life.ours', 'life.etcd'].map(awaitedJob),
+  ORDINARY_JOBS,
 ];
 
 /** Every other round runs each group backwards, so that no side is always first. */

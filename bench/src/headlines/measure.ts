@@ -8,7 +8,8 @@ import type { Values } from '../contenders/program.ts';
 import { type JavaPrograms, prepareJavaPrograms } from '../java/maven.ts';
 import type { Options } from '../options.ts';
 import { describeHardware, describeMachine } from '../report/machine.ts';
-import { BRIEF, type Durations, type Job, jobsOfRound, PUBLISHED } from './jobs.ts';
+import type { Job } from './job.ts';
+import { BRIEF, jobsOfRound, PUBLISHED } from './jobs.ts';
 import { checkOrigins, type Origin, RECORD_PATH, readRecord, valuesOf, writeRecord } from './record.ts';
 
 /** With `--record`, it measures only what the record does not have yet. @returns 1 if a job has failed. */
@@ -29,7 +30,7 @@ export async function measureHeadlines(root: string, { isQuick, isRecorded, only
       if (isRecorded) {
         checkOrigins([...record, start]);
       }
-      const values = await runJob(job, round, isQuick ? BRIEF : PUBLISHED, java);
+      const values = await runJob(job, round, () => job.run(isQuick ? BRIEF : PUBLISHED, java, root));
       status = values === undefined ? 1 : status;
       if (isRecorded) {
         record.push({ ...start, values });
@@ -41,10 +42,10 @@ export async function measureHeadlines(root: string, { isQuick, isRecorded, only
 }
 
 /** Prints the values or the failure. @returns undefined if the job has failed. */
-async function runJob(job: Job, round: number, durations: Durations, java: JavaPrograms): Promise<Values | undefined> {
+async function runJob(job: Job, round: number, run: () => Promise<Values>): Promise<Values | undefined> {
   const startMs = performance.now();
   try {
-    const measured = Object.entries(await job.run(durations, java));
+    const measured = Object.entries(await run());
     const values = measured.map(([name, value]) => [name, Number(value.toPrecision(4))] as const);
     const seconds = Math.round((performance.now() - startMs) / 1000);
     console.log(`round=${round} ${job.id} (${seconds} s) ${values.map((pair) => pair.join('=')).join(' ')}`);

@@ -3,13 +3,19 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AGAINST_JAVA, AGAINST_NATS, COLD_START, compare, LIFE_CYCLE } from './figures.ts';
 import { jobsOfRound } from './jobs.ts';
+import { ORDINARY } from './ordinary.ts';
 import { publishedFiles } from './publish.ts';
 import { type Measurement, readRecord } from './record.ts';
 
 const ROOT = join(__dirname, '..', '..', '..');
 const FIGURES = [AGAINST_JAVA, AGAINST_NATS, COLD_START].flatMap((figures) => Object.values(figures));
 const TAILS = [200, 1000].flatMap((perSecond) => ['p50Ms', 'p99Ms', 'memoryMib'].map((name) => `${name}.${perSecond}`));
-const NAMES = [...FIGURES.map(({ value }) => value), ...Object.keys(LIFE_CYCLE), ...TAILS];
+const NAMES = [
+  ...Object.values(ORDINARY).flatMap(({ values }) => Object.values(values)),
+  ...FIGURES.map(({ value }) => value),
+  ...Object.keys(LIFE_CYCLE),
+  ...TAILS,
+];
 const ORIGIN = { commit: 'a', isDirty: false, isQuick: false, machine: 'm', versions: 'v', date: 'd' };
 
 /** Each of our values is the number of its round, and each value of a peer is 6. */
@@ -19,7 +25,7 @@ const RECORD: readonly Measurement[] = [1, 2, 3, 4, 5].flatMap((round) =>
     round,
     job: id,
     values: {
-      ...Object.fromEntries(NAMES.map((name) => [name, /java|nats/.test(id) ? 6 : round])),
+      ...Object.fromEntries(NAMES.map((name) => [name, /java|nats|tcp/.test(id + name) ? 6 : round])),
       sustainedRate: id === 'replicated.typed' && round === 2 ? 200 : 1000,
     },
   })),
@@ -36,7 +42,8 @@ describe('the published figures', () => {
   });
 
   it('are medians with their ranges', () => {
-    expect(pageOf(RECORD)).toContain('| request over IPC | µs | 3 (1–5) | 6 (6–6) |');
+    expect(pageOf(RECORD)).toContain('| awaited request over IPC | µs | 3 (1–5) | 6 (6–6) |');
+    expect(pageOf(RECORD)).toContain('mixed sizes | MB/s | 3 (1–5) | 6 (6–6) | 6 (6–6) | 6 (6–6) |');
   });
 
   it('count a lower throughput as worse, and a lower latency as better', () => {
@@ -57,8 +64,8 @@ describe('the published figures', () => {
     );
   });
 
-  it('name a run that failed and was repeated', () => {
-    expect(pageOf([{ ...FIRST, values: undefined }, ...RECORD])).toContain('repeated: `ipc-rate.ours`');
+  it('use the repetition of a run that failed', () => {
+    expect(pageOf([{ ...FIRST, values: undefined }, ...RECORD])).toBe(pageOf(RECORD));
   });
 
   it.each([

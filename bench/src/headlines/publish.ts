@@ -2,6 +2,7 @@
 /** `npm run bench -- --docs`: generates the figures of docs/performance.md and the README's charts from the record. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { System } from '../paired/workloads.ts';
 import { OFFERED_RATES } from '../programs/tail/offered-rates.ts';
 import type { Summary } from '../report/samples.ts';
 import { markdownTable } from '../report/table.ts';
@@ -17,6 +18,7 @@ import {
   summaryOf,
   withTails,
 } from './figures.ts';
+import { ORDINARY, ORDINARY_COLUMNS, type OrdinaryFigure } from './ordinary.ts';
 import { ratioChart } from './ratio-chart.ts';
 import { checkOrigins, type Measurement, readRecord, roundsOf } from './record.ts';
 import { type Curve, curvesOf, tailChart } from './tail-curves.ts';
@@ -45,7 +47,8 @@ export function publishedFiles(root: string, record: readonly Measurement[]): Re
   const [java, nats] = [rowsOf(AGAINST_JAVA), rowsOf(AGAINST_NATS)];
   const method = `medians of ${Math.max(...record.map(({ round }) => round))} alternating rounds`;
   const parts = {
-    summary: `${headlineText(record)}\n\n${originOf(record, method)}`,
+    summary: originOf(record, method),
+    ordinary: ordinaryTable(record),
     java: tableOf('Java Aeron', java),
     nats: tableOf('NATS', nats),
     tail: tailTable(curvesOf(record)),
@@ -67,33 +70,39 @@ export function publishedFiles(root: string, record: readonly Measurement[]): Re
   };
 }
 
-/** The sentences give figures and no judgement, so they are true whichever side is ahead. */
-function headlineText(record: readonly Measurement[]): string {
-  const times = (figure: Figure): string => `${rounded(compare(record, figure).ratio.median, 2)} times`;
-  const time = (figure: Figure, side: 'ours' | 'peer' = 'ours'): string =>
-    `${rounded(compare(record, figure)[side].median)} ${figure.unit}`;
-  const { ipcRate, udpRate, clusterRate } = AGAINST_JAVA;
-  const { ipc, udp, rawCall, typedCall } = AGAINST_NATS;
+/** The figures on the first screen of the README and of the site. They hold no judgement, whichever side is ahead. */
+function pitchText(record: readonly Measurement[]): string {
+  const { ipcMixed, udpMixed, clusterRate } = ORDINARY;
+  const medianOf = (figure: OrdinaryFigure, system: System): number =>
+    ordinarySummary(record, figure, system)?.median ?? Number.NaN;
+  const times = (figure: OrdinaryFigure, system: System): string =>
+    `${rounded(medianOf(figure, 'ours') / medianOf(figure, system), 2)} times`;
+  const [ipc, udp] = [compare(record, AGAINST_NATS.ipc), compare(record, AGAINST_NATS.udp)];
   return [
-    `This implementation reaches ${times(ipcRate)} the throughput of Java Aeron over shared memory (IPC),`,
-    `${times(udpRate)} over UDP, and ${times(clusterRate)} in a cluster that syncs to disk.`,
-    `Back-to-back requests take ${time(ipc)} over IPC and ${time(udp)} over UDP,`,
-    `against ${time(udp, 'peer')} with NATS.`,
-    `A replicated, synced call takes ${time(rawCall)} with a clustered service and ${time(typedCall)} with a typed one,`,
-    `against ${time(rawCall, 'peer')} for a publish to NATS JetStream.`,
+    'With `await`, default settings and mixed message sizes,',
+    `a stream carries ${rounded(medianOf(ipcMixed, 'ours'))} MB/s over shared memory and ${rounded(medianOf(udpMixed, 'ours'))} MB/s over loopback UDP.`,
+    `That is ${times(ipcMixed, 'tcp')} and ${times(udpMixed, 'tcp')} a TCP socket.`,
+    `An awaited request takes ${rounded(ipc.ours.median)} µs and ${rounded(udp.ours.median)} µs, against ${rounded(udp.peer.median)} µs with NATS.`,
+    `A synced cluster has ${times(clusterRate, 'nats')} the throughput of JetStream.`,
+    `Polled IPC has ${rounded(compare(record, AGAINST_JAVA.ipcRate).ratio.median, 2)} times that of Java Aeron.`,
   ].join(' ');
 }
 
-/** The figures on the first screen of the README and of the site. */
-function pitchText(record: readonly Measurement[]): string {
-  const { ours, ratio } = compare(record, AGAINST_JAVA.ipcRate);
-  const [ipc, udp] = [compare(record, AGAINST_NATS.ipc), compare(record, AGAINST_NATS.udp)];
-  return [
-    `${rounded(ours.median, 2)} million 32-byte messages per second over shared memory,`,
-    `which is ${rounded(ratio.median, 2)} times Java Aeron's throughput.`,
-    `A round trip takes ${rounded(ipc.ours.median)} µs over shared memory and ${rounded(udp.ours.median)} µs over loopback UDP,`,
-    `against ${rounded(udp.peer.median)} µs with NATS.`,
-  ].join(' ');
+function ordinarySummary(
+  record: readonly Measurement[],
+  { job, values }: OrdinaryFigure,
+  system: System,
+): Summary | undefined {
+  const name = values[system];
+  return name === undefined ? undefined : summaryOf(roundsOf(record, job, name));
+}
+
+function ordinaryTable(record: readonly Measurement[]): string {
+  const lines = Object.values(ORDINARY).map((figure) => {
+    const summaries = Object.keys(ORDINARY_COLUMNS).map((system) => ordinarySummary(record, figure, system as System));
+    return [figure.name, figure.unit, ...summaries.map((summary) => (summary === undefined ? '' : cell(summary)))];
+  });
+  return markdownTable(['job', 'unit', ...Object.values(ORDINARY_COLUMNS)], lines);
 }
 
 function withPitch(page: string, text: string): string {
@@ -106,11 +115,9 @@ function withPitch(page: string, text: string): string {
 
 function originOf(record: readonly Measurement[], method: string): string {
   const { commit, machine, versions } = record[0] as Measurement;
-  const failed = record.filter(({ values }) => values === undefined).map(({ job }) => `\`${job}\``);
   return [
     `All figures are ${method} at commit ${commit}, with their ranges in brackets.`,
     `One machine (${machine}) ran ${versions}.`,
-    ...(failed.length === 0 ? [] : [`These runs failed and were repeated: ${failed.join(', ')}.`]),
   ].join(' ');
 }
 

@@ -23,7 +23,7 @@ export interface Measurement extends Origin {
   readonly round: number;
   readonly job: string;
   readonly date: string;
-  /** Undefined if the job failed. The page shows how often that happened. */
+  /** Undefined if the job failed. */
   readonly values: Values | undefined;
 }
 

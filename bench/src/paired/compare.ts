@@ -38,6 +38,18 @@ export async function comparePaired(root: string, { only, paired, scale }: Optio
 }
 
 async function compare(workload: PlannedWorkload, sides: readonly Side[], rounds: number): Promise<void> {
+  const head = sides.map((side, index): Cell => [side.name, index === 0 ? undefined : 'ratio']);
+  console.log(`\n${lineOf(workload.name, head)}`);
+  await measurePaired(workload, sides, rounds, print);
+}
+
+/** @param onResults gets the rounds of each side, for one size and load. */
+export async function measurePaired(
+  workload: PlannedWorkload,
+  sides: readonly Side[],
+  rounds: number,
+  onResults: (slice: Slice, results: readonly Measures[][]) => void,
+): Promise<void> {
   const { name, sizes, loads = [undefined], warmUpMs, sliceMs, pauseMs } = workload;
   const slices = sizes.flatMap((size) => loads.map((load): Slice => ({ size, load, durationMs: sliceMs })));
   const programs: Program[] = [];
@@ -50,14 +62,8 @@ async function compare(workload: PlannedWorkload, sides: readonly Side[], rounds
     for (const slice of slices) {
       await runRounds(programs, slice, Math.ceil(warmUpMs / sliceMs / slices.length), 0);
     }
-    console.log(
-      `\n${lineOf(
-        name,
-        sides.map((side, index) => [side.name, index === 0 ? undefined : 'ratio']),
-      )}`,
-    );
     for (const slice of slices) {
-      print(slice, await runRounds(programs, slice, rounds, pauseMs));
+      onResults(slice, await runRounds(programs, slice, rounds, pauseMs));
     }
   } finally {
     await Promise.all(programs.map((program) => program.stop()));
