@@ -81,7 +81,7 @@ function pitchText(record: readonly Measurement[]): string {
   return [
     'With `await`, default settings and mixed message sizes,',
     `a stream carries ${rounded(medianOf(ipcMixed, 'ours'))} MB/s over shared memory and ${rounded(medianOf(udpMixed, 'ours'))} MB/s over loopback UDP.`,
-    `That is ${times(ipcMixed, 'tcp')} and ${times(udpMixed, 'tcp')} a TCP socket.`,
+    `A TCP socket carries ${rounded(medianOf(udpMixed, 'tcp'))} MB/s.`,
     `An awaited request takes ${rounded(ipc.ours.median)} µs and ${rounded(udp.ours.median)} µs, against ${rounded(udp.peer.median)} µs with NATS.`,
     `A synced cluster has ${times(clusterRate, 'nats')} the throughput of JetStream.`,
     `Polled IPC has ${rounded(compare(record, AGAINST_JAVA.ipcRate).ratio.median, 2)} times that of Java Aeron.`,
