@@ -21,8 +21,8 @@ const PACKAGES = readPackages(ROOT).map(({ directory }) => basename(directory));
 const NO_PRODUCT = /\.test\.ts$|\/(testing|fixtures|generated|conformance)\//;
 /** What a tool prints is no error of a server. */
 const NEEDS_NO_PROOF = /\/(bin|tools?)\/|\/start-rejections\.ts$/;
-/** These fields are help texts. */
-const HELP_FIELDS = ['doc', 'description', 'examples'];
+/** These fields and tables are help texts. */
+const HELP_FIELDS = ['doc', 'description', 'examples', 'ERROR_CODES'];
 /** The first three tools take a directory before the command. Without it, the line does not work as it is printed. */
 const COMMAND =
   /\b(?:(cluster-tool|archive-tool|aeron-typed) \S+(?: ([a-z-]+))?|(aeron-(?:topics|cluster|key)|driver-tool) ([a-z][a-z-]*))/g;
@@ -54,7 +54,7 @@ interface Mention {
 }
 
 function mentionsIn(node: ts.Node): Mention[] {
-  if (ts.isPropertyAssignment(node) && HELP_FIELDS.includes(node.name.getText())) {
+  if ((ts.isPropertyAssignment(node) || ts.isVariableDeclaration(node)) && HELP_FIELDS.includes(node.name.getText())) {
     return [];
   }
   const text = textOf(node);

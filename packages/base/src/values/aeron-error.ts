@@ -69,7 +69,7 @@ export const ERROR_CODES = {
     'A snapshot failed. The log and earlier snapshots remain valid. Fix the cause, and take another snapshot.',
   ),
   SNAPSHOT_UNUSABLE: error(
-    'A snapshot is incomplete or of the wrong type. If the member does not recover automatically, run `cluster-tool invalidate-latest-snapshot`.',
+    'A snapshot is incomplete or of the wrong type. If the member does not recover automatically, run `cluster-tool CLUSTER_DIR invalidate-latest-snapshot`.',
   ),
   AUTHENTICATION_REJECTED: error("The cluster rejected this client's credentials."),
   CHANNEL_ENDPOINT: error(
