@@ -17,6 +17,7 @@ function inlinePartsOf(page: string) {
 export function linksOf(page: string): string[] {
   return inlinePartsOf(page)
     .flatMap((part) => part.attrGet('href') ?? part.attrGet('src') ?? [])
+    .map(String)
     .filter((link) => !ELSEWHERE.test(link));
 }
 
