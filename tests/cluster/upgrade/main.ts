@@ -115,7 +115,7 @@ for (const [role, longestMs] of Object.entries(plannedMs)) {
   const outcome = longestMs <= TARGET_MS ? 'meets' : 'misses';
   console.log(`a planned restart of a ${role} ${outcome} the target: maxCallMs=${longestMs} targetMs=${TARGET_MS}`);
 }
-// The workload also repeats ids on purpose. Such a duplicate gets an offset, but is not stored again.
+// Count only stored messages. The workload also repeats message ids, and the server drops those as duplicates.
 const acknowledged = [...workload.history.publishes.entries()].filter(
   ([, { topic, outcome }]) => topic === 'endless' && outcome === 'stored',
 );

@@ -66,7 +66,8 @@ export function readCounter<T>(
       throw error;
     }
   }
-  // Java's driver sets the registration id only after it has allocated the counter, so this may still be the same one.
+  // A changed registration id usually means that the counter was reused. But Java's driver first publishes a counter
+  // with the id 0, and then sets the real id. That is still the same counter, so read it again.
   const hasGainedId = registrationId === 0 && counters.getRoundedRegistrationId(counterId) !== 0;
   return hasGainedId ? readCounter(counters, counterId, read) : undefined;
 }

@@ -54,7 +54,7 @@ type Files = Partial<Record<'peers' | 'jwks' | 'revoked', string | Buffer>>;
 interface Gateway {
   readonly tokens: Tokens;
   /** Changes files, and lets the gateway read them. */
-  change(files: Files): void;
+  change(files: Files, checkCount?: number): void;
   /** The caller, or the reason for the rejection. The gateway keeps reading its files meanwhile. */
   outcomeOf(token: string | undefined, bearer?: ReturnType<typeof newBearer>): Promise<string>;
 }
@@ -76,10 +76,11 @@ async function withGateway(
     const provider = files.jwks && { jwks: pathOf('jwks'), issuer: ISSUER, audience: 'shop', claim };
     const paths = { peersFile: pathOf('peers'), revokedFile: pathOf('revoked') };
     const tokens = new Tokens({ provider, ...paths, ...config } as GatewayConfig, () => undefined);
-    const change = (changes: Files): void => {
+    const change = (changes: Files, checkCount = 2): void => {
       write(changes);
-      tokens.check();
-      tokens.check();
+      for (let count = 0; count < checkCount; count++) {
+        tokens.check();
+      }
     };
     const outcomeOf: Gateway['outcomeOf'] = async (token, bearer = newBearer()) => {
       const decision = tokens.admit(bearer, token).then(
@@ -181,6 +182,18 @@ describe('the token of a key', () => {
         return [...bearer.reasons];
       });
       expect(reasons).toEqual([[], [expect.stringContaining('the token has expired')]]);
+    }));
+
+  it('is admitted although its key was added only a moment ago', () =>
+    withGateway({ peers: newPeer({ name: 'audit' }).line }, async ({ tokens, change }) => {
+      change({ peers: billing.line }, 0);
+      const admitted = tokens.admit(newBearer(), billing.token).catch((error) => error);
+      // Each check comes only after the token has been verified with the keys that are known by then.
+      for (let count = 0; count < 3; count++) {
+        await sleep(50);
+        tokens.check();
+      }
+      expect(await admitted).toMatchObject({ caller: 'billing' });
     }));
 
   it('stays revoked if the file is emptied, until the file has an empty line', () =>

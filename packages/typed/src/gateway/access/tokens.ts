@@ -101,7 +101,7 @@ export class Tokens {
   #awaitingKeysCount = 0;
   /** Resumes the verifications that wait for `check` to reload the files. */
   readonly #fileReloadWaiters: (() => void)[] = [];
-  /** Those of them that the next `check` resumes in any case. */
+  /** Resumes the verifications that have waited for one `check` already, while a key file was changing. */
   readonly #settlingWaiters: (() => void)[] = [];
   /** The cluster name in the member's key file or, if the member has no key, in the peers file as first loaded. */
   #cluster: string | undefined;
@@ -189,7 +189,8 @@ export class Tokens {
     if (this.#peers?.check(this.#onError) || hasNewProviderKeys) {
       this.#cache = new Map();
     }
-    // A token may have a key that was just added, so it waits for one more check while a change is settling.
+    // A changed key file applies only at the second check that sees it. Until then, a token with an unknown key waits,
+    // because the change may add that key. It waits only one more check, in case the file keeps changing.
     const ready = this.#settlingWaiters.splice(0);
     const isSettling = this.#peers?.isSettling || this.#providerKeys?.isSettling?.();
     (isSettling ? this.#settlingWaiters : ready).push(...this.#fileReloadWaiters.splice(0));
