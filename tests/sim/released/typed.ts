@@ -192,7 +192,7 @@ const TOPIC_SERVER: Workload = {
           await collect(topic.read({ end: 'now', ignoreDelays: true }), ({ value }) => value),
           range(31),
         );
-        assert.equal((await topic.publish(0, { id: 'id 0' })).offset, 0);
+        assert.equal((await topic.publish(0, { id: 'id 0', key: 'key 0' })).offset, 0);
         assert.deepEqual(await collect(topic.consume('reader'), ({ value }) => value, 1), [11]);
         await topic.publish(31);
         // An application may raise the retention that an application has set.
