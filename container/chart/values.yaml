@@ -4,7 +4,7 @@
 replicas: 3
 
 # It needs node and cluster-tool on its PATH.
-image: aeron-cluster:0.4.0
+image: aeron-cluster:0.5.0
 imagePullSecrets: []
 
 # Starts one member. MEMBER_SELF, MEMBER_DIRECTORY and MEMBER_HEALTH are the options self, directory and health of `serve`.
