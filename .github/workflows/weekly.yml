@@ -33,7 +33,7 @@ jobs:
           cache-dependency-path: tests/interop/go/go.sum
       - run: sudo -E env "PATH=$PATH" apt-get update
       # For the benchmarks.
-      - run: go install github.com/nats-io/nats-server/v2@v2.15.3
+      - run: go install github.com/nats-io/nats-server/v2@v2.15.4
       - run: sudo -E env "PATH=$PATH" apt-get install --yes etcd-server
       # For the step `platforms`.
       - run: sudo -E env "PATH=$PATH" apt-get install --yes wine wine64 qemu-user libc6-arm64-cross libstdc++6-arm64-cross

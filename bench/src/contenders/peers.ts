@@ -31,7 +31,7 @@ const PROGRAM = join(dirname(fileURLToPath(import.meta.url)), 'peer.js');
 /** @returns the reason why it can't be measured here, or undefined. */
 export function missingPeer(peer: PeerName): string | undefined {
   if (peer === 'NATS' && spawnSync('nats-server', ['--version']).status !== 0) {
-    return 'nats-server is not on the PATH (go install github.com/nats-io/nats-server/v2@v2.15.3)';
+    return 'nats-server is not on the PATH (go install github.com/nats-io/nats-server/v2@v2.15.4)';
   }
   if (peer !== 'zeromq.js') {
     return undefined;

@@ -42,6 +42,11 @@ describe('frozen copies', () => {
     expect(roundTrip(frozenCopy(value))).toEqual(value);
   });
 
+  it('keep the keys that newer releases of the MessagePack library reject', () => {
+    const value = { constructor: 'Lotus', prototype: true };
+    expect(roundTrip(frozenCopy(value))).toEqual(value);
+  });
+
   it('keep dates, also the earliest and the latest', () => {
     const value = [0, -1, 1, 1e12 + 1, -1e12 - 999, 8.64e15, -8.64e15].map((timeMs) => new Date(timeMs));
     expect(roundTrip(frozenCopy(value))).toEqual(value);
