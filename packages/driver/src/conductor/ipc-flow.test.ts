@@ -55,6 +55,18 @@ describe('IpcFlow', () => {
     expect(flow.joinPosition()).toBe(8192);
   });
 
+  it('starts a subscriber after what the others have read since the last update', () => {
+    const { log, flow, subscribe } = ipcFlowFixture();
+    const only = subscribe();
+    flow.update();
+    log.publishToPosition(8192);
+    only.set(4096);
+    expect(flow.joinPosition()).toBe(4096);
+    only.set(8192);
+    flow.removeSubscriber(only);
+    expect(flow.joinPosition()).toBe(8192);
+  });
+
   it('reduces the limit to the consumed position after the last subscriber, and zeroes the log up to there', () => {
     const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
     const only = subscribe();

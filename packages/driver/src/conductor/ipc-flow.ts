@@ -86,7 +86,7 @@ export class IpcFlow extends PublisherFlow {
 
   /** A new subscriber starts at the position of the slowest subscriber. */
   override joinPosition(): number {
-    return this.slowestPositionCappedAt(this.consumedPosition);
+    return this.sampleJoinPosition(this.consumedPosition);
   }
 
   override neededPosition(): number {

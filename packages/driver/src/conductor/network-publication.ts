@@ -52,6 +52,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
       ...publisherFlowFields(fields),
       senderPosition: counters.senderPosition,
       state,
+      spiesSimulateConnection: fields.params.spiesSimulateConnection,
     });
     super(fields, flow, dependencies);
     this.endpoint = fields.endpoint;

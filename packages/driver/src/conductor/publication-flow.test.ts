@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { FRAME, publicationFlowFixture, WINDOW } from '../testing/flow-fixtures.ts';
 import { type IpcLog, TERM_LENGTH } from '../testing/ipc-log.ts';
 
@@ -138,6 +139,30 @@ describe('PublicationFlow', () => {
     expect(state.hasSpies).toBe(false);
   });
 
+  it('gives the sender the last position of a spy that leaves beside a slower one', () => {
+    const { log, flow, state } = publicationFlowFixture();
+    const [slow, fast] = [log.newCounter(), log.newCounter()];
+    flow.addSubscriber(slow);
+    flow.addSubscriber(fast);
+    log.publishToPosition(8 * FRAME);
+    fast.set(6 * FRAME);
+    flow.removeSubscriber(fast);
+    flow.update(true);
+    expect(state.maxSpyPosition).toBe(6 * FRAME);
+  });
+
+  it.each([
+    [true, 6 * FRAME],
+    [false, 0],
+  ])('starts a spy at a present one only if the sender will follow that: ssc=%s', (ssc, expected) => {
+    const { log, flow } = publicationFlowFixture(undefined, TERM_LENGTH, ssc);
+    const spy = log.newCounter();
+    flow.addSubscriber(spy);
+    log.publishToPosition(8 * FRAME);
+    spy.set(6 * FRAME);
+    expect(flow.joinPosition()).toBe(expected);
+  });
+
   it('reduces the limit only if it is ahead of the sender', () => {
     const { flow, senderPosition, publisherLimit } = publicationFlowFixture();
     expect(flow.update(false)).toBe(0);
@@ -149,7 +174,7 @@ describe('PublicationFlow', () => {
   });
 
   it.each([1, 2, 3, 4])('never lets the publisher write to memory that is not zeroed (seed %d)', (seed) => {
-    const random = new SeededRandom(seed);
+    const random = new SeededRandom(seedOf(seed));
     const { log, flow, senderPosition, publisherLimit } = publicationFlowFixture();
     const spies = [log.newCounter(), log.newCounter()];
     for (const spy of spies) {

@@ -20,12 +20,14 @@ export interface PublicationFlowFields extends PublisherFlowFields {
   /** The `snd-pos` counter, which the sender writes. */
   readonly senderPosition: AtomicCounter;
   readonly state: SharedPublicationState;
+  readonly spiesSimulateConnection?: boolean;
 }
 
 /** @source aeron-driver/NetworkPublication (updatePublisherPositionAndLimit) */
 export class PublicationFlow extends PublisherFlow {
   private readonly senderPosition: AtomicCounter;
   private readonly state: SharedPublicationState;
+  private readonly spiesSimulateConnection: boolean;
   /** The last seen position of the sender. */
   private readonly sentPosition = new Int64Cell();
   private maxSpyPosition: number;
@@ -36,6 +38,7 @@ export class PublicationFlow extends PublisherFlow {
     const start = this.producers.value;
     this.senderPosition = fields.senderPosition;
     this.state = fields.state;
+    this.spiesSimulateConnection = fields.spiesSimulateConnection ?? false;
     this.sentPosition.value = start;
     this.maxSpyPosition = start;
     fields.state.maxSpyPosition = start;
@@ -51,9 +54,15 @@ export class PublicationFlow extends PublisherFlow {
     return this.state.hasEnoughReceivers ? this.senderPosition.get() : this.producers.value;
   }
 
-  /** A new spy starts at the sender, or where an earlier spy stopped, unless a present one is still before that. */
+  /**
+   * A new spy starts at the sender, or where an earlier spy stopped, unless a present one is still before that. If the
+   * sender only follows the spies, it may not have caught up with them yet.
+   */
   override joinPosition(): number {
-    return Math.max(this.senderPosition.get(), this.slowestPositionCappedAt(this.departedSpyPosition));
+    const position = this.sampleJoinPosition(this.departedSpyPosition);
+    const followsSpies = this.spiesSimulateConnection && !this.state.hasEnoughReceivers;
+    const limit = followsSpies ? position : Math.max(this.departedSpyPosition, this.departedPosition);
+    return Math.max(this.senderPosition.get(), Math.min(position, limit));
   }
 
   override neededPosition(): number {
@@ -74,7 +83,7 @@ export class PublicationFlow extends PublisherFlow {
     }
     this.slowest = sentPosition;
     if (this.hasSubscribers) {
-      this.fastest = sentPosition;
+      this.fastest = Math.max(sentPosition, this.departedSpyPosition);
       this.scanSubscribers();
       this.updateMaxSpyPosition();
     }

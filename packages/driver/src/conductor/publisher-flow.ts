@@ -7,7 +7,7 @@
  * @hot
  */
 
-import { indexByPosition, ProducerPosition, scanTermBlock, TermCleaner } from '@aeron/codecs/internal';
+import { FRAME_ALIGNMENT, indexByPosition, ProducerPosition, scanTermBlock, TermCleaner } from '@aeron/codecs/internal';
 import {
   AeronError,
   type AtomicBuffer,
@@ -181,6 +181,20 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
     const position = Math.min(this.departedPosition, this.producers.value);
     this.departedPosition = 0;
     return position;
+  }
+
+  /**
+   * @cold Returns where the slowest subscriber is now, or without a subscriber, where the furthest one stopped. The
+   * last update may be old, because reading does not wake the conductor.
+   *
+   * @param furthest the furthest position that the updates have seen.
+   */
+  protected sampleJoinPosition(furthest: number): number {
+    const end = this.samplePublisherPosition();
+    const position = this.hasSubscribers
+      ? this.slowestPositionCappedAt(end)
+      : Math.max(furthest, Math.min(this.departedPosition, end));
+    return position - (position % FRAME_ALIGNMENT);
   }
 
   /** The end of the term's complete messages after `position`. Used if all subscribers are untethered and resting. */

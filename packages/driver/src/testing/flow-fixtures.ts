@@ -52,7 +52,11 @@ export function ipcFlowFixture(start?: IpcLog['start'], reservation?: LogReserva
   return { log, flow, publisherPosition, publisherLimit, subscribe };
 }
 
-export function publicationFlowFixture(start?: IpcLog['start'], termLength = TERM_LENGTH) {
+export function publicationFlowFixture(
+  start?: IpcLog['start'],
+  termLength = TERM_LENGTH,
+  spiesSimulateConnection = false,
+) {
   const log = new IpcLog(start, false, termLength);
   const publisherPosition = log.newCounter();
   const publisherLimit = log.newCounter();
@@ -66,6 +70,7 @@ export function publicationFlowFixture(start?: IpcLog['start'], termLength = TER
     publisherLimit,
     senderPosition,
     state,
+    spiesSimulateConnection,
   });
   return { log, flow, publisherPosition, publisherLimit, senderPosition, state };
 }
