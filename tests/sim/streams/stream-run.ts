@@ -27,6 +27,8 @@ interface Publisher {
   acceptedCount: number;
   /** The number after the furthest message that any reader has got. */
   readCount: number;
+  /** How much of the stream had reached the readers' driver when the successor started. The rest overlaps with that. */
+  arrivedPosition: number;
 }
 
 interface Reader {
@@ -95,6 +97,7 @@ export class StreamRun {
       await this.#fixture.advance(20);
       operation.isKilled ? old.kill() : old.publication.close();
       await this.#startPublisher();
+      old.arrivedPosition = this.#arrivedPositionOf(old);
     } else if (reader !== undefined && operation.kind === 'read') {
       await this.#read(reader, operation.count);
     } else if (reader !== undefined) {
@@ -117,8 +120,18 @@ export class StreamRun {
       platform.crash();
     };
     const publication = await fixture.settle(aeron.addExclusivePublication(this.#channels.publisher, 1));
-    this.#publishers.push({ publication, kill, lengths: [], acceptedCount: 0, readCount: 0 });
+    this.#publishers.push({ publication, kill, lengths: [], acceptedCount: 0, readCount: 0, arrivedPosition: 0 });
     await fixture.advance(30, 3);
+  }
+
+  /** Over UDP, a closed publication still sends what a slow reader has held back. Nothing orders two senders. */
+  #arrivedPositionOf({ publication }: Publisher): number {
+    let position = this.#channels === MEDIA.udp ? 0 : Number.POSITIVE_INFINITY;
+    this.#aeron.countersReader.forEach((value, _counterId, label) => {
+      const [name, , sessionId] = label.split(' ');
+      position = name === 'rcv-pos:' && Number(sessionId) === publication.sessionId ? value : position;
+    });
+    return position;
   }
 
   #publish(length: number): void {
@@ -173,7 +186,7 @@ export class StreamRun {
     return readCount;
   }
 
-  #onMessage(reader: Reader, { data }: Message): void {
+  #onMessage(reader: Reader, { data, position }: Message): void {
     const [index, number] = [data.readInt32LE(0), data.readInt32LE(4)];
     const publisher = this.#publishers[index];
     const length = publisher?.lengths[number];
@@ -184,9 +197,10 @@ export class StreamRun {
     const next = reader.next.get(publisher) ?? { number: 0, isExact: false };
     this.#check(number >= next.number, 'a message was delivered again');
     this.#check(reader.isLatest || !next.isExact || number <= next.number, 'a message was skipped');
-    this.#check(!reader.isLatest || index >= reader.newestPublisherIndex, 'latest went back to an ended publisher');
+    const isReplaced = index < reader.newestPublisherIndex && position <= publisher.arrivedPosition;
+    this.#check(!reader.isLatest || !isReplaced, 'latest went back to an ended publisher');
     reader.next.set(publisher, { number: number + 1, isExact: true });
-    reader.newestPublisherIndex = index;
+    reader.newestPublisherIndex = Math.max(reader.newestPublisherIndex, index);
     publisher.readCount = Math.max(publisher.readCount, number + 1);
   }
 
