@@ -3,10 +3,12 @@
  * CnC files that are missing, truncated, corrupt, of another version, or left by a dead driver. Clients and drivers
  * must reject each with a typed error that names file and value, and never crash.
  */
+
 import { copyFileSync, existsSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Aeron, DriverDirectory } from '@aeron/client';
 import { type AeronError, isAeronError } from '@aeron/core';
+import { seedOf } from '../support/seed.ts';
 import { SystemFixture, stopDriver, withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
@@ -143,7 +145,7 @@ describe('a client', () => {
 
   it('fails only with typed errors, for any content of the file', async () => {
     for (let seed = 1; seed <= RANDOM_FILES; seed++) {
-      const { directory } = corrupt((path) => scramble(path, seed));
+      const { directory } = corrupt((path) => scramble(path, seedOf(seed)));
       const error = await connectError(directory, 20);
       expect(['CNC_CORRUPT', 'CNC_VERSION', 'DRIVER_TIMEOUT', 'CONFIGURATION']).toContain(error.code);
     }

@@ -65,8 +65,8 @@ export const CI_STEPS = [
 
 /**
  * It runs each script that the workflows and the README name, but only one step each of `explore` and `weekly`. All
- * seeds are fixed, except for some seconds of fuzzing, and no step fails for a speed target. Together the steps may
- * take 90 minutes on two cores.
+ * seeds are fixed, except for the models and some seconds of fuzzing, and no step fails for a speed target. Together
+ * the steps may take 90 minutes on two cores.
  */
 export const RELEASE_STEPS = [
   ...CI_STEPS,
@@ -81,6 +81,7 @@ export const RELEASE_STEPS = [
   // Both runs take hours. One step of each shows that they still start.
   step('explore', 'npm run explore -- --minutes 0.1 fuzz', 4),
   step('weekly', 'npm run weekly -- readme', 6),
+  step('models', 'npm run models -- --minutes 2', 5),
   step('cluster-demo', 'npm start -- cluster', 3),
   step('topics-demo', 'npm start -- topics', 3),
   step('recovery', `${WEEKLY_TESTS} backup-seed lost-majority --selectProjects cluster`, 6),
@@ -129,6 +130,7 @@ export function explorationSteps(totalMinutes, names) {
 export const WEEKLY_STEPS = [
   ['all-unit', `${ALL_VARIANTS} AERON_SIM_SEED=${randomInt(2 ** 30)} npm test -- --selectProjects unit`],
   ...inParts(3, 'all-sim', `${ALL_VARIANTS} npm test -- --selectProjects sim`),
+  ['models', 'npm run models -- --minutes 20'],
   ['allocation', 'npm test -- --selectProjects allocation'],
   ...inParts(2, 'all-system', `${ALL_VARIANTS} npm test -- --selectProjects system`),
   // Some of these tests measure throughput, or load both cores with the shipped timeouts. So each file runs alone.

@@ -21,7 +21,7 @@ type Values = Readonly<Record<string, Value>>;
 
 const MODULES: Readonly<Record<string, unknown>> = { ...cluster, ...cnc, ...command, ...protocol, ...status };
 const LAYOUTS = TABLES.flatMap((table) => layoutsOf(table.exports)).filter((layout) => layout.kind === 'message');
-const PARAMETERS = { seed: 20, numRuns: 25 };
+const PARAMETERS = { numRuns: 25 };
 const FILLER = 0x5a;
 
 function rowOf(layout: MessageLayout): Row {

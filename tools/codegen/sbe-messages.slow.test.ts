@@ -23,7 +23,7 @@ interface Writable extends SbeFlyweight {
   set(values: Values): this;
 }
 
-const PARAMETERS = { seed: 20, numRuns: 25 };
+const PARAMETERS = { numRuns: 25 };
 const FILLER = 0x5a;
 const CAPACITY = 65536;
 const UNTOUCHED = Buffer.alloc(CAPACITY, FILLER);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `decode` either rejects random bytes with INVALID_MESSAGE, or returns values that `encode` accepts. */
+
 import * as fc from 'fast-check';
 import { AtomicBuffer } from '../../packages/codecs/src/sbe.ts';
 import { SeededRandom } from '../../packages/core/src/platform/sim/seeded-random.ts';
 import { readSchema } from '../../packages/sbe/src/schema/schema.ts';
 import { loadMessages, type MessageClass } from '../../tests/interop/sbe/load-code.ts';
 import { randomSchema } from '../../tests/interop/sbe/random-schema.ts';
+import { seedOf } from '../../tests/support/seed.ts';
 import { variants } from '../../tests/support/variants.ts';
 import { valuesOf } from './sbe-values.ts';
 
@@ -28,8 +30,9 @@ function checkSymmetry(Message: MessageClass, bytes: Uint8Array, schemaVersion: 
 
 // With seeds 24 and 45, all members of an optional composite read as empty, although their bytes are not null values.
 it.each(variants(SEEDS, (seed) => seed <= 8 || seed === 24 || seed === 45))(
-  'encode accepts all that decode returns: seed %d',
-  async (seed) => {
+  'encode accepts all that decode returns: run %d',
+  async (runNumber) => {
+    const seed = seedOf(runNumber);
     const file = { path: 'trial.xml', text: randomSchema(seed, true) };
     const { schema, messages, definitions } = readSchema(file, () => file, 'bigint');
     const writers = loadMessages(file.text);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Code that writes an earlier version gives the bytes of the code that was generated from that version's schema. */
+
 import * as fc from 'fast-check';
 import { AtomicBuffer } from '../../packages/codecs/src/sbe.ts';
 import { readSchema } from '../../packages/sbe/src/schema/schema.ts';
 import { earlierSchema } from '../../tests/interop/sbe/earlier-schema.ts';
 import { loadMessages, type MessageClass } from '../../tests/interop/sbe/load-code.ts';
 import { EVOLVED_VERSION, randomSchema } from '../../tests/interop/sbe/random-schema.ts';
+import { seedOf } from '../../tests/support/seed.ts';
 import { variants } from '../../tests/support/variants.ts';
 import { valuesOf } from './sbe-values.ts';
 
@@ -15,8 +17,9 @@ const scratch = AtomicBuffer.allocate(1 << 17);
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 it.each(variants(SEEDS, (seed) => seed <= 8))(
-  'each version of a random schema has its own bytes: seed %d',
-  async (seed) => {
+  'each version of a random schema has its own bytes: run %d',
+  async (runNumber) => {
+    const seed = seedOf(runNumber);
     const xml = randomSchema(seed, true);
     const current = loadMessages(xml);
     for (let version = 0; version <= EVOLVED_VERSION; version++) {

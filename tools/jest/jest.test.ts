@@ -29,6 +29,14 @@ describe('the tier of a test file', () => {
   it('must exist', () => expect(() => filter([], 'hourly')).toThrow('tier=hourly'));
 });
 
+it('finds the models, whether they use fast-check or their own generator', () => {
+  const models: string[] = load('./find-models.cjs').findModels(root);
+  const expected = ['tests/sim/streams/model.test.ts', 'packages/cluster/src/state/timers.test.ts'];
+  expect(models).toEqual(expect.arrayContaining(expected));
+  expect(models).not.toContain('tests/sim/streams/contracts.test.ts');
+  expect(models).not.toContain('tests/sim/cluster-nodes/members.test.ts');
+});
+
 it.each([
   ['slow', '1 failed, 3 passed, 4 total'],
   [undefined, '1 failed, 7 passed, 8 total'],

@@ -175,6 +175,16 @@ describe('tidy', () => {
     expect(findingsFor('packages/core/src/a.ts', body)).toEqual(expected);
   });
 
+  it.each([
+    ["import * as fc from 'fast-check';\nawait fc.assert(a, { seed: 1 });", true],
+    ["import * as fc from 'fast-check';\nawait fc.assert(a, { numRuns: 1 });", false],
+    ['for (const seed of [1, 2]) new SeededRandom(seed);', true],
+    ["import { seedOf } from '../support/seed.ts';\nnew SeededRandom(1);", true],
+    ["import { seedOf } from '../support/seed.ts';\nnew SeededRandom(seedOf(1));", false],
+  ])('checks the seed in: %s', (body, isRejected) => {
+    expect(findingsFor('tests/sim/a.test.ts', body).includes('seed')).toBe(isRejected);
+  });
+
   it('reports a long file, and does not reject it', () => {
     const file = parseSource('packages/core/src/a.ts', LICENCE + 'f();\n'.repeat(5000));
     expect(tidy([file])).toMatchObject([{ rule: 'size', advice: true }]);

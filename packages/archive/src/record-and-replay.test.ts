@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Recorder and replayer together, over real log buffers and real files. */
+
 import { closeSync, mkdtempSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { nodePlatform } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../tests/support/seed.ts';
 import { describeUnless, NOT_POSIX } from '../../../tests/support/skips.ts';
 import { StorageFixture, type TestRecording } from './testing/storage-fixture.ts';
 import { type SentFrame, TEST_TERM_LENGTH, type TestStream } from './testing/test-stream.ts';
@@ -23,7 +25,7 @@ const RECORDING: TestRecording = {
 
 let directory: string;
 let fixture: StorageFixture;
-const random = new SeededRandom(1);
+const random = new SeededRandom(seedOf(1));
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'aeron-archive-'));

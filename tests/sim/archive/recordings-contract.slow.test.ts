@@ -127,7 +127,7 @@ it.each([undefined, 40 * 1024, 200 * 1024])(
   async (limit) => {
     await fc.assert(
       fc.asyncProperty(fc.array(operation, { minLength: 1, maxLength: 10, size: 'max' }), (each) => check(each, limit)),
-      { seed: 1, numRuns: 15 },
+      { numRuns: 15 },
     );
   },
 );

@@ -3,9 +3,11 @@
  * Bursts of messages pass the ingress, the log and the egress in batches. Short terms split those batches at random
  * positions.
  */
+
 import type { ClusterClient, ClusteredService } from '@aeron/cluster';
 import { simulate } from '@aeron/cluster/testing';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../support/seed.ts';
 import { variants } from '../../support/variants.ts';
 
 const MESSAGE_COUNT = 1500;
@@ -47,7 +49,7 @@ it.each(variants([1, 2, 3, 4, 5], (seed) => seed === 1))(
   (seed) => {
     const properties = { 'aeron.cluster.log.channel': SHORT_TERMS, 'aeron.cluster.egress.channel': SHORT_TERMS };
     return simulate({ seed, service, properties }, async (cluster) => {
-      const random = new SeededRandom(seed);
+      const random = new SeededRandom(seedOf(seed));
       const clients = [await cluster.connect(), await cluster.connect()];
       await Promise.all(clients.map((client) => expectEchoes(client, random)));
       await cluster.settle();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Some seeds of whole clusters; `npm run sim -- --scenario cluster` runs many. */
 
+import { seedOf } from '../../support/seed.ts';
 import { variants } from '../../support/variants.ts';
 import { runSeed } from '../run-seed.ts';
 
@@ -16,7 +17,7 @@ const ELECTION_SEEDS = variants(
 it('agrees on one log and keeps serving clients, whatever crashes or is partitioned', async () => {
   const actions = new Map<string, number>();
   for (const seed of SEEDS) {
-    const summary = await runSeed('cluster', seed);
+    const summary = await runSeed('cluster', seedOf(seed));
     for (const [name, count] of summary.actions) {
       actions.set(name, (actions.get(name) ?? 0) + count);
     }
@@ -36,7 +37,7 @@ it('agrees on one log and keeps serving clients, whatever crashes or is partitio
 
 it('loses nothing in storms of broken elections', async () => {
   for (const seed of ELECTION_SEEDS) {
-    await runSeed('elections', seed);
+    await runSeed('elections', seedOf(seed));
   }
 });
 

@@ -3,6 +3,7 @@
  * Clusters with members of both kinds. A Java leader may lose entries at such fault rates, as docs/interop.md explains;
  * what must hold is that the cluster recovers, and that members of this implementation apply nothing wrong.
  */
+import { seedOf } from '../../support/seed.ts';
 import { ClusterSimulation } from './cluster-simulation.ts';
 import { JAVA_GENERATIONS } from './java-rules.ts';
 
@@ -15,7 +16,7 @@ it.each(JAVA_GENERATIONS)(
   'recovers with Java %s, and applies nothing wrong on its own members',
   async (javaGeneration) => {
     let weaknessCount = 0;
-    for (let seed = 1; seed <= SEEDS; seed++) {
+    for (let seed = seedOf(1); seed <= seedOf(SEEDS); seed++) {
       const mixture = (seed % MIXTURES) + 1;
       const javaMemberIds = MEMBER_IDS.filter((memberId) => (mixture & (1 << memberId)) !== 0);
       try {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Short rounds of fuzzing. `npm run sim -- --fuzz-minutes N` runs long ones. */
 
+import { seedOf } from '../../support/seed.ts';
 import { variants } from '../../support/variants.ts';
 import { receiverOutcome, senderOutcome } from './expected-counts.ts';
 import { FuzzFailure, fuzzRound } from './fuzz.ts';
 
 const FRAMES_AND_COMMANDS = 50_000;
-const SEEDS = variants([1, 2, 3], (seed) => seed === 1);
+const SEEDS = variants([1, 2, 3], (seed) => seed === 1).map(seedOf);
 
 describe('mutated and random frames and commands', () => {
   it.each(SEEDS)('crash nothing, use bounded memory, and are counted correctly: seed %i', (seed) => {

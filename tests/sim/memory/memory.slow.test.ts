@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A driver with little shared memory. `npm run sim -- --scenario memory` runs more seeds. */
+
 import { Aeron } from '@aeron/client';
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import { readCounters } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
+import { SEED } from '../../support/seed.ts';
 import { runSeed } from '../run-seed.ts';
 import { allowedBytesOf, DIRECTORY, HOST, LimitedDriver, type MemorySizes, MIB } from './limited-driver.ts';
 
-const SEED = Number(process.env.AERON_SIM_SEED ?? 1);
 const UDP = 'aeron:udp?endpoint=127.0.0.1:7000';
 const LONG_IPC = 'aeron:ipc?term-length=16m';
 

@@ -30,7 +30,7 @@ it.each(['ipc', 'spy', 'udp'] as const)(
       await run.run(each);
       expect([...run.violations]).toEqual([]);
     });
-    await fc.assert(property, { seed: 1, numRuns: 40 });
+    await fc.assert(property, { numRuns: 40 });
   },
   120_000,
 );

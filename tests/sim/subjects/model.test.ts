@@ -48,7 +48,7 @@ it.each([
     const property = fc.asyncProperty(operations, fc.nat(1000), async (each, seed) => {
       expect(await new SubjectRun({ media, keepLast, seed }).run(each)).toEqual([]);
     });
-    await fc.assert(property, { seed: 1, numRuns: 30 });
+    await fc.assert(property, { numRuns: 30 });
   },
   300_000,
 );

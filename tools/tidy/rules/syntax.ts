@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Rules on single expressions and classes: needless spreads, lists of packages, properties that nothing awaits, timers
- * that a test can fake, queues in arrays, abort listeners, and classes with too many fields.
+ * Rules on single expressions and classes: needless spreads, lists of packages, properties that nothing awaits, fixed
+ * seeds, timers that a test can fake, queues in arrays, abort listeners, and classes with too many fields.
  */
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
@@ -46,6 +46,12 @@ const CHECKS: readonly Check[] = [
     alsoInTests: true,
     isViolated: (node) =>
       ts.isCallExpression(node) && node.expression.getText() === 'fc.assert' && !ts.isAwaitExpression(node.parent),
+  },
+  {
+    rule: 'seed',
+    message: 'a fixed seed never finds more; leave it to fast-check, or use seedOf of tests/support/seed.ts',
+    alsoInTests: true,
+    isViolated: fixesSeed,
   },
   {
     rule: 'real-time',
@@ -93,6 +99,26 @@ function fieldCount({ members }: ts.ClassLikeDeclaration): number {
   const parameters = members.filter(ts.isConstructorDeclaration).flatMap((member) => [...member.parameters]);
   const parameterFields = parameters.filter((each) => ts.isParameterPropertyDeclaration(each, each.parent));
   return members.filter(ts.isPropertyDeclaration).length + parameterFields.length;
+}
+
+/** The generator's own test needs known values, and the comparison with Java has its own variable. */
+const OWN_SEEDS =
+  /\/(seeded-random|differential\.weekly)\.test\.ts$|^packages\/driver\/src\/(sender|receiver|strategies)\/|^tests\/sim\/udp\//;
+
+/** A test that draws random values must import their seed. That is also how `npm run models` finds it. */
+function fixesSeed(node: ts.Node): boolean {
+  const isOption = ts.isPropertyAssignment(node) && node.name.getText() === 'seed';
+  const isGenerator = ts.isNewExpression(node) && node.expression.getText() === 'SeededRandom';
+  if (!isOption && !isGenerator) {
+    return false;
+  }
+  const { fileName, text } = node.getSourceFile();
+  if (!fileName.endsWith('.test.ts') || OWN_SEEDS.test(fileName)) {
+    return false;
+  }
+  return isOption
+    ? ts.isNumericLiteral(node.initializer) && text.includes("from 'fast-check';\n")
+    : /\(\d+\)$/.test(node.getText()) || !text.includes("/support/seed.ts';\n");
 }
 
 /** Commands and gateways have dedicated processes or threads, as the page of aeron-view has. */

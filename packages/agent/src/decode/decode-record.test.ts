@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import {
   EVENT_TABLES,
   EventCatalogue,
@@ -10,6 +11,7 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { comparable, readValues, sampleValues } from '../testing/event-samples.ts';
 import { decodeRecord } from './decode-record.ts';
 import type { LogEvent } from './log-event.ts';
@@ -172,7 +174,7 @@ describe('a record', () => {
   });
 
   it('with random changes is decoded or rejected as malformed, and never causes another error', () => {
-    const random = new SeededRandom(20);
+    const random = new SeededRandom(seedOf(20));
     const memory = newMemory();
     new EventSource(EVENT_TABLES[0] as EventTable, memory, clock).log('NAK_SENT', {
       address: '10.0.0.1',

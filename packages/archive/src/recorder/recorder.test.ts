@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How the recorder handles the disk: syncs, space, deleted files, errors. */
+
 import { LogBuffers } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom, type SimulatedHost, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { StorageFixture, type StorageFixtureOptions, type TestRecording } from '../testing/storage-fixture.ts';
 import { type SentFrame, TEST_TERM_LENGTH, type TestStream } from '../testing/test-stream.ts';
 import type { RecorderReply } from './recorder-commands.ts';
@@ -44,7 +46,7 @@ function newStream(fixture: StorageFixture, sessionId = 101): TestStream {
 
 /** Publishes and records about `length` bytes, or until the recording stops. */
 function publish(fixture: StorageFixture, stream: TestStream, length: number): SentFrame[] {
-  const random = new SeededRandom(1);
+  const random = new SeededRandom(seedOf(1));
   const frames: SentFrame[] = [];
   const end = stream.position + length;
   while (stream.position < end) {
@@ -75,7 +77,7 @@ it('a recording whose image is gone ends only when it has all frames of the log'
   const fixture = startFixture({ fileSyncLevel: 1 });
   const stream = newStream(fixture);
   fixture.record(stream, RECORDING);
-  stream.offerMany(20_000, new SeededRandom(1));
+  stream.offerMany(20_000, new SeededRandom(seedOf(1)));
   fixture.sendToRecorder({ type: 'drainRecording', recordingId: 3 });
   wait(fixture, 20);
   expect(stream.position).toBeGreaterThan(0);
@@ -282,7 +284,7 @@ describe('one duty cycle with two streams that have eight blocks waiting', () =>
     const recordings = [1, 2].map((recordingId) => {
       const stream = newStream(fixture, recordingId);
       const counter = fixture.record(stream, { ...RECORDING, recordingId });
-      stream.offerMany(8 * BLOCK_LENGTH, new SeededRandom(1));
+      stream.offerMany(8 * BLOCK_LENGTH, new SeededRandom(seedOf(1)));
       return { stream, counter };
     });
     let nowNs = 0;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, type Platform } from '@aeron/core/internal';
 import { SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { Catalog } from './catalog.ts';
 import { CATALOG_FILE_NAME, CATALOG_HEADER_LENGTH, scanCatalog } from './catalog-layout.ts';
 import type { NewRecording } from './recording-descriptor.ts';
@@ -89,7 +91,7 @@ describe('a catalog', () => {
 
   it('finds the same as a search of all entries, after any changes', () => {
     const catalog = open();
-    const random = new SeededRandom(1);
+    const random = new SeededRandom(seedOf(1));
     const someInfo = () => ({
       streamId: random.nextInt(3),
       sessionId: random.nextInt(2),
@@ -204,7 +206,7 @@ describe('corruption of a catalog', () => {
     model.close();
     const intact = platform.files.read(PATH).slice();
     const entries = scanCatalog(new AtomicBuffer(intact)).entries;
-    const random = new SeededRandom(5);
+    const random = new SeededRandom(seedOf(5));
     for (let round = 0; round < 300; round++) {
       platform.files.write(PATH, intact);
       const victim = random.pick(entries);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import type { Platform } from '@aeron/core/internal';
 import { SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { StorageFixture } from '../testing/storage-fixture.ts';
 import { type SentFrame, TEST_TERM_LENGTH } from '../testing/test-stream.ts';
 import { Catalog } from './catalog.ts';
@@ -63,7 +65,7 @@ function recordAndDie(length: number): SentFrame[] {
   const stream = fixture.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId });
   fixture.record(stream, recording);
   const frames: SentFrame[] = [];
-  const random = new SeededRandom(2);
+  const random = new SeededRandom(seedOf(2));
   while (stream.position < length || !crossesPage(frames.at(-1) as SentFrame)) {
     frames.push(...stream.offerMany(1, random));
     fixture.settle();
@@ -340,7 +342,7 @@ describe('the tables of a repair', () => {
     const frames = recordAndDie(20_000);
     const content = platform.files.read(`${DIRECTORY}/0-0.rec`).slice();
     const store = new SegmentStore(platform.files, DIRECTORY);
-    const random = new SeededRandom(3);
+    const random = new SeededRandom(seedOf(3));
     const anyPosition = (): number => (random.chance(0.7) ? random.pick(frames).position : 32 * random.nextInt(4000));
     const rows = new Set<string>();
     for (let round = 0; round < 400; round++) {

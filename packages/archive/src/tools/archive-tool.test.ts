@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { MarkFileHeaderFlyweight, RecordingState } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, findCommand, formatBytes, MarkFileHeader } from '@aeron/core/internal';
 import { SeededRandom, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { ArchiveFixture } from '../testing/archive-fixture.ts';
@@ -67,7 +69,7 @@ function record(length: number, isStopped = true): number {
   const stream = fixture.newStream({ logFile, sessionId: 101 });
   fixture.record(stream, descriptor);
   while (stream.position < length) {
-    stream.offerMany(2000, new SeededRandom(1));
+    stream.offerMany(2000, new SeededRandom(seedOf(1)));
     fixture.settle();
     stream.doDriverWork();
   }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { inspect } from 'node:util';
 import { alignFrame, computeFragmentedFrameLength } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { PublicationFixture, type PublicationFixtureOptions } from '../testing/publication-fixture.ts';
 import { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
@@ -206,12 +208,12 @@ describe.each<Kind>(['concurrent', 'exclusive'])('a %s publication', (kind) => {
     const [fixture, publication] = make(kind, { initialTermId: 2147483646 });
     const sent: string[] = [];
     const received: string[] = [];
-    let seed = 4711;
+    let seed = seedOf(4711);
     const next = (bound: number): number => {
       seed = (Math.imul(seed, 1103515245) + 12345) & 0x7fffffff;
       return seed % bound;
     };
-    while (publication.position < TERM_LENGTH * 8) {
+    while (publication.position < TERM_LENGTH * 8 || sent.length <= 500) {
       const text = `${sent.length}:${ascii(next(10) === 0 ? next(MAX_MESSAGE_LENGTH - 8) : next(300))}`;
       const bytes = Buffer.from(text);
       const cut = next(bytes.length + 1);
@@ -227,7 +229,6 @@ describe.each<Kind>(['concurrent', 'exclusive'])('a %s publication', (kind) => {
     }
     received.push(...fixture.read().map((message) => message.text));
     expect(received).toEqual(sent);
-    expect(sent.length).toBeGreaterThan(500);
   });
 
   it('ends at the last possible position', () => {

@@ -205,7 +205,7 @@ describe.each(Object.keys(KINDS))('%s', (kind) => {
         poll();
         expect(received.map(({ data }) => data)).toEqual(expected);
       }),
-      { seed: 3, numRuns: 50 },
+      { numRuns: 50 },
     );
   });
 });

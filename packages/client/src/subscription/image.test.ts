@@ -310,7 +310,7 @@ describe('Image with corrupt memory', () => {
           return inside && image.position <= TERM_LENGTH && fixture.errors.length <= 1;
         },
       ),
-      { seed: 11, numRuns: 200 },
+      { numRuns: 200 },
     );
   });
 });

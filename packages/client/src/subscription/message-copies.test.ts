@@ -67,7 +67,7 @@ describe('copied messages', () => {
       );
       expect(image.position).toBe(log.writePosition);
     });
-    await fc.assert(property, { seed: 3, numRuns: 100 });
+    await fc.assert(property, { numRuns: 100 });
   });
 
   it.each([100, 3000, 20_000])('are dropped if the term is cleared during the copy: %i bytes', (length) => {

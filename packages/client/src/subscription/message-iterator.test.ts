@@ -397,6 +397,6 @@ describe('Subscription.messages', () => {
       }
       expect(seen).toEqual(published.slice(0, seen.length));
     });
-    await fc.assert(property, { seed: 5, numRuns: 60 });
+    await fc.assert(property, { numRuns: 60 });
   });
 });

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { compareWithLeader } from './compare-with-leader.ts';
 import { type LogTerm, LogTerms } from './log-terms.ts';
 import type { NewLeadershipTerm } from './messages.ts';
@@ -99,7 +101,7 @@ describe('what a log needs before its member can follow a leader', () => {
   it('ends with the log of the leader, whatever the two have', () => {
     const problems: string[] = [];
     for (let seed = 1; seed <= 300; seed++) {
-      const random = new SeededRandom(seed);
+      const random = new SeededRandom(seedOf(seed));
       const [leaderLog, memberLog] = divergingLogs(random);
       const leadershipTermId = 100;
       const leaderTerms = new LogTerms(termsOf(leaderLog));

@@ -2,7 +2,6 @@
 import type { Task } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import * as fc from 'fast-check';
-import { SEED } from '../../../../tests/support/seed.ts';
 import { addRange, type ByteRange } from '../files/byte-ranges.ts';
 import {
   EMPTY_FILE_PREFIX,
@@ -121,7 +120,7 @@ it('exactly the blocks stay corrupt that no copy has intact', async () => {
     expect(repaired.left).toEqual(lost.reduce(addRange, []));
     expect(ranges.filter((range) => !has(repaired.bytes, range))).toEqual(lost);
   });
-  await fc.assert(property, { numRuns: 60, seed: SEED });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 describe.each(['TWO', 'a longer second block'])('another incarnation, which continues with "%s"', (second) => {

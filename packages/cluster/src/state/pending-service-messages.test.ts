@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { PendingServiceMessages, serviceIdOf } from './pending-service-messages.ts';
 
 const encoder = new TextEncoder();
@@ -18,7 +20,7 @@ describe('pending service messages', () => {
 
   it('reach the log once and in order, whoever leads and however slow the services are', () => {
     for (let seed = 1; seed <= 20; seed++) {
-      const random = new SeededRandom(seed);
+      const random = new SeededRandom(seedOf(seed));
       const members = [0, 1, 2].map(() => ({ messages: new PendingServiceMessages(1), sent: 0, read: 0 }));
       const log: { id: bigint; text: string }[] = [];
       let committed = 0;

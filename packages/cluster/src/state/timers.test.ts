@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import type { Expiry } from './cluster-timers.ts';
 import { ClusterTimers } from './cluster-timers.ts';
 import { TIMER_POLL_LIMIT, type Timer, TimerHeap } from './timer-heap.ts';
@@ -8,7 +10,7 @@ describe('timers in a heap', () => {
   it('expire like a sorted list of timers, whatever is scheduled, moved and cancelled', () => {
     const problems: string[] = [];
     for (let seed = 1; seed <= 20; seed++) {
-      const random = new SeededRandom(seed);
+      const random = new SeededRandom(seedOf(seed));
       const service = new TimerHeap();
       const expected = new Map<bigint, bigint>();
       let now = random.pick([0, 1_700_000_000_000]);
@@ -100,7 +102,7 @@ describe('timers and the log', () => {
 
   it('are the same on a leader and on followers, however far their services are behind', () => {
     for (let seed = 1; seed <= 200; seed++) {
-      const random = new SeededRandom(seed);
+      const random = new SeededRandom(seedOf(seed));
       // Each entry makes the service schedule or cancel a timer. Its position is its index plus one.
       const log: { expiry?: Expiry; request: Timer; cancels: boolean }[] = [];
       const append = (now: number, expiry?: Expiry): number =>

@@ -11,7 +11,6 @@ describe('semantic version', () => {
         expect([majorVersion(version), minorVersion(version), patchVersion(version)]).toEqual([major, minor, patch]);
         expect(formatVersion(version)).toBe(`${major}.${minor}.${patch}`);
       }),
-      { seed: 1 },
     );
   });
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { activeTermCount } from './metadata.ts';
 import { indexByTermCount } from './position.ts';
 import { ProducerPosition } from './producer-position.ts';
@@ -25,7 +27,7 @@ function newLog() {
 
 describe('the position of the writers', () => {
   it('is tracked over ten terms, also when term ids wrap around', () => {
-    const random = new SeededRandom(1);
+    const random = new SeededRandom(seedOf(1));
     const { metadata, claim } = newLog();
     const position = new ProducerPosition(metadata, TERM_LENGTH, INITIAL_TERM_ID);
     while (activeTermCount(metadata) < 10) {

@@ -97,7 +97,7 @@ describe('a frame', () => {
         const valid = isFrameValid(new AtomicBuffer(bytes), 0, length);
         expect(valid && length > bytes.length).toBe(false);
       }),
-      { seed: 3, numRuns: 500 },
+      { numRuns: 500 },
     );
   });
 });

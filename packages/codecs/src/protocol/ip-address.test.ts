@@ -71,7 +71,7 @@ describe('internet addresses', () => {
         expect(isIP(text)).toBe(bytes.length === 4 ? 4 : 6);
         expect(parseIpAddress(text)).toEqual(bytes);
       }),
-      { seed: 7, numRuns: 300 },
+      { numRuns: 300 },
     );
   });
 

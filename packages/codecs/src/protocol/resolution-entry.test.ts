@@ -43,7 +43,7 @@ describe('resolution entries', () => {
         }
         expect(read).toEqual(written);
       }),
-      { seed: 5, numRuns: 50 },
+      { numRuns: 50 },
     );
   });
 

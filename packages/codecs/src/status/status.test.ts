@@ -69,7 +69,6 @@ describe('keys of counters', () => {
         expect(read).toEqual({ registrationId, sessionId, streamId, channel: channel.slice(0, 92) });
         expect(label).toBe(`snd-lmt: ${registrationId} ${sessionId} ${streamId} ${channel}`.slice(0, 380));
       }),
-      { seed: 11 },
     );
   });
 
@@ -80,7 +79,6 @@ describe('keys of counters', () => {
         expect(readChannelCounterKey(inRecord(key))).toBe(channel.slice(0, 108));
         expect(label).toBe(`rcv-channel: ${channel} `.slice(0, 380));
       }),
-      { seed: 12 },
     );
   });
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { type CommandName, ErrorCode, LIMITS } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { variants } from '../../../../tests/support/variants.ts';
 import { ConductorHarness } from '../testing/conductor-harness.ts';
 
@@ -80,7 +82,7 @@ class ConductorFixture {
 }
 
 function randomRun(seed: number, slowMs: number) {
-  const random = new SeededRandom(seed);
+  const random = new SeededRandom(seedOf(seed));
   const fixture = new ConductorFixture(slowMs);
   const manual = [`${MANUAL}|tags=1`, 'aeron:udp?tags=1', `${MANUAL}|tags=2`];
   const receivers = manual.map((channel) => fixture.send('ADD_SUBSCRIPTION', { channel }));

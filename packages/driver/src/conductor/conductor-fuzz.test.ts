@@ -4,10 +4,11 @@
  * others.
  */
 
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { ClientFuzzer, expectStillServing } from '../testing/client-fuzzer.ts';
 
 const COMMANDS_PER_SEED = 1000;
-const SEEDS = [1, 2];
+const SEEDS = [1, 2].map(seedOf);
 const SYSTEM_COUNTERS = 46;
 describe.each(SEEDS)('a crowd of clients, seed %d', (seed) => {
   it('does not stop the conductor and leaves no resources behind', () => {

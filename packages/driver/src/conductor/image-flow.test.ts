@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { StaticWindowCongestionControl } from '../strategies/congestion-control.ts';
 import { FRAME, ImageFlowFixture, TERM_ID, WINDOW } from '../testing/flow-fixtures.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
@@ -123,7 +124,7 @@ describe('ImageFlow', () => {
   });
 
   it.each([1, 2, 3, 4])('zeroes every term before it is used again, but no unread data (seed %d)', (seed) => {
-    const random = new SeededRandom(seed);
+    const random = new SeededRandom(seedOf(seed));
     const fixture = new ImageFlowFixture();
     const subscribers = [fixture.subscribe(), fixture.subscribe()];
     const missing: number[] = [];

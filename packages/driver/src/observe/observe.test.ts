@@ -226,7 +226,7 @@ it('turns any counters and any other files into a valid state', async () => {
     findingsAfter(1000);
     expect(parseDrivers(JSON.stringify(observer.sample()))).toHaveLength(1);
   });
-  await fc.assert(property, { numRuns: 40, seed: 1 });
+  await fc.assert(property, { numRuns: 40 });
 });
 
 /** Adds the counters of a healthy leader. @returns a function that adds another counter. */

@@ -237,7 +237,7 @@ describe('publicationParams', () => {
         expect(params.publicationWindowLength).toBeGreaterThanOrEqual(params.mtuLength);
         expect(params.position?.termOffset ?? 0).toBeLessThanOrEqual(params.termLength);
       }),
-      { seed: 20, numRuns: 3000 },
+      { numRuns: 3000 },
     );
   });
 });

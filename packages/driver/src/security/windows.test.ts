@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { TIMESTAMP_WINDOW_SIZE, TimestampWindow } from './keyring.ts';
 import { REPLAY_WINDOW_LENGTH, ReplayWindow } from './link.ts';
 
 it.each([3, 100, 9000, 40_000])('the replay window agrees with a set, with jumps of up to %i', (jump) => {
-  const random = new SeededRandom(jump);
+  const random = new SeededRandom(seedOf(jump));
   const window = new ReplayWindow();
   const seen = new Set<number>();
   let highest = -1;

@@ -83,7 +83,6 @@ describe('a loss report', () => {
         report.putUint8Array(0, bytes);
         expect(readLossReport(report).length).toBeLessThanOrEqual(8);
       }),
-      { seed: 6 },
     );
   });
 });

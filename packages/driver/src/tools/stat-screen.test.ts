@@ -125,7 +125,6 @@ describe('a frame of the screen', () => {
           expect(Math.max(...frame.map((text) => text.length))).toBeLessThanOrEqual(columns);
         },
       ),
-      { seed: 5 },
     );
   });
 });

@@ -32,7 +32,6 @@ describe('times', () => {
         expect(formatDateTime(epochMs).endsWith(` ${formatTime(epochMs)}`)).toBe(true);
         expect(Date.parse(formatLongDate(epochMs))).toBe(Math.floor(epochMs / 1000) * 1000);
       }),
-      { seed: 4 },
     );
   });
 

@@ -100,7 +100,7 @@ describe.each(Object.keys(VALUES))('an index of the type %s', (type) => {
         expect([...table.keys()]).toEqual([...model.keys()]);
       }
     });
-    await fc.assert(property, { seed: 1, numRuns: 150 });
+    await fc.assert(property, { numRuns: 150 });
   });
 });
 

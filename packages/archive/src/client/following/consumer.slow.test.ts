@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../../tests/support/seed.ts';
 import { variants } from '../../../../../tests/support/variants.ts';
 import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
@@ -210,7 +212,7 @@ describe('a named consumer', () => {
 
   it.each(SEEDS)('processes each message once, if its checkpoint is kept with the results: seed %i', async (seed) => {
     await open(seed);
-    const random = new SeededRandom(seed);
+    const random = new SeededRandom(seedOf(seed));
     const results: string[] = [];
     let checkpoint: Checkpoint | undefined;
     const work = async (signal: AbortSignal): Promise<void> => {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import type { ExclusivePublication } from '@aeron/client';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../../tests/support/seed.ts';
 import { variants } from '../../../../../tests/support/variants.ts';
 import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
@@ -77,7 +79,7 @@ describe('a recording with its live stream', () => {
   });
 
   it.each(SEEDS)('is read without a gap, however often it switches between them: seed %i', async (seed) => {
-    const random = new SeededRandom(seed);
+    const random = new SeededRandom(seedOf(seed));
     await open(seed);
     const subscription = subscribe(random.pick(['aeron:ipc', 'aeron:udp?endpoint=localhost:0']), FROM_START);
     let publishedCount = 0;

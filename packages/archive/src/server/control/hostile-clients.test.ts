@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { isAeronError } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../../tests/support/seed.ts';
 import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { corruptRequest, randomRequest } from '../../testing/hostile-requests.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
@@ -17,7 +19,7 @@ describe('an archive', () => {
     const fixture = await ArchiveFixture.open({ maxConcurrentRecordings: 100_000, maxConcurrentReplays: 100 });
     const honest = await RawArchiveClient.connect(fixture);
     let hostile = await RawArchiveClient.connect(fixture);
-    const random = new SeededRandom(1);
+    const random = new SeededRandom(seedOf(1));
     for (let count = 1; count <= REQUESTS; count++) {
       hostile.sendBytes(createRequest(random, hostile.controlSessionId));
       await fixture.tick();

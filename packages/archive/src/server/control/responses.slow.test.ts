@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Every request gets one response, and the response is accurate when it arrives. */
+
 import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/internal-archive';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../../tests/support/seed.ts';
 import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { RECORDED_CHANNEL, recordStream } from '../../testing/recorded-streams.ts';
@@ -97,7 +99,7 @@ it('a replay with an unknown token is rejected', async () => {
 it.each([1, 2, 3])('requests of clients that interrupt each other get exactly one response: seed %i', async (seed) => {
   const { fixture, client } = await recording();
   const clients = [client, await RawArchiveClient.connect(fixture), await RawArchiveClient.connect(fixture)];
-  const random = new SeededRandom(seed);
+  const random = new SeededRandom(seedOf(seed));
   const pick = <T>(values: readonly T[]): T => values[random.nextInt(values.length)] as T;
   const sent: number[] = [];
   for (let i = 0; i < 300; i++) {

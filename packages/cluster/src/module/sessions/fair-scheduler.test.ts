@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { NS_PER_MS } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../../tests/support/seed.ts';
 import { CallerAccount, FairScheduler, SessionAccount } from './fair-scheduler.ts';
 
 const AHEAD_MS = 100;
@@ -62,14 +64,14 @@ function overload(clients: readonly Client[], random: SeededRandom, onDone?: (cl
 describe.each([1, 2, 20, 200])('200 busy sessions of %d callers', (callerCount) => {
   it('keep the service busy', () => {
     const clients = clientsOf(200, callerCount);
-    overload(clients, new SeededRandom(1));
+    overload(clients, new SeededRandom(seedOf(1)));
     expect(shareOf(clients)).toBeGreaterThan(0.95);
   });
 
   it.each(SEEDS)(
     'all wait less than the timeout of a client, despite pauses and wrong cost estimates: seed=%d',
     (seed) => {
-      const random = new SeededRandom(seed);
+      const random = new SeededRandom(seedOf(seed));
       const clients = clientsOf(200, callerCount);
       overload(clients, random, (client) => {
         if (random.chance(0.001)) {
@@ -87,7 +89,7 @@ it.each([1, 200])('gives costly calls at most a quarter of the time beyond their
   for (const client of costly) {
     client.costMs = 200;
   }
-  overload(clients, new SeededRandom(1));
+  overload(clients, new SeededRandom(seedOf(1)));
   // Admission learns that a session is costly only from its first call, so that call does not count.
   const usedMs = costly.reduce((sum, client) => sum + client.usedMs - client.costMs, 0);
   expect(usedMs / RUN_MS).toBeLessThan(0.25 + costly.length / clients.length);
@@ -99,13 +101,13 @@ it('gives a caller no more time because its many sessions wait for long', () => 
     client.costMs = 10;
   }
   const others = clientsOf(190, 19);
-  overload([...many, ...others], new SeededRandom(1));
+  overload([...many, ...others], new SeededRandom(seedOf(1)));
   expect(shareOf(many)).toBeLessThan(1.2 / 20);
 });
 
 it('does not fill the capacity with the slack of a caller with many sessions', () => {
   const light = new Client(new CallerAccount());
-  overload([...clientsOf(250, 1), light], new SeededRandom(1));
+  overload([...clientsOf(250, 1), light], new SeededRandom(seedOf(1)));
   const meanLatencyMs = RUN_MS / (light.usedMs / light.costMs);
   expect(meanLatencyMs).toBeLessThan(AHEAD_MS / 2);
 });
@@ -122,7 +124,7 @@ it.each([
   }
   const fleet = clientsOf(100, 1);
   const mixed = fleet[0] as Client;
-  overload([...many, ...fleet], new SeededRandom(1), (client) => {
+  overload([...many, ...fleet], new SeededRandom(seedOf(1)), (client) => {
     if (client === mixed) {
       client.costMs = client.costMs === 1 ? 100 : 1;
     }

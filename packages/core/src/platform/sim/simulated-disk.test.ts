@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { seedOf } from '../../../../../tests/support/seed.ts';
 import { pattern, thrownCode } from '../conformance/subjects.ts';
 import { SeededRandom } from './seeded-random.ts';
 import type { SimulatedPlatform } from './simulated-platform.ts';
@@ -179,7 +180,7 @@ describe('a simulated power failure', () => {
     const run = (seed: number): Uint8Array => {
       const world = worldWithDisk(2 ** 30, seed);
       const platform = world.platform('host');
-      const random = new SeededRandom(seed);
+      const random = new SeededRandom(seedOf(seed));
       writeSynced(platform, '/var/file', pattern(10_000));
       const file = platform.files.open('/var/file', 'read-write');
       for (let i = 0; i < 20; i++) {

@@ -90,5 +90,5 @@ it('a value that is converted in steps is the same as one that is decoded in one
     const [found, expected] = results.map((result) => (corruption === null ? result : result === 'rejected'));
     expect(found).toEqual(expected);
   });
-  await fc.assert(property, { numRuns: 300, seed: 1 });
+  await fc.assert(property, { numRuns: 300 });
 });

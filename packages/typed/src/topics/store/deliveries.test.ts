@@ -628,6 +628,6 @@ it('whatever workers report, a key has one holder, each message ends in its orde
   };
   await fc.assert(
     fc.property(actions, (steps) => expect(play(steps, true)).toEqual(play(steps, false))),
-    { numRuns: 15, seed: 1 },
+    { numRuns: 15 },
   );
 });
