@@ -26,24 +26,19 @@ import type { DriverSample } from './sample.ts';
 const FULL_WINDOW_FREE_FRACTION = 0.4;
 /** The window length to assume if the log metadata has none, as with drivers older than Aeron 1.47. */
 const DEFAULT_RECEIVER_WINDOW_LENGTH = 128 * 1024;
+/** The counters that have the registration id of a publication or an image in their key. */
+const LOG_TYPES = Object.values(DRIVER_COUNTERS).filter(({ key }) => key === 'stream');
 
 /** Reads the state of all publications. @param positions exact publisher positions by registration id, where known. */
 export function readPublications(sample: DriverSample, positions: ReadonlyMap<number, number>): PublicationState[] {
   const { trends, clients } = sample;
-  const limits = countersByRegistrationId(sample, DRIVER_COUNTERS.PUBLISHER_LIMIT);
-  const senders = countersByRegistrationId(sample, DRIVER_COUNTERS.SENDER_POSITION);
-  const senderLimits = countersByRegistrationId(sample, DRIVER_COUNTERS.SENDER_LIMIT);
-  const backPressureEvents = countersByRegistrationId(sample, DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS);
-  const naks = countersByRegistrationId(sample, DRIVER_COUNTERS.SENDER_NAKS_RECEIVED);
-  const memoryCounters = countersByRegistrationId(sample, DRIVER_COUNTERS.LOG_MEMORY);
-  const subscribers = subscribersBySource(sample);
   const placeholders = unwaitedPublications(sample);
   const recordedSessionIds = new Set(
     sample.table.of(ARCHIVE_COUNTERS.RECORDING_POSITION).map((each) => each.keyInt32(RECORDING_KEY.sessionId)),
   );
-  return [...countersByRegistrationId(sample, DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT)].map(([id, counter]) => {
-    const readers = subscribers.get(id) ?? [];
-    const sender = senders.get(id);
+  const groups = groupCounters(sample, DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT, LOG_TYPES);
+  return groups.map(({ id, counter, readers, find }) => {
+    const sender = find(DRIVER_COUNTERS.SENDER_POSITION);
     const consumers = sender === undefined ? readers : [sender, ...readers];
     // The driver updates the publisher's position counter only periodically, so consumers can seem to be ahead of it.
     const published = consumers.reduce(
@@ -51,7 +46,7 @@ export function readPublications(sample: DriverSample, positions: ReadonlyMap<nu
       Math.max(counter.value, positions.get(id) ?? 0),
     );
     const slowestPosition = consumers.reduce((least, { value }) => Math.min(least, value), published);
-    const limit = limits.get(id)?.value ?? 0;
+    const limit = find(DRIVER_COUNTERS.PUBLISHER_LIMIT)?.value ?? 0;
     const position = trends.reading(`position ${id}`, published);
     const isConnected = consumers.length > 0 && limit > slowestPosition;
     const hasLimitMoved = trends.reading(`limit ${id}`, limit).rate > 0;
@@ -75,11 +70,11 @@ export function readPublications(sample: DriverSample, positions: ReadonlyMap<nu
           ? null
           : {
               sent: trends.reading(`sent ${id}`, sender.value),
-              limit: senderLimits.get(id)?.value ?? 0,
-              backPressure: trends.count(`events ${id}`, backPressureEvents.get(id)?.value),
+              limit: find(DRIVER_COUNTERS.SENDER_LIMIT)?.value ?? 0,
+              backPressure: trends.count(`events ${id}`, find(DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS)?.value),
             },
-      naks: trends.count(`naks ${id}`, naks.get(id)?.value),
-      memoryBytes: memoryCounters.get(id)?.value ?? null,
+      naks: trends.count(`naks ${id}`, find(DRIVER_COUNTERS.SENDER_NAKS_RECEIVED)?.value),
+      memoryBytes: find(DRIVER_COUNTERS.LOG_MEMORY)?.value ?? null,
       backPressuredMs: trends.conditionDurationMs(`full ${id}`, isConnected && isWindowFull && hasBacklog),
       blockedMs: trends.conditionDurationMs(
         `blocked ${id}`,
@@ -99,23 +94,14 @@ export function readImages(
   lengthsOf: (id: number) => ImageLengths | undefined,
 ): ImageState[] {
   const { trends } = sample;
-  const highWaterMarks = countersByRegistrationId(sample, DRIVER_COUNTERS.RECEIVER_HWM);
-  const naks = countersByRegistrationId(sample, DRIVER_COUNTERS.RECEIVER_NAKS_SENT);
-  const memoryCounters = countersByRegistrationId(sample, DRIVER_COUNTERS.LOG_MEMORY);
-  const subscribers = subscribersBySource(sample);
-  const cubicWindows = countersByRegistrationId(
-    sample,
-    DRIVER_COUNTERS.CUBIC_WINDOW,
-    DRIVER_COUNTERS.CUBIC_WINDOW.label,
-  );
+  const { CUBIC_WINDOW } = DRIVER_COUNTERS;
   const lostBytes = new Map(losses.map((loss) => [`${loss.streamId} ${loss.sessionId}`, loss.totalBytesLost]));
-  return [...countersByRegistrationId(sample, DRIVER_COUNTERS.RECEIVER_POSITION)].map(([id, counter]) => {
+  return groupCounters(sample, DRIVER_COUNTERS.RECEIVER_POSITION, LOG_TYPES).map(({ id, counter, readers, find }) => {
     const identity = streamIdentityOf(counter);
-    const readers = subscribers.get(id) ?? [];
     const received = readers.reduce((max, { value }) => Math.max(max, value), counter.value);
-    const highWaterMark = Math.max(highWaterMarks.get(id)?.value ?? 0, received);
+    const highWaterMark = Math.max(find(DRIVER_COUNTERS.RECEIVER_HWM)?.value ?? 0, received);
     const window = readers.some(({ value }) => value < received)
-      ? receiverWindowOf(identity.channel, lengthsOf(id), cubicWindows.get(id)?.value)
+      ? receiverWindowOf(identity.channel, lengthsOf(id), find(CUBIC_WINDOW, CUBIC_WINDOW.label)?.value)
       : undefined;
     return {
       ...identity,
@@ -123,8 +109,8 @@ export function readImages(
       position: trends.reading(`position ${id}`, received),
       highWaterMark,
       gapMs: trends.conditionDurationMs(`gap ${id}`, readers.length > 0 && highWaterMark > received, received),
-      naks: trends.count(`naks ${id}`, naks.get(id)?.value),
-      memoryBytes: memoryCounters.get(id)?.value ?? null,
+      naks: trends.count(`naks ${id}`, find(DRIVER_COUNTERS.RECEIVER_NAKS_SENT)?.value),
+      memoryBytes: find(DRIVER_COUNTERS.LOG_MEMORY)?.value ?? null,
       lostBytes: trends.count(`lost ${id}`, lostBytes.get(`${identity.streamId} ${identity.sessionId}`)),
       subscribers: readers.map((reader) => readSubscriber(sample, reader, id, { position: received, window })),
     };
@@ -133,12 +119,8 @@ export function readImages(
 
 export function readSubjectPublishers(sample: DriverSample): SubjectPublisherState[] {
   const { trends, clients } = sample;
-  const countersByStat = new Map(
-    Object.values(SUBJECT_COUNTERS).map((row) => [row.stat, countersByRegistrationId(sample, row)]),
-  );
-  return [...(countersByStat.get('subscribers') ?? [])].map(([id, counter]) => {
-    const statOf = (stat: Parameters<typeof countersByStat.get>[0]): number =>
-      countersByStat.get(stat)?.get(id)?.value ?? 0;
+  const groups = groupCounters(sample, SUBJECT_COUNTERS.SUBJECT_SUBSCRIBERS, Object.values(SUBJECT_COUNTERS));
+  return groups.map(({ id, counter, find }) => {
     const { streamId, channel } = streamIdentityOf(counter);
     return {
       id,
@@ -146,11 +128,11 @@ export function readSubjectPublishers(sample: DriverSample): SubjectPublisherSta
       channel,
       client: clientOf(clients, counter.ownerId),
       subscribers: counter.value,
-      subscriptions: statOf('subscriptions'),
-      queuedBytes: statOf('queuedBytes'),
-      keptSubjects: statOf('keptSubjects'),
-      skippedMessages: trends.count(`skipped ${id}`, statOf('skippedMessages')),
-      droppedMessages: trends.count(`dropped ${id}`, statOf('droppedMessages')),
+      subscriptions: find(SUBJECT_COUNTERS.SUBJECT_SUBSCRIPTIONS)?.value ?? 0,
+      queuedBytes: find(SUBJECT_COUNTERS.SUBJECT_QUEUED)?.value ?? 0,
+      keptSubjects: find(SUBJECT_COUNTERS.SUBJECT_KEPT_VALUES)?.value ?? 0,
+      skippedMessages: trends.count(`skipped ${id}`, find(SUBJECT_COUNTERS.SUBJECT_SKIPPED_MESSAGES)?.value ?? 0),
+      droppedMessages: trends.count(`dropped ${id}`, find(SUBJECT_COUNTERS.SUBJECT_DROPPED_MESSAGES)?.value ?? 0),
     };
   });
 }
@@ -238,21 +220,28 @@ function streamIdentityOf(counter: CopiedCounter): Pick<ImageState, 'streamId' |
   };
 }
 
-/** Indexes counters by registration id. @param labelPrefix only counters whose label has this prefix are included. */
-function countersByRegistrationId(
-  { table }: DriverSample,
-  type: CounterType,
-  labelPrefix = '',
-): Map<number, CopiedCounter> {
-  return new Map(
-    table
-      .of(type)
-      .filter(({ label }) => label.startsWith(labelPrefix))
-      .map((counter) => [counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET), counter]),
-  );
+/** The counters of one publication, image or subject publisher. */
+interface CounterGroup {
+  readonly id: number;
+  /** The counter of the main type. */
+  readonly counter: CopiedCounter;
+  /** The positions of the subscribers that read its log. */
+  readonly readers: readonly CopiedCounter[];
+  /** @param labelPrefix tells counters apart that share a type. */
+  find(type: CounterType, labelPrefix?: string): CopiedCounter | undefined;
 }
 
-/** Groups the subscribers' position counters by the registration id of the publication or image that they read. */
-function subscribersBySource({ table }: DriverSample): Map<number, CopiedCounter[]> {
-  return Map.groupBy(table.of(DRIVER_COUNTERS.SUBSCRIBER_POSITION), ({ referenceId }) => Number(referenceId));
+/** Returns a group for each counter of the main type, with the counters of `types` that have its registration id. */
+function groupCounters({ table }: DriverSample, main: CounterType, types: readonly CounterType[]): CounterGroup[] {
+  const idOf = (counter: CopiedCounter): number => counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET);
+  const counters = types.flatMap((type) => table.of(type));
+  const countersById = Map.groupBy(counters, idOf);
+  const readersById = Map.groupBy(table.of(DRIVER_COUNTERS.SUBSCRIBER_POSITION), (each) => Number(each.referenceId));
+  return Array.from(new Map(table.of(main).map((counter) => [idOf(counter), counter])), ([id, counter]) => ({
+    id,
+    counter,
+    readers: readersById.get(id) ?? [],
+    find: ({ typeId }, prefix = '') =>
+      countersById.get(id)?.findLast((each) => each.typeId === typeId && each.label.startsWith(prefix)),
+  }));
 }

@@ -78,20 +78,17 @@ export interface StreamGroup {
  * Counters with a malformed key are skipped.
  */
 export function groupByStream(counters: readonly CopiedCounter[], typeIds: ReadonlySet<number>): StreamGroup[] {
-  const groups = new Map<string, StreamCounter[]>();
+  const groups = new Map<string, StreamGroup & { counters: StreamCounter[] }>();
   for (const { typeId, key, label, exactValue, referenceId } of counters) {
     const stream = typeIds.has(typeId) ? readStreamCounterKey(key) : undefined;
     if (stream !== undefined) {
-      const name = `${stream.sessionId} ${stream.streamId} ${stream.channel}`;
-      groups.getOrInsertComputed(name, () => []).push({ typeId, label, referenceId, value: exactValue, stream });
+      const { sessionId, streamId, channel } = stream;
+      const name = `${sessionId} ${streamId} ${channel}`;
+      const group = groups.getOrInsertComputed(name, () => ({ sessionId, streamId, channel, counters: [] }));
+      group.counters.push({ typeId, label, referenceId, value: exactValue, stream });
     }
   }
-  return [...groups.values()].map(groupOf).sort(compareStreams);
-}
-
-function groupOf(counters: readonly StreamCounter[]): StreamGroup {
-  const { sessionId, streamId, channel } = (counters[0] as StreamCounter).stream;
-  return { sessionId, streamId, channel, counters };
+  return [...groups.values()].sort(compareStreams);
 }
 
 function compareStreams(a: StreamGroup, b: StreamGroup): number {

@@ -4,7 +4,8 @@
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import { printable } from '@aeron/core/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
-import { groupByStream, type StreamCounter } from './counter-info.ts';
+import { channelFromLabel } from '../observe/read-streams.ts';
+import { groupByStream } from './counter-info.ts';
 import { takeSnapshot, warnIfDriverStopped } from './driver-snapshot.ts';
 import { jsonLine } from './text.ts';
 import { cncFileLine, joinLines, type ToolContext } from './tool-context.ts';
@@ -60,7 +61,7 @@ function streamPositions(counters: readonly CopiedCounter[]): StreamPositions[] 
   return groupByStream(counters, STREAM_TYPE_IDS).map(({ sessionId, streamId, channel, counters: rows }) => ({
     sessionId,
     streamId,
-    channel: rows.map(channelOfLabel).reduce(longerString, channel),
+    channel: rows.map(({ label }) => channelFromLabel(label)).reduce(longerString, channel),
     positions: rows.map((row) => ({
       name: nameOfLabel(row.label),
       registrationId: row.stream.registrationId,
@@ -72,19 +73,6 @@ function streamPositions(counters: readonly CopiedCounter[]): StreamPositions[] 
 function nameOfLabel(label: string): string {
   const end = label.indexOf(':');
   return end < 0 ? label : label.slice(0, end);
-}
-
-/**
- * Extracts the channel from a counter's label, which has more room for a long URI than the counter's key. A
- * subscriber's label ends with the join position, which this function removes.
- */
-function channelOfLabel({ typeId, label }: StreamCounter): string {
-  const start = label.indexOf('aeron:');
-  if (start < 0) {
-    return '';
-  }
-  const end = typeId === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId ? label.lastIndexOf(' @') : -1;
-  return end > start ? label.slice(start, end) : label.slice(start);
 }
 
 function longerString(a: string, b: string): string {
