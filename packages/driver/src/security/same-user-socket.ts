@@ -25,6 +25,7 @@ import {
   type SocketAddress,
 } from '@aeron/core/internal';
 import type { LocalPeers } from './local-peers.ts';
+import { WrappedSocket } from './wrapped-socket.ts';
 
 /** The maximum number of SETUPs that wait for their echo. If one is displaced, its sender repeats it. */
 const MAX_HELD_SETUPS = 1024;
@@ -40,7 +41,7 @@ interface HeldSetup {
   readonly source: SocketAddress;
 }
 
-export class SameUserSocket implements DatagramSocket {
+export class SameUserSocket extends WrappedSocket implements DatagramSocket {
   readonly maxLengthTo?: (target: SocketAddress) => number;
   readonly setDontFragment?: (isForbidden: boolean) => void;
   readonly #socket: DatagramSocket;
@@ -61,6 +62,7 @@ export class SameUserSocket implements DatagramSocket {
 
   /** @cold */
   constructor(socket: DatagramSocket, options: DatagramOptions, { peers, randomBytes }: SameUserDependencies) {
+    super(socket);
     this.#socket = socket;
     this.#peers = peers;
     this.#randomBytes = randomBytes;
@@ -71,46 +73,6 @@ export class SameUserSocket implements DatagramSocket {
       this.maxLengthTo = socket.maxLengthTo.bind(socket);
       this.setDontFragment = socket.setDontFragment.bind(socket);
     }
-  }
-
-  get state(): DatagramSocket['state'] {
-    return this.#socket.state;
-  }
-
-  get error(): Error | undefined {
-    return this.#socket.error;
-  }
-
-  get localAddress(): SocketAddress | undefined {
-    return this.#socket.localAddress;
-  }
-
-  get isReconnecting(): boolean {
-    return this.#socket.isReconnecting;
-  }
-
-  get reconnectError(): Error | undefined {
-    return this.#socket.reconnectError;
-  }
-
-  get receiveBufferLength(): number {
-    return this.#socket.receiveBufferLength;
-  }
-
-  get sendBufferLength(): number {
-    return this.#socket.sendBufferLength;
-  }
-
-  get droppedCount(): number {
-    return this.#socket.droppedCount;
-  }
-
-  get maxBatchSize(): number {
-    return this.#socket.maxBatchSize;
-  }
-
-  get burstLength(): number {
-    return this.#socket.burstLength;
   }
 
   poll(handler: DatagramHandler, context: number, limit: number, onBatch?: DatagramBatchHandler): number {

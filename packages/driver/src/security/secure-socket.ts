@@ -34,6 +34,7 @@ import {
   SECURITY_OVERHEAD,
   versionOfInitiation,
 } from './wire.ts';
+import { WrappedSocket } from './wrapped-socket.ts';
 
 /**
  * The maximum number of datagrams, such as handshakes or forgeries, that one poll may read without delivering them.
@@ -49,7 +50,7 @@ const MAX_SKIPPED_PER_POLL = 2048;
 const MAX_COSTLY_SKIPPED = 64;
 const MAX_CHEAP_DATAGRAM_LENGTH = 2048;
 
-export class SecureSocket implements DatagramSocket {
+export class SecureSocket extends WrappedSocket implements DatagramSocket {
   /** The peer that sent the datagram that is being delivered. */
   sender: PeerKey | undefined = undefined;
   /** Whether the last poll stopped before the socket was empty. */
@@ -74,6 +75,7 @@ export class SecureSocket implements DatagramSocket {
   #skippedInEarlierPolls = 0;
 
   constructor(table: LinkTable) {
+    super(table.socket);
     this.#socket = table.socket;
     this.#dependencies = table.dependencies;
     this.#table = table;
@@ -81,44 +83,8 @@ export class SecureSocket implements DatagramSocket {
     this.#responder = new HandshakeResponder(table, this.#initiator);
   }
 
-  get state(): DatagramSocket['state'] {
-    return this.#socket.state;
-  }
-
-  get error(): Error | undefined {
-    return this.#socket.error;
-  }
-
-  get localAddress(): SocketAddress | undefined {
-    return this.#socket.localAddress;
-  }
-
-  get isReconnecting(): boolean {
-    return this.#socket.isReconnecting;
-  }
-
-  get reconnectError(): Error | undefined {
-    return this.#socket.reconnectError;
-  }
-
-  get receiveBufferLength(): number {
-    return this.#socket.receiveBufferLength;
-  }
-
-  get sendBufferLength(): number {
-    return this.#socket.sendBufferLength;
-  }
-
-  get droppedCount(): number {
-    return this.#socket.droppedCount;
-  }
-
-  get maxBatchSize(): number {
+  override get maxBatchSize(): number {
     return Math.min(this.#socket.maxBatchSize, this.#dependencies.encryptedLengths.length);
-  }
-
-  get burstLength(): number {
-    return this.#socket.burstLength;
   }
 
   /** Decrypts and delivers datagrams. @returns the bytes delivered or dropped, because dropping counts as work too. */
