@@ -110,6 +110,7 @@ export * from './base/formats.ts';
 export * from './base/heap.ts';
 export * from './base/hex-dump.ts';
 export * from './base/is-approved.ts';
+export * from './base/pending-reads.ts';
 export * from './base/state-machine.ts';
 export * from './base/stored-names.ts';
 export * from './base/token-bucket.ts';

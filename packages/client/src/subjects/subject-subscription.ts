@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `for await` over the messages that match a pattern. */
 import { AeronError } from '@aeron/core';
-import { type EventLoopYielder, Queue, realTime, withFields } from '@aeron/core/internal';
+import { type EventLoopYielder, PendingReads, realTime, withFields } from '@aeron/core/internal';
 import { GAP, type Inbox } from './inbox.ts';
 import type { PublisherLink } from './publisher-link.ts';
 import type { SubjectMessage } from './subject-message.ts';
@@ -23,7 +23,7 @@ export class SubjectSubscription implements AsyncIterableIterator<SubjectMessage
   readonly #feeds: readonly Feed[];
   readonly #yielder: EventLoopYielder;
   readonly #onClose: () => void;
-  readonly #pendingCalls = new Queue<PromiseWithResolvers<Result>>();
+  readonly #reads = new PendingReads(() => this.#take());
   #feedIndex = 0;
   #isSettlingSoon = false;
   #isClosed = false;
@@ -52,20 +52,8 @@ export class SubjectSubscription implements AsyncIterableIterator<SubjectMessage
   next(): Promise<Result> {
     // Yield before a message is taken, because a newer value may arrive in the meantime.
     const nextIteration = this.#yielder.yieldIfDue();
-    if (nextIteration === undefined && this.#pendingCalls.length === 0) {
-      try {
-        const result = this.#take();
-        if (result !== undefined) {
-          return Promise.resolve(result);
-        }
-      } catch (error) {
-        return Promise.reject(error);
-      }
-    }
-    const call = Promise.withResolvers<Result>();
-    this.#pendingCalls.push(call);
     nextIteration?.then(this.#settle);
-    return call.promise;
+    return nextIteration === undefined ? this.#reads.next() : this.#reads.wait();
   }
 
   /** Same as `close`, for a loop that is left early. It never rejects. */
@@ -103,7 +91,7 @@ export class SubjectSubscription implements AsyncIterableIterator<SubjectMessage
 
   /** Settles the pending calls after the current poll, which may bring newer values. @internal */
   wake(): void {
-    if (this.#pendingCalls.length > 0 && !this.#isSettlingSoon) {
+    if (this.#reads.length > 0 && !this.#isSettlingSoon) {
       this.#isSettlingSoon = true;
       realTime.queueMicrotask(this.#settle);
     }
@@ -111,17 +99,7 @@ export class SubjectSubscription implements AsyncIterableIterator<SubjectMessage
 
   readonly #settle = (): void => {
     this.#isSettlingSoon = false;
-    while (this.#pendingCalls.length > 0) {
-      try {
-        const result = this.#take();
-        if (result === undefined) {
-          return;
-        }
-        this.#pendingCalls.shift()?.resolve(result);
-      } catch (error) {
-        this.#pendingCalls.shift()?.reject(error);
-      }
-    }
+    this.#reads.settle();
   };
 
   #take(): Result | undefined {

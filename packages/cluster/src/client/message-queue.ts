@@ -3,18 +3,13 @@
  * A small queue of messages for one `for await` loop. While the queue is full, the client stops reading, so that back
  * pressure reaches the cluster.
  */
-import { onAbort, Queue } from '@aeron/core/internal';
+import { onAbort, PendingReads, Queue } from '@aeron/core/internal';
 import type { ClusterMessage } from './egress-stream.ts';
 
 const MAX_QUEUED_MESSAGES = 64;
 const MAX_READ_AHEAD_MESSAGES = 8192;
 const MAX_READ_AHEAD_BYTES = 16 * 1024 ** 2;
 const DONE: IteratorResult<ClusterMessage, undefined> = { done: true, value: undefined };
-
-interface Request {
-  readonly resolve: (result: IteratorResult<ClusterMessage, undefined>) => void;
-  readonly reject: (reason: unknown) => void;
-}
 
 type NextResult = Promise<IteratorResult<ClusterMessage, undefined>>;
 type OnTaken = (result: NextResult) => NextResult;
@@ -78,7 +73,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   readonly #onEnd: (queue: MessageQueue) => void;
   readonly #onTaken: OnTaken;
   readonly #messages = new Queue<ClusterMessage>();
-  readonly #pendingReads = new Queue<Request>();
+  readonly #pendingReads = new PendingReads(() => this.#take());
   #queuedBytes = 0;
   #isDone = false;
   #failure: { readonly reason: unknown } | undefined;
@@ -109,13 +104,9 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   }
 
   push(message: ClusterMessage): void {
-    const request = this.#pendingReads.shift();
-    if (request === undefined) {
-      this.#messages.push(message);
-      this.#queuedBytes += message.data.length;
-    } else {
-      request.resolve({ done: false, value: message });
-    }
+    this.#messages.push(message);
+    this.#queuedBytes += message.data.length;
+    this.#pendingReads.settle();
   }
 
   /** Ends the loop after the queued messages. @param failure makes the loop reject instead of ending normally. */
@@ -126,19 +117,12 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     this.#isDone = true;
     this.#failure = failure;
     this.#onEnd(this);
-    for (const { resolve, reject } of this.#pendingReads.take()) {
-      if (this.#failure === undefined) {
-        resolve(DONE);
-      } else {
-        reject(this.#failure.reason);
-        this.#failure = undefined;
-      }
-    }
+    this.#pendingReads.settle();
   }
 
   next(): Promise<IteratorResult<ClusterMessage, undefined>> {
-    // Call `#next` first, so that `#onTaken` sees `isAwaited` as true and keeps the process alive.
-    return this.#onTaken(this.#next());
+    // Add the call first, so that `#onTaken` sees `isAwaited` as true and keeps the process alive.
+    return this.#onTaken(this.#pendingReads.next());
   }
 
   async return(): Promise<IteratorResult<ClusterMessage, undefined>> {
@@ -155,19 +139,17 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     await this.return();
   }
 
-  #next(): Promise<IteratorResult<ClusterMessage, undefined>> {
+  #take(): IteratorResult<ClusterMessage, undefined> | undefined {
     const message = this.#messages.shift();
     if (message !== undefined) {
       this.#queuedBytes -= message.data.length;
-      return Promise.resolve({ done: false, value: message });
+      return { done: false, value: message };
     }
     if (this.#failure !== undefined) {
       const { reason } = this.#failure;
       this.#failure = undefined;
-      return Promise.reject(reason);
+      throw reason;
     }
-    return this.#isDone
-      ? Promise.resolve(DONE)
-      : new Promise((resolve, reject) => this.#pendingReads.push({ resolve, reject }));
+    return this.#isDone ? DONE : undefined;
   }
 }
