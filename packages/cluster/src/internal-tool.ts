@@ -3,10 +3,11 @@
 
 export { type ListedFile, parseFileList } from './files/service-file-list.ts';
 export { enumNames } from './protocol/enum-names.ts';
-export { ClientSession, type ClientSessionInfo, type SessionEgress } from './service/client-session.ts';
+export { ClientSession } from './service/client-session.ts';
 export { ClusterRandom } from './service/cluster-random.ts';
 export { containerSettings } from './service/container-settings.ts';
 export { importService } from './service/import-service.ts';
+export type { ClientSessionInfo, SessionEgress } from './service/session-egress.ts';
 export { createToolContext, runCommand } from './tools/cluster-tool.ts';
 export { CLUSTER_COMMANDS, type CommandRow, withMarkFile } from './tools/commands.ts';
 export { scratchDirectoryOf } from './tools/embedded-archive.ts';

@@ -6,8 +6,9 @@ import { AeronError, withFields } from '@aeron/core/internal';
 import { NULL_VALUE } from '../consensus/messages.ts';
 import { SessionBatch } from '../protocol/session-batch.ts';
 import { gatewayIdOf } from '../state/session-owner.ts';
-import { ClientSession, type ClientSessionInfo, type EgressDependencies, SessionEgress } from './client-session.ts';
+import { ClientSession } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
+import { type ClientSessionInfo, type EgressDependencies, SessionEgress } from './session-egress.ts';
 
 /** Responses are batched after this many log entries in a row from one session, so latency rises only under load. */
 const ENTRIES_BEFORE_BATCHING = 4;

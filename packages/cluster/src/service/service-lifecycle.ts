@@ -39,9 +39,10 @@ import { CLUSTER_ROLES, type ClusterRole } from '../state/service-log-state.ts';
 import type { RecoveryInfo } from '../status/cluster-counter-details.ts';
 import { findClusterCounter, readRecoveryInfo } from '../status/cluster-counter-details.ts';
 import type { SnapshotMessages } from './clustered-service.ts';
+import { loadSnapshot } from './load-snapshot.ts';
 import type { JoinRequest } from './module-requests.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
-import { loadSnapshot, ServiceSnapshots } from './service-snapshots.ts';
+import { ServiceSnapshots } from './service-snapshots.ts';
 
 const STANDBY_SNAPSHOT_FLAG = 1;
 const RETRY_DELAY_NS = 250_000_000;

@@ -12,8 +12,9 @@ import {
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { MemberChanges } from '../operating/member-changes.ts';
 import { Admission } from './admission.ts';
+import { ClientRequests } from './client-requests.ts';
 import { ConnectingClients } from './connecting-clients.ts';
-import { ClientRequests, Ingress } from './ingress.ts';
+import { Ingress } from './ingress.ts';
 import { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
 import { type ReaderLinks, Readers } from './readers.ts';

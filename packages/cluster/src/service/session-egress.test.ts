@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { type EgressDependencies, QUEUED_MESSAGE_OVERHEAD, SessionEgress } from './client-session.ts';
+import { type EgressDependencies, QUEUED_MESSAGE_OVERHEAD, SessionEgress } from './session-egress.ts';
 
 const COUNT = 50_000;
 setFlagsFromString('--expose-gc');
