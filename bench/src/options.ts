@@ -5,28 +5,20 @@ import { BASELINE_PATH } from './counts/baseline.ts';
 import { MIN_ROUNDS, RECORD_PATH } from './headlines/record.ts';
 import type { PairedOptions } from './paired/plan.ts';
 import { PAIRED_PEERS, PAIRED_WORKLOADS } from './paired/workloads.ts';
-import { FULL, QUICK, type Scale } from './workloads/scale.ts';
 
 const PAIRED_ROUNDS = 8;
 
 export const HELP = `npm run bench -- [options]
-  --quick         only the most telling workloads, briefly: within two minutes
   --headlines     all figures of docs/performance.md, in five rounds; --only takes jobs, such as replicated.typed
+  --quick         with --headlines: one brief round, which only shows that each job runs
   --record        with --headlines: saves each measurement in ${RECORD_PATH}, and skips those that are there; with --count: saves the baseline
   --paired        compares this build with others or with peers, in alternating slices; see below
   --sweep         times each interface at a usual size and ten times that, and fails on superlinear growth; --only takes rows, such as archive or ipc.backlog
-  --curves        looks for cliffs over lengths of messages and numbers of streams; --only takes ways, such as udp or udp.length
-  --overload      offers a typed service 0.5 to 10 times its capacity: answered calls, and the p99 of another client
-  --restart       the longest call while a follower or the leader restarts, beside a bare program
   --count         counts instructions with valgrind, and fails if they exceed ${BASELINE_PATH}; --only takes raw, typed, publish, start or kernel
   --profile       with --count: also lists the functions that the instructions belong to
-  --only TEXT     only workloads of which a name, id or group contains one of these texts (several: separated by commas)
-  --ours          leaves Java Aeron and the peers out
   --rounds N      how often each is measured
-  --json FILE     also writes everything that was measured
   --docs          measures nothing: writes docs/performance.md and the charts of the README from that record
   --micro [TEXT]  runs the micro-benchmarks of bench/micro, or those whose file name contains the text
-  --list          names the workloads
 
 With --paired:
   --against LIST  directories of built checkouts, and peers: ${PAIRED_PEERS.join(', ')}
@@ -40,32 +32,18 @@ With --paired:
   --warm-up MS    the load on each side before the first round
   --env NAME=VALUE  a variable for the processes of this build only; can be repeated`;
 
-const COMMAND_FLAGS = [
-  'help',
-  'list',
-  'docs',
-  'headlines',
-  'paired',
-  'micro',
-  'sweep',
-  'curves',
-  'overload',
-  'restart',
-  'count',
-] as const;
+const COMMAND_FLAGS = ['help', 'docs', 'headlines', 'paired', 'micro', 'sweep', 'count'] as const;
 const PAIRED_FLAGS = ['against', 'sizes', 'loads', 'links', 'slice', 'pause', 'warm-up', 'env'] as const;
 
 export interface Options {
-  readonly scale: Scale;
+  readonly rounds: number;
   readonly isQuick: boolean;
   readonly only: readonly string[];
-  readonly isOursAlone: boolean;
-  readonly json: string | undefined;
   readonly isRecorded: boolean;
   readonly isProfiled: boolean;
   readonly micro: string | undefined;
   readonly paired: PairedOptions;
-  readonly command: (typeof COMMAND_FLAGS)[number] | 'run';
+  readonly command: (typeof COMMAND_FLAGS)[number];
 }
 
 /** @throws Error with the name of the invalid option. */
@@ -76,10 +54,8 @@ export function parseOptions(args: readonly string[]): Options {
     options: {
       quick: { type: 'boolean', default: false },
       headlines: { type: 'boolean', default: false },
-      json: { type: 'string' },
       record: { type: 'boolean', default: false },
       only: { type: 'string' },
-      ours: { type: 'boolean', default: false },
       rounds: { type: 'string' },
       micro: { type: 'boolean', default: false },
       paired: { type: 'boolean', default: false },
@@ -92,18 +68,18 @@ export function parseOptions(args: readonly string[]): Options {
       'warm-up': { type: 'string' },
       env: { type: 'string', multiple: true },
       sweep: { type: 'boolean', default: false },
-      curves: { type: 'boolean', default: false },
-      overload: { type: 'boolean', default: false },
-      restart: { type: 'boolean', default: false },
       count: { type: 'boolean', default: false },
       profile: { type: 'boolean', default: false },
       docs: { type: 'boolean', default: false },
-      list: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
     },
   });
   if (positionals.length > (values.micro ? 1 : 0)) {
     throw new Error(`unexpected argument: ${positionals.at(-1)}`);
+  }
+  const command = COMMAND_FLAGS.find((flag) => values[flag]);
+  if (command === undefined) {
+    throw new Error(`choose what to run: ${COMMAND_FLAGS.map((flag) => `--${flag}`).join(', ')}`);
   }
   if (values.record && !values.headlines && !values.count) {
     throw new Error('--record needs --headlines or --count');
@@ -112,15 +88,11 @@ export function parseOptions(args: readonly string[]): Options {
   if (misplaced !== undefined) {
     throw new Error(`--${misplaced} needs --paired`);
   }
-  const rounds = values.headlines ? MIN_ROUNDS : values.paired ? PAIRED_ROUNDS : FULL.rounds;
-  const base = values.quick ? QUICK : { ...FULL, rounds };
-  const command = COMMAND_FLAGS.find((flag) => values[flag]) ?? 'run';
+  const rounds = values.quick ? 1 : values.paired ? PAIRED_ROUNDS : MIN_ROUNDS;
   return {
-    scale: values.rounds === undefined ? base : { ...base, rounds: countOf('--rounds', values.rounds) },
+    rounds: values.rounds === undefined ? rounds : countOf('--rounds', values.rounds),
     isQuick: values.quick,
     only: listOf(values.only ?? ''),
-    isOursAlone: values.ours,
-    json: values.json,
     isRecorded: values.record,
     isProfiled: values.profile,
     micro: values.micro ? (positionals[0] ?? '') : undefined,

@@ -2,7 +2,8 @@
 /** Compares our reader of properties files with `java.util.Properties.load`, on random files. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { decodeTextFile, isAeronError, parseProperties } from '@aeron/core/internal';
+import { decodeTextFile, isAeronError } from '@aeron/core/internal';
+import { parseProperties } from '@aeron/core/internal-testing';
 import * as fc from 'fast-check';
 
 const JAVA_SOURCE = join(__dirname, 'java/src/main/java/interop/LoadProperties.java');

@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { ClusterClient } from '@aeron/cluster';
-import { parseProperties } from '@aeron/core/internal';
+import { parseProperties } from '@aeron/core/internal-testing';
 import {
   killForRestart,
   type NodeKind,

@@ -7,7 +7,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cncFilePath, isDriverActive, mapCncFile, requestDriverTermination } from '@aeron/codecs/internal';
-import { isAeronError, ManyToOneRingBuffer, nodePlatform, parseProperties } from '@aeron/core/internal';
+import { isAeronError, ManyToOneRingBuffer, nodePlatform } from '@aeron/core/internal';
+import { parseProperties } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { Child, Subprocess } from '../support/child.ts';
 import { totalCpuMs } from '../support/proc.ts';

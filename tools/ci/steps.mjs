@@ -142,7 +142,6 @@ export const WEEKLY_STEPS = [
   ['archive-differential-1', 'env AERON_DIFFERENTIAL_SEEDS=1-250 npm run test:interop -- -i differential'],
   ['archive-differential-2', 'env AERON_DIFFERENTIAL_SEEDS=251-500 npm run test:interop -- -i differential'],
   ['site', 'npm run site'],
-  ['bench', 'npm run bench -- --quick'],
   [
     'bench-paired',
     'npm run bench -- --paired --against .,tcp,bbr,zeromq,nats,java --sizes mixed --rounds 1 --warm-up 0',
@@ -151,7 +150,6 @@ export const WEEKLY_STEPS = [
   ['valgrind', `${INSTALL} valgrind`],
   ['counts', 'npm run bench -- --count'],
   ['sweep', 'npm run bench -- --sweep'],
-  ['curves', 'npm run bench -- --curves'],
   ['settings', 'npm run script -- tests/settings/main.ts simulated real'],
   ['settings-java', 'npm run script -- tests/settings/main.ts java'],
   ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],

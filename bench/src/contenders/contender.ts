@@ -14,37 +14,21 @@ export type ProgramName =
   | 'delay-line'
   | 'publisher'
   | 'subscriber'
-  | 'curves'
   | 'sweep'
   | 'duplex'
-  | 'turns'
   | 'awaited'
-  | 'restart'
-  | 'restart-floor'
   | 'ping'
   | 'pong'
   | 'circuit'
   | 'simulated-calls'
-  | 'streams'
-  | 'first-message'
-  | 'churn'
   | 'responder'
   | 'paired-echo'
   | 'paired-end'
   | 'paired-subscriber'
   | 'tail'
-  | 'topics'
-  | 'gateway'
-  | 'hostile'
-  | 'first-publish'
-  | 'web-server'
-  | 'cluster-calls'
+  | 'topic-member'
   | 'cluster-client'
-  | 'counted-client'
   | 'kernel-calls'
-  | 'overload-clients'
-  | 'typed-member'
-  | 'typed-pause'
   | 'archive'
   | 'recording';
 
@@ -53,27 +37,25 @@ export type ProgramArguments = Readonly<Record<string, string | number>>;
 /** Properties of the driver. They are the same on both sides. */
 export type DriverProperties = Readonly<Record<string, string | number>>;
 
-export const OURS = 'TypeScript';
-export const JAVA = 'Java';
+const OURS = 'TypeScript';
+const JAVA = 'Java';
 
 export interface Contender {
   readonly name: string;
-  /** @param hasEventLog whether the driver's process loads the event log. Properties select the events. */
-  driver(directory: string, properties: DriverProperties, hasEventLog: boolean): Command;
+  driver(directory: string, properties: DriverProperties): Command;
   program(name: ProgramName, args: ProgramArguments, properties: DriverProperties): Command;
   /** A complete cluster member, with a service that echoes each message. */
-  clusterNode(properties: DriverProperties, service?: 'typed-service'): Command;
+  clusterNode(properties: DriverProperties): Command;
 }
 
 const DIST = dirname(fileURLToPath(import.meta.url));
-const DRIVER_COLLECTIONS = join(DIST, 'driver-collections.js');
 
 export const ours: Contender = {
   name: OURS,
-  driver: (directory, properties, hasEventLog) => ({
+  driver: (directory, properties) => ({
     command: process.execPath,
     args: [
-      ...['--import', DRIVER_COLLECTIONS, ...(hasEventLog ? ['--import', eventLog()] : []), aeronmd()],
+      aeronmd(),
       ...defines({
         'aeron.dir': directory,
         'aeron.dir.delete.on.start': 'true',
@@ -84,9 +66,9 @@ export const ours: Contender = {
     endsBySignal: true,
   }),
   program: (name, args) => ({ command: process.execPath, args: [join(DIST, `${name}.js`), ...pairs(args)] }),
-  clusterNode: (properties, service) => ({
+  clusterNode: (properties) => ({
     command: process.execPath,
-    args: [aeronCluster(), 'node', join(DIST, `${service ?? 'cluster-service'}.js`), ...defines(properties)],
+    args: [aeronCluster(), 'node', join(DIST, 'cluster-service.js'), ...defines(properties)],
     endsBySignal: true,
   }),
 };
@@ -117,11 +99,6 @@ export function javaContender(java: JavaPrograms): Contender | undefined {
 /** The only default that differs: this driver is SHARED unless configured otherwise. */
 const THREADS: DriverProperties = { 'aeron.threading.mode': 'SHARED' };
 
-/** Java Aeron, with one program replaced by ours. */
-export function withOurProgram(java: Contender, ourProgram: ProgramName): Contender {
-  return { ...java, program: (name, ...rest) => (name === ourProgram ? ours : java).program(name, ...rest) };
-}
-
 /** Resolved at run time, because the packages can differ from those at build time. */
 function aeronmd(): string {
   return join(dirname(createRequire(import.meta.url).resolve('@aeron/driver')), 'bin', 'aeronmd.js');
@@ -141,11 +118,6 @@ export function topicServer(options: readonly string[]): Command {
 
 function aeronCluster(): string {
   return join(dirname(createRequire(import.meta.url).resolve('@aeron/cluster')), 'bin', 'aeron-cluster.js');
-}
-
-/** Path of the ES module `@aeron/agent/register`. */
-function eventLog(): string {
-  return join(dirname(createRequire(import.meta.url).resolve('@aeron/agent')), 'register.js');
 }
 
 function defines(properties: DriverProperties): string[] {

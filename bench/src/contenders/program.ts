@@ -135,3 +135,12 @@ export class Program {
     }
   }
 }
+
+/** @throws Error if the program did not report the value. */
+export function namedValue(result: Values, name: string): number {
+  const value = result[name];
+  if (value === undefined) {
+    throw new Error(`missing ${name} in the report of a program: ${JSON.stringify(result)}`);
+  }
+  return value;
+}

@@ -13,7 +13,7 @@ import { BRIEF, jobsOfRound, PUBLISHED } from './jobs.ts';
 import { checkOrigins, type Origin, RECORD_PATH, readRecord, valuesOf, writeRecord } from './record.ts';
 
 /** With `--record`, it measures only what the record does not have yet. @returns 1 if a job has failed. */
-export async function measureHeadlines(root: string, { isQuick, isRecorded, only, scale }: Options): Promise<number> {
+export async function measureHeadlines(root: string, { isQuick, isRecorded, only, rounds }: Options): Promise<number> {
   const isChosen = ({ id }: Job): boolean => only.length === 0 || only.some((text) => id.includes(text));
   if (!jobsOfRound(1).some(isChosen)) {
     throw new Error(`--only matches no job: only=${only} jobs=${jobsOfRound(1).map(({ id }) => id)}`);
@@ -23,7 +23,7 @@ export async function measureHeadlines(root: string, { isQuick, isRecorded, only
   const record = isRecorded ? readRecord(root) : [];
   let status = 0;
   console.log(describeMachine());
-  for (let round = 1; round <= scale.rounds; round++) {
+  for (let round = 1; round <= rounds; round++) {
     const missing = jobsOfRound(round).filter(({ id }) => valuesOf(record, id, round) === undefined);
     for (const job of missing.filter(isChosen)) {
       const start = { round, job: job.id, date: new Date().toISOString(), ...origin() };

@@ -18,17 +18,17 @@ const VALUE_WIDTH = 11;
 const RATIO_WIDTH = 18;
 
 /** @returns 1 if a workload failed. Slow results are not failures. */
-export async function comparePaired(root: string, { only, paired, scale }: Options): Promise<number> {
+export async function comparePaired(root: string, { only, paired, rounds }: Options): Promise<number> {
   const workloads = planWorkloads(only, paired);
   const first = thisBuild(root, paired.variables);
   const others = paired.against.map((name) => otherSide(root, name));
   console.log(describeMachine());
-  console.log(`Medians of ${scale.rounds} rounds. Each ratio is this build ÷ the other side, with its 95 % interval.`);
+  console.log(`Medians of ${rounds} rounds. Each ratio is this build ÷ the other side, with its 95 % interval.`);
   let exitCode = 0;
   for (const workload of workloads) {
     const sides = others.filter(({ system }) => system === 'ours' || workload.peers.includes(system));
     if (sides.length > 0 || others.length === 0 || only.length > 0) {
-      await compare(workload, [first, ...sides], scale.rounds).catch((error: Error) => {
+      await compare(workload, [first, ...sides], rounds).catch((error: Error) => {
         console.error(`FAILED ${workload.name}: ${error.message}`);
         exitCode = 1;
       });

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Measures an archive as a publisher and a late subscriber see it. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type AeronArchive, RecordingPos } from '@aeron/archive/low-level';
 import { type Aeron, AtomicBuffer, type ExclusivePublication, type Image, type Subscription } from '@aeron/client';
 import { NULL_COUNTER_ID } from '@aeron/client/low-level';
@@ -16,7 +15,6 @@ const BURSTS = 600;
 const HEADER_LENGTH = 32;
 const STEPS_PER_YIELD = 10_000;
 const NS_PER_MS = 1e6;
-const DELETION_MS = 60;
 const TIMEOUT_MS = 60_000;
 
 let lastStreamId = 1000;
@@ -51,11 +49,6 @@ export class ArchiveProbe {
     return this.#stream.publication;
   }
 
-  /** How many messages fill this many bytes of the stream. */
-  countOf(length: number): number {
-    return Math.floor(length / (this.#message.capacity + HEADER_LENGTH));
-  }
-
   /** @returns the time until all is recorded, in ns for each message. */
   async record(count: number): Promise<number> {
     const startMs = performance.now();
@@ -65,13 +58,6 @@ export class ArchiveProbe {
     }
     this.#awaitRecorded(this.publication.position, this.#stream.counterId);
     return ((performance.now() - startMs) * NS_PER_MS) / count;
-  }
-
-  /** Deletes all complete segments, and gives the archive time to remove their files. */
-  async purge(segmentLength: number): Promise<void> {
-    const { position } = this.publication;
-    await this.#archive.purgeSegments(this.#recordingId, position - (position % segmentLength));
-    await sleep(DELETION_MS);
   }
 
   /** Publishes one message at a time. @returns percentiles of the time until it is recorded, in ns. */

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * A client of an echoing cluster. Measures throughput, and then round trips and the outage after a kill, as selected by
- * `parts`.
- */
+/** A client of an echoing cluster. Measures throughput, and then round trips. */
 import { AeronCluster } from '@aeron/cluster/low-level';
 import { AtomicBuffer } from '@aeron/core';
 import { connect, integer, text } from './arguments.ts';
@@ -23,9 +20,7 @@ const cluster = await AeronCluster.connect({ onMessage: () => void received++ },
 
 stream(integer('warmUpMs'));
 const rate = stream(integer('windowMs'));
-const parts = text('parts').split(',');
-const percentiles = parts.includes('trips') && warmRoundTrips(integer('windowMs')).percentiles();
-console.log(JSON.stringify({ ...percentiles, rate, ...(parts.includes('outage') && { outageMs: killLeader() }) }));
+console.log(JSON.stringify({ ...warmRoundTrips(integer('windowMs')).percentiles(), rate }));
 await cluster.close();
 
 function poll(): void {
@@ -84,16 +79,4 @@ function roundTrips(durationMs: number): Latencies {
     latencies.addMs(performance.now() - startMs);
   }
   return latencies;
-}
-
-/** @returns the time until the next leader has responded, in ms. */
-function killLeader(): number {
-  const { leaderMemberId } = cluster;
-  const startMs = performance.now();
-  process.kill(Number(text('pids').split(',')[leaderMemberId]), 'SIGKILL');
-  while (cluster.leaderMemberId === leaderMemberId) {
-    poll();
-  }
-  roundTrip();
-  return performance.now() - startMs;
 }

@@ -1,21 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Attacks real members: `npm run hostile -- --minutes 10 --seed 1`. It first compares the costs at each input path,
- * which is all that `--minutes 0` does. Each further round prints a `--plan` that reproduces it. The benchmark runs
- * single attacks with the same program.
+ * which is all that `--minutes 0` does. Each further round prints a `--plan` that reproduces it.
  */
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
-import { integer, text } from './arguments.ts';
-import type { AttackName } from './hostile/attacks.ts';
 import { compareCosts } from './hostile/costs.ts';
-import { runAttacker, runRound } from './hostile/round.ts';
+import { runAttacker } from './hostile/round.ts';
 import { evaluate, search } from './hostile/search.ts';
 import { runMember } from './hostile/victim.ts';
 
 const TEXT = { type: 'string' } as const;
 const options = { minutes: TEXT, seed: TEXT, plan: TEXT, member: TEXT, attacker: TEXT };
-const { values, positionals } = parseArgs({ options, allowPositionals: true });
+const { values } = parseArgs({ options });
 process.on('disconnect', () => process.exit(1));
 
 if (values.member !== undefined) {
@@ -24,13 +21,6 @@ if (values.member !== undefined) {
   await runAttacker(JSON.parse(values.attacker));
 } else if (values.plan !== undefined) {
   process.exitCode = (await evaluate(JSON.parse(values.plan))).isFault ? 1 : 0;
-} else if (positionals.length > 0) {
-  const { figures, faults } = await runRound({ attack: text('attack') as AttackName }, integer('windowMs'));
-  if (faults.length > 0) {
-    throw new Error(faults.join('; '));
-  }
-  const { growthMiB, p99Ms, quietP99Ms } = figures;
-  console.log(JSON.stringify({ memory: growthMiB, p99: p99Ms, ratio: p99Ms / quietP99Ms }));
 } else {
   const [seed, minutes] = [Number(values.seed ?? randomInt(2 ** 31)), Number(values.minutes ?? 10)];
   if (!(Number.isInteger(seed) && minutes >= 0)) {

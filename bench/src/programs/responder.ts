@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A server that a job with default settings has started. */
 import { text } from './arguments.ts';
-import { runFloorMember } from './everyday/floor.ts';
 import { respondByNats } from './everyday/nats-jobs.ts';
 import { respond, serveEcho } from './everyday/our-jobs.ts';
 
-const RESPONDERS = { ours: respond, typed: serveEcho, nats: respondByNats, floor: runFloorMember };
+const RESPONDERS = { ours: respond, typed: serveEcho, nats: respondByNats };
 
 await RESPONDERS[text('system') as keyof typeof RESPONDERS]();

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A period in which a program measures itself: the amount of work, the duration and the CPU time. */
-import { GcMonitor, type GcTimes } from './collections.ts';
 
 const NS_PER_MS = 1e6;
 const NS_PER_US = 1e3;
 
-export interface WindowResult extends GcTimes {
+export interface WindowResult {
   readonly count: number;
   readonly elapsedNs: number;
   /** Of all threads of the process. */
@@ -22,7 +21,6 @@ export class Stopwatch {
 }
 
 export class MeasuredWindow {
-  readonly #collections = new GcMonitor();
   readonly #stopwatch = new Stopwatch();
   readonly #startCpu = process.cpuUsage();
   readonly #startCount: number;
@@ -43,7 +41,6 @@ export class MeasuredWindow {
       count: count - this.#startCount,
       elapsedNs: this.elapsedMs * NS_PER_MS,
       cpuNs: (user + system) * NS_PER_US,
-      ...this.#collections.end(),
     };
   }
 }

@@ -21,10 +21,6 @@ const atStart: Machine = {
   load: loadavg()[0] ?? Number.NaN,
 };
 
-export function machine(): Machine {
-  return atStart;
-}
-
 export function describeHardware({ processor, cores, memoryBytes, system } = atStart): string {
   return `${processor}, ${cores} cores, ${(memoryBytes / 1e9).toFixed(0)} GB, ${system}`;
 }

@@ -12,6 +12,7 @@ export type { SimulatedPlatform } from './platform/sim/simulated-platform.ts';
 export { SimulatedRouter } from './platform/sim/simulated-router.ts';
 export { SimulatedWorld } from './platform/sim/simulated-world.ts';
 export { invokeWithSyncLimit, outsideDutyCycle } from './platform/sim/sync-limit.ts';
+export * from './testing/parse-properties.ts';
 export { PolledAgent } from './testing/polled-agent.ts';
 export * from './testing/test-logger.ts';
 export { formatErrorForTrace, Timeline } from './testing/timeline.ts';

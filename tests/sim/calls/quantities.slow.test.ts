@@ -14,7 +14,7 @@ import { ArchiveProxy } from '../../../packages/archive/src/client/control/archi
 import { replayFields, replicationFields } from '../../../packages/archive/src/client/control/replay-params.ts';
 import { retentionFields } from '../../../packages/archive/src/client/control/retention.ts';
 import { MessageWriter } from '../../../packages/cluster/src/protocol/message-writer.ts';
-import { parseProperties } from '../../../packages/core/src/config/properties.ts';
+import { parseProperties } from '../../../packages/core/src/testing/parse-properties.ts';
 import { parseFlowControl } from '../../../packages/driver/src/strategies/create-flow-control.ts';
 import { parseStatArguments } from '../../../packages/driver/src/tools/aeron-stat.ts';
 import { parseBoundedDurationMs, parseBoundedSize } from '../../../packages/thin-client/src/topics/topic-link.ts';

@@ -8,10 +8,10 @@ import { createRequire, syncBuiltinESMExports } from 'node:module';
 import zlib from 'node:zlib';
 import { AtomicBuffer, type JobWork, Schedule } from '@aeron/core/internal';
 import type { SimulatedWorld } from '@aeron/core/internal-testing';
-import { countFunctionCalls } from '../../../bench/src/function-calls.ts';
 import { SimulatedFiles } from '../../../packages/core/src/platform/sim/simulated-files.ts';
 import { SimulatedSocket } from '../../../packages/core/src/platform/sim/simulated-socket.ts';
 import { SimulatedWakePipes } from '../../../packages/core/src/platform/sim/simulated-wake-pipes.ts';
+import { countFunctionCalls } from './function-calls.ts';
 
 export type Measure = keyof typeof NO_COST;
 

@@ -41,7 +41,7 @@ export class JobEnvironment {
   /** @returns its directory. */
   startDriver(name: string, contender: Contender = ours): string {
     const directory = join(this.memory, name);
-    this.start(contender.driver(directory, {}, false));
+    this.start(contender.driver(directory, {}));
     return directory;
   }
 

@@ -6,8 +6,8 @@ import { processFootprint } from '../../../../tests/support/proc.ts';
 import { SlowLink, TCP_ADDRESSES } from '../../../../tests/support/slow-link.ts';
 import { ours } from '../../contenders/contender.ts';
 import type { Command, Program } from '../../contenders/program.ts';
+import { namedValue } from '../../contenders/program.ts';
 import type { Link, Measures, Slice, System } from '../../paired/workloads.ts';
-import { namedValue } from '../../workloads/workload.ts';
 import type { JobEnvironment } from '../everyday/job-environment.ts';
 import type { RunSlice } from './requests.ts';
 import { contenderOf, type Host, onHost } from './streams.ts';
@@ -83,7 +83,7 @@ class BottleneckRun {
     const startEnd = async (on: Host, role: string): Promise<Program> => {
       const directory = `${this.#directory}/${role}`;
       if (system === 'ours' || system === 'java') {
-        this.#start(on, contenderOf(system).driver(directory, {}, false));
+        this.#start(on, contenderOf(system).driver(directory, {}));
       }
       const end = this.#start(on, ours.program('bulk-end', { ...args, role, directory }, {}));
       await end.ask('start');

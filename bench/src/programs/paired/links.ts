@@ -5,8 +5,8 @@ import { createConnection, createServer, type Socket } from 'node:net';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { connect, integer, text } from '../arguments.ts';
 import { onceStarted } from '../everyday/job-environment.ts';
-import { loadZeroMq } from '../peers/zeromq-link.ts';
 import type { Send } from './messages.ts';
+import { loadZeroMq } from './zeromq.ts';
 
 type OnMessage = (message: Buffer) => void;
 

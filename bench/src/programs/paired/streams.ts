@@ -7,8 +7,8 @@ import { Namespaces } from '../../../../tests/support/namespaces.ts';
 import { freePort } from '../../../../tests/support/ports.ts';
 import { type Contender, type DriverProperties, javaContender, ours } from '../../contenders/contender.ts';
 import type { Command } from '../../contenders/program.ts';
+import { namedValue } from '../../contenders/program.ts';
 import type { Measures, Size, System } from '../../paired/workloads.ts';
-import { namedValue } from '../../workloads/workload.ts';
 import { text } from '../arguments.ts';
 import type { JobEnvironment } from '../everyday/job-environment.ts';
 import { freeEndpoint, startRecording } from '../everyday/our-jobs.ts';
@@ -53,9 +53,9 @@ export async function oneWay(environment: JobEnvironment, system: System, path: 
   if (system === 'nats') {
     environment.start({ command: 'nats-server', args: ['-a', far.address, '-p', `${port}`], endsBySignal: true });
   } else if (system === 'ours' || system === 'java') {
-    startOn(near, contenderOf(system).driver(nearDirectory, properties, false));
+    startOn(near, contenderOf(system).driver(nearDirectory, properties));
     if (media === 'udp') {
-      startOn(far, contenderOf(system).driver(farDirectory, {}, false));
+      startOn(far, contenderOf(system).driver(farDirectory, {}));
     }
   }
   const channel = media === 'udp' ? `aeron:udp?endpoint=${far.address}:${port}` : 'aeron:ipc';

@@ -2,8 +2,8 @@
 /** The workloads of `--paired` for subjects over UDP. This process publishes to 1,000 subjects. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ours } from '../../contenders/contender.ts';
+import { namedValue } from '../../contenders/program.ts';
 import type { System } from '../../paired/workloads.ts';
-import { namedValue } from '../../workloads/workload.ts';
 import type { JobEnvironment } from '../everyday/job-environment.ts';
 import { freeEndpoint } from '../everyday/our-jobs.ts';
 import { sendSlice } from './messages.ts';

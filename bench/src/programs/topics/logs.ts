@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * A replicated log with three synced members and default settings: an Aeron topic, a JetStream stream, or the floor.
- */
+/** A replicated log with three synced members and default settings: an Aeron topic, or a JetStream stream. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as topics from '@aeron/topics';
 import { AckPolicy, DeliverPolicy, jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 import { ours } from '../../contenders/contender.ts';
-import { KINDS, type Request, startFloor } from '../everyday/floor.ts';
 import { type JobEnvironment, onceStarted } from '../everyday/job-environment.ts';
 import { startServers } from '../everyday/nats-jobs.ts';
 
@@ -19,9 +16,6 @@ const KEYS = Array.from({ length: 1000 }, (_, index) => `key-${index}`);
 const POLL_MS = 2;
 /** Ten times the default of the NATS client, which makes it faster. */
 const PULL = { max_messages: 1000 };
-/** About 64 KiB, as in this implementation. */
-const BARE_BATCH_COUNT = 250;
-const BARE_READS_AHEAD = 3;
 
 export interface Log {
   publish(message: Buffer): Promise<unknown>;
@@ -37,8 +31,8 @@ const each = <Item>(count: number, open: () => Promise<Item>): Promise<Item[]> =
   Promise.all(Array.from({ length: count }, open));
 
 function startTopicServer(environment: JobEnvironment, id: number) {
-  const args = { role: 'member', self: PEERS[id] as string, data: `${environment.disk}/member${id}` };
-  return environment.start({ ...ours.program('topics', args, {}), endsBySignal: true });
+  const args = { self: PEERS[id] as string, data: `${environment.disk}/member${id}` };
+  return environment.start({ ...ours.program('topic-member', args, {}), endsBySignal: true });
 }
 
 export async function startOurs(environment: JobEnvironment): Promise<OpenLog> {
@@ -109,75 +103,4 @@ export async function startJetStream(environment: JobEnvironment): Promise<OpenL
       },
     };
   };
-}
-
-/** The floor has one log, so only the first that is opened can be read from its start. It keeps no per-key order. */
-export async function startBareLog(environment: JobEnvironment): Promise<OpenLog> {
-  const connectClient = await startFloor(environment);
-  const [producer, workers] = [await connectClient(), await each(WORKER_COUNT, connectClient)];
-  let batchCount = 0;
-  return async () => {
-    let batch: { readonly messages: Buffer[]; readonly stored: Promise<unknown> } | undefined;
-    let endIndex = 0;
-    const store = async (messages: Buffer[]): Promise<void> => {
-      await new Promise(process.nextTick);
-      batch = undefined;
-      batchCount = endIndex = (await producer(KINDS.publish, Buffer.concat(messages))).readUInt32LE();
-    };
-    return {
-      publish(message) {
-        if (batch === undefined || batch.messages.length === 2 * BARE_BATCH_COUNT) {
-          const messages: Buffer[] = [];
-          batch = { messages, stored: store(messages) };
-        }
-        batch.messages.push(uint32Of(message.length), message);
-        return batch.stored;
-      },
-      async read(from, onMessage) {
-        for await (const message of readBare(await connectClient(), from === 'start' ? 0 : batchCount)) {
-          if (!onMessage(message)) {
-            return;
-          }
-        }
-      },
-      async work() {
-        let index = 0;
-        // A request also acknowledges the batch before it. So a worker ends with a request for a batch that does not
-        // exist.
-        const work = async (request: Request): Promise<void> => {
-          while (index < endIndex) {
-            for (const message of messagesOf(await request(KINDS.take, uint32Of(index++)))) {
-              await message;
-            }
-          }
-          await request(KINDS.take, uint32Of(2 ** 31));
-        };
-        await Promise.all(workers.map(work));
-      },
-    };
-  };
-}
-
-async function* readBare(request: Request, firstIndex: number): AsyncGenerator<Buffer> {
-  const ask = (index: number): Promise<Buffer> => request(KINDS.read, uint32Of(index));
-  const ahead = Array.from({ length: BARE_READS_AHEAD }, (_, index) => ask(firstIndex + index));
-  for (let index = firstIndex + ahead.length; ; ahead.push(ask(index++))) {
-    for (const message of messagesOf(await (ahead.shift() as Promise<Buffer>))) {
-      yield message;
-    }
-  }
-}
-
-function messagesOf(batch: Buffer): Buffer[] {
-  const messages: Buffer[] = [];
-  for (let start = 0; start < batch.length; start += 4 + batch.readUInt32LE(start)) {
-    messages.push(batch.subarray(start + 4, start + 4 + batch.readUInt32LE(start)));
-  }
-  return messages;
-}
-
-function uint32Of(value: number): Buffer {
-  const bytes = Buffer.allocUnsafe(4);
-  bytes.writeUInt32LE(value);
-  return bytes;
 }

@@ -5,7 +5,7 @@ import type { Log } from './logs.ts';
 export const MESSAGE_LENGTH = 256;
 export const IN_FLIGHT = 1000;
 export const BACKLOG_COUNT = 30_000;
-export const message = Buffer.alloc(MESSAGE_LENGTH, 1);
+const message = Buffer.alloc(MESSAGE_LENGTH, 1);
 
 /** Repeats a job for at least this time. @returns thousands of messages a second. */
 export async function rateOf(durationMs: number, job: () => Promise<number>): Promise<number> {

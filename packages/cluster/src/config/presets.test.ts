@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { archiveSettings } from '@aeron/archive/internal';
-import { parseProperties, resolveSettings, type SettingsTable } from '@aeron/core/internal';
+import { resolveSettings, type SettingsTable } from '@aeron/core/internal';
+import { parseProperties } from '@aeron/core/internal-testing';
 import { driverSettings } from '@aeron/driver/internal';
 import { containerSettings } from '../service/container-settings.ts';
 import { consensusModuleSettings } from './consensus-module-config.ts';

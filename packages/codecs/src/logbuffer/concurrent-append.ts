@@ -61,11 +61,6 @@ export function seekTail(log: PublicationLog): number {
   return 0;
 }
 
-/** Returns the stream position of the tail that `seekTail` found. The caller compares it with the publisher limit. */
-export function tailPosition(log: PublicationLog): number {
-  return ((log.termId - log.initialTermId) | 0) * log.termLength + log.tailOffset;
-}
-
 /**
  * Claims `alignedLength` bytes in the term that `seekTail` found. On success, the fields `termId`, `frameOffset` and
  * `endOffset` of `log` describe the claim.

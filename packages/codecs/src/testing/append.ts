@@ -2,7 +2,6 @@
 /** For tests: wrappers of the append functions that return the stream position after the appended data. */
 import {
   seekTail,
-  tailPosition,
   tryAppendMessage,
   tryAppendParts,
   tryClaimFrame,
@@ -19,9 +18,9 @@ import { ADMIN_ACTION } from '../logbuffer/offer-result.ts';
 import type { PayloadSource } from '../logbuffer/payload-copy.ts';
 import { type PublicationLog, positionAfterClaim } from '../logbuffer/publication-log.ts';
 
-/** `seekTail` and `tailPosition` in one call. @returns the stream position, or ADMIN_ACTION during a term rotation. */
+/** Seeks the tail. @returns the stream position, or ADMIN_ACTION during a term rotation. */
 export function locateTail(log: PublicationLog): number {
-  return seekTail(log) === 0 ? tailPosition(log) : ADMIN_ACTION;
+  return seekTail(log) === 0 ? ((log.termId - log.initialTermId) | 0) * log.termLength + log.tailOffset : ADMIN_ACTION;
 }
 
 /** Like `tryAppendMessage`. @returns the stream position after the message, or a negative result. */

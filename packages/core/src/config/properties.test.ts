@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import * as fc from 'fast-check';
-import { parseProperties, splitPair } from './properties.ts';
+import { parseProperties } from '../testing/parse-properties.ts';
+import { splitPair } from './properties.ts';
 
 describe('a properties text', () => {
   it('has names and values separated by = or :, without surrounding spaces', () => {

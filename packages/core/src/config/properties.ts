@@ -45,11 +45,6 @@ export function parsePropertyLines(text: string, source = 'properties'): Propert
   });
 }
 
-/** Like `parsePropertyLines`, but returns the values by name. If a name occurs twice, the last value wins. */
-export function parseProperties(text: string, source?: string): Record<string, string> {
-  return Object.fromEntries(parsePropertyLines(text, source).map(({ name, value }) => [name, value]));
-}
-
 function parse(text: string, source: string) {
   try {
     return new Properties(text).getProperties();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseProperties, settableLimits } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/internal-testing';
+import { settableLimits } from '@aeron/core/internal';
+import { parseProperties, SimulatedWorld } from '@aeron/core/internal-testing';
 import { driverSettings, resolveDriverConfig } from './driver-config.ts';
 import { socketBufferProblems, socketBufferWarnings } from './socket-buffer-limits.ts';
 

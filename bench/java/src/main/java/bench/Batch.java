@@ -2,10 +2,8 @@
 package bench;
 
 import io.aeron.Aeron;
-import io.aeron.DirectBufferVector;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
-import io.aeron.logbuffer.BufferClaim;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -29,8 +27,6 @@ interface Batch
         {
             case "offer" -> offers(publication, length);
             case "exclusive" -> exclusiveOffers((ExclusivePublication)publication, length);
-            case "claim" -> claims(publication, length);
-            case "vectored" -> vectors(publication, length);
             default -> throw new IllegalArgumentException(arguments.text("kind"));
         };
     }
@@ -61,39 +57,6 @@ interface Batch
         {
             int sent = 0;
             while (sent < attempts && publication.offer(message, 0, length) > 0)
-            {
-                sent++;
-            }
-            return sent;
-        };
-    }
-
-    private static Batch claims(final Publication publication, final int length)
-    {
-        final BufferClaim claim = new BufferClaim();
-        return (attempts) ->
-        {
-            int sent = 0;
-            while (sent < attempts && publication.tryClaim(length, claim) > 0)
-            {
-                claim.buffer().putInt(claim.offset(), sent);
-                claim.commit();
-                sent++;
-            }
-            return sent;
-        };
-    }
-
-    /** A head of 8 bytes and the rest. */
-    private static Batch vectors(final Publication publication, final int length)
-    {
-        final UnsafeBuffer message = message(length);
-        final DirectBufferVector[] parts =
-            { new DirectBufferVector(message, 0, 8), new DirectBufferVector(message, 8, length - 8) };
-        return (attempts) ->
-        {
-            int sent = 0;
-            while (sent < attempts && publication.offer(parts, null) > 0)
             {
                 sent++;
             }

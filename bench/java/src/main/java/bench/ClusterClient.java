@@ -8,7 +8,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.LockSupport;
 
-/** A client of an echoing cluster. Measures throughput, then round trips, and on request the outage after a kill. */
+/** A client of an echoing cluster. Measures throughput, and then round trips. */
 final class ClusterClient
 {
     private static final long PARK_NS = 10_000;
@@ -42,9 +42,7 @@ final class ClusterClient
             final double rate = client.stream(windowNs, arguments.integer("window"));
             client.roundTrips(windowNs);
             final String percentiles = client.roundTrips(windowNs).toString();
-            final String outage = arguments.text("parts").contains("outage") ?
-                ",\"outageMs\":" + client.killLeader(arguments.text("pids").split(",")) : "";
-            System.out.println(percentiles.replace("}", ",\"rate\":" + rate + outage + "}"));
+            System.out.println(percentiles.replace("}", ",\"rate\":" + rate + "}"));
             client.cluster.close();
         }
     }
@@ -105,19 +103,5 @@ final class ClusterClient
             latencies.add(System.nanoTime() - startNs);
         }
         return latencies;
-    }
-
-    private double killLeader(final String[] pids)
-    {
-        final int leaderMemberId = cluster.leaderMemberId();
-        final ProcessHandle leader = ProcessHandle.of(Long.parseLong(pids[leaderMemberId])).orElseThrow();
-        final long startNs = System.nanoTime();
-        leader.destroyForcibly();
-        while (cluster.leaderMemberId() == leaderMemberId)
-        {
-            poll();
-        }
-        roundTrip();
-        return (System.nanoTime() - startNs) / 1e6;
     }
 }

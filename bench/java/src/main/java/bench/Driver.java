@@ -3,12 +3,11 @@ package bench;
 
 import io.aeron.driver.MediaDriver;
 
-/** The driver; its settings are system properties. Ends when its input ends, and says what garbage collection took. */
+/** The driver; its settings are system properties. Ends when its input ends. */
 final class Driver
 {
     static void run(final Arguments arguments) throws Exception
     {
-        final Collections start = Collections.now();
         final MediaDriver.Context context = new MediaDriver.Context()
             .aeronDirectoryName(arguments.text("directory"))
             .dirDeleteOnStart(true)
@@ -20,6 +19,5 @@ final class Driver
                 Thread.onSpinWait();
             }
         }
-        System.out.println("{" + Collections.now().since(start) + "}");
     }
 }

@@ -18,13 +18,9 @@ public final class Programs
             case "publisher" -> Publisher.run(arguments);
             case "subscriber" -> Subscriber.run(arguments);
             case "duplex" -> Duplex.run(arguments);
-            case "turns" -> Turns.run(arguments);
             case "ping" -> Ping.run(arguments);
             case "pong" -> Pong.run(arguments);
             case "circuit" -> Circuit.run(arguments);
-            case "streams" -> Streams.run(arguments);
-            case "first-message" -> FirstMessage.run(arguments);
-            case "churn" -> Churn.run(arguments);
             case "archive" -> ArchiveServer.run(arguments);
             case "recording" -> Recording.run(arguments);
             case "cluster-node" -> ClusterNode.run();

@@ -12,7 +12,6 @@ final class Window
         (OperatingSystemMXBean)ManagementFactory.getOperatingSystemMXBean();
 
     private final long startCount;
-    private final Collections collections = Collections.now();
     private final long startCpuNs = SYSTEM.getProcessCpuTime();
     private final long startNs = System.nanoTime();
 
@@ -24,10 +23,9 @@ final class Window
     String end(final long count)
     {
         return String.format(
-            "{\"count\":%d,\"elapsedNs\":%d,\"cpuNs\":%d,%s}",
+            "{\"count\":%d,\"elapsedNs\":%d,\"cpuNs\":%d}",
             count - startCount,
             System.nanoTime() - startNs,
-            SYSTEM.getProcessCpuTime() - startCpuNs,
-            Collections.now().since(collections));
+            SYSTEM.getProcessCpuTime() - startCpuNs);
     }
 }

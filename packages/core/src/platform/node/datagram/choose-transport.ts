@@ -58,7 +58,7 @@ const DEFAULT_LIMITS: DgramLimits = { receiveRingLength: 2 * 1024 * 1024, receiv
  *
  * @source aeron-driver/UdpChannelTransport
  */
-export class DgramTransport implements Datagrams {
+class DgramTransport implements Datagrams {
   readonly name = 'dgram';
   readonly wait = undefined; // datagrams arrive on the event loop
   readonly #limits: DgramLimits;

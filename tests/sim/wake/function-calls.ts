@@ -8,10 +8,8 @@ import { type Profiler, Session } from 'node:inspector';
 /** Calls by `name file:offset`. */
 export type CallCounts = Record<string, number>;
 
-const OUR_CODE = /\/packages\/[\w-]+\/dist\//;
-
 /** Call it before the code runs. @returns a function that returns the calls since it was last called. */
-export function countFunctionCalls(isCounted = (url: string) => OUR_CODE.test(url)): () => CallCounts {
+export function countFunctionCalls(isCounted: (url: string) => boolean): () => CallCounts {
   const session = new Session();
   session.connect();
   session.post('Profiler.enable');
@@ -32,8 +30,4 @@ export function countFunctionCalls(isCounted = (url: string) => OUR_CODE.test(ur
       );
     return Object.fromEntries(entries.filter(([, count]) => count !== 0));
   };
-}
-
-export function totalOf(counts: CallCounts): number {
-  return Object.values(counts).reduce((sum, count) => sum + count, 0);
 }
