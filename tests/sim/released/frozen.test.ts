@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { FORMATS } from '@aeron/core/internal';
 import { FIXTURES, releasedFixtures, sumLineOf } from './fixtures.ts';
-import { load, type Stored, SUMS_PATH } from './stored.ts';
+import { load, NAMES_DIRECTORY, type Stored, SUMS_PATH } from './stored.ts';
 
 const PAGE = readFileSync('docs/reference/FORMATS.md', 'utf8');
 /** These formats exist only while the processes that use them run. */
@@ -67,13 +67,14 @@ it('no released file has changed or gone, and each is listed', () => {
   const lines = readFileSync(SUMS_PATH, 'utf8').trimEnd().split('\n');
   const paths = lines.map((line) => line.slice(66));
   expect(paths.map(sumLineOf)).toEqual(lines);
-  const names = readdirSync('tools/api/released').map((name) => `tools/api/released/${name}`);
+  const names = readdirSync(NAMES_DIRECTORY).map((name) => `${NAMES_DIRECTORY}/${name}`);
   expect(paths).toEqual(expect.arrayContaining([...released.map(({ path }) => path), ...names]));
 });
 
-it('no commit has changed or removed a line of that list', () => {
+it('no commit has changed or removed a line of that list for stored data', () => {
   // Only a clone has a history. A shallow one has the last commit.
   const { stdout } = spawnSync('git', ['log', '--patch', '--format=', '--', SUMS_PATH], { encoding: 'utf8' });
   const committed = stdout?.match(/(?<=^\+)[\da-f]{64} .*/gm) ?? [];
-  expect(readFileSync(SUMS_PATH, 'utf8').split('\n')).toEqual(expect.arrayContaining(committed));
+  const ofData = committed.filter((line) => !line.includes(NAMES_DIRECTORY));
+  expect(readFileSync(SUMS_PATH, 'utf8').split('\n')).toEqual(expect.arrayContaining(ofData));
 });

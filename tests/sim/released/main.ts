@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `npm run freeze` stores the data and the public names of the current commit, which then counts as released. */
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { SUPPORTED_LEVELS } from '@aeron/cluster/config/feature-levels';
 import { FIXTURES, sumLineOf } from './fixtures.ts';
-import { DATA_DIRECTORY, SUMS_PATH, save } from './stored.ts';
+import { DATA_DIRECTORY, NAMES_DIRECTORY, SUMS_PATH, save } from './stored.ts';
 
 const run = (...command: [string, ...string[]]): string =>
   execFileSync(command[0], command.slice(1), { encoding: 'utf8' });
@@ -30,10 +30,13 @@ for (const [name, fixture] of Object.entries(FIXTURES)) {
 
 mkdirSync(directory);
 storedByPath.forEach((stored, path) => void save(path, stored));
-const namesPath = `tools/api/released/${commit}.txt`;
+// The names of earlier releases are among these, or the changelog has explained why they are gone.
+rmSync(NAMES_DIRECTORY, { recursive: true });
+mkdirSync(NAMES_DIRECTORY);
+const namesPath = `${NAMES_DIRECTORY}/${commit}.txt`;
 writeFileSync(namesPath, names);
 const levelPath = `tests/sim/releases/data/feature-level-${SUPPORTED_LEVELS.newestLevel}.json.br`;
-const sums = readFileSync(SUMS_PATH, 'utf8');
+const sums = readFileSync(SUMS_PATH, 'utf8').replace(new RegExp(`^.* ${NAMES_DIRECTORY}/.*\n`, 'm'), '');
 const paths = [...storedByPath.keys(), namesPath, levelPath].filter((path) => !sums.includes(path));
-appendFileSync(SUMS_PATH, paths.map((path) => `${sumLineOf(path)}\n`).join(''));
+writeFileSync(SUMS_PATH, sums + paths.map((path) => `${sumLineOf(path)}\n`).join(''));
 console.log(`Commit these files and ${SUMS_PATH}:\n${paths.join('\n')}`);

@@ -29,6 +29,8 @@ export interface Fixture {
 export const DATA_DIRECTORY = 'tests/sim/released/data';
 /** Lists the files that must never change, in the format of `sha256sum`. */
 export const SUMS_PATH = `${DATA_DIRECTORY}/SHA256SUMS`;
+/** It has the public names of only the newest release. */
+export const NAMES_DIRECTORY = 'tools/api/released';
 
 /** The mark files of a killed process are stale by then. */
 export const PAUSE_MS = 60_000;
