@@ -77,16 +77,16 @@ export function parseOptions(args: readonly string[]): Options {
   if (positionals.length > (values.micro ? 1 : 0)) {
     throw new Error(`unexpected argument: ${positionals.at(-1)}`);
   }
-  const command = COMMAND_FLAGS.find((flag) => values[flag]);
-  if (command === undefined) {
-    throw new Error(`choose what to run: ${COMMAND_FLAGS.map((flag) => `--${flag}`).join(', ')}`);
-  }
   if (values.record && !values.headlines && !values.count) {
     throw new Error('--record needs --headlines or --count');
   }
   const misplaced = PAIRED_FLAGS.find((flag) => values[flag] !== undefined && !values.paired);
   if (misplaced !== undefined) {
     throw new Error(`--${misplaced} needs --paired`);
+  }
+  const command = COMMAND_FLAGS.find((flag) => values[flag]);
+  if (command === undefined) {
+    throw new Error(`choose what to run: ${COMMAND_FLAGS.map((flag) => `--${flag}`).join(', ')}`);
   }
   const rounds = values.quick ? 1 : values.paired ? PAIRED_ROUNDS : MIN_ROUNDS;
   return {
