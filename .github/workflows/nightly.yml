@@ -27,8 +27,8 @@ jobs:
         with:
           go-version: stable
           cache-dependency-path: tests/interop/go/go.sum
-      # Network namespaces and loop devices need root.
-      - run: sudo -E env "PATH=$PATH" npm run explore -- --minutes 270
+      # Network namespaces and loop devices need root. sudo drops each variable that its command does not name.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" CI=true npm run explore -- --minutes 270
       - uses: ./.github/actions/keep-traces
         if: failure() || cancelled()
         with:

@@ -58,10 +58,8 @@ jobs:
         with:
           artifact-ids: ${{ needs.pack.outputs.tarballs }}
           path: ${{ runner.temp }}/tarballs
-      # Network namespaces and loop devices need root.
-      - run: sudo -E env "PATH=$PATH" npm run release-check
-        env:
-          AERON_TEST_TARBALLS: ${{ runner.temp }}/tarballs
+      # Network namespaces and loop devices need root. sudo drops each variable that its command does not name.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" CI=true "AERON_TEST_TARBALLS=$RUNNER_TEMP/tarballs" npm run release-check
       - uses: ./.github/actions/keep-traces
         if: always()
         with:
@@ -78,7 +76,7 @@ jobs:
     environment: npm
     permissions:
       contents: read
-      id-token: write # for provenance
+      id-token: write # for trusted publishing and provenance
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -92,9 +90,6 @@ jobs:
         with:
           artifact-ids: ${{ needs.pack.outputs.tarballs }}
           path: ${{ runner.temp }}/tarballs
-      - run: npm config set "$(npm config get registry | sed 's|^https:||'):_authToken=${NODE_AUTH_TOKEN}"
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
       - run: node tools/release/publish.mjs "$RUNNER_TEMP/tarballs"
         env:
           NPM_CONFIG_PROVENANCE: 'true'

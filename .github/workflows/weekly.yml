@@ -31,19 +31,17 @@ jobs:
         with:
           go-version: stable
           cache-dependency-path: tests/interop/go/go.sum
-      - run: sudo -E env "PATH=$PATH" apt-get update
+      - run: sudo apt-get update
       # For the benchmarks.
       - run: go install github.com/nats-io/nats-server/v2@v2.15.4
-      - run: sudo -E env "PATH=$PATH" apt-get install --yes etcd-server
+      - run: sudo apt-get install --yes etcd-server
       # For the step `platforms`.
-      - run: sudo -E env "PATH=$PATH" apt-get install --yes wine wine64 qemu-user libc6-arm64-cross libstdc++6-arm64-cross
+      - run: sudo apt-get install --yes wine wine64 qemu-user libc6-arm64-cross libstdc++6-arm64-cross
       # For the steps `kubernetes` and `packaging`.
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-      # Network namespaces and loop devices need root.
-      - run: sudo -E env "PATH=$PATH" npm run weekly -- --shard=${{ matrix.shard }}/3
-        env:
-          # The runner is disposable, so the steps `docker` and `docker-clusters` may use and restart its daemons.
-          AERON_TEST_USE_HOST_DAEMONS: 'true'
+      # Network namespaces and loop devices need root. sudo drops each variable that its command does not name.
+      # The runner is disposable, so the steps `docker` and `docker-clusters` may use and restart its daemons.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" CI=true AERON_TEST_USE_HOST_DAEMONS=true npm run weekly -- --shard=${{ matrix.shard }}/3
       - uses: ./.github/actions/keep-traces
         if: failure() || cancelled()
         with:

@@ -14,7 +14,9 @@ const directory = temporaryDirectory();
 let project: Project;
 
 beforeAll(() => {
-  const npmOptions = [`git+${pathToFileURL(root)}`, '@types/node@26'];
+  const guide = readFileSync(join(root, 'docs', 'guides', 'installing.md'), 'utf8');
+  const [, options = ''] = /^npm install (.+) git\+https/m.exec(guide) ?? [];
+  const npmOptions = [...options.split(' '), `git+${pathToFileURL(root)}`, '@types/node@26'];
   project = new Project(directory, [], { npmOptions, timeoutMs: 12 * MINUTE_MS });
 }, 12 * MINUTE_MS);
 

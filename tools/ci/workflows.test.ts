@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 
 const root = join(__dirname, '..', '..');
 const directory = join(root, '.github', 'workflows');
-const ANY_MACHINE = ['apt-get', 'go', 'sed'];
+const ANY_MACHINE = ['apt-get', 'go'];
 const KEEP_TRACES = './.github/actions/keep-traces';
 
 interface Step {
@@ -59,9 +59,9 @@ function problemWith(command: string): string | undefined {
       if (first === 'run') {
         return second in scripts ? undefined : `no such script: ${second}`;
       }
-      return first in scripts || ['config', 'pkg'].includes(first) ? undefined : `unknown npm command: ${first}`;
+      return first in scripts ? undefined : `unknown npm command: ${first}`;
     case 'sudo':
-      return problemWith(command.replace(/^\s*sudo -E env \S+/, ''));
+      return problemWith(command.replace(/^\s*sudo( env( "?\w+=\S+)+)?/, ''));
     case 'npx':
       return programs.includes(first) ? undefined : `no such program: ${first}`;
     case 'bash':
@@ -108,6 +108,11 @@ describe.each(workflows)('%s', (_file, workflow, text) => {
     for (const command of commands) {
       expect([command, problemWith(command)]).toEqual([command, undefined]);
     }
+  });
+
+  it('sets no variable for sudo, which would drop it', () => {
+    const steps = jobs.flatMap(([, job]) => job.steps).filter(({ run }) => run?.includes('sudo '));
+    expect(steps.filter(({ run, env }) => env !== undefined || run?.includes('sudo -'))).toEqual([]);
   });
 
   it('has steps with either `uses` and a commit, or `run`', () => {
@@ -157,17 +162,17 @@ describe('a release', () => {
     const downloadOf = ({ steps }: Job) => steps.find(({ uses }) => uses?.includes('download-artifact'))?.with;
     expect(downloadOf(publish)).toHaveProperty('artifact-ids');
     expect(downloadOf(publish)).toEqual(downloadOf(test));
-    expect(test.steps.find(({ run }) => run?.endsWith('npm run release-check'))?.env).toEqual({
-      AERON_TEST_TARBALLS: downloadOf(test)?.['path'],
-    });
+    const path = String(downloadOf(test)?.['path']).replace(/\$\{\{ runner\.temp \}\}/, '$RUNNER_TEMP');
+    expect(commandsOf(test).at(-1)).toContain(`"AERON_TEST_TARBALLS=${path}" npm run release-check`);
     expect(publish.needs).toContain('test');
   });
 
-  it('gives its permissions and its secret only to a job that installs nothing', () => {
+  it('has no secret, and gives its permissions only to a job that installs nothing', () => {
     expect([pack.permissions, test.permissions]).toEqual([undefined, undefined]);
-    expect(text.indexOf('secrets.')).toBeGreaterThan(text.indexOf('\n  publish:'));
+    expect(text).not.toContain('secrets.');
+    expect(publish.permissions).toMatchObject({ 'id-token': 'write' });
     const programs = commandsOf(publish).map((command) => command.split(' ', 2).join(' '));
-    expect(programs).toEqual(['npm config', 'node tools/release/publish.mjs']);
+    expect(programs).toEqual(['node tools/release/publish.mjs']);
   });
 });
 

@@ -26,7 +26,9 @@ if (url !== undefined) {
 mkdirSync(target, { recursive: true });
 const workspaces = packages.map(({ directory }) => `--workspace=${directory}`);
 const options = ['--json', '--loglevel=error', '--pack-destination', resolve(target)];
-const tarballs = JSON.parse(execFileSync('npm', ['pack', ...options, ...workspaces], { encoding: 'utf8' }));
+const output = execFileSync('npm', ['pack', ...options, ...workspaces], { encoding: 'utf8' });
+// npm 11 prints an array, and npm 12 an object.
+const tarballs = Object.values(JSON.parse(output));
 const index = packages.map(({ name }) => tarballs.find((tarball) => tarball.name === `@aeron/${name}`));
 writeFileSync(join(target, 'index.json'), JSON.stringify(index));
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Publishes the tarballs that pack.mjs has made: `publish.mjs FOLDER`. It holds the registry's token, so it needs only
-// Node and npm, and runs no script of a package. After a failure it can be run again.
+// Publishes the tarballs that pack.mjs has made: `publish.mjs FOLDER`. Its job has the right to publish, so it needs
+// only Node and npm, and runs no script of a package. After a failure it can be run again.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
