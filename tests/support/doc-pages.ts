@@ -124,6 +124,19 @@ function defaultPortsOf(page: string, { language, text }: Block): number[] {
   ).map(({ port }) => port);
 }
 
+/** A client may print nothing until a later block sends it a message. */
+const SILENT_CLIENT = /^node (subscribe|webhooks)\.mjs\n$/;
+
+/** The terminals that have no output after them, so that the next block could run before their server is ready. */
+export function unawaitedTerminals(): string[] {
+  return pages.flatMap((page) =>
+    blocksOf(page)
+      .filter(({ mode }, index, blocks) => mode === 'terminal' && blocks[index + 1]?.mode !== 'output')
+      .filter(({ text }) => !SILENT_CLIENT.test(text))
+      .map(({ line }) => `${page}:${line}`),
+  );
+}
+
 export function describePages(topic: keyof typeof TOPICS): void {
   const topicPages = pages.filter((page) => topicOf(page) === topic);
   describe.each(topicPages.filter((page) => blocksOf(page).length > 0))('%s', describePage);

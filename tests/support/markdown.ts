@@ -13,6 +13,8 @@
  *     ```text output             output of the blocks above, with `…` for varying parts; plain `text` is not tested
  *     ```sh not-run="reason"     not run, with the reason
  *     ```ts project="nest"       a file or a command of a project that needs more packages; tests/deployment runs it
+ *
+ * A terminal that starts a server is followed by the output that shows that it is ready. The test waits for that.
  */
 import { readFileSync } from 'node:fs';
 import MarkdownIt from 'markdown-it';

@@ -28,6 +28,8 @@ export class PageRunner {
   /** By name, or by the line of the block if the terminal has no name. */
   readonly #terminals = new Map<string | number, Subprocess>();
   #output = '';
+  /** The terminal that the previous block has started. */
+  #newTerminal: Subprocess | undefined;
 
   /** @param directory working directory of the reader. Created if it is missing. */
   constructor(directory: string, options: PageRunnerOptions = {}) {
@@ -46,6 +48,8 @@ export class PageRunner {
   /** @throws Error with all output if the block does not do what the page says. */
   async run(block: Block): Promise<void> {
     const { language, mode, fileName, text } = block;
+    const newTerminal = this.#newTerminal;
+    this.#newTerminal = undefined;
     switch (language) {
       case 'ts':
         return fileName === undefined
@@ -68,12 +72,13 @@ export class PageRunner {
         const running = this.#spawn('bash', ['-euo', 'pipefail', '-c', text], this.#shellVariables);
         if (mode === 'terminal') {
           this.#terminals.set(terminal, running);
+          this.#newTerminal = running;
           return;
         }
         return check(await this.#end(running));
       }
       case 'text':
-        return mode === 'output' ? this.#expectOutput(text) : undefined;
+        return mode === 'output' ? this.#expectOutput(text, newTerminal) : undefined;
       default:
         return undefined;
     }
@@ -110,12 +115,13 @@ export class PageRunner {
     }
   }
 
-  async #expectOutput(text: string): Promise<void> {
+  /** @param terminal must print the text itself, because an earlier server may have printed the same. */
+  async #expectOutput(text: string, terminal: Subprocess | undefined): Promise<void> {
     const patterns = text
       .split('\n')
       .filter((line) => line.trim() !== '')
       .map((line) => new RegExp(line.split('…').map(escaped).join('.*')));
-    const missing = () => patterns.filter((pattern) => !pattern.test(this.#output)).map(String);
+    const missing = () => patterns.filter((pattern) => !pattern.test((terminal ?? this).output)).map(String);
     await until(
       () => missing().length === 0,
       () => `output ${missing().join(', ')}; there was:\n${this.#output}`,

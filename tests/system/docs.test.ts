@@ -2,9 +2,10 @@
 /** The parser and the runner of code blocks, which the docs-*.test.ts files use. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DEFAULT_PORTS, directory, LIMIT_MS, usedPorts } from '../support/doc-pages.ts';
+import { DEFAULT_PORTS, directory, LIMIT_MS, unawaitedTerminals, usedPorts } from '../support/doc-pages.ts';
 import { type Block, parseBlocks } from '../support/markdown.ts';
 import { PageRunner } from '../support/page-runner.ts';
+import { until } from '../support/until.ts';
 
 describe('blocks', () => {
   it.each([
@@ -42,6 +43,10 @@ describe('pages of different topics, which run side by side,', () => {
     expect(ports).not.toHaveLength(0);
     expect(clashes).toEqual([]);
   });
+});
+
+it('each page waits for the servers that it starts', () => {
+  expect(unawaitedTerminals()).toEqual([]);
 });
 
 it('the other tests, which run beside the pages, start no server on its default port', () => {
@@ -83,6 +88,14 @@ describe('the runner of blocks', () => {
     await terminals.run(only('```sh terminal\necho ready 17; sleep 60\n```'));
     await terminals.run(only('```text output\nready …\n```'));
     await terminals.close();
+  });
+
+  it('does not take an earlier output for that of a new terminal', async () => {
+    const terminals = reader('earlier', 200);
+    await terminals.run(only('```sh terminal\necho ready\n```'));
+    await until(() => terminals.output.includes('ready'), 'the first terminal has printed');
+    await terminals.run(only('```sh terminal\ntrue\n```'));
+    await expect(terminals.run(only('```text output\nready\n```'))).rejects.toThrow('ready');
   });
 
   it('stops what runs in a named terminal before it starts the next command there', async () => {
