@@ -132,6 +132,32 @@ describe('a transfer', () => {
     });
   });
 
+  it.each(['ended', 'revoked'])('waits for the next writer after one that has %s', async (end) => {
+    const channel = MEDIA.udp.publisher;
+    const subscription = await settle(aeron.addSubscription(channel, 1));
+    const next = () => outcomeOf(readable(subscription, { endOnDisconnect: true }));
+    const first = await settle(aeron.addExclusivePublication(channel, 1));
+    const outcome = next();
+    await settle(finished(writable(first).end('first')));
+    await (end === 'ended' ? first.close() : first.revoke());
+    expect(await settle(outcome)).toBe(end === 'ended' ? 'first' : 'IMAGE_LOST');
+    const later = next();
+    writable(await settle(aeron.addExclusivePublication(channel, 1)), { autoClose: true }).end('second');
+    expect(await settle(later)).toBe('second');
+  });
+
+  it('fails for a stream that gets only what an earlier stream has left', async () => {
+    const subscription = await settle(aeron.addSubscription(IPC, 1));
+    const writer = writable(await settle(aeron.addPublication(IPC, 1)), { autoClose: true });
+    writer.write('head');
+    const first = readable(subscription, { endOnDisconnect: true });
+    await settle(first.take(1).toArray());
+    first.destroy();
+    await fixture.until(() => first.closed);
+    writer.end('tail');
+    expect(await settle(outcomeOf(readable(subscription, { endOnDisconnect: true })))).toBe('IMAGE_LOST');
+  });
+
   it('succeeds for a reader that joined after another publisher of the log had died', async () => {
     const first = await settle(aeron.addSubscription(IPC, 1));
     const publication = await settle(aeron.addPublication(IPC, 1));

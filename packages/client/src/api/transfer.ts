@@ -4,16 +4,20 @@ import { AeronError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
 import type { Image } from '../subscription/image.ts';
 
+/** The first transfer that has taken bytes of an image. A later one would get only the rest. */
+const firstReaders = new WeakMap<Image, Transfer>();
+
 export class Transfer {
   #image: Image | undefined;
 
   /** Call it before a chunk of `image` is delivered. @throws AeronError IMAGE_LOST. */
   check(image: Image): void {
+    const firstReader = firstReaders.getOrInsert(image, this);
     this.#image ??= image;
     if (image !== this.#image || image.hasSeveralWriters) {
       throw brokenTransfer('a second writer has sent bytes to the stream. Give each transfer its own stream', image);
     }
-    if (image.joinPosition > 0 && !image.hasWriterStart) {
+    if (firstReader !== this || (image.joinPosition > 0 && !image.hasWriterStart)) {
       throw brokenTransfer('the reader joined after the start of the transfer. Send it again', image);
     }
   }

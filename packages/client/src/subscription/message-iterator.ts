@@ -64,6 +64,12 @@ interface Request {
 
 const DONE: IteratorResult<Message, undefined> = { done: true, value: undefined };
 
+/**
+ * The iteration that has reported the end of an image. The image stays for a while, and must not end a later iteration,
+ * which waits for the next publisher.
+ */
+const endReporters = new WeakMap<Image, MessageIterator>();
+
 /** The iterator that `Subscription.messages` returns. A subscription can have only one active iteration. */
 export class MessageIterator implements AsyncIterableIterator<Message, undefined> {
   readonly #subscription: IteratedSubscription;
@@ -116,7 +122,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
 
   /** @internal An image to which a frame was written. Even an empty writable stream writes its markers. */
   get writtenImage(): Image | undefined {
-    return this.#writtenRemovedImage ?? this.#subscription.images.find(isWritten);
+    return this.#writtenRemovedImage ?? this.#ownImages.find(isWritten);
   }
 
   /**
@@ -260,7 +266,18 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     return this.#subscription.isClosed || this.#conductor.isClosed;
   }
 
+  get #ownImages(): Image[] {
+    return this.#subscription.images.filter((image) => this.#isOwn(image));
+  }
+
+  #isOwn(image: Image): boolean {
+    return (endReporters.get(image) ?? this) === this;
+  }
+
   #onImageRemoved(image: Image, deliveredPosition: number): void {
+    if (!this.#isOwn(image)) {
+      return;
+    }
     this.#wasImageRemoved = true;
     this.#writtenRemovedImage ??= isWritten(image) ? image : undefined;
     if (deliveredPosition < image.endOfStreamPosition || isCutShort(image)) {
@@ -273,16 +290,21 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     if (!this.#shouldEndOnDisconnect) {
       return false;
     }
-    const { images } = this.#subscription;
+    const images = this.#ownImages;
     const lostImage = this.#lostImage ?? images.find((image) => image.isEndOfStream && isCutShort(image));
     if (lostImage !== undefined) {
+      endReporters.set(lostImage, this);
       const details = withFields`sessionId=${lostImage.sessionId} position=${lostImage.position} source=${lostImage.sourceIdentity}`;
       throw new AeronError(
         'IMAGE_LOST',
         withFields`publisher lost before the end of its stream, so its last messages may be missing: ${details}`,
       );
     }
-    return (this.#wasImageRemoved || images.length > 0) && images.every((image) => image.isEndOfStream);
+    const haveEnded = (this.#wasImageRemoved || images.length > 0) && images.every((image) => image.isEndOfStream);
+    for (const image of haveEnded ? images : []) {
+      endReporters.set(image, this);
+    }
+    return haveEnded;
   }
 
   #finishAndSettlePending(): void {
