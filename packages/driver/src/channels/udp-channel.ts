@@ -2,8 +2,10 @@
 /** A UDP channel with its parameters and resolved addresses. Plain data, which agents can exchange. */
 import type { SocketAddress } from '@aeron/core/internal';
 
-/** The inactivity timeout after which a name is re-resolved and a dynamic destination is removed. */
+/** The inactivity timeout after which a dynamic destination is removed. */
 export const DESTINATION_TIMEOUT_NS = 5_000_000_000;
+/** The inactivity after which a name is resolved again. A peer that has moved must be found within 5 s. */
+export const RE_RESOLUTION_TIMEOUT_NS = 2_000_000_000;
 
 /** The interval between a subscription's NAT keep-alive probes. A NAT mapping can expire after 30 idle seconds. */
 export const PATH_PROBE_INTERVAL_NS = 1_000_000_000;

@@ -309,7 +309,7 @@ describe('an explicit control address', () => {
 
   it('that sends nothing is resolved again, and requests go to the new address', () => {
     const harness = ReceiverHarness.subscribed({}, explicitControlChannel());
-    harness.run(4500 * MS);
+    harness.run(1500 * MS);
     expect(harness.take('re-resolve')).toEqual([]);
     harness.run(1600 * MS);
     expect(harness.take('re-resolve')).toEqual([
@@ -330,7 +330,7 @@ describe('an explicit control address', () => {
       address: ipv4(SENDER_ADDRESS, CONTROL_PORT + 7),
     });
     harness.peer.take();
-    harness.run(2 * SECOND);
+    harness.run(1100 * MS);
     expect(harness.peer.take()).toEqual([]);
     expect(moved.take(FrameType.SM).length).toBeGreaterThan(0);
     expect(harness.counter('RESOLUTION_CHANGES')).toBe(1);
@@ -339,7 +339,7 @@ describe('an explicit control address', () => {
 
   it('is resolved again while a subscribed stream is missing, although it sends other streams', () => {
     const harness = ReceiverHarness.subscribed({}, explicitControlChannel());
-    for (let i = 0; i < 7; i++) {
+    for (let i = 0; i < 4; i++) {
       harness.peer.heartbeat(0, { streamId: STREAM_ID + 1 });
       harness.run(1 * SECOND, 10 * MS);
     }
@@ -577,7 +577,7 @@ describe('a multi-destination subscription', () => {
   it('resolves the name of each destination separately', () => {
     const harness = manual();
     addDestination(harness, 3, explicitControlChannel(30003));
-    harness.run(6200 * MS);
+    harness.run(3200 * MS);
     expect(harness.take('re-resolve')).toEqual([expect.objectContaining({ destinationId: 3 })]);
   });
 

@@ -15,7 +15,7 @@ import {
 import { wildcardAddress } from '../channels/ip-addresses.ts';
 import { MulticastMembership } from '../channels/path-problems.ts';
 import { describeSendFailure } from '../channels/socket-problem.ts';
-import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
+import { RE_RESOLUTION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
 import type { ReceiverCommand } from '../shared/agent-commands.ts';
 import type { TransportSlots } from './image-connections.ts';
@@ -89,7 +89,7 @@ export class ReceiveTransport {
    */
   needsReResolution(nowNs: number, isMissingStream: boolean): boolean {
     const sinceNs = isMissingStream ? this.lastResolutionNs : Math.max(this.lastActivityNs, this.lastResolutionNs);
-    return this.explicitControlAddress !== undefined && sinceNs + DESTINATION_TIMEOUT_NS - nowNs < 0;
+    return this.explicitControlAddress !== undefined && sinceNs + RE_RESOLUTION_TIMEOUT_NS - nowNs < 0;
   }
 
   /** Whether the next SETUP request to the control address is due. */

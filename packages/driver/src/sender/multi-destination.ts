@@ -17,7 +17,7 @@
  */
 
 import { type AtomicBuffer, type AtomicCounter, type Clock, Queue, type SocketAddress } from '@aeron/core/internal';
-import { DESTINATION_TIMEOUT_NS } from '../channels/udp-channel.ts';
+import { DESTINATION_TIMEOUT_NS, RE_RESOLUTION_TIMEOUT_NS } from '../channels/udp-channel.ts';
 import type { TermBatch } from './term-batch.ts';
 
 /** The limit is per endpoint. Further receivers are ignored until a destination is removed. */
@@ -178,7 +178,7 @@ export class MultiDestination {
 
   /**
    * Calls the handler for each manual destination that is inactive. The handler is called at most once per
-   * `DESTINATION_TIMEOUT_NS` for each destination.
+   * `RE_RESOLUTION_TIMEOUT_NS` for each destination.
    *
    * @cold
    */
@@ -244,7 +244,8 @@ export class MultiDestination {
   }
 
   #isInactive(destination: Destination): boolean {
-    return destination.lastActivityNs + DESTINATION_TIMEOUT_NS < this.#clock.nanoTime();
+    const timeoutNs = this.mode === 'dynamic' ? DESTINATION_TIMEOUT_NS : RE_RESOLUTION_TIMEOUT_NS;
+    return destination.lastActivityNs + timeoutNs < this.#clock.nanoTime();
   }
 
   #removeInactive(): void {

@@ -356,11 +356,11 @@ describe('manual destinations', () => {
     expect([harness.system('RESOLUTION_CHANGES'), received()]).toEqual([1, [0, 1, 0]]);
   });
 
-  it('are resolved again after each 5 s of inactivity', () => {
+  it('are resolved again after each 2 s of inactivity', () => {
     const { harness, peers, addDestination } = several('manual');
     addDestination(0, ipv4(RECEIVER_ADDRESS, RECEIVER_PORT));
     addDestination(1, undefined);
-    for (let i = 0; i < 11; i++) {
+    for (let i = 0; i < 5; i++) {
       peers[0]?.sendStatusMessage();
       harness.run(SECOND, 10 * MS);
     }
@@ -369,7 +369,7 @@ describe('manual destinations', () => {
       { ...command, endpoint: `host1:${RECEIVER_PORT}`, address: undefined },
       { ...command, endpoint: `host1:${RECEIVER_PORT}`, address: undefined },
     ]);
-    harness.run(7 * SECOND, 10 * MS);
+    harness.run(3 * SECOND, 10 * MS);
     expect(harness.take('re-resolve').map(({ destinationId }) => destinationId)).toContain(900);
   });
 
@@ -457,7 +457,7 @@ describe('a unicast name', () => {
     return harness.take('re-resolve');
   };
 
-  it('is resolved again after each 5 s without a report', () => {
+  it('is resolved again after each 2 s without a report', () => {
     const harness = new SenderHarness();
     const peer = harness.peer(harness.open());
     harness.add();
@@ -469,7 +469,7 @@ describe('a unicast name', () => {
       peer.sendStatusMessage({ flags: SETUP_FLAG }); // a receiver that requests a SETUP counts
       expect(times(harness, 1)).toEqual([]);
     }
-    expect(times(harness, 17)).toEqual(
+    expect(times(harness, 6)).toEqual(
       new Array(3).fill({
         kind: 're-resolve',
         side: 'send',
@@ -481,13 +481,13 @@ describe('a unicast name', () => {
     );
   });
 
-  it('is resolved again although its publication is replaced every two seconds', () => {
+  it('is resolved again although its publication is replaced every second', () => {
     const harness = new SenderHarness();
     harness.open();
     harness.add();
     let count = 0;
     for (let i = 0; i < 4; i++) {
-      count += times(harness, 2).length;
+      count += times(harness, 1).length;
       harness.add();
     }
     expect(count).toBe(1);
@@ -553,7 +553,7 @@ describe('a unicast name', () => {
     end();
     harness.run(MS);
     expect([harness.take('send-endpoint-moved'), changes()]).toEqual([[moved(true)], 1]);
-    expect(times(harness, 6)).toEqual([
+    expect(times(harness, 3)).toEqual([
       expect.objectContaining({ address: ipv4('10.0.0.4', RECEIVER_PORT), endpoint }),
     ]);
   });
@@ -566,7 +566,7 @@ describe('a unicast name', () => {
     expect(harness.take('agent-error')).toEqual([expect.objectContaining({ message })]);
     expect([harness.take('send-endpoint-moved'), changes()]).toEqual([[moved(false)], 0]);
     const requested: unknown[] = [];
-    for (let i = 0; i < 6; i++) {
+    for (let i = 0; i < 3; i++) {
       peer.sendStatusMessage();
       requested.push(...times(harness, 1));
     }
@@ -575,7 +575,7 @@ describe('a unicast name', () => {
     end();
     expect([harness.take('send-endpoint-moved'), changes()]).toEqual([[moved(true)], 1]);
     peer.sendStatusMessage();
-    expect(times(harness, 4)).toEqual([]);
+    expect(times(harness, 2)).toEqual([]);
   });
 
   it('is ignored after its endpoint was closed', () => {

@@ -21,7 +21,7 @@ import {
   type SocketAddress,
 } from '@aeron/core/internal';
 import { describeSendFailure } from '../channels/socket-problem.ts';
-import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
+import { RE_RESOLUTION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
 import { type ConductorOutbox, ERROR_INTERVAL_NS } from '../shared/driver-queues.ts';
 import type { FrameTimestamps } from '../shared/frame-timestamps.ts';
@@ -332,12 +332,12 @@ export class SendChannelEndpoint implements DestinationSocket {
     if (
       !hasUnicastEndpoint ||
       channel.endpointText === undefined ||
-      this.#lastResolutionNs + DESTINATION_TIMEOUT_NS >= nowNs
+      this.#lastResolutionNs + RE_RESOLUTION_TIMEOUT_NS >= nowNs
     ) {
       return;
     }
     const isInactive = this.#publications.every(
-      ({ lastStatusMessageNs }) => lastStatusMessageNs + DESTINATION_TIMEOUT_NS < nowNs,
+      ({ lastStatusMessageNs }) => lastStatusMessageNs + RE_RESOLUTION_TIMEOUT_NS < nowNs,
     );
     if (isInactive || this.#isDisconnected) {
       this.#lastResolutionNs = nowNs;
