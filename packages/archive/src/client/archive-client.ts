@@ -43,6 +43,7 @@ import { awaitDeletion } from './control/await-deletion.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
 import type { RecordingDescriptor, RecordingSignalEvent } from './control/recording-descriptor.ts';
 import { checkAsyncRequestArgs, requestAsync } from './control/request-async.ts';
+import { RunningReplications } from './control/running-replications.ts';
 import { SaveQueue } from './following/checkpoint.ts';
 import { type ConsumeOptions, Consumer } from './following/consumer.ts';
 import {
@@ -136,6 +137,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly #positionWaits = new RecordedWaits(this, () => this.#runner.wake());
   readonly #publications = new RecordedPublications(this, this.#positionWaits);
   readonly #recordingRequests = new RecordingRequests(this);
+  readonly #replications = new RunningReplications();
   #connectError: Error | undefined;
   #hasConnected = false;
   /** When the connection was lost. Set only if the loss was reported to the error handler. */
@@ -256,6 +258,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
         if (START_REQUESTS.includes(name)) {
           this.#recordingRequests.onSubscribed(response.relevantId);
         }
+        this.#replications.onResponse(name, response.relevantId);
         return response;
       } catch (error) {
         if (!isAeronError(error, 'ARCHIVE_DISCONNECTED') || !READ_ONLY_REQUESTS.includes(name)) {
@@ -591,11 +594,18 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onStorageSpace: (space) => this.emit('storageSpace', space),
       onRecordingSignal: (signal) => {
         this.#recordingRequests.onSignal(signal);
+        this.#replications.onSignal(signal);
         this.emit('recordingSignal', signal);
       },
-      onError: (error) =>
-        this.#recordingRequests.onError(error) || this.emit('requestError', error) || this.config.errorHandler(error),
-      onDisconnected: () => this.emit('disconnected') || this.#reportDisconnected(session),
+      onError: (error) => this.#recordingRequests.onError(error) || this.#reportRequestError(error),
+      onDisconnected: () => {
+        if (!this.emit('disconnected')) {
+          this.#reportDisconnected(session);
+        }
+        for (const error of this.#replications.abandon()) {
+          this.#reportRequestError(error);
+        }
+      },
     };
     this.#recordingRequests.onConnected();
     this.emit('connected', session);
@@ -605,6 +615,12 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       this.config.errorHandler(
         new AeronError('ARCHIVE_REACHABLE', withFields`reconnected to the archive: outageMs=${outageMs}`),
       );
+    }
+  }
+
+  #reportRequestError(error: ArchiveError): void {
+    if (!this.emit('requestError', error)) {
+      this.config.errorHandler(error);
     }
   }
 
