@@ -17,13 +17,15 @@ export function publicCalls(): string[] {
   // Their class has no report.
   const inherited = Object.getOwnPropertyNames(Object.getPrototypeOf(ArchiveClient.prototype));
   const names = inherited.filter((name) => name !== 'constructor').map((name) => `ArchiveClient.${name}`);
-  for (const report of readdirSync(API).filter((name) => !LEFT_OUT.test(name))) {
-    const text = readFileSync(join(API, report), 'utf8');
-    for (const [declaration] of text.replaceAll('\r', '').matchAll(/^export .*(?:\n[ }].*)*/gm)) {
-      names.push(...callsOf(declaration));
-    }
-  }
-  return [...new Set(names)].sort();
+  return [...new Set([...names, ...publicDeclarations().flatMap(callsOf)])].sort();
+}
+
+/** The text of each exported class, interface, function and type. */
+export function publicDeclarations(): string[] {
+  return readdirSync(API)
+    .filter((name) => !LEFT_OUT.test(name))
+    .map((name) => readFileSync(join(API, name), 'utf8').replaceAll('\r', ''))
+    .flatMap((text) => text.match(/^export .*(?:\n[ }].*)*/gm) ?? []);
 }
 
 function callsOf(declaration: string): string[] {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Real relays and thin clients on a simulated cluster. Pipes with a delay stand in for their WebSockets. */
-import type { ClusterConnectOptions } from '@aeron/cluster';
+import type { ClusterClient, ClusterConnectOptions } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import { type Definition, decodeControlFrame, encodeControlFrame, type Shape } from '@aeron/service-protocol/internal';
@@ -29,7 +29,7 @@ const ANONYMOUS = '-';
 
 type SocketListener = Parameters<OpenFrameSocket>[0];
 
-function hostOf({ clock, host, scheduler }: SimulatedPlatform, report: (error: Error) => void): ClientHost {
+export function hostOf({ clock, host, scheduler }: SimulatedPlatform, report: (error: Error) => void): ClientHost {
   return {
     nowMs: () => clock.nanoTime() / 1e6,
     epochMs: () => clock.epochMs(),
@@ -91,7 +91,7 @@ class Pipe {
 }
 
 /** A connection to a gateway. Its token is the name of its caller. */
-class SimulatedSocket {
+export class SimulatedSocket {
   readonly client: SimulatedPlatform;
   readonly toGateway: Pipe;
   readonly toClient: Pipe;
@@ -187,7 +187,7 @@ class SimulatedSocket {
   }
 }
 
-class SimulatedGateway {
+export class SimulatedGateway {
   readonly platform: SimulatedPlatform;
   readonly relay: Relay;
   readonly sockets = new Set<SimulatedSocket>();
@@ -198,8 +198,12 @@ class SimulatedGateway {
   /** Until then, all tokens count as expired. */
   rejectsUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(cluster: SimulatedCluster, options: ClusterConnectOptions = {}) {
+  static beside(cluster: SimulatedCluster, options: ClusterConnectOptions = {}): SimulatedGateway {
     const platform = cluster.world.platform('clients', { minTimerMs: () => DELAY_MS });
+    return new SimulatedGateway(platform, (signal) => cluster.connect({ platform, ...options, signal }));
+  }
+
+  constructor(platform: SimulatedPlatform, connect: (signal: AbortSignal) => Promise<ClusterClient>) {
     const real = hostOf(platform, ({ message }) => this.reports.push(message));
     let workedMs = 0;
     const nowMs = (): number => {
@@ -207,7 +211,6 @@ class SimulatedGateway {
       return real.nowMs() + workedMs;
     };
     const host = { ...real, nowMs };
-    const connect = (signal: AbortSignal) => cluster.connect({ platform, ...options, signal });
     this.platform = platform;
     this.host = real;
     this.relay = new Relay(host, (listener) => new GatewayUpstream(host, listener, connect));
@@ -239,7 +242,7 @@ export class Gateways {
 
   constructor(cluster: SimulatedCluster, count: number, options?: ClusterConnectOptions) {
     this.#cluster = cluster;
-    this.all = Array.from({ length: count }, () => new SimulatedGateway(cluster, options));
+    this.all = Array.from({ length: count }, () => SimulatedGateway.beside(cluster, options));
   }
 
   get sockets(): SimulatedSocket[] {
@@ -314,7 +317,7 @@ export class Gateways {
       gateway.slowUntilMs = gateway.host.nowMs() + SLOW_MS;
     } else {
       gateway.kill({ isSilent: kind === 'gateway-vanished' });
-      this.all[index] = new SimulatedGateway(this.#cluster);
+      this.all[index] = SimulatedGateway.beside(this.#cluster);
       for (const socket of gateway.sockets) {
         this.#expect(socket.client, LEAVE_GATEWAY_MS, () => socket.isClosedAtClient, 'a client keeps a dead gateway');
       }
