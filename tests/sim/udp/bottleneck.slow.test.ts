@@ -28,7 +28,7 @@ it('on any path', async () => {
       expect(resentRatio).toBeLessThan(0.1);
       expect(queueMs).toBeLessThan(path.rttMs + 10);
       expect(stallMs).toBeLessThan(500);
-      expect(transfer.world.nodes.flatMap(({ errors }) => errors)).toEqual([]);
+      expect(transfer.errors).toEqual([]);
     }),
     { numRuns: 12, endOnFailure: true },
   );
@@ -43,6 +43,65 @@ it.each([
 
 it('resends little on a link that the initial window overflows many times', async () => {
   expect((await started({ megabits: 1, rttMs: 30, queueMs: 120 })).run(8000).resentRatio).toBeLessThan(0.15);
+});
+
+it.each([
+  [{ megabits: 0.1, rttMs: 100, queueMs: 1000 }, '16m'],
+  [{ megabits: 0.4, rttMs: 30, queueMs: 120 }, '16m'],
+  [{ megabits: 2, rttMs: 30, queueMs: 100 }, '256k'],
+])('does not flood %j with terms of %s', async (path, termLength) => {
+  const transfer = await started(path, { termLength });
+  transfer.run(2000 / path.megabits);
+  const { utilisation, sentRatio } = transfer.run(4000 + 2000 / path.megabits);
+  expect(utilisation).toBeGreaterThan(0.8);
+  expect(sentRatio).toBeLessThan(1.25);
+  expect(transfer.errors).toEqual([]);
+});
+
+it('does not flood any policer', async () => {
+  const policers = fc.record({
+    megabits: fc.constantFrom(0.128, 1, 5, 20),
+    rttMs: fc.integer({ min: 1, max: 80 }),
+    queueMs: fc.constantFrom(20, 50, 200),
+    isPolicer: fc.constant(true),
+  });
+  await fc.assert(
+    fc.asyncProperty(policers, async (path) => {
+      const transfer = await started(path);
+      transfer.run(2500 / path.megabits);
+      const { utilisation, sentRatio } = transfer.run(4000 + 2000 / path.megabits);
+      expect(utilisation).toBeGreaterThan(0.7);
+      expect(sentRatio).toBeLessThan(1.5);
+      expect(transfer.errors).toEqual([]);
+    }),
+    { numRuns: 5, endOnFailure: true },
+  );
+});
+
+it.each([
+  { megabits: 20, rttMs: 80, queueMs: 50, reorderMs: 10 },
+  { megabits: 20, rttMs: 4, queueMs: 50, reorderMs: 8 },
+  { megabits: 10, rttMs: 10, queueMs: 80, returnMegabits: 0.1 },
+])('fills %j', async (path) => {
+  const transfer = await started(path);
+  transfer.run(START_MS);
+  const { utilisation, resentRatio } = transfer.run(4000);
+  expect(utilisation).toBeGreaterThan(0.85);
+  expect(resentRatio).toBeLessThan(0.05);
+});
+
+it('fills a link whose return path is full of TCP', async () => {
+  const transfer = await started({ megabits: 20, rttMs: 30, queueMs: 50, returnMegabits: 1 });
+  transfer.startUpload();
+  transfer.run(START_MS);
+  expect(transfer.run(8000).utilisation).toBeGreaterThan(0.75);
+});
+
+it('fills the link to a receiver that runs for 30 of each 100 ms', async () => {
+  const transfer = await BulkTransfer.start({ megabits: 20, rttMs: 2, queueMs: 400 });
+  transfer.throttledMs = 70;
+  transfer.run(START_MS);
+  expect(transfer.run(4000).utilisation).toBeGreaterThan(0.9);
 });
 
 it('keeps a long queue short for a minute', async () => {

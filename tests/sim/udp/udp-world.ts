@@ -83,6 +83,7 @@ export class UdpNode {
 export class UdpWorld {
   readonly world: SimulatedWorld;
   readonly nodes: UdpNode[] = [];
+  stepNs = STEP_NS;
 
   constructor(seed: number) {
     this.world = new SimulatedWorld(seed);
@@ -140,7 +141,7 @@ export class UdpWorld {
     for (const node of this.nodes) {
       node.pass();
     }
-    this.world.step(STEP_NS);
+    this.world.step(this.stepNs);
   }
 
   /** Passes until the condition holds. @throws Error when it does not in time. */

@@ -16,7 +16,7 @@ function connect() {
   const at = (offset: number) => Object.assign(new Int64Cell(), { value: JOIN + offset });
   let deliveredLength = 0;
   const update = () => {
-    state.putArrivals({ arrivedLength: ranges.arrivedLength, lostLength: ranges.lostLength, deliveredLength });
+    state.putArrivals({ arrivedLength: ranges.arrivedLength, deliveredLength });
     tracker.update(state);
     return [tracker.arrivedPosition - JOIN, tracker.deliveredLength, tracker.lostLength];
   };
@@ -24,15 +24,18 @@ function connect() {
     deliveredLength = (deliveredLength + (ranges.tryFill(at(offset), length) ? length : 0)) | 0;
     return update();
   };
-  return { ranges, tracker, at, update, receive };
+  return { state, ranges, tracker, at, update, receive };
 }
 
-it('data behind a gap has arrived, and a gap counts as lost once', () => {
-  const { receive } = connect();
-  expect([receive(0, 100), receive(300, 100), receive(500, 100), receive(100, 50), receive(100, 50)]).toEqual([
+it('data behind a gap has arrived, and a gap counts as lost once, when the conductor has found it', () => {
+  const { state, receive } = connect();
+  expect([receive(0, 100), receive(300, 100)]).toEqual([
     [100, 100, 0],
-    [200, 100, 200],
-    [300, 100, 100],
+    [200, 100, 0],
+  ]);
+  state.lostLength += 200;
+  expect([receive(500, 100), receive(100, 50), receive(100, 50)]).toEqual([
+    [300, 100, 200],
     [350, 50, 0],
     [350, 0, 0],
   ]);

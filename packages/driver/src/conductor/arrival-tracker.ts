@@ -15,8 +15,10 @@ export class ArrivalTracker implements PathProgress {
   arrivedPosition: number;
   deliveredLength = 0;
   lostLength = 0;
-  isSenderPacing = false;
-  readonly #counts: ArrivalCounts = { arrivedLength: 0, deliveredLength: 0, lostLength: 0 };
+  senderFlags = 0;
+  wantedWindowLength = 0;
+  #countedLostLength = 0;
+  readonly #counts: ArrivalCounts = { arrivedLength: 0, deliveredLength: 0 };
   #countedPosition: number;
 
   /** @cold */
@@ -31,12 +33,14 @@ export class ArrivalTracker implements PathProgress {
   /** Call this after setting `rebuildPosition`. */
   update(state: SharedImageState): void {
     const counts = this.#counts;
-    const { arrivedLength, deliveredLength, lostLength } = counts;
+    const { arrivedLength, deliveredLength } = counts;
     state.readArrivals(counts);
     this.#countedPosition += (counts.arrivedLength - arrivedLength) | 0;
     // The receiver publishes its counts only at the end of its pass, so they may lag behind the log.
     this.arrivedPosition = Math.max(this.#countedPosition, this.rebuildPosition);
     this.deliveredLength = (counts.deliveredLength - deliveredLength) | 0;
-    this.lostLength = (counts.lostLength - lostLength) | 0;
+    this.lostLength = (state.lostLength - this.#countedLostLength) | 0;
+    this.#countedLostLength = state.lostLength;
+    this.wantedWindowLength = state.wantedWindowLength;
   }
 }

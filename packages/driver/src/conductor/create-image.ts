@@ -342,6 +342,7 @@ class ImageLossRecorder implements NakSender {
 
   #recordLoss(bytesLost: number): void {
     const nowMs = this.#clock.epochMs();
+    this.#state.lostLength = (this.#state.lostLength + bytesLost) | 0;
     if (this.#entry !== undefined) {
       this.#entry.recordObservation(bytesLost, nowMs);
     } else if (this.#report !== undefined) {

@@ -380,7 +380,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     const latestRttChangeNumber = state.rttChangeNumber;
     if (latestRttChangeNumber !== this.rttChangeNumber) {
       this.rttChangeNumber = latestRttChangeNumber;
-      this.progress.isSenderPacing = state.isSenderPacing;
+      this.progress.senderFlags = state.senderFlags;
       this.lossDetector.onRtt?.(state.rttNs);
       congestionControl.onRttMeasurement(state.rttNs, now.ns);
     }

@@ -124,11 +124,11 @@ export function createCongestionControl(
       : Math.min(DEFAULT_WINDOW_GROWTH_BYTES, Math.floor(termLength * MAX_WINDOW_TERM_FRACTION) - initialWindowLength);
     const growthBytes = uriParameter(uri, 'receiverBacklogBytes');
     const grownLength = receiverWindowLength(termLength, initialWindowLength + (growthBytes ?? defaultGrowthBytes));
-    return grownLength > initialWindowLength
+    return grownLength > initialWindowLength || !(isWindowSet || growthBytes === 0)
       ? new PathWindow({
           mtuLength,
           initialWindowLength,
-          maxWindowLength: grownLength,
+          maxWindowLength: Math.max(grownLength, initialWindowLength),
           socketBufferLength: isWindowSet ? initialWindowLength : socketBufferLength,
           isGroup,
           isWindowSet,

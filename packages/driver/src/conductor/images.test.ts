@@ -339,7 +339,7 @@ describe('the rebuilding of an image', () => {
     const position = image.positions[0];
     expect(scheduled(image).change).toBe(0);
     receiveTo(fixture, image, 0, WINDOW);
-    position?.set(WINDOW / 4);
+    position?.set(WINDOW / 4 - FRAME);
     fixture.driver.settle();
     expect(scheduled(image).change).toBe(0);
     position?.set(WINDOW / 4 + FRAME);

@@ -371,8 +371,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 }
 
-/** How long a gap must stay open, while packets keep arriving, before it counts as stuck. */
-const STUCK_GAP_NS = 3_000_000_000;
+/** How long a gap must stay open, while packets keep arriving, before it counts as stuck. Congestion ends sooner. */
+const STUCK_GAP_NS = 11_000_000_000;
 /** If the sender is silent for this long, a gap does not count as stuck: total packet loss is a different fault. */
 const SENDER_IDLE_NS = 1_500_000_000;
 

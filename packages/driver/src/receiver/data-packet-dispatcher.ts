@@ -12,7 +12,6 @@ import {
   DATA_HEADER_FLAGS_OFFSET,
   DATA_HEADER_SESSION_ID_OFFSET,
   DATA_HEADER_STREAM_ID_OFFSET,
-  RTT_MEASUREMENT_BLOCK_LENGTH,
   RTT_MEASUREMENT_FLAGS_OFFSET,
   RTT_MEASUREMENT_REPLY_FLAG,
   RTT_MEASUREMENT_SESSION_ID_OFFSET,
@@ -49,7 +48,7 @@ export interface DispatcherDependencies {
   /** Requests an image from the conductor. @returns false if the queue to the conductor is full. */
   createImage(datagram: ReceivedDatagram, setup: SetupFlyweight): boolean;
   /** Sends the reply to a publication's request for a round-trip measurement. */
-  replyToRttMeasurement(datagram: ReceivedDatagram): void;
+  replyToRttMeasurement(datagram: ReceivedDatagram, wireLength: number): void;
 }
 
 interface PendingSetup {
@@ -242,10 +241,8 @@ export class DataPacketDispatcher {
       return;
     }
     if ((buffer.getUint8(offset + RTT_MEASUREMENT_FLAGS_OFFSET) & RTT_MEASUREMENT_REPLY_FLAG) !== 0) {
-      this.#dependencies.replyToRttMeasurement(datagram);
-      if (datagram.length === RTT_MEASUREMENT_BLOCK_LENGTH) {
-        image.sendReceipt(); // a longer request only probes the path
-      }
+      this.#dependencies.replyToRttMeasurement(datagram, image.wireLength);
+      image.onRttRequest(datagram);
     } else {
       image.onRttMeasurement(datagram);
     }

@@ -17,7 +17,7 @@ import {
   STATUS_MESSAGE_END_OF_STREAM_FLAG,
 } from '@aeron/codecs/internal';
 import type { AtomicCounter, CycleTime, Job } from '@aeron/core/internal';
-import { SENDER_PACES_FLAG } from '../shared/pacing-flag.ts';
+import { timestampUse } from '../shared/rtt-timestamp.ts';
 import { NO_CHANGE, WRITE_IN_PROGRESS } from '../shared/shared-image-state.ts';
 import { GAP_RING_CAPACITY } from '../shared/state-table.ts';
 import type { Frame } from './receive-channel-endpoint.ts';
@@ -166,6 +166,17 @@ export class ImageFeedback {
     this.sendReceipt();
   }
 
+  /** Takes what a sender's request asks for, besides the reply. */
+  onRttRequest(datagram: ReceivedDatagram): void {
+    const use = timestampUse(datagram);
+    if (use === 'receipt') {
+      this.sendReceipt();
+    } else if (use === 'round-trip') {
+      const { buffer, offset } = datagram;
+      this.#dependencies.state.wantedWindowLength = buffer.getInt32(offset + RTT_MEASUREMENT_RECEPTION_DELTA_NS_OFFSET);
+    }
+  }
+
   /** Passes the measured round-trip time to congestion control, unless the reply's timestamps are implausible. */
   onRttMeasurement({ buffer, offset }: ReceivedDatagram): void {
     const { receiver, state } = this.#dependencies;
@@ -176,7 +187,7 @@ export class ImageFeedback {
     const sinceSentNs = receiver.clock.nanoTime() - echoTimestampNs;
     const isDeltaPlausible = receptionDeltaNs >= 0 && receptionDeltaNs <= sinceSentNs;
     if (isDeltaPlausible && sinceSentNs <= receiver.config.imageLivenessTimeoutNs) {
-      state.isSenderPacing = (buffer.getUint8(offset + RTT_MEASUREMENT_FLAGS_OFFSET) & SENDER_PACES_FLAG) !== 0;
+      state.senderFlags = buffer.getUint8(offset + RTT_MEASUREMENT_FLAGS_OFFSET);
       state.onRtt(sinceSentNs - receptionDeltaNs);
     }
   }

@@ -44,10 +44,6 @@ export class ImageWriter implements ArrivalCounts {
     return this.#missingRanges.arrivedLength;
   }
 
-  get lostLength(): number {
-    return this.#missingRanges.lostLength;
-  }
-
   /**
    * Inserts the frames of a validated packet, and skips those that overlap existing data.
    *

@@ -22,8 +22,6 @@ const NO_GAPS = new Float64Array(0);
 
 /** Positions are passed in `Int64Cell` objects, because V8 may allocate when an argument is a large number. */
 export class MissingRanges {
-  /** The length of all gaps that have ever opened, modulo 2^32. */
-  lostLength = 0;
   /** The length of the present gaps. */
   #missingLength = 0;
   readonly #joinPosition: number;
@@ -64,7 +62,6 @@ export class MissingRanges {
         this.#gapBounds[2 * this.#gapCount - 2] = this.#writtenEndPosition;
         this.#gapBounds[2 * this.#gapCount - 1] = start;
         this.#missingLength += start - this.#writtenEndPosition;
-        this.lostLength = (this.lostLength + start - this.#writtenEndPosition) | 0;
       }
       this.#writtenEndPosition = end;
       return true;

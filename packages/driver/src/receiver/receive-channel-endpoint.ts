@@ -33,6 +33,7 @@ import { DESTINATION_TIMEOUT_NS, routeIdOf, type UdpChannel } from '../channels/
 import { SameUserSocket } from '../security/same-user-socket.ts';
 import type { SetupRejection } from '../shared/agent-commands.ts';
 import { ACCEPTS_PADDING_FLAG, PADDED_HEADER_LENGTH } from '../shared/padded-datagram.ts';
+import { probeLengthOf, putTimestamp, RECEIVED_LENGTH_FLAG, stampOf, timestampUse } from '../shared/rtt-timestamp.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import { type EndpointLoss, NO_LOSS_GENERATORS } from '../strategies/loss-generator.ts';
 import { ControlFrames } from './control-frames.ts';
@@ -284,17 +285,19 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     return wasQueued;
   }
 
-  replyToRttMeasurement(datagram: ReceivedDatagram): void {
+  replyToRttMeasurement(datagram: ReceivedDatagram, wireLength?: number): void {
     const transport = this.transports.at(datagram.transportIndex);
     if (transport !== undefined) {
       const { rtt } = this.frames;
       const request = this.#rtt.wrap(datagram.buffer, datagram.offset);
       rtt.sessionId = request.sessionId;
       rtt.streamId = request.streamId;
-      // A longer request is a path probe.
+      const hasCount = wireLength !== undefined && timestampUse(request) === 'round-trip';
+      // A longer request is an MTU probe.
       rtt.flags = datagram.length > RTT_MEASUREMENT_BLOCK_LENGTH ? ACCEPTS_PADDING_FLAG : 0;
-      rtt.echoTimestampNs = request.echoTimestampNs;
-      rtt.receptionDeltaNs = 0;
+      rtt.flags |= hasCount ? RECEIVED_LENGTH_FLAG : 0;
+      putTimestamp(rtt, stampOf(request), probeLengthOf(request));
+      rtt.receptionDeltaNs = hasCount ? wireLength : 0;
       this.#sendOrCountFailure(transport, rtt, this.controlAddressOf(datagram));
     }
   }

@@ -56,6 +56,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly job: Job;
   /** Whether the sender is so far ahead that it can't resend what is missing. Only a new image can continue. */
   isOverrun = false;
+  wireLength = 0;
   readonly #onDisconnected: (image: ReceiverImage) => void;
   readonly #dependencies: ReceiverImageDependencies;
   readonly #state: SharedImageState;
@@ -195,6 +196,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
     const termOffset = buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
     const position = termCount * this.#termLength + termOffset;
+    this.wireLength = (this.wireLength + (termBytes === HEARTBEAT_PACKET ? 0 : length)) | 0;
     // Only the header of padding is written. The rest, which is shorter than a message, may lie beyond the threshold.
     const paddingLength = Math.min(termBytes - length, this.#termLength >> 2);
     if (position + termBytes - Math.max(paddingLength, 0) > feedback.overRunThreshold) {
@@ -272,8 +274,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
   }
 
-  sendReceipt(): void {
-    this.feedback.sendReceipt();
+  onRttRequest(datagram: ReceivedDatagram): void {
+    if (!this.#isForged(datagram)) {
+      this.feedback.onRttRequest(datagram);
+    }
   }
 
   /** Called for a new destination. If it has an explicit control address, control frames are sent there from now on. */

@@ -64,8 +64,9 @@ export interface DispatchedImage<Datagram> {
   /** Called for each SETUP frame. It may arrive on a new transport, or from a new sender address. */
   onSetup(datagram: Datagram, setup: SetupFlyweight): void;
   onRttMeasurement(datagram: Datagram): void;
-  /** Sends the sender a delivery receipt for the data received so far. */
-  sendReceipt(): void;
+  /** The bytes of all data packets that have arrived, including duplicates, modulo 2^32. */
+  readonly wireLength: number;
+  onRttRequest(datagram: Datagram): void;
   /** Called when no more packets will follow. */
   deactivate(): void;
 }

@@ -10,22 +10,16 @@ import { SeededRandom } from '@aeron/core/internal-testing';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import { FixedLossGenerator, type LossGenerator, RandomLossGenerator } from '../strategies/loss-generator.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
-import {
-  INITIAL_TERM_ID,
-  ipv4,
-  MS,
-  type ReceiverPeer,
-  SECOND,
-  SESSION_ID,
-  STREAM_ID,
-} from '../testing/receiver-peer.ts';
+import { INITIAL_TERM_ID, ipv4, MS, ReceiverPeer, SECOND, SESSION_ID, STREAM_ID } from '../testing/receiver-peer.ts';
 import {
   DESTINATIONS_COUNTER_ID,
   type ManualPublication,
   MTU_LENGTH,
   multiDestinationChannel,
+  RECEIVER_PORT,
   SenderHarness,
   type SenderHarnessOptions,
+  udpChannel,
 } from '../testing/sender-harness.ts';
 import { MAX_RETRANSMIT_LENGTH_PER_POLL } from './send-channel-endpoint.ts';
 
@@ -333,7 +327,15 @@ it('sends a new dynamic destination what it has missed since its SETUP', () => {
 
 describe('NAKs for long ranges', () => {
   it('are served over several passes', () => {
-    const { harness, peer, publication } = connected({ isMulticastSemantics: true, maxResend: 256 });
+    // Only on loopback does no pacer limit them.
+    const harness = new SenderHarness();
+    const remoteData = ipv4('127.0.0.1', RECEIVER_PORT);
+    const { port } = harness.open(udpChannel({ remoteData }));
+    const peer = new ReceiverPeer(harness.platform, remoteData, ipv4('127.0.0.1', port));
+    const publication = harness.add({ isMulticastSemantics: true, maxResend: 256 });
+    harness.peers.push(peer);
+    harness.run(MS);
+    peer.sendStatusMessage();
     sendDatagrams(harness, peer, publication, 29);
     const count = 16;
     for (let index = count - 1; index >= 0; index--) {
@@ -361,7 +363,7 @@ describe('round-trip measurements', () => {
     expect(replies[0]).toMatchObject({
       frameLength: 40,
       version: 0,
-      flags: 0x20,
+      flags: 0x30,
       sessionId: SESSION_ID,
       streamId: STREAM_ID,
       echoTimestampNs: -5n,

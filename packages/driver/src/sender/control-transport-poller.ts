@@ -175,7 +175,7 @@ export class ControlTransportPoller {
     if (isSetupRequest) {
       publication.onSetupRequested(report, this.#sourceAddress, this.#sourcePort, destination);
     } else {
-      publication.onStatusMessage(report, destination);
+      publication.onStatusMessage(report, this.#sourceAddress, destination);
     }
   }
 
@@ -207,7 +207,7 @@ export class ControlTransportPoller {
       return;
     }
     this.#counters.naksReceived.incrementRelease();
-    publication.onNak(nak);
+    publication.onNak(nak, this.#sourceAddress);
   }
 
   #logNak({ channel }: SendChannelEndpoint, nak: NakFlyweight): void {

@@ -148,6 +148,7 @@ export class DataSender {
     }
     this.isDrained = this.#nextFrameTerm !== undefined;
     if (bytesSent > 0) {
+      this.#output.wireLength = (this.#output.wireLength + bytesSent) | 0;
       this.#path?.padding?.onSent(bytesSent, now);
       this.#hasSentSinceBackPressure = true;
     } else if (isBackPressured && this.#hasSentSinceBackPressure) {

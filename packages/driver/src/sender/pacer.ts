@@ -1,148 +1,159 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Spreads the new data and the retransmissions of one publication over time, so that a burst does not overflow a short
- * queue. It is a pure state machine. See docs/internals/transport.md#congestion-control.
+ * Decides how much one path may send, and when. It is a pure state machine. See
+ * docs/internals/transport.md#congestion-control.
  *
- *     off ── a NAK ──▶ measuring ── a round has passed on a long path ──▶ pacing ── no NAK for a while ──▶ off
+ * Status messages report what a subscriber has read, and not what the network has carried. So RTT requests travel
+ * between the data as **probes**. The reply to one shows that all earlier data of the path has arrived or is lost.
  *
- * Without loss there is no sign of a bottleneck, so nothing is delayed.
+ *     ──── acknowledged ────┤ probe ├── in flight ──┤ probe ├── not yet probed ──▶ bytes sent
  *
  * @hot
  */
-import { type CycleTime, type Int64Cell, NS_PER_MS, NS_PER_SECOND } from '@aeron/core/internal';
+import { type CycleTime, NS_PER_MS, NS_PER_SECOND } from '@aeron/core/internal';
+import { nextStamp, nsSinceStamp, roundTripStamp } from '../shared/rtt-timestamp.ts';
+import type { SiblingPaths } from '../strategies/loss-limit.ts';
+import { PathModel } from '../strategies/path-model.ts';
 
-const PACING_AFTER_LOSS_NS = 5 * NS_PER_SECOND;
-/** On a shorter path, a thread can't sleep for as little time as a window takes. */
-const MIN_PACED_RTT_NS = NS_PER_MS;
-const RTT_INTERVAL_NS = 500 * NS_PER_MS;
-const MIN_ROUND_NS = 20 * NS_PER_MS;
-/** The rate exceeds the speed of the sender limit by this factor, so that the receiver's window decides. */
-const GAIN = 1.25;
-/** The remembered speed of the sender limit, and the burst, decay by this factor in each round. */
-const DECAY = 0.9;
-/** A growing window opens at most this much for each byte that was sent. */
-const MAX_ADVANCE_RATIO = 1.5;
-/** A stream that was slow may still send Aeron's default window in one round trip, until heavy loss forbids that. */
-const MAX_BASE_LENGTH = 128 * 1024;
-const MIN_BASE_LENGTH = 16 * 1024;
-const BASE_BACKOFF = 0.7;
-const BASE_GROWTH = 1.05;
-/** Loss is heavy if retransmissions exceed this part of the new data. */
-const HEAVY_LOSS_RATIO = 1 / 8;
-/** A burst makes up for a thread that woke up too late: by this time, or by as much as it recently did. */
-const MIN_BURST_NS = 2 * NS_PER_MS;
-const MAX_BURST_NS = 50 * NS_PER_MS;
-const MIN_BURST_LENGTH = 4 * 1024;
+export const FRAME_LENGTH = 1408;
+const PATH_BOUNDS = {
+  mtuLength: FRAME_LENGTH,
+  minLength: 3 * FRAME_LENGTH,
+  initialLength: 128 * 1024,
+  maxLength: 256 * 1024 * 1024,
+  socketBufferLength: Number.POSITIVE_INFINITY,
+};
+const PROBES_PER_WINDOW = 4;
+/** A power of two. The replies to older probes are ignored. */
+const MAX_PROBES = 32;
+/** A path without room repeats its probe after a round trip, and then ever more slowly, up to this interval. */
+const MAX_RETRY_NS = 250 * NS_PER_MS;
+/** Stamps wrap around, so none is compared with one that is older than this. */
+const MAX_STAMP_AGE_NS = 60 * NS_PER_SECOND;
+/** The budget builds up to this time's worth while nobody waits, and to the longer one while a thread is late. */
+const BURST_NS = 2 * NS_PER_MS;
+const LATE_BURST_NS = 50 * NS_PER_MS;
 
 export class Pacer {
-  phase: 'off' | 'measuring' | 'pacing' = 'off';
-  /** How many bytes may be sent now, while pacing. One datagram may overdraw it. */
-  budget = 0;
-  #minRttNs = Number.POSITIVE_INFINITY;
-  #lastRttNs = 0;
-  #rttRequestNs = Number.NEGATIVE_INFINITY;
-  #lastLossNs = 0;
-  #bytesPerNs = 0;
-  #limitBytesPerNs = 0;
-  #baseLength = MAX_BASE_LENGTH;
+  readonly model: PathModel;
+  /** The bytes that were sent, and those of them that were lost. */
+  sentLength = 0;
+  lostLength = 0;
+  replyCount = 0;
+  /** The bytes that the rate allows now. A datagram may overdraw it. */
+  #budget = PATH_BOUNDS.initialLength;
   #refillNs = 0;
-  #burstNs = MIN_BURST_NS;
-  #roundStartNs = 0;
-  #roundStartLimit = 0;
-  #sentInRound = 0;
-  #resentInRound = 0;
-  #sentInLastRound = 0;
+  #acknowledgedLength = 0;
+  /** The loss that the model does not know yet. */
+  #newLostLength = 0;
+  readonly #probeStamps = new Int32Array(MAX_PROBES);
+  /** The value of `sentLength` at each probe. */
+  readonly #probeEnds = new Float64Array(MAX_PROBES);
+  /** The `wireLength` of each probe's stream. */
+  readonly #probeWireLengths = new Int32Array(MAX_PROBES);
+  #probeIndex = 0;
+  #replyStamp = 0;
+  #probeNs = Number.NEGATIVE_INFINITY;
+  /** When the last reply arrived, or the first probe after it was sent. */
+  #silentSinceNs = 0;
 
-  /** A NAK that arrives sooner after a retransmission was sent before that retransmission could arrive. */
-  get repairNs(): number {
-    // The last round trip may include a queue that has since become shorter.
-    return Math.max(this.#minRttNs, 0.75 * this.#lastRttNs);
+  /** @cold */
+  constructor(siblings: SiblingPaths) {
+    this.model = new PathModel(PATH_BOUNDS, siblings);
   }
 
-  /** Called for each NAK. @returns whether to measure the round trip now. */
-  onLoss(limit: Int64Cell, now: CycleTime): boolean {
-    this.#lastLossNs = now.ns;
-    if (this.phase === 'off') {
-      this.phase = 'measuring';
-      this.#minRttNs = Number.POSITIVE_INFINITY;
-      this.#limitBytesPerNs = 0;
-      this.#baseLength = MAX_BASE_LENGTH;
-      this.#startRound(limit, now);
-    }
-    if (now.ns - this.#rttRequestNs < RTT_INTERVAL_NS) {
-      return false;
-    }
-    this.#rttRequestNs = now.ns;
-    return true;
+  /** How many more bytes may be in flight. The data after the last probe has no reply yet, so it gets extra room. */
+  get room(): number {
+    return (this.model.limit + this.#probeStepLength - (this.sentLength - this.#acknowledgedLength)) | 0;
   }
 
-  onRtt(rttNs: number): void {
-    this.#lastRttNs = rttNs;
-    this.#minRttNs = Math.min(this.#minRttNs, rttNs);
+  /** When `allowance` becomes positive, or when a path without room needs another probe. */
+  get deadlineNs(): number {
+    return this.room > 0
+      ? this.#refillNs + (1 - this.#budget) / this.model.pacedBytesPerNs
+      : this.#probeNs +
+          Math.max(this.model.rttNs, NS_PER_MS, Math.min(this.#probeNs - this.#silentSinceNs, MAX_RETRY_NS));
   }
 
-  /** Updates phase and budget. Call it before each send, unless the phase is `off`. */
-  advance(limit: Int64Cell, now: CycleTime): void {
-    if (now.ns - this.#lastLossNs > PACING_AFTER_LOSS_NS) {
-      this.phase = 'off';
-      return;
-    }
-    if (this.phase === 'pacing') {
-      this.#refill(now);
-    } else {
-      this.budget = MIN_BURST_LENGTH;
+  get #probeStepLength(): number {
+    const { limit, pacedBytesPerNs, rttNs } = this.model;
+    const flightLength = rttNs === 0 ? limit : Math.min(limit, pacedBytesPerNs * Math.max(rttNs, 10 * NS_PER_MS));
+    return Math.max(flightLength / PROBES_PER_WINDOW, FRAME_LENGTH + 1) | 0;
+  }
+
+  /** How many bytes may be sent now; negative if overdrawn. @param isLate whether streams have been waiting. */
+  allowance(now: CycleTime, isLate: boolean): number {
+    if (now.ns > this.#refillNs) {
+      this.model.shareInitialLimit();
+      const { pacedBytesPerNs, isCautious } = this.model;
+      const burstLength = isCautious || isLate ? FRAME_LENGTH : PATH_BOUNDS.initialLength;
+      const maxBudget = Math.max(pacedBytesPerNs * (isLate && this.room > 0 ? LATE_BURST_NS : BURST_NS), burstLength);
+      this.#budget = Math.min(this.#budget + pacedBytesPerNs * (now.ns - this.#refillNs), maxBudget, 2 ** 30);
       this.#refillNs = now.ns;
     }
-    if (now.ns - this.#roundStartNs >= Math.max(MIN_ROUND_NS, this.#minRttNs)) {
-      this.#endRound(limit, now);
+    return Math.min(this.#budget, this.room) | 0;
+  }
+
+  onSent(length: number): void {
+    this.#budget -= length;
+    this.sentLength += length;
+  }
+
+  onNak(length: number): void {
+    this.#newLostLength += length;
+  }
+
+  /** @returns the stamp of a probe that must be sent now, or 0. */
+  takeProbe(wireLength: number, now: CycleTime): number {
+    const probedLength = this.#probeEnds[this.#probeIndex] as number;
+    const isFirst = this.#probeNs === Number.NEGATIVE_INFINITY;
+    const isOverdue = this.room <= 0 && now.ns >= this.deadlineNs;
+    if (!isFirst && !isOverdue && this.sentLength - probedLength < this.#probeStepLength) {
+      return 0;
     }
-  }
-
-  /** @param isPaced whether the budget applied to this new data. */
-  onSent(length: number, isPaced: boolean): void {
-    this.budget -= isPaced ? length : 0;
-    this.#sentInRound += length;
-  }
-
-  onResent(length: number): void {
-    this.budget -= length;
-    this.#resentInRound += length;
-  }
-
-  #refill(now: CycleTime): void {
-    const elapsedNs = now.ns - this.#refillNs;
-    if (this.budget <= 0) {
-      // The sender polls while it has no budget, so any longer time is a wait for a core.
-      this.#burstNs = Math.max(this.#burstNs, Math.min(elapsedNs, MAX_BURST_NS));
+    if (probedLength === this.#acknowledgedLength) {
+      this.#silentSinceNs = now.ns;
     }
-    const earnedLength = Math.floor(this.#bytesPerNs * elapsedNs);
-    if (earnedLength > 0) {
-      const maxBudget = Math.max(this.#bytesPerNs * this.#burstNs, MIN_BURST_LENGTH);
-      this.budget = Math.min(this.budget + earnedLength, maxBudget) | 0;
-      this.#refillNs = now.ns;
+    if (now.ns - Math.min(this.#probeNs, this.#silentSinceNs) > MAX_STAMP_AGE_NS) {
+      this.#silentSinceNs = now.ns - MAX_RETRY_NS;
+      this.#replyStamp = this.#probeStamps[this.#probeIndex] = (roundTripStamp(now) - 2) | 0;
     }
+    const stamp = nextStamp(this.#probeStamps[this.#probeIndex] as number, now);
+    this.#probeIndex = (this.#probeIndex + 1) & (MAX_PROBES - 1);
+    this.#probeStamps[this.#probeIndex] = stamp;
+    this.#probeEnds[this.#probeIndex] = this.sentLength;
+    this.#probeWireLengths[this.#probeIndex] = wireLength;
+    this.#probeNs = now.ns;
+    return stamp;
   }
 
-  #endRound(limit: Int64Cell, now: CycleTime): void {
-    // A fixed window jumps when a gap is repaired. That says nothing about the path, because little was sent before.
-    const maxAdvance = MAX_ADVANCE_RATIO * Math.max(this.#sentInLastRound, this.#sentInRound);
-    const limitBytesPerNs = Math.min(limit.value - this.#roundStartLimit, maxAdvance) / (now.ns - this.#roundStartNs);
-    const isLossHeavy = this.#resentInRound > HEAVY_LOSS_RATIO * this.#sentInRound;
-    const baseLength = this.#baseLength * (isLossHeavy ? BASE_BACKOFF : BASE_GROWTH);
-    this.#limitBytesPerNs = Math.max(limitBytesPerNs, DECAY * this.#limitBytesPerNs);
-    this.#burstNs = Math.max(DECAY * this.#burstNs, MIN_BURST_NS);
-    this.#baseLength = Math.min(Math.max(baseLength, MIN_BASE_LENGTH), MAX_BASE_LENGTH) | 0;
-    this.#bytesPerNs = GAIN * Math.max(this.#limitBytesPerNs, this.#baseLength / Math.max(this.#minRttNs, 1));
-    const isPathLong = this.#minRttNs >= MIN_PACED_RTT_NS && this.#minRttNs !== Number.POSITIVE_INFINITY;
-    this.phase = isPathLong ? 'pacing' : 'measuring';
-    this.#startRound(limit, now);
+  /** Whether a reply is the first to its probe. A receiver that a later reply has overtaken is slow, but not the path. */
+  isNews(stamp: number): boolean {
+    return this.#probeStamps.includes(stamp) && ((stamp - this.#replyStamp) | 0) > 0;
   }
 
-  #startRound(limit: Int64Cell, now: CycleTime): void {
-    this.#roundStartNs = now.ns;
-    this.#roundStartLimit = limit.value;
-    this.#sentInLastRound = this.#sentInRound;
-    this.#sentInRound = 0;
-    this.#resentInRound = 0;
+  wireLengthAt(stamp: number): number {
+    return this.#probeWireLengths[this.#probeStamps.indexOf(stamp)] as number;
+  }
+
+  /** @param sample the recent loss of the probe's stream. Without it, the NAKs tell the loss, but later. */
+  onReply(stamp: number, sample: Pick<Pacer, 'sentLength' | 'lostLength'> | undefined, now: CycleTime): void {
+    const length = Math.max(
+      (this.#probeEnds[this.#probeStamps.indexOf(stamp)] as number) - this.#acknowledgedLength,
+      0,
+    );
+    const requestedLength = Math.min(this.#newLostLength, length);
+    const lostLength =
+      sample === undefined ? requestedLength : Math.round((length * sample.lostLength) / sample.sentLength);
+    this.allowance(now, true);
+    this.lostLength += lostLength;
+    this.#acknowledgedLength += length;
+    this.#newLostLength = sample === undefined ? Math.min(this.#newLostLength - lostLength, 4 * length) : 0;
+    this.#silentSinceNs = now.ns;
+    this.#replyStamp = stamp;
+    this.replyCount++;
+    this.model.isLossLate = sample === undefined;
+    this.model.onRtt(nsSinceStamp(stamp, now), now.ns);
+    this.model.onProgress(length - lostLength, lostLength, now.ns);
   }
 }

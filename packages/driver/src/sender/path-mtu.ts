@@ -20,7 +20,7 @@ import {
 import { AtomicBuffer, type CycleTime, type SocketAddress, UNBOUNDED_BURST } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import { ACCEPTS_PADDING_FLAG, PADDED_HEADER_LENGTH } from '../shared/padded-datagram.ts';
-import { joinWords } from '../strategies/flow-control.ts';
+import { probeLengthOf, putTimestamp, stampOf } from '../shared/rtt-timestamp.ts';
 import { PaddedBatch } from './padded-batch.ts';
 import { PaddingPolicy } from './padding-policy.ts';
 import { PathMtuSearch, PROBE_INTERVAL_NS } from './path-mtu-search.ts';
@@ -120,11 +120,11 @@ export class PathMtu {
   }
 
   /** Handles the reply to a probe, whose timestamp holds the path's id and the length. @cold */
-  onReply({ echoTimestampNs, flags }: RttMeasurementFlyweight, now: CycleTime): void {
-    const search = this.#searchesById.get(Number(echoTimestampNs >> 32n));
+  onReply(reply: RttMeasurementFlyweight, now: CycleTime): void {
+    const search = this.#searchesById.get(stampOf(reply));
     if (search !== undefined) {
       const { length, hasPlainReceiver } = search;
-      search.onReply(Number(BigInt.asUintN(32, echoTimestampNs)), (flags & ACCEPTS_PADDING_FLAG) !== 0, now.ns);
+      search.onReply(probeLengthOf(reply), (reply.flags & ACCEPTS_PADDING_FLAG) !== 0, now.ns);
       if (search.length !== length || search.hasPlainReceiver !== hasPlainReceiver) {
         this.#nextCheckNs = Number.NEGATIVE_INFINITY;
       }
@@ -221,8 +221,8 @@ export class PathMtu {
       type: FrameType.RTTM,
       sessionId: spec.sessionId,
       streamId: spec.streamId,
-      echoTimestampNs: joinWords(length, id),
     });
+    putTimestamp(probeFrame, id, length);
     output.sendProbe(probeFrame.buffer, length, address);
   }
 }

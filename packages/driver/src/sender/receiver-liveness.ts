@@ -34,6 +34,8 @@ export class ReceiverLiveness {
   #minUntrackedPosition = Number.POSITIVE_INFINITY;
   #maxUntrackedPosition = Number.NEGATIVE_INFINITY;
   #count = 0;
+  /** The live receivers that measure the round trip, by the low word of their ids. */
+  readonly #measuringIds = new Set<number>();
   /** No tracked receiver's last status message is older than this time. */
   #oldestReportNs = 0;
 
@@ -43,6 +45,17 @@ export class ReceiverLiveness {
 
   get receiverCount(): number {
     return this.#count;
+  }
+
+  /** Whether all receivers adapt their windows. One with a fixed window, such as Java's, measures no round trip. */
+  get areAllMeasuring(): boolean {
+    return this.#measuringIds.size >= this.#count;
+  }
+
+  onRttRequest(idLow: number, idHigh: number): void {
+    if (this.contains(idLow, idHigh)) {
+      this.#measuringIds.add(idLow);
+    }
   }
 
   onStatusMessage(idLow: number, idHigh: number, now: CycleTime, report: { readonly position: number }): void {
@@ -162,6 +175,7 @@ export class ReceiverLiveness {
 
   #removeAt(index: number): void {
     const last = --this.#count;
+    this.#measuringIds.delete(this.#receiverIdLowWords[index] as number);
     this.#receiverIdLowWords[index] = this.#receiverIdLowWords[last] as number;
     this.#receiverIdHighWords[index] = this.#receiverIdHighWords[last] as number;
     this.#lastReportNs[index] = this.#lastReportNs[last] as number;

@@ -22,7 +22,6 @@ import {
 import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
 import { largeDatagramsWarning, PATH_WARNING_INTERVAL_NS, SMALL_DATAGRAM_BYTES } from '../channels/path-problems.ts';
 import type { SenderConfig } from '../config/agent-configs.ts';
-import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { ConductorOutbox } from '../shared/driver-queues.ts';
 import { GROUP_RESEND_MARGIN_BYTES, type SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
@@ -30,11 +29,10 @@ import type { FlowControl } from '../strategies/flow-control.ts';
 import { MAX_OPEN_GAPS } from '../strategies/open-gaps.ts';
 import type { ConnectionSetup } from './connection-setup.ts';
 import type { DataSenderOptions } from './data-sender.ts';
-import { PacedOutput } from './paced-output.ts';
+import { PacedOutput, type PacedOutputOptions } from './paced-output.ts';
 import type { ReceiverLiveness } from './receiver-liveness.ts';
 import { type NakRange, type Resend, RetransmitHandler } from './retransmit-handler.ts';
 import type { SenderCounters } from './sender-counters.ts';
-import type { StreamFrames } from './stream-frames.ts';
 import type { StreamOutput } from './stream-output.ts';
 
 /** After this many retransmissions, a range is resent in small datagrams. Ordinary loss rarely needs this many. */
@@ -50,8 +48,9 @@ const RANGE_REPAIRED_AFTER_NS = 2_000_000_000;
 /** How often the sender tells the conductor the lowest position that may still need to be resent. */
 const RESEND_START_INTERVAL_NS = 50_000_000;
 
-export interface LossRepairOptions extends Omit<DataSenderOptions, 'maxSendsPerPass'> {
-  readonly spec: SenderPublicationSpec;
+export interface LossRepairOptions
+  extends Omit<DataSenderOptions, 'maxSendsPerPass'>,
+    Omit<PacedOutputOptions, 'resender' | 'flowControl'> {
   readonly state: SharedPublicationState;
   readonly config: SenderConfig;
   readonly events: DriverEvents;
@@ -60,13 +59,11 @@ export interface LossRepairOptions extends Omit<DataSenderOptions, 'maxSendsPerP
   readonly setup: ConnectionSetup;
   readonly naksReceived: AtomicCounter;
   readonly outbox: ConductorOutbox;
-  readonly frames: StreamFrames;
 }
 
 /** Handles one stream's NAKs, and tells the conductor from which position to retain the log for retransmissions. */
 export class LossRepair {
-  /** Undefined until the first NAK, so that a stream without loss pays nothing for pacing. */
-  paced: PacedOutput | undefined = undefined;
+  readonly paced: PacedOutput;
   readonly #options: LossRepairOptions;
   readonly #retransmits: RetransmitHandler;
   readonly #resender: Resender;
@@ -87,11 +84,12 @@ export class LossRepair {
     const resender = new Resender(options);
     this.#options = options;
     this.#resender = resender;
+    this.paced = new PacedOutput({ ...options, resender });
     this.#resend = (termId, termOffset, length) => {
       if (events.isOn.RESEND) {
         this.#logResend(termId, termOffset, length);
       }
-      this.#pacedOutput().resend(termId, termOffset, length);
+      this.paced.resend(termId, termOffset, length, options.job.schedule.now);
     };
     this.#retransmits = new RetransmitHandler({
       delayNs: config.retransmitUnicastDelayNs,
@@ -102,26 +100,17 @@ export class LossRepair {
     });
   }
 
-  onNak(range: NakRange, now: CycleTime): void {
+  onNak(range: NakRange, sourceAddress: string, now: CycleTime): void {
     this.#options.naksReceived.incrementRelease();
-    this.#pacedOutput().onNak(now);
+    this.paced.onNak(sourceAddress);
     this.resend(range, now);
     this.#watchForStuckRange(range, now);
   }
 
   resend(range: NakRange, now: CycleTime): void {
     const { log, flowControl } = this.#options;
+    this.#retransmits.processTimeouts(this.#resend, now);
     this.#retransmits.onNak(range, log.termLength, flowControl, this.#resend, now);
-  }
-
-  #pacedOutput(): PacedOutput {
-    this.paced ??= this.#createPacedOutput();
-    return this.paced;
-  }
-
-  /** @cold */
-  #createPacedOutput(): PacedOutput {
-    return new PacedOutput({ ...this.#options, resender: this.#resender });
   }
 
   #watchForStuckRange({ termId, termOffset }: NakRange, now: CycleTime): void {
@@ -151,14 +140,16 @@ export class LossRepair {
     // term ahead of its subscribers. If no live receiver is behind the range, the position of the NAK's sender is
     // unknown.
     const wouldReceiverAccept = slowest.value <= start && start + length <= slowest.value + log.termLength / 2;
-    if (length > SMALL_DATAGRAM_BYTES && wouldReceiverAccept) {
+    // On a congested path, the range may only have waited for its turn.
+    if (length > SMALL_DATAGRAM_BYTES && wouldReceiverAccept && this.#resender.wasResentOften(start)) {
       outbox.onError(largeDatagramsWarning(spec, length, output.endpoint.channel.uri));
     }
   }
 
   /** Sends the delayed retransmissions that are due. @returns whether to poll again in the next duty cycle. */
   poll(now: CycleTime): boolean {
-    const { isActive } = this.#retransmits;
+    // The end of a linger time matters only to the next NAK.
+    const isActive = this.#retransmits.isActive && this.#options.config.retransmitUnicastDelayNs > 0;
     if (isActive) {
       this.#retransmits.processTimeouts(this.#resend, now);
     }
@@ -243,7 +234,7 @@ class Resender {
     const term = this.#terms[indexByPosition(position, this.#termLength)] as AtomicBuffer;
     const endOffset = termOffset + Math.min(length, senderPosition - position);
     const index = this.#rangeStarts.indexOf(position | 0);
-    const useSmallDatagrams = index >= 0 && this.#resendCounts[index] === MAX_FULL_SIZE_RESENDS;
+    const useSmallDatagrams = this.wasResentOften(position | 0);
     const { destinations } = this.#output;
     let offset = termOffset;
     while (offset < endOffset && offset - termOffset < budget && hasExpectedFrameHeader(term, offset, termId)) {
@@ -266,6 +257,11 @@ class Resender {
       this.#countRetransmission(index, position | 0);
     }
     return offset - termOffset;
+  }
+
+  wasResentOften(position: number): boolean {
+    const index = this.#rangeStarts.indexOf(position | 0);
+    return index >= 0 && this.#resendCounts[index] === MAX_FULL_SIZE_RESENDS;
   }
 
   /** The length of the smallest datagram that starts at this position; 0 if it can't be resent. @cold */

@@ -26,6 +26,7 @@ import type { FlowControl, FlowControlListener } from '../strategies/flow-contro
 import { NO_LOSS_GENERATORS } from '../strategies/loss-generator.ts';
 import { EndpointSockets } from './endpoint-sockets.ts';
 import { MultiDestination } from './multi-destination.ts';
+import { NetworkPaths } from './network-path.ts';
 import { ReplyPaths } from './reply-paths.ts';
 import { SendChannelEndpoint } from './send-channel-endpoint.ts';
 import { SenderPublication } from './sender-publication.ts';
@@ -51,6 +52,7 @@ export class SenderCommands {
   readonly #poll: (endpoint: SendChannelEndpoint) => number;
   readonly #ports: WildcardPortManager;
   readonly #paths: ReplyPaths<SendChannelEndpoint>;
+  readonly #networkPaths: NetworkPaths;
   readonly #openingEndpoints: SendChannelEndpoint[] = [];
   readonly #reconnectingEndpoints: SendChannelEndpoint[] = [];
 
@@ -59,6 +61,7 @@ export class SenderCommands {
     this.#resources = resources;
     this.#shared = shared;
     this.#paths = new ReplyPaths(shared.clock.now, resources.randomInt32);
+    this.#networkPaths = new NetworkPaths(shared);
     this.#ports = new WildcardPortManager(resources.config.wildcardPortRange, true);
   }
 
@@ -284,6 +287,7 @@ export class SenderCommands {
         dataWaitQueue: logWaitQueue(wakeFile, log.metadata, 'data'),
         wakes: streamWakes({ memory: stateMemory }, 'sender'),
         output: new StreamOutput(endpoint, spec.isResponse, destinations),
+        paths: this.#networkPaths,
         flowControl: this.#createFlowControl(spec, endpoint),
         onConnected: ({ spec: { isResponse, responseCorrelationId } }) =>
           !isResponse || this.#shared.outbox.offer({ kind: 'response-connected', responseCorrelationId }),

@@ -5,7 +5,7 @@
  *
  *     each run     SETUP frame, until a receiver has reported or when one requests it      ConnectionSetup
  *                  data, up to the sender limit                                            DataSender
- *                  after a loss: retransmissions and data at the pacer's rate              PacedOutput
+ *                  to another host: retransmissions and data as its path allows            PacedOutput
  *                  with much data: probes for longer datagrams                             PathMtu
  *                  without data: a heartbeat                                               Heartbeats
  *                  without data: flow control of idle streams, timeouts of receivers       StreamReceivers
@@ -24,7 +24,6 @@ import {
   computeTermOffsetFromPosition,
   type LogBuffers,
   producerPosition,
-  RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET,
   RTT_MEASUREMENT_RECEIVER_ID_OFFSET,
   type RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
@@ -40,12 +39,14 @@ import {
 } from '@aeron/core/internal';
 import type { SenderConfig } from '../config/agent-configs.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
+import { SENDER_CONTROLS_FLAG, SENDER_PACES_FLAG, timestampUse } from '../shared/rtt-timestamp.ts';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import { conductorWakeStepLength, type StreamWakes } from '../shared/stream-wakes.ts';
 import type { FlowControl, ReceiverReport } from '../strategies/flow-control.ts';
 import { ConnectionSetup } from './connection-setup.ts';
 import { DataSender } from './data-sender.ts';
 import type { Destination } from './multi-destination.ts';
+import type { NetworkPaths } from './network-path.ts';
 import { PathMtu } from './path-mtu.ts';
 import { ReceiptRequests } from './receipt-round.ts';
 import { StreamReceivers } from './receiver-liveness.ts';
@@ -70,6 +71,7 @@ export interface SenderPublicationOptions extends SenderShared {
   readonly log: LogBuffers;
   readonly state: SharedPublicationState;
   readonly output: StreamOutput;
+  readonly paths: NetworkPaths;
   readonly flowControl: FlowControl;
   readonly counterValues: AtomicBuffer;
   readonly config: SenderConfig;
@@ -104,6 +106,7 @@ export class SenderPublication {
   readonly #receipts: ReceiptRequests;
   readonly #job: Job;
   readonly #wakes: StreamWakes;
+  readonly #followsLargestWindow: boolean;
   readonly #timerSlackNs: number;
   readonly #conductorWakeStepBytes: number;
   /** Tells the conductor that the first receiver has connected. Set to undefined once that has succeeded. */
@@ -141,14 +144,16 @@ export class SenderPublication {
     this.#path = spec.followsPath ? new PathMtu({ spec, output, frames, liveness }) : undefined;
     this.#dataSender = new DataSender({ ...data, maxSendsPerPass: config.maxMessagesPerSend }, this.#path);
     this.#heartbeats = new Heartbeats({ ...stream, frames, schedule: options.schedule, slackNs: config.timerSlackNs });
-    const { outbox } = options;
+    this.#followsLargestWindow = flowControl.name === 'max';
+    this.#job = options.schedule.add(this, { stage: SenderStage.PUBLICATIONS, repeats: false });
+    const { outbox, paths } = options;
+    const pacing = { paths, frames, dataSender: this.#dataSender, job: this.#job };
     const setup = this.#setup;
-    this.#lossRepair = new LossRepair({ ...data, config, events, liveness, setup, naksReceived, outbox, frames });
+    this.#lossRepair = new LossRepair({ ...data, ...pacing, config, events, liveness, setup, naksReceived, outbox });
     this.#receipts = new ReceiptRequests({ ...stream, liveness, heartbeats: this.#heartbeats });
     const usesWakeUps = options.schedule.watches?.isWoken === true;
     this.#timerSlackNs = config.timerSlackNs;
     this.#conductorWakeStepBytes = usesWakeUps ? conductorWakeStepLength(spec.publicationWindowLength) : 0;
-    this.#job = options.schedule.add(this, { stage: SenderStage.PUBLICATIONS, repeats: false });
     this.#job.watch(options.dataWaitQueue);
     this.#wakes = options.wakes;
     this.#wakes.set(spec.stateIndex, this.#job);
@@ -182,9 +187,9 @@ export class SenderPublication {
     }
     const shortSendCount = this.#counters.shortSendCount;
     const { paced } = this.#lossRepair;
-    let bytesSent = paced === undefined ? dataSender.send(now) : paced.send(dataSender, now);
+    let bytesSent = paced.send(now);
     const hasSent = bytesSent > 0;
-    let mustPoll = shortSendCount !== this.#counters.shortSendCount || paced?.isWaiting === true;
+    let mustPoll = shortSendCount !== this.#counters.shortSendCount;
     if (hasSent) {
       this.#heartbeats.onDataSent(now);
       if (this.output.destinations?.takeAnnouncement() === true) {
@@ -194,7 +199,7 @@ export class SenderPublication {
       if (this.#bytesSinceConductorWake >= this.#conductorWakeStepBytes) {
         this.#wakeConductor();
       }
-      if (!dataSender.isDrained) {
+      if (!dataSender.isDrained && this.#job.isWatching) {
         this.#job.wake();
       }
     } else {
@@ -217,7 +222,7 @@ export class SenderPublication {
     const followsSpies = this.#setup.followsSpies(now);
     let bytesSent = 0;
     if (now.ns > this.#heartbeats.dueNs && (this.#setup.hasConnected || followsSpies)) {
-      bytesSent = this.#heartbeats.send(now, this.#receivers.hasReceivers);
+      bytesSent = this.#heartbeats.send(now, this.#receivers.hasReceivers, this.#lossRepair.paced.isWaiting);
       // Wake the conductor, because the publisher's position may have advanced even though no data could be sent.
       this.#wakeConductor();
     }
@@ -235,7 +240,7 @@ export class SenderPublication {
     const job = this.#job;
     const isConnected = this.#setup.hasConnected;
     const heartbeatNs = this.#heartbeats.dueNs;
-    if (job.hasUnarmedQueue) {
+    if (job.hasUnarmedQueue && job.isWatching) {
       const isIdle = this.#setup.isIdle && !mustPoll;
       const checkNs = Math.min(now.ns + IDLE_CHECK_INTERVAL_NS, isConnected ? heartbeatNs : Number.POSITIVE_INFINITY);
       this.#nextCheckNs = isIdle ? checkNs : Number.NEGATIVE_INFINITY;
@@ -314,7 +319,7 @@ export class SenderPublication {
   }
 
   /** Called for each status message with a plausible position. */
-  onStatusMessage(report: ReceiverReport, destination: Destination | undefined): void {
+  onStatusMessage(report: ReceiverReport, sourceAddress: string, destination: Destination | undefined): void {
     const { now } = this.#clock;
     this.lastStatusMessageNs = now.ns;
     this.#receipts.onStatusMessage(report);
@@ -323,6 +328,9 @@ export class SenderPublication {
     const { liveness } = this.#receivers;
     const { receiverCount } = liveness;
     this.#receivers.onStatusMessage(report, now);
+    const { channel, destinations } = this.output.endpoint;
+    const isGroup = channel.isMulticast || (destinations !== undefined && liveness.receiverCount > 1);
+    this.#lossRepair.paced.onStatusMessage(isGroup ? undefined : sourceAddress);
     if (liveness.receiverCount > receiverCount) {
       this.#path?.onReceiverJoining(destination?.address);
     }
@@ -335,34 +343,36 @@ export class SenderPublication {
     }
   }
 
-  onNak(range: NakRange): void {
+  onNak(range: NakRange, sourceAddress: string): void {
     this.#receipts.round?.onNak();
     this.#wake();
     this.#path?.onLoss();
-    this.#lossRepair.onNak(range, this.#clock.now);
+    this.#lossRepair.onNak(range, sourceAddress, this.#clock.now);
   }
 
   /** Replies to an RTT measurement request. */
   onRttRequest(request: RttMeasurementFlyweight, source: SocketAddress): void {
-    if (!this.#frames.sendRttReply(request, source)) {
+    const { liveness } = this.#receivers;
+    const idOffset = request.offset + RTT_MEASUREMENT_RECEIVER_ID_OFFSET;
+    liveness.onRttRequest(request.buffer.getInt32(idOffset), request.buffer.getInt32(idOffset + 4));
+    // With `fc=max`, one large window would overrun a receiver whose socket holds only a fixed one.
+    const mayGrow = !this.#followsLargestWindow || liveness.areAllMeasuring;
+    const flags = (this.#lossRepair.paced.isControlled ? SENDER_CONTROLS_FLAG : 0) | (mayGrow ? SENDER_PACES_FLAG : 0);
+    if (!this.#frames.sendRttReply(request, source, flags)) {
       this.#counters.onShortSend();
     }
   }
 
-  /** Handles a reply to a probe. See docs/reference/FORMATS.md#round-trip-measurements for the timestamps. */
   onRttReply(reply: RttMeasurementFlyweight): void {
-    const { buffer, offset } = reply;
-    if (buffer.getInt32(offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET) !== 0) {
+    const use = timestampUse(reply);
+    if (use === 'mtu-probe') {
       this.#path?.onReply(reply, this.#clock.now);
-      return;
+    } else if (use === 'round-trip') {
+      this.#lossRepair.paced.onReply(reply, this.#clock.now);
+    } else {
+      const idOffset = reply.offset + RTT_MEASUREMENT_RECEIVER_ID_OFFSET;
+      this.#receipts.round?.onRttReply(reply.buffer.getInt32(idOffset), reply.buffer.getInt32(idOffset + 4));
     }
-    const stamp = buffer.getInt32(offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET + 4);
-    if (stamp !== 0) {
-      this.#lossRepair.paced?.onRttReply(stamp, this.#clock.now);
-      return;
-    }
-    const receiverIdOffset = offset + RTT_MEASUREMENT_RECEIVER_ID_OFFSET;
-    this.#receipts.round?.onRttReply(buffer.getInt32(receiverIdOffset), buffer.getInt32(receiverIdOffset + 4));
   }
 
   /**
@@ -403,6 +413,7 @@ export class SenderPublication {
   /** Releases the log. @cold */
   release(): void {
     this.#receipts.close();
+    this.#lossRepair.paced.close();
     this.#counters.publicationCount--;
     this.#job.close();
     this.#wakes.set(this.spec.stateIndex, undefined);

@@ -636,6 +636,7 @@ describe('a removed publication', () => {
 it('a closed sender releases logs and sockets', () => {
   const { harness } = connected();
   const counts = harness.world.network.counts;
+  harness.run(MS);
   harness.sender.onClose();
   const before = counts.delivered;
   harness.peers[0]?.sendStatusMessage();

@@ -38,7 +38,7 @@ import {
   type SocketAddress,
 } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
-import { SENDER_PACES_FLAG } from '../shared/pacing-flag.ts';
+import { putTimestamp } from '../shared/rtt-timestamp.ts';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
@@ -139,16 +139,23 @@ export class StreamFrames {
     return this.#output.sendControl(this.#buffer, HEARTBEAT_START, DATA_HEADER_BLOCK_LENGTH);
   }
 
-  /** Sends a round-trip time request, to which all receivers reply. They echo `stamp` in the high word. @cold */
-  sendRttRequest(stamp = 0): void {
-    const echoTimestampNs = BigInt(stamp) << 32n;
-    Object.assign(this.#rtt, { flags: RTT_MEASUREMENT_REPLY_FLAG, echoTimestampNs, receiverId: 0n });
+  /**
+   * Sends a round-trip time request, to which all receivers reply. Without a stamp, it asks for a receipt.
+   *
+   * @param windowLength the receiver window that the stream needs; 0 if the receiver decides.
+   */
+  sendRttRequest(stamp = 0, windowLength = 0): void {
+    this.#rtt.flags = RTT_MEASUREMENT_REPLY_FLAG;
+    this.#rtt.receptionDeltaNs = windowLength;
+    this.#rtt.receiverId = 0n;
+    putTimestamp(this.#rtt, stamp);
     this.#output.sendControl(this.#buffer, RTT_START, RTT_MEASUREMENT_BLOCK_LENGTH);
   }
 
   /** Replies to a round-trip measurement, with a processing delay of 0. @returns whether the whole frame was sent. */
-  sendRttReply(request: RttMeasurementFlyweight, source: SocketAddress): boolean {
-    this.#rtt.flags = SENDER_PACES_FLAG;
+  sendRttReply(request: RttMeasurementFlyweight, source: SocketAddress, flags: number): boolean {
+    this.#rtt.flags = flags;
+    this.#rtt.receptionDeltaNs = 0;
     this.#rtt.echoTimestampNs = request.echoTimestampNs;
     this.#rtt.receiverId = request.receiverId;
     return (
@@ -199,8 +206,13 @@ export class Heartbeats {
     this.dueNs = now.ns + this.#schedule.alignedIntervalNs(HEARTBEAT_INTERVAL_NS, this.#slackNs);
   }
 
-  /** Sends the heartbeat that is due, and schedules the next one. @returns bytes sent. */
-  send(now: CycleTime, hasReceivers: boolean): number {
+  /**
+   * Sends the heartbeat that is due, and schedules the next one.
+   *
+   * @param isWaiting whether the stream waits for its turn on a full path, which heartbeats should not fill further.
+   * @returns bytes sent.
+   */
+  send(now: CycleTime, hasReceivers: boolean, isWaiting: boolean): number {
     const flags = this.#flags();
     const bytesSent = this.#frames.sendHeartbeat(flags);
     if (bytesSent !== DATA_HEADER_BLOCK_LENGTH) {
@@ -209,8 +221,8 @@ export class Heartbeats {
     // Don't back off while a receiver may still need a heartbeat to join, or to see the end of the stream.
     const mayBackOff = hasReceivers && flags === HeartbeatFlags.ALIVE && !this.#spec.isMulticastSemantics;
     const backoffNs = Math.min(
-      2 * this.#intervalNs,
-      this.#counters.publicationCount * HEARTBEAT_INTERVAL_PER_STREAM_NS,
+      isWaiting ? MAX_HEARTBEAT_INTERVAL_NS : 2 * this.#intervalNs,
+      isWaiting ? MAX_HEARTBEAT_INTERVAL_NS : this.#counters.publicationCount * HEARTBEAT_INTERVAL_PER_STREAM_NS,
       this.#connectionTimeoutNs / HEARTBEATS_PER_CONNECTION_TIMEOUT,
       MAX_HEARTBEAT_INTERVAL_NS,
     );

@@ -41,6 +41,8 @@ export class StreamOutput {
   readonly destinations: StreamDestinations | undefined;
   /** Whether a datagram that exceeds the route's MTU is a short send. Otherwise the operating system fragments it. */
   isFragmentationForbidden = false;
+  /** The bytes of all data packets that were sent, including retransmissions, modulo 2^32. */
+  wireLength = 0;
   #requesterAddress: SocketAddress | undefined;
 
   constructor(endpoint: OutputEndpoint, isResponse: boolean, destinations: StreamDestinations | undefined) {
@@ -55,7 +57,10 @@ export class StreamOutput {
     if (length > SMALL_DATAGRAM_BYTES) {
       this.endpoint.dataSocket.setDontFragment?.(this.isFragmentationForbidden);
     }
-    return this.#canSend ? this.endpoint.send(buffer, offset, length, this.#requesterAddress ?? this.destinations) : 0;
+    const target = this.#requesterAddress ?? this.destinations;
+    const sentLength = this.#canSend ? this.endpoint.send(buffer, offset, length, target) : 0;
+    this.wireLength = (this.wireLength + sentLength) | 0;
+    return sentLength;
   }
 
   /**

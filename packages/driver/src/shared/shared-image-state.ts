@@ -54,8 +54,8 @@ const GAP_HEAD_OFFSET = 120;
 const RECEIVED_LENGTH_OFFSET = 124;
 const ARRIVED_LENGTH_OFFSET = 128;
 const DELIVERED_LENGTH_OFFSET = 132;
-const LOST_LENGTH_OFFSET = 136;
-const IS_SENDER_PACING_OFFSET = 140;
+const WANTED_WINDOW_OFFSET = 136;
+const SENDER_FLAGS_OFFSET = 140;
 
 const GAP_TERM_OFFSET_OFFSET = 4;
 const GAP_LENGTH_OFFSET = 8;
@@ -74,8 +74,6 @@ export interface ArrivalCounts {
   arrivedLength: number;
   /** The part of it that crossed the network. */
   deliveredLength: number;
-  /** The length of all gaps, including those that have been repaired. */
-  lostLength: number;
 }
 
 const scratchCell = new Int64Cell();
@@ -95,6 +93,8 @@ export class SharedImageState {
   lossTermId = 0;
   lossTermOffset = 0;
   lossLength = 0;
+  /** The bytes that the conductor has found missing, modulo 2^32. They are not shared. */
+  lostLength = 0;
 
   constructor(slot: StateSlot) {
     this.#buffer = slot.buffer;
@@ -262,24 +262,30 @@ export class SharedImageState {
   }
 
   /** Receiver: publishes its counts. They are only statistics, so they need not be consistent with other fields. */
-  putArrivals({ arrivedLength, deliveredLength, lostLength }: ArrivalCounts): void {
+  putArrivals({ arrivedLength, deliveredLength }: ArrivalCounts): void {
     this.#buffer.putInt32(this.#slotOffset + ARRIVED_LENGTH_OFFSET, arrivedLength);
     this.#buffer.putInt32(this.#slotOffset + DELIVERED_LENGTH_OFFSET, deliveredLength);
-    this.#buffer.putInt32(this.#slotOffset + LOST_LENGTH_OFFSET, lostLength);
   }
 
   readArrivals(counts: ArrivalCounts): void {
     counts.arrivedLength = this.#buffer.getInt32(this.#slotOffset + ARRIVED_LENGTH_OFFSET);
     counts.deliveredLength = this.#buffer.getInt32(this.#slotOffset + DELIVERED_LENGTH_OFFSET);
-    counts.lostLength = this.#buffer.getInt32(this.#slotOffset + LOST_LENGTH_OFFSET);
   }
 
-  /** Writer: receiver. Whether the sender's last RTT reply announced that it paces. */
-  get isSenderPacing(): boolean {
-    return this.#getFlag(IS_SENDER_PACING_OFFSET);
+  /** Writer: receiver. The flags of the sender's last RTT reply. */
+  get senderFlags(): number {
+    return this.#buffer.getInt32Volatile(this.#slotOffset + SENDER_FLAGS_OFFSET);
   }
-  set isSenderPacing(value: boolean) {
-    this.#setFlag(IS_SENDER_PACING_OFFSET, value);
+  set senderFlags(flags: number) {
+    this.#buffer.putInt32Release(this.#slotOffset + SENDER_FLAGS_OFFSET, flags);
+  }
+
+  /** Writer: receiver. The window that the sender's last probe asked for. It is only a hint. */
+  get wantedWindowLength(): number {
+    return this.#buffer.getInt32(this.#slotOffset + WANTED_WINDOW_OFFSET);
+  }
+  set wantedWindowLength(length: number) {
+    this.#buffer.putInt32(this.#slotOffset + WANTED_WINDOW_OFFSET, length);
   }
 
   /** Writer: receiver. When the last packet of the stream arrived. */

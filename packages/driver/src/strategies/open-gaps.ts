@@ -36,6 +36,8 @@ export class GapTable {
   readonly resendLostFlags = new Uint8Array(MAX_OPEN_GAPS);
   /** Number of NAKs that were repeated after a timeout. */
   readonly timeoutCounts = new Int32Array(MAX_OPEN_GAPS);
+  /** The earliest time for the first NAK, which is about when the gap opened. */
+  readonly openedNs = new Float64Array(MAX_OPEN_GAPS);
   readonly firstNakNs = new Float64Array(MAX_OPEN_GAPS);
   readonly lastNakNs = new Float64Array(MAX_OPEN_GAPS);
   /** The time at which to send the gap's next NAK. */
@@ -59,6 +61,7 @@ export class GapTable {
     this.nakSequenceNumbers[newIndex] = source.nakSequenceNumbers[index] as number;
     this.resendLostFlags[newIndex] = source.resendLostFlags[index] as number;
     this.timeoutCounts[newIndex] = source.timeoutCounts[index] as number;
+    this.openedNs[newIndex] = source.openedNs[index] as number;
     this.firstNakNs[newIndex] = source.firstNakNs[index] as number;
     this.lastNakNs[newIndex] = source.lastNakNs[index] as number;
     this.dueNs[newIndex] = source.dueNs[index] as number;
@@ -105,6 +108,7 @@ export class OpenGaps {
     table.resendLostFlags[index] = 0;
     table.timeoutCounts[index] = 0;
     table.dueNs[index] = dueNs;
+    table.openedNs[index] = dueNs;
     return true;
   }
 
@@ -224,6 +228,9 @@ export class OpenGaps {
   private measure(table: GapTable, index: number, now: CycleTime): void {
     const { repairTime } = this;
     const nakCount = table.nakCounts[index] as number;
+    if (nakCount === 0 || now.ns - (table.firstNakNs[index] as number) < repairTime.minRttNs) {
+      repairTime.onLate(now.ns - (table.openedNs[index] as number));
+    }
     if (nakCount === 0) {
       repairTime.onReordered();
       return;

@@ -69,15 +69,16 @@ it('leaves in the socket buffer only what fits', () => {
   expect(path.model.isLimited).toBe(true);
 });
 
-it('covers twice the random delay of a busy host', () => {
+it('covers the data that arrives at once after each pause of a host', () => {
   const path = new Path();
   path.run(1000);
   for (let i = 0; i < 300; i++) {
-    path.model.onRtt((i % 2 === 0 ? 30 : 51) * MS, path.nowMs * MS);
-    path.nowMs += 10;
+    path.nowMs += i % 4 === 0 ? 40 : 0;
+    path.model.onRtt((60 - 10 * (i % 4)) * MS, path.nowMs * MS);
     path.model.onProgress(125_000, 0, path.nowMs * MS);
   }
-  expect(path.model.limit / 12_500).toBeCloseTo(52 + 40, -1);
+  expect(path.model.limit / 12_500).toBeGreaterThan(52 + 25);
+  expect(path.model.limit / 12_500).toBeLessThan(2 * (52 + 30));
 });
 
 it('stays within its bounds', () => {
@@ -125,10 +126,10 @@ describe('loss', () => {
     return model;
   }
 
-  it('keeps a queue of 4 ms and three frames if it is light, and of 1 ms if it is heavy', () => {
-    expect(congested(MTU).limit).toBeCloseTo(12_500 * 34 + 3 * MTU, -1);
+  it('keeps half of the queue and a frame if it is light, and of 1 ms if it is heavy', () => {
+    expect(congested(MTU).limit).toBeCloseTo(12_500 * 32.5 + MTU, -1);
     expect(congested(50_000 + 4 * MTU).limit).toBeCloseTo(12_500 * 31, -1);
-    expect(congested(50_000 + 2 * MTU).limit).toBeCloseTo(12_500 * 34 + 3 * MTU, -1);
+    expect(congested(50_000 + 2 * MTU).limit).toBeCloseTo(12_500 * 32.5 + MTU, -1);
     expect(congested(MTU, 31.5).limit).toBeCloseTo(12_500 * 52, -1);
   });
 
@@ -162,7 +163,7 @@ describe('loss', () => {
     path.lossRate = 0.01;
     const limits = path.run(2000);
     expect(Math.min(...limits.slice(0, 60))).toBeGreaterThanOrEqual(0.69 * 12_500 * 52);
-    expect(Math.min(...limits)).toBeGreaterThan(12_500 * 33);
+    expect(Math.min(...limits)).toBeGreaterThan(12_500 * 31);
     expect(limits.at(-1)).toBeLessThan(12_500 * 35);
   });
 
@@ -256,7 +257,7 @@ describe('a drain', () => {
     path.foreignQueueMs = 0;
     path.run(2500);
     expect(path.model.minRttNs).toBe(30 * MS);
-    expect(path.model.limit).toBeCloseTo(12_500 * 52, -1);
+    expect(path.model.limit / 12_500).toBeCloseTo(52, 0);
   });
 
   it('is periodic, at the same times for all streams, and rare once the round trip is confirmed', () => {

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides how many bytes of a stream may be in flight, from the delivery rate, the round trips and the loss that its
- * receiver observes. It is a pure state machine. See docs/internals/transport.md#congestion-control.
+ * Decides how many bytes may be in flight on a path, from its delivery rate, round trips and loss. A sender has one for
+ * each path. A receiver has one for each image, for senders that do not control congestion. It is a pure state machine.
+ * See docs/internals/transport.md#congestion-control.
  *
  *     steady ── a long queue, or the period has passed ──▶ draining ── the limit is low ──▶ measuring ──▶ steady
  *
- * A long queue is either the stream's own, or that of competing flows, or in fact a longer route. Only draining tells
+ * A long queue is either the path's own, or that of competing flows, or in fact a longer route. Only draining tells
  * them apart: what remains then counts as the path's round trip.
  *
  * @hot
  */
 import { NS_PER_MS, NS_PER_SECOND } from '@aeron/core/internal';
+import { HEAVY_LOSS_RATIO, LossLimit, SiblingPaths } from './loss-limit.ts';
 
 /** A round lasts one round trip, but at least this long, so that it holds enough datagrams to measure a rate. */
 const MIN_ROUND_NS = 20 * NS_PER_MS;
@@ -18,16 +20,12 @@ const MIN_ROUND_NS = 20 * NS_PER_MS;
 const GAIN = 1.5;
 /** The limit also covers this wait of a thread for a core. On a short path, it exceeds the round trip by far. */
 const SCHEDULING_DELAY_NS = 7 * NS_PER_MS;
-/**
- * A busy host adds a random delay. Unlike a queue, it makes successive round trips fall as often as rise, on average by
- * half of its mean. The limit covers twice that mean.
- */
-const JITTER_FACTOR = 4;
-const JITTER_GAIN = 1 / 16;
-/** The stream's own bursts move the round trip by this much. */
-const MIN_JITTER_NS = NS_PER_MS;
-/** One long pause must not open the window wide. */
-const MAX_JITTER_NS = 25 * NS_PER_MS;
+/** The data that arrives at once after a host has paused is remembered with this half-life. */
+const BURST_HALF_LIFE_NS = NS_PER_SECOND;
+/** A NAK may have to wait for a heartbeat, which reveals the loss. */
+const LATE_LOSS_NS = 100 * NS_PER_MS;
+/** All busy paths of a sender together start with this many initial limits. */
+const INITIAL_LIMIT_COUNT = 4;
 /** A round trip that exceeds the shortest by less than this shows no queue. */
 const QUEUE_THRESHOLD_NS = 2 * NS_PER_MS;
 /** A queue is long if the round trip exceeds the time that the limit should cover by this factor. */
@@ -46,8 +44,6 @@ const BACKOFF = 0.7;
 const KEPT_QUEUE_NS = 4 * NS_PER_MS;
 /** The queue that it keeps after heavy loss, and during a drain. */
 const MIN_QUEUE_NS = NS_PER_MS;
-/** Loss is heavy above this part of the delivered bytes. */
-const HEAVY_LOSS_RATIO = 1 / 10;
 /** For this long after congestion, the limit grows as slowly as that of a competing TCP flow. */
 const CAUTION_NS = 10 * NS_PER_SECOND;
 const FRAMES_PER_ROUND_TRIP = 0.75;
@@ -80,10 +76,18 @@ export class PathModel {
   limit: number;
   /** The highest delivery rate of the last rounds outside a drain. */
   bytesPerNs = 0;
-  /** The round trip of the path without this stream's queue; 0 before the first measurement. */
+  /** The round trip of the path without its own queue; 0 before the first measurement. */
   minRttNs = 0;
   /** Whether the stream had at least half of its limit in flight during the last round. */
   isLimited = false;
+  /** The recent round trip. It is the shorter of the last two, because one may come from a thread that had to wait. */
+  rttNs = 0;
+  /** Whether the path was congested a short time ago. */
+  isCautious = false;
+  /** Whether the loss is known only from NAKs. */
+  isLossLate = false;
+  readonly lossLimit: LossLimit;
+  readonly #siblings: SiblingPaths;
   readonly #bounds: PathBounds;
   readonly #rates = new Float64Array(RATE_ROUND_COUNT);
   #rateIndex = 0;
@@ -92,10 +96,14 @@ export class PathModel {
   /** The limit moves towards this length. */
   #target: number;
   #lastRttNs = 0;
-  /** The shorter of the last two round trips. A single long one may come from a thread that had to wait. */
-  #sustainedRttNs = 0;
-  /** The mean fall from one round trip to the next. */
-  #jitterNs = 0;
+  #minRttInRoundNs = Number.POSITIVE_INFINITY;
+  #roundStartRttNs = 0;
+  /** How much has just arrived beyond the path's rate, and the most that did in this round, and recently. */
+  #excessLength = 0;
+  #maxExcessInRound = 0;
+  #burstLength = 0;
+  #progressNs = 0;
+  #nextCutNs = 0;
   #roundStartNs = Number.NEGATIVE_INFINITY;
   #deliveredInRound = 0;
   #lostInRound = 0;
@@ -111,17 +119,45 @@ export class PathModel {
   #drainedRttNs = Number.POSITIVE_INFINITY;
 
   /** @cold */
-  constructor(bounds: PathBounds) {
+  constructor(bounds: PathBounds, siblings = new SiblingPaths()) {
+    this.lossLimit = new LossLimit(bounds.mtuLength, siblings);
+    this.#siblings = siblings;
     this.#bounds = bounds;
     this.limit = bounds.initialLength;
     this.#target = bounds.initialLength;
+  }
+
+  /** The rate that spreads the limit over a round trip, unless loss forbids that. */
+  get pacedBytesPerNs(): number {
+    return Math.min(this.limit / Math.max(this.rttNs, 1), this.lossLimit.bytesPerNs);
+  }
+
+  /** Call this before sending. Until the path has a rate, its limit depends on how many others are busy. */
+  shareInitialLimit(): void {
+    if (this.bytesPerNs === 0 && this.limit > this.#initialLength) {
+      this.limit = this.#target = this.#initialLength;
+    }
   }
 
   /** Takes the bytes that have arrived for the first time, and those that went missing, since the last call. */
   onProgress(deliveredLength: number, lostLength: number, nowNs: number): void {
     this.#deliveredInRound += deliveredLength;
     this.#lostInRound += lostLength;
-    if (nowNs - this.#roundStartNs >= Math.max(MIN_ROUND_NS, this.#sustainedRttNs)) {
+    const expectedLength = this.bytesPerNs * (nowNs - this.#progressNs);
+    this.#excessLength = Math.min(Math.max(this.#excessLength + deliveredLength - expectedLength, 0), this.limit);
+    this.#maxExcessInRound = Math.max(this.#maxExcessInRound, this.#excessLength);
+    this.#progressNs = nowNs;
+    if (lostLength > 0 || this.lossLimit.bytesPerNs !== Number.POSITIVE_INFINITY) {
+      this.lossLimit.onProgress(
+        deliveredLength,
+        lostLength,
+        (2 * this.limit) / Math.max(this.rttNs, 1),
+        this.#lossDelayNs,
+      );
+    }
+    // A round spans a pause, because the rate between two pauses is not that of the path.
+    const pauseNs = this.isLimited ? Math.min(this.#burstLength / this.bytesPerNs, 5 * MIN_ROUND_NS) : 0;
+    if (nowNs - this.#roundStartNs >= Math.max(MIN_ROUND_NS, this.rttNs, pauseNs)) {
       this.#endRound(nowNs);
     }
     const maxChange = Math.ceil(RAMP_RATIO * deliveredLength);
@@ -135,11 +171,8 @@ export class PathModel {
   onRtt(rttNs: number, nowNs: number): void {
     const { minRttNs } = this;
     const isFirst = minRttNs === 0;
-    this.#sustainedRttNs = isFirst ? rttNs : Math.min(rttNs, this.#lastRttNs);
-    if (this.#phase === 'steady') {
-      this.#jitterNs +=
-        JITTER_GAIN * (Math.min(Math.max(this.#lastRttNs - rttNs - MIN_JITTER_NS, 0), MAX_JITTER_NS) - this.#jitterNs);
-    }
+    this.rttNs = isFirst ? rttNs : Math.min(rttNs, this.#lastRttNs);
+    this.#minRttInRoundNs = Math.min(this.#minRttInRoundNs, rttNs);
     this.#lastRttNs = rttNs;
     this.minRttNs = Math.max(isFirst ? rttNs : Math.min(rttNs, minRttNs), 1);
     if (rttNs < minRttNs - QUEUE_THRESHOLD_NS) {
@@ -154,41 +187,61 @@ export class PathModel {
         this.#measuringEndNs = nowNs + Math.max(MIN_MEASURING_NS, rttNs);
       }
       this.#drainedRttNs = Math.min(this.#drainedRttNs, rttNs);
-      if (rttNs <= minRttNs + QUEUE_THRESHOLD_NS) {
+      if (rttNs <= this.#emptyRttNs) {
         this.#drainPeriodNs = MAX_DRAIN_PERIOD_NS;
         this.#endDrain();
       }
     }
   }
 
-  /** How long data may wait for the threads at both ends. */
-  get #hostDelayNs(): number {
-    return SCHEDULING_DELAY_NS + JITTER_FACTOR * this.#jitterNs;
+  get #initialLength(): number {
+    const { initialLength, minLength } = this.#bounds;
+    return Math.max(initialLength * Math.min(INITIAL_LIMIT_COUNT / this.#siblings.busyCount, 1), minLength) | 0;
   }
 
-  /** The limit that the delivery rate justifies. */
+  get #lossDelayNs(): number {
+    return Math.max(this.rttNs, MIN_ROUND_NS) + (this.isLossLate ? LATE_LOSS_NS : 0);
+  }
+
+  /** A longer round trip shows a queue. On a slow link, a measurement also waits for the frame before it. */
+  get #emptyRttNs(): number {
+    const frameNs =
+      this.#siblings.busyCount > 1 ? 0 : Math.min((2 * this.#bounds.mtuLength) / this.bytesPerNs, this.minRttNs);
+    return this.minRttNs + QUEUE_THRESHOLD_NS + frameNs;
+  }
+
+  /** The limit that the delivery rate justifies. It covers the data that waits for the threads at both ends. */
   get #modelLength(): number {
     const { bytesPerNs } = this;
-    const bufferedLength = Math.min(bytesPerNs * this.#hostDelayNs, this.#bounds.socketBufferLength);
-    return GAIN * bytesPerNs * this.minRttNs + bufferedLength;
+    const waitingLength = bytesPerNs * SCHEDULING_DELAY_NS + this.#burstLength;
+    return GAIN * bytesPerNs * this.minRttNs + Math.min(waitingLength, this.#bounds.socketBufferLength);
   }
 
   /** The limit that keeps the link busy with a short queue. */
   get #busyLength(): number {
-    const keptNs = Math.max(KEPT_QUEUE_NS, JITTER_FACTOR * this.#jitterNs);
-    return this.bytesPerNs * (this.minRttNs + keptNs) + SPARE_FRAME_COUNT * this.#bounds.mtuLength;
+    const keptNs = Math.min(KEPT_QUEUE_NS, (this.rttNs - this.minRttNs) / 2);
+    return this.bytesPerNs * (this.minRttNs + keptNs) + this.#burstLength + this.#bounds.mtuLength;
   }
 
   #endRound(nowNs: number): void {
     const durationNs = nowNs - this.#roundStartNs;
     if (this.#phase === 'steady') {
+      const { bytesPerNs } = this;
       this.#measureRate(durationNs);
+      // What a higher rate explains was no burst.
+      const gainedLength = Math.max(this.bytesPerNs - bytesPerNs, 0) * durationNs;
+      this.#burstLength = Math.max(this.#burstLength, bytesPerNs === 0 ? 0 : this.#maxExcessInRound - gainedLength);
       this.#adjust(durationNs, nowNs);
     } else if (this.#deliveredInRound === 0) {
       this.#endDrain();
     } else if (this.#phase === 'measuring') {
       this.#endMeasuringIfDue(nowNs);
     }
+    this.isCautious = nowNs < this.#cautionEndNs;
+    this.#burstLength *= 0.5 ** (durationNs / BURST_HALF_LIFE_NS);
+    this.#excessLength = this.#maxExcessInRound = 0;
+    this.#minRttInRoundNs = Number.POSITIVE_INFINITY;
+    this.#roundStartRttNs = this.#lastRttNs;
     this.#roundStartNs = nowNs;
     this.#deliveredInRound = 0;
     this.#lostInRound = 0;
@@ -197,27 +250,37 @@ export class PathModel {
   #measureRate(durationNs: number): void {
     const rates = this.#rates;
     const roundCount = Math.min(durationNs / Math.max(MIN_ROUND_NS, this.#lastRttNs), RATE_ROUND_COUNT) | 0;
+    // After a pause, data arrives faster than it was sent.
+    const sendingNs = durationNs + Math.max(this.#roundStartRttNs - this.#lastRttNs, 0);
     // A pause ends with one long round, which stands for several.
     for (let i = Math.max(roundCount, 1); i > 0; i--) {
       this.#rateIndex = (this.#rateIndex + 1) % RATE_ROUND_COUNT;
-      rates[this.#rateIndex] = this.#deliveredInRound / durationNs;
+      rates[this.#rateIndex] = this.#deliveredInRound / sendingNs;
     }
     this.bytesPerNs = 0;
     for (let i = 0; i < RATE_ROUND_COUNT; i++) {
       this.bytesPerNs = Math.max(this.bytesPerNs, rates[i] as number);
     }
-    this.isLimited = 2 * this.bytesPerNs * (this.#lastRttNs + this.#jitterNs) >= this.limit;
+    this.isLimited = 2 * (this.bytesPerNs * this.#lastRttNs + this.#burstLength) >= this.limit && this.bytesPerNs > 0;
   }
 
   #adjust(durationNs: number, nowNs: number): void {
-    const hasQueue = this.#sustainedRttNs > this.minRttNs + QUEUE_THRESHOLD_NS + 2 * this.#jitterNs;
+    const rttNs = Math.min(this.#minRttInRoundNs, this.rttNs);
+    // Pauses of a host lengthen the round trip too.
+    const hasQueue = rttNs > this.#emptyRttNs + (this.#burstLength / this.bytesPerNs / 2 || 0);
     const isLossHeavy =
       this.#lostInRound > HEAVY_LOSS_RATIO * this.#deliveredInRound + SPARE_FRAME_COUNT * this.#bounds.mtuLength;
     // Light loss without a queue is random, and says nothing about the path's rate.
     const isCongested = isLossHeavy || (this.#lostInRound > 0 && hasQueue && !this.#hasJustBackedOff);
-    const isQueueLong = this.#sustainedRttNs > LONG_QUEUE_FACTOR * (GAIN * this.minRttNs + this.#hostDelayNs);
+    const isQueueLong =
+      (rttNs - this.#emptyRttNs + this.minRttNs) * this.bytesPerNs > LONG_QUEUE_FACTOR * this.#modelLength;
     this.#hasJustBackedOff = isCongested;
     this.#probeRatio = hasQueue || isCongested ? FIRST_PROBE_RATIO / 2 : Math.min(2 * this.#probeRatio, GAIN - 1);
+    if (isLossHeavy && nowNs >= this.#nextCutNs) {
+      // A rate that is far too high would take long to fall byte by byte.
+      this.#nextCutNs = nowNs + this.#lossDelayNs;
+      this.lossLimit.set(Math.min(this.lossLimit.bytesPerNs, Math.max(2 * this.bytesPerNs, this.pacedBytesPerNs / 4)));
+    }
     if (isCongested) {
       this.#backOff(hasQueue, isLossHeavy);
       this.#cautionEndNs = nowNs + CAUTION_NS;
@@ -244,13 +307,14 @@ export class PathModel {
       this.limit = Math.min(this.limit, Math.max(2 * this.bytesPerNs * this.#lastRttNs, this.#bounds.minLength)) | 0;
     }
     // Even heavy loss may be random. Only a queue proves that the initial limit is too much for the path.
-    const minLength = hasQueue ? 0 : this.#bounds.initialLength;
+    const minLength = hasQueue ? 0 : this.#initialLength;
     this.#setTarget(Math.min(this.#target, Math.max(BACKOFF * this.limit, pathLength, minLength)));
   }
 
   #grow(hasQueue: boolean, isCautious: boolean, durationNs: number): void {
-    const { initialLength, mtuLength } = this.#bounds;
+    const { mtuLength } = this.#bounds;
     const target = this.#target;
+    const initialLength = isCautious ? Math.min(this.#initialLength, target) : this.#initialLength;
     if (isCautious && hasQueue && this.isLimited) {
       const roundTripCount = durationNs / Math.min(this.#lastRttNs, MAX_GROWTH_INTERVAL_NS);
       this.#setTarget(target + FRAMES_PER_ROUND_TRIP * mtuLength * roundTripCount);
@@ -282,12 +346,14 @@ export class PathModel {
         this.#drainPeriodNs = MIN_DRAIN_PERIOD_NS;
       }
       this.#endDrain();
+      // The queue that remains belongs to others, so it is no reason to send less than before.
+      this.#setTarget(this.#targetBeforeDrain);
     }
   }
 
   #endDrain(): void {
     this.#phase = 'steady';
-    this.#sustainedRttNs = Math.min(this.#sustainedRttNs, this.#drainedRttNs);
+    this.rttNs = Math.min(this.rttNs, this.#drainedRttNs);
     this.#setTarget(Math.min(this.#targetBeforeDrain, this.#modelLength));
   }
 

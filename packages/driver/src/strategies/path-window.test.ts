@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { SENDER_CONTROLS_FLAG, SENDER_PACES_FLAG } from '../shared/rtt-timestamp.ts';
 import { type PathProgress, PathWindow, type PathWindowOptions } from './path-window.ts';
 
 const MS = 1_000_000;
@@ -14,7 +15,8 @@ const QUIET: PathProgress = {
   hasFoundLoss: false,
   deliveredLength: 0,
   lostLength: 0,
-  isSenderPacing: true,
+  senderFlags: SENDER_PACES_FLAG,
+  wantedWindowLength: 0,
 };
 
 function newWindow(options: Partial<PathWindowOptions> = {}) {
@@ -33,6 +35,7 @@ function newWindow(options: Partial<PathWindowOptions> = {}) {
 /** A sender fills the window on a path of 30 ms. @returns what the receiver sent in the third second. */
 function feedbackOn(window: PathWindow, bytesPerMs: number, isSenderPacing = true, durationMs = 3000) {
   const counts = { statusMessages: 0, rttRequests: 0 };
+  const senderFlags = isSenderPacing ? SENDER_PACES_FLAG : 0;
   let [position, lastStatusMessagePosition] = [START, START];
   window.onRttMeasurement(30 * MS, 0);
   for (let nowNs = 0; nowNs < durationMs * MS; nowNs += MS / 10) {
@@ -41,7 +44,7 @@ function feedbackOn(window: PathWindow, bytesPerMs: number, isSenderPacing = tru
     position += deliveredLength;
     const positions = { consumptionPosition: position, arrivedPosition: position, lastStatusMessagePosition };
     const { windowLength } = window;
-    const isForced = window.onTrackRebuild({ ...QUIET, ...positions, deliveredLength, isSenderPacing }, nowNs);
+    const isForced = window.onTrackRebuild({ ...QUIET, ...positions, deliveredLength, senderFlags }, nowNs);
     if (isForced || windowLength !== window.windowLength) {
       lastStatusMessagePosition = position;
       counts.statusMessages += nowNs >= 2000 * MS ? 1 : 0;
@@ -101,6 +104,22 @@ it.each([
   const window = newWindow(options);
   feedbackOn(window, 12_500, isPacing);
   expect(window.windowLength > INITIAL).toBe(grows);
+});
+
+it.each([
+  [{}, 1000 * KIB, 1000 * KIB],
+  [{}, KIB, 64 * KIB],
+  [{}, -1, INITIAL],
+  [{ isWindowSet: true }, KIB, INITIAL],
+  [{ socketBufferLength: 200 * KIB }, 2 ** 30, 200 * KIB + 2 * 30 * 1000],
+])('with %j, a sender in control that wants %i bytes gets %i', (options, wantedWindowLength, expected) => {
+  const window = newWindow(options);
+  window.onRttMeasurement(30 * MS, 0);
+  for (let i = 1; i <= 10; i++) {
+    const progress = { deliveredLength: 40_000, senderFlags: SENDER_CONTROLS_FLAG, wantedWindowLength };
+    window.onTrackRebuild({ ...QUIET, ...progress }, i * 40 * MS);
+  }
+  expect(window.windowLength).toBeCloseTo(expected, -1);
 });
 
 it('a window that the user has set never shrinks', () => {

@@ -20,6 +20,11 @@ const CALIBRATION_REPAIR_COUNT = 8;
 /** After this many consecutive repairs without reordering, frames are assumed to arrive in order. */
 const REORDERING_WINDOW = 64;
 
+/** The reordering window exceeds the latest frame by this factor, and each real loss shrinks it by the next. */
+const REORDER_MARGIN = 1.5;
+const REORDER_DECAY = 15 / 16;
+const MAX_REORDER_WINDOW_NS = 100_000_000;
+
 const MEAN_GAIN = 1 / 8;
 const FAST_REPAIR_GAIN = 1 / 32;
 const DEVIATION_GAIN = 1 / 4;
@@ -33,10 +38,12 @@ const MEAN_INDEX = 1;
 const DEVIATION_INDEX = 2;
 const SLOWEST_FAST_REPAIR_INDEX = 3;
 const RTT_INDEX = 4;
+const MIN_RTT_INDEX = 5;
+const REORDER_WINDOW_INDEX = 6;
 
 export class RepairTimeEstimator {
   readonly #minNs: number;
-  readonly #times = new Float64Array(5);
+  readonly #times = new Float64Array(7);
   #fastRepairCount = 0;
   #reorderingCountdown = REORDERING_WINDOW;
 
@@ -68,9 +75,26 @@ export class RepairTimeEstimator {
     return this.#reorderingCountdown > 0 ? Math.min(this.estimateNs / 4, INITIAL_REPAIR_ESTIMATE_NS) : 0;
   }
 
+  /** How long a gap must stay open before it is a loss. It grows when a gap closes by itself, as in RFC 8985. */
+  get reorderWindowNs(): number {
+    return this.#times[REORDER_WINDOW_INDEX] as number;
+  }
+
+  /** No retransmission arrives sooner after its NAK. */
+  get minRttNs(): number {
+    return this.#times[MIN_RTT_INDEX] as number;
+  }
+
+  /** Called when a gap has closed by itself, this long after it opened. */
+  onLate(lateNs: number): void {
+    const windowNs = Math.min(REORDER_MARGIN * lateNs, MAX_REORDER_WINDOW_NS);
+    this.#times[REORDER_WINDOW_INDEX] = Math.max(this.reorderWindowNs, windowNs);
+  }
+
   /** Takes the latest round trip. Unlike the time of a repair, it is known before the first loss. */
   onRtt(rttNs: number): void {
     this.#times[RTT_INDEX] = Math.min(rttNs, MAX_REPAIR_NS);
+    this.#times[MIN_RTT_INDEX] = Math.min(this.minRttNs || rttNs, rttNs);
   }
 
   /** Called when a gap was filled without a retransmission. */
@@ -86,6 +110,7 @@ export class RepairTimeEstimator {
     const times = this.#times;
     const meanNs = times[MEAN_INDEX] as number;
     const deviationNs = times[DEVIATION_INDEX] as number;
+    times[REORDER_WINDOW_INDEX] = this.reorderWindowNs * (elapsedNs < this.minRttNs ? 1 : REORDER_DECAY);
     if (elapsedNs < meanNs / 8 && this.#fastRepairCount === CALIBRATION_REPAIR_COUNT) {
       this.onReordered();
     } else if (this.#reorderingCountdown > 0) {

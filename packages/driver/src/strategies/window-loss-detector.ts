@@ -30,7 +30,7 @@ import type { FeedbackDelayGenerator } from './feedback-delay.ts';
 import { FrameGapScanner } from './frame-gap-scanner.ts';
 import type { ImageLossDetector, RebuildState } from './image-loss-detector.ts';
 import { type GapTable, OpenGaps } from './open-gaps.ts';
-import { INITIAL_REPAIR_ESTIMATE_NS, RepairTimeEstimator } from './repair-time.ts';
+import { INITIAL_REPAIR_ESTIMATE_NS, MAX_REPAIR_NS, RepairTimeEstimator } from './repair-time.ts';
 
 /** The length of the NAK that resets the sender's linger. It is the length of the smallest frame. */
 const LINGER_RESET_NAK_LENGTH = 32;
@@ -155,7 +155,9 @@ export class WindowLossDetector implements ImageLossDetector {
     for (let i = 0; i < table.count && canSend; i++) {
       const isFirstNak = table.nakCounts[i] === 0;
       const isLingering = !isFirstNak && this.isInSenderLingerRange(table.starts[i] as number);
-      const waitNs = isFirstNak && i > 0 ? this.repairTime.reorderingDelayNs : 0;
+      const waitNs = isFirstNak
+        ? Math.max(i > 0 ? this.repairTime.reorderingDelayNs : 0, this.repairTime.reorderWindowNs)
+        : 0;
       if ((table.dueNs[i] as number) + waitNs <= now.ns) {
         canSend = (!isLingering || this.resetSenderLinger(termBuffer)) && this.request(table, i, now);
       } else if (isLingering && table.count === 1 && (table.retryAtNs[i] as number) <= now.ns) {
@@ -194,7 +196,9 @@ export class WindowLossDetector implements ImageLossDetector {
     const retryDelaysNs = table.retryDelaysNs[index] as number;
     // After its linger time, the Java sender would serve the duplicate too.
     const isWithinLinger = now.ns + retryDelaysNs - (table.lastNakNs[index] as number) < INITIAL_REPAIR_ESTIMATE_NS;
-    table.retryAtNs[index] = isWithinLinger ? now.ns + retryDelaysNs : Number.POSITIVE_INFINITY;
+    // On a long path, the return path may be thin, and one duplicate must do.
+    const isNetworkFast = this.repairTime.estimateNs <= INITIAL_REPAIR_ESTIMATE_NS;
+    table.retryAtNs[index] = isWithinLinger && isNetworkFast ? now.ns + retryDelaysNs : Number.POSITIVE_INFINITY;
     table.retryDelaysNs[index] = 2 * retryDelaysNs;
     return this.requests.requestAgain(this.termId, start, (table.ends[index] as number) - start);
   }
@@ -233,5 +237,6 @@ export class WindowLossDetector implements ImageLossDetector {
  * @returns the delay in nanoseconds.
  */
 export function retryDelayNs(timeoutCount: number, repairNs: number): number {
-  return Math.min(repairNs * 2 ** timeoutCount, Math.max(INITIAL_REPAIR_ESTIMATE_NS, repairNs));
+  const maxNs = repairNs > INITIAL_REPAIR_ESTIMATE_NS ? Math.min(4 * repairNs, MAX_REPAIR_NS) : 0;
+  return Math.min(repairNs * 2 ** timeoutCount, Math.max(INITIAL_REPAIR_ESTIMATE_NS, repairNs, maxNs));
 }

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A sender that sends the same data in each duty cycle to a fake socket. For allocation tests and micro-benchmarks. */
 import {
+  FRAME_HEADER_TYPE_OFFSET,
   FrameType,
   NAK_BLOCK_LENGTH,
   NakFlyweight,
+  RTT_MEASUREMENT_BLOCK_LENGTH,
+  RTT_MEASUREMENT_REPLY_FLAG,
+  RttMeasurementFlyweight,
   STATUS_MESSAGE_BLOCK_LENGTH,
   StatusMessageFlyweight,
   SystemCounterId,
@@ -11,6 +15,7 @@ import {
 import { AtomicBuffer, AtomicCounter, type DatagramSocket, UNBOUNDED_BURST } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import { IDLE_CHECK_INTERVAL_NS } from '../sender/sender-publication.ts';
+import { RECEIVED_LENGTH_FLAG } from '../shared/rtt-timestamp.ts';
 import { TERM_LENGTH } from './ipc-log.ts';
 import { INITIAL_TERM_ID, ipv4, RECEIVER_ADDRESS, SESSION_ID, STREAM_ID } from './receiver-peer.ts';
 import { RECEIVER_PORT, SenderHarness } from './sender-harness.ts';
@@ -27,8 +32,10 @@ const LOST_LENGTH = 1056;
  */
 const PASSES_PER_NAK_RANGE = 150;
 
-/** A socket that discards sent data. Each poll delivers a status message and a NAK if `hasFeedback` returns true. */
+/** A socket that discards sent data. If `hasFeedback`, a poll delivers a status message, a NAK and any probe's reply. */
 function feedbackSocket(frames: AtomicBuffer, hasFeedback: () => boolean): DatagramSocket {
+  const reply = new RttMeasurementFlyweight().wrap(frames, 2 * FEEDBACK_SLOT_LENGTH);
+  let receivedLength = 0;
   return {
     state: 'open',
     error: undefined,
@@ -48,16 +55,30 @@ function feedbackSocket(frames: AtomicBuffer, hasFeedback: () => boolean): Datag
       const bytes = frames.bytes;
       handler(bytes, 0, STATUS_MESSAGE_BLOCK_LENGTH, RECEIVER_ADDRESS, RECEIVER_PORT, context);
       handler(bytes, FEEDBACK_SLOT_LENGTH, NAK_BLOCK_LENGTH, RECEIVER_ADDRESS, RECEIVER_PORT, context);
+      if (reply.flags === RTT_MEASUREMENT_REPLY_FLAG) {
+        reply.flags = RECEIVED_LENGTH_FLAG;
+        handler(bytes, reply.offset, RTT_MEASUREMENT_BLOCK_LENGTH, RECEIVER_ADDRESS, RECEIVER_PORT, context);
+      }
       return STATUS_MESSAGE_BLOCK_LENGTH + NAK_BLOCK_LENGTH;
     },
-    send: (_source, _offset, length) => length,
+    send: (source, offset, length) => {
+      if (source[offset + FRAME_HEADER_TYPE_OFFSET] === FrameType.RTTM) {
+        for (let i = 0; i < length; i++) {
+          frames.bytes[reply.offset + i] = source[offset + i] as number;
+        }
+        reply.receptionDeltaNs = receivedLength;
+      } else if (length >= LOST_LENGTH) {
+        receivedLength = (receivedLength + length) | 0;
+      }
+      return length;
+    },
     reconnect: () => undefined,
     close: () => undefined,
   };
 }
 
 function feedbackFrames(): AtomicBuffer {
-  const frames = AtomicBuffer.allocate(2 * FEEDBACK_SLOT_LENGTH);
+  const frames = AtomicBuffer.allocate(3 * FEEDBACK_SLOT_LENGTH);
   const message = new StatusMessageFlyweight().wrap(frames, 0);
   message.frameLength = STATUS_MESSAGE_BLOCK_LENGTH;
   message.type = FrameType.SM;

@@ -12,6 +12,7 @@ import {
   RESPONSE_SETUP_BLOCK_LENGTH,
   ResponseSetupFlyweight,
   RTT_MEASUREMENT_BLOCK_LENGTH,
+  RTT_MEASUREMENT_REPLY_FLAG,
   RttMeasurementFlyweight,
   SetupFlyweight,
   STATUS_MESSAGE_BLOCK_LENGTH,
@@ -20,6 +21,7 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type DatagramSocket, type SocketAddress } from '@aeron/core/internal';
 import type { SimulatedPlatform } from '@aeron/core/internal-testing';
+import { timestampUse } from '../shared/rtt-timestamp.ts';
 import { highWord, lowWord, type ReceiverReport } from '../strategies/flow-control.ts';
 import { TERM_LENGTH } from './ipc-log.ts';
 
@@ -79,8 +81,18 @@ export class ReceiverPeer {
 
   poll(): void {
     this.socket.poll(
-      (bytes, offset, length, _address, port) => {
+      (bytes, offset, length, address, port) => {
         const header = new DataHeaderFlyweight().wrap(new AtomicBuffer(bytes.slice(offset, offset + length)), 0);
+        if (
+          header.type === FrameType.RTTM &&
+          header.flags === RTT_MEASUREMENT_REPLY_FLAG &&
+          timestampUse(header) === 'round-trip'
+        ) {
+          // Like every real receiver, this one replies to the probes of congestion control.
+          header.flags = 0;
+          this.socket.send(header.buffer.bytes, 0, length, ipv4(address, port));
+          return;
+        }
         const isStreamFrame = length >= DATA_HEADER_BLOCK_LENGTH;
         const [termId, termOffset] = isStreamFrame ? [header.termId, header.termOffset] : [0, 0];
         this.frames.push({

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Many streams, to one host or to many, fill a bottleneck without flooding it, and none of them starves. */
+import * as fc from 'fast-check';
+import { BulkTransfer, JAVA_LIKE, type Path, type TransferOptions } from './bulk-transfer.ts';
+
+async function expectShared(path: Path, options: TransferOptions): Promise<void> {
+  const transfer = await BulkTransfer.start(path, options);
+  // Each stream needs time for about ten frames.
+  const durationMs = Math.max((120 * (options.streamCount ?? 1)) / path.megabits, 2000);
+  transfer.run((options.hostCount ?? 1) > 1 ? Math.max(2 * durationMs, 5000) : 2000);
+  const { utilisation, sentRatio, fairness } = transfer.run(
+    (options.hostCount ?? 1) > 1 ? Math.max(2 * durationMs, 8000) : durationMs,
+  );
+  expect(utilisation).toBeGreaterThan(0.8);
+  expect(sentRatio).toBeLessThan(1.25);
+  expect(fairness).toBeGreaterThan(0.5);
+  expect(transfer.errors).toEqual([]);
+}
+
+const paths = fc.record({
+  megabits: fc.constantFrom(2, 5, 10, 20),
+  rttMs: fc.integer({ min: 1, max: 80 }),
+  queueMs: fc.constantFrom(20, 50, 1000),
+});
+
+it('any number of streams to one host', async () => {
+  const streams = fc.record({
+    streamCount: fc.integer({ min: 4, max: 40 }),
+    termLength: fc.constantFrom('128k', '1m'),
+  });
+  await fc.assert(fc.asyncProperty(paths, streams, expectShared), { numRuns: 4, endOnFailure: true });
+});
+
+it.each([
+  [
+    { megabits: 10, rttMs: 30, queueMs: 50 },
+    { streamCount: 200, termLength: '256k' },
+  ],
+  [
+    { megabits: 10, rttMs: 30, queueMs: 50 },
+    { streamCount: 40, receiver: JAVA_LIKE },
+  ],
+  [
+    { megabits: 10, rttMs: 30, queueMs: 50 },
+    { streamCount: 10, isGroup: true },
+  ],
+  [
+    { megabits: 10, rttMs: 30, queueMs: 50 },
+    { streamCount: 5, hostCount: 5 },
+  ],
+  [
+    { megabits: 10, rttMs: 30, queueMs: 50 },
+    { streamCount: 30, hostCount: 30 },
+  ],
+])('%j with %j', expectShared);
+
+it('a small stream does not wait behind bulk', async () => {
+  const transfer = await BulkTransfer.start(
+    { megabits: 10, rttMs: 30, queueMs: 1000 },
+    { streamCount: 40, hasTicks: true },
+  );
+  transfer.run(3000);
+  const { tickMs, queueMs } = transfer.run(2000);
+  // A turn of the other streams would take 45 ms.
+  expect(tickMs).toBeLessThan(15 + queueMs + 5);
+  expect(queueMs).toBeLessThan(50);
+});
+
+it.each([
+  ['stands still', 1],
+  ['loses half of its data', 0.5],
+])('a receiver that %s does not slow the other streams to its host', async (_, lossRate) => {
+  const transfer = await BulkTransfer.start({ megabits: 20, rttMs: 30, queueMs: 50 }, { streamCount: 3 });
+  const { network, random } = transfer.world.world;
+  transfer.run(2000);
+  network.filters.push(({ targetPort }) => targetPort === 40001 && random.chance(lossRate));
+  transfer.run(1000);
+  expect(transfer.run(3000).utilisation).toBeGreaterThan(0.7);
+});
