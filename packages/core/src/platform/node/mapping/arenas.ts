@@ -128,11 +128,15 @@ export function takeSlot(length: number): Slot | undefined {
   if (!needsArena(length)) {
     return undefined;
   }
-  const slotLength = Math.ceil(length / SLOT_ALIGNMENT) * SLOT_ALIGNMENT;
+  const slotLength = slotLengthOf(length);
   const hasSpace = freeRange !== undefined && freeRange.memoryOffset + slotLength <= freeRange.memory.byteLength;
   const slot = hasSpace ? freeRange : newArenaFor(length);
   freeRange = slot === undefined ? freeRange : advanceSlot(slot, slotLength);
   return slot;
+}
+
+export function slotLengthOf(length: number): number {
+  return Math.ceil(length / SLOT_ALIGNMENT) * SLOT_ALIGNMENT;
 }
 
 function newArenaFor(length: number): Slot | undefined {

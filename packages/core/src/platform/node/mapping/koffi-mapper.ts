@@ -14,7 +14,7 @@ import type { FileMapper, MapOptions, MappedFile } from '../../platform.ts';
 import type { FileAccess } from '../native/file-access.ts';
 import type { NativeMemory } from '../native/memory-calls.ts';
 import { nativeMemory } from '../native/native-memory.ts';
-import { countStandalone, type Slot, takeSlot, unmapWhenCollected } from './arenas.ts';
+import { countStandalone, type Slot, slotLengthOf, takeSlot, unmapWhenCollected } from './arenas.ts';
 import { detach, type FileRange, flushDriveCache, withExistingFile, withNewFile } from './mapped-path.ts';
 
 interface Region {
@@ -131,7 +131,9 @@ class KoffiMappedFile implements MappedFile {
       return;
     }
     this.#region = undefined;
-    const isReleased = region.native.release(region.address, region.length);
+    // The kernel merges released slots into one mapping only if no inaccessible rest lies between them.
+    const length = this.#unmapMemory === undefined ? slotLengthOf(region.length) : region.length;
+    const isReleased = region.native.release(region.address, length);
     if (!isReleased && this.#unmapMemory !== undefined && detach(this.#memory)) {
       this.#unmapMemory();
     }
