@@ -51,7 +51,7 @@ export class BatchTransport implements Datagrams {
     this.readiness = dependencies.readiness;
     this.scan = dependencies.readiness.scan;
     const watch = eventLoop()?.watch;
-    this.watch = watch && ((listener) => watch(this.readiness.open(), listener));
+    this.watch = watch && ((listener) => this.readiness.lend((descriptor) => watch(descriptor, listener)));
     try {
       this.name = kind;
       this.#dependencies = kind === 'offload' ? { ...dependencies, ...probeOffload(dependencies) } : dependencies;

@@ -55,6 +55,7 @@ export class SocketSelector {
   /** The watched sockets, by descriptor. */
   readonly #watches = new Map<number, SocketWatch>();
   #epoll: number;
+  #borrowerCount = 0;
   #scanNumber = 0;
   #isScanStale = true;
   #hasWaited = false;
@@ -72,7 +73,7 @@ export class SocketSelector {
 
   /** @cold */
   add(descriptor: number, onReadable?: () => void): SocketWatch {
-    this.open();
+    this.#open();
     this.#block.putInt32(EPOLL_EVENT_OFFSET, EPOLLIN);
     this.#block.putWord(EPOLL_EVENT_OFFSET + EVENT_DATA_OFFSET, descriptor);
     if (
@@ -88,6 +89,7 @@ export class SocketSelector {
   /** Stops watching a closed socket. The kernel has already removed it from the epoll set. @cold */
   unwatch(descriptor: number): void {
     this.#watches.delete(descriptor);
+    this.#closeIfUnused();
   }
 
   /**
@@ -141,8 +143,20 @@ export class SocketSelector {
     this.#native.ppoll(block.bytes, this.#epoll < 0 ? 0 : 1, this.#timeout, null);
   }
 
-  close(): void {
-    if (this.#epoll >= 0) {
+  /** Keeps the descriptor open for an event loop, until the returned function is called. @cold */
+  lend(watch: (descriptor: number) => () => void): () => void {
+    const stop = watch(this.#open());
+    this.#borrowerCount++;
+    return () => {
+      stop();
+      this.#borrowerCount--;
+      this.#closeIfUnused();
+    };
+  }
+
+  /** @cold */
+  #closeIfUnused(): void {
+    if (this.#epoll >= 0 && this.#watches.size === 0 && this.#borrowerCount === 0) {
       this.#native.close(this.#epoll);
       this.#epoll = -1;
     }
@@ -178,7 +192,7 @@ export class SocketSelector {
   }
 
   /** @returns a descriptor that is readable while any socket is. @cold */
-  open(): number {
+  #open(): number {
     if (this.#epoll >= 0) {
       return this.#epoll;
     }
