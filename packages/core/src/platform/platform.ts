@@ -376,6 +376,11 @@ export interface DatagramSocket {
    */
   reconnect(target: SocketAddress): void;
   /**
+   * Lets a connected socket choose its source address again, which it otherwise keeps when the machine's address or
+   * route changes. It has no effect if neither has changed, and never throws.
+   */
+  reroute?(): void;
+  /**
    * Selects the interface of a multicast socket again, and joins the group if the socket is not a member on that
    * interface. Both steps are needed after an interface was deleted and created again. The method is absent on a
    * platform whose interfaces never change.

@@ -49,6 +49,10 @@ export abstract class WrappedSocket {
     return this.#socket.maxBatchSize;
   }
 
+  reroute(): void {
+    this.#socket.reroute?.();
+  }
+
   get burstLength(): number {
     return this.#socket.burstLength;
   }

@@ -44,6 +44,8 @@ import { TermBatch } from './term-batch.ts';
 const MAX_CONTROL_DATAGRAMS_PER_POLL = 16;
 const CONTROL_DATAGRAMS_PER_RECEIVER = 8;
 const MAX_GROUP_CONTROL_DATAGRAMS_PER_POLL = 8192;
+/** Silence for this long may mean that this machine's address or route has changed. */
+const REROUTE_AFTER_NS = 1_500_000_000;
 /** Once an endpoint has retransmitted this many bytes in a pass, its remaining control datagrams wait for the next. */
 export const MAX_RETRANSMIT_LENGTH_PER_POLL = 256 * 1024;
 
@@ -312,7 +314,8 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /**
-   * Asks the conductor to re-resolve the host names of destinations whose receivers are inactive.
+   * Asks the conductor to re-resolve the host names of destinations whose receivers are inactive, and lets a
+   * connected socket follow a change of its route.
    *
    * @cold
    */
@@ -329,6 +332,10 @@ export class SendChannelEndpoint implements DestinationSocket {
       return;
     }
     const hasUnicastEndpoint = channel.controlMode === 'none' && channel.hasExplicitEndpoint && !channel.isMulticast;
+    const lastContactNs = this.#publications.reduce((ns, each) => Math.max(ns, each.lastStatusMessageNs), -Infinity);
+    if (hasUnicastEndpoint && this.isOpen && this.sockets.isConnected && lastContactNs + REROUTE_AFTER_NS < nowNs) {
+      this.sockets.data.reroute?.();
+    }
     if (
       !hasUnicastEndpoint ||
       channel.endpointText === undefined ||
@@ -336,10 +343,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     ) {
       return;
     }
-    const isInactive = this.#publications.every(
-      ({ lastStatusMessageNs }) => lastStatusMessageNs + RE_RESOLUTION_TIMEOUT_NS < nowNs,
-    );
-    if (isInactive || this.#isDisconnected) {
+    if (lastContactNs + RE_RESOLUTION_TIMEOUT_NS < nowNs || this.#isDisconnected) {
       this.#lastResolutionNs = nowNs;
       // While disconnected, omit the old address, so that the conductor treats any resolved address as changed.
       this.#requestResolution(NO_DESTINATION, channel.endpointText, this.#isDisconnected ? undefined : this.#address);

@@ -78,6 +78,8 @@ export class BatchSocket implements DatagramSocket {
   readonly #dependencies: BatchDependencies;
   readonly #options: DatagramOptions;
   #descriptor: number;
+  /** Where `reconnect` has connected the socket. */
+  #peer: SocketAddress | undefined = undefined;
   #isConnected: boolean;
   #watch: SocketWatch | undefined;
   /** Whether the last poll reached its limit, so that more datagrams may be waiting. */
@@ -178,9 +180,26 @@ export class BatchSocket implements DatagramSocket {
     try {
       this.#dependencies.opener.connect(this.#descriptor, target);
       this.#isConnected = true;
+      this.#peer = target;
       this.reconnectError = undefined;
     } catch (error) {
       this.reconnectError = error as Error;
+    }
+  }
+
+  /** @cold */
+  reroute(): void {
+    const { opener } = this.#dependencies;
+    const peer = this.#peer ?? this.#options.connect;
+    // Without a route, the socket stays connected, so that it still accepts only its peer.
+    if (peer !== undefined && this.localAddress !== undefined && this.maxLengthTo(peer) > 0) {
+      try {
+        this.#isConnected = false;
+        opener.disconnect(this.#descriptor, { ...this.#options.bind, port: this.localAddress.port });
+      } catch {
+        // Another socket took the port meanwhile. The connect chooses a new one, which receivers follow.
+      }
+      this.reconnect(peer);
     }
   }
 

@@ -6,6 +6,7 @@
 
 import { createSocket, type Socket } from 'node:dgram';
 import { SocketAddress as NetAddress } from 'node:net';
+import { isLoopback } from '@aeron/base/internal';
 import {
   type DatagramHandler,
   type DatagramOptions,
@@ -15,7 +16,7 @@ import {
 } from '../../platform.ts';
 import { sendEach } from '../../send-each.ts';
 import { DatagramRing } from './datagram-ring.ts';
-import { requireInterface } from './interfaces.ts';
+import { hasLocalAddress, requireInterface } from './interfaces.ts';
 import { rejoinGroup } from './rejoin-group.ts';
 import { TRANSIENT_CODES } from './transient-errors.ts';
 
@@ -131,6 +132,16 @@ export class DgramSocket implements DatagramSocket {
     if (this.state === 'open' && !this.isReconnecting) {
       this.isReconnecting = true;
       this.#connect();
+    }
+  }
+
+  /** A reconnect changes the port here, so it waits until the source address is gone. */
+  reroute(): void {
+    if (this.#target !== undefined && this.state === 'open' && !this.isReconnecting && CAN_CONNECT) {
+      const source = this.#isConnected ? this.#socket.address().address.split('%')[0] : undefined;
+      if (source === undefined || !(isLoopback(source) || hasLocalAddress(source))) {
+        this.reconnect(this.#target);
+      }
     }
   }
 

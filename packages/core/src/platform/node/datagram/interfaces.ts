@@ -44,6 +44,15 @@ export function requireInterface(name: string | undefined): void {
   }
 }
 
+/** If the interfaces can't be listed, the address counts as present. */
+export function hasLocalAddress(address: string): boolean {
+  try {
+    return Object.values(networkInterfaces()).some((addresses) => addresses?.some((each) => each.address === address));
+  } catch {
+    return true;
+  }
+}
+
 function addressesByInterface(): ReturnType<typeof networkInterfaces> {
   try {
     return networkInterfaces();

@@ -73,6 +73,15 @@ export class SocketOpener {
     this.#callWithSockaddr(descriptor, 'connect', target);
   }
 
+  /** Makes a socket forget its source address. Linux then also frees a port that it chose, so that is bound again. */
+  disconnect(descriptor: number, bind: SocketAddress): void {
+    this.#scratch.putInt32(0, 0); // the family AF_UNSPEC
+    this.#native.connect(descriptor, this.#scratch.address, linux.Sockaddr.IPV4_LENGTH);
+    if (this.localAddress(descriptor).port === 0) {
+      this.#callWithSockaddr(descriptor, 'bind', bind);
+    }
+  }
+
   /** See `DatagramSocket.rejoin`. */
   rejoin(descriptor: number, { bind, multicast }: DatagramOptions): boolean {
     if (multicast === undefined) {
