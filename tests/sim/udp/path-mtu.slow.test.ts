@@ -161,6 +161,28 @@ it.each(['manual', 'dynamic'])('follow the smallest path of several %s destinati
   expect(a.system(SystemCounterId.NAK_MESSAGES_RECEIVED)).toBe(0);
 });
 
+it('follow the path of a receiver that replaces another at the same destination', async () => {
+  const fixture = new Fixture();
+  const [a, b] = [await fixture.node('a'), await fixture.node('b')];
+  const publication = fixture.publish(a, 'aeron:udp?control-mode=manual');
+  fixture.subscribe(await fixture.node('c'), `aeron:udp?endpoint=${C}:40001`);
+  const first = fixture.world.addSubscription(b, TO_B);
+  fixture.consumers.push(new Consumer(first));
+  publication.asyncAddDestination(TO_B);
+  publication.asyncAddDestination(`aeron:udp?endpoint=${C}:40001`);
+  expectFilled(fixture.settledLength(), JUMBO);
+  first.close();
+  fixture.consumers.pop();
+  fixture.world.elapse(200);
+  fixture.pathLengths.set(B, ETHERNET);
+  const second = fixture.world.addSubscription(b, TO_B);
+  fixture.world.until('the join', () => second.isConnected);
+  fixture.consumers.push(new Consumer(second));
+  fixture.world.elapse(1);
+  expect(fixture.transfer(5)).toBeLessThanOrEqual(ETHERNET);
+  expect(a.system(SystemCounterId.NAK_MESSAGES_RECEIVED)).toBe(0);
+});
+
 it('reach a receiver that starts late behind a smaller path', async () => {
   const fixture = new Fixture();
   const [a, b, c] = [await fixture.node('a'), await fixture.node('b'), await fixture.node('c')];

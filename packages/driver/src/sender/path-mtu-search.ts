@@ -17,8 +17,9 @@ const CONFIRM_INTERVAL_NS = 1_000_000_000;
 /** Replaces `CONFIRM_INTERVAL_NS` after a loss. */
 const CONFIRM_INTERVAL_AFTER_LOSS_NS = 200_000_000;
 export const PROBE_INTERVAL_NS = 100_000_000;
-/** A length is given up if it gets no reply for this long. A later reply restores it. */
-const CONFIRM_TIMEOUT_NS = 3 * PROBE_INTERVAL_NS;
+/** A length is given up after this many probes without a reply. A later reply restores it. */
+const MAX_PROBES = 3;
+const MAX_PROBE_INTERVAL_NS = 2_000_000_000;
 const MAX_SEARCH_INTERVAL_NS = 30_000_000_000;
 /** The lengths to try below the route's: for one padded frame, and for jumbo frames behind a tunnel or gateway. */
 const FALLBACK_LENGTHS = [1408 + PADDED_HEADER_LENGTH, 8192];
@@ -35,6 +36,10 @@ export class PathMtuSearch {
   #routeLength: number;
   #nextSearchNs = Number.NEGATIVE_INFINITY;
   #confirmedNs = 0;
+  /** When the first probe since the last reply was sent. */
+  #probeNs: number | undefined = undefined;
+  /** A probe is repeated only after its reply could have arrived. */
+  #probeIntervalNs = PROBE_INTERVAL_NS;
   #nextConfirmationNs = 0;
   /** When `length` is given up. Undefined outside the phase `confirming`. */
   #giveUpNs: number | undefined = undefined;
@@ -77,6 +82,13 @@ export class PathMtuSearch {
     this.hasPlainReceiver ||= !acceptsPadding;
     if (probeLength >= this.length) {
       this.length = Math.min(probeLength, this.#routeLength);
+      if (this.#probeNs !== undefined) {
+        this.#probeIntervalNs = Math.min(
+          Math.max(1.5 * (nowNs - this.#probeNs), PROBE_INTERVAL_NS),
+          MAX_PROBE_INTERVAL_NS,
+        );
+      }
+      this.#probeNs = undefined;
       this.#confirmedNs = nowNs;
       this.#nextConfirmationNs = nowNs + CONFIRM_INTERVAL_NS;
       this.#giveUpNs = undefined;
@@ -93,9 +105,10 @@ export class PathMtuSearch {
   /** @returns the lengths of the probes to send now, in ascending order. */
   poll(nowNs: number): number[] {
     if (this.length > this.#baseLength && nowNs >= this.#nextConfirmationNs) {
-      this.#giveUpNs ??= nowNs + CONFIRM_TIMEOUT_NS;
+      this.#giveUpNs ??= nowNs + MAX_PROBES * this.#probeIntervalNs;
       if (nowNs < this.#giveUpNs) {
-        this.#nextConfirmationNs = nowNs + PROBE_INTERVAL_NS;
+        this.#probeNs ??= nowNs;
+        this.#nextConfirmationNs = nowNs + this.#probeIntervalNs;
         return [this.length];
       }
       this.#searchFrom(this.#baseLength);
@@ -103,6 +116,7 @@ export class PathMtuSearch {
     if (this.phase !== 'searching' || nowNs < this.#nextSearchNs) {
       return [];
     }
+    this.#probeNs = nowNs;
     this.#nextSearchNs = nowNs + this.#backoff.next();
     const fallbackLengths = FALLBACK_LENGTHS.filter((length) => length > this.length && length < this.#routeLength);
     return [...fallbackLengths, this.#routeLength];
