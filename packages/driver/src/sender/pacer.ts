@@ -78,7 +78,7 @@ export class Pacer {
   get #probeStepLength(): number {
     const { limit, pacedBytesPerNs, rttNs } = this.model;
     const flightLength = rttNs === 0 ? limit : Math.min(limit, pacedBytesPerNs * Math.max(rttNs, 10 * NS_PER_MS));
-    return Math.max(flightLength / PROBES_PER_WINDOW, FRAME_LENGTH + 1) | 0;
+    return Math.max(flightLength / PROBES_PER_WINDOW, 2 * FRAME_LENGTH) | 0;
   }
 
   /** How many bytes may be sent now; negative if overdrawn. @param isLate whether streams have been waiting. */

@@ -6,13 +6,15 @@
  *
  * @hot
  */
-import { NS_PER_SECOND } from '@aeron/core/internal';
+import { NS_PER_MS, NS_PER_SECOND } from '@aeron/core/internal';
 
 /** The tolerated loss. With few frames in flight it is higher, so that random loss does not stop a stream. */
 export const HEAVY_LOSS_RATIO = 1 / 10;
 const MAX_LOSS_RATIO = 0.22;
-/** Among siblings, a path with the typical rate tolerates this loss. A slower one tolerates more, so the rates meet. */
+/** Siblings behind a full queue tolerate only this loss. */
 const SHARED_LOSS_RATIO = 1 / 30;
+const MIN_QUEUE_NS = 2 * NS_PER_MS;
+/** A path that is slower than its siblings tolerates more loss, and a faster one less, so that their rates meet. */
 const FAIRNESS_EXPONENT = 3;
 /** All siblings together keep 64 kbit/s, and each of them a frame in two seconds. */
 const MIN_BYTES_PER_NS = 8000 / NS_PER_SECOND;
@@ -21,6 +23,11 @@ const MAX_FRAME_INTERVAL_NS = 2 * NS_PER_SECOND;
 const MIN_SCALE_FRAMES = 6;
 /** After this many more frames without loss, the rate rises quickly. */
 const LOSS_FREE_FRAMES = 24;
+/** A path that has fallen far behind catches up quickly after this many frames without loss. */
+const CATCH_UP_FRAMES = 1;
+const CATCH_UP_RATIO = 3;
+/** A limit begins when loss would have lowered the rate by a third, so that a short burst of loss sets none. */
+const LOG_MARGIN = 0.4;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
 /** The paths of one sender, which may well share its uplink. */
@@ -30,6 +37,8 @@ export class SiblingPaths {
   /** The paths with a loss limit, and the sum of the logarithms of these limits. */
   lossyCount = 0;
   logRateSum = 0;
+  /** The part of their recent reports that showed a full queue. */
+  fullRatio = 0;
 }
 
 export class LossLimit {
@@ -37,6 +46,12 @@ export class LossLimit {
   readonly #mtuLength: number;
   readonly #siblings: SiblingPaths;
   #lossFreeLength = 0;
+  /** While there is no limit: the logarithm of how far loss has lowered the rate  */
+  #logPart = 0;
+  #minRttNs = Number.POSITIVE_INFINITY;
+  #maxRttNs = 0;
+  /** It follows a shorter round trip at once, and a longer one slowly, so jitter does not raise it far. */
+  #standingRttNs = 0;
 
   /** @cold */
   constructor(mtuLength: number, siblings: SiblingPaths) {
@@ -44,28 +59,37 @@ export class LossLimit {
     this.#siblings = siblings;
   }
 
+  /** If not, progress without loss changes nothing. */
+  get isActive(): boolean {
+    return this.bytesPerNs !== UNLIMITED || this.#logPart < 0;
+  }
+
+  onRtt(rttNs: number): void {
+    this.#minRttNs = Math.min(this.#minRttNs, rttNs);
+    this.#maxRttNs = Math.max(this.#maxRttNs - (this.#maxRttNs - rttNs) / 16, rttNs);
+    this.#standingRttNs = Math.min(this.#standingRttNs + (rttNs - this.#standingRttNs) / 4, rttNs);
+  }
+
   /**
-   * @param ceiling above this rate, the limit has no effect and is removed.
+   * @param windowRate the rate that the window allows. At twice as much, the limit is removed.
    * @param delayNs how long a loss takes to become known. The rate must not change much faster.
    */
-  onProgress(deliveredLength: number, lostLength: number, ceiling: number, delayNs: number): void {
-    const mtuLength = this.#mtuLength;
-    const { lossyCount, logRateSum } = this.#siblings;
-    const rate = Math.min(this.bytesPerNs, ceiling);
-    const scaleLength = 2 * rate * delayNs + MIN_SCALE_FRAMES * mtuLength;
-    let lossRatio = Math.min(HEAVY_LOSS_RATIO + (2 * mtuLength) / scaleLength, MAX_LOSS_RATIO);
+  onProgress(deliveredLength: number, lostLength: number, windowRate: number, delayNs: number): void {
+    const rate = Math.min(this.bytesPerNs, windowRate);
+    const scaleLength = 2 * rate * delayNs + MIN_SCALE_FRAMES * this.#mtuLength;
     this.#lossFreeLength = lostLength > 0 ? 0 : this.#lossFreeLength + deliveredLength;
-    if (lossyCount > 1 && this.bytesPerNs !== UNLIMITED) {
-      const sharedRatio = SHARED_LOSS_RATIO * (Math.exp(logRateSum / lossyCount) / rate) ** FAIRNESS_EXPONENT;
-      lossRatio = Math.min(sharedRatio, MAX_LOSS_RATIO);
+    const toleratedLength = this.#toleratedRatio(rate, scaleLength) * (deliveredLength + lostLength);
+    const change = Math.min(Math.max((toleratedLength - lostLength) / scaleLength, -1), 1);
+    if (this.bytesPerNs !== UNLIMITED) {
+      const nextRate = this.bytesPerNs * Math.exp(change);
+      this.set(nextRate > 2 * windowRate ? UNLIMITED : nextRate);
+      return;
     }
-    // Among many siblings, some always have luck.
-    if (this.#lossFreeLength > scaleLength + LOSS_FREE_FRAMES * mtuLength * Math.min(Math.max(lossyCount, 1), 4)) {
-      lossRatio = 1;
+    this.#logPart = Math.min(this.#logPart + change, 0);
+    if (this.#logPart < -LOG_MARGIN) {
+      this.#logPart = 0;
+      this.set(windowRate);
     }
-    const change = (lossRatio * (deliveredLength + lostLength) - lostLength) / scaleLength;
-    const nextRate = rate * Math.exp(Math.min(Math.max(change, -1), 1));
-    this.set(nextRate > ceiling ? UNLIMITED : nextRate);
   }
 
   /** Without an argument, it removes the limit. */
@@ -81,5 +105,26 @@ export class LossLimit {
       siblings.lossyCount++;
       siblings.logRateSum += Math.log(this.bytesPerNs);
     }
+  }
+
+  #toleratedRatio(rate: number, scaleLength: number): number {
+    const mtuLength = this.#mtuLength;
+    const { busyCount, lossyCount, logRateSum } = this.#siblings;
+    // Among many siblings, some always have luck.
+    if (this.#lossFreeLength > scaleLength + LOSS_FREE_FRAMES * mtuLength * Math.min(Math.max(lossyCount, 1), 4)) {
+      return 1;
+    }
+    const queueNs = this.#standingRttNs - this.#minRttNs;
+    const isQueueFull = queueNs > MIN_QUEUE_NS && 2 * queueNs > this.#maxRttNs - this.#minRttNs;
+    const ownRatio = Math.min(HEAVY_LOSS_RATIO + (2 * mtuLength) / scaleLength, MAX_LOSS_RATIO);
+    this.#siblings.fullRatio += (Number(isQueueFull) - this.#siblings.fullRatio) / 32;
+    // A path that started behind the queue of others can't see it.
+    if (busyCount < 2 || !(isQueueFull || this.#siblings.fullRatio > 0.5)) {
+      return ownRatio;
+    }
+    const lag = lossyCount > 1 ? Math.exp(logRateSum / lossyCount) / rate : 1;
+    const maxRatio = this.#lossFreeLength > CATCH_UP_FRAMES * mtuLength ? CATCH_UP_RATIO : MAX_LOSS_RATIO;
+    const ratio = Math.max(SHARED_LOSS_RATIO, ownRatio / busyCount) * lag ** FAIRNESS_EXPONENT;
+    return Math.min(Math.max(ratio, isQueueFull ? 0 : SHARED_LOSS_RATIO), maxRatio);
   }
 }

@@ -126,10 +126,10 @@ describe('loss', () => {
     return model;
   }
 
-  it('keeps half of the queue and a frame if it is light, and of 1 ms if it is heavy', () => {
-    expect(congested(MTU).limit).toBeCloseTo(12_500 * 32.5 + MTU, -1);
+  it('keeps most of a short queue and a frame if it is light, and of 1 ms if it is heavy', () => {
+    expect(congested(MTU).limit).toBeCloseTo(12_500 * 33.75 + MTU, -1);
     expect(congested(50_000 + 4 * MTU).limit).toBeCloseTo(12_500 * 31, -1);
-    expect(congested(50_000 + 2 * MTU).limit).toBeCloseTo(12_500 * 32.5 + MTU, -1);
+    expect(congested(50_000 + 2 * MTU).limit).toBeCloseTo(12_500 * 33.75 + MTU, -1);
     expect(congested(MTU, 31.5).limit).toBeCloseTo(12_500 * 52, -1);
   });
 
@@ -175,7 +175,7 @@ describe('loss', () => {
     path.lossRate = 0;
     const [first = 0, ...rest] = path.run(3500).slice(100);
     expect((rest.at(-1) as number) - first).toBeGreaterThan(50 * MTU);
-    expect((rest.at(-1) as number) - first).toBeLessThan(75 * MTU);
+    expect((rest.at(-1) as number) - first).toBeLessThan(80 * MTU);
     path.run(7000);
     expect(new Set(path.run(400)).size).toBe(1);
   });

@@ -147,13 +147,8 @@ export class PathModel {
     this.#excessLength = Math.min(Math.max(this.#excessLength + deliveredLength - expectedLength, 0), this.limit);
     this.#maxExcessInRound = Math.max(this.#maxExcessInRound, this.#excessLength);
     this.#progressNs = nowNs;
-    if (lostLength > 0 || this.lossLimit.bytesPerNs !== Number.POSITIVE_INFINITY) {
-      this.lossLimit.onProgress(
-        deliveredLength,
-        lostLength,
-        (2 * this.limit) / Math.max(this.rttNs, 1),
-        this.#lossDelayNs,
-      );
+    if (lostLength > 0 || this.lossLimit.isActive) {
+      this.lossLimit.onProgress(deliveredLength, lostLength, this.limit / Math.max(this.rttNs, 1), this.#lossDelayNs);
     }
     // A round spans a pause, because the rate between two pauses is not that of the path.
     const pauseNs = this.isLimited ? Math.min(this.#burstLength / this.bytesPerNs, 5 * MIN_ROUND_NS) : 0;
@@ -174,6 +169,7 @@ export class PathModel {
     this.rttNs = isFirst ? rttNs : Math.min(rttNs, this.#lastRttNs);
     this.#minRttInRoundNs = Math.min(this.#minRttInRoundNs, rttNs);
     this.#lastRttNs = rttNs;
+    this.lossLimit.onRtt(rttNs);
     this.minRttNs = Math.max(isFirst ? rttNs : Math.min(rttNs, minRttNs), 1);
     if (rttNs < minRttNs - QUEUE_THRESHOLD_NS) {
       // The path is shorter than assumed, so this round trip may still include a queue, even at the limit of a drain.
@@ -203,10 +199,12 @@ export class PathModel {
     return Math.max(this.rttNs, MIN_ROUND_NS) + (this.isLossLate ? LATE_LOSS_NS : 0);
   }
 
-  /** A longer round trip shows a queue. On a slow link, a measurement also waits for the frame before it. */
+  /** A longer round trip shows a queue. On a slow link, a measurement also waits for the frames before it. */
   get #emptyRttNs(): number {
     const frameNs =
-      this.#siblings.busyCount > 1 ? 0 : Math.min((2 * this.#bounds.mtuLength) / this.bytesPerNs, this.minRttNs);
+      this.#siblings.busyCount > 1 || !this.isLimited
+        ? 0
+        : (SPARE_FRAME_COUNT * this.#bounds.mtuLength) / this.bytesPerNs;
     return this.minRttNs + QUEUE_THRESHOLD_NS + frameNs;
   }
 
@@ -219,7 +217,7 @@ export class PathModel {
 
   /** The limit that keeps the link busy with a short queue. */
   get #busyLength(): number {
-    const keptNs = Math.min(KEPT_QUEUE_NS, (this.rttNs - this.minRttNs) / 2);
+    const keptNs = Math.min(KEPT_QUEUE_NS, 0.75 * (this.rttNs - this.minRttNs));
     return this.bytesPerNs * (this.minRttNs + keptNs) + this.#burstLength + this.#bounds.mtuLength;
   }
 
@@ -343,8 +341,12 @@ export class PathModel {
     if (nowNs >= this.#measuringEndNs && this.#drainedRttNs !== Number.POSITIVE_INFINITY) {
       if (this.#mayRaiseRtt) {
         this.minRttNs = this.#drainedRttNs;
-        this.#drainPeriodNs = MIN_DRAIN_PERIOD_NS;
       }
+      // If the others cause loss, they would only take what another drain frees.
+      const nextPeriodNs = this.#mayRaiseRtt ? MIN_DRAIN_PERIOD_NS : this.#drainPeriodNs;
+      this.#drainPeriodNs = this.isCautious ? MAX_DRAIN_PERIOD_NS : nextPeriodNs;
+      // A longer round trip needs a higher limit at once.
+      this.#cautionEndNs = this.#mayRaiseRtt ? nowNs : this.#cautionEndNs;
       this.#endDrain();
       // The queue that remains belongs to others, so it is no reason to send less than before.
       this.#setTarget(this.#targetBeforeDrain);

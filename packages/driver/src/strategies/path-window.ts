@@ -128,7 +128,8 @@ export class PathWindow implements CongestionControl {
       return false;
     }
     this.#lastRttNs = nowNs;
-    this.#lengthUntilRtt = (Math.min(limit, this.initialWindowLength) / STEPS_PER_WINDOW) | 0;
+    this.#lengthUntilRtt =
+      (Math.min(this.#isSenderInControl ? MIN_WANTED_LENGTH : limit, this.initialWindowLength) / STEPS_PER_WINDOW) | 0;
     return true;
   }
 

@@ -137,7 +137,7 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
       harness.sender.doWork();
       harness.sender.doWork();
     },
-    /** Runs one duty cycle in which the sender receives a NAK and retransmits. */
+    /** Runs one duty cycle in which the sender receives a NAK, and one in which it retransmits. */
     feedback: () => {
       nowNs += 2 * RETRANSMIT_LINGER_NS;
       feedbackCount = (feedbackCount + 1) % (2 * PASSES_PER_NAK_RANGE);
@@ -145,6 +145,7 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
       hasFeedback = true;
       harness.sender.doWork();
       hasFeedback = false;
+      harness.sender.doWork();
     },
     position,
     retransmits: new AtomicCounter(harness.values, SystemCounterId.RETRANSMITS_SENT),
