@@ -22,7 +22,9 @@ const MAX_FRAME_INTERVAL_NS = 2 * NS_PER_SECOND;
 /** A single loss changes the rate by at most one part in this many. */
 const MIN_SCALE_FRAMES = 6;
 /** After this many more frames without loss, the rate rises quickly. */
-const LOSS_FREE_FRAMES = 24;
+const LOSS_FREE_FRAMES = 12;
+/** A lost byte cancels this many of them. */
+const LOSS_PENALTY = 16;
 /** A path that has fallen far behind catches up quickly after this many frames without loss. */
 const CATCH_UP_FRAMES = 1;
 const CATCH_UP_RATIO = 3;
@@ -73,13 +75,26 @@ export class LossLimit {
   /**
    * @param windowRate the rate that the window allows. At twice as much, the limit is removed.
    * @param delayNs how long a loss takes to become known. The rate must not change much faster.
+   * @param elapsedNs the time since the last progress.
    */
-  onProgress(deliveredLength: number, lostLength: number, windowRate: number, delayNs: number): void {
+  onProgress(
+    deliveredLength: number,
+    lostLength: number,
+    windowRate: number,
+    delayNs: number,
+    elapsedNs: number,
+  ): void {
     const rate = Math.min(this.bytesPerNs, windowRate);
     const scaleLength = 2 * rate * delayNs + MIN_SCALE_FRAMES * this.#mtuLength;
-    this.#lossFreeLength = lostLength > 0 ? 0 : this.#lossFreeLength + deliveredLength;
+    // A little loss may be random, or old. But siblings have no other signal.
+    const penalty =
+      this.#siblings.busyCount > 1 ? this.#lossFreeLength * Math.sign(lostLength) : LOSS_PENALTY * lostLength;
+    this.#lossFreeLength = Math.max(this.#lossFreeLength - penalty + (lostLength > 0 ? 0 : deliveredLength), 0);
     const toleratedLength = this.#toleratedRatio(rate, scaleLength) * (deliveredLength + lostLength);
-    const change = Math.min(Math.max((toleratedLength - lostLength) / scaleLength, -1), 1);
+    const change = Math.min(
+      Math.max((toleratedLength - lostLength) / scaleLength, -Math.min(elapsedNs / delayNs / 2, 1)),
+      1,
+    );
     if (this.bytesPerNs !== UNLIMITED) {
       const nextRate = this.bytesPerNs * Math.exp(change);
       this.set(nextRate > 2 * windowRate ? UNLIMITED : nextRate);
@@ -111,7 +126,9 @@ export class LossLimit {
     const mtuLength = this.#mtuLength;
     const { busyCount, lossyCount, logRateSum } = this.#siblings;
     // Among many siblings, some always have luck.
-    if (this.#lossFreeLength > scaleLength + LOSS_FREE_FRAMES * mtuLength * Math.min(Math.max(lossyCount, 1), 4)) {
+    const riseLength = scaleLength + LOSS_FREE_FRAMES * mtuLength * Math.min(Math.max(lossyCount, 1), 8);
+    if (this.#lossFreeLength > riseLength) {
+      this.#lossFreeLength = Math.min(this.#lossFreeLength, 2 * riseLength);
       return 1;
     }
     const queueNs = this.#standingRttNs - this.#minRttNs;

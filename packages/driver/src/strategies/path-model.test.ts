@@ -149,7 +149,7 @@ describe('loss', () => {
       model.onProgress(180 * 1250, i === 7 ? MTU : 0, i * 180 * MS);
       return model.limit;
     });
-    expect((limits[11] as number) - (limits[10] as number)).toBe(3 * 0.75 * MTU);
+    expect((limits[11] as number) - (limits[10] as number)).toBe(5 * 0.75 * MTU);
   });
 
   it('is ignored while it is light and there is no queue', () => {

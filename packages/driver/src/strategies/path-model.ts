@@ -48,7 +48,7 @@ const MIN_QUEUE_NS = NS_PER_MS;
 const CAUTION_NS = 10 * NS_PER_SECOND;
 const FRAMES_PER_ROUND_TRIP = 0.75;
 /** On a longer round trip, CUBIC grows with time instead. */
-const MAX_GROWTH_INTERVAL_NS = 60 * NS_PER_MS;
+const MAX_GROWTH_INTERVAL_NS = 36 * NS_PER_MS;
 /** A cautious limit grows by this part in a round without a queue. The part doubles in each further such round. */
 const FIRST_PROBE_RATIO = 1 / 128;
 /** An unused limit keeps this part of its distance from the initial limit in each round. */
@@ -146,10 +146,16 @@ export class PathModel {
     const expectedLength = this.bytesPerNs * (nowNs - this.#progressNs);
     this.#excessLength = Math.min(Math.max(this.#excessLength + deliveredLength - expectedLength, 0), this.limit);
     this.#maxExcessInRound = Math.max(this.#maxExcessInRound, this.#excessLength);
-    this.#progressNs = nowNs;
     if (lostLength > 0 || this.lossLimit.isActive) {
-      this.lossLimit.onProgress(deliveredLength, lostLength, this.limit / Math.max(this.rttNs, 1), this.#lossDelayNs);
+      this.lossLimit.onProgress(
+        deliveredLength,
+        lostLength,
+        this.limit / Math.max(this.rttNs, 1),
+        this.#lossDelayNs,
+        nowNs - this.#progressNs,
+      );
     }
+    this.#progressNs = nowNs;
     // A round spans a pause, because the rate between two pauses is not that of the path.
     const pauseNs = this.isLimited ? Math.min(this.#burstLength / this.bytesPerNs, 5 * MIN_ROUND_NS) : 0;
     if (nowNs - this.#roundStartNs >= Math.max(MIN_ROUND_NS, this.rttNs, pauseNs)) {
