@@ -32,7 +32,6 @@ export class NetworkPath {
   readonly #waiting = new Queue<PathUser>();
   readonly #job: Job;
   readonly #siblings: SiblingPaths;
-  #isBusy = false;
   /** Until this time, a stream that the path holds back is known to have no loss. */
   #lossFreeUntilNs = 0;
 
@@ -60,7 +59,7 @@ export class NetworkPath {
 
   wait(user: PathUser): void {
     this.#waiting.push(user);
-    if (!this.#isBusy) {
+    if (!this.pacer.model.hasBacklog) {
       this.#setBusy(true);
       this.#job.wake();
     }
@@ -116,8 +115,8 @@ export class NetworkPath {
   }
 
   #setBusy(isBusy: boolean): void {
-    this.#siblings.busyCount += Number(isBusy) - Number(this.#isBusy);
-    this.#isBusy = isBusy;
+    this.#siblings.busyCount += Number(isBusy) - Number(this.pacer.model.hasBacklog);
+    this.pacer.model.hasBacklog = isBusy;
   }
 }
 

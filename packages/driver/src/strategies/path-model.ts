@@ -84,6 +84,8 @@ export class PathModel {
   rttNs = 0;
   /** Whether the path was congested a short time ago. */
   isCautious = false;
+  /** Whether a sender has data waiting, so that even a limit that looks unused must not return to the initial one. */
+  hasBacklog = false;
   /** Whether the loss is known only from NAKs. */
   isLossLate = false;
   readonly lossLimit: LossLimit;
@@ -318,7 +320,7 @@ export class PathModel {
   #grow(hasQueue: boolean, isCautious: boolean, durationNs: number): void {
     const { mtuLength } = this.#bounds;
     const target = this.#target;
-    const initialLength = isCautious ? Math.min(this.#initialLength, target) : this.#initialLength;
+    const initialLength = isCautious || this.hasBacklog ? Math.min(this.#initialLength, target) : this.#initialLength;
     if (isCautious && hasQueue && this.isLimited) {
       const roundTripCount = durationNs / Math.min(this.#lastRttNs, MAX_GROWTH_INTERVAL_NS);
       this.#setTarget(target + FRAMES_PER_ROUND_TRIP * mtuLength * roundTripCount);
