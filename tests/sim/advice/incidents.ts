@@ -298,7 +298,8 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
       first.disk.delete(RESULTS_FILE);
       cluster.deploy(first, { service, appVersion: '0.0.2' });
       first.start();
-      await cluster.until(() => first.role !== undefined);
+      // The member may notice the difference before its election ends.
+      await cluster.until(() => first.role !== undefined || first.errors.length > 0);
       await write();
       return { reporters: [first], says: /versions 0.0.1 and 0.0.2 of the service disagree/, absent: [first] };
     },

@@ -16,8 +16,12 @@ const SHARED_LOSS_RATIO = 1 / 30;
 const MIN_QUEUE_NS = 2 * NS_PER_MS;
 /** A path that is slower than its siblings tolerates more loss, and a faster one less, so that their rates meet. */
 const FAIRNESS_EXPONENT = 3;
-/** All siblings together keep 64 kbit/s, and each of them a frame in two seconds. */
-const MIN_BYTES_PER_NS = 8000 / NS_PER_SECOND;
+/**
+ * A path keeps 96 kbit/s, which carries the heartbeats of a cluster through any random loss. All siblings together keep
+ * that for a few of them, or for less than one behind a full queue. Each keeps at least a frame in two seconds.
+ */
+const MIN_BYTES_PER_NS = 12_000 / NS_PER_SECOND;
+const MAX_FLOOR_COUNT = 5;
 const MAX_FRAME_INTERVAL_NS = 2 * NS_PER_SECOND;
 /** A single loss changes the rate by at most one part in this many. */
 const MIN_SCALE_FRAMES = 6;
@@ -114,7 +118,11 @@ export class LossLimit {
       siblings.lossyCount--;
       siblings.logRateSum -= Math.log(this.bytesPerNs);
     }
-    const minRate = Math.max(MIN_BYTES_PER_NS / (siblings.lossyCount + 1), this.#mtuLength / MAX_FRAME_INTERVAL_NS);
+    const floorCount = siblings.fullRatio > 0.5 ? 2 / 3 : MAX_FLOOR_COUNT;
+    const minRate = Math.max(
+      MIN_BYTES_PER_NS * Math.min(floorCount / (siblings.lossyCount + 1), 1),
+      this.#mtuLength / MAX_FRAME_INTERVAL_NS,
+    );
     this.bytesPerNs = Math.max(bytesPerNs, minRate);
     if (bytesPerNs !== UNLIMITED) {
       siblings.lossyCount++;

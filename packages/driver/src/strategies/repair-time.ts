@@ -80,6 +80,10 @@ export class RepairTimeEstimator {
     return this.#times[REORDER_WINDOW_INDEX] as number;
   }
 
+  get isPathLong(): boolean {
+    return (this.#times[RTT_INDEX] as number) > INITIAL_REPAIR_ESTIMATE_NS;
+  }
+
   /** No retransmission arrives sooner after its NAK. */
   get minRttNs(): number {
     return this.#times[MIN_RTT_INDEX] as number;

@@ -355,8 +355,14 @@ describe('window loss detector', () => {
   it('doubles the timeout each time, up to the linger time of the sender, or to four times on a long path', () => {
     const [US, MS] = [1000, 1_000_000];
     expect([0, 1, 2, 9].map((count) => retryDelayNs(count, 100 * US))).toEqual([100 * US, 200 * US, 400 * US, 10 * MS]);
+    expect(retryDelayNs(9, 30 * MS)).toBe(30 * MS);
     expect([0, 1, 2, 9].map((count) => retryDelayNs(count, 8 * MS))).toEqual([8 * MS, 10 * MS, 10 * MS, 10 * MS]);
-    expect([0, 1, 2, 9].map((count) => retryDelayNs(count, 30 * MS))).toEqual([30 * MS, 60 * MS, 120 * MS, 120 * MS]);
+    expect([0, 1, 2, 9].map((count) => retryDelayNs(count, 30 * MS, true))).toEqual([
+      30 * MS,
+      60 * MS,
+      120 * MS,
+      120 * MS,
+    ]);
   });
 
   it('does not mistake half-written payload for a frame behind a gap', () => {

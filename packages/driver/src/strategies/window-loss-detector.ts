@@ -184,7 +184,9 @@ export class WindowLossDetector implements ImageLossDetector {
     }
     this.setLastNakRange(start, start + length);
     this.gaps.onNak(index, now);
-    table.dueNs[index] = now.ns + retryDelayNs(table.timeoutCounts[index] as number, this.repairTime.estimateNs);
+    table.dueNs[index] =
+      now.ns +
+      retryDelayNs(table.timeoutCounts[index] as number, this.repairTime.estimateNs, this.repairTime.isPathLong);
     const retryDelaysNs = this.delays.retryDelayNs();
     table.retryAtNs[index] = now.ns + retryDelaysNs;
     table.retryDelaysNs[index] = 2 * retryDelaysNs;
@@ -197,8 +199,8 @@ export class WindowLossDetector implements ImageLossDetector {
     // After its linger time, the Java sender would serve the duplicate too.
     const isWithinLinger = now.ns + retryDelaysNs - (table.lastNakNs[index] as number) < INITIAL_REPAIR_ESTIMATE_NS;
     // On a long path, the return path may be thin, and one duplicate must do.
-    const isNetworkFast = this.repairTime.estimateNs <= INITIAL_REPAIR_ESTIMATE_NS;
-    table.retryAtNs[index] = isWithinLinger && isNetworkFast ? now.ns + retryDelaysNs : Number.POSITIVE_INFINITY;
+    table.retryAtNs[index] =
+      isWithinLinger && !this.repairTime.isPathLong ? now.ns + retryDelaysNs : Number.POSITIVE_INFINITY;
     table.retryDelaysNs[index] = 2 * retryDelaysNs;
     return this.requests.requestAgain(this.termId, start, (table.ends[index] as number) - start);
   }
@@ -234,9 +236,10 @@ export class WindowLossDetector implements ImageLossDetector {
  * Returns the delay until the next NAK for a gap. The delay doubles with each timeout, up to a limit.
  *
  * @param timeoutCount the number of timeouts of the gap, including the one that caused this NAK.
+ * @param isPathLong whether the retransmission may be waiting for a congested link, which more NAKs would not help.
  * @returns the delay in nanoseconds.
  */
-export function retryDelayNs(timeoutCount: number, repairNs: number): number {
-  const maxNs = repairNs > INITIAL_REPAIR_ESTIMATE_NS ? Math.min(4 * repairNs, MAX_REPAIR_NS) : 0;
+export function retryDelayNs(timeoutCount: number, repairNs: number, isPathLong = false): number {
+  const maxNs = isPathLong ? Math.min(4 * repairNs, MAX_REPAIR_NS) : 0;
   return Math.min(repairNs * 2 ** timeoutCount, Math.max(INITIAL_REPAIR_ESTIMATE_NS, repairNs, maxNs));
 }
