@@ -308,23 +308,6 @@ it('a torn tail after a kill is not logged as corruption', async () => {
   expect(codes).not.toContain('FILE_CORRUPT');
 });
 
-it('a consumer fails when its feed continues in a newer recording, but not for another feed', async () => {
-  const opened = await open();
-  const { fixture, archive } = opened;
-  await recordRun(opened, 1, ['first']);
-  const messages = archive.consume(0, { name: 'a', loadCheckpoint: () => undefined })[Symbol.asyncIterator]();
-  await fixture.settle(messages.next());
-  let failure: unknown;
-  messages.next().catch((error) => {
-    failure = error;
-  });
-  await fixture.settle(archive.addRecordedPublication(`${CHANNEL}|alias=other`, 1));
-  await fixture.throughout(10_000, () => expect(failure).toBeUndefined(), 20);
-  await recordRun(opened, 1, ['second']);
-  await fixture.until(() => failure !== undefined, 10_000, 20);
-  expect(failure).toMatchObject({ reason: 'FEED_CONTINUED', fields: { nextRecordingId: 2 } });
-});
-
 it('a slow merge of two runs needs no more replays than one run has recordings', async () => {
   const { fixture, archive, add, send } = await open({ maxConcurrentReplays: 3 }, { reconnectTimeoutNs: '1s' });
   for (let run = 0; run < 2; run++) {

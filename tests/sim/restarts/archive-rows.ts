@@ -21,7 +21,7 @@ const withArchive =
   };
 
 const recording: Main = withArchive('store', async (archive, process) => {
-  const { publication } = await archive.addRecordedPublication(FEED, STREAM_ID);
+  const { publication } = await archive.addRecordedPublication(FEED, STREAM_ID, { name: 'orders' });
   await process.sendAll(
     (text) => publication.offerAsync(text),
     () => publication.isClosed,
@@ -145,14 +145,14 @@ export const REPLAY_ROWS = {
   endlessReplay: {
     delivery: 'stored',
     setUp: remote(
-      reading((archive, signal) => archive.replay(0, { end: 'never', signal })),
+      reading((archive, signal) => archive.replay('orders', { end: 'never', signal })),
       { publisher: recording, isAudited: false },
     ),
   },
   consumer: {
     delivery: 'shared',
     setUp: remote(
-      reading((archive, signal) => archive.consume(0, { name: 'billing', signal })),
+      reading((archive, signal) => archive.consume('orders', { name: 'billing', signal })),
       { publisher: recording, isAudited: false },
     ),
   },

@@ -121,12 +121,8 @@ const subjectPublishers = (latest: boolean) =>
   );
 
 const feedReader = (reader: Outcomes) => ({
-  archive: archive({
-    startsLate: known('feeds', 'TIMEOUT'),
-    resolvesLate: known('feeds', 'CONFIGURATION'),
-    [`${OUTAGES} fillsDisk`]: known('feeds', 'skippedBytes'),
-  }),
-  publisher: program({ [LATE]: known('feeds'), [OUTAGES]: known('feeds', 'skippedBytes') }),
+  archive: archive({ [`${OUTAGES} fillsDisk`]: gets('skippedBytes') }),
+  publisher: program({ [LATE]: gets('FEED_EMPTY'), isSuspended: gets('skippedBytes'), overlaps: gets('FEED_OVERLAP') }),
   'its driver': driver([], { moves: known('feeds') }),
   itself: reader,
 });

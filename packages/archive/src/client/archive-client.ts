@@ -410,7 +410,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /**
    * The messages of a recording, without a gap: any data lost in transit is read again. A list of recordings is merged
-   * in the order of `recordingTimeMs`. A name stands for the list of all recordings that have it.
+   * in the order of `recordingTimeMs`. A name stands for the list of all recordings that have it. With
+   * `end: 'never'`, a name or an id follows its feed into newer recordings.
    *
    * ```ts
    * for await (const message of archive.replay(recordingId, { end: 'stopped' })) {
@@ -431,13 +432,15 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Reads the messages of a recording, and continues when the recording is extended. The consumer's position is stored
-   * under `options.name`. Only one consumer with that name can be active at a time.
+   * Reads the messages of a feed, and waits for more. The consumer's position is stored under `options.name`. Only one
+   * consumer with that name can be active at a time.
    *
-   * for await (const message of archive.consume(recordingId, { name: 'billing' })) …
+   * for await (const message of archive.consume('orders', { name: 'billing' })) …
+   *
+   * @param feed the name of the recordings, or the id of the one to start with.
    */
-  consume(recordingId: number, options: ConsumeOptions): Consumer {
-    return new Consumer(this, recordingId, options, this.#checkpointSaveQueue);
+  consume(feed: number | string, options: ConsumeOptions): Consumer {
+    return new Consumer(this, feed, options, this.#checkpointSaveQueue);
   }
 
   /**

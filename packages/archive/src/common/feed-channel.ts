@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Rules about the channels of recordings on which the archive and its client must agree. Pure functions. */
-import { ChannelUri, URI_PARAMETERS, type UriParameterKey, uriParameter } from '@aeron/codecs/internal';
+import { type ChannelUri, URI_PARAMETERS, type UriParameterKey, uriParameter } from '@aeron/codecs/internal';
 import { AeronError, withFields } from '@aeron/core/internal';
+import { nameOf } from './recording-names.ts';
 
 /**
  * A channel parameter of a recording request. It makes the archive reject the recording with ACTIVE_RECORDING if the
@@ -9,8 +10,13 @@ import { AeronError, withFields } from '@aeron/core/internal';
  */
 export const FIRST_RECORDING_PARAMETER = 'first-recording';
 
+/** A listing whose channel starts with this selects the feed whose key follows. */
+export const FEED_QUERY_PREFIX = 'aeron-feed:';
+/** Such a listing appends this to the source identity of a deleted recording. No owner's name contains a space. */
+export const DELETED_SUFFIX = ' deleted';
+
 /** The parameters that identify a feed. All other parameters are only tuning. */
-const FEED_PARAMETERS = ['endpoint', 'control', 'alias'] as const;
+const FEED_PARAMETERS = [/[?|]endpoint=([^|]*)/, /[?|]control=([^|]*)/, /[?|]alias=([^|]*)/];
 
 /** Whether two recordings with the same stream id belong to one feed. */
 export function isSameFeed(channel: string, otherChannel: string): boolean {
@@ -19,8 +25,29 @@ export function isSameFeed(channel: string, otherChannel: string): boolean {
 
 /** A key that is equal for the channels of one feed. */
 export function feedOf(channel: string): string {
-  const uri = ChannelUri.parse(channel);
-  return [uri.media, ...FEED_PARAMETERS.map((name) => uri.get(name))].join('|');
+  // A catalog can be long, so the channel is not parsed.
+  const media = channel.includes('aeron:ipc') ? 'ipc' : 'udp';
+  return [media, ...FEED_PARAMETERS.map((pattern) => pattern.exec(channel)?.[1])].join('|');
+}
+
+/** The keys by which a reader finds a recording: its stream id and channel, and then its name, which has no `|`. */
+export function feedKeysOf(recording: {
+  readonly streamId: number;
+  readonly originalChannel: string;
+}): [string] | [string, string] {
+  const key = `${recording.streamId}|${feedOf(recording.originalChannel)}`;
+  const name = nameOf(recording.originalChannel);
+  return name === undefined || name.includes(' ') ? [key] : [key, name];
+}
+
+/** @returns undefined for a name, whose recordings may have any stream id. */
+export function streamIdOfFeed(key: string): number | undefined {
+  return key.includes('|') ? Number.parseInt(key, 10) : undefined;
+}
+
+/** The key of the feed that a listing's channel selects, if it does. */
+export function queriedFeedOf(channel: string | undefined): string | undefined {
+  return channel?.startsWith(FEED_QUERY_PREFIX) ? channel.slice(FEED_QUERY_PREFIX.length) : undefined;
 }
 
 /**

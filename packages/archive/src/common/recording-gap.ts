@@ -9,6 +9,7 @@ import {
   resumedAtOf,
   skippedBytesOf,
 } from '@aeron/codecs/internal';
+import { feedKeysOf } from './feed-channel.ts';
 
 /** The channel to store for a new recording. */
 export function withGapEnd(channel: string, joinPosition: number): string {
@@ -39,6 +40,43 @@ export function missingBytesOf(recording: RecordingStart, isFromDate: boolean): 
   const { startPosition } = recording;
   const from = previousStopOf(recording) ?? (isFromDate && hasLostStart(recording) ? 0 : startPosition);
   return Math.max(startPosition - from, 0);
+}
+
+/** What a reader misses of a deleted recording: its data, and the gap before it. */
+export function deletedBytesOf(recording: RecordingStart & { readonly stopPosition: number }): number {
+  return missingBytesOf(recording, true) + Math.max(recording.stopPosition - recording.startPosition, 0);
+}
+
+export interface ListedRecording extends GapRecording {
+  readonly recordingId: number;
+  readonly startTimestamp: number;
+  readonly stopTimestamp: number;
+  readonly isDeleted: boolean;
+}
+
+/**
+ * The bytes of deleted recordings, by the id of the next recording of their feed that has data.
+ *
+ * @param recordings sorted by id.
+ * @param fromMs only what was recorded since then counts. Without it, a feed starts with its oldest stored recording.
+ */
+export function deletedBytesBefore(
+  recordings: readonly ListedRecording[],
+  fromMs: number | undefined,
+): Map<number, number> {
+  const bytesById = new Map<number, number>();
+  for (const feed of Map.groupBy(recordings, (each) => feedKeysOf(each).at(-1)).values()) {
+    let [bytes, hasStarted] = [0, fromMs !== undefined];
+    for (const recording of feed) {
+      if (recording.isDeleted) {
+        bytes += hasStarted && recording.stopTimestamp >= (fromMs ?? -Infinity) ? deletedBytesOf(recording) : 0;
+      } else if (recording.stopPosition !== recording.startPosition) {
+        bytesById.set(recording.recordingId, bytes);
+        [bytes, hasStarted] = [0, true];
+      }
+    }
+  }
+  return bytesById;
 }
 
 type GapRecording = RecordingStart & {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Merges the messages of recordings in time order, limits them to a range of times, and paces them. */
 import type { Message } from '@aeron/client';
-import type { RecordingOrigin } from '@aeron/client/internal';
 import { type RecordingStart, skippedBytesOf } from '@aeron/codecs/internal';
-import { AeronError, type ArgumentKind, type Clock, Expect, NS_PER_MS, withFields } from '@aeron/core/internal';
+import { AeronError, type ArgumentKind, type Clock, Expect, withFields } from '@aeron/core/internal';
 import { ClockEras } from './clock-steps.ts';
+import { Pace } from './pace.ts';
 import { hasLostStart, MissingParts, UnreportedGaps } from './recording-gap.ts';
 import { RECORDING_NAME } from './recording-names.ts';
 
@@ -29,16 +29,13 @@ export interface MergedRecording extends RecordingStart {
   readonly stopPosition: number;
 }
 
-export interface TimedOrigin extends RecordingOrigin {
-  /** Whether the recorder's clock jumped ahead just before this time. */
-  readonly followsJump?: boolean;
-}
-
 /** The messages of one recording. */
 export interface MergeInput {
   readonly descriptor: MergedRecording;
   /** Whether reading begins at the start of the recording. */
   readonly isFromStart: boolean;
+  /** The bytes of the deleted recordings before it, which its first message reports. */
+  readonly deletedBytes: number;
   /** Whether the recording has the mark `BEHIND`. */
   readonly startsBehind: boolean;
   /** No message has an earlier time. */
@@ -117,19 +114,14 @@ export function inputsWithDeletedRange<Input extends Pick<MergeInput, 'descripto
 }
 
 export class TimeMerge {
-  /** When the next message is due, if the last `read` returned nothing for that reason. */
-  dueNs = Number.POSITIVE_INFINITY;
   /** The inputs whose turn has not come, the next one last. */
   readonly #waiting: Turn[];
   readonly #gaps = new UnreportedGaps<MergedRecording>();
   readonly #cursors: Cursor[] = [];
-  readonly #clock: Pick<Clock, 'nanoTime'>;
+  readonly #pace: Pace;
   readonly #fromMs: number;
   readonly #endMs: number;
   readonly #speed: number;
-  /** The recording time of the last paced message, and when it was due. Lateness therefore does not add up. */
-  #lastTimeMs = Number.NaN;
-  #lastDueNs = 0;
   #hasStarted = false;
 
   constructor(inputs: readonly MergeInput[], options: MergeOptions, clock: Pick<Clock, 'nanoTime'>) {
@@ -146,10 +138,15 @@ export class TimeMerge {
       .filter(({ input }) => input.firstTimeMs < endMs)
       .sort((a, b) => a.era - b.era || a.input.firstTimeMs - b.input.firstTimeMs)
       .reverse();
-    this.#clock = clock;
+    this.#pace = new Pace(clock, speed);
     this.#fromMs = fromMs;
     this.#endMs = endMs;
     this.#speed = speed;
+  }
+
+  /** When the next message is due, if the last `read` returned nothing for that reason. */
+  get dueNs(): number {
+    return this.#pace.dueNs;
   }
 
   get isEnded(): boolean {
@@ -163,7 +160,7 @@ export class TimeMerge {
 
   /** @returns the next message, or undefined if it is not available or not due. @throws AeronError ARCHIVE. */
   read(): Message | undefined {
-    this.dueNs = Number.POSITIVE_INFINITY;
+    this.#pace.dueNs = Number.POSITIVE_INFINITY;
     while (this.#readHeads()) {
       const cursor = this.#earliest();
       const next = this.#waiting.at(-1);
@@ -185,7 +182,7 @@ export class TimeMerge {
         }
       }
       this.#openAhead(cursor.timeMs);
-      return this.#isDue(cursor) ? takeHead(cursor) : undefined;
+      return this.#pace.take(cursor.head as Message, cursor.timeMs) ? takeHead(cursor) : undefined;
     }
     return undefined;
   }
@@ -233,7 +230,9 @@ export class TimeMerge {
       }
       if (!cursor.hasRead && cursor.input.isFromStart) {
         const missingPartBytes = skippedBytesOf(cursor.part) - skippedBytesOf(cursor.input.descriptor);
-        message.markSkipped(message.skippedBytes + missingPartBytes + this.#gaps.takeBefore(cursor.part));
+        // A deleted part of the same publication is known from its catalog entry, and from the positions.
+        const earlierBytes = missingPartBytes + this.#gaps.takeBefore(cursor.part) - cursor.input.deletedBytes;
+        message.markSkipped(message.skippedBytes + Math.max(earlierBytes, 0));
       }
       cursor.hasRead = true;
       // Once a recording has started, a step of the recorder's clock must not drop any of its messages.
@@ -258,24 +257,6 @@ export class TimeMerge {
       }
     }
     return earliest;
-  }
-
-  #isDue({ timeMs, head }: Cursor): boolean {
-    if (this.#speed === Infinity || timeMs === this.#lastTimeMs) {
-      return true;
-    }
-    const nowNs = this.#clock.nanoTime();
-    const delayMs = Math.max(timeMs - this.#lastTimeMs, 0);
-    const followsJump = (head?.origin as TimedOrigin | undefined)?.followsJump === true;
-    const delayNs = ((followsJump ? Math.min(delayMs, 0) : delayMs) * NS_PER_MS) / this.#speed;
-    const dueNs = Number.isNaN(delayNs) ? nowNs : this.#lastDueNs + delayNs;
-    if (nowNs < dueNs) {
-      this.dueNs = dueNs;
-      return false;
-    }
-    this.#lastTimeMs = timeMs;
-    this.#lastDueNs = dueNs;
-    return true;
   }
 }
 

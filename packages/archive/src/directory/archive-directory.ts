@@ -120,14 +120,16 @@ export class ArchiveDirectory {
 
   async *#replay(recordings: ReplayedRecordings, given: DirectoryReplayOptions): AsyncGenerator<Message, undefined> {
     await this.#yielder.yieldIfDue();
-    const entries = new Map(readDirectoryCatalog(this.#store).recordings.map((each) => [each.recordingId, each]));
+    const catalog = readDirectoryCatalog(this.#store);
+    const entries = new Map(catalog.recordings.map((each) => [each.recordingId, each]));
+    const [oldestId] = [recordings].flat().toSorted((a, b) => Number(a) - Number(b));
     const found =
       typeof recordings === 'string'
-        ? [...entries.values()].filter(({ originalChannel }) => nameOf(originalChannel) === recordings)
-        : [recordings].flat().flatMap((id) => entries.get(id) ?? []);
-    const { ids, options } = selectReplay(recordings, given, found);
+        ? catalog.history.filter(({ originalChannel }) => nameOf(originalChannel) === recordings)
+        : catalog.history.filter(({ recordingId }) => recordingId === oldestId);
+    const { ids, options, deletedBytes } = selectReplay(recordings, given, found);
     const { from, end, speed, signal } = options;
-    const readers = [ids].flat().map((id) => this.#createReader(id, entries.get(id), options));
+    const readers = [ids].flat().map((id) => this.#createReader(id, entries.get(id), options, deletedBytes.get(id)));
     if (typeof ids === 'number' && !needsTimes(ids, options)) {
       const [reader] = readers as [StoredReader];
       reader.open();
@@ -154,6 +156,7 @@ export class ArchiveDirectory {
     recordingId: number,
     entry: CatalogEntry | undefined,
     { from, end }: WithoutOffsets<DirectoryReplayOptions>,
+    deletedBytes: number | undefined,
   ): StoredReader {
     if (entry === undefined) {
       throw recordingNotFound(recordingId);
@@ -170,6 +173,7 @@ export class ArchiveDirectory {
     return new StoredReader(this.#store, extent, {
       from: from === 'start' ? undefined : from,
       end: typeof end === 'number' ? end : undefined,
+      deletedBytes,
       onLoss: ({ error }) => {
         throw error;
       },

@@ -4,6 +4,7 @@ import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
+import type { ListedRecording } from '../common/recording-gap.ts';
 import { CATALOG_FILE_NAME, type CatalogProblem, readEntry, scanCatalog } from '../storage/catalog-layout.ts';
 import { type Corruption, readCommitFile } from '../storage/commit-file.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
@@ -16,6 +17,8 @@ export interface DirectoryCatalog {
   readonly recordings: readonly RecordingDescriptor[];
   /** The recordings that are hidden, or whose entries are corrupt. */
   readonly unreadable: readonly RecordingDescriptor[];
+  /** The recordings with an intact entry, whatever their state. */
+  readonly history: readonly (RecordingDescriptor & ListedRecording)[];
   readonly problems: readonly CatalogProblem[];
 }
 
@@ -27,12 +30,18 @@ export function readDirectoryCatalog({ files, directory }: SegmentStore): Direct
   }
   const content = new AtomicBuffer(files.read(path));
   const { entries, problems } = scanCatalog(content);
-  const all = entries
-    .map(({ offset }) => readEntry(content, offset))
-    .filter(({ state }) => state !== RecordingState.DELETED);
+  const stored = entries.map(({ offset }) => readEntry(content, offset));
+  const all = stored.filter(({ state }) => state !== RecordingState.DELETED);
   const isReadable = (each: RecordingDescriptor): boolean =>
     each.state === RecordingState.VALID && descriptorProblem(each) === undefined;
-  return { recordings: all.filter(isReadable), unreadable: all.filter((each) => !isReadable(each)), problems };
+  const unreadable = all.filter((each) => !isReadable(each));
+  return { recordings: all.filter(isReadable), unreadable, history: historyOf(stored), problems };
+}
+
+export function historyOf(recordings: readonly RecordingDescriptor[]): DirectoryCatalog['history'] {
+  return recordings
+    .filter((each) => descriptorProblem(each) === undefined)
+    .map((each) => ({ ...each, isDeleted: each.state !== RecordingState.VALID }));
 }
 
 /** A recording as it was at one moment. */

@@ -12,9 +12,10 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { isMark } from '../common/clock-steps.ts';
+import type { TimedOrigin } from '../common/pace.ts';
 import { missingBytesOf } from '../common/recording-gap.ts';
 import { type TimeEntry, UNKNOWN_TIME } from '../common/time-entries.ts';
-import type { MergedRecording, MergeInput, TimedOrigin } from '../common/time-merge.ts';
+import type { MergedRecording, MergeInput } from '../common/time-merge.ts';
 import type { SegmentStore } from '../storage/segment-store.ts';
 import { TimeIndex } from '../storage/time-index.ts';
 import type { RecordingExtent } from './directory-catalog.ts';
@@ -27,6 +28,8 @@ export interface StoredReaderOptions {
   readonly end?: number | undefined;
   /** Called for data that is corrupt or was deleted. If it returns, reading continues after that data. */
   readonly onLoss: (loss: Loss) => void;
+  /** The bytes of the deleted recordings before this one. */
+  readonly deletedBytes?: number | undefined;
   /** The time of messages that have none. */
   readonly defaultTimeMs?: number | undefined;
 }
@@ -36,6 +39,7 @@ export class StoredReader implements MergeInput {
   readonly descriptor: MergedRecording;
   readonly startPosition: number;
   readonly isFromStart: boolean;
+  readonly deletedBytes: number;
   readonly startsBehind: boolean;
   readonly firstTimeMs: number;
   readonly hasTimes: boolean;
@@ -68,7 +72,8 @@ export class StoredReader implements MergeInput {
     this.descriptor = descriptor;
     this.isFromStart = this.startPosition === descriptor.startPosition;
     this.startsBehind = this.#index.startsBehind;
-    this.#skippedBytes = this.isFromStart ? missingBytesOf(descriptor, from instanceof Date) : 0;
+    this.deletedBytes = options.deletedBytes ?? 0;
+    this.#skippedBytes = this.deletedBytes + (this.isFromStart ? missingBytesOf(descriptor, from instanceof Date) : 0);
     this.#entries = this.#index.entriesAfter(this.startPosition).slice(0, 1);
     const firstTimeMs = this.#entries[0]?.timeMs ?? Number.MIN_SAFE_INTEGER;
     this.hasTimes = firstTimeMs !== UNKNOWN_TIME;

@@ -17,16 +17,9 @@ import {
 import { AtomicBuffer, type Files, type Task, until } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';
-import {
-  type CatalogConfig,
-  CatalogFile,
-  type CatalogFilter,
-  CatalogIndex,
-  type CatalogSyncMode,
-  findById,
-  lowerBoundIndex,
-  type OnCatalogResize,
-} from './catalog-file.ts';
+import { feedKeysOf } from '../common/feed-channel.ts';
+import { type CatalogConfig, CatalogFile, type CatalogSyncMode, type OnCatalogResize } from './catalog-file.ts';
+import { type CatalogFilter, CatalogIndex, findById, lowerBoundIndex } from './catalog-index.ts';
 import {
   CATALOG_HEADER_LENGTH,
   type CatalogEntry,
@@ -100,6 +93,10 @@ export class Catalog {
   /** All entries, whatever their recording state, sorted by recording id. */
   #entries: CatalogEntry[];
   readonly #index = new CatalogIndex();
+  /** Also has the deleted and the hidden recordings, from which readers learn what they miss. */
+  readonly #history = new CatalogIndex();
+  /** The number of DELETED entries that the last compaction has kept. */
+  #keptDeletedCount = 0;
   /** The stop positions and stop timestamps that could not be written to the file, by recording id. */
   readonly #unwrittenStops = new Map<number, RecordingChanges>();
 
@@ -166,16 +163,17 @@ export class Catalog {
 
   /** Yields the VALID recordings that match, sorted by id. The catalog may change during the iteration. */
   *matching(filter: CatalogFilter = {}): Generator<RecordingDescriptor, void> {
-    let recordingId = this.#index.first(filter);
+    const index = filter.includesDeleted ? this.#history : this.#index;
+    let recordingId = index.first(filter);
     while (recordingId !== undefined) {
       yield this.describe(recordingId) as RecordingDescriptor;
-      recordingId = this.#index.first({ ...filter, fromRecordingId: recordingId + 1 });
+      recordingId = index.first({ ...filter, fromRecordingId: recordingId + 1 });
     }
   }
 
   /** The VALID recording with the highest id that matches. */
   findLast(filter: CatalogFilter): RecordingDescriptor | undefined {
-    const recordingId = this.#index.last(filter);
+    const recordingId = (filter.includesDeleted ? this.#history : this.#index).last(filter);
     return recordingId === undefined ? undefined : this.describe(recordingId);
   }
 
@@ -333,20 +331,31 @@ export class Catalog {
     }
   }
 
-  /** Whether the catalog is large and at least half of its entries are DELETED. */
+  /** Whether the catalog is large, and a compaction would remove at least half of its entries. */
   get needsCompaction(): boolean {
-    const { length } = this.#entries;
-    return (
-      length >= 2 * Math.max(MIN_DELETED_TO_COMPACT, this.#index.count) && this.#undeletedEntries().length <= length / 2
-    );
+    const half = this.#entries.length / 2 - this.#keptDeletedCount;
+    return half >= Math.max(MIN_DELETED_TO_COMPACT, this.#index.count) && this.#remainingEntries(false).length <= half;
   }
 
-  /** Removes DELETED entries. Their ids are not reused. @returns the number removed. */
-  compact(): number {
-    const remaining = this.#undeletedEntries();
+  /**
+   * Removes DELETED entries. Their ids are not reused.
+   *
+   * @param keepsGaps whether the entries remain from which readers learn of a deletion.
+   * @returns the number removed.
+   */
+  compact(keepsGaps = false): number {
+    const remaining = this.#remainingEntries(keepsGaps);
+    this.#keptDeletedCount = remaining.length - this.#remainingEntries(false).length;
     const removedCount = this.#entries.length - remaining.length;
     if (removedCount > 0) {
+      const entries = this.#entries;
       this.#rewrite(remaining);
+      // The lists shrink fastest from their end.
+      for (const { recordingId } of entries.toReversed()) {
+        if (this.#entryOf(recordingId) === undefined) {
+          this.#history.remove(recordingId);
+        }
+      }
     }
     return removedCount;
   }
@@ -356,8 +365,20 @@ export class Catalog {
     this.#file.close();
   }
 
-  #undeletedEntries(): CatalogEntry[] {
-    return this.#entries.filter(({ offset }) => entryState(this.#file.content, offset) !== RecordingState.DELETED);
+  #remainingEntries(keepsGaps: boolean): CatalogEntry[] {
+    const firstRecentIndex = this.#entries.length - MIN_DELETED_TO_COMPACT / 2;
+    return this.#entries.filter(
+      (entry, index) =>
+        entryState(this.#file.content, entry.offset) !== RecordingState.DELETED ||
+        (keepsGaps && this.#endsGap(entry, index >= firstRecentIndex)),
+    );
+  }
+
+  /** Whether a deleted recording is the last one before a stored recording of its feed, or a recent last one. */
+  #endsGap(entry: CatalogEntry, isRecent: boolean): boolean {
+    const feed = feedKeysOf(this.#read(entry)).at(-1) as string;
+    const nextId = this.#history.first({ feed, fromRecordingId: entry.recordingId + 1 });
+    return nextId === undefined ? isRecent : this.#index.has(nextId);
   }
 
   #entryOf(recordingId: number): CatalogEntry | undefined {
@@ -381,8 +402,13 @@ export class Catalog {
     const { recordingId, offset, problem } = entry;
     this.#entries[lowerBoundIndex(this.#entries, recordingId)] = entry;
     this.#index.remove(recordingId);
-    if (problem === undefined && entryState(content, offset) === RecordingState.VALID) {
-      this.#index.add(descriptorFlyweight.wrapWithoutHeader(content, offset + ENTRY_HEADER_LENGTH));
+    this.#history.remove(recordingId);
+    if (problem === undefined) {
+      const recording = descriptorFlyweight.wrapWithoutHeader(content, offset + ENTRY_HEADER_LENGTH);
+      this.#history.add(recording);
+      if (entryState(content, offset) === RecordingState.VALID) {
+        this.#index.add(recording);
+      }
     }
   }
 

@@ -14,6 +14,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { rangeDeleted } from '../client/following/follow-error.ts';
+import { deletedBytesBefore } from '../common/recording-gap.ts';
 import { nameOf, resolveOffset } from '../common/recording-names.ts';
 import {
   checkDistinct,
@@ -62,6 +63,8 @@ export function exportRecordings(
 class Export {
   readonly #context: ArchiveToolContext;
   readonly #options: ExportOptions;
+  #history: DirectoryCatalog['history'] = [];
+  #deletedBytes = new Map<number, number>();
   #from: Date | undefined;
   #to: Date | undefined;
   readonly #progress: Progress;
@@ -130,6 +133,7 @@ class Export {
     const { from, to } = this.#options;
     this.#from = resolveOffset(parseTime('--from', from), recordings);
     this.#to = resolveOffset(parseTime('--to', to), recordings);
+    this.#deletedBytes = deletedBytesBefore(this.#history, this.#from?.getTime());
     if (this.#from !== undefined && this.#to !== undefined && this.#from >= this.#to) {
       throw new AeronError('INVALID_ARGUMENT', withFields`--from must be before --to: from=${from} to=${to}`);
     }
@@ -149,6 +153,11 @@ class Export {
     const recordings = (
       recordingIds.length > 0 ? recordingIds.map((id) => findRecording(catalog.recordings, id)) : catalog.recordings
     ).filter(({ streamId }) => names.size === 0 || names.has(streamId));
+    // Whoever lists recordings by id has not asked for the others.
+    const asked = new Set(idsOrNames.flatMap((word) => recordingNameOf(word, catalog.recordings) ?? []));
+    this.#history = catalog.history.filter(
+      ({ originalChannel }) => idsOrNames.length === 0 || asked.has(nameOf(originalChannel) ?? ''),
+    );
     const streamIds = new Set(recordings.map(({ streamId }) => streamId));
     const streamId = [...names.keys(), ...encodings.keys()].find((each) => !streamIds.has(each));
     if (streamId !== undefined) {
@@ -184,7 +193,12 @@ class Export {
     const store = segmentStoreOf(this.#context);
     const extent = findExtent(store, recording);
     const onLoss = ({ error }: Loss): void => this.#reportLoss(error.message, error.fields);
-    const reader = new StoredReader(store, extent, { from: this.#from, onLoss, defaultTimeMs: startTimestamp });
+    const reader = new StoredReader(store, extent, {
+      from: this.#from,
+      onLoss,
+      defaultTimeMs: startTimestamp,
+      deletedBytes: this.#deletedBytes.get(recordingId),
+    });
     if (!reader.hasTimes) {
       if ((this.#from ?? this.#to) !== undefined) {
         throw noTimesError(recordingId);

@@ -4,7 +4,9 @@
 import { skippedBytesOf } from '@aeron/codecs/internal';
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { alignColumns, formatBytes, formatDuration } from '@aeron/core/internal';
+import { deletedBytesBefore } from '../common/recording-gap.ts';
 import { nameOf } from '../common/recording-names.ts';
+import { historyOf } from '../directory/directory-catalog.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findIntactEnd } from '../storage/recording-end.ts';
 import { readCatalog } from './catalog-view.ts';
@@ -24,7 +26,9 @@ export function list(context: ArchiveToolContext): void {
   const rows: unknown[][] = [];
   const jsonRows: object[] = [];
   const listed = recordings.filter(({ state }) => state !== RecordingState.DELETED);
-  const gaps = new Map(listed.map((each) => [each, descriptorProblem(each) === undefined ? skippedBytesOf(each) : 0]));
+  const deleted = deletedBytesBefore(historyOf(recordings), undefined);
+  const gapOf = (each: RecordingDescriptor): number => skippedBytesOf(each) + (deleted.get(each.recordingId) ?? 0);
+  const gaps = new Map(listed.map((each) => [each, descriptorProblem(each) === undefined ? gapOf(each) : 0]));
   const hasGaps = [...gaps.values()].some((length) => length > 0);
   const hasNames = listed.some(({ originalChannel }) => nameOf(originalChannel) !== undefined);
   for (const [recording, skippedBytes] of gaps) {

@@ -69,6 +69,9 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
     "A reader's position is beyond the end of its recording. The reader is waiting for the publisher to extend the recording.",
   RECORDING_INTERRUPTED:
     'The recording of `startRecording`, or of a publication with `autoRecover` or `waitForArchive: false`, stopped and will resume. With `autoRecover`, offers are blocked until then.',
+  FEED_EMPTY: 'A reader has waited for 10 s, because no recording has the name of its feed yet. It keeps waiting.',
+  FEED_OVERLAP:
+    'Two publishers write to one feed. The reader delivers the messages of both, each in its own order. `recordingId` tells them apart.',
   LIVE_NOT_JOINED:
     'A reader caught up with a recording, but cannot switch to the live stream, because that stream is not arriving on the live channel.',
   NO_FILE_LOCKS:

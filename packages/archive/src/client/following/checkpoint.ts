@@ -25,11 +25,10 @@ const FSYNC_POLL_INTERVAL_MS = 1;
 export const MAX_CONCURRENT_SAVES = 16;
 
 /**
- * The progress of a consumer, as plain data. A checkpoint identifies its recording by stream id, initial term id and
- * start time. A copy of the recording has the same values, so the consumer can continue in another archive that has a
- * copy.
+ * The progress of a consumer in one recording. It identifies the recording by stream id, initial term id and start
+ * time. A copy of the recording has the same values, so the consumer can continue in another archive that has a copy.
  */
-export interface Checkpoint {
+export interface RecordingCheckpoint {
   /** The id of the recording in the archive from which the consumer last read. */
   readonly recordingId: number;
   readonly streamId: number;
@@ -40,16 +39,43 @@ export interface Checkpoint {
   readonly position: number;
   /** Hashes of the last messages before `position`, to detect whether those messages were later overwritten. */
   readonly fingerprint: Fingerprint;
+  /** The stop position of the recording, if it was consumed to that end. */
+  readonly stopPosition?: number;
+  /** The gap before the recording, until a message has reported it. */
+  readonly skippedBytes?: number;
 }
 
-const CHECKPOINT_CODEC = storedCodec<Checkpoint>({
+/** The progress of a consumer, as plain data. Its own fields describe the newest recording that it has opened. */
+export interface Checkpoint extends RecordingCheckpoint {
+  /** Identifies the feed after its recordings were deleted. */
+  readonly feed?: string;
+  /** The older recordings that may still grow. */
+  readonly earlier?: readonly RecordingCheckpoint[];
+}
+
+const RECORDING_NAMES = {
   recordingId: 'recordingId',
   streamId: 'streamId',
   initialTermId: 'initialTermId',
   startTimestamp: 'startTimestamp',
   position: 'position',
   fingerprint: ['fingerprint', { sessionId: 'sessionId', spans: 'spans' }],
+  stopPosition: 'stopPosition',
+  skippedBytes: 'skippedBytes',
+} as const;
+const CHECKPOINT_CODEC = storedCodec<Checkpoint>({
+  ...RECORDING_NAMES,
+  feed: 'feed',
+  earlier: ['earlier', RECORDING_NAMES],
 });
+
+export function checkpointAt(
+  { recordingId, streamId, initialTermId, startTimestamp }: Omit<RecordingCheckpoint, 'position' | 'fingerprint'>,
+  position: number,
+  { sessionId, spans }: Fingerprint = { sessionId: 0, spans: [] },
+): RecordingCheckpoint {
+  return { recordingId, streamId, initialTermId, startTimestamp, position, fingerprint: { sessionId, spans } };
+}
 
 function checkpointFileName(name: string): string {
   // Lowercases the percent escapes first, so that only the name's own capital letters are escaped.
@@ -177,8 +203,9 @@ export class SaveQueue {
 }
 
 export function isCheckpoint(value: unknown): value is Checkpoint {
-  const { recordingId, streamId, initialTermId, startTimestamp, position, fingerprint } = (value ??
-    {}) as Partial<Checkpoint>;
+  const checkpoint = (value ?? {}) as Partial<Checkpoint>;
+  const { recordingId, streamId, initialTermId, startTimestamp, position, fingerprint } = checkpoint;
+  const { stopPosition = 0, skippedBytes = 0, feed = '', earlier = [] } = checkpoint;
   const spans: unknown = fingerprint?.spans;
   return (
     Array.isArray(spans) &&
@@ -186,6 +213,10 @@ export function isCheckpoint(value: unknown): value is Checkpoint {
     [recordingId, streamId, initialTermId, startTimestamp, position, fingerprint?.sessionId, ...spans.flat()].every(
       Number.isSafeInteger,
     ) &&
-    Number(position) >= 0
+    Number(position) >= 0 &&
+    [stopPosition, skippedBytes].every(Number.isSafeInteger) &&
+    typeof feed === 'string' &&
+    Array.isArray(earlier) &&
+    earlier.every(isCheckpoint)
   );
 }

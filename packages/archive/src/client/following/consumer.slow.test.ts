@@ -117,14 +117,12 @@ describe('a named consumer', () => {
     expect(await consume(1)).toEqual(['b']);
   });
 
-  it('rejects its name on another recording, and keeps its position in its own recording', async () => {
+  it('rejects its name on another feed, and keeps its position in its own feed', async () => {
     await open();
     await publish(await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'order 1', 'order 2');
     await publish(await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID + 1)), 'refund 1', 'refund 2');
     expect(await consume(1)).toEqual(['order 1']);
-    await expect(consume(1, {}, 1)).rejects.toThrow(
-      'for which it has a stored checkpoint: name=billing recordingId=1 expected=0',
-    );
+    await expect(consume(1, {}, 1)).rejects.toMatchObject({ code: 'CONFIGURATION', fields: { recordingId: 0 } });
     expect(await consume(1)).toEqual(['order 2']);
   });
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A consumer follows one recording, even if the recording stops and is extended later. The consumer locks its name, and
- * stores its progress under that name. See docs/internals/archive.md#readers-and-copies.
+ * A consumer follows a feed. It locks its name, and stores its progress under that name.
+ * See docs/internals/archive.md#readers-and-copies.
  */
 import type { Message } from '@aeron/client';
 import {
@@ -11,22 +11,29 @@ import {
   checkOptions,
   type Duration,
   Expect,
-  joinMessages,
   NS_PER_MS,
   type OptionKinds,
   toError,
   toMilliseconds,
   withFields,
 } from '@aeron/core/internal';
+import { RECORDING_NAME } from '../../common/recording-names.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
-import { type Checkpoint, CheckpointFile, isCheckpoint, type SaveQueue } from './checkpoint.ts';
-import { watchFeed } from './feed-watch.ts';
+import {
+  type Checkpoint,
+  CheckpointFile,
+  checkpointAt,
+  isCheckpoint,
+  type RecordingCheckpoint,
+  type SaveQueue,
+} from './checkpoint.ts';
+import { FeedReader, type FeedStart } from './feed-reader.ts';
+import { resumeFeed, startOfFeed } from './feed-start.ts';
 import { type Fingerprint, hashOfMessage, RunningFingerprint } from './fingerprint.ts';
-import { recordingNotFound, recordingRewritten } from './follow-error.ts';
 import type { FollowListener } from './follow-recording.ts';
 import type { LiveChannel } from './live-stream.ts';
-import { type MessageSource, MessageStream, pullMessages } from './pull-messages.ts';
+import { type MessageSource, pullMessages } from './pull-messages.ts';
 import {
   checkLiveOptions,
   READ_OPTIONS,
@@ -34,16 +41,13 @@ import {
   recordingMessages,
   replayAddress,
 } from './recording-messages.ts';
-import { RecordingReader } from './recording-reader.ts';
 
 const DEFAULT_DIRECTORY = 'aeron-consumers';
 const DEFAULT_SAVE_INTERVAL_MS = 1000;
-/** The fields that identify a recording, including its copies in other archives. */
-const IDENTITY_FIELDS = ['streamId', 'initialTermId', 'startTimestamp'] as const;
 
 /** The options of `ArchiveClient.consume`. */
 export interface ConsumeOptions extends FollowListener, ReplayAddress {
-  /** The consumer resumes from the last checkpoint saved under this name. A name can be used for only one recording. */
+  /** The consumer resumes from the last checkpoint saved under this name. A name can be used for only one feed. */
   readonly name: string;
   /**
    * A new consumer starts with the oldest message (`start`, the default), with what is recorded from now on (`now`), or
@@ -82,29 +86,27 @@ const CONSUME_OPTIONS: OptionKinds<ConsumeOptions> = {
 };
 
 /**
- * A named reader of a recording, for use with `for await`. A message counts as processed when the next message is
+ * A named reader of a feed, for use with `for await`. A message counts as processed when the next message is
  * requested. If the loop ends by a break or an error, the current message is redelivered at the next start.
  */
 export class Consumer implements AsyncIterable<Message> {
   readonly #client: ArchiveAccess;
-  readonly #recordingId: number;
+  readonly #source: number | string;
   readonly #options: ConsumeOptions;
   readonly #file: CheckpointFile;
   readonly #saveQueue: SaveQueue;
   /** Returns the checkpoint after the last yielded message. Undefined until iteration starts. */
-  #getCheckpoint: (() => Checkpoint) | undefined;
+  #getCheckpoint: (() => Checkpoint | undefined) | undefined;
   #savePromise: Promise<void> | undefined;
   #isSaveQueued = false;
-  /** Whether the consumer is new, and starts at a date. */
-  #isFromDate = false;
 
   /** @throws AeronError INVALID_ARGUMENT. @internal */
-  constructor(client: ArchiveAccess, recordingId: number, options: ConsumeOptions, saveQueue: SaveQueue) {
-    checkArgument('recordingId', recordingId, Expect.safeInteger);
+  constructor(client: ArchiveAccess, source: number | string, options: ConsumeOptions, saveQueue: SaveQueue) {
+    checkArgument('recordingId', source, Expect.either(Expect.safeInteger, RECORDING_NAME));
     checkOptions('options', options, CONSUME_OPTIONS);
     checkLiveOptions(options);
     this.#client = client;
-    this.#recordingId = recordingId;
+    this.#source = source;
     this.#options = options;
     this.#saveQueue = saveQueue;
     this.#file = new CheckpointFile(client.config.platform, options.checkpoints ?? DEFAULT_DIRECTORY, options.name);
@@ -115,23 +117,24 @@ export class Consumer implements AsyncIterable<Message> {
    * with its results processes each message exactly once. At the next start, the option `loadCheckpoint` must return
    * the stored checkpoint.
    *
-   * @throws AeronError INVALID_ARGUMENT before the loop starts.
+   * @throws AeronError INVALID_ARGUMENT before the loop has found a recording.
    */
   get checkpoint(): Checkpoint {
-    if (this.#getCheckpoint === undefined) {
+    const checkpoint = this.#getCheckpoint?.();
+    if (checkpoint === undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`the consumer has no checkpoint until iteration starts: name=${this.#options.name}`,
+        withFields`the consumer has no checkpoint until iteration starts in a recording: name=${this.#options.name}`,
       );
     }
-    return this.#getCheckpoint();
+    return checkpoint;
   }
 
   /**
    * Starts to read.
    *
    * @throws ConfigurationError if another running consumer uses the same name, or if the name belongs to another
-   * recording; FollowError if the recording does not have the next message, or if its feed continues in a newer one.
+   * feed; FollowError if the archive does not have the next message.
    */
   [Symbol.asyncIterator](): AsyncGenerator<Message, undefined> {
     return pullMessages(this.#client, () => this.#open(), this.#options.signal);
@@ -140,7 +143,7 @@ export class Consumer implements AsyncIterable<Message> {
   async #open(): Promise<MessageSource> {
     const lock = this.#file.lock(this.#client.config.errorHandler);
     try {
-      return this.#follow(await this.#findStartCheckpoint(), lock);
+      return this.#follow(await this.#findStart(), lock);
     } catch (error) {
       lock.close();
       throw error;
@@ -152,54 +155,32 @@ export class Consumer implements AsyncIterable<Message> {
     const action = loadCheckpoint
       ? `make loadCheckpoint return undefined for name=${name}`
       : `delete ${this.#file.path}`;
-    return `To continue, ${action}. The consumer then starts at its "from" option, which defaults to the recording's oldest message.`;
+    return `To continue, ${action}. The consumer then starts at its "from" option, which defaults to the feed's oldest message.`;
   }
 
-  async #findStartCheckpoint(): Promise<Checkpoint> {
+  async #findStart(): Promise<FeedStart> {
     const { name, loadCheckpoint, signal } = this.#options;
-    const recordingId = this.#recordingId;
-    const storedCheckpoint = loadCheckpoint ? await loadCheckpoint() : this.#file.load();
-    if (storedCheckpoint !== undefined && !isCheckpoint(storedCheckpoint)) {
-      throw new ConfigurationError(withFields`invalid consumer checkpoint: name=${name}. ${this.#resetAdvice}`);
+    const advice = this.#resetAdvice;
+    const stored = loadCheckpoint ? await loadCheckpoint() : this.#file.load();
+    if (stored === undefined) {
+      return await startOfFeed(this.#client, this.#source, this.#options, (recording) => this.#startIn(recording));
     }
-    const descriptor = await this.#client.listRecording(recordingId, { signal });
-    if (descriptor === undefined) {
-      const advice = `To continue with another recording, choose another consumer name, or ${this.#resetAdvice.replace('To continue, ', '')}`;
-      throw recordingNotFound(recordingId, storedCheckpoint && advice);
+    if (!isCheckpoint(stored)) {
+      throw new ConfigurationError(withFields`invalid consumer checkpoint: name=${name}. ${advice}`);
     }
-    if (storedCheckpoint === undefined) {
-      return await this.#createInitialCheckpoint(descriptor);
-    }
-    const differences = joinMessages(
-      IDENTITY_FIELDS.filter((key) => storedCheckpoint[key] !== descriptor[key]).map(
-        (key) => withFields`${key}=${descriptor[key]} expected=${storedCheckpoint[key]}`,
-      ),
-    );
-    if (differences.text === '') {
-      return { ...storedCheckpoint, recordingId };
-    }
-    if (storedCheckpoint.recordingId === recordingId) {
-      throw recordingRewritten(withFields`recordingId=${recordingId} ${differences}`, this.#resetAdvice);
-    }
-    const details = withFields`name=${name} recordingId=${recordingId} expected=${storedCheckpoint.recordingId}`;
-    const advice = `Use a separate consumer name for each recording. The name can be reused once the other recording is no longer needed. ${this.#resetAdvice}`;
-    throw new ConfigurationError(
-      withFields`the consumer name belongs to another recording, for which it has a stored checkpoint: ${details}. ${advice}`,
-    );
+    return await resumeFeed(this.#client, this.#source, stored, { name, advice, signal });
   }
 
-  async #createInitialCheckpoint(descriptor: RecordingDescriptor): Promise<Checkpoint> {
+  async #startIn(descriptor: RecordingDescriptor): Promise<RecordingCheckpoint> {
     const { from = 'start', signal } = this.#options;
-    const { recordingId, streamId, initialTermId, startTimestamp } = descriptor;
-    this.#isFromDate = from instanceof Date;
+    const { recordingId } = descriptor;
     let position = descriptor.startPosition;
     if (from !== 'start') {
       position = await (from === 'now'
         ? this.#client.getMaxRecordedPosition(recordingId, { signal })
         : this.#client.getPositionAtTime(recordingId, from, { signal }));
     }
-    const fingerprint = await this.#fingerprintAt(descriptor, position);
-    return checkpointAt({ recordingId, streamId, initialTermId, startTimestamp }, position, fingerprint);
+    return checkpointAt(descriptor, position, await this.#fingerprintAt(descriptor, position));
   }
 
   /** Computes the fingerprint at `end`. Reads from the start of the term, which is the nearest known frame boundary. */
@@ -215,42 +196,26 @@ export class Consumer implements AsyncIterable<Message> {
     return fingerprint;
   }
 
-  #follow(start: Checkpoint, lock: { close(): void }): MessageSource {
+  #follow(start: FeedStart, lock: { close(): void }): MessageSource {
     const client = this.#client;
     const { live, copy = true, times = false } = this.#options;
     const saveIntervalMs = toMilliseconds('saveIntervalMs', this.#options.saveIntervalMs ?? DEFAULT_SAVE_INTERVAL_MS);
-    const { recordingId, startTimestamp } = start;
-    const stream = new MessageStream(start.position, start.fingerprint);
-    const target = {
-      recordingId,
-      startTimestamp,
-      advice: this.#resetAdvice,
-      live,
-      ...replayAddress(client, this.#options),
+    const target = { advice: this.#resetAdvice, live, ...replayAddress(client, this.#options) };
+    const reader = new FeedReader(client, start, { ...this.#options, target, copy, times });
+    const getCheckpoint = (includesLast = false): Checkpoint | undefined => {
+      const earlier = reader.parts.map((part) => part.checkpoint(includesLast));
+      const newest = earlier.pop();
+      return newest && { ...newest, feed: start.feed, ...(earlier.length > 0 && { earlier }) };
     };
-    const reader = new RecordingReader(client, target, stream, {
-      ...this.#options,
-      copy,
-      times,
-      isFromDate: this.#isFromDate,
-    });
-    const feedWatch = watchFeed(client, () => reader.finishedRecording, this.#resetAdvice);
-    const processedFingerprint = new RunningFingerprint(start.fingerprint);
-    let processedPosition = start.position;
-    const getCheckpoint = (): Checkpoint => checkpointAt(start, processedPosition, processedFingerprint);
-    this.#getCheckpoint = () =>
-      reader.isHolding ? getCheckpoint() : checkpointAt(start, stream.position, stream.fingerprint);
+    this.#getCheckpoint = () => getCheckpoint(true);
     let nextSaveNs = Number.NEGATIVE_INFINITY;
     return {
       read: (): Message | undefined => {
-        if (!reader.isHolding) {
-          processedPosition = stream.position;
-          processedFingerprint.copyFrom(stream.fingerprint);
-        }
+        reader.lastPart?.commit();
         return reader.read();
       },
       get isLive() {
-        return stream.isLive;
+        return reader.isLive;
       },
       get fragmentsRead() {
         return reader.fragmentsRead;
@@ -260,11 +225,10 @@ export class Consumer implements AsyncIterable<Message> {
       },
       work: (): boolean => {
         const nowNs = client.config.platform.clock.nanoTime();
-        if (nowNs >= nextSaveNs) {
+        if (nowNs >= nextSaveNs && reader.parts.length > 0) {
           nextSaveNs = nowNs + saveIntervalMs * NS_PER_MS;
           void this.#save(getCheckpoint);
         }
-        feedWatch.next();
         return reader.work();
       },
       close: async (): Promise<void> => {
@@ -282,13 +246,14 @@ export class Consumer implements AsyncIterable<Message> {
    * Saves the checkpoint. The position is read only when the save runs, so one queued save is enough. The first save
    * skips the queue: if a consumer that starts at `now` crashed before its first save, it would miss messages.
    */
-  async #save(getCheckpoint: () => Checkpoint): Promise<void> {
+  async #save(getCheckpoint: () => Checkpoint | undefined): Promise<void> {
     const { loadCheckpoint, onError = this.#client.config.errorHandler } = this.#options;
     if (loadCheckpoint === undefined && !this.#isSaveQueued) {
       this.#isSaveQueued = true;
-      const save = (): Promise<void> => {
+      const save = async (): Promise<void> => {
         this.#isSaveQueued = false;
-        return this.#file.save(getCheckpoint());
+        const checkpoint = getCheckpoint();
+        await (checkpoint && this.#file.save(checkpoint));
       };
       const enqueue = (): Promise<void> => this.#saveQueue.run(save);
       const saved = this.#savePromise === undefined ? save() : this.#savePromise.then(enqueue, enqueue);
@@ -296,12 +261,4 @@ export class Consumer implements AsyncIterable<Message> {
     }
     await this.#savePromise;
   }
-}
-
-function checkpointAt(
-  recording: Omit<Checkpoint, 'position' | 'fingerprint'>,
-  position: number,
-  { sessionId, spans }: Fingerprint,
-): Checkpoint {
-  return { ...recording, position, fingerprint: { sessionId, spans } };
 }

@@ -12,7 +12,7 @@ import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.
 import type { MergeInput } from '../../common/time-merge.ts';
 
 /**
- * The reasons why reading a recording can't continue. Java Aeron has all but the last two.
+ * The reasons why reading a recording can't continue. Java Aeron has all but the last one.
  *
  * @source aeron-archive/PersistentSubscriptionException.Reason
  */
@@ -24,8 +24,6 @@ export const FOLLOW_FAILURES = /* @__PURE__ */ widenStrings({
     'The recording does not contain the next position to read: the recording was truncated or purged, or never contained that position.',
   RECORDING_REWRITTEN:
     'The archive no longer contains the most recently read messages: the archive lost power, the archive was restored or replaced, or the recording was truncated.',
-  FEED_CONTINUED:
-    'A consumer has read all of a stopped recording, and its feed continues in a newer one, as after a restart of the publisher.',
 } as const);
 
 /** The name of a reason why reading a recording can't continue. */

@@ -7,7 +7,7 @@ import type { MessageSource } from './pull-messages.ts';
 import type { RecordingReader } from './recording-reader.ts';
 
 export interface TimedRecording
-  extends Pick<MergeInput, 'descriptor' | 'firstTimeMs' | 'isFromStart' | 'startsBehind'> {
+  extends Pick<MergeInput, 'descriptor' | 'deletedBytes' | 'firstTimeMs' | 'isFromStart' | 'startsBehind'> {
   /** For the parameters, see `fixStart` and `open` of `MergeInput`. */
   readonly createReader: (isStartFixed: boolean, isAhead: () => boolean) => RecordingReader;
 }

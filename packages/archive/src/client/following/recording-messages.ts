@@ -4,13 +4,17 @@ import type { Message } from '@aeron/client';
 import { MAX_POSITION } from '@aeron/codecs/internal';
 import { AeronError, checkArgument, checkOptions, Expect, type OptionKinds, withFields } from '@aeron/core/internal';
 import { isMark } from '../../common/clock-steps.ts';
+import { missingBytesOf } from '../../common/recording-gap.ts';
 import { OFFSET, type Offset, offsetMsOf } from '../../common/recording-names.ts';
 import { decodeTimeEntries, type TimeEntry, UNKNOWN_TIME } from '../../common/time-entries.ts';
 import { checkDistinct, inputsWithDeletedRange, noTimesError, RECORDING_IDS, SPEED } from '../../common/time-merge.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
+import { type FeedRecording, listFeed } from '../control/list-feed.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { FROM_START } from '../control/replay-params.ts';
-import { listRecordings } from '../recording/list-recordings.ts';
+import { checkpointAt } from './checkpoint.ts';
+import { FeedReader } from './feed-reader.ts';
+import { startOfFeed } from './feed-start.ts';
 import { rangeDeleted, recordingNotFound } from './follow-error.ts';
 import { type FollowListener, FROM_LIVE } from './follow-recording.ts';
 import type { LiveChannel } from './live-stream.ts';
@@ -43,7 +47,7 @@ export interface RecordingMessagesOptions extends FollowListener, ReplayAddress 
   /**
    * Where the iteration ends. `now` ends at the current recorded position. A `Date` ends before the first message
    * recorded at that time or later, and at the latest where `now` does. `stopped` ends when the recording has stopped
-   * and everything was read. `never` keeps waiting even then, because the recording may be extended. The default is
+   * and everything was read. `never` continues with the feed's next recordings, and waits for them. The default is
    * `now`, or `never` if the `live` option is set or `from` is `'now'`. An offset is a date, as in `from`.
    */
   readonly end?: number | 'now' | 'stopped' | 'never' | Date | Offset | undefined;
@@ -103,25 +107,35 @@ export function checkReplayArguments(recordings: ReplayedRecordings, options: Re
   if (from === 'now' && isTime(end)) {
     throw new AeronError('INVALID_ARGUMENT', "from: 'now' cannot be combined with a Date as end. Use a signal to stop");
   }
-  if (needsTimes(recordings, options) && times === false) {
+  const isFeed = followsFeed(recordings, options);
+  if ((isFeed ? speed !== undefined : needsTimes(recordings, options)) && times === false) {
     throw new AeronError(
       'INVALID_ARGUMENT',
       'times: false cannot be combined with a list, a name, a speed or a time as end',
     );
   }
-  if (live !== undefined && (typeof recordings !== 'number' || speed !== undefined)) {
-    throw new AeronError('INVALID_ARGUMENT', 'live cannot be combined with a list of recordings, a name or a speed');
+  if (live !== undefined && ((typeof recordings !== 'number' && !isFeed) || speed !== undefined)) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      'live cannot be combined with a list of recordings, a name with an end, or a speed',
+    );
   }
 }
 
 /** A position belongs to one recording, and an idle recording that is followed would hold up the others. */
-export function checkListRange(recordings: ReplayedRecordings, { from, end }: RecordingMessagesOptions): void {
-  if (typeof recordings !== 'number') {
+export function checkListRange(recordings: ReplayedRecordings, options: RecordingMessagesOptions): void {
+  const { from, end } = options;
+  if (typeof recordings !== 'number' && (typeof from === 'number' || !followsFeed(recordings, options))) {
     const what = typeof recordings === 'string' ? 'a named recording' : 'a list of recordings';
     checkDistinct(typeof recordings === 'string' ? [] : recordings);
     checkArgument(`from of ${what}`, from ?? 'start', Expect.either(Expect.oneOf('start'), Expect.date, OFFSET));
     checkArgument(`end of ${what}`, end ?? 'now', Expect.either(Expect.oneOf('now'), Expect.date, OFFSET));
   }
+}
+
+function followsFeed(recordings: ReplayedRecordings, { from, end, live }: RecordingMessagesOptions): boolean {
+  const isEndless = end === undefined ? live !== undefined || from === 'now' : end === 'never';
+  return isEndless && typeof recordings !== 'object';
 }
 
 const isTime = (value: unknown): boolean => value instanceof Date || offsetMsOf(value) !== undefined;
@@ -148,7 +162,24 @@ export function recordingMessages(
   given: RecordingMessagesOptions,
   { failsAtReplayLimit = false } = {},
 ): AsyncGenerator<Message, undefined> {
-  return pullMessages(client, () => openSource(client, selection, given, failsAtReplayLimit), given.signal);
+  const open = followsFeed(selection, given) ? openFeed : openSource;
+  return pullMessages(client, () => open(client, selection, given, failsAtReplayLimit), given.signal);
+}
+
+async function openFeed(
+  client: ArchiveAccess,
+  selection: ReplayedRecordings,
+  given: RecordingMessagesOptions,
+  failsAtReplayLimit: boolean,
+): Promise<MessageSource> {
+  const listed = offsetMsOf(given.from) === undefined ? [] : await describe(client, selection, given);
+  const { options } = selectReplay(0, given, listed);
+  const { live, speed, copy = true, times = live === undefined } = options;
+  const start = await startOfFeed(client, selection as number | string, options, async (recording) =>
+    checkpointAt(recording, await startPosition(client, recording.recordingId, options)),
+  );
+  const target = { ...replayAddress(client, options), live, failsAtReplayLimit };
+  return new FeedReader(client, start, { ...options, target, copy: copy || speed !== undefined, times });
 }
 
 async function openSource(
@@ -157,10 +188,12 @@ async function openSource(
   given: RecordingMessagesOptions,
   failsAtReplayLimit: boolean,
 ): Promise<MessageSource> {
-  const { ids: recordings, options } = selectReplay(selection, given, await describe(client, selection, given));
+  const listed = await describe(client, selection, given);
+  const { ids: recordings, options, deletedBytes } = selectReplay(selection, given, listed);
   const { from, speed, signal, copy = true } = options;
   const address = replayAddress(client, options);
-  const isFromDate = from instanceof Date;
+  const gapOf = (recordingId: number) => (recording: RecordingDescriptor | undefined) =>
+    (deletedBytes.get(recordingId) ?? 0) + (recording ? missingBytesOf(recording, from instanceof Date) : 0);
   if (typeof recordings === 'number' && !needsTimes(recordings, options)) {
     // Ignore the live stream if there is an end position, because only a replay can stop at a position.
     const live = typeof options.end === 'number' || options.end === 'now' ? undefined : options.live;
@@ -168,7 +201,7 @@ async function openSource(
     const end = await endPosition(client, recordings, options);
     const target = { recordingId: recordings, ...address, live, end, failsAtReplayLimit };
     const times = options.times ?? live === undefined;
-    return new RecordingReader(client, target, stream, { ...options, copy, times, isFromDate });
+    return new RecordingReader(client, target, stream, { ...options, copy, times, gapOf: gapOf(recordings) });
   }
   const recordingIds = [recordings].flat();
   const prepare = async (recordingId: number): Promise<TimedRecording> => {
@@ -187,6 +220,7 @@ async function openSource(
     const target = { recordingId, ...address, end, isMerged, failsAtReplayLimit: failsAtReplayLimit && !isMerged };
     return {
       descriptor,
+      deletedBytes: deletedBytes.get(recordingId) ?? 0,
       isFromStart,
       startsBehind: isMark(
         isFromStart ? first : await firstTimeEntry(client, recordingId, FROM_START, signal),
@@ -199,7 +233,7 @@ async function openSource(
           ...options,
           copy: true,
           times: true,
-          isFromDate,
+          gapOf: gapOf(recordingId),
         });
       },
     };
@@ -221,14 +255,14 @@ async function describe(
   client: ArchiveAccess,
   recordings: ReplayedRecordings,
   { from, end, signal }: RecordingMessagesOptions,
-): Promise<RecordingDescriptor[]> {
+): Promise<FeedRecording[]> {
   if (typeof recordings === 'string') {
-    return await Array.fromAsync(listRecordings(client, { name: recordings, signal }));
+    return await Array.fromAsync(listFeed(client, recordings, 0, { signal }));
   }
   const [oldestId] = [recordings].flat().sort((a, b) => a - b);
   const hasOffset = (offsetMsOf(from) ?? offsetMsOf(end)) !== undefined;
   const oldest = hasOffset && oldestId !== undefined ? await client.listRecording(oldestId, { signal }) : undefined;
-  return oldest === undefined ? [] : [oldest];
+  return oldest === undefined ? [] : [{ ...oldest, isDeleted: false }];
 }
 
 /** The first time entry after a position. @throws AeronError ARCHIVE if the archive has no times. */

@@ -3,7 +3,6 @@
 import type { Message } from '@aeron/client';
 import type { RecordingOrigin } from '@aeron/client/internal';
 import type { Task } from '@aeron/core/internal';
-import { missingBytesOf } from '../../common/recording-gap.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { type FollowClient, type FollowListener, FROM_LIVE, RecordingFollower } from './follow-recording.ts';
 import type { FollowOptions } from './followed-recording.ts';
@@ -18,8 +17,8 @@ const VIEW_MODE = { ...COPY_MODE, copy: false };
 export interface ReaderOptions extends FollowListener {
   readonly copy: boolean;
   readonly times: boolean;
-  /** Whether the start position was found by date. */
-  readonly isFromDate: boolean;
+  /** Returns the `skippedBytes` of the first message, given the recording if reading began at its start. */
+  readonly gapOf?: (recording: RecordingDescriptor | undefined) => number;
 }
 
 export class RecordingReader implements MessageSource {
@@ -30,7 +29,7 @@ export class RecordingReader implements MessageSource {
   readonly #times: TimeReader | undefined;
   readonly #untimedOrigin: RecordingOrigin;
   readonly #isCopy: boolean;
-  readonly #isFromDate: boolean;
+  readonly #gapOf: ReaderOptions['gapOf'];
   readonly #endPosition: number;
   /** The position from which the first message is read; negative for the start, and undefined after that message. */
   #firstPosition: number | undefined;
@@ -44,7 +43,7 @@ export class RecordingReader implements MessageSource {
     this.#task = this.#follower.run();
     this.#untimedOrigin = { recordingId, timeMs: undefined };
     this.#isCopy = options.copy;
-    this.#isFromDate = options.isFromDate;
+    this.#gapOf = options.gapOf;
     this.#endPosition = typeof end === 'number' ? end : Number.POSITIVE_INFINITY;
     this.#firstPosition = stream.position;
     const prefetchLimit = (): number => {
@@ -125,8 +124,7 @@ export class RecordingReader implements MessageSource {
 
   #markGap(message: Message, position: number): void {
     const { descriptor } = this.#follower;
-    if (descriptor !== undefined && position !== FROM_LIVE && position <= descriptor.startPosition) {
-      message.markSkipped(missingBytesOf(descriptor, this.#isFromDate));
-    }
+    const isFromStart = position !== FROM_LIVE && position <= (descriptor?.startPosition ?? -1);
+    message.markSkipped(this.#gapOf?.(isFromStart ? descriptor : undefined) ?? 0);
   }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Turns the name and the offsets of a replay into ids and dates. */
 import { withFields } from '@aeron/core/internal';
+import { deletedBytesBefore, deletedBytesOf, type ListedRecording } from '../../common/recording-gap.ts';
 import { type Offset, resolveOffset } from '../../common/recording-names.ts';
-import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { FollowError } from './follow-error.ts';
 
 /** A recording id, a list of them, or the name of all recordings that have it. */
@@ -18,23 +18,42 @@ export type WithoutOffsets<Options extends Range> = Omit<Options, 'from' | 'end'
   readonly end?: Exclude<Options['end'], Offset> | Date;
 };
 
+interface Selection<Options extends Range> {
+  readonly ids: number | readonly number[];
+  readonly options: WithoutOffsets<Options>;
+  /** By recording id: the bytes of the deleted recordings before it. */
+  readonly deletedBytes: ReadonlyMap<number, number>;
+}
+
 /**
- * @param found the descriptors of the recordings. They are needed only for a name or an offset.
- * @throws FollowError RECORDING_NOT_FOUND if no recording has the name.
+ * @param listed the recordings of a name, also the deleted ones. For an offset, the oldest recording is enough.
+ * @throws FollowError if no recording has the name, or if all of a range of dates was deleted.
  */
 export function selectReplay<Options extends Range>(
   recordings: ReplayedRecordings,
-  options: Options,
-  found: readonly Pick<RecordingDescriptor, 'recordingId' | 'startTimestamp'>[],
-): { readonly ids: number | readonly number[]; readonly options: WithoutOffsets<Options> } {
+  given: Options,
+  listed: readonly ListedRecording[],
+): Selection<Options> {
+  const found = listed.filter(({ isDeleted }) => !isDeleted);
+  const from = resolveOffset<Options['from']>(given.from, found);
+  const end = resolveOffset<Options['end']>(given.end, found);
+  const options = { ...given, from, end };
+  if (typeof recordings !== 'string') {
+    return { ids: recordings, options, deletedBytes: new Map() };
+  }
   const [first] = found;
-  if (typeof recordings === 'string' && first === undefined) {
+  if (first === undefined) {
     throw new FollowError('RECORDING_NOT_FOUND', withFields`no recording has this name: name=${recordings}`);
   }
+  const [fromMs, endMs = Infinity] = [from, end].map((each) => (each instanceof Date ? each.getTime() : undefined));
+  const inRange = listed.filter(
+    (each) => each.startTimestamp < endMs && (each.stopPosition < 0 || each.stopTimestamp >= (fromMs ?? Infinity)),
+  );
+  if (inRange.every(({ isDeleted }) => isDeleted) && inRange.some((each) => deletedBytesOf(each) > 0)) {
+    const text = withFields`retention or a purge has deleted the recordings in this range of dates: name=${recordings}`;
+    throw new FollowError('INVALID_START_POSITION', text);
+  }
   // A single recording needs no times, which a Java archive does not have.
-  const foundIds =
-    found.length === 1 && first !== undefined ? first.recordingId : found.map((each) => each.recordingId);
-  const from = resolveOffset<Options['from']>(options.from, found);
-  const end = resolveOffset<Options['end']>(options.end, found);
-  return { ids: typeof recordings === 'string' ? foundIds : recordings, options: { ...options, from, end } };
+  const ids = found.length === 1 ? first.recordingId : found.map(({ recordingId }) => recordingId);
+  return { ids, options, deletedBytes: deletedBytesBefore(listed, fromMs) };
 }

@@ -3,8 +3,8 @@
 import { type Task, until } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { isMark } from '../../common/clock-steps.ts';
+import type { TimedOrigin } from '../../common/pace.ts';
 import { decodeTimeEntries, type TimeEntry, UNKNOWN_TIME } from '../../common/time-entries.ts';
-import type { TimedOrigin } from '../../common/time-merge.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { awaitExtension } from '../control/await-extension.ts';
 import { awaitDone } from '../replay/open-replay.ts';

@@ -4,6 +4,7 @@
 import { Expect, type OptionKinds, WAIT_OPTIONS } from '@aeron/core/internal';
 import { RECORDING_NAME } from '../../common/recording-names.ts';
 import type { ArchiveAccess, RecordingFilter } from '../control/archive-access.ts';
+import { listFeed } from '../control/list-feed.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 
 const RECORDINGS_PER_PAGE = 100;
@@ -22,19 +23,26 @@ export async function* listRecordings(
   client: ArchiveAccess,
   { fromRecordingId = 0, streamId, name, channel = '', sessionId, ...options }: RecordingFilter,
 ): AsyncGenerator<RecordingDescriptor, undefined> {
+  const matches = (recording: RecordingDescriptor): boolean =>
+    recording.sessionId === (sessionId ?? recording.sessionId) &&
+    recording.streamId === (streamId ?? recording.streamId) &&
+    recording.originalChannel.includes(channel);
+  if (name !== undefined) {
+    for await (const { isDeleted, ...recording } of listFeed(client, name, fromRecordingId, options)) {
+      if (!isDeleted && matches(recording)) {
+        yield recording;
+      }
+    }
+    return undefined;
+  }
   let nextId = fromRecordingId;
   for (;;) {
     const page =
       streamId === undefined
         ? await client.listRecordings(nextId, RECORDINGS_PER_PAGE, options)
-        : await client.listRecordingsForUri(nextId, RECORDINGS_PER_PAGE, name ?? channel, streamId, options);
+        : await client.listRecordingsForUri(nextId, RECORDINGS_PER_PAGE, channel, streamId, options);
     for (const recording of page) {
-      const matchesSessionId = sessionId === undefined || recording.sessionId === sessionId;
-      if (
-        matchesSessionId &&
-        recording.name === (name ?? recording.name) &&
-        recording.originalChannel.includes(channel)
-      ) {
+      if (matches(recording)) {
         yield recording;
       }
       nextId = recording.recordingId + 1;

@@ -4,6 +4,7 @@
  * request type without a row here is a compile error. See docs/internals/archive.md#permissions.
  */
 
+import { queriedFeedOf, streamIdOfFeed } from '../../common/feed-channel.ts';
 import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { withFields } from '@aeron/core/internal';
@@ -179,7 +180,9 @@ export function checkPermissions(
 /** Returns one authorisation subject per recording in the request, or a single subject if there is none. */
 export function authorisationSubjectsOf(message: TargetFields, catalog: Catalog): AuthorisationSubject[] {
   const channel = message.channel ?? message.replayChannel ?? message.srcControlChannel;
-  const streamId = message.applyStreamId === false ? undefined : message.streamId;
+  const feed = queriedFeedOf(message.channel);
+  const givenStreamId = message.applyStreamId === false ? undefined : message.streamId;
+  const streamId = feed === undefined ? givenStreamId : streamIdOfFeed(feed);
   const recordings = referencedRecordingIds(message).flatMap((id) => catalog.find(Number(id)) ?? []);
   return recordings.length === 0 ? [{ streamId, channel }] : recordings.map((each) => subjectOf(each, channel));
 }

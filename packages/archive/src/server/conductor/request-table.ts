@@ -20,6 +20,7 @@ import {
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
 import { type Task, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { queriedFeedOf } from '../../common/feed-channel.ts';
 import { encodeTimeEntries } from '../../common/time-entries.ts';
 import { clusterRetentionProblem } from '../../config/recording-settings.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
@@ -116,7 +117,9 @@ export const REQUESTS = {
   ),
   ListRecordingsForUriRequest: withDeferredResponse((message, { listings }, request) => {
     const { fromRecordingId, recordCount, streamId, channel } = message;
-    listings.listRecordings(request, fromRecordingId, recordCount, { streamId, channelFragment: channel });
+    const feed = queriedFeedOf(channel);
+    const filter = feed === undefined ? { streamId, channelFragment: channel } : { feed, includesDeleted: true };
+    listings.listRecordings(request, fromRecordingId, recordCount, filter);
   }),
   ListRecordingRequest: withDeferredResponse(({ recordingId }, { listings }, request) =>
     listings.listRecording(request, recordingId),

@@ -306,7 +306,7 @@ export class Segments {
     try {
       if (catalog.needsCompaction) {
         yield* sessions.acquireSyncPermit();
-        catalog.compact();
+        catalog.compact(true);
       }
     } catch (error) {
       this.#dependencies.onError(toError(error));

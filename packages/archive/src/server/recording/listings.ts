@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lists recordings and recording subscriptions for clients. A client gets one list at a time. */
-import { RecordingDescriptorFlyweight, RecordingSubscriptionDescriptorFlyweight } from '@aeron/codecs/internal-archive';
+import {
+  RecordingDescriptorFlyweight,
+  RecordingState,
+  RecordingSubscriptionDescriptorFlyweight,
+} from '@aeron/codecs/internal-archive';
 import type { AtomicBuffer } from '@aeron/core';
-import type { CatalogFilter } from '../../storage/catalog-file.ts';
+import { DELETED_SUFFIX } from '../../common/feed-channel.ts';
+import type { CatalogFilter } from '../../storage/catalog-index.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
@@ -40,6 +45,10 @@ export class Listings {
       return recording ? recordingItem(request, recording) : undefined;
     };
     const onEnd = (): void => {
+      if (filter.feed !== undefined) {
+        request.ok(1); // tells the client that this archive knows the query
+        return;
+      }
       const last = catalog.findLast({ fromRecordingId, isVisible });
       request.session.responses.recordingUnknown(
         request.correlationId,
@@ -101,9 +110,10 @@ export class Listings {
 }
 
 function recordingItem({ correlationId }: ControlRequest, recording: RecordingDescriptor): EncodeItem {
+  const sourceIdentity = recording.sourceIdentity + (recording.state === RecordingState.VALID ? '' : DELETED_SUFFIX);
+  const fields = { ...recording, sourceIdentity, correlationId };
   return (target, controlSessionId) =>
-    recordingDescriptor.wrapAndApplyHeader(target, 0).set({ ...recording, controlSessionId, correlationId })
-      .encodedLength;
+    recordingDescriptor.wrapAndApplyHeader(target, 0).set({ ...fields, controlSessionId }).encodedLength;
 }
 
 function subscriptionItem(
