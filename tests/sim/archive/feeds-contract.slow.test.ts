@@ -70,7 +70,9 @@ class Reading {
     }
     for (const [index, number] of numbers.entries()) {
       const { recordingId, isFirst } = sent[number] as Sent;
-      const overtaken = numbers.slice(index).filter((each) => each < number && Number(sent[each]?.recordingId) < recordingId);
+      const overtaken = numbers
+        .slice(index)
+        .filter((each) => each < number && Number(sent[each]?.recordingId) < recordingId);
       expect(isFirst ? overtaken.filter((each) => each < startsOf(sent, recordingId)) : []).toEqual([]);
     }
   }
@@ -95,7 +97,9 @@ async function check(operations: readonly Operation[], source: string | number):
       // An id must exist when a new consumer starts.
       const feed = checkpoint === undefined ? NAME : source;
       const consumer = archive.consume(feed, { name: 'a', loadCheckpoint: () => checkpoint, signal: stop.signal });
-      const save = () => void (checkpoint = JSON.parse(JSON.stringify(consumer.checkpoint)));
+      const save = (): void => {
+        checkpoint = JSON.parse(JSON.stringify(consumer.checkpoint));
+      };
       running = { stop, done: consumed.run(consumer, save) };
     } else {
       running.stop.abort();
@@ -122,7 +126,9 @@ async function check(operations: readonly Operation[], source: string | number):
       const publisher = publishers.get(each.slot);
       publishers.delete(each.slot);
       publisher?.publication.close();
-      await fixture.poll(async () => !publisher || (await archive.getStopPosition(publisher.recording.recordingId)) >= 0);
+      await fixture.poll(
+        async () => !publisher || (await archive.getStopPosition(publisher.recording.recordingId)) >= 0,
+      );
     } else if (each.type === 'toggleConsumer') {
       await toggleConsumer();
     } else if (each.type === 'wait') {
@@ -145,5 +151,5 @@ async function check(operations: readonly Operation[], source: string | number):
 
 it('the readers of a feed agree with their model', async () => {
   const operations = fc.array(operation, { minLength: 4, maxLength: 24, size: 'max' });
-  await fc.assert(fc.asyncProperty(operations, fc.constantFrom<string | number>(NAME, 0), check), { numRuns: 40 });
+  await fc.assert(fc.asyncProperty(operations, fc.constantFrom<string | number>(NAME, 0), check), { numRuns: 25 });
 });

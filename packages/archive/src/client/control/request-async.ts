@@ -34,7 +34,10 @@ export function requestAsync<Name extends ArchiveRequestName>(
     signal?.throwIfAborted();
     const timeoutNs = timeoutMs === undefined ? undefined : toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
     const handleAbort = (): void => {
-      session.abandon(request);
+      // The archive rejects the next listing until it has finished this one.
+      if (!name.startsWith('ListRecording')) {
+        session.abandon(request);
+      }
       reject(signal?.reason);
     };
     const onDone = (completedRequest: ArchiveRequest<unknown>): void => {

@@ -6,7 +6,8 @@ import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture
 import { ArchiveClient } from '../archive-client.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
-const textOf = (each: Omit<Message, 'image'>): string => each.text() + (each.skippedBytes > 0 ? `+${each.skippedBytes}` : '');
+const textOf = (each: Omit<Message, 'image'>): string =>
+  each.text() + (each.skippedBytes > 0 ? `+${each.skippedBytes}` : '');
 
 async function open() {
   const fixture = await ArchiveFixture.open();
@@ -14,7 +15,9 @@ async function open() {
   const errorHandler = (error: Error) => void codes.push((error as { code?: string }).code);
   const archive = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect(), errorHandler }));
   const record = async (text: string, name = 'orders', streamId = 1): Promise<void> => {
-    const { publication, recording } = await fixture.settle(archive.addRecordedPublication(CHANNEL, streamId, { name }));
+    const { publication, recording } = await fixture.settle(
+      archive.addRecordedPublication(CHANNEL, streamId, { name }),
+    );
     publication.offer(text);
     publication.close();
     await fixture.poll(async () => (await archive.getStopPosition(recording.recordingId)) > 0);

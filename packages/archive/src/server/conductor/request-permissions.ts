@@ -4,10 +4,10 @@
  * request type without a row here is a compile error. See docs/internals/archive.md#permissions.
  */
 
-import { queriedFeedOf, streamIdOfFeed } from '../../common/feed-channel.ts';
 import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { withFields } from '@aeron/core/internal';
+import { queriedFeedOf, streamIdOfFeed } from '../../common/feed-channel.ts';
 import type { Catalog } from '../../storage/catalog.ts';
 import { type Permissions, subjectOf, toOwnedResource } from '../rules/permissions.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
