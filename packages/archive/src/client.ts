@@ -46,6 +46,7 @@ export type {
   RecordedPublicationOptions,
 } from './client/recording/recorded-publication.ts';
 export type { AutoRecoverOptions, PositionWaitOptions } from './client/recording/recorded-publications.ts';
+export type { StartRecordingOptions } from './client/recording/recording-requests.ts';
 export type { RecoveringPublication } from './client/recording/recovering-publication.ts';
 export type { RecordOptions, SourceLocationName, StartedRecording } from './client/recording/start-recording.ts';
 export type {

@@ -283,10 +283,10 @@ export const TABLE = {
     title: '`startRecording`',
     holds: [],
     peers: {
-      archive: archive({ [OUTAGES]: gets(...UNRECORDED), fillsDisk: known('feeds', ...UNRECORDED, 'STORAGE_SPACE') }),
-      publisher: program({ [LATE]: known('feeds'), isSuspended: known('feeds', ...UNRECORDED) }),
+      archive: archive({ [OUTAGES]: gets(...UNRECORDED), fillsDisk: gets(...UNRECORDED, 'STORAGE_SPACE') }),
+      publisher: program({ [LATE]: gets('NO_PUBLISHER'), isSuspended: known('feeds', ...UNRECORDED) }),
       'its driver': driver([], { moves: known('feeds') }),
-      itself: itself([], { 'restarts isKilled livesBriefly overlaps moves': known('feeds') }),
+      itself: itself(),
     },
   },
   endlessReplay: { title: "replay with `end: 'never'`", holds: [], peers: feedReader(itself()) },

@@ -73,9 +73,13 @@ import {
 } from './recording/recorded-publications.ts';
 import { RecordedWaits } from './recording/recorded-waits.ts';
 import { RecordingPos } from './recording/recording-pos.ts';
-import { RecordingRequests, START_REQUESTS, STOP_REQUESTS } from './recording/recording-requests.ts';
+import {
+  RecordingRequests,
+  START_REQUESTS,
+  STOP_REQUESTS,
+  type StartRecordingOptions,
+} from './recording/recording-requests.ts';
 import type { RecoveringPublication } from './recording/recovering-publication.ts';
-import type { RecordOptions, SourceLocationName } from './recording/start-recording.ts';
 import {
   checkChannelAndStreamId,
   RECORD_OPTIONS,
@@ -269,25 +273,23 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Makes the archive record a channel and stream until `stopRecording`, even after this client has closed. After a
-   * restart of the archive, the stream continues in a new recording, and the error handler gets NOT_RECORDED for the
-   * gap. A Java archive needs this client to be open for that.
+   * Makes the archive record a channel and stream until `stopRecording`, even after this client has closed. Calling it
+   * again is no error. After a restart of the archive or a full disk, the stream continues in a new recording, and the
+   * error handler is told of the gap. A Java archive needs this client to be open for that.
    *
-   * @param options `sourceLocation` is LOCAL for a publisher that uses the media driver of the archive, and REMOTE for
-   * any other one. By default the publisher is assumed to use the media driver of this client.
+   * @param options without `timeoutMs`, the call waits for a publisher for as long as that takes, and the error handler
+   * gets NO_PUBLISHER after 10 s. A timeout or an abort withdraws the request, unless it existed before the call.
    * @returns the recording, as soon as there is a publisher. It contains everything that is published after that.
-   * @throws AeronError TIMEOUT if no publisher appears in time. Add the publication first, or use
-   * `addRecordedPublication`.
+   * @throws ArchiveError MAX_RECORDINGS or STORAGE_SPACE for a new request; AeronError TIMEOUT.
    */
   async startRecording(
     channel: string,
     streamId: number,
-    options: RecordOptions & { readonly sourceLocation?: SourceLocationName } = {},
+    options: StartRecordingOptions = {},
   ): Promise<StartedRecording> {
     checkChannelAndStreamId(channel, streamId);
-    checkOptions('options', options, { ...RECORD_OPTIONS, sourceLocation: SOURCE_LOCATION });
-    const { sourceLocation, ...recordOptions } = options;
-    return await this.#recordingRequests.start({ channel, streamId, sourceLocation }, recordOptions);
+    checkOptions('options', options, { ...RECORD_OPTIONS, sourceLocation: SOURCE_LOCATION, name: RECORDING_NAME });
+    return await this.#recordingRequests.start(withName(channel, options.name), streamId, options);
   }
 
   /**
@@ -312,7 +314,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   addRecordedPublication(
     channel: string,
     streamId: number,
-    options: RecordedPublicationOptions & UnwaitedRecordingOptions & { readonly autoRecover?: false },
+    options: RecordedPublicationOptions &
+      UnwaitedRecordingOptions & { readonly autoRecover?: false; readonly extendLatest?: false },
   ): Promise<UnwaitedPublication>;
   /** Adds a publication that continues its recording after a restart of the archive, without losing messages. */
   addRecordedPublication(
@@ -596,11 +599,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     session.listener = {
       onStorageSpace: (space) => this.emit('storageSpace', space),
       onRecordingSignal: (signal) => {
-        this.#recordingRequests.onSignal(signal);
         this.#replications.onSignal(signal);
         this.emit('recordingSignal', signal);
       },
-      onError: (error) => this.#recordingRequests.onError(error) || this.#reportRequestError(error),
+      onError: (error) => this.#reportRequestError(error),
       onDisconnected: () => {
         if (!this.emit('disconnected')) {
           this.#reportDisconnected(session);

@@ -15,6 +15,9 @@ export const FEED_QUERY_PREFIX = 'aeron-feed:';
 /** Such a listing appends this to the source identity of a deleted recording. No owner's name contains a space. */
 export const DELETED_SUFFIX = ' deleted';
 
+/** A channel parameter of a `KeepRecordingRequest`. It says where the publisher is: LOCAL, REMOTE or ANY. */
+export const SOURCE_PARAMETER = 'source';
+
 /** The parameters that identify a feed. All other parameters are only tuning. */
 const FEED_PARAMETERS = [/[?|]endpoint=([^|]*)/, /[?|]control=([^|]*)/, /[?|]alias=([^|]*)/];
 

@@ -58,13 +58,13 @@ export const controlSettings = settingsTable(
     }),
     peerMaxSessions: integer({
       property: 'aeron.archive.peer.max.sessions',
-      default: 256,
+      default: 2048,
       min: 1,
       doc: 'Maximum number of client connections (control sessions) per client key or address.',
     }),
     allPeersMaxSessions: integer({
       property: 'aeron.archive.all.peers.max.sessions',
-      default: 1024,
+      default: 4096,
       min: 1,
       doc: 'Maximum total number of client connections (control sessions). Local clients, and cluster members that authenticate with a key, can still connect above this limit.',
     }),

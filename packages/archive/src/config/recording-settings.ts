@@ -70,13 +70,13 @@ export const recordingSettings = settingsTable(
     }),
     maxConcurrentRecordings: integer({
       property: 'aeron.archive.max.concurrent.recordings',
-      default: 20,
+      default: 2048,
       min: 0,
       doc: 'Maximum number of concurrent recordings.',
     }),
     maxConcurrentReplays: integer({
       property: 'aeron.archive.max.concurrent.replays',
-      default: 20,
+      default: 2048,
       min: 0,
       doc: 'Maximum number of concurrent replays.',
     }),

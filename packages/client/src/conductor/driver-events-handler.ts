@@ -9,6 +9,7 @@ import {
   type EventName,
   eventById,
   eventFlyweights,
+  NOT_RECORDED_REJECTION,
   publicationErrorFrame,
 } from '@aeron/codecs/internal';
 import { AeronError, isAeronError } from '@aeron/core';
@@ -144,6 +145,12 @@ export class DriverEventsHandler implements EventHandlers {
     const frame = publicationErrorFrame(event);
     for (const publication of resources.publications()) {
       if (publication.originalRegistrationId === frame.registrationId) {
+        if (frame.errorMessage.startsWith(NOT_RECORDED_REJECTION) && publication.rejection === undefined) {
+          const details = withFields`channel=${publication.channel} streamId=${publication.streamId}`;
+          const reason = frame.errorMessage.slice(NOT_RECORDED_REJECTION.length);
+          const text = withFields`an archive has rejected the publication, so its messages are not recorded: ${details}: ${reason}`;
+          callbacks.reportError(new AeronError('NOT_RECORDED', text));
+        }
         publication.rejection = frame.errorMessage;
         callbacks.onPublicationError(frame);
       }

@@ -14,6 +14,7 @@ export function* awaitExtension<Descriptor>(
   step: string,
   session: ArchiveSession,
   request: ArchiveRequest<Descriptor>,
+  { keepsObserver = false } = {},
 ): Task<boolean> {
   try {
     const next = session.request('ArchiveIdRequest', {});
@@ -23,6 +24,8 @@ export function* awaitExtension<Descriptor>(
     }
     return request.isDone;
   } finally {
-    session.abandon(request);
+    if (!(keepsObserver && request.isDone)) {
+      session.abandon(request);
+    }
   }
 }

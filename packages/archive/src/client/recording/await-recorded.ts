@@ -1,16 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Waits until a position is recorded, or is durable (would survive a power failure), by querying the archive.
- * Concurrent waits on one recording share their requests. See docs/internals/archive.md#syncs.
+ * Waits until a position is recorded, or is durable (would survive a power failure). Concurrent waits on one
+ * recording share their requests, or its position counter. See docs/internals/archive.md#syncs.
  */
 
 import { delay, type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { NULL_VALUE } from '@aeron/client/low-level';
-import { AeronError, Backoff, type MessageText, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
+import {
+  AeronError,
+  Backoff,
+  counterWaitQueue,
+  type MessageText,
+  NS_PER_MS,
+  NULL_COUNTER_ID,
+  Queue,
+  toMilliseconds,
+  type Watch,
+  withFields,
+} from '@aeron/core/internal';
 import { type PositionReport, TRUNCATED_MESSAGE } from '../../common/position-report.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
+import { RecordingPos } from './recording-pos.ts';
 
 /** An archive responds to `AwaitPositionRequest` within about a second, even if the position has not been reached. */
 const MAX_LONG_POLL_MS = 1200;
@@ -28,7 +40,7 @@ interface Waiter extends PendingCall {
   readonly options: ArchiveWaitOptions;
   /** The `truncationCount` in the first response to this wait. If it changes, the recording was truncated. */
   truncationCount: number | undefined;
-  resolve(ack: PositionAck): void;
+  resolve(ack: number | PositionAck): void;
 }
 
 /** For each session, whether its archive supports `AwaitPositionRequest`. */
@@ -49,8 +61,8 @@ export function positionTimeoutError(
   return new AeronError('TIMEOUT', withFields`the position was not ${durability} in time: ${details}`);
 }
 
-/** Waits for positions by querying the archive. Each instance serves one recording, session and `DurabilityLevel`. */
-export class QueriedPositionWaits {
+/** The waits of one recording, session and `DurabilityLevel`. Without a counter to watch, they query the archive. */
+export class PositionWaits {
   readonly #client: ArchiveAccess;
   readonly #recordingId: number;
   readonly #durability: DurabilityLevel;
@@ -62,6 +74,9 @@ export class QueriedPositionWaits {
   readonly #idleAbortController = new AbortController();
   #session: ArchiveSession | undefined;
   readonly #backoffMs = new Backoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
+  #counter: { readonly id: number; readonly watch: Watch } | undefined;
+  /** The waits for the counter, by position. Failed ones stay until they are reached, or outnumber the others. */
+  readonly #sortedWaiters = new Queue<Waiter>();
 
   /** If `session` is undefined, uses the next session that opens. Do not reuse this object after `onIdle` is called. */
   constructor(
@@ -79,16 +94,32 @@ export class QueriedPositionWaits {
     const { clock, scheduler } = client.config.platform;
     const timeoutError = ({ position, options }: Waiter) =>
       positionTimeoutError(durability, recordingId, position, options);
-    this.#waiters = new PendingCalls({ clock, scheduler, timeoutError, onRemoved: () => this.#cancelIfIdle() });
+    this.#waiters = new PendingCalls({ clock, scheduler, timeoutError, onRemoved: () => this.#onRemoved() });
+    if (durability === 'recorded' && session?.aeron.isClosed === false && !client.isClosed && session.sharesDriver) {
+      const { waitSchedule, countersReader } = session.aeron;
+      const id = RecordingPos.findCounterIdByRecording(countersReader, recordingId, session.archiveId);
+      if (id !== NULL_COUNTER_ID) {
+        const queue = counterWaitQueue(waitSchedule.file, countersReader, id);
+        this.#counter = { id, watch: waitSchedule.anyEventSource.watch(queue, 'on-demand') };
+      }
+    }
   }
 
-  /** Waits until the archive acknowledges a position. `options.signal` must not already be aborted. */
-  wait(position: number, options: ArchiveWaitOptions): Promise<PositionAck> {
+  get isWatching(): boolean {
+    return this.#counter !== undefined;
+  }
+
+  get isAwaited(): boolean {
+    return this.#waiters.size > 0;
+  }
+
+  /** `options.signal` must not be aborted. @returns the counter's value, or the archive's response. */
+  wait(position: number, options: ArchiveWaitOptions): Promise<number | PositionAck> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options;
-      const deadlineNs =
-        this.#client.config.platform.clock.nanoTime() + toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
-      this.#waiters.add({
+      const { clock } = this.#client.config.platform;
+      const deadlineNs = clock.nanoTime() + toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
+      const waiter = {
         key: resolve,
         position,
         options,
@@ -97,18 +128,62 @@ export class QueriedPositionWaits {
         truncationCount: undefined,
         resolve,
         reject,
-      });
-      this.#requestPosition(toWirePosition(position));
+      };
+      this.#waiters.add(waiter);
+      if (this.#counter === undefined) {
+        return this.#requestPosition(position);
+      }
+      let index = this.#sortedWaiters.length;
+      while (index > 0 && (this.#sortedWaiters.at(index - 1) as Waiter).position > position) {
+        index--;
+      }
+      this.#sortedWaiters.insert(index, waiter);
     });
   }
 
-  #cancelIfIdle(): void {
-    if (this.#waiters.size === 0) {
+  /** Resolves the waits that the counter has reached. @returns the work count. */
+  pollCounter(): number {
+    const counter = this.#counter;
+    const { aeron } = this.#session as ArchiveSession;
+    const isUsable = counter !== undefined && !aeron.isClosed && this.#client.session === this.#session;
+    const position = isUsable ? aeron.countersReader.getRoundedCounterValue(counter.id) : 0;
+    // After reading the value, check that the counter was not freed and reused in the meantime.
+    if (!isUsable || !RecordingPos.isActive(aeron.countersReader, counter.id, this.#recordingId)) {
+      this.stopWatching();
+      return 1;
+    }
+    let count = 0;
+    for (; (this.#sortedWaiters.at(0)?.position ?? Number.POSITIVE_INFINITY) <= position; count++) {
+      this.#waiters.take(this.#sortedWaiters.shift()?.key)?.resolve(position);
+    }
+    if (this.isAwaited) {
+      counter.watch.requestArm();
+    }
+    return count;
+  }
+
+  /** The pending waits continue with queries. */
+  stopWatching(): void {
+    this.#counter?.watch.close();
+    this.#counter = undefined;
+    this.#onRemoved();
+    this.#requestLowestPosition();
+  }
+
+  #onRemoved(): void {
+    if (this.#sortedWaiters.length > 2 * this.#waiters.size) {
+      this.#sortedWaiters.retain(({ key }) => this.#waiters.get(key) !== undefined);
+    }
+    if (this.#waiters.size === 0 && this.#counter === undefined) {
       this.#onIdle();
       if (this.#pendingPositions.length > 0) {
         this.#idleAbortController.abort();
       }
     }
+  }
+
+  #requestLowestPosition(): void {
+    this.#requestPosition(this.#waiters.all().reduce((lowest, { position }) => Math.min(lowest, position), Infinity));
   }
 
   /**
@@ -137,9 +212,7 @@ export class QueriedPositionWaits {
     } else {
       this.#backoffMs.reset();
     }
-    this.#requestPosition(
-      this.#waiters.all().reduce((lowest, each) => Math.min(lowest, toWirePosition(each.position)), Infinity),
-    );
+    this.#requestLowestPosition();
   }
 
   async #trackAsPending<T>(position: number, step: Promise<T>): Promise<PromiseSettledResult<T>> {
@@ -196,7 +269,8 @@ export class QueriedPositionWaits {
     }
     if ((this.#session && supportsAwaitBySession.get(this.#session)) ?? (await this.#probeAwaitSupport())) {
       const timeoutMs = MAX_LONG_POLL_MS + client.config.settings.messageTimeoutNs / NS_PER_MS;
-      const fields = { recordingId, position, isDurable: this.#durability === 'durable' };
+      const isDurable = this.#durability === 'durable';
+      const fields = { recordingId, position: Math.min(position, Number.MAX_SAFE_INTEGER), isDurable };
       return (await client.request('AwaitPositionRequest', fields, { signal, timeoutMs }))
         .descriptors[0] as PositionReport;
     }
@@ -233,11 +307,6 @@ export class QueriedPositionWaits {
       probeAbortController.abort();
     }
   }
-}
-
-/** Converts a position to an integer that a request can carry. NaN becomes a position that is never reached. */
-function toWirePosition(position: number): number {
-  return position < Number.MAX_SAFE_INTEGER ? Math.max(Math.ceil(position), 0) : Number.MAX_SAFE_INTEGER;
 }
 
 /** Retries `query` with exponential backoff until it returns a value, or until `timeoutMs` if that is set. */

@@ -132,9 +132,7 @@ describe('a recording request', () => {
     await restart();
     await restart();
     expect(await fixture.settle(Promise.all(repeated))).toMatchObject([{ recordingId: 1 }, { recordingId: 2 }]);
-    await expect(fixture.settle(archive.startRecording(CHANNEL, STREAM_ID))).rejects.toMatchObject({
-      errorCode: 'ACTIVE_SUBSCRIPTION',
-    });
+    expect(await fixture.settle(archive.startRecording(CHANNEL, STREAM_ID))).toMatchObject({ recordingId: 2 });
   });
 
   it('with autoStop ends at a crash, which is reported', async () => {

@@ -130,14 +130,9 @@ export async function recordPublication(
   uri: ChannelUri,
   options: ArchiveWaitOptions & { readonly recordingId?: number },
 ): Promise<AddedPublication> {
-  const target = {
-    channel: uri.toString(),
-    streamId: publication.streamId,
-    recordingId: options.recordingId,
-    hasPublisher: true,
-  };
+  const target = { channel: uri.toString(), streamId: publication.streamId, recordingId: options.recordingId };
   const { promise: ended, resolve: onEnd } = Promise.withResolvers<RecordingEnd>();
-  const recording = await startRecording(client, target, { ...pickWaitOptions(options), autoStop: true }, onEnd);
+  const recording = await startRecording(client, target, pickWaitOptions(options), onEnd);
   return { publication, recording, ended };
 }
 

@@ -1,63 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The streams that a client has asked the archive to record with `startRecording`. Our archive stores these requests,
- * and a Java archive forgets them when it restarts. So the client repeats them after a restart, and reports the gap.
+ * The requests that a client has made with `startRecording`. Our archive stores them, and keeps them recorded. A Java
+ * archive forgets them when it restarts, so the client repeats them. See docs/internals/archive.md#requests-that-hold.
  */
 
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, isAeronError, type MessageText, withFields } from '@aeron/core/internal';
-import { ArchiveError } from '../../common/archive-error.ts';
-import { recordingKey } from '../../common/feed-channel.ts';
+import {
+  AeronError,
+  isAeronError,
+  type MessageText,
+  NS_PER_MS,
+  toMilliseconds,
+  withFields,
+} from '@aeron/core/internal';
+import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';
+import { recordingKey, SOURCE_PARAMETER } from '../../common/feed-channel.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveRequestName } from '../control/archive-proxy.ts';
+import type { RequestObserver } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { awaitExtension } from '../control/await-extension.ts';
 import { checkNotControlStream } from '../control/control-channels.ts';
-import type { RecordingSignalEvent } from '../control/recording-descriptor.ts';
+import { queryUntil } from './await-recorded.ts';
 import { RecordingSupervisor } from './recording-supervisor.ts';
 import {
   chooseSourceLocation,
-  notStartedError,
+  REMOTE_ADVICE,
   type RecordOptions,
-  type RecordTarget,
   recordFields,
+  type SourceLocationName,
   type StartedRecording,
-  startRecording,
-  startTimeoutMs,
 } from './start-recording.ts';
 
-interface RecordingRequest {
-  readonly target: RecordTarget;
-  readonly isAutoStop: boolean;
-  /** The id that the application knows. It stays valid for `stopRecording` after a renewal. */
-  originalSubscriptionId: number;
-  subscriptionId: number;
-  /** The session in which `subscriptionId` was valid. After a restart, the archive's subscription has another id. */
-  session: ArchiveSession | undefined;
-  /** Whether the application has asked to stop. The request is remembered until the archive has responded. */
-  isWithdrawn?: boolean;
-  /** The recordings of the current subscription that have not stopped, as far as this client knows. */
-  readonly activeRecordings: Map<number, StartedRecording>;
-  /** The last recording that started. */
-  lastRecordingId: number;
-  readonly supervisor: RecordingSupervisor;
-  /** The correlation id with which the archive reports that another client has stopped the request. */
-  keepId?: number;
-  /** Whether the archive has confirmed that it stores the request. */
-  isStored?: boolean;
-  /** Whether a failure of the current renewal was reported. */
-  hasReportedFailure?: boolean;
-  /** Whether the request was renewed, and the application has not repeated its `startRecording` since. */
-  isRenewed: boolean;
-}
-
-/** The fields by which the stop requests select what to stop. */
-interface StopFields {
-  readonly subscriptionId?: number | bigint;
-  readonly recordingId?: number | bigint;
-  readonly channel?: string;
-  readonly streamId?: number;
+/** The options of `startRecording`. */
+export interface StartRecordingOptions extends RecordOptions {
+  /** A name by which readers find the stream's recordings. It is the channel's `alias`. */
+  readonly name?: string | undefined;
+  /**
+   * LOCAL for a publisher that uses the archive's media driver, and REMOTE for any other one. By default either is
+   * recorded. A Java archive, or `autoStop`, assumes that the publisher uses the media driver of this client.
+   */
+  readonly sourceLocation?: SourceLocationName | undefined;
 }
 
 export const STOP_REQUESTS: readonly ArchiveRequestName[] = [
@@ -65,199 +49,70 @@ export const STOP_REQUESTS: readonly ArchiveRequestName[] = [
   'StopRecordingSubscriptionRequest',
   'StopRecordingByIdentityRequest',
 ];
-
 export const START_REQUESTS: readonly ArchiveRequestName[] = ['StartRecordingRequest2', 'ExtendRecordingRequest2'];
+
+const NO_PUBLISHER_MS = 10_000;
+const FOREVER = Number.POSITIVE_INFINITY;
+
+const keyOf = (channel: string, streamId: number): string => recordingKey(streamId, ChannelUri.parse(channel));
+const hasCode = (error: unknown, ...codes: ArchiveErrorCode[]): boolean =>
+  error instanceof ArchiveError && codes.includes(error.errorCode);
 
 export class RecordingRequests {
   readonly #client: ArchiveAccess;
-  /** Keyed by `recordingKey`, by which the archive detects duplicates. */
+  /** Keyed by `recordingKey`. A request stays until the archive has confirmed its end. */
   readonly #requests = new Map<string, RecordingRequest>();
 
   constructor(client: ArchiveAccess) {
     this.#client = client;
   }
 
-  async start(target: RecordTarget, options: RecordOptions): Promise<StartedRecording> {
-    checkNotControlStream(this.#client.config, target.channel, target.streamId);
-    const key = recordingKey(target.streamId, ChannelUri.parse(target.channel));
-    const existing = this.#requests.get(key);
-    if (existing !== undefined) {
-      // An application may repeat its call after a reconnection. That call takes over the renewed request.
-      await this.#client.awaitSession(options);
-      await existing.supervisor.attempt;
-      if (existing.isRenewed && this.#requests.get(key) === existing) {
-        existing.isRenewed = false;
-        if (existing.target.channel === target.channel && !options.autoStop) {
-          return await this.#awaitRecording(existing, options);
-        }
-        await this.#client.tryStopRecording(existing.originalSubscriptionId);
-      }
-    }
-    const wasRequested = await this.#hasSubscription(key, target.streamId, options);
-    const started = await startRecording(this.#client, { ...target, wasRequested }, options);
-    const { subscriptionId, recordingId } = started;
-    const request: RecordingRequest = {
-      target,
-      isAutoStop: options.autoStop === true,
-      originalSubscriptionId: subscriptionId,
-      subscriptionId,
-      session: this.#client.session,
-      activeRecordings: new Map([[recordingId, started]]),
-      lastRecordingId: recordingId,
-      isRenewed: false,
-      supervisor: new RecordingSupervisor(this.#client, {
-        onInterrupted: () => {
-          request.hasReportedFailure = false;
-          return undefined; // only the attempt shows whether the archive has lost anything
-        },
-        // Each connection starts the attempts anew.
-        isWanted: () => this.#isWanted(key, request) && this.#client.isConnected,
-        attempt: () => this.#renew(key, request),
-        onAttemptFailed: (error) => this.#onRenewalFailed(request, error),
-      }),
-    };
+  async start(channel: string, streamId: number, options: StartRecordingOptions): Promise<StartedRecording> {
+    checkNotControlStream(this.#client.config, channel, streamId);
+    const key = keyOf(channel, streamId);
+    const onEnded = (): unknown => this.#requests.get(key) === request && this.#requests.delete(key);
+    const known = this.#requests.get(key);
+    const request =
+      known !== undefined && known.endReason === undefined ? known : new RecordingRequest(this.#client, onEnded);
     this.#requests.set(key, request);
-    try {
-      await this.#keep(request);
-    } catch (error) {
-      if (wasRequested) {
-        this.#requests.delete(key);
-      } else {
-        await this.#client.tryStopRecording(subscriptionId).catch(this.#client.config.errorHandler);
-      }
-      throw error;
-    }
-    return started;
+    return await request.start({ ...options, channel, streamId });
   }
 
-  async #hasSubscription(key: string, streamId: number, { signal, timeoutMs }: ArchiveWaitOptions): Promise<boolean> {
-    try {
-      const all = await this.#client.listRecordingSubscriptions(0, Infinity, '', streamId, { signal, timeoutMs });
-      return all.some((each) => recordingKey(streamId, ChannelUri.parse(each.strippedChannel)) === key);
-    } catch (error) {
-      if (error instanceof ArchiveError) {
-        return false; // a client may be allowed to record, but not to list
-      }
-      throw error;
-    }
-  }
-
-  /** Whether another client has stopped a stored request, for which the archive has no subscription. */
-  async #wasWithdrawn({ isStored, target: { channel, streamId } }: RecordingRequest): Promise<boolean> {
-    try {
-      if (isStored) {
-        await this.#client.request('KeepRecordingRequest', { channel, streamId }, {});
-      }
-      return false;
-    } catch (error) {
-      if (error instanceof ArchiveError) {
-        return error.errorCode === 'UNKNOWN_RECORDING';
-      }
-      if (isAeronError(error, 'TIMEOUT')) {
-        return false; // a Java archive has taken the place of ours
-      }
-      throw error;
-    }
-  }
-
-  /** Makes the archive store a request without `autoStop`, if it is an archive that can. */
-  async #keep(request: RecordingRequest): Promise<void> {
-    const client = this.#client;
-    if (request.isAutoStop) {
-      return;
-    }
-    const { channel, streamId } = request.target;
-    const session = await client.awaitSession({});
-    if (session.archiveId === -1n) {
-      return; // the archive is too old even for `ArchiveIdRequest`
-    }
-    const keep = session.request('KeepRecordingRequest', { channel, streamId });
-    request.keepId = keep.correlationId;
-    const task = awaitExtension('AWAIT_ARCHIVE', session, keep);
-    const isAnswered = await client.until(
-      () => {
-        const step = task.next();
-        return step.done ? step.value : undefined;
-      },
-      { timeoutMs: Number.POSITIVE_INFINITY }, // the requests have their own timeout
-      () => new AeronError('TIMEOUT', 'the archive did not respond'),
-    );
-    const { error } = keep;
-    if (!isAnswered || (error instanceof ArchiveError && error.errorCode === 'GENERIC')) {
-      return; // a Java archive ignores the request, and an earlier release rejects it
-    }
-    if (error !== undefined || keep.relevantId === 0) {
-      const problem = 'the archive could not store the recording request. Its log has the cause';
-      throw error ?? new ArchiveError('GENERIC', withFields`${problem}: channel=${channel} streamId=${streamId}`);
-    }
-    request.isStored = true;
-  }
-
-  /** @returns whether the error only says that another client has stopped a request. */
-  onError({ correlationId }: ArchiveError): boolean {
-    const found = [...this.#requests].find(([, { keepId }]) => keepId === Number(correlationId));
-    return found !== undefined && this.#requests.delete(found[0]);
-  }
-
-  /** Sends one of `STOP_REQUESTS`, and forgets the request that it ends. */
+  /** Sends one of `STOP_REQUESTS`. A restart changes a subscription's id, so a known one is stopped by its channel. */
   async stop<Response>(
     name: ArchiveRequestName,
     fields: object,
     send: (name: ArchiveRequestName, fields: object) => Promise<Response>,
   ): Promise<Response> {
-    const { subscriptionId, recordingId, channel, streamId = 0 } = fields as StopFields;
-    const stoppedKey = channel === undefined ? undefined : recordingKey(streamId, ChannelUri.parse(channel));
-    const found = [...this.#requests].findLast(
-      ([key, request]) =>
-        key === stoppedKey ||
-        [request.originalSubscriptionId, request.subscriptionId].includes(Number(subscriptionId)) ||
-        request.activeRecordings.has(Number(recordingId)),
-    );
-    if (found === undefined) {
+    const { subscriptionId, recordingId, channel, streamId } = fields as Partial<Target & StartedRecording>;
+    const isStopped = ({ subscriptionIds, activeIds }: RecordingRequest): boolean =>
+      subscriptionIds.has(Number(subscriptionId)) || activeIds.has(Number(recordingId));
+    const request =
+      channel === undefined
+        ? [...this.#requests.values()].findLast(isStopped)
+        : this.#requests.get(keyOf(channel, streamId as number));
+    if (request === undefined) {
       return await send(name, fields);
     }
-    const [key, request] = found;
-    request.isWithdrawn = true;
-    request.isRenewed = false;
+    request.endReason ??= new AeronError('CLOSED', 'the recording request was stopped');
     await request.supervisor.attempt;
-    let isAnswered = true;
     try {
-      if (subscriptionId === undefined) {
-        return await send(name, fields);
-      }
-      const { target, session } = request;
-      return session !== undefined && session === this.#client.session
-        ? await send(name, { subscriptionId: request.subscriptionId })
-        : await send('StopRecordingRequest', { channel: target.channel, streamId: target.streamId });
+      const stream = { channel: request.target.channel, streamId: request.target.streamId };
+      const response = await (subscriptionId === undefined ? send(name, fields) : send('StopRecordingRequest', stream));
+      request.end(request.endReason);
+      return response;
     } catch (error) {
-      isAnswered = error instanceof ArchiveError && error.errorCode === 'UNKNOWN_SUBSCRIPTION';
-      throw error;
-    } finally {
-      if (isAnswered && this.#requests.get(key) === request) {
-        this.#requests.delete(key);
+      if (hasCode(error, 'UNKNOWN_SUBSCRIPTION')) {
+        request.end(request.endReason);
       }
+      throw error;
     }
   }
 
   /** After a driver restart, a subscription id can recur. It then refers to the new subscription. */
   onSubscribed(subscriptionId: number): void {
-    for (const request of this.#requests.values()) {
-      if (request.originalSubscriptionId === subscriptionId && request.subscriptionId !== subscriptionId) {
-        request.originalSubscriptionId = request.subscriptionId;
-      }
-    }
-  }
-
-  onSignal({ signal, subscriptionId, recordingId, position }: RecordingSignalEvent): void {
-    for (const [key, request] of this.#requests) {
-      if (signal === 'START' && request.subscriptionId === subscriptionId) {
-        request.activeRecordings.set(recordingId, { recordingId, subscriptionId, position });
-        request.lastRecordingId = recordingId;
-      } else if (signal === 'STOP' && request.activeRecordings.delete(recordingId)) {
-        if (request.isAutoStop && request.activeRecordings.size === 0) {
-          this.#requests.delete(key);
-        }
-      }
+    for (const { subscriptionIds } of this.#requests.values()) {
+      subscriptionIds.delete(subscriptionId);
     }
   }
 
@@ -266,86 +121,265 @@ export class RecordingRequests {
       supervisor.interrupt({ cause: new AeronError('ARCHIVE_DISCONNECTED', 'lost the connection to the archive') });
     }
   }
+}
 
-  #isWanted(key: string, request: RecordingRequest): boolean {
-    return this.#requests.get(key) === request && !request.isWithdrawn;
+type Target = StartRecordingOptions & { readonly channel: string; readonly streamId: number };
+
+class RecordingRequest {
+  target: Target = { channel: '', streamId: 0 };
+  /** The ids that the application may know. */
+  readonly subscriptionIds = new Set<number>();
+  /** The recordings that have not stopped, as far as this client knows. */
+  readonly activeIds = new Set<number>();
+  readonly supervisor: RecordingSupervisor;
+  endReason: Error | undefined;
+  readonly #client: ArchiveAccess;
+  readonly #onEnded: () => void;
+  /** `observed`: another session has made the request of a Java archive, so no signals arrive. */
+  #mode: 'stored' | 'signalled' | 'observed' | undefined;
+  #subscriptionId = -1;
+  /** The last recording that has started since the application made the request. */
+  #started: StartedRecording | undefined;
+  /** The message whose signals and errors arrive. */
+  #sent: { readonly correlationId: number } | undefined;
+  #hasReportedFailure = false;
+
+  constructor(client: ArchiveAccess, onEnded: () => void) {
+    this.#client = client;
+    this.#onEnded = onEnded;
+    this.supervisor = new RecordingSupervisor(client, {
+      onInterrupted: () => undefined, // only the attempt shows whether the archive has lost anything
+      // Each connection starts the attempts anew.
+      isWanted: () => this.#mode !== undefined && this.endReason === undefined && client.isConnected,
+      attempt: () => this.#renew().then(() => true),
+      onAttemptFailed: (error) => {
+        if (!client.isClosed && !isAeronError(error, 'ARCHIVE_DISCONNECTED') && !this.#hasReportedFailure) {
+          this.#hasReportedFailure = true;
+          const problem = withFields`failed to renew a recording request, so the stream may not be recorded. The client keeps trying: ${error.message}`;
+          this.#report(problem, error);
+        }
+      },
+    });
   }
 
-  async #renew(key: string, request: RecordingRequest): Promise<boolean> {
+  async start(target: Target): Promise<StartedRecording> {
     const client = this.#client;
-    const { channel, streamId } = request.target;
-    const { sourceLocation = chooseSourceLocation(client.session as ArchiveSession, channel) } = request.target;
-    const subscriptions = await client.listRecordingSubscriptions(0, Number.POSITIVE_INFINITY, '', streamId);
-    const current = subscriptions.find(
-      (each) => recordingKey(streamId, ChannelUri.parse(each.strippedChannel)) === key,
-    );
-    if (!this.#isWanted(key, request)) {
-      return true; // the application has stopped the recording
-    }
-    if (subscriptions.some((each) => Number(each.subscriptionId) === request.subscriptionId)) {
-      request.session = client.session; // only the connection was lost
-      await this.#keep(request);
-      return true;
-    }
-    request.activeRecordings.clear();
-    if (request.isAutoStop) {
-      this.#requests.delete(key);
-      this.#report(request, 'the recording stopped while the archive was unreachable, and autoStop ended its request');
-      return true;
-    }
-    if (current === undefined && (await this.#wasWithdrawn(request))) {
-      this.#requests.delete(key);
-      this.#report(request, 'another client stopped the recording request while the archive was unreachable');
-      return true;
-    }
-    const gap = 'the archive has restarted, so messages of that time are not recorded';
-    const { lastRecordingId } = request;
+    const { platform, errorHandler } = client.config;
+    const { signal, timeoutMs = FOREVER, channel, streamId } = target;
+    const deadlineNs = platform.clock.nanoTime() + toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
+    const limits = () => ({ signal, timeoutMs: Math.max(deadlineNs - platform.clock.nanoTime(), 0) / NS_PER_MS });
+    const warn = (): void => errorHandler(new AeronError('NO_PUBLISHER', this.#noPublisherText('The call waits')));
+    const timer = platform.scheduler.after(NO_PUBLISHER_MS, warn, false);
+    let isNew = false;
+    this.target = target;
     try {
-      // The id is set by the first signal too, because that signal can arrive before the response is awaited.
-      const onSignal = (signal: RecordingSignalEvent): void => {
-        request.subscriptionId = signal.subscriptionId;
-      };
-      const fields = recordFields(channel, streamId, sourceLocation, {});
-      const response = await client.request('StartRecordingRequest2', fields, { onSignal });
-      client.session?.abandon(response);
-      request.subscriptionId = response.relevantId;
-      request.session = client.session;
-      request.isRenewed = !request.isWithdrawn;
+      // Stating a request twice does no harm, so it is repeated after a lost connection.
+      for (let isStated = false; !isStated;) {
+        const session = await client.awaitSession(limits());
+        await this.supervisor.attempt;
+        try {
+          const existingId = await this.#findSubscription(timeoutMs === FOREVER ? { signal } : limits());
+          isNew ||= existingId === undefined;
+          this.#started = undefined;
+          await this.#state(session);
+          isStated = true;
+        } catch (error) {
+          if (!isAeronError(error, 'ARCHIVE_DISCONNECTED')) {
+            throw error;
+          }
+        }
+      }
+      const started = await this.#awaitRecording(limits());
+      this.subscriptionIds.add(started.subscriptionId);
+      return started;
     } catch (error) {
-      if (!(error instanceof ArchiveError && error.errorCode === 'ACTIVE_SUBSCRIPTION')) {
+      const isOwnEnd = signal?.aborted || platform.clock.nanoTime() >= deadlineNs;
+      if (this.#mode === undefined) {
+        this.end(error as Error);
+      } else if (isNew && isOwnEnd && this.endReason === undefined && !client.isClosed) {
+        await client.tryStopRecording(channel, streamId).catch(errorHandler);
+      }
+      throw error;
+    } finally {
+      platform.scheduler.cancel(timer);
+    }
+  }
+
+  end(reason: Error): void {
+    this.endReason ??= reason;
+    if (this.#sent !== undefined) {
+      this.#client.session?.abandon(this.#sent);
+    }
+    this.#onEnded();
+  }
+
+  readonly #observer: RequestObserver = {
+    onSignal: ({ signal, recordingId, subscriptionId, position }) => {
+      if (signal === 'START') {
+        this.activeIds.add(recordingId);
+        this.#started = { recordingId, subscriptionId, position };
+      } else if (this.activeIds.delete(recordingId) && this.target.autoStop && this.activeIds.size === 0) {
+        this.end(new AeronError('CLOSED', 'autoStop has ended the recording request'));
+      }
+    },
+    onAsyncError: (error) => {
+      // The first code means that another client has stopped the request.
+      if (hasCode(error, 'UNKNOWN_SUBSCRIPTION')) {
+        this.end(error);
+      } else {
+        this.#client.session?.listener.onError?.(error);
+      }
+    },
+  };
+
+  #awaitRecording(limits: ArchiveWaitOptions & { readonly timeoutMs: number }): Promise<StartedRecording> {
+    const client = this.#client;
+    const timeoutError = (): Error => new AeronError('TIMEOUT', this.#noPublisherText('The call has timed out'));
+    const probe = (): StartedRecording | undefined => {
+      const closed = client.isClosed ? new AeronError('CLOSED', 'the archive client is closed') : undefined;
+      const error = this.endReason ?? closed ?? (client.config.aeron?.isClosed ? client.failure : undefined);
+      if (this.#started === undefined && error !== undefined) {
         throw error;
       }
-      // Another client has renewed the request.
-      request.subscriptionId = Number(current?.subscriptionId ?? request.subscriptionId);
+      return this.#started;
+    };
+    const { channel, streamId } = this.target;
+    let fromRecordingId = 0;
+    const query = async (): Promise<StartedRecording | undefined> => {
+      for await (const each of client.isConnected ? client.recordings({ streamId, fromRecordingId }) : []) {
+        const { recordingId, startPosition: position } = each;
+        fromRecordingId = recordingId + 1;
+        if (each.stopPosition < 0 && keyOf(each.originalChannel, streamId) === keyOf(channel, streamId)) {
+          this.#started = { recordingId, subscriptionId: this.#subscriptionId, position };
+        }
+      }
+      return probe();
+    };
+    return this.#mode === 'observed'
+      ? queryUntil(client, query, limits, timeoutError)
+      : client.until(probe, limits, timeoutError);
+  }
+
+  #noPublisherText(outcome: string): MessageText {
+    const { channel, streamId, sourceLocation } = this.target;
+    let advice = "Start the publisher. If it uses another media driver, the endpoint must be on the archive's machine";
+    if (this.#client.session?.sharesDriver === false) {
+      advice = REMOTE_ADVICE;
+    } else if (sourceLocation === 'LOCAL' || (sourceLocation === undefined && this.#mode !== 'stored')) {
+      advice = "Start the publisher. If it uses another media driver, pass sourceLocation: 'REMOTE'";
     }
-    this.#report({ ...request, lastRecordingId }, `${gap}. The stream continues in a new recording`);
-    await this.#keep(request);
-    return true;
+    return withFields`the stream to record has no publisher: channel=${channel} streamId=${streamId}. ${outcome}. ${advice}`;
   }
 
-  #onRenewalFailed(request: RecordingRequest, cause: Error): void {
-    // After a disconnection, the next connection tries again.
-    if (!this.#client.isClosed && !isAeronError(cause, 'ARCHIVE_DISCONNECTED') && !request.hasReportedFailure) {
-      request.hasReportedFailure = true;
-      const problem = withFields`failed to renew a recording request, so the stream may not be recorded. The client keeps trying: ${cause.message}`;
-      this.#report(request, problem, cause);
+  /** @returns the id of the archive's subscription for the stream, if it has one. */
+  async #findSubscription(limits: ArchiveWaitOptions = {}): Promise<number | undefined> {
+    const { channel, streamId } = this.target;
+    try {
+      const all = await this.#client.listRecordingSubscriptions(0, FOREVER, '', streamId, limits);
+      const found = all.find((each) => keyOf(each.strippedChannel, streamId) === keyOf(channel, streamId));
+      return found && Number(found.subscriptionId);
+    } catch (error) {
+      if (error instanceof ArchiveError) {
+        return undefined; // a client may be allowed to record, but not to list
+      }
+      throw error;
     }
   }
 
-  #report({ target, lastRecordingId }: RecordingRequest, problem: MessageText, cause?: Error): void {
-    const details = withFields`channel=${target.channel} streamId=${target.streamId} recordingId=${lastRecordingId}`;
-    this.#client.config.errorHandler(new AeronError('NOT_RECORDED', withFields`${problem}: ${details}`, { cause }));
+  /** Asks the archive to store the request. If it can't, or the request has `autoStop`, makes Java's request. */
+  async #state(session: ArchiveSession): Promise<void> {
+    const { channel, streamId, autoStop, sourceLocation } = this.target;
+    const location = sourceLocation ?? chooseSourceLocation(session, channel);
+    const uri = ChannelUri.parse(channel);
+    uri.put(SOURCE_PARAMETER, sourceLocation ?? (location === 'LOCAL' ? 'ANY' : location));
+    if (!autoStop && (await this.#keep(session, uri.toString())) === 'stored') {
+      return;
+    }
+    try {
+      const fields = recordFields(channel, streamId, location, { autoStop });
+      const response = await this.#client.request('StartRecordingRequest2', fields, this.#observer);
+      this.#onStated('signalled', response.relevantId, response);
+    } catch (error) {
+      const existingId = hasCode(error, 'ACTIVE_SUBSCRIPTION') ? await this.#findSubscription() : undefined;
+      if (existingId === undefined) {
+        throw error;
+      }
+      this.#onStated('observed', existingId, this.#sent);
+    }
   }
 
-  async #awaitRecording(request: RecordingRequest, options: ArchiveWaitOptions): Promise<StartedRecording> {
-    const client = this.#client;
-    const timeoutMs = startTimeoutMs(client, options);
-    const started = await client.until(
-      () => request.activeRecordings.values().next().value,
-      { signal: options.signal, timeoutMs },
-      () => notStartedError(client, client.isConnected, request.target, timeoutMs),
+  /** @param channel without `SOURCE_PARAMETER`, the archive creates no request, and only resumes its signals. */
+  async #keep(session: ArchiveSession, channel: string): Promise<'stored' | 'withdrawn' | 'unknown'> {
+    if (session.archiveId === -1n) {
+      return 'unknown'; // the archive is too old even for `ArchiveIdRequest`
+    }
+    const { streamId } = this.target;
+    const keep = session.request('KeepRecordingRequest', { channel, streamId }, this.#observer);
+    const task = awaitExtension('AWAIT_ARCHIVE', session, keep, { keepsObserver: true });
+    const isAnswered = await this.#client.until(
+      () => {
+        const step = task.next();
+        return step.done ? step.value : undefined;
+      },
+      { timeoutMs: FOREVER }, // the requests have their own timeout
+      () => new AeronError('TIMEOUT', 'the archive did not respond'),
     );
-    request.originalSubscriptionId = started.subscriptionId;
-    return started;
+    // The response of release 0.4 is 1, which is never the id of a subscription.
+    if (isAnswered && keep.relevantId > 1) {
+      this.#onStated('stored', keep.relevantId, keep);
+      return 'stored';
+    }
+    session.abandon(keep);
+    if (!isAnswered || keep.relevantId === 1 || hasCode(keep.error, 'GENERIC', 'UNKNOWN_SUBSCRIPTION')) {
+      return 'unknown'; // a Java archive ignores the request
+    }
+    if (hasCode(keep.error, 'UNKNOWN_RECORDING')) {
+      return 'withdrawn';
+    }
+    const problem = 'the archive could not store the recording request. Its log has the cause';
+    throw keep.error ?? new ArchiveError('GENERIC', withFields`${problem}: channel=${channel} streamId=${streamId}`);
+  }
+
+  #onStated(mode: 'stored' | 'signalled' | 'observed', subscriptionId: number, sent?: { correlationId: number }): void {
+    if (this.#sent !== undefined && this.#sent !== sent) {
+      this.#client.session?.abandon(this.#sent);
+    }
+    this.#mode = mode;
+    this.#subscriptionId = subscriptionId;
+    this.subscriptionIds.add(subscriptionId);
+    this.#sent = sent;
+    this.#hasReportedFailure = false;
+  }
+
+  /** Runs after each reconnection. */
+  async #renew(): Promise<void> {
+    const client = this.#client;
+    const session = client.session as ArchiveSession;
+    const [previousId, previous] = [this.#subscriptionId, this.#started];
+    const wasActive = previous !== undefined && this.activeIds.has(previous.recordingId);
+    this.#sent = undefined;
+    this.activeIds.clear();
+    const outcome = this.#mode === 'stored' ? await this.#keep(session, this.target.channel) : 'unknown';
+    if (outcome === 'withdrawn' || (this.target.autoStop && (await this.#findSubscription()) !== previousId)) {
+      const cause = outcome === 'withdrawn' ? 'another client' : 'autoStop';
+      return this.end(this.#report(`${cause} ended the recording request while the archive was unreachable`));
+    }
+    if (outcome === 'unknown') {
+      await this.#state(session);
+    }
+    // A new media driver can give the new subscription the id of the old one.
+    const hasStopped = wasActive && ((await client.listRecording(previous.recordingId))?.stopPosition ?? 0) >= 0;
+    if (previous !== undefined && (hasStopped || this.#subscriptionId !== previousId)) {
+      const problem = 'the recording stopped while the archive was unreachable, so messages may be missing';
+      this.#report(`${problem}. The stream continues in a new recording`, undefined, previous);
+    }
+  }
+
+  #report(problem: MessageText, cause?: Error, recording = this.#started): Error {
+    const { channel, streamId } = this.target;
+    const details = withFields`channel=${channel} streamId=${streamId} recordingId=${recording?.recordingId ?? 'none'}`;
+    const error = new AeronError('NOT_RECORDED', withFields`${problem}: ${details}`, { cause });
+    this.#client.config.errorHandler(error);
+    return error;
   }
 }

@@ -18,9 +18,10 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import { bootTag } from '../../storage/recovery-mark.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
+import type { ControlRequest } from '../control/control-request.ts';
 import type { SegmentRequest } from '../rules/disk-limit-rules.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
-import { isForCluster, type Requester } from './requester.ts';
+import type { Requesters } from './requester.ts';
 
 type State = 'INIT' | 'RECORDING' | 'INACTIVE' | 'STOPPED';
 
@@ -39,6 +40,7 @@ export interface ActiveRecordingInfo {
   /** The recording's catalog entry, which is already marked as active. */
   readonly recording: RecordingDescriptor;
   readonly image: Image;
+  readonly subscriptionId: number;
   /** The position of the image at which recording begins. */
   readonly joinPosition: number;
   readonly startSignal: 'START' | 'EXTEND';
@@ -50,8 +52,9 @@ export class ActiveRecording implements Session {
   /** With a disk limit: the position up to which the recorder may write, and its request for more. */
   writeLimit: number;
   segmentRequest: SegmentRequest | undefined;
+  hasFailed = false;
   readonly #dependencies: ConductorDependencies;
-  readonly #requester: Requester;
+  readonly #requesters: Requesters;
   readonly #info: ActiveRecordingInfo;
   readonly #state: StateMachine<State>;
   #syncPolicy: SyncPolicy | undefined;
@@ -66,10 +69,10 @@ export class ActiveRecording implements Session {
   #isStopRequested = false;
   #isDraining = false;
 
-  constructor(dependencies: ConductorDependencies, requester: Requester, info: ActiveRecordingInfo) {
+  constructor(dependencies: ConductorDependencies, requesters: Requesters, info: ActiveRecordingInfo) {
     const { recordingId } = info.recording;
     this.#dependencies = dependencies;
-    this.#requester = requester;
+    this.#requesters = requesters;
     this.#info = info;
     this.#announcedPosition = info.joinPosition;
     this.writeLimit = info.joinPosition;
@@ -89,7 +92,7 @@ export class ActiveRecording implements Session {
 
   /** Whether a replication copies the time index from the source archive. */
   get hasCopiedTimes(): boolean {
-    return this.#requester.request?.timeSource !== undefined;
+    return this.#requesters.first?.timeSource !== undefined;
   }
 
   /** Whether the data up to `position` would survive a power failure. */
@@ -113,9 +116,9 @@ export class ActiveRecording implements Session {
   }
 
   /** Tells a new requester of the recording, unless its start is still to come. */
-  repeatStartSignal(): void {
+  repeatStartSignal(request: ControlRequest): void {
     if (this.#state.current === 'RECORDING') {
-      this.#signal(this.#info.startSignal, this.#info.joinPosition);
+      this.#signal(this.#info.startSignal, this.#info.joinPosition, [request]);
     }
   }
 
@@ -162,7 +165,8 @@ export class ActiveRecording implements Session {
   fail(error: Error): void {
     const { recordingId } = this;
     this.#stopReason = error.message;
-    this.#requester.request?.fail(error);
+    this.hasFailed = true;
+    this.#requesters.fail(error);
     this.#dependencies.onError(
       new ArchiveError('GENERIC', withFields`recording failed: recordingId=${recordingId}: ${error.message}`, {
         cause: error,
@@ -198,7 +202,7 @@ export class ActiveRecording implements Session {
   close(): void {
     const { catalog, platform } = this.#dependencies;
     const stopPosition = this.position;
-    const timeSource = this.#requester.request?.timeSource;
+    const timeSource = this.#requesters.first?.timeSource;
     try {
       const stopTimestamp =
         timeSource?.stopPosition === stopPosition ? timeSource.stopTimestamp : platform.clock.epochMs();
@@ -237,7 +241,7 @@ export class ActiveRecording implements Session {
     const { catalog, config, durability, platform, replayer, sessions } = this.#dependencies;
     const { recordingId, position } = this;
     const recording = requireRecording(catalog, recordingId);
-    const isClusters = isForCluster(this.#requester);
+    const isClusters = this.#requesters.isForCluster;
     // A custom checksum takes the field of the frame checksum, so its recordings have no epochs and no commit file.
     const isProtected =
       !this.#dependencies.hasCustomChecksum || isClusters || catalog.commitRecords.get(recordingId) !== undefined;
@@ -298,7 +302,7 @@ export class ActiveRecording implements Session {
     recordingEvents?.started(recording, image, joinPosition);
     this.#state.transition('RECORDING');
     // A cluster's log has its own timestamps.
-    const indexesTimes = !this.hasCopiedTimes && !isForCluster(this.#requester);
+    const indexesTimes = !this.hasCopiedTimes && !this.#requesters.isForCluster;
     const isNew = joinPosition === recording.startPosition;
     recorder.send({
       type: 'startRecording',
@@ -327,9 +331,10 @@ export class ActiveRecording implements Session {
     return 1;
   }
 
-  #signal(signal: 'START' | 'EXTEND' | 'STOP', position: number): void {
-    const { registrationId: subscriptionId } = this.#info.image.subscription;
-    this.#requester.request?.signal(signal, this.recordingId, { subscriptionId, position });
+  #signal(signal: 'START' | 'EXTEND' | 'STOP', position: number, requests = this.#requesters.all): void {
+    for (const request of requests) {
+      request.signal(signal, this.recordingId, { subscriptionId: this.#info.subscriptionId, position });
+    }
   }
 
   #logTransition(oldState: State, newState: State): void {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A request to record holds until it is withdrawn. */
 
+import { Aeron } from '@aeron/client';
 import { skippedBytesOf } from '@aeron/codecs/internal';
 import { SourceLocation } from '@aeron/codecs/internal-archive';
 import { isAeronError } from '@aeron/core/internal';
 import { ArchiveClient } from '../../client/archive-client.ts';
-import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';
+import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';
 import type { ArchiveOptions } from '../archive-options.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
@@ -123,16 +124,17 @@ it('is renewed by its open client if the archive has forgotten it, as a Java arc
   expect(await recorded()).toEqual([[], ['after']]);
 });
 
-it('reports a waiting publisher that is gone before its turn', async () => {
+it('rejects a publisher beyond the limit that has no other subscriber', async () => {
   const { fixture, once, recorded } = await open({ maxConcurrentRecordings: 1 });
-  const aeron = fixture.connect();
-  await fixture.settle(aeron.addExclusivePublication(CHANNEL, STREAM_ID));
-  await once((archive) => archive.startRecording(CHANNEL, STREAM_ID));
-  const second = await fixture.settle(aeron.addExclusivePublication(CHANNEL, STREAM_ID));
-  await fixture.advance(30);
-  second.close();
+  const errors: Error[] = [];
+  const options = { aeronDirectoryName: AERON_DIRECTORY, platform: fixture.platform() };
+  const aeron = await fixture.settle(Aeron.connect({ ...options, errorHandler: (error) => errors.push(error) }));
+  await fixture.settle(aeron.addExclusivePublication(CHANNEL, 7));
+  await once((archive) => archive.startRecording(CHANNEL, 7));
+  const second = await fixture.settle(aeron.addExclusivePublication(CHANNEL, 7));
   await fixture.advance(3000, 20);
-  expect(fixture.errors).toMatchObject([{ errorCode: 'MAX_RECORDINGS' }, { code: 'NOT_RECORDED' }]);
+  expect(errors).toMatchObject([{ code: 'NOT_RECORDED', fields: { streamId: 7 } }]);
+  expect(second.isConnected).toBe(false);
   expect(await recorded()).toEqual([[]]);
 });
 
@@ -143,8 +145,72 @@ it('can be repeated by a program that starts with its archive, even at the limit
   await restart();
   await send('early');
   expect(await start()).toMatchObject({ recordingId: 1, position: 0 });
-  await expect(start()).rejects.toMatchObject({ errorCode: 'MAX_RECORDINGS' });
+  expect(await start()).toMatchObject({ recordingId: 1, position: 0 });
   expect(await recorded()).toEqual([[], ['early']]);
+});
+
+it('takes a new name, and repeats no message', async () => {
+  const { once, addPublisher, recorded, start } = await open();
+  const { send } = await addPublisher();
+  await start({ name: 'old' });
+  await send('first');
+  await start({ name: 'new' });
+  await send('second');
+  expect(await once((archive) => archive.listRecordings(0, 9))).toMatchObject([{ name: 'old' }, { name: 'new' }]);
+  expect(await recorded()).toEqual([['first'], ['second']]);
+});
+
+it('records local and remote publishers of a UDP channel, each once', async () => {
+  const { fixture, connect, recorded } = await open();
+  const channel = 'aeron:udp?endpoint=localhost:9000|term-length=64k';
+  const other = new ArchiveFixture(fixture.world, { aeronDirectoryName: '/dev/shm/other' });
+  await other.startDriver();
+  fixture.invoke(other.driver.invoker);
+  const options = { aeronDirectoryName: '/dev/shm/other', platform: fixture.platform() };
+  const remote = await fixture.settle(Aeron.connect(options));
+  const starting = (await connect()).startRecording(channel, STREAM_ID);
+  for (const [text, aeron] of [
+    ['remote', remote],
+    ['local', fixture.connect()],
+  ] as const) {
+    const publication = await fixture.settle(aeron.addExclusivePublication(channel, STREAM_ID));
+    await fixture.settle(publication.offerAsync(text));
+    await fixture.settle(starting);
+    await fixture.advance(300, 10);
+  }
+  expect(await recorded()).toEqual([['remote'], ['local']]);
+});
+
+it('continues after a full disk, which stalls no other subscriber', async () => {
+  const { fixture, once, addPublisher, recorded, start } = await open({ lowStorageSpaceThreshold: '64k' });
+  const volume = fixture.host.disk.volumeOf(ARCHIVE_DIRECTORY);
+  const { capacity } = volume;
+  const { send } = await addPublisher();
+  await start();
+  await send('before');
+  volume.capacity = volume.used;
+  for (let i = 0; i < 20; i++) {
+    await send('x'.repeat(8000));
+  }
+  volume.capacity = capacity;
+  await fixture.advance(3000, 20);
+  await send('after');
+  expect(await recorded()).toEqual([['before'], ['after']]);
+  expect((await once((archive) => archive.listRecordings(0, 9))).map(skippedBytesOf)[1]).toBeGreaterThan(150_000);
+});
+
+it('is withdrawn for good on a full disk', async () => {
+  const { fixture, once, addPublisher, restart, start, subscriptions } = await open();
+  const volume = fixture.host.disk.volumeOf(ARCHIVE_DIRECTORY);
+  const { capacity } = volume;
+  await addPublisher();
+  await start();
+  volume.capacity = volume.used;
+  await once((archive) => archive.stopRecording(CHANNEL, STREAM_ID));
+  await restart(() => {
+    volume.capacity = capacity;
+  });
+  expect(await subscriptions()).toEqual([]);
 });
 
 it('gives way to a different request for its stream, and resumes after that one', async () => {
@@ -252,14 +318,17 @@ it('shows no gap before another publisher with the same session id', async () =>
   expect((await once((archive) => archive.listRecordings(0, 9))).map(skippedBytesOf)).toEqual([0, 0]);
 });
 
-it('makes a publisher beyond the limit of recordings wait, and loses none of its messages', async () => {
-  const { fixture, addPublisher, recorded, start } = await open({ maxConcurrentRecordings: 2 });
+it('stalls no subscriber of a publisher beyond the limit, and records it later with its gap', async () => {
+  const { fixture, once, addPublisher, recorded, start } = await open({ maxConcurrentRecordings: 1 });
   const first = await addPublisher();
   await start();
-  await addPublisher();
-  await (await addPublisher()).send('third');
-  expect(await recorded()).toEqual([[], []]);
+  const second = await addPublisher();
+  for (let i = 0; i < 20; i++) {
+    await second.send('x'.repeat(8000));
+  }
   expect(fixture.errors).toMatchObject([{ errorCode: 'MAX_RECORDINGS' }]);
   await first.close();
-  expect(await recorded()).toEqual([[], [], ['third']]);
+  await second.send('later');
+  expect(await recorded()).toEqual([[], ['later']]);
+  expect((await once((archive) => archive.listRecordings(0, 9))).map(skippedBytesOf)[1]).toBeGreaterThan(160_000);
 });

@@ -3,10 +3,10 @@
 
 import type { Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
-import { ChannelUri, PREVIOUS_STOP_PARAMETER } from '@aeron/codecs/internal';
-import { AeronError, type MessageText, Queue, toError, withFields } from '@aeron/core/internal';
+import { ChannelUri, NOT_RECORDED_REJECTION, PREVIOUS_STOP_PARAMETER } from '@aeron/codecs/internal';
+import { AeronError, type MessageText, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { isSameFeed } from '../../common/feed-channel.ts';
+import { isSameFeed, SOURCE_PARAMETER } from '../../common/feed-channel.ts';
 import { withGapEnd } from '../../common/recording-gap.ts';
 import { NULL_POSITION, NULL_TIMESTAMP, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { withOwner } from '../../storage/recording-owner.ts';
@@ -17,66 +17,88 @@ import { segmentLengthWithin } from '../rules/disk-limit-rules.ts';
 import { checkExtension, requireRecording } from '../rules/recording-rules.ts';
 import { ActiveRecording } from './active-recording.ts';
 import type { KeyedRequest } from './kept-requests.ts';
-import type { Requester } from './requester.ts';
+import { NetworkListener } from './network-listener.ts';
+import type { Requesters } from './requester.ts';
 import { skipRecorded } from './skip-recorded.ts';
+import { UnrecordedImage } from './unrecorded-image.ts';
+
+/** The driver links the subscribers of a new image one after the other, and needs less than this for all. */
+const LINK_TIME_NS = 20e6;
 
 export interface RecordingSubscriptionInfo extends KeyedRequest {
   /** Whether the subscription closes as soon as its last recording stops. */
-  readonly isAutoStop: boolean;
+  readonly isAutoStop?: boolean;
   /** Whether a new recording is rejected if its feed already has one. */
-  readonly isFirstRecording: boolean;
+  readonly isFirstRecording?: boolean;
   /** The recording to extend; undefined to create a new recording for each image. */
-  readonly extendedRecordingId: number | undefined;
+  readonly extendedRecordingId?: number | undefined;
 }
 
 /** What a subscription needs from the other recordings of the archive. */
 export interface SubscriptionHost {
-  /** Grows whenever a place within the limits of recordings may have become free. */
-  releaseCount: number;
+  /** The active recordings of all subscriptions, by id. */
+  readonly recordings: Map<number, ActiveRecording>;
   /** The highest correlation id of the images that this run of the archive has recorded. */
   newestImageId: number;
   /** Throws while the recording is being truncated. Called per image, since a truncation may follow the request. */
   checkEndIdle(recordingId: number): void;
   /** The error to report if the client may not have a further recording now. */
   limitError(info: RecordingSubscriptionInfo): ArchiveError | undefined;
+  /** The error to report if the disk has too little space for a new recording. */
+  spaceError(): ArchiveError | undefined;
+  hasOtherSubscribers(image: Image, nowNs: number): boolean;
   onClosed(subscription: RecordingSubscription): void;
+}
+
+export interface SubscriptionOrigin {
+  readonly requesters: Requesters;
+  /** Whether it comes from a request that was already stored. */
+  readonly isResumed?: boolean;
+  /** A stopped subscription for the same stream. Its recordings must end first, so that nothing is recorded twice. */
+  readonly predecessor?: RecordingSubscription | undefined;
 }
 
 export class RecordingSubscription implements Session {
   readonly info: RecordingSubscriptionInfo;
+  readonly requesters: Requesters;
+  /** Whether its request is stored. A failed recording then continues in a new one. */
+  isKept: boolean;
+  /** Gets the subscription's id as soon as the media driver has added it. */
+  awaitingRequest: ControlRequest | undefined;
   readonly #dependencies: ConductorDependencies;
-  readonly #requester: Requester;
   readonly #host: SubscriptionHost;
-  /** Whether it comes from a stored request. */
   readonly #isResumed: boolean;
   readonly #pendingSubscription: PendingResource<Subscription>;
-  /** New images, queued until the next duty cycle because an image handler must not call the Aeron client. */
-  readonly #newImages = new Queue<Image>();
-  readonly #recordings = new Set<ActiveRecording>();
+  readonly #networkListener: NetworkListener | undefined;
+  /** A new image waits here for the next duty cycle, because an image handler must not call the Aeron client. */
+  readonly #unrecorded = new Set<UnrecordedImage>();
+  readonly #recordings = new Map<ActiveRecording, Image>();
+  #predecessor: RecordingSubscription | undefined;
   #subscription: Subscription | undefined;
   #isStopped = false;
   #isDraining = false;
   /** A client's request was checked against the limits, and has a place for its first recording. */
   #hasReservation: boolean;
-  /** The images that have had to wait for the limit of recordings, with the `releaseCount` of the last check. */
-  readonly #delayedImages = new WeakMap<Image, number>();
-  /** Whether the queue has waited for the limit since it was last empty. The log of a closed image may then be gone. */
-  #hasBeenDelayed = false;
 
   constructor(
     dependencies: ConductorDependencies,
-    request: ControlRequest | undefined,
+    { requesters, isResumed = false, predecessor }: SubscriptionOrigin,
     info: RecordingSubscriptionInfo,
     host: SubscriptionHost,
   ) {
     this.info = info;
+    this.requesters = requesters;
+    this.isKept = isResumed;
     this.#dependencies = dependencies;
-    this.#requester = { request };
     this.#host = host;
-    this.#isResumed = request === undefined;
-    this.#hasReservation = request !== undefined;
+    this.#isResumed = isResumed;
+    this.#predecessor = predecessor;
+    this.#hasReservation = !isResumed;
+    const onImage = (image: Image): void => void this.#unrecorded.add(new UnrecordedImage(image));
+    const isAnySource = ChannelUri.parse(info.channel).get(SOURCE_PARAMETER) === 'ANY';
+    this.#networkListener = isAnySource ? new NetworkListener(dependencies, onImage) : undefined;
     this.#pendingSubscription = addSubscription(dependencies.aeron, info.channel, info.streamId, {
-      availableImageHandler: (image) => this.#newImages.push(image),
+      availableImageHandler: onImage,
       unavailableImageHandler: null,
     });
   }
@@ -91,8 +113,8 @@ export class RecordingSubscription implements Session {
     return this.#subscription;
   }
 
-  get recordings(): ReadonlySet<ActiveRecording> {
-    return this.#recordings;
+  get recordings(): readonly ActiveRecording[] {
+    return [...this.#recordings.keys()];
   }
 
   /** Whether the subscription is stopped or draining (see `drain`). Clients can no longer see such a subscription. */
@@ -110,18 +132,11 @@ export class RecordingSubscription implements Session {
     return this.#hasReservation && !this.#isStopped ? 1 : this.#recordings.size;
   }
 
-  get hasRequester(): boolean {
-    return this.#requester.request !== undefined;
-  }
-
-  /** Responds to a client that repeats a stored request as if its request had started the subscription. */
-  adopt(request: ControlRequest): void {
-    this.#requester.request = request;
-    if (this.#subscription !== undefined) {
-      request.ok(this.registrationId);
-    }
-    for (const recording of this.#recordings) {
-      recording.repeatStartSignal();
+  /** Gives a further client the signals and errors, starting with the recordings that are active. */
+  addRequester(request: ControlRequest): void {
+    this.requesters.add(request);
+    for (const recording of this.recordings) {
+      recording.repeatStartSignal(request);
     }
   }
 
@@ -133,81 +148,140 @@ export class RecordingSubscription implements Session {
   /** Stops the subscription's recordings, and starts no new ones. */
   stop(reason: string): void {
     this.#isStopped = true;
-    for (const recording of this.#recordings) {
+    for (const recording of this.recordings) {
       recording.stop(reason);
     }
   }
 
   fail(error: Error): void {
     this.stop(error.message);
-    this.#requester.request?.fail(error);
+    if (!this.#isResumed) {
+      this.requesters.fail(error); // A stored request is retried, and only the log gets each failure.
+    }
   }
 
   get isDormant(): boolean {
-    const image = this.#newImages.at(0);
-    return this.#subscription !== undefined && (image === undefined || this.#delayedImages.has(image));
+    const isBusy = ({ state, isSkipped }: UnrecordedImage): boolean => state === 'NEW' || isSkipped;
+    return this.#subscription !== undefined && (this.#unrecorded.size === 0 || !this.#unrecorded.values().some(isBusy));
   }
 
   doWork(nowNs: number): number {
     if (this.#isStopped || this.isDone) {
       return 0;
     }
+    this.#subscription ??= this.#pendingSubscription.poll(nowNs);
     if (this.#subscription === undefined) {
-      this.#subscription = this.#pendingSubscription.poll(nowNs);
-      if (this.#subscription === undefined) {
-        return 0;
-      }
-      this.#requester.request?.ok(this.registrationId);
+      return 0;
     }
-    const { length } = this.#newImages;
-    for (let image = this.#newImages.at(0); image !== undefined && !this.#isStopped; image = this.#newImages.at(0)) {
-      image.dataWatch.close(); // the conductor needs no wake-ups for data, because the recorder watches the log
-      if (image.isClosed && this.#hasBeenDelayed) {
-        this.#reportMissed(image);
-      } else if (!this.#isWithinLimits(image) || !this.#tryToRecord(image)) {
-        break;
-      }
-      this.#newImages.shift();
-      this.#stopIfFinished('recording could not start');
+    this.awaitingRequest?.ok(this.registrationId);
+    this.awaitingRequest = undefined;
+    if (this.#predecessor?.isDone === false) {
+      return 0;
     }
-    this.#hasBeenDelayed &&= this.#newImages.length > 0;
-    return length - this.#newImages.length;
+    this.#predecessor = undefined;
+    this.#networkListener?.poll(nowNs, this.#subscription, this.#hasRemotePublisher);
+    let workCount = 0;
+    for (const unrecorded of this.#unrecorded) {
+      if (!this.#isStopped && nowNs >= unrecorded.nextCheckNs && this.#check(unrecorded, nowNs)) {
+        this.#unrecorded.delete(unrecorded);
+        this.#stopIfFinished('recording could not start');
+        workCount++;
+      } else {
+        workCount += unrecorded.skip();
+      }
+    }
+    return workCount;
   }
 
   close(): void {
-    const { request } = this.#requester;
-    if (request?.hasResponded === false) {
+    for (const request of this.requesters.all.filter(({ hasResponded }) => !hasResponded && !this.isKept)) {
       request.fail(
         new ArchiveError('GENERIC', withFields`recording was stopped before it started: channel=${this.info.channel}`),
       );
     }
     this.#pendingSubscription.cancel();
-    this.#host.releaseCount++;
+    this.#networkListener?.close();
     this.#host.onClosed(this);
   }
 
-  /** An image beyond the limits stays unread. That back-pressures its publisher, so no message is lost. */
-  #isWithinLimits(image: Image): boolean {
-    const checkedAt = this.#delayedImages.get(image);
-    if (checkedAt === this.#host.releaseCount) {
+  readonly #hasRemotePublisher = (): boolean =>
+    [...this.#recordings.values(), ...this.#unrecorded.values().map(({ image }) => image)].some(
+      ({ sessionId }) => this.#subscription?.imageBySessionId(sessionId) === undefined,
+    );
+
+  /**
+   * Starts the recording of an image if that is possible now. An error does not affect other images.
+   *
+   * @returns whether the image needs no further check.
+   */
+  #check(unrecorded: UnrecordedImage, nowNs: number): boolean {
+    const { image, state } = unrecorded;
+    const { catalog } = this.#dependencies;
+    const { extendedRecordingId } = this.info;
+    image.dataWatch.close(); // the conductor needs no wake-ups for data, because the recorder watches the log
+    if (state !== 'NEW' && image.isClosed) {
+      if (state !== 'DUPLICATE') {
+        const problem = 'a publisher was gone or rejected before the archive could record it';
+        this.#report(new AeronError('NOT_RECORDED', withFields`${problem}: ${this.#describe(image)}`));
+      }
+      return true;
+    }
+    const spyImage = this.#networkListener && this.#subscription?.imageBySessionId(image.sessionId);
+    if (state === 'DUPLICATE' || (spyImage !== undefined && spyImage !== image)) {
+      unrecorded.state = 'DUPLICATE';
+      unrecorded.isSkipped = !image.subscription.isLatest;
+      unrecorded.checkLater(nowNs);
       return false;
     }
-    const error = this.#hasReservation ? undefined : this.#host.limitError(this.info);
+    try {
+      if (extendedRecordingId !== undefined) {
+        checkExtension(requireRecording(catalog, extendedRecordingId), image); // before the limit, as in Java Aeron
+      }
+      const mustWait = state === 'FAILED' && (nowNs < unrecorded.notBeforeNs || this.#host.spaceError() !== undefined);
+      const limitError = mustWait || this.#hasReservation ? undefined : this.#host.limitError(this.info);
+      if (mustWait || limitError !== undefined) {
+        this.#postpone(unrecorded, nowNs, limitError);
+        return false;
+      }
+      if (state !== 'NEW' && image.subscription.isLatest && this.isKept) {
+        this.stop('only a new subscription can catch up with the stream');
+      } else if (!this.#record(unrecorded)) {
+        return false;
+      }
+    } catch (error) {
+      this.#report(error);
+      if (this.isKept) {
+        unrecorded.onFailed(nowNs, unrecorded.missingFrom ?? image.position);
+      }
+      this.#hasReservation = false;
+      return !this.isKept;
+    }
     this.#hasReservation = false;
-    if (error !== undefined) {
-      this.#delayedImages.set(image, this.#host.releaseCount);
-      this.#hasBeenDelayed = true;
-    }
-    if (error !== undefined && checkedAt === undefined) {
-      const text = withFields`a publisher waits until another recording stops: ${this.#describe(image)}: ${error.message}`;
-      this.#report(new ArchiveError(error.errorCode, text));
-    }
-    return error === undefined;
+    return true;
   }
 
-  #reportMissed(image: Image): void {
-    const problem = 'a publisher was gone before the limit of recordings allowed its recording';
-    this.#report(new AeronError('NOT_RECORDED', withFields`${problem}: ${this.#describe(image)}`));
+  /**
+   * An unread image back-pressures its publisher, which loses nothing. But that must not stall other subscribers, and a
+   * publisher beyond the limit must not wait in silence.
+   */
+  #postpone(unrecorded: UnrecordedImage, nowNs: number, limitError: ArchiveError | undefined): void {
+    const { image } = unrecorded;
+    unrecorded.checkLater(nowNs);
+    if (limitError !== undefined && unrecorded.state === 'NEW') {
+      const text = withFields`a publisher is not recorded until another recording stops: ${this.#describe(image)}: ${limitError.message}`;
+      this.#report(new ArchiveError(limitError.errorCode, text));
+      unrecorded.state = 'OVER_LIMIT';
+      unrecorded.nextCheckNs = nowNs + LINK_TIME_NS;
+    } else if (!image.subscription.isLatest && !unrecorded.isSkipped) {
+      // The other subscribers of a spy's stream are on the network.
+      const isSpy = ChannelUri.parse(image.subscription.channel).isSpy;
+      if (isSpy || this.#host.hasOtherSubscribers(image, nowNs)) {
+        unrecorded.isSkipped = true;
+        unrecorded.missingFrom ??= image.position;
+      } else if (limitError !== undefined && !image.wasRejected) {
+        image.reject(NOT_RECORDED_REJECTION + limitError.message).catch(this.#dependencies.onError);
+      }
+    }
   }
 
   #describe({ sessionId }: Image): MessageText {
@@ -215,7 +289,7 @@ export class RecordingSubscription implements Session {
   }
 
   #report(error: unknown): void {
-    this.#requester.request?.fail(error);
+    this.requesters.fail(error);
     this.#dependencies.onError(
       error instanceof ArchiveError
         ? new ArchiveError(error.errorCode, error.message, { category: 'WARN' })
@@ -223,33 +297,41 @@ export class RecordingSubscription implements Session {
     );
   }
 
-  /**
-   * Records an image. An error is reported to the client, and does not affect other images.
-   *
-   * @returns false if the image must wait until its recording can be extended.
-   */
-  #tryToRecord(image: Image): boolean {
-    try {
-      const joinPosition = this.#mayBeRecorded(image) ? skipRecorded(this.#dependencies, image) : image.joinPosition;
-      const recording = this.#activateEntry(image, joinPosition);
-      if (recording === undefined) {
-        return false;
-      }
-      const startSignal = this.info.extendedRecordingId === undefined ? 'START' : 'EXTEND';
-      const onStopped = (stopped: ActiveRecording): void => this.#onRecordingStopped(stopped);
-      const session = new ActiveRecording(this.#dependencies, this.#requester, {
-        recording,
-        image,
-        joinPosition,
-        startSignal,
-        onStopped,
-      });
-      this.#recordings.add(session);
-      this.#host.newestImageId = Math.max(this.#host.newestImageId, image.correlationId);
-      this.#dependencies.sessions.add(session);
-    } catch (error) {
-      this.#report(error);
+  /** @returns false if the image must wait until its recording can be extended. */
+  #record(unrecorded: UnrecordedImage): boolean {
+    const { image, missingFrom } = unrecorded;
+    const { sessions, platform } = this.#dependencies;
+    let { joinPosition } = image;
+    if (missingFrom !== undefined) {
+      joinPosition = unrecorded.skipToMessage();
+    } else if (this.#mayBeRecorded(image)) {
+      joinPosition = skipRecorded(this.#dependencies, image);
     }
+    const recording = this.#activateEntry(image, joinPosition, missingFrom);
+    if (recording === undefined) {
+      return false;
+    }
+    const session = new ActiveRecording(this.#dependencies, this.requesters, {
+      recording,
+      image,
+      subscriptionId: this.registrationId,
+      joinPosition,
+      startSignal: this.info.extendedRecordingId === undefined ? 'START' : 'EXTEND',
+      onStopped: (stopped) => {
+        this.#recordings.delete(stopped);
+        this.#host.recordings.delete(stopped.recordingId);
+        if (stopped.hasFailed && this.isKept) {
+          unrecorded.missingFrom = joinPosition;
+          unrecorded.onFailed(platform.clock.nanoTime(), stopped.position);
+          this.#unrecorded.add(unrecorded);
+        }
+        this.#stopIfFinished('recording stopped');
+      },
+    });
+    this.#recordings.set(session, image);
+    this.#host.recordings.set(session.recordingId, session);
+    this.#host.newestImageId = Math.max(this.#host.newestImageId, image.correlationId);
+    sessions.add(session);
     return true;
   }
 
@@ -259,22 +341,22 @@ export class RecordingSubscription implements Session {
    */
   #mayBeRecorded({ correlationId, subscription }: Image): boolean {
     const isOld = correlationId <= Math.max(this.#host.newestImageId, this.#dependencies.aeron.clientId);
-    return (this.#isResumed || isOld) && this.info.extendedRecordingId === undefined && !subscription.isLatest;
+    const mayRepeat = this.#isResumed || isOld || subscription !== this.#subscription;
+    return mayRepeat && this.info.extendedRecordingId === undefined && !subscription.isLatest;
   }
 
   /** Creates or reactivates an image's catalog entry. @returns undefined if the recording can't be extended yet. */
-  #activateEntry(image: Image, joinPosition: number): RecordingDescriptor | undefined {
+  #activateEntry(image: Image, joinPosition: number, missingFrom?: number): RecordingDescriptor | undefined {
     const { catalog, config, diskLimits, platform } = this.#dependencies;
     const { extendedRecordingId, strippedChannel, streamId } = this.info;
     const { sessionId, initialTermId, termBufferLength, mtuLength, sourceIdentity } = image;
     if (extendedRecordingId !== undefined) {
       const recording = requireRecording(catalog, extendedRecordingId);
-      checkExtension(recording, image);
       this.#host.checkEndIdle(extendedRecordingId);
       if (!this.#dependencies.durability.pollExtendable(recording)) {
         return undefined;
       }
-      const { session, correlationId } = this.#requester.request as ControlRequest; // an extension is never stored
+      const { session, correlationId } = this.requesters.first as ControlRequest; // an extension is never stored
       return catalog.update(extendedRecordingId, {
         controlSessionId: session.sessionId,
         correlationId,
@@ -296,30 +378,29 @@ export class RecordingSubscription implements Session {
       sessionId,
       streamId,
       strippedChannel,
-      originalChannel: withGapEnd(
-        this.#isResumed ? this.#channelWithGap(image) : this.info.originalChannel,
-        joinPosition,
-      ),
+      originalChannel: withGapEnd(this.#channelWithGap(image, missingFrom), joinPosition),
       sourceIdentity: withOwner(sourceIdentity, this.info.owner),
     });
   }
 
   /** Names the end of the publisher's previous recording, from which readers compute what they miss. */
-  #channelWithGap({ sessionId, initialTermId }: Image): string {
+  #channelWithGap({ sessionId, initialTermId }: Image, missingFrom: number | undefined): string {
     const { streamId, originalChannel } = this.info;
-    const previous = this.#dependencies.catalog.findLast({ streamId, sessionId });
-    if (previous?.initialTermId !== initialTermId || previous.stopPosition === NULL_POSITION) {
+    const previous = this.#isResumed ? this.#dependencies.catalog.findLast({ streamId, sessionId }) : undefined;
+    const isSamePublisher = previous?.initialTermId === initialTermId && previous.stopPosition !== NULL_POSITION;
+    const previousStop = isSamePublisher ? previous.stopPosition : missingFrom;
+    if (previousStop === undefined) {
       return originalChannel;
     }
     const uri = ChannelUri.parse(originalChannel);
-    uri.put(PREVIOUS_STOP_PARAMETER, String(previous.stopPosition));
+    uri.put(PREVIOUS_STOP_PARAMETER, String(previousStop));
     return uri.toString();
   }
 
   /** Runs in the same step that adds the catalog entry, so only one of several racing requests passes. */
   #checkFeedIsNew(): void {
     const { streamId, originalChannel } = this.info;
-    const filter = { streamId, isVisible: (this.#requester.request as ControlRequest).permissions.mayRead };
+    const filter = { streamId, isVisible: (this.requesters.first as ControlRequest).permissions.mayRead };
     for (const { recordingId, originalChannel: channel } of this.#dependencies.catalog.matching(filter)) {
       if (isSameFeed(channel, originalChannel)) {
         throw new ArchiveError(
@@ -330,16 +411,10 @@ export class RecordingSubscription implements Session {
     }
   }
 
-  #onRecordingStopped(recording: ActiveRecording): void {
-    this.#recordings.delete(recording);
-    this.#host.releaseCount++;
-    this.#stopIfFinished('recording stopped');
-  }
-
   /** `autoStop` ends the subscription only when no publisher is left that it records or is about to record. */
   #stopIfFinished(reason: string): void {
     const { isAutoStop, extendedRecordingId } = this.info;
-    const isImageWaiting = extendedRecordingId === undefined && this.#newImages.length > 0;
+    const isImageWaiting = extendedRecordingId === undefined && this.#unrecorded.size > 0;
     if (isAutoStop && this.#recordings.size === 0 && !isImageWaiting) {
       this.stop(reason);
     }

@@ -3,9 +3,9 @@
 
 import { ChannelUri, type Identity, PeerQuotas, quotaBoundsOf } from '@aeron/codecs/internal';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
-import { ActiveProblems, withFields } from '@aeron/core/internal';
+import { ActiveProblems, type Task, until, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { FIRST_RECORDING_PARAMETER, recordingKey } from '../../common/feed-channel.ts';
+import { FIRST_RECORDING_PARAMETER, recordingKey, SOURCE_PARAMETER } from '../../common/feed-channel.ts';
 import { losslessChannel } from '../../common/lossless-channel.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
 import { clusterRetentionProblem } from '../../config/recording-settings.ts';
@@ -18,20 +18,23 @@ import { checkDescriptorFits, strippedChannel, subscriptionChannel } from '../ru
 import { checkRecordingIdRange, requireRecording } from '../rules/recording-rules.ts';
 import type { ActiveRecording } from './active-recording.ts';
 import type { Deletions } from './deletions.ts';
-import { isSameRequest, KeptRequests, type KeyedRequest } from './kept-requests.ts';
+import { KeptRequests, type KeyedRequest, requestIdOf } from './kept-requests.ts';
 import {
   RecordingSubscription,
   type RecordingSubscriptionInfo,
   type SubscriptionHost,
+  type SubscriptionOrigin,
 } from './recording-subscription.ts';
+import { Requesters } from './requester.ts';
+import { countSubscribers } from './unrecorded-image.ts';
 
 const CLUSTER_LOW_SPACE_FRACTION = 1 / 16;
 
 export interface RequestedRecording {
   readonly channel: string;
   readonly streamId: number;
-  /** Whether the publisher uses the same media driver. */
-  readonly isLocal: boolean;
+  /** Whether the publisher uses the same media driver. Undefined if it may or may not. */
+  readonly isLocal: boolean | undefined;
   /** Whether the subscription closes as soon as its last recording stops. */
   readonly isAutoStop: boolean;
   /** The recording to extend. If omitted, each image creates a new recording. */
@@ -51,13 +54,28 @@ export class Recordings {
   readonly #deletions: Deletions;
   /** The subscriptions, in request order. */
   readonly #subscriptions = new Set<RecordingSubscription>();
+  /** The newest subscription for each `requestIdOf`. */
+  readonly #subscriptionsById = new Map<string, RecordingSubscription>();
   readonly #keptRequests: KeptRequests;
+  #subscriberCounts = { atNs: Number.NaN, byImageId: new Map<bigint, number>() };
   readonly #host: SubscriptionHost = {
-    releaseCount: 0,
+    recordings: new Map(),
     newestImageId: 0,
     checkEndIdle: (recordingId) => this.checkEndIdle(recordingId),
-    limitError: ({ identity }) => this.#limitError(identity, 'reached'),
-    onClosed: (closed) => void this.#subscriptions.delete(closed),
+    limitError: ({ identity }) => this.#limitError(identity, 'reached at'),
+    spaceError: () => this.#spaceError(false),
+    hasOtherSubscribers: ({ correlationId }, atNs) => {
+      if (this.#subscriberCounts.atNs !== atNs) {
+        this.#subscriberCounts = { atNs, byImageId: countSubscribers(this.#dependencies.aeron.countersReader) };
+      }
+      return (this.#subscriberCounts.byImageId.get(BigInt(correlationId)) ?? 0) > 1;
+    },
+    onClosed: (closed) => {
+      this.#subscriptions.delete(closed);
+      if (this.#subscriptionsById.get(requestIdOf(closed.info)) === closed) {
+        this.#subscriptionsById.delete(requestIdOf(closed.info));
+      }
+    },
   };
 
   constructor(dependencies: ConductorDependencies, deletions: Deletions) {
@@ -69,10 +87,9 @@ export class Recordings {
     );
     this.#dependencies = dependencies;
     this.#deletions = deletions;
-    this.#keptRequests = new KeptRequests(dependencies, (kept) => {
-      if (this.#subscriptionOf(kept) === undefined) {
-        const info = { ...kept, isAutoStop: false, isFirstRecording: false, extendedRecordingId: undefined };
-        this.#subscribe(undefined, info);
+    this.#keptRequests = new KeptRequests(dependencies, ({ info, requesters }) => {
+      if (this.#subscriptionOf(info) === undefined) {
+        this.#subscribe({ requesters, isResumed: true }, info);
       }
     });
   }
@@ -88,11 +105,7 @@ export class Recordings {
   }
 
   get activeCount(): number {
-    let count = 0;
-    for (const { recordings } of this.#subscriptions) {
-      count += recordings.size;
-    }
-    return count;
+    return this.#host.recordings.size;
   }
 
   /**
@@ -103,29 +116,110 @@ export class Recordings {
    * @throws AeronError INVALID_URI.
    */
   start(request: ControlRequest, requested: RequestedRecording): RecordingSubscription {
-    const { streamId, isAutoStop } = requested;
-    const repeated = this.subscriptions.find((each) => isRepeatedBy(each, request, requested));
-    if (repeated !== undefined) {
-      repeated.adopt(request);
-      return repeated;
+    const info = this.#describe(request, requested);
+    const duplicate = this.#subscriptionOf(info);
+    // A program may expect that a restart has ended its earlier request, as it does in Java Aeron.
+    const isReplaceable = duplicate?.requesters.all.length === 0 && info.extendedRecordingId === undefined;
+    if (!isReplaceable) {
+      this.#checkAdmission(request, info);
     }
-    const limitPhrase = requested.extendedRecordingId === undefined ? 'reached' : 'reached at';
-    const limitError = this.#limitError(request.identity, limitPhrase);
+    if (duplicate !== undefined && !isReplaceable) {
+      throw new ArchiveError(
+        'ACTIVE_SUBSCRIPTION',
+        withFields`recording exists for streamId=${info.streamId} channel=${info.originalChannel}`,
+      );
+    }
+    const subscription = this.#subscribe({ requesters: new Requesters(request) }, info);
+    subscription.awaitingRequest = request;
+    return subscription;
+  }
+
+  /**
+   * Makes a request hold until it is withdrawn, and responds with its subscription's id when it is stored. Stating the
+   * same request again changes nothing. Without `SOURCE_PARAMETER`, the request must exist.
+   */
+  keep(request: ControlRequest, requestedChannel: string, streamId: number): void {
+    const uri = ChannelUri.parse(requestedChannel);
+    const source = uri.remove(SOURCE_PARAMETER);
+    const channel = uri.toString();
+    const id = { key: recordingKey(streamId, uri), owner: request.permissions.name };
+    const kept = this.#keptRequests.all.get(requestIdOf(id));
+    const current = this.#subscriptionOf(id);
+    const isLocal = source === 'ANY' ? undefined : source === 'LOCAL';
+    const info: RecordingSubscriptionInfo | undefined =
+      source === undefined
+        ? (current?.info ?? kept?.info)
+        : this.#describe(request, { channel, streamId, isLocal, isAutoStop: false });
+    if (info === undefined && this.#keptRequests.knowsWithdrawals) {
+      throw new ArchiveError('UNKNOWN_RECORDING', withFields`no request is stored for streamId=${streamId}`);
+    }
+    // A request that names a recording or ends by itself would mean something else after a restart.
+    if (info === undefined || !isStorable(info)) {
+      throw noRecordingError(channel, streamId);
+    }
+    if (current !== undefined && (current.info.extendedRecordingId !== undefined || current.requesters.isForCluster)) {
+      throw new ArchiveError('ACTIVE_SUBSCRIPTION', withFields`recording exists for streamId=${streamId}`);
+    }
+    if (kept === undefined && current === undefined) {
+      this.#checkAdmission(request, info);
+    }
+    const isStored = kept !== undefined && isSameSubscription(kept.info, info);
+    const requesters = kept?.requesters ?? new Requesters();
+    const isReused = current !== undefined && isSameSubscription(current.info, info);
+    const subscription = isReused ? current : this.#subscribe({ requesters, isResumed: isStored }, info);
+    subscription.addRequester(request);
+    if (isStored && subscription.isKept) {
+      request.ok(subscription.registrationId);
+      return;
+    }
+    this.#dependencies.sessions.run(
+      this.#store(request, subscription),
+      () => undefined,
+      () => {
+        request.ok(0);
+        if (!isReused) {
+          subscription.stop('the request could not be stored');
+        }
+      },
+    );
+  }
+
+  /** A request is stored only once the media driver has accepted its channel. */
+  *#store(request: ControlRequest, subscription: RecordingSubscription): Task<void> {
+    yield* until('AWAIT_SUBSCRIPTION', () => subscription.subscription ?? (subscription.isStopped || undefined));
+    yield* this.#dependencies.sessions.acquireSyncPermit();
+    if (!subscription.isStopped) {
+      this.#keptRequests.store({ info: subscription.info, requesters: subscription.requesters });
+      subscription.isKept = true;
+      request.ok(subscription.registrationId);
+    }
+  }
+
+  #checkAdmission(request: ControlRequest, { streamId, extendedRecordingId }: RecordingSubscriptionInfo): void {
+    const limitError = this.#limitError(request.identity, extendedRecordingId === undefined ? 'reached' : 'reached at');
     if (limitError !== undefined) {
       throw limitError;
     }
-    const extendedRecordingId =
-      requested.extendedRecordingId === undefined ? undefined : checkRecordingIdRange(requested.extendedRecordingId);
     if (extendedRecordingId !== undefined) {
       this.#checkExtendable(extendedRecordingId, streamId);
     }
-    this.#checkSpace(request.session.shouldProtectRecordings);
+    const spaceError = this.#spaceError(request.session.shouldProtectRecordings);
+    if (spaceError !== undefined) {
+      throw spaceError;
+    }
     this.#checkClusterRetention(request, streamId);
+  }
+
+  /** Checks the channel and the client's permissions, and derives the subscription. */
+  #describe(request: ControlRequest, requested: RequestedRecording): RecordingSubscriptionInfo {
+    const { streamId, isAutoStop } = requested;
+    const extendedRecordingId =
+      requested.extendedRecordingId === undefined ? undefined : checkRecordingIdRange(requested.extendedRecordingId);
     const uri = ChannelUri.parse(requested.channel);
     const isFirstRecording = uri.remove(FIRST_RECORDING_PARAMETER) !== undefined;
     const channel = isFirstRecording ? uri.toString() : requested.channel;
-    const isLocal = requested.isLocal || uri.isSpy;
     const { permissions, identity } = request;
+    const isLocal = (requested.isLocal ?? permissions.isUnrestricted) || uri.isSpy;
     const owner = permissions.name;
     permissions.restrictChannel(uri);
     if (isLocal && !permissions.isUnrestricted) {
@@ -134,24 +228,14 @@ export class Recordings {
       );
     }
     const key = requested.key ?? recordingKey(streamId, uri);
-    // Reject a duplicate subscription only for the same owner, so that one owner cannot block another. The
-    // subscriptions of different owners don't interfere, because each receives only its owner's publications.
-    const duplicate = this.#subscriptionOf({ key, owner });
-    if (duplicate?.hasRequester) {
-      throw new ArchiveError(
-        'ACTIVE_SUBSCRIPTION',
-        withFields`recording exists for streamId=${streamId} channel=${channel}`,
-      );
-    }
     const stripped = strippedChannel(uri);
     checkDescriptorFits(stripped, channel);
     const subscribed = subscriptionChannel(uri, identity, { owner: permissions.isUnrestricted ? undefined : identity });
-    const source = isLocal && uri.isUdp ? `aeron-spy:${subscribed}` : subscribed;
+    const anySource = requested.isLocal === undefined && !uri.isSpy ? `|${SOURCE_PARAMETER}=ANY` : '';
+    const source = isLocal && uri.isUdp ? `aeron-spy:${subscribed}${anySource}` : subscribed;
     // Replications and the recordings of a cluster must not skip lost data. Only a replication sets `requested.key`.
     const isLossless = requested.key !== undefined || request.session.shouldProtectRecordings;
-    // A program may expect that a restart has ended its earlier request, as it does in Java Aeron.
-    duplicate?.stop('another request replaced the stored one');
-    return this.#subscribe(request, {
+    return {
       key,
       owner,
       identity,
@@ -162,47 +246,31 @@ export class Recordings {
       isAutoStop,
       isFirstRecording,
       extendedRecordingId,
-    });
+    };
   }
 
-  #subscribe(request: ControlRequest | undefined, info: RecordingSubscriptionInfo): RecordingSubscription {
-    const subscription = new RecordingSubscription(this.#dependencies, request, info, this.#host);
+  /** Replaces any subscription for the same stream. */
+  #subscribe(origin: SubscriptionOrigin, info: RecordingSubscriptionInfo): RecordingSubscription {
+    const predecessor = this.#subscriptionOf(info);
+    predecessor?.stop('another request replaced this one');
+    const subscription = new RecordingSubscription(this.#dependencies, { ...origin, predecessor }, info, this.#host);
     this.#subscriptions.add(subscription);
+    this.#subscriptionsById.set(requestIdOf(info), subscription);
     this.#dependencies.sessions.add(subscription);
     return subscription;
   }
 
   #subscriptionOf(id: Pick<KeyedRequest, 'key' | 'owner'>): RecordingSubscription | undefined {
-    return this.subscriptions.find(({ info }) => isSameRequest(info, id));
-  }
-
-  /** Stores the client's request to record a stream, and responds when that is durable. */
-  keep(request: ControlRequest, channel: string, streamId: number): void {
-    const id = { key: recordingKey(streamId, ChannelUri.parse(channel)), owner: request.permissions.name };
-    const find = (): KeyedRequest => {
-      const info = this.#subscriptionOf(id)?.info;
-      if (info === undefined && this.#keptRequests.knowsWithdrawals && !this.#keptRequests.has(id)) {
-        throw new ArchiveError('UNKNOWN_RECORDING', withFields`no request is stored for streamId=${streamId}`);
-      }
-      // A request that names a recording or ends by itself would mean something else after a restart.
-      if (info === undefined || info.isAutoStop || info.extendedRecordingId !== undefined) {
-        throw noRecordingError(channel, streamId);
-      }
-      return info;
-    };
-    this.#dependencies.sessions.run(
-      this.#keptRequests.keep(request, find),
-      () => request.ok(1),
-      (error) => (error instanceof ArchiveError ? request.fail(error) : request.ok(0)),
-    );
+    const subscription = this.#subscriptionsById.get(requestIdOf(id));
+    return subscription?.isStopped ? undefined : subscription;
   }
 
   /** Stops recording a channel and stream id. @throws ArchiveError UNKNOWN_SUBSCRIPTION. */
   stopChannel(request: ControlRequest, channel: string, streamId: number): void {
     const key = recordingKey(streamId, ChannelUri.parse(channel));
-    const matching = [...this.subscriptions.map(({ info }) => info), ...this.#keptRequests.all].filter(
-      (each) => each.key === key && request.permissions.mayChange(each),
-    );
+    const matching = [...this.subscriptions, ...this.#keptRequests.all.values()]
+      .map(({ info }) => info)
+      .filter((each) => each.key === key && request.permissions.mayChange(each));
     const info = matching.find(({ owner }) => owner === request.permissions.name) ?? matching[0];
     if (info === undefined) {
       throw noRecordingError(channel, streamId);
@@ -230,7 +298,9 @@ export class Recordings {
    */
   stopRecording(request: ControlRequest, recordingId: number): void {
     requireRecording(this.#dependencies.catalog, recordingId);
-    const subscription = this.subscriptions.find(({ recordings }) => hasRecording(recordings, recordingId));
+    const subscription = this.subscriptions.find(({ recordings }) =>
+      recordings.some((each) => each.recordingId === recordingId),
+    );
     this.#withdraw(request, subscription?.info, () => {
       subscription?.drain();
       this.find(recordingId)?.stop('a client requested to stop the recording by its id');
@@ -240,25 +310,18 @@ export class Recordings {
 
   /** A stored request leaves its file before its subscription stops, so that no restart brings it back. */
   #withdraw(request: ControlRequest, info: KeyedRequest | undefined, stopAndRespond: () => void): void {
-    if (info === undefined || !this.#keptRequests.has(info)) {
+    if (info === undefined || !this.#keptRequests.all.has(requestIdOf(info))) {
       stopAndRespond();
       return;
     }
     request.session.order.waitFor(() => request.hasResponded);
-    const task = this.#keptRequests.withdraw(request, info);
+    const task = this.#keptRequests.withdraw(request, requestIdOf(info));
     this.#dependencies.sessions.run(task, stopAndRespond, (error) => request.fail(error));
   }
 
   /** Returns the recording if it is active. */
   find(recordingId: number): ActiveRecording | undefined {
-    for (const { recordings } of this.#subscriptions) {
-      for (const recording of recordings) {
-        if (recording.recordingId === recordingId) {
-          return recording;
-        }
-      }
-    }
-    return undefined;
+    return this.#host.recordings.get(recordingId);
   }
 
   /**
@@ -388,17 +451,17 @@ export class Recordings {
    * Rejects a new recording if disk space is low. For a cluster the threshold is much lower. A cluster keeps its own
    * disk reserve, and even on a nearly full disk it needs new recordings in order to elect a leader and to delete data.
    */
-  #checkSpace(isForCluster: boolean): void {
+  #spaceError(isForCluster: boolean): ArchiveError | undefined {
     const { platform, config } = this.#dependencies;
     const { archiveDirectoryName, lowStorageSpaceThreshold } = config;
     const usableSpace = platform.files.usableSpace(archiveDirectoryName);
     const threshold = isForCluster
       ? Math.floor(CLUSTER_LOW_SPACE_FRACTION * lowStorageSpaceThreshold)
       : lowStorageSpaceThreshold;
-    if (usableSpace <= threshold) {
-      const details = withFields`threshold=${threshold} <= usableSpace=${usableSpace}`;
-      throw new ArchiveError('STORAGE_SPACE', withFields`low storage ${details}: directory=${archiveDirectoryName}`);
-    }
+    const details = withFields`threshold=${threshold} <= usableSpace=${usableSpace}`;
+    return usableSpace <= threshold
+      ? new ArchiveError('STORAGE_SPACE', withFields`low storage ${details}: directory=${archiveDirectoryName}`)
+      : undefined;
   }
 }
 
@@ -412,23 +475,12 @@ function stop(subscription: RecordingSubscription | undefined): Completion {
   return () => subscription?.isDone !== false;
 }
 
-/** Whether a request asks for just what a resumed subscription does. */
-function isRepeatedBy(
-  { info, hasRequester }: RecordingSubscription,
-  { permissions, session }: ControlRequest,
-  { channel, streamId, isLocal, isAutoStop, extendedRecordingId }: RequestedRecording,
-): boolean {
-  const isStorable = !isAutoStop && extendedRecordingId === undefined && !session.shouldProtectRecordings;
-  const isSameStream = info.originalChannel === channel && info.streamId === streamId;
-  if (hasRequester || !isStorable || !isSameStream || info.owner !== permissions.name) {
-    return false;
-  }
-  const { isIpc, isSpy } = ChannelUri.parse(info.channel);
-  return isIpc || isSpy === (isLocal || ChannelUri.parse(channel).isSpy);
+function isStorable({ isAutoStop, isFirstRecording, extendedRecordingId }: RecordingSubscriptionInfo): boolean {
+  return !isAutoStop && !isFirstRecording && extendedRecordingId === undefined;
 }
 
-function hasRecording(recordings: ReadonlySet<ActiveRecording>, recordingId: number): boolean {
-  return [...recordings].some((recording) => recording.recordingId === recordingId);
+function isSameSubscription(a: RecordingSubscriptionInfo, b: RecordingSubscriptionInfo): boolean {
+  return isStorable(a) && a.channel === b.channel && a.originalChannel === b.originalChannel;
 }
 
 /**

@@ -48,6 +48,11 @@ export function writeRequests(files: Files, directory: string, list: readonly St
   replaceFile(files, `${directory}/${FILE_NAME}`, content);
 }
 
+/** Fills the temporary file of the next replacement, which then frees the space that a withdrawal needs. */
+export function reserveSpace(files: Files, directory: string): void {
+  files.write(`${directory}/${FILE_NAME}.new`, files.read(`${directory}/${FILE_NAME}`));
+}
+
 /** @returns undefined if there is no file. @throws AeronError FILE_CORRUPT, FORMAT_TOO_NEW. */
 export function readRequests(files: Files, directory: string): StoredRequest[] | undefined {
   const path = `${directory}/${FILE_NAME}`;

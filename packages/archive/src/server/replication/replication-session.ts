@@ -211,7 +211,7 @@ export class ReplicationSession implements Session {
       position: stopPosition,
       subscription,
       isImageAvailable: () =>
-        this.#recordingSubscription?.isDone === true || this.#recordingSubscription?.recordings.size !== 0,
+        this.#recordingSubscription?.isDone === true || this.#recordingSubscription?.recordings.length !== 0,
       onAsyncError: (error) => {
         this.#replayError = error;
       },
