@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The encodings and schemas that a user can name for MCAP channels. See https://mcap.dev/spec/registry. */
 import { AeronError, decodeTextFile, withFields } from '@aeron/core/internal';
+import { findUndefinedType } from './ros-schemas.ts';
 
 export interface ChannelSchema {
   readonly name: string;
@@ -80,5 +81,11 @@ function schemaOf(
   } catch (cause) {
     throw new AeronError('INVALID_ARGUMENT', withFields`the schema is not valid JSON: path=${path}`, { cause });
   }
-  return { encoding: encoding === 'ros2msg' && /\.idl$/i.test(path) ? 'ros2idl' : encoding, data: Buffer.from(text) };
+  const exactEncoding = encoding === 'ros2msg' && /\.idl$/i.test(path) ? 'ros2idl' : encoding;
+  const type = encoding.startsWith('ros') ? findUndefinedType(text, exactEncoding) : undefined;
+  if (type !== undefined) {
+    const advice = `Append its definition after a line of 80 '=' and a line '${exactEncoding === 'ros2idl' ? 'IDL' : 'MSG'}: PACKAGE/NAME'`;
+    throw new AeronError('INVALID_ARGUMENT', withFields`the schema lacks a type: path=${path} type=${type}. ${advice}`);
+  }
+  return { encoding: exactEncoding, data: Buffer.from(text) };
 }

@@ -2,6 +2,7 @@
 /** Writes an indexed MCAP file (https://mcap.dev/spec), with a channel for each source and type of message. */
 import type { Message } from '@aeron/client';
 import { AeronError, withFields } from '@aeron/core/internal';
+import { conformingJson } from './conforming-json.ts';
 import type { ChannelEncoding, ChannelSchema } from './encodings.ts';
 import type { ExportFile, ExportWriter, Gap } from './export-writer.ts';
 import { type Decoder, isJsonObject, type SbeMessage } from './payloads.ts';
@@ -97,8 +98,7 @@ export class McapExportWriter implements ExportWriter {
   #sbeContentOf({ message: type, fields, jsonSchema }: SbeMessage): Content {
     const encoding = this.#sbeEncodings.get(type) ?? jsonWithSchema(type, jsonSchema);
     this.#sbeEncodings.set(type, encoding);
-    // The schema allows no null, because viewers reject a union of types.
-    return { encoding, type, data: Buffer.from(JSON.stringify(fields, (_, value) => value ?? undefined)) };
+    return { encoding, type, data: Buffer.from(conformingJson(fields, jsonSchema) as string) };
   }
 
   async #addChannel(source: Source, { encoding, type }: Content): Promise<Channel> {
