@@ -111,6 +111,27 @@ describe('aeron-archive', () => {
       await stopDriver(driver);
     }));
 
+  it.each(['SHARED', 'DEDICATED'])('outlives that driver, and keeps its id: %s', (mode) =>
+    withFixture(async (fixture) => {
+      const place = newPlace(fixture);
+      const { aeronDirectory: aeronDirectoryName } = place;
+      const first = await fixture.startDriver(aeronDirectoryName);
+      const args = ['--existing-driver', `-Daeron.archive.threading.mode=${mode}`];
+      const archive = await startArchive(fixture, place, { args });
+      const before = await ArchiveClient.connect({ aeronDirectoryName });
+      const recordingId = await record(before, 'aeron:ipc', 'before');
+      await before.close();
+      await stopDriver(first);
+      const second = await fixture.startDriver(aeronDirectoryName);
+      const after = await ArchiveClient.connect({ aeronDirectoryName, messageTimeoutNs: '60s' });
+      expect([after.archiveId, await textsOf(after, recordingId)]).toEqual([before.archiveId, ['before']]);
+      await after.close();
+      await stopDriver(second);
+      archive.signal('SIGTERM');
+      expect(await archive.ended).toMatchObject({ code: 0 });
+    }),
+  );
+
   it('shuts down when a permitted client terminates the media driver @weekly', () =>
     withFixture(async (fixture) => {
       const place = newPlace(fixture);

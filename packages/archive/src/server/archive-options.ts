@@ -54,6 +54,8 @@ export interface ArchiveDependencies extends ServerDependencies {
   readonly driverAgentInvoker?: ClientDependencies['driverAgentInvoker'];
   /** Access to the operating system; by default through Node. Needs `callingThread` or INVOKER mode. */
   readonly platform?: Platform;
+  /** @internal Whether the archive fails instead of reconnecting to its driver, as a member's must. */
+  readonly failsWithoutDriver?: boolean;
 }
 
 const DEPENDENCY_OPTION_TYPES: OptionKinds<ArchiveDependencies> = {
@@ -63,6 +65,7 @@ const DEPENDENCY_OPTION_TYPES: OptionKinds<ArchiveDependencies> = {
   authorisationService: ExpectObject.authorisationService,
   checksum: Expect.function,
   driverAgentInvoker: ExpectObject.agentInvoker,
+  failsWithoutDriver: Expect.boolean,
 };
 
 /** All options of an archive. */

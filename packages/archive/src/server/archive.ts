@@ -9,11 +9,12 @@
  * @source aeron-archive/Archive
  */
 import { ConfigurationError } from '@aeron/core';
-import { type AgentInvoker, describeSettings, withFields } from '@aeron/core/internal';
+import { type AgentInvoker, describeSettings, type RunningServer, withFields } from '@aeron/core/internal';
 import { type ArchiveConfig, archiveSettings } from '../config/archive-config.ts';
 import { loadChecksums } from '../config/checksums.ts';
 import { type ArchiveOptions, resolveArchiveOptions } from './archive-options.ts';
-import { loadSecurity } from './archive-setup.ts';
+import { type ArchiveSetup, loadSecurity } from './archive-setup.ts';
+import { ReconnectingArchive } from './reconnecting-archive.ts';
 import { type RunningArchive, startArchive } from './start-archive.ts';
 
 /** An archive that this process has launched. */
@@ -24,17 +25,20 @@ export class Archive implements AsyncDisposable {
   readonly archiveId: bigint;
   /**
    * Resolves when the archive has closed, for whatever reason. Rejects if it has failed. A rejection needs no handler,
-   * because the error also goes to `errorHandler`.
+   * because the error also goes to `errorHandler`. An archive that loses its media driver reports that, and starts
+   * again when a driver runs. Only in INVOKER mode does it fail instead.
    */
   readonly closed: Promise<void>;
-  readonly #runningArchive: RunningArchive;
+  readonly #server: RunningServer | ReconnectingArchive;
+  readonly #invoker: AgentInvoker | undefined;
   #isClosed = false;
 
-  private constructor(config: ArchiveConfig, running: RunningArchive) {
+  private constructor(config: ArchiveConfig, first: RunningArchive, server: RunningServer | ReconnectingArchive) {
     this.config = config;
-    this.archiveId = running.archiveId;
-    this.closed = running.server.closed;
-    this.#runningArchive = running;
+    this.archiveId = first.archiveId;
+    this.closed = server.closed;
+    this.#server = server;
+    this.#invoker = first.invoker;
     const onEnd = (): void => {
       this.#isClosed = true;
     };
@@ -63,15 +67,26 @@ export class Archive implements AsyncDisposable {
       driverAgentInvoker,
       signal,
     };
-    const archive = new Archive(config, await startArchive(setup, callingThread));
+    const start = async (current: ArchiveSetup): Promise<RunningArchive> => {
+      const running = await startArchive(current, callingThread);
+      const channel = config.controlChannelEnabled ? withFields` controlChannel=${config.controlChannel}` : '';
+      const details = withFields`archiveId=${running.archiveId} directory=${config.archiveDirectoryName}${channel}`;
+      const logStop = hooks.logger.logStart('the archive', details);
+      running.server.closed.then(logStop, logStop);
+      return running;
+    };
+    const first = await start(setup);
+    // A new start would have another invoker than the one that the application calls.
+    const reconnects = first.invoker === undefined && dependencies.failsWithoutDriver !== true;
+    const archive = new Archive(
+      config,
+      first,
+      reconnects ? new ReconnectingArchive(first, setup, start) : first.server,
+    );
     if (signal?.aborted) {
       await archive.close();
       throw signal.reason;
     }
-    const channel = config.controlChannelEnabled ? withFields` controlChannel=${config.controlChannel}` : '';
-    const details = withFields`archiveId=${archive.archiveId} directory=${config.archiveDirectoryName}${channel}`;
-    const logStop = hooks.logger.logStart('the archive', details);
-    archive.closed.then(logStop, logStop);
     if (config.printConfiguration) {
       hooks.logger.log('SETTINGS', `effective settings:\n${describeSettings(archiveSettings, config)}`);
     }
@@ -85,7 +100,7 @@ export class Archive implements AsyncDisposable {
 
   /** Runs the archive's duty cycles when you call `invoke()`. @throws ConfigurationError unless in INVOKER mode. */
   get invoker(): AgentInvoker {
-    const { invoker } = this.#runningArchive;
+    const invoker = this.#invoker;
     if (invoker === undefined) {
       const { threadingMode } = this.config;
       throw new ConfigurationError(
@@ -97,7 +112,7 @@ export class Archive implements AsyncDisposable {
 
   /** Makes the open archive keep the process alive, which is the default. No effect in INVOKER mode. */
   ref(): this {
-    this.#runningArchive.server.setKeepAlive(true);
+    this.#server.setKeepAlive(true);
     return this;
   }
 
@@ -106,7 +121,7 @@ export class Archive implements AsyncDisposable {
    * start has to repair the recordings.
    */
   unref(): this {
-    this.#runningArchive.server.setKeepAlive(false);
+    this.#server.setKeepAlive(false);
     return this;
   }
 
@@ -116,7 +131,7 @@ export class Archive implements AsyncDisposable {
    * @throws the error with which the archive has failed, as `closed` does.
    */
   close(): Promise<void> {
-    return this.#runningArchive.server.close();
+    return this.#server.close();
   }
 
   /** Like `close`, for `await using`. */

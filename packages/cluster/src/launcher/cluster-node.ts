@@ -338,6 +338,7 @@ class NodeLauncher implements Reloadable {
       ...this.#commonOptions,
       controlChannel: `aeron:udp?endpoint=${endpoint}`,
       ...(!isPortOpen && { controlChannelEnabled: false }),
+      failsWithoutDriver: true,
     };
     if (!this.#invokesArchive) {
       return Archive.launch(options);

@@ -9,7 +9,7 @@
  *
  * @source aeron-archive/ArchiveConductor
  */
-import { type Agent, AgentTerminationError } from '@aeron/core';
+import { type Agent, AgentTerminationError, isAeronError } from '@aeron/core';
 import {
   type AgentInbox,
   type AgentQueues,
@@ -17,6 +17,7 @@ import {
   type Job,
   Schedule,
   type ThreadSharing,
+  withFields,
 } from '@aeron/core/internal';
 import { maxParkNs } from '../../config/idle-strategies.ts';
 import { conductorThreadName } from '../../config/thread-names.ts';
@@ -31,6 +32,11 @@ import type { ServerOperations } from './server-operations.ts';
 /** The interval at which the conductor polls its Aeron client and updates its counters. */
 const TICK_NS = 1_000_000;
 const REPLIES_PER_CYCLE = 100;
+
+/** Whether the conductor has terminated because its Aeron client closed. */
+export function isDriverLoss(error: unknown): boolean {
+  return isAeronError(error, 'TERMINATED') && error.fields['lostDriver'] !== undefined;
+}
 
 export class ArchiveConductor implements Agent {
   readonly roleName: string;
@@ -129,7 +135,9 @@ export class ArchiveConductor implements Agent {
     events.refresh();
     const workCount = aeron.drainDriverEvents();
     if (aeron.isClosed) {
-      throw new AgentTerminationError('the archive lost its media driver connection: the Aeron client is closed');
+      throw new AgentTerminationError(
+        withFields`the archive lost its media driver connection: lostDriver=${aeron.aeronDirectory}`,
+      );
     }
     counters.controlSessions.set(this.#controlSessions.count);
     counters.recordingSessions.set(recordings.activeCount);
