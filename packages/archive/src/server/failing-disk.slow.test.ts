@@ -207,8 +207,18 @@ describe('a segment file', () => {
     const raw = await RawArchiveClient.connect(fixture);
     const request = raw.send('ExtendRecordingRequest', { recordingId, streamId: STREAM_ID, channel: uri.toString() });
     await raw.responseTo(request);
-    await raw.responseTo(raw.send('TruncateRecordingRequest', { recordingId, position: 9 * SEGMENT_LENGTH }));
+    raw.send('TruncateRecordingRequest', { recordingId, position: 9 * SEGMENT_LENGTH });
+    await fixture.poll(async () => (await client.getStopPosition(recordingId)) === 9 * SEGMENT_LENGTH);
     await fixture.settle(client.aeron.addExclusivePublication(uri.toString(), STREAM_ID));
     expect((await raw.responseTo(request)).errorMessage).toContain('outstanding delete operation');
+  });
+
+  it('is gone when the truncation responds, so that an extension can follow at once', async () => {
+    await open();
+    const recordingId = await recordAndStop(20);
+    const raw = await RawArchiveClient.connect(fixture);
+    await raw.requestOk('TruncateRecordingRequest', { recordingId, position: 9 * SEGMENT_LENGTH });
+    await raw.requestOk('ExtendRecordingRequest', { recordingId, streamId: STREAM_ID, channel: RECORDED_CHANNEL });
+    expect(fixture.errors).toEqual([]);
   });
 });

@@ -224,7 +224,6 @@ export class Segments {
         removesRecordingEnd: true,
         fileNames,
         count: migration.renames.length,
-        respondsLast: true,
       });
     };
     const task = this.#migrate(migration, sourceId, destinationId);

@@ -20,10 +20,11 @@ export interface DeletionPlan {
   readonly fileNames: readonly string[];
   /** The file count to send in the response. */
   readonly count: number;
-  /** Whether the deletion removes the end of the recording instead of its start. */
+  /**
+   * Whether the deletion removes the end of the recording instead of its start. Its response then waits until the files
+   * are gone, because the client may extend the recording next.
+   */
   readonly removesRecordingEnd?: boolean;
-  /** Whether the response waits until the files are gone. Use it only for a few files, or the client times out. */
-  readonly respondsLast?: boolean;
   /** Rechecks the plan just before `apply`, as other requests may have run. @throws ArchiveError if it is invalid. */
   readonly check?: () => void;
   /** Updates the catalog entry, without a sync, so that it no longer refers to the files. */
@@ -34,6 +35,8 @@ export interface DeletionPlan {
 
 /** The only step of a deletion task that counts as work in a duty cycle. All other steps just wait. */
 const DELETED_FILE = 'DELETE_FILE';
+/** A response waits no longer for the files, because the client would time out. It then has the DELETE signal. */
+const MAX_RESPONSE_DELAY_NS = 2_000_000_000;
 
 export class Deletions {
   readonly #dependencies: ConductorDependencies;
@@ -146,11 +149,17 @@ export class Deletions {
     }
     yield* plan.finish?.() ?? [];
     unlock();
-    if (!plan.respondsLast) {
-      request.ok(plan.count);
-    }
+    const respondAtNs = this.#nowNs + (plan.removesRecordingEnd ? MAX_RESPONSE_DELAY_NS : 0);
+    let hasResponded = false;
+    const respondIf = (isDue: boolean): void => {
+      if (isDue && !hasResponded) {
+        hasResponded = true;
+        request.ok(plan.count);
+      }
+    };
     const fileNames = this.#dependencies.store.withTimeFiles(plan.fileNames);
     for (const fileName of fileNames) {
+      respondIf(this.#nowNs >= respondAtNs);
       const canStartDeletion = (): boolean =>
         this.#nowNs !== this.#lastDeletionCycleNs && this.#lastDeletion?.state !== 'pending';
       yield* until('AWAIT_TURN', () => canStartDeletion() || undefined);
@@ -161,9 +170,7 @@ export class Deletions {
       }
     }
     this.#removeActivePlan(plan);
-    if (plan.respondsLast) {
-      request.ok(plan.count);
-    }
+    respondIf(true);
     request.signal('DELETE', plan.recordingId);
     yield* this.#dependencies.pendingChanges.remove(change);
   }
