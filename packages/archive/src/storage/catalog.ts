@@ -87,6 +87,8 @@ export class Catalog {
   readonly problems: readonly CatalogProblem[];
   /** The commit records of the protected recordings. `restoreCatalog` loads them. */
   readonly commitRecords: CommitRecords;
+  /** Called after an entry was added or changed. */
+  onChange: ((recordingId: number) => void) | undefined;
   readonly #file: CatalogFile;
   readonly #checksum: Checksum | undefined;
   readonly #bootTag: number;
@@ -401,6 +403,7 @@ export class Catalog {
     const { content } = this.#file;
     const { recordingId, offset, problem } = entry;
     this.#entries[lowerBoundIndex(this.#entries, recordingId)] = entry;
+    this.onChange?.(recordingId);
     this.#index.remove(recordingId);
     this.#history.remove(recordingId);
     if (problem === undefined) {

@@ -90,7 +90,7 @@ export function planRetention(
   const candidates = oldestFirst(recordings);
   const newest = candidates.findLast(({ hasData }) => hasData);
   const fullyDeleted = new Set(excessRecordings(recordings, candidates, limits.maxCount));
-  let remainingBytes = candidates.reduce(
+  let keptBytes = candidates.reduce(
     (sum, { recording, length }) => sum + (fullyDeleted.has(recording) ? 0 : length),
     0,
   );
@@ -98,13 +98,13 @@ export function planRetention(
   const deletedSegmentCounts = new Map<RetainedRecording, number>();
   for (const candidate of candidates) {
     const { recording, index, modifiedMs, length } = candidate;
-    const exceedsLimit = nowMs - modifiedMs > maxAgeMs || (remainingBytes > maxBytes && candidate !== newest);
+    const exceedsLimit = nowMs - modifiedMs > maxAgeMs || (keptBytes > maxBytes && candidate !== newest);
     // Segments are deleted only from the start of a recording, so that no gap appears.
     const isFirstRemaining = (deletedSegmentCounts.get(recording) ?? 0) === index;
     const isBeingWritten = isActive(recording) && index === recording.segments.length - 1;
     if (exceedsLimit && isFirstRemaining && !isBeingWritten && !fullyDeleted.has(recording)) {
       deletedSegmentCounts.set(recording, index + 1);
-      remainingBytes -= length;
+      keptBytes -= length;
     }
   }
   return recordings.flatMap((recording) => {
@@ -113,11 +113,22 @@ export function planRetention(
   });
 }
 
+/** The bytes that count towards `maxBytes` after the deletions. */
+export function remainingBytes(
+  recordings: readonly RetainedRecording[],
+  deletions: readonly RetentionDeletion[],
+): number {
+  const deletedCounts = new Map(deletions.map(({ recordingId, basePositions }) => [recordingId, basePositions.length]));
+  return recordings
+    .flatMap((each) => segmentCandidates(each).slice(deletedCounts.get(each.descriptor.recordingId)))
+    .reduce((sum, { length }) => sum + length, 0);
+}
+
 /**
  * Sorts all segments by age. Positions order the segments of a recording, and ids order the starts of recordings. Times
  * decide only where they agree with both.
  */
-function oldestFirst(recordings: readonly RetainedRecording[]): SegmentCandidate[] {
+export function oldestFirst(recordings: readonly RetainedRecording[]): SegmentCandidate[] {
   const eras = new ClockEras();
   const ranked: { candidate: SegmentCandidate; orderMs: number; era: number; fileTimeMs: number }[] = [];
   let [currentEra, eraStartMs, lastStoppedMs, latestStartTimestamp] = [0, -Infinity, -Infinity, -Infinity];

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveClient } from '../../client/archive-client.ts';
 import type { RecordedPublication } from '../../client/recording/recorded-publication.ts';
+import { SegmentStore } from '../../storage/segment-store.ts';
 import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import type { ArchiveOptions } from '../archive-options.ts';
@@ -140,4 +141,38 @@ describe('a disk limit', () => {
   it.each(['1001', '1001:big', 'camera:1m', '1:1m,1:2m'])('cannot be %s', async (text) => {
     await expect(open({ retentionStreamMaxBytes: text.split(',') })).rejects.toMatchObject({ code: 'CONFIGURATION' });
   });
+});
+
+it('a limit over a long history deletes exactly the oldest recordings, and seldom reads them all', async () => {
+  const { fixture, archive, add } = await open({ fileSyncLevel: 0, catalogFileSyncLevel: 0 });
+  const { files } = fixture.platform();
+  const storedIds = (): number[] =>
+    files
+      .list(ARCHIVE_DIRECTORY)
+      .flatMap((name) => (name.endsWith('.rec') ? [Number.parseInt(name, 10)] : []))
+      .sort((a, b) => a - b);
+  const record = async (): Promise<void> => {
+    const { publication, recording } = await add(1001);
+    const position = await fixture.settle(publication.offerAsync(MESSAGE));
+    await fixture.settle(archive.awaitRecorded(recording.recordingId, position));
+    publication.close();
+    await fixture.poll(async () => (await archive.getStopPosition(recording.recordingId)) > 0);
+  };
+  for (let i = 0; i < 300; i++) {
+    await record();
+  }
+  const eachBytes = (await fixture.settle(archive.getStopPosition(9))) + files.length(`${ARCHIVE_DIRECTORY}/9-0.time`);
+  await fixture.stopArchive();
+  await fixture.until(() => !archive.isConnected);
+  await fixture.startArchive({ retentionMaxBytes: Math.round(300.5 * eachBytes) });
+  await fixture.until(() => archive.isConnected);
+  const listings = jest.spyOn(SegmentStore.prototype, 'list');
+  for (let count = 301; count <= 600; count++) {
+    await record();
+    await fixture.until(() => storedIds().length <= 300, 1000);
+    expect(storedIds()).toEqual(Array.from({ length: 300 }, (_, index) => count - 300 + index));
+  }
+  expect(listings.mock.calls.length).toBeLessThan(5);
+  listings.mockRestore();
+  expect(fixture.errors).toEqual([]);
 });

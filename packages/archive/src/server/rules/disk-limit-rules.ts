@@ -4,7 +4,12 @@ import type { ListedDiskLimit } from '@aeron/codecs/internal';
 import { segmentBasePosition } from '../../common/segment-files.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
 import { streamLimits } from '../../config/stream-limits.ts';
-import { planRetention, type RetainedRecording, type RetentionDeletion } from '../../storage/retention-plan.ts';
+import {
+  planRetention,
+  type RetainedRecording,
+  type RetentionDeletion,
+  remainingBytes,
+} from '../../storage/retention-plan.ts';
 
 /** The recordings of some streams share a limit. No stream has two limits. */
 export interface DiskLimit extends ListedDiskLimit {
@@ -51,14 +56,18 @@ export interface DiskPlan {
   readonly deletions: readonly RetentionDeletion[];
   /** The new write limits by recording id. They may be granted once the deletions are complete. */
   readonly writeLimits: ReadonlyMap<number, number>;
+  /** Whether the deletions bring the recordings within the limit. Some segments can't be deleted. */
+  readonly fits: boolean;
 }
 
 /**
  * The last segment that an active recording may write is its allowed excess. Everything before it must fit in the
  * limit. A recording that asks early gets its next segment only if its current segment fits too, because that one
  * cannot be deleted yet.
+ *
+ * @param otherBytes the size of further stopped recordings under the limit.
  */
-export function planDiskLimit(recordings: readonly LimitedRecording[], maxBytes: number): DiskPlan {
+export function planDiskLimit(recordings: readonly LimitedRecording[], maxBytes: number, otherBytes = 0): DiskPlan {
   const writeLimits = new Map<number, number>();
   const earlyRequests: { recordingId: number; length: number; nextEnd: number }[] = [];
   /** The bytes of current segments that count, and that do not count, towards the limit. */
@@ -95,8 +104,7 @@ export function planDiskLimit(recordings: readonly LimitedRecording[], maxBytes:
       writeLimits.set(recordingId, nextEnd);
     }
   }
-  return {
-    deletions: planRetention(recordings, { maxBytes: maxBytes + excessBytes - indexReserveBytes }, 0),
-    writeLimits,
-  };
+  const allowedBytes = maxBytes + excessBytes - indexReserveBytes - otherBytes;
+  const deletions = planRetention(recordings, { maxBytes: allowedBytes }, 0);
+  return { deletions, writeLimits, fits: remainingBytes(recordings, deletions) <= allowedBytes };
 }
