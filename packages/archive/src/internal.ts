@@ -5,7 +5,7 @@
  */
 export { createChecksum, updateCrc32 } from './checksum/checksum.ts';
 export { checkArchiveClientOptions } from './client/control/archive-client-options.ts';
-export { findLocalAddress } from './client/control/local-address.ts';
+export { localAddressFinder } from './client/control/local-address.ts';
 export { replayFields, replicationFields } from './client/control/replay-params.ts';
 export { hashReplay } from './client/following/fingerprint.ts';
 export { canVerify, listCorruption, protectRecordings, verifyRecording } from './client/recording/integrity.ts';

@@ -13,6 +13,9 @@ import { variants } from '../../support/variants.ts';
 import { type Oracle, RESTART_DELAY_MS, type Run } from './oracle.ts';
 import type { Cell } from './table.ts';
 
+/** The directory of a machine's `aeronmd`. */
+export const SHARED_DIRECTORY = '/dev/shm/aeron';
+
 const SEND_INTERVAL_MS = 250;
 /** After this time, a supervisor kills a process that it has asked to stop. */
 const GRACE_MS = 10_000;
@@ -24,6 +27,7 @@ const NOTICES = [
   'CLUSTER_UNREACHABLE',
   'PUBLISHER_UNREACHABLE',
   'RECORDING_INTERRUPTED',
+  'REQUEST_REJECTED',
 ];
 
 /** Only lengths differ from the defaults, because allocating the real ones takes most of the time of a cell. */
@@ -161,7 +165,7 @@ export class Process {
     this.platform = stage.timeline.world.platform(hostName);
     this.options = {
       platform: this.platform,
-      aeronDirectoryName: '/dev/shm/aeron',
+      aeronDirectoryName: SHARED_DIRECTORY as string,
       properties: LENGTHS,
       logger: testLogger((line) => this.#note(line)),
       errorHandler: (error: Error): void =>

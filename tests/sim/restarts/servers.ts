@@ -4,7 +4,7 @@ import { Archive } from '@aeron/archive';
 import { wakeDrivenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { deliverAtClose } from '@aeron/driver/launch/deliver-at-close';
-import type { Main, Process, Program, Stage } from './program.ts';
+import { type Main, type Process, type Program, SHARED_DIRECTORY, type Stage } from './program.ts';
 
 export const ARCHIVE_DIRECTORY = '/data/archive';
 
@@ -47,15 +47,20 @@ export function embedded(main: Main): Main {
 
 /** `aeron-archive --existing-driver`. Nothing real can reach a simulated host, so it needs no keys. */
 export const archiveMain: Main = async (process) => {
+  // An invoker is cheaper to simulate, but such an archive does not reconnect to its driver.
+  const isInvoked = process.options.aeronDirectoryName !== SHARED_DIRECTORY;
   await using archive = await Archive.launch({
     ...process.options,
-    platform: wakeDrivenPlatform(process.platform),
     archiveDirectoryName: ARCHIVE_DIRECTORY,
     controlChannel: controlChannelOf(process.platform.host.hostName),
-    threadingMode: 'INVOKER',
     trustNetwork: true,
+    ...(isInvoked
+      ? { threadingMode: 'INVOKER', platform: wakeDrivenPlatform(process.platform) }
+      : { threadingMode: 'SHARED', callingThread: 'cooperative' }),
   });
-  process.poll(archive.invoker);
+  if (isInvoked) {
+    process.poll(archive.invoker);
+  }
   process.ready();
   await Promise.race([process.stopped, archive.closed]);
 };

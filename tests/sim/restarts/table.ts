@@ -254,7 +254,7 @@ export const TABLE = {
         livesBriefly: gets('NOT_RECORDED', 'TIMEOUT'),
         fillsDisk: gets('NOT_RECORDED', 'STORAGE_SPACE'),
       }),
-      'its driver': driver(['NOT_RECORDED'], { moves: known('feeds', 'NOT_RECORDED') }),
+      'its driver': driver(['NOT_RECORDED'], { moves: gets('NOT_RECORDED') }),
       itself: itself(['NOT_RECORDED']),
     },
   },
@@ -263,7 +263,7 @@ export const TABLE = {
     holds: ['RecoveringPublication'],
     peers: {
       archive: archive({ fillsDisk: gets('STORAGE_SPACE') }),
-      'its driver': driver([], { moves: known('feeds') }),
+      'its driver': driver(),
       itself: itself(),
     },
   },
@@ -285,7 +285,7 @@ export const TABLE = {
     peers: {
       archive: archive({ [OUTAGES]: gets(...UNRECORDED), fillsDisk: gets(...UNRECORDED, 'STORAGE_SPACE') }),
       publisher: program({ [LATE]: gets('NO_PUBLISHER'), isSuspended: known('feeds', ...UNRECORDED) }),
-      'its driver': driver([], { moves: known('feeds') }),
+      'its driver': driver(),
       itself: itself(),
     },
   },
@@ -323,11 +323,10 @@ export const TABLE = {
     title: 'archive with `--existing-driver`',
     holds: ['Archive'],
     peers: {
-      'its driver': driver([], ON_ONE_MACHINE, { [LOCAL_OUTAGES]: known('feeds', 'DRIVER_TIMEOUT') }),
+      'its driver': driver([], ON_ONE_MACHINE, { [LOCAL_OUTAGES]: gets('DRIVER_TIMEOUT', 'TERMINATED') }),
       itself: itself([], ON_ONE_MACHINE, {
-        livesBriefly: known('feeds'),
         overlaps: gets('ACTIVE_MARK_FILE'),
-        isSuspended: known('feeds', 'CONDUCTOR_SERVICE_TIMEOUT'),
+        isSuspended: gets('CONDUCTOR_SERVICE_TIMEOUT', 'TERMINATED'),
         fillsDisk: never('the rows of its clients have that event'),
       }),
     },

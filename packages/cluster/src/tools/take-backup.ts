@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The command `backup`, which creates a restore point. With `--follow`, it then keeps copying new data. */
 
-import { findLocalAddress } from '@aeron/archive/internal';
+import { localAddressFinder } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
 import {
   isAeronError,
@@ -84,10 +84,9 @@ async function planFromArguments(context: ClusterToolContext, endpoints: string)
   let catchupEndpoint = settings.catchupEndpoint ?? properties['aeron.cluster.backup.catchup.endpoint'];
   for (const endpoint of endpoints.split(',').filter((each) => !isLoopbackEndpoint(each))) {
     // Ignores failed lookups, because a member may be down. `planBackup` fails if no address is found at all.
-    catchupEndpoint ??= await findLocalAddress(platform, endpoint, signal).then(
-      (host) => host && `${host}:0`,
-      () => undefined,
-    );
+    catchupEndpoint ??= await localAddressFinder(platform, endpoint, signal)
+      .then((find) => find()?.concat(':0'))
+      .catch(() => undefined);
   }
   const options = {
     platform,

@@ -7,7 +7,7 @@ import type { SettingsOptions } from '@aeron/core/internal';
 import { Expect } from '@aeron/core/internal';
 import { type ArchiveClientSettings, archiveClientSettings } from './archive-client-settings.ts';
 import { type ControlChannels, controlChannels, endpointWithoutResponseChannel } from './control-channels.ts';
-import { findLocalAddress } from './local-address.ts';
+import { localAddressFinder } from './local-address.ts';
 
 const CONNECT_OPTIONS = { signal: Expect.signal };
 
@@ -40,9 +40,25 @@ export async function resolveWithLocalAddress(
   const config = resolveConnectOptions('archive', archiveClientSettings, options, CONNECT_OPTIONS);
   const { signal } = options;
   const endpoint = endpointWithoutResponseChannel(config.settings);
-  const address = endpoint === undefined ? undefined : await findLocalAddress(config.platform, endpoint, signal);
-  const detectedSettings = address !== undefined && { controlResponseChannel: `aeron:udp?endpoint=${address}:0` };
-  return Object.freeze({ ...config, channels: controlChannels({ ...config.settings, ...detectedSettings }) });
+  if (endpoint === undefined) {
+    return withControlChannels(config);
+  }
+  const findAddress = await localAddressFinder(config.platform, endpoint, signal);
+  const channelsAt = (address: string): ControlChannels =>
+    controlChannels({ ...config.settings, controlResponseChannel: `aeron:udp?endpoint=${address}:0` });
+  let address = findAddress();
+  let channels = address === undefined ? controlChannels(config.settings) : channelsAt(address);
+  return Object.freeze({
+    ...config,
+    // The machine may get a new address, which the next session and the next replay must use.
+    get channels() {
+      const current = findAddress();
+      if (current !== undefined && current !== address) {
+        [address, channels] = [current, channelsAt(current)];
+      }
+      return channels;
+    },
+  });
 }
 
 /** Validates the options without connecting. @throws the errors of `resolveArchiveClientOptions`. */

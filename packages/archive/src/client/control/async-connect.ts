@@ -328,8 +328,17 @@ class Handshake {
         if (this.#rejection !== undefined) {
           throw this.#rejection;
         }
+        if (this.step !== 'DONE' && this.#hasLocalArchiveGone) {
+          this.step = 'AWAIT_PUBLICATION_CONNECTED'; // its successor gets a new request
+        }
         return this.step === 'DONE';
     }
+  }
+
+  /** Over a network, a publication is also unconnected while an archive that will still respond is paused. */
+  get #hasLocalArchiveGone(): boolean {
+    const { isConnected, rejection, channel } = this.proxy.publication;
+    return !isConnected && rejection === undefined && ChannelUri.parse(channel).isIpc;
   }
 
   #sendConnectRequest(correlationId: number): void {

@@ -6,6 +6,9 @@ import type { ArchiveClientSettings } from './archive-client-settings.ts';
 
 const EPHEMERAL_LOCALHOST_CHANNEL = 'aeron:udp?endpoint=localhost:0';
 
+/** The default stream id of replays. */
+export const DEFAULT_REPLAY_STREAM_ID = 40;
+
 /** Channels for requests to an archive and for its responses. */
 export interface ControlChannels {
   readonly request: string;
@@ -29,7 +32,7 @@ export function controlChannels(settings: ArchiveClientSettings): ControlChannel
   return { request: withDefaults(request, settings), response: withDefaults(response, settings) };
 }
 
-/** Throws if an application stream is an IPC control stream, because its data would be read as control messages. */
+/** Throws if an application stream is an IPC stream of the archive, whose messages would mix with its own. */
 export function checkNotControlStream(
   { channels, settings }: { readonly channels: ControlChannels; readonly settings: ArchiveClientSettings },
   channel: string,
@@ -38,9 +41,9 @@ export function checkNotControlStream(
   const { controlRequestStreamId, controlResponseStreamId } = settings;
   const isControlStream =
     (streamId === controlRequestStreamId && isIpc(channels.request)) ||
-    (streamId === controlResponseStreamId && isIpc(channels.response));
+    ([controlResponseStreamId, DEFAULT_REPLAY_STREAM_ID].includes(streamId) && isIpc(channels.response));
   if (isControlStream && isIpc(channel)) {
-    const text = withFields`the stream is reserved for archive control messages, so use another stream id: channel=${channel} streamId=${streamId}`;
+    const text = withFields`the stream is reserved for archive control messages and replays, so use another stream id: channel=${channel} streamId=${streamId}`;
     throw new AeronError('INVALID_ARGUMENT', text);
   }
 }

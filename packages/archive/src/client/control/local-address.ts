@@ -14,17 +14,16 @@ import {
 const LOOKUP_POLL_MS = 1;
 
 /**
- * Finds this machine's address on the network interface that leads to the archive.
- *
  * @param endpoint the endpoint of the archive.
- * @returns the address, in the form of an endpoint's host; undefined if several interfaces could lead to the archive.
+ * @returns a function that finds this machine's current address on the network interface that leads to the archive, in
+ *   the form of an endpoint's host. Its result is undefined if none or several interfaces could lead there.
  * @throws ConfigurationError if the archive's host name is unknown.
  */
-export async function findLocalAddress(
+export async function localAddressFinder(
   { dns: resolver, datagrams, scheduler }: Platform,
   endpoint: string,
   signal: AbortSignal | undefined,
-): Promise<string | undefined> {
+): Promise<() => string | undefined> {
   const lookup = resolver.lookup(endpoint.slice(0, endpoint.lastIndexOf(':')).replace(/^\[|\]$/g, ''));
   while (lookup.state === 'pending') {
     await delay(scheduler, LOOKUP_POLL_MS, signal);
@@ -34,8 +33,10 @@ export async function findLocalAddress(
     const text = withFields`cannot resolve the archive's host name: endpoint=${endpoint}: ${lookup.error?.message}`;
     throw new ConfigurationError(text, { cause: lookup.error });
   }
-  const localInterface = chooseInterface(datagrams.interfaces(), target);
-  return localInterface?.family === 'IPv6' ? `[${localInterface.address}]` : localInterface?.address;
+  return () => {
+    const localInterface = chooseInterface(datagrams.interfaces(), target);
+    return localInterface?.family === 'IPv6' ? `[${localInterface.address}]` : localInterface?.address;
+  };
 }
 
 /** Returns the interface in the target's subnet, or else the only non-loopback interface. */

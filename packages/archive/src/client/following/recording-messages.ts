@@ -9,6 +9,7 @@ import { OFFSET, type Offset, offsetMsOf } from '../../common/recording-names.ts
 import { decodeTimeEntries, type TimeEntry, UNKNOWN_TIME } from '../../common/time-entries.ts';
 import { checkDistinct, inputsWithDeletedRange, noTimesError, RECORDING_IDS, SPEED } from '../../common/time-merge.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
+import { DEFAULT_REPLAY_STREAM_ID } from '../control/control-channels.ts';
 import { type FeedRecording, listFeed } from '../control/list-feed.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { FROM_START } from '../control/replay-params.ts';
@@ -24,8 +25,6 @@ import { RecordingReader } from './recording-reader.ts';
 import { checkReplayChannel, chooseReplayChannel } from './replay-channel.ts';
 import { type ReplayedRecordings, selectReplay, type WithoutOffsets } from './replay-selection.ts';
 
-/** The default stream id of replays. */
-export const DEFAULT_REPLAY_STREAM_ID = 40;
 const MAX_CONCURRENT_QUERIES = 32;
 
 /** Where the archive replays to. The default channel is derived from the control response channel, with a free port. */

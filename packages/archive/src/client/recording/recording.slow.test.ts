@@ -57,7 +57,7 @@ describe('recording with an ArchiveClient', () => {
   });
 
   it('rejects the streams on which clients and archive communicate', async () => {
-    for (const streamId of [10, 20]) {
+    for (const streamId of [10, 20, 40]) {
       const rejection = { code: 'INVALID_ARGUMENT', message: expect.stringContaining('use another stream id') };
       await expect(archive.addRecordedPublication(CHANNEL, streamId)).rejects.toMatchObject(rejection);
       await expect(archive.startRecording(CHANNEL, streamId)).rejects.toMatchObject(rejection);

@@ -14,6 +14,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
+import { DEFAULT_REPLAY_STREAM_ID } from '../../client/control/control-channels.ts';
 import type { RecordingDescriptor as SourceDescriptor } from '../../client/control/recording-descriptor.ts';
 import {
   compareSpans,
@@ -22,7 +23,6 @@ import {
   type MessageSpan,
   mixIntoHash,
 } from '../../client/following/fingerprint.ts';
-import { DEFAULT_REPLAY_STREAM_ID } from '../../client/following/recording-messages.ts';
 import { openReplay } from '../../client/replay/open-replay.ts';
 import type { Replay } from '../../client/replay/replay.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
