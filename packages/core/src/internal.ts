@@ -124,7 +124,6 @@ export * from './concurrent/broadcast-receiver.ts';
 export * from './concurrent/broadcast-transmitter.ts';
 export * from './concurrent/copy-broadcast-receiver.ts';
 export * from './concurrent/many-to-one-ring-buffer.ts';
-export * from './concurrent/one-to-one-ring-buffer.ts';
 export * from './concurrent/ring-buffer-descriptor.ts';
 export * from './config/file-access-setting.ts';
 export * from './config/idle-strategy-settings.ts';

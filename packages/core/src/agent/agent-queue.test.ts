@@ -60,6 +60,15 @@ describe.each(queues())('agent queue %s', (_name, proxy, inbox) => {
   });
 });
 
+it('delivers a command at once that lies after the end of the ring', () => {
+  const memory = createQueueMemory();
+  const [proxy, inbox] = [new RingQueueProxy<string>(memory), new RingQueueInbox<string>(memory)];
+  for (let i = 0; i < 30; i++) {
+    proxy.offer('x'.repeat(100_000));
+    expect(inbox.drain(() => undefined, 10)).toBe(1);
+  }
+});
+
 it('reports a full ring while it still has space for the longest ordinary command', () => {
   const proxy = new RingQueueProxy<{ readonly uris: readonly string[] }>(createQueueMemory());
   let isAccepted = true;

@@ -7,8 +7,8 @@
  */
 import { AeronError, assert, withFields } from '@aeron/base/internal';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { OneToOneRingBuffer } from '../concurrent/one-to-one-ring-buffer.ts';
-import { RING_BUFFER_TRAILER_LENGTH } from '../concurrent/ring-buffer-descriptor.ts';
+import { ManyToOneRingBuffer } from '../concurrent/many-to-one-ring-buffer.ts';
+import { type MessageHandler, RING_BUFFER_TRAILER_LENGTH } from '../concurrent/ring-buffer-descriptor.ts';
 import { NO_WAIT_QUEUE, type WaitQueue } from '../wake/wait-queue.ts';
 import { type AgentInbox, type AgentProxy, ThreadLocalQueue } from './agent-queue.ts';
 import type { Job } from './schedule.ts';
@@ -73,8 +73,8 @@ export class RingQueues<Contents> implements AgentQueues<Contents> {
   }
 }
 
-// A queue between agents of two threads: JSON in a one-to-one ring buffer on a SharedArrayBuffer. Commands are rare (a
-// few per resource), so JSON is fast enough. A bigint is written as `{"$bigint":"…"}`.
+// A queue between agents of two threads: JSON in a ring buffer on a SharedArrayBuffer. Commands are rare (a few
+// per resource), so JSON is fast enough. A bigint is written as `{"$bigint":"…"}`.
 
 const COMMAND_TYPE_ID = 1;
 const RING_CAPACITY_BYTES = 1024 * 1024;
@@ -91,22 +91,23 @@ export function createQueueMemory(): SharedArrayBuffer {
 
 /** The sending end of a queue between two threads. Create it in one thread only. */
 export class RingQueueProxy<Command> implements AgentProxy<Command> {
-  readonly #ring: OneToOneRingBuffer;
+  readonly #ring: ManyToOneRingBuffer;
   readonly #waitQueue: WaitQueue;
 
   /** @param waitQueue wakes the thread of the receiving end. */
   constructor(memory: SharedArrayBuffer, waitQueue = NO_WAIT_QUEUE) {
     this.#waitQueue = waitQueue;
-    this.#ring = new OneToOneRingBuffer(new AtomicBuffer(memory));
+    this.#ring = new ManyToOneRingBuffer(new AtomicBuffer(memory));
   }
 
   get isFull(): boolean {
-    return !this.#ring.hasCapacityFor(MIN_FREE_BYTES);
+    // A command that does not fit before the end of the ring needs padding of up to its own length.
+    return this.#ring.capacity - this.#ring.size < 2 * MIN_FREE_BYTES;
   }
 
   offer(command: Command): boolean {
     const bytes = new TextEncoder().encode(JSON.stringify(command, bigIntToJson));
-    const isAccepted = this.#ring.offer(COMMAND_TYPE_ID, new AtomicBuffer(bytes), 0, bytes.length);
+    const isAccepted = this.#ring.write(COMMAND_TYPE_ID, new AtomicBuffer(bytes), 0, bytes.length);
     this.#waitQueue.signal();
     return isAccepted;
   }
@@ -114,13 +115,13 @@ export class RingQueueProxy<Command> implements AgentProxy<Command> {
 
 /** The receiving end of a queue between two threads. Create it in one thread only. */
 export class RingQueueInbox<Command> implements AgentInbox<Command> {
-  readonly #ring: OneToOneRingBuffer;
+  readonly #ring: ManyToOneRingBuffer;
   readonly #waitQueue: WaitQueue;
 
   /** @param waitQueue the wait queue that the sending end signals. */
   constructor(memory: SharedArrayBuffer, waitQueue = NO_WAIT_QUEUE) {
     this.#waitQueue = waitQueue;
-    this.#ring = new OneToOneRingBuffer(new AtomicBuffer(memory));
+    this.#ring = new ManyToOneRingBuffer(new AtomicBuffer(memory));
   }
 
   registerJob(job: Job): void {
@@ -137,13 +138,16 @@ export class RingQueueInbox<Command> implements AgentInbox<Command> {
 
   /** A separate method, so that `drain` does not allocate the closure when the queue is empty. */
   #drain(handler: (command: Command) => void, limit: number): number {
-    return this.#ring.drain((typeId, buffer, offset, length) => {
+    const onRecord: MessageHandler = (typeId, buffer, offset, length) => {
       if (typeId !== COMMAND_TYPE_ID) {
         throw new AeronError('AERON', withFields`unknown agent command typeId=${typeId}`);
       }
       // No validation: both threads belong to this process, and RingQueueProxy wrote the bytes.
       handler(JSON.parse(buffer.getUtf8(offset, length), bigIntFromJson) as Command);
-    }, limit);
+    };
+    // A read stops at the end of the ring, and no wake-up would come for the commands after that.
+    const count = this.#ring.read(onRecord, limit);
+    return count + this.#ring.read(onRecord, limit - count);
   }
 }
 

@@ -5,7 +5,7 @@ import { BROADCAST_TRAILER_LENGTH } from './broadcast-descriptor.ts';
 import { BroadcastReceiver } from './broadcast-receiver.ts';
 import { BroadcastTransmitter } from './broadcast-transmitter.ts';
 import { CopyBroadcastReceiver } from './copy-broadcast-receiver.ts';
-import { OneToOneRingBuffer } from './one-to-one-ring-buffer.ts';
+import { ManyToOneRingBuffer } from './many-to-one-ring-buffer.ts';
 import { RING_BUFFER_TRAILER_LENGTH } from './ring-buffer-descriptor.ts';
 
 const CALLS = 200_000;
@@ -23,13 +23,13 @@ it('a broadcast allocates nothing per message', () => {
   expect(allocationPerCall(exchange, CALLS)).toBeLessThan(1);
 });
 
-it('a one-to-one ring allocates nothing per message', () => {
+it('a ring allocates nothing per message', () => {
   const shared = new SharedArrayBuffer(256 + RING_BUFFER_TRAILER_LENGTH);
-  const producer = new OneToOneRingBuffer(new AtomicBuffer(shared));
-  const consumer = new OneToOneRingBuffer(new AtomicBuffer(shared));
+  const producer = new ManyToOneRingBuffer(new AtomicBuffer(shared));
+  const consumer = new ManyToOneRingBuffer(new AtomicBuffer(shared));
   const exchange = (): void => {
-    producer.offer(1, source, 0, 32);
-    consumer.drain(onMessage, 10);
+    producer.write(1, source, 0, 32);
+    consumer.read(onMessage, 10);
   };
   expect(allocationPerCall(exchange, CALLS)).toBeLessThan(1);
 });

@@ -14,7 +14,6 @@ import {
 } from './broadcast-descriptor.ts';
 import { BroadcastTransmitter } from './broadcast-transmitter.ts';
 import { ManyToOneRingBuffer } from './many-to-one-ring-buffer.ts';
-import { OneToOneRingBuffer } from './one-to-one-ring-buffer.ts';
 import {
   HEAD_CACHE_POSITION_OFFSET,
   HEAD_POSITION_OFFSET,
@@ -148,20 +147,6 @@ describe('between threads', () => {
     await pollUntil(poll, () => receiver.problem !== '' || receiver.next.get(1) === count);
     expect(receiver.problem).toBe('');
     expect(unblocked).toBeGreaterThan(10);
-    expect(await thread.problem).toBe('');
-  });
-
-  it('a one-to-one ring delivers all messages, unchanged and in order', async () => {
-    const count = 30_000;
-    const shared = newRingMemory();
-    const ring = new OneToOneRingBuffer(new AtomicBuffer(shared));
-    const receiver = new Receiver();
-    const thread = start({ role: 'produceOne', shared, sender: 1, count });
-    await pollUntil(
-      () => ring.drain(receiver.onMessage, 100),
-      () => receiver.problem !== '' || receiver.next.get(1) === count,
-    );
-    expect(receiver.problem).toBe('');
     expect(await thread.problem).toBe('');
   });
 
