@@ -19,7 +19,7 @@ await runProgram('matches', async (signal) => {
   using _cleanup = { [Symbol.dispose]: () => rmSync(archiveDirectoryName, { recursive: true }) };
   await using server = await ArchivingMediaDriver.launchEmbedded({
     // A recording counts until the archive has seen its end, so leave room for the next matches.
-    archive: { archiveDirectoryName, controlChannelEnabled: false, maxConcurrentRecordings: 2 * MATCH_COUNT },
+    archive: { archiveDirectoryName, controlChannelEnabled: false },
   });
   await using archive = await ArchiveClient.connect({ aeronDirectoryName: server.aeronDirectoryName });
   await using publisher = await archive.aeron.addSubjectPublisher('aeron:ipc', 1, { keepLast: true });

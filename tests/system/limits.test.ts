@@ -97,7 +97,12 @@ const REACH: Readonly<Record<string, (fixture: SystemFixture) => Promise<unknown
 
   async 'concurrent recordings and replays per archive'(fixture) {
     await using server = await ArchivingMediaDriver.launchEmbedded({
-      archive: { archiveDirectoryName: fixture.createDirectory(), controlChannelEnabled: false },
+      archive: {
+        archiveDirectoryName: fixture.createDirectory(),
+        controlChannelEnabled: false,
+        maxConcurrentRecordings: 20,
+        maxConcurrentReplays: 20,
+      },
     });
     await using archive = await ArchiveClient.connect({ aeronDirectoryName: server.aeronDirectoryName });
     const record = (streamId: number) => archive.addRecordedPublication(SMALL_IPC, streamId);

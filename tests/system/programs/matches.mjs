@@ -8,7 +8,7 @@ const TICK_COUNT = 30;
 const [aeronDirectoryName, archiveDirectoryName, total, concurrent] = process.argv.slice(2);
 await using _server = await ArchivingMediaDriver.launch({
   driver: { aeronDirectoryName },
-  archive: { archiveDirectoryName, controlChannelEnabled: false, maxConcurrentRecordings: 2 * Number(concurrent) },
+  archive: { archiveDirectoryName, controlChannelEnabled: false },
 });
 const archive = await ArchiveClient.connect({ aeronDirectoryName });
 
