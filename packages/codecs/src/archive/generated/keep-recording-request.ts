@@ -33,8 +33,9 @@ export interface KeepRecordingRequestFields {
 }
 
 /**
- * Stores the request that records this stream, so that it holds until it is stopped. The response contains 1, or 0 if
- * the file could not be written. An error follows if another session stops the request.
+ * Stores a request to record this stream until it is stopped. Only a channel with the parameter source (LOCAL, REMOTE
+ * or ANY) creates one. The response contains the subscription id, or 0 if the file could not be written. Signals
+ * follow, and an error if another session stops the request.
  *
  * @source aeron-archive-codecs.xml template 1009
  */
