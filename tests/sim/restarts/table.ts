@@ -284,7 +284,7 @@ export const TABLE = {
     holds: [],
     peers: {
       archive: archive({ [OUTAGES]: gets(...UNRECORDED), fillsDisk: gets(...UNRECORDED, 'STORAGE_SPACE') }),
-      publisher: program({ [LATE]: gets('NO_PUBLISHER'), isSuspended: known('feeds', ...UNRECORDED) }),
+      publisher: program({ [LATE]: gets('NO_PUBLISHER'), isSuspended: gets(...UNRECORDED) }),
       'its driver': driver(),
       itself: itself(),
     },

@@ -4,26 +4,15 @@ import {
   ChannelUri,
   PREVIOUS_STOP_PARAMETER,
   previousStopOf,
-  RESUMED_AT_PARAMETER,
   type RecordingStart,
   resumedAtOf,
   skippedBytesOf,
 } from '@aeron/codecs/internal';
 import { feedKeysOf } from './feed-channel.ts';
 
-/** The channel to store for a new recording. */
-export function withGapEnd(channel: string, joinPosition: number): string {
-  if (previousStopOf({ originalChannel: channel }) === undefined) {
-    return channel;
-  }
-  const uri = ChannelUri.parse(channel);
-  uri.put(RESUMED_AT_PARAMETER, String(joinPosition));
-  return uri.toString();
-}
-
 /**
- * Whether data may have been deleted from the start. Only whole segments are deleted, and a recording that starts at a
- * later term of its stream by chance looks the same.
+ * Whether data may have been deleted from the start. Only whole segments are deleted. If no gap is stored, a recording
+ * that joined its stream exactly at the start of a later term looks the same.
  */
 export function hasLostStart(recording: RecordingStart): boolean {
   const { startPosition, termBufferLength } = recording;

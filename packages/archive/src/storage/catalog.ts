@@ -44,6 +44,7 @@ import type { CommitRecord } from './commit-file.ts';
 import { CommitRecords } from './commit-records.ts';
 import {
   descriptorProblem,
+  INTERRUPTED,
   type NewRecording,
   NULL_POSITION,
   NULL_TIMESTAMP,
@@ -254,11 +255,12 @@ export class Catalog {
    * @throws the file system's error. The recording is still stopped in memory. Its stop position is then written by the
    *   next update, or by recovery at the next startup.
    */
-  stop(recordingId: number, stopPosition: number, stopTimestamp: number): void {
+  stop(recordingId: number, stopPosition: number, stopTimestamp: number, isInterrupted = false): void {
+    const changes = { stopPosition, stopTimestamp, ...(isInterrupted && { correlationId: INTERRUPTED }) };
     try {
-      this.update(recordingId, { stopPosition, stopTimestamp });
+      this.update(recordingId, changes);
     } catch (error) {
-      this.#unwrittenStops.set(recordingId, { stopPosition, stopTimestamp });
+      this.#unwrittenStops.set(recordingId, changes);
       throw error;
     }
   }

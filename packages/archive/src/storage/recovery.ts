@@ -30,7 +30,7 @@ import { mergeCorruption } from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';
 import { frameProblem } from './frame-cursor.ts';
 import { planProtectedRepair, planUnprotectedRepair, type RepairPlan } from './plan-repair.ts';
-import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import { INTERRUPTED, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import {
   type IntactEnd,
   inspectProtected,
@@ -152,7 +152,7 @@ class Recovery {
     const hadTrailingData = mayHaveTrailingData && this.#removeTrailingData(descriptor, stopPosition, segments);
     if (stopPosition !== oldStopPosition) {
       const stopTimestamp = this.#dependencies.clock.epochMs();
-      this.#catalog.update(recordingId, { stopPosition, stopTimestamp });
+      this.#catalog.update(recordingId, { stopPosition, stopTimestamp, correlationId: INTERRUPTED });
     }
     if (isDurable) {
       this.#catalog.setDurablePosition(recordingId, stopPosition);
@@ -238,6 +238,7 @@ class Recovery {
     const stopFields = stopPosition !== record.descriptor.stopPosition && {
       stopPosition,
       stopTimestamp: this.#dependencies.clock.epochMs(),
+      correlationId: INTERRUPTED,
     };
     const stopped = { ...record, descriptor: { ...record.descriptor, ...stopFields } };
     if (corruption === undefined) {

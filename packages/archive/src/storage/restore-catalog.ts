@@ -11,7 +11,7 @@ import { segmentBasePosition } from '../common/segment-files.ts';
 import type { Catalog } from './catalog.ts';
 import { remainingCorruption } from './catalog-rules.ts';
 import { type CommitFileContent, type CommitRecord, listCommitFiles, readCommitFile } from './commit-file.ts';
-import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import { descriptorProblem, INTERRUPTED, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { findStopPosition } from './recording-end.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
 import type { SegmentBases, SegmentStore } from './segment-store.ts';
@@ -331,7 +331,10 @@ function isExtended(
   entry: RecordingDescriptor,
 ): boolean {
   const { startPosition, stopPosition } = entry;
-  const hasNewIds = EXTENSION_FIELDS.filter((name) => entry[name] !== committedDescriptor[name]).length > 1;
+  // A stop can also change the correlation id.
+  const isMarked = [entry, committedDescriptor].some(({ correlationId }) => correlationId === INTERRUPTED);
+  const changed = EXTENSION_FIELDS.filter((name) => entry[name] !== committedDescriptor[name]);
+  const hasNewIds = changed.filter((name) => !(isMarked && name === 'correlationId')).length > 1;
   const isLonger =
     committedDescriptor.stopPosition !== NULL_POSITION && stopPosition > committedDescriptor.stopPosition;
   if (

@@ -67,6 +67,7 @@ export class ActiveRecording implements Session {
   #stopReason = '';
   #elapsedMs = (): number => 0;
   #isStopRequested = false;
+  #wasToldToStop = false;
   #isDraining = false;
 
   constructor(dependencies: ConductorDependencies, requesters: Requesters, info: ActiveRecordingInfo) {
@@ -125,6 +126,7 @@ export class ActiveRecording implements Session {
   /** Stops the recording at its current position. */
   stop(reason: string): void {
     this.#stopReason = reason;
+    this.#wasToldToStop = true;
     if (this.#state.current === 'INIT') {
       // Let the recording start first, so that the client gets the start signal as well as the stop signal.
       this.#isStopRequested = true;
@@ -206,7 +208,9 @@ export class ActiveRecording implements Session {
     try {
       const stopTimestamp =
         timeSource?.stopPosition === stopPosition ? timeSource.stopTimestamp : platform.clock.epochMs();
-      catalog.stop(this.recordingId, stopPosition, stopTimestamp);
+      const isComplete =
+        (this.#wasToldToStop && !this.hasFailed) || stopPosition >= this.#info.image.endOfStreamPosition;
+      catalog.stop(this.recordingId, stopPosition, stopTimestamp, !isComplete);
       // Start a catalog sync without waiting. If a crash loses the change, recovery finds the same stop position.
       catalog.pollDurable(this.recordingId);
     } finally {

@@ -3,11 +3,11 @@
 
 import type { Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
-import { ChannelUri, NOT_RECORDED_REJECTION, PREVIOUS_STOP_PARAMETER } from '@aeron/codecs/internal';
+import { ChannelUri, NOT_RECORDED_REJECTION } from '@aeron/codecs/internal';
 import { AeronError, type MessageText, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { isSameFeed, SOURCE_PARAMETER } from '../../common/feed-channel.ts';
-import { withGapEnd } from '../../common/recording-gap.ts';
+import { channelWithGap } from '../../storage/gap-before.ts';
 import { NULL_POSITION, NULL_TIMESTAMP, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { withOwner } from '../../storage/recording-owner.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
@@ -378,23 +378,20 @@ export class RecordingSubscription implements Session {
       sessionId,
       streamId,
       strippedChannel,
-      originalChannel: withGapEnd(this.#channelWithGap(image, missingFrom), joinPosition),
+      originalChannel: this.#channelToStore(image, joinPosition, missingFrom),
       sourceIdentity: withOwner(sourceIdentity, this.info.owner),
     });
   }
 
-  /** Names the end of the publisher's previous recording, from which readers compute what they miss. */
-  #channelWithGap({ sessionId, initialTermId }: Image, missingFrom: number | undefined): string {
+  #channelToStore(image: Image, startPosition: number, missingFrom: number | undefined): string {
+    const { catalog, aeron } = this.#dependencies;
     const { streamId, originalChannel } = this.info;
-    const previous = this.#isResumed ? this.#dependencies.catalog.findLast({ streamId, sessionId }) : undefined;
-    const isSamePublisher = previous?.initialTermId === initialTermId && previous.stopPosition !== NULL_POSITION;
-    const previousStop = isSamePublisher ? previous.stopPosition : missingFrom;
-    if (previousStop === undefined) {
-      return originalChannel;
-    }
-    const uri = ChannelUri.parse(originalChannel);
-    uri.put(PREVIOUS_STOP_PARAMETER, String(previousStop));
-    return uri.toString();
+    const { sessionId, initialTermId, correlationId, sourceIdentity } = image;
+    // Only the image of a local publisher has the registration id of its publication.
+    const mayBeOlder = sourceIdentity !== 'aeron:ipc' || correlationId <= aeron.clientId;
+    const start = { streamId, sessionId, initialTermId, originalChannel, startPosition };
+    const outage = { isResumed: this.#isResumed, mayBeOlder, missingFrom };
+    return this.requesters.isForCluster ? originalChannel : channelWithGap(catalog, start, outage);
   }
 
   /** Runs in the same step that adds the catalog entry, so only one of several racing requests passes. */

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Decides which gap is stored with a new recording. See docs/internals/archive.md#following-a-feed. */
+import { ChannelUri, PREVIOUS_STOP_PARAMETER, previousStopOf, RESUMED_AT_PARAMETER } from '@aeron/codecs/internal';
+import { feedKeysOf } from '../common/feed-channel.ts';
+import type { Catalog } from './catalog.ts';
+import { INTERRUPTED, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+
+type Start = Pick<
+  RecordingDescriptor,
+  'streamId' | 'sessionId' | 'initialTermId' | 'originalChannel' | 'startPosition'
+>;
+
+export interface Outage {
+  /** Whether the request to record is older than its subscription, as after a restart. */
+  readonly isResumed: boolean;
+  /** Whether the publisher may have begun before that subscription. */
+  readonly mayBeOlder: boolean;
+  /** The position from which the subscription has skipped the publisher's messages, if it has. */
+  readonly missingFrom: number | undefined;
+}
+
+/** @returns the channel to store, with both ends of any gap. */
+export function channelWithGap(catalog: Catalog, start: Start, outage: Outage): string {
+  const previousStop = gapStartOf(catalog, start, outage);
+  if (previousStop === undefined) {
+    return start.originalChannel;
+  }
+  const uri = ChannelUri.parse(start.originalChannel);
+  uri.put(PREVIOUS_STOP_PARAMETER, String(previousStop));
+  uri.put(RESUMED_AT_PARAMETER, String(start.startPosition));
+  return uri.toString();
+}
+
+function gapStartOf(
+  catalog: Catalog,
+  start: Start,
+  { isResumed, mayBeOlder, missingFrom }: Outage,
+): number | undefined {
+  const { streamId, sessionId, initialTermId, startPosition } = start;
+  const stated = missingFrom ?? previousStopOf(start);
+  const own = catalog.findLast({ streamId, sessionId, includesDeleted: true });
+  if (own?.initialTermId === initialTermId) {
+    const hasGap = own.stopPosition !== NULL_POSITION && (isResumed || own.correlationId === INTERRUPTED);
+    return previousStopOf(start) ?? (hasGap ? own.stopPosition : missingFrom);
+  }
+  const known = isResumed && mayBeOlder ? 0 : (stated ?? startPosition);
+  if (known < startPosition) {
+    return known;
+  }
+  // Nobody knows how much the previous publisher has sent after its recording stopped, so that counts as one byte.
+  const previous = catalog.findLast({ feed: feedKeysOf(start)[0], includesDeleted: true });
+  return previous?.correlationId === INTERRUPTED ? startPosition - 1 : stated;
+}
