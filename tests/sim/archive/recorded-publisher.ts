@@ -46,8 +46,10 @@ export class RecordedPublisher extends ArchiveApplication {
       this.stream = known;
       return { publication: resumed.publication, stream: known };
     }
-    const { publication, recording } = await client.addRecordedPublication(CHANNEL, RECORDED_STREAM_ID);
-    const stream = new RecordedStream(`${this.name}.${streams.size}`, recording.recordingId);
+    // Each stream is a feed of its own, so that its consumer reads no other.
+    const name = `${this.name}.${streams.size}`;
+    const { publication, recording } = await client.addRecordedPublication(CHANNEL, RECORDED_STREAM_ID, { name });
+    const stream = new RecordedStream(name, recording.recordingId);
     note('record', `${stream.name} recordingId=${recording.recordingId}`);
     streams.set(stream.name, stream);
     this.stream = stream;

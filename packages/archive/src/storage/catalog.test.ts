@@ -162,6 +162,37 @@ describe('a catalog', () => {
     expect(catalog.add(RECORDING).recordingId).toBe(1200);
   });
 
+  it('keeps the deleted entries from which readers learn of a gap, and no others', () => {
+    const catalog = open();
+    const names = ['a', 'a', 'a', 'gone', ...new Array(300).fill('b'), 'recent'];
+    for (const name of names) {
+      catalog.add({ ...RECORDING, originalChannel: `aeron:ipc?alias=${name}` });
+    }
+    for (const id of [0, 1, 3, 304]) {
+      catalog.update(id, { state: RecordingState.DELETED });
+    }
+    expect(catalog.compact(true)).toBe(2);
+    const idsOf = (feed: string) =>
+      [...catalog.matching({ feed, includesDeleted: true })].map((each) => each.recordingId);
+    expect(['a', 'gone', 'recent'].map(idsOf)).toEqual([[1, 2], [], [304]]);
+  });
+
+  it('finds a name, the end of a feed or a publication without a look at other recordings', () => {
+    const catalog = open();
+    for (let id = 0; id < 200; id++) {
+      catalog.add({ ...RECORDING, sessionId: id, originalChannel: `aeron:ipc?alias=${id === 150 ? 'rare' : 'usual'}` });
+    }
+    const isVisible = jest.fn(() => true);
+    for (const filter of [
+      { feed: 'rare' },
+      { feed: 'usual', fromRecordingId: 199 },
+      { streamId: 1001, sessionId: 7 },
+    ]) {
+      expect([...catalog.matching({ ...filter, isVisible })]).toEqual([catalog.findLast({ ...filter, isVisible })]);
+    }
+    expect(isVisible).toHaveBeenCalledTimes(6);
+  });
+
   it('is compacted also where an open file cannot be replaced, as on Windows', () => {
     const catalog = open();
     for (let id = 0; id < 1200; id++) {

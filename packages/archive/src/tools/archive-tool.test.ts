@@ -124,10 +124,10 @@ it('list shows the state, the size and the age of each recording, also of an act
   await run('list');
   const age = expect.stringMatching(/^[\d.]+ \w+ ago$/);
   expect(output.map((line) => line.split(/ {2,}/))).toEqual([
-    ['ID', 'STREAM', 'STATE', 'SIZE', 'STARTED', 'STOPPED', 'CHANNEL'],
-    ['0', '1001', 'stopped', sizes[0], age, age, 'aeron:ipc'],
-    ['1', '1001', 'hidden', sizes[1], age, age, 'aeron:ipc'],
-    ['2', '1001', 'interrupted', sizes[2], age, '-', 'aeron:ipc'],
+    ['ID', 'STREAM', 'STATE', 'SIZE', 'GAP BEFORE', 'STARTED', 'STOPPED', 'CHANNEL'],
+    ['0', '1001', 'stopped', sizes[0], '-', age, age, 'aeron:ipc'],
+    ['1', '1001', 'hidden', sizes[1], '-', age, age, 'aeron:ipc'],
+    ['2', '1001', 'interrupted', sizes[2], sizes[1], age, '-', 'aeron:ipc'],
   ]);
   writeMarkFile(platform.clock.epochMs());
   await run('list');

@@ -312,6 +312,7 @@ it('shows no gap before another publisher with the same session id', async () =>
   const first = await add('init-term-id=1|term-id=1|term-offset=0');
   await start();
   first.close();
+  await fixture.advance(100);
   await restart(() => fixture.advance(20_000, 100));
   await add('init-term-id=2|term-id=2|term-offset=64');
   await fixture.advance(50);

@@ -116,10 +116,35 @@ it('records all of a new publisher that has the ids and positions of the old one
   ]);
 });
 
+it.each([
+  ['began', 128],
+  ['ended', 1],
+])('stores the gap of a publisher that %s while the archive was down', async (what, skippedBytes) => {
+  const { subscriber, addPublication, publication, send, restart, replayAll } = await open();
+  await send('first');
+  let next = publication;
+  await restart(async () => {
+    await send('missed');
+    publication.close();
+    next = await addPublication();
+    for (const text of what === 'began' ? ['missed', 'missed'] : []) {
+      await send(text, next);
+    }
+    subscriber.poll(() => undefined, 10);
+  });
+  await restart(); // an empty recording must not hide the gap
+  await send('last', next);
+  expect(await replayAll()).toEqual([
+    ['first', 0],
+    ['last', skippedBytes],
+  ]);
+});
+
 it('holds when a repeated call finds no publisher', async () => {
   const { fixture, connect, requester, addPublication, publication, send, restart, replayAll } = await open();
   await fixture.settle(requester.close());
   publication.close();
+  await fixture.advance(100);
   await restart(() => fixture.advance(20_000, 100));
   const repeating = (await connect()).startRecording(CHANNEL, STREAM_ID, { timeoutMs: 200 });
   await expect(fixture.settle(repeating)).rejects.toMatchObject({ code: 'TIMEOUT' });
