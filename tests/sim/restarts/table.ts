@@ -123,7 +123,7 @@ const subjectPublishers = (latest: boolean) =>
 const feedReader = (reader: Outcomes) => ({
   archive: archive({ [`${OUTAGES} fillsDisk`]: gets('skippedBytes') }),
   publisher: program({ [LATE]: gets('FEED_EMPTY'), isSuspended: gets('skippedBytes'), overlaps: gets('FEED_OVERLAP') }),
-  'its driver': driver([], { moves: known('feeds') }),
+  'its driver': driver(),
   itself: reader,
 });
 

@@ -30,17 +30,12 @@ import {
 } from './checkpoint.ts';
 import { FeedReader, type FeedStart } from './feed-reader.ts';
 import { resumeFeed, startOfFeed } from './feed-start.ts';
-import { type Fingerprint, hashOfMessage, RunningFingerprint } from './fingerprint.ts';
+import { hashOfMessage, RunningFingerprint } from './fingerprint.ts';
 import type { FollowListener } from './follow-recording.ts';
 import type { LiveChannel } from './live-stream.ts';
 import { type MessageSource, pullMessages } from './pull-messages.ts';
-import {
-  checkLiveOptions,
-  READ_OPTIONS,
-  type ReplayAddress,
-  recordingMessages,
-  replayAddress,
-} from './recording-messages.ts';
+import { checkLiveOptions, READ_OPTIONS, recordingMessages } from './recording-messages.ts';
+import { checkReplayChannel, type ReplayAddress } from './replay-channel.ts';
 
 const DEFAULT_DIRECTORY = 'aeron-consumers';
 const DEFAULT_SAVE_INTERVAL_MS = 1000;
@@ -105,6 +100,7 @@ export class Consumer implements AsyncIterable<Message> {
     checkArgument('recordingId', source, Expect.either(Expect.safeInteger, RECORDING_NAME));
     checkOptions('options', options, CONSUME_OPTIONS);
     checkLiveOptions(options);
+    checkReplayChannel(options.replayChannel, client.config.channels);
     this.#client = client;
     this.#source = source;
     this.#options = options;
@@ -159,11 +155,11 @@ export class Consumer implements AsyncIterable<Message> {
   }
 
   async #findStart(): Promise<FeedStart> {
-    const { name, loadCheckpoint, signal } = this.#options;
+    const { name, from, loadCheckpoint, signal } = this.#options;
     const advice = this.#resetAdvice;
     const stored = loadCheckpoint ? await loadCheckpoint() : this.#file.load();
     if (stored === undefined) {
-      return await startOfFeed(this.#client, this.#source, this.#options, (recording) => this.#startIn(recording));
+      return await startOfFeed(this.#client, this.#source, { from, signal }, this.#checkpointAt.bind(this));
     }
     if (!isCheckpoint(stored)) {
       throw new ConfigurationError(withFields`invalid consumer checkpoint: name=${name}. ${advice}`);
@@ -171,36 +167,25 @@ export class Consumer implements AsyncIterable<Message> {
     return await resumeFeed(this.#client, this.#source, stored, { name, advice, signal });
   }
 
-  async #startIn(descriptor: RecordingDescriptor): Promise<RecordingCheckpoint> {
-    const { from = 'start', signal } = this.#options;
-    const { recordingId } = descriptor;
-    let position = descriptor.startPosition;
-    if (from !== 'start') {
-      position = await (from === 'now'
-        ? this.#client.getMaxRecordedPosition(recordingId, { signal })
-        : this.#client.getPositionAtTime(recordingId, from, { signal }));
-    }
-    return checkpointAt(descriptor, position, await this.#fingerprintAt(descriptor, position));
-  }
-
-  /** Computes the fingerprint at `end`. Reads from the start of the term, which is the nearest known frame boundary. */
-  async #fingerprintAt(descriptor: RecordingDescriptor, end: number): Promise<Fingerprint> {
+  /** Computes the fingerprint before a position. Reads from the start of the term, the nearest known frame boundary. */
+  async #checkpointAt(descriptor: RecordingDescriptor, position: number): Promise<RecordingCheckpoint> {
     const { recordingId, startPosition, termBufferLength } = descriptor;
     const { replayChannel, replayStreamId, signal } = this.#options;
+    const end = Math.max(startPosition, position);
     const from = Math.max(startPosition, end - 1 - ((end - 1) % termBufferLength));
     const fingerprint = new RunningFingerprint();
     const options = { from, end, replayChannel, replayStreamId, signal, copy: false, times: false };
     for await (const message of from < end ? recordingMessages(this.#client, recordingId, options) : []) {
       fingerprint.add(message.image, from, message.position, hashOfMessage(message));
     }
-    return fingerprint;
+    return checkpointAt(descriptor, end, fingerprint);
   }
 
   #follow(start: FeedStart, lock: { close(): void }): MessageSource {
     const client = this.#client;
-    const { live, copy = true, times = false } = this.#options;
+    const { replayChannel, replayStreamId, live, copy = true, times = false } = this.#options;
     const saveIntervalMs = toMilliseconds('saveIntervalMs', this.#options.saveIntervalMs ?? DEFAULT_SAVE_INTERVAL_MS);
-    const target = { advice: this.#resetAdvice, live, ...replayAddress(client, this.#options) };
+    const target = { advice: this.#resetAdvice, live, replayChannel, replayStreamId };
     const reader = new FeedReader(client, start, { ...this.#options, target, copy, times });
     const getCheckpoint = (includesLast = false): Checkpoint | undefined => {
       const earlier = reader.parts.map((part) => part.checkpoint(includesLast));

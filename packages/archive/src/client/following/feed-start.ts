@@ -7,9 +7,10 @@ import type { ArchiveAccess } from '../control/archive-access.ts';
 import { type FeedRecording, listFeed } from '../control/list-feed.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { FROM_START } from '../control/replay-params.ts';
-import type { Checkpoint, RecordingCheckpoint } from './checkpoint.ts';
+import { type Checkpoint, checkpointAt, type RecordingCheckpoint } from './checkpoint.ts';
 import type { FeedStart } from './feed-reader.ts';
 import { recordingNotFound, recordingRewritten } from './follow-error.ts';
+import { FROM_LIVE } from './follow-recording.ts';
 import { ACTIVE_STOP_POSITION } from './followed-recording.ts';
 
 /** The fields that identify a recording, including its copies in other archives. */
@@ -17,16 +18,32 @@ const IDENTITY_FIELDS = ['streamId', 'initialTermId', 'startTimestamp'] as const
 
 interface StartOptions {
   readonly from?: number | 'start' | 'now' | Date | undefined;
+  readonly live?: object | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** @param startIn returns where reading starts in a recording that had begun at `from`. */
+export async function startPosition(
+  client: ArchiveAccess,
+  recordingId: number,
+  { from = 'start', live, signal }: StartOptions,
+): Promise<number> {
+  if (from instanceof Date) {
+    return await client.getPositionAtTime(recordingId, from, { signal });
+  }
+  if (from === 'now') {
+    return live === undefined ? await client.getMaxRecordedPosition(recordingId, { signal }) : FROM_LIVE;
+  }
+  return from === 'start' ? FROM_START : from;
+}
+
+/** @param startAt makes the checkpoint for a recording that had begun at `from`. */
 export async function startOfFeed(
   client: ArchiveAccess,
   source: number | string,
-  { from = 'start', signal }: StartOptions,
-  startIn: (recording: RecordingDescriptor) => Promise<RecordingCheckpoint>,
+  options: StartOptions,
+  startAt = async (recording: RecordingDescriptor, position: number) => checkpointAt(recording, position),
 ): Promise<FeedStart> {
+  const { from, signal } = options;
   const first = typeof source === 'number' ? await client.listRecording(source, { signal }) : undefined;
   if (typeof source === 'number' && first === undefined) {
     throw recordingNotFound(source);
@@ -46,10 +63,10 @@ export async function startOfFeed(
   const begun = listed.filter(({ isDeleted }) => !isDeleted);
   const parts: RecordingCheckpoint[] = [];
   for (const recording of begun) {
-    const { recordingId, startPosition, stopPosition, stopTimestamp } = recording;
+    const { recordingId, stopPosition, stopTimestamp } = recording;
     if (recording === begun.at(-1) || stopPosition === ACTIVE_STOP_POSITION || stopTimestamp >= Number(fromMs)) {
-      const start = await startIn(recording);
-      const isFromStart = start.position === FROM_START || start.position === startPosition;
+      const start = await startAt(recording, await startPosition(client, recordingId, options));
+      const isFromStart = start.position === FROM_START || start.position === recording.startPosition;
       const skippedBytes = isFromStart ? missingBytesOf(recording, from instanceof Date) : 0;
       parts.push({ ...start, skippedBytes: skippedBytes + (deleted.get(recordingId) ?? 0) });
     }

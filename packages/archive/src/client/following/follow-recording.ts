@@ -17,6 +17,7 @@ import { AeronError, type Task, toError, until, withFields } from '@aeron/core/i
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveClientConfig } from '../control/archive-client-options.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
+import { DEFAULT_REPLAY_STREAM_ID } from '../control/control-channels.ts';
 import { RecordedPosition } from '../control/recorded-position.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { openReplay } from '../replay/open-replay.ts';
@@ -25,7 +26,7 @@ import { compareSpans, isStartInsideFrameError, type MessageSpan } from './finge
 import { FollowError, toFatalFollowError } from './follow-error.ts';
 import { ACTIVE_STOP_POSITION, FollowedRecording, type FollowOptions, pause } from './followed-recording.ts';
 import { type LiveChannel, LiveStream } from './live-stream.ts';
-import { checkReplayLayout } from './replay-channel.ts';
+import { checkReplayLayout, chooseReplayChannel } from './replay-channel.ts';
 import { type SplicedStream, skipTo } from './spliced-stream.ts';
 
 /** Start position: the next message that is published. */
@@ -109,7 +110,7 @@ export class RecordingFollower {
       try {
         const descriptor = yield* this.#recording.awaitReadPosition(session);
         this.descriptor = descriptor;
-        checkReplayLayout(this.#options.replayChannel, descriptor);
+        checkReplayLayout(this.#replayChannel, descriptor);
         this.#detectRecordingChange(session, descriptor);
         if (this.#hasReachedEnd(descriptor)) {
           return;
@@ -148,6 +149,11 @@ export class RecordingFollower {
     const { descriptor } = this;
     const isStopped = descriptor !== undefined && descriptor.stopPosition !== ACTIVE_STOP_POSITION;
     return isStopped && !this.#needsReplay(descriptor.stopPosition) ? descriptor : undefined;
+  }
+
+  /** The default follows the address of the machine, which can change between two replays. */
+  get #replayChannel(): string {
+    return this.#options.replayChannel ?? chooseReplayChannel(this.#client.config.channels);
   }
 
   get #nowNs(): number {
@@ -247,14 +253,14 @@ export class RecordingFollower {
     descriptor: RecordingDescriptor,
     onError: (error: ArchiveError) => void,
   ): Task<Replay | undefined, FollowState> {
-    const { recordingId, replayChannel, replayStreamId, end } = this.#options;
+    const { recordingId, replayStreamId = DEFAULT_REPLAY_STREAM_ID, end } = this.#options;
     const spans = this.#unpurgedSpans(descriptor);
     const position = spans[0]?.[0] ?? this.#stream.position;
     const params = { position, length: typeof end === 'number' ? end - position : undefined };
     let replay: Replay | undefined;
     let isFingerprintMatch: boolean | undefined;
     try {
-      const target = { recordingId, replayChannel, replayStreamId, params, onError };
+      const target = { recordingId, replayChannel: this.#replayChannel, replayStreamId, params, onError };
       replay = yield* openReplay(session, { ...target, usesDriverDefaults: this.#trustsDriverDefaults });
       this.isAtReplayLimit = false;
       this.#failingSinceNs = undefined;

@@ -20,6 +20,7 @@ import { FROM_START } from '../control/replay-params.ts';
 import { awaitDone } from '../replay/open-replay.ts';
 import { FollowError, recordingNotFound, recordingRewritten } from './follow-error.ts';
 import type { LiveChannel } from './live-stream.ts';
+import type { ReplayAddress } from './replay-channel.ts';
 import type { SplicedStream } from './spliced-stream.ts';
 
 /** Stop position of an active recording. */
@@ -34,10 +35,8 @@ const EXPECTED_EXTENSION_DELAY_NS = 2_000_000_000;
 const REREAD_ADVICE = 'To continue, read the recording from its start, or from a time before the data was lost.';
 
 /** The recording to follow, and the range to read. */
-export interface FollowOptions {
+export interface FollowOptions extends ReplayAddress {
   readonly recordingId: number;
-  readonly replayChannel: string;
-  readonly replayStreamId: number;
   /** The live stream to join. If left out, everything comes from the archive. */
   readonly live?: LiveChannel | undefined;
   /**

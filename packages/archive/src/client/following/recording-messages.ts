@@ -9,29 +9,21 @@ import { OFFSET, type Offset, offsetMsOf } from '../../common/recording-names.ts
 import { decodeTimeEntries, type TimeEntry, UNKNOWN_TIME } from '../../common/time-entries.ts';
 import { checkDistinct, inputsWithDeletedRange, noTimesError, RECORDING_IDS, SPEED } from '../../common/time-merge.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
-import { DEFAULT_REPLAY_STREAM_ID } from '../control/control-channels.ts';
 import { type FeedRecording, listFeed } from '../control/list-feed.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { FROM_START } from '../control/replay-params.ts';
-import { checkpointAt } from './checkpoint.ts';
 import { FeedReader } from './feed-reader.ts';
-import { startOfFeed } from './feed-start.ts';
+import { startOfFeed, startPosition } from './feed-start.ts';
 import { rangeDeleted, recordingNotFound } from './follow-error.ts';
-import { type FollowListener, FROM_LIVE } from './follow-recording.ts';
+import type { FollowListener } from './follow-recording.ts';
 import type { LiveChannel } from './live-stream.ts';
 import { MergedMessages, type TimedRecording } from './merged-messages.ts';
 import { type MessageSource, MessageStream, pullMessages } from './pull-messages.ts';
 import { RecordingReader } from './recording-reader.ts';
-import { checkReplayChannel, chooseReplayChannel } from './replay-channel.ts';
+import { checkReplayChannel, type ReplayAddress } from './replay-channel.ts';
 import { type ReplayedRecordings, selectReplay, type WithoutOffsets } from './replay-selection.ts';
 
 const MAX_CONCURRENT_QUERIES = 32;
-
-/** Where the archive replays to. The default channel is derived from the control response channel, with a free port. */
-export interface ReplayAddress {
-  readonly replayChannel?: string | undefined;
-  readonly replayStreamId?: number | undefined;
-}
 
 /** Which range of a recording to read, and how to read it. */
 export interface RecordingMessagesOptions extends FollowListener, ReplayAddress {
@@ -162,6 +154,7 @@ export function recordingMessages(
   { failsAtReplayLimit = false } = {},
 ): AsyncGenerator<Message, undefined> {
   const open = followsFeed(selection, given) ? openFeed : openSource;
+  checkReplayChannel(given.replayChannel, client.config.channels);
   return pullMessages(client, () => open(client, selection, given, failsAtReplayLimit), given.signal);
 }
 
@@ -173,11 +166,9 @@ async function openFeed(
 ): Promise<MessageSource> {
   const listed = offsetMsOf(given.from) === undefined ? [] : await describe(client, selection, given);
   const { options } = selectReplay(0, given, listed);
-  const { live, speed, copy = true, times = live === undefined } = options;
-  const start = await startOfFeed(client, selection as number | string, options, async (recording) =>
-    checkpointAt(recording, await startPosition(client, recording.recordingId, options)),
-  );
-  const target = { ...replayAddress(client, options), live, failsAtReplayLimit };
+  const { replayChannel, replayStreamId, live, speed, copy = true, times = live === undefined } = options;
+  const start = await startOfFeed(client, selection as number | string, options);
+  const target = { replayChannel, replayStreamId, live, failsAtReplayLimit };
   return new FeedReader(client, start, { ...options, target, copy: copy || speed !== undefined, times });
 }
 
@@ -189,8 +180,8 @@ async function openSource(
 ): Promise<MessageSource> {
   const listed = await describe(client, selection, given);
   const { ids: recordings, options, deletedBytes } = selectReplay(selection, given, listed);
-  const { from, speed, signal, copy = true } = options;
-  const address = replayAddress(client, options);
+  const { replayChannel, replayStreamId, from, speed, signal, copy = true } = options;
+  const address = { replayChannel, replayStreamId };
   const gapOf = (recordingId: number) => (recording: RecordingDescriptor | undefined) =>
     (deletedBytes.get(recordingId) ?? 0) + (recording ? missingBytesOf(recording, from instanceof Date) : 0);
   if (typeof recordings === 'number' && !needsTimes(recordings, options)) {
@@ -279,43 +270,10 @@ async function firstTimeEntry(
   return first;
 }
 
-/** Returns the channel and stream id on which the archive replays to this client. */
-export function replayAddress(
-  { config }: ArchiveAccess,
-  { replayChannel, replayStreamId }: ReplayAddress,
-): { readonly replayChannel: string; readonly replayStreamId: number } {
-  if (replayChannel !== undefined) {
-    checkReplayChannel(replayChannel, config.channels);
-  }
-  return {
-    replayChannel: replayChannel ?? chooseReplayChannel(config.channels),
-    replayStreamId: replayStreamId ?? DEFAULT_REPLAY_STREAM_ID,
-  };
-}
-
-async function startPosition(
-  client: ArchiveAccess,
-  recordingId: number,
-  { from = 'start', live, signal }: WithoutOffsets<RecordingMessagesOptions>,
-): Promise<number> {
-  if (from instanceof Date) {
-    return await client.getPositionAtTime(recordingId, from, { signal });
-  }
-  if (from === 'now') {
-    return live === undefined ? await client.getMaxRecordedPosition(recordingId, { signal }) : FROM_LIVE;
-  }
-  return from === 'start' ? FROM_START : from;
-}
-
 async function endPosition(
   client: ArchiveAccess,
   recordingId: number,
-  {
-    from,
-    live,
-    end = live !== undefined || from === 'now' ? 'never' : 'now',
-    signal,
-  }: WithoutOffsets<RecordingMessagesOptions>,
+  { end = 'now', signal }: WithoutOffsets<RecordingMessagesOptions>,
 ): Promise<number | 'stopped' | undefined> {
   if (end === 'now' || end instanceof Date) {
     return await client.getMaxRecordedPosition(recordingId, { signal });

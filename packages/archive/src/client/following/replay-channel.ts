@@ -5,6 +5,12 @@ import { requireParameter } from '../../common/feed-channel.ts';
 import type { ControlChannels } from '../control/control-channels.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 
+/** Where the archive replays to. The default channel is derived from the control response channel, with a free port. */
+export interface ReplayAddress {
+  readonly replayChannel?: string | undefined;
+  readonly replayStreamId?: number | undefined;
+}
+
 /** Derives the replay channel from the response channel, with a separate UDP port for each replay. */
 export function chooseReplayChannel({ response }: ControlChannels): string {
   const uri = ChannelUri.parse(response);
@@ -28,8 +34,8 @@ export function checkReplayLayout(replayChannel: string, { mtuLength, termBuffer
 }
 
 /** Validates a replay channel. @throws AeronError INVALID_ARGUMENT if the archive cannot replay to it; INVALID_URI. */
-export function checkReplayChannel(replayChannel: string, { request }: ControlChannels): void {
-  const uri = ChannelUri.parse(replayChannel);
+export function checkReplayChannel(replayChannel: string | undefined, { request }: ControlChannels): void {
+  const uri = ChannelUri.parse(replayChannel ?? 'aeron:ipc');
   const details = withFields`replayChannel=${replayChannel} controlRequestChannel=${request}`;
   if (uri.hasControlModeResponse && uri.media !== ChannelUri.parse(request).media) {
     throw new AeronError(
