@@ -137,9 +137,8 @@ const AGENTS: Record<string, () => void> = {
     sum = (sum + outer.doWork() + outer.idleTimeNs()) | 0;
   },
   'measuring duty cycles': () => {
-    tracker.update(10);
-    tracker.measureAndUpdate(20);
-    tracker.measureAndUpdate(200);
+    tracker.reportMeasurement(10);
+    tracker.reportMeasurement(180);
   },
 };
 

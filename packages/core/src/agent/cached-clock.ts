@@ -6,7 +6,6 @@
  * @source agrona/CachedEpochClock, agrona/CachedNanoClock
  */
 import type { Clock } from '../platform/platform.ts';
-import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
 
 const COARSE_STEP_NS = 1_000_000;
 
@@ -56,14 +55,6 @@ export class CachedClock implements Clock {
       this.#coarseNs = this.#now.ns;
     }
     return this.#coarseNs;
-  }
-
-  /** Reads the real clock, and tells the tracker that the last duty cycle has ended. */
-  startCycle(clock: Pick<Clock, 'nanoTime'>, tracker: DutyCycleTracker): CycleTime {
-    const now = this.#now;
-    now.ns = clock.nanoTime();
-    tracker.measureUntil(now);
-    return now;
   }
 
   updateEpochMs(epochMs: number): void {

@@ -64,15 +64,14 @@ describe('DutyCycleTracker', () => {
     const maxCycleTime = new AtomicCounter(values, 0);
     const cycleTimeThresholdExceededCount = new AtomicCounter(values, 1);
     const tracker = new DutyCycleTracker({ maxCycleTime, cycleTimeThresholdExceededCount, cycleTimeThresholdNs: 100 });
-    tracker.update(1_000);
-    for (const nowNs of [1_100, 1_350, 1_360]) {
-      tracker.measureAndUpdate(nowNs);
+    for (const durationNs of [100, 250, 10]) {
+      tracker.reportMeasurement(durationNs);
     }
     expect([maxCycleTime.get(), cycleTimeThresholdExceededCount.get()]).toEqual([250, 1]);
     maxCycleTime.close();
-    tracker.measureAndUpdate(9_999);
+    tracker.reportMeasurement(9_999);
     expect(maxCycleTime.get()).toBe(250);
-    new DutyCycleTracker().measureAndUpdate(1);
+    new DutyCycleTracker().reportMeasurement(1);
   });
 });
 
@@ -87,7 +86,8 @@ describe('CachedClock', () => {
   it('has an exact time for each duty cycle, and a coarse one that is less than a millisecond behind', () => {
     const clock = new CachedClock();
     const times = [5, 1_000_004, 1_000_005, 1_500_000, 9e9].map((nowNs) => {
-      expect(clock.startCycle({ nanoTime: () => nowNs }, new DutyCycleTracker()).ns).toBe(nowNs);
+      clock.updateNanoTime(nowNs);
+      expect(clock.now.ns).toBe(nowNs);
       return clock.coarseNanoTime();
     });
     expect(times).toEqual([5, 5, 1_000_005, 1_000_005, 9e9]);

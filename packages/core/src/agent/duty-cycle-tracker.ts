@@ -27,29 +27,10 @@ export class DutyCycleTracker {
   /** Callers need not report a duty cycle of at most this duration, because the report would change no counter. */
   reportThresholdNs = 0;
   private readonly stallCounters: StallCounters | undefined;
-  private timeOfLastUpdateNs = 0;
 
   /** @param stallCounters the counters to report to. Without counters, nothing is reported. */
   constructor(stallCounters?: StallCounters) {
     this.stallCounters = stallCounters;
-  }
-
-  /** Starts a duty cycle. */
-  update(nowNs: number): void {
-    this.timeOfLastUpdateNs = nowNs;
-  }
-
-  /** Ends a duty cycle and starts the next one. */
-  measureAndUpdate(nowNs: number): void {
-    const durationNs = nowNs - this.timeOfLastUpdateNs;
-    this.timeOfLastUpdateNs = nowNs;
-    this.reportMeasurement(durationNs);
-  }
-
-  /** Like `measureAndUpdate`, but takes the time in an object, because V8 could allocate a number argument. */
-  measureUntil(now: { readonly ns: number }): void {
-    this.reportMeasurement(now.ns - this.timeOfLastUpdateNs);
-    this.timeOfLastUpdateNs = now.ns;
   }
 
   reportMeasurement(durationNs: number): void {
