@@ -94,6 +94,12 @@ describe('an ArchiveClient of a Java archive', () => {
     await third.publication.offerAsync('other');
     await archive.awaitRecorded(recordingId, await third.publication.offerAsync('four'));
     await expect(consumeUntil('four')).rejects.toMatchObject({ reason: 'RECORDING_REWRITTEN' });
+
+    const next = await archive.addRecordedPublication(CHANNEL, STREAM_ID);
+    await next.publication.offerAsync('five');
+    checkpoint = undefined;
+    await consumeUntil('five');
+    expect(checkpoint).toMatchObject({ recordingId: next.recording.recordingId });
   });
 
   it('reports that the stream to record has no publisher, and records nothing then', async () => {

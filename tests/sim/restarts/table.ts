@@ -250,12 +250,12 @@ export const TABLE = {
     holds: ['ArchiveClient'],
     peers: {
       archive: archive({
-        [OUTAGES]: gets('NOT_RECORDED'),
-        livesBriefly: gets('NOT_RECORDED', 'TIMEOUT'),
-        fillsDisk: gets('NOT_RECORDED', 'STORAGE_SPACE'),
+        [OUTAGES]: gets(...UNRECORDED),
+        livesBriefly: gets(...UNRECORDED, 'TIMEOUT'),
+        fillsDisk: gets(...UNRECORDED, 'STORAGE_SPACE'),
       }),
-      'its driver': driver(['NOT_RECORDED'], { moves: gets('NOT_RECORDED') }),
-      itself: itself(['NOT_RECORDED']),
+      'its driver': driver(UNRECORDED, { moves: gets(...UNRECORDED) }),
+      itself: itself(UNRECORDED),
     },
   },
   recoveringPublication: {
