@@ -28,7 +28,7 @@ export {
   type ReplicationParams,
 } from './client/control/replay-params.ts';
 export type { RetentionOptions, RetentionResult } from './client/control/retention.ts';
-export type { Checkpoint, RecordingCheckpoint } from './client/following/checkpoint.ts';
+export type { Checkpoint } from './client/following/checkpoint.ts';
 export type { ConsumeOptions, Consumer } from './client/following/consumer.ts';
 export type { Fingerprint, MessageSpan } from './client/following/fingerprint.ts';
 export { FOLLOW_FAILURES, FollowError, type FollowFailure } from './client/following/follow-error.ts';

@@ -25,10 +25,10 @@ const FSYNC_POLL_INTERVAL_MS = 1;
 export const MAX_CONCURRENT_SAVES = 16;
 
 /**
- * The progress of a consumer in one recording. It identifies the recording by stream id, initial term id and start
+ * The progress of a consumer, as plain data. It identifies its newest recording by stream id, initial term id and start
  * time. A copy of the recording has the same values, so the consumer can continue in another archive that has a copy.
  */
-export interface RecordingCheckpoint {
+export interface Checkpoint {
   /** The id of the recording in the archive from which the consumer last read. */
   readonly recordingId: number;
   readonly streamId: number;
@@ -43,15 +43,13 @@ export interface RecordingCheckpoint {
   readonly stopPosition?: number;
   /** The gap before the recording, until a message has reported it. */
   readonly skippedBytes?: number;
-}
-
-/** The progress of a consumer, as plain data. Its own fields describe the newest recording that it has opened. */
-export interface Checkpoint extends RecordingCheckpoint {
   /** Identifies the feed after its recordings were deleted. */
   readonly feed?: string;
   /** The older recordings that may still grow. */
-  readonly earlier?: readonly RecordingCheckpoint[];
+  readonly earlier?: readonly Omit<Checkpoint, 'feed' | 'earlier'>[];
 }
+
+export type RecordingCheckpoint = Omit<Checkpoint, 'feed' | 'earlier'>;
 
 const RECORDING_NAMES = {
   recordingId: 'recordingId',
