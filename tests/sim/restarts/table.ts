@@ -22,7 +22,7 @@ export const EVENTS = {
 export type EventName = keyof typeof EVENTS;
 
 /** The part of the product that does not yet keep the contract. */
-export type Area = 'paths' | 'feeds' | 'subjects' | 'upgrades';
+export type Area = 'feeds' | 'subjects' | 'upgrades';
 
 export type Outcome =
   | {
@@ -181,7 +181,7 @@ export const TABLE = {
         { resolvesLate: gets('INVALID_CHANNEL'), [`startsLate ${OUTAGES}`]: gets('TIMEOUT') },
         { isSuspended: gets('TIMEOUT', 'STREAM_GAP') },
       ),
-      'its driver': driver(['TIMEOUT'], { moves: known('paths', 'TIMEOUT') }),
+      'its driver': driver(['TIMEOUT']),
       itself: itself(['TIMEOUT']),
     },
   },
@@ -230,7 +230,7 @@ export const TABLE = {
     holds: [],
     peers: {
       ...subjectPublishers(true),
-      'its driver': driver([], { moves: known('paths') }),
+      'its driver': driver([]),
       itself: itself(),
     },
   },

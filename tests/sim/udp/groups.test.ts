@@ -163,8 +163,7 @@ async function run(seed: number): Promise<string[]> {
     const isLive = (LIVE_KINDS as readonly Kind[]).includes(kind);
     const received = (consumer?.count ?? 0) - countBeforeMeasuring;
     const share = isSlow(kind) || isPacedBySlow ? 0.1 : 0.8;
-    // A link that the sender overloads loses most datagrams, so only a few messages follow each rejoin.
-    const expected = kind === 'narrow' && !isWaitedFor ? 1 : share * offered;
+    const expected = share * offered;
     const problems = [
       isLive && longestStallMs > MAX_STALL_MS && `stalled for ${longestStallMs} ms`,
       isLive && received < expected && `received ${received} of ${sent} messages, of ${offered} offered`,

@@ -17,7 +17,7 @@ import {
   STATUS_MESSAGE_END_OF_STREAM_FLAG,
 } from '@aeron/codecs/internal';
 import type { AtomicCounter, CycleTime, Job } from '@aeron/core/internal';
-import { timestampUse } from '../shared/rtt-timestamp.ts';
+import { timestampUse } from '../channels/rtt-timestamp.ts';
 import { NO_CHANGE, WRITE_IN_PROGRESS } from '../shared/shared-image-state.ts';
 import { GAP_RING_CAPACITY } from '../shared/state-table.ts';
 import type { Frame } from './receive-channel-endpoint.ts';

@@ -29,11 +29,11 @@ import {
   NS_PER_MS,
   type SocketAddress,
 } from '@aeron/core/internal';
+import { probeLengthOf, putTimestamp, RECEIVED_LENGTH_FLAG, stampOf, timestampUse } from '../channels/rtt-timestamp.ts';
 import { DESTINATION_TIMEOUT_NS, routeIdOf, type UdpChannel } from '../channels/udp-channel.ts';
 import { SameUserSocket } from '../security/same-user-socket.ts';
 import type { SetupRejection } from '../shared/agent-commands.ts';
 import { ACCEPTS_PADDING_FLAG, PADDED_HEADER_LENGTH } from '../shared/padded-datagram.ts';
-import { probeLengthOf, putTimestamp, RECEIVED_LENGTH_FLAG, stampOf, timestampUse } from '../shared/rtt-timestamp.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import { type EndpointLoss, NO_LOSS_GENERATORS } from '../strategies/loss-generator.ts';
 import { ControlFrames } from './control-frames.ts';

@@ -175,7 +175,7 @@ export class ControlTransportPoller {
     if (isSetupRequest) {
       publication.onSetupRequested(report, this.#sourceAddress, this.#sourcePort, destination);
     } else {
-      publication.onStatusMessage(report, this.#sourceAddress, destination);
+      publication.onStatusMessage(report, this.#sourceAddress, this.#sourcePort, destination);
     }
   }
 

@@ -13,8 +13,8 @@ import {
   type RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
 import { type AtomicCounter, type CycleTime, isLoopback, type Job, NS_PER_MS } from '@aeron/core/internal';
+import { RECEIVED_LENGTH_FLAG, stampOf } from '../channels/rtt-timestamp.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
-import { RECEIVED_LENGTH_FLAG, stampOf } from '../shared/rtt-timestamp.ts';
 import type { FlowControl } from '../strategies/flow-control.ts';
 import type { DataSender } from './data-sender.ts';
 import type { NetworkPath, NetworkPaths, PathUser } from './network-path.ts';
@@ -84,7 +84,7 @@ export class PacedOutput implements PathUser {
 
   onNak(sourceAddress: string): void {
     if (this.path === undefined && this.#host === undefined && !isLoopback(sourceAddress)) {
-      this.#usePath(`the group of publication ${this.#options.spec.registrationId}`);
+      this.#usePath(groupName(this.#options.spec));
     }
   }
 
@@ -218,6 +218,11 @@ export class PacedOutput implements PathUser {
     this.isWaiting = false;
     job.isWatching = true;
   }
+}
+
+/** @cold */
+function groupName({ streamId, sessionId }: SenderPublicationSpec): string {
+  return `group streamId=${streamId} sessionId=${sessionId}`;
 }
 
 /** @cold */

@@ -11,7 +11,7 @@
  * @hot
  */
 import { type CycleTime, NS_PER_MS, NS_PER_SECOND } from '@aeron/core/internal';
-import { nextStamp, nsSinceStamp, roundTripStamp } from '../shared/rtt-timestamp.ts';
+import { nextStamp, nsSinceStamp, roundTripStamp } from '../channels/rtt-timestamp.ts';
 import type { SiblingPaths } from '../strategies/loss-limit.ts';
 import { PathModel } from '../strategies/path-model.ts';
 
@@ -127,7 +127,7 @@ export class Pacer {
     return stamp;
   }
 
-  /** Whether a reply is the first to its probe. A receiver that a later reply has overtaken is slow, but not the path. */
+  /** Whether no reply to this or a later probe has arrived. A late reply shows a slow receiver, not a slow path. */
   isNews(stamp: number): boolean {
     return this.#probeStamps.includes(stamp) && ((stamp - this.#replyStamp) | 0) > 0;
   }
@@ -152,7 +152,7 @@ export class Pacer {
     this.#silentSinceNs = now.ns;
     this.#replyStamp = stamp;
     this.replyCount++;
-    this.model.isLossLate = sample === undefined;
+    this.model.lossLimit.isLossLate = sample === undefined;
     this.model.onRtt(nsSinceStamp(stamp, now), now.ns);
     this.model.onProgress(length - lostLength, lostLength, now.ns);
   }

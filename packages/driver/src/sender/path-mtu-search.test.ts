@@ -147,3 +147,17 @@ it.each(Array.from({ length: 40 }, (_, i) => i + 1))('follows a random path that
     expect(probeCount).toBeLessThan(120);
   }
 });
+
+it('sends about one probe a second over a round trip of 600 ms', () => {
+  const search = new PathMtuSearch(1408);
+  const probes: { length: number; sentMs: number }[] = [];
+  search.onRoute(1472);
+  for (let nowMs = 0; nowMs < 20_000; nowMs += 10) {
+    for (const { length } of probes.filter(({ sentMs }) => sentMs + 600 === nowMs)) {
+      search.onReply(length, true, nowMs * 1e6);
+    }
+    probes.push(...search.poll(nowMs * 1e6).map((length) => ({ length, sentMs: nowMs })));
+  }
+  expect(search.length).toBe(1472);
+  expect(probes.filter(({ sentMs }) => sentMs >= 10_000).length).toBeLessThanOrEqual(10);
+});

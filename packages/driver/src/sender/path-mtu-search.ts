@@ -116,7 +116,8 @@ export class PathMtuSearch {
     if (this.phase !== 'searching' || nowNs < this.#nextSearchNs) {
       return [];
     }
-    this.#probeNs = nowNs;
+    // Longer probes may never get a reply, so an old one says nothing about the round trip.
+    this.#probeNs = nowNs - (this.#probeNs ?? -Infinity) < MAX_PROBE_INTERVAL_NS ? this.#probeNs : nowNs;
     this.#nextSearchNs = nowNs + this.#backoff.next();
     const fallbackLengths = FALLBACK_LENGTHS.filter((length) => length > this.length && length < this.#routeLength);
     return [...fallbackLengths, this.#routeLength];

@@ -18,9 +18,9 @@ import {
   RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type CycleTime, type SocketAddress, UNBOUNDED_BURST } from '@aeron/core/internal';
+import { probeLengthOf, putTimestamp, stampOf } from '../channels/rtt-timestamp.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import { ACCEPTS_PADDING_FLAG, PADDED_HEADER_LENGTH } from '../shared/padded-datagram.ts';
-import { probeLengthOf, putTimestamp, stampOf } from '../shared/rtt-timestamp.ts';
 import { PaddedBatch } from './padded-batch.ts';
 import { PaddingPolicy } from './padding-policy.ts';
 import { PathMtuSearch, PROBE_INTERVAL_NS } from './path-mtu-search.ts';

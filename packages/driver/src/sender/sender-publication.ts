@@ -37,9 +37,9 @@ import {
   type SocketAddress,
   type WaitQueue,
 } from '@aeron/core/internal';
+import { SENDER_CONTROLS_FLAG, SENDER_PACES_FLAG, timestampUse } from '../channels/rtt-timestamp.ts';
 import type { SenderConfig } from '../config/agent-configs.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
-import { SENDER_CONTROLS_FLAG, SENDER_PACES_FLAG, timestampUse } from '../shared/rtt-timestamp.ts';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import { conductorWakeStepLength, type StreamWakes } from '../shared/stream-wakes.ts';
 import type { FlowControl, ReceiverReport } from '../strategies/flow-control.ts';
@@ -315,11 +315,16 @@ export class SenderPublication {
     this.#setup.onSetupRequested(this.#clock.now);
     this.#wake();
     this.#receivers.onSetupRequested(report);
-    this.output.onSetupRequested(sourceAddress, sourcePort);
+    this.output.setRequester(sourceAddress, sourcePort);
   }
 
   /** Called for each status message with a plausible position. */
-  onStatusMessage(report: ReceiverReport, sourceAddress: string, destination: Destination | undefined): void {
+  onStatusMessage(
+    report: ReceiverReport,
+    sourceAddress: string,
+    sourcePort: number,
+    destination: Destination | undefined,
+  ): void {
     const { now } = this.#clock;
     this.lastStatusMessageNs = now.ns;
     this.#receipts.onStatusMessage(report);
@@ -327,6 +332,9 @@ export class SenderPublication {
     this.#wake();
     const { liveness } = this.#receivers;
     const { receiverCount } = liveness;
+    if (this.output.isResponse && liveness.contains(report.receiverIdLow, report.receiverIdHigh)) {
+      this.output.setRequester(sourceAddress, sourcePort); // its machine may have a new address
+    }
     this.#receivers.onStatusMessage(report, now);
     const { channel, destinations } = this.output.endpoint;
     const isGroup = channel.isMulticast || (destinations !== undefined && liveness.receiverCount > 1);

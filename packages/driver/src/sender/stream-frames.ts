@@ -37,8 +37,8 @@ import {
   type Schedule,
   type SocketAddress,
 } from '@aeron/core/internal';
+import { putTimestamp } from '../channels/rtt-timestamp.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
-import { putTimestamp } from '../shared/rtt-timestamp.ts';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
@@ -54,6 +54,7 @@ const SETUP_START = 0;
 const HEARTBEAT_START = 64;
 const RTT_START = 128;
 const FRAMES_LENGTH = 192;
+const ALL_RECEIVERS = 0n;
 const NO_RESPONSE_CORRELATION = -1;
 
 /** Idle time after which a heartbeat is sent. */
@@ -147,7 +148,7 @@ export class StreamFrames {
   sendRttRequest(stamp = 0, windowLength = 0): void {
     this.#rtt.flags = RTT_MEASUREMENT_REPLY_FLAG;
     this.#rtt.receptionDeltaNs = windowLength;
-    this.#rtt.receiverId = 0n;
+    this.#rtt.receiverId = ALL_RECEIVERS;
     putTimestamp(this.#rtt, stamp);
     this.#output.sendControl(this.#buffer, RTT_START, RTT_MEASUREMENT_BLOCK_LENGTH);
   }

@@ -115,10 +115,10 @@ export class StreamOutput {
     return Math.min(socket.sendBufferLength >> 1, socket.maxLengthTo?.(address) ?? 0);
   }
 
-  /** Called when a receiver requests a SETUP. A response publication sends to that receiver from now on. */
-  onSetupRequested(address: string, port: number): void {
+  /** A response publication sends to this address from now on. */
+  setRequester(address: string, port: number): void {
     if (this.isResponse && (this.#requesterAddress?.address !== address || this.#requesterAddress.port !== port)) {
-      this.#setRequester(address, port);
+      this.#moveRequester(address, port);
     }
   }
 
@@ -127,7 +127,7 @@ export class StreamOutput {
   }
 
   /** @cold */
-  #setRequester(address: string, port: number): void {
+  #moveRequester(address: string, port: number): void {
     this.#requesterAddress = { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
   }
 }

@@ -49,8 +49,10 @@ export class SiblingPaths {
 
 export class LossLimit {
   bytesPerNs = UNLIMITED;
+  /** Whether the loss is known only from NAKs. */
+  isLossLate = false;
   readonly #mtuLength: number;
-  readonly #siblings: SiblingPaths;
+  readonly siblings: SiblingPaths;
   #lossFreeLength = 0;
   /** While there is no limit: the logarithm of how far loss has lowered the rate  */
   #logPart = 0;
@@ -62,7 +64,7 @@ export class LossLimit {
   /** @cold */
   constructor(mtuLength: number, siblings: SiblingPaths) {
     this.#mtuLength = mtuLength;
-    this.#siblings = siblings;
+    this.siblings = siblings;
   }
 
   /** If not, progress without loss changes nothing. */
@@ -92,7 +94,7 @@ export class LossLimit {
     const scaleLength = 2 * rate * delayNs + MIN_SCALE_FRAMES * this.#mtuLength;
     // A little loss may be random, or old. But siblings have no other signal.
     const penalty =
-      this.#siblings.busyCount > 1 ? this.#lossFreeLength * Math.sign(lostLength) : LOSS_PENALTY * lostLength;
+      this.siblings.busyCount > 1 ? this.#lossFreeLength * Math.sign(lostLength) : LOSS_PENALTY * lostLength;
     this.#lossFreeLength = Math.max(this.#lossFreeLength - penalty + (lostLength > 0 ? 0 : deliveredLength), 0);
     const toleratedLength = this.#toleratedRatio(rate, scaleLength) * (deliveredLength + lostLength);
     const change = Math.min(
@@ -113,7 +115,7 @@ export class LossLimit {
 
   /** Without an argument, it removes the limit. */
   set(bytesPerNs = UNLIMITED): void {
-    const siblings = this.#siblings;
+    const siblings = this.siblings;
     if (this.bytesPerNs !== UNLIMITED) {
       siblings.lossyCount--;
       siblings.logRateSum -= Math.log(this.bytesPerNs);
@@ -132,7 +134,7 @@ export class LossLimit {
 
   #toleratedRatio(rate: number, scaleLength: number): number {
     const mtuLength = this.#mtuLength;
-    const { busyCount, lossyCount, logRateSum } = this.#siblings;
+    const { busyCount, lossyCount, logRateSum } = this.siblings;
     // Among many siblings, some always have luck.
     const riseLength = scaleLength + LOSS_FREE_FRAMES * mtuLength * Math.min(Math.max(lossyCount, 1), 8);
     if (this.#lossFreeLength > riseLength) {
@@ -142,9 +144,9 @@ export class LossLimit {
     const queueNs = this.#standingRttNs - this.#minRttNs;
     const isQueueFull = queueNs > MIN_QUEUE_NS && 2 * queueNs > this.#maxRttNs - this.#minRttNs;
     const ownRatio = Math.min(HEAVY_LOSS_RATIO + (2 * mtuLength) / scaleLength, MAX_LOSS_RATIO);
-    this.#siblings.fullRatio += (Number(isQueueFull) - this.#siblings.fullRatio) / 32;
+    this.siblings.fullRatio += (Number(isQueueFull) - this.siblings.fullRatio) / 32;
     // A path that started behind the queue of others can't see it.
-    if (busyCount < 2 || !(isQueueFull || this.#siblings.fullRatio > 0.5)) {
+    if (busyCount < 2 || !(isQueueFull || this.siblings.fullRatio > 0.5)) {
       return ownRatio;
     }
     const lag = lossyCount > 1 ? Math.exp(logRateSum / lossyCount) / rate : 1;

@@ -247,6 +247,16 @@ describe('a drain', () => {
     expect(Math.max(...limits)).toBeLessThan(12_500 * 60);
   });
 
+  it('is not started by every other reply being late', () => {
+    const path = new Path();
+    path.run(1000);
+    for (let i = 0; i < 100; i++) {
+      path.model.onRtt(500 * MS, path.nowMs * MS);
+      expect(Math.min(...path.run(10))).toBeGreaterThan(path.product);
+      path.run(10);
+    }
+  });
+
   it('accepts the queue of other flows as part of the round trip, until they leave', () => {
     const path = new Path();
     path.run(1000);

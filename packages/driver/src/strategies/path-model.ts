@@ -71,6 +71,29 @@ export interface PathBounds {
   readonly socketBufferLength: number;
 }
 
+/** Measures how much arrives at once after a host has paused. */
+class BurstMeter {
+  length = 0;
+  #excessLength = 0;
+  #maxExcessInRound = 0;
+
+  /** @param excessLength what has arrived beyond the path's rate. */
+  onProgress(excessLength: number, limit: number): void {
+    this.#excessLength = Math.min(Math.max(this.#excessLength + excessLength, 0), limit);
+    this.#maxExcessInRound = Math.max(this.#maxExcessInRound, this.#excessLength);
+  }
+
+  /** @param gainedLength what a higher rate explains, and so was no burst. */
+  measure(gainedLength: number): void {
+    this.length = Math.max(this.length, this.#maxExcessInRound - Math.max(gainedLength, 0));
+  }
+
+  endRound(durationNs: number): void {
+    this.length *= 0.5 ** (durationNs / BURST_HALF_LIFE_NS);
+    this.#excessLength = this.#maxExcessInRound = 0;
+  }
+}
+
 export class PathModel {
   /** The number of bytes that may be in flight. */
   limit: number;
@@ -82,14 +105,9 @@ export class PathModel {
   isLimited = false;
   /** The recent round trip. It is the shorter of the last two, because one may come from a thread that had to wait. */
   rttNs = 0;
-  /** Whether the path was congested a short time ago. */
-  isCautious = false;
   /** Whether a sender has data waiting, so that even a limit that looks unused must not return to the initial one. */
   hasBacklog = false;
-  /** Whether the loss is known only from NAKs. */
-  isLossLate = false;
   readonly lossLimit: LossLimit;
-  readonly #siblings: SiblingPaths;
   readonly #bounds: PathBounds;
   readonly #rates = new Float64Array(RATE_ROUND_COUNT);
   #rateIndex = 0;
@@ -100,10 +118,7 @@ export class PathModel {
   #lastRttNs = 0;
   #minRttInRoundNs = Number.POSITIVE_INFINITY;
   #roundStartRttNs = 0;
-  /** How much has just arrived beyond the path's rate, and the most that did in this round, and recently. */
-  #excessLength = 0;
-  #maxExcessInRound = 0;
-  #burstLength = 0;
+  readonly #bursts = new BurstMeter();
   #progressNs = 0;
   #nextCutNs = 0;
   #roundStartNs = Number.NEGATIVE_INFINITY;
@@ -123,10 +138,14 @@ export class PathModel {
   /** @cold */
   constructor(bounds: PathBounds, siblings = new SiblingPaths()) {
     this.lossLimit = new LossLimit(bounds.mtuLength, siblings);
-    this.#siblings = siblings;
     this.#bounds = bounds;
     this.limit = bounds.initialLength;
     this.#target = bounds.initialLength;
+  }
+
+  /** Whether the path was congested a short time ago. */
+  get isCautious(): boolean {
+    return this.#roundStartNs < this.#cautionEndNs;
   }
 
   /** The rate that spreads the limit over a round trip, unless loss forbids that. */
@@ -145,9 +164,7 @@ export class PathModel {
   onProgress(deliveredLength: number, lostLength: number, nowNs: number): void {
     this.#deliveredInRound += deliveredLength;
     this.#lostInRound += lostLength;
-    const expectedLength = this.bytesPerNs * (nowNs - this.#progressNs);
-    this.#excessLength = Math.min(Math.max(this.#excessLength + deliveredLength - expectedLength, 0), this.limit);
-    this.#maxExcessInRound = Math.max(this.#maxExcessInRound, this.#excessLength);
+    this.#bursts.onProgress(deliveredLength - this.bytesPerNs * (nowNs - this.#progressNs), this.limit);
     if (lostLength > 0 || this.lossLimit.isActive) {
       this.lossLimit.onProgress(
         deliveredLength,
@@ -159,7 +176,7 @@ export class PathModel {
     }
     this.#progressNs = nowNs;
     // A round spans a pause, because the rate between two pauses is not that of the path.
-    const pauseNs = this.isLimited ? Math.min(this.#burstLength / this.bytesPerNs, 5 * MIN_ROUND_NS) : 0;
+    const pauseNs = this.isLimited ? Math.min(this.#bursts.length / this.bytesPerNs, 5 * MIN_ROUND_NS) : 0;
     if (nowNs - this.#roundStartNs >= Math.max(MIN_ROUND_NS, this.rttNs, pauseNs)) {
       this.#endRound(nowNs);
     }
@@ -200,17 +217,19 @@ export class PathModel {
 
   get #initialLength(): number {
     const { initialLength, minLength } = this.#bounds;
-    return Math.max(initialLength * Math.min(INITIAL_LIMIT_COUNT / this.#siblings.busyCount, 1), minLength) | 0;
+    return (
+      Math.max(initialLength * Math.min(INITIAL_LIMIT_COUNT / this.lossLimit.siblings.busyCount, 1), minLength) | 0
+    );
   }
 
   get #lossDelayNs(): number {
-    return Math.max(this.rttNs, MIN_ROUND_NS) + (this.isLossLate ? LATE_LOSS_NS : 0);
+    return Math.max(this.rttNs, MIN_ROUND_NS) + (this.lossLimit.isLossLate ? LATE_LOSS_NS : 0);
   }
 
   /** A longer round trip shows a queue. On a slow link, a measurement also waits for the frames before it. */
   get #emptyRttNs(): number {
     const frameNs =
-      this.#siblings.busyCount > 1 || !this.isLimited
+      this.lossLimit.siblings.busyCount > 1 || !this.isLimited
         ? 0
         : (SPARE_FRAME_COUNT * this.#bounds.mtuLength) / this.bytesPerNs;
     return this.minRttNs + QUEUE_THRESHOLD_NS + frameNs;
@@ -219,14 +238,14 @@ export class PathModel {
   /** The limit that the delivery rate justifies. It covers the data that waits for the threads at both ends. */
   get #modelLength(): number {
     const { bytesPerNs } = this;
-    const waitingLength = bytesPerNs * SCHEDULING_DELAY_NS + this.#burstLength;
+    const waitingLength = bytesPerNs * SCHEDULING_DELAY_NS + this.#bursts.length;
     return GAIN * bytesPerNs * this.minRttNs + Math.min(waitingLength, this.#bounds.socketBufferLength);
   }
 
   /** The limit that keeps the link busy with a short queue. */
   get #busyLength(): number {
     const keptNs = Math.min(KEPT_QUEUE_NS, 0.75 * (this.rttNs - this.minRttNs));
-    return this.bytesPerNs * (this.minRttNs + keptNs) + this.#burstLength + this.#bounds.mtuLength;
+    return this.bytesPerNs * (this.minRttNs + keptNs) + this.#bursts.length + this.#bounds.mtuLength;
   }
 
   #endRound(nowNs: number): void {
@@ -234,18 +253,14 @@ export class PathModel {
     if (this.#phase === 'steady') {
       const { bytesPerNs } = this;
       this.#measureRate(durationNs);
-      // What a higher rate explains was no burst.
-      const gainedLength = Math.max(this.bytesPerNs - bytesPerNs, 0) * durationNs;
-      this.#burstLength = Math.max(this.#burstLength, bytesPerNs === 0 ? 0 : this.#maxExcessInRound - gainedLength);
+      this.#bursts.measure(bytesPerNs === 0 ? Number.POSITIVE_INFINITY : (this.bytesPerNs - bytesPerNs) * durationNs);
       this.#adjust(durationNs, nowNs);
     } else if (this.#deliveredInRound === 0) {
       this.#endDrain();
     } else if (this.#phase === 'measuring') {
       this.#endMeasuringIfDue(nowNs);
     }
-    this.isCautious = nowNs < this.#cautionEndNs;
-    this.#burstLength *= 0.5 ** (durationNs / BURST_HALF_LIFE_NS);
-    this.#excessLength = this.#maxExcessInRound = 0;
+    this.#bursts.endRound(durationNs);
     this.#minRttInRoundNs = Number.POSITIVE_INFINITY;
     this.#roundStartRttNs = this.#lastRttNs;
     this.#roundStartNs = nowNs;
@@ -267,13 +282,13 @@ export class PathModel {
     for (let i = 0; i < RATE_ROUND_COUNT; i++) {
       this.bytesPerNs = Math.max(this.bytesPerNs, rates[i] as number);
     }
-    this.isLimited = 2 * (this.bytesPerNs * this.#lastRttNs + this.#burstLength) >= this.limit && this.bytesPerNs > 0;
+    this.isLimited = 2 * (this.bytesPerNs * this.#lastRttNs + this.#bursts.length) >= this.limit && this.bytesPerNs > 0;
   }
 
   #adjust(durationNs: number, nowNs: number): void {
     const rttNs = Math.min(this.#minRttInRoundNs, this.rttNs);
     // Pauses of a host lengthen the round trip too.
-    const hasQueue = rttNs > this.#emptyRttNs + (this.#burstLength / this.bytesPerNs / 2 || 0);
+    const hasQueue = rttNs > this.#emptyRttNs + (this.#bursts.length / this.bytesPerNs / 2 || 0);
     const isLossHeavy =
       this.#lostInRound > HEAVY_LOSS_RATIO * this.#deliveredInRound + SPARE_FRAME_COUNT * this.#bounds.mtuLength;
     // Light loss without a queue is random, and says nothing about the path's rate.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SENDER_CONTROLS_FLAG, SENDER_PACES_FLAG } from '../shared/rtt-timestamp.ts';
+import { SENDER_CONTROLS_FLAG, SENDER_PACES_FLAG } from '../channels/rtt-timestamp.ts';
 import { type PathProgress, PathWindow, type PathWindowOptions } from './path-window.ts';
 
 const MS = 1_000_000;

@@ -11,7 +11,7 @@
  * @hot
  */
 import { NS_PER_MS } from '@aeron/core/internal';
-import { SENDER_CONTROLS_FLAG, SENDER_PACES_FLAG } from '../shared/rtt-timestamp.ts';
+import { SENDER_CONTROLS_FLAG, SENDER_PACES_FLAG } from '../channels/rtt-timestamp.ts';
 import type { CongestionControl, RebuildProgress } from './congestion-control.ts';
 import { PathModel } from './path-model.ts';
 

@@ -13,9 +13,9 @@ import {
   SystemCounterId,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, AtomicCounter, type DatagramSocket, UNBOUNDED_BURST } from '@aeron/core/internal';
+import { RECEIVED_LENGTH_FLAG } from '../channels/rtt-timestamp.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import { IDLE_CHECK_INTERVAL_NS } from '../sender/sender-publication.ts';
-import { RECEIVED_LENGTH_FLAG } from '../shared/rtt-timestamp.ts';
 import { TERM_LENGTH } from './ipc-log.ts';
 import { INITIAL_TERM_ID, ipv4, RECEIVER_ADDRESS, SESSION_ID, STREAM_ID } from './receiver-peer.ts';
 import { RECEIVER_PORT, SenderHarness } from './sender-harness.ts';
@@ -32,7 +32,7 @@ const LOST_LENGTH = 1056;
  */
 const PASSES_PER_NAK_RANGE = 150;
 
-/** A socket that discards sent data. If `hasFeedback`, a poll delivers a status message, a NAK and any probe's reply. */
+/** It discards sent data. If `hasFeedback`, a poll delivers a status message, a NAK and any probe's reply. */
 function feedbackSocket(frames: AtomicBuffer, hasFeedback: () => boolean): DatagramSocket {
   const reply = new RttMeasurementFlyweight().wrap(frames, 2 * FEEDBACK_SLOT_LENGTH);
   let receivedLength = 0;

@@ -21,7 +21,7 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type DatagramSocket, type SocketAddress } from '@aeron/core/internal';
 import type { SimulatedPlatform } from '@aeron/core/internal-testing';
-import { timestampUse } from '../shared/rtt-timestamp.ts';
+import { timestampUse } from '../channels/rtt-timestamp.ts';
 import { highWord, lowWord, type ReceiverReport } from '../strategies/flow-control.ts';
 import { TERM_LENGTH } from './ipc-log.ts';
 
