@@ -529,7 +529,10 @@ describe('a reader', () => {
     const startNs = fixture.world.nowNs;
     await until(() => publication.offer(new Uint8Array(1000)) > 4 * publication.termBufferLength);
     expect(fixture.world.nowNs - startNs).toBeLessThan(4e9);
-    expect(first.reader).toMatchObject({ texts: ['old'], end: undefined });
+    // The reader follows the feed into the new publisher's recording.
+    await until(() => first.reader.texts.length > 1);
+    expect([...new Set(first.reader.texts)]).toEqual(['old', '\0'.repeat(1000)]);
+    expect(first.reader.end).toBeUndefined();
   });
 
   it.each(['now', 'stopped', 'never'] as const)('fails at a start beyond the end, with end=%s', async (end) => {
