@@ -64,7 +64,9 @@ export const ALSO_VALID: Readonly<Record<string, readonly BadValue[]>> = {
   ),
   ...each('durationMs, delayMs, offsetMs, maxAgeMs, nowNs, decision, DriverDirectory driverTimeoutMs', ['fraction']),
   ...each('speed', [...HUGE, 'fraction']),
-  ...each('ArchiveClient.replay recordingId, ArchiveDirectory.replay recordingId', ['text']),
+  ...each('ArchiveClient.replay recordingId, ArchiveDirectory.replay recordingId, ArchiveClient.consume feed', [
+    'text',
+  ]),
   ...each(
     `recordCount, subscriptionCount, fragmentLimit, blockLengthLimit, maxMessages, maxConcurrentRequests, maxSpins,
     maxYields, dump limit, NodeDisk count, limitPosition, deadline, end, AeronArchive length`,

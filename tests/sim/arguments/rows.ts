@@ -136,7 +136,7 @@ async function openFixture(simulated: SimulatedCluster<ProbedService>, simulated
     ),
     ...each('length firstLength secondLength messageLength blockLengthLimit gapLength gapRadix maxBytes', 32),
     ...each('termLength termBufferLength segmentFileLength maxWindowLength', 65_536),
-    ...each('recordingId srcRecordingId dstRecordingId', recordingId),
+    ...each('recordingId srcRecordingId dstRecordingId feed', recordingId),
     ...each('channel replayChannel srcControlChannel liveChannel uri', IPC),
     ...each('label suffix reason name alias channelFragment key defaultValue text', 'text'),
     ...each('handler consumer delegate errorHandler program read open write act transform check', doNothing),

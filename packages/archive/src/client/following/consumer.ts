@@ -97,7 +97,7 @@ export class Consumer implements AsyncIterable<Message> {
 
   /** @throws AeronError INVALID_ARGUMENT. @internal */
   constructor(client: ArchiveAccess, source: number | string, options: ConsumeOptions, saveQueue: SaveQueue) {
-    checkArgument('recordingId', source, Expect.either(Expect.safeInteger, RECORDING_NAME));
+    checkArgument('feed', source, Expect.either(Expect.safeInteger, RECORDING_NAME));
     checkOptions('options', options, CONSUME_OPTIONS);
     checkLiveOptions(options);
     checkReplayChannel(options.replayChannel, client.config.channels);
