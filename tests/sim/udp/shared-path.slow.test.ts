@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Many streams, to one host or to many, fill a bottleneck without flooding it, and none of them starves. */
+import { DriverObserver } from '@aeron/driver/observe/driver-observer';
+import type { DriverState } from '@aeron/driver/observe/driver-state';
+import { explain } from '@aeron/driver/observe/explain';
 import * as fc from 'fast-check';
 import { BulkTransfer, JAVA_LIKE, type Path, type TransferOptions } from './bulk-transfer.ts';
+import { DIRECTORY } from './udp-world.ts';
 
 async function expectShared(path: Path, options: TransferOptions): Promise<void> {
   const transfer = await BulkTransfer.start(path, options);
@@ -76,4 +80,24 @@ it.each([
   network.filters.push(({ targetPort }) => targetPort === 40001 && random.chance(lossRate));
   transfer.run(1000);
   expect(transfer.run(3000).utilisation).toBeGreaterThan(0.7);
+});
+
+it.each([
+  [{ megabits: 5, rttMs: 30, queueMs: 50 }, 1],
+  [{ megabits: 5, rttMs: 30, queueMs: 50, isPolicer: true }, 2],
+])('operators see what limits %j, until it is idle', async (path, limit) => {
+  const transfer = await BulkTransfer.start(path, { streamCount: 2, termLength: '256k' });
+  const observer = new DriverObserver(transfer.world.world.platform('a'), 'a', DIRECTORY);
+  const sample = () => {
+    transfer.run(500);
+    return observer.sample([]);
+  };
+  const state = Array.from({ length: 12 }, sample).at(-1) as DriverState;
+  expect(state.paths).toEqual([expect.objectContaining({ host: '10.0.1.1', limit })]);
+  expect(state.paths[0]?.rate).toBeCloseTo(600_000, -5.5);
+  expect(state.paths[0]?.rttNs).toBeGreaterThanOrEqual(30e6);
+  expect((state.paths[0]?.lossPercent ?? 0) > 10).toBe(limit === 2);
+  expect(explain([state]).map(({ code }) => code)).toEqual(['PATH_CONGESTED']);
+  transfer.world.elapse(14_000);
+  expect(observer.sample([]).paths).toEqual([]);
 });

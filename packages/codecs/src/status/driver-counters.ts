@@ -165,6 +165,18 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     'placeholder-pos',
     'Position at which a subscription with placeholder=true joined. Java Aeron has no such counter.',
   ),
+  PATH_RATE: channel(
+    10_004,
+    'path-rate',
+    'Bytes per second that arrive at one remote host. The counters of a path exist while it holds streams back, and for 10 s longer.',
+  ),
+  PATH_RTT: { ...channel(10_005, 'path-rtt', 'Round-trip time to one remote host.'), unit: 'ns' },
+  PATH_LOSS_PERCENT: channel(10_006, 'path-loss', 'Percentage of the bytes to one remote host that were lost.'),
+  PATH_LIMIT: channel(
+    10_007,
+    'path-limit',
+    'What limited the streams to one remote host in the last second: 0 their publishers or subscribers, 1 the link, 2 lasting loss.',
+  ),
 } as const satisfies Readonly<Record<string, DriverCounterRow>>);
 
 /** Type id of all system counters. */

@@ -659,7 +659,9 @@ export interface WakePipes {
   /** Yields the CPU core to another thread that is waiting for it. */
   yieldCpu(): void;
   /** Blocks until a wake-up or the timeout. Event loop timers do not end the wait. Undefined if threads can't block. */
-  readonly wait: ((wakePipe: WakePipe | undefined, timeoutNs: number) => WaitResult) | undefined;
+  readonly wait:
+    | ((wakePipe: WakePipe | undefined, timeoutNs: number, ignoresSockets?: boolean) => WaitResult)
+    | undefined;
 }
 
 /** The length in bytes of the authentication tag of an encrypted message. */

@@ -207,7 +207,7 @@ export class ThreadOwnerRunner {
       // After a timeout, park again if the schedule allows it. That is much cheaper than a duty cycle with cold CPU
       // caches.
       for (let parkNs = durationNs, remainingIdleNs = MAX_IDLE_NS; parkNs > 0;) {
-        result = waitForAnyEvent(sleeper.wakePipe, parkNs);
+        result = waitForAnyEvent(sleeper.wakePipe, parkNs, this.#agent.schedule?.watches?.batching.isCollecting);
         remainingIdleNs -= parkNs;
         parkNs =
           result === 'timeout' && this.#isParkLong && remainingIdleNs > 0

@@ -8,7 +8,8 @@
  *
  * An agent without a schedule polls.
  *
- * Under a heavy load the thread first idles as `backoff` does, until the parks become long.
+ * Under a heavy load the thread first idles as `backoff` does, until the parks become long. But a thread that is busy
+ * only with long network paths never spins, and lets datagrams collect for a millisecond.
  */
 
 import type { Agent } from '../agent/agent.ts';
@@ -59,6 +60,22 @@ export class WakeIdleStrategy implements IdleStrategy {
   idle(workCount: number): number {
     const { agent, watches, backoff, maySpin, countsBytes } = this.#options;
     const { schedule } = agent;
+    const { batching } = watches;
+    const isBatching = schedule !== undefined && maySpin && batching.isActive(schedule.now);
+    batching.isCollecting = false;
+    if (isBatching) {
+      this.#load.isHeavy = false;
+      watches.isArming = true;
+      const idleTimeNs = schedule.idleTimeNs();
+      if (idleTimeNs === IDLE_RUNNABLE || watches.sleeper.takeSignals()) {
+        return IDLE_CONTINUE;
+      }
+      batching.isCollecting = batching.hasReceived;
+      batching.hasReceived = false;
+      const maxParkNs =
+        batching.isCollecting || idleTimeNs < 0 || this.#options.hasUnwatchedSockets() ? NS_PER_MS : MAX_PARK_NS;
+      return idleTimeNs < 0 ? maxParkNs : Math.min(idleTimeNs, maxParkNs);
+    }
     if (workCount > 0) {
       this.reset();
       if (countsBytes && maySpin) {

@@ -3,6 +3,7 @@
  * A WatchSet holds the state that is needed to wake the schedules of one thread, or the schedule of one client.
  * `Schedule` arms the wait queues.
  */
+import { Batching } from './batching.ts';
 import type { Sleeper } from './sleeper.ts';
 
 /** A generous upper bound on the time until a memory write is visible to all CPU cores. */
@@ -34,6 +35,7 @@ export class WatchSet {
   /** A periodic check for work. A thread with the idle strategy `wake` runs it at least once per `intervalNs`. */
   probe: PeriodicCheck | undefined = undefined;
   readonly sleeper: Sleeper;
+  readonly batching = new Batching();
   /**
    * Whether the thread uses the idle strategy `wake`. Only then do sockets wake the thread's jobs, and only then may a
    * timer fire late by the slack given to `wakeAt`.

@@ -11,6 +11,7 @@ import { isSameSocketAddress } from '../channels/ip-addresses.ts';
 import { withSocketAdvice } from '../channels/socket-problem.ts';
 import { type ConductorCommand, ENDPOINT_ITSELF } from '../shared/agent-commands.ts';
 import type { DriverQueues } from '../shared/driver-queues.ts';
+import { PathCounters } from '../status/path-counters.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { createImage } from './create-image.ts';
 import { bindResponseSession } from './receiver-interest.ts';
@@ -26,10 +27,12 @@ export class AgentEvents {
   readonly #dependencies: ConductorDependencies;
   /** The tasks in progress. Their number is bounded by the number of pending requests from the agents. */
   readonly #tasks: Steps[] = [];
+  readonly #pathCounters: PathCounters;
 
   constructor(queues: DriverQueues, dependencies: ConductorDependencies) {
     this.#inboxes = [queues.inbox('from-sender'), queues.inbox('from-receiver')];
     this.#dependencies = dependencies;
+    this.#pathCounters = new PathCounters(dependencies.counters);
     for (const inbox of this.#inboxes) {
       inbox.registerJob(dependencies.job);
     }
@@ -109,6 +112,9 @@ export class AgentEvents {
         break;
       case 'send-endpoint-moved':
         sendEndpoints.byId(event.endpointId)?.status.onRemoteAddressChanged(event.isConnected);
+        break;
+      case 'path-report':
+        this.#pathCounters.update(event.name, event.values);
         break;
       case 'publication-error':
         this.#onPublicationError(event);

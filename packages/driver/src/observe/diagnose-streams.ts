@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Diagnoses the problems of one stream. */
 import { parseLargeDatagramsWarning } from '../channels/large-datagrams-warning.ts';
+import { PathLimit } from '../channels/path-limit.ts';
 import { type Diagnosis, type DriverState, MIN_REPORTED_DURATION_MS, RECENT_EVENT_WINDOW_MS } from './driver-state.ts';
 import { backlogOf, bottleneckOf, type Flow, type FlowReader } from './flows.ts';
 import { channelParameter, describeClient, formatBytes, formatCount, formatDuration } from './format.ts';
@@ -22,6 +23,11 @@ export function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Gene
   const { publication, source } = flow;
   const isBackPressured = (publication?.backPressuredMs ?? 0) >= MIN_REPORTED_DURATION_MS;
   const bottleneck = isBackPressured ? bottleneckOf(flow) : undefined;
+  const congestion = isBackPressured && bottleneck === undefined ? diagnoseCongestion(flow) : undefined;
+  if (congestion !== undefined) {
+    yield congestion; // a full link also explains the stream's loss
+    return;
+  }
   if (isBackPressured) {
     yield bottleneck === undefined
       ? { ...blockedByFlowControl(flow), ...destinationAsCulprit(flow) }
@@ -81,6 +87,27 @@ function diagnoseDroppedDatagrams({ source, images }: Flow, drivers: readonly Dr
       advice: `Add the publication again with mtu=${warning.mtuLength} in its channel. Or fix the network path: a tunnel or a firewall is the usual cause.`,
     }
   );
+}
+
+/** A channel may name its host, or none, so only a channel with another address rules a path out. */
+function diagnoseCongestion({ driver, source, publication }: Flow): Diagnosis | undefined {
+  const endpoint = channelParameter(source.channel, 'endpoint') ?? '';
+  const address = /^(\d+(?:\.\d+){3}):/.exec(endpoint)?.[1];
+  const path = driver.paths.find(
+    ({ host, rate, limit }) =>
+      limit !== PathLimit.ENDS && rate > 0 && (address ?? host.split(' ')[0]) === host.split(' ')[0],
+  );
+  if (path === undefined || (publication?.sender?.sent.rate ?? 0) === 0) {
+    return undefined;
+  }
+  const cause = path.limit === PathLimit.LOSS ? 'keeps losing packets' : 'is full';
+  return {
+    code: 'PATH_CONGESTED',
+    severity: 'warning',
+    text: `Stream ${source.streamId} is slowed down, because the link to ${path.host} ${cause}. It carries ${formatBytes(path.rate)}/s, with a round trip of ${Math.round(path.rttNs / 1e6)} ms and ${path.lossPercent} % loss.`,
+    advice: 'All streams to that host share this rate. Send less, or get a faster link. Larger windows do not help.',
+    culprit: `address ${driver.id}/${path.host}`,
+  };
 }
 
 function blockedBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {

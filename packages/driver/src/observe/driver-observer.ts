@@ -24,7 +24,7 @@ import { readErrors } from './read-errors.ts';
 import { readImageLengths, readPublisherPositions } from './read-logs.ts';
 import type { MarkFileInfo } from './read-mark-files.ts';
 import { readMembers, StoppedMembers } from './read-members.ts';
-import { readImages, readPublications, readSubjectPublishers } from './read-streams.ts';
+import { readImages, readPaths, readPublications, readSubjectPublishers } from './read-streams.ts';
 import { type DriverSample, MAX_SERVERS_PER_DRIVER } from './sample.ts';
 import { Trends } from './trends.ts';
 
@@ -207,6 +207,7 @@ export class DriverObserver {
       counters,
       ...streams,
       subjectPublishers: readSubjectPublishers(sample),
+      paths: readPaths(sample),
       agents: readAgents(sample, counters),
       errors: [
         ...readErrors(copyErrorLog(file, header), 'driver', clock.epochMs()),
@@ -251,6 +252,7 @@ function unreadableDriver(id: string, directory: string, problem: string): Drive
     publications: [],
     images: [],
     subjectPublishers: [],
+    paths: [],
     agents: [],
     errors: [],
     archives: [],

@@ -245,12 +245,24 @@ export interface DriverState {
   readonly publications: readonly PublicationState[];
   readonly images: readonly ImageState[];
   readonly subjectPublishers: readonly SubjectPublisherState[];
+  readonly paths: readonly PathState[];
   readonly agents: readonly AgentState[];
   readonly errors: readonly LoggedError[];
   readonly archives: readonly ArchiveState[];
   /** Describes each archive that crashed, and each archive thread that hangs. */
   readonly archiveProblems: readonly string[];
   readonly members: readonly MemberState[];
+}
+
+/** A remote host whose streams the sender holds back, or did a short time ago. */
+export interface PathState {
+  readonly host: string;
+  /** In bytes per second. */
+  readonly rate: number;
+  readonly rttNs: number;
+  readonly lossPercent: number;
+  /** The value of the counter `path-limit`. */
+  readonly limit: number;
 }
 
 /**

@@ -11,6 +11,8 @@ export const FINDING_CODES = {
     'The driver cannot send a UDP stream at all. The cause is the network, or a subscriber on another machine.',
   SENDER_LIMITED:
     'The driver sends a UDP stream more slowly than the publisher offers. The cause is the network, or a subscriber on another machine.',
+  PATH_CONGESTED:
+    'A stream is sent more slowly than its publisher offers, because the link to a host is full, or keeps losing packets.',
   NOT_CONNECTED: 'A publisher has no subscriber.',
   LOSS: 'The network is losing packets, so the driver must retransmit them. With fewer than 10 retransmission requests (NAKs), this finding is only a notice.',
   GAP_OPEN: 'A stream is stalled, because lost data has still not arrived after 2 s.',

@@ -4,6 +4,7 @@ import {
   ARCHIVE_COUNTERS,
   DRIVER_COUNTERS,
   RECORDING_KEY,
+  readChannelCounterKey,
   STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET,
   STREAM_COUNTER_KEY_SESSION_ID_OFFSET,
   STREAM_COUNTER_KEY_STREAM_ID_OFFSET,
@@ -12,7 +13,13 @@ import {
 } from '@aeron/codecs/internal';
 import { parseSize } from '@aeron/core/internal';
 import type { CopiedCounter, CounterType } from './counter-table.ts';
-import type { ImageState, PublicationState, SubjectPublisherState, SubscriberState } from './driver-state.ts';
+import type {
+  ImageState,
+  PathState,
+  PublicationState,
+  SubjectPublisherState,
+  SubscriberState,
+} from './driver-state.ts';
 import { channelParameter } from './format.ts';
 import { clientOf } from './read-clients.ts';
 import type { ImageLengths } from './read-logs.ts';
@@ -114,6 +121,20 @@ export function readImages(
       lostBytes: trends.count(`lost ${id}`, lostBytes.get(`${identity.streamId} ${identity.sessionId}`)),
       subscribers: readers.map((reader) => readSubscriber(sample, reader, id, { position: received, window })),
     };
+  });
+}
+
+export function readPaths({ table }: DriverSample): PathState[] {
+  const hostOf = ({ key }: CopiedCounter): string => readChannelCounterKey(key) ?? '';
+  const [rates, rtts, losses] = [
+    DRIVER_COUNTERS.PATH_RATE,
+    DRIVER_COUNTERS.PATH_RTT,
+    DRIVER_COUNTERS.PATH_LOSS_PERCENT,
+  ].map((type) => new Map(table.of(type).map((counter) => [hostOf(counter), counter.value])));
+  return table.of(DRIVER_COUNTERS.PATH_LIMIT).map((counter) => {
+    const host = hostOf(counter);
+    const [rate = 0, rttNs = 0, lossPercent = 0] = [rates, rtts, losses].map((values) => values?.get(host));
+    return { host, rate, rttNs, lossPercent, limit: counter.value };
   });
 }
 

@@ -16,7 +16,7 @@ import {
   RTT_MEASUREMENT_REPLY_FLAG,
   STATUS_MESSAGE_END_OF_STREAM_FLAG,
 } from '@aeron/codecs/internal';
-import type { AtomicCounter, CycleTime, Job } from '@aeron/core/internal';
+import { type AtomicCounter, type CycleTime, type Job, NS_PER_SECOND } from '@aeron/core/internal';
 import { timestampUse } from '../channels/rtt-timestamp.ts';
 import { NO_CHANGE, WRITE_IN_PROGRESS } from '../shared/shared-image-state.ts';
 import { GAP_RING_CAPACITY } from '../shared/state-table.ts';
@@ -49,6 +49,8 @@ export class ImageFeedback {
   /** The next status message is due after this time. */
   smDeadlineNs = 0;
   isSendingEos = false;
+  /** The shortest round trip, up to a second; 0 before the first measurement. */
+  minRttNs = 0;
   readonly credit = new FeedbackCredit();
   readonly #dependencies: ReceiverImageDependencies;
   readonly #job: Job;
@@ -189,6 +191,7 @@ export class ImageFeedback {
     if (isDeltaPlausible && sinceSentNs <= receiver.config.imageLivenessTimeoutNs) {
       state.senderFlags = buffer.getUint8(offset + RTT_MEASUREMENT_FLAGS_OFFSET);
       state.onRtt(sinceSentNs - receptionDeltaNs);
+      this.minRttNs = Math.min(this.minRttNs || NS_PER_SECOND, sinceSentNs) | 0;
     }
   }
 

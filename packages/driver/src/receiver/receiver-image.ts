@@ -131,6 +131,11 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       this.#hasNewData = false;
       this.#dependencies.dataWaitQueue.signal();
       this.#state.putArrivals(this.#dependencies.writer);
+      const { watches } = job.schedule;
+      if (watches !== undefined) {
+        watches.batching.onTransfer(feedback.minRttNs, now);
+        watches.batching.hasReceived = true;
+      }
     }
     const mayDelayReport = this.#dependencies.receiver.schedule.watches?.isWoken === true;
     if (

@@ -5,9 +5,10 @@
  *
  * @hot
  */
-import { type CycleTime, isLoopback, type Job, NS_PER_MS, Queue } from '@aeron/core/internal';
+import { type CycleTime, isLoopback, type Job, NS_PER_MS, NS_PER_SECOND, Queue } from '@aeron/core/internal';
 import { SiblingPaths } from '../strategies/loss-limit.ts';
 import { FRAME_LENGTH, Pacer } from './pacer.ts';
+import { PathReporter } from './path-reporter.ts';
 import { type SenderShared, SenderStage } from './sender-shared.ts';
 import type { StreamLoss } from './stream-loss.ts';
 
@@ -31,16 +32,18 @@ export class NetworkPath {
   userCount = 0;
   readonly #waiting = new Queue<PathUser>();
   readonly #job: Job;
-  readonly #siblings: SiblingPaths;
+  readonly #reporter: PathReporter;
+  /** The time up to which the reporter knows that streams have waited. */
+  #reportedNs = 0;
   /** Until this time, a stream that the path holds back is known to have no loss. */
   #lossFreeUntilNs = 0;
 
   /** @cold */
-  constructor(key: string, { schedule }: SenderShared, siblings: SiblingPaths) {
-    this.#siblings = siblings;
+  constructor(key: string, shared: SenderShared, siblings: SiblingPaths) {
     this.pacer = new Pacer(siblings);
     this.key = key;
-    this.#job = schedule.add(this, { stage: SenderStage.PUBLICATIONS, repeats: false, startsIdle: true });
+    this.#reporter = new PathReporter(key, this.pacer, shared);
+    this.#job = shared.schedule.add(this, { stage: SenderStage.PUBLICATIONS, repeats: false, startsIdle: true });
   }
 
   get waitingCount(): number {
@@ -61,6 +64,7 @@ export class NetworkPath {
     this.#waiting.push(user);
     if (!this.pacer.model.hasBacklog) {
       this.#setBusy(true);
+      this.#reportedNs = this.#job.schedule.now.ns;
       this.#job.wake();
     }
   }
@@ -83,6 +87,10 @@ export class NetworkPath {
     const { pacer } = this;
     const waiting = this.#waiting;
     const { sentLength } = pacer;
+    if (waiting.length > 0) {
+      this.#reporter.onBusy(Math.min(now.ns - this.#reportedNs, NS_PER_SECOND) | 0);
+      this.#reportedNs = now.ns;
+    }
     for (let count = waiting.length; count > 0; count--) {
       const length = pacer.allowance(now, true);
       if (length <= 0 && now.ns < pacer.deadlineNs) {
@@ -108,6 +116,7 @@ export class NetworkPath {
     this.#waiting.retain((other) => other !== user);
     if (--this.userCount === 0) {
       this.#job.close();
+      this.#reporter.close();
       this.#setBusy(false);
       this.pacer.model.lossLimit.set();
     }
@@ -115,7 +124,7 @@ export class NetworkPath {
   }
 
   #setBusy(isBusy: boolean): void {
-    this.#siblings.busyCount += Number(isBusy) - Number(this.pacer.model.hasBacklog);
+    this.pacer.model.lossLimit.siblings.busyCount += Number(isBusy) - Number(this.pacer.model.hasBacklog);
     this.pacer.model.hasBacklog = isBusy;
   }
 }

@@ -192,6 +192,7 @@ export class SenderPublication {
     let mustPoll = shortSendCount !== this.#counters.shortSendCount;
     if (hasSent) {
       this.#heartbeats.onDataSent(now);
+      this.#job.schedule.watches?.batching.onTransfer((paced.path?.pacer.model.minRttNs ?? 0) | 0, now);
       if (this.output.destinations?.takeAnnouncement() === true) {
         this.#frames.sendHeartbeat(HeartbeatFlags.ALIVE);
       }

@@ -5,11 +5,13 @@
  *
  * `endpointId`, `destinationId` and `registrationId` are unique in the driver.
  */
+
 import type { Identity } from '@aeron/codecs/internal';
 import type { ErrorData, SocketAddress } from '@aeron/core/internal';
 import type { AddressRequest } from '../channels/address-resolution.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { PublicationParams } from '../rules/publication-params.ts';
+import type { PathValues } from '../status/path-counters.ts';
 
 /** The id that represents an absent counter. */
 export const NO_COUNTER = -1;
@@ -177,6 +179,8 @@ export type ReceiverCommand =
 
 /** Sender, receiver → conductor. */
 export type ConductorCommand =
+  /** The values for the counters of a path. Without them, its counters are freed. */
+  | { readonly kind: 'path-report'; readonly name: string; readonly values: PathValues | undefined }
   /** The sockets are open. */
   | {
       readonly kind: 'endpoint-opened';

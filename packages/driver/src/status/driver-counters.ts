@@ -100,7 +100,11 @@ function asciiBytes(label: string): Uint8Array {
 const SHARED_COUNTER_OWNER_ID = 0;
 const BOUND_ADDRESS_KEY_OFFSET = BOUND_ADDRESS_LENGTH_KEY_OFFSET + 4;
 
-type ChannelCounterName = 'SEND_CHANNEL_STATUS' | 'RECEIVE_CHANNEL_STATUS' | 'MDC_DESTINATIONS';
+type ChannelCounterName =
+  | 'SEND_CHANNEL_STATUS'
+  | 'RECEIVE_CHANNEL_STATUS'
+  | 'MDC_DESTINATIONS'
+  | Extract<keyof typeof DRIVER_COUNTERS, `PATH_${string}`>;
 type AddressCounterName = 'SEND_LOCAL_SOCKET_ADDRESS' | 'RECEIVE_LOCAL_SOCKET_ADDRESS';
 
 /**

@@ -19,6 +19,7 @@ const STATE_LABELS: Readonly<Record<string, string>> = {
   SENDER_BLOCKED: 'blocked',
   SUBSCRIBER_SLOW: 'back-pressured',
   SENDER_LIMITED: 'back-pressured',
+  PATH_CONGESTED: 'back-pressured',
   RECEIVER_WINDOW_FULL: 'window full',
   SUBSCRIBER_STALLED: 'unread',
   NOT_CONNECTED: 'no subscriber',

@@ -15,6 +15,7 @@ it('replaces the names of topics and consumers, and keeps their plots', () => {
     timedOutClients: [],
     strandedClients: [],
     subjectPublishers: [],
+    paths: [],
     archives: [],
     archiveProblems: [],
   };
@@ -42,6 +43,7 @@ it('replaces the places of events, and the names of subject publishers and stran
       ]),
     ),
     strandedClients: [client],
+    paths: [{ host: 'secret' }],
     subjectPublishers: [{ client, channel: 'aeron:udp?endpoint=secret:1' }],
   };
   const snapshot = { drivers: [driver], unreachable: [], events: [{ place: 'secret:/d' }], plots: { series: [] } };

@@ -70,6 +70,7 @@ function redactDriver(driver: DriverState, pseudonymise: Pseudonymise): DriverSt
       channel: redactChannel(each.channel, pseudonymise),
       client: redactClient(each.client),
     })),
+    paths: driver.paths.map((each) => ({ ...each, host: pseudonymise('address', each.host) })),
     timedOutClients: driver.timedOutClients.map(redactClient),
     publications: driver.publications.map((each) => ({ ...redactStream(each), client: redactClient(each.client) })),
     images: driver.images.map(redactStream),

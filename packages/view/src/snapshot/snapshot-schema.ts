@@ -154,6 +154,10 @@ const driver = v.object({
   publications: list(publication),
   images: list(v.object({ ...stream, highWaterMark: number, gapMs: number, lostBytes: count })),
   subjectPublishers: v.optional(list(subjectPublisher), []),
+  paths: v.optional(
+    list(v.object({ host: text, rate: number, rttNs: number, lossPercent: number, limit: number })),
+    [],
+  ),
   agents: list(v.object({ name: text, maxCycleNs: number, slowCycles: count }), 128),
   errors: list(v.object({ source: text, count: number, ageMs: number, text, advice: text })),
   archives: list(archive, 32),

@@ -79,11 +79,12 @@ class NodeWakePipes implements WakePipes {
     this.#native.yieldCpu();
   }
 
-  readonly wait = (wakePipe: WakePipe | undefined, timeoutNs: number): WaitResult => {
+  readonly wait = (wakePipe: WakePipe | undefined, timeoutNs: number, ignoresSockets = false): WaitResult => {
     const fifo = wakePipe as Fifo | undefined;
     const pollFds = this.#pollFds;
     pollFds[PIPE_POLLFD_INDEX] = fifo?.descriptor ?? NO_DESCRIPTOR;
-    pollFds[SOCKETS_POLLFD_INDEX] = this.#sockets?.prepareWait() ?? NO_DESCRIPTOR;
+    const socketsDescriptor = this.#sockets?.prepareWait() ?? NO_DESCRIPTOR;
+    pollFds[SOCKETS_POLLFD_INDEX] = ignoresSockets ? NO_DESCRIPTOR : socketsDescriptor;
     if (dueLocalWakeUpCount > 0) {
       return 'event-loop'; // Another sleeper of this thread waits for its microtask.
     }
@@ -91,7 +92,7 @@ class NodeWakePipes implements WakePipes {
     this.#timespec[2] = timeoutNs % NS_PER_SECOND;
     const count = this.#native.ppoll(pollFds, 3, this.#timespec, null);
     if (this.#sockets !== undefined) {
-      this.#sockets.isIdle = count >= 0 && pollFds[SOCKETS_POLLFD_INDEX + 1] === POLLIN;
+      this.#sockets.isIdle = !ignoresSockets && count >= 0 && pollFds[SOCKETS_POLLFD_INDEX + 1] === POLLIN;
     }
     if (count <= 0) {
       return count === 0 ? 'timeout' : 'event-loop'; // a signal interrupted `ppoll`; the event loop must deliver it
