@@ -311,7 +311,7 @@ describe('an explicit control address', () => {
     const harness = ReceiverHarness.subscribed({}, explicitControlChannel());
     harness.run(1500 * MS);
     expect(harness.take('re-resolve')).toEqual([]);
-    harness.run(1600 * MS);
+    harness.run(1000 * MS);
     expect(harness.take('re-resolve')).toEqual([
       {
         kind: 're-resolve',
