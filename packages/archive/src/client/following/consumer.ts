@@ -205,6 +205,9 @@ export class Consumer implements AsyncIterable<Message> {
       get fragmentsRead() {
         return reader.fragmentsRead;
       },
+      get subscription() {
+        return reader.subscription;
+      },
       get dueNs() {
         return reader.dueNs;
       },

@@ -4,7 +4,7 @@
  * had when it found that recording. An earlier one that still grows is read along with it.
  * See docs/internals/archive.md#following-a-feed.
  */
-import type { Message } from '@aeron/client';
+import type { Message, Subscription } from '@aeron/client';
 import { AeronError, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { Pace } from '../../common/pace.ts';
@@ -81,6 +81,15 @@ export class FeedReader implements MessageSource {
 
   get isLive(): boolean {
     return this.#openParts.some(({ stream }) => stream.isLive);
+  }
+
+  get subscription(): Subscription | undefined {
+    const [part, other] = this.#openParts;
+    const { replay, live } = part?.stream ?? {};
+    const isSteady =
+      other === undefined && this.#next === undefined && live === undefined && replay?.isClosed === false;
+    // A message that waits for its time needs a response of the archive.
+    return isSteady && !part?.reader?.isHolding ? replay.subscription : undefined;
   }
 
   get dueNs(): number {

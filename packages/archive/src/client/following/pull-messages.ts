@@ -4,7 +4,7 @@
  * down only the replay. The iterator yields to the event loop about once a millisecond.
  */
 
-import type { Image, Message } from '@aeron/client';
+import type { Image, Message, Subscription } from '@aeron/client';
 import { hasInvokedAgents, MessageReader, onAbort, type ReadMode, Waiter } from '@aeron/client/internal';
 import { Backoff } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
@@ -14,6 +14,8 @@ import { SplicedStream } from './spliced-stream.ts';
 /** The first backoff when no messages arrive. The loop polls, since the source's timers and promises don't wake it. */
 const INITIAL_BACKOFF_NS = 1_000_000;
 const MAX_BACKOFF_NS = 20_000_000;
+/** Messages wake a loop that waits for one subscription, so it polls less. A process may have a thousand. */
+const STEADY_POLL_INTERVAL_NS = 200_000_000;
 
 export interface MessageSource {
   /** Returns the next message, if there is one. The previous message then counts as processed. */
@@ -24,6 +26,8 @@ export interface MessageSource {
   readonly isLive: boolean;
   /** When `read` can return a message without any further event, on the monotonic clock. Infinity if unknown. */
   readonly dueNs: number;
+  /** Set while the source only waits for this subscription. The loop then ignores the events of all other loops. */
+  readonly subscription?: Subscription | undefined;
   /** Does the source's non-blocking background work. @returns false if there will be no more messages. */
   work(): boolean;
   /** Called once, however the iteration ends. */
@@ -68,13 +72,14 @@ export async function* pullMessages(
         if (nowNs >= backoffEndNs) {
           backoffEndNs = nowNs + backoff.next();
         }
-        waiter.source = client.aeron.waitSchedule.anyEventSource;
-        const { dueNs } = source;
-        waiter.wakeAt(Math.min(backoffEndNs, dueNs));
+        const { dueNs, subscription } = source;
+        const mayAwaitResponse = subscription === undefined && (!client.isConnected || client.session?.isAwaited);
+        waiter.source = subscription?.wakeSource ?? client.aeron.waitSchedule.anyEventSource;
+        waiter.wakeAt(Math.min(subscription ? nowNs + STEADY_POLL_INTERVAL_NS : backoffEndNs, dueNs));
         await nextIteration(
           waiter,
           isIdle && dueNs > nowNs,
-          !client.isConnected || client.session?.isAwaited === true || hasInvokedAgents(client.aeron, client.config),
+          mayAwaitResponse || hasInvokedAgents(client.aeron, client.config),
         );
       }
     }
