@@ -4,7 +4,7 @@
  * a new start is the way to reconnect: the catalog and the stored requests carry all that must outlast it.
  */
 import { Aeron } from '@aeron/client';
-import { isAeronError, type RunningServer } from '@aeron/core/internal';
+import { isAeronError, type RunningServer, toError } from '@aeron/core/internal';
 import type { ArchiveSetup } from './archive-setup.ts';
 import { isDriverLoss } from './conductor/archive-conductor.ts';
 import type { RunningArchive } from './start-archive.ts';
@@ -21,8 +21,9 @@ export class ReconnectingArchive implements Pick<RunningServer, 'closed' | 'clos
   #endSleep: (() => void) | undefined;
 
   constructor(first: RunningArchive, setup: ArchiveSetup, start: (setup: ArchiveSetup) => Promise<RunningArchive>) {
-    // Clients and dashboards know the archive by its id. The signal cancels only the first start.
-    this.#setup = { ...setup, config: { ...setup.config, archiveId: first.archiveId }, signal: undefined };
+    // Clients and dashboards know the archive by its id. Only the first start deletes, or can be cancelled.
+    const config = { ...setup.config, archiveId: first.archiveId, deleteArchiveOnStart: false };
+    this.#setup = { ...setup, config, signal: undefined };
     this.#start = start;
     this.#server = first.server;
     this.closed = this.#supervise();
@@ -54,7 +55,7 @@ export class ReconnectingArchive implements Pick<RunningServer, 'closed' | 'clos
 
   /** @returns false if the archive was closed before a driver came. */
   async #restart(): Promise<boolean> {
-    const { platform, config } = this.#setup;
+    const { platform, config, hooks } = this.#setup;
     while (!this.#isClosing) {
       try {
         // A start would wait for the driver too, but `close` could not interrupt that.
@@ -68,6 +69,7 @@ export class ReconnectingArchive implements Pick<RunningServer, 'closed' | 'clos
         return true;
       } catch (error) {
         if (!isAeronError(error, 'DRIVER_TIMEOUT')) {
+          hooks.onError(toError(error)); // `closed` may have no handler
           throw error;
         }
       }
