@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides which gap is stored with a new recording. See docs/internals/archive.md#following-a-feed. */
 import { ChannelUri, PREVIOUS_STOP_PARAMETER, previousStopOf, RESUMED_AT_PARAMETER } from '@aeron/codecs/internal';
-import { feedKeysOf } from '../common/feed-channel.ts';
+import { feedKeysOf, isSameFeed } from '../common/feed-channel.ts';
 import type { Catalog } from './catalog.ts';
 import { INTERRUPTED, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 
@@ -13,6 +13,8 @@ type Start = Pick<
 export interface Outage {
   /** Whether the request to record is older than its subscription, as after a restart. */
   readonly isResumed: boolean;
+  /** Whether the archive stores the request. Java's requests keep their channel after a deliberate stop. */
+  readonly isKept: boolean;
   /** Whether the publisher may have begun before that subscription. */
   readonly mayBeOlder: boolean;
   /** The position from which the subscription has skipped the publisher's messages, if it has. */
@@ -34,13 +36,14 @@ export function channelWithGap(catalog: Catalog, start: Start, outage: Outage): 
 function gapStartOf(
   catalog: Catalog,
   start: Start,
-  { isResumed, mayBeOlder, missingFrom }: Outage,
+  { isResumed, isKept, mayBeOlder, missingFrom }: Outage,
 ): number | undefined {
-  const { streamId, sessionId, initialTermId, startPosition } = start;
+  const { streamId, sessionId, initialTermId, originalChannel, startPosition } = start;
   const stated = missingFrom ?? previousStopOf(start);
   const own = catalog.findLast({ streamId, sessionId, includesDeleted: true });
   if (own?.initialTermId === initialTermId) {
-    const hasGap = own.stopPosition !== NULL_POSITION && (isResumed || own.correlationId === INTERRUPTED);
+    const wasPaused = isKept && own.stopPosition < startPosition && isSameFeed(own.originalChannel, originalChannel);
+    const hasGap = own.stopPosition !== NULL_POSITION && (isResumed || wasPaused || own.correlationId === INTERRUPTED);
     return previousStopOf(start) ?? (hasGap ? own.stopPosition : missingFrom);
   }
   const known = isResumed && mayBeOlder ? 0 : (stated ?? startPosition);

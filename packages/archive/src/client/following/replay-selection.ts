@@ -55,5 +55,7 @@ export function selectReplay<Options extends Range>(
   }
   // A single recording needs no times, which a Java archive does not have.
   const ids = found.length === 1 ? first.recordingId : found.map(({ recordingId }) => recordingId);
-  return { ids, options, deletedBytes: deletedBytesBefore(listed, fromMs) };
+  // An empty recording has no message that could report its gap, so it counts like a deleted one.
+  const parts = listed.map((each) => (each.stopPosition === each.startPosition ? { ...each, isDeleted: true } : each));
+  return { ids, options, deletedBytes: deletedBytesBefore(parts, fromMs) };
 }

@@ -390,7 +390,7 @@ export class RecordingSubscription implements Session {
     // Only the image of a local publisher has the registration id of its publication.
     const mayBeOlder = sourceIdentity !== 'aeron:ipc' || correlationId <= aeron.clientId;
     const start = { streamId, sessionId, initialTermId, originalChannel, startPosition };
-    const outage = { isResumed: this.#isResumed, mayBeOlder, missingFrom };
+    const outage = { isResumed: this.#isResumed, isKept: this.requesters.first === undefined, mayBeOlder, missingFrom };
     return this.requesters.isForCluster ? originalChannel : channelWithGap(catalog, start, outage);
   }
 

@@ -3,7 +3,8 @@
 import { Aeron } from '@aeron/client';
 import { isAeronError } from '@aeron/core/internal';
 import { ArchiveClient } from '../../client/archive-client.ts';
-import { AERON_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';
+import { ArchiveDirectory } from '../../directory/archive-directory.ts';
+import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';
 
 const CHANNEL = 'aeron:ipc';
 const STREAM_ID = 1001;
@@ -80,6 +81,46 @@ it.each([false, true])('records nothing twice after a stop and a new request (re
   await fixture.settle((await connect()).startRecording(CHANNEL, STREAM_ID));
   await send('last');
   expect(await replayAll()).toEqual(['first', 'between', 'last'].map((text) => [text, 0]));
+});
+
+it.each([
+  ['the same feed', undefined, 64],
+  ['no other feed', 'other', 0],
+])('stores what was sent between a stop and a new request as a gap of %s', async (_, name, skippedBytes) => {
+  const { fixture, subscriber, requester, send, replayAll } = await open();
+  await send('first');
+  await fixture.settle(requester.stopRecording(CHANNEL, STREAM_ID));
+  await send('missed');
+  subscriber.poll(() => undefined, 10);
+  await fixture.settle(requester.startRecording(CHANNEL, STREAM_ID, { name }));
+  await send('last');
+  expect(await replayAll()).toEqual([
+    ['first', 0],
+    ['last', skippedBytes],
+  ]);
+});
+
+it("reports the gap before a publisher's empty last recording with the feed's next message", async () => {
+  const { fixture, requester, subscriber, addPublication, publication, send, restart } = await open();
+  await fixture.settle(requester.startRecording(CHANNEL, STREAM_ID, { name: 'orders' }));
+  await send('first');
+  await restart(async () => {
+    await send('missed');
+    subscriber.poll(() => undefined, 10);
+  });
+  publication.close();
+  await fixture.advance(2000, 20);
+  await send('last', await addPublication());
+  const directory = ArchiveDirectory.open(ARCHIVE_DIRECTORY, { platform: fixture.platform() });
+  const replays = [
+    requester.replay('orders', { end: 'never' }),
+    requester.replay('orders'),
+    directory.replay('orders'),
+  ];
+  for (const messages of replays) {
+    const read = async () => (await fixture.settle<IteratorResult<{ skippedBytes: number }>>(messages.next())).value;
+    expect([(await read()).skippedBytes, (await read()).skippedBytes]).toEqual([0, 64]);
+  }
 });
 
 it('records all of a message in which the previous recording stopped', async () => {
