@@ -71,7 +71,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
     'The recording of `startRecording`, or of a publication with `autoRecover` or `waitForArchive: false`, stopped and will resume. With `autoRecover`, offers are blocked until then.',
   FEED_EMPTY: 'A reader has waited for 10 s, because no recording has the name of its feed yet. It keeps waiting.',
   FEED_OVERLAP:
-    'Two publishers write to one feed. The reader delivers the messages of both, each in its own order. `recordingId` tells them apart.',
+    'Two publishers write to one feed. The reader delivers the messages of both, each in its own order. `recordingId` tells them apart. Or the feed has recorded one publisher twice, and its messages repeat.',
   NO_PUBLISHER: 'A call of `startRecording` has waited 10 s for its first recording. It keeps waiting.',
   LIVE_NOT_JOINED:
     'A reader caught up with a recording, but cannot switch to the live stream, because that stream is not arriving on the live channel.',

@@ -104,3 +104,50 @@ it('all readers report the same deleted recordings', async () => {
   const deletedRange = archive.replay('orders', { from, end: new Date(from.getTime() + 500) });
   await expect(take(1, deletedRange)).rejects.toMatchObject({ reason: 'INVALID_START_POSITION' });
 });
+
+it.each(['now', 'date'])('notices the extension of a recording that had stopped before its start: %s', async (kind) => {
+  const { fixture, archive, record, take, now } = await open();
+  await record('a');
+  await record('b');
+  const from = kind === 'now' ? 'now' : now();
+  const consumer = archive.consume('orders', { name: 'x', from })[Symbol.asyncIterator]();
+  const firsts = [consumer.next(), archive.replay('orders', { from, end: 'never' }).next()];
+  await fixture.advance(200, 5);
+  (await fixture.settle(archive.extendRecording(0))).publication.offer('extended');
+  const results = await fixture.settle(Promise.all(firsts), 5000);
+  expect(results.map(({ value }) => value?.text())).toEqual(['extended', 'extended']);
+  await fixture.settle(consumer.return(undefined));
+  expect(await take(1, archive.consume('orders', { name: 'x' }))).toEqual(['extended']);
+});
+
+it('goes on to the next recording if the unread end of its recording is truncated', async () => {
+  const { fixture, archive, record } = await open();
+  const { publication } = await fixture.settle(archive.addRecordedPublication(CHANNEL, 1, { name: 'orders' }));
+  const positions: number[] = [];
+  for (let i = 0; i < 100; i++) {
+    positions.push(await fixture.settle(publication.offerAsync(String(i).padEnd(7000))));
+  }
+  publication.close();
+  await record('next');
+  const messages = archive.replay('orders', { end: 'never' });
+  const read = async () => (await fixture.settle(messages.next(), 15_000)).value?.text().trim();
+  for (let i = 0; i < 80; i++) {
+    expect(await read()).toBe(String(i));
+    await fixture.advance(i < 20 ? 100 : 0, 10);
+    if (i === 20) {
+      await fixture.settle(archive.stopAllReplays(0));
+      await fixture.settle(archive.truncateRecording(0, positions[79] as number));
+    }
+  }
+  expect(await read()).toBe('next');
+});
+
+it('warns if a feed has recorded one publisher twice', async () => {
+  const { fixture, archive, codes, record, take } = await open();
+  const starting = archive.startRecording(CHANNEL, 1, { name: 'orders' });
+  await fixture.advance(100, 5);
+  await record('a');
+  await fixture.settle(starting);
+  expect(await take(2, archive.consume('orders', { name: 'x' }))).toEqual(['a', 'a']);
+  expect(codes).toEqual(['FEED_OVERLAP']);
+});

@@ -21,7 +21,7 @@ import { type ReaderOptions, RecordingReader } from './recording-reader.ts';
 const CHECK_INTERVAL_NS = 1e9;
 const EMPTY_WARNING_DELAY_NS = 10e9;
 /** A stopped recording is watched for an extension until this many newer ones have started. */
-const MAX_SUCCESSORS = 3;
+export const MAX_SUCCESSORS = 3;
 
 export interface FeedReaderOptions extends ReaderOptions {
   readonly target: Omit<FollowOptions, 'recordingId'>;
@@ -38,7 +38,7 @@ export interface FeedStart {
 interface NextRecording {
   readonly start: RecordingCheckpoint;
   /** The positions that the earlier recordings had reached when this one was found. */
-  readonly after: ReadonlyMap<FeedPart, number>;
+  readonly after: Map<FeedPart, number>;
 }
 
 export class FeedReader implements MessageSource {
@@ -222,6 +222,13 @@ export class FeedReader implements MessageSource {
       await this.#checkClosed(part);
     }
     if (this.#next !== undefined) {
+      // A truncation or a power failure can end a recording before the position that it had reached.
+      const { after } = this.#next;
+      for (const part of this.parts.filter((each) => each.stopPosition !== undefined && after.has(each))) {
+        if ((await this.#client.listRecording(part.start.recordingId, options))?.stopPosition === part.readPosition) {
+          after.delete(part);
+        }
+      }
       return;
     }
     const newestId = this.parts.at(-1)?.start.recordingId;
@@ -277,11 +284,17 @@ export class FeedReader implements MessageSource {
       const { recordingId } = part.start;
       const recording = await this.#client.listRecording(recordingId, options);
       const isActive = recording?.stopPosition === ACTIVE_STOP_POSITION;
-      part.successorCount += isActive || (recording?.stopTimestamp ?? 0) > next.startTimestamp ? 0 : 1;
+      const overlaps = isActive || (recording?.stopTimestamp ?? 0) > next.startTimestamp;
+      part.successorCount += overlaps ? 0 : 1;
       if (isActive) {
         positions.set(part, await this.#client.getMaxRecordedPosition(recordingId, options));
       } else if (recording !== undefined) {
         positions.set(part, recording.stopPosition);
+      }
+      const isSamePublisher = recording?.sessionId === next.sessionId && recording.initialTermId === next.initialTermId;
+      if (overlaps && isSamePublisher && next.startPosition < Number(positions.get(part))) {
+        const text = withFields`a feed has recorded one publisher twice, so its messages repeat: recordingId=${recordingId} newerRecordingId=${next.recordingId}. Record it once, or give each request its own name`;
+        this.#warn(new AeronError('FEED_OVERLAP', text, { category: 'WARN' }));
       }
     }
     return positions;

@@ -8,7 +8,7 @@ import { type FeedRecording, listFeed } from '../control/list-feed.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { FROM_START } from '../control/replay-params.ts';
 import { type Checkpoint, checkpointAt, type RecordingCheckpoint } from './checkpoint.ts';
-import type { FeedStart } from './feed-reader.ts';
+import { type FeedStart, MAX_SUCCESSORS } from './feed-reader.ts';
 import { recordingNotFound, recordingRewritten } from './follow-error.ts';
 import { FROM_LIVE } from './follow-recording.ts';
 import { ACTIVE_STOP_POSITION } from './followed-recording.ts';
@@ -62,6 +62,7 @@ export async function startOfFeed(
   const deleted = deletedBytesBefore(listed, from instanceof Date ? fromMs : Infinity);
   const begun = listed.filter(({ isDeleted }) => !isDeleted);
   const parts: RecordingCheckpoint[] = [];
+  const watchedSinceMs = begun.at(-1 - MAX_SUCCESSORS)?.startTimestamp ?? -Infinity;
   for (const recording of begun) {
     const { recordingId, stopPosition, stopTimestamp } = recording;
     if (recording === begun.at(-1) || stopPosition === ACTIVE_STOP_POSITION || stopTimestamp >= Number(fromMs)) {
@@ -69,6 +70,8 @@ export async function startOfFeed(
       const isFromStart = start.position === FROM_START || start.position === recording.startPosition;
       const skippedBytes = isFromStart ? missingBytesOf(recording, from instanceof Date) : 0;
       parts.push({ ...start, skippedBytes: skippedBytes + (deleted.get(recordingId) ?? 0) });
+    } else if (stopTimestamp >= watchedSinceMs) {
+      parts.push({ ...checkpointAt(recording, stopPosition), stopPosition }); // it may be extended
     }
   }
   return { feed, parts };
