@@ -44,7 +44,7 @@ export interface ListedRecording extends GapRecording {
 }
 
 /**
- * The bytes of deleted recordings, by the id of the next recording of their feed that has data.
+ * The bytes of deleted recordings and segments, by the id of the next recording of their feed that has data.
  *
  * @param recordings sorted by id.
  * @param fromMs only what was recorded since then counts. Without it, a feed starts with its oldest stored recording.
@@ -60,6 +60,9 @@ export function deletedBytesBefore(
       if (recording.isDeleted) {
         bytes += hasStarted && recording.stopTimestamp >= (fromMs ?? -Infinity) ? deletedBytesOf(recording) : 0;
       } else if (recording.stopPosition !== recording.startPosition) {
+        // A reader from a date finds the deleted segments itself.
+        const isInside = hasStarted && fromMs === undefined;
+        bytes += isInside ? missingBytesOf(recording, true) - missingBytesOf(recording, false) : 0;
         bytesById.set(recording.recordingId, bytes);
         [bytes, hasStarted] = [0, true];
       }

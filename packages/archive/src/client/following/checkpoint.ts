@@ -75,6 +75,9 @@ export function checkpointAt(
   return { recordingId, streamId, initialTermId, startTimestamp, position, fingerprint: { sessionId, spans } };
 }
 
+/** Stands in for the recording while a feed has none, so that a consumer from `now` keeps its start. */
+export const NO_RECORDING = checkpointAt({ recordingId: -1, streamId: 0, initialTermId: 0, startTimestamp: 0 }, 0);
+
 function checkpointFileName(name: string): string {
   // Lowercases the percent escapes first, so that only the name's own capital letters are escaped.
   return escapeCapitals(encodeURIComponent(name).replace(/%../g, (code) => code.toLowerCase()));

@@ -25,6 +25,7 @@ import {
   CheckpointFile,
   checkpointAt,
   isCheckpoint,
+  NO_RECORDING,
   type RecordingCheckpoint,
   type SaveQueue,
 } from './checkpoint.ts';
@@ -189,7 +190,7 @@ export class Consumer implements AsyncIterable<Message> {
     const reader = new FeedReader(client, start, { ...this.#options, target, copy, times });
     const getCheckpoint = (includesLast = false): Checkpoint | undefined => {
       const earlier = reader.parts.map((part) => part.checkpoint(includesLast));
-      const newest = earlier.pop();
+      const newest = earlier.pop() ?? (this.#options.from === 'now' ? NO_RECORDING : undefined);
       return newest && { ...newest, feed: start.feed, ...(earlier.length > 0 && { earlier }) };
     };
     this.#getCheckpoint = () => getCheckpoint(true);
@@ -213,7 +214,7 @@ export class Consumer implements AsyncIterable<Message> {
       },
       work: (): boolean => {
         const nowNs = client.config.platform.clock.nanoTime();
-        if (nowNs >= nextSaveNs && reader.parts.length > 0) {
+        if (nowNs >= nextSaveNs && getCheckpoint() !== undefined) {
           nextSaveNs = nowNs + saveIntervalMs * NS_PER_MS;
           void this.#save(getCheckpoint);
         }

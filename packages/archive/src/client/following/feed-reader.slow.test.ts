@@ -151,3 +151,37 @@ it('warns if a feed has recorded one publisher twice', async () => {
   expect(await take(2, archive.consume('orders', { name: 'x' }))).toEqual(['a', 'a']);
   expect(codes).toEqual(['FEED_OVERLAP']);
 });
+
+it('a consumer from now misses nothing if it stopped before the first recording', async () => {
+  const { fixture, archive, record, take } = await open();
+  const stop = new AbortController();
+  const consumer = archive.consume('orders', { name: 'a', from: 'now', signal: stop.signal });
+  const ended = consumer[Symbol.asyncIterator]()
+    .next()
+    .catch((error) => error.name);
+  await fixture.advance(200, 5);
+  stop.abort();
+  expect(await fixture.settle(ended)).toBe('AbortError');
+  await record('a');
+  await expect(take(1, archive.consume('refunds', { name: 'a' }))).rejects.toMatchObject({ code: 'CONFIGURATION' });
+  expect(await take(1, archive.consume('orders', { name: 'a', from: 'now' }))).toEqual(['a']);
+});
+
+it('all readers report the purged segments of a later recording', async () => {
+  const { fixture, archive, record, take } = await open();
+  await record('a');
+  const { publication, recording } = await fixture.settle(
+    archive.addRecordedPublication(CHANNEL, 1, { name: 'orders' }),
+  );
+  const segmentFileLength = Number((await fixture.settle(archive.listRecording(1)))?.segmentFileLength);
+  while (publication.position <= segmentFileLength) {
+    await fixture.settle(publication.offerAsync('b'.repeat(992)));
+  }
+  await fixture.advance(100, 5);
+  await fixture.settle(archive.purgeSegments(recording.recordingId, segmentFileLength));
+  const directory = ArchiveDirectory.open(ARCHIVE_DIRECTORY, { platform: fixture.platform() });
+  const replays = [archive.replay('orders', { end: 'never' }), archive.replay('orders'), directory.replay('orders')];
+  for (const messages of replays) {
+    expect(await take(2, messages as AsyncIterable<Message>)).toEqual(['a', `${'b'.repeat(992)}+${segmentFileLength}`]);
+  }
+});

@@ -7,7 +7,7 @@ import type { ArchiveAccess } from '../control/archive-access.ts';
 import { type FeedRecording, listFeed } from '../control/list-feed.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { FROM_START } from '../control/replay-params.ts';
-import { type Checkpoint, checkpointAt, type RecordingCheckpoint } from './checkpoint.ts';
+import { type Checkpoint, checkpointAt, NO_RECORDING, type RecordingCheckpoint } from './checkpoint.ts';
 import { type FeedStart, MAX_SUCCESSORS } from './feed-reader.ts';
 import { recordingNotFound, recordingRewritten } from './follow-error.ts';
 import { FROM_LIVE } from './follow-recording.ts';
@@ -84,6 +84,12 @@ export async function resumeFeed(
   stored: Checkpoint,
   { name, advice, signal }: { readonly name: string; readonly advice: string } & Pick<StartOptions, 'signal'>,
 ): Promise<FeedStart> {
+  if (stored.recordingId === NO_RECORDING.recordingId) {
+    if (stored.feed !== source) {
+      throw otherFeed(withFields`name=${name} feed=${source} storedFeed=${stored.feed}`, advice);
+    }
+    return { feed: source, parts: [] };
+  }
   const given = typeof source === 'number' ? await client.listRecording(source, { signal }) : undefined;
   const current = await client.listRecording(stored.recordingId, { signal });
   // Retention deletes the recording that the program names, while the consumer reads a newer one.
@@ -113,9 +119,7 @@ export async function resumeFeed(
     if (current === undefined && (stored.feed ?? feed) === feed) {
       throw recordingNotFound(stored.recordingId, advice);
     }
-    throw new ConfigurationError(
-      withFields`the consumer name belongs to another feed, for which it has a stored checkpoint: name=${name} feed=${source} recordingId=${stored.recordingId}. Use a separate consumer name for each feed. ${advice}`,
-    );
+    throw otherFeed(withFields`name=${name} feed=${source} recordingId=${stored.recordingId}`, advice);
   }
   const parts = [found];
   for (const part of stored.earlier ?? []) {
@@ -126,6 +130,12 @@ export async function resumeFeed(
     parts.push(...(earlier === undefined ? [] : [earlier]));
   }
   return { feed, parts: parts.toSorted((a, b) => a.recordingId - b.recordingId) };
+}
+
+function otherFeed(details: ReturnType<typeof withFields>, advice: string): ConfigurationError {
+  return new ConfigurationError(
+    withFields`the consumer name belongs to another feed, for which it has a stored checkpoint: ${details}. Use a separate consumer name for each feed. ${advice}`,
+  );
 }
 
 function hasData({ isDeleted, startPosition, stopPosition }: FeedRecording): boolean {
