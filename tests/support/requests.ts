@@ -15,10 +15,10 @@ class Keys {
   lastCall: Promise<unknown> | undefined;
 
   constructor(client: ClusterClient) {
-    client.hooks.useCorrelationIdOf((message) => {
+    client.poller.requests.correlationIdOf = (message) => {
       const [key] = this.expected.entries().find(([, isResponse]) => isResponse(message)) ?? [];
       return key !== undefined && this.expected.delete(key) ? key : ANY;
-    });
+    };
   }
 }
 

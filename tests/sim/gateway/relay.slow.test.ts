@@ -75,7 +75,7 @@ it('lets no other publication use a relayed session, even with the same name', (
     const [sessionId = -1] = onResponse.mock.lastCall ?? [];
     const thief = await cluster.connect(await startMachine(cluster, 'eve', 8));
     onResponse.mockClear();
-    expect(thief.hooks.session?.offerRelayed(sessionId, encode([QUERY, 9, 'page']), true)).toBeGreaterThan(0);
+    expect(thief.poller.link.session?.offerRelayed(sessionId, encode([QUERY, 9, 'page']), true)).toBeGreaterThan(0);
     await cluster.advance(500);
     expect(onResponse).not.toHaveBeenCalled();
   }));

@@ -45,7 +45,7 @@ describe('an exclusive consumer', () => {
       const next = follow(await open(second), record);
       await cluster.throughout(2000, () => expect(next.items).toEqual([]));
       // The client reconnects automatically, as it does after a pause of its process.
-      first.cluster.hooks.session?.egressSubscription.close();
+      first.cluster.poller.link.session?.egressSubscription.close();
       await cluster.until(() => next.items.length === 6);
       resume();
       await cluster.until(() => reports.some((text) => text.includes('lost its consumer')));

@@ -182,7 +182,7 @@ it.each([
       await cluster.advance(phaseMs);
       await (kind === 'reset'
         ? topic.resetConsumer('j', 'start')
-        : clients[0]?.cluster.hooks.session?.egressSubscription.close());
+        : clients[0]?.cluster.poller.link.session?.egressSubscription.close());
       await cluster.advance(2000);
       const firstB = begun.findIndex((each) => each[0] === 'B');
       const lateA = firstB < 0 ? [] : begun.slice(firstB, firstB + 20).filter((each) => each[0] === 'A');

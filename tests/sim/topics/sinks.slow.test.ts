@@ -100,7 +100,7 @@ it('a spare takes over from a sink that stops, and from one that has lost its se
     await sinking;
     await cluster.poll(first.isDone, 2000);
     await first.publish(range(100, 100));
-    second.client.cluster.hooks.session?.egressSubscription.close();
+    second.client.cluster.poller.link.session?.egressSubscription.close();
     await first.publish(range(100, 200));
     await cluster.poll(first.isDone);
     await Promise.all([second.client.close(), third.client.close(), ...spares]);

@@ -144,7 +144,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
 
   it('wakes a client whose offers are back-pressured, which does not poll meanwhile @weekly', async () => {
     const { world, client } = await dormantCluster(['a'], 0);
-    const offer = jest.spyOn(client.hooks.session as AeronCluster, 'offer');
+    const offer = jest.spyOn(client.poller.link.session as AeronCluster, 'offer');
     world.world.network.partition('client', 'a');
     const offers = Promise.all(Array.from({ length: 200 }, () => client.offerAsync(new Uint8Array(1000))));
     await world.pass(10);

@@ -205,6 +205,11 @@ export class ClientPoller {
     await this.link.aeron.waitSchedule.yielder.settleFairly(sent);
   }
 
+  /**
+   * Like `ClusterClient.request`, but it applies no default options and does not yield to the event loop. If
+   * `limits.itemLength` is set, the request is batched with others into one message (see `requests.envelope`). The
+   * promise then resolves with this request's part of the batched response.
+   */
   addRequest<Response>(message: unknown, key: RequestKey | undefined, limits: RequestLimits): Promise<Response> {
     if (this.#isClosed) {
       return Promise.reject(closedError());

@@ -58,8 +58,8 @@ describe('a ClusterClient', () => {
     const client = connecting({ egressChannel: 'aeron:udp?endpoint=localhost:0|rcv-wnd=64k|so-rcvbuf=256k' });
     const { correlationId, responseChannel } = await first().awaitConnectRequest();
     await first().respond(correlationId, 'OK');
-    const { hooks } = await fixture.settle(client);
-    expect(hooks.session?.egressSubscription.channel).toContain('rcv-wnd=64k');
+    const { poller } = await fixture.settle(client);
+    expect(poller.link.session?.egressSubscription.channel).toContain('rcv-wnd=64k');
     expect(responseChannel).not.toMatch(/rcv/);
   });
 

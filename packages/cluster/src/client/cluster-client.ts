@@ -5,7 +5,7 @@
  * partitioned, the client opens another one. The client emits an event for each leader change, session loss and
  * reconnect.
  *
- * This file has the public API. `client-poller.ts` does the work, and `client-hooks.ts` has what higher layers need.
+ * This file has the public API. `client-poller.ts` does the work.
  */
 
 import { EventEmitter } from 'node:events';
@@ -24,7 +24,6 @@ import {
   WAIT_OPTIONS,
 } from '@aeron/core/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
-import { ClientHooks } from './client-hooks.ts';
 import { ClientPoller, type ConnectPermitSource } from './client-poller.ts';
 import {
   type ClusterClientConfig,
@@ -53,8 +52,6 @@ const EXPECT_ID_OR_ADDRESS = Expect.either(Expect.integer(0, INT32_MAX), Expect.
 export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** The options in effect. */
   readonly config: ClusterClientConfig;
-  /** The internal API for higher layers. @internal */
-  readonly hooks: ClientHooks;
   readonly #poller: ClientPoller;
   #closePromise: Promise<void> | undefined;
 
@@ -67,10 +64,14 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     super();
     this.config = config;
     this.#poller = new ClientPoller(config, aeron, correlationIdOf, limiter, this);
-    this.hooks = new ClientHooks(this.#poller);
     // A `message` listener keeps the process alive, so the poller must notice new listeners. The wake-up is deferred,
     // because `newListener` fires before the listener is added.
     (this as EventEmitter).on('newListener', () => realTime.queueMicrotask(() => this.#poller.wake()));
+  }
+
+  /** For layers that have their own protocol, or that relay the sessions of other clients. @internal */
+  get poller(): ClientPoller {
+    return this.#poller;
   }
 
   /**

@@ -54,7 +54,7 @@ export async function openClient<S extends Shape>(rules: Rules, params: ClientPa
     const timeoutMs = Math.max(deadlineMs - nowMs(), cluster.config.settings.messageTimeoutNs / NS_PER_MS);
     const timeoutOptionText = withFields`connectTimeoutMs=${params.timeoutMs}`;
     const transport = transportOf(cluster, params);
-    cluster.hooks.reportOutagesTo(params.outages && new OutageReport(transport.host, params.outages));
+    cluster.poller.status.outageListener = params.outages && new OutageReport(transport.host, params.outages);
     return {
       ...(await createClient<S>(rules, transport, { signal, timeoutMs, timeoutOptionText: timeoutOptionText })),
       cluster,
@@ -71,7 +71,7 @@ export function transportOf(
   { nowMs, batchLength, onClose }: Pick<ClientParams, 'nowMs' | 'batchLength' | 'onClose'>,
 ): CallTransport {
   const { errorHandler, platform, settings } = cluster.config;
-  const { hooks } = cluster;
+  const { poller } = cluster;
   return {
     host: {
       nowMs,
@@ -91,12 +91,14 @@ export function transportOf(
     },
     isStandby: settings.readFromStandby,
     batchLength,
-    maxRequestBytes: () => hooks.maxMessageLength,
+    maxRequestBytes: () => poller.link.maxMessageLength,
     incarnationId: () => cluster.incarnationId,
-    useEnvelope: (envelope) => hooks.useEnvelope(envelope),
-    request: hooks.addRequest,
-    hasItem: hooks.hasItem.bind(hooks),
-    describeStall: () => hooks.describeStall(),
+    useEnvelope(envelope) {
+      poller.requests.envelope = envelope;
+    },
+    request: poller.addRequest.bind(poller),
+    hasItem: poller.requests.hasItem.bind(poller.requests),
+    describeStall: () => poller.status.unavailableReason(),
     onSessionLost: (listener) => cluster.on('sessionLost', listener),
     async close() {
       await cluster.close();

@@ -48,7 +48,7 @@ export class GatewayUpstream implements Upstream {
   }
 
   get stallReason(): string | undefined {
-    return this.#client?.hooks.stallReason;
+    return this.#client?.poller.status.stallReason;
   }
 
   get incarnationId(): string | undefined {
@@ -56,7 +56,7 @@ export class GatewayUpstream implements Upstream {
   }
 
   get maxRequestBytes(): number {
-    return this.#client?.hooks.maxMessageLength ?? 0;
+    return this.#client?.poller.link.maxMessageLength ?? 0;
   }
 
   openSession(connectionId: number, caller: string): boolean {
@@ -116,7 +116,8 @@ export class GatewayUpstream implements Upstream {
     }
   }
 
-  #onLeader({ hooks: { session } }: ClusterClient): void {
+  #onLeader(client: ClusterClient): void {
+    const { session } = client.poller.link;
     if (session === undefined) {
       return;
     }
