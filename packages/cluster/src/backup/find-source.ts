@@ -2,9 +2,8 @@
 /** Finds a member to copy from. */
 
 import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
-import { type Aeron, FragmentAssembler, type Publication, type Subscription } from '@aeron/client';
+import { FragmentAssembler, type Publication } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
-import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
 import {
   type BackupOriginFields,
@@ -80,21 +79,26 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
   );
 }
 
-/** Sends a backup query to one member, and returns the member with its response. */
+/**
+ * Sends a backup query to one member, and returns the member with its response.
+ *
+ * @param logPosition requests the newest snapshots at or before this log position. Default: no limit.
+ * @throws AeronError TIMEOUT if the member is down or in an election; CLUSTER on rejection.
+ */
 export function* queryMember(
   dependencies: QueryDependencies,
   endpoint: string,
-  logPosition?: number,
+  logPosition = Number.MAX_SAFE_INTEGER,
 ): Task<BackupSource> {
   const { config, subscription } = dependencies;
   const configurations = new Map<number, MemberConfiguration>();
   const preface: BackupQuery['preface'] = { origin: undefined, summary: undefined };
+  const channel = withEndpoint(config.consensusChannel, endpoint);
+  const responseChannel = yield* until('RESOLVE_PORT', () => subscription.tryResolveChannelEndpointPort());
   const response = yield* queryBackup({
     ...dependencies,
-    channel: withEndpoint(config.consensusChannel, endpoint),
-    streamId: config.consensusStreamId,
-    responseChannel: yield* until('RESOLVE_PORT', () => subscription.tryResolveChannelEndpointPort()),
-    timeoutNs: config.responseTimeoutNs,
+    channel,
+    responseChannel,
     configurations,
     preface,
     logPosition,
@@ -131,14 +135,10 @@ export function* connectToSource(
   }
   const channels = { request: withEndpoint(config.channels.request, archiveEndpoint), response: response.toString() };
   const asyncConnect = new AsyncConnect(aeron, { ...config, channels });
-  let session: ArchiveSession | undefined;
   try {
-    session = yield* until('CONNECT_SOURCE', () => asyncConnect.poll());
-    return session;
+    return yield* until('CONNECT_SOURCE', () => asyncConnect.poll());
   } finally {
-    if (session === undefined) {
-      asyncConnect.close();
-    }
+    asyncConnect.close(); // a session that has connected stays open
   }
 }
 
@@ -147,41 +147,34 @@ export function* connectToSource(
 const FRAGMENT_LIMIT = 10;
 const eventCodeName = enumNames(EventCode);
 
-export interface BackupQuery {
-  readonly aeron: Aeron;
+/** The query polls `subscription` for its response, and discards all unrelated messages. */
+interface BackupQuery extends QueryDependencies {
   /** The channel to the member's consensus endpoint. */
   readonly channel: string;
-  readonly streamId: number;
-  /** The subscription on which the response arrives. The query polls it, and discards all unrelated messages. */
-  readonly subscription: Subscription;
   /** The channel on which the member sends its response to `subscription`. */
   readonly responseChannel: string;
-  readonly timeoutNs: number;
   /** Filled in by the query: the member configurations that arrive before the response, by the sender's member id. */
   readonly configurations: Map<number, MemberConfiguration>;
   /** Filled in by the query: the `BackupOrigin` and `BackupSummary` messages that arrive before the response. */
   readonly preface: { origin: BackupSource['origin']; summary: BackupSource['summary'] };
-  readonly credentialsSupplier?: CredentialsSupplier | undefined;
-  /** Requests the newest snapshots at or before this log position. Default: no limit. */
-  readonly logPosition?: number | undefined;
+  readonly logPosition: number;
 }
 
-/** Sends the query. @throws AeronError TIMEOUT if the member is down or in an election; CLUSTER on rejection. */
 function* queryBackup(query: BackupQuery): Task<BackupResponseFields> {
-  const { aeron, channel, streamId, timeoutNs } = query;
+  const { aeron, channel, config } = query;
   const { clock } = aeron.platform;
-  const pending = addPublication(aeron, channel, streamId);
+  const pending = addPublication(aeron, channel, config.consensusStreamId);
   const problem = withFields`the member did not respond to the backup query: channel=${channel}`;
   try {
     const publication = yield* until('ADD_PUBLICATION', () => pending.poll(clock.nanoTime()));
-    return yield* withTimeout(clock, timeoutNs, problem, sendQueryAndAwaitResponse(query, publication));
+    return yield* withTimeout(clock, config.responseTimeoutNs, problem, sendQueryAndAwaitResponse(query, publication));
   } finally {
     pending.cancel();
   }
 }
 
 function* sendQueryAndAwaitResponse(query: BackupQuery, publication: Publication): Task<BackupResponseFields> {
-  const { aeron, subscription, responseChannel, credentialsSupplier = NULL_CREDENTIALS } = query;
+  const { aeron, subscription, responseChannel, credentialsSupplier } = query;
   const writer = new MessageWriter();
   let correlationId = aeron.nextCorrelationId();
   const fields = {
@@ -189,7 +182,7 @@ function* sendQueryAndAwaitResponse(query: BackupQuery, publication: Publication
     responseChannel,
     responseStreamId: subscription.streamId,
     version: CLUSTER_PROTOCOL_VERSION,
-    logPosition: query.logPosition ?? Number.MAX_SAFE_INTEGER,
+    logPosition: query.logPosition,
     encodedCredentials: credentialsSupplier.encodedCredentials(),
   };
   yield* until('SEND_QUERY', () => writer.send(publication, 'BackupQuery', fields) || undefined);
