@@ -11,7 +11,6 @@ import { clusterEvents, createEventSource, DirectoryRegistration, NULL_VALUE } f
 import {
   type Agent,
   AgentTerminationError,
-  checkNoNewerFiles,
   createIdleStrategy,
   isAeronError,
   type MarkFile,
@@ -19,7 +18,6 @@ import {
   runServer,
   type Server,
   ServerErrorHandler,
-  startWithMarkFile,
   threadPlatform,
   toError,
   withFields,
@@ -27,12 +25,7 @@ import {
 } from '@aeron/core/internal';
 import { AddressCheck, startWithAddressCheck } from '../config/address-check.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
-import {
-  clusterMarkFileOptions,
-  FILE_PAGE_SIZE,
-  linkClusterMarkFile,
-  writeClusterMarkFile,
-} from '../files/cluster-mark-file.ts';
+import { startWithClusterMarkFile, writeClusterMarkFile } from '../files/cluster-mark-file.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { clusterCounter } from '../status/cluster-counter-details.ts';
 import {
@@ -118,14 +111,8 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
 
 function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Promise<Server> {
   const { config, logger, platform, properties } = plan;
-  const { aeronDirectoryName, clusterDirectoryName, errorBufferLength } = config;
-  const info = { component: 'BACKUP', serviceId: NULL_VALUE, markDirectory: config.markFileDirectoryName } as const;
-  checkNoNewerFiles(platform.files, clusterDirectoryName);
-  platform.files.createDirectories(clusterDirectoryName);
-  platform.files.createDirectories(info.markDirectory);
-  const options = clusterMarkFileOptions({ ...info, errorBufferLength, filePageSize: FILE_PAGE_SIZE, logger });
-  return startWithMarkFile(platform, options, async (markFile) => {
-    linkClusterMarkFile(platform.files, info, clusterDirectoryName);
+  const { aeronDirectoryName, clusterDirectoryName } = config;
+  return startWithClusterMarkFile(plan, { component: 'BACKUP', serviceId: NULL_VALUE }, async (markFile) => {
     const errors = new ServerErrorHandler(markFile, platform.clock, plan);
     const { onError } = errors;
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, { canRepair: false, onError });

@@ -20,15 +20,18 @@ import {
 } from '@aeron/codecs/internal-cluster';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import {
-  type Files,
+  checkNoNewerFiles,
   type MarkFile,
   type MarkFileLayout,
   type MarkFileOptions,
+  type Platform,
   SCHEMA_ID_OFFSET,
+  startWithMarkFile,
   updateMarkFileLink,
   withFields,
 } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
+import { hasMemberRecord } from './member-record.ts';
 
 /** The kind of component that owns a mark file. */
 export type ClusterComponent = 'CONSENSUS_MODULE' | 'CONTAINER' | 'BACKUP';
@@ -54,10 +57,18 @@ export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'logger' | 's
   readonly filePageSize: number;
 }
 
+interface ComponentPlan extends Pick<MarkFileOptions, 'logger' | 'signal'> {
+  readonly platform: Platform;
+  readonly config: { clusterDirectoryName: string; markFileDirectoryName: string; errorBufferLength: number };
+}
+
+/** `onExisting` receives the mark file of an earlier run, before it is overwritten. */
+type MarkFileOwner = Pick<ClusterMarkFileInfo, 'component' | 'serviceId'> & { onExisting?(buffer: AtomicBuffer): void };
+
 /** The length in bytes of the header, which the error log follows. */
 const HEADER_LENGTH = 8192;
 /** A mark file's length is rounded up to a multiple of this. The value also works on systems with larger pages. */
-export const FILE_PAGE_SIZE = 4096;
+const FILE_PAGE_SIZE = 4096;
 /** The offset of the field that marks the file as locked. The field comes after all of Java Aeron's header fields. */
 const LOCK_MARK_OFFSET = 120;
 /** The version value that tells waiting tools that startup failed. */
@@ -109,14 +120,30 @@ export function writeClusterMarkFile(
   });
 }
 
-/** Writes the file that links to the mark file, or removes it if the mark file is in the cluster directory. */
-export function linkClusterMarkFile(
-  files: Files,
-  { component, serviceId, markDirectory }: Pick<ClusterMarkFileInfo, 'component' | 'serviceId' | 'markDirectory'>,
-  clusterDirectory: string,
-): void {
-  const linkPath = `${clusterDirectory}/${clusterMarkFileName(component, serviceId, 'lnk')}`;
-  updateMarkFileLink(files, linkPath, clusterDirectory, markDirectory);
+/** Creates a component's directories, claims its mark file, and runs `start`. If that fails, it releases the file. */
+export function startWithClusterMarkFile<Started>(
+  { config, platform, logger, signal }: ComponentPlan,
+  { component, serviceId, onExisting }: MarkFileOwner,
+  start: (markFile: MarkFile) => Promise<Started>,
+): Promise<Started> {
+  const { files } = platform;
+  const { clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
+  checkNoNewerFiles(files, clusterDirectoryName);
+  files.createDirectories(clusterDirectoryName);
+  files.createDirectories(markDirectory);
+  const isOwn = component !== 'BACKUP' && hasMemberRecord(files, clusterDirectoryName);
+  const info = { component, serviceId, markDirectory, isOwn, errorBufferLength, filePageSize: FILE_PAGE_SIZE };
+  const options = clusterMarkFileOptions({ ...info, logger, signal });
+  const checkExisting = (buffer: AtomicBuffer) => {
+    onExisting?.(buffer);
+    return options.checkExisting?.(buffer);
+  };
+  return startWithMarkFile(platform, { ...options, checkExisting }, (markFile) => {
+    // This writes the file that links to the mark file, or removes it if the mark file is in the cluster directory.
+    const linkPath = `${clusterDirectoryName}/${clusterMarkFileName(component, serviceId, 'lnk')}`;
+    updateMarkFileLink(files, linkPath, clusterDirectoryName, markDirectory);
+    return start(markFile);
+  });
 }
 
 /** The candidate term that old Java releases kept in the mark file, or -1. It initialises a new node-state.dat. */

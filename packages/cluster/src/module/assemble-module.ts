@@ -11,13 +11,11 @@ import { Aeron } from '@aeron/client';
 import { delay, failClosed } from '@aeron/client/internal';
 import { checkListening, clusterEvents, createEventSource, DirectoryRegistration } from '@aeron/codecs/internal';
 import {
-  checkNoNewerFiles,
   createIdleStrategy,
   type MarkFile,
   type Platform,
   type Server,
   ServerErrorHandler,
-  startWithMarkFile,
   withFields,
 } from '@aeron/core/internal';
 import { AddressCheck, memberEndpoints, startWithAddressCheck } from '../config/address-check.ts';
@@ -30,15 +28,8 @@ import { identify, wrongOwnerRejection } from '../consensus/plan-start.ts';
 import { reject, startRejectionError } from '../consensus/start-rejections.ts';
 import { DigestExchange } from '../divergence/digest-exchange.ts';
 import { requireAccessChecks } from '../files/access-checks.ts';
-import {
-  candidateTermOfMarkFile,
-  clusterMarkFileOptions,
-  FILE_PAGE_SIZE,
-  linkClusterMarkFile,
-  writeClusterMarkFile,
-} from '../files/cluster-mark-file.ts';
+import { candidateTermOfMarkFile, startWithClusterMarkFile, writeClusterMarkFile } from '../files/cluster-mark-file.ts';
 import { MemberFiles } from '../files/member-files.ts';
-import { hasMemberRecord } from '../files/member-record.ts';
 import { isRemoved } from '../files/removal-marker.ts';
 import { isSecure } from '../protocol/client-security.ts';
 import { SlewedClock } from '../state/cluster-clock.ts';
@@ -82,23 +73,10 @@ export function assembleModule(plan: ConsensusModulePlan): Promise<ModuleServer>
 }
 
 async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promise<ModuleServer> {
-  const { config, platform, logger, signal } = plan;
+  const { config, platform, logger } = plan;
   const { files } = platform;
-  const { clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
-  const info = { component: 'CONSENSUS_MODULE', serviceId: -1, markDirectory } as const;
-  checkNoNewerFiles(files, clusterDirectoryName);
-  files.createDirectories(clusterDirectoryName);
-  files.createDirectories(markDirectory);
-  const options = clusterMarkFileOptions({
-    ...info,
-    isOwn: hasMemberRecord(files, clusterDirectoryName),
-    errorBufferLength,
-    filePageSize: FILE_PAGE_SIZE,
-    logger,
-    signal,
-  });
-  return startWithMarkFile(platform, options, async (markFile) => {
-    linkClusterMarkFile(files, info, clusterDirectoryName);
+  const { clusterDirectoryName } = config;
+  return startWithClusterMarkFile(plan, { component: 'CONSENSUS_MODULE', serviceId: -1 }, async (markFile) => {
     if (config.deleteClusterOnStart) {
       for (const name of files.list(clusterDirectoryName).filter((each) => !each.startsWith('cluster-mark'))) {
         files.deleteTree(`${clusterDirectoryName}/${name}`);

@@ -13,24 +13,16 @@ import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/internal-cluste
 import {
   type AtomicBuffer,
   checkArgument,
-  checkNoNewerFiles,
   createIdleStrategy,
   Expect,
   type MarkFile,
   MESSAGE_HEADER_LENGTH,
   type Server,
   ServerErrorHandler,
-  startWithMarkFile,
   withFields,
 } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
-import {
-  clusterMarkFileOptions,
-  FILE_PAGE_SIZE,
-  linkClusterMarkFile,
-  writeClusterMarkFile,
-} from '../files/cluster-mark-file.ts';
-import { hasMemberRecord } from '../files/member-record.ts';
+import { startWithClusterMarkFile, writeClusterMarkFile } from '../files/cluster-mark-file.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
 import { ArchiveFileSource } from '../recordings/file-sources.ts';
 import type { ServiceLogState } from '../state/service-log-state.ts';
@@ -67,28 +59,13 @@ type ContainerServer = Server & { readonly failures: ServiceFailures };
 
 /** @throws AeronError ACTIVE_MARK_FILE if another process runs the service; DRIVER_TIMEOUT without a media driver. */
 export async function assembleContainer(plan: ContainerPlan): Promise<ContainerServer> {
-  const { config, platform, logger, signal } = plan;
-  const { serviceId, clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
-  const info = { component: 'CONTAINER', serviceId, markDirectory } as const;
-  checkNoNewerFiles(platform.files, clusterDirectoryName);
-  platform.files.createDirectories(clusterDirectoryName);
-  platform.files.createDirectories(markDirectory);
-  const options = clusterMarkFileOptions({
-    ...info,
-    isOwn: hasMemberRecord(platform.files, clusterDirectoryName),
-    errorBufferLength,
-    filePageSize: FILE_PAGE_SIZE,
-    logger,
-    signal,
-  });
   let previousRunPositions: EntryPositions = { appliedPosition: 0, skippedPosition: 0 };
-  const checkExisting = (buffer: AtomicBuffer) => {
+  const onExisting = (buffer: AtomicBuffer): void => {
     previousRunPositions = readEntryPositions(buffer);
-    return options.checkExisting?.(buffer);
   };
-  return startWithMarkFile(platform, { ...options, checkExisting }, async (markFile) => {
-    linkClusterMarkFile(platform.files, info, clusterDirectoryName);
-    const errors = new ServerErrorHandler(markFile, platform.clock, plan);
+  const owner = { component: 'CONTAINER', serviceId: plan.config.serviceId, onExisting } as const;
+  return startWithClusterMarkFile(plan, owner, async (markFile) => {
+    const errors = new ServerErrorHandler(markFile, plan.platform.clock, plan);
     const aeron = await connectToDriver(plan, errors);
     try {
       return await assemble(plan, { markFile, previousRunPositions }, errors, aeron);
