@@ -44,7 +44,6 @@ const FRAGMENT_LIMIT = 10;
 const RESPONSE_TIMEOUT_NS = 3e9;
 /** Delay before retrying after a redirect from another cluster incarnation. It prevents a tight retry loop. */
 const INCARNATION_RETRY_DELAY_NS = 250e6;
-const NO_IMAGE_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
 /** A session that the cluster opened, for the constructor of `AeronCluster`. */
 export interface OpenedSession {
@@ -251,7 +250,7 @@ export class AsyncConnect {
   *#subscribe(): Task<Subscription, ConnectStep> {
     const { clock } = this.#config.platform;
     const egress = withSecurity(this.#aeron, newEgressChannel(this.#config), 'replies');
-    const pending = addSubscription(this.#aeron, egress, this.#config.channels.egressStreamId, NO_IMAGE_HANDLERS);
+    const pending = addSubscription(this.#aeron, egress, this.#config.channels.egressStreamId);
     this.#subscriptionCleanups.push(() => pending.cancel());
     return yield* until('ADD_EGRESS_SUBSCRIPTION', () => pending.poll(clock.nanoTime()));
   }

@@ -8,6 +8,7 @@ import type { Aeron, Publication } from '@aeron/client';
 import { PendingResource } from '@aeron/client/internal';
 import { ChannelUri, preferFastestReceiver } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
+import { addConcurrentPublication } from '../protocol/concurrent-publication.ts';
 import type { SessionKey } from '../state/session-owner.ts';
 import { isSessionSecret } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
@@ -102,19 +103,13 @@ export class MemberIngress {
   }
 
   #addPublication(): PendingResource<Publication> {
-    const aeron = this.#aeron;
     const { ingressStreamId, isIngressExclusive } = this.#config.settings;
-    const remove = (registrationId: number): void => aeron.asyncRemovePublication(registrationId);
     return isIngressExclusive
       ? new PendingResource<Publication>({
-          add: () => aeron.asyncAddExclusivePublication(this.channel, ingressStreamId),
-          get: (registrationId) => aeron.getExclusivePublication(registrationId),
-          remove,
+          add: () => this.#aeron.asyncAddExclusivePublication(this.channel, ingressStreamId),
+          get: (registrationId) => this.#aeron.getExclusivePublication(registrationId),
+          remove: (registrationId) => this.#aeron.asyncRemovePublication(registrationId),
         })
-      : new PendingResource<Publication>({
-          add: () => aeron.asyncAddPublication(this.channel, ingressStreamId),
-          get: (registrationId) => aeron.getPublication(registrationId),
-          remove,
-        });
+      : addConcurrentPublication(this.#aeron, this.channel, ingressStreamId);
   }
 }

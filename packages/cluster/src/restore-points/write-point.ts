@@ -1,17 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes the contents of a restore point into the directories of a member. */
 import { importRecordings } from '@aeron/archive/internal';
-import {
-  AeronError,
-  type FileSync,
-  type Files,
-  type Progress,
-  type Task,
-  until,
-  withFields,
-} from '@aeron/core/internal';
+import { AeronError, type FileSync, type Files, type Progress, type Task, withFields } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot } from '../files/service-file-list.ts';
+import { awaitSync } from '../recordings/repair-blocks.ts';
 import { type RestorePoint, totalBytes } from './manifest.ts';
 import type { PartStore } from './part-store.ts';
 import { readPartFrames } from './recording-parts.ts';
@@ -121,9 +114,6 @@ function* writeFiles(
 
 function* awaitSyncs(syncs: FileSync[], maxPendingCount: number): Task<void> {
   for (const sync of syncs.splice(0, Math.max(0, syncs.length - maxPendingCount))) {
-    yield* until('SYNC_FILES', () => sync.state !== 'pending' || undefined);
-    if (sync.error !== undefined) {
-      throw sync.error;
-    }
+    yield* awaitSync(sync);
   }
 }

@@ -29,6 +29,7 @@ import {
   namesOnDisk,
   takeCorruptionReports,
 } from '../files/service-file-list.ts';
+import { awaitSync } from '../recordings/repair-blocks.ts';
 import type { SnapshotEntry } from '../recordings/snapshot-format.ts';
 import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { Readiness } from '../status/readiness.ts';
@@ -364,11 +365,7 @@ export class FileMaintenance {
     store.hasNewFiles = false;
     try {
       for (const path of store.hasNewDirectory ? [store.directory, root, parentDirectory(root)] : [store.directory]) {
-        const sync = this.#dependencies.platform.files.startDirectorySync(path);
-        yield* until('SYNC_FILES', () => sync.state !== 'pending' || undefined);
-        if (sync.error !== undefined) {
-          throw sync.error;
-        }
+        yield* awaitSync(this.#dependencies.platform.files.startDirectorySync(path));
       }
     } catch (error) {
       store.hasNewFiles = true;

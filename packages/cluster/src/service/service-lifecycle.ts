@@ -48,7 +48,6 @@ const STANDBY_SNAPSHOT_FLAG = 1;
 const RETRY_DELAY_NS = 250_000_000;
 /** If the image of the log has not arrived after this time, the subscription is added again. */
 const IMAGE_TIMEOUT_NS = 10e9;
-const NO_IMAGE_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
 /** The log that the service is currently reading. */
 interface JoinedLog {
@@ -196,7 +195,7 @@ export class ServiceLifecycle {
     const { aeron, clock, config, requests, onError } = this.#dependencies;
     const isSuperseded = (): boolean => requests.join !== request;
     const channel = new ChannelUriStringBuilder(request.logChannel).alias(`log-sc-${config.serviceId}`).build();
-    const pending = addSubscription(aeron, losslessChannel(channel), request.logStreamId, NO_IMAGE_HANDLERS);
+    const pending = addSubscription(aeron, losslessChannel(channel), request.logStreamId);
     let log: JoinedLog | undefined;
     try {
       const deadlineNs = clock.nanoTime() + IMAGE_TIMEOUT_NS;

@@ -48,7 +48,6 @@ import { isForeignMessage } from './consensus-module-extension.ts';
 import type { MarkerRequests } from './marker-requests.ts';
 import type { ServiceLog } from './service-link.ts';
 
-const NO_IMAGE_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 const closeReasonName = enumNames(CloseReason);
 
 interface ExtensionHostDependencies {
@@ -143,7 +142,7 @@ export class ExtensionHost {
   *join({ role, channel, streamId, sessionId, position }: ServiceLog): Task<void> {
     if (role === 'LEADER') {
       const { aeron, platform } = this.#dependencies;
-      const pending = addSubscription(aeron, losslessChannel(channel), streamId, NO_IMAGE_HANDLERS);
+      const pending = addSubscription(aeron, losslessChannel(channel), streamId);
       this.#subscription = pending;
       const image = yield* until('JOIN_EXTENSION', () =>
         pending.poll(platform.clock.nanoTime())?.imageBySessionId(sessionId),

@@ -34,7 +34,6 @@ import type { LogDependencies } from './log-dependencies.ts';
 
 // The log operations with which a follower receives the leader's log, in the order in which they run.
 
-const NO_IMAGE_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 /** A replay that has data left sends a heartbeat every 100 ms, so it produces an image within this time. */
 const REPLAY_IMAGE_WAIT_NS = 350_000_000;
 /** How long Java Aeron's driver keeps a finished replay (two ticks of a 1 s timer). That replay produces no image. */
@@ -202,7 +201,6 @@ function* subscribe({ aeron, config, platform }: LogDependencies, logSessionId: 
     aeron,
     losslessChannel(followerChannel(config, tags, logSessionId)),
     config.logStreamId,
-    NO_IMAGE_HANDLERS,
   );
   let subscription: Subscription | undefined;
   try {
