@@ -6,24 +6,22 @@
 
 import { readAroundBadSectors } from '@aeron/archive/internal';
 import { AgentTerminationError, type Files, withOpenFile } from '@aeron/core/internal';
-import type { ByteRange } from '../files/byte-ranges.ts';
 import { fileCorruptionText, filePath, type ListedFile } from '../files/service-file-list.ts';
 import type { ReadFile } from '../restore-points/backup-directory.ts';
 import { FileStore } from '../service/file-store.ts';
 import { ServiceFiles } from '../service/service-files.ts';
 
-export class ReplayedFiles {
+/** Stores the data that the replay appends. Each file starts with a sparse hole of its length in the snapshot. */
+export class ReplayedFiles extends FileStore {
   readonly api: ServiceFiles;
   readonly #files: Files;
-  /** Stores the data that the replay appends. Each file starts with a sparse hole of its length in the snapshot. */
-  readonly #appendStore: FileStore;
   readonly #lengthsAtSnapshot = new Map<string, number>();
   #directory = '';
   #readFile: ReadFile | undefined;
 
   constructor(files: Files, scratchDirectory: string) {
+    super(files, scratchDirectory);
     this.#files = files;
-    this.#appendStore = new FileStore(files, scratchDirectory);
     this.api = new ServiceFiles({
       store: this,
       state: { logPosition: 0 },
@@ -50,43 +48,31 @@ export class ReplayedFiles {
     this.#directory = directory;
     for (const file of listed) {
       this.#lengthsAtSnapshot.set(file.name, file.length);
-      this.#appendStore.add(file);
+      this.add(file);
     }
   }
 
-  append(name: string, parts: readonly Uint8Array[], length: number): number {
-    const checksum = this.#appendStore.append(name, parts, length);
-    const { failure } = this.#appendStore;
+  override append(name: string, parts: readonly Uint8Array[], length: number): number {
+    const checksum = super.append(name, parts, length);
+    const { failure } = this;
     if (failure !== undefined) {
       throw new AgentTerminationError(`cannot write to the scratch directory: ${failure.error.message}`);
     }
     return checksum;
   }
 
-  delete(name: string): void {
+  override delete(name: string): void {
     this.#lengthsAtSnapshot.delete(name);
-    this.#appendStore.delete(name, 0);
-    this.#appendStore.remove(name);
-  }
-
-  listedNameOf(name: string): string {
-    return this.#appendStore.listedNameOf(name);
+    super.delete(name, 0);
+    this.remove(name);
   }
 
   /** The scratch directory keeps no deleted files, so a name is never taken. */
-  nameNewFile(name: string): string {
+  override nameNewFile(name: string): string {
     return name;
   }
 
-  fileOf(name: string): ListedFile | undefined {
-    return this.#appendStore.fileOf(name);
-  }
-
-  abandon(name: string, range: ByteRange): void {
-    this.#appendStore.abandon(name, range);
-  }
-
-  read(name: string, position: number, length: number): Uint8Array {
+  override read(name: string, position: number, length: number): Uint8Array {
     const lengthAtSnapshot = this.#lengthsAtSnapshot.get(name) ?? 0;
     const snapshotPartLength = Math.max(0, Math.min(length, lengthAtSnapshot - position));
     const bytes = new Uint8Array(length);
@@ -99,15 +85,8 @@ export class ReplayedFiles {
       );
     }
     if (snapshotPartLength < length) {
-      bytes.set(
-        this.#appendStore.read(name, position + snapshotPartLength, length - snapshotPartLength),
-        snapshotPartLength,
-      );
+      bytes.set(super.read(name, position + snapshotPartLength, length - snapshotPartLength), snapshotPartLength);
     }
     return bytes;
-  }
-
-  close(): void {
-    this.#appendStore.close();
   }
 }
