@@ -11,6 +11,7 @@ import {
   formatErrorLog,
   formatTime,
   type Print,
+  withPolling,
 } from '@aeron/core/internal';
 import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots } from '../files/recording-log-entry.ts';
@@ -18,7 +19,8 @@ import { enumNames } from '../protocol/enum-names.ts';
 import { openSnapshot, type SnapshotHeadHandlers } from '../recordings/snapshot-format.ts';
 import { withNodeArchive } from './live-node.ts';
 import { awaitMarkFile, type MarkInfo, NO_MARK_FILE_MESSAGE, readMark, readServiceMarkFiles } from './mark-files.ts';
-import { type ClusterToolContext, fail, fieldsText, runArchiveTask } from './tool-context.ts';
+import { runPointTask } from './point-commands.ts';
+import { type ClusterToolContext, fail, fieldsText } from './tool-context.ts';
 
 const MARK_HEADER_INFO = {
   name: 'MarkFileHeader',
@@ -121,7 +123,8 @@ export async function describeSnapshot(context: ClusterToolContext): Promise<num
   };
   const endPosition = await withNodeArchive(context, async (archive) => {
     const location = { ...context.settings, recordingId, owner: 'module' } as const;
-    const { replay } = await runArchiveTask(context, archive, openSnapshot(archive.session, location, reader));
+    const opening = withPolling(archive.session, openSnapshot(archive.session, location, reader));
+    const { replay } = await runPointTask(context, opening);
     const { position } = replay.image;
     replay.close();
     return position;

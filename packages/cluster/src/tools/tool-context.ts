@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { AeronArchive } from '@aeron/archive/low-level';
 import { delay } from '@aeron/client/internal';
 import {
   boolean,
@@ -15,7 +14,6 @@ import {
   settingsTable,
   type Task,
   text,
-  withPolling,
 } from '@aeron/core/internal';
 import type { ClusterBackupDependencies } from '../backup/backup-options.ts';
 
@@ -63,24 +61,6 @@ export async function waitFor<Result>(
     }
     signal.throwIfAborted(); // on an abort, `delay` returns early but does not throw
     await delay(platform.scheduler, POLL_INTERVAL_MS, signal);
-  }
-}
-
-/** Runs a task that uses the archive, until it completes or the command is aborted. */
-export async function runArchiveTask<Result>(
-  context: ClusterToolContext,
-  archive: AeronArchive,
-  task: Task<Result>,
-): Promise<Result> {
-  const steps = withPolling(archive.session, task);
-  try {
-    const end = await waitFor(context, Number.POSITIVE_INFINITY, () => {
-      const step = steps.next();
-      return step.done === true ? step : undefined;
-    });
-    return end?.value as Result;
-  } finally {
-    steps.return(undefined as never);
   }
 }
 
