@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests for the leader's consensus module, not a service: take a snapshot, and list or change the members. */
-import { AeronError, type Clock, type Duration, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
+import { AeronError, type Clock, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
 import type { MemberReport, MemberRequest } from '../protocol/member-request.ts';
 import type { AeronCluster } from './aeron-cluster.ts';
+import type { ClusterWaitOptions } from './cluster-client-options.ts';
 import type { ClusterAdminResponse } from './egress-stream.ts';
 
 /**
@@ -12,47 +13,45 @@ import type { ClusterAdminResponse } from './egress-stream.ts';
 const MEMBERSHIP_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_NS = 100_000_000;
 
-interface WaitOptions {
-  readonly signal?: AbortSignal | undefined;
-  readonly timeoutMs?: Duration | undefined;
-}
-
 interface AdminDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly session: () => AeronCluster | undefined;
   readonly nextCorrelationId: () => number;
   /** Calls `probe` until it returns a value. `describeWait` describes the wait in the timeout error message. */
-  readonly until: <T>(describeWait: () => string, probe: () => T | undefined, options: WaitOptions) => Promise<T>;
+  readonly until: <T>(
+    describeWait: () => string,
+    probe: () => T | undefined,
+    options: ClusterWaitOptions,
+  ) => Promise<T>;
 }
 
 export class AdminRequests {
   readonly #dependencies: AdminDependencies;
-  /** The last response to each pending request, by correlation id. */
-  readonly #responses = new Map<number | bigint, ClusterAdminResponse | undefined>();
-  /** The error with which a pending request must fail, by correlation id. */
-  readonly #failures = new Map<number | bigint, Error>();
+  /** The pending requests by correlation id, each with its last response and the error with which it must fail. */
+  readonly #pending = new Map<number | bigint, { response?: ClusterAdminResponse; failure?: Error }>();
 
   constructor(dependencies: AdminDependencies) {
     this.#dependencies = dependencies;
   }
 
   get size(): number {
-    return this.#responses.size;
+    return this.#pending.size;
   }
 
   onResponse(response: ClusterAdminResponse): void {
-    if (this.#responses.has(response.correlationId)) {
-      this.#responses.set(response.correlationId, response);
+    const request = this.#pending.get(response.correlationId);
+    if (request !== undefined) {
+      request.response = response;
     }
   }
 
   failAll(error: Error): void {
-    for (const correlationId of this.#responses.keys()) {
-      this.#failures.set(correlationId, error);
+    for (const request of this.#pending.values()) {
+      request.failure = error;
     }
   }
 
-  async snapshot(options: WaitOptions): Promise<void> {
+  async snapshot(options: ClusterWaitOptions): Promise<void> {
     let isSent = false;
     const step = (correlationId: number, response: ClusterAdminResponse | undefined) => {
       isSent = isSent || this.#dependencies.session()?.sendAdminRequestToTakeASnapshot(correlationId) === true;
@@ -69,7 +68,7 @@ export class AdminRequests {
   }
 
   /** Removes a member. It resolves `target` to a member id first, so that the removal is safe to retry. */
-  async remove(target: string, { signal, timeoutMs = MEMBERSHIP_TIMEOUT_MS }: WaitOptions): Promise<void> {
+  async remove(target: string, { signal, timeoutMs = MEMBERSHIP_TIMEOUT_MS }: ClusterWaitOptions): Promise<void> {
     const { clock } = this.#dependencies;
     const startNs = clock.nanoTime();
     const { memberId } = await this.members({ action: 'find', target, address: '' }, { signal, timeoutMs });
@@ -83,7 +82,7 @@ export class AdminRequests {
   /** Sends a membership request, and retries it, even across leader changes, until it succeeds or is rejected. */
   async members(
     request: MemberRequest,
-    { signal, timeoutMs = MEMBERSHIP_TIMEOUT_MS }: WaitOptions,
+    { signal, timeoutMs = MEMBERSHIP_TIMEOUT_MS }: ClusterWaitOptions,
   ): Promise<MemberReport> {
     const { clock, session } = this.#dependencies;
     let retryAtNs = Number.NEGATIVE_INFINITY;
@@ -123,7 +122,7 @@ export class AdminRequests {
   async #sendAndAwaitResponse(
     describeWait: () => string,
     step: (correlationId: number, response: ClusterAdminResponse | undefined) => ClusterAdminResponse | undefined,
-    options: WaitOptions,
+    options: ClusterWaitOptions,
   ): Promise<ClusterAdminResponse> {
     const { nextCorrelationId, until } = this.#dependencies;
     await until(
@@ -132,19 +131,17 @@ export class AdminRequests {
       options,
     );
     const correlationId = nextCorrelationId();
-    this.#responses.set(correlationId, undefined);
+    const request = this.#pending.getOrInsert(correlationId, {});
     try {
       const probe = (): ClusterAdminResponse | undefined => {
-        const failure = this.#failures.get(correlationId);
-        if (failure !== undefined) {
-          throw failure;
+        if (request.failure !== undefined) {
+          throw request.failure;
         }
-        return step(correlationId, this.#responses.get(correlationId));
+        return step(correlationId, request.response);
       };
       return await until(describeWait, probe, options);
     } finally {
-      this.#failures.delete(correlationId);
-      this.#responses.delete(correlationId);
+      this.#pending.delete(correlationId);
     }
   }
 }
