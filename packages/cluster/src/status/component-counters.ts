@@ -24,43 +24,13 @@ import { PauseMonitor } from './pause-monitor.ts';
 
 // The counters through which a member reports its status, and operators control it. Its Aeron client owns them.
 
-export interface ModuleCounters {
+type RequiredCounterKey = Exclude<keyof typeof MODULE_COUNTER_NAMES, 'standbySnapshots'>;
+
+export interface ModuleCounters extends Readonly<Record<RequiredCounterKey, Counter>> {
   readonly limits: LimitCounters<'module'>;
   readonly commitLatency: LatencyHistogram;
-  readonly requests: Counter;
-  readonly heartbeat: Counter;
-  readonly moduleState: Counter;
-  readonly role: Counter;
-  readonly controlToggle: Counter;
-  readonly nodeControlToggle: Counter;
-  readonly commitPosition: Counter;
-  readonly snapshotCount: Counter;
-  readonly failedSnapshots: Counter;
   /** The number of standby snapshots. The counter exists only if the member accepts them. */
   readonly standbySnapshots?: Counter;
-  readonly electionState: Counter;
-  readonly electionCount: Counter;
-  readonly leadershipTermId: Counter;
-  readonly incarnationId: Counter;
-  readonly errors: Counter;
-  readonly problems: Counter;
-  readonly openSessions: Counter;
-  readonly relayedSessions: Counter;
-  readonly catchupDistance: Counter;
-  readonly catchupBytes: Counter;
-  readonly skippedServiceMessages: Counter;
-  readonly skewedClocks: Counter;
-  readonly pauses: Counter;
-  readonly throttledCallers: Counter;
-  readonly admittedWork: Counter;
-  readonly rejectedMessages: Counter;
-  readonly diskLevel: Counter;
-  readonly clusterDiskLevel: Counter;
-  readonly clientTimeouts: Counter;
-  readonly maxCycleTime: Counter;
-  readonly cycleTimeThresholdExceeded: Counter;
-  readonly maxSnapshotDuration: Counter;
-  readonly snapshotDurationThresholdExceeded: Counter;
 }
 
 /** How long to wait for a killed module's counters to disappear. It exceeds the default client liveness timeout. */
@@ -101,7 +71,7 @@ const MODULE_COUNTER_NAMES = {
   heartbeat: 'HEARTBEAT',
   // Added last, because services treat it as the signal that a member is starting.
   commitPosition: 'COMMIT_POSITION',
-} as const satisfies Record<Exclude<keyof ModuleCounters, 'limits' | 'commitLatency'>, keyof typeof CLUSTER_COUNTERS>;
+} as const satisfies Record<string, ClusterCounterName>;
 
 /** Adds all counters of a consensus module concurrently. */
 export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleConfig): Promise<ModuleCounters> {
