@@ -102,11 +102,12 @@ async function assemble(
   errors: ServerErrorHandler,
   aeron: Aeron,
 ): Promise<ContainerServer> {
-  const { config, platform } = plan;
+  const { config, platform, service, logger } = plan;
+  const { clock } = platform;
   const { serviceId, controlChannel } = config;
   const { onError } = errors;
   const [counters, publication, subscription] = await Promise.all([
-    addContainerCounters(aeron, config, plan.logger),
+    addContainerCounters(aeron, config, logger),
     aeron.addPublication(controlChannel, config.consensusModuleStreamId),
     aeron.addSubscription(losslessChannel(controlChannel), config.serviceStreamId),
   ]);
@@ -120,7 +121,6 @@ async function assemble(
     timeUnit: undefined,
     leadershipTermId: -1,
   };
-  const { service } = plan;
   const link = new ModuleLink(publication, serviceId);
   const meter = new CostMeter(link, state, serviceId);
   const ioObserver = newIoObserver(plan, state, link, onError);
@@ -132,7 +132,7 @@ async function assemble(
   const entry = () => ({ logPosition: state.logPosition, timeMs: nowMsOf(state) });
   const failures = new ServiceFailures({
     serviceId,
-    clock: platform.clock,
+    clock,
     onError: errors.onCallerError,
     count: countError,
     entry,
@@ -149,104 +149,51 @@ async function assemble(
   const maxTotalLength = Math.max(aeron.platform.host.heapBytes / 8, 2 * config.egressQueueBytes);
   const egress = { aeron, state, ioObserver, maxWaitingLength: config.egressQueueBytes, maxTotalLength, onError };
   const sessions = new ClientSessions(link, egress);
-  const readers = new StandbyReaders({
-    service,
-    callbacks,
-    meter,
-    state,
-    sessions: new ClientSessions(link, egress),
-    clock: platform.clock,
-    isRespondingService: config.isRespondingService,
-  });
-  const rollbackGuard = new RollbackGuard({
-    service,
-    config,
-    state,
-    link,
-    sessions,
-    ioObserver,
-    failures,
-    clock: platform.clock,
-    logger: plan.logger,
-  });
-  const entries = new LogEntries({
-    rollbackGuard,
-    service,
-    link,
-    meter,
-    callbacks,
-    state,
-    ioObserver,
-    sessions,
-    config,
-    logger: plan.logger,
-    onError,
-  });
-  const readiness = new Readiness(counters.problems, plan.logger);
+  const shared = { clock, config, service, state, link, meter, ioObserver, callbacks, sessions, logger, onError };
+  const { isRespondingService } = config;
+  const readers = new StandbyReaders({ ...shared, sessions: new ClientSessions(link, egress), isRespondingService });
+  const rollbackGuard = new RollbackGuard({ ...shared, failures });
+  const entries = new LogEntries({ ...shared, rollbackGuard });
+  const readiness = new Readiness(counters.problems, logger);
   const store = new FileStore(platform.files, serviceFilesDirectory(config.clusterDirectoryName, serviceId));
   const archiveConfig = archiveConfigOf(plan, aeron, errors);
-  const fileDependencies = { platform, store, link, state, ioObserver, onError };
+  const fileDependencies = { ...shared, platform, store };
   const fileRepair = new OnlineFileRepair({
     ...fileDependencies,
-    config,
     corruptBytes: counters.corruptBytes,
-    logger: plan.logger,
     openSource: (archive) => new ArchiveFileSource({ aeron, config: archiveConfig }, archive, config.clusterId),
   });
-  const mayReuseNames = plan.service.hasTypedCalls !== true;
+  const mayReuseNames = service.hasTypedCalls !== true;
   const files = new FileMaintenance({ ...fileDependencies, serviceId, mayReuseNames, fileRepair, readiness });
   const serviceFiles = new ServiceFiles({ store, state, callbacks, corruption: fileRepair });
   const dependencies = {
+    ...shared,
     aeron,
-    clock: platform.clock,
-    logger: plan.logger,
-    config,
     archiveConfig,
-    service,
     cluster: new Cluster(
       aeron,
-      { ...plan.sources, config, onError, logger: plan.logger },
+      { ...plan.sources, config, onError, logger },
       { state, callbacks, link, sessions, ioObserver, meter, files: serviceFiles },
     ),
-    callbacks,
-    ioObserver,
-    state,
-    sessions,
     readers,
-    link,
-    meter,
     files,
-    requests: new ModuleRequests(subscription, link, platform.clock, {
-      service,
-      callbacks,
-      meter,
-      sessions,
-      readers,
-      state,
-      files,
-    }),
+    requests: new ModuleRequests(subscription, { ...shared, readers, files }),
     entries,
-    reader: new LogReader(
-      entries,
-      { link, meter, callbacks, sessions, store, ioObserver },
-      config.logFragmentLimit,
-      platform.clock,
-    ),
+    reader: new LogReader(entries, { ...shared, store }, config.logFragmentLimit),
     replayCost: new ReplayCost(counters),
     rollbackGuard,
     readiness,
     cycleTracker: counters.cycles,
     snapshotTracker: counters.snapshots,
     pauses: counters.pauses,
-    onError,
     onMember: (memberId: number) => {
-      plan.logger.memberId = memberId;
+      logger.memberId = memberId;
       markFile.buffer.putInt32(MESSAGE_HEADER_LENGTH + MARK_FILE_HEADER_MEMBER_ID_OFFSET, memberId);
     },
   };
   writeMarkFileHeader(config, markFile);
-  markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
-  const logStop = plan.logger.logStart(
+  markFile.signalReady(CLUSTER_PROTOCOL_VERSION, clock.epochMs());
+  const logStop = logger.logStart(
     `service ${serviceId}`,
     withFields`appVersion=${formatVersion(config.appVersion)} directory=${config.clusterDirectoryName}`,
   );

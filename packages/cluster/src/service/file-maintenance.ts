@@ -7,7 +7,6 @@
 import { DeletedFilesFlyweight } from '@aeron/codecs/internal-cluster';
 import {
   AeronError,
-  type ErrorHandler,
   type FileSync,
   type Platform,
   parentDirectory,
@@ -31,12 +30,10 @@ import {
 } from '../files/service-file-list.ts';
 import { awaitSync } from '../recordings/repair-blocks.ts';
 import type { SnapshotEntry } from '../recordings/snapshot-format.ts';
-import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { Readiness } from '../status/readiness.ts';
 import { type FileStore, LostWritesError, type StoredFile } from './file-store.ts';
-import type { ModuleLink } from './module-link.ts';
 import type { OnlineFileRepair } from './online-file-repair.ts';
-import type { ServiceIoObserver } from './service-io-observer.ts';
+import type { SharedDependencies } from './shared-dependencies.ts';
 
 const READINESS_SUBJECT = 'files';
 const CHECK_INTERVAL_NS = 50e6;
@@ -58,18 +55,14 @@ const REPORT_POLL_INTERVAL_NS = 1e9;
 /** Limits the verification of files that peers report as corrupt to 8 MiB/s, because reports may be false. */
 const VERIFY_DELAY_NS_PER_BYTE = 1e9 / (8 * 1024 * 1024);
 
-interface FileMaintenanceDependencies {
+interface FileMaintenanceDependencies extends SharedDependencies {
   readonly platform: Pick<Platform, 'clock' | 'files' | 'host'>;
   readonly serviceId: number;
   /** False for a typed service, whose topics give each file a new name. */
   readonly mayReuseNames: boolean;
   readonly store: FileStore;
   readonly fileRepair: OnlineFileRepair;
-  readonly link: ModuleLink;
-  readonly state: ServiceLogState;
-  readonly ioObserver: ServiceIoObserver;
   readonly readiness: Readiness;
-  readonly onError: ErrorHandler;
 }
 
 export class FileMaintenance {

@@ -41,16 +41,13 @@ import {
 import { BoundedBuffers } from '../protocol/bounded-buffers.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
-import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { Readiness } from '../status/readiness.ts';
 import type { ClientSessions } from './client-sessions.ts';
-import type { ClusteredService } from './clustered-service.ts';
 import type { CostMeter } from './cost-meter.ts';
 import type { FileStore } from './file-store.ts';
-import type { ModuleLink } from './module-link.ts';
 import type { RollbackGuard } from './rollback-guard.ts';
-import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
+import type { SharedDependencies } from './shared-dependencies.ts';
 
 const closeReasonName = enumNames(CloseReason);
 const timeUnitName = enumNames(ClusterTimeUnit);
@@ -61,18 +58,8 @@ export interface SnapshotRequest {
   readonly termBaseLogPosition: number;
 }
 
-export interface LogEntriesDependencies {
-  readonly service: ClusteredService;
-  readonly callbacks: ServiceCallbacks;
-  readonly ioObserver: ServiceIoObserver;
-  readonly state: ServiceLogState;
-  readonly link: ModuleLink;
-  readonly meter: CostMeter;
-  readonly sessions: ClientSessions;
+interface LogEntriesDependencies extends SharedDependencies {
   readonly rollbackGuard: RollbackGuard;
-  readonly config: AppVersionRule & { readonly isRespondingService: boolean };
-  readonly logger: ComponentLogger;
-  readonly onError: ErrorHandler;
 }
 
 export class LogEntries {
@@ -250,18 +237,8 @@ export class LogReader {
 
   constructor(
     entries: LogEntries,
-    {
-      link,
-      meter,
-      callbacks,
-      sessions,
-      store,
-      ioObserver,
-    }: Pick<LogEntriesDependencies, 'link' | 'meter' | 'callbacks' | 'sessions' | 'ioObserver'> & {
-      readonly store: FileStore;
-    },
+    { link, meter, callbacks, sessions, store, ioObserver, clock }: SharedDependencies & { readonly store: FileStore },
     fragmentLimit: number,
-    clock: Clock,
   ) {
     this.#meter = meter;
     this.#sessions = sessions;

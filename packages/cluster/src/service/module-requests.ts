@@ -14,8 +14,8 @@ import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import type { CostMeter } from './cost-meter.ts';
 import type { FileMaintenance } from './file-maintenance.ts';
 import { MAX_POLL_NS } from './log-entries.ts';
-import type { ModuleLink } from './module-link.ts';
-import { type QueryDependencies, ServiceQueries } from './service-queries.ts';
+import { ServiceQueries } from './service-queries.ts';
+import type { SharedDependencies } from './shared-dependencies.ts';
 import type { StandbyReaders } from './standby-readers.ts';
 
 const FRAGMENT_LIMIT = 50;
@@ -44,12 +44,10 @@ export class ModuleRequests {
 
   constructor(
     subscription: Subscription,
-    link: ModuleLink,
-    clock: Clock,
-    dependencies: QueryDependencies & { readonly readers: StandbyReaders; readonly files: FileMaintenance },
+    dependencies: SharedDependencies & { readonly readers: StandbyReaders; readonly files: FileMaintenance },
   ) {
-    const { meter, readers, state } = dependencies;
-    const queries = new ServiceQueries({ ...dependencies, link });
+    const { clock, link, meter, readers, state } = dependencies;
+    const queries = new ServiceQueries(dependencies);
     this.#meter = meter;
     this.#subscription = subscription;
     this.#clock = clock;

@@ -11,8 +11,6 @@ import {
   AeronError,
   AgentTerminationError,
   Backoff,
-  type ComponentLogger,
-  type ErrorHandler,
   type Platform,
   plainText,
   type Task,
@@ -39,11 +37,9 @@ import { restartRequest } from '../protocol/restart-request.ts';
 import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource, MemberArchive } from '../recordings/file-sources.ts';
 import { repairBlocks, SOURCE_CONNECT_TIMEOUT_NS } from '../recordings/repair-blocks.ts';
-import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { FileStore, StoredFile } from './file-store.ts';
-import type { ModuleLink } from './module-link.ts';
 import type { CorruptionListener, FileCorruption } from './service-files.ts';
-import type { ServiceIoObserver } from './service-io-observer.ts';
+import type { SharedDependencies } from './shared-dependencies.ts';
 
 /** Corruption is reported as `isRepairing` for at most this long. Readers wait, and then learn of the corruption. */
 const MAX_READER_WAIT_NS = 5e9;
@@ -55,17 +51,11 @@ const MIN_BACKOFF_NS = 1.5e9;
 const MAX_BACKOFF_NS = 12e9;
 const NO_RANGES: readonly ByteRange[] = [];
 
-interface OnlineFileRepairDependencies {
+interface OnlineFileRepairDependencies extends SharedDependencies {
   readonly platform: Pick<Platform, 'clock' | 'files'>;
-  readonly config: { readonly serviceId: number; readonly clusterDirectoryName: string };
   readonly store: FileStore;
-  readonly link: ModuleLink;
-  readonly state: ServiceLogState;
-  readonly ioObserver: ServiceIoObserver;
   readonly corruptBytes: { set(value: number): void };
   readonly openSource: (archive: MemberArchive) => FileSource;
-  readonly logger: ComponentLogger;
-  readonly onError: ErrorHandler;
 }
 
 class UnverifiedFile {

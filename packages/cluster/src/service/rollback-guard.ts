@@ -4,36 +4,22 @@
  * docs/internals/recovery.md#rollback.
  */
 import { type MinReaderMarkerFields, MinReaderMarkerFlyweight } from '@aeron/codecs/internal-cluster';
-import type { Clock, ComponentLogger } from '@aeron/core/internal';
 import {
   BASELINE_POSITION,
   DEFAULT_APP_VERSION,
   declaredVersions,
   type MinReaderVersionChange,
-  type ReaderVersionSettings,
   requireCapableSnapshotWriter,
   requireLeaderNewEnough,
   requireReplayableLog,
   requireSameBuild,
 } from '../config/snapshot-versions.ts';
 import type { SnapshotEntry } from '../recordings/snapshot-format.ts';
-import type { ServiceLogState } from '../state/service-log-state.ts';
-import type { ClientSessions } from './client-sessions.ts';
-import type { ClusteredService } from './clustered-service.ts';
-import type { ModuleLink } from './module-link.ts';
 import type { ServiceFailures } from './service-failures.ts';
-import type { ServiceIoObserver } from './service-io-observer.ts';
+import type { SharedDependencies } from './shared-dependencies.ts';
 
-interface GuardDependencies {
-  readonly service: ClusteredService;
-  readonly config: ReaderVersionSettings & { readonly serviceId: number; readonly acceptsChangedCode: boolean };
-  readonly state: ServiceLogState;
-  readonly link: ModuleLink;
-  readonly sessions: ClientSessions;
-  readonly ioObserver: ServiceIoObserver;
+interface GuardDependencies extends SharedDependencies {
   readonly failures: ServiceFailures;
-  readonly clock: Clock;
-  readonly logger: ComponentLogger;
 }
 
 export class RollbackGuard {

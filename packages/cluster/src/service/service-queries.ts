@@ -11,9 +11,7 @@ import {
 import { AtomicBuffer } from '@aeron/core/internal';
 import { NULL_VALUE } from '../consensus/messages.ts';
 import { BoundedBuffers } from '../protocol/bounded-buffers.ts';
-import type { LogEntriesDependencies } from './log-entries.ts';
-
-export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callbacks' | 'meter' | 'sessions' | 'state'>;
+import type { SharedDependencies } from './shared-dependencies.ts';
 
 /**
  * Handles the queries and validation requests that the consensus module sends.
@@ -23,11 +21,11 @@ export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callba
  * the client retries it with the next leader.
  */
 export class ServiceQueries {
-  readonly #dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>;
+  readonly #dependencies: SharedDependencies;
   readonly #buffers = new BoundedBuffers();
   readonly #chunks: Uint8Array[] = [];
 
-  constructor(dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>) {
+  constructor(dependencies: SharedDependencies) {
     this.#dependencies = dependencies;
   }
 

@@ -7,10 +7,10 @@
  * request to join the next log.
  */
 import type { ReaderQueryFlyweight, SessionOpenEventFlyweight } from '@aeron/codecs/internal-cluster';
-import { type Clock, Queue } from '@aeron/core/internal';
+import { Queue } from '@aeron/core/internal';
 import type { ClientSession } from './client-session.ts';
 import { MAX_POLL_NS } from './log-entries.ts';
-import type { QueryDependencies } from './service-queries.ts';
+import type { SharedDependencies } from './shared-dependencies.ts';
 
 /** At most this many `FreshnessMark`s are stored. If the service lags further, newer ones are dropped. */
 const MAX_MARK_COUNT = 256;
@@ -39,8 +39,7 @@ interface Reader {
 }
 
 /** Here `sessions` holds only the sessions of readers. */
-interface ReaderDependencies extends QueryDependencies {
-  readonly clock: Clock;
+interface ReaderDependencies extends SharedDependencies {
   readonly isRespondingService: boolean;
 }
 
