@@ -26,7 +26,7 @@ export interface ServiceThreadData {
 /** The worker thread of a service. It loads the service's code only when `start` is called. */
 export class ServiceThread {
   readonly #server: ThreadedServer;
-  #onStartRequest: () => void = () => undefined;
+  readonly #startRequest = Promise.withResolvers<void>();
 
   /** @param module URL of bin/service-thread. */
   constructor(platform: Platform, module: string, data: ServiceThreadData, logger: ComponentLogger) {
@@ -36,10 +36,7 @@ export class ServiceThread {
         onError(failure); // a service that has closed has already reported its failure
       }
     };
-    const startRequested = new Promise<void>((resolve) => {
-      this.#onStartRequest = resolve;
-    });
-    const handlers = { onError, logger, onFailure, onCall: () => startRequested };
+    const handlers = { onError, logger, onFailure, onCall: () => this.#startRequest.promise };
     this.#server = new ThreadedServer(platform, 'server', { name: 'clustered-service', module, data }, handlers);
     this.#server.setKeepAlive(false);
   }
@@ -52,7 +49,7 @@ export class ServiceThread {
    */
   start(): Promise<RunningServer & { readonly info: unknown }> {
     this.#server.setKeepAlive(true);
-    this.#onStartRequest();
+    this.#startRequest.resolve();
     return this.#server.started;
   }
 }

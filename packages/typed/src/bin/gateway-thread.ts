@@ -25,14 +25,10 @@ void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, o
   if (data.plan.connectsAtStart) {
     relay.connect();
   }
-  let onClose = (): void => undefined;
-  const closed = new Promise<void>((resolve) => {
-    onClose = resolve;
-  })
-    .then(() => listener.close())
-    .then(() => relay.close());
+  const closing = Promise.withResolvers<void>();
+  const closed = closing.promise.then(() => listener.close()).then(() => relay.close());
   const close = (): Promise<void> => {
-    onClose();
+    closing.resolve();
     return closed;
   };
   return { server: { closed, close, closeNow: () => undefined }, info: listener.url };

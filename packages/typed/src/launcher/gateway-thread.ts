@@ -92,30 +92,27 @@ export async function startGateway(
   });
   const url = String(firstThread.info);
   const restartConfig = { ...data.plan, port: Number(/(?<=:)\d+$/.exec(url)?.[0]), isDefaultPort: false };
-  let onClose = (): void => undefined;
-  const closing = new Promise<'closing'>((resolve) => {
-    onClose = () => resolve('closing');
-  });
+  const closing = Promise.withResolvers<'closing'>();
   const supervise = async (): Promise<void> => {
     for (let starting = Promise.resolve(firstThread); ; starting = start(restartConfig)) {
       try {
         const thread = await starting;
         const logStop = logger.logStart('the gateway', withFields`url=${url}`);
         thread.closed.then(logStop, logStop);
-        await Promise.race([thread.closed, closing]);
+        await Promise.race([thread.closed, closing.promise]);
         return await thread.close();
       } catch (cause) {
         const text = `the gateway failed, and will restart unless its member is stopping: ${errorMessageOf(cause)}`;
         onError(new AeronError('CLUSTER', text, { cause }));
       }
-      if ((await Promise.race([closing, realTime.sleep(RESTART_DELAY_MS, false)])) === 'closing') {
+      if ((await Promise.race([closing.promise, realTime.sleep(RESTART_DELAY_MS, false)])) === 'closing') {
         return;
       }
     }
   };
   const closed = supervise().finally(stopInputChecks);
   const close = (): Promise<void> => {
-    onClose();
+    closing.resolve('closing');
     return closed;
   };
   return { url, closed, close };

@@ -373,13 +373,11 @@ async function startMember(
   let services: readonly Component[] = [];
   let pendingReplacement = Promise.resolve();
   const failures: unknown[] = [];
-  let onFailure: (error: unknown) => void;
-  const failed = new Promise<void>((resolve) => {
-    onFailure = (error) => {
-      failures.push(error);
-      resolve();
-    };
-  });
+  const failed = Promise.withResolvers<void>();
+  const onFailure = (error: unknown): void => {
+    failures.push(error);
+    failed.resolve();
+  };
   const replaceService = async (): Promise<void> => {
     await closeInReverse(services);
     const service = await launchService();
@@ -407,6 +405,6 @@ async function startMember(
   if (failures.length > 0) {
     await close([node]);
   }
-  const closed = Promise.race([node.closed, failed]).finally(() => close([node]));
+  const closed = Promise.race([node.closed, failed.promise]).finally(() => close([node]));
   return { closed, prepareClose: () => node.prepareClose(), close: () => closeInReverse([node]).then(() => closed) };
 }
