@@ -155,12 +155,12 @@ export class Requests {
   }
 
   onSessionClose(session: ClientSession): void {
-    this.#topics.onSessionClose(session.id, this.#state.onSessionClose(session.id));
+    this.#topics.readers.onSessionClose(session.id, this.#state.onSessionClose(session.id));
     this.#listener.onChange();
   }
 
   onNewLeader(): void {
-    this.#topics.onNewLeader();
+    this.#topics.readers.onNewLeader();
   }
 
   #onRequest(session: ClientSession, message: unknown): void {

@@ -21,7 +21,6 @@ import { createServiceTopics } from '../topics/service/service-topics.ts';
 import { serveWorkers } from '../topics/service/shared-work.ts';
 import { setTopicsTimer } from '../topics/service/topic-timer.ts';
 import { WaitingReaders } from '../topics/service/waiting-readers.ts';
-import type { DisconnectedInstance } from '../topics/store/consumer-sessions.ts';
 import { recordEntryTime } from '../topics/store/wall-time.ts';
 import type { RequestDependencies } from './executor.ts';
 import type { RequestListener } from './request-listener.ts';
@@ -30,19 +29,19 @@ export const PUBLISH = 'aeron.publish';
 const OUT_OF_ORDER = rejection('OUT_OF_ORDER', 'a later publish from this client was already applied');
 
 export class TopicCalls {
+  readonly readers: WaitingReaders;
   readonly #dependencies: RequestDependencies;
   readonly #listener: RequestListener;
-  readonly #readers: WaitingReaders;
 
   constructor(dependencies: RequestDependencies, listener: RequestListener) {
     this.#dependencies = dependencies;
     this.#listener = listener;
-    this.#readers = new WaitingReaders(dependencies);
+    this.readers = new WaitingReaders(dependencies);
   }
 
   /** How much of the quota for pending long-poll reads is in use. */
   get readerUsage(): Usage {
-    return this.#readers.quotas.usage(RESOURCES.readers.limit);
+    return this.readers.quotas.usage(RESOURCES.readers.limit);
   }
 
   applyCommand(session: ClientSession, client: RegisteredClient, name: BuiltInCommand, command: Command): Execution {
@@ -75,7 +74,7 @@ export class TopicCalls {
   ): Outcome | undefined {
     const origin: QueryOrigin =
       atStandby === undefined
-        ? { at: 'leader', session, readers: this.#readers, requestId: id }
+        ? { at: 'leader', session, readers: this.readers, requestId: id }
         : { at: 'standby', session, query: atStandby };
     return this.#listener.runTopicQuery(name, () => respondToBuiltIn(this.#dependencies, origin, name, input));
   }
@@ -94,14 +93,6 @@ export class TopicCalls {
     if (this.#dependencies.state.topics.leaderEntries.due.length > 0) {
       offerLeaderEntries(this.#dependencies);
     }
-    this.#readers.serveWaiting();
-  }
-
-  onSessionClose(sessionId: number, disconnected: readonly DisconnectedInstance[]): void {
-    this.#readers.onSessionClose(sessionId, disconnected);
-  }
-
-  onNewLeader(): void {
-    this.#readers.onNewLeader();
+    this.readers.serveWaiting();
   }
 }
