@@ -103,7 +103,7 @@ export class ElectionMonitor {
     if (this.#inbox.leaderMessageCount !== this.#leaderContact.messageCount) {
       this.#leaderContact = { messageCount: this.#inbox.leaderMessageCount, lastContactMs };
     }
-    const reason = this.#inbox.takeRejection();
+    const reason = this.#inbox.gate.takeRejection();
     if (reason !== undefined) {
       this.#rejection = { reason, lastContactMs };
     }

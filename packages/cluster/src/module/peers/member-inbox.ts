@@ -27,14 +27,7 @@ import {
   type NewLeadershipTermFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import {
-  AeronError,
-  type AtomicBuffer,
-  isAeronError,
-  type Job,
-  type MessageText,
-  withFields,
-} from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, isAeronError, type Job, withFields } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { Voters } from '../../consensus/configuration.ts';
 import type {
@@ -211,7 +204,7 @@ export class MemberInbox {
   readonly replicas: ReplicaGate;
   readonly #subscription: Subscription;
   readonly #reader: PeerReader;
-  readonly #gate: PeerGate;
+  readonly gate: PeerGate;
   readonly #contacts = new Map<number, Contact>();
   /** The handlers that were passed to the current `poll` call. */
   #handlers!: InboxHandlers;
@@ -222,16 +215,16 @@ export class MemberInbox {
   constructor(subscription: Subscription, dependencies: GateDependencies, reassemblyQuotas: PeerQuotas) {
     const router = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, routes(this.#deliver));
     const memberListRouter = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, {
-      MemberConfiguration: (m, header) => this.#gate.onMemberList(decodeConfiguration(m.toObject()), header),
+      MemberConfiguration: (m, header) => this.gate.onMemberList(decodeConfiguration(m.toObject()), header),
     });
     this.#subscription = subscription;
-    this.#gate = new PeerGate(dependencies);
+    this.gate = new PeerGate(dependencies);
     this.replicas = new ReplicaGate(dependencies);
     /** The images for which FORMAT_TOO_NEW was reported. It is reported once, as it may recur with each heartbeat. */
     const tooNewFormatImages = new WeakSet<object>();
     const onMessage: ControlledFragmentHandler = (buffer, offset, length, header) => {
-      const isAdmitted = this.#gate.admitsSender(buffer, offset, length, header);
-      if (!isAdmitted && !(this.#gate.awaitsMemberList(header) && isConfigurationMessage(buffer, offset, length))) {
+      const isAdmitted = this.gate.admitsSender(buffer, offset, length, header);
+      if (!isAdmitted && !(this.gate.awaitsMemberList(header) && isConfigurationMessage(buffer, offset, length))) {
         return ControlledAction.CONTINUE;
       }
       this.#wallMs = hasTrailer(buffer, offset, length) ? wallMsOfTrailer(buffer, offset, length) : undefined;
@@ -263,14 +256,6 @@ export class MemberInbox {
       uri.put('endpoint', member.consensusEndpoint);
     }
     return aeron.addSubscription(withSecurity(aeron, uri.toString(), 'replicas'), consensusStreamId);
-  }
-
-  get foreignMemberAddress(): string | undefined {
-    return this.#gate.foreignMemberAddress;
-  }
-
-  takeRejection(): MessageText | undefined {
-    return this.#gate.takeRejection();
   }
 
   /** Returns the last contact with a member, if any. Each message creates a new `Contact` object. */
@@ -311,7 +296,7 @@ export class MemberInbox {
   readonly #deliver: Deliver = (header, owner, message, memberId) => {
     const { owners, onOtherConfiguration, knownTermId } = this.#handlers;
     const wallMs = this.#wallMs;
-    if (this.#gate.hasOtherConfiguration && owner !== 'configurations' && owner !== 'backups') {
+    if (this.gate.hasOtherConfiguration && owner !== 'configurations' && owner !== 'backups') {
       onOtherConfiguration(memberId ?? -1);
       return;
     }
@@ -319,7 +304,7 @@ export class MemberInbox {
       return;
     }
     if (owner !== 'backups') {
-      if (!this.#gate.admitsMessage(message, memberId, wallMs !== undefined, header)) {
+      if (!this.gate.admitsMessage(message, memberId, wallMs !== undefined, header)) {
         return;
       }
       this.hasJavaPeer ||= wallMs === undefined;

@@ -142,7 +142,7 @@ export class StartingMember {
         this.#waitReporter.onProbe({
           probeReplies,
           hasLeader,
-          rejection: inbox.takeRejection(),
+          rejection: inbox.gate.takeRejection(),
           repairCause,
           row: this.#lastStartRule,
         });
@@ -227,7 +227,7 @@ export class StartingMember {
    */
   #storeForeignMember(): void {
     const { memberFiles } = this.#disk;
-    const { foreignMemberAddress } = this.#peers.inbox;
+    const { foreignMemberAddress } = this.#peers.inbox.gate;
     const { record } = memberFiles;
     if (
       foreignMemberAddress !== undefined &&
