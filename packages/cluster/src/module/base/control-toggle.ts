@@ -7,6 +7,7 @@
  */
 import type { Counter } from '@aeron/client';
 import type { ControlAction } from '../../consensus/inputs.ts';
+import { enumNames } from '../../protocol/enum-names.ts';
 
 const INACTIVE = 0;
 const NEUTRAL = 1;
@@ -22,9 +23,7 @@ const ACTIONS: Readonly<Record<ControlAction, number>> = {
 
 export const CLUSTER_TOGGLE = { INACTIVE, NEUTRAL, ...ACTIONS };
 
-const ACTIONS_BY_VALUE: ReadonlyMap<number, ControlAction> = new Map(
-  Object.entries(ACTIONS).map(([name, value]) => [value, name as ControlAction]),
-);
+const actionName = enumNames(ACTIONS);
 
 export class ControlToggle {
   readonly #counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>;
@@ -39,7 +38,7 @@ export class ControlToggle {
 
   /** The requested action, if any. It remains set until `reset`. */
   get requested(): ControlAction | undefined {
-    return this.#isSnapshotInProgress ? undefined : ACTIONS_BY_VALUE.get(this.#counter.get());
+    return this.#isSnapshotInProgress ? undefined : actionName(this.#counter.get());
   }
 
   get isNeutral(): boolean {

@@ -16,8 +16,9 @@ import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AgentTerminationError, withFields } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
-import type { ClusterActionName, Input } from '../../consensus/inputs.ts';
+import type { Input } from '../../consensus/inputs.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
+import { enumNames } from '../../protocol/enum-names.ts';
 import { newSessionBatchReader } from '../../protocol/session-batch.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import type { ClusterTime } from '../../state/cluster-clock.ts';
@@ -114,9 +115,7 @@ export class ModuleLogReader {
   }
 }
 
-const ACTION_NAMES = new Map<number, ClusterActionName>(
-  Object.entries(ClusterAction).map(([name, value]) => [value, name as ClusterActionName]),
-);
+const actionName = enumNames(ClusterAction);
 
 export interface LogEntryTargets extends EventOrigin {
   readonly state: ReplicatedState;
@@ -160,7 +159,7 @@ export function logEntryHandlers(targets: LogEntryTargets): LogEntryHandlers {
     },
     ClusterActionRequest: ({ leadershipTermId, action: value, flags, timestamp }, logPosition) => {
       clusterClock.advanceTo(timestamp);
-      const action = ACTION_NAMES.get(value);
+      const action = actionName(value);
       if (action !== undefined) {
         submit({ type: 'clusterActionLogged', leadershipTermId, logPosition, action, flags });
       }

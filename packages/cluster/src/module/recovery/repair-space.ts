@@ -7,18 +7,16 @@
  */
 import { ArchiveError } from '@aeron/archive';
 import { segmentBasePosition } from '@aeron/archive/internal';
-import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, type Task, withFields, withOpenFile } from '@aeron/core/internal';
 import { DISK_LOW, DISK_OK, EXHAUSTED_FRACTION } from '../../consensus/disk-levels.ts';
 import { type FileLists, filePath, namesOnDisk, serviceFilesDirectory } from '../../files/service-file-list.ts';
 import { describeRecording, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
-import { type ModuleDependencies, usableDiskBytes } from '../base/module-dependencies.ts';
+import { usableDiskBytes } from '../base/module-dependencies.ts';
+import type { DiskAccess } from './start-dependencies.ts';
 
 const READINESS_SUBJECT = 'room';
 /** The free space that a deletion needs, because the archive first writes the pending deletion to disk. */
 const BYTES_NEEDED_TO_DELETE = 16 * 1024;
-
-type DiskAccess = ModuleDependencies & { readonly archive: ArchiveSession };
 
 export class RepairSpace {
   /** Whether old recordings were deleted. If so, the member can't fall back on its old data. */

@@ -3,16 +3,13 @@
  * Copies the files of the services from the other members. These are the files that a snapshot lists, whether this
  * member took the snapshot or copied it. See docs/internals/recovery.md#service-files.
  */
-import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, plainText, type Task, withFields } from '@aeron/core/internal';
 import { type FileLists, fileFix, filePath } from '../../files/service-file-list.ts';
 import { type CopiedFiles, copiedText, FileCopier, incompleteText } from '../../recordings/copy-files.ts';
 import { SourcePool } from '../../recordings/fetch-file.ts';
 import { ArchiveFileSource, type MemberArchive } from '../../recordings/file-sources.ts';
 import { memberSource } from '../../recordings/replicate.ts';
-import type { ModuleDependencies } from '../base/module-dependencies.ts';
-
-type DiskAccess = ModuleDependencies & { readonly archive: ArchiveSession };
+import type { DiskAccess } from './start-dependencies.ts';
 
 /** The archives of the other members, voters first. */
 export function otherArchives({
