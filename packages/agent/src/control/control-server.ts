@@ -4,7 +4,7 @@
  * in the thread of the event reader.
  */
 import { type EventCatalogue, type EventMemory, EventSource, type EventTable } from '@aeron/codecs/internal';
-import { type Clock, type ErrorHandler, type Platform, toError, VERSION } from '@aeron/core/internal';
+import { type ErrorHandler, type Platform, toError, VERSION } from '@aeron/core/internal';
 import { hasAnyEvent, selectEvents, selectedNames, withEvents, withoutEvents } from '../config/event-selection.ts';
 import { ControlFile } from './control-file.ts';
 import { type ControlRequest, type ControlResponse, parseRequest } from './control-messages.ts';
@@ -12,7 +12,9 @@ import { type ControlRequest, type ControlResponse, parseRequest } from './contr
 export interface ControlServerOptions {
   readonly memory: EventMemory;
   readonly platform: Platform;
-  readonly actions: ControlActions;
+  readonly catalogue: EventCatalogue;
+  readonly output: string;
+  readonly malformedCount: () => number;
   readonly onError: ErrorHandler;
 }
 
@@ -93,42 +95,15 @@ export class ControlServer {
     return 1;
   }
 
+  /** Executes a control request: reports or changes which events are logged. */
   #execute(file: ControlFile): ControlResponse {
-    const { actions } = this.#options;
     try {
-      return actions.execute(parseRequest(file.request()));
+      const request = parseRequest(file.request());
+      const problem = request.action === 'status' ? undefined : this.#changeEnabledEvents(request);
+      return { ...(problem !== undefined && { problem }), ...this.#status() };
     } catch (error) {
-      return actions.reject(toError(error).message);
+      return { problem: toError(error).message, ...this.#status() };
     }
-  }
-}
-
-// Executes control requests: reports or changes which events are logged.
-
-export interface ControlActionsOptions {
-  readonly memory: EventMemory;
-  readonly catalogue: EventCatalogue;
-  readonly pid: number;
-  readonly output: string;
-  readonly malformedCount: () => number;
-  readonly clock: Pick<Clock, 'nanoTime'>;
-}
-
-export class ControlActions {
-  readonly #options: ControlActionsOptions;
-
-  constructor(options: ControlActionsOptions) {
-    this.#options = options;
-  }
-
-  execute(request: ControlRequest): ControlResponse {
-    const problem = request.action === 'status' ? undefined : this.#changeEnabledEvents(request);
-    return { ...(problem !== undefined && { problem }), ...this.#status() };
-  }
-
-  /** Builds the response to an invalid request. */
-  reject(problem: string): ControlResponse {
-    return { problem, ...this.#status() };
   }
 
   /** Applies the request. @returns the problem if the request is invalid. In that case nothing has changed. */
@@ -161,15 +136,15 @@ export class ControlActions {
   /** Logs a START event with the component's version. The same event is logged when a process starts. */
   #logStart(table: EventTable): void {
     if (table.rows['START'] !== undefined) {
-      const source = new EventSource(table, this.#options.memory, this.#options.clock);
+      const source = new EventSource(table, this.#options.memory, this.#options.platform.clock);
       source.log('START', { version: VERSION } as never);
     }
   }
 
   #status(): Omit<ControlResponse, 'problem'> {
-    const { memory, catalogue, pid, output, malformedCount } = this.#options;
+    const { memory, catalogue, platform, output, malformedCount } = this.#options;
     return {
-      pid,
+      pid: platform.host.pid,
       components: catalogue.tables.map((table) => ({
         component: table.context,
         events: selectedNames(table, memory.enabled(table.typeCode)),

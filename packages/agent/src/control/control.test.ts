@@ -4,7 +4,7 @@ import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-tes
 import { sendControlRequest } from './control-client.ts';
 import { ControlFile, controlFilePath } from './control-file.ts';
 import type { ControlRequest } from './control-messages.ts';
-import { ControlActions, ControlServer } from './control-server.ts';
+import { ControlServer } from './control-server.ts';
 
 const DIRECTORY = '/dev/shm/aeron-test';
 
@@ -16,18 +16,12 @@ function createFixture() {
   driver.files.createDirectories(DIRECTORY);
   const memory = EventMemory.create(64 * 1024);
   const errors: string[] = [];
-  const actions = new ControlActions({
-    memory,
-    catalogue: new EventCatalogue(),
-    pid: driver.host.pid,
-    output: 'a.log',
-    malformedCount: () => 0,
-    clock: driver.clock,
-  });
   const server = new ControlServer({
     memory,
     platform: driver,
-    actions,
+    catalogue: new EventCatalogue(),
+    output: 'a.log',
+    malformedCount: () => 0,
     onError: (error) => errors.push(error.message),
   });
   const index = memory.openDirectory(DIRECTORY);

@@ -6,7 +6,7 @@
 import { EVENT_TABLES, EventCatalogue, EventMemory } from '@aeron/codecs/internal';
 import { type Platform, toError } from '@aeron/core/internal';
 import { type AgentConfig, resolveReader } from '../config/agent-config.ts';
-import { ControlActions, ControlServer } from '../control/control-server.ts';
+import { ControlServer } from '../control/control-server.ts';
 import type { EventWriter } from '../writers/event-writer.ts';
 import { CollectingWriter, CountingWriter } from '../writers/memory-writers.ts';
 import { createWriter, newLineFormat } from './create-writer.ts';
@@ -41,7 +41,7 @@ export class ReaderThread {
   constructor(data: ReaderConfig, dependencies: ReaderThreadDependencies) {
     const { config } = data;
     const { platform, post, load, print } = dependencies;
-    const { clock, host } = platform;
+    const { clock } = platform;
     const memory = new EventMemory(data.memory);
     const catalogue = new EventCatalogue([...EVENT_TABLES, ...loadEventTables(config.eventLogExtensions, load)]);
     const warn = (text: string): void => post({ kind: 'warning', text });
@@ -56,8 +56,7 @@ export class ReaderThread {
     const reader = resolveReader(config.eventLogReader);
     const output = reader === 'default' ? (config.eventLogFilename ?? 'standard output') : reader;
     const malformedCount = (): number => this.#reader.malformedCount;
-    const actions = new ControlActions({ memory, catalogue, pid: host.pid, output, malformedCount, clock });
-    this.#controlServer = new ControlServer({ memory, platform, actions, onError });
+    this.#controlServer = new ControlServer({ memory, platform, catalogue, output, malformedCount, onError });
     writer.flush?.();
   }
 
