@@ -3,10 +3,18 @@
 import { existsSync } from 'node:fs';
 import { parse } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { EVENT_MEMORY_NAME, EVENT_TABLES, EventMemory } from '@aeron/codecs/internal';
 import { ConfigurationError, environmentNameOf, nodePlatform } from '@aeron/core/internal';
-import type { AgentOptions, AgentSources } from '../config/agent-config.ts';
-import type { EventLog } from '../reader/event-log.ts';
-import { install } from '../reader/install.ts';
+import {
+  type AgentOptions,
+  type AgentSources,
+  enabledEvents,
+  eventFlagsOf,
+  resolveAgentConfig,
+} from '../config/agent-config.ts';
+import { EventLog } from '../reader/event-log.ts';
+import { loadEventTables } from '../reader/load-extensions.ts';
+import type { ReaderConfig } from '../reader/reader-config.ts';
 import { loadModule } from './load-module.ts';
 
 const INSTALLED_LOG_KEY = Symbol.for('@aeron/agent');
@@ -53,18 +61,41 @@ export function installForProgram(): void {
 function installOnce(sources: AgentSources): EventLog {
   const globals = globalThis as GlobalWithEventLog;
   if (globals[INSTALLED_LOG_KEY] === undefined) {
-    const log = install(sources, {
-      platform: nodePlatform(),
-      warn: (text) => console.error(`event logging: ${text}`),
-      readerModule: findReaderScript(),
-      load: loadModule,
-    });
+    const log = install(sources);
     globals[INSTALLED_LOG_KEY] = log;
     process.on('exit', () => {
       log.stop(EXIT_TIMEOUT_MS); // writes the pending events before the process exits
     });
   }
   return globals[INSTALLED_LOG_KEY];
+}
+
+/**
+ * Creates shared memory that all threads of the process can find, enables the selected events, and starts the reader
+ * thread.
+ *
+ * @throws ConfigurationError listing every invalid setting.
+ */
+function install(sources: AgentSources): EventLog {
+  const platform = nodePlatform();
+  const warn = (text: string): void => console.error(`event logging: ${text}`);
+  const readerModule = findReaderScript();
+  const config = resolveAgentConfig(sources);
+  const tables = [...EVENT_TABLES, ...loadEventTables(config.eventLogExtensions, loadModule)];
+  const memory = EventMemory.create(config.eventBufferLength);
+  memory.flags = eventFlagsOf(config);
+  for (const table of tables) {
+    memory.setEnabled(table.typeCode, enabledEvents(table, sources, warn));
+  }
+  platform.host.publishSharedMemory(EVENT_MEMORY_NAME, memory.shared);
+  const data: ReaderConfig = { memory: memory.shared, config };
+  const thread = platform.threads.spawn('event-log-reader', readerModule, data);
+  thread.onError((error) => warn(`event reader failed: ${error.message}`));
+  const log = new EventLog(memory, { platform, thread, warn });
+  // Let the process exit even while the reader thread runs. Adding a listener undoes `setKeepAlive(false)`, so this
+  // call must come after the listeners are added.
+  thread.setKeepAlive(false);
+  return log;
 }
 
 /** Whether the command line starts one of the Aeron server commands, and passes properties files to it. */

@@ -19,7 +19,6 @@ const post = (response: ReaderResponse): void => port.postMessage(response);
 const dependencies = { platform: nodePlatform(), print, post, load: loadModule };
 const thread = new ReaderThread(workerData as ReaderConfig, dependencies);
 port.on('message', (request: ReaderRequest) => thread.onRequest(request));
-post({ kind: 'ready' });
 thread.run(() => port.close());
 
 /**

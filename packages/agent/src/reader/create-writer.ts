@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Creates the writer selected by the settings. Runs in the reader thread. */
 import { type EventCatalogue, type EventMemory, hasEvent } from '@aeron/codecs/internal';
-import { COMMIT, ConfigurationError, type ErrorHandler, type Platform, VERSION } from '@aeron/core/internal';
+import {
+  COMMIT,
+  ConfigurationError,
+  type ErrorHandler,
+  formatTimestamp,
+  type Platform,
+  VERSION,
+} from '@aeron/core/internal';
 import { type AgentConfig, fileMaxLength, resolveReader } from '../config/agent-config.ts';
 import { ClassicText } from '../text/classic-text.ts';
 import { JsonLines } from '../text/json-lines.ts';
 import type { LineFormat } from '../text/line-format.ts';
-import { dateTimeText } from '../text/line-format.ts';
 import { ModernText } from '../text/modern-text.ts';
 import type { EventWriter } from '../writers/event-writer.ts';
 import { type LineOutput, StreamOutput } from '../writers/line-output.ts';
@@ -75,7 +81,7 @@ function newOutput(config: AgentConfig, format: LineFormat, dependencies: Writer
   const firstLine = (): string =>
     format.started(
       platform.clock.nanoTime(),
-      dateTimeText(platform.clock.epochMs()),
+      formatTimestamp(platform.clock.epochMs()),
       formatEnabledLoggers(dependencies),
     );
   const { eventLogFilename: path } = config;

@@ -22,5 +22,4 @@ export type ReaderRequest =
 /** Messages from the reader thread. */
 export type ReaderResponse =
   | { readonly kind: 'response'; readonly id: number; readonly value?: unknown; readonly problem?: string }
-  | { readonly kind: 'ready' }
   | { readonly kind: 'warning'; readonly text: string };
