@@ -151,21 +151,13 @@ function cachedPerScrape(read: () => readonly CounterSample[]): RegisteredDriver
   let current: Map<CounterFamily, CounterSample[]> | undefined;
   return (family) => {
     if (current === undefined) {
-      current = byFamily(read());
+      current = Map.groupBy(read(), (sample) => sample.family);
       realTime.queueMicrotask(() => {
         current = undefined;
       });
     }
     return current.get(family) ?? [];
   };
-}
-
-function byFamily(samples: readonly CounterSample[]): Map<CounterFamily, CounterSample[]> {
-  const families = new Map<CounterFamily, CounterSample[]>();
-  for (const sample of samples) {
-    families.getOrInsertComputed(sample.family, () => []).push(sample);
-  }
-  return families;
 }
 
 function sharedMetric(metricName: string, { help, kind, isHistogram }: CounterFamily): SharedMetric {

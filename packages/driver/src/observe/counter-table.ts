@@ -71,15 +71,14 @@ export class CopiedCounter {
 export class CounterTable {
   /** The counters in use, in the order of their ids. */
   readonly all: CopiedCounter[] = [];
-  readonly #byType = new Map<number, CopiedCounter[]>();
+  readonly #byType: ReadonlyMap<number, CopiedCounter[]>;
 
   /** @param copy a reader over a private copy of the counters, which no other thread or process changes. */
   constructor(copy: CountersReader) {
     for (let id = copy.nextAllocated(0); id !== NULL_COUNTER_ID; id = copy.nextAllocated(id + 1)) {
-      const counter = new CopiedCounter(id, copy);
-      this.all.push(counter);
-      this.#byType.getOrInsertComputed(counter.typeId, () => []).push(counter);
+      this.all.push(new CopiedCounter(id, copy));
     }
+    this.#byType = Map.groupBy(this.all, ({ typeId }) => typeId);
   }
 
   /** Copies the counters from a driver's memory-mapped CnC file. */
