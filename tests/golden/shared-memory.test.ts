@@ -34,8 +34,8 @@ import {
   BroadcastTransmitter,
   CountersManager,
   DistinctErrorLog,
+  distinctErrors,
   ManyToOneRingBuffer,
-  readErrorLog,
 } from '@aeron/core/internal';
 import {
   newChannelCounter,
@@ -235,8 +235,7 @@ describe('counters', () => {
 
 describe('the error log', () => {
   it('is read here as Java Aeron wrote it', () => {
-    const errors: unknown[] = [];
-    readErrorLog(java('ErrorLog'), (...error) => errors.push(error));
+    const errors = distinctErrors(java('ErrorLog')).map(Object.values);
     expect(errors).toEqual([
       [3, 1790000000001, 1790000000005, 'java.lang.IllegalStateException: the first\n'],
       [2, 1790000000002, 1790000000004, 'java.lang.RuntimeException: the second, é\n'],

@@ -3,12 +3,12 @@
 
 import { ChannelUri, checkListening, cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import {
+  distinctErrors,
   isAeronError,
   type Platform,
   PORT_MAX,
   parseSize,
   plainText,
-  readErrorLog,
   type SocketAddress,
 } from '@aeron/core/internal';
 import {
@@ -198,13 +198,13 @@ function loggedProblems({ aeronDirectoryName }: DriverConfig, platform: Platform
   const findings: Finding[] = [];
   try {
     const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName), { access: 'read-only' });
-    readErrorLog(cnc.errorLog, (_count, _firstMs, lastMs, text) => {
-      const ageMs = platform.clock.epochMs() - lastMs;
+    for (const { lastObservationMs, text } of distinctErrors(cnc.errorLog)) {
+      const ageMs = platform.clock.epochMs() - lastObservationMs;
       const problem = /\[SECURITY\w*\]: (?:WARN - )?(.*)/.exec(text)?.[1];
       if (problem !== undefined && ageMs < MAX_PROBLEM_AGE_MS) {
         findings.push(finding('warning', `${Math.round(ageMs / 1000)} s ago the driver logged: ${problem}`));
       }
-    });
+    }
     cnc.close();
   } catch (error) {
     // No driver has run in the directory, or its files can't be read. The other checks do not need them.

@@ -3,7 +3,7 @@
 import { AeronError } from '@aeron/base/internal';
 import { CountedErrorHandler } from '../agent/counted-error-handler.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { DistinctErrorLog, formatErrorLog, readErrorLog } from './distinct-error-log.ts';
+import { DistinctErrorLog, distinctErrors, formatErrorLog } from './distinct-error-log.ts';
 
 /** Large enough for about a dozen errors. The length of a stack depends on the path of the checkout. */
 const AMPLE_LENGTH = 1024 * 1024;
@@ -23,11 +23,15 @@ interface Entry {
   readonly text: string;
 }
 
-function entriesOf(buffer: AtomicBuffer, sinceMs?: number): Entry[] {
-  const entries: Entry[] = [];
-  const read = readErrorLog(buffer, (count, first, last, text) => entries.push({ count, first, last, text }), sinceMs);
-  expect(read).toBe(entries.length);
-  return entries;
+function entriesOf(buffer: AtomicBuffer): Entry[] {
+  return distinctErrors(buffer).map(
+    ({ observationCount: count, firstObservationMs: first, lastObservationMs: last, text }) => ({
+      count,
+      first,
+      last,
+      text,
+    }),
+  );
 }
 
 function failAt(message: string, cause?: unknown): Error {
@@ -134,19 +138,7 @@ describe('DistinctErrorLog', () => {
   });
 });
 
-describe('readErrorLog', () => {
-  it('skips errors last seen before a given time', () => {
-    const clock = new TickingClock();
-    const buffer = AtomicBuffer.allocate(AMPLE_LENGTH);
-    const log = new DistinctErrorLog(buffer, clock);
-    log.record(failAt('old'));
-    clock.nowMs = 2000;
-    log.record(failAt('new'));
-    expect(entriesOf(buffer, 2000).map((entry) => entry.first)).toEqual([2000]);
-    expect(entriesOf(buffer, 1000)).toHaveLength(2);
-    expect(entriesOf(buffer, 2001)).toEqual([]);
-  });
-
+describe('distinctErrors', () => {
   it.each([0, 1, 23, -40, -(2 ** 31)])('ends at an invalid length of %i', (length) => {
     const buffer = AtomicBuffer.allocate(64);
     buffer.putInt32(0, length);

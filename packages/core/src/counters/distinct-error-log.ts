@@ -97,49 +97,6 @@ export class DistinctErrorLog {
 //
 // @source agrona/ErrorLogReader
 
-/** Called for each distinct error. Times are epoch ms. */
-export type ErrorConsumer = (
-  observationCount: number,
-  firstObservationMs: number,
-  lastObservationMs: number,
-  text: string,
-) => void;
-
-/**
- * Delivers the errors that were last observed at `sinceMs` or later, oldest first. Stops at an invalid length.
- *
- * @returns number of errors delivered.
- */
-export function readErrorLog(log: AtomicBuffer, consumer: ErrorConsumer, sinceMs = 0): number {
-  let errorCount = 0;
-  let offset = 0;
-  while (offset + ERROR_TEXT_OFFSET <= log.capacity) {
-    const length = Math.min(log.getInt32Volatile(offset), log.capacity - offset);
-    if (length < ERROR_TEXT_OFFSET) {
-      break;
-    }
-    const lastObservationMs = log.getRoundedInt64Volatile(offset + ERROR_LAST_OBSERVATION_OFFSET);
-    if (lastObservationMs >= sinceMs) {
-      errorCount++;
-      consumer(
-        log.getInt32(offset + ERROR_OBSERVATION_COUNT_OFFSET),
-        log.getRoundedInt64(offset + ERROR_FIRST_OBSERVATION_OFFSET),
-        lastObservationMs,
-        log.getUtf8(offset + ERROR_TEXT_OFFSET, length - ERROR_TEXT_OFFSET),
-      );
-    }
-    offset += alignErrorRecord(length);
-  }
-  return errorCount;
-}
-
-// The text form of a distinct error log, for tools and for saved error files.
-
-export interface ErrorLogReport {
-  readonly distinctErrorCount: number;
-  readonly text: string;
-}
-
 /** One distinct error in an error log. Times are in epoch ms. */
 export interface DistinctError {
   readonly observationCount: number;
@@ -149,13 +106,35 @@ export interface DistinctError {
   readonly text: string;
 }
 
-/** Returns all distinct errors in an error log. */
+/** Returns all distinct errors in an error log, oldest first. Stops at an invalid length. */
 export function distinctErrors(log: AtomicBuffer): DistinctError[] {
   const errors: DistinctError[] = [];
-  readErrorLog(log, (observationCount, firstObservationMs, lastObservationMs, text) => {
-    errors.push({ observationCount, firstObservationMs, lastObservationMs, text });
-  });
+  let offset = 0;
+  while (offset + ERROR_TEXT_OFFSET <= log.capacity) {
+    const length = Math.min(log.getInt32Volatile(offset), log.capacity - offset);
+    if (length < ERROR_TEXT_OFFSET) {
+      break;
+    }
+    const lastObservationMs = log.getRoundedInt64Volatile(offset + ERROR_LAST_OBSERVATION_OFFSET);
+    // A record with a negative time is corrupt.
+    if (lastObservationMs >= 0) {
+      errors.push({
+        observationCount: log.getInt32(offset + ERROR_OBSERVATION_COUNT_OFFSET),
+        firstObservationMs: log.getRoundedInt64(offset + ERROR_FIRST_OBSERVATION_OFFSET),
+        lastObservationMs,
+        text: log.getUtf8(offset + ERROR_TEXT_OFFSET, length - ERROR_TEXT_OFFSET),
+      });
+    }
+    offset += alignErrorRecord(length);
+  }
   return errors;
+}
+
+// The text form of a distinct error log, for tools and for saved error files.
+
+export interface ErrorLogReport {
+  readonly distinctErrorCount: number;
+  readonly text: string;
 }
 
 /**
@@ -164,18 +143,22 @@ export function distinctErrors(log: AtomicBuffer): DistinctError[] {
  * @source aeron-client/CommonContext
  */
 export function formatErrorLog(errorLog: AtomicBuffer): ErrorLogReport {
-  const lines: string[] = [];
-  const count = readErrorLog(errorLog, (observationCount, firstObservationMs, lastObservationMs, text) => {
-    const from = formatTimestamp(firstObservationMs);
-    const to = formatTimestamp(lastObservationMs);
-    lines.push('', `${observationCount} observations from ${from} to ${to} for:`, printableError(text));
+  const errors = distinctErrors(errorLog);
+  const count = errors.length;
+  const summary = `${count} distinct errors observed${count === 0 ? '' : '.'}`;
+  return { distinctErrorCount: count, text: [...errorLines(errors, formatTimestamp), '', summary, ''].join('\n') };
+}
+
+/** Formats each error after an empty line. */
+export function errorLines(errors: readonly DistinctError[], formatTime: (epochMs: number) => string): string[] {
+  return errors.flatMap(({ observationCount, firstObservationMs, lastObservationMs, text }) => {
+    const times = `from ${formatTime(firstObservationMs)} to ${formatTime(lastObservationMs)}`;
+    return ['', `${observationCount} observations ${times} for:`, printableError(text)];
   });
-  lines.push('', `${count} distinct errors observed${count === 0 ? '' : '.'}`, '');
-  return { distinctErrorCount: count, text: lines.join('\n') };
 }
 
 /** Makes a stored error printable. Continuation lines are indented, so a peer's input can't forge another error. */
-export function printableError(text: string): string {
+function printableError(text: string): string {
   return printableLines(text).replace(/\n(?=\S)(?!Caused by: |Together with: )/g, '\n  | ');
 }
 

@@ -6,7 +6,7 @@ import { Child } from '../../../../tests/support/child.ts';
 import { itUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
 import { until } from '../../../../tests/support/until.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { DistinctErrorLog, readErrorLog } from '../counters/distinct-error-log.ts';
+import { DistinctErrorLog, distinctErrors } from '../counters/distinct-error-log.ts';
 import { thrownCode } from '../platform/conformance/subjects.ts';
 import { nodePlatform } from '../platform/node/node-platform.ts';
 import type { Platform } from '../platform/platform.ts';
@@ -52,9 +52,7 @@ function bufferOf({ mapper }: Platform, path: string): AtomicBuffer {
 }
 
 function errorsIn(log: AtomicBuffer): string[] {
-  const errors: string[] = [];
-  readErrorLog(log, (_count, _firstMs, _lastMs, text) => errors.push(text.split('\n')[0] as string));
-  return errors;
+  return distinctErrors(log).map(({ text }) => text.split('\n')[0] as string);
 }
 
 function savedErrors({ files }: Platform, directory: string): string {

@@ -14,10 +14,10 @@ import {
 import {
   AtomicBuffer,
   CountersReader,
+  distinctErrors,
   isAeronError,
   ManyToOneRingBuffer,
   nodePlatform,
-  readErrorLog,
 } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld, testLogger, warningLogger } from '@aeron/core/internal-testing';
 import { describeUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
@@ -236,8 +236,7 @@ describe('a driver in INVOKER mode', () => {
       driver.invoker.invoke();
     }
     const cnc = mapCncFile(platform, cncFilePath(driver.aeronDirectoryName));
-    const entries: string[] = [];
-    readErrorLog(cnc.errorLog, (count, _firstMs, _lastMs, text) => entries.push(`${count} ${text.split('\n')[0]}`));
+    const entries = distinctErrors(cnc.errorLog).map((each) => `${each.observationCount} ${each.text.split('\n')[0]}`);
     expect(entries).toEqual(['3 Error: broken validator']);
     expect(new CountersReader(cnc.countersMetadata, cnc.countersValues).getCounterValue(15)).toBe(3);
   });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads an error log, and adds advice to each error. */
-import { type AtomicBuffer, readErrorLog } from '@aeron/core/internal';
+import { type AtomicBuffer, distinctErrors } from '@aeron/core/internal';
 import type { LoggedError } from './driver-state.ts';
 
 export const ERROR_LOG_LENGTH_MAX = 4 * 1024 * 1024;
@@ -43,11 +43,13 @@ const ADVICE_BY_PATTERN: readonly (readonly [RegExp, string])[] = [
 
 /** Reads the most recent errors from an error log, newest first. */
 export function readErrors(log: AtomicBuffer, source: string, nowMs: number): LoggedError[] {
-  const errors: Omit<LoggedError, 'advice'>[] = [];
-  readErrorLog(log, (count, _firstMs, lastMs, text) => {
-    errors.push({ source, count, ageMs: Math.max(0, nowMs - lastMs), text: text.slice(0, MAX_ERROR_TEXT_LENGTH) });
-  });
-  return errors
+  return distinctErrors(log)
+    .map(({ observationCount: count, lastObservationMs, text }) => ({
+      source,
+      count,
+      ageMs: Math.max(0, nowMs - lastObservationMs),
+      text: text.slice(0, MAX_ERROR_TEXT_LENGTH),
+    }))
     .sort((a, b) => a.ageMs - b.ageMs)
     .slice(0, MAX_ERROR_COUNT)
     .map((error) => ({ ...error, advice: adviceFor(error.text) }));

@@ -11,9 +11,9 @@ import {
   AtomicBuffer,
   type DistinctError,
   distinctErrors,
+  errorLines,
   formatTimestamp,
   plainText,
-  printableError,
   withFields,
 } from '@aeron/core/internal';
 import { driverStoppedMessage, openCncFile } from './driver-files.ts';
@@ -40,18 +40,7 @@ export async function* errorStat(context: ToolContext, options: ErrorStatOptions
       : errorsOfFile(context, options.file, options.fileOffset);
   yield context.json
     ? jsonLine({ path, distinctErrorCount: errors.length, errors })
-    : joinLines([title, ...errorLines(errors)]);
-}
-
-/** Formats each error, followed by the number of errors. */
-function errorLines(errors: readonly DistinctError[]): string[] {
-  const lines: string[] = [];
-  for (const { observationCount, firstObservationMs, lastObservationMs, text } of errors) {
-    const from = formatTimestamp(firstObservationMs);
-    const to = formatTimestamp(lastObservationMs);
-    lines.push('', `${observationCount} observations from ${from} to ${to} for:`, printableError(text));
-  }
-  return [...lines, '', `${errors.length} distinct errors observed.`];
+    : joinLines([title, ...errorLines(errors, formatTimestamp), '', `${errors.length} distinct errors observed.`]);
 }
 
 interface FoundErrors {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Aeron } from '@aeron/client';
 import { alignFrame, DATA_HEADER_SESSION_ID_OFFSET, FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { MarkFileHeaderFlyweight } from '@aeron/codecs/internal-archive';
-import { AtomicBuffer, type MappedFile, readErrorLog } from '@aeron/core/internal';
+import { AtomicBuffer, distinctErrors, type MappedFile } from '@aeron/core/internal';
 
 const FILE_TIME_RESOLUTION_MS = 20;
 
@@ -64,12 +64,12 @@ export class ObservedDirectory {
     const { headerLength, errorBufferLength } = new MarkFileHeaderFlyweight().wrap(buffer, 0);
     let index = 0;
     this.lastErrors = [];
-    readErrorLog(buffer.slice(headerLength, errorBufferLength), (count, _firstMs, _lastMs, text) => {
+    for (const { observationCount: count, text } of distinctErrors(buffer.slice(headerLength, errorBufferLength))) {
       for (let seen = this.#observationCounts[index] ?? 0; seen < count; seen++) {
         this.lastErrors.push(text.slice(0, text.indexOf('\n')));
       }
       this.#observationCounts[index++] = count;
-    });
+    }
     return this.lastErrors.map((text) => (text.includes('WARN') ? 'WARN' : 'ERROR')).sort();
   }
 
