@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For other packages of this project. Not a stable API. */
 
-export { onAbort, type PendingCall, PendingCalls } from '@aeron/core/internal';
+export { delay, onAbort, type PendingCall, PendingCalls } from '@aeron/core/internal';
 export { MAX_CLIENT_NAME_LENGTH } from './conductor/client-settings.ts';
 export * from './index.ts';
 export * from './low-level.ts';
@@ -48,7 +48,6 @@ export { copyMessage } from './subscription/message-copies.ts';
 export { MessageReader, type ReadMode } from './subscription/message-reader.ts';
 export { checkPollArguments } from './waiting/arguments.ts';
 export { DriverShutdownError } from './waiting/client-errors.ts';
-export { delay } from './waiting/delay.ts';
 export * from './waiting/resource-conductor.ts';
 export { WakeSource } from './waiting/wait-schedule.ts';
 export { Waiter } from './waiting/waiter.ts';

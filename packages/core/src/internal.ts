@@ -104,6 +104,7 @@ export {
   withPolling,
   withTimeout,
 } from './agent/task.ts';
+export * from './base/delay.ts';
 export * from './base/error-data.ts';
 export * from './base/expect-object.ts';
 export * from './base/formats.ts';

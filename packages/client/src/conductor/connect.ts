@@ -18,9 +18,8 @@ import {
   siblingDriverDirectories,
 } from '@aeron/codecs/internal';
 import { AeronError, isAeronError } from '@aeron/core';
-import { isPermissionError, ManyToOneRingBuffer, NS_PER_MS, withFields } from '@aeron/core/internal';
+import { delay, isPermissionError, ManyToOneRingBuffer, NS_PER_MS, withFields } from '@aeron/core/internal';
 import { DriverTimeoutError } from '../waiting/client-errors.ts';
-import { delay } from '../waiting/delay.ts';
 import type { ClientConfig } from './client-options.ts';
 
 const CNC_FILE_RETRY_DELAY_MS = 16;

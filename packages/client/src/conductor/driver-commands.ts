@@ -9,13 +9,12 @@
  */
 
 import { COMMANDS, ErrorCode, type EventName, misspeltParameterNotices, NULL_VALUE } from '@aeron/codecs/internal';
-import { checkOptions, NS_PER_MS, onAbort, WAIT_OPTIONS, withFields } from '@aeron/core/internal';
+import { checkOptions, delay, NS_PER_MS, onAbort, WAIT_OPTIONS, withFields } from '@aeron/core/internal';
 import type { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { timeoutOptionMs } from '../waiting/arguments.ts';
 import { DriverTimeoutError, RegistrationError } from '../waiting/client-errors.ts';
-import { delay } from '../waiting/delay.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import type { Callbacks } from './callbacks.ts';
 import type { ClientConfig } from './client-options.ts';

@@ -2,11 +2,11 @@
 /** Opens the streams between a requester and a responder: see request-channels.ts for how they are tied together. */
 import { isAeronError } from '@aeron/core';
 import type { Scheduler } from '@aeron/core/internal';
+import { delay } from '@aeron/core/internal';
 import type { ImageHandlers } from '../conductor/registrations.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { delay } from '../waiting/delay.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import { checkRequestChannels, type RequestChannels, withParameters } from './request-channels.ts';
 import type { StreamOpener } from './stream-opener.ts';

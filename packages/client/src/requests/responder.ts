@@ -6,6 +6,7 @@ import {
   checkArgument,
   checkOptions,
   type Duration,
+  delay,
   Expect,
   pickWaitOptions,
   realTime,
@@ -23,7 +24,6 @@ import type { Message } from '../subscription/message.ts';
 import { MessageIterator } from '../subscription/message-iterator.ts';
 import { MessageReader } from '../subscription/message-reader.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { delay } from '../waiting/delay.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import { estimateResponseBytes, PendingResponses } from './pending-responses.ts';
 import { checkRequestChannels, offerNow, type RequestChannels } from './request-channels.ts';

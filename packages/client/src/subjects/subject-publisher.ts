@@ -4,6 +4,7 @@ import { computeMaxMessageLength } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import {
   checkOptions,
+  delay,
   Expect,
   NS_PER_MS,
   pickWaitOptions,
@@ -20,7 +21,6 @@ import { ResponderTurn, TURN_CHECK_INTERVAL_MS } from '../requests/responder-tur
 import type { StreamOpener } from '../requests/stream-opener.ts';
 import { timeoutOptionMs } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
-import { delay } from '../waiting/delay.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
 import { waitFor } from '../waiting/waiter.ts';

@@ -9,6 +9,7 @@
 import {
   AeronError,
   DURATION_FORMS,
+  delay,
   type MessageText,
   parseDurationMs,
   printable,
@@ -19,7 +20,7 @@ import { explain } from '../observe/explain.ts';
 import { buildFlows, describeUnobservedEnds } from '../observe/flows.ts';
 import { formatCount } from '../observe/format.ts';
 import { MachineObserver } from '../observe/machine-observer.ts';
-import { openCncFile, sleep } from './driver-files.ts';
+import { openCncFile } from './driver-files.ts';
 import { type DriverSnapshot, DriverSnapshotReader, warnIfDriverStopped } from './driver-snapshot.ts';
 import {
   type CounterFilter,
@@ -47,8 +48,8 @@ export async function* aeronStat(context: ToolContext, options: StatOptions): As
     do {
       const snapshot = filterSnapshot(reader.snapshot(), options.filter);
       yield context.json ? jsonLine(statDocument(snapshot)) : joinLines(statLines(snapshot));
-      if (options.watch) {
-        await sleep(context.platform, options.updateIntervalMs, context.signal);
+      if (options.watch && !context.signal.aborted) {
+        await delay(context.platform.scheduler, options.updateIntervalMs, context.signal);
       }
     } while (options.watch && !context.signal.aborted);
   } finally {
@@ -79,7 +80,7 @@ export async function* explainStat(context: ToolContext): AsyncGenerator<string,
   const observer = new MachineObserver(context.platform, [context.directory]);
   let drivers = observer.sample();
   for (let watchedMs = 0; watchedMs < EXPLAIN_DURATION_MS && !context.signal.aborted; watchedMs += SAMPLE_INTERVAL_MS) {
-    await sleep(context.platform, SAMPLE_INTERVAL_MS, context.signal);
+    await delay(context.platform.scheduler, SAMPLE_INTERVAL_MS, context.signal);
     drivers = observer.sample();
   }
   observer.close();

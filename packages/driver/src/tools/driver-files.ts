@@ -4,7 +4,7 @@
  * implementation, or from Java or C Aeron. Waits for a driver that is starting.
  */
 import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
-import { AeronError, isAeronError, type MessageText, onAbort, withFields } from '@aeron/core/internal';
+import { AeronError, delay, isAeronError, type MessageText, withFields } from '@aeron/core/internal';
 import type { ToolContext, ToolPlatform } from './tool-context.ts';
 
 const POLL_INTERVAL_MS = 10;
@@ -32,7 +32,7 @@ export async function openCncFile(
         throw error;
       }
     }
-    await sleep(platform, POLL_INTERVAL_MS, signal);
+    await delay(platform.scheduler, POLL_INTERVAL_MS, signal);
   }
 }
 
@@ -46,25 +46,4 @@ export function checkDriverAlive(platform: ToolPlatform, cnc: CncFile): void {
 /** Error message for a file whose driver is not running. */
 export function driverStoppedMessage({ pid, path }: Pick<CncFile, 'pid' | 'path'>): MessageText {
   return withFields`the media driver is not running: pid=${pid} path=${path}`;
-}
-
-/** Resolves after `durationMs`, or once `signal` is aborted. */
-export function sleep(
-  platform: Pick<ToolPlatform, 'scheduler'>,
-  durationMs: number,
-  signal: AbortSignal,
-): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) {
-      resolve();
-      return;
-    }
-    const end = (): void => {
-      removeListener();
-      platform.scheduler.cancel(timer);
-      resolve();
-    };
-    const timer = platform.scheduler.after(durationMs, end, true);
-    const removeListener = onAbort(signal, end);
-  });
 }

@@ -2,10 +2,10 @@
 /** aeron-stat on a terminal: redraws the screen at each interval, key press and terminal resize. */
 
 import { SystemCounterId } from '@aeron/codecs/internal';
+import { delay } from '@aeron/core/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
 import { filterSnapshot, type StatOptions } from './aeron-stat.ts';
 import { isErroredChannel } from './counter-info.ts';
-import { sleep } from './driver-files.ts';
 import { type DriverSnapshot, DriverSnapshotReader, isDriverGone } from './driver-snapshot.ts';
 import {
   type CounterFilter,
@@ -48,7 +48,7 @@ export async function liveStat(
       terminal.onChange((key) => screen.scroll(key));
       while (!context.signal.aborted) {
         screen.refresh();
-        await sleep(context.platform, options.updateIntervalMs, context.signal);
+        await delay(context.platform.scheduler, options.updateIntervalMs, context.signal);
       }
     } finally {
       terminal.close();

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Scheduler } from '@aeron/core/internal';
-import { onAbort } from '@aeron/core/internal';
+import { onAbort, type Scheduler } from '@aeron/base/internal';
 
 /**
  * Waits on the event loop and keeps the process alive in the meantime.
