@@ -9,7 +9,7 @@ import {
   ControllableIdle,
   CountersReader,
   counterOffset,
-  NULL_COUNTER_ID,
+  readCounters,
   withFields,
 } from '@aeron/core/internal';
 import { checkDriverAlive, openCncFile } from './driver-files.ts';
@@ -40,8 +40,10 @@ export async function* setControllableIdle(context: ToolContext, status: number)
   try {
     checkDriverAlive(context.platform, cnc);
     const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
-    const counterId = findStatusCounter(counters);
-    if (counterId === NULL_COUNTER_ID) {
+    const [counterId] = readCounters(counters, SYSTEM_COUNTER_TYPE_ID, (id) =>
+      readSystemCounterKey(counters.getCounterKey(id)) === SystemCounterId.CONTROLLABLE_IDLE_STRATEGY ? id : undefined,
+    );
+    if (counterId === undefined) {
       throw new AeronError('AERON', 'Could not find ControllableIdleStrategy status.');
     }
     const previous = counters.getRoundedCounterValue(counterId);
@@ -57,17 +59,4 @@ export async function* setControllableIdle(context: ToolContext, status: number)
   } finally {
     cnc.close();
   }
-}
-
-function findStatusCounter(counters: CountersReader): number {
-  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    const isSystemCounter = counters.getCounterTypeId(id) === SYSTEM_COUNTER_TYPE_ID;
-    if (
-      isSystemCounter &&
-      readSystemCounterKey(counters.getCounterKey(id)) === SystemCounterId.CONTROLLABLE_IDLE_STRATEGY
-    ) {
-      return id;
-    }
-  }
-  return NULL_COUNTER_ID;
 }

@@ -44,12 +44,7 @@ export async function liveStat(
   try {
     const terminal = openTerminal();
     try {
-      const screen = new LiveScreen(view, options, terminal);
-      terminal.onChange((key) => screen.scroll(key));
-      while (!context.signal.aborted) {
-        screen.refresh();
-        await delay(context.platform.scheduler, options.updateIntervalMs, context.signal);
-      }
+      await refreshUntilAborted(context, options, view, terminal);
     } finally {
       terminal.close();
     }
@@ -58,37 +53,28 @@ export async function liveStat(
   }
 }
 
-class LiveScreen {
-  readonly #snapshotReader: DriverSnapshotReader;
-  readonly #options: StatOptions;
-  readonly #terminal: StatTerminal;
-  #scrollOffset = 0;
-  #snapshot: DriverSnapshot | undefined;
-  #previous: DriverSnapshot | undefined;
-
-  constructor(view: DriverSnapshotReader, options: StatOptions, terminal: StatTerminal) {
-    this.#snapshotReader = view;
-    this.#options = options;
-    this.#terminal = terminal;
-  }
-
-  refresh(): void {
-    this.#previous = this.#snapshot;
-    this.#snapshot = filterSnapshot(this.#snapshotReader.snapshot(), this.#options.filter);
-    this.scroll(undefined);
-  }
-
-  scroll(key: ScrollKey | undefined): void {
-    const snapshot = this.#snapshot;
-    if (snapshot === undefined) {
-      return;
+async function refreshUntilAborted(
+  { platform, signal }: ToolContext,
+  { filter, updateIntervalMs }: StatOptions,
+  reader: DriverSnapshotReader,
+  terminal: StatTerminal,
+): Promise<void> {
+  let top = 0;
+  let previous: DriverSnapshot | undefined;
+  let snapshot: DriverSnapshot | undefined;
+  const scroll = (key: ScrollKey | undefined): void => {
+    if (snapshot !== undefined) {
+      const { rows, columns } = terminal;
+      top = scrollOffsetAfter(top, key, countersPerPage(rows), snapshot.counters.length);
+      terminal.draw(screenLines({ snapshot, previous, filter, rows, columns, top }));
     }
-    const { rows, columns } = this.#terminal;
-    this.#scrollOffset = scrollOffsetAfter(this.#scrollOffset, key, countersPerPage(rows), snapshot.counters.length);
-    const { filter } = this.#options;
-    this.#terminal.draw(
-      screenLines({ snapshot, previous: this.#previous, filter, rows, columns, top: this.#scrollOffset }),
-    );
+  };
+  terminal.onChange(scroll);
+  while (!signal.aborted) {
+    previous = snapshot;
+    snapshot = filterSnapshot(reader.snapshot(), filter);
+    scroll(undefined);
+    await delay(platform.scheduler, updateIntervalMs, signal);
   }
 }
 

@@ -13,7 +13,7 @@ import { formatTime, printable } from '@aeron/core/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
 import { CHANNEL_STATUS_TYPE_IDS, counterInfo } from './counter-info.ts';
 import { type DriverSnapshot, heartbeatAgeMs } from './driver-snapshot.ts';
-import { digitCount, groupDigits } from './text.ts';
+import { groupDigits } from './text.ts';
 
 export const SEPARATOR_LENGTH = 70;
 const VALUE_WIDTH = 26;
@@ -27,7 +27,7 @@ export function statHeader(snapshot: DriverSnapshot): string {
 
 /** Returns the number of digits in the largest possible counter id. */
 export function counterIdWidth({ maxCounterId }: DriverSnapshot): number {
-  return digitCount(maxCounterId);
+  return String(Math.max(maxCounterId, 0)).length;
 }
 
 /** `<id>: <value> - <label>` */

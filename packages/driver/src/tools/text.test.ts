@@ -2,7 +2,7 @@
 
 import { formatDateTime, formatLongDate, formatTime, formatTimestamp } from '@aeron/core/internal';
 import * as fc from 'fast-check';
-import { digitCount, groupDigits, jsonLine } from './text.ts';
+import { groupDigits, jsonLine } from './text.ts';
 
 describe('numbers', () => {
   it('are grouped by three digits', () => {
@@ -13,10 +13,6 @@ describe('numbers', () => {
       '-1,234,567',
       '9,223,372,036,854,775,807',
     ]);
-  });
-
-  it('have a width in digits', () => {
-    expect([0, 9, 10, 65535].map(digitCount)).toEqual([1, 1, 2, 5]);
   });
 });
 

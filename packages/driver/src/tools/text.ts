@@ -16,8 +16,3 @@ const THOUSANDS_FORMAT = new Intl.NumberFormat('en-US');
 export function groupDigits(value: bigint | number): string {
   return THOUSANDS_FORMAT.format(value);
 }
-
-/** The number of decimal digits of a non-negative integer. */
-export function digitCount(value: number): number {
-  return String(Math.max(value, 0)).length;
-}

@@ -46,19 +46,13 @@ export function cncFileLine(path: string): string {
   return `Command \`n Control file ${path}`;
 }
 
-// The advice for a permission error.
-
-function permissionAdvice(): string[] {
-  return [
-    'This user has no permission to read the file. The driver runs as another user.',
-    "Run the tool as the same user as the driver, or join that user's group and start the driver with aeron.file.access=group.",
-  ];
-}
-
 /** Returns lines of advice on how to fix an error, or undefined if the error's message is enough. */
 export function adviceFor(error: Error, platform: ToolPlatform, directory: string | undefined): string[] | undefined {
   if (isPermissionError(error)) {
-    return permissionAdvice();
+    return [
+      'This user has no permission to read the file. The driver runs as another user.',
+      "Run the tool as the same user as the driver, or join that user's group and start the driver with aeron.file.access=group.",
+    ];
   }
   if (directory === undefined || !isAeronError(error)) {
     return undefined;
