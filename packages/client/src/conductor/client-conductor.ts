@@ -32,6 +32,7 @@ import {
   CopyBroadcastReceiver,
   formatDurationNs,
   joinMessages,
+  type MessageHandler,
   NS_PER_MS,
   namedWaitQueue,
   WakeFile,
@@ -49,7 +50,7 @@ import type { DriverConnection } from './connect.ts';
 import { Counter } from './counter.ts';
 import { DeliveryTracker } from './delivery-tracker.ts';
 import { DriverCommands } from './driver-commands.ts';
-import { DriverEventsAdapter, DriverEventsHandler } from './driver-events-handler.ts';
+import { DriverEventsHandler, driverEventsAdapter } from './driver-events-handler.ts';
 import { DriverProxy } from './driver-proxy.ts';
 import { Liveness } from './liveness.ts';
 import { LogBuffersRegistry } from './log-buffers-registry.ts';
@@ -78,7 +79,8 @@ export class ClientConductor implements Agent, ConductorDependencies {
   readonly #eventsWatch: Watch;
   readonly #cnc: CncFile;
   readonly facade: ConductorFacade;
-  readonly #driverEventsAdapter: DriverEventsAdapter;
+  readonly #driverEvents: CopyBroadcastReceiver;
+  readonly #onDriverEvent: MessageHandler;
   readonly #liveness: Liveness;
   readonly #wake: () => void;
   readonly #removeExitCallback: () => void;
@@ -111,8 +113,8 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.deliveries = new DeliveryTracker(this, isDriverGone);
     this.facade = new ConductorFacade(this);
     this.registrations = new Registrations(this, this.facade);
-    const receiver = new CopyBroadcastReceiver(new BroadcastReceiver(cnc.toClients));
-    this.#driverEventsAdapter = new DriverEventsAdapter(receiver, new DriverEventsHandler(this, this.facade));
+    this.#driverEvents = new CopyBroadcastReceiver(new BroadcastReceiver(cnc.toClients));
+    this.#onDriverEvent = driverEventsAdapter(new DriverEventsHandler(this, this.facade));
     this.#liveness = new Liveness(config, this.proxy, this.counters, cnc);
     this.closed = this.#closedResolvers.promise;
     this.#addConfiguredHandlers();
@@ -138,7 +140,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
 
   /** Whether an event from the driver is waiting to be read by the next duty cycle. */
   get hasDriverEvents(): boolean {
-    return this.callbacks.guard.isActive && this.#driverEventsAdapter.hasNext;
+    return this.callbacks.guard.isActive && this.#driverEvents.receiver.hasNext;
   }
 
   doWork(): number {
@@ -158,7 +160,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     let workCount = 0;
     try {
       workCount += this.#checkTimeouts();
-      if (this.#driverEventsAdapter.receive() > 0) {
+      if (this.#driverEvents.receive(this.#onDriverEvent) > 0) {
         workCount++;
         this.#liveness.findHeartbeatCounter();
         this.waitSchedule.anyEventSource.notify();
@@ -256,7 +258,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     let workCount = this.commands.rejectExpired(nowNs);
     if (nowNs - this.#liveness.lastServiceNs > this.config.settings.idleSleepDurationNs) {
       this.#liveness.onService(nowNs, hasPendingCommands);
-      workCount += this.#liveness.keepAlive(nowNs, this.#driverEventsAdapter.position);
+      workCount += this.#liveness.keepAlive(nowNs, this.#driverEvents.receiver.position);
       workCount += this.logs.unmapExpired(nowNs);
     }
     return workCount;
@@ -264,7 +266,8 @@ export class ClientConductor implements Agent, ConductorDependencies {
 
   #onServiceError(error: unknown): void {
     const isFatal = isAeronError(error) && (error.isFatal || error.code === 'TERMINATED');
-    if (isFatal || this.#driverEventsAdapter.hasLostMessages) {
+    // If driver messages were lost, the client must close, because the state of its resources is unknown.
+    if (isFatal || isAeronError(error, 'BROADCAST_LAPPED') || isAeronError(error, 'BROADCAST_CORRUPT')) {
       this.terminate(error as Error);
     } else {
       this.callbacks.reportError(error);

@@ -12,8 +12,8 @@ import {
   NOT_RECORDED_REJECTION,
   publicationErrorFrame,
 } from '@aeron/codecs/internal';
-import { AeronError, isAeronError } from '@aeron/core';
-import { type CopyBroadcastReceiver, type MessageHandler, toError, withFields } from '@aeron/core/internal';
+import { AeronError } from '@aeron/core';
+import { type MessageHandler, toError, withFields } from '@aeron/core/internal';
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication, PublicationParameters } from '../publication/publication.ts';
@@ -274,53 +274,19 @@ export class DriverEventsHandler implements EventHandlers {
 /** The handlers for driver events, keyed by event name. */
 export type EventHandlers = { readonly [Name in EventName]: (event: EventFlyweights[Name]) => void };
 
-export class DriverEventsAdapter {
-  readonly #receiver: CopyBroadcastReceiver;
-  readonly #handlers: EventHandlers;
-  readonly #flyweights = eventFlyweights();
-  #hasLostMessages = false;
-
-  constructor(receiver: CopyBroadcastReceiver, handlers: EventHandlers) {
-    this.#receiver = receiver;
-    this.#handlers = handlers;
-  }
-
-  /** Whether driver messages were lost. If so, the client must close, because the state of its resources is unknown. */
-  get hasLostMessages(): boolean {
-    return this.#hasLostMessages;
-  }
-
-  /** Whether an unread message from the driver is waiting. */
-  get hasNext(): boolean {
-    return this.#receiver.receiver.hasNext;
-  }
-
-  /** The position up to which the driver's messages were handled. */
-  get position(): number {
-    return this.#receiver.receiver.position;
-  }
-
-  /** Receives at most one message. @returns the number of messages received. */
-  receive(): number {
-    try {
-      return this.#receiver.receive(this.#onMessage);
-    } catch (error) {
-      this.#hasLostMessages ||= isAeronError(error, 'BROADCAST_LAPPED') || isAeronError(error, 'BROADCAST_CORRUPT');
-      throw error;
-    }
-  }
-
-  readonly #onMessage: MessageHandler = (typeId, buffer, offset, length) => {
+export function driverEventsAdapter(handlers: EventHandlers): MessageHandler {
+  const flyweights = eventFlyweights();
+  return (typeId, buffer, offset, length) => {
     const name = eventById(typeId)?.name;
     if (name === undefined) {
       return;
     }
-    const event = this.#flyweights[name];
+    const event = flyweights[name];
     const problem = event.wrap(buffer, offset).validate(length);
     if (problem !== undefined) {
       throw new AeronError('CONTROL_PROTOCOL', withFields`malformed message from the driver: event=${name} ${problem}`);
     }
     // The compiler can't infer that this handler accepts this event type, so the cast is needed.
-    this.#handlers[name](event as never);
+    handlers[name](event as never);
   };
 }
