@@ -43,12 +43,6 @@ export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
 
 const STREAM_OPTIONS = { highWaterMark: Expect.nonNegativeInteger, autoClose: Expect.boolean };
 
-function checkReadableArguments(subscription: Subscription, options: ReadableOptions): void {
-  const { copy: _, ...messagesOptions } = MESSAGES_OPTIONS;
-  checkArgument('subscription', subscription, ExpectObject.subscription);
-  checkOptions('options', options, { ...messagesOptions, ...STREAM_OPTIONS, objectMode: Expect.boolean });
-}
-
 /**
  * Creates a Node stream of the messages of a subscription. The stream ends when the subscription closes. With
  * `endOnDisconnect`, it ends only when the publishers have finished. In byte mode, it fails with IMAGE_LOST unless
@@ -56,21 +50,18 @@ function checkReadableArguments(subscription: Subscription, options: ReadableOpt
  * Lost messages, an abort signal and a client failure destroy the stream with their error.
  */
 export function readable(subscription: Subscription, options: ReadableOptions = {}): Readable {
-  checkReadableArguments(subscription, options);
-  const { objectMode = false, highWaterMark = 0, autoClose = false, ...messagesOptions } = options;
-  const iterator = subscription.messages(messagesOptions);
-  const transfer = options.endOnDisconnect && !objectMode ? new Transfer() : undefined;
+  const { objectMode, highWaterMark, next, close } = openChunks(subscription, options);
   return new Readable({
     objectMode,
     highWaterMark,
     read(): void {
-      nextChunk(iterator, subscription, options, transfer).then(
+      next().then(
         (chunk) => this.push(chunk ?? null),
         (error: unknown) => this.destroy(error as Error),
       );
     },
     destroy(error, callback): void {
-      closeIterator(iterator, subscription, autoClose).then(
+      close().then(
         () => callback(error),
         (failure: unknown) => callback(error ?? (failure as Error)),
       );
@@ -88,31 +79,45 @@ export function readableStream(
   subscription: Subscription,
   options: ReadableOptions = {},
 ): ReadableStream<Uint8Array> | ReadableStream<Message> {
-  checkReadableArguments(subscription, options);
-  const { objectMode = false, highWaterMark = 0, autoClose = false, ...messagesOptions } = options;
-  const iterator = subscription.messages(messagesOptions);
-  const transfer = options.endOnDisconnect && !objectMode ? new Transfer() : undefined;
+  const { objectMode, highWaterMark, next, close } = openChunks(subscription, options);
   return new ReadableStream<Uint8Array | Message>(
     {
       async pull(controller): Promise<void> {
-        const chunk = await nextChunk(iterator, subscription, options, transfer).catch(async (error) => {
-          await closeIterator(iterator, subscription, autoClose); // an errored stream is not cancelled
+        const chunk = await next().catch(async (error) => {
+          await close(); // an errored stream is not cancelled
           throw error;
         });
         if (chunk === undefined) {
           controller.close();
-          await closeIterator(iterator, subscription, autoClose);
+          await close();
         } else {
           controller.enqueue(chunk);
         }
       },
-      cancel: () => closeIterator(iterator, subscription, autoClose),
+      cancel: close,
     },
     {
       highWaterMark,
       size: (chunk) => (objectMode ? 1 : (chunk as Uint8Array).byteLength),
     },
   ) as ReadableStream<Uint8Array>;
+}
+
+/** Checks the arguments of a readable stream, and starts to read the subscription. */
+function openChunks(subscription: Subscription, options: ReadableOptions) {
+  const { copy: _, ...messagesOptionKinds } = MESSAGES_OPTIONS;
+  checkArgument('subscription', subscription, ExpectObject.subscription);
+  checkOptions('options', options, { ...messagesOptionKinds, ...STREAM_OPTIONS, objectMode: Expect.boolean });
+  const { objectMode = false, highWaterMark = 0, autoClose = false, ...messagesOptions } = options;
+  const iterator = subscription.messages(messagesOptions);
+  const transfer = options.endOnDisconnect && !objectMode ? new Transfer() : undefined;
+  const close = async (): Promise<void> => {
+    await iterator.return();
+    if (autoClose) {
+      subscription.close();
+    }
+  };
+  return { objectMode, highWaterMark, next: () => nextChunk(iterator, subscription, options, transfer), close };
 }
 
 /** The next chunk. Empty messages are skipped in byte streams, which can't represent them. */
@@ -145,13 +150,6 @@ async function nextChunk(
       transfer?.check(result.value.image);
       return result.value.data;
     }
-  }
-}
-
-async function closeIterator(iterator: MessageIterator, subscription: Subscription, autoClose: boolean): Promise<void> {
-  await iterator.return();
-  if (autoClose) {
-    subscription.close();
   }
 }
 

@@ -31,29 +31,17 @@ export async function runWithReconnect<Client extends RunClient, Result>(
 ): Promise<Result> {
   for (;;) {
     signal?.throwIfAborted();
-    const aeron = await connectOrReportTimeout(connect, reportError);
-    if (aeron === undefined) {
-      continue;
-    }
-    const outcome = await runOnce(aeron, program, signal);
+    const aeron = await connect().catch((error: unknown) => {
+      if (!isAeronError(error, 'DRIVER_TIMEOUT')) {
+        throw error; // only a driver timeout is worth retrying
+      }
+      reportError(error);
+      return undefined;
+    });
+    const outcome = aeron && (await runOnce(aeron, program, signal));
     if (outcome !== undefined) {
       return outcome.result;
     }
-  }
-}
-
-async function connectOrReportTimeout<Client>(
-  connect: () => Promise<Client>,
-  reportError: (error: Error) => void,
-): Promise<Client | undefined> {
-  try {
-    return await connect();
-  } catch (error) {
-    if (!isAeronError(error, 'DRIVER_TIMEOUT')) {
-      throw error; // only a driver timeout is worth retrying
-    }
-    reportError(error);
-    return undefined;
   }
 }
 

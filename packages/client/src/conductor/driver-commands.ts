@@ -266,7 +266,7 @@ function channelOf(fields: object): string {
   return 'channel' in fields ? String(fields.channel) : '';
 }
 
-function isTemporaryRejection(error: unknown): boolean {
+export function isTemporaryRejection(error: unknown): boolean {
   return error instanceof RegistrationError && error.errorCodeValue === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
 }
 

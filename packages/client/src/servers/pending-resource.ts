@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A publication, subscription or counter that was requested from the driver, for code that polls without awaiting. */
 
-import { ErrorCode, toAscii } from '@aeron/codecs/internal';
+import { toAscii } from '@aeron/codecs/internal';
 import type { Aeron } from '../api/aeron.ts';
 import type { Counter, CounterDetails } from '../conductor/counter.ts';
+import { isTemporaryRejection } from '../conductor/driver-commands.ts';
 import type { ImageHandlers } from '../conductor/registrations.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { RegistrationError } from '../waiting/client-errors.ts';
 
 /** The non-blocking client calls that add, get and remove one kind of resource. */
 export interface ResourceCalls<R> {
@@ -96,8 +96,4 @@ export function addCounter(aeron: Aeron, { typeId, ...details }: CounterDescript
 /** Like `Aeron.addCounter`, but takes the type id, label and key as one object. */
 export function addDescribedCounter(aeron: Aeron, { typeId, ...details }: CounterDescription): Promise<Counter> {
   return aeron.addCounter(typeId, details);
-}
-
-function isTemporaryRejection(error: unknown): boolean {
-  return error instanceof RegistrationError && error.errorCodeValue === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
 }
