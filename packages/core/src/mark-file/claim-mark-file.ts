@@ -28,8 +28,11 @@ const DEFAULT_LIVENESS_TIMEOUT_MS = 10_000;
 /** The minimum size of the error log in the mark file. If less space is left, errors are kept in process memory. */
 const ERROR_LOG_MIN_LENGTH = 64 * 1024;
 
-export interface MarkFileOptions extends SaveErrorsOptions {
+export interface MarkFileOptions {
   readonly path: string;
+  /** The path prefix of the text file that gets the previous owner's errors. The date and time are appended to it. */
+  readonly pathPrefix: string;
+  readonly logger: ComponentLogger;
   readonly layout: MarkFileLayout;
   /** The length of the whole file in bytes, including its error log. A longer existing file is not shortened. */
   readonly length: number;
@@ -81,8 +84,7 @@ export async function claimMarkFile(platform: MarkFilePlatform, options: MarkFil
     const buffer = new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length);
     const oldLayout = hasMessageHeader(buffer) ? options.checkExisting?.(buffer) : undefined;
     const previousHeader = new MarkFileHeader(buffer, oldLayout ?? options.layout);
-    const { livenessTimeoutMs = DEFAULT_LIVENESS_TIMEOUT_MS, logger, signal } = options;
-    await awaitClaim(platform, { header: previousHeader, path, isLocked, livenessTimeoutMs, logger, signal });
+    await awaitClaim(platform, options, previousHeader, isLocked);
     claimedHeader = previousHeader;
     const errorLog = openErrorLog(platform, options, { buffer, oldLayout, hasReservedSpace });
     claimedHeader = writeOwner(platform, options, { buffer, oldLayout, isLocked });
@@ -217,25 +219,17 @@ export function lockFile(file: OpenFile): boolean {
   return result === 'locked';
 }
 
-export interface PreviousOwnerOptions {
-  /** The header of the file, in the layout that the last owner used. */
-  readonly header: MarkFileHeader;
-  readonly path: string;
-  readonly isLocked: boolean;
-  readonly livenessTimeoutMs: number;
-  readonly logger: ComponentLogger;
-  readonly signal: AbortSignal | undefined;
-}
-
 /**
  * Waits until the previous owner is known to be dead, then claims the file.
+ * @param header the header of the file, in the layout that the last owner used.
  * @throws AeronError ACTIVE_MARK_FILE if the owner is alive; the signal's reason.
  */
-export async function awaitClaim(
-  { clock, host, scheduler }: Pick<Platform, 'clock' | 'host' | 'scheduler'>,
-  options: PreviousOwnerOptions,
+async function awaitClaim(
+  { clock, host, scheduler }: MarkFilePlatform,
+  { path, livenessTimeoutMs = DEFAULT_LIVENESS_TIMEOUT_MS, logger, signal }: MarkFileOptions,
+  header: MarkFileHeader,
+  isLocked: boolean,
 ): Promise<void> {
-  const { header, path, isLocked, livenessTimeoutMs, logger, signal } = options;
   const initialHeartbeatMs = header.activityTimestampMs;
   const hasCrashed = isLocked && header.hasMatchingLockMarker(lockScopeOf(host));
   const deadlineNs = clock.nanoTime() + livenessTimeoutMs * NS_PER_MS;
@@ -272,24 +266,16 @@ function activeMarkFileError(path: string, reason: MessageText): AeronError {
   );
 }
 
-// Options for saving the previous owner's errors from the mark file to a text file.
-
-export interface SaveErrorsOptions {
-  /** The prefix of the text file's path. The date and time are appended to it. */
-  readonly pathPrefix: string;
-  readonly logger: ComponentLogger;
-}
-
 /**
  * Writes the errors to a text file and clears the log. Never fails: if the file can't be written, the errors stay in
  * the log, and the next start retries.
  *
  * @returns the offset at which to record new errors: 0, or the end of the errors that could not be saved.
  */
-export function saveOldErrors(
+function saveOldErrors(
   platform: Pick<Platform, 'files' | 'clock'>,
   errorLog: AtomicBuffer,
-  { pathPrefix, logger }: SaveErrorsOptions,
+  { pathPrefix, logger }: MarkFileOptions,
 ): number {
   const usedLength = usedErrorLogLength(errorLog);
   if (usedLength === 0) {
@@ -333,8 +319,6 @@ function usedErrorLogLength(errorLog: AtomicBuffer): number {
   return errorLog.capacity;
 }
 
-const LIVENESS_TIMEOUT_MS = 10_000;
-
 /**
  * Locks a mark file without changing it, so that its server can't start while a tool is running.
  *
@@ -357,7 +341,7 @@ export function lockUnusedMarkFile(
     const content = new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length);
     const header = new MarkFileHeader(content, layoutOf(content));
     const hasCrashed = lock === 'locked' && header.hasMatchingLockMarker(lockScopeOf(host));
-    isRunning = lock === 'busy' || !(hasCrashed || header.isOwnerGone(clock.epochMs(), LIVENESS_TIMEOUT_MS));
+    isRunning = lock === 'busy' || !(hasCrashed || header.isOwnerGone(clock.epochMs(), DEFAULT_LIVENESS_TIMEOUT_MS));
     mapped.unmap();
   } finally {
     if (isRunning) {
