@@ -18,7 +18,7 @@ import {
   prefixLength,
   type Scope,
 } from './parts.ts';
-import { body, getter, setter, withDocComment } from './source-text.ts';
+import { body, getter, ifOlderThan, setter, withDocComment } from './source-text.ts';
 import { blockLengthIn, byVersion, statementsByVersion } from './versions.ts';
 
 const DATA_GETTER_BY_ENCODING = { ascii: 'getAscii', latin1: 'getAscii', utf8: 'getUtf8', bytes: 'subarray' } as const;
@@ -55,7 +55,6 @@ function groupAccessors(block: Block, scope: Scope, group: Group, index: number)
   const { name, doc, sinceVersion } = group;
   const className = groupName(scope.name, group);
   const returnEmpty = `return cursor.wrapNothing(${scope.schema.isUserSchema ? 'this.actingVersion' : ''});`;
-  const olderVersionGuard = sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, returnEmpty, '}'];
   return [
     body(`get #${name}Start(): number`, emitReturnPartStart(scope, block, index)),
     getter(
@@ -66,7 +65,10 @@ function groupAccessors(block: Block, scope: Scope, group: Group, index: number)
     ),
     body(
       `${name}With(cursor: ${className}): ${className}`,
-      [...olderVersionGuard, `return cursor.wrap(this.buffer, this.#${name}Start, this.actingVersion);`],
+      [
+        ...ifOlderThan(sinceVersion, returnEmpty),
+        `return cursor.wrap(this.buffer, this.#${name}Start, this.actingVersion);`,
+      ],
       `Moves a cursor that you keep to the start of \`${name}\`, which allocates nothing.`,
     ),
   ];
@@ -81,8 +83,6 @@ function dataAccessors(block: Block, scope: Scope, data: Data, index: number): s
   const { schema } = scope;
   const lengthPrefixBytes = prefixLength(data);
   const length = dataLength(data, schema, `this.${name}Offset`);
-  const versionGuard = (absent: string): string[] =>
-    sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
   const versionDoc = sinceVersion === 0 ? '' : `Since version ${sinceVersion}; empty from an older sender.`;
   const put = putData(data, scope);
   const guard = schema.isUserSchema ? setterGuard(data, `'${scope.name}'`) : [];
@@ -100,11 +100,11 @@ function dataAccessors(block: Block, scope: Scope, data: Data, index: number): s
       emitReturnPartStart(scope, block, index, ` + ${lengthPrefixBytes}`),
       `Where the bytes of \`${name}\` start in the buffer.`,
     ),
-    body(`get ${name}Length(): number`, [...versionGuard('0'), `return ${length};`]),
+    body(`get ${name}Length(): number`, [...ifOlderThan(sinceVersion, 'return 0;'), `return ${length};`]),
     body(
       `get ${name}(): ${dataType(data)}`,
       [
-        ...versionGuard(encoding === 'bytes' ? 'new Uint8Array(0)' : "''"),
+        ...ifOlderThan(sinceVersion, encoding === 'bytes' ? 'return new Uint8Array(0);' : "return '';"),
         `return this.buffer.${DATA_GETTER_BY_ENCODING[encoding]}(this.${name}Offset, this.${name}Length);`,
       ],
       `${doc} ${versionDoc}`.trim(),

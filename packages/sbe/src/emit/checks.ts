@@ -2,6 +2,7 @@
 /** Emits the code that prevents invalid messages. That code checks values and versions, and zeroes unused bytes. */
 import type { Field } from '../model/model.ts';
 import { emitOffset, is64Bit } from '../model/numbers.ts';
+import { ifOlderThan } from './source-text.ts';
 
 const FLOAT_CHECKS: Readonly<Record<string, string>> = { f32: 'checkFloat', f64: 'checkDouble' };
 
@@ -115,14 +116,7 @@ export function emitAbsentMemberCheck(
  * value, and writes nothing.
  */
 export function setterGuard(member: Pick<Field, 'name' | 'sinceVersion' | 'flags'>, owner: string): string[] {
-  return member.sinceVersion === 0
-    ? []
-    : [
-        `if (this.actingVersion < ${member.sinceVersion}) {`,
-        emitAbsentMemberCheck(member, owner, 'value'),
-        'return;',
-        '}',
-      ];
+  return ifOlderThan(member.sinceVersion, emitAbsentMemberCheck(member, owner, 'value'), 'return;');
 }
 
 /** Emits the setter statements that reject enumeration values and flags that are newer than the message's version. */

@@ -11,7 +11,7 @@ import {
   withoutNewerFlags,
 } from './checks.ts';
 import { nullIfEmpty } from './nulls.ts';
-import { body, getter, setter } from './source-text.ts';
+import { body, getter, ifOlderThan, setter } from './source-text.ts';
 
 /** Whether the field's getter can return undefined, and its setter accepts undefined. */
 function canBeUndefined(field: Field): boolean {
@@ -95,8 +95,7 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
     case 'composite': {
       const undefinedTypeSuffix = field.sinceVersion > 0 ? ' | undefined' : '';
       const path = owner.startsWith("'") ? `${owner.slice(0, -1)}.${name}'` : `\`\${${owner}}.${name}\``;
-      const versionGuard =
-        field.sinceVersion > 0 ? [`if (this.actingVersion < ${field.sinceVersion}) {`, 'return undefined;', '}'] : [];
+      const versionGuard = ifOlderThan(field.sinceVersion, 'return undefined;');
       // The composite's flyweight is created at its first use, so that creating a cursor for a group stays cheap.
       const create = `this.#${name}Window ??= new ${type.name}Flyweight(${path});`;
       return [
@@ -139,8 +138,7 @@ function emitScalarGetter(field: Field, value: Value): string[] {
   if (nullValue === undefined) {
     return emitVersionedGetter(field, type, withoutNewerFlags(field, value.decode(value.wire)));
   }
-  const versionGuard =
-    sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
+  const versionGuard = ifOlderThan(sinceVersion, `return ${absent};`);
   const result = `return ${emitIsNull(value, 'value')} ? ${absent} : ${parenthesizeCast(value.decode('value'))};`;
   return body(`get ${name}(): ${type}`, [...versionGuard, `const value = ${value.wire};`, result], docOf(field));
 }

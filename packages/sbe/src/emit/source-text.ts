@@ -21,6 +21,11 @@ export function body(signature: string, statements: readonly string[], doc = '')
   return withDocComment(doc, [`${signature} {`, ...statements, '}']);
 }
 
+/** Emits statements that run only if the message is older than `sinceVersion`. Emits nothing for version 0. */
+export function ifOlderThan(sinceVersion: number, ...statements: readonly string[]): string[] {
+  return sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, ...statements, '}'];
+}
+
 /** Joins the lines of class members, with an empty line between two members. */
 export function joinMembers(blocks: readonly (readonly string[])[]): string[] {
   return blocks.flatMap((block, index) => (index === 0 ? block : ['', ...block]));

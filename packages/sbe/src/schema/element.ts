@@ -130,7 +130,29 @@ export function readElements(
       'Start the schema with <sbe:messageSchema>.',
     );
   }
-  return new FileReader(file, readInclude, [...includeChain, file.path]).read(root, depth);
+  const paths = [...includeChain, file.path];
+  let position = 0;
+  let line = 1;
+  // Converts the XML nodes to elements. It visits them in document order, and counts lines as it goes.
+  const read = (node: XmlElement, nodeDepth: number): Element => {
+    for (; position < node.start; position++) {
+      line += file.text[position] === '\n' ? 1 : 0;
+    }
+    const location = `${file.path}:${line}`;
+    const tag = node.name.replace(/^.*:/, '');
+    const emptyElement = new Element(tag, node.attributes, [], '', location);
+    if (nodeDepth > MAX_NESTING_DEPTH) {
+      throw emptyElement.error(NESTING_PROBLEM, NESTING_ADVICE);
+    }
+    if (tag === 'include') {
+      return readElements(readIncluded(emptyElement, readInclude, paths), readInclude, paths, nodeDepth);
+    }
+    const children = node.children
+      .filter((child) => child instanceof XmlElement)
+      .map((child) => read(child, nodeDepth + 1));
+    return new Element(tag, node.attributes, children, directTextOf(node), location);
+  };
+  return read(root, depth);
 }
 
 function parse({ path, text }: SchemaFile): ReturnType<typeof parseXml> {
@@ -155,60 +177,23 @@ function directTextOf({ children }: XmlElement): string {
   return children.map((child) => (child instanceof XmlText ? child.text : '')).join('');
 }
 
-/** Converts the XML nodes of one file to elements. It visits them in document order, and counts lines as it goes. */
-class FileReader {
-  readonly #file: SchemaFile;
-  readonly #readInclude: ReadInclude;
-  /** The paths of this file and of the files that include it, to detect include cycles. */
-  readonly #includeChain: readonly string[];
-  #position = 0;
-  #line = 1;
-
-  constructor(file: SchemaFile, readInclude: ReadInclude, includeChain: readonly string[]) {
-    this.#file = file;
-    this.#readInclude = readInclude;
-    this.#includeChain = includeChain;
+/** @param includeChain the paths of the including files, outermost first, to detect include cycles. */
+function readIncluded(element: Element, readInclude: ReadInclude, includeChain: readonly string[]): SchemaFile {
+  const href = element.require('href');
+  if (element.get('xpointer') !== undefined) {
+    throw element.error(
+      'has an xpointer, which is not supported',
+      'Move the elements to include into a separate file.',
+    );
   }
-
-  read(node: XmlElement, depth: number): Element {
-    const location = `${this.#file.path}:${this.#lineAt(node.start)}`;
-    const tag = node.name.replace(/^.*:/, '');
-    if (depth > MAX_NESTING_DEPTH) {
-      throw new Element(tag, node.attributes, [], '', location).error(NESTING_PROBLEM, NESTING_ADVICE);
-    }
-    if (tag === 'include') {
-      return this.#include(new Element(tag, node.attributes, [], '', location), depth);
-    }
-    const children = node.children
-      .filter((child) => child instanceof XmlElement)
-      .map((child) => this.read(child, depth + 1));
-    return new Element(tag, node.attributes, children, directTextOf(node), location);
+  let included: SchemaFile;
+  try {
+    included = readInclude(href, includeChain.at(-1) as string);
+  } catch (error) {
+    throw element.error(`cannot include ${href}`, error instanceof Error ? error.message : String(error));
   }
-
-  #lineAt(position: number): number {
-    for (; this.#position < position; this.#position++) {
-      this.#line += this.#file.text[this.#position] === '\n' ? 1 : 0;
-    }
-    return this.#line;
+  if (includeChain.includes(included.path)) {
+    throw element.error(`includes ${href}, which includes this file`, 'Remove one of the two includes.');
   }
-
-  #include(element: Element, depth: number): Element {
-    const href = element.require('href');
-    if (element.get('xpointer') !== undefined) {
-      throw element.error(
-        'has an xpointer, which is not supported',
-        'Move the elements to include into a separate file.',
-      );
-    }
-    let included: SchemaFile;
-    try {
-      included = this.#readInclude(href, this.#file.path);
-    } catch (error) {
-      throw element.error(`cannot include ${href}`, error instanceof Error ? error.message : String(error));
-    }
-    if (this.#includeChain.includes(included.path)) {
-      throw element.error(`includes ${href}, which includes this file`, 'Remove one of the two includes.');
-    }
-    return readElements(included, this.#readInclude, this.#includeChain, depth);
-  }
+  return included;
 }
