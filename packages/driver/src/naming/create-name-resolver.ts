@@ -81,9 +81,7 @@ function selectResolver(
 
 // Measures how long name resolutions take, for the system counters. Runs in the native-resource agent.
 
-export interface LookupDurationTracker {
-  reportMeasurement(durationNs: number): void;
-}
+type LookupDurationTracker = Pick<DutyCycleTracker, 'reportMeasurement'>;
 
 /** @source aeron-driver/TimeTrackingNameResolver */
 export class TimeTrackingNameResolver implements NameResolverAgent {

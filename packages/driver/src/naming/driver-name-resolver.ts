@@ -10,7 +10,6 @@
  *     every 10 s   resolve the names of inactive bootstrap neighbors again
  */
 import {
-  formatAddressAndPort,
   formatIpAddress,
   IPV4_ADDRESS_LENGTH,
   IPV6_ADDRESS_LENGTH,
@@ -31,6 +30,7 @@ import {
 } from '../channels/name-resolver.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import { GossipSocket, readResolutionFrame, writeResolutionFrames } from './gossip-socket.ts';
+import { addressText } from './resolver-counters.ts';
 import type { DriverNameResolverConfig, DriverNameResolverDependencies } from './resolver-dependencies.ts';
 
 const WORK_INTERVAL_NS = 10_000_000;
@@ -122,8 +122,7 @@ export class DriverNameResolver implements NameResolverAgent {
       this.#bootstrapDeadlineNs = nowNs + this.#config.resolverBootstrapNeighborResolutionIntervalNs;
       this.#reResolveInactiveBootstrap();
     }
-    this.#dependencies.status.onNeighborCount(this.#neighbors.size);
-    this.#dependencies.status.onCacheEntryCount(this.#cache.size);
+    this.#dependencies.status.onSizes(this.#neighbors.size, this.#cache.size);
     return workCount;
   }
 
@@ -347,7 +346,7 @@ export class NeighborTable {
   }
 
   has(address: SocketAddress): boolean {
-    return this.#neighbors.has(neighborKey(address));
+    return this.#neighbors.has(addressText(address));
   }
 
   /**
@@ -358,7 +357,7 @@ export class NeighborTable {
    * @returns false if the table is full.
    */
   onActivity(address: SocketAddress, isSelf: boolean, timeOfLastActivityNs: number): boolean {
-    const existing = this.#neighbors.get(neighborKey(address));
+    const existing = this.#neighbors.get(addressText(address));
     if (existing !== undefined) {
       existing.timeOfLastActivityNs = isSelf ? timeOfLastActivityNs : existing.timeOfLastActivityNs;
       return true;
@@ -366,7 +365,7 @@ export class NeighborTable {
     if (this.size >= MAX_NEIGHBORS) {
       return false;
     }
-    this.#neighbors.set(neighborKey(address), { address, timeOfLastActivityNs });
+    this.#neighbors.set(addressText(address), { address, timeOfLastActivityNs });
     if (this.#events.isOn.NAME_RESOLUTION_NEIGHBOR_ADDED) {
       this.#events.log('NAME_RESOLUTION_NEIGHBOR_ADDED', { address: address.address, port: address.port });
     }
@@ -386,10 +385,6 @@ export class NeighborTable {
     }
     return sizeBefore - this.size;
   }
-}
-
-function neighborKey({ address, port }: SocketAddress): string {
-  return formatAddressAndPort(address, port);
 }
 
 // A cache of the names and addresses of other drivers. The number of entries is limited, because any host can send

@@ -3,7 +3,6 @@
 import {
   type AtomicCounter,
   ConfigurationError,
-  type NameLookup,
   type Platform,
   preferredAddress,
   withFields,
@@ -40,38 +39,21 @@ export class DefaultNameResolver implements NameResolver {
 
   /** As in Java Aeron, an empty host name resolves to the loopback address. */
   resolve(host: string): NameResolution {
-    return host === '' ? settledResolution(LOOPBACK) : new SystemResolution(this.#platform, host);
-  }
-}
-
-class SystemResolution implements NameResolution {
-  readonly #lookup: NameLookup;
-  readonly #clock: ResolverPlatform['clock'];
-  readonly #deadlineNs: number;
-  #result: 'pending' | ResolvedAddress | undefined = 'pending';
-
-  constructor({ dns, clock }: ResolverPlatform, host: string) {
-    this.#lookup = dns.lookup(host);
-    this.#clock = clock;
-    this.#deadlineNs = clock.nanoTime() + NAME_LOOKUP_TIMEOUT_NS;
-  }
-
-  poll(): 'pending' | ResolvedAddress | undefined {
-    if (this.#result === 'pending') {
-      this.#result = this.#pollLookup();
+    if (host === '') {
+      return settledResolution(LOOPBACK);
     }
-    return this.#result;
-  }
-
-  #pollLookup(): 'pending' | ResolvedAddress | undefined {
-    switch (this.#lookup.state) {
-      case 'pending':
-        return this.#clock.nanoTime() < this.#deadlineNs ? 'pending' : undefined;
-      case 'resolved':
-        return preferredAddress(this.#lookup.addresses);
-      case 'failed':
-        return undefined;
-    }
+    const { dns, clock } = this.#platform;
+    const lookup = dns.lookup(host);
+    const deadlineNs = clock.nanoTime() + NAME_LOOKUP_TIMEOUT_NS;
+    let result: 'pending' | ResolvedAddress | undefined = 'pending';
+    return {
+      poll: () => {
+        if (result === 'pending' && (lookup.state !== 'pending' || clock.nanoTime() >= deadlineNs)) {
+          result = lookup.state === 'resolved' ? preferredAddress(lookup.addresses) : undefined;
+        }
+        return result;
+      },
+    };
   }
 }
 

@@ -107,12 +107,9 @@ export class ResolverCounters {
     this.#counterMemory.setCounterLabel(this.#neighbors.id, `${label}: bound ${addressText(address)}`);
   }
 
-  onNeighborCount(count: number): void {
-    setIfChanged(this.#neighbors, count);
-  }
-
-  onCacheEntryCount(count: number): void {
-    setIfChanged(this.#cacheEntries, count);
+  onSizes(neighborCount: number, cacheEntryCount: number): void {
+    setIfChanged(this.#neighbors, neighborCount);
+    setIfChanged(this.#cacheEntries, cacheEntryCount);
   }
 
   onBootstrapAddress(index: number, address: SocketAddress | undefined): void {
@@ -150,6 +147,6 @@ function csvLabel({ name, initialHost, reResolutionHost }: CsvRow): string {
   return `${NAME_ENTRY_COUNTER.label}{name='${name}', initialResolutionHost='${initialHost}', reResolutionHost='${reResolutionHost}'}`;
 }
 
-function addressText({ address, port }: SocketAddress): string {
+export function addressText({ address, port }: SocketAddress): string {
   return formatAddressAndPort(address, port);
 }
