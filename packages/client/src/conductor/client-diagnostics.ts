@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Publishes lifecycle events of a client and its resources to diagnostics channels. Nothing is published per message. A
- * channel without subscribers costs one check of a flag.
+ * channel without subscribers costs one lookup.
  *
  * A message describes the state at the time of the event. It is published after the conductor's duty cycle, so that
  * subscribers may call the client.
  */
-import { type DiagnosticChannel, type Diagnostics, widenStrings } from '@aeron/core/internal';
+import { type Diagnostics, widenStrings } from '@aeron/core/internal';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication } from '../publication/publication.ts';
 import type { Image } from '../subscription/image.ts';
@@ -23,15 +23,12 @@ interface RejectedCommand {
 type EventFields<Name extends ClientChannelName> = Omit<ClientDiagnosticMessages[Name], keyof ClientMessage>;
 
 export class ClientDiagnostics {
-  readonly #channels: Readonly<Record<ClientChannelName, DiagnosticChannel>>;
+  readonly #diagnostics: Diagnostics;
   readonly #identity: ClientMessage;
   readonly #defer: (publish: () => void) => void;
 
   constructor(diagnostics: Diagnostics, identity: ClientMessage, defer: (publish: () => void) => void) {
-    const names = Object.keys(CLIENT_CHANNELS) as ClientChannelName[];
-    this.#channels = Object.fromEntries(names.map((name) => [name, diagnostics.channel(name)])) as Readonly<
-      Record<ClientChannelName, DiagnosticChannel>
-    >;
+    this.#diagnostics = diagnostics;
     this.#identity = identity;
     this.#defer = defer;
   }
@@ -83,7 +80,7 @@ export class ClientDiagnostics {
   }
 
   #publish<Name extends ClientChannelName>(name: Name, buildFields: () => EventFields<Name>): void {
-    const channel = this.#channels[name];
+    const channel = this.#diagnostics.channel(name);
     if (channel.hasSubscribers) {
       const message = { ...this.#identity, ...buildFields() };
       this.#defer(() => channel.publish(message));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Publishes events about this process's drivers to `node:diagnostics_channel`. Runs in the launching thread. */
-import { type DiagnosticChannel, type Diagnostics, widenStrings } from '@aeron/core/internal';
+import { type Diagnostics, widenStrings } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 
 /** The fields that every message on the driver's diagnostics channels has. */
@@ -30,14 +30,11 @@ export const DRIVER_CHANNELS = /* @__PURE__ */ widenStrings({
 } as const satisfies Readonly<Record<DriverChannelName, { readonly doc: string; readonly fields: readonly string[] }>>);
 
 export class DriverDiagnostics {
-  readonly #channels: Readonly<Record<DriverChannelName, DiagnosticChannel>>;
+  readonly #diagnostics: Diagnostics;
   readonly #identity: DriverMessage;
 
   constructor(diagnostics: Diagnostics, pid: number, config: DriverConfig) {
-    const names = Object.keys(DRIVER_CHANNELS) as DriverChannelName[];
-    this.#channels = Object.fromEntries(names.map((name) => [name, diagnostics.channel(name)])) as Readonly<
-      Record<DriverChannelName, DiagnosticChannel>
-    >;
+    this.#diagnostics = diagnostics;
     this.#identity = { aeronDirectory: config.aeronDirectoryName, pid, threadingMode: config.threadingMode };
   }
 
@@ -55,7 +52,7 @@ export class DriverDiagnostics {
   }
 
   publish(name: DriverChannelName, error?: Error): void {
-    const channel = this.#channels[name];
+    const channel = this.#diagnostics.channel(name);
     if (channel.hasSubscribers) {
       channel.publish(error === undefined ? { ...this.#identity } : { ...this.#identity, error });
     }
