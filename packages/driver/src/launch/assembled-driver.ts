@@ -20,9 +20,7 @@ import {
   type IdleStrategy,
   isRemoved,
   ManyToOneRingBuffer,
-  type MappedFile,
   NS_PER_MS,
-  type OpenFile,
   type Platform,
   type SocketBufferLimits,
   ThreadLocalQueues,
@@ -62,7 +60,9 @@ export class AssembledDriver {
   /** The agent of this thread: the conductor, or a CompositeAgent of all agents. */
   readonly agent: Agent;
   readonly resources: DriverResources;
-  readonly #files: DriverFiles;
+  readonly #cnc: CncFile;
+  /** Closes the driver's files. */
+  readonly #files = new DisposableStack();
   readonly #errorHandler: CountedErrorHandler;
   readonly #directoryRegistration: DirectoryRegistration;
   #stopClockPauseExclusion: (() => void) | undefined;
@@ -79,15 +79,19 @@ export class AssembledDriver {
     { platform, config, hooks, socketBufferLimits, suppliers }: DriverSetup,
     createAgent: (resources: DriverResources) => Agent = createSharedAgent,
   ) {
-    const files = createDriverFiles(platform, config);
+    const files = this.#files;
     try {
-      const { cnc, lossReport } = files;
+      const cnc = files.adopt(createCncFile(platform, config), (file) => file.close());
+      // An open handle of the CnC file, used to detect that the file has been deleted.
+      const cncFileHandle = files.adopt(platform.files.open(cnc.path, 'read'), (file) => file.close());
+      const lossReport = files.adopt(createLossReportFile(platform.mapper, config), (file) => file.unmap());
+      const wakeFile = files.adopt(WakeFile.create(platform, config.aeronDirectoryName), (file) => file?.close());
       const counters = newCountersManager(cnc, platform, config);
       const systemCounters = new SystemCounters(counters, config);
       systemCounters.get('BYTES_CURRENTLY_MAPPED').set(cnc.length + lossReport.length);
       allocateDatagramTransportCounter(counters, platform.datagrams.name);
       const limitCounters = allocateLimitCounters(counters);
-      this.#files = files;
+      this.#cnc = cnc;
       this.#directoryRegistration = new DirectoryRegistration(platform);
       this.#errorHandler = new CountedErrorHandler({
         errorLog: new DistinctErrorLog(cnc.errorLog, platform.clock),
@@ -106,7 +110,7 @@ export class AssembledDriver {
         limitCounters,
         resolverCounterIds: allocateResolverCounters(counters, config),
         security: createSharedSecurity(platform, config, counters),
-        wakeFile: files.wakeFile,
+        wakeFile,
         stateMemory: createStateMemory(),
         lossReport: new LossReport(lossReport),
         socketBufferLimits,
@@ -114,13 +118,13 @@ export class AssembledDriver {
         onError: this.#errorHandler.onError,
         logger: hooks.logger,
         conductorDutyCycle: newConductorDutyCycle(systemCounters, config),
-        isDirectoryRemoved: () => isRemoved(platform.files, files.cncFileHandle),
+        isDirectoryRemoved: () => isRemoved(platform.files, cncFileHandle),
         validateTermination: suppliers.validateTermination ?? hooks.validateTermination,
         onTerminationRequested: hooks.onTerminationRequested,
       });
       this.agent = createAgent(this.resources);
     } catch (error) {
-      closeDriverFiles(files);
+      files.dispose();
       throw error;
     }
   }
@@ -128,7 +132,7 @@ export class AssembledDriver {
   /** Opens the driver to clients. Call this method when all agents exist. */
   open(): void {
     const { config, events, toDriver, platform } = this.resources;
-    signalReady(this.#files.cnc, toDriver, platform.clock);
+    signalReady(this.#cnc, toDriver, platform.clock);
     this.#directoryRegistration.open(config.aeronDirectoryName);
     this.#stopClockPauseExclusion = platform.clock.excludePauses?.();
     logStart(events);
@@ -145,7 +149,7 @@ export class AssembledDriver {
   discard(): void {
     this.#isClosed = true;
     this.#errorHandler.close();
-    closeDriverFiles(this.#files);
+    this.#files.dispose();
   }
 
   /** Tells clients that the driver stopped, and releases the files. Call it after all agents closed. Idempotent. */
@@ -159,48 +163,16 @@ export class AssembledDriver {
     this.#errorHandler.close();
     this.#stopClockPauseExclusion?.();
     if (!config.dirDeleteOnShutdown) {
-      this.#files.cnc.discardEmptyPages(platform.host.pageSize);
+      this.#cnc.discardEmptyPages(platform.host.pageSize);
     }
-    signalShutdown(this.#files.cnc, toDriver, this.resources.isDirectoryRemoved?.());
-    closeDriverFiles(this.#files);
+    signalShutdown(this.#cnc, toDriver, this.resources.isDirectoryRemoved?.());
+    this.#files.dispose();
   }
 }
 
 function createSharedAgent(resources: DriverResources): Agent {
   const name = resources.config.threadNaming === 'new' ? SHARED_THREAD_NAME : undefined;
   return new CompositeAgent(createDriverAgents(resources), name, resources.platform);
-}
-
-interface DriverFiles {
-  readonly cnc: CncFile;
-  /** An open handle of the CnC file, used to detect that the file has been deleted. */
-  readonly cncFileHandle: OpenFile;
-  readonly lossReport: MappedFile;
-  readonly wakeFile: WakeFile | undefined;
-}
-
-function createDriverFiles(platform: Platform, config: DriverConfig): DriverFiles {
-  let cnc: CncFile | undefined;
-  let cncFileHandle: OpenFile | undefined;
-  let lossReport: MappedFile | undefined;
-  try {
-    cnc = createCncFile(platform, config);
-    cncFileHandle = platform.files.open(cnc.path, 'read');
-    lossReport = createLossReportFile(platform.mapper, config);
-    return { cnc, cncFileHandle, lossReport, wakeFile: WakeFile.create(platform, config.aeronDirectoryName) };
-  } catch (error) {
-    closeDriverFiles({ cnc, cncFileHandle, lossReport });
-    throw error;
-  }
-}
-
-type PartialDriverFiles = { readonly [Name in keyof DriverFiles]?: DriverFiles[Name] | undefined };
-
-function closeDriverFiles(files: PartialDriverFiles): void {
-  files.lossReport?.unmap();
-  files.cnc?.close();
-  files.cncFileHandle?.close();
-  files.wakeFile?.close();
 }
 
 function newCountersManager(cnc: CncFile, { clock }: Platform, config: DriverConfig): CountersManager {
