@@ -184,10 +184,6 @@ export class CountersManager extends CountersReader {
     buffer.putInt32Release(offset + COUNTER_LABEL_LENGTH_OFFSET, length + addedLength);
   }
 
-  setCounterKey(counterId: number, writeKey: CounterKeyWriter): void {
-    writeKey(this.getCounterKey(counterId));
-  }
-
   private nextCounterId(): number {
     const nowMs = this.freeList.length + this.holds.size === 0 ? 0 : this.epochClock.epochMs();
     const index = this.freeList.findIndex((id) => this.isReusable(id, nowMs));

@@ -191,7 +191,7 @@ describe('CountersManager', () => {
     expect(reader.getCounterLabel(id)).toBe(`${'x'.repeat(378)}yy`);
     manager.appendToLabel(id, 'z');
     expect(reader.getCounterLabel(id)).toHaveLength(380);
-    manager.setCounterKey(id, (key) => key.putInt32(0, 6));
+    manager.getCounterKey(id).putInt32(0, 6);
     expect(reader.getCounterKey(id).getInt32(0)).toBe(6);
   });
 

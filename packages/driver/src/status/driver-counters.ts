@@ -149,10 +149,9 @@ export function newLocalSocketAddress(
  */
 export function publishBoundAddress(counters: CountersManager, counter: AtomicCounter, boundAddress: string): void {
   checkBoundAddress(boundAddress);
-  counters.setCounterKey(counter.id, (key) => {
-    key.putUint8Array(BOUND_ADDRESS_KEY_OFFSET, new TextEncoder().encode(boundAddress));
-    key.putInt32(BOUND_ADDRESS_LENGTH_KEY_OFFSET, boundAddress.length);
-  });
+  const key = counters.getCounterKey(counter.id);
+  key.putUint8Array(BOUND_ADDRESS_KEY_OFFSET, new TextEncoder().encode(boundAddress));
+  key.putInt32(BOUND_ADDRESS_LENGTH_KEY_OFFSET, boundAddress.length);
   counter.appendToLabel(boundAddress);
   counter.set(ChannelEndpointStatus.ACTIVE);
 }
