@@ -20,6 +20,7 @@ import {
   RESERVED_HANDSHAKE_RATE,
   SOURCE_COOKIE_REPLY_RATE,
 } from './limits.ts';
+import { linkName } from './link.ts';
 import { KEY_LENGTH } from './noise.ts';
 import {
   COOKIE_SALT_LENGTH,
@@ -116,7 +117,7 @@ export class FloodGuard {
       this.#windowIndex = Math.floor(nowMs / WINDOW_MS);
       this.#sources.clear();
     }
-    const name = sourceName(address, port);
+    const name = linkName(address, port);
     const source = this.#sources.get(name) ?? { checkCount: 0, cookieReplyCount: 0, cookie: undefined };
     if (source.checkCount >= CHECKS_PER_WINDOW || !limitClass.checks.take(nowMs)) {
       return false;
@@ -128,7 +129,7 @@ export class FloodGuard {
 
   /** Whether the rate limits allow a cookie reply to an initiation that has just passed `mayVerifyMac1`. */
   maySendCookie(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
-    const source = this.#sources.get(sourceName(address, port));
+    const source = this.#sources.get(linkName(address, port));
     if (
       source === undefined ||
       source.cookieReplyCount >= COOKIES_PER_WINDOW ||
@@ -194,7 +195,7 @@ export class FloodGuard {
       this.#secret = this.#crypto.randomBytes(KEY_LENGTH);
       this.#secretMs = nowMs;
     }
-    const name = sourceName(address, port);
+    const name = linkName(address, port);
     const source = this.#sources.get(name);
     const cookie = source?.cookie ?? macOf(this.#crypto, this.#secret, encodeString(name));
     if (source !== undefined) {
@@ -202,8 +203,4 @@ export class FloodGuard {
     }
     return cookie;
   }
-}
-
-function sourceName(address: string, port: number): string {
-  return `${address} ${port}`;
 }

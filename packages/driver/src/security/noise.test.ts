@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type Cryptography, nodePlatform } from '@aeron/core/internal';
 import { initiate, readInitiation } from './noise.ts';
-import { encodeString, toHexString } from './wire.ts';
+import { encodeString } from './wire.ts';
 
 /** The results that github.com/flynn/noise v1.1.0 publishes for Noise_IK_25519_AESGCM_SHA256 with the inputs below. */
 const VECTOR = [
@@ -48,9 +48,9 @@ it.each([true, false])('gives the published bytes: isPortable=%s', (isPortable) 
     return encrypted;
   };
   const data = [encrypt(second.keys.receive, 'yellowsubmarine'), encrypt(second.keys.send, 'submarineyellow')];
-  expect([first.message, second.message, ...data].map(toHexString)).toEqual(VECTOR);
-  expect([read.remoteKey, read.payload].map(toHexString)).toEqual(
-    [initiatorKey.publicKey, encodeString('test_msg_0')].map(toHexString),
+  expect([first.message, second.message, ...data].map((bytes) => bytes.toHex())).toEqual(VECTOR);
+  expect([read.remoteKey, read.payload].map((bytes) => bytes.toHex())).toEqual(
+    [initiatorKey.publicKey, encodeString('test_msg_0')].map((bytes) => bytes.toHex()),
   );
   expect(result?.keys).toEqual({ send: second.keys.receive, receive: second.keys.send });
 });

@@ -73,7 +73,7 @@ export function decodeInitiationPayload(bytes: Uint8Array): InitiationPayload {
     previousIndex: view.getInt32(8, true),
     sendsForClients: view.getUint8(12) !== 0,
     targetPort: view.getUint16(14, true),
-    targetHost: toHexString(bytes.subarray(16)),
+    targetHost: bytes.subarray(16).toHex(),
   };
 }
 
@@ -138,7 +138,7 @@ export const LOOPBACK_HOST_PATTERN = new RegExp(`^(${IPV4_MAPPED_PREFIX}7f|0+1$)
 
 /** Normalises an IP address to the 32 hexadecimal digits of its IPv6 form, without the scope. */
 export function canonicalHost(address: string): string {
-  const digits = toHexString(parseIpAddress(address) ?? new Uint8Array(16));
+  const digits = (parseIpAddress(address) ?? new Uint8Array(16)).toHex();
   return digits.length === 8 ? IPV4_MAPPED_PREFIX + digits : digits;
 }
 
@@ -147,14 +147,6 @@ export function formatHost(host: string): string {
   return host.startsWith(IPV4_MAPPED_PREFIX)
     ? (host.slice(-8).match(/../g) ?? []).map((digits) => Number.parseInt(digits, 16)).join('.')
     : (host.match(/..../g) ?? []).map((digits) => Number.parseInt(digits, 16).toString(16)).join(':');
-}
-
-export function toHexString(bytes: Uint8Array): string {
-  let text = '';
-  for (const byte of bytes) {
-    text += (byte < 16 ? '0' : '') + byte.toString(16);
-  }
-  return text;
 }
 
 export function encodeString(text: string): Uint8Array {
