@@ -110,10 +110,10 @@ export class ReaderThread {
   #execute(request: ReaderRequest): unknown {
     switch (request.kind) {
       case 'start-collecting':
-        this.#collectingWriter().startCollecting(request.title);
+        this.#writerOf(CollectingWriter, 'collecting').startCollecting(request.title);
         return undefined;
       case 'set-collecting':
-        this.#collectingWriter().isCollecting = request.isCollecting;
+        this.#writerOf(CollectingWriter, 'collecting').isCollecting = request.isCollecting;
         return undefined;
       case 'write-to-file':
         this.#dependencies.platform.files.write(request.path, Buffer.from(`${this.#lines().join('\n')}\n`));
@@ -121,33 +121,27 @@ export class ReaderThread {
       case 'lines':
         return this.#lines();
       case 'counts':
-        return this.#countingWriter().counts;
+        return this.#writerOf(CountingWriter, 'counting').counts;
       case 'reset':
-        this.#resettableWriter().reset();
+        (this.#writer instanceof CountingWriter
+          ? this.#writer
+          : this.#writerOf(CollectingWriter, 'collecting')
+        ).reset();
         return undefined;
     }
   }
 
   #lines(): string[] {
     const format = newLineFormat(this.#config, { catalogue: this.#catalogue, platform: this.#dependencies.platform });
-    const { title, events, missingCount } = this.#collectingWriter();
+    const { title, events, missingCount } = this.#writerOf(CollectingWriter, 'collecting');
     const missing = missingCount === 0 ? '' : ` missing=${missingCount}`;
     return [`${title}: events=${events.length}${missing}`, ...events.map((event) => format.line(event))];
   }
 
-  #collectingWriter(): CollectingWriter {
-    return this.#writer instanceof CollectingWriter ? this.#writer : this.#throwWrongWriter('collecting');
-  }
-
-  #countingWriter(): CountingWriter {
-    return this.#writer instanceof CountingWriter ? this.#writer : this.#throwWrongWriter('counting');
-  }
-
-  #resettableWriter(): CollectingWriter | CountingWriter {
-    return this.#writer instanceof CountingWriter ? this.#writer : this.#collectingWriter();
-  }
-
-  #throwWrongWriter(expected: string): never {
+  #writerOf<Writer>(writerClass: abstract new (...args: never[]) => Writer, expected: string): Writer {
+    if (this.#writer instanceof writerClass) {
+      return this.#writer;
+    }
     throw new Error(
       `request requires a different event reader: reader=${this.#config.eventLogReader} expected=${expected}`,
     );
