@@ -21,14 +21,28 @@ import { NodeThreadWatch } from './thread-watch.ts';
 
 const SHARED_MEMORY_DIRECTORY = '/dev/shm';
 
-/** The callbacks of `onBeforeExit`. They share one listener, because Node warns about more than ten listeners. */
-const beforeExitCallbacks = new Set<() => void>();
-
-function runBeforeExitCallbacks(): void {
-  for (const callback of beforeExitCallbacks) {
-    callback();
-  }
+/**
+ * Returns a function that adds a callback for an event of the process, and returns its remover. The callbacks share one
+ * listener, because Node warns about more than ten listeners.
+ */
+function sharedListener(event: 'exit' | 'beforeExit'): (callback: () => void) => () => void {
+  const callbacks = new Set<() => void>();
+  const listener = (): void => callbacks.forEach((callback) => void callback());
+  return (callback) => {
+    if (callbacks.size === 0) {
+      process.on(event, listener);
+    }
+    callbacks.add(callback);
+    return () => {
+      if (callbacks.delete(callback) && callbacks.size === 0) {
+        process.off(event, listener);
+      }
+    };
+  };
 }
+
+const addExitCallback = /* @__PURE__ */ sharedListener('exit');
+const addBeforeExitCallback = /* @__PURE__ */ sharedListener('beforeExit');
 
 /** The size of the old generation that the process was started with, in MiB or as a share of the memory. */
 export function heapOptionMiB(): number | undefined {
@@ -117,29 +131,19 @@ export class NodeHost implements Host {
   }
 
   onExit(callback: (hasFailed?: boolean) => void): () => void {
-    if (exitCallbacks.size === 0) {
-      process.on('exit', runExitCallbacks);
-    }
-    // A wrapper, so that the same callback can be registered twice.
-    const wrapper = (): void => callback(Number(process.exitCode ?? 0) !== 0);
-    exitCallbacks.add(wrapper);
-    return () => {
-      if (exitCallbacks.delete(wrapper) && exitCallbacks.size === 0) {
-        process.off('exit', runExitCallbacks);
+    // Each call has its own wrapper, so that the same callback can be registered twice.
+    return addExitCallback(() => {
+      try {
+        callback(Number(process.exitCode ?? 0) !== 0);
+      } catch (error) {
+        // Log the error and continue: no caller can catch it during exit, and the other callbacks must still run.
+        dispatchLogMessage(consoleLogger(), errorLogMessage(toError(error), 'process', realTime.epochMs()));
       }
-    };
+    });
   }
 
   onBeforeExit(callback: () => void): () => void {
-    if (beforeExitCallbacks.size === 0) {
-      process.on('beforeExit', runBeforeExitCallbacks);
-    }
-    beforeExitCallbacks.add(callback);
-    return () => {
-      if (beforeExitCallbacks.delete(callback) && beforeExitCallbacks.size === 0) {
-        process.off('beforeExit', runBeforeExitCallbacks);
-      }
-    };
+    return addBeforeExitCallback(callback);
   }
 
   watchThread(): ThreadWatch {
@@ -179,20 +183,6 @@ export function isDebugged(): boolean {
     setEnvironmentData(DEBUGGED_KEY, !isBunOrDeno() && inspector?.url?.() !== undefined);
   }
   return getEnvironmentData(DEBUGGED_KEY) === true || getEnvironmentData(EXPECTS_DEBUGGER_KEY) === true;
-}
-
-// The callbacks of `onExit`. They share one listener, because Node warns about more than ten listeners.
-const exitCallbacks = new Set<() => void>();
-
-function runExitCallbacks(): void {
-  for (const callback of exitCallbacks) {
-    try {
-      callback();
-    } catch (error) {
-      // Log the error and continue: no caller can catch it during exit, and the other callbacks must still run.
-      dispatchLogMessage(consoleLogger(), errorLogMessage(toError(error), 'process', realTime.epochMs()));
-    }
-  }
 }
 
 /** Returns the id of this thread. On Linux, this is the kernel's thread id, which can be used like a process id. */
