@@ -66,21 +66,14 @@ export interface CommandHandler {
 }
 
 type RemainingSteps = Steps | undefined;
-type RunCommand<F extends Flyweight, Result> = (
+type RunCommand<F extends Flyweight> = (
   message: F,
   dependencies: ConductorDependencies,
   length: number,
-) => Result;
+) => RemainingSteps;
 
-function createHandler<F extends Flyweight>(flyweight: F, run: RunCommand<F, RemainingSteps>): CommandHandler {
+function createHandler<F extends Flyweight>(flyweight: F, run: RunCommand<F>): CommandHandler {
   return { flyweight, run: (dependencies, length) => run(flyweight, dependencies, length) };
-}
-
-function synchronousHandler<F extends Flyweight>(flyweight: F, run: RunCommand<F, void>): CommandHandler {
-  return createHandler(flyweight, (message, dependencies, length) => {
-    run(message, dependencies, length);
-    return undefined;
-  });
 }
 
 type StreamCommand<Request> = (request: Request, dependencies: ConductorDependencies) => RemainingSteps;
@@ -136,11 +129,11 @@ export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>>
   return {
     ADD_PUBLICATION: addPublication(false),
     ADD_EXCLUSIVE_PUBLICATION: addPublication(true),
-    REMOVE_PUBLICATION: synchronousHandler(new RemovePublicationFlyweight(), removePublication),
+    REMOVE_PUBLICATION: createHandler(new RemovePublicationFlyweight(), removePublication),
     ADD_SUBSCRIPTION: addSubscription(),
-    REMOVE_SUBSCRIPTION: synchronousHandler(new RemoveSubscriptionFlyweight(), removeSubscription),
-    CLIENT_KEEPALIVE: synchronousHandler(new CorrelatedMessageFlyweight(), clientKeepalive),
-    CLIENT_CLOSE: synchronousHandler(new CorrelatedMessageFlyweight(), clientClose),
+    REMOVE_SUBSCRIPTION: createHandler(new RemoveSubscriptionFlyweight(), removeSubscription),
+    CLIENT_KEEPALIVE: createHandler(new CorrelatedMessageFlyweight(), clientKeepalive),
+    CLIENT_CLOSE: createHandler(new CorrelatedMessageFlyweight(), clientClose),
     ADD_DESTINATION: sendDestinationHandler(addSendDestination),
     REMOVE_DESTINATION: sendDestinationHandler(removeSendDestination),
     REMOVE_DESTINATION_BY_ID: createHandler(new DestinationByIdMessageFlyweight(), removeSendDestinationById),
@@ -150,12 +143,12 @@ export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>>
       spy: removeLocalDestination,
       network: removeReceiveDestination,
     }),
-    ADD_COUNTER: synchronousHandler(new CounterMessageFlyweight(), addCounter),
-    ADD_STATIC_COUNTER: synchronousHandler(new StaticCounterMessageFlyweight(), addStaticCounter),
-    REMOVE_COUNTER: synchronousHandler(new RemoveCounterFlyweight(), removeCounter),
-    TERMINATE_DRIVER: synchronousHandler(new TerminateDriverFlyweight(), terminateDriver),
-    REJECT_IMAGE: synchronousHandler(new RejectImageFlyweight(), rejectImage),
-    GET_NEXT_AVAILABLE_SESSION_ID: synchronousHandler(
+    ADD_COUNTER: createHandler(new CounterMessageFlyweight(), addCounter),
+    ADD_STATIC_COUNTER: createHandler(new StaticCounterMessageFlyweight(), addStaticCounter),
+    REMOVE_COUNTER: createHandler(new RemoveCounterFlyweight(), removeCounter),
+    TERMINATE_DRIVER: createHandler(new TerminateDriverFlyweight(), terminateDriver),
+    REJECT_IMAGE: createHandler(new RejectImageFlyweight(), rejectImage),
+    GET_NEXT_AVAILABLE_SESSION_ID: createHandler(
       new GetNextAvailableSessionIdMessageFlyweight(),
       nextAvailableSessionId,
     ),
@@ -166,7 +159,10 @@ export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>>
  * Refreshes the client's heartbeat. An unknown client is ignored.
  * @source aeron-driver/DriverConductor (onClientKeepalive)
  */
-function clientKeepalive({ clientId }: CorrelatedMessageFlyweight, { clients, clock }: ConductorDependencies): void {
+function clientKeepalive(
+  { clientId }: CorrelatedMessageFlyweight,
+  { clients, clock }: ConductorDependencies,
+): undefined {
   clients.byId(clientId)?.onKeepalive(clock.epochMs());
 }
 
@@ -174,7 +170,7 @@ function clientKeepalive({ clientId }: CorrelatedMessageFlyweight, { clients, cl
  * Marks the client as closed. Its resources are released at the next timer tick.
  * @source aeron-driver/DriverConductor (onClientClose)
  */
-function clientClose({ clientId }: CorrelatedMessageFlyweight, { clients }: ConductorDependencies): void {
+function clientClose({ clientId }: CorrelatedMessageFlyweight, { clients }: ConductorDependencies): undefined {
   clients.byId(clientId)?.onClosedByCommand();
 }
 
@@ -182,7 +178,7 @@ function clientClose({ clientId }: CorrelatedMessageFlyweight, { clients }: Cond
 function nextAvailableSessionId(
   { correlationId, streamId }: GetNextAvailableSessionIdMessageFlyweight,
   { clientProxy, sessionIds }: ConductorDependencies,
-): void {
+): undefined {
   clientProxy.send('ON_NEXT_AVAILABLE_SESSION_ID', {
     correlationId,
     nextSessionId: sessionIds.nextAvailableOnStream(streamId),
@@ -193,7 +189,7 @@ function nextAvailableSessionId(
  * Asks the driver to terminate if the token is accepted. The client gets no response, even if the token is wrong.
  * @source aeron-driver/DriverConductor (onTerminateDriver)
  */
-function terminateDriver({ token }: TerminateDriverFlyweight, { config, resources }: ConductorDependencies): void {
+function terminateDriver({ token }: TerminateDriverFlyweight, { config, resources }: ConductorDependencies): undefined {
   const validate = (): boolean => resources.validateTermination(config.aeronDirectoryName, token.slice());
   if (isApproved('validateTermination', validate, resources.onError)) {
     resources.onTerminationRequested();
@@ -207,7 +203,7 @@ function terminateDriver({ token }: TerminateDriverFlyweight, { config, resource
 function addCounter(
   { clientId, correlationId, typeId, key, label }: CounterMessageFlyweight,
   { clients, clientProxy, counters, counterLinks }: ConductorDependencies,
-): void {
+): undefined {
   checkCounterKeyLength(key);
   const client = clients.getOrAdd(clientId);
   const counter = counters.newCounter(label, typeId, (target) => target.putUint8Array(0, key));
@@ -223,7 +219,7 @@ function addCounter(
  *
  * @source aeron-driver/DriverConductor (onAddStaticCounter)
  */
-function addStaticCounter(message: StaticCounterMessageFlyweight, dependencies: ConductorDependencies): void {
+function addStaticCounter(message: StaticCounterMessageFlyweight, dependencies: ConductorDependencies): undefined {
   checkCounterKeyLength(message.key);
   dependencies.clients.getOrAdd(message.clientId);
   const counterId = findStaticCounter(message, dependencies) ?? newStaticCounter(message, dependencies);
@@ -234,7 +230,7 @@ function addStaticCounter(message: StaticCounterMessageFlyweight, dependencies: 
 function removeCounter(
   { correlationId, registrationId }: RemoveCounterFlyweight,
   { clientProxy, counterLinks }: ConductorDependencies,
-): void {
+): undefined {
   const link = counterLinks.take((candidate) => candidate.registrationId === registrationId);
   if (link === undefined) {
     throw new ControlProtocolError(ErrorCode.UNKNOWN_COUNTER, `unknown counter: ${registrationId}`);

@@ -28,7 +28,7 @@ export function removePublication(
   message: RemovePublicationFlyweight,
   { clientProxy, publicationLinks }: ConductorDependencies,
   length: number,
-): void {
+): undefined {
   const { correlationId, registrationId } = message;
   const link = publicationLinks.take((candidate) => candidate.registrationId === registrationId);
   if (link === undefined) {
@@ -52,7 +52,7 @@ export function removePublication(
 export function removeSubscription(
   { correlationId, registrationId }: RemoveSubscriptionFlyweight,
   { clientProxy, subscriptionLinks }: ConductorDependencies,
-): void {
+): undefined {
   const takeNextLink = () => subscriptionLinks.take((candidate) => candidate.registrationId === registrationId);
   let link = takeNextLink();
   if (link === undefined) {
@@ -95,7 +95,7 @@ export function removeLocalDestination(
 export function rejectImage(
   { clientId, correlationId, imageCorrelationId, reason }: RejectImageFlyweight,
   dependencies: ConductorDependencies,
-): void {
+): undefined {
   if (reason.length > REASON_MAX_LENGTH) {
     throw new ControlProtocolError(
       ErrorCode.GENERIC_ERROR,
