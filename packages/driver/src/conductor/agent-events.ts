@@ -15,7 +15,7 @@ import { PathCounters } from '../status/path-counters.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { createImage } from './create-image.ts';
 import { bindResponseSession } from './receiver-interest.ts';
-import { awaitNativeResult, type Steps } from './steps.ts';
+import { abandon, awaitNativeResult, type Steps } from './steps.ts';
 
 /** The maximum number of events that the conductor takes from each agent in one duty cycle. */
 const MAX_EVENTS_PER_CYCLE = 1;
@@ -57,7 +57,7 @@ export class AgentEvents {
       while (inbox.drain(this.#onEventDuringClose, MAX_EVENTS_PER_CYCLE) > 0);
     }
     for (const task of this.#tasks.splice(0)) {
-      this.#abandon(task);
+      abandon(task, this.#dependencies.onError);
     }
   }
 
@@ -218,14 +218,6 @@ export class AgentEvents {
       return true;
     }
   }
-
-  #abandon(task: Steps): void {
-    try {
-      task.return();
-    } catch (error) {
-      this.#dependencies.onError(toError(error));
-    }
-  }
 }
 
 /**
@@ -245,10 +237,8 @@ function* resolvePath(
 //
 // @source aeron-driver/DriverConductor (ReResolveEndpointAddress, ReResolveControlAddress)
 
-export type ReResolutionRequest = Extract<ConductorCommand, { readonly kind: 're-resolve' }>;
-
 /** Resolves the name again, and notifies the requesting agent if the address has changed. */
-function* reResolve(request: ReResolutionRequest, dependencies: ConductorDependencies): Steps {
+function* reResolve(request: Event<'re-resolve'>, dependencies: ConductorDependencies): Steps {
   const { side, endpoint: text, address: oldAddress, endpointId, destinationId } = request;
   const parameter = side === 'send' ? 'endpoint' : 'control';
   const { address } = yield* awaitNativeResult(dependencies.nativeProxy.resolveAddress(text, parameter, true));

@@ -31,7 +31,7 @@ import {
 } from './command-order.ts';
 import { type CommandHandler, commandHandlers } from './command-table.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import { AWAITS_LOOKUP, type Steps } from './steps.ts';
+import { AWAITS_LOOKUP, abandon, type Steps } from './steps.ts';
 
 const CORRELATION_ID_OFFSET = 8;
 const CORRELATION_ID_END_OFFSET = 16;
@@ -124,7 +124,9 @@ export class CommandRunner {
 
   /** Abandons all commands. */
   close(): void {
-    this.#abandon([...(this.#currentCommand === undefined ? [] : [this.#currentCommand]), ...this.#deferredCommands]);
+    for (const { steps } of [this.#currentCommand ?? [], ...this.#deferredCommands].flat()) {
+      abandon(steps, this.#dependencies.onError);
+    }
     this.#deferredCommands.clear();
     this.#currentCommand = undefined;
   }
@@ -195,7 +197,7 @@ export class CommandRunner {
     for (const command of this.#deferredCommands) {
       if (command.clientId === clientId && !outlivesClient(command, this.#dependencies)) {
         this.#deferredCommands.delete(command);
-        this.#abandon([command]);
+        abandon(command.steps, this.#dependencies.onError);
       }
     }
   }
@@ -283,16 +285,6 @@ export class CommandRunner {
 
   #ageNs({ startNs }: Command): number {
     return this.#dependencies.clock.nanoTime() - startNs;
-  }
-
-  #abandon(commands: readonly Command[]): void {
-    for (const { steps } of commands) {
-      try {
-        steps.return();
-      } catch (error) {
-        this.#dependencies.onError(toError(error));
-      }
-    }
   }
 
   #reject(correlationId: number, target: CommandTarget | undefined, error: unknown): void {

@@ -9,7 +9,10 @@
  *       …
  *     }
  */
+
+import type { ErrorHandler } from '@aeron/core/internal';
 import type { NativeRequest } from '../resources/native-resource-proxy.ts';
+import { closeEach } from './with-cleanup-on-error.ts';
 
 /** Yielded while a command waits for a name lookup. It has changed nothing yet, so later commands may run first. */
 export const AWAITS_LOOKUP = 'awaits-name';
@@ -56,6 +59,11 @@ export function* awaitOpen(endpoint: { poll(): boolean }): Steps {
   while (!endpoint.poll()) {
     yield;
   }
+}
+
+/** Ends unfinished work, which runs its `finally` blocks. */
+export function abandon(steps: Steps, onError: ErrorHandler): void {
+  closeEach([{ close: () => steps.return() }], onError);
 }
 
 /** The fields of those client commands that take several duty cycles, copied out of the ring buffer. */

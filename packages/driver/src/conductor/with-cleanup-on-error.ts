@@ -15,16 +15,11 @@ export type TrackResource = <R extends { close(): void }>(resource: R) => R;
  *     });
  */
 export function withCleanupOnError<T>(create: (track: TrackResource) => T): T {
-  const resources: { close(): void }[] = [];
+  const resources = new DisposableStack();
   try {
-    return create((resource) => {
-      resources.push(resource);
-      return resource;
-    });
+    return create((resource) => resources.adopt(resource, () => resource.close()));
   } catch (error) {
-    for (const resource of resources.reverse()) {
-      resource.close();
-    }
+    resources.dispose();
     throw error;
   }
 }
