@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lists symptoms under their root cause. See docs/internals/recovery.md#root-cause-reporting. */
-import { type Cluster, hasQuorum, isRetired, isUp } from './clusters.ts';
+import { type Cluster, groupBy, hasQuorum, isRetired, isUp } from './clusters.ts';
 import {
   type DriverState,
   type Finding,
@@ -221,7 +221,7 @@ function groupUnderStoppedPeers(
 
 /** Merges the findings that blame the same process or address. The most severe one represents them. */
 function groupByCulprit(findings: readonly Finding[]): Finding[] {
-  return groupFindings(findings, (finding) => finding.culprit ?? finding).map((group) => {
+  return [...groupBy(findings, (finding) => finding.culprit ?? finding).values()].map((group) => {
     const [worst, ...others] = group.sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
     const otherCount = new Set(group.map(({ flowKey }) => flowKey)).size - 1;
     const note = ` The same ${worst.culprit?.split(' ')[0]} holds up ${formatCount(otherCount, 'other stream')}.`;
@@ -337,18 +337,5 @@ function deduplicateErrors(findings: readonly Finding[]): Finding[] {
     }
     return finding.code === 'SHORT_SENDS' ? finding.code : finding;
   };
-  return groupFindings(findings, keyOf).map(([first, ...others]) => mergeSymptoms(first, others));
-}
-
-function groupFindings(findings: readonly Finding[], keyOf: (finding: Finding) => unknown): [Finding, ...Finding[]][] {
-  const groups = new Map<unknown, [Finding, ...Finding[]]>();
-  for (const finding of findings) {
-    const group = groups.get(keyOf(finding));
-    if (group === undefined) {
-      groups.set(keyOf(finding), [finding]);
-    } else {
-      group.push(finding);
-    }
-  }
-  return [...groups.values()];
+  return [...groupBy(findings, keyOf).values()].map(([first, ...others]) => mergeSymptoms(first, others));
 }

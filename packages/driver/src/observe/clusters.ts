@@ -76,10 +76,16 @@ function incarnationOf(member: MemberState, all: readonly ClusterNode[]): string
   return member.incarnationId ?? (secondId === undefined && !isMemberIdTaken ? firstId : null);
 }
 
-function groupBy(nodes: readonly ClusterNode[], keyOf: (node: ClusterNode) => string): Map<string, ClusterNode[]> {
-  const groups = new Map<string, ClusterNode[]>();
-  for (const node of nodes) {
-    groups.set(keyOf(node), [...(groups.get(keyOf(node)) ?? []), node]);
+/** Like `Map.groupBy`, which the page of aeron-view cannot use, because it targets ES2023. */
+export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
+  const groups = new Map<Key, [Item, ...Item[]]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) {
+      groups.set(keyOf(item), [item]);
+    } else {
+      group.push(item);
+    }
   }
   return groups;
 }
