@@ -11,6 +11,7 @@
 
 import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
 import { formatPeer, parsePeers } from '@aeron/codecs/internal';
+import { fnv1a } from '@aeron/core/internal';
 import { KEY_FILE_LENGTH_MAX, type KeyPaths, type Keys } from './key-files.ts';
 import { encodeString } from './wire.ts';
 
@@ -84,11 +85,7 @@ export class SharedKeys {
 }
 
 function hashOf(text: string): number {
-  let hash = 0;
-  for (let i = 0; i < text.length; i++) {
-    hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  }
-  return hash;
+  return fnv1a(0, encodeString(text));
 }
 
 function slotOf(hash: number): number {
