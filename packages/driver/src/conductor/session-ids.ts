@@ -31,22 +31,12 @@ export class SessionIds {
 
   /** Returns an unused id. To mark the id as used, call `add`. */
   nextAvailable(streamId: number, canonicalChannel: string): number {
-    for (;;) {
-      const sessionId = this.#takeNextId();
-      if (!this.isActive(sessionId, streamId, canonicalChannel)) {
-        return sessionId;
-      }
-    }
+    return this.#takeUnusedId((sessionId) => this.isActive(sessionId, streamId, canonicalChannel));
   }
 
   /** Returns an id that is unused on all channels of the stream. */
   nextAvailableOnStream(streamId: number): number {
-    for (;;) {
-      const sessionId = this.#takeNextId();
-      if (!this.#channelsBySession.has(`${streamId}:${sessionId}`)) {
-        return sessionId;
-      }
-    }
+    return this.#takeUnusedId((sessionId) => this.#channelsBySession.has(`${streamId}:${sessionId}`));
   }
 
   isActive(sessionId: number, streamId: number, canonicalChannel: string): boolean {
@@ -67,13 +57,13 @@ export class SessionIds {
     }
   }
 
-  #takeNextId(): number {
+  #takeUnusedId(isUsed: (sessionId: number) => boolean): number {
     const { low, high } = this.#reservedIds;
-    let sessionId = this.#nextSessionId;
-    if (low <= sessionId && sessionId <= high) {
-      sessionId = (high + 1) | 0;
-    }
-    this.#nextSessionId = (sessionId + 1) | 0;
+    let sessionId: number;
+    do {
+      sessionId = low <= this.#nextSessionId && this.#nextSessionId <= high ? (high + 1) | 0 : this.#nextSessionId;
+      this.#nextSessionId = (sessionId + 1) | 0;
+    } while (isUsed(sessionId));
     return sessionId;
   }
 }
