@@ -13,13 +13,10 @@ export interface InvokedServer extends RunningServer {
 /** Starts the server's agent. The application then calls `invoker.invoke()`. */
 export function invokeServer(server: Server): InvokedServer {
   let failure: Error | undefined;
-  let settle: () => void = () => undefined;
-  const closed = new Promise<void>((resolve, reject) => {
-    settle = () => (failure === undefined ? resolve() : reject(failure));
-  });
+  const { promise: closed, resolve, reject } = Promise.withResolvers<void>();
   closed.catch(() => undefined);
   const invoker = new AgentInvoker({
-    agent: agentThatClosesServer(server, () => settle()),
+    agent: agentThatClosesServer(server, () => (failure === undefined ? resolve() : reject(failure))),
     errorHandler: (error) => {
       failure ??= isAeronError(error, 'TERMINATED') ? error : undefined;
       server.onError(error);
