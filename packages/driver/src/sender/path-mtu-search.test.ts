@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { PathMtuSearch } from './path-mtu-search.ts';
 
 const MS = 1_000_000;
@@ -108,45 +110,48 @@ it.each([
   expect(search.hasPlainReceiver).toBe(hasPlainReceiver);
 });
 
-it.each(Array.from({ length: 40 }, (_, i) => i + 1))('follows a random path that changes: seed %i', (seed) => {
-  const random = new SeededRandom(seed);
-  const lossRate = random.pick([0, 0, 0.05, 0.2]);
-  const maxRoundTripMs = random.pick([1, 30, 90]);
-  const hasPlainReceiver = random.chance(0.5);
-  const search = new PathMtuSearch(BASE);
-  let replies: { atMs: number; length: number; acceptsPadding: boolean }[] = [];
-  let hasPlainReply = false;
-  for (let startMs = 0; startMs < 200_000; startMs += 40_000) {
-    const routeLength = random.pick([1472, 4096, JUMBO, JUMBO, 65_504]);
-    const pathLength = Math.min(routeLength, random.pick([BASE, 1472, 8472, JUMBO, 65_504]));
-    let [probeCount, lastTooLongMs] = [0, startMs];
-    search.onRoute(routeLength);
-    for (let ms = startMs; ms < startMs + 40_000; ms += 10) {
-      for (const { length, acceptsPadding } of replies.filter(({ atMs }) => atMs <= ms)) {
-        search.onReply(length, acceptsPadding, ms * MS);
-        hasPlainReply ||= !acceptsPadding;
-      }
-      replies = replies.filter(({ atMs }) => atMs > ms);
-      for (const length of search.poll(ms * MS)) {
-        probeCount++;
-        // Two receivers share the address, and their replies come in any order.
-        for (const acceptsPadding of length <= pathLength && !random.chance(lossRate)
-          ? [true, !hasPlainReceiver]
-          : []) {
-          replies.push({ atMs: ms + random.nextInt(maxRoundTripMs), length, acceptsPadding });
+it.each([4710029, ...Array.from({ length: 40 }, (_, i) => seedOf(i + 1))])(
+  'follows a random path that changes: seed %i',
+  (seed) => {
+    const random = new SeededRandom(seed);
+    const lossRate = random.pick([0, 0, 0.05, 0.2]);
+    const maxRoundTripMs = random.pick([1, 30, 90]);
+    const hasPlainReceiver = random.chance(0.5);
+    const search = new PathMtuSearch(BASE);
+    let replies: { atMs: number; length: number; acceptsPadding: boolean }[] = [];
+    let hasPlainReply = false;
+    for (let startMs = 0; startMs < 200_000; startMs += 40_000) {
+      const routeLength = random.pick([1472, 4096, JUMBO, JUMBO, 65_504]);
+      const pathLength = Math.min(routeLength, random.pick([BASE, 1472, 8472, JUMBO, 65_504]));
+      let [probeCount, lastTooLongMs] = [0, startMs];
+      search.onRoute(routeLength);
+      for (let ms = startMs; ms < startMs + 40_000; ms += 10) {
+        for (const { length, acceptsPadding } of replies.filter(({ atMs }) => atMs <= ms)) {
+          search.onReply(length, acceptsPadding, ms * MS);
+          hasPlainReply ||= !acceptsPadding;
+        }
+        replies = replies.filter(({ atMs }) => atMs > ms);
+        for (const length of search.poll(ms * MS)) {
+          probeCount++;
+          // Two receivers share the address, and their replies come in any order.
+          for (const acceptsPadding of length <= pathLength && !random.chance(lossRate)
+            ? [true, !hasPlainReceiver]
+            : []) {
+            replies.push({ atMs: ms + random.nextInt(maxRoundTripMs), length, acceptsPadding });
+          }
+        }
+        lastTooLongMs = search.length > pathLength ? ms : lastTooLongMs;
+        if (search.length > routeLength || search.hasPlainReceiver !== hasPlainReply) {
+          throw new Error(`wrong state at ${ms} ms: ${JSON.stringify(search)}`);
         }
       }
-      lastTooLongMs = search.length > pathLength ? ms : lastTooLongMs;
-      if (search.length > routeLength || search.hasPlainReceiver !== hasPlainReply) {
-        throw new Error(`wrong state at ${ms} ms: ${JSON.stringify(search)}`);
-      }
+      const bestLength = Math.max(BASE, ...[1416, 8192, routeLength].filter((length) => length <= pathLength));
+      expect(lastTooLongMs - startMs).toBeLessThanOrEqual(1400);
+      expect(search.length).toBeGreaterThanOrEqual(lossRate === 0 ? bestLength : BASE);
+      expect(probeCount).toBeLessThan(120);
     }
-    const bestLength = Math.max(BASE, ...[1416, 8192, routeLength].filter((length) => length <= pathLength));
-    expect(lastTooLongMs - startMs).toBeLessThanOrEqual(1400);
-    expect(search.length).toBeGreaterThanOrEqual(lossRate === 0 ? bestLength : BASE);
-    expect(probeCount).toBeLessThan(120);
-  }
-});
+  },
+);
 
 it('sends about one probe a second over a round trip of 600 ms', () => {
   const search = new PathMtuSearch(1408);

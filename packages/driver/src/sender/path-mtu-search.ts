@@ -20,6 +20,8 @@ export const PROBE_INTERVAL_NS = 100_000_000;
 /** A length is given up after this many probes without a reply. A later reply restores it. */
 const MAX_PROBES = 3;
 const MAX_PROBE_INTERVAL_NS = 2_000_000_000;
+/** A lost probe makes a sample too long, so the shortest of the last samples counts. */
+const ROUND_TRIP_SAMPLES = 8;
 const MAX_SEARCH_INTERVAL_NS = 30_000_000_000;
 /** The lengths to try below the route's: for one padded frame, and for jumbo frames behind a tunnel or gateway. */
 const FALLBACK_LENGTHS = [1408 + PADDED_HEADER_LENGTH, 8192];
@@ -38,6 +40,7 @@ export class PathMtuSearch {
   #confirmedNs = 0;
   /** When the first probe since the last reply was sent. */
   #probeNs: number | undefined = undefined;
+  #roundTripsNs: number[] = [];
   /** A probe is repeated only after its reply could have arrived. */
   #probeIntervalNs = PROBE_INTERVAL_NS;
   #nextConfirmationNs = 0;
@@ -83,10 +86,9 @@ export class PathMtuSearch {
     if (probeLength >= this.length) {
       this.length = Math.min(probeLength, this.#routeLength);
       if (this.#probeNs !== undefined) {
-        this.#probeIntervalNs = Math.min(
-          Math.max(1.5 * (nowNs - this.#probeNs), PROBE_INTERVAL_NS),
-          MAX_PROBE_INTERVAL_NS,
-        );
+        this.#roundTripsNs = [nowNs - this.#probeNs, ...this.#roundTripsNs.slice(0, ROUND_TRIP_SAMPLES - 1)];
+        const intervalNs = 1.5 * Math.min(...this.#roundTripsNs);
+        this.#probeIntervalNs = Math.min(Math.max(intervalNs, PROBE_INTERVAL_NS), MAX_PROBE_INTERVAL_NS);
       }
       this.#probeNs = undefined;
       this.#confirmedNs = nowNs;
