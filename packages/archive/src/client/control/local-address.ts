@@ -26,6 +26,7 @@ export async function localAddressFinder(
 ): Promise<() => string | undefined> {
   const lookup = resolver.lookup(endpoint.slice(0, endpoint.lastIndexOf(':')).replace(/^\[|\]$/g, ''));
   while (lookup.state === 'pending') {
+    signal?.throwIfAborted();
     await delay(scheduler, LOOKUP_POLL_MS, signal);
   }
   const target = preferredAddress(lookup.addresses);
