@@ -13,7 +13,15 @@ import {
   streamWeight,
   TERM_MIN_LENGTH,
 } from '@aeron/codecs/internal';
-import { AeronError, assert, type Clock, type MessageText, NS_PER_MS, withFields } from '@aeron/core/internal';
+import {
+  AeronError,
+  assert,
+  type Clock,
+  type MessageText,
+  NS_PER_MS,
+  plainText,
+  withFields,
+} from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import type { LogKind } from '../shared/agent-commands.ts';
@@ -275,7 +283,7 @@ export class PeerBudgets {
   /** Throws LIMIT_REACHED if `rejection` is set. Reuses the error, since peers retry and stack capture is slow. */
   #throwIfRejected(rejection: MessageText | undefined): void {
     if (rejection !== undefined) {
-      if (this.#lastRejection?.message !== rejection) {
+      if (this.#lastRejection?.message !== plainText(rejection)) {
         this.#lastRejection = new AeronError('LIMIT_REACHED', rejection);
       }
       throw this.#lastRejection;
