@@ -25,7 +25,6 @@ export {
   digestView,
   digestWord,
   dispatchLogMessage,
-  type Envelope,
   EventLoopYielder,
   Expect,
   earlierNameOf,

@@ -90,7 +90,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   },
 };
 
-/** Runs a cluster-tool command with its options that both tools have. Loads the tool lazily, to save members' memory. */
+/** Runs a cluster-tool command with the options that both tools have. The lazy import saves members' memory. */
 async function runClusterTool(path: string, call: BackupCall, command: string, ...args: string[]): Promise<number> {
   const { ClusterTool } = await import('@aeron/cluster');
   const { settings, ...options } = call;
