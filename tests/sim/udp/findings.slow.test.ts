@@ -4,11 +4,13 @@
  * of its two ends. The findings of each driver alone, and of both together, must be true, and must name a responsible
  * subscriber.
  */
+
 import { BACK_PRESSURED } from '@aeron/client';
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { DriverObserver } from '@aeron/driver/observe/driver-observer';
 import { MIN_REPORTED_DURATION_MS } from '@aeron/driver/observe/driver-state';
 import { explain } from '@aeron/driver/observe/explain';
+import { seedOf } from '../../support/seed.ts';
 import { DIRECTORY, UdpWorld } from './udp-world.ts';
 
 const SEED_COUNT = process.env['AERON_TEST_ALL_VARIANTS'] === 'true' ? 120 : 12;
@@ -37,7 +39,7 @@ const CONDITIONS: Readonly<Record<string, (truth: Truth) => boolean>> = {
   SENDER_LIMITED: ({ wasBackPressured }) => wasBackPressured,
 };
 
-it.each(Array.from({ length: SEED_COUNT }, (_, index) => index + 1))(
+it.each(Array.from({ length: SEED_COUNT }, (_, index) => seedOf(index + 1)))(
   'reports correct findings: seed %i',
   async (seed) => {
     const random = new SeededRandom(seed);

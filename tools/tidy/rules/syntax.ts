@@ -102,8 +102,7 @@ function fieldCount({ members }: ts.ClassLikeDeclaration): number {
 }
 
 /** The generator's own test needs known values, and the comparison with Java has its own variable. */
-const OWN_SEEDS =
-  /\/(seeded-random|differential\.weekly)\.test\.ts$|^packages\/driver\/src\/(sender|receiver|strategies)\/|^tests\/sim\/udp\//;
+const OWN_SEEDS = /\/(seeded-random|differential\.weekly)\.test\.ts$/;
 
 /** A test that draws random values must import their seed. That is also how `npm run models` finds it. */
 function fixesSeed(node: ts.Node): boolean {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Datagrams of all kinds from anyone, handed to a receiver by the thousand: it must count, bound and survive them. */
+
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { FuzzSocket, MAX_PENDING_DATAGRAMS, pushMutated, randomReceiverDatagram } from '../testing/datagram-fuzz.ts';
 import { dataFrame, MS, payloadOf, ReceiverHarness, TERM_LENGTH } from '../testing/receiver-harness.ts';
 import { MAX_IMAGE_CREATIONS_PER_PEER } from './data-packet-dispatcher.ts';
@@ -9,7 +11,7 @@ import { MAX_IMAGE_CREATIONS_PER_PEER } from './data-packet-dispatcher.ts';
 const DATAGRAM_COUNT = 20_000;
 const CORPUS_LENGTH = 4096;
 
-describe.each([11, 12])('datagrams of all kinds, seed %d', (seed) => {
+describe.each([11, 12].map(seedOf))('datagrams of all kinds, seed %d', (seed) => {
   const random = new SeededRandom(seed);
   const socket = new FuzzSocket();
   socket.random = random;

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Whole streams through a bad network: a minimal fake implements the conductor's half. */
+
 import { computeTermOffsetFromPosition, FrameType, indexByPosition, TermCleaner } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { StaticDelayGenerator } from '../strategies/feedback-delay.ts';
 import { LossDetector } from '../strategies/loss-detector.ts';
 import {
@@ -17,7 +19,7 @@ import {
   WINDOW_LENGTH,
 } from '../testing/receiver-harness.ts';
 
-const SEEDS = [1, 2, 3, 4, 5, 6];
+const SEEDS = [1, 2, 3, 4, 5, 6].map(seedOf);
 const STREAM_LENGTH = 5 * TERM_LENGTH;
 
 interface Frame {

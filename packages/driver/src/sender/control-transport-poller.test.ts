@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import {
   DATA_HEADER_BLOCK_LENGTH,
   DATA_HEADER_TERM_OFFSET_OFFSET,
@@ -7,6 +8,7 @@ import {
   RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import { FixedLossGenerator, type LossGenerator, RandomLossGenerator } from '../strategies/loss-generator.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
@@ -564,7 +566,7 @@ describe('other datagrams', () => {
     expect(harness.system('STATUS_MESSAGES_RECEIVED')).toBe(1);
   });
 
-  it.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  it.each([1, 2, 3, 4, 5, 6, 7, 8].map(seedOf))(
     'can be random or mutated: the stream continues and nothing grows (seed %i)',
     (seed) => {
       const random = new SeededRandom(seed);

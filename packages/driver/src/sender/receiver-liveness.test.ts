@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { MAX_LIVE_RECEIVERS, ReceiverLiveness } from './receiver-liveness.ts';
 
 const TIMEOUT_NS = 1000;
 
 describe('receiver liveness', () => {
-  it.each([1, 2, 3])('behaves like a map (seed %i)', (seed) => {
+  it.each([1, 2, 3].map(seedOf))('behaves like a map (seed %i)', (seed) => {
     const random = new SeededRandom(seed);
     const liveness = new ReceiverLiveness();
     const model = new Map<string, number>();

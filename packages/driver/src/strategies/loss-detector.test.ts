@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { NO_DELAY, OptimalMulticastDelayGenerator, StaticDelayGenerator } from './feedback-delay.ts';
 import type { RebuildState } from './image-loss-detector.ts';
 import { LossDetector } from './loss-detector.ts';
@@ -76,7 +78,7 @@ describe('loss detector', () => {
 });
 
 it('multicast delays are within the backoff and mostly near its end', () => {
-  const random = new SeededRandom(1);
+  const random = new SeededRandom(seedOf(1));
   const generator = new OptimalMulticastDelayGenerator(10_000_000, 10, () => random.nextFloat());
   const delays = Array.from({ length: 10_000 }, () => generator.delayNs());
   expect(Math.min(...delays)).toBeGreaterThanOrEqual(0);

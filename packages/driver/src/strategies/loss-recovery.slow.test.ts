@@ -4,8 +4,10 @@
  * either detector: everything arrives, nothing is sent again more often than the path allows, and losses are repaired
  * in parallel.
  */
+
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { RetransmitHandler } from '../sender/retransmit-handler.ts';
 import { putFrame } from '../testing/term-frame.ts';
 import { StaticDelayGenerator } from './feedback-delay.ts';
@@ -197,7 +199,7 @@ function mostPerRoundTrip({ resends, roundTripNs }: Recovery): number {
 }
 
 /** The last one: where most of the first NAKs were lost, each was waited for twice as long as the one before. */
-const SEEDS = [...Array.from({ length: 12 }, (_, i) => i + 1), 261];
+const SEEDS = [...Array.from({ length: 12 }, (_, i) => seedOf(i + 1)), 261];
 
 describe.each([
   ['near', { oneWayNs: 50 * US }],

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
+import { seedOf } from '../../../../tests/support/seed.ts';
 import { beginFrame, putFrame } from '../testing/term-frame.ts';
 import { StaticDelayGenerator } from './feedback-delay.ts';
 import { MAX_FAST_NAKS, MAX_OPEN_GAPS } from './open-gaps.ts';
@@ -400,7 +402,7 @@ describe('window loss detector', () => {
 
   it('never skips a gap while frames are being written', () => {
     const frames = 24;
-    for (let seed = 0; seed < 200; seed++) {
+    for (let seed = seedOf(0); seed < seedOf(200); seed++) {
       const random = new SeededRandom(seed);
       const fixture = new Fixture();
       const { term } = fixture;
