@@ -220,6 +220,27 @@ it('a driver that closes does not wait for a stream that ends meanwhile', async 
   request.mockRestore();
 });
 
+it.each([IPC, CHANNEL])('a stream that its closing driver has ended accepts no offer: %s', async (channel) => {
+  const { archiveFixture: fixture, aeron, publication: overUdp, subscription: far } = await openStream();
+  const subscription = channel === IPC ? await fixture.settle(aeron.addSubscription(IPC, 1)) : far;
+  const publication = channel === IPC ? await fixture.settle(aeron.addPublication(IPC, 1)) : overUdp;
+  await fixture.settle(subscription.waitForImage());
+  // A quarter of the window makes the driver raise the limit once it is read.
+  const count = Math.ceil(publication.positionLimit / 4 / MESSAGE.length);
+  for (let i = 0; i < count; i++) {
+    await fixture.settle(publication.offerAsync(MESSAGE));
+  }
+  await fixture.settle(publication.flush());
+  const read = () => subscription.poll(() => undefined, count);
+  while (channel === IPC && read() > 0);
+  expect(await fixture.settle(deliverAtClose(fixture.platform(), fixture.driver.config, () => false))).toEqual([]);
+  for (let i = 0; i < 20; i++) {
+    expect(publication.offer(MESSAGE)).toBeLessThan(0);
+    read();
+    await fixture.advance(100, 10);
+  }
+});
+
 it('a flush does not wait for a destination that was removed', async () => {
   const {
     archiveFixture: fixture,

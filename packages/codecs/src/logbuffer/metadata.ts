@@ -42,6 +42,11 @@ export function endOfStreamPosition(metadata: AtomicBuffer): number {
   return metadata.getRoundedInt64Volatile(LOG_METADATA_END_OF_STREAM_POSITION_OFFSET);
 }
 
+/** Whether the stream has an end position. It reads only the high half, so it allocates nothing. */
+export function hasEndOfStream(metadata: AtomicBuffer): boolean {
+  return metadata.getInt32Volatile(LOG_METADATA_END_OF_STREAM_POSITION_OFFSET + 4) !== 0x7fffffff;
+}
+
 export function putEndOfStreamPosition(metadata: AtomicBuffer, position: number): void {
   metadata.putInt64Release(LOG_METADATA_END_OF_STREAM_POSITION_OFFSET, position);
 }

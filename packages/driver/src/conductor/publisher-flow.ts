@@ -7,7 +7,14 @@
  * @hot
  */
 
-import { FRAME_ALIGNMENT, indexByPosition, ProducerPosition, scanTermBlock, TermCleaner } from '@aeron/codecs/internal';
+import {
+  FRAME_ALIGNMENT,
+  hasEndOfStream,
+  indexByPosition,
+  ProducerPosition,
+  scanTermBlock,
+  TermCleaner,
+} from '@aeron/codecs/internal';
 import {
   AeronError,
   type AtomicBuffer,
@@ -49,6 +56,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   protected readonly cleaner: TermCleaner;
   private readonly scratchCell = new Int64Cell();
   private readonly terms: readonly AtomicBuffer[];
+  private readonly metadata: AtomicBuffer;
   private readonly publisherPosition: AtomicCounter;
   private readonly publisherLimit: AtomicCounter;
   private readonly lookahead: ReservationLookahead | undefined;
@@ -63,6 +71,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
     this.windowLength = windowLength;
     this.termLength = log.termLength;
     this.terms = log.terms;
+    this.metadata = log.metadata;
     this.producers = new ProducerPosition(log.metadata, log.termLength, initialTermId);
     this.publisherPosition = publisherPosition;
     this.publisherLimit = publisherLimit;
@@ -130,7 +139,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   /** @cold Pauses or resumes the publishers. While paused, they are back pressured regardless of their window. */
   setPaused(isPaused: boolean): void {
     this.isPaused = isPaused;
-    this.publisherLimit.set(isPaused ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
+    this.publisherLimit.set(this.isHeldBack ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
     // A full memory barrier, so that publishers see the new limit before their position is read again.
     fullFence();
   }
@@ -241,9 +250,14 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   /** Sets the limit `length` bytes after the slowest consumer. */
   protected setWindow(length: number): void {
     this.limit.value = this.slowest + length;
-    if (!this.isPaused) {
+    if (!this.isHeldBack) {
       this.publisherLimit.setFrom(this.limit);
     }
+  }
+
+  /** A closing driver ends streams whose publishers are still open. Nobody would read their next messages. */
+  private get isHeldBack(): boolean {
+    return this.isPaused || hasEndOfStream(this.metadata);
   }
 
   /**

@@ -21,6 +21,7 @@ import {
 import {
   AeronError,
   CountersReader,
+  counterOffset,
   NS_PER_MS,
   type Platform,
   readCounters,
@@ -68,9 +69,14 @@ export async function deliverAtClose(
       await new Promise<void>((resolve) => scheduler.after(POLL_INTERVAL_MS, resolve, true));
       undelivered = undeliveredStreams(streams, counters);
     }
-    for (const { log, position } of streams.filter((stream) => !undelivered.has(stream))) {
+    for (const { log, position, registrationId } of streams.filter((stream) => !undelivered.has(stream))) {
       if (position === producerPositionOf(log)) {
         putEndOfStreamPosition(log.metadata, position);
+        // The publisher may still be open. An offer after the end would succeed, and be lost.
+        const limitId = counters.findByTypeIdAndRegistrationId(DRIVER_COUNTERS.PUBLISHER_LIMIT.typeId, registrationId);
+        if (limitId >= 0) {
+          counters.valuesBuffer.putInt64Volatile(counterOffset(limitId), position);
+        }
         logWaitQueue(wakeFile, log.metadata, 'data').signal();
       }
     }
