@@ -48,7 +48,7 @@ export function list(context: ArchiveToolContext): void {
       streamId,
       status,
       formatBytes(bytes),
-      ...(hasGaps ? [skippedBytes > 0 ? formatBytes(skippedBytes) : '-'] : []),
+      ...(hasGaps ? [['-', 'unknown'][skippedBytes] ?? formatBytes(skippedBytes)] : []),
       formatAge(startTimestamp),
       formatAge(stopTimestamp),
       originalChannel,

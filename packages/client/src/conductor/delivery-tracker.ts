@@ -277,7 +277,7 @@ function notDeliveredError(
 ): AeronError {
   const advice =
     state === 'abandoned'
-      ? 'A receiver is unreachable or has failed'
+      ? 'A receiver has failed or restarted, or is unreachable'
       : 'A subscriber is too slow, or a receiver is unreachable. Call flush with a longer timeout before closing';
   return new AeronError(
     'NOT_DELIVERED',
