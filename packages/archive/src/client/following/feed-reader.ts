@@ -89,7 +89,7 @@ export class FeedReader implements MessageSource {
     const isSteady =
       other === undefined && this.#next === undefined && live === undefined && replay?.isClosed === false;
     // A message that waits for its time needs a response of the archive.
-    return isSteady && !part?.reader?.isHolding ? replay.subscription : undefined;
+    return isSteady && !part?.reader?.isHolding ? (replay.subscription as Subscription) : undefined;
   }
 
   get dueNs(): number {
