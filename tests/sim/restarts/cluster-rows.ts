@@ -106,7 +106,7 @@ const reading = (method: 'read' | 'consume'): Main =>
 
 const working = withService(first, async (client, process) => {
   const topic = await client.topic('numbers');
-  const read = process.reader();
+  const read = process.reader({ acknowledges: true });
   await topic.work('billing', { signal: process.signal }, ({ value, deliveryCount }) =>
     read(value.toString(), deliveryCount > 1),
   );

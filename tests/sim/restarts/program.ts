@@ -158,6 +158,7 @@ export class Process {
   #reader: Run | undefined;
   #isReady = false;
   #isSuspended = false;
+  #killedMs: number | undefined;
 
   constructor(stage: Stage, program: string, hostName: string) {
     this.stage = stage;
@@ -218,6 +219,7 @@ export class Process {
   kill(): void {
     this.#note('is killed');
     this.#run.hasCrashed = true;
+    this.#killedMs = this.stage.nowMs;
     this.platform.crash();
   }
 
@@ -278,14 +280,15 @@ export class Process {
   }
 
   /** Starts a reader, which replaces this process's earlier one. @returns the function that takes its messages. */
-  reader(): (text: string, isMarkedAsRedelivery?: boolean) => void {
+  reader({ acknowledges = false } = {}): (text: string, isMarkedAsRedelivery?: boolean) => void {
     this.#endReader();
     const reader: Run = { program: this.#run.program, startMs: this.stage.nowMs };
     this.#reader = reader;
     this.stage.oracle.addReader(reader);
     this.ready();
     return (text, isMarked) => {
-      if (this.isAlive) {
+      // A simulated kill can't stop a queued promise callback. If that acknowledges a message, it has read it too.
+      if (this.isAlive || (acknowledges && this.stage.nowMs === this.#killedMs)) {
         this.stage.oracle.read(reader, text, isMarked);
       }
     };
