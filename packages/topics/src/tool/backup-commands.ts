@@ -4,7 +4,7 @@
  * keys that were given to aeron-topics.
  */
 import type { ClusterToolOptions } from '@aeron/cluster';
-import { clusterToolSettings, memberFromAddress } from '@aeron/cluster/internal';
+import { memberFromAddress } from '@aeron/cluster/internal';
 import { DEFAULT_DIRECTORY } from '../server/topic-server.ts';
 import type { Command } from './commands.ts';
 import type { ToolSettings } from './tool-settings.ts';
@@ -38,63 +38,90 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
       'keepWithinMs',
       'acceptedIncarnation',
     ],
-    run(call, path) {
-      const { members = [DEFAULT_ADDRESS], securityKeyFile, securityPeersFile, timeoutMs } = call.settings;
+    run({ settings, ...call }, path) {
+      const { members = [DEFAULT_ADDRESS], securityKeyFile, securityPeersFile, timeoutMs } = settings;
+      const { catchupEndpoint, follow, isQuick, keepLast, keepWithinMs, acceptedIncarnation } = settings;
       const properties = {
         'aeron.cluster.backup.response.timeout': `${timeoutMs}ms`,
         ...call.properties,
         ...(securityKeyFile !== undefined && { 'aeron.security.key.file': securityKeyFile }),
         ...(securityPeersFile !== undefined && { 'aeron.security.peers.file': securityPeersFile }),
       };
-      const endpoints = members.map((peer) => memberFromAddress(0, peer).consensusEndpoint).join();
-      return runClusterTool(path, { ...call, properties }, 'backup', endpoints);
+      const options = {
+        ...call,
+        properties,
+        catchupEndpoint,
+        follow,
+        isQuick,
+        keepLast,
+        keepWithinMs,
+        acceptedIncarnation,
+      };
+      return runClusterTool(
+        path,
+        options,
+        'backup',
+        members.map((peer) => memberFromAddress(0, peer).consensusEndpoint).join(),
+      );
     },
   },
   'list-points': {
     group: HELP_GROUP,
     usage: '<backup-dir>',
     doc: 'Lists the restore points, with the time range that each covers.',
-    run: (call, path) => runClusterTool(path, call, 'list-points'),
+    run: ({ settings, ...call }, path) => runClusterTool(path, call, 'list-points'),
   },
   'prune-points': {
     group: HELP_GROUP,
     usage: '<backup-dir>',
     doc: 'Deletes old restore points. The newest is always kept.',
     options: ['keepLast', 'keepWithinMs', 'droppedIncarnation', 'isDryRun'],
-    run: (call, path) => runClusterTool(path, call, 'prune-points'),
+    run({ settings, ...call }, path) {
+      const { keepLast, keepWithinMs, droppedIncarnation, isDryRun } = settings;
+      return runClusterTool(path, { ...call, keepLast, keepWithinMs, droppedIncarnation, isDryRun }, 'prune-points');
+    },
   },
   'verify-backup': {
     group: HELP_GROUP,
     usage: '<backup-dir>',
     doc: 'Verifies all restore points, or only the one given by --point, and reports any corruption.',
     options: ['pointId'],
-    run: (call, path) => runClusterTool(path, call, 'verify-backup'),
+    run: ({ settings, ...call }, path) => runClusterTool(path, { ...call, pointId: settings.pointId }, 'verify-backup'),
   },
   repair: {
     group: HELP_GROUP,
     usage: '<backup-dir>',
     doc: "Repairs a member's corrupt messages with intact copies from the backup. Pass the member's data directory as --directory. The member may keep running. Other members then copy the repaired messages from that member.",
     options: ['directory'],
-    run: (call, path) =>
-      runClusterTool(`${call.settings.directory ?? DEFAULT_DIRECTORY}/cluster`, call, 'repair', path),
+    run: ({ settings: { directory = DEFAULT_DIRECTORY }, ...call }, path) =>
+      runClusterTool(`${directory}/cluster`, call, 'repair', path),
   },
   restore: {
     group: HELP_GROUP,
     usage: '<backup-dir>',
     doc: "Restores a backup into a member's empty --directory. Use --members to list all members of the restored cluster. By default, the member list stored in the backup is used.",
     options: ['directory', 'members', 'pointId', 'to'],
-    run(call, path) {
-      const { directory = DEFAULT_DIRECTORY, members = [] } = call.settings;
-      return runClusterTool(path, call, 'restore', `${directory}/cluster`, `${directory}/archive`, ...members);
+    run({ settings, ...call }, path) {
+      const { directory = DEFAULT_DIRECTORY, members = [], pointId, to } = settings;
+      return runClusterTool(
+        path,
+        { ...call, pointId, to },
+        'restore',
+        `${directory}/cluster`,
+        `${directory}/archive`,
+        ...members,
+      );
     },
   },
 };
 
-/** Runs a cluster-tool command with the options that both tools have. The lazy import saves members' memory. */
-async function runClusterTool(path: string, call: BackupCall, command: string, ...args: string[]): Promise<number> {
+/** Runs a cluster-tool command. The tool is loaded lazily, to save memory on members. */
+async function runClusterTool(
+  path: string,
+  options: ClusterToolOptions,
+  command: string,
+  ...args: string[]
+): Promise<number> {
   const { ClusterTool } = await import('@aeron/cluster');
-  const { settings, ...options } = call;
-  const names = BACKUP_COMMANDS[command]?.options?.filter((name) => name in clusterToolSettings.rows) ?? [];
-  const common = Object.fromEntries(names.map((name) => [name, settings[name]]));
-  return new ClusterTool(path, { ...options, ...common }).run(command, ...args);
+  return new ClusterTool(path, options).run(command, ...args);
 }
