@@ -115,7 +115,8 @@ it('fall back when the path starts to drop them, and grow when it stops', async 
   const { fixture } = await pair();
   expectFilled(fixture.settledLength(), JUMBO);
   fixture.pathLengths.set(B, ETHERNET);
-  expect(fixture.settledLength()).toBeLessThanOrEqual(ETHERNET);
+  // The search gives up a length within 500 ms of a loss, and a burst takes at least 20 ms.
+  expect(fixture.settledLength(26)).toBeLessThanOrEqual(ETHERNET);
   fixture.pathLengths.clear();
   expectFilled(fixture.settledLength(60), JUMBO);
 });

@@ -23,7 +23,7 @@ const MIN_WINDOW_MTUS = 4;
 /** A sender that controls congestion gets at least this limit, which keeps status messages rare on a slow link. */
 const MIN_WANTED_LENGTH = 64 * 1024;
 /** Only the repair of loss then needs the round trip. */
-const CONTROLLED_RTT_INTERVAL_NS = 200 * NS_PER_MS;
+const CONTROLLED_RTT_INTERVAL_NS = 100 * NS_PER_MS;
 const MIN_RTT_INTERVAL_NS = 10 * NS_PER_MS;
 const MEASUREMENTS_PER_ROUND_TRIP = 3;
 /** In a group, the sender reads the feedback of all receivers. So each of them sends less. */
