@@ -68,7 +68,7 @@ export class BulkTransfer {
   competitor: CubicFlow | undefined;
   /** How long the drivers wait for a core on average, after running for a millisecond. */
   meanPauseMs = 0;
-  /** How long the receiver stands still in each 100 ms, as under a CPU limit. */
+  /** How long the receiver is paused in each 100 ms, as under a CPU limit. */
   throttledMs = 0;
   sender!: UdpNode;
   readonly #streams: { poll(): void; deliveredLength: number; deliveredAtMs: number }[] = [];

@@ -71,7 +71,7 @@ it('a small stream does not wait behind bulk', async () => {
 });
 
 it.each([
-  ['stands still', 1],
+  ['is paused', 1],
   ['loses half of its data', 0.5],
 ])('a receiver that %s does not slow the other streams to its host', async (_, lossRate) => {
   const transfer = await BulkTransfer.start({ megabits: 20, rttMs: 30, queueMs: 50 }, { streamCount: 3 });

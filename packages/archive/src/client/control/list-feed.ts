@@ -23,7 +23,7 @@ export async function* listFeed(
   for (let recordCount = FIRST_PAGE_LENGTH; ; recordCount = Math.min(2 * recordCount, MAX_PAGE_LENGTH)) {
     const fields = { fromRecordingId, recordCount, streamId: streamId ?? 0, channel: FEED_QUERY_PREFIX + feed };
     const { descriptors, relevantId } = await client.request('ListRecordingsForUriRequest', fields, options);
-    // An archive without the index finds no such channel, and does not end the list with a 1.
+    // Only an archive with the feed index sets `relevantId` to 1. Any other one has searched for a channel instead.
     if (descriptors.length === 0 && relevantId !== 1) {
       for await (const recording of client.recordings({ ...options, fromRecordingId, streamId })) {
         if (feedKeysOf(recording).includes(feed)) {

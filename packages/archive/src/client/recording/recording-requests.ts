@@ -316,7 +316,7 @@ class RecordingRequest {
     const { streamId } = this.target;
     const keep = session.request('KeepRecordingRequest', { channel, streamId }, this.#observer);
     const task = awaitExtension('AWAIT_ARCHIVE', session, keep, { keepsObserver: true });
-    const isAnswered = await this.#client.until(
+    const hasResponse = await this.#client.until(
       () => {
         const step = task.next();
         return step.done ? step.value : undefined;
@@ -325,12 +325,12 @@ class RecordingRequest {
       () => new AeronError('TIMEOUT', 'the archive did not respond'),
     );
     // The response of release 0.4 is 1, which is never the id of a subscription.
-    if (isAnswered && keep.relevantId > 1) {
+    if (hasResponse && keep.relevantId > 1) {
       this.#onStated('stored', keep.relevantId, keep);
       return 'stored';
     }
     session.abandon(keep);
-    if (!isAnswered || keep.relevantId === 1 || hasCode(keep.error, 'GENERIC', 'UNKNOWN_SUBSCRIPTION')) {
+    if (!hasResponse || keep.relevantId === 1 || hasCode(keep.error, 'GENERIC', 'UNKNOWN_SUBSCRIPTION')) {
       return 'unknown'; // a Java archive ignores the request
     }
     if (hasCode(keep.error, 'UNKNOWN_RECORDING')) {

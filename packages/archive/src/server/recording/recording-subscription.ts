@@ -262,7 +262,7 @@ export class RecordingSubscription implements Session {
 
   /**
    * An unread image back-pressures its publisher, which loses nothing. But that must not stall other subscribers, and a
-   * publisher beyond the limit must not wait in silence.
+   * publisher beyond the limit must get an error.
    */
   #postpone(unrecorded: UnrecordedImage, nowNs: number, limitError: ArchiveError | undefined): void {
     const { image } = unrecorded;
