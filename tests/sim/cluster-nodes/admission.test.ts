@@ -219,7 +219,9 @@ it.each([30, 7000])(
 it('bounds the memory for all sessions of a caller that reads no responses', () =>
   run({ properties: { 'aeron.cluster.service.egress.queue.bytes': '200k' } }, async (cluster, light, connect) => {
     // All responses of one session fit its own limit, so only that of the caller can close it.
-    const clients = await Promise.all(Array.from({ length: 16 }, () => connect()));
+    // The window is fixed, because the default one grows with unread data, and then no response would wait.
+    const egressChannel = 'aeron:udp?endpoint=heavy:0|rcv-wnd=64k';
+    const clients = await Promise.all(Array.from({ length: 16 }, () => connect({ egressChannel })));
     for (const client of clients) {
       client.messages(); // a loop that takes nothing
       for (let i = 0; i < 155; i++) {
