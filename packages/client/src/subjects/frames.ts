@@ -23,8 +23,8 @@ export const Kind = {
   END: 9,
 } as const;
 
-/** LATEST is for SUBSCRIBE, and the others are for START. */
-export const Flag = { LATEST: 1, GAP: 1, KEEPS_LAST: 2 } as const;
+/** LATEST is for SUBSCRIBE, HEARTBEATS for PING, and the others are for START. */
+export const Flag = { LATEST: 1, HEARTBEATS: 1, GAP: 1, KEEPS_LAST: 2, FIRST: 4 } as const;
 
 /** Called for each frame. The body is valid only during the call. */
 export type FrameHandler = (frame: Frame) => void;

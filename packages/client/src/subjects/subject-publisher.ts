@@ -80,6 +80,7 @@ export class SubjectPublisher {
       maxMessageLength: this.maxMessageLength,
       maxQueuedBytes,
       maxKeptBytes: toByteCount('maxKeptBytes', maxKeptBytes),
+      initialEpoch: conductor.config.platform.host.randomInt32(),
     });
     this.#server = new SubjectServer(aeron, conductor, channels, this.#router);
     this.#progress = new WakeSource(conductor.waitSchedule);
@@ -211,6 +212,7 @@ export class SubjectPublisher {
     const { config, callbacks } = this.#conductor;
     if (callbacks.guard.isActive) {
       this.#server.sweep();
+      this.#router.subscribers.forEach((subscriber) => void subscriber.heartbeat());
       const { stats } = this.#router;
       for (const [stat, counter] of counters) {
         counter.set(stats[stat]);

@@ -18,6 +18,7 @@ export interface RouterOptions {
   readonly maxMessageLength: number;
   readonly maxQueuedBytes: number;
   readonly maxKeptBytes: number;
+  readonly initialEpoch: number;
 }
 
 /** The state of a subject publisher. Its counters have the same values. */
@@ -44,6 +45,7 @@ export class SubjectRouter {
   readonly #subjectEncoder = new MessageEncoder();
   readonly #textEncoder = new MessageEncoder();
   readonly #record = new ByteQueue();
+  #removalCount = 0;
   #skippedMessages = 0;
   #droppedMessages = 0;
 
@@ -70,6 +72,7 @@ export class SubjectRouter {
     const values = this.#values;
     const { keepLast } = this.#options;
     let value = keepLast ? this.#keep(subject, isRemoved) : undefined;
+    this.#removalCount += Number(isRemoved);
     const found: Route[] = [];
     let full: Set<SubscriberState> | undefined;
     this.#routes.matchPatterns(subject, found);
@@ -186,7 +189,8 @@ export class SubjectRouter {
   #start(route: Route, flags: number): void {
     const kept = this.#values.matching(route.pattern);
     route.outbox.start(kept);
-    route.start = { flags: flags | (this.#options.keepLast ? Flag.KEEPS_LAST : 0), keptCount: kept.length };
+    const epoch = this.#options.initialEpoch + this.#removalCount;
+    route.start = { flags: flags | (this.#options.keepLast ? Flag.KEEPS_LAST : 0), keptCount: kept.length, epoch };
     route.subscriber.schedule(route);
   }
 

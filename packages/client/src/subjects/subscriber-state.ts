@@ -2,7 +2,7 @@
 /** What a publisher knows of one subscriber. It decides which frames are sent next, and does no I/O. */
 import { Queue } from '@aeron/core/internal';
 import { ByteQueue } from './byte-queue.ts';
-import { FRAME_HEADER_LENGTH, Kind, writeHeader } from './frames.ts';
+import { Flag, FRAME_HEADER_LENGTH, Kind, writeHeader } from './frames.ts';
 import { type LatestOutbox, OrderedOutbox } from './outbox.ts';
 import { SendWindow } from './send-window.ts';
 
@@ -19,7 +19,7 @@ export interface Route {
   /** The bytes for which the reader has room. `latest` uses up none, because its subscriber replaces unread values. */
   credit: number;
   /** The START frame that has yet to be sent. */
-  start: { readonly flags: number; readonly keptCount: number } | undefined;
+  start: { readonly flags: number; readonly keptCount: number; readonly epoch: number } | undefined;
   isScheduled: boolean;
 }
 
@@ -47,8 +47,8 @@ export class SubscriberState {
   /** The route of the RECORDS frame at the end of the batch, and where its body starts. */
   #lastRoute: Route | undefined;
   #bodyStart = 0;
-  /** The first frame tells the subscriber that it is connected. */
-  #hasGreeted = false;
+  /** The first PING tells the subscriber that it is connected, and later ones that the publisher is alive. */
+  #mustPing = true;
   /** Whether the publisher is closing. Credits then no longer hold messages back. */
   #isEnding = false;
   #hasSentEnd = false;
@@ -88,6 +88,11 @@ export class SubscriberState {
     }
   }
 
+  heartbeat(): void {
+    this.#mustPing = true;
+    this.flush();
+  }
+
   end(): void {
     this.#isEnding = true;
     for (const route of this.routes.values()) {
@@ -101,7 +106,7 @@ export class SubscriberState {
     while (!this.#hasSentEnd && this.#canSend) {
       this.#fill();
       this.#hasSentEnd = this.#isEnding && this.#scheduled.length === 0;
-      if (this.#batch.length === 0 && this.#hasGreeted && !this.#hasSentEnd) {
+      if (this.#batch.length === 0 && !this.#mustPing && !this.#hasSentEnd) {
         return;
       }
       this.#send();
@@ -130,10 +135,10 @@ export class SubscriberState {
     if (this.#hasSentEnd) {
       writeHeader(batch, Kind.END);
     }
-    if (this.window.onSent(batch.length, this.#wire.nowNs(), this.#hasSentEnd || !this.#hasGreeted)) {
-      writeHeader(batch, Kind.PING);
+    if (this.window.onSent(batch.length, this.#wire.nowNs(), this.#hasSentEnd || this.#mustPing)) {
+      writeHeader(batch, Kind.PING, 0, 0, Flag.HEARTBEATS);
     }
-    this.#hasGreeted = true;
+    this.#mustPing = false;
     this.#wire.send(batch);
     batch.skip(batch.length);
   }
@@ -159,10 +164,11 @@ export class SubscriberState {
     const batch = this.#batch;
     if (start !== undefined) {
       this.#endRecords();
-      writeHeader(batch, Kind.START, id, start.keptCount, start.flags);
+      writeHeader(batch, Kind.START, id, start.keptCount, start.flags, 4);
+      const epochOffset = batch.claim(4);
+      batch.buffer.view.setInt32(epochOffset, start.epoch, true);
       route.start = undefined;
-    }
-    if (this.#sendableLength(route) > 0) {
+    } else if (this.#sendableLength(route) > 0) {
       this.#beginRecords(route);
       const [lengthBefore, queuedBefore] = [batch.length, queuedBytesOf(route)];
       do {
