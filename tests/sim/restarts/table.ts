@@ -109,12 +109,12 @@ const members = (both: Exceptions = {}, all: Exceptions = {}) => ({
   'all members': outcomes(both, { overlaps: ONE_DIRECTORY }, all),
 });
 
-const subjectPublishers = (latest: boolean) =>
+const subjectPublishers = (latest: boolean, isSingle = false) =>
   withDrivers(
     'publisher',
     {
       resolvesLate: known('subjects'),
-      startsLate: latest ? CONTINUES : known('subjects'),
+      startsLate: latest || isSingle ? CONTINUES : known('subjects'),
       [OUTAGES]: latest ? known('subjects', 'STREAM_GAP') : gets('STREAM_GAP'),
     },
     { isSuspended: gets('STREAM_GAP') },
@@ -211,7 +211,6 @@ export const TABLE = {
       ),
       'its driver': driver(['STREAM_GAP'], { moves: gets('STREAM_GAP') }),
       itself: itself(['STREAM_GAP'], {
-        startsLate: known('subjects'),
         'restarts isKilled livesBriefly overlaps moves': gets('STREAM_GAP'),
       }),
     },
@@ -220,7 +219,7 @@ export const TABLE = {
     title: 'subject subscription',
     holds: ['SubjectSubscriber', 'SubjectSubscription'],
     peers: {
-      ...subjectPublishers(false),
+      ...subjectPublishers(false, true),
       'its driver': driver([], { moves: gets('STREAM_GAP') }),
       itself: itself(),
     },

@@ -440,7 +440,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /**
    * Adds a publisher of subjects, which sends each subscriber only the messages that match its patterns. A channel and
-   * stream id have one such publisher at a time. This is a preview.
+   * stream id have one such publisher at a time. It resolves when the running subscribers have connected, which takes
+   * about a second over UDP. This is a preview.
    *
    * @example
    * ```ts
@@ -448,7 +449,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * publisher.publish('match.12.state', 'running');
    * ```
    * @param channel `aeron:ipc`, or `aeron:udp?endpoint=…` with the publisher's address. UDP also uses the next port.
-   * @throws ConfigurationError; AeronError TIMEOUT if another publisher stays; the errors of `addSubscription`.
+   * @throws ConfigurationError; AeronError TIMEOUT if another publisher stays, or a port stays in use; the errors of
+   * `addSubscription`.
    */
   addSubjectPublisher(
     channel: string,

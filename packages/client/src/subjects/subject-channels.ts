@@ -27,6 +27,8 @@ export interface SubjectChannels {
   readonly isIpc: boolean;
   /** Equal for two channels of the same publisher. */
   readonly address: string;
+  /** The second address of a UDP publisher, from which it sends the messages. */
+  readonly controlAddress: string | undefined;
   readonly termLength: number;
   /** Names the stream in errors. */
   readonly details: MessageText;
@@ -75,6 +77,7 @@ export function subjectChannels(channel: string, streamId: number): SubjectChann
     },
     isIpc: uri.isIpc,
     address: (uri.get('endpoint') ?? '').toLowerCase().replace('localhost:', '127.0.0.1:'),
+    controlAddress: messages.get('control'),
     termLength: uriParameter(messages, 'termLength') ?? DEFAULT_TERM_LENGTH,
     details,
   };

@@ -4,9 +4,7 @@ import { computeMaxMessageLength } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import {
   checkOptions,
-  delay,
   Expect,
-  NS_PER_MS,
   pickWaitOptions,
   type Size,
   toByteCount,
@@ -16,15 +14,13 @@ import {
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { Handover } from '../conductor/delivery-tracker.ts';
 import type { MessageBytes } from '../publication/message-parts.ts';
-import { withParameters } from '../requests/request-channels.ts';
-import { ResponderTurn, TURN_CHECK_INTERVAL_MS } from '../requests/responder-turn.ts';
 import type { StreamOpener } from '../requests/stream-opener.ts';
-import { timeoutOptionMs } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
 import { waitFor } from '../waiting/waiter.ts';
 import { RECORD_HEADER_LENGTH } from './frames.ts';
+import { PublisherStart } from './publisher-start.ts';
 import { type SubjectChannels, subjectChannels } from './subject-channels.ts';
 import { addSubjectCounters, type SubjectCounters } from './subject-counters.ts';
 import { MAX_SUBJECT_LENGTH } from './subject-names.ts';
@@ -34,8 +30,6 @@ import { BATCH_OVERHEAD } from './subscriber-state.ts';
 
 const MIB = 1024 * 1024;
 const SWEEP_INTERVAL_MS = 250;
-/** Longer than a driver takes to forget a publisher that was killed. */
-const DEFAULT_TURN_TIMEOUT_MS = 15_000;
 const RESOLVED = Promise.resolve();
 
 /** Options of a {@link SubjectPublisher}. */
@@ -167,45 +161,20 @@ export class SubjectPublisher {
   }
 
   async #listen(aeron: StreamOpener, channel: string, options: WaitOptions): Promise<void> {
-    const { requestChannel, requestStreamId, responseChannel, responseStreamId: streamId } = this.#channels.streams;
-    const { deliveries } = this.#conductor;
+    const { deliveries, config } = this.#conductor;
     const resources = this.#resources;
     const server = this.#server;
-    const turn = resources.adopt(await ResponderTurn.draw(aeron, this.#channels.streams, options), (each) =>
-      each.close(),
-    );
-    await this.#awaitTurn(turn, options);
-    const counters = await addSubjectCounters(aeron, resources, { channel, streamId }, options);
-    if (!this.#channels.isIpc) {
-      // This binds the second port now, so that a conflict is reported to the caller.
-      const prototype = { 'control-mode': 'response', 'response-correlation-id': 'prototype' };
-      resources.use(await aeron.addExclusivePublication(withParameters(responseChannel, prototype), streamId, options));
-    }
-    const handlers = { availableImageHandler: server.onAvailableImage, unavailableImageHandler: null };
-    const subscription = resources.use(
-      await aeron.addSubscription(requestChannel, requestStreamId, { ...options, ...handlers }),
-    );
+    const start = new PublisherStart(aeron, config.platform, this.#channels, options);
+    const subscription = await start.claimStream(resources, server.onAvailableImage);
+    const counters = await addSubjectCounters(aeron, resources, { channel, streamId: ~subscription.streamId }, options);
     const polling = resources.use(subscription.startPolling(server.onMessage));
     polling.finished.catch(() => undefined).then(() => this.#release());
     const handover: Handover = { isPending: () => this.#router.subscribers.size > 0, start: () => void this.close() };
     deliveries.handovers.add(handover);
     resources.defer(() => deliveries.handovers.delete(handover));
     this.#sweep(counters);
-  }
-
-  async #awaitTurn(turn: ResponderTurn, options: WaitOptions): Promise<void> {
-    const { clock, scheduler } = this.#conductor.config.platform;
-    const timeoutMs = timeoutOptionMs(options) ?? DEFAULT_TURN_TIMEOUT_MS;
-    for (const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS; !turn.hasCome;) {
-      if (clock.nanoTime() >= deadlineNs) {
-        throw new AeronError(
-          'TIMEOUT',
-          withFields`the stream has another subject publisher: ${this.#channels.details} timeoutMs=${timeoutMs}. Close that one, or use another stream id`,
-        );
-      }
-      await delay(scheduler, TURN_CHECK_INTERVAL_MS, options.signal);
-      options.signal?.throwIfAborted();
-    }
+    await start.awaitSubscribers(server, subscription);
+    this.#checkOpen();
   }
 
   #sweep(counters: SubjectCounters): void {

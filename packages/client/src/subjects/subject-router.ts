@@ -46,6 +46,7 @@ export class SubjectRouter {
   readonly #textEncoder = new MessageEncoder();
   readonly #record = new ByteQueue();
   #removalCount = 0;
+  #hasPublished = false;
   #skippedMessages = 0;
   #droppedMessages = 0;
 
@@ -73,6 +74,7 @@ export class SubjectRouter {
     const { keepLast } = this.#options;
     let value = keepLast ? this.#keep(subject, isRemoved) : undefined;
     this.#removalCount += Number(isRemoved);
+    this.#hasPublished = true;
     const found: Route[] = [];
     let full: Set<SubscriberState> | undefined;
     this.#routes.matchPatterns(subject, found);
@@ -183,7 +185,7 @@ export class SubjectRouter {
     };
     this.#routes.add(pattern, route);
     subscriber.routes.set(id, route);
-    this.#start(route, 0);
+    this.#start(route, this.#hasPublished ? 0 : Flag.FIRST);
   }
 
   #start(route: Route, flags: number): void {

@@ -21,6 +21,8 @@ class Connection implements Wire {
   readonly state = new SubscriberState(this);
   publication: ExclusivePublication | undefined;
   maxBatchLength = 0;
+  /** A subscriber sends all its patterns before its first PONG. */
+  hasJoined = false;
   readonly #platform: Platform;
   readonly #onFlushed: () => void;
   #isFlushDue = false;
@@ -67,6 +69,8 @@ class Connection implements Wire {
 export class SubjectServer {
   /** Called after messages were sent, and after a subscriber or a subscription has gone. */
   onProgress: () => void = () => undefined;
+  /** When a subscriber was last told to start again. */
+  lastRejectionNs = Number.NEGATIVE_INFINITY;
   readonly #aeron: StreamOpener;
   readonly #conductor: ClientConductor;
   readonly #channels: SubjectChannels;
@@ -102,6 +106,11 @@ export class SubjectServer {
     }
   };
 
+  /** Whether the subscriber of an image may still be sending the patterns that it had when it connected. */
+  isJoining(image: Image): boolean {
+    return !(this.#rejected.has(image) || image.isEndOfStream || this.#connections.get(image)?.hasJoined);
+  }
+
   /** Forgets the subscribers that have gone, or have confirmed the end. */
   sweep(): void {
     for (const [image, { state }] of this.#connections) {
@@ -132,6 +141,7 @@ export class SubjectServer {
       check(frame.value === PROTOCOL_VERSION, 'version', frame.value);
       void this.#connect(image);
     } else if (frame.kind === Kind.PONG) {
+      connection.hasJoined = true;
       connection.state.window.onPong(connection.nowNs());
       connection.requestFlush();
     } else if (frame.kind !== Kind.SUBSCRIBE || !this.#isEnding) {
@@ -167,6 +177,7 @@ export class SubjectServer {
   }
 
   #reject(image: Image, reason: string): void {
+    this.lastRejectionNs = this.#conductor.config.platform.clock.nanoTime();
     this.#disconnect(image);
     image.reject(reason).catch((error) => image.isClosed || this.#conductor.callbacks.reportError(error));
   }

@@ -14,6 +14,7 @@ const ADVICE =
   'Read again to continue after the gap. To accept gaps, add tether=false or reliable=false to the channel';
 
 export class StreamGaps {
+  areAccepted = false;
   /** Where reading stopped, for the sessions whose images were closed before the end of their streams. */
   readonly #interruptedPositions = new Map<string, number>();
   readonly #unreported = new Queue<AeronError>();
@@ -21,7 +22,7 @@ export class StreamGaps {
   /** @param position the end of the last message that the application has received from the image. */
   onImageRemoved(image: Image, position: number): void {
     const { endOfStreamPosition } = image;
-    if (position >= endOfStreamPosition || image.isPublicationRevoked || acceptsLoss(image)) {
+    if (this.areAccepted || position >= endOfStreamPosition || image.isPublicationRevoked || acceptsLoss(image)) {
       return;
     }
     if (!Number.isSafeInteger(endOfStreamPosition)) {

@@ -421,6 +421,11 @@ export class Subscription {
     this.#channelStatusId = channelStatusId;
   }
 
+  /** Reports no STREAM_GAP, for a protocol that handles gaps itself. @internal @cold */
+  acceptGaps(): void {
+    this.#gaps.areAccepted = true;
+  }
+
   /** @internal @cold */
   addImage(image: Image): void {
     this.#images = [...this.#images, image];
