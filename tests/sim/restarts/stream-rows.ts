@@ -92,9 +92,9 @@ const requestChannels = (hostName: string) => ({
   responseStreamId: 11,
 });
 
-const requesting = (hostName: string): Main =>
+const requesting = (...hostNames: string[]): Main =>
   withAeron(async (aeron, process) => {
-    const requester = await aeron.addRequester(requestChannels(hostName));
+    const requester = await aeron.addRequester(hostNames.map(requestChannels));
     const send = async (text: string): Promise<void> => {
       const response = (await requester.request(text)).text();
       if (response !== text) {
@@ -205,6 +205,14 @@ export const STREAM_ROWS = {
     delivery: 'shared',
     isConfirmed: true,
     setUp: pair('responder', requesting('far'), responding('far'), { peerReads: true }),
+  },
+  failoverRequester: {
+    delivery: 'shared',
+    isConfirmed: true,
+    setUp(stage) {
+      stage.program('standby', 'third', embedded(responding('third')));
+      return pair('responder', requesting('far', 'third'), responding('far'), { peerReads: true })(stage);
+    },
   },
   responder: { delivery: 'shared', isConfirmed: true, setUp: pair('requester', responding('app'), requesting('app')) },
   standbyResponder: {

@@ -185,6 +185,15 @@ export const TABLE = {
       itself: itself(['TIMEOUT']),
     },
   },
+  failoverRequester: {
+    title: 'requester with a standby',
+    holds: [],
+    peers: withDrivers(
+      'responder',
+      { resolvesLate: gets('INVALID_CHANNEL'), [OUTAGES]: gets('TIMEOUT') },
+      { isSuspended: gets('TIMEOUT', 'STREAM_GAP') },
+    ),
+  },
   responder: {
     title: 'responder',
     holds: ['Responder'],

@@ -405,7 +405,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Adds a requester, which sends requests to a responder and receives the responses.
+   * Adds a requester, which sends requests to a responder and receives the responses. With a list, each request goes
+   * to the first responder that is connected. No request is ever sent again.
    *
    * @example
    * ```ts
@@ -415,7 +416,10 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * ```
    * @throws ConfigurationError; the errors of `addPublication`.
    */
-  addRequester(channels: RequestChannels, options: RequesterOptions = {}): Promise<Requester> {
+  addRequester(
+    channels: RequestChannels | readonly RequestChannels[],
+    options: RequesterOptions = {},
+  ): Promise<Requester> {
     return this.#callAndYield(async () => {
       return await Requester.open(this, this.#conductor, channels, options);
     });

@@ -200,7 +200,8 @@ export abstract class Publication {
     new DirectBufferVector(),
   ];
   readonly #offerQueue: OfferQueue;
-  readonly #windowWakeSource: WakeSource;
+  /** @internal */
+  readonly windowWakeSource: WakeSource;
 
   /** For the conductor. Applications call `Aeron.addPublication`. @internal */
   constructor(parameters: PublicationParameters) {
@@ -229,13 +230,13 @@ export abstract class Publication {
     this.yielder = waits.yielder;
     this.dataWaitQueue = logWaitQueue(waits.file, log.metadata, 'data');
     this.limit = new PublisherLimit(log, logWaitQueue(waits.file, log.metadata, 'consumed'));
-    this.#windowWakeSource = new WakeSource(waits);
+    this.windowWakeSource = new WakeSource(waits);
     this.windowWatch = waits.watch(
       logWaitQueue(waits.file, log.metadata, 'window'),
       'on-demand',
-      this.#windowWakeSource,
+      this.windowWakeSource,
     );
-    this.#offerQueue = new OfferQueue(this, parameters.conductor, this.#windowWakeSource);
+    this.#offerQueue = new OfferQueue(this, parameters.conductor, this.windowWakeSource);
   }
 
   /** Current position of the stream in bytes: the end of what was published or claimed. CLOSED after `close`. */
@@ -511,7 +512,7 @@ export abstract class Publication {
       // be back-pressured.
       return this.isConnected && this.positionLimit > 0 ? true : undefined;
     };
-    await waitFor(this.conductor, { wakeSource: this.#windowWakeSource, what, advice }, probe, options);
+    await waitFor(this.conductor, { wakeSource: this.windowWakeSource, what, advice }, probe, options);
   }
 
   /**
@@ -539,7 +540,7 @@ export abstract class Publication {
       streamId: this.streamId,
       clock: this.conductor.clock,
       tryClaim: (length, claim) => this.tryClaim(length, claim),
-      createWaiter: (keepAlive) => new Waiter(this.#windowWakeSource, { eagerPolls: 0, keepAlive }),
+      createWaiter: (keepAlive) => new Waiter(this.windowWakeSource, { eagerPolls: 0, keepAlive }),
     };
   }
 
@@ -628,7 +629,7 @@ export abstract class Publication {
     closeWindow(this.log); // `closeWindow` disables the fast path, which does not check `closed`.
     this.#offerQueue.close();
     this.windowWatch.close();
-    this.#windowWakeSource.notify();
+    this.windowWakeSource.notify();
   }
 
   /** Same as `close`, for `using`. */

@@ -12,8 +12,7 @@
 import { ChannelUri } from '@aeron/codecs/internal';
 import { ConfigurationError } from '@aeron/core';
 import { checkOptions, Expect, withFields } from '@aeron/core/internal';
-import type { AwaitableMessage } from '../publication/offer-queue.ts';
-import type { Publication } from '../publication/publication.ts';
+import type { AwaitableMessage, OfferTarget } from '../publication/offer-queue.ts';
 
 /** Where requests and responses are sent. Requester and responder use the same values. */
 export interface RequestChannels {
@@ -60,7 +59,11 @@ let nextReservedValue = 0n;
 const supplyReservedValue = (): bigint => nextReservedValue;
 
 /** Tries to publish immediately. Returns false if the caller must use `offerAsync`. @throws the errors of `offer`. */
-export function offerNow(publication: Publication, message: AwaitableMessage, reservedValue: bigint): boolean {
+export function offerNow(
+  publication: OfferTarget & { readonly hasPendingOffers: boolean },
+  message: AwaitableMessage,
+  reservedValue: bigint,
+): boolean {
   nextReservedValue = reservedValue;
   return !publication.hasPendingOffers && publication.offer(message, supplyReservedValue) >= 0;
 }

@@ -2,9 +2,10 @@
 /** The client side of request-response: see request-channels.ts for how the two sides are connected. */
 
 import { connectionAdvice, DATA_HEADER_RESERVED_VALUE_OFFSET } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer, isAeronError } from '@aeron/core';
+import { AeronError, type AtomicBuffer, ConfigurationError, isAeronError } from '@aeron/core';
 import {
   checkOptions,
+  Expect,
   ExpectObject,
   type IdleStrategy,
   NS_PER_MS,
@@ -28,6 +29,7 @@ import { closedError } from '../waiting/client-guard.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import { checkRequestChannels, offerNow, type RequestChannels } from './request-channels.ts';
 import { addRequesterStreams } from './request-streams.ts';
+import { ResponderList } from './responder-list.ts';
 import type { StreamOpener } from './stream-opener.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
@@ -36,6 +38,8 @@ const DEFAULT_TIMEOUT_MS = 5000;
 export interface RequesterOptions extends WaitOptions {
   /** The idle strategy used while waiting for responses. The default is that of `Subscription.startPolling`. */
   readonly idleStrategy?: IdleStrategy;
+  /** With a list of responders, each request goes to the first one that is connected. A list implies it. */
+  readonly failover?: boolean;
 }
 
 interface OutstandingRequest extends PendingCall {
@@ -46,22 +50,15 @@ interface OutstandingRequest extends PendingCall {
 
 /** Sends requests to a responder and receives the responses. Any number of requests can be pending. */
 export class Requester {
-  readonly #publication: ExclusivePublication;
-  readonly #subscription: Subscription;
+  readonly #publication: ExclusivePublication | ResponderList;
   readonly #conductor: ClientConductor;
-  readonly #polling: Polling;
+  readonly #responses: { readonly subscription: Subscription; readonly polling: Polling }[] = [];
   readonly #pending: PendingCalls<OutstandingRequest>;
   #lastRequestId = 0;
   #unsentCount = 0;
 
-  private constructor(
-    publication: ExclusivePublication,
-    subscription: Subscription,
-    conductor: ClientConductor,
-    idleStrategy: IdleStrategy | undefined,
-  ) {
+  private constructor(publication: ExclusivePublication | ResponderList, conductor: ClientConductor) {
     this.#publication = publication;
-    this.#subscription = subscription;
     this.#conductor = conductor;
     const { clock, scheduler } = conductor.config.platform;
     const streamDetails = withFields`channel=${publication.channel} streamId=${publication.streamId}`;
@@ -73,24 +70,35 @@ export class Requester {
           'TIMEOUT',
           withFields`request timed out without a response: timeoutMs=${timeoutMs} ${streamDetails}`,
         ),
-      onRemoved: () => this.#pending.size === 0 && this.#polling.setAwaited(false),
+      onRemoved: () => this.#pending.size === 0 && this.#setAwaited(false),
     });
-    const options = idleStrategy === undefined ? {} : { idleStrategy };
-    this.#polling = subscription.startPolling(this.#onResponse.bind(this), { keepAlive: false, ...options });
-    this.#polling.finished.then(() => this.close()).catch(() => this.close());
   }
 
   /** @internal For `Aeron.addRequester`. */
   static async open(
     aeron: StreamOpener,
     conductor: ClientConductor,
-    channels: RequestChannels,
+    channels: RequestChannels | readonly RequestChannels[],
     options: RequesterOptions,
   ): Promise<Requester> {
-    checkRequestChannels(channels);
-    checkOptions('options', options, { ...WAIT_OPTIONS, idleStrategy: ExpectObject.idleStrategy });
-    const { publication, subscription } = await addRequesterStreams(aeron, channels, pickWaitOptions(options));
-    return new Requester(publication, subscription, conductor, options.idleStrategy);
+    const [first, ...standbys] = [channels].flat() as [RequestChannels, ...RequestChannels[]];
+    [first, ...standbys].forEach(checkRequestChannels);
+    checkOptions('options', options, {
+      ...WAIT_OPTIONS,
+      idleStrategy: ExpectObject.idleStrategy,
+      failover: Expect.boolean,
+    });
+    if (standbys.length === 0) {
+      const { publication, subscription } = await addRequesterStreams(aeron, first, pickWaitOptions(options));
+      return new Requester(publication, conductor).#receive(subscription, options);
+    }
+    if (options.failover === false) {
+      throw new ConfigurationError('a request goes to one responder, so a list cannot have failover=false');
+    }
+    const list = new ResponderList(aeron, conductor, [first, ...standbys]);
+    const requester = new Requester(list, conductor);
+    await list.open(pickWaitOptions(options), (subscription) => requester.#receive(subscription, options));
+    return requester;
   }
 
   /** Whether the requester or its client was closed. */
@@ -128,13 +136,15 @@ export class Requester {
         this.#sendLater(message, request).catch(reject);
       }
     });
-    return this.#publication.yielder.settleFairly(response);
+    return this.#conductor.facade.waitSchedule.yielder.settleFairly(response);
   }
 
   /** Closes the requester and rejects all pending requests. Idempotent. */
   close(): void {
-    this.#polling.stop();
-    this.#subscription.close();
+    for (const { subscription, polling } of this.#responses.splice(0)) {
+      polling.stop();
+      subscription.close();
+    }
     this.#publication.close();
     this.#pending.failAll(() =>
       closedError('the requester was closed while a request was pending', this.#conductor.closeReason),
@@ -184,7 +194,24 @@ export class Requester {
 
   #awaitResponse(request: OutstandingRequest): void {
     this.#pending.add(request);
-    this.#polling.setAwaited(true);
+    this.#setAwaited(true);
+  }
+
+  #setAwaited(isAwaited: boolean): void {
+    for (const { polling } of this.#responses) {
+      polling.setAwaited(isAwaited);
+    }
+  }
+
+  #receive(subscription: Subscription, { idleStrategy }: RequesterOptions): this {
+    const options = { keepAlive: false, ...(idleStrategy && { idleStrategy }) };
+    const polling = subscription.startPolling(this.#onResponse.bind(this), options);
+    this.#responses.push({ subscription, polling });
+    polling.finished.then(() => this.close()).catch(() => this.close());
+    if (this.isClosed) {
+      this.close();
+    }
+    return this;
   }
 
   #onResponse(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {

@@ -27,6 +27,7 @@ const EXAMPLES: { [K in UriParameterKey]: readonly [value: unknown, text: string
   ttl: [255, '255'],
   reliable: [false, 'false'],
   linger: [5_000_000_000, '5s'],
+  connectionTimeout: [2e9, '2s'],
   alias: ['name', 'name'],
   congestionControl: ['cubic', 'cubic'],
   flowControl: ['min,g:/2,t:5s', 'min,g:/2,t:5s'],

@@ -120,6 +120,12 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     sides: 'P',
     doc: 'How long a closed publication stays available for retransmissions after it has sent all its data.',
   },
+  connectionTimeout: {
+    name: 'connection-timeout',
+    kind: duration(),
+    sides: 'P',
+    doc: 'Time without status messages after which a UDP publication counts as disconnected. Needs aeronmd.',
+  },
   alias: {
     name: 'alias',
     kind: text(),

@@ -77,6 +77,7 @@ export const publicationSettings = settingsTable(
     }),
     publicationConnectionTimeoutNs: duration({
       property: 'aeron.publication.connection.timeout',
+      uriParameter: 'connection-timeout',
       default: '5s',
       doc: 'Time without status messages from any receiver after which a publication counts as disconnected.',
     }),

@@ -39,6 +39,8 @@ export interface PublicationParams {
   /** The start position. Undefined means the start of a random term. */
   readonly position: StreamPosition | undefined;
   readonly lingerTimeoutNs: number;
+  /** Undefined means the driver's setting. */
+  readonly connectionTimeoutNs?: number | undefined;
   readonly untethered: UntetheredTimeouts;
   readonly maxResend: number;
   readonly signalEos: boolean;
@@ -108,6 +110,7 @@ export function publicationParams(
     entityTag,
     position: streamPosition(uri, termLength),
     lingerTimeoutNs: uriParameter(uri, 'linger') ?? settings.publicationLingerTimeoutNs,
+    connectionTimeoutNs: uriParameter(uri, 'connectionTimeout'),
     untethered: untetheredTimeouts(uri, settings),
     maxResend: uriParameter(uri, 'maxResend') ?? settings.maxResend,
     signalEos: uriFlag(uri, 'eos', true),

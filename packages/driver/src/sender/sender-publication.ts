@@ -131,7 +131,7 @@ export class SenderPublication {
     const limit = new AtomicCounter(counterValues, spec.senderLimitCounterId);
     const naksReceived = new AtomicCounter(counterValues, spec.senderNaksReceivedCounterId);
     const backPressureEvents = new AtomicCounter(counterValues, spec.senderBackPressureCounterId);
-    const connectionTimeoutNs = config.publicationConnectionTimeoutNs;
+    const connectionTimeoutNs = spec.connectionTimeoutNs ?? config.publicationConnectionTimeoutNs;
     const stream = { spec, log, state, output, flowControl, position, limit, counters, connectionTimeoutNs };
     const data = { ...stream, mtuLength: spec.mtuLength, backPressureEvents };
     const frames = new StreamFrames(stream);
