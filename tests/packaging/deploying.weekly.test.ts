@@ -26,7 +26,9 @@ describe('a deployed application', () => {
     const needed = packedPackages().filter((each) =>
       closureOf('topics').some((one) => one.directory === each.directory),
     );
-    project = new Project(join(directory, 'built'), needed, { npmOptions: ['--ignore-scripts', ...TRACERS] });
+    project = new Project(join(directory, 'built'), needed, {
+      npmOptions: ['--ignore-scripts', 'esbuild', ...TRACERS],
+    });
     writeGuide(project.path, 'nft');
     writeFile(project.path, 'both.mjs', "export * from './orders.mjs';\nexport * from './prices.mjs';");
     bundle('both.mjs', 'reloaded.mjs');
@@ -51,6 +53,16 @@ describe('a deployed application', () => {
       DeploymentFixture.run(async (fixture) => {
         await fixture.checkSender(shipped);
         await fixture.checkProducerAndConsumer(shipped);
+      }),
+    LIMIT_MS,
+  );
+
+  it(
+    'keeps its threads in a bundle of esbuild',
+    () =>
+      DeploymentFixture.run(async (fixture) => {
+        execFileSync('sh', ['-c', commandOf('esbuild')], { cwd: project.path });
+        await fixture.checkSender({ directory: join(project.path, 'dist') });
       }),
     LIMIT_MS,
   );
