@@ -140,7 +140,7 @@ it('lets a publisher wait for its slowest ordered reader, and not for a latest o
 
 it('rejects a value past maxKeptBytes, until a subject is removed', async () => {
   const { world, publisher, join } = await open(CHANNELS.ipc, { keepLast: true, maxKeptBytes: 4096 });
-  const value = (text: string) => text.padEnd(1500);
+  const value = (text: string) => text.padEnd(1000);
   publisher.publish('a', value('a1'));
   publisher.publish('b', value('b'));
   publisher.publish('a', value('a2'));

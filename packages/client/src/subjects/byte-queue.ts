@@ -28,9 +28,9 @@ export class ByteQueue {
     this.buffer.putBytes(target, source, offset, length);
   }
 
-  appendArray(source: Uint8Array, length: number): void {
+  appendArray(source: Uint8Array, length: number, offset = 0): void {
     const target = this.claim(length);
-    this.buffer.putUint8Array(target, source, 0, length);
+    this.buffer.putUint8Array(target, source, offset, length);
   }
 
   /** Removes bytes from the front. */

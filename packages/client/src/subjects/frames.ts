@@ -21,10 +21,11 @@ export const Kind = {
   RECORDS: 7,
   PING: 8,
   END: 9,
+  PART: 10,
 } as const;
 
-/** LATEST is for SUBSCRIBE, HEARTBEATS for PING, and the others are for START. */
-export const Flag = { LATEST: 1, HEARTBEATS: 1, GAP: 1, KEEPS_LAST: 2, FIRST: 4 } as const;
+/** PARTS is for HELLO, LATEST for SUBSCRIBE, HEARTBEATS for PING, and the others are for START. */
+export const Flag = { PARTS: 1, LATEST: 1, HEARTBEATS: 1, GAP: 1, KEEPS_LAST: 2, FIRST: 4 } as const;
 
 /** Called for each frame. The body is valid only during the call. */
 export type FrameHandler = (frame: Frame) => void;
@@ -35,7 +36,7 @@ export interface Frame {
   readonly flags: number;
   /** The id of the subscription. */
   readonly id: number;
-  /** The version, the credit, the number of kept values, or for RECORDS the length of the body. */
+  /** The version, the credit, the number of kept values, the length of RECORDS, or the offset of a PART. */
   readonly value: number;
   readonly buffer: AtomicBuffer;
   readonly bodyOffset: number;

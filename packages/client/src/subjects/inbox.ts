@@ -3,12 +3,12 @@
 import { AtomicBuffer } from '@aeron/core';
 import { Queue } from '@aeron/core/internal';
 import { Flag, type Frame, RECORD_HEADER_LENGTH, recordLength } from './frames.ts';
-import { VALUE_OVERHEAD } from './last-values.ts';
 import { RecordQueue } from './record-queue.ts';
 import { copyRecord, SubjectMessage } from './subject-message.ts';
 
 /** The most that an ordered subscription takes from a publisher before the application reads it. */
 const CREDIT = 4 * 1024 * 1024;
+const VALUE_OVERHEAD = 256;
 const MAX_LATEST_BYTES = 256 * 1024 * 1024;
 /** Beyond this number, unread values get their own memory, because each could retain a block of copies. */
 const MAX_SHARED_VALUES = 256;

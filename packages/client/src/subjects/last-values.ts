@@ -1,92 +1,95 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A publisher's newest record of each subject that it keeps, or that a `latest` subscription has yet to get. */
+/** The newest record of each subject, for a publisher with `keepLast`. */
+import { AeronError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import type { ByteQueue } from './byte-queue.ts';
+import { Chunk, type MemoryAccount } from './chunk.ts';
+import { RECORD_HEADER_LENGTH, subjectLength } from './frames.ts';
 import { SubjectTree } from './subject-tree.ts';
 
-/** What a subject costs besides its record, as far as the limits are concerned. */
-export const VALUE_OVERHEAD = 256;
-const NO_BYTES = new Uint8Array(0);
+/** The memory of a node in the tree, with its token and its map of children. */
+const NODE_COST = 256;
 
-export class LastValue {
+export interface LastValue {
   readonly subject: string;
-  /** Starts with the record. It is overwritten in place, unless `isShared` is set. */
-  bytes: Uint8Array = NO_BYTES;
-  length = 0;
-  isShared = false;
-  isKept = false;
-  /** The number of subscriptions that have yet to get the value. */
-  waitingCount = 0;
+  chunk: Chunk;
   /** Orders the values by their last change. */
-  sequence = 0;
-
-  constructor(subject: string) {
-    this.subject = subject;
-  }
-
-  get cost(): number {
-    return this.length === 0 ? 0 : this.length + VALUE_OVERHEAD;
-  }
+  sequence: number;
 }
 
 export class LastValues {
-  keptCount = 0;
-  keptBytes = 0;
-  /** The cost of the values that exist only for slow subscriptions. */
-  unkeptBytes = 0;
+  /** The values that are not kept, or no longer, but that a subscription has yet to get. */
+  readonly unkept: MemoryAccount = { bytes: 0 };
+  readonly #maxBytes: number;
   readonly #values = new Map<string, LastValue>();
-  readonly #kept = new SubjectTree<LastValue>();
+  readonly #tree = new SubjectTree<LastValue>();
+  #bytes = 0;
   #sequence = 0;
 
-  get(subject: string): LastValue | undefined {
-    return this.#values.get(subject);
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
   }
 
-  /** @param known the result of `get`. The caller must `release` the result. */
-  set(subject: string, known: LastValue | undefined, record: ByteQueue, isKept: boolean): LastValue {
-    const value = known ?? new LastValue(subject);
-    const { length } = record;
-    if (known === undefined) {
-      this.#values.set(subject, value);
+  get count(): number {
+    return this.#values.size;
+  }
+
+  /** @throws AeronError INSUFFICIENT_CAPACITY, and then changes nothing. */
+  set(subject: string, record: ByteQueue): Chunk {
+    const value = this.#values.get(subject) ?? this.#add(record);
+    const { chunk } = value;
+    const capacity = chunk.bytes.length;
+    if (chunk.readerCount > 0 || record.length > capacity || record.length < capacity * 0.75) {
+      this.#reserve(subject, record.length - capacity);
+      chunk.unkeep();
+      value.chunk = new Chunk(record.length, this.unkept, true);
     }
-    this.#account(value, -1);
-    if (isKept && !value.isKept) {
-      this.#kept.add(subject, value);
-    } else if (!isKept && value.isKept) {
-      this.#kept.delete(subject, value);
-    }
-    if (value.isShared || length > value.bytes.length || value.bytes.length > 4 * length + 1024) {
-      value.bytes = new Uint8Array(known === undefined ? length : length + (length >> 2));
-      value.isShared = false;
-    }
-    record.buffer.getBytes(record.start, value.bytes, 0, length);
-    value.length = length;
-    value.isKept = isKept;
     value.sequence = ++this.#sequence;
-    value.waitingCount++;
-    this.#account(value, 1);
-    return value;
+    value.chunk.length = 0;
+    return value.chunk.append(record);
   }
 
-  release(value: LastValue): void {
-    if (--value.waitingCount === 0 && !value.isKept) {
-      this.#account(value, -1);
-      this.#values.delete(value.subject);
+  delete(subject: string): void {
+    const value = this.#values.get(subject);
+    if (value !== undefined) {
+      this.#values.delete(subject);
+      this.#bytes -= costOf(value, this.#tree.delete(subject, value));
+      value.chunk.unkeep();
     }
   }
 
-  /** The kept values that match a pattern, in the order in which they were published. */
+  /** The values that match a pattern, in the order in which they were published. */
   matching(pattern: string): LastValue[] {
     const found: LastValue[] = [];
-    this.#kept.matchSubjects(pattern.split('.'), found);
+    this.#tree.matchSubjects(pattern.split('.'), found);
     return found.sort((a, b) => a.sequence - b.sequence);
   }
 
-  #account({ isKept, cost }: LastValue, sign: number): void {
-    if (isKept) {
-      this.keptCount += sign;
-      this.keptBytes += sign * cost;
-    } else {
-      this.unkeptBytes += sign * cost;
+  #add({ buffer, start, length }: ByteQueue): LastValue {
+    // The caller's string may be a slice that retains a much longer one.
+    const subject = buffer.getUtf8(start + RECORD_HEADER_LENGTH, subjectLength(buffer, start));
+    const value = { subject, chunk: new Chunk(length, this.unkept, true), sequence: 0 };
+    try {
+      this.#reserve(subject, costOf(value, this.#tree.add(subject, value)));
+    } catch (error) {
+      this.#tree.delete(subject, value);
+      throw error;
     }
+    this.#values.set(subject, value);
+    return value;
   }
+
+  #reserve(subject: string, bytes: number): void {
+    if (this.#bytes + bytes > this.#maxBytes) {
+      throw new AeronError(
+        'INSUFFICIENT_CAPACITY',
+        withFields`the kept values have reached their limit: subject=${subject} keptSubjects=${this.count} maxKeptBytes=${this.#maxBytes}. Remove the subjects that have ended, or raise maxKeptBytes`,
+      );
+    }
+    this.#bytes += bytes;
+  }
+}
+
+function costOf({ subject, chunk }: LastValue, nodeCount: number): number {
+  return Chunk.costOf(chunk.bytes.length) + 2 * subject.length + nodeCount * NODE_COST;
 }

@@ -6,10 +6,14 @@
 import { NS_PER_MS, Queue } from '@aeron/core/internal';
 
 const MIN_WINDOW = 16 * 1024;
-/** Less than the smallest window, so that a full window always has a ping whose response opens it. */
-const PING_INTERVAL_BYTES = MIN_WINDOW / 2;
+const MIN_PING_INTERVAL_BYTES = MIN_WINDOW / 2;
 /** Covers the pauses of a busy subscriber on a short path. */
 const EXTRA_DELAY_NS = 40 * NS_PER_MS;
+/**
+ * How much of the window survives a pause between two responses. A busy event loop on either side makes them come in
+ * bursts, and the window then covers more than two of its turns.
+ */
+const MIN_RETAINED_SHARE = 0.6;
 
 interface Ping {
   /** The bytes since the previous ping. */
@@ -32,15 +36,20 @@ export class SendWindow {
     return this.#pings.length > 0;
   }
 
-  isOpen(nowNs: number): boolean {
-    return this.#bytesInFlight < MIN_WINDOW || this.#bytesInFlight < MIN_WINDOW + this.#fade(nowNs);
+  get length(): number {
+    return MIN_WINDOW + this.#recentBytes;
+  }
+
+  /** Without a ping, no response would open the window again. */
+  get isOpen(): boolean {
+    return this.#bytesInFlight < this.length || !this.hasPings;
   }
 
   /** @returns whether the subscriber must be pinged after these bytes. */
   onSent(length: number, nowNs: number, mustPing: boolean): boolean {
     this.#bytesInFlight += length;
     this.#bytesSincePing += length;
-    if (!mustPing && this.#bytesSincePing < PING_INTERVAL_BYTES) {
+    if (!mustPing && this.#bytesSincePing < Math.max(MIN_PING_INTERVAL_BYTES, this.length / 8)) {
       return false;
     }
     this.#pings.push({ length: this.#bytesSincePing, sentNs: nowNs, isUnqueued: this.#bytesInFlight <= MIN_WINDOW });
@@ -53,15 +62,11 @@ export class SendWindow {
     if (ping !== undefined) {
       // The estimate may rise, because a route can change.
       const limitNs = ping.isUnqueued ? 2 * this.#roundTripNs + NS_PER_MS : this.#roundTripNs;
-      this.#recentBytes = this.#fade(nowNs) + ping.length;
+      const share = Math.exp((this.#updatedNs - nowNs) / (2 * this.#roundTripNs + EXTRA_DELAY_NS));
+      this.#recentBytes = this.#recentBytes * Math.max(share, MIN_RETAINED_SHARE) + ping.length;
+      this.#updatedNs = nowNs;
       this.#roundTripNs = Math.min(nowNs - ping.sentNs, limitNs);
       this.#bytesInFlight -= ping.length;
     }
-  }
-
-  #fade(nowNs: number): number {
-    this.#recentBytes *= Math.exp((this.#updatedNs - nowNs) / (2 * this.#roundTripNs + EXTRA_DELAY_NS));
-    this.#updatedNs = nowNs;
-    return this.#recentBytes;
   }
 }

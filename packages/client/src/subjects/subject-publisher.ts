@@ -36,9 +36,12 @@ const RESOLVED = Promise.resolve();
 export interface SubjectPublisherOptions extends WaitOptions {
   /** Keeps the last value of each subject until `remove`. A new subscription gets these values first. Default false. */
   readonly keepLast?: boolean;
-  /** The most that waits for one subscriber, before a reader gets STREAM_GAP. Default 64 MiB, at most 512 MiB. */
+  /**
+   * The most memory that waits for one subscriber, before a reader gets STREAM_GAP. All subscribers together may take
+   * four times as much. Default 64 MiB, at most 512 MiB.
+   */
   readonly maxQueuedBytes?: Size;
-  /** The most that the kept values take. Each counts 256 bytes more than its length. Default 256 MiB. */
+  /** The most memory that the kept values take. Each needs about 1 KiB more than its length. Default 256 MiB. */
   readonly maxKeptBytes?: Size;
 }
 

@@ -6,12 +6,16 @@ import { keepMessage } from '../publication/keep-message.ts';
 import { MessageEncoder } from '../publication/message-encoder.ts';
 import type { MessageBytes } from '../publication/message-parts.ts';
 import { ByteQueue } from './byte-queue.ts';
+import { Chunk, type MemoryAccount } from './chunk.ts';
 import { check, Flag, type Frame, Kind, MAX_SUBSCRIPTIONS, writeRecordHeader } from './frames.ts';
-import { type LastValue, LastValues, VALUE_OVERHEAD } from './last-values.ts';
+import { LastValues } from './last-values.ts';
 import { LatestOutbox, OrderedOutbox } from './outbox.ts';
 import { checkPattern, checkSubject } from './subject-names.ts';
 import { SubjectTree } from './subject-tree.ts';
-import { queuedBytesOf, type Route, type SubscriberState } from './subscriber-state.ts';
+import type { Route, SubscriberState } from './subscriber-state.ts';
+
+/** The queues of all subscribers together take at most as much memory as this many full ones. */
+const FULL_QUEUE_COUNT = 4;
 
 export interface RouterOptions {
   readonly keepLast: boolean;
@@ -27,7 +31,7 @@ export interface SubjectStats {
   readonly subscribers: number;
   /** The subscriptions of all subscribers. */
   readonly subscriptions: number;
-  /** The bytes that wait for ordered subscriptions. */
+  /** The memory of the messages that wait for ordered subscriptions, which share one copy. */
   readonly queuedBytes: number;
   /** The subjects whose last value is kept. */
   readonly keptSubjects: number;
@@ -41,7 +45,8 @@ export class SubjectRouter {
   readonly subscribers = new Set<SubscriberState>();
   readonly #options: RouterOptions;
   readonly #routes = new SubjectTree<Route>();
-  readonly #values = new LastValues();
+  readonly #values: LastValues;
+  readonly #queued: MemoryAccount = { bytes: 0 };
   readonly #subjectEncoder = new MessageEncoder();
   readonly #textEncoder = new MessageEncoder();
   readonly #record = new ByteQueue();
@@ -52,6 +57,7 @@ export class SubjectRouter {
 
   constructor(options: RouterOptions) {
     this.#options = options;
+    this.#values = new LastValues(options.maxKeptBytes);
   }
 
   get stats(): SubjectStats {
@@ -59,8 +65,8 @@ export class SubjectRouter {
     return {
       subscribers: subscribers.length,
       subscriptions: subscribers.reduce((sum, { routes }) => sum + routes.size, 0),
-      queuedBytes: subscribers.reduce((sum, { queuedBytes }) => sum + queuedBytes, 0),
-      keptSubjects: this.#values.keptCount,
+      queuedBytes: this.#queued.bytes,
+      keptSubjects: this.#values.count,
       skippedMessages: this.#skippedMessages,
       droppedMessages: this.#droppedMessages,
     };
@@ -71,37 +77,33 @@ export class SubjectRouter {
     checkSubject(subject);
     const record = this.#encode(subject, message, isRemoved);
     const values = this.#values;
-    const { keepLast } = this.#options;
-    let value = keepLast ? this.#keep(subject, isRemoved) : undefined;
-    this.#removalCount += Number(isRemoved);
+    let value: Chunk | undefined;
+    if (isRemoved) {
+      values.delete(subject);
+      this.#removalCount++;
+    } else if (this.#options.keepLast) {
+      value = values.set(subject, record);
+    }
     this.#hasPublished = true;
     const found: Route[] = [];
-    let full: Set<SubscriberState> | undefined;
+    let behind: Route[] | undefined;
     this.#routes.matchPatterns(subject, found);
     for (const route of found) {
       const { outbox, subscriber } = route;
-      if (subscriber.tryWrite(route, record)) {
-        continue;
+      if (outbox instanceof LatestOutbox) {
+        value ??= new Chunk(record.length, values.unkept).append(record);
+        this.#skippedMessages += Number(outbox.add(subject, value, isRemoved));
+        subscriber.schedule(route);
+      } else if (!subscriber.tryWrite(route, record)) {
+        behind ??= [];
+        behind.push(route);
       }
-      if (outbox instanceof OrderedOutbox) {
-        outbox.records.append(record.buffer, record.start, record.length);
-        subscriber.queuedBytes += record.length;
-        if (subscriber.queuedBytes > this.#options.maxQueuedBytes) {
-          full = (full ?? new Set()).add(subscriber);
-        }
-      } else {
-        value ??= values.set(subject, values.get(subject), record, false);
-        this.#skippedMessages += outbox.add(value) ? 0 : 1;
-      }
-      subscriber.schedule(route);
     }
-    if (value !== undefined) {
-      values.release(value);
+    // The limits come last, because a subscription that starts again gets the kept values, which include this message.
+    if (behind !== undefined) {
+      this.#enqueue(record, behind);
     }
-    // Only now, because a subscription that starts again gets the kept values, which include this message.
-    if (full !== undefined || values.unkeptBytes > this.#options.maxKeptBytes) {
-      this.#shed(full ?? []);
-    }
+    this.#limit(values.unkept, this.#options.maxKeptBytes);
   }
 
   /** Handles a frame of a subscriber. @throws AeronError if it is invalid. */
@@ -154,18 +156,20 @@ export class SubjectRouter {
     return record;
   }
 
-  #keep(subject: string, isRemoved: boolean): LastValue {
-    const values = this.#values;
-    const known = values.get(subject);
-    const { maxKeptBytes } = this.#options;
-    const keptBytes = values.keptBytes - (known?.isKept ? known.cost : 0) + this.#record.length + VALUE_OVERHEAD;
-    if (!isRemoved && keptBytes > maxKeptBytes) {
-      throw new AeronError(
-        'INSUFFICIENT_CAPACITY',
-        withFields`the kept values have reached their limit: subject=${subject} keptSubjects=${values.keptCount} maxKeptBytes=${maxKeptBytes}. Remove the subjects that have ended, or raise maxKeptBytes`,
-      );
+  #enqueue(record: ByteQueue, routes: readonly Route[]): void {
+    const { maxQueuedBytes } = this.#options;
+    OrderedOutbox.share(
+      record,
+      routes.map(({ outbox }) => outbox as OrderedOutbox),
+    );
+    for (const route of routes) {
+      const { subscriber } = route;
+      subscriber.schedule(route);
+      if (subscriber.queuedBytes > maxQueuedBytes) {
+        this.#restartLargest([subscriber], this.#queued, () => subscriber.queuedBytes / maxQueuedBytes);
+      }
     }
-    return values.set(subject, known, this.#record, !isRemoved);
+    this.#limit(this.#queued, FULL_QUEUE_COUNT * maxQueuedBytes);
   }
 
   #subscribe(subscriber: SubscriberState, { id, flags, value, buffer, bodyOffset, bodyLength }: Frame): void {
@@ -177,7 +181,7 @@ export class SubjectRouter {
       subscriber,
       id,
       pattern,
-      outbox: isLatest ? new LatestOutbox(this.#values) : new OrderedOutbox(),
+      outbox: isLatest ? new LatestOutbox() : new OrderedOutbox(subscriber, this.#queued),
       isLatest,
       credit: isLatest ? 1 : value,
       start: undefined,
@@ -197,40 +201,30 @@ export class SubjectRouter {
   }
 
   #unsubscribe(route: Route): void {
-    this.#clear(route);
+    route.outbox.clear();
+    route.start = undefined;
     route.subscriber.routes.delete(route.id);
     this.#routes.delete(route.pattern, route);
   }
 
-  #clear(route: Route): number {
-    route.subscriber.queuedBytes -= queuedBytesOf(route);
-    route.start = undefined;
-    return route.outbox.clear();
-  }
-
-  /** The subscriptions that hold the most lose their messages, so that one that is not read harms no other. */
-  #shed(full: Iterable<SubscriberState>): void {
-    const { maxQueuedBytes, maxKeptBytes } = this.#options;
-    for (const subscriber of full) {
-      this.#restartLargest(
-        [...subscriber.routes.values()],
-        queuedBytesOf,
-        () => subscriber.queuedBytes / maxQueuedBytes,
-      );
-    }
-    if (this.#values.unkeptBytes > maxKeptBytes) {
-      const all = [...this.subscribers].flatMap(({ routes }) => [...routes.values()]);
-      const sizeOf = ({ outbox }: Route): number => (outbox instanceof LatestOutbox ? outbox.unkeptBytes : 0);
-      this.#restartLargest(all, sizeOf, () => this.#values.unkeptBytes / maxKeptBytes);
+  #limit(account: MemoryAccount, maxBytes: number): void {
+    if (account.bytes > maxBytes) {
+      this.#restartLargest([...this.subscribers], account, () => account.bytes / maxBytes);
     }
   }
 
-  /** Frees an eighth of the limit, so that the next message does not need another search. */
-  #restartLargest(routes: readonly Route[], sizeOf: (route: Route) => number, usedShare: () => number): void {
-    const sized = routes.map((route) => ({ route, size: sizeOf(route) }));
+  /**
+   * The subscriptions that hold the most lose their messages, so that one that is not read harms no other. It frees an
+   * eighth of the limit, so that the next message does not need another search.
+   */
+  #restartLargest(subscribers: readonly SubscriberState[], account: MemoryAccount, usedShare: () => number): void {
+    const routes = subscribers.flatMap((subscriber) => [...subscriber.routes.values()]);
+    const sized = routes.map((route) => ({ route, size: route.outbox.costIn(account) }));
     for (const { route } of sized.sort((a, b) => b.size - a.size)) {
       if (usedShare() > 7 / 8) {
-        this.#droppedMessages += this.#clear(route);
+        const count = route.outbox.clear();
+        this.#droppedMessages += count;
+        route.subscriber.droppedMessages += count;
         this.#start(route, Flag.GAP);
       }
     }

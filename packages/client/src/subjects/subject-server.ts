@@ -9,7 +9,7 @@ import type { StreamOpener } from '../requests/stream-opener.ts';
 import type { Header } from '../subscription/header.ts';
 import type { Image } from '../subscription/image.ts';
 import type { ByteQueue } from './byte-queue.ts';
-import { check, type Frame, Kind, PROTOCOL_VERSION, readFrames } from './frames.ts';
+import { check, Flag, type Frame, Kind, PROTOCOL_VERSION, readFrames } from './frames.ts';
 import type { SubjectChannels } from './subject-channels.ts';
 import type { SubjectRouter } from './subject-router.ts';
 import { SubscriberState, type Wire } from './subscriber-state.ts';
@@ -139,7 +139,7 @@ export class SubjectServer {
     if (connection === undefined) {
       check(frame.kind === Kind.HELLO, 'kind', frame.kind);
       check(frame.value === PROTOCOL_VERSION, 'version', frame.value);
-      void this.#connect(image);
+      void this.#connect(image, frame);
     } else if (frame.kind === Kind.PONG) {
       connection.hasJoined = true;
       connection.state.window.onPong(connection.nowNs());
@@ -150,12 +150,13 @@ export class SubjectServer {
     }
   }
 
-  async #connect(image: Image): Promise<void> {
+  async #connect(image: Image, hello: Frame): Promise<void> {
     if (this.#isEnding) {
       return; // The subscriber tries again when the stream disconnects.
     }
     const { config, deliveries, callbacks } = this.#conductor;
     const connection = new Connection(config.platform, this.onProgress);
+    connection.state.acceptsParts = (hello.flags & Flag.PARTS) !== 0;
     this.#connections.set(image, connection);
     this.#router.subscribers.add(connection.state);
     try {

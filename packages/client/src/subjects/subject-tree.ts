@@ -9,9 +9,12 @@ export class SubjectTree<Value> {
   #any: SubjectTree<Value> | undefined;
   #rest: SubjectTree<Value> | undefined;
 
-  add(key: string, value: Value): void {
+  /** @returns the number of new nodes. */
+  add(key: string, value: Value): number {
     let node: SubjectTree<Value> = this;
+    let addedCount = 0;
     for (const token of key.split('.')) {
+      addedCount += Number(node.#child(token) === undefined);
       node = node.#child(token) ?? node.#setChild(token, new SubjectTree());
     }
     if (node.#values.length === 0) {
@@ -19,10 +22,12 @@ export class SubjectTree<Value> {
     } else {
       node.#values.push(value);
     }
+    return addedCount;
   }
 
-  delete(key: string, value: Value): void {
-    this.#delete(key.split('.'), 0, value);
+  /** @returns the number of removed nodes. */
+  delete(key: string, value: Value): number {
+    return this.#delete(key.split('.'), 0, value);
   }
 
   /** Adds the values of the patterns that match a subject to `found`. */
@@ -78,15 +83,19 @@ export class SubjectTree<Value> {
     return child;
   }
 
-  /** @returns whether the node is empty now. */
-  #delete(tokens: readonly string[], index: number, value: Value): boolean {
+  #delete(tokens: readonly string[], index: number, value: Value): number {
     const token = tokens[index];
     if (token === undefined) {
       this.#values[this.#values.indexOf(value)] = this.#values.at(-1) as Value;
       this.#values.pop();
-    } else if ((this.#child(token) as SubjectTree<Value>).#delete(tokens, index + 1, value)) {
-      this.#setChild(token, undefined);
+      return 0;
     }
-    return this.#values.length === 0 && !this.#children?.size && this.#any === undefined && this.#rest === undefined;
+    const child = this.#child(token) as SubjectTree<Value>;
+    const removedCount = child.#delete(tokens, index + 1, value);
+    if (child.#values.length > 0 || child.#children?.size || child.#any || child.#rest) {
+      return removedCount;
+    }
+    this.#setChild(token, undefined);
+    return removedCount + 1;
   }
 }

@@ -3,7 +3,7 @@
 import { Queue } from '@aeron/core/internal';
 import { ByteQueue } from './byte-queue.ts';
 import { Flag, FRAME_HEADER_LENGTH, Kind, writeHeader } from './frames.ts';
-import { type LatestOutbox, OrderedOutbox } from './outbox.ts';
+import type { Outbox } from './outbox.ts';
 import { SendWindow } from './send-window.ts';
 
 /** The most that a record can add to an empty batch: the headers of START, RECORDS, END and PING. */
@@ -15,7 +15,7 @@ export interface Route {
   readonly id: number;
   readonly pattern: string;
   readonly isLatest: boolean;
-  readonly outbox: OrderedOutbox | LatestOutbox;
+  readonly outbox: Outbox;
   /** The bytes for which the reader has room. `latest` uses up none, because its subscriber replaces unread values. */
   credit: number;
   /** The START frame that has yet to be sent. */
@@ -38,8 +38,12 @@ export interface Wire {
 export class SubscriberState {
   readonly routes = new Map<number, Route>();
   readonly window = new SendWindow();
-  /** The bytes in the outboxes of the ordered subscriptions. */
+  /** The memory of the messages in the outboxes of the ordered subscriptions. */
   queuedBytes = 0;
+  /** The messages that were dropped since the counters last took this number. */
+  droppedMessages = 0;
+  /** Subscribers of 0.4.0 need each record in one frame. */
+  acceptsParts = false;
   readonly #wire: Wire;
   readonly #batch = new ByteQueue();
   /** The routes that have something to send. They take turns. */
@@ -65,7 +69,7 @@ export class SubscriberState {
   /** Adds a record of an ordered subscription straight to the batch, unless it must wait in the outbox. */
   tryWrite(route: Route, record: ByteQueue): boolean {
     // An outbox with credit is either scheduled or empty.
-    if (route.isLatest || route.credit <= 0 || this.#scheduled.length > 0) {
+    if (route.credit <= 0 || this.#scheduled.length > 0 || record.length > this.#maxWholeLength) {
       return false;
     }
     const batch = this.#batch;
@@ -117,8 +121,13 @@ export class SubscriberState {
     return this.#wire.maxBatchLength - BATCH_OVERHEAD - this.#batch.length;
   }
 
+  /** A longer record is sent in parts, between which the other subscriptions take their turns. */
+  get #maxWholeLength(): number {
+    return this.acceptsParts ? Math.max(this.#wire.maxBatchLength, this.window.length / 4) : Number.POSITIVE_INFINITY;
+  }
+
   get #canSend(): boolean {
-    return this.#wire.isReady && this.window.isOpen(this.#wire.nowNs());
+    return this.#wire.isReady && this.window.isOpen;
   }
 
   #trySend(): boolean {
@@ -149,14 +158,16 @@ export class SubscriberState {
         return;
       }
       this.#scheduled.shift();
-      this.#write(route);
+      if (route.start !== undefined || this.#sendableLength(route) > 0) {
+        this.#write(route);
+      }
       route.isScheduled = false;
       this.schedule(route);
     }
   }
 
   #sendableLength({ credit, outbox }: Route): number {
-    return credit > 0 || this.#isEnding ? outbox.nextLength : 0;
+    return credit > 0 || this.#isEnding || outbox.partOffset > 0 ? outbox.nextLength : 0;
   }
 
   #write(route: Route): void {
@@ -168,14 +179,19 @@ export class SubscriberState {
       const epochOffset = batch.claim(4);
       batch.buffer.view.setInt32(epochOffset, start.epoch, true);
       route.start = undefined;
-    } else if (this.#sendableLength(route) > 0) {
+    } else if (outbox.partOffset > 0 || outbox.nextLength > this.#maxWholeLength) {
+      const length = Math.min(outbox.nextLength, this.#room);
+      this.#endRecords();
+      writeHeader(batch, Kind.PART, id, outbox.partOffset, 0, length);
+      outbox.movePart(batch, length);
+      route.credit -= route.isLatest ? 0 : length;
+    } else {
       this.#beginRecords(route);
-      const [lengthBefore, queuedBefore] = [batch.length, queuedBytesOf(route)];
+      const lengthBefore = batch.length;
       do {
-        outbox.moveTo(batch, this.#room);
+        outbox.moveRecords(batch, this.#room);
       } while (outbox.nextLength > 0 && outbox.nextLength <= this.#room);
       route.credit -= route.isLatest ? 0 : batch.length - lengthBefore;
-      this.queuedBytes -= queuedBefore - queuedBytesOf(route);
     }
   }
 
@@ -196,8 +212,4 @@ export class SubscriberState {
       this.#lastRoute = undefined;
     }
   }
-}
-
-export function queuedBytesOf({ outbox }: Route): number {
-  return outbox instanceof OrderedOutbox ? outbox.records.length : 0;
 }
