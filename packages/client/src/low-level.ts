@@ -117,7 +117,12 @@ export {
 export type { ConnectConfig, ConnectDependencies } from './servers/connect-dependencies.ts';
 export type { SubjectPublisherOptions } from './subjects/subject-publisher.ts';
 export type { SubjectStats } from './subjects/subject-router.ts';
-export type { SubscribeOptions } from './subjects/subject-subscriber.ts';
+export type {
+  SubjectSubscriberEvents,
+  SubjectSubscriberOptions,
+  SubscribeOptions,
+} from './subjects/subject-subscriber.ts';
+export type { SubjectCallbacks } from './subjects/subject-subscription.ts';
 export { BufferBuilder } from './subscription/buffer-builder.ts';
 export {
   ControlledFragmentAssembler,

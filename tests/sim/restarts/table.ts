@@ -22,7 +22,7 @@ export const EVENTS = {
 export type EventName = keyof typeof EVENTS;
 
 /** The part of the product that does not yet keep the contract. */
-export type Area = 'feeds' | 'subjects' | 'upgrades';
+export type Area = 'feeds' | 'upgrades';
 
 export type Outcome =
   | {
@@ -109,16 +109,7 @@ const members = (both: Exceptions = {}, all: Exceptions = {}) => ({
   'all members': outcomes(both, { overlaps: ONE_DIRECTORY }, all),
 });
 
-const subjectPublishers = (latest: boolean, isSingle = false) =>
-  withDrivers(
-    'publisher',
-    {
-      resolvesLate: known('subjects'),
-      startsLate: latest || isSingle ? CONTINUES : known('subjects'),
-      [OUTAGES]: latest ? known('subjects', 'STREAM_GAP') : gets('STREAM_GAP'),
-    },
-    { isSuspended: gets('STREAM_GAP') },
-  );
+const subjectPublishers = () => withDrivers('publisher', { [OUTAGES]: gets('STREAM_GAP') });
 
 const feedReader = (reader: Outcomes) => ({
   archive: archive({ [`${OUTAGES} fillsDisk`]: gets('skippedBytes') }),
@@ -216,7 +207,7 @@ export const TABLE = {
       ...withDrivers(
         'subscriber',
         { isSuspended: gets('CONDUCTOR_SERVICE_TIMEOUT') },
-        { isSuspended: known('subjects', 'STREAM_GAP') },
+        { isSuspended: gets('STREAM_GAP') },
       ),
       'its driver': driver(['STREAM_GAP'], { moves: gets('STREAM_GAP') }),
       itself: itself(['STREAM_GAP'], {
@@ -228,7 +219,7 @@ export const TABLE = {
     title: 'subject subscription',
     holds: ['SubjectSubscriber', 'SubjectSubscription'],
     peers: {
-      ...subjectPublishers(false, true),
+      ...subjectPublishers(),
       'its driver': driver([], { moves: gets('STREAM_GAP') }),
       itself: itself(),
     },
@@ -237,7 +228,7 @@ export const TABLE = {
     title: 'subject subscription with `latest`',
     holds: [],
     peers: {
-      ...subjectPublishers(true),
+      ...subjectPublishers(),
       'its driver': driver([]),
       itself: itself(),
     },
@@ -245,12 +236,12 @@ export const TABLE = {
   twoPublishers: {
     title: 'subject subscription to two publishers',
     holds: [],
-    peers: subjectPublishers(false),
+    peers: subjectPublishers(),
   },
   latestOfTwoPublishers: {
     title: 'subject subscription to two publishers, with `latest`',
     holds: [],
-    peers: subjectPublishers(true),
+    peers: subjectPublishers(),
   },
 
   recordedPublication: {

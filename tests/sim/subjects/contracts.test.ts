@@ -167,8 +167,7 @@ it.each([false, true])('bounds what waits for a frozen latest reader (keepLast: 
   thaw();
   await world.advance(100);
   expect(items.length).toBeLessThan(300);
-  expect(items.includes('STREAM_GAP')).toBe(!keepLast);
-  expect(items.includes('-old')).toBe(keepLast);
+  expect(items).toContain('STREAM_GAP');
   expect(items).toContain(keepLast ? '500' : '-999');
 });
 
@@ -211,22 +210,6 @@ it.each([
   );
   await world.advance(20);
   expect([result, isReadable]).toEqual([expected, false]);
-});
-
-it('merges publishers, and reports a gap for one that was absent', async () => {
-  const { world, server, publisher, join } = await open(UDP);
-  const other = 'aeron:udp?endpoint=server:9002';
-  const { subscribe, subscriber, aeron } = await join([UDP, other]);
-  const items = collect(await subscribe('>'));
-  expect([subscriber.isConnected, world.reportedCodes]).toEqual([false, ['PUBLISHER_UNREACHABLE']]);
-  const late = await world.settle(server.aeron.addSubjectPublisher(other, STREAM_ID));
-  await world.until(() => late.stats.subscriptions === 1);
-  late.publish('a', 'late');
-  await world.advance(10);
-  publisher.publish('a', 'first');
-  await world.advance(10);
-  expect(items).toEqual(['STREAM_GAP', 'late', 'first']);
-  await expect(world.settle(aeron.addSubjectSubscriber([UDP, UDP], 1))).rejects.toEqual(codeOf('CONFIGURATION'));
 });
 
 it('lets a second publisher of a stream wait for the first', async () => {

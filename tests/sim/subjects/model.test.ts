@@ -7,29 +7,35 @@ const kind = <Kind extends string>(name: Kind) => fc.constant(name);
 const subject = fc.constantFrom('a', 'a.b', 'a.c', 'a.b.c', 'b.a', 'b.b');
 const reader = fc.nat(5);
 const subscriber = fc.nat(1);
+const server = fc.nat(1);
 const publish = fc.record({
   kind: kind('publish'),
+  server,
   subjects: fc.array(subject, { minLength: 1, maxLength: 10 }),
   length: fc.constantFrom(4, 700, 9000, 30_000),
   pauseMs: fc.constantFrom(0, 1, 10),
 });
-const remove = fc.record({ kind: kind('remove'), subject });
+const remove = fc.record({ kind: kind('remove'), server, subject });
 const subscribe = fc.record({
   kind: kind('subscribe'),
   subscriber,
   pattern: fc.constantFrom('>', '>', 'a', 'a.*', 'a.>', '*.b', '*', 'b.a'),
   latest: fc.boolean(),
   isAwaited: fc.boolean(),
+  hasCallbacks: fc.boolean(),
 });
 const read = fc.record({ kind: kind('read'), reader, count: fc.integer({ min: 1, max: 12 }) });
 const unsubscribe = fc.record({ kind: kind('unsubscribe'), reader });
 const freeze = fc.record({ kind: kind('freeze'), subscriber });
 const heal = fc.record({ kind: kind('heal') });
-const partition = fc.record({ kind: kind('partition'), durationMs: fc.constantFrom(300, 15_000) });
-const restart = fc.record({ kind: kind('restart'), isKilled: fc.boolean() });
+const partition = fc.record({ kind: kind('partition'), durationMs: fc.constantFrom(300, 4200, 15_000) });
+const restart = fc.record({ kind: kind('restart'), server, isKilled: fc.boolean() });
+const list = fc.record({ kind: kind('list'), subscriber, servers: fc.constantFrom([0], [1], [0, 1], [1, 0]) });
 /** Single operations, and the sequences that chance would rarely produce. */
 const steps = fc.oneof<fc.Arbitrary<Operation[]>[]>(
-  ...[publish, remove, subscribe, read, unsubscribe, partition, restart].map((each) => fc.tuple<[Operation]>(each)),
+  ...[publish, remove, subscribe, read, unsubscribe, partition, restart, list].map((each) =>
+    fc.tuple<[Operation]>(each),
+  ),
   fc.tuple(publish, read),
   fc.tuple(publish, remove, publish),
   fc.tuple(publish, subscribe, publish),

@@ -50,7 +50,7 @@ import type { RequestChannels } from '../requests/request-channels.ts';
 import { Requester, type RequesterOptions } from '../requests/requester.ts';
 import { type RequestHandler, Responder, type ResponderOptions } from '../requests/responder.ts';
 import { SubjectPublisher, type SubjectPublisherOptions } from '../subjects/subject-publisher.ts';
-import { SubjectSubscriber } from '../subjects/subject-subscriber.ts';
+import { SubjectSubscriber, type SubjectSubscriberOptions } from '../subjects/subject-subscriber.ts';
 import { Subscription } from '../subscription/subscription.ts';
 import { checkedId } from '../waiting/arguments.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
@@ -474,13 +474,13 @@ export class Aeron extends EventEmitter<AeronEvents> {
    *   console.log(message.subject, message.text());
    * }
    * ```
-   * @param channels the channel of each publisher.
-   * @throws ConfigurationError; the errors of `addPublication`.
+   * @param channels the channel of each publisher. None needs to be running, and its name may resolve later.
+   * @throws ConfigurationError; the errors of `addPublication`, if all channels fail.
    */
   addSubjectSubscriber(
     channels: string | readonly string[],
     streamId: number,
-    options: WaitOptions = {},
+    options: SubjectSubscriberOptions = {},
   ): Promise<SubjectSubscriber> {
     return this.#callAndYield(() => SubjectSubscriber.open(this, this.#conductor, channels, streamId, options));
   }

@@ -1,183 +1,155 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a subscription has received from one publisher, and the application has not read. No I/O. */
-import { AtomicBuffer } from '@aeron/core';
+import type { AtomicBuffer } from '@aeron/core';
 import { Queue } from '@aeron/core/internal';
-import { Flag, type Frame, RECORD_HEADER_LENGTH, recordLength } from './frames.ts';
-import { RecordQueue } from './record-queue.ts';
-import { copyRecord, SubjectMessage } from './subject-message.ts';
+import { allocateBlock } from '../subscription/message-copies.ts';
+import { recordLength } from './frames.ts';
+import { copyRecord, type Origin, type RecordMemory, type SubjectMessage, viewRecord } from './subject-message.ts';
 
-/** The most that an ordered subscription takes from a publisher before the application reads it. */
-const CREDIT = 4 * 1024 * 1024;
-const VALUE_OVERHEAD = 256;
-const MAX_LATEST_BYTES = 256 * 1024 * 1024;
-/** Beyond this number, unread values get their own memory, because each could retain a block of copies. */
-const MAX_SHARED_VALUES = 256;
+const MIN_BLOCK_LENGTH = 256;
+/** A message that the application keeps retains its block. Node's pool of buffers has the same length. */
+const MAX_BLOCK_LENGTH = 8 * 1024;
+/** The memory of an unread value, besides its subject and payload. */
+const VALUE_OVERHEAD = 400;
 
-/** A record without a subject stands for a gap. */
-const GAP_RECORD = new AtomicBuffer(Uint8Array.of(RECORD_HEADER_LENGTH, 0, 0, 0, 0, 0));
+/** Stands between two messages. */
+export class Notice {
+  readonly kind: 'gap' | 'caughtUp';
+  readonly channel: string;
 
-export const GAP: unique symbol = Symbol('gap');
-
-/** What an inbox asks of its publisher. */
-export interface InboxSource {
-  grant(credit: number): void;
-  subscribe(): void;
+  constructor(kind: Notice['kind'], channel: string) {
+    this.kind = kind;
+    this.channel = channel;
+  }
 }
 
 export interface Inbox {
-  /** @returns the credit for a new SUBSCRIBE frame, which replaces all earlier credit. */
-  renewCredit(): number;
-  /** Notes that messages may be missing, because the publisher was unreachable. */
-  onInterrupted(): void;
-  onStart(frame: Frame): void;
-  onRecords(frame: Frame): void;
-  take(): SubjectMessage | typeof GAP | undefined;
+  readonly unreadBytes: number;
+  /** Copies whole records. */
+  append(source: AtomicBuffer, start: number, end: number, origin: Origin): void;
+  addNotice(notice: Notice): void;
+  take(): SubjectMessage | Notice | undefined;
 }
 
+interface Block extends RecordMemory {
+  start: number;
+  end: number;
+}
+
+/**
+ * Holds records in blocks that are never reused, so that a message can be a view of its record. The blocks belong to
+ * one inbox, so unread records retain no memory of others.
+ */
 export class OrderedInbox implements Inbox {
-  readonly #source: InboxSource;
-  readonly #records = new RecordQueue();
-  #endsWithGap = false;
-  #readBytes = 0;
+  unreadBytes = 0;
+  readonly #unread = new Queue<Block | Notice>();
+  #last: Block | undefined;
 
-  constructor(source: InboxSource) {
-    this.#source = source;
+  append(source: AtomicBuffer, start: number, end: number, origin: Origin): void {
+    for (let offset = start; offset < end;) {
+      const block = this.#blockFor(recordLength(source, offset), end - offset, origin);
+      const limit = offset + block.buffer.capacity - block.end;
+      let cut = end <= limit ? end : offset;
+      while (cut < end && cut + recordLength(source, cut) <= limit) {
+        cut += recordLength(source, cut);
+      }
+      if (block.start === block.end) {
+        this.#unread.push(block);
+      }
+      block.buffer.putBytes(block.end, source, offset, cut - offset);
+      block.end += cut - offset;
+      offset = cut;
+    }
+    this.unreadBytes += end - start;
   }
 
-  renewCredit(): number {
-    this.#readBytes = 0;
-    return CREDIT - this.#records.length;
+  addNotice(notice: Notice): void {
+    this.#unread.push(notice);
+    this.#last = undefined;
   }
 
-  onInterrupted(): void {
-    if (!this.#endsWithGap || this.#records.length === 0) {
-      this.#records.append(GAP_RECORD, 0, RECORD_HEADER_LENGTH);
-      this.#endsWithGap = true;
+  take(): SubjectMessage | Notice | undefined {
+    const block = this.#unread.at(0);
+    if (block === undefined || block instanceof Notice) {
+      this.#unread.shift();
+      return block;
     }
+    const { start } = block;
+    const length = recordLength(block.buffer, start);
+    block.start += length;
+    this.unreadBytes -= length;
+    if (block.start === block.end) {
+      this.#unread.shift();
+    }
+    return viewRecord(block, start);
   }
 
-  onStart({ flags }: Frame): void {
-    if ((flags & Flag.GAP) !== 0) {
-      this.onInterrupted();
+  #blockFor(firstLength: number, totalLength: number, origin: Origin): Block {
+    const last = this.#last;
+    if (last?.origin === origin && last.end + firstLength <= last.buffer.capacity) {
+      return last;
     }
-  }
-
-  onRecords({ buffer, bodyOffset, bodyLength }: Frame): void {
-    this.#records.append(buffer, bodyOffset, bodyLength);
-    this.#endsWithGap = false;
-  }
-
-  take(): SubjectMessage | typeof GAP | undefined {
-    const records = this.#records;
-    const { length } = records;
-    if (length === 0) {
-      return undefined;
-    }
-    const message = records.shift();
-    if (message.subject === '') {
-      return GAP;
-    }
-    this.#readBytes += length - records.length;
-    if (this.#readBytes >= CREDIT / 4) {
-      this.#source.grant(this.#readBytes);
-      this.#readBytes = 0;
-    }
-    return message;
+    // The blocks grow with the traffic, because there may be very many quiet subscriptions.
+    const grown = Math.min(Math.max(2 * (last?.buffer.capacity ?? 0), totalLength, MIN_BLOCK_LENGTH), MAX_BLOCK_LENGTH);
+    const isShared = firstLength <= MAX_BLOCK_LENGTH / 2;
+    const buffer = allocateBlock(isShared ? grown : firstLength);
+    const memory = buffer.bytes.buffer;
+    const block = { buffer, bytes: Buffer.from(memory), memory, origin, start: 0, end: 0 };
+    this.#last = isShared ? block : undefined;
+    return block;
   }
 }
 
+/** The unread messages of a subject: a value, a removal, or the final value and its removal. */
+type Slot = SubjectMessage[];
+
+/** Holds the newest value of each subject. A subject keeps its place when it changes again, so that none starves. */
 export class LatestInbox implements Inbox {
-  readonly #source: InboxSource;
-  readonly #order = new Queue<string>();
-  readonly #unread = new Map<string, SubjectMessage>();
-  #unreadBytes = 0;
-  /** The subjects that exist. Undefined unless the publisher keeps them. */
-  #existing: Set<string> | undefined;
-  /** The subjects from before a START. Those that are not among its kept values were removed in the meantime. */
-  #unconfirmed = new Set<string>();
-  #keptCountToCome = 0;
-  /** Whether the publisher, or this inbox, has discarded values that nothing replaces. */
-  #lostAt: 'publisher' | 'inbox' | undefined;
+  unreadBytes = 0;
+  readonly #unread = new Queue<Slot | Notice>();
+  /** The slots after the last gap. A later value must not move ahead of that gap. */
+  readonly #slots = new Map<string, Slot>();
 
-  constructor(source: InboxSource) {
-    this.#source = source;
-  }
-
-  renewCredit(): number {
-    return 0;
-  }
-
-  onInterrupted(): void {
-    // The next values replace those that were missed.
-  }
-
-  onStart({ flags, value }: Frame): void {
-    const keepsLast = (flags & Flag.KEEPS_LAST) !== 0;
-    if ((flags & Flag.GAP) !== 0 && !keepsLast) {
-      this.#lostAt ??= 'publisher';
-    }
-    this.#unconfirmed = this.#unconfirmed.union(this.#existing ?? new Set());
-    this.#existing = keepsLast ? new Set() : undefined;
-    this.#keptCountToCome = value;
-    this.#removeUnconfirmed();
-  }
-
-  onRecords({ buffer, bodyOffset, bodyLength }: Frame): void {
-    for (let offset = bodyOffset; offset < bodyOffset + bodyLength; offset += recordLength(buffer, offset)) {
-      const message = copyRecord(buffer, offset, this.#unread.size > MAX_SHARED_VALUES);
-      this.#put(message);
-      if (message.isRemoved) {
-        this.#existing?.delete(message.subject);
-      } else {
-        this.#existing?.add(message.subject);
+  append(source: AtomicBuffer, start: number, end: number, origin: Origin): void {
+    for (let offset = start; offset < end; offset += recordLength(source, offset)) {
+      const message = copyRecord(source, offset, origin);
+      let slot = this.#slots.get(message.subject);
+      if (slot === undefined) {
+        slot = [];
+        this.#slots.set(message.subject, slot);
+        this.#unread.push(slot);
       }
-      if (this.#keptCountToCome > 0) {
-        this.#keptCountToCome--;
-        this.#unconfirmed.delete(message.subject);
-        this.#removeUnconfirmed();
+      const finalValueCount = message.isRemoved && slot[0]?.isRemoved === false ? 1 : 0;
+      while (slot.length > finalValueCount) {
+        this.unreadBytes -= costOf(slot.pop() as SubjectMessage);
       }
+      slot[finalValueCount] = message;
+      this.unreadBytes += costOf(message);
     }
   }
 
-  take(): SubjectMessage | typeof GAP | undefined {
-    if (this.#lostAt !== undefined) {
-      if (this.#lostAt === 'inbox') {
-        this.#source.subscribe();
-      }
-      this.#lostAt = undefined;
-      return GAP;
+  addNotice(notice: Notice): void {
+    this.#unread.push(notice);
+    if (notice.kind === 'gap') {
+      this.#slots.clear();
     }
-    const subject = this.#order.shift();
-    const message = subject === undefined ? undefined : this.#unread.get(subject);
-    if (message !== undefined) {
-      this.#unread.delete(message.subject);
-      this.#unreadBytes -= costOf(message);
+  }
+
+  take(): SubjectMessage | Notice | undefined {
+    const slot = this.#unread.at(0);
+    if (slot === undefined || slot instanceof Notice) {
+      this.#unread.shift();
+      return slot;
+    }
+    const message = slot.shift() as SubjectMessage;
+    this.unreadBytes -= costOf(message);
+    if (slot.length === 0) {
+      this.#unread.shift();
+      if (this.#slots.get(message.subject) === slot) {
+        this.#slots.delete(message.subject);
+      }
     }
     return message;
-  }
-
-  #put(message: SubjectMessage): void {
-    const replaced = this.#unread.get(message.subject);
-    if (replaced === undefined) {
-      this.#order.push(message.subject);
-    }
-    this.#unread.set(message.subject, message);
-    this.#unreadBytes += costOf(message) - (replaced === undefined ? 0 : costOf(replaced));
-    if (this.#unreadBytes > MAX_LATEST_BYTES) {
-      this.#order.clear();
-      this.#unread.clear();
-      this.#unreadBytes = 0;
-      this.#lostAt = 'inbox';
-    }
-  }
-
-  #removeUnconfirmed(): void {
-    if (this.#keptCountToCome === 0) {
-      for (const subject of this.#unconfirmed) {
-        this.#put(new SubjectMessage(subject, Buffer.alloc(0), true));
-      }
-      this.#unconfirmed.clear();
-    }
   }
 }
 

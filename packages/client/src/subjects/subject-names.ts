@@ -23,6 +23,13 @@ export function checkPattern(pattern: string): void {
   }
 }
 
+/** MQTT's wildcards are ordinary characters here. Subjects may contain them, so they are no error. */
+export function mqttHint(pattern: string): string | undefined {
+  return /(?:^|[./])[#+](?:$|[./])/.test(pattern)
+    ? `# and + match only themselves: pattern=${pattern}. Separate tokens with dots, and write * for + and > for #`
+    : undefined;
+}
+
 function isShortText(text: unknown): boolean {
   return (
     typeof text === 'string' && (3 * text.length <= MAX_SUBJECT_LENGTH || Buffer.byteLength(text) <= MAX_SUBJECT_LENGTH)
