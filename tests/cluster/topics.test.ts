@@ -126,6 +126,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and redriv
     ...['aeron_archive_up', 'aeron_archive_ready'], // of aeron-archive
     ...['aeron_cluster_follower_lag_bytes', 'aeron_cluster_follower_last_contact_seconds'], // only on a leader
     'aeron_backup_success_timestamp_seconds', // of the cron job of the guide
+    'aeron_subject_subscriber_dropped_messages_total', // of a subject publisher's driver
     'aeron_service_errors_total', // appears with the first failed call
   ];
   const isMissing = (name: string): boolean => !elsewhere.includes(name) && !new RegExp(`^${name}[ {]`, 'm').test(text);

@@ -54,6 +54,7 @@ const HEALTHY: Readonly<Record<string, string>> = {
   'aeron_service_consumer_lag_seconds topic="trips",consumer="billing"': '2+60',
   'aeron_service_consumer_overdue_seconds topic="trips",consumer="billing"': '2+0',
   'aeron_service_consumer_dead_letters topic="trips",consumer="billing"': '0+0',
+  'aeron_subject_subscriber_dropped_messages_total subscriber="relay"': '7+0',
 };
 
 const FAULTS: Readonly<Record<string, Record<string, string>>> = {
@@ -84,6 +85,7 @@ const FAULTS: Readonly<Record<string, Record<string, string>>> = {
   AeronBackupOld: { aeron_backup_success_timestamp_seconds: '-93600+0' },
   AeronConsumerBehind: { 'aeron_service_consumer_overdue_seconds topic="trips",consumer="billing"': '2+60' },
   AeronDeadLetters: { 'aeron_service_consumer_dead_letters topic="trips",consumer="billing"': '1+0' },
+  AeronSubjectMessagesDropped: { 'aeron_subject_subscriber_dropped_messages_total subscriber="relay"': '7+1' },
 };
 
 function testOf(name: string, fault: Record<string, string>, firing: readonly string[]) {

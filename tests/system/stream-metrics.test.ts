@@ -103,3 +103,31 @@ it('a recording shows its position, without its channel', async () => {
     rmSync(archiveDirectoryName, { recursive: true, force: true });
   }
 });
+
+it('subjects show the backlog and the drops of each subscriber by its name, also after it has left', async () => {
+  await using system = await start();
+  const { aeron, aeronDirectoryName, metrics, scrapeUntil } = system;
+  const address = await freeAddress();
+  const channel = `aeron:udp?endpoint=${address}|control=${await freeAddress()}`;
+  const publisher = await aeron.addSubjectPublisher(channel, 7, { maxQueuedBytes: '64k' });
+  await using slow = await Aeron.connect({ aeronDirectoryName, clientName: 'slow: relay' });
+  await using idle = await Aeron.connect({ aeronDirectoryName, clientName: 'idle' });
+  await (await slow.addSubjectSubscriber(channel, 7)).subscribe('a');
+  await (await idle.addSubjectSubscriber(channel, 7)).subscribe('b');
+  const value = (name: string, label = '') =>
+    [...metrics].find(([series]) => series.startsWith(`aeron_subject_${name}{`) && series.includes(label))?.[1];
+  const valuesOf = (name: string) =>
+    ['queued_bytes', 'dropped_messages_total'].map((each) => value(`subscriber_${each}`, `subscriber="${name}@`));
+
+  await scrapeUntil(() => {
+    Array.from({ length: 5001 }, () => publisher.publish('a', Buffer.alloc(1000)));
+    return valuesOf('slow__relay').every((each = 0) => each > 0);
+  });
+  await slow.close();
+  await scrapeUntil(() => value('subscribers') === 1 && valuesOf('slow__relay')[0] === 0);
+  expect(valuesOf('slow__relay')[1]).toBeGreaterThan(0);
+  expect(valuesOf('idle')).toEqual([0, 0]);
+  expect([...metrics.keys()].join()).not.toContain(address);
+  await publisher.close();
+  await scrapeUntil(() => ![...metrics.keys()].join().includes('aeron_subject_'));
+});

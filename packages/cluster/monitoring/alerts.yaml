@@ -200,3 +200,12 @@ groups:
         annotations:
           summary: 'The consumer {{ $labels.consumer }} has dead letters in the topic {{ $labels.topic }}.'
           description: '`aeron-topics dead` shows the messages, and `aeron-topics redrive` redelivers them.'
+  - name: aeron-subjects
+    rules:
+      # The second part covers a subscriber that loses messages before its first scrape.
+      - alert: AeronSubjectMessagesDropped
+        expr: 'increase(aeron_subject_subscriber_dropped_messages_total[5m]) > 0 or (aeron_subject_subscriber_dropped_messages_total > 0 unless aeron_subject_subscriber_dropped_messages_total offset 5m)'
+        labels: { severity: warning }
+        annotations:
+          summary: 'The subject publisher of stream {{ $labels.stream_id }} on {{ $labels.instance }} has dropped messages for {{ $labels.subscriber }}, so a reader has a gap.'
+          description: 'Look for a slow or unread subscription in that process, or for a slow link. Read states with `latest`, or raise maxQueuedBytes for bursts.'

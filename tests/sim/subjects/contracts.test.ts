@@ -284,7 +284,7 @@ it('has metrics, and forgets a subscriber that has left', async () => {
   const read = async () => {
     await world.advance(1000, 10);
     const samples = readSamples(server.aeron, customFamilies()).filter(
-      ({ family }) => family.nameParts[0] === 'subject',
+      ({ family }) => family.nameParts[0] === 'subject' && family.nameParts[1] !== 'subscriber',
     );
     expect(samples[0]?.labels).toMatchObject({ stream_id: `${STREAM_ID}`, channel: CHANNELS.udp });
     return Object.fromEntries(samples.map(({ family, value }) => [family.nameParts[1], value]));

@@ -22,7 +22,7 @@ import { waitFor } from '../waiting/waiter.ts';
 import { RECORD_HEADER_LENGTH } from './frames.ts';
 import { PublisherStart } from './publisher-start.ts';
 import { type SubjectChannels, subjectChannels } from './subject-channels.ts';
-import { addSubjectCounters, type SubjectCounters } from './subject-counters.ts';
+import { SubjectCounters } from './subject-counters.ts';
 import { MAX_SUBJECT_LENGTH } from './subject-names.ts';
 import { SubjectRouter, type SubjectStats } from './subject-router.ts';
 import { SubjectServer } from './subject-server.ts';
@@ -164,12 +164,15 @@ export class SubjectPublisher {
   }
 
   async #listen(aeron: StreamOpener, channel: string, options: WaitOptions): Promise<void> {
-    const { deliveries, config } = this.#conductor;
+    const { deliveries, config, callbacks } = this.#conductor;
     const resources = this.#resources;
     const server = this.#server;
     const start = new PublisherStart(aeron, config.platform, this.#channels, options);
     const subscription = await start.claimStream(resources, server.onAvailableImage);
-    const counters = await addSubjectCounters(aeron, resources, { channel, streamId: ~subscription.streamId }, options);
+    const { responseStreamId: streamId } = this.#channels.streams;
+    const onError = (error: unknown) => this.isClosed || callbacks.reportError(error);
+    const counters = resources.use(new SubjectCounters(aeron, channel, streamId, onError));
+    await counters.add(undefined, options);
     const polling = resources.use(subscription.startPolling(server.onMessage));
     polling.finished.catch(() => undefined).then(() => this.#release());
     const handover: Handover = { isPending: () => this.#router.subscribers.size > 0, start: () => void this.close() };
@@ -185,10 +188,7 @@ export class SubjectPublisher {
     if (callbacks.guard.isActive) {
       this.#server.sweep();
       this.#router.subscribers.forEach((subscriber) => void subscriber.heartbeat());
-      const { stats } = this.#router;
-      for (const [stat, counter] of counters) {
-        counter.set(stats[stat]);
-      }
+      counters.update(this.#router);
       this.#sweepTimer = config.platform.scheduler.after(SWEEP_INTERVAL_MS, () => this.#sweep(counters), false);
     }
   }

@@ -15,6 +15,7 @@ import type { SubjectRouter } from './subject-router.ts';
 import { SubscriberState, type Wire } from './subscriber-state.ts';
 
 const MAX_BATCH_LENGTH = 16 * 1024;
+const MAX_NAME_LENGTH = 128;
 
 /** The response stream of one subscriber. */
 class Connection implements Wire {
@@ -157,6 +158,7 @@ export class SubjectServer {
     const { config, deliveries, callbacks } = this.#conductor;
     const connection = new Connection(config.platform, this.onProgress);
     connection.state.acceptsParts = (hello.flags & Flag.PARTS) !== 0;
+    connection.state.name = nameOf(hello);
     this.#connections.set(image, connection);
     this.#router.subscribers.add(connection.state);
     try {
@@ -193,4 +195,9 @@ export class SubjectServer {
       this.onProgress();
     }
   }
+}
+
+/** The name becomes part of a counter's label. Subscribers of 0.4.0 send none. */
+function nameOf({ buffer, bodyOffset, bodyLength }: Frame): string {
+  return buffer.getUtf8(bodyOffset, Math.min(bodyLength, MAX_NAME_LENGTH)).replace(/[^\w.@-]/g, '_') || 'unnamed';
 }

@@ -44,6 +44,8 @@ export class SubscriberState {
   droppedMessages = 0;
   /** Subscribers of 0.4.0 need each record in one frame. */
   acceptsParts = false;
+  /** Names the subscriber in the metrics. */
+  name = '';
   readonly #wire: Wire;
   readonly #batch = new ByteQueue();
   /** The routes that have something to send. They take turns. */

@@ -24,6 +24,7 @@ import {
 } from '../status/counter-keys.ts';
 import { DRIVER_COUNTERS } from '../status/driver-counters.ts';
 import { BUCKET_BOUNDS, bucketBoundInLabel } from '../status/latency-histogram.ts';
+import { subscriberInLabel } from '../status/subject-counters.ts';
 import {
   CLUSTER_READY_FAMILY,
   CLUSTER_UP_FAMILY,
@@ -241,7 +242,9 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
         break;
       }
       const { sessionId, streamId, channel } = stream;
-      return { registration_id, session_id: String(sessionId), stream_id: String(streamId), channel };
+      const subscriber = subscriberInLabel(label);
+      const labels = { registration_id, session_id: String(sessionId), stream_id: String(streamId), channel };
+      return subscriber === undefined ? labels : { ...labels, subscriber };
     }
     case 'channel': {
       const channel = readChannelCounterKey(key);

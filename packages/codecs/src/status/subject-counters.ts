@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The table of the counters of a subject publisher. Java Aeron has no such counters. Each has a stream's key. */
 
-/** `stat` is the property of the publisher's `stats` that has the value. */
+/**
+ * `stat` is the property of the publisher's `stats` that has the value. A row with `isPerSubscriber` has one counter
+ * for each name of a subscriber, which `subscriberInLabel` reads.
+ */
 export const SUBJECT_COUNTERS = {
   SUBJECT_SUBSCRIBERS: {
     typeId: 10_041,
@@ -29,7 +32,7 @@ export const SUBJECT_COUNTERS = {
     owner: 'client',
     kind: 'gauge',
     unit: 'bytes',
-    doc: 'Data that waits in a subject publisher for ordered subscriptions.',
+    doc: 'Memory of the messages that wait in a subject publisher for ordered subscriptions.',
   },
   SUBJECT_KEPT_VALUES: {
     typeId: 10_044,
@@ -58,4 +61,30 @@ export const SUBJECT_COUNTERS = {
     kind: 'count',
     doc: 'Number of messages that a subject publisher discarded, because the queue for a reader was full.',
   },
+  SUBJECT_SUBSCRIBER_QUEUED: {
+    typeId: 10_047,
+    label: 'subject subscriber queued bytes',
+    stat: 'queuedBytes',
+    isPerSubscriber: true,
+    key: 'stream',
+    owner: 'client',
+    kind: 'gauge',
+    unit: 'bytes',
+    doc: 'Memory of the messages that wait in a subject publisher for the subscribers with one name.',
+  },
+  SUBJECT_SUBSCRIBER_DROPPED_MESSAGES: {
+    typeId: 10_048,
+    label: 'subject subscriber dropped messages',
+    stat: 'droppedMessages',
+    isPerSubscriber: true,
+    key: 'stream',
+    owner: 'client',
+    kind: 'count',
+    doc: 'Number of messages that a subject publisher discarded for the subscribers with one name.',
+  },
 } as const;
+
+/** The name of the subscriber that a counter describes. Its label starts like `… subscriber=relay.mjs@edge-1:`. */
+export function subscriberInLabel(label: string): string | undefined {
+  return /^subject [a-z ]+ subscriber=([^\s:]+):/.exec(label)?.[1];
+}

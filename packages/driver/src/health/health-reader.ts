@@ -176,11 +176,12 @@ const PUBLIC_LABELS = [
 
 /**
  * Collects the driver's metrics, except those of single publications and subscriptions. These are numerous, and would
- * reveal the addresses of clients.
+ * reveal the addresses of clients. A subscriber of subjects appears only by the name that it sends.
  */
 function driverMetrics(countersReader: CountersReader): Promise<CollectedMetric>[] {
   const metrics: { get(): Promise<CollectedMetric> }[] = [];
-  const filter = ({ labels, typeId }: CounterSample): boolean =>
+  const filter = ({ labels, typeId, family }: CounterSample): boolean =>
+    family.nameParts[0] === 'subject' ||
     typeId === LIMIT_COUNTER_TYPE_ID ||
     typeId === ARCHIVE_COUNTERS.RECORDING_POSITION.typeId ||
     Object.keys(labels).every((name) => PUBLIC_LABELS.includes(name));
@@ -195,7 +196,7 @@ function driverMetrics(countersReader: CountersReader): Promise<CollectedMetric>
   });
 }
 
-/** A recording's id identifies its series, so the labels of its source can go. */
+/** The id of a recording or of a subject publisher identifies its series, so the labels of its source can go. */
 function withoutSource({ labels: { channel: _channel, session_id: _sessionId, ...labels }, ...value }: Value): Value {
   return { ...value, labels };
 }
