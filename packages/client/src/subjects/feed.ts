@@ -5,6 +5,7 @@
  */
 import { Flag, type Frame, isRemoval, Kind, recordLength } from './frames.ts';
 import { type Inbox, LatestInbox, Notice, OrderedInbox } from './inbox.ts';
+import { RecordParts } from './record-parts.ts';
 import type { Origin, SubjectMessage } from './subject-message.ts';
 
 /** The most that an ordered subscription takes from a publisher before the application reads it. */
@@ -42,6 +43,7 @@ export class Feed {
   #origin: Origin | undefined;
   /** Changes with the publisher instance, and with each removal. Publishers of 0.4.0 have none. */
   #epoch: number | undefined;
+  #parts: RecordParts | undefined;
   #keptCountToCome = 0;
   #owesCaughtUp = true;
   #hasReaderCaughtUp = false;
@@ -104,6 +106,7 @@ export class Feed {
       this.#addGap();
     }
     this.#origin = { channel: this.channel, isKept: true };
+    this.#parts = undefined;
     this.hasStarted = true;
     this.#epoch = epoch;
     this.#keptCountToCome = value;
@@ -130,6 +133,18 @@ export class Feed {
       this.#notices.length = 0;
       this.#addGap();
       this.#hasOverflowed = true;
+    }
+  }
+
+  /** @throws AeronError INVALID_MESSAGE. */
+  onPart(frame: Frame): void {
+    if (this.#origin !== undefined) {
+      this.#parts ??= new RecordParts();
+      const records = this.#parts.add(frame);
+      if (records !== undefined) {
+        this.#parts = undefined;
+        this.onRecords(records);
+      }
     }
   }
 

@@ -27,7 +27,7 @@ const MAX_RETRY_DELAY_MS = 2000;
 export interface LinkListener {
   /** The publisher knows none of the subscriptions. */
   onNewConnection(link: PublisherLink): void;
-  /** Gets START and RECORDS. */
+  /** Gets START, RECORDS and PART. */
   onFrame(link: PublisherLink, frame: Frame): void;
   /** `isConnected` or `isAbsent` may have changed, or the client has closed. */
   onChange(): void;
@@ -154,7 +154,15 @@ export class PublisherLink {
     if (this.#isClosed) {
       this.close();
     } else {
-      this.#offer(publication, Kind.HELLO, 0, PROTOCOL_VERSION, 0, '');
+      const { settings, platform } = this.#conductor.config;
+      this.#offer(
+        publication,
+        Kind.HELLO,
+        0,
+        PROTOCOL_VERSION,
+        Flag.PARTS,
+        `${settings.clientName}@${platform.host.hostName}`,
+      );
     }
   }
 
@@ -207,7 +215,7 @@ export class PublisherLink {
     } else if (frame.kind === Kind.END) {
       attempt.hasEnded = true;
     } else {
-      check(frame.kind === Kind.START || frame.kind === Kind.RECORDS, 'kind', frame.kind);
+      check(frame.kind === Kind.START || frame.kind === Kind.RECORDS || frame.kind === Kind.PART, 'kind', frame.kind);
       this.#listener.onFrame(this, frame);
     }
   }

@@ -320,6 +320,8 @@ export class SubjectSubscriber extends EventEmitter<SubjectSubscriberEvents> {
     if (frame.kind === Kind.RECORDS) {
       checkRecords(frame);
       feed.onRecords(frame);
+    } else if (frame.kind === Kind.PART) {
+      feed.onPart(frame);
     } else {
       feed.onStart(frame);
       resolveIfStarted(entry);
