@@ -8,5 +8,6 @@ export default defineConfig(
     internal: 'src/internal.ts',
     'low-level': 'src/low-level.ts',
     metrics: 'src/metrics.ts',
+    'bin/aeron-tail': 'src/bin/aeron-tail.ts',
   }),
 );

@@ -84,6 +84,7 @@ const ROWS: Record<string, Row> = {
     failures: ['MISSING NEW', 'CORRUPT/cnc.dat NEW'],
     reports: ['SCHEMA NEW'],
   },
+  'aeron-tail': { badValue: 'aeron:ipc soon', failures: ['aeron:ipc 1 --schema MISSING'], reports: 'tail.test.ts' },
   'archive-tool': {
     badValue: 'ARCHIVE retain --max-age soon',
     failures: ['MISSING describe', 'CORRUPT describe'],

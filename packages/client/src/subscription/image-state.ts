@@ -46,6 +46,8 @@ export interface ImageSubscription {
   readonly channel: string;
   /** The stream within the channel. */
   readonly streamId: number;
+  /** @internal */
+  readonly skipsOnlyIfOverrun?: boolean;
   /** The number of images that the subscription has. */
   readonly imageCount: number;
   /** Whether the subscription has an image that is not closed. */

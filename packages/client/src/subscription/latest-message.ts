@@ -58,17 +58,24 @@ export class LatestMessageReader {
   /** @returns undefined if no message is newer than the last one. */
   read(): Message | undefined {
     const scanner = this.#scanner;
+    const { termBufferLength, subscription } = this.#image;
+    const wantsNext = subscription.skipsOnlyIfOverrun;
     const { newestPosition } = this.#range;
     // A short distance is scanned, because it may be only padding, which does not count as skipped.
-    const maxScanLength = this.#range.includes(scanner.boundary) ? this.#image.termBufferLength / 4 : 0;
+    const wantedScanLength = wantsNext ? termBufferLength : termBufferLength / 4;
+    const maxScanLength = this.#range.includes(scanner.boundary) ? wantedScanLength : 0;
     if (newestPosition > scanner.boundary + maxScanLength) {
       scanner.restartAt(newestPosition);
     }
     const start = scanner.boundary;
     // The driver keeps the log from the subscriber position on, if it can.
     this.#image.skipTo(start);
-    // The limit ends the scan if the publisher is as fast as the scanner.
-    scanner.scan(scanner.position + this.#image.termBufferLength);
+    // The limit ends the scan if the publisher is as fast as the scanner. A limit of 1 scans one frame.
+    let from: number;
+    do {
+      from = scanner.position;
+      scanner.scan(from + (wantsNext ? 1 : termBufferLength));
+    } while (wantsNext && scanner.position > from && scanner.newestEnd <= start);
     const message = scanner.newestEnd > start ? this.#copyNewest() : undefined;
     if (!this.#range.includes(start)) {
       scanner.restartAt(start);

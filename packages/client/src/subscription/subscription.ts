@@ -81,6 +81,8 @@ export class Subscription {
 
   /** @internal */
   readonly isLatest: boolean;
+  /** With `latest=true`: a loop gets every message that the driver still has. @internal */
+  skipsOnlyIfOverrun = false;
   readonly #conductor: SubscriptionConductor;
   #images: readonly Image[] = NO_IMAGES;
   /** A poll starts after the first image that had fragments in the last one, so idle images give nobody more turns. */
