@@ -19,6 +19,7 @@ const PACKAGES = [
   '@aeron/service-protocol/internal',
   '@aeron/thin-client/internal',
   'sorted-btree',
+  'sorted-btree/extended/bulkLoad.js',
   'node:zlib',
   'node:crypto',
   // The guards against sources of time and randomness patch these.

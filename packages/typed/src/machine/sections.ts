@@ -9,10 +9,12 @@ import { decodeSnapshotValues, encode } from '@aeron/service-protocol/internal';
 
 const FORMAT = `${FORMATS.typedSnapshot.magic}-${FORMATS.typedSnapshot.version}`;
 const FORMAT_NAME_PATTERN = /^..(aeron-typed-\d+)/s;
-/** The target chunk size. It is small because log processing pauses while the container writes 64 chunks at a time. */
+/** The target chunk size. Members compare the hashes of their chunks, so all releases must split at the same places. */
 const TARGET_CHUNK_LENGTH = 1024;
 /** The maximum chunk length. It fits into one message even with the minimum term length. */
 const MAX_CHUNK_LENGTH = 8000;
+/** Chunks are decoded in batches, because each chunk that is read on its own would wake the archive. */
+const DECODE_BATCH_LENGTH = 64 * 1024;
 const CHUNK_CONTINUED_FLAG = Uint8Array.of(0);
 const CHUNK_COMPLETE_FLAG = Uint8Array.of(1);
 
@@ -94,17 +96,14 @@ export async function readSections(
 ): Promise<void> {
   const formatPrefix = Buffer.concat([encode(FORMAT)]);
   const parts: Uint8Array[] = [];
+  let partsLength = 0;
+  let isContinued = false;
   let load: RowLoader<never, never> | undefined;
   let chunkCount = 0;
   let isComplete = false;
-  for await (const { data } of chunks) {
-    if (chunkCount++ === 0 && !formatPrefix.equals(data.subarray(1, 1 + formatPrefix.length))) {
-      rejectFormat(data);
-    }
-    parts.push(data.subarray(1));
-    for (const record of data[0] === CHUNK_COMPLETE_FLAG[0]
-      ? decodeSnapshotValues(Buffer.concat(parts.splice(0)))
-      : []) {
+  const decodeParts = (): void => {
+    partsLength = 0;
+    for (const record of decodeSnapshotValues(Buffer.concat(parts.splice(0)))) {
       isComplete = record === null;
       if (Array.isArray(record)) {
         load?.(record[0] as never, record[1] as never);
@@ -112,6 +111,20 @@ export async function readSections(
         load = loaderOf((record as { readonly section: SectionName }).section);
       }
     }
+  };
+  for await (const { data } of chunks) {
+    if (chunkCount++ === 0 && !formatPrefix.equals(data.subarray(1, 1 + formatPrefix.length))) {
+      rejectFormat(data);
+    }
+    parts.push(data.subarray(1));
+    partsLength += data.length;
+    isContinued = data[0] !== CHUNK_COMPLETE_FLAG[0];
+    if (!isContinued && partsLength >= DECODE_BATCH_LENGTH) {
+      decodeParts();
+    }
+  }
+  if (!isContinued) {
+    decodeParts();
   }
   if (!isComplete) {
     throw new AeronError(

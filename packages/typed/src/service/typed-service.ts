@@ -5,7 +5,7 @@ import { skipPackedValues } from '@aeron/base/internal';
 import type { Cluster, ClusteredService } from '@aeron/cluster';
 import { directorySettings, type SupportedLevels } from '@aeron/cluster/internal';
 import type { AtomicBuffer } from '@aeron/core';
-import { batchCallCount, resolveSettings, settingsTable } from '@aeron/core/internal';
+import { batchCallCount, EventLoopYielder, resolveSettings, settingsTable } from '@aeron/core/internal';
 import {
   checkDeclaration,
   type Definition,
@@ -134,7 +134,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       state = new ServiceState(cluster.files, options.supportedLevels?.(cluster));
       isSnapshotNeeded = false;
       if (snapshot !== undefined) {
-        await loadState(state, snapshot, rules, cluster);
+        await loadState(state, snapshot, rules, cluster, new EventLoopYielder(cluster.aeron.platform));
       }
       run();
     },

@@ -6,24 +6,7 @@
 
 import { fail } from '@aeron/core/internal';
 import type { Bounds, IndexSpec, TableKey } from '@aeron/service-protocol/internal';
-import library from 'sorted-btree';
-
-interface Tree<Key, Value> {
-  readonly size: number;
-  get(key: Key): Value | undefined;
-  set(key: Key, value: Value): boolean;
-  delete(key: Key): boolean;
-  clone(): Tree<Key, Value>;
-  entries(from: Key | undefined, reused: unknown[]): Iterable<[Key, Value]>;
-  entriesReversed(from: Key | undefined, reused: unknown[]): Iterable<[Key, Value]>;
-}
-
-type TreeClass = new <K, V>(entries: undefined, compare: (a: K, b: K) => number, nodeSize: number) => Tree<K, V>;
-
-/** The library is CommonJS, so its default import is the class or `{ default: class }`, depending on the loader. */
-const BTree = ((library as { default?: unknown }).default ?? library) as TreeClass;
-/** The B-tree node size. Smaller nodes waste memory, because V8 shrinks only large arrays after a node split. */
-const NODE_SIZE = 128;
+import { type Comparator, emptyTree, sortInSteps, type Tree, treeOf } from './trees.ts';
 
 /**
  * A key with its value. An entry is immutable.
@@ -72,8 +55,8 @@ interface ScanView {
 export class Index {
   readonly spec: IndexSpec;
   readonly #fields: readonly Field[];
-  readonly #compare: (a: IndexPosition, b: IndexPosition) => number;
-  readonly #tree: IndexTree;
+  readonly #compare: Comparator<IndexPosition>;
+  #tree: IndexTree;
   #changeCount = 0;
   #view: ScanView = { scanCount: 0, tree: undefined };
 
@@ -81,7 +64,13 @@ export class Index {
     this.spec = spec;
     this.#fields = spec.fields.map((text) => ({ name: text.replace(/^-/, ''), sign: text.startsWith('-') ? -1 : 1 }));
     this.#compare = comparatorOf(this.#fields);
-    this.#tree = tree ?? new BTree(undefined, this.#compare, NODE_SIZE);
+    this.#tree = tree ?? emptyTree(this.#compare);
+  }
+
+  /** Fills an empty index in steps. It reorders `entries`. */
+  *load(entries: Entry[]): Generator<void> {
+    yield* sortInSteps(entries, this.#compare);
+    this.#tree = treeOf<IndexPosition, undefined>(this.#compare, entries);
   }
 
   copy(): Index {
@@ -197,7 +186,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
   readonly indexes = new Map<string, Index>();
   /** The sum of `heapBytes` over all entries. */
   heapBytes = 0;
-  #byKey = new BTree<Key, Entry<Key, Value>>(undefined, compareValues, NODE_SIZE);
+  #byKey = emptyTree<Key, Entry<Key, Value>>(compareValues);
   #byOrder = new Index(INSERTION_ORDER_INDEX);
   #nextOrder = 0;
 
@@ -215,6 +204,18 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
 
   set(key: Key, value: Value, heapBytes = 0): void {
     this.replace(...this.prepareSet(key, value, heapBytes));
+  }
+
+  /** Fills an empty map in steps, much faster than `set`. @param entries have distinct keys, and orders from 0. */
+  *load(entries: Entry<Key, Value>[]): Generator<void> {
+    this.#nextOrder = entries.length;
+    this.heapBytes = entries.reduce((sum, { heapBytes }) => sum + heapBytes, 0);
+    for (const index of [this.#byOrder, ...this.indexes.values()]) {
+      yield* index.load(entries);
+    }
+    yield* sortInSteps(entries, (a, b) => compareValues(treeKey(a.key), treeKey(b.key)));
+    const keys = entries.map(({ key }) => treeKey(key));
+    this.#byKey = treeOf<Key, Entry<Key, Value>>(compareValues, keys, entries);
   }
 
   /** Deletes a key. @returns its previous value. */
@@ -281,7 +282,7 @@ function* pairsOf<Key, Value>(entries: Iterable<Entry<Key, Value>>): Generator<r
   }
 }
 
-function comparatorOf(fields: readonly Field[]): (a: IndexPosition, b: IndexPosition) => number {
+function comparatorOf(fields: readonly Field[]): Comparator<IndexPosition> {
   if (fields.length === 0) {
     return (a, b) => a.order - b.order;
   }

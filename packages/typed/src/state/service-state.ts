@@ -10,7 +10,15 @@ import {
   updateCrc32,
 } from '@aeron/cluster/internal';
 import { AeronError } from '@aeron/core';
-import { assert, currentNameOf, fail, storedCodec, withCurrentKeys, withFields } from '@aeron/core/internal';
+import {
+  assert,
+  currentNameOf,
+  type EventLoopYielder,
+  fail,
+  storedCodec,
+  withCurrentKeys,
+  withFields,
+} from '@aeron/core/internal';
 import {
   type Announcement,
   announcementFields,
@@ -179,16 +187,24 @@ export class ServiceState {
   /**
    * Loads a snapshot incrementally, chunk by chunk.
    * @param rulesOf returns the code for the snapshot's version. Called after the scalars, if a version is active.
+   * @param yielder lets the service send its heartbeats while the tables are sorted.
    */
-  load(chunks: Chunks, rulesOf: (scalars: ServiceState['scalars']) => Rules): Promise<void> {
+  async load(
+    chunks: Chunks,
+    rulesOf: (scalars: ServiceState['scalars']) => Rules,
+    yielder?: EventLoopYielder,
+  ): Promise<void> {
     let rules: Rules | undefined;
-    return readSections(chunks, (name) => {
+    await readSections(chunks, (name) => {
       if (name[0] !== 'scalars' && rules === undefined) {
         rules = this.scalars.version === 0 ? NO_RULES : withEffectiveLimits(rulesOf(this.scalars), this.scalars);
         this.tables.declare(rules.tables);
       }
       return this.#loaderOf(name);
     });
+    for (const _ of this.tables.finishLoading()) {
+      await yielder?.yieldIfDue();
+    }
   }
 
   /** The heap size of all rows and timers, in bytes. */

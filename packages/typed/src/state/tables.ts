@@ -12,7 +12,7 @@ import {
 } from '@aeron/service-protocol/internal';
 import { LOOKUP_WORK, Rejection, rejection, type WorkMeter, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import type { RowLoader, Section } from '../machine/sections.ts';
-import { compareValues, type Entry, Index, isSortable, OrderedMap } from './ordered-map.ts';
+import { compareValues, Entry, Index, isSortable, OrderedMap } from './ordered-map.ts';
 
 const MAX_ROW_LENGTH = 16 * 1024 ** 2;
 /** The heap overhead of a row. All members must use the same value, so it assumes that each table has two indexes. */
@@ -45,6 +45,7 @@ export class TableStore {
   /** The heap size of all rows, in bytes. */
   heapBytes = 0;
   readonly #tables = new Map<string, ManagedTable>();
+  readonly #loadedEntries: [Rows, Entry[]][] = [];
   /** The newest entry of the undo log. */
   #lastChange: Change | undefined;
   #changeCount = 0;
@@ -106,9 +107,20 @@ export class TableStore {
     return [...this.#tables.keys()].sort().map((name) => [['table', name], this.#getOrCreateTable(name).rows.frozen()]);
   }
 
+  /** Returns the loader of an empty table. The rows appear in the table only after `finishLoading`. */
   loader(name: string): RowLoader<TableKey, unknown> {
     const table = this.#getOrCreateTable(name);
-    return (key, row) => table.load(key, row);
+    const entries: Entry[] = [];
+    this.#loadedEntries.push([table.rows, entries]);
+    return (key, row) => entries.push(table.loadedEntry(key, row, entries.length));
+  }
+
+  /** Builds the trees of the loaded tables in steps. */
+  *finishLoading(): Generator<void> {
+    for (const [rows, entries] of this.#loadedEntries.splice(0)) {
+      yield* rows.load(entries);
+      this.heapBytes += rows.heapBytes;
+    }
   }
 
   begin(): void {
@@ -272,14 +284,12 @@ class ManagedTable {
     return first;
   }
 
-  /** Adds a row that was read from a snapshot. */
-  load(key: TableKey, row: unknown): void {
+  /** Returns the entry for a row that was read from a snapshot. */
+  loadedEntry(key: TableKey, row: unknown, order: number): Entry {
     const storedKey = copier.copy(key, 'key', MAX_KEY_LENGTH);
     const keyLength = copier.heapBytes;
     const frozen = this.#frozenCopy(row);
-    const heapBytes = ROW_OVERHEAD_BYTES + keyLength + copier.heapBytes;
-    this.rows.set(storedKey, frozen, heapBytes);
-    this.#store.heapBytes += heapBytes;
+    return new Entry(storedKey, frozen, order, ROW_OVERHEAD_BYTES + keyLength + copier.heapBytes);
   }
 
   /** Builds an index in steps, unless it already exists. The rows must not change in the meantime. */
