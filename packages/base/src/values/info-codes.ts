@@ -41,12 +41,13 @@ export const INFO_CODES = /* @__PURE__ */ widenStrings({
   SUSPENDED: 'An operator suspended the cluster, so it accepts no messages.',
   RESUMED: 'The cluster resumed after a suspension.',
   SNAPSHOT_STARTED: 'A member started a snapshot. SNAPSHOT_TAKEN or SNAPSHOT_FAILED follows.',
+  SNAPSHOT_PROGRESS: 'A service is still writing or loading a large snapshot. The message repeats every 5 s.',
   SNAPSHOT_TAKEN: 'A member stored a snapshot.',
   STATE_LOADED:
     'A starting member loaded its state from disk. The message gives the loaded snapshot and the end position of the log.',
   EMPTY_START: 'A member started without data, because it is new or lost its disk.',
   RESTORED: 'A member started for the first time with data that a tool restored from a backup into its directory.',
-  REPAIR_PROGRESS: 'A member completed a step in repairing its corrupt or missing data.',
+  REPAIR_PROGRESS: 'A member completed a step in repairing its corrupt or missing data, or is still copying data.',
   BACKUP_PROGRESS: 'A backup requested data from a member, or copied some data.',
   BACKUP_STATE:
     'A backup started to copy the live cluster log, or stopped copying it and is querying the members again.',

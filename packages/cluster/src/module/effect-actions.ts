@@ -36,7 +36,7 @@ import type { DivergenceGuard } from './operating/divergence-guard.ts';
 import type { Maintenance } from './operating/maintenance.ts';
 import type { NodeControl } from './operating/node-control.ts';
 import type { StatusReporter } from './operating/status-reporter.ts';
-import { captureSnapshotSet } from './operating/take-snapshot.ts';
+import { AWAIT_SERVICE_SNAPSHOT, captureSnapshotSet } from './operating/take-snapshot.ts';
 import { StallFreeClock } from './peers/clock-synchroniser.ts';
 import type { MemberLinks } from './peers/member-links.ts';
 import type { ClientFrontend } from './sessions/client-frontend.ts';
@@ -118,6 +118,7 @@ export class EffectActions {
   /** The tasks that run alongside a log operation. None of them cancels another. */
   readonly #tasks = new Map<'addLiveLog' | TakeSnapshot | 'terminateServices' | 'terminate', Task<void>>();
   #snapshotsInProgress = 0;
+  #snapshotsAwaitingServices = 0;
   #hasShutdownSnapshotFailed = false;
   #unstoredVote: Extract<Effect, { type: 'storeCandidateTerm' }> | undefined;
 
@@ -128,7 +129,7 @@ export class EffectActions {
   }
 
   get isIdle(): boolean {
-    return this.#tasks.size === 0;
+    return this.#tasks.size === this.#snapshotsAwaitingServices;
   }
 
   /** Whether a set of snapshots is being written, verified or compared. */
@@ -136,13 +137,21 @@ export class EffectActions {
     return this.#snapshotsInProgress > 0;
   }
 
+  /** Whether the services have written a snapshot, and the member stores it. Each step of that has its own timeout. */
+  get isFinishingSnapshot(): boolean {
+    return this.#snapshotsInProgress > this.#snapshotsAwaitingServices;
+  }
+
   /** Advances the running tasks. @returns the result of a log operation that has completed. */
   poll(): Input | undefined {
     this.#storeVote();
+    this.#snapshotsAwaitingServices = 0;
     for (const [type, task] of this.#tasks) {
-      if (task.next().done === true) {
+      const { done, value } = task.next();
+      if (done === true) {
         this.#tasks.delete(type);
       }
+      this.#snapshotsAwaitingServices += value === AWAIT_SERVICE_SNAPSHOT ? 1 : 0;
     }
     this.#dependencies.javaServices?.poll();
     return this.#logOperations.poll();

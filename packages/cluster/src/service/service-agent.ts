@@ -95,8 +95,9 @@ export class ServiceAgent implements Agent {
       const inputCount = tickCount + this.#dependencies.requests.poll() + link.flush();
       this.#stepName = this.#task.next().value;
       this.#dependencies.rollbackGuard.poll();
-      let workCount = inputCount + this.#lifecycle.workCount + sessions.poll(nowNs) + this.#lifecycle.snapshots.poll();
+      let workCount = inputCount + this.#lifecycle.workCount + sessions.poll(nowNs);
       workCount += readers.hasReaders ? readers.poll(nowNs) : 0;
+      workCount += this.#lifecycle.snapshots.poll(workCount);
       workCount += this.#doBackgroundWork(nowNs);
       workCount += files.store.isUsed && this.#lifecycle.hasStarted ? files.poll(nowNs) : 0;
       if (!callbacks.isWithinEntry) {

@@ -6,13 +6,11 @@
  * @source aeron-cluster/ServiceSnapshotTaker
  */
 
-import type { ExclusivePublication, MessageBytes } from '@aeron/client';
+import type { MessageBytes } from '@aeron/client';
 import { SnapshotWrittenFlyweight } from '@aeron/codecs/internal-cluster';
 import {
   AeronError,
   AtomicBuffer,
-  awaitPromise,
-  type Clock,
   checkDuplicatePackage,
   joinMessages,
   type Task,
@@ -33,31 +31,34 @@ import {
 } from '../recordings/snapshot-format.ts';
 import type { BackgroundSnapshot, SnapshotContents } from './clustered-service.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
-import { SnapshotCopy, type SnapshotMessage, type SnapshotSequence } from './snapshot-copy.ts';
+import { type CopyLimits, SnapshotCopy, type SnapshotSequence } from './snapshot-copy.ts';
 
 const FAILED_RECORDING_ID = -1;
 /** A background snapshot pauses this many times as long as it works, which leaves CPU time for responses. */
 const PAUSE_TO_WORK_RATIO = 2;
 /** The maximum pause after a step. It is capped, because a step may be slow only because the thread was preempted. */
 const MAX_PAUSE_NS = 1_000_000;
+/** A service that had no other work for this long writes its snapshot without pauses. */
+const QUIET_NS = 100_000_000;
 
-/** The service's part of a snapshot, which is written after `onTakeSnapshot` returns. */
-interface Body {
-  /** The lengths of the messages; undefined if they are not known before the messages are written. */
-  readonly lengths: MessageLengths | undefined;
-  readonly write: (writer: BodyWriter) => Task<void>;
-}
+/** The log waits for this copy. If the state exceeds the buffer, the log also waits for the archive. */
+const BLOCKING_LIMITS: CopyLimits = { maxBufferedBytes: 64 * 1024 ** 2, maxStepNs: 5_000_000 };
+/** The steps of a background snapshot are short, because each delays the log entries. */
+const BACKGROUND_LIMITS: CopyLimits = { maxBufferedBytes: 1024 ** 2, maxStepNs: 500_000 };
+/** The maximum number of messages and bytes that are written in one duty cycle. */
+const MESSAGES_PER_STEP = 64;
+const MAX_BYTES_PER_STEP = 256 * 1024;
 
 export class ServiceSnapshots {
   /** The duration of the longest snapshot step since this field was reset. It is used to explain a blocked thread. */
   longestStepNs = 0;
   readonly #dependencies: ServiceDependencies;
   #task: Task<void> | undefined;
-  #step = '';
   /** The current step of copying the state, which runs alongside the recording; empty if no copy is running. */
   #copyStep = '';
   #writtenCount = 0;
   #pausedUntilNs = Number.NEGATIVE_INFINITY;
+  #busyUntilNs = Number.NEGATIVE_INFINITY;
   /**
    * Whether the current snapshot was acknowledged to the consensus module. The service then resumes applying the log.
    */
@@ -74,7 +75,7 @@ export class ServiceSnapshots {
 
   /** Whether the snapshot is waiting for a promise of the service. */
   get needsEventLoop(): boolean {
-    return this.#step === 'AWAIT_SERVICE' || this.#copyStep === 'AWAIT_SERVICE';
+    return this.#copyStep === 'AWAIT_SERVICE';
   }
 
   /** Takes a snapshot. The task completes when the service may handle the next entry. */
@@ -89,24 +90,24 @@ export class ServiceSnapshots {
     yield* until('AWAIT_SNAPSHOT', () => this.#isAcknowledged || undefined);
   }
 
-  /** Must be called in each duty cycle. @returns the work count. */
-  poll(): number {
+  /** Must be called in each duty cycle, with the count of its other work. @returns the work count. */
+  poll(otherWorkCount: number): number {
     if (this.#task === undefined) {
       return 0;
     }
     const { clock } = this.#dependencies;
     const startNs = clock.nanoTime();
-    if (this.#isAcknowledged && startNs < this.#pausedUntilNs) {
+    this.#busyUntilNs = otherWorkCount > 0 ? startNs + QUIET_NS : this.#busyUntilNs;
+    if (this.#isAcknowledged && startNs < Math.min(this.#pausedUntilNs, this.#busyUntilNs)) {
       return 0;
     }
     const wasAcknowledged = this.#isAcknowledged;
     this.#writtenCount = 0;
-    const { done, value } = this.#task.next();
+    const { done } = this.#task.next();
     const endNs = clock.nanoTime();
     this.longestStepNs = Math.max(this.longestStepNs, endNs - startNs);
     this.#dependencies.replayCost.onSnapshotStep(endNs - startNs);
     this.#pausedUntilNs = endNs + Math.min(PAUSE_TO_WORK_RATIO * (endNs - startNs), MAX_PAUSE_NS);
-    this.#step = done ? '' : value;
     if (done) {
       this.#task = undefined;
     }
@@ -125,7 +126,7 @@ export class ServiceSnapshots {
     const onStateCaptured = (): void => {
       // Acknowledge before the snapshot is written. A Java consensus module would treat it as complete, so it must
       // wait.
-      if (link.hasExtendedProtocol) {
+      if (link.hasExtendedProtocol && !isInBackground) {
         isInBackground = this.#isAcknowledged = true;
         link.acknowledge(logPosition, time, WRITTEN_IN_BACKGROUND);
       }
@@ -152,7 +153,7 @@ export class ServiceSnapshots {
    * Captures the state of the service, and records it. The state is captured before any request to the driver or the
    * archive.
    *
-   * @param onStateCaptured is called once the snapshot no longer depends on the state of the service.
+   * @param onStateCaptured is called, maybe twice, when the snapshot no longer depends on the state of the service.
    * @returns the recording id.
    */
   *#captureAndRecord(onStateCaptured: () => void): Task<number> {
@@ -165,20 +166,13 @@ export class ServiceSnapshots {
     }
     const head = this.#snapshotHead();
     const snapshot = callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.());
-    if (isBackgroundSnapshot(snapshot)) {
-      const contents = toSnapshotSequence(snapshot.inBackground);
-      const lengths = declaredLengths(snapshot);
+    const isInBackground = isBackgroundSnapshot(snapshot);
+    const copy = new SnapshotCopy(archiveConfig.platform.clock, isInBackground ? BACKGROUND_LIMITS : BLOCKING_LIMITS);
+    const copying = copy.fill(toSnapshotSequence(isInBackground ? snapshot.inBackground : snapshot));
+    const recording = this.#record(head, copy, isInBackground ? declaredLengths(snapshot) : undefined);
+    if (isInBackground) {
       onStateCaptured();
-      return yield* this.#record(head, { lengths, write: (writer) => writer.contents(contents) });
     }
-    const copy = new SnapshotCopy(archiveConfig.platform.clock);
-    const copying = copy.fill(toSnapshotSequence(snapshot));
-    const recording = this.#record(head, {
-      get lengths() {
-        return copy.isComplete ? copy : undefined;
-      },
-      write: (writer) => copy.drain((message) => writer.write(message)),
-    });
     try {
       // Write while copying. That frees memory sooner, and shows the consensus module that the snapshot is progressing.
       for (let step = copying.next(); step.done !== true; step = copying.next()) {
@@ -214,13 +208,17 @@ export class ServiceSnapshots {
   }
 
   /** Records the snapshot in the archive. @returns the recording id. */
-  *#record(head: Omit<NewSnapshot, 'bodyLengths' | 'writeBody'>, body: Body): Task<number> {
+  *#record(
+    head: Omit<NewSnapshot, 'bodyLengths' | 'writeBody'>,
+    copy: SnapshotCopy,
+    declared?: MessageLengths,
+  ): Task<number> {
     const { aeron, archiveConfig, files } = this.#dependencies;
     // Yield first, so that the module's response to the acknowledgement is handled before the recording starts.
     yield 'RELEASE_LOG';
-    const writeBody = (writer: SnapshotWriter): Task<void> => body.write(this.#bodyWriter(writer));
+    const writeBody = (writer: SnapshotWriter): Task<void> => this.#writeBody(writer, copy, head.logPosition);
     const recordingId = yield* withArchive(aeron, archiveConfig, (archive) =>
-      writeSnapshot(archive, { ...head, bodyLengths: body.lengths, writeBody }),
+      writeSnapshot(archive, { ...head, bodyLengths: declared ?? (copy.isComplete ? copy : undefined), writeBody }),
     );
     if (files.needsSync) {
       yield* files.makeDurable();
@@ -228,31 +226,39 @@ export class ServiceSnapshots {
     return recordingId;
   }
 
-  #bodyWriter(writer: SnapshotWriter): BodyWriter {
-    const { archiveConfig, service, ioObserver } = this.#dependencies;
-    return new BodyWriter(writer, archiveConfig.platform.clock, {
-      onWritten: () => this.#writtenCount++,
-      onMessage: (message) => {
-        if (service.onStart === undefined) {
-          const text =
-            'the service has no onStart to read what onTakeSnapshot writes, so the snapshot could never be loaded';
-          throw new AeronError('SNAPSHOT_FAILED', text);
-        }
-        ioObserver.onSnapshotMessage(message);
-      },
-    });
+  /** Writes the messages of the service in short steps. */
+  *#writeBody(writer: SnapshotWriter, copy: SnapshotCopy, logPosition: number): Task<void> {
+    const { ioObserver, logger, service } = this.#dependencies;
+    const { publication } = writer;
+    const logProgress = logger.beginProgress(
+      'SNAPSHOT_PROGRESS',
+      withFields`writing the snapshot: logPosition=${logPosition}`,
+    );
+    let stepStartPosition = publication.position;
+    for (const message of copy.drain()) {
+      if (message === undefined) {
+        logProgress(publication.position);
+        yield 'AWAIT_COPY';
+        continue;
+      }
+      if (service.onStart === undefined) {
+        const text =
+          'the service has no onStart to read what onTakeSnapshot writes, so the snapshot could never be loaded';
+        throw new AeronError('SNAPSHOT_FAILED', text);
+      }
+      ioObserver.onSnapshotMessage(message);
+      yield* writer.write(message);
+      if (++this.#writtenCount >= MESSAGES_PER_STEP || publication.position - stepStartPosition >= MAX_BYTES_PER_STEP) {
+        stepStartPosition = publication.position;
+        logProgress(publication.position);
+        yield 'WRITE'; // lets the member send its heartbeats
+      }
+    }
   }
 }
 
-// Checks and writes what `onTakeSnapshot` returns. Without the check, a wrong return value would give an empty
-// snapshot, and the next start would lose the state.
-
-/** The maximum number of messages that are written in one duty cycle. */
-const MESSAGES_PER_STEP = 64;
-/** Maximum bytes written per duty cycle, which bounds how long a background snapshot delays log entries. */
-const MAX_BYTES_PER_STEP = 256 * 1024;
-/** The maximum duration of a step. It limits services that produce messages slowly, e.g. before JIT compilation. */
-const MAX_STEP_NS = 500_000;
+// Checks what `onTakeSnapshot` returns. Without the check, a wrong return value would give an empty snapshot, and the
+// next start would lose the state.
 
 function isBackgroundSnapshot(snapshot: unknown): snapshot is BackgroundSnapshot {
   return typeof snapshot === 'object' && snapshot !== null && 'inBackground' in snapshot;
@@ -291,79 +297,4 @@ function toSnapshotSequence(contents: SnapshotContents | undefined): SnapshotSeq
       withFields`returned=${Object.prototype.toString.call(contents)}`,
     ]),
   );
-}
-
-interface BodyListener {
-  /** Sees each message of the service before it is written. */
-  readonly onMessage: (message: SnapshotMessage) => void;
-  /** Called after each message. It counts as work, so that the thread does not sleep between messages. */
-  readonly onWritten: () => void;
-}
-
-/** Writes the messages of the service in short steps. */
-class BodyWriter {
-  readonly #writer: SnapshotWriter;
-  readonly #publication: ExclusivePublication;
-  readonly #clock: Clock;
-  readonly #listener: BodyListener;
-  #stepEndNs = 0;
-  #messageCount = 0;
-  #stepStartPosition = 0;
-
-  constructor(writer: SnapshotWriter, clock: Clock, listener: BodyListener) {
-    this.#writer = writer;
-    this.#publication = writer.publication;
-    this.#clock = clock;
-    this.#listener = listener;
-  }
-
-  *contents(contents: SnapshotSequence): Task<void> {
-    if (Symbol.iterator in contents) {
-      for (const message of contents) {
-        yield* this.write(message);
-      }
-      return;
-    }
-    const iterator = contents[Symbol.asyncIterator]();
-    for (;;) {
-      const { done, value } = yield* awaitPromise('AWAIT_SERVICE', this.#writeBatch(iterator));
-      if (done) {
-        return;
-      }
-      yield* this.#write(value);
-    }
-  }
-
-  write(message: SnapshotMessage): Task<void> {
-    this.#listener.onMessage(message);
-    return this.#write(message);
-  }
-
-  /** Writes a batch, to avoid one event loop iteration per message. @returns the first unwritten iterator result. */
-  async #writeBatch(iterator: AsyncIterator<SnapshotMessage>): Promise<IteratorResult<SnapshotMessage>> {
-    const endPosition = this.#publication.position + MAX_BYTES_PER_STEP;
-    for (;;) {
-      const next = await iterator.next();
-      if (next.done) {
-        return next;
-      }
-      this.#listener.onMessage(next.value);
-      if (this.#publication.position >= endPosition || this.#publication.offer(next.value) < 0) {
-        return next;
-      }
-    }
-  }
-
-  *#write(message: SnapshotMessage): Task<void> {
-    const isStepLimitReached =
-      ++this.#messageCount % MESSAGES_PER_STEP === 0 ||
-      this.#publication.position - this.#stepStartPosition >= MAX_BYTES_PER_STEP;
-    if (isStepLimitReached || this.#clock.nanoTime() >= this.#stepEndNs) {
-      this.#stepStartPosition = this.#publication.position;
-      yield 'WRITE'; // lets the member send its heartbeats
-      this.#stepEndNs = this.#clock.nanoTime() + MAX_STEP_NS;
-    }
-    yield* this.#writer.write(message);
-    this.#listener.onWritten();
-  }
 }

@@ -1,19 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Copies the messages that a service returned from `onTakeSnapshot`. A generator reads the live state, and the service
- * may reuse its buffers. So the next log entry must wait until the last message is copied. It need not wait until the
- * messages are stored.
+ * Copies the messages that a service returned from `onTakeSnapshot`, because the service may reuse its buffers. Unless
+ * the snapshot is written in the background, its generator reads the live state. So the next log entry must wait until
+ * the last message is copied. It need not wait until the messages are stored.
  */
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { awaitPromise, type Clock, type Task, until } from '@aeron/core/internal';
-import { cloneMessage } from '../protocol/clone-message.ts';
+import { messageView } from '../protocol/clone-message.ts';
 
-/** The maximum bytes that are copied but not yet archived. With a larger state, the log waits for the archive. */
-const MAX_BUFFERED_BYTES = 64 * 1024 ** 2;
+export interface CopyLimits {
+  /** The maximum bytes that are copied but not yet archived. */
+  readonly maxBufferedBytes: number;
+  /** A step ends after this time, so that the service can do its other work between steps. */
+  readonly maxStepNs: number;
+}
+
+/** Messages are written in batches of this size or age, because the archive wakes up and syncs for each batch. */
+const BATCH_BYTES = 256 * 1024;
+const MAX_BATCH_DELAY_NS = 50_000_000;
 /** The heap overhead per message. */
 const MESSAGE_OVERHEAD_BYTES = 64;
-/** A step ends after this time or this many messages, so that the service can send heartbeats between steps. */
-const MAX_STEP_NS = 5_000_000;
 const MESSAGES_PER_STEP = 4096;
 
 export type SnapshotMessage = MessageBytes | MessageParts;
@@ -27,13 +33,15 @@ export class SnapshotCopy {
   totalLength = 0;
   largestLength = 0;
   readonly #clock: Clock;
+  readonly #limits: CopyLimits;
   #messages: (string | Uint8Array)[] = [];
   #bufferedLength = 0;
   #stepEndNs = 0;
   #stepMessageCount = 0;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, limits: CopyLimits) {
     this.#clock = clock;
+    this.#limits = limits;
   }
 
   /** Completes when the copy is finished. @throws what the service throws; AeronError INVALID_ARGUMENT. */
@@ -54,19 +62,20 @@ export class SnapshotCopy {
     this.isComplete = true;
   }
 
-  /** Passes each message to `write`, as soon as it is copied. */
-  *drain(write: (message: SnapshotMessage) => Task<void>): Task<void> {
+  /** Yields each message soon after it is copied, and undefined while there is nothing to write. */
+  *drain(): Generator<SnapshotMessage | undefined> {
     while (!this.isComplete || this.#messages.length > 0) {
+      const dueNs = this.#clock.nanoTime() + MAX_BATCH_DELAY_NS;
+      while (!this.isComplete && this.#bufferedLength < BATCH_BYTES && this.#clock.nanoTime() < dueNs) {
+        yield undefined;
+      }
       const messages = this.#messages;
       this.#messages = [];
       for (let i = 0; i < messages.length; i++) {
         const message = messages[i] as string | Uint8Array;
         messages[i] = ''; // lets the garbage collector free the message once it is written
-        yield* write(message);
+        yield message;
         this.#bufferedLength -= message.length + MESSAGE_OVERHEAD_BYTES;
-      }
-      if (messages.length === 0) {
-        yield 'AWAIT_COPY';
       }
     }
   }
@@ -83,14 +92,14 @@ export class SnapshotCopy {
 
   /** Copies one message. @returns whether the current step may continue. */
   #add(message: SnapshotMessage): boolean {
-    const copy = typeof message === 'string' ? message : cloneMessage(message);
+    const copy = typeof message === 'string' ? message : Buffer.from(messageView(message));
     const length = Buffer.byteLength(copy);
     this.#messages.push(copy);
     this.#bufferedLength += copy.length + MESSAGE_OVERHEAD_BYTES;
     this.totalLength += length;
     this.largestLength = Math.max(this.largestLength, length);
     return (
-      this.#bufferedLength < MAX_BUFFERED_BYTES &&
+      this.#bufferedLength < this.#limits.maxBufferedBytes &&
       ++this.#stepMessageCount < MESSAGES_PER_STEP &&
       this.#clock.nanoTime() < this.#stepEndNs
     );
@@ -98,12 +107,12 @@ export class SnapshotCopy {
 
   *#endStep(): Task<void> {
     yield 'COPY_STATE';
-    yield* until('AWAIT_ARCHIVE', () => this.#bufferedLength < MAX_BUFFERED_BYTES || undefined);
+    yield* until('AWAIT_ARCHIVE', () => this.#bufferedLength < this.#limits.maxBufferedBytes || undefined);
     this.#beginStep();
   }
 
   #beginStep(): void {
-    this.#stepEndNs = this.#clock.nanoTime() + MAX_STEP_NS;
+    this.#stepEndNs = this.#clock.nanoTime() + this.#limits.maxStepNs;
     this.#stepMessageCount = 0;
   }
 }

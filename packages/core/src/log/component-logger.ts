@@ -24,6 +24,7 @@ import type { Clock } from '../platform/platform.ts';
 import { LogDeduplicator } from './log-deduplicator.ts';
 
 export const LOG_LEVELS = ['info', 'warn', 'error'] as const satisfies readonly LogLevel[];
+const PROGRESS_INTERVAL_MS = 5000;
 
 type LogClock = Pick<Clock, 'epochMs' | 'nanoTime'>;
 
@@ -90,6 +91,18 @@ export class ComponentLogger implements Logger {
     const elapsedMs = this.startTimer();
     return (message) =>
       this.log('PROBLEM_RESOLVED', withFields`${message} (problem=${code} durationMs=${elapsedMs()})`);
+  }
+
+  /** Starts timing a long job. @returns a function to call with the bytes done so far. It logs every few seconds. */
+  beginProgress(code: LogCode, subject: MessageText): (doneBytes: number) => void {
+    const elapsedMs = this.startTimer();
+    let dueMs = PROGRESS_INTERVAL_MS;
+    return (doneBytes) => {
+      if (elapsedMs() >= dueMs) {
+        dueMs = elapsedMs() + PROGRESS_INTERVAL_MS;
+        this.log(code, withFields`${subject} doneBytes=${doneBytes} durationMs=${elapsedMs()}`);
+      }
+    };
   }
 
   /** @returns a function that returns the milliseconds elapsed since this call, rounded to an integer. */

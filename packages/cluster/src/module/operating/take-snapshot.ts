@@ -25,6 +25,8 @@ import type { ServiceMonitor } from '../log/service-monitor.ts';
 import { repairServiceMessages } from '../log/service-requests.ts';
 import type { DivergenceGuard } from './divergence-guard.ts';
 
+/** The step in which the services write their snapshots. It needs no polling, because their reports wake the member. */
+export const AWAIT_SERVICE_SNAPSHOT = 'AWAIT_SERVICE_SNAPSHOT';
 const CHECK_INTERVAL_NS = 100_000_000;
 /** Replay time triggers a snapshot only above this multiple of the snapshot time, to limit the cost of large states. */
 const REPLAY_TIME_PER_SNAPSHOT_TIME = 3;
@@ -144,7 +146,7 @@ function* awaitServiceSnapshots(
   for (const [serviceId, id] of acknowledgedIds.entries()) {
     const isWritten = id !== WRITTEN_IN_BACKGROUND;
     recordingIds.push(
-      isWritten ? id : yield* until('AWAIT_SERVICES', () => acks.writtenSnapshot(serviceId, logPosition)),
+      isWritten ? id : yield* until(AWAIT_SERVICE_SNAPSHOT, () => acks.writtenSnapshot(serviceId, logPosition)),
     );
   }
   const serviceId = recordingIds.findIndex((id) => id < 0);
