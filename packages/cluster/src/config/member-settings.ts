@@ -77,7 +77,7 @@ export const operatingSettings = settingsTable(
       property: 'aeron.cluster.leadership.transfer.timeout',
       default: '5s',
       min: '1ms',
-      doc: 'Timeout for the new leader to take over in a leadership transfer, excluding time for disk syncs. It also limits the last snapshot of a single member that stops.',
+      doc: 'Timeout for the new leader to take over in a leadership transfer, excluding time for disk syncs. A single member that stops abandons its last snapshot after this long without progress.',
     }),
     leadershipTransferOnSignal: boolean({
       property: 'aeron.cluster.leadership.transfer.on.signal',

@@ -152,8 +152,13 @@ export class Housekeeping {
   }
 
   #reportStatus(nowNs: number): void {
-    const { reserve, state, status, view, watch } = this.#parts;
-    const hasSnapshotAdvanced = view.moduleState === 'SNAPSHOT' && this.#snapshotProgress.hasAdvanced(nowNs);
+    const { actions, maintenance, reserve, state, status, view, watch } = this.#parts;
+    const isLogPaused = view.moduleState === 'SNAPSHOT';
+    const hasAdvanced = (isLogPaused || maintenance.isEndingTerm) && this.#snapshotProgress.hasAdvanced(nowNs);
+    const hasSnapshotAdvanced = isLogPaused && hasAdvanced;
+    if (hasAdvanced || actions.isFinishingSnapshot) {
+      maintenance.snapshotProgressNs = nowNs;
+    }
     const info = { hasClientContact: this.hasClientContact, hasSnapshotAdvanced, diskLevel: reserve.ownLevel };
     this.#dependencies.submit(watch.status(nowNs, info));
     this.hasClientContact = false;

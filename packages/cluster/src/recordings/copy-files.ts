@@ -83,7 +83,7 @@ export class FileCopier {
   }
 
   /** Like `copy`, but does not throw if no source has some blocks. The result lists those blocks instead. */
-  *copyAvailable(lists: FileLists, pool: SourcePool): Task<CopiedFiles> {
+  *copyAvailable(lists: FileLists, pool: SourcePool, onProgress?: (length: number) => void): Task<CopiedFiles> {
     const { files } = this.#platform;
     const targets = this.#targetsOf(lists);
     const directories = [...new Set(targets.map(({ directory }) => directory))];
@@ -95,6 +95,7 @@ export class FileCopier {
       const repaired = yield* withPolling(pool, this.#repairFile(target, pool));
       copied.fileCount += repaired?.writtenLength ? 1 : 0;
       copied.length += repaired?.writtenLength ?? 0;
+      onProgress?.(copied.length);
       if (repaired !== undefined && repaired.missing.length > 0) {
         copied.incomplete.push({ ...target, ...repaired });
       }

@@ -24,6 +24,8 @@ export interface CopySource {
   /** The channel on which the other archive responds. By default it is a setting of the local archive. */
   readonly responseChannel?: string | undefined;
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
+  /** Called with the position of the recording that is being copied. */
+  readonly onProgress?: (position: number) => void;
   /** Called when the replication of each recording ends, even if it failed. */
   readonly onEnded?: ((copy: Readonly<Copy>) => void) | undefined;
 }
@@ -42,7 +44,6 @@ interface ReplicateOptions {
   readonly stopPosition?: number;
   /** The session id for the replay and the new recording. It must not have been used before. */
   readonly sessionId?: number;
-  readonly onProgress?: (position: number) => void;
 }
 
 /** Returns the replication source for another member's archive. */
@@ -85,7 +86,7 @@ export function* replicate(
   archive: ArchiveSession,
   source: CopySource,
   copy: Copy,
-  { stopPosition, sessionId, onProgress }: ReplicateOptions = {},
+  { stopPosition, sessionId }: ReplicateOptions = {},
 ): Task<void> {
   const { aeron } = archive;
   const details = withFields`recordingId=${copy.srcRecordingId} source=${source.controlChannel}`;
@@ -125,7 +126,7 @@ export function* replicate(
     while (!hasEnded && failure === undefined) {
       copy.position = activePosition(archive, copy.dstRecordingId) ?? copy.position;
       checkProgress(copy.position);
-      onProgress?.(copy.position);
+      source.onProgress?.(copy.position);
       yield 'COPY_RECORDING';
     }
   } finally {

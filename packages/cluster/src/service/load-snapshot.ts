@@ -20,7 +20,7 @@ import {
 import { type AppVersionRule, acceptsAppVersion, incompatibleVersionText } from '../config/versions.ts';
 import type { ListedFile } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
-import type { ReplaySource } from '../recordings/read-recording.ts';
+import type { RecordingRange, ReplaySource } from '../recordings/read-recording.ts';
 import { openSnapshot, type SnapshotLabel } from '../recordings/snapshot-format.ts';
 import type { ClusterTimeUnitName } from '../state/service-log-state.ts';
 import type { SnapshotMessages } from './clustered-service.ts';
@@ -74,7 +74,13 @@ export function* loadSnapshot(
   );
   const { recordingId, stopPosition } = range;
   const readProgress = { position: replay.image.position, hasEnded: false };
-  const messages = readSnapshotMessages(replay, recordingId, stopPosition, readProgress);
+  const subject = withFields`loading the snapshot: logPosition=${label.logPosition} totalBytes=${stopPosition}`;
+  const messages = readSnapshotMessages(
+    replay,
+    range,
+    readProgress,
+    logger.beginProgress('SNAPSHOT_PROGRESS', subject),
+  );
   return {
     sessions,
     files,
@@ -124,14 +130,15 @@ function checkVersion(
 
 async function* readSnapshotMessages(
   replay: Replay,
-  recordingId: number,
-  stopPosition: number,
+  { recordingId, stopPosition }: RecordingRange,
   readProgress: { position: number; hasEnded: boolean },
+  logProgress: (position: number) => void,
 ): AsyncGenerator<Message, void> {
   // Don't iterate if the snapshot has no body. Its image may be gone, and the iterator would then wait for another.
   const hasBody = readProgress.position < stopPosition;
   for await (const message of hasBody ? replay.subscription.messages({ endOnDisconnect: true }) : []) {
     readProgress.position = message.position;
+    logProgress(message.position);
     yield message;
   }
   if (replay.image.position < stopPosition) {

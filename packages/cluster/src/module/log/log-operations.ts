@@ -51,7 +51,7 @@ function* replicateLog(dependencies: LogDependencies, effect: ReplicateLog): Tas
   const copy = { ...ids, position: recording.position, hasSynced: false };
   const onProgress = (position: number): void => submit({ type: 'replicationProgress', position });
   recording.expectReplication();
-  yield* replicate(archive, source, copy, { stopPosition, onProgress });
+  yield* replicate(archive, { ...source, onProgress }, copy, { stopPosition });
   const position = yield* recording.refresh();
   const hasSynced = position >= stopPosition;
   logEvent(dependencies, 'REPLICATION_ENDED', {

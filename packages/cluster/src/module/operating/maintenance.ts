@@ -41,6 +41,8 @@ const TRANSFER_SYNC_COUNT = 12;
 export class Maintenance {
   /** While true, retention runs soon after each snapshot, even if another member is copying the service files. */
   isDiskLow = false;
+  /** When a snapshot last made progress. */
+  snapshotProgressNs = Number.NEGATIVE_INFINITY;
   readonly recovery: RecoveryMonitor;
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
@@ -139,7 +141,7 @@ export class Maintenance {
 
   *#takeLastSnapshot(): Task<void> {
     const { config, platform, publisher, recordingLog } = this.#dependencies;
-    const deadlineNs = platform.clock.nanoTime() + config.leadershipTransferTimeoutNs;
+    const startNs = platform.clock.nanoTime();
     publisher.isEnding = true;
     let isRequested = false;
     // The toggle is busy until a snapshot is stored, or has failed.
@@ -147,11 +149,14 @@ export class Maintenance {
       if (this.#view.electionState !== 'CLOSED' || this.#view.moduleState === 'SUSPENDED') {
         throw new AeronError('CLUSTER', 'the member is not active');
       }
-      if (platform.clock.nanoTime() >= deadlineNs) {
+      if (
+        platform.clock.nanoTime() >=
+        Math.max(startNs, this.snapshotProgressNs) + config.leadershipTransferTimeoutNs
+      ) {
         const timeout = formatDurationNs(config.leadershipTransferTimeoutNs);
         throw new AeronError(
           'TIMEOUT',
-          withFields`the snapshot took too long: aeron.cluster.leadership.transfer.timeout=${timeout}`,
+          withFields`the snapshot made no progress: aeron.cluster.leadership.transfer.timeout=${timeout}`,
         );
       }
       isRequested ||=

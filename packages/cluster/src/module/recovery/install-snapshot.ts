@@ -120,12 +120,9 @@ function* fetchSnapshots(
     let snapshots: ReportedSnapshot[];
     let lists: FileLists;
     try {
-      snapshots = yield* copySnapshots(
-        archive,
-        memberSource(config, archive, membership.get(memberId)),
-        snapshotSet,
-        disk.memberFiles,
-      );
+      const onProgress = logger.beginProgress('REPAIR_PROGRESS', withFields`copying a snapshot: peerId=${memberId}`);
+      const copySource = { ...memberSource(config, archive, membership.get(memberId)), onProgress };
+      snapshots = yield* copySnapshots(archive, copySource, snapshotSet, disk.memberFiles);
       lists = yield* readFileLists(archive, config, snapshots);
     } catch (cause) {
       // FORMAT_TOO_NEW is fatal only if the copy from every member fails with it, because corruption in a recording

@@ -54,7 +54,8 @@ export class StartupFileRepair {
       .map((each) => new ArchiveFileSource(archive, each, config.clusterId));
     const pool = new SourcePool(platform.clock, sources, connectTimeoutNs);
     try {
-      const copied = yield* this.#copier.copyAvailable(wantedLists, pool);
+      const onProgress = logger.beginProgress('REPAIR_PROGRESS', 'copying service files:');
+      const copied = yield* this.#copier.copyAvailable(wantedLists, pool, onProgress);
       if (copied.fileCount > 0) {
         logger.log(
           'REPAIR_PROGRESS',
