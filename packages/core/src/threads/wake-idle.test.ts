@@ -62,6 +62,7 @@ describe('the idle strategy wake', () => {
   it.each([
     ['small bursts', true, 64, 2e6],
     ['large bursts with long pauses', true, 65_536, 20e6],
+    ['a paced stream of 16 MB/s', true, 4096, 250_000],
     ['work that is not counted in bytes', false, 16_384, 2e6],
   ])('is woken for %s', (_what, countsBytes, length, pauseNs) => {
     expect(fixture(countsBytes).produce(length, pauseNs)).toBe(BURST_COUNT);

@@ -6,8 +6,11 @@
  */
 import type { Clock } from '../platform/platform.ts';
 
-/** The load is heavy if this many bytes are transferred within `HEAVY_SAMPLE_DURATION_NS`, which is about 8 MB/s. */
-const SAMPLE_BYTES = 32 * 1024;
+/**
+ * The load is heavy if this many bytes are transferred within `HEAVY_SAMPLE_DURATION_NS`, which is about 32 MB/s. Below
+ * that, polling between the bursts of a paced stream costs more CPU time than the wake-ups that it saves.
+ */
+const SAMPLE_BYTES = 128 * 1024;
 const HEAVY_SAMPLE_DURATION_NS = 4_000_000;
 
 export class HeavyLoadDetector {
