@@ -56,7 +56,8 @@ function fixture(countsBytes: boolean) {
 
 describe('the idle strategy wake', () => {
   it('polls under a heavy load instead of being woken', () => {
-    expect(fixture(true).produce(16_384, 250_000)).toBeLessThan(6);
+    // The detector needs two samples of 128 KiB.
+    expect(fixture(true).produce(16_384, 250_000)).toBeLessThanOrEqual(16);
   });
 
   it.each([
