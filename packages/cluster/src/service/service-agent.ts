@@ -97,7 +97,7 @@ export class ServiceAgent implements Agent {
       this.#dependencies.rollbackGuard.poll();
       let workCount = inputCount + this.#lifecycle.workCount + sessions.poll(nowNs);
       workCount += readers.hasReaders ? readers.poll(nowNs) : 0;
-      workCount += this.#lifecycle.snapshots.poll(workCount);
+      workCount += this.#lifecycle.snapshots.poll(workCount - tickCount);
       workCount += this.#doBackgroundWork(nowNs);
       workCount += files.store.isUsed && this.#lifecycle.hasStarted ? files.poll(nowNs) : 0;
       if (!callbacks.isWithinEntry) {

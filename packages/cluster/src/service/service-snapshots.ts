@@ -90,7 +90,7 @@ export class ServiceSnapshots {
     yield* until('AWAIT_SNAPSHOT', () => this.#isAcknowledged || undefined);
   }
 
-  /** Must be called in each duty cycle, with the count of its other work. @returns the work count. */
+  /** Must be called in each duty cycle, with the work done for entries and queries. @returns the work count. */
   poll(otherWorkCount: number): number {
     if (this.#task === undefined) {
       return 0;
