@@ -36,6 +36,8 @@ const HASH_TYPE_TAGS = {
 const float = new DataView(new ArrayBuffer(8));
 /** Interns recent short strings by hash, so that rows share one copy of a name or a status. */
 const internedStrings = Array<string>(16_384).fill('');
+/** The hash last seen in each slot. Most strings occur only once, and comparing or storing those would be slow. */
+const seenHashes = new Int32Array(internedStrings.length);
 const MAX_INTERNED_LENGTH = 64;
 
 /** V8's memory overhead per value, in bytes. `heap.slow.test.ts` compares the estimates with the real heap. */
@@ -68,12 +70,18 @@ export function indexCapacityAfter(capacity: number, name: string): number {
   return gap >= 0 && gap < MAX_INDEX_GAP ? Math.floor(1.5 * (capacity + gap)) + 18 : capacity;
 }
 
-function intern(text: string, hash: number): string {
+function intern(text: string, hash: number, isDetached: boolean): string {
   const slot = hash & (internedStrings.length - 1);
-  if (internedStrings[slot] !== text) {
-    internedStrings[slot] = text.length < MIN_SLICE_LENGTH ? text : detachString(text);
+  const isRepeated = seenHashes[slot] === hash;
+  if (isRepeated && internedStrings[slot] === text) {
+    return internedStrings[slot] as string;
   }
-  return internedStrings[slot] as string;
+  const stored = isDetached || text.length < MIN_SLICE_LENGTH ? text : detachString(text);
+  seenHashes[slot] = hash;
+  if (isRepeated) {
+    internedStrings[slot] = stored;
+  }
+  return stored;
 }
 
 /** Returns an equal string that does not keep a larger string alive, as a substring can. */
@@ -86,11 +94,12 @@ function detachString(text: string): string {
  * - `state`: the copy is stored, has a hash, and shares nothing with the original. If it contains bytes or a date, its
  *   outermost object is left unfrozen. The unfrozen object signals that the value must be copied again before a handler
  *   gets it.
+ * - `loaded`: like `state`, but without a hash. The value was just decoded, so only its bytes and dates are copied.
  * - `handler`: user code gets the copy, so it is frozen and has its own bytes and dates.
  * - `result`: the copy has a hash. It is encoded or dropped before other code runs, so it shares the original's bytes.
  * - `request`: like `result`, but without a hash.
  */
-type CopyPurpose = 'state' | 'handler' | 'result' | 'request';
+type CopyPurpose = 'state' | 'loaded' | 'handler' | 'result' | 'request';
 
 /** Updates a CRC-32. It is injected because browsers have no CRC-32 function, and only members compute hashes. */
 type ContinueCrc32 = (checksum: number, data: Uint8Array | string) => number;
@@ -108,14 +117,16 @@ export class FrozenCopier {
   #maxLength = 0;
   #valueDescription = '';
   readonly #isStored: boolean;
+  readonly #isInPlace: boolean;
   /** Undefined if the purpose needs no hash. */
   readonly #continueCrc32: ContinueCrc32 | undefined;
   readonly #isTransient: boolean;
 
-  constructor(purpose: 'handler' | 'request');
+  constructor(purpose: 'loaded' | 'handler' | 'request');
   constructor(purpose: 'state' | 'result', continueCrc32: ContinueCrc32);
   constructor(purpose: CopyPurpose, continueCrc32?: ContinueCrc32) {
-    this.#isStored = purpose === 'state';
+    this.#isStored = purpose === 'state' || purpose === 'loaded';
+    this.#isInPlace = purpose === 'loaded';
     this.#continueCrc32 = continueCrc32;
     this.#isTransient = purpose === 'result' || purpose === 'request';
   }
@@ -147,7 +158,10 @@ export class FrozenCopier {
         if (!this.#isStored) {
           return value;
         }
-        return value.length <= MAX_INTERNED_LENGTH ? intern(value, this.hash) : detachString(value);
+        if (value.length <= MAX_INTERNED_LENGTH) {
+          return intern(value, this.hash, this.#isInPlace);
+        }
+        return this.#isInPlace ? value : detachString(value);
       case 'number':
         return this.#copyNumber(value);
       case 'boolean':
@@ -175,14 +189,14 @@ export class FrozenCopier {
       return null;
     }
     if (Array.isArray(value)) {
-      const copy: unknown[] = [];
+      const copy: unknown[] = this.#isInPlace ? value : [];
       this.heapBytes += HEAP_OVERHEAD.array + HEAP_OVERHEAD.item * value.length;
       this.hash = mixHashWord(this.hash + HASH_TYPE_TAGS.array, value.length);
       for (let i = 0; i < value.length; i++) {
-        copy.push(this.#copyValue(value[i], depth));
+        copy[i] = this.#copyValue(value[i], depth);
       }
-      // `push` reserves capacity for 16 more items. `slice` drops it, so that a stored array wastes no memory.
-      return this.#freezeIfNeeded(this.#isStored ? copy.slice() : copy, depth);
+      // A growing array has room for 16 more items. `slice` drops it, so that a stored array wastes no memory.
+      return this.#freezeIfNeeded(this.#isStored && !this.#isInPlace ? copy.slice() : copy, depth);
     }
     if (value instanceof Uint8Array) {
       this.#addLength(value.length);
@@ -218,7 +232,7 @@ export class FrozenCopier {
   }
 
   #copyPlainObject(value: Record<string, unknown>, depth: number): unknown {
-    const copy: Record<string, unknown> = {};
+    const copy: Record<string, unknown> = this.#isInPlace ? value : {};
     const outerHash = this.hash;
     let propertyHashSum = 0;
     let indexCapacity = 0;

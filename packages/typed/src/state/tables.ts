@@ -26,6 +26,7 @@ const CHANGES_PER_STACK_PROBE = 16;
 /** Before this feature level, a range omitted rows with null or bytes, and could visit a row again. */
 const FULL_INDEX_LEVEL = 3;
 const copier = new FrozenCopier('state', updateCrc32);
+const loadCopier = new FrozenCopier('loaded');
 const readCopier = new FrozenCopier('handler');
 
 type Rows = OrderedMap<TableKey, unknown>;
@@ -286,10 +287,10 @@ class ManagedTable {
 
   /** Returns the entry for a row that was read from a snapshot. */
   loadedEntry(key: TableKey, row: unknown, order: number): Entry {
-    const storedKey = copier.copy(key, 'key', MAX_KEY_LENGTH);
-    const keyLength = copier.heapBytes;
-    const frozen = this.#frozenCopy(row);
-    return new Entry(storedKey, frozen, order, ROW_OVERHEAD_BYTES + keyLength + copier.heapBytes);
+    const storedKey = loadCopier.copy(key, 'key', MAX_KEY_LENGTH);
+    const keyLength = loadCopier.heapBytes;
+    const frozen = this.#frozenCopy(row, loadCopier);
+    return new Entry(storedKey, frozen, order, ROW_OVERHEAD_BYTES + keyLength + loadCopier.heapBytes);
   }
 
   /** Builds an index in steps, unless it already exists. The rows must not change in the meantime. */
@@ -354,9 +355,9 @@ class ManagedTable {
     }
   }
 
-  #frozenCopy(row: unknown): unknown {
-    const frozen = copier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
-    this.#hasMutableRows ||= copier.isMutable;
+  #frozenCopy(row: unknown, rowCopier = copier): unknown {
+    const frozen = rowCopier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
+    this.#hasMutableRows ||= rowCopier.isMutable;
     return frozen;
   }
 
