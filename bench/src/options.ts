@@ -26,6 +26,7 @@ With --paired:
   --sizes LIST    message lengths, such as 32,mixed,2k; mixed is 40 to 3,000 bytes
   --loads LIST    for workloads with calls: calls in flight or per second, such as 1,200,2000/s
   --links LIST    for the bottleneck: Mbit/s, round trip and queue in ms, such as 100/30/20,100/30/50/1%,20/30/50/shared
+  --rows N        for workloads with much state: the number of rows or messages, up to 128 MiB of them
   --rounds N      slices of each side for each size and load; the default is ${PAIRED_ROUNDS}
   --slice MS      the duration of a slice
   --pause MS      a pause before each round, which turns the slices into bursts
@@ -33,7 +34,7 @@ With --paired:
   --env NAME=VALUE  a variable for the processes of this build only; can be repeated`;
 
 const COMMAND_FLAGS = ['help', 'docs', 'headlines', 'paired', 'micro', 'sweep', 'count'] as const;
-const PAIRED_FLAGS = ['against', 'sizes', 'loads', 'links', 'slice', 'pause', 'warm-up', 'env'] as const;
+const PAIRED_FLAGS = ['against', 'sizes', 'loads', 'links', 'rows', 'slice', 'pause', 'warm-up', 'env'] as const;
 
 export interface Options {
   readonly rounds: number;
@@ -63,6 +64,7 @@ export function parseOptions(args: readonly string[]): Options {
       sizes: { type: 'string' },
       loads: { type: 'string' },
       links: { type: 'string' },
+      rows: { type: 'string' },
       slice: { type: 'string' },
       pause: { type: 'string' },
       'warm-up': { type: 'string' },
@@ -101,6 +103,7 @@ export function parseOptions(args: readonly string[]): Options {
       sizes: values.sizes?.split(','),
       loads: values.loads?.split(','),
       links: values.links?.split(','),
+      rows: values.rows === undefined ? undefined : countOf('--rows', values.rows),
       sliceMs: values.slice === undefined ? undefined : countOf('--slice', values.slice),
       pauseMs: values.pause === undefined ? undefined : countOf('--pause', values.pause, 0),
       warmUpMs: values['warm-up'] === undefined ? undefined : countOf('--warm-up', values['warm-up'], 0),

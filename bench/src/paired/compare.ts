@@ -50,10 +50,10 @@ export async function measurePaired(
   rounds: number,
   onResults: (slice: Slice, results: readonly Measures[][]) => void,
 ): Promise<void> {
-  const { name, sizes, loads = [undefined], warmUpMs, sliceMs, pauseMs } = workload;
+  const { name, sizes, loads = [undefined], rows, warmUpMs, sliceMs, pauseMs } = workload;
   const links = workload.links?.map(parseLink) ?? [undefined];
   const slices = sizes.flatMap((size) =>
-    loads.flatMap((load) => links.map((link): Slice => ({ size, load, link, durationMs: sliceMs }))),
+    loads.flatMap((load) => links.map((link): Slice => ({ size, load, link, rows, durationMs: sliceMs }))),
   );
   const programs: Program[] = [];
   try {

@@ -38,6 +38,10 @@ describe('the plan of a comparison', () => {
     expect(cluster?.loads).toEqual([{ inFlight: 1 }, { perSecond: 500 }]);
   });
 
+  it('gives rows only to workloads with much state', () => {
+    expect(planOf('--only', 'state,typed', '--rows', '5').map(({ rows }) => rows)).toEqual([5, undefined]);
+  });
+
   it('reads the links of the bottleneck', () => {
     const [bottleneck] = planOf('--only', 'bottleneck', '--links', '20/30/50/0.5%/shared');
     expect(bottleneck?.links?.map(parseLink)).toEqual([
@@ -53,6 +57,7 @@ describe('the plan of a comparison', () => {
     ['--links', '100/30'],
     ['--links', '0/30/20'],
     ['--slice', '0.5'],
+    ['--rows', '1m'],
   ])('names the invalid value of %s %s', (option, value) => {
     expect(() => planOf(option, value)).toThrow(`: ${value}`);
   });

@@ -15,6 +15,7 @@ export interface PairedOptions {
   readonly sizes: readonly string[] | undefined;
   readonly loads: readonly string[] | undefined;
   readonly links: readonly string[] | undefined;
+  readonly rows: number | undefined;
   readonly warmUpMs: number | undefined;
   readonly sliceMs: number | undefined;
   readonly pauseMs: number | undefined;
@@ -45,6 +46,7 @@ export function planWorkloads(only: readonly string[], options: PairedOptions): 
       sizes: sizes ?? workload.sizes,
       ...(workload.loads && { loads: loads ?? workload.loads }),
       ...(workload.links && { links: options.links ?? workload.links }),
+      ...(workload.rows && { rows: options.rows ?? workload.rows }),
       warmUpMs: options.warmUpMs ?? workload.warmUpMs,
       sliceMs: options.sliceMs ?? workload.sliceMs,
       pauseMs: options.pauseMs ?? workload.pauseMs,

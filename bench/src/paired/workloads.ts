@@ -30,6 +30,7 @@ export interface Slice {
   readonly size: Size;
   readonly load: Load | undefined;
   readonly link?: Link | undefined;
+  readonly rows?: number | undefined;
   readonly durationMs: number;
 }
 
@@ -40,6 +41,8 @@ export interface PairedWorkload {
   readonly loads?: readonly Load[];
   /** Only the bottleneck has links. They have the syntax of `--links`. */
   readonly links?: readonly string[];
+  /** Only workloads with much state have rows. */
+  readonly rows?: number;
   /** For each side, before the first round. */
   readonly warmUpMs: number;
   readonly sliceMs: number;
@@ -76,6 +79,8 @@ const REPLICATED = {
   sliceMs: 300,
   pauseMs: 0,
 } as const;
+/** The slice is the time for which calls are measured before the snapshot. */
+const STATE = { peers: [], sizes: [32, 2048], rows: 100_000, warmUpMs: 0, sliceMs: 3000, pauseMs: 0 } as const;
 
 export const PAIRED_WORKLOADS = {
   ipc: ONE_WAY,
@@ -106,6 +111,11 @@ export const PAIRED_WORKLOADS = {
   record: { ...ONE_WAY, peers: [], sizes: [32, 'mixed', 65_536] },
   replay: { ...ONE_WAY, peers: [], sizes: [200, 65_536], warmUpMs: 600 },
   start: { peers: [], sizes: [32], warmUpMs: 0, sliceMs: 1, pauseMs: 0 },
+  'cold-start': { peers: [], sizes: [2048], loads: [{ perSecond: 2000 }], warmUpMs: 0, sliceMs: 20_000, pauseMs: 0 },
+  'state-alone': STATE,
+  state: STATE,
+  'state-indexes': STATE,
+  'state-topic': STATE,
   cluster: REPLICATED,
   typed: REPLICATED,
   topics: REPLICATED,
@@ -126,6 +136,16 @@ export const PAIRED_MEASURES = {
   p99Us: 'p99 µs',
   p999Us: 'p99.9 µs',
   firstResponseMs: 'first response ms',
+  keepUpMs: 'keeps up after ms',
+  snapshotMs: 'snapshot ms',
+  stringifyMs: 'JSON.stringify ms',
+  stopMs: 'stop ms',
+  restartMs: 'restart ms',
+  parseMs: 'JSON.parse ms',
+  repairMs: 'repair ms',
+  snapshotP50Us: 'p50 µs in snapshot',
+  restartP50Us: 'p50 µs in restart',
+  repairP50Us: 'p50 µs in repair',
   cpuUs: 'CPU µs each',
   cpuPercent: 'CPU %',
   memoryMiB: 'MiB',

@@ -6,9 +6,10 @@ import { JobEnvironment } from './everyday/job-environment.ts';
 import { NATS_JOBS } from './everyday/nats-jobs.ts';
 import { OUR_JOBS } from './everyday/our-jobs.ts';
 import { bottleneck } from './paired/bottleneck.ts';
-import { calls, firstResponse } from './paired/calls.ts';
+import { calls, coldStart, firstResponse } from './paired/calls.ts';
 import { echo } from './paired/echo.ts';
 import type { EchoPath } from './paired/echo-systems.ts';
+import { largeState } from './paired/large-state.ts';
 import { type RunSlice, serveSlices } from './paired/requests.ts';
 import { idle, LOSS, oneWay, record, replay } from './paired/streams.ts';
 import { subjects, subscribing } from './paired/subjects.ts';
@@ -42,6 +43,11 @@ const STARTS: Readonly<Record<PairedName, () => Promise<RunSlice>>> = {
   record: () => record(environment),
   replay: () => replay(environment),
   start: async () => firstResponse,
+  'cold-start': async () => coldStart,
+  'state-alone': () => largeState(environment, 'table', 1),
+  state: () => largeState(environment, 'table', 3),
+  'state-indexes': () => largeState(environment, 'indexes', 3),
+  'state-topic': () => largeState(environment, 'topic', 3),
   cluster: callsOf('cluster'),
   typed: callsOf('typed'),
   topics: callsOf('topics'),
