@@ -172,7 +172,6 @@ export class SubjectPublisher {
     const { responseStreamId: streamId } = this.#channels.streams;
     const onError = (error: unknown) => this.isClosed || callbacks.reportError(error);
     const counters = resources.use(new SubjectCounters(aeron, channel, streamId, onError));
-    await counters.add(undefined, options);
     const polling = resources.use(subscription.startPolling(server.onMessage));
     polling.finished.catch(() => undefined).then(() => this.#release());
     const handover: Handover = { isPending: () => this.#router.subscribers.size > 0, start: () => void this.close() };
@@ -181,6 +180,8 @@ export class SubjectPublisher {
     this.#sweep(counters);
     await start.awaitSubscribers(server, subscription);
     this.#checkOpen();
+    // This command comes last, so that the call fails if the driver has stopped during the wait.
+    await counters.add(undefined, options);
   }
 
   #sweep(counters: SubjectCounters): void {
