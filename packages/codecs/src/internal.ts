@@ -13,6 +13,7 @@ export * from './cnc/read-loss-report.ts';
 export * from './command/commands.ts';
 export * from './command/events.ts';
 export * from './command/generated/index.ts';
+export * from './command/rejections.ts';
 export * from './eventlog/archive-events.ts';
 export * from './eventlog/catalogue.ts';
 export * from './eventlog/cbor-writer.ts';

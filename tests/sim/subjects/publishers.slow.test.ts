@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a subscriber tells of its publishers, and how soon. model.test.ts covers the messages. */
+/** What a subscriber tells of its publishers, and how soon. model.slow.test.ts covers the messages. */
 import type { SubjectSubscriber } from '@aeron/client';
 import type { SubjectSubscriberOptions, SubscribeOptions } from '@aeron/client/low-level';
 import { STREAM_ID, SubjectWorld } from './subject-world.ts';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Connects a router to its subscribers. Each has a stream for its frames, and a response stream for its messages. */
+import { RECONNECT_REJECTION } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import { type Platform, realTime, toError } from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
@@ -91,7 +92,7 @@ export class SubjectServer {
   readonly onAvailableImage = (image: Image): void => {
     if (image.joinPosition > 0) {
       // Client calls are not allowed inside an image handler.
-      realTime.queueMicrotask(() => this.#reject(image, 'the subject publisher has restarted'));
+      realTime.queueMicrotask(() => this.#reject(image, RECONNECT_REJECTION));
     }
   };
 

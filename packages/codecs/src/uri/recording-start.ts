@@ -34,6 +34,3 @@ function parameterOf(channel: string, name: string): number | undefined {
   const value = channel.includes(name) ? Number(ChannelUri.parse(channel).get(name)) : Number.NaN;
   return Number.isNaN(value) ? undefined : value;
 }
-
-/** An archive's reason for rejecting an image starts with this. The publisher's error handler then gets that code. */
-export const NOT_RECORDED_REJECTION = 'NOT_RECORDED: ';

@@ -5,7 +5,7 @@
  *
  * @source aeron-driver/DriverConductorProxy, aeron-driver/DriverConductor (drainCommandQueue)
  */
-import { IPV4_ADDRESS_LENGTH, parseIpAddress } from '@aeron/codecs/internal';
+import { IPV4_ADDRESS_LENGTH, parseIpAddress, RECONNECT_REJECTION } from '@aeron/codecs/internal';
 import { AeronError, type AgentInbox, errorFromData, joinMessages, toError, withFields } from '@aeron/core/internal';
 import { isSameSocketAddress } from '../channels/ip-addresses.ts';
 import { withSocketAdvice } from '../channels/socket-problem.ts';
@@ -155,7 +155,9 @@ export class AgentEvents {
       withFields`sessionId=${sessionId}, streamId=${streamId}, receiverId=${receiverId}, groupId=${groupTag},`,
       withFields`errorCode=${errorCode}, errorMessage=${event.message}`,
     ]);
-    this.#dependencies.onError(new AeronError('IMAGE_REJECTED', text));
+    if (event.message !== RECONNECT_REJECTION) {
+      this.#dependencies.onError(new AeronError('IMAGE_REJECTED', text));
+    }
     this.#dependencies.clientProxy.onPublicationError({
       registrationId,
       destinationRegistrationId: destinationId,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A publication whose subscribers read its log in shared memory. Conductor only. */
 
-import { ErrorCode, NO_CHANNEL_STATUS_ID, NULL_VALUE } from '@aeron/codecs/internal';
+import { ErrorCode, NO_CHANNEL_STATUS_ID, NULL_VALUE, RECONNECT_REJECTION } from '@aeron/codecs/internal';
 import { AeronError, joinMessages, withFields } from '@aeron/core/internal';
 import { IpcFlow } from './ipc-flow.ts';
 import { linkSubscriptions, notifyAllUnavailable, unlinkSubscriptions } from './link-subscriptions.ts';
@@ -101,7 +101,9 @@ export class IpcPublication extends Publication<IpcFlow> {
       withFields`image rejected: registrationId=${registrationId} sessionId=${sessionId} streamId=${streamId}`,
       withFields`errorCode=${ErrorCode.IMAGE_REJECTED} errorMessage=${reason}`,
     ]);
-    dependencies.onError(new AeronError('IMAGE_REJECTED', text));
+    if (reason !== RECONNECT_REJECTION) {
+      dependencies.onError(new AeronError('IMAGE_REJECTED', text));
+    }
     dependencies.clientProxy.onPublicationError({
       registrationId,
       destinationRegistrationId: NULL_VALUE,
