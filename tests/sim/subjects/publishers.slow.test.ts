@@ -64,8 +64,7 @@ it.each([
   await serve(A);
   const { subscriber } = await join([A, B]);
   const items = await read(subscriber);
-  const filter = ({ to }: { to: { port: number } }): boolean => isMissing && to.port === 9002;
-  world.world.network.filters.push(filter);
+  world.world.network.filters.push(({ targetPort }) => isMissing && targetPort === 9002);
   const { publisher } = await serve(B, false);
   if (isMissing) {
     publisher.publish('b', 'missed');
@@ -224,7 +223,11 @@ it('keeps a board right while the primary and the standby are killed and redeplo
       await trade(2000);
       const server = running.get(channel);
       running.delete(channel);
-      void (isKilled ? server?.kill() : server?.aeron.close());
+      if (isKilled) {
+        server?.kill();
+      } else {
+        void server?.aeron.close();
+      }
       await trade(isKilled ? 11_000 : 1000);
       await start(channel);
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Applies operations to two subject publishers and two subscribers, and compares what the readers get with the model. */
+/** Applies operations to two publishers and two subscribers, and compares what the readers get with the model. */
 import {
   isAeronError,
   type SubjectMessage,

@@ -7,7 +7,11 @@ import type { SubjectMessage } from './subject-message.ts';
 
 function open(isLatest: boolean) {
   const credits: number[] = [];
-  const send = (kind: number, _id: number, value = 0) => void (kind === Kind.SUBSCRIBE && credits.push(value));
+  const send = (kind: number, _id: number, value = 0): void => {
+    if (kind === Kind.SUBSCRIBE) {
+      credits.push(value);
+    }
+  };
   const feed = new Feed({ id: 1, pattern: '>', isLatest }, { channel: 'one', isAbsent: false, send });
   const frameOf = ({ buffer, start, length }: ByteQueue, fields = {}) =>
     ({ buffer, bodyOffset: start, bodyLength: length, ...fields }) as Frame;

@@ -3,6 +3,7 @@
  * The part of a subscription that comes from one publisher at a time. It holds the rule for interruptions: the kept
  * values of the same publisher instance repair one, or it is a gap. No I/O.
  */
+import { Queue } from '@aeron/core/internal';
 import { Flag, type Frame, isRemoval, Kind, recordLength } from './frames.ts';
 import { type Inbox, LatestInbox, Notice, OrderedInbox } from './inbox.ts';
 import { RecordParts } from './record-parts.ts';
@@ -38,7 +39,7 @@ export class Feed {
   readonly #interest: Interest;
   #inbox: Inbox;
   /** The notices after the last record. They wait here, so that gaps with no message between them become one. */
-  readonly #notices: Notice[] = [];
+  readonly #notices = new Queue<Notice>();
   /** Undefined until the source has confirmed the pattern, or confirmed it again. Records are ignored meanwhile. */
   #origin: Origin | undefined;
   /** Changes with the publisher instance, and with each removal. Publishers of 0.4.0 have none. */
@@ -130,7 +131,7 @@ export class Feed {
     }
     if (this.#interest.isLatest && this.#inbox.unreadBytes > MAX_LATEST_BYTES) {
       this.#inbox = new LatestInbox();
-      this.#notices.length = 0;
+      this.#notices.clear();
       this.#addGap();
       this.#hasOverflowed = true;
     }
@@ -176,8 +177,9 @@ export class Feed {
   }
 
   #addGap(): void {
-    const index = this.#notices.findIndex(({ kind }) => kind === 'gap');
-    this.#notices.splice(index < 0 ? this.#notices.length : index);
+    while (this.#notices.countWhile(({ kind }) => kind !== 'gap') < this.#notices.length) {
+      this.#notices.removeAt(this.#notices.length - 1);
+    }
     this.#notices.push(new Notice('gap', this.channel));
     this.#origin = undefined;
     this.#keptCountToCome = 0;

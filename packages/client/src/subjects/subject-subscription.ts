@@ -10,7 +10,7 @@ type Result = IteratorResult<SubjectMessage, undefined>;
 
 const DONE: Result = { done: true, value: undefined };
 
-/** The loop calls these between two messages, and awaits them. If one throws, the subscription closes with that error. */
+/** The loop calls these between two messages, and awaits them. An error in one closes the subscription. */
 export interface SubjectCallbacks {
   /** Called instead of throwing STREAM_GAP. The kept values of the publisher with this channel then come again. */
   readonly onGap?: (channel: string) => unknown;

@@ -11,7 +11,7 @@ import { Header } from './header.ts';
 import type { Image } from './image.ts';
 import { Message } from './message.ts';
 
-export const BLOCK_LENGTH = 64 * 1024;
+const BLOCK_LENGTH = 64 * 1024;
 /** A longer copy gets its own memory, so that at most this much of a block stays unused. */
 const MAX_SHARED_LENGTH = BLOCK_LENGTH / 4;
 const MAX_RUN_FRAMES = 256;
