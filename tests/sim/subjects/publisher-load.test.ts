@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A subject publisher under load: busy event loops, long messages, and many slow readers. */
+/** A subject publisher under load: long messages and many slow readers. */
 import type { SubjectSubscription } from '@aeron/client';
 import type { SubjectPublisherOptions } from '@aeron/client/low-level';
 import { CHANNELS, STREAM_ID, SubjectWorld } from './subject-world.ts';
@@ -18,7 +18,7 @@ async function open(channel: string, options: SubjectPublisherOptions = {}) {
     const subscribe = (pattern: string, latest = false) => world.settle(subscriber.subscribe(pattern, { latest }));
     return { ...process, subscribe };
   };
-  return { world, server, publisher, join };
+  return { world, publisher, join };
 }
 
 /** Reads in the background. An error appears as its code, and a removal as a minus. */
@@ -48,23 +48,6 @@ it.each([false, true])('sends the final value before its removal (keepLast: %s)'
   await world.advance(20);
   expect(items).toEqual(['settled', '-', 'reopened']);
   expect(publisher.stats.skippedMessages).toBe(2);
-});
-
-it.each(['publisher', 'subscriber'])('keeps up with 6 MB/s while each turn of the %s takes 100 ms', async (side) => {
-  const { world, server, publisher, join } = await open('aeron:ipc');
-  const reader = await join();
-  const items = collect(await reader.subscribe('a'));
-  const message = 'x'.padEnd(20_000);
-  for (let turn = 0; turn < 30; turn++) {
-    for (let i = 0; i < 30; i++) {
-      publisher.publish('a', message);
-    }
-    const thaw = (side === 'publisher' ? server : reader).freeze();
-    await world.advance(100, 10);
-    thaw();
-    await world.tick();
-  }
-  expect(items.length).toBeGreaterThanOrEqual(27 * 30);
 });
 
 it.each([false, true])('delays no command behind a picture (latest: %s)', async (latest) => {

@@ -87,21 +87,15 @@ it.each([
   });
 });
 
-it('reports no gap in the patterns of a subscriber that was cut off', async () => {
+it('rejects a stream of patterns that returns after an outage, and reports no gap', async () => {
   const world = await SubjectWorld.start();
-  const publisher = await world.settle(world.spawn('server').aeron.addSubjectPublisher(CHANNELS.udp, STREAM_ID));
-  const { aeron, freeze } = world.spawn('edge');
-  const subscriber = await world.settle(aeron.addSubjectSubscriber(CHANNELS.udp, STREAM_ID));
-  await world.settle(subscriber.subscribe('a'));
+  await world.settle(world.spawn('server').aeron.addSubjectPublisher(CHANNELS.udp, STREAM_ID));
+  const patterns = await world.settle(world.spawn('edge').aeron.addExclusivePublication(CHANNELS.udp, ~STREAM_ID));
+  await world.until(() => patterns.isConnected);
   world.partition();
-  void subscriber.subscribe('b');
-  await world.advance(10);
-  // A frozen subscriber keeps its stream, which the publisher then joins again at a later position.
-  const thaw = freeze();
-  await world.until(() => publisher.stats.subscribers === 0, 20_000, 20);
-  await world.advance(2000, 20);
+  expect(patterns.offer('lost')).toBeGreaterThan(0);
+  await world.advance(15_000, 50);
   world.world.network.heal();
-  await world.advance(2000, 20);
-  thaw();
+  await world.until(() => patterns.rejection !== undefined, 5000, 20);
   expect(world.reportedCodes).not.toContain('STREAM_GAP');
 });
