@@ -104,7 +104,8 @@ export class SubjectRun {
 
   async #drain(): Promise<void> {
     await this.#heal();
-    for (let idleRounds = 0; idleRounds < 3; idleRounds++) {
+    // Repeated loss can pause a stream for almost a second.
+    for (let idleRounds = 0; idleRounds < 6; idleRounds++) {
       await this.#world.advance(300, 10);
       for (const reader of this.#readers) {
         idleRounds = (await this.#read(reader, 1000)) > 0 ? 0 : idleRounds;
