@@ -131,3 +131,32 @@ it.each([
   });
   expect(Math.max(...fleet.map(({ maxWaitMs }) => maxWaitMs))).toBeLessThan(4000);
 });
+
+describe('a throttled session with cheap calls', () => {
+  const call = { callCount: 1, estimatedNs: 0, length: 0 };
+
+  /** @returns how many calls one pass admits, after a pass in which `others` waited too. */
+  function admittedInOnePass(others: readonly Client[]): number {
+    const scheduler = new FairScheduler(AHEAD_MS * NS_PER_MS);
+    const client = new Client(new CallerAccount());
+    scheduler.onAdmitted(client, call, 'log', 1);
+    scheduler.onCost(client, NS_PER_MS / 2);
+    scheduler.onDone(1, 0);
+    for (const session of [client, ...others]) {
+      scheduler.throttle(session);
+    }
+    scheduler.beginPass(0);
+    while (scheduler.mayAdmit(client, call)) {
+      scheduler.onAdmitted(client, call, 'log', 2 + client.inFlightCount);
+    }
+    return client.inFlightCount;
+  }
+
+  it('fills its window in one pass if it waits alone', () => {
+    expect(admittedInOnePass([])).toBe(16);
+  });
+
+  it('gets only its slack if another session waits', () => {
+    expect(admittedInOnePass(clientsOf(1, 1))).toBeLessThanOrEqual(4);
+  });
+});

@@ -324,7 +324,10 @@ export class FairScheduler {
     // session, and might never cover this cost. The caller is still charged for it afterwards.
     const isCallerEligible = this.#fairQueue.isEligible(caller, session.isPromoted ? 0 : session.pendingCostNs);
     const isSessionEligible = caller.fairQueue.isEligible(session, session.pendingCostNs) && isCallerEligible;
-    return (isSessionEligible && this.#hasCapacity() && this.#isWithinWindows(session)) || this.throttle(session);
+    // Taking turns would give a session that waits alone only its slack for each commit, and leave the service idle.
+    const isAlone = this.throttledAccounts.size === Number(this.throttledAccounts.has(session));
+    const isItsTurn = isSessionEligible || isAlone;
+    return (isItsTurn && this.#hasCapacity() && this.#isWithinWindows(session)) || this.throttle(session);
   }
 
   /** Marks the session as waiting, for example because the route to the services is back pressured. */
