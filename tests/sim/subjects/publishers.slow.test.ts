@@ -98,9 +98,14 @@ it('does not blame a publisher for its own pause', async () => {
   await serve(A);
   const { subscriber, events } = await join([A]);
   await read(subscriber);
+  // No heartbeat waits to be read, as when the whole machine has paused.
+  world.partition();
+  await world.advance(200, 10);
   const thaw = edge.freeze();
-  await world.advance(5000, 50);
+  await world.advance(4000, 50);
   thaw();
+  await world.advance(50, 10);
+  world.world.network.heal();
   await world.advance(500, 10);
   expect([events, world.reportedCodes]).toEqual([['+A'], []]);
 });
@@ -124,6 +129,8 @@ it('gives up an attempt that gets no response, and makes a new one', async () =>
   aeron.on('availableImage', ({ sessionId }) => sessionIds.add(sessionId));
   await join([A]);
   const startMs = nowMs();
+  await world.advance(5000, 50);
+  expect(world.reportedCodes).toEqual([]); // The publisher may only be busy with many other subscribers.
   await world.until(() => sessionIds.size === 2, 15_000, 50);
   expect(nowMs() - startMs).toBeGreaterThan(9000);
   expect([world.reportedCodes, mute.isClosed, edge.aeron.isClosed]).toEqual([['PUBLISHER_UNREACHABLE'], false, false]);
