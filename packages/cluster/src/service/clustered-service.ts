@@ -43,8 +43,8 @@ export interface BackgroundSnapshot {
   readonly inBackground: SnapshotContents;
   /**
    * An upper bound for the length of each message, in bytes. It lets the container use a small term length for the
-   * snapshot stream. Without it, the stream has the driver's default term length, and mapping that much memory triggers
-   * a garbage collection in each thread of the member.
+   * snapshot stream. Without it, the stream may have the driver's default term length, and mapping that much memory
+   * triggers a garbage collection in each thread of the member.
    */
   readonly maxMessageLength?: Size;
 }

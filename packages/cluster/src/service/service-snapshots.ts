@@ -49,6 +49,8 @@ const BACKGROUND_LIMITS: CopyLimits = { maxBufferedBytes: 1024 ** 2, maxStepNs: 
 const MESSAGES_PER_STEP = 64;
 const MAX_BYTES_PER_STEP = 256 * 1024;
 
+type SnapshotHead = Omit<NewSnapshot, 'bodyLengths' | 'writeBody'>;
+
 export class ServiceSnapshots {
   /** The duration of the longest snapshot step since this field was reset. It is used to explain a blocked thread. */
   longestStepNs = 0;
@@ -191,7 +193,7 @@ export class ServiceSnapshots {
   }
 
   /** Returns the head of the snapshot: its label, the client sessions, the file list and the rollback state. */
-  #snapshotHead(): Omit<NewSnapshot, 'bodyLengths' | 'writeBody'> {
+  #snapshotHead(): SnapshotHead {
     const { config, files, rollbackGuard, service, sessions, state } = this.#dependencies;
     const entries = sessions.infos().map((info): SnapshotEntry => ['ClientSession', info]);
     return {
@@ -208,11 +210,7 @@ export class ServiceSnapshots {
   }
 
   /** Records the snapshot in the archive. @returns the recording id. */
-  *#record(
-    head: Omit<NewSnapshot, 'bodyLengths' | 'writeBody'>,
-    copy: SnapshotCopy,
-    declared?: MessageLengths,
-  ): Task<number> {
+  *#record(head: SnapshotHead, copy: SnapshotCopy, declared?: MessageLengths): Task<number> {
     const { aeron, archiveConfig, files } = this.#dependencies;
     // Yield first, so that the module's response to the acknowledgement is handled before the recording starts.
     yield 'RELEASE_LOG';
@@ -230,14 +228,12 @@ export class ServiceSnapshots {
   *#writeBody(writer: SnapshotWriter, copy: SnapshotCopy, logPosition: number): Task<void> {
     const { ioObserver, logger, service } = this.#dependencies;
     const { publication } = writer;
-    const logProgress = logger.beginProgress(
-      'SNAPSHOT_PROGRESS',
-      withFields`writing the snapshot: logPosition=${logPosition}`,
-    );
+    const subject = withFields`writing the snapshot: logPosition=${logPosition}`;
+    const logProgress = logger.beginProgress('SNAPSHOT_PROGRESS', subject);
     let stepStartPosition = publication.position;
     for (const message of copy.drain()) {
+      logProgress(publication.position);
       if (message === undefined) {
-        logProgress(publication.position);
         yield 'AWAIT_COPY';
         continue;
       }
@@ -250,7 +246,6 @@ export class ServiceSnapshots {
       yield* writer.write(message);
       if (++this.#writtenCount >= MESSAGES_PER_STEP || publication.position - stepStartPosition >= MAX_BYTES_PER_STEP) {
         stepStartPosition = publication.position;
-        logProgress(publication.position);
         yield 'WRITE'; // lets the member send its heartbeats
       }
     }

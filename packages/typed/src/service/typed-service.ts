@@ -131,10 +131,11 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     async onStart(startedCluster, snapshot) {
       cluster = startedCluster;
       rules = options.rules(cluster);
-      state = new ServiceState(cluster.files, options.supportedLevels?.(cluster));
+      const yielder = new EventLoopYielder(cluster.aeron.platform);
+      state = new ServiceState(cluster.files, options.supportedLevels?.(cluster), yielder);
       isSnapshotNeeded = false;
       if (snapshot !== undefined) {
-        await loadState(state, snapshot, rules, cluster, new EventLoopYielder(cluster.aeron.platform));
+        await loadState(state, snapshot, rules, cluster);
       }
       run();
     },

@@ -3,7 +3,7 @@
 
 import type { Cluster } from '@aeron/cluster';
 import { AgentTerminationError } from '@aeron/core';
-import { type EventLoopYielder, type MessageText, printable, withFields } from '@aeron/core/internal';
+import { type MessageText, printable, withFields } from '@aeron/core/internal';
 import {
   type Announcement,
   NO_RULES,
@@ -76,19 +76,12 @@ export function isAnnouncedByAllVoters(latest: Announcement, all: readonly Annou
  *
  * @throws AgentTerminationError with advice for the operator.
  */
-export async function loadState(
-  state: ServiceState,
-  snapshot: Chunks,
-  newest: Rules,
-  cluster: Cluster,
-  yielder?: EventLoopYielder,
-): Promise<void> {
+export async function loadState(state: ServiceState, snapshot: Chunks, newest: Rules, cluster: Cluster): Promise<void> {
   let rules = NO_RULES;
-  const rulesOf = ({ version, schemaHash }: ServiceState['scalars']): Rules => {
+  await state.load(snapshot, ({ version, schemaHash }) => {
     rules = requireRules(newest, version, schemaHash, cluster);
     return rules;
-  };
-  await state.load(snapshot, rulesOf, yielder);
+  });
   const undeclared = state.tables.namesWithRows().filter((name) => !rules.tables.has(name));
   if (undeclared.length > 0) {
     const details = withFields`tables=${printable(undeclared.join())} version=${rules.version} declaredTables=${[...rules.tables.keys()].join() || 'none'}`;

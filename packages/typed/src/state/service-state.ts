@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The replicated state of a typed service. It changes only while a log entry is applied. */
 
+import type { EventLoopYielder } from '@aeron/base/internal';
 import {
   DISK_OK,
   type DiskLevel,
@@ -10,15 +11,7 @@ import {
   updateCrc32,
 } from '@aeron/cluster/internal';
 import { AeronError } from '@aeron/core';
-import {
-  assert,
-  currentNameOf,
-  type EventLoopYielder,
-  fail,
-  storedCodec,
-  withCurrentKeys,
-  withFields,
-} from '@aeron/core/internal';
+import { assert, currentNameOf, fail, storedCodec, withCurrentKeys, withFields } from '@aeron/core/internal';
 import {
   type Announcement,
   announcementFields,
@@ -155,8 +148,11 @@ export class ServiceState {
   readonly announcements = new Map<number, { readonly sessionId: number; readonly announcement: Announcement }>();
   /** The HELLO requests that wait until the first service version is active, by session id. */
   readonly earlyHellos = new Map<number, Hello>();
+  /** Lets the service send its heartbeats while `load` sorts the tables. */
+  readonly #yielder: EventLoopYielder | undefined;
 
-  constructor(files: TopicFiles, supportedLevels = SUPPORTED_LEVELS) {
+  constructor(files: TopicFiles, supportedLevels = SUPPORTED_LEVELS, yielder?: EventLoopYielder) {
+    this.#yielder = yielder;
     this.supportedLevels = supportedLevels;
     this.topics = new Topics(files, this.keys, this.scalars);
   }
@@ -187,13 +183,8 @@ export class ServiceState {
   /**
    * Loads a snapshot incrementally, chunk by chunk.
    * @param rulesOf returns the code for the snapshot's version. Called after the scalars, if a version is active.
-   * @param yielder lets the service send its heartbeats while the tables are sorted.
    */
-  async load(
-    chunks: Chunks,
-    rulesOf: (scalars: ServiceState['scalars']) => Rules,
-    yielder?: EventLoopYielder,
-  ): Promise<void> {
+  async load(chunks: Chunks, rulesOf: (scalars: ServiceState['scalars']) => Rules): Promise<void> {
     let rules: Rules | undefined;
     await readSections(chunks, (name) => {
       if (name[0] !== 'scalars' && rules === undefined) {
@@ -203,7 +194,7 @@ export class ServiceState {
       return this.#loaderOf(name);
     });
     for (const _ of this.tables.finishLoading()) {
-      await yielder?.yieldIfDue();
+      await this.#yielder?.yieldIfDue();
     }
   }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
+import { EventLoopYielder } from '@aeron/base/internal';
 import { NO_RULES, nextRules } from '@aeron/service-protocol/definition/rules';
 import {
   type Bounds,
@@ -258,6 +259,16 @@ describe('a snapshot', () => {
     state.timers.set(1, ['expire', 'id'], 538);
     return state;
   }
+
+  it('lets the event loop run while a loaded table is sorted', async () => {
+    let [nowNs, yieldCount] = [0, 0];
+    const scheduler = { soon: (callback: () => void) => setImmediate(() => void [yieldCount++, callback()]) };
+    const yielder = new EventLoopYielder({ clock: { nanoTime: () => (nowNs += 2e6) }, scheduler });
+    const files = new Map<string, Buffer>();
+    const chunks = Array.from(filled(files).snapshot(), (data) => ({ data }));
+    await new ServiceState(memoryFiles(files), undefined, yielder).load(chunks, () => rules);
+    expect(yieldCount).toBeGreaterThan(0);
+  });
 
   it('holds the state of its beginning, whatever changes while it is written', async () => {
     const files = new Map<string, Buffer>();

@@ -326,8 +326,10 @@ export class FairScheduler {
     const isSessionEligible = caller.fairQueue.isEligible(session, session.pendingCostNs) && isCallerEligible;
     // Taking turns would give a session that waits alone only its slack for each commit, and leave the service idle.
     const isAlone = this.throttledAccounts.size === Number(this.throttledAccounts.has(session));
-    const isItsTurn = isSessionEligible || isAlone;
-    return (isItsTurn && this.#hasCapacity() && this.#isWithinWindows(session)) || this.throttle(session);
+    return (
+      ((isSessionEligible || isAlone) && this.#hasCapacity() && this.#isWithinWindows(session)) ||
+      this.throttle(session)
+    );
   }
 
   /** Marks the session as waiting, for example because the route to the services is back pressured. */
