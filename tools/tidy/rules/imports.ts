@@ -45,7 +45,7 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/typed\/src\/gateway\/(config|access|http|listener)\//,
   // Use libraries that only compute: MessagePack, B-trees, checksums and hashes.
   /^packages\/service-protocol\/src\/wire\/encoding\.ts$/,
-  /^packages\/typed\/src\/(state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,
+  /^packages\/typed\/src\/(state\/trees|topics\/store\/(topic-log|topics))\.ts$/,
   /^packages\/cluster\/src\/(files\/file-blocks|restore-points\/(manifest|part-store)|tools\/restore)\.ts$/,
   /^packages\/archive\/src\/checksum\/checksum\.ts$/,
   // Parses and formats IP addresses.

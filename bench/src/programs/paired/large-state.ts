@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The workloads of `--paired` with much state. Each slice is a snapshot, a restart and a repair, under a light load. */
+/** The workloads of `--paired` with much state. Each slice times a snapshot, a restart and a repair. */
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterTool } from '@aeron/cluster';
