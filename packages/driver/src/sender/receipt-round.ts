@@ -14,7 +14,7 @@ import { type AtomicCounter, Backoff, type CycleTime, Queue } from '@aeron/core/
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { ReceiverReport } from '../strategies/flow-control.ts';
 import type { MultiDestination } from './multi-destination.ts';
-import type { ReceiverLiveness } from './receiver-liveness.ts';
+import { RECEIVER_TIMEOUT_NS, type ReceiverLiveness } from './receiver-liveness.ts';
 import type { Heartbeats } from './stream-frames.ts';
 import type { StreamOutput } from './stream-output.ts';
 
@@ -25,11 +25,6 @@ const MAX_PROBE_INTERVAL_NS = 10_000_000;
  * this many replies takes longer than a Java or C receiver needs to send a NAK and to repeat it.
  */
 const NAK_FREE_REPLY_COUNT = 25;
-/**
- * If a receiver announces end of stream after ignoring probes for this long, it counts as timed out. A receiver that
- * announces end of stream sooner has unsubscribed, so its missing data is not a delivery failure.
- */
-const RECEIVER_TIMEOUT_NS = 2e9;
 
 /** How many timed-out receivers are remembered in case they return. */
 const MAX_LOST_RECEIVERS = 64;

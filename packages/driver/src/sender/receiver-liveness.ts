@@ -18,6 +18,11 @@ import type { FlowControl, ReceiverReport } from '../strategies/flow-control.ts'
 /** The limit is per stream. More receivers need not be tracked, because the stream is connected either way. */
 export const MAX_LIVE_RECEIVERS = 4096;
 const INITIAL_CAPACITY = 4;
+/**
+ * A receiver that drops its image after a silence of this length has timed out. Otherwise it has unsubscribed, so its
+ * missing data is not a delivery failure.
+ */
+export const RECEIVER_TIMEOUT_NS = 2e9;
 
 /** @source aeron-driver/ReceiverLivenessTracker */
 export class ReceiverLiveness {
@@ -38,6 +43,8 @@ export class ReceiverLiveness {
   readonly #measuringIds = new Set<number>();
   /** No tracked receiver's last status message is older than this time. */
   #oldestReportNs = 0;
+  /** When a silence was last noticed. A sender that was blocked reads old status messages before the recent ones. */
+  #silenceEndNs = Number.NEGATIVE_INFINITY;
 
   get hasReceivers(): boolean {
     return this.#count > 0;
@@ -72,6 +79,8 @@ export class ReceiverLiveness {
       this.#receiverIdLowWords[index] = idLow;
       this.#receiverIdHighWords[index] = idHigh;
       this.#oldestReportNs = index === 0 ? now.ns : this.#oldestReportNs;
+    } else if (now.ns - (this.#lastReportNs[index] as number) > RECEIVER_TIMEOUT_NS) {
+      this.#silenceEndNs = now.ns;
     }
     this.#lastReportNs[index] = now.ns;
     this.#positions[index] = report.position;
@@ -114,6 +123,15 @@ export class ReceiverLiveness {
     return this.#indexOf(idLow, idHigh) >= 0;
   }
 
+  /** Call it for a receiver that ends its stream or requests a SETUP. @cold */
+  onImageGone({ receiverIdLow, receiverIdHigh, isEndOfStream, position }: ReceiverReport, now: CycleTime): void {
+    const index = this.#indexOf(receiverIdLow, receiverIdHigh);
+    const isSilent = index >= 0 && now.ns - (this.#lastReportNs[index] as number) > RECEIVER_TIMEOUT_NS;
+    if (isSilent || (index >= 0 && now.ns - this.#silenceEndNs < RECEIVER_TIMEOUT_NS)) {
+      this.onTimeout?.(receiverIdLow, receiverIdHigh, isEndOfStream ? position : (this.#positions[index] as number));
+    }
+  }
+
   /** Removes a receiver that announced end of stream. @returns whether it was tracked. */
   remove(idLow: number, idHigh: number): boolean {
     const index = this.#indexOf(idLow, idHigh);
@@ -134,6 +152,7 @@ export class ReceiverLiveness {
     for (let i = this.#count - 1; i >= 0; i--) {
       const lastNs = this.#lastReportNs[i] as number;
       if (lastNs <= thresholdNs) {
+        this.#silenceEndNs = now.ns;
         this.#expireAt(i);
       } else if (lastNs < oldestNs) {
         oldestNs = lastNs;
@@ -248,6 +267,7 @@ export class StreamReceivers {
 
   onStatusMessage(report: ReceiverReport, now: CycleTime): void {
     if (report.isEndOfStream) {
+      this.liveness.onImageGone(report, now);
       this.liveness.remove(report.receiverIdLow, report.receiverIdHigh);
     } else {
       this.liveness.onStatusMessage(report.receiverIdLow, report.receiverIdHigh, now, report);
@@ -271,6 +291,7 @@ export class StreamReceivers {
   }
 
   onSetupRequested(report: ReceiverReport): void {
+    this.liveness.onImageGone(report, this.#clock.now);
     this.#flowControl.onSetupTriggered(report);
   }
 
