@@ -81,7 +81,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
   readonly facade: ConductorFacade;
   readonly #driverEvents: CopyBroadcastReceiver;
   readonly #onDriverEvent: MessageHandler;
-  readonly #liveness: Liveness;
+  readonly liveness: Liveness;
   readonly #wake: () => void;
   readonly #removeExitCallback: () => void;
   readonly #removeBeforeExitCallback: (() => void) | undefined;
@@ -115,7 +115,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.registrations = new Registrations(this, this.facade);
     this.#driverEvents = new CopyBroadcastReceiver(new BroadcastReceiver(cnc.toClients));
     this.#onDriverEvent = driverEventsAdapter(new DriverEventsHandler(this, this.facade));
-    this.#liveness = new Liveness(config, this.proxy, this.counters, cnc);
+    this.liveness = new Liveness(config, this.proxy, this.counters, cnc);
     this.closed = this.#closedResolvers.promise;
     this.#addConfiguredHandlers();
     this.#removeExitCallback = config.platform.host.onExit((hasFailed) => {
@@ -133,7 +133,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
 
   /** The time of the next scheduled duty cycle, which sends a heartbeat or times out a command. */
   get nextDeadlineNs(): number {
-    const { nextKeepAliveNs, lastServiceNs } = this.#liveness;
+    const { nextKeepAliveNs, lastServiceNs } = this.liveness;
     const nextServiceNs = Math.max(nextKeepAliveNs, lastServiceNs + this.config.settings.idleSleepDurationNs);
     return Math.min(nextServiceNs, this.commands.nextDeadlineNs);
   }
@@ -162,7 +162,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
       workCount += this.#checkTimeouts();
       if (this.#driverEvents.receive(this.#onDriverEvent) > 0) {
         workCount++;
-        this.#liveness.findHeartbeatCounter();
+        this.liveness.findHeartbeatCounter();
         this.waitSchedule.anyEventSource.notify();
       }
     } catch (error) {
@@ -233,7 +233,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.#removeBeforeExitCallback?.();
     this.logs.unmapLingering();
     this.#sendClientClose();
-    this.#liveness.markClosed();
+    this.liveness.markClosed();
     this.callbacks.guard.state = 'closed';
     this.#cnc.close();
     this.#eventsWatch.close();
@@ -256,9 +256,9 @@ export class ClientConductor implements Agent, ConductorDependencies {
     const nowNs = this.config.platform.clock.nanoTime();
     const hasPendingCommands = this.commands.pendingCount > 0;
     let workCount = this.commands.rejectExpired(nowNs);
-    if (nowNs - this.#liveness.lastServiceNs > this.config.settings.idleSleepDurationNs) {
-      this.#liveness.onService(nowNs, hasPendingCommands);
-      workCount += this.#liveness.keepAlive(nowNs, this.#driverEvents.receiver.position);
+    if (nowNs - this.liveness.lastServiceNs > this.config.settings.idleSleepDurationNs) {
+      this.liveness.onService(nowNs, hasPendingCommands);
+      workCount += this.liveness.keepAlive(nowNs, this.#driverEvents.receiver.position);
       workCount += this.logs.unmapExpired(nowNs);
     }
     return workCount;

@@ -77,7 +77,7 @@ export class Liveness {
     const intervalNs = nowNs - this.#lastServiceNs;
     // Without a heartbeat counter a removal is invisible, and an unread response may name a resource that was freed.
     const isUnverifiable = this.#heartbeatCounter === undefined && hasPendingCommands;
-    if (intervalNs > this.#livenessTimeoutNs && (isUnverifiable || this.#isRemovedByDriver())) {
+    if (intervalNs > this.#livenessTimeoutNs && (isUnverifiable || this.isRemovedByDriver())) {
       throw new ConductorServiceTimeoutError(
         joinMessages([
           withFields`service interval exceeded: timeout=${formatDurationNs(this.#livenessTimeoutNs)}`,
@@ -144,7 +144,7 @@ export class Liveness {
   }
 
   /** Whether the driver removed this client. Always false before the client's heartbeat counter exists. */
-  #isRemovedByDriver(): boolean {
+  isRemovedByDriver(): boolean {
     const heartbeat = this.#heartbeatCounter;
     return heartbeat !== undefined && !isHeartbeatActive(this.#counters, heartbeat.id, this.#proxy.clientId);
   }
@@ -178,7 +178,7 @@ export class Liveness {
     const { clientId } = this.#proxy;
     const heartbeat = this.#heartbeatCounter;
     if (heartbeat !== undefined) {
-      if (this.#isRemovedByDriver()) {
+      if (this.isRemovedByDriver()) {
         throw new ClientTimeoutError(
           joinMessages([
             withFields`unexpected close of heartbeat timestamp counter: counterId=${heartbeat.id}: the driver removed this client:`,

@@ -8,6 +8,7 @@ import {
   type Duration,
   delay,
   Expect,
+  fullFence,
   pickWaitOptions,
   realTime,
   toError,
@@ -235,6 +236,12 @@ export class Responder {
     };
     this.#requests = new MessageIterator(subscription, this.#conductor.facade, reader);
     for await (const request of this.#requests) {
+      // A stalled client may not know yet that it has lost its turn. The driver removes the client before it notes
+      // where a successor starts. So if the client is still there after the read, no successor gets this request.
+      fullFence();
+      if (this.#conductor.liveness.isRemovedByDriver()) {
+        continue;
+      }
       const responding = this.#respond(request)?.then(onHandlerFinished);
       if (responding !== undefined && ++this.#runningHandlerCount >= maxConcurrentRequests) {
         await new Promise<void>((resolve) => {
