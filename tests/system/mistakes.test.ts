@@ -115,15 +115,12 @@ describe('channels and streams', () => {
   });
 
   mistake('a mistyped channel parameter', async () => {
-    const said = await rejection(aeron.addPublication('aeron:udp?endpiont=localhost:20303', 1));
-    expect(said).toMatch(/^REGISTRATION .*must specify an endpoint.*unknown parameters: endpiont/);
+    const said = await rejection(aeron.addPublication('aeron:udp?address=localhost:20303', 1));
+    expect(said).toMatch(/^REGISTRATION .*must specify an endpoint.*unknown parameters: address/);
     const bad = await rejection(aeron.addPublication('aeron:ipc?term-length=1000', 1));
     expect(bad).toContain('invalid term-length=1000, must be ');
     expect(await rejection(aeron.addPublication('udp://localhost:20303', 1))).toContain("must start with 'aeron:'");
-    const print = jest.spyOn(console, 'error').mockImplementation(() => undefined);
-    (await aeron.addPublication('aeron:ipc?term-lenght=64k', 1)).close();
-    expect(print).toHaveBeenCalledWith(expect.stringContaining('term-lenght is ignored, did you mean term-length?'));
-    print.mockRestore();
+    expect(await rejection(aeron.addSubscription('aeron:ipc?sessionId=1', 1))).toMatch(/^INVALID_URI .*session-id/);
   });
 
   mistake('an endpoint without a port, or with an unknown host name', async () => {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Examples for the parts of the contract of streams that the model does not reach. */
 import { finished } from 'node:stream/promises';
+import { ArchiveClient } from '@aeron/archive';
 import { replicationFields } from '@aeron/archive/internal';
 import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { Aeron, FragmentAssembler, readable, writable, writableStream } from '@aeron/client';
@@ -186,6 +187,30 @@ describe.each(['ipc', 'udp'] as const)('responders over %s', (media) => {
     expect(responses.map((response) => response.text())).toEqual(['0', '1']);
   });
 
+  it('handle no request twice if the first stalls in a handler until the second has taken over', async () => {
+    const [first, second] = [otherProcess(), otherProcess()];
+    const handled: string[] = [];
+    const { promise: stall, resolve: resume } = Promise.withResolvers<string>();
+    const handler = (request: { text(): string }) => {
+      handled.push(request.text());
+      return request.text() === '0' ? stall : '';
+    };
+    const old = await settle(first.client.addResponder(channels, handler, { maxConcurrentRequests: 1 }));
+    await settle(second.client.addResponder(channels, handler));
+    const requester = await settle(aeron.addRequester(channels));
+    const requests = ['0', '1', '2', '3'].map((text) => requester.request(text).catch(() => undefined));
+    await fixture.advance(200, 5);
+    first.setRunning(false);
+    await fixture.advance(13_000, 50);
+    resume('');
+    await fixture.advance(100, 5);
+    first.setRunning(true);
+    await expect(settle(old.finished)).rejects.toMatchObject({ code: 'CONDUCTOR_SERVICE_TIMEOUT' });
+    await settle(Promise.all(requests));
+    // Over UDP, the driver drops the unread requests together with their only subscription.
+    expect(handled).toEqual(media === 'ipc' ? ['0', '1', '2', '3'] : ['0']);
+  });
+
   it.each(['drain', 'close'] as const)('answer the requests that are unread at the %s of the first', async (end) => {
     const [first, second] = [otherProcess().client, otherProcess().client];
     const { promise, resolve } = Promise.withResolvers<string>();
@@ -246,6 +271,14 @@ describe.each(['ipc', 'udp'] as const)('responders over %s', (media) => {
     await settle(requester.request('3'));
     await fixture.advance(200, 10);
     expect(calls).toEqual(['a1', 'a2', 'c3']);
+  });
+});
+
+it('an archive client rejects a misspelt parameter, which would record every session', async () => {
+  await fixture.startArchive();
+  const archive = await settle(ArchiveClient.connect({ aeron }));
+  await expect(settle(archive.startRecording('aeron:ipc?sessionId=1', 100))).rejects.toMatchObject({
+    code: 'INVALID_URI',
   });
 });
 

@@ -8,7 +8,14 @@
  * The conductor's duty cycle checks the deadlines, so there are no timers.
  */
 
-import { COMMANDS, ErrorCode, type EventName, misspeltParameterNotices, NULL_VALUE } from '@aeron/codecs/internal';
+import {
+  COMMANDS,
+  ErrorCode,
+  type EventName,
+  misspeltParameterProblem,
+  NULL_VALUE,
+  rejectMisspeltParameter,
+} from '@aeron/codecs/internal';
 import { checkOptions, delay, NS_PER_MS, onAbort, WAIT_OPTIONS, withFields } from '@aeron/core/internal';
 import type { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
@@ -111,7 +118,12 @@ export class DriverCommands {
     if (this.#conductor.callbacks.guard.state === 'closed') {
       return NULL_VALUE; // an application handler closed the client during this call
     }
-    const correlationId = this.#write(name, fields);
+    const correlationId = this.#conductor.proxy.send(name, fields);
+    // Servers add their peers' channels in this way, and Java Aeron accepts any parameter from a peer.
+    const problem = misspeltParameterProblem(channelOf(fields));
+    if (problem !== undefined) {
+      this.#conductor.callbacks.warn(problem);
+    }
     this.#pending.set(correlationId, {
       correlationId,
       name,
@@ -140,6 +152,7 @@ export class DriverCommands {
     onSent?: (correlationId: number) => void,
   ): Promise<CommandResult<Name>> {
     checkOptions('options', options, WAIT_OPTIONS);
+    rejectMisspeltParameter(channelOf(fields));
     const { signal } = options;
     const { clock, scheduler } = this.#conductor.config.platform;
     const timeoutMs = timeoutOptionMs(options) ?? this.#conductor.config.settings.driverTimeoutMs;
@@ -149,7 +162,7 @@ export class DriverCommands {
       signal?.throwIfAborted();
       this.#conductor.callbacks.guard.ensureUsable();
       try {
-        const correlationId = this.#write(name, fields);
+        const correlationId = this.#conductor.proxy.send(name, fields);
         onSent?.(correlationId);
         const response = this.#awaitResponse(
           { correlationId, name, channel: channelOf(fields) },
@@ -212,14 +225,6 @@ export class DriverCommands {
     for (const correlationId of [...this.#pending.keys()]) {
       this.take(correlationId)?.waiter?.reject(reason);
     }
-  }
-
-  #write<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>): number {
-    const correlationId = this.#conductor.proxy.send(name, fields);
-    for (const text of misspeltParameterNotices(channelOf(fields) ?? '')) {
-      this.#conductor.callbacks.warn(text);
-    }
-    return correlationId;
   }
 
   #deadlineOf({ correlationId, waiter }: PendingCommand): number {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { connectionAdvice, misspeltParameterNotices } from './channel-advice.ts';
+import { connectionAdvice, rejectMisspeltParameter } from './channel-advice.ts';
 
 it.each([
   ['aeron:udp?endpoint=239.1.2.3:4000', 'subscription', '239.1.2.4:4000 for status messages'],
@@ -22,8 +22,20 @@ it('names no cause that the channel rules out', () => {
   expect(connectionAdvice('aeron:udp?endpoint=localhost:4000', 'publication')).not.toContain('aeron.driver.connect');
 });
 
-it('distinguishes a misspelt parameter from a custom one', () => {
-  expect(misspeltParameterNotices('aeron:ipc?termLength=64k|id=4|department=risk|tether=false')).toEqual([
-    'unknown channel parameter termLength is ignored, did you mean term-length?',
-  ]);
+it.each([
+  ['termLength', 'term-length'],
+  ['term-lenght', 'term-length'],
+  ['SESSION_ID', 'session-id'],
+  ['MTU', 'mtu'],
+  [' alias', 'alias'],
+  ['flowControl', 'fc'],
+  ['responseCorrelationId', 'response-correlation-id'],
+])('rejects the parameter %j, and suggests %s', (name, suggestion) => {
+  expect(() => rejectMisspeltParameter(`aeron:ipc?id=4|${name}=1`)).toThrow(
+    expect.objectContaining({ code: 'INVALID_URI', message: expect.stringContaining(`${suggestion}?`) }),
+  );
+});
+
+it("accepts an application's own parameters", () => {
+  expect(() => rejectMisspeltParameter('aeron:ipc?id=4|department=risk|tether=false')).not.toThrow();
 });

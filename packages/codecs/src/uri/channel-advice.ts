@@ -3,10 +3,14 @@
 
 import { isLoopbackEndpoint, nearestName } from '@aeron/core/internal';
 import { isMulticastGroup } from './group-channels.ts';
+import { invalidUri } from './parameter-kinds.ts';
 import { URI_PARAMETERS } from './uri-parameters.ts';
 
 const KNOWN_PARAMETER_NAMES: readonly string[] = Object.values(URI_PARAMETERS).map(({ name }) => name);
-/** Names below this length are never reported as misspelt, because any two short names look similar. */
+const NAMES_BY_LETTERS = new Map(
+  Object.entries(URI_PARAMETERS).flatMap(([key, { name }]) => [key, name].map((each) => [lettersOf(each), name])),
+);
+/** Names below this length must have the same letters as a known one, because any two short names look similar. */
 const MIN_SPELL_CHECK_LENGTH = 6;
 const IPV4_MULTICAST_ENDPOINT = /^((?:22[4-9]|23\d)\.\d+\.\d+\.)(\d+)(:\d+)$/;
 const LOCAL_OR_WILDCARD_ENDPOINT = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]):|:0$/;
@@ -85,12 +89,29 @@ export function unknownParameters(channel: string): string[] {
   return Object.keys(parseParametersLeniently(channel)).filter((name) => !KNOWN_PARAMETER_NAMES.includes(name));
 }
 
-/** Returns a warning for each unknown parameter whose name differs from a known one by only a letter or two. */
-export function misspeltParameterNotices(channel: string): string[] {
-  return unknownParameters(channel).flatMap((name) => {
-    const suggestion = name.length < MIN_SPELL_CHECK_LENGTH ? undefined : nearestName(name, KNOWN_PARAMETER_NAMES);
-    return suggestion === undefined ? [] : `unknown channel parameter ${name} is ignored, did you mean ${suggestion}?`;
-  });
+/** Describes the first unknown parameter that is a near miss of a known one, or of its name in code. */
+export function misspeltParameterProblem(channel: string): string | undefined {
+  for (const name of unknownParameters(channel)) {
+    const letters = lettersOf(name);
+    const nearest = name.length < MIN_SPELL_CHECK_LENGTH ? undefined : nearestName(name, KNOWN_PARAMETER_NAMES);
+    const suggestion = NAMES_BY_LETTERS.get(letters) ?? nearest;
+    if (suggestion !== undefined) {
+      return `unknown channel parameter ${name}, did you mean ${suggestion}?`;
+    }
+  }
+  return undefined;
+}
+
+/** A driver would ignore such a parameter, for example one that selects a session. @throws AeronError INVALID_URI. */
+export function rejectMisspeltParameter(channel: string): void {
+  const problem = misspeltParameterProblem(channel);
+  if (problem !== undefined) {
+    throw invalidUri(channel, problem);
+  }
+}
+
+function lettersOf(name: string): string {
+  return name.toLowerCase().replace(/[\s._-]/g, '');
 }
 
 /** Parses the parameters of a channel URI. Unlike `ChannelUri.parse`, it never throws. */

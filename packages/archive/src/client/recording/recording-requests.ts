@@ -4,7 +4,7 @@
  * archive forgets them when it restarts, so the client repeats them. See docs/internals/archive.md#requests-that-hold.
  */
 
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, rejectMisspeltParameter } from '@aeron/codecs/internal';
 import {
   AeronError,
   isAeronError,
@@ -68,6 +68,7 @@ export class RecordingRequests {
   }
 
   async start(channel: string, streamId: number, options: StartRecordingOptions): Promise<StartedRecording> {
+    rejectMisspeltParameter(channel);
     checkNotControlStream(this.#client.config, channel, streamId);
     const key = keyOf(channel, streamId);
     const onEnded = (): unknown => this.#requests.get(key) === request && this.#requests.delete(key);
