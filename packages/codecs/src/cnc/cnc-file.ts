@@ -133,6 +133,10 @@ export class CncFile {
   close(): void {
     this.#mapped.unmap();
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }
 
 export interface MapCncOptions {

@@ -172,7 +172,7 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
   }
   createPeersFile(peersFile);
   editFile(peersFile, writeKeysAndAppendPeers);
-  return keys.map(({ entry }) => [`added ${describePeerEntry(entry)}`, entry]);
+  return keys.map(({ entry }) => [`added ${describePeer(cryptography, entry)}`, entry]);
 }
 
 /** Creates the peers file if it is missing. It is world-readable, because other users' drivers may need to read it. */
@@ -213,7 +213,7 @@ function listPeers(_names: readonly string[], options: Options): Result[] {
   if (problems.length > 0) {
     throw new AeronError('FILE_ACCESS', `${path}: ${problems.join('; ')}`);
   }
-  return peers.map((entry) => [describePeerEntry(entry), entry]);
+  return peers.map((entry) => [describePeer(cryptography, entry), entry]);
 }
 
 function revokePeers(names: readonly string[], options: Options): Result[] {
@@ -240,7 +240,7 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
     });
     return lines.filter((_, i) => !revoked.some(({ key }) => key === entries[i]?.key)).join('\n');
   });
-  return revoked.map((entry) => [`revoked ${describePeerEntry(entry)}`, entry]);
+  return revoked.map((entry) => [`revoked ${describePeer(cryptography, entry)}`, entry]);
 }
 
 function missingClusterError(reason: string, peers: readonly PeerEntry[]): ConfigurationError {
@@ -272,10 +272,6 @@ function createPeerEntry(
 
 function peerFingerprint({ key }: PeerEntry): string {
   return fingerprintOf(cryptography, decodeKey(key));
-}
-
-function describePeerEntry(entry: PeerEntry): string {
-  return describePeer(cryptography, entry);
 }
 
 function requirePeersFile({ peersFile }: Options): string {

@@ -36,11 +36,9 @@ void runProgram({
   onlyLogs: true,
   run: async ({ sources, resolve, signal, logger }) => {
     preferArenas(); // otherwise mapping a large log buffer would trigger a garbage collection that stalls all streams
-    let shutDownGracefully: () => void = () => undefined;
-    const shutdown = new Promise<undefined>((end) => {
-      shutDownGracefully = () => end(undefined);
-    });
-    signal.addEventListener('abort', () => shutDownGracefully());
+    const shutdown = Promise.withResolvers<undefined>();
+    const shutDownGracefully = (): void => shutdown.resolve(undefined);
+    signal.addEventListener('abort', shutDownGracefully);
     const driver = await MediaDriver.launch({
       ...sources,
       logger,
@@ -56,7 +54,7 @@ void runProgram({
       await driver.close();
       throw error;
     });
-    const exitCode = await Promise.race([shutdown, driver.closed.then(() => EXIT_FAILURE)]);
+    const exitCode = await Promise.race([shutdown.promise, driver.closed.then(() => EXIT_FAILURE)]);
     await health?.close();
     await driver.close();
     return exitCode;

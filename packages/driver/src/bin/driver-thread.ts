@@ -11,10 +11,8 @@ import {
   serveServerThread,
 } from '@aeron/core/internal';
 import { platformOptions } from '../config/driver-config.ts';
-import { isTerminationAllowed } from '../config/termination.ts';
 import { type DriverThreadData, type DriverThreadMessage, startInCallingThread } from '../launch/start-driver.ts';
-import type { DriverHooks } from '../shared/driver-suppliers.ts';
-import { loadSuppliers } from '../shared/driver-suppliers.ts';
+import { type DriverHooks, loadSuppliers } from '../shared/driver-suppliers.ts';
 
 preferArenas();
 void serveServerThread<DriverThreadData, DriverThreadMessage>(nodeThreadContext(), async (thread) => {
@@ -24,7 +22,7 @@ void serveServerThread<DriverThreadData, DriverThreadMessage>(nodeThreadContext(
     onError: thread.onError,
     logger: new ComponentLogger('driver', thread.log.logger),
     onTerminationRequested: () => thread.post({ kind: 'termination-requested' }),
-    validateTermination: () => isTerminationAllowed(config),
+    validateTermination: () => config.terminationValidator === 'allow',
   };
   const suppliers = await loadSuppliers(config);
   const setup = { platform, config, hooks, socketBufferLimits, suppliers };

@@ -6,19 +6,16 @@ import { type DriverToolTask, driverTool } from '../tools/driver-tool.ts';
 import { driverToolSettings } from '../tools/tool-context.ts';
 import { runToolProgram } from './tool-program.ts';
 
+const options = ['aeronDirectoryName', 'timeoutMs'];
 const COMMANDS = {
   describe: {
     group: 'Inspect',
     doc: 'Prints the version, the process id, the start time and the last heartbeat.',
-    options: ['aeronDirectoryName', 'timeoutMs'],
+    options,
   },
-  alive: {
-    group: 'Inspect',
-    doc: 'Like describe, but fails if the driver is not running.',
-    options: ['aeronDirectoryName', 'timeoutMs'],
-  },
-  pid: { group: 'Inspect', doc: 'Prints only the process id.', options: ['aeronDirectoryName', 'timeoutMs'] },
-  terminate: { group: 'Control', doc: 'Asks the driver to shut down.', options: ['aeronDirectoryName', 'timeoutMs'] },
+  alive: { group: 'Inspect', doc: 'Like describe, but fails if the driver is not running.', options },
+  pid: { group: 'Inspect', doc: 'Prints only the process id.', options },
+  terminate: { group: 'Control', doc: 'Asks the driver to shut down.', options },
 } satisfies Record<DriverToolTask, CommandInfo>;
 
 void runToolProgram({

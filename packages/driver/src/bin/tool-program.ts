@@ -2,7 +2,6 @@
 /** Code that the command-line tools share: common options, and advice that is printed with errors. */
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import {
-  type CommandInfo,
   ConfigurationError,
   durationInMs,
   joinSettings,
@@ -12,9 +11,8 @@ import {
   settingsTable,
   withFields,
 } from '@aeron/core/internal';
-import { type ArgumentRow, type ProgramText, printDiagnostic, runProgram } from '@aeron/core/internal-program';
-import type { ToolContext } from '../tools/tool-context.ts';
-import { adviceFor, toolSettings } from '../tools/tool-context.ts';
+import { type Program, type ProgramText, printDiagnostic, runProgram } from '@aeron/core/internal-program';
+import { adviceFor, type ToolContext, toolSettings } from '../tools/tool-context.ts';
 
 const commonSettings = joinSettings(
   toolSettings,
@@ -33,15 +31,8 @@ const COMMON_OPTIONS = {
 
 type NoSettings = SettingsTable<Record<never, never>>;
 
-export interface ToolProgram<T extends SettingsTable> {
-  readonly name: string;
-  readonly description: string;
-  readonly arguments?: readonly ArgumentRow[];
-  readonly commands?: Readonly<Record<string, CommandInfo>>;
-  /** The settings that are specific to this tool. `options` maps them to command-line flags. */
-  readonly settings?: T;
-  readonly options?: { readonly [K in keyof T['rows']]?: string };
-  readonly examples?: readonly string[];
+export interface ToolProgram<T extends SettingsTable>
+  extends Pick<Program<T>, 'name' | 'description' | 'arguments' | 'commands' | 'settings' | 'options' | 'examples'> {
   /** False for a tool that reads a given file. Such a tool has no options for the driver's directory. */
   readonly usesDirectory?: boolean;
   /** Returns the tool's current mode as text, such as `with --file`, followed by the flags that this mode rejects. */

@@ -19,8 +19,7 @@ import { IPC_CANONICAL_CHANNEL, IpcPublication } from './ipc-publication.ts';
 import { linkSubscriptions } from './link-subscriptions.ts';
 import { ipcLogParameters } from './log-parameters.ts';
 import type { LogReservation } from './log-reservation.ts';
-import type { AddPublicationRequest } from './steps.ts';
-import { awaitNativeResult, type Steps } from './steps.ts';
+import { type AddPublicationRequest, awaitNativeResult, type Steps } from './steps.ts';
 import type { SubscriptionLink } from './subscription-link.ts';
 import { withCleanupOnError } from './with-cleanup-on-error.ts';
 

@@ -60,16 +60,13 @@ const OWNER_PATTERN = /[?|]owner=([^|]+)/;
 /** @source aeron-driver/DriverConductor (AddNetworkPublicationCommand) */
 export function* addNetworkPublication(request: AddPublicationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId: registrationId, streamId, isExclusive } = request;
-  const { nativeProxy, networkPublications, resources, sendEndpoints } = dependencies;
+  const { config, nativeProxy, networkPublications, resources, sendEndpoints, subscriptionLinks } = dependencies;
   const channel = yield* resolveChannel(request.channel, dependencies);
   const uri = parseChannel(request.channel, 'udp');
-  const { config } = dependencies;
   const mtuLength = securityOf(channel, config) === 'off' ? config.mtuLength : securedMtuLength(config.mtuLength);
   const uriParams = readPublicationParams(uri, streamId, networkPublications, dependencies, { ...config, mtuLength });
   checkPublicationChannel(channel);
-  checkResponseSubscription(uriParams, (id) =>
-    dependencies.subscriptionLinks.find((link) => link.registrationId === id),
-  );
+  checkResponseSubscription(uriParams, (id) => subscriptionLinks.find((link) => link.registrationId === id));
   const flowControl = flowControlParameter(uri, channel);
   const sharedPublication = findShareablePublication(request, channel, uriParams, dependencies);
   if (sharedPublication !== undefined) {
@@ -83,11 +80,8 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
   const canonicalChannel = sessionScopeOf(channel);
   const session = newSession(request, params, canonicalChannel, dependencies);
   const logId = { logKind: 'publication', registrationId } as const;
-  const reservation = reserveLogMemory(
-    params,
-    hasGroupSemantics(channel) ? GROUP_RESEND_MARGIN_BYTES : 0,
-    dependencies,
-  );
+  const resendLength = hasGroupSemantics(channel) ? GROUP_RESEND_MARGIN_BYTES : 0;
+  const reservation = reserveLogMemory(params, resendLength, dependencies);
   let log: MappedLog | undefined;
   let publication: NetworkPublication | undefined;
   let endpoint: SendEndpointRecord | undefined;

@@ -16,8 +16,7 @@ import { linkStreams } from './link-subscriptions.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import { addToReceiver, removeFromReceiver } from './receiver-interest.ts';
 import { checkSameSocketOptions, checkWindowFitsReceiveBuffer } from './socket-buffers.ts';
-import type { AddSubscriptionRequest } from './steps.ts';
-import { awaitAddresses, awaitOpen, type Steps } from './steps.ts';
+import { type AddSubscriptionRequest, awaitAddresses, awaitOpen, type Steps } from './steps.ts';
 import { SubscriptionLink } from './subscription-link.ts';
 
 /** @source aeron-driver/DriverConductor (AddNetworkSubscriptionCommand) */
@@ -32,12 +31,8 @@ export function* addNetworkSubscription(request: AddSubscriptionRequest, depende
   const existingEndpoint = receiveEndpoints.find(udpChannel);
   const socketBufferLengths = bufferLengthsOf(existingEndpoint?.channel ?? udpChannel, dependencies);
   const channels = { channel: udpChannel, existing: existingEndpoint?.channel };
-  checkWindowFitsReceiveBuffer(
-    params.receiverWindowLength,
-    socketBufferLengths,
-    dependencies.resources.socketBufferLimits,
-    channels,
-  );
+  const { socketBufferLimits } = dependencies.resources;
+  checkWindowFitsReceiveBuffer(params.receiverWindowLength, socketBufferLengths, socketBufferLimits, channels);
   if (existingEndpoint !== undefined) {
     checkReceiveTimestampOffset(udpChannel, existingEndpoint.channel);
     checkSameSocketOptions(udpChannel, existingEndpoint.channel, existingEndpoint.bufferLengths);

@@ -13,8 +13,7 @@ import {
   IPV4_ADDRESS_LENGTH,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type BroadcastTransmitter, NO_WAIT_QUEUE, type WaitQueue } from '@aeron/core/internal';
-import type { DriverEvents } from '../status/driver-events.ts';
-import { logClientMessage } from '../status/driver-events.ts';
+import { type DriverEvents, logClientMessage } from '../status/driver-events.ts';
 
 /** Error messages are truncated to this length, which is enough for two URIs of 4095 characters. */
 const MAX_ERROR_MESSAGE_LENGTH = 12 * 1024;

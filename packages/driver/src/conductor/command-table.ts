@@ -78,20 +78,13 @@ function createHandler<F extends Flyweight>(flyweight: F, run: RunCommand<F>): C
 
 type StreamCommand<Request> = (request: Request, dependencies: ConductorDependencies) => RemainingSteps;
 
-interface CommandsByMedium<Request> {
-  readonly ipc: StreamCommand<Request>;
-  readonly spy: StreamCommand<Request>;
-  readonly network: StreamCommand<Request>;
-}
+type CommandsByMedium<Request> = Readonly<Record<'ipc' | 'spy' | 'network', StreamCommand<Request>>>;
 
-function selectByMedium<Request>(
-  channel: string,
-  { ipc, spy, network }: CommandsByMedium<Request>,
-): StreamCommand<Request> {
+function selectByMedium<Request>(channel: string, commands: CommandsByMedium<Request>): StreamCommand<Request> {
   if (channel.startsWith('aeron:ipc')) {
-    return ipc;
+    return commands.ipc;
   }
-  return channel.startsWith('aeron-spy:') ? spy : network;
+  return channel.startsWith('aeron-spy:') ? commands.spy : commands.network;
 }
 
 function addPublication(isExclusive: boolean): CommandHandler {
@@ -219,11 +212,27 @@ function addCounter(
  *
  * @source aeron-driver/DriverConductor (onAddStaticCounter)
  */
-function addStaticCounter(message: StaticCounterMessageFlyweight, dependencies: ConductorDependencies): undefined {
-  checkCounterKeyLength(message.key);
-  dependencies.clients.getOrAdd(message.clientId);
-  const counterId = findStaticCounter(message, dependencies) ?? newStaticCounter(message, dependencies);
-  dependencies.clientProxy.send('ON_STATIC_COUNTER', { correlationId: message.correlationId, counterId });
+function addStaticCounter(
+  { clientId, correlationId, typeId, registrationId, key, label }: StaticCounterMessageFlyweight,
+  { clients, clientProxy, counters }: ConductorDependencies,
+): undefined {
+  checkCounterKeyLength(key);
+  clients.getOrAdd(clientId);
+  let counterId = counters.findByTypeIdAndRegistrationId(typeId, registrationId);
+  if (counterId === NULL_COUNTER_ID) {
+    counterId = counters.allocate(label, typeId, (target) => target.putUint8Array(0, key));
+    counters.setCounterRegistrationId(counterId, registrationId);
+    counters.setCounterOwnerId(counterId, STATIC_COUNTER_OWNER_ID);
+  } else if (counters.getCounterOwnerId(counterId) !== STATIC_COUNTER_OWNER_ID) {
+    throw new ControlProtocolError(
+      ErrorCode.GENERIC_ERROR,
+      joinMessages([
+        withFields`cannot add static counter, because a non-static counter exists (counterId=${counterId}) for`,
+        withFields`typeId=${typeId} and registrationId=${registrationId}`,
+      ]),
+    );
+  }
+  clientProxy.send('ON_STATIC_COUNTER', { correlationId, counterId });
 }
 
 /** @source aeron-driver/DriverConductor (onRemoveCounter) */
@@ -247,34 +256,4 @@ function checkCounterKeyLength(key: Uint8Array): void {
       withFields`counter key too long: length=${key.length} max=${MAX_COUNTER_KEY_LENGTH}`,
     );
   }
-}
-
-function findStaticCounter(
-  { typeId, registrationId }: StaticCounterMessageFlyweight,
-  { counters }: ConductorDependencies,
-): number | undefined {
-  const counterId = counters.findByTypeIdAndRegistrationId(typeId, registrationId);
-  if (counterId === NULL_COUNTER_ID) {
-    return undefined;
-  }
-  if (counters.getCounterOwnerId(counterId) !== STATIC_COUNTER_OWNER_ID) {
-    throw new ControlProtocolError(
-      ErrorCode.GENERIC_ERROR,
-      joinMessages([
-        withFields`cannot add static counter, because a non-static counter exists (counterId=${counterId}) for`,
-        withFields`typeId=${typeId} and registrationId=${registrationId}`,
-      ]),
-    );
-  }
-  return counterId;
-}
-
-function newStaticCounter(
-  { typeId, registrationId, key, label }: StaticCounterMessageFlyweight,
-  { counters }: ConductorDependencies,
-): number {
-  const counterId = counters.allocate(label, typeId, (target) => target.putUint8Array(0, key));
-  counters.setCounterRegistrationId(counterId, registrationId);
-  counters.setCounterOwnerId(counterId, STATIC_COUNTER_OWNER_ID);
-  return counterId;
 }

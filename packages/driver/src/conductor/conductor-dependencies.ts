@@ -4,9 +4,7 @@
  * the current clients, streams and endpoints. There is one instance. The components' constructors only store this
  * object, and read its fields later, when they need them. Conductor only.
  */
-import { type JobWork, ManagedResources } from '@aeron/core/internal';
-import type { DriverQueues } from '../shared/driver-queues.ts';
-import type { DriverResources } from '../shared/driver-resources.ts';
+import { ManagedResources } from '@aeron/core/internal';
 import { Clients } from './aeron-client.ts';
 import { BaseDependencies } from './base-dependencies.ts';
 import type { CounterLink, PublicationLink } from './client-links.ts';
@@ -20,33 +18,17 @@ import { StreamList } from './stream-dependencies.ts';
 import type { SubscriptionLink } from './subscription-link.ts';
 
 export class ConductorDependencies extends BaseDependencies {
-  readonly clients: Clients;
-  readonly publicationLinks: ManagedResources<PublicationLink>;
-  readonly subscriptionLinks: ManagedResources<SubscriptionLink>;
-  readonly counterLinks: ManagedResources<CounterLink>;
-  readonly ipcPublications: StreamList<IpcPublication>;
-  readonly networkPublications: StreamList<NetworkPublication>;
-  readonly images: StreamList<PublicationImage>;
-  readonly sendEndpoints: SendEndpointRegistry;
-  readonly receiveEndpoints: ReceiveEndpointRegistry;
-  readonly sessionIds: SessionIds;
-
-  constructor(resources: DriverResources, queues: DriverQueues, work: JobWork) {
-    super(resources, queues, work);
-    const { config, onError } = resources;
-    const reservedSessionIds = {
-      low: config.publicationReservedSessionIdLow,
-      high: config.publicationReservedSessionIdHigh,
-    };
-    this.clients = new Clients(this);
-    this.publicationLinks = new ManagedResources(onError);
-    this.subscriptionLinks = new ManagedResources(onError);
-    this.counterLinks = new ManagedResources(onError);
-    this.ipcPublications = new StreamList(onError);
-    this.networkPublications = new StreamList(onError);
-    this.images = new StreamList(onError);
-    this.sendEndpoints = new SendEndpointRegistry(this);
-    this.receiveEndpoints = new ReceiveEndpointRegistry(this);
-    this.sessionIds = new SessionIds(reservedSessionIds, this.randomInt32());
-  }
+  readonly clients = new Clients(this);
+  readonly publicationLinks = new ManagedResources<PublicationLink>(this.onError);
+  readonly subscriptionLinks = new ManagedResources<SubscriptionLink>(this.onError);
+  readonly counterLinks = new ManagedResources<CounterLink>(this.onError);
+  readonly ipcPublications = new StreamList<IpcPublication>(this.onError);
+  readonly networkPublications = new StreamList<NetworkPublication>(this.onError);
+  readonly images = new StreamList<PublicationImage>(this.onError);
+  readonly sendEndpoints = new SendEndpointRegistry(this);
+  readonly receiveEndpoints = new ReceiveEndpointRegistry(this);
+  readonly sessionIds = new SessionIds(
+    { low: this.config.publicationReservedSessionIdLow, high: this.config.publicationReservedSessionIdHigh },
+    this.randomInt32(),
+  );
 }

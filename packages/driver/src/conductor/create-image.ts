@@ -14,15 +14,7 @@ import {
   putIdentity,
   SharedReservation,
 } from '@aeron/codecs/internal';
-import {
-  AeronError,
-  type AtomicCounter,
-  type Clock,
-  isAeronError,
-  type MessageText,
-  toError,
-  withFields,
-} from '@aeron/core/internal';
+import { AeronError, type AtomicCounter, type Clock, isAeronError, toError, withFields } from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
 import { type SubscriptionParams, subscriptionParams } from '../rules/subscription-params.ts';
@@ -65,13 +57,8 @@ export function* createImage(request: ImageSetup, dependencies: ConductorDepende
   } finally {
     if (image === undefined) {
       const { endpointId, streamId, sessionId } = request;
-      dependencies.receiver.send({
-        kind: 'setup-rejected',
-        endpointId,
-        streamId,
-        sessionId,
-        ...(rejection && { rejection }),
-      });
+      const command = { kind: 'setup-rejected', endpointId, streamId, sessionId } as const;
+      dependencies.receiver.send({ ...command, ...(rejection && { rejection }) });
     }
   }
 }
@@ -113,19 +100,8 @@ function* createIfSubscribed(
       nativeProxy.free(logId, log);
       return undefined;
     }
-    const spec = {
-      setup: request,
-      correlationId,
-      endpoint,
-      params,
-      isReliable,
-      isGroup,
-      isSparse,
-      log,
-      reservation,
-      links,
-    };
-    image = newPublicationImage({ ...spec, releaseSlot }, dependencies);
+    const spec = { setup: request, correlationId, endpoint, params, isReliable, isGroup, isSparse };
+    image = newPublicationImage({ ...spec, log, reservation, links, releaseSlot }, dependencies);
     return image;
   } finally {
     if (image === undefined) {
@@ -147,26 +123,19 @@ function matchingSubscriptions(
 
 /** Validates the MTU and the term length of a SETUP frame, because they come from the network. */
 function checkSetupFrame(request: ImageSetup, { receiverWindowLength }: SubscriptionParams): void {
-  const { mtuLength, termLength } = request;
-  const mtuProblem = parameterProblem('mtu', mtuLength);
-  const problem = mtuProblem ?? parameterProblem('termLength', termLength);
+  const { mtuLength, termLength, streamId, sessionId, sourceAddress } = request;
+  const windowProblem = withFields`mtu=${mtuLength} must not exceed the receiver window=${receiverWindowLength}`;
+  const problem =
+    parameterProblem('mtu', mtuLength) ??
+    parameterProblem('termLength', termLength) ??
+    (mtuLength > receiverWindowLength ? windowProblem : undefined);
   if (problem !== undefined) {
-    throwInvalidSetup(request, problem);
-  }
-  if (mtuLength > receiverWindowLength) {
-    throwInvalidSetup(
-      request,
-      withFields`mtu=${mtuLength} must not exceed the receiver window=${receiverWindowLength}`,
+    const source = `${sourceAddress.address}:${sourceAddress.port}`;
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`cannot create image: ${problem}: streamId=${streamId} sessionId=${sessionId} source=${source}`,
     );
   }
-}
-
-function throwInvalidSetup({ streamId, sessionId, sourceAddress }: ImageSetup, problem: MessageText): never {
-  const source = `${sourceAddress.address}:${sourceAddress.port}`;
-  throw new AeronError(
-    'INVALID_ARGUMENT',
-    withFields`cannot create image: ${problem}: streamId=${streamId} sessionId=${sessionId} source=${source}`,
-  );
 }
 
 /** The owner id of counters that belong to no client. */
@@ -200,23 +169,14 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
     // Formatted as in Java Aeron, without brackets around IPv6 addresses.
     const sourceIdentity = `${setup.sourceAddress.address}:${setup.sourceAddress.port}`;
     const lossDetector = createLossDetector(spec, state, sourceIdentity, dependencies);
-    const { terms, termLength } = log;
-    const flow = new ImageFlow({
-      ...parts,
-      reservation: spec.reservation,
-      terms,
-      termLength,
-      initialTermId,
-      joinPosition,
-      state,
-      lossDetector,
-    });
+    const stream = { terms: log.terms, termLength: log.termLength, initialTermId, joinPosition };
+    const flow = new ImageFlow({ ...parts, ...stream, reservation: spec.reservation, state, lossDetector });
     if (state.reservedPosition > 0) {
       // Write the memory reservation to the log metadata, so that clients do not pre-touch all pages. The receiver
       // ignores this copy, and reads the reservation from the shared image state.
       new SharedReservation(log.metadata).publish(state.reservedPosition, false);
     }
-    const fields = { ...spec, sourceIdentity, identity: setup.identity, state, stateIndex, flow, counters, logMemory };
+    const fields = { ...spec, sourceIdentity, state, stateIndex, flow, counters, logMemory };
     const image = new PublicationImage(fields, dependencies);
     endpoint.addImage();
     images.add(image);

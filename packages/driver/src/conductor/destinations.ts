@@ -22,48 +22,39 @@ import { awaitAddresses, awaitOpen, type DestinationRequest, type Steps } from '
  */
 export function* addSendDestination(request: DestinationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId, registrationId, channel: uri } = request;
+  const { nativeProxy, sendEndpoints } = dependencies;
   const endpointText = sendDestinationEndpoint(uri);
   findSendEndpoint(registrationId, dependencies);
-  const { address } = yield* awaitAddresses(
-    uri,
-    dependencies.nativeProxy.resolveAddress(endpointText, 'endpoint', false),
-  );
+  const { address } = yield* awaitAddresses(uri, nativeProxy.resolveAddress(endpointText, 'endpoint', false));
   const { endpointId, channel } = findSendEndpoint(registrationId, dependencies);
   checkDestinationSecurity({ uri, address }, channel, dependencies.config);
-  yield* dependencies.sendEndpoints.changeDestinations({
-    kind: 'add-send-destination',
-    endpointId,
-    destinationId: correlationId,
-    uri,
-    address,
-  });
+  const destination = { endpointId, destinationId: correlationId, uri, address };
+  yield* sendEndpoints.changeDestinations({ kind: 'add-send-destination', ...destination });
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /** @source aeron-driver/DriverConductor (RemoveSendDestinationCommand) */
 export function* removeSendDestination(request: DestinationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId, registrationId, channel: uri } = request;
+  const { nativeProxy, sendEndpoints } = dependencies;
   const endpointText = parseChannel(uri, 'udp').get('endpoint', '');
   findSendEndpoint(registrationId, dependencies);
-  const { address } = yield* awaitAddresses(
-    uri,
-    dependencies.nativeProxy.resolveAddress(endpointText, 'endpoint', false),
-  );
+  const { address } = yield* awaitAddresses(uri, nativeProxy.resolveAddress(endpointText, 'endpoint', false));
   const { endpointId } = findSendEndpoint(registrationId, dependencies);
-  yield* dependencies.sendEndpoints.changeDestinations({ kind: 'remove-send-destination', endpointId, uri, address });
+  yield* sendEndpoints.changeDestinations({ kind: 'remove-send-destination', endpointId, uri, address });
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /** @source aeron-driver/DriverConductor (onRemoveSendDestination) */
 export function* removeSendDestinationById(
-  { correlationId, resourceRegistrationId, destinationRegistrationId }: DestinationByIdMessageFlyweight,
+  { correlationId, resourceRegistrationId, destinationRegistrationId: destinationId }: DestinationByIdMessageFlyweight,
   dependencies: ConductorDependencies,
 ): Steps {
   const { endpointId } = findSendEndpoint(resourceRegistrationId, dependencies);
   yield* dependencies.sendEndpoints.changeDestinations({
     kind: 'remove-send-destination-by-id',
     endpointId,
-    destinationId: destinationRegistrationId,
+    destinationId,
   });
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }

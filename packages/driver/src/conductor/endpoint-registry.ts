@@ -137,7 +137,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   protected add(endpoint: Endpoint): void {
     const { canonicalForm } = endpoint.channel;
     this.#endpoints.set(endpoint.endpointId, endpoint);
-    this.#canonicalFormIndex.set(canonicalForm, [...(this.#canonicalFormIndex.get(canonicalForm) ?? []), endpoint]);
+    this.#canonicalFormIndex.getOrInsert(canonicalForm, []).push(endpoint);
   }
 
   protected byTag(channel: UdpChannel): Endpoint | undefined {

@@ -1,16 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ErrorCode } from '@aeron/codecs/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
-import type { AeronClient } from './aeron-client.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
-
-/** A subscription with `control-mode=manual`. */
-export interface MultiDestinationSubscription {
-  readonly streamId: number;
-  readonly client: AeronClient;
-  readonly endpoint: ReceiveEndpointRecord;
-}
+import type { SubscriptionLink } from './subscription-link.ts';
 
 /**
  * Finds the subscription to which a client adds a destination.
@@ -21,7 +14,7 @@ export interface MultiDestinationSubscription {
 export function findMultiDestinationSubscription(
   registrationId: number,
   { subscriptionLinks }: ConductorDependencies,
-): MultiDestinationSubscription {
+): Pick<SubscriptionLink, 'streamId' | 'client'> & { readonly endpoint: ReceiveEndpointRecord } {
   for (const { registrationId: id, streamId, client, endpoint } of subscriptionLinks.items) {
     if (id === registrationId && endpoint?.hasDestinationControl) {
       return { streamId, client, endpoint };

@@ -78,7 +78,6 @@ const SM_EOS_MULTIPLE = 5;
 export interface PublicationImageFields extends NewImageSpec {
   /** `host:port` of the sender. */
   readonly sourceIdentity: string;
-  readonly identity: Identity;
   readonly state: SharedImageState;
   readonly stateIndex: number;
   readonly flow: ImageFlow;
@@ -128,7 +127,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.streamId = fields.setup.streamId;
     this.sessionId = fields.setup.sessionId;
     this.sourceIdentity = fields.sourceIdentity;
-    this.#identity = fields.identity;
+    this.#identity = fields.setup.identity;
     this.isResponseRequested = (fields.setup.setupFlags & SETUP_SEND_RESPONSE_FLAG) !== 0;
     this.log = fields.log;
     this.stateIndex = fields.stateIndex;

@@ -58,20 +58,10 @@ export interface PublisherCounters {
   readonly logMemory: AtomicCounter;
 }
 
-export function publisherFlowFields({
-  log,
-  start,
-  params,
-  counters,
-  reservation,
-}: PublicationFields): PublisherFlowFields {
-  return {
-    ...counters,
-    log,
-    reservation,
-    initialTermId: start.initialTermId,
-    windowLength: params.publicationWindowLength,
-  };
+export function publisherFlowFields(fields: PublicationFields): PublisherFlowFields {
+  const { log, start, params, counters, reservation } = fields;
+  const windowLength = params.publicationWindowLength;
+  return { ...counters, log, reservation, initialTermId: start.initialTermId, windowLength };
 }
 
 /** @source aeron-driver/IpcPublication, aeron-driver/NetworkPublication */

@@ -254,11 +254,8 @@ function valueText({ value }: ScaledDefault): string {
 }
 
 /** The platform options for the driver's own threads, and for INVOKER mode. */
-export function platformOptions({
-  mappingProvider,
-  datagramTransport,
-  fileAccess,
-}: PlatformConfig): NodePlatformOptions {
+export function platformOptions(config: PlatformConfig): NodePlatformOptions {
+  const { mappingProvider, datagramTransport, fileAccess } = config;
   return { mapping: { provider: mappingProvider }, datagrams: { transport: datagramTransport }, fileAccess };
 }
 

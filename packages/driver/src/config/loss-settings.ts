@@ -3,7 +3,6 @@
 
 import { FRAME_HEADER_TYPE_OFFSET } from '@aeron/codecs/internal';
 import {
-  type AtomicBuffer,
   ConfigurationError,
   decimal,
   integer,
@@ -88,26 +87,12 @@ type RandomInt32 = () => number;
 
 /** Returns the loss supplier for send endpoints, if loss is configured. @throws ConfigurationError. */
 export function sendEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
-  const isDebug = config.sendChannelEndpointSupplier === 'debug';
-  const { outgoingInterceptors, incomingInterceptors } = config;
-  return createLossSupplier(
-    config,
-    { names: outgoingInterceptors, ...(isDebug && { rate: config.debugSendDataLossRate }) },
-    { names: incomingInterceptors, ...(isDebug && { rate: config.debugSendControlLossRate }) },
-    { data: config.debugSendDataLossSeed, control: config.debugSendControlLossSeed, randomInt32 },
-  );
+  return createLossSupplier(config, 'Send', randomInt32);
 }
 
 /** Returns the loss supplier for receive endpoints, if loss is configured. @throws ConfigurationError. */
 export function receiveEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
-  const isDebug = config.receiveChannelEndpointSupplier === 'debug';
-  const { outgoingInterceptors, incomingInterceptors } = config;
-  return createLossSupplier(
-    config,
-    { names: incomingInterceptors, ...(isDebug && { rate: config.debugReceiveDataLossRate }) },
-    { names: outgoingInterceptors, ...(isDebug && { rate: config.debugReceiveControlLossRate }) },
-    { data: config.debugReceiveDataLossSeed, control: config.debugReceiveControlLossSeed, randomInt32 },
-  );
+  return createLossSupplier(config, 'Receive', randomInt32);
 }
 
 /** Validates the settings that configure loss. @returns the problem, if there is one. */
@@ -125,35 +110,35 @@ export function lossProblem(config: LossConfig): string | undefined {
 interface DirectionLoss {
   readonly names: readonly string[];
   /** Loss rate of the debug endpoint. */
-  readonly rate?: number;
-}
-
-interface Seeds {
-  readonly data: number;
-  readonly control: number;
-  readonly randomInt32: RandomInt32;
+  readonly rate: number;
+  readonly seed: number;
 }
 
 function createLossSupplier(
   config: LossConfig,
-  data: DirectionLoss,
-  control: DirectionLoss,
-  seeds: Seeds,
+  side: 'Send' | 'Receive',
+  randomInt32: RandomInt32,
 ): EndpointLossSupplier | undefined {
-  if ([data, control].every(({ names, rate = 0 }) => names.length === 0 && rate === 0)) {
+  const isSender = side === 'Send';
+  const isDebug = (isSender ? config.sendChannelEndpointSupplier : config.receiveChannelEndpointSupplier) === 'debug';
+  const lossOf = (frames: 'Data' | 'Control', isOutgoing: boolean): DirectionLoss => ({
+    names: isOutgoing ? config.outgoingInterceptors : config.incomingInterceptors,
+    rate: isDebug ? config[`debug${side}${frames}LossRate`] : 0,
+    seed: config[`debug${side}${frames}LossSeed`],
+  });
+  const [data, control] = [lossOf('Data', isSender), lossOf('Control', !isSender)];
+  if ([data, control].every(({ names, rate }) => names.length === 0 && rate === 0)) {
     return undefined;
   }
-  const { randomInt32 } = seeds;
   return () => ({
-    data: createCombinedGenerator(config, data, seeds.data, randomInt32),
-    control: createCombinedGenerator(config, control, seeds.control, randomInt32),
+    data: createCombinedGenerator(config, data, randomInt32),
+    control: createCombinedGenerator(config, control, randomInt32),
   });
 }
 
 function createCombinedGenerator(
   config: LossConfig,
-  { names, rate = 0 }: DirectionLoss,
-  seed: number,
+  { names, rate, seed }: DirectionLoss,
   randomInt32: RandomInt32,
 ): LossGenerator | undefined {
   const lossGenerators = names.map((name) => createInterceptor(name, config, randomInt32));
@@ -161,7 +146,7 @@ function createCombinedGenerator(
     lossGenerators.push(new RandomLossGenerator(rate, seed === RANDOM_SEED ? randomInt32() : seed));
   }
   const [first] = lossGenerators;
-  return lossGenerators.length <= 1 ? first : new AnyLossGenerator(lossGenerators);
+  return lossGenerators.length <= 1 ? first : anyOf(lossGenerators);
 }
 
 function createInterceptor(name: string, config: LossConfig, randomInt32: RandomInt32): LossGenerator {
@@ -171,7 +156,7 @@ function createInterceptor(name: string, config: LossConfig, randomInt32: Random
       const values = parseArgs(name, config.lossArgs, ['rate', 'seed', 'recv-msg-mask']);
       const random = new RandomLossGenerator(values.get('rate') ?? 0, values.get('seed') ?? randomInt32());
       const mask = values.get('recv-msg-mask');
-      return mask === undefined ? random : new MaskedLossGenerator(random, mask);
+      return mask === undefined ? random : masked(random, mask);
     }
     case 'fixed-loss': {
       const keys = ['term-id', 'term-offset', 'length'] as const;
@@ -189,36 +174,26 @@ function createInterceptor(name: string, config: LossConfig, randomInt32: Random
 }
 
 /** Drops a datagram if any of its generators does. Every generator sees every datagram. */
-class AnyLossGenerator implements LossGenerator {
-  readonly #generators: readonly LossGenerator[];
-
-  constructor(lossGenerators: readonly LossGenerator[]) {
-    this.#generators = lossGenerators;
-  }
-
-  shouldDropFrame(buffer: AtomicBuffer, offset: number, length: number, address: string, port: number): boolean {
-    let isLost = false;
-    for (const generator of this.#generators) {
-      isLost = generator.shouldDropFrame(buffer, offset, length, address, port) || isLost;
-    }
-    return isLost;
-  }
+function anyOf(generators: readonly LossGenerator[]): LossGenerator {
+  return {
+    shouldDropFrame(buffer, offset, length, address, port) {
+      let isLost = false;
+      for (const generator of generators) {
+        isLost = generator.shouldDropFrame(buffer, offset, length, address, port) || isLost;
+      }
+      return isLost;
+    },
+  };
 }
 
 /** Drops only frames whose type is set in a bit mask. */
-class MaskedLossGenerator implements LossGenerator {
-  readonly #generator: RandomLossGenerator;
-  readonly #mask: number;
-
-  constructor(generator: RandomLossGenerator, mask: number) {
-    this.#generator = generator;
-    this.#mask = mask;
-  }
-
-  shouldDropFrame(buffer: AtomicBuffer, offset: number): boolean {
-    const type = buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET);
-    return type < 32 && (this.#mask & (1 << type)) !== 0 && this.#generator.shouldDropFrame();
-  }
+function masked(generator: RandomLossGenerator, mask: number): LossGenerator {
+  return {
+    shouldDropFrame(buffer, offset) {
+      const type = buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET);
+      return type < 32 && (mask & (1 << type)) !== 0 && generator.shouldDropFrame();
+    },
+  };
 }
 
 /** Parses `key=value|key=value`. The value of `recv-msg-mask` is hexadecimal. */

@@ -20,7 +20,7 @@ import {
 } from '@aeron/core/internal';
 import { STUCK_AFTER_MS } from '../observe/heartbeats.ts';
 import { HealthReader, type HealthTarget, unhealthy } from './health-reader.ts';
-import { type HealthServer, serveHealth } from './health-server.ts';
+import { serveHealth } from './health-server.ts';
 
 const HEARTBEAT_INTERVAL_MS = 500;
 /** The nice value of the health thread. When it competes with a busy thread, it gets about a tenth of a core. */
@@ -69,8 +69,7 @@ export async function serveProbes<Info>(
       'THREAD_MODULE_MISSING',
       withFields`the health endpoint runs in the application's event loop, because its thread module is missing from the bundle: module=${module}`,
     );
-    const server = await serveTarget(spec, createTarget(spec.info));
-    return { close: async () => server.close() };
+    return serveTarget(spec, createTarget(spec.info));
   }
   const heartbeatNs = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
   const beat = (): void => void Atomics.store(heartbeatNs, 0, BigInt(elapsedNs()));
@@ -105,9 +104,9 @@ export async function serveProbes<Info>(
 export async function runHealthThread<Info>(createTarget: (info: Info) => HealthTarget): Promise<void> {
   const context = nodeThreadContext();
   const data = context.data as ThreadData<Info>;
-  let server: HealthServer | undefined;
+  let server: HealthEndpoint | undefined;
   context.onMessage(() => {
-    server?.close();
+    void server?.close();
     context.close();
   });
   try {
@@ -119,12 +118,11 @@ export async function runHealthThread<Info>(createTarget: (info: Info) => Health
   }
 }
 
-async function serveTarget(spec: HealthThreadSpec<unknown>, monitored: HealthTarget): Promise<HealthServer> {
+async function serveTarget(spec: HealthThreadSpec<unknown>, monitored: HealthTarget): Promise<HealthEndpoint> {
   const reader = new HealthReader(nodePlatform(), spec.aeronDirectoryName, monitored);
   const server = await serveHealth(spec.endpoint, reader);
   return {
-    port: server.port,
-    close() {
+    async close() {
       server.close();
       reader.close();
     },

@@ -131,7 +131,7 @@ class Connections {
       this.#drop(address, oldest as Socket);
     }
     const address = socket.remoteAddress ?? '';
-    this.#byAddress.set(address, (this.#byAddress.get(address) ?? new Set<Socket>()).add(socket));
+    this.#byAddress.getOrInsertComputed(address, () => new Set()).add(socket);
     this.#count++;
     const timer = setTimeout(() => socket.destroy(), CONNECTION_TIMEOUT_MS).unref();
     // Ignore connection errors. They concern only the peer, and logging them would let an attacker fill the log.
@@ -182,13 +182,8 @@ class ResponseProvider {
     const probe = PROBES.get(path ?? '');
     if (probe !== undefined) {
       const health = this.#currentHealth();
-      send(
-        createResponse(
-          probe(health) ? STATUS.ok : STATUS.unavailable,
-          'application/json',
-          `${JSON.stringify(health)}\n`,
-        ),
-      );
+      const status = probe(health) ? STATUS.ok : STATUS.unavailable;
+      send(createResponse(status, 'application/json', `${JSON.stringify(health)}\n`));
     } else if (path === METRICS_PATH) {
       this.#waitingScrapers.set(socket, send);
       socket.on('close', () => this.#waitingScrapers.delete(socket));

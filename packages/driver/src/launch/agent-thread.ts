@@ -46,9 +46,7 @@ export interface AgentThreadData extends SharedThreadData {
   readonly roles: readonly AgentRole[];
 }
 
-interface ThreadDefinition {
-  readonly thread: DriverThread;
-  readonly roles: readonly AgentRole[];
+interface ThreadDefinition extends Pick<AgentThreadData, 'thread' | 'roles'> {
   readonly classicStyleName: string;
   readonly newName: string;
 }
@@ -116,22 +114,12 @@ export function startThreadAgents(
     events: findDriverEvents(platform),
   };
   const queues = threadQueues(data.queues, resources);
-  const agent = combineAgents(
-    roles.map((role) => createAgent(role, resources, queues)),
-    config.threadNaming === 'new' ? 'aeron-md-net' : undefined,
-    platform,
-  );
+  const agents = roles.map((role) => createAgent(role, resources, queues));
+  const name = config.threadNaming === 'new' ? 'aeron-md-net' : undefined;
+  const agent = agents.length === 1 ? (agents[0] as Agent) : new CompositeAgent(agents, name, platform);
   const idleStrategyCounter = new AtomicCounter(cnc.countersValues, SystemCounterId.CONTROLLABLE_IDLE_STRATEGY);
-  const running = runAgent(
-    {
-      agent,
-      idleStrategy: threadIdleStrategy(thread, config, idleStrategyCounter),
-      countsBytes: true,
-      errorHandler: onError,
-    },
-    platform,
-    'owner',
-  );
+  const idleStrategy = threadIdleStrategy(thread, config, idleStrategyCounter);
+  const running = runAgent({ agent, idleStrategy, countsBytes: true, errorHandler: onError }, platform, 'owner');
   // Unmap explicitly. A mapping outlives its thread, and would keep the shared memory in use until the process exits.
   const unmap = (): void => {
     resources.wakeFile?.close();
@@ -139,9 +127,4 @@ export function startThreadAgents(
   };
   running.closed.then(unmap, unmap);
   return running;
-}
-
-function combineAgents(agents: readonly Agent[], name: string | undefined, platform: Platform): Agent {
-  const [first] = agents;
-  return first !== undefined && agents.length === 1 ? first : new CompositeAgent(agents, name, platform);
 }

@@ -86,7 +86,11 @@ export class AssembledDriver {
       const cncFileHandle = files.adopt(platform.files.open(cnc.path, 'read'), (file) => file.close());
       const lossReport = files.adopt(createLossReportFile(platform.mapper, config), (file) => file.unmap());
       const wakeFile = files.adopt(WakeFile.create(platform, config.aeronDirectoryName), (file) => file?.close());
-      const counters = newCountersManager(cnc, platform, config);
+      const counters = new CountersManager(cnc.countersMetadata, cnc.countersValues, {
+        epochClock: platform.clock,
+        freeToReuseTimeoutMs: Math.ceil(config.counterFreeToReuseTimeoutNs / NS_PER_MS),
+        labelCharset: 'ascii',
+      });
       const systemCounters = new SystemCounters(counters, config);
       systemCounters.get('BYTES_CURRENTLY_MAPPED').set(cnc.length + lossReport.length);
       allocateDatagramTransportCounter(counters, platform.datagrams.name);
@@ -117,7 +121,11 @@ export class AssembledDriver {
         events: findDriverEvents(platform),
         onError: this.#errorHandler.onError,
         logger: hooks.logger,
-        conductorDutyCycle: newConductorDutyCycle(systemCounters, config),
+        conductorDutyCycle: new DutyCycleTracker({
+          maxCycleTime: systemCounters.get('CONDUCTOR_MAX_CYCLE_TIME'),
+          cycleTimeThresholdExceededCount: systemCounters.get('CONDUCTOR_CYCLE_TIME_THRESHOLD_EXCEEDED'),
+          cycleTimeThresholdNs: config.conductorCycleThresholdNs,
+        }),
         isDirectoryRemoved: () => isRemoved(platform.files, cncFileHandle),
         validateTermination: suppliers.validateTermination ?? hooks.validateTermination,
         onTerminationRequested: hooks.onTerminationRequested,
@@ -170,25 +178,12 @@ export class AssembledDriver {
   }
 }
 
+/** Creates all agents, for the modes in which they share the conductor's thread. @source aeron-driver/MediaDriver */
 function createSharedAgent(resources: DriverResources): Agent {
   const name = resources.config.threadNaming === 'new' ? SHARED_THREAD_NAME : undefined;
-  return new CompositeAgent(createDriverAgents(resources), name, resources.platform);
-}
-
-function newCountersManager(cnc: CncFile, { clock }: Platform, config: DriverConfig): CountersManager {
-  return new CountersManager(cnc.countersMetadata, cnc.countersValues, {
-    epochClock: clock,
-    freeToReuseTimeoutMs: Math.ceil(config.counterFreeToReuseTimeoutNs / NS_PER_MS),
-    labelCharset: 'ascii',
-  });
-}
-
-function newConductorDutyCycle(systemCounters: SystemCounters, config: DriverConfig): DutyCycleTracker {
-  return new DutyCycleTracker({
-    maxCycleTime: systemCounters.get('CONDUCTOR_MAX_CYCLE_TIME'),
-    cycleTimeThresholdExceededCount: systemCounters.get('CONDUCTOR_CYCLE_TIME_THRESHOLD_EXCEEDED'),
-    cycleTimeThresholdNs: config.conductorCycleThresholdNs,
-  });
+  const queues = new ThreadLocalQueues<QueueContents>();
+  const agents = (['sender', 'receiver', 'native'] as const).map((role) => createAgent(role, resources, queues));
+  return new CompositeAgent([...agents, new DriverConductor(resources, queues)], name, resources.platform);
 }
 
 // Creates the agents of a driver. Each agent is created in the thread that will run it. Agents in the same thread run
@@ -197,64 +192,43 @@ function newConductorDutyCycle(systemCounters: SystemCounters, config: DriverCon
 /** The agents other than the conductor. */
 export type AgentRole = 'sender' | 'receiver' | 'native';
 
-/** Creates all agents, for the modes in which they share the conductor's thread. @source aeron-driver/MediaDriver */
-function createDriverAgents(resources: DriverResources): readonly Agent[] {
-  const queues = new ThreadLocalQueues<QueueContents>();
-  return [
-    createAgent('sender', resources, queues),
-    createAgent('receiver', resources, queues),
-    createAgent('native', resources, queues),
-    new DriverConductor(resources, queues),
-  ];
-}
-
 export function createAgent(role: AgentRole, resources: AgentResources, queues: DriverQueues): Agent {
+  const { config, platform, suppliers } = resources;
+  const randomInt32 = (): number => platform.host.randomInt32();
   switch (role) {
     case 'sender':
-      return createSender(resources, queues);
+      return new Sender(
+        {
+          ...networkAgentDependencies(resources),
+          endpointLoss: suppliers.sendEndpointLoss ?? sendEndpointLoss(config, randomInt32),
+          randomInt32,
+          flowControlSupplier: suppliers.flowControl,
+          inbox: queues.inbox('to-sender'),
+          conductor: queues.proxy('from-sender'),
+          config: senderConfig(config),
+        },
+        config.threadNaming === 'new' ? 'aeron-md-snd' : 'sender',
+      );
     case 'receiver':
-      return createReceiver(resources, queues);
+      return new Receiver(
+        {
+          ...networkAgentDependencies(resources),
+          endpointLoss: suppliers.receiveEndpointLoss ?? receiveEndpointLoss(config, randomInt32),
+          inbox: queues.inbox('to-receiver'),
+          conductor: queues.proxy('from-receiver'),
+          config: receiverConfig(config),
+        },
+        config.threadNaming === 'new' ? 'aeron-md-rcv' : 'receiver',
+      );
     case 'native':
       return createNativeResourceAgent(resources, queues);
   }
 }
 
-function createSender(resources: AgentResources, queues: DriverQueues): Sender {
-  const { config, platform, suppliers } = resources;
-  return new Sender(
-    {
-      ...networkAgentDependencies(resources),
-      endpointLoss: suppliers.sendEndpointLoss ?? sendEndpointLoss(config, () => platform.host.randomInt32()),
-      security: createAgentSecurity(resources),
-      plainSockets: createPlainSockets(resources),
-      randomInt32: () => platform.host.randomInt32(),
-      flowControlSupplier: suppliers.flowControl,
-      inbox: queues.inbox('to-sender'),
-      conductor: queues.proxy('from-sender'),
-      config: senderConfig(config),
-    },
-    config.threadNaming === 'new' ? 'aeron-md-snd' : 'sender',
-  );
-}
-
-function createReceiver(resources: AgentResources, queues: DriverQueues): Receiver {
-  const { config, platform, suppliers } = resources;
-  return new Receiver(
-    {
-      ...networkAgentDependencies(resources),
-      endpointLoss: suppliers.receiveEndpointLoss ?? receiveEndpointLoss(config, () => platform.host.randomInt32()),
-      security: createAgentSecurity(resources),
-      plainSockets: createPlainSockets(resources),
-      inbox: queues.inbox('to-receiver'),
-      conductor: queues.proxy('from-receiver'),
-      config: receiverConfig(config),
-    },
-    config.threadNaming === 'new' ? 'aeron-md-rcv' : 'receiver',
-  );
-}
-
-function networkAgentDependencies({ platform, counters, stateMemory, events, wakeFile }: AgentResources) {
+function networkAgentDependencies(resources: AgentResources) {
+  const { platform, counters, stateMemory, events, wakeFile } = resources;
   const { clock, datagrams, mapper } = platform;
-  const wakeDependencies = { wakeFile, watches: threadWatches(platform), wakePipes: platform.wakePipes };
-  return { clock, datagrams, mapper, counterValues: counters.valuesBuffer, stateMemory, events, ...wakeDependencies };
+  const wake = { wakeFile, watches: threadWatches(platform), wakePipes: platform.wakePipes };
+  const sockets = { datagrams, security: createAgentSecurity(resources), plainSockets: createPlainSockets(resources) };
+  return { clock, mapper, counterValues: counters.valuesBuffer, stateMemory, events, ...wake, ...sockets };
 }

@@ -131,10 +131,8 @@ function undeliveredStreams(
     position: counters.getRoundedCounterValue(id),
   }));
   for (const { registrationId, position } of subscribers) {
-    minSubscriberPositions.set(
-      registrationId,
-      Math.min(position, minSubscriberPositions.get(registrationId) ?? position),
-    );
+    const slowest = minSubscriberPositions.get(registrationId) ?? position;
+    minSubscriberPositions.set(registrationId, Math.min(position, slowest));
   }
   const undelivered = new Map<StreamToDeliver, string>();
   for (const stream of streams) {

@@ -32,7 +32,6 @@ import {
   resolveDriverConfig,
   smallSpaceWarnings,
 } from '../config/driver-config.ts';
-import { isTerminationAllowed } from '../config/termination.ts';
 import { hasAgentThreads } from '../config/thread-settings.ts';
 import type { DriverHooks, DriverSuppliers, TerminationValidator } from '../shared/driver-suppliers.ts';
 import type { DriverDiagnostics } from '../status/driver-diagnostics.ts';
@@ -115,24 +114,16 @@ export function resolveLaunchConfig(options: MediaDriverOptions): LaunchConfig {
   checkTransferable(config, injected);
   const isCooperative = mustShareEventLoop(config, injected);
   const dependencies: DriverDependencies = isCooperative ? { ...injected, callingThread: 'cooperative' } : injected;
+  const settingWarnings = [
+    ...clampWarnings,
+    ...warnings,
+    ...missingAgentWarnings(driverEvents, sources, platform),
+    ...smallSpaceWarnings(config, platform),
+  ].map((text) => ['SETTING_NOT_APPLIED', text] as const);
+  const threadWarning = `the driver runs in the application's event loop, because ${MISSING_MODULES_REASON}`;
   return {
     config,
-    warnings: [
-      ...[
-        ...clampWarnings,
-        ...warnings,
-        ...missingAgentWarnings(driverEvents, sources, platform),
-        ...smallSpaceWarnings(config, platform),
-      ].map((text) => ['SETTING_NOT_APPLIED', text] as const),
-      ...(isCooperative
-        ? [
-            [
-              'THREAD_MODULE_MISSING',
-              `the driver runs in the application's event loop, because ${MISSING_MODULES_REASON}`,
-            ] as const,
-          ]
-        : []),
-    ],
+    warnings: isCooperative ? [...settingWarnings, ['THREAD_MODULE_MISSING', threadWarning]] : settingWarnings,
     platform: dependencies.platform ?? createDefaultPlatform(config, dependencies),
     dependencies,
   };
@@ -211,6 +202,6 @@ export function createHooks(
       logger.log('STOPPING', 'a client requested termination of the media driver');
       onTerminationRequested();
     },
-    validateTermination: dependencies.validateTermination ?? (() => isTerminationAllowed(config)),
+    validateTermination: dependencies.validateTermination ?? (() => config.terminationValidator === 'allow'),
   };
 }

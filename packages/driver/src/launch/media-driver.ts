@@ -67,11 +67,12 @@ export class MediaDriver implements AsyncDisposable {
    */
   static async launch(options: MediaDriverOptions = {}): Promise<MediaDriver> {
     const launch = resolveLaunchConfig(options);
-    const { signal } = launch.dependencies;
+    const { platform, config, dependencies } = launch;
+    const { signal } = dependencies;
     signal?.throwIfAborted();
     let driver: MediaDriver | undefined;
     let isCloseRequested = false;
-    const diagnostics = new DriverDiagnostics(launch.platform.diagnostics, launch.platform.host.pid, launch.config);
+    const diagnostics = new DriverDiagnostics(platform.diagnostics, platform.host.pid, config);
     const hooks = createHooks(launch, diagnostics, () => {
       isCloseRequested = true;
       void driver?.close();
@@ -80,17 +81,19 @@ export class MediaDriver implements AsyncDisposable {
     for (const [code, text] of launch.warnings) {
       logger.log(code, text);
     }
-    checkKeyFiles(launch.platform.files, launch.config);
-    const socketBufferLimits = await probeSocketBuffers(launch.config, { ...launch.platform, logger });
-    const suppliers = { ...(await loadSuppliers(launch.config)), ...launch.dependencies.suppliers };
+    checkKeyFiles(platform.files, config);
+    const socketBufferLimits = await probeSocketBuffers(config, { ...platform, logger });
+    const suppliers = { ...(await loadSuppliers(config)), ...dependencies.suppliers };
     checkSuppliers(suppliers);
     // Prepare the directory only after all settings were checked, so that a launch with invalid settings neither
     // deletes nor creates a directory.
-    const directory = await prepareDirectory(launch.platform, launch.config, { logger, signal });
-    const { platform, config } = launch;
+    const directory = await prepareDirectory(platform, config, { logger, signal });
     const setup = { platform, config, hooks, socketBufferLimits, suppliers };
-    driver = new MediaDriver(setup, await startInDirectory(directory, setup, launch.dependencies.callingThread));
-    await closeIfAborted(driver, signal);
+    driver = new MediaDriver(setup, await startInDirectory(directory, setup, dependencies.callingThread));
+    if (signal?.aborted) {
+      await driver.close();
+      throw signal.reason;
+    }
     diagnostics.onLaunch(driver.closed);
     const details = withFields`pid=${platform.host.pid} aeronDirectory=${config.aeronDirectoryName} threadingMode=${config.threadingMode}`;
     const logStop = logger.logStart('the media driver', details);
@@ -249,13 +252,5 @@ async function startInDirectory(
   } catch (error) {
     release(false);
     throw error;
-  }
-}
-
-/** If the signal is aborted, closes the driver and then throws the signal's reason. */
-async function closeIfAborted(driver: MediaDriver, signal: AbortSignal | undefined): Promise<void> {
-  if (signal?.aborted) {
-    await driver.close();
-    throw signal.reason;
   }
 }

@@ -296,7 +296,7 @@ class BootstrapNeighbor {
 
   /** Polls the name resolution. @returns true if it has just completed, whether or not it succeeded. */
   poll(onError: (error: Error) => void): boolean {
-    const resolved = this.#resolution?.step() ?? undefined;
+    const resolved = this.#resolution?.step();
     if (this.#resolution === undefined || resolved === 'pending') {
       return false;
     }

@@ -3,6 +3,7 @@
 
 import type { Clock, Datagrams, Dns, ErrorHandler } from '@aeron/core/internal';
 import type { NameResolver } from '../channels/name-resolver.ts';
+import type { DriverConfig } from '../config/driver-config.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import type { CounterMemory, ResolverCounters } from './resolver-counters.ts';
 
@@ -15,18 +16,10 @@ export interface NameResolverDependencies {
   readonly onError: ErrorHandler;
 }
 
-export interface DriverNameResolverConfig {
-  readonly resolverName: string;
-  readonly resolverInterface: string;
-  readonly resolverBootstrapNeighbor: readonly string[];
-  readonly resolverNeighborTimeoutNs: number;
-  readonly resolverSelfResolutionIntervalNs: number;
-  readonly resolverNeighborResolutionIntervalNs: number;
-  readonly resolverBootstrapNeighborResolutionIntervalNs: number;
-  readonly mtuLength: number;
-  readonly socketSendBufferLength: number;
-  readonly socketReceiveBufferLength: number | undefined;
-}
+export type DriverNameResolverConfig = Pick<
+  DriverConfig,
+  (keyof DriverConfig & `resolver${string}`) | 'mtuLength' | `socket${'Send' | 'Receive'}BufferLength`
+> & { readonly resolverName: string; readonly resolverInterface: string };
 
 export interface DriverNameResolverDependencies extends NameResolverDependencies {
   /** Resolves host names, as opposed to driver names. */

@@ -6,6 +6,7 @@ import { AgentTerminationError, AtomicCounter, Schedule, withFields } from '@aer
 import { timerSlackNs } from '../config/thread-settings.ts';
 import { createNameResolver } from '../naming/create-name-resolver.ts';
 import { DefaultNameResolver } from '../naming/name-resolvers.ts';
+import type { NameResolverDependencies } from '../naming/resolver-dependencies.ts';
 import { securedMtuLength } from '../rules/channel-security.ts';
 import { ExposureGuard } from '../security/exposure.ts';
 import type { SocketFactory, TransportSecurity } from '../security/transport-security.ts';
@@ -16,15 +17,16 @@ import { LogFileStore } from './log-file-store.ts';
 import { NativeResourceAgent } from './native-resource-agent.ts';
 
 export function createNativeResourceAgent(resources: AgentResources, queues: DriverQueues): NativeResourceAgent {
-  const freeFails = new AtomicCounter(resources.counters.valuesBuffer, SystemCounterId.FREE_FAILS);
+  const { platform, config, counters, onError } = resources;
+  const freeFails = new AtomicCounter(counters.valuesBuffer, SystemCounterId.FREE_FAILS);
   const security = createAgentSecurity(resources);
   const reloadKeys = resources.security && createKeyReloader(resources, resources.security);
   const dependencies = {
-    schedule: new Schedule(resources.platform),
-    timerSlackNs: timerSlackNs(resources.config),
+    schedule: new Schedule(platform),
+    timerSlackNs: timerSlackNs(config),
     commands: queues.inbox('to-native'),
     responses: queues.proxy('from-native'),
-    store: new LogFileStore(resources.platform, resources.config, resources.onError),
+    store: new LogFileStore(platform, config, onError),
     channels: createChannelDependencies(resources, security, (): void => agent.job.wake()),
     onDutyCycle:
       security &&
@@ -32,17 +34,11 @@ export function createNativeResourceAgent(resources: AgentResources, queues: Dri
         reloadKeys?.();
         security.onDutyCycle();
       }),
-    onFreeFail: () => {
-      freeFails.incrementRelease();
-    },
-    onError: resources.onError,
+    onFreeFail: () => void freeFails.incrementRelease(),
+    onError,
   };
   // This agent has the same name whether `threadNaming` is `classic` or `new`.
-  const agent: NativeResourceAgent = new NativeResourceAgent(
-    dependencies,
-    resources.config.resourceFreeLimit,
-    'aeron-md-nra',
-  );
+  const agent: NativeResourceAgent = new NativeResourceAgent(dependencies, config.resourceFreeLimit, 'aeron-md-nra');
   return agent;
 }
 
@@ -54,22 +50,16 @@ function createChannelDependencies(
   const { platform, config, counters, resolverCounterIds, suppliers, events, onError } = resources;
   const { clock, dns, datagrams } = platform;
   const sockets = security?.sockets('members', false) ?? plaintextSockets(resources);
+  const resolverSockets: NameResolverDependencies['datagrams'] = {
+    open: (options) => sockets.open({ ...options, onReadable }),
+    interfaces: () => datagrams.interfaces(),
+  };
   let uniqueNumber = 0;
   return {
     resolver: createNameResolver(
       security === undefined ? config : { ...config, mtuLength: securedMtuLength(config.mtuLength) },
       resolverCounterIds,
-      {
-        clock,
-        dns,
-        datagrams: {
-          open: (options) => sockets.open({ ...options, onReadable }),
-          interfaces: () => datagrams.interfaces(),
-        },
-        counters,
-        events,
-        onError,
-      },
+      { clock, dns, datagrams: resolverSockets, counters, events, onError },
       suppliers.nameResolver,
     ),
     hostResolver: new DefaultNameResolver(platform),

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lets a tool inspect and test the security keys of a driver, without starting the driver. */
-import type { KeyRole } from '@aeron/codecs/internal';
-import { decodeKey, encodeKey, fingerprintOf } from '@aeron/codecs/internal';
-import type { Platform, SocketAddress } from '@aeron/core/internal';
+import { decodeKey, encodeKey, fingerprintOf, type KeyRole } from '@aeron/codecs/internal';
+import { delay, type Platform, type SocketAddress } from '@aeron/core/internal';
 import { wildcardAddress } from '../channels/ip-addresses.ts';
 import { type Keys, readKeys } from '../security/key-files.ts';
 import { TICK_MS } from '../security/limits.ts';
@@ -58,20 +57,14 @@ async function keyAt(target: SocketAddress, keys: Keys, platform: Platform): Pro
   sharedKeys.write(keys);
   const counters = mapSecurityCounters(() => ({ increment: () => 0, set: () => undefined }));
   // Errors are ignored, because they would add nothing to this function's result.
-  const security = new TransportSecurity({
-    platform,
-    sharedKeys,
-    counters,
-    isPortable: true,
-    onError: () => undefined,
-  });
+  const onError = (): void => undefined;
+  const security = new TransportSecurity({ platform, sharedKeys, counters, isPortable: true, onError });
   const bind = { family: target.family, address: wildcardAddress(target.family), port: 0 };
   const socket = security.sockets('replicas', false).open({ bind }) as SecureSocket;
-  const pause = () => new Promise<void>((resolve) => platform.scheduler.after(TICK_MS, resolve, true));
   try {
     while (security.socketDependencies.nowMs < HANDSHAKE_TIMEOUT_MS && socket.peerAt(target) === undefined) {
       socket.send(new Uint8Array(0), 0, 0, target);
-      await pause();
+      await delay(platform.scheduler, TICK_MS);
       security.onDutyCycle();
       socket.poll(() => undefined, 0, 16);
     }

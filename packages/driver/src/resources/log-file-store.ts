@@ -101,20 +101,16 @@ export class LogFileStore {
   }
 
   #warnOfLowSpace(): void {
-    const {
-      performStorageChecks,
-      aeronDirectoryName: aeronDirectory,
-      lowStorageWarningThreshold: threshold,
-    } = this.#settings;
+    const { performStorageChecks, aeronDirectoryName, lowStorageWarningThreshold: threshold } = this.#settings;
     if (!performStorageChecks) {
       return;
     }
-    const usable = this.#files.usableSpace(aeronDirectory);
+    const usable = this.#files.usableSpace(aeronDirectoryName);
     if (usable <= threshold) {
-      const limit = this.#files.memoryLimit(aeronDirectory);
+      const limit = this.#files.memoryLimit(aeronDirectoryName);
       const memoryLimitSuffix =
         limit === undefined ? '' : withFields` with memoryLimit=${formatSize(limit.limitBytes)}`;
-      const message = withFields`log buffer space is running low: threshold=${threshold} usable=${usable} in ${aeronDirectory}${memoryLimitSuffix}`;
+      const message = withFields`log buffer space is running low: threshold=${threshold} usable=${usable} in ${aeronDirectoryName}${memoryLimitSuffix}`;
       this.#onError(new AeronError('STORAGE_SPACE', message, { category: 'WARN' }));
     }
   }

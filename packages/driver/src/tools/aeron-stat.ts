@@ -6,15 +6,7 @@
  * @source aeron-samples/AeronStat, aeron_stat.c
  */
 
-import {
-  AeronError,
-  DURATION_FORMS,
-  delay,
-  type MessageText,
-  parseDurationMs,
-  printable,
-  withFields,
-} from '@aeron/core/internal';
+import { AeronError, DURATION_FORMS, delay, parseDurationMs, printable, withFields } from '@aeron/core/internal';
 import { type Finding, MIN_REPORTED_DURATION_MS, worstSeverityOf } from '../observe/driver-state.ts';
 import { explain } from '../observe/explain.ts';
 import { buildFlows, describeUnobservedEnds } from '../observe/flows.ts';
@@ -42,19 +34,15 @@ export interface StatOptions {
 
 /** Prints a snapshot of the driver's counters, once or repeatedly. @throws the errors of `openCncFile`. */
 export async function* aeronStat(context: ToolContext, options: StatOptions): AsyncGenerator<string> {
-  const reader = await DriverSnapshotReader.open(context);
-  try {
-    warnIfDriverStopped(context, reader.snapshot());
-    do {
-      const snapshot = filterSnapshot(reader.snapshot(), options.filter);
-      yield context.json ? jsonLine(statDocument(snapshot)) : joinLines(statLines(snapshot));
-      if (options.watch && !context.signal.aborted) {
-        await delay(context.platform.scheduler, options.updateIntervalMs, context.signal);
-      }
-    } while (options.watch && !context.signal.aborted);
-  } finally {
-    reader.close();
-  }
+  using reader = await DriverSnapshotReader.open(context);
+  warnIfDriverStopped(context, reader.snapshot());
+  do {
+    const snapshot = filterSnapshot(reader.snapshot(), options.filter);
+    yield context.json ? jsonLine(statDocument(snapshot)) : joinLines(statLines(snapshot));
+    if (options.watch && !context.signal.aborted) {
+      await delay(context.platform.scheduler, options.updateIntervalMs, context.signal);
+    }
+  } while (options.watch && !context.signal.aborted);
 }
 
 /** The snapshot with only the counters that match the filter. */
@@ -126,11 +114,7 @@ export function formatFinding({ severity, text, advice, symptoms = [] }: Finding
 // The `name=value` arguments of aeron-stat, compatible with Aeron's Java tool. Pure.
 
 /** The parsed arguments. Missing ones are undefined. */
-export interface StatArguments {
-  readonly updateIntervalMs?: number;
-  readonly watch?: boolean;
-  readonly filter: CounterFilter;
-}
+export type StatArguments = Partial<StatOptions> & Pick<StatOptions, 'filter'>;
 
 /** Parses the `name=value` arguments. @throws AeronError INVALID_ARGUMENT, whose message names the invalid argument. */
 export function parseStatArguments(args: readonly string[]): StatArguments {
@@ -138,7 +122,7 @@ export function parseStatArguments(args: readonly string[]): StatArguments {
   for (const argument of args) {
     const separator = argument.indexOf('=');
     if (separator < 0) {
-      throw invalidArgumentError(`Arguments must be in name=pattern format: Invalid '${argument}'`);
+      throw new AeronError('INVALID_ARGUMENT', `Arguments must be in name=pattern format: Invalid '${argument}'`);
     }
     const name = argument.slice(0, separator);
     const value = argument.slice(separator + 1);
@@ -149,7 +133,7 @@ export function parseStatArguments(args: readonly string[]): StatArguments {
     } else if (isFilterName(name)) {
       result = { ...result, filter: { ...result.filter, [name]: parsePattern(name, value) } };
     } else {
-      throw invalidArgumentError(`Unrecognised argument: '${argument}'`);
+      throw new AeronError('INVALID_ARGUMENT', `Unrecognised argument: '${argument}'`);
     }
   }
   return result;
@@ -158,7 +142,7 @@ export function parseStatArguments(args: readonly string[]): StatArguments {
 /** Parses `true` or `false`. @throws AeronError INVALID_ARGUMENT for anything else. */
 export function parseWatch(text: string): boolean {
   if (text !== 'true' && text !== 'false') {
-    throw invalidArgumentError(withFields`expected true or false: watch=${text}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`expected true or false: watch=${text}`);
   }
   return text === 'true';
 }
@@ -171,7 +155,10 @@ export function parseWatch(text: string): boolean {
 function parseDelayMs(text: string): number {
   const delayMs = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
   if (delayMs === undefined || delayMs === 0) {
-    throw invalidArgumentError(withFields`expected a number of seconds above 0, or ${DURATION_FORMS}: delay=${text}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`expected a number of seconds above 0, or ${DURATION_FORMS}: delay=${text}`,
+    );
   }
   return delayMs;
 }
@@ -186,8 +173,4 @@ function parsePattern(name: FilterName, source: string): RegExp {
   } catch (cause) {
     throw new AeronError('INVALID_ARGUMENT', `invalid regular expression: ${name}=${source}`, { cause });
   }
-}
-
-function invalidArgumentError(message: MessageText): AeronError {
-  return new AeronError('INVALID_ARGUMENT', message);
 }

@@ -102,10 +102,7 @@ export interface SubscriberBacklog {
   readonly backlog: bigint | undefined;
 }
 
-export interface StreamBacklog {
-  readonly sessionId: number;
-  readonly streamId: number;
-  readonly channel: string;
+export interface StreamBacklog extends Omit<StreamGroup, 'counters'> {
   readonly publisher: PublisherBacklog | undefined;
   readonly sender: SenderBacklog | undefined;
   readonly receiver: ReceiverBacklog | undefined;
@@ -128,10 +125,7 @@ const STREAM_TYPE_IDS: ReadonlySet<number> = new Set(Object.values(COUNTER_TYPE_
 /** Returns the backlog of each stream, sorted by session, stream and channel. */
 function streamBacklogs(counters: readonly CopiedCounter[]): StreamBacklog[] {
   const groups = groupByStream(counters, STREAM_TYPE_IDS);
-  const publishers = groups.flatMap(
-    (group) =>
-      findBoundedPosition(group.counters, COUNTER_TYPE_IDS.PUBLISHER_POSITION, COUNTER_TYPE_IDS.PUBLISHER_LIMIT) ?? [],
-  );
+  const publishers = groups.flatMap((group) => findPublisher(group.counters) ?? []);
   return groups.map((group) => computeStreamBacklog(group, publishers));
 }
 
@@ -139,11 +133,7 @@ function computeStreamBacklog(
   { sessionId, streamId, channel, counters }: StreamGroup,
   publishers: readonly BoundedPosition[],
 ): StreamBacklog {
-  const publisher = findBoundedPosition(
-    counters,
-    COUNTER_TYPE_IDS.PUBLISHER_POSITION,
-    COUNTER_TYPE_IDS.PUBLISHER_LIMIT,
-  );
+  const publisher = findPublisher(counters);
   const sender = findBoundedPosition(counters, COUNTER_TYPE_IDS.SENDER_POSITION, COUNTER_TYPE_IDS.SENDER_LIMIT);
   const receiver = findBoundedPosition(counters, COUNTER_TYPE_IDS.RECEIVER_POSITION, COUNTER_TYPE_IDS.RECEIVER_HWM);
   return {
@@ -194,6 +184,10 @@ function computeSubscriberBacklog(
     publicationId: publication?.registrationId,
     backlog: sourcePosition === undefined ? undefined : sourcePosition - value,
   };
+}
+
+function findPublisher(counters: readonly StreamCounter[]): BoundedPosition | undefined {
+  return findBoundedPosition(counters, COUNTER_TYPE_IDS.PUBLISHER_POSITION, COUNTER_TYPE_IDS.PUBLISHER_LIMIT);
 }
 
 interface BoundedPosition {

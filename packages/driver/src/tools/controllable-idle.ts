@@ -36,27 +36,23 @@ export function parseIdleStatus(text: string): number {
  * AERON if the counter does not exist.
  */
 export async function* setControllableIdle(context: ToolContext, status: number): AsyncGenerator<string> {
-  const cnc = await openCncFile(context, 'read-write');
-  try {
-    checkDriverAlive(context.platform, cnc);
-    const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
-    const [counterId] = readCounters(counters, SYSTEM_COUNTER_TYPE_ID, (id) =>
-      readSystemCounterKey(counters.getCounterKey(id)) === SystemCounterId.CONTROLLABLE_IDLE_STRATEGY ? id : undefined,
-    );
-    if (counterId === undefined) {
-      throw new AeronError('AERON', 'Could not find ControllableIdleStrategy status.');
-    }
-    const previous = counters.getRoundedCounterValue(counterId);
-    counters.valuesBuffer.putInt64Release(counterOffset(counterId), status);
-    if (previous === ControllableIdle.NOT_CONTROLLED) {
-      context.printWarning(
-        'The previous status was 0 (not controlled), so probably no agent of this driver uses the idle strategy `controllable`. In that case, the new status has no effect.',
-      );
-    }
-    yield context.json
-      ? jsonLine({ path: cnc.path, counterId, previous, status })
-      : joinLines([`Set ControllableIdleStrategy status to ${status}`]);
-  } finally {
-    cnc.close();
+  using cnc = await openCncFile(context, 'read-write');
+  checkDriverAlive(context.platform, cnc);
+  const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
+  const [counterId] = readCounters(counters, SYSTEM_COUNTER_TYPE_ID, (id) =>
+    readSystemCounterKey(counters.getCounterKey(id)) === SystemCounterId.CONTROLLABLE_IDLE_STRATEGY ? id : undefined,
+  );
+  if (counterId === undefined) {
+    throw new AeronError('AERON', 'Could not find ControllableIdleStrategy status.');
   }
+  const previous = counters.getRoundedCounterValue(counterId);
+  counters.valuesBuffer.putInt64Release(counterOffset(counterId), status);
+  if (previous === ControllableIdle.NOT_CONTROLLED) {
+    context.printWarning(
+      'The previous status was 0 (not controlled), so probably no agent of this driver uses the idle strategy `controllable`. In that case, the new status has no effect.',
+    );
+  }
+  yield context.json
+    ? jsonLine({ path: cnc.path, counterId, previous, status })
+    : joinLines([`Set ControllableIdleStrategy status to ${status}`]);
 }

@@ -65,7 +65,7 @@ describe('a snapshot of a driver', () => {
     expect([heartbeatAgeMs(view.snapshot()), isDriverGone(view.snapshot())]).toEqual([0, false]);
     harness.world.step(10_001e6);
     expect([heartbeatAgeMs(view.snapshot()), isDriverGone(view.snapshot())]).toEqual([10_001, true]);
-    view.close();
+    view[Symbol.dispose]();
   });
 });
 
@@ -106,7 +106,7 @@ describe('a view of a driver', () => {
     const after = view.snapshot();
     expect(after.pid).not.toBe(pid);
     expect(after.counters.at(-1)?.label).toBe('client-heartbeat: id=77');
-    view.close();
+    view[Symbol.dispose]();
   });
 
   it('keeps a driver that is only slow', async () => {
@@ -117,6 +117,6 @@ describe('a view of a driver', () => {
     harness.world.step(60_000e6);
     expect(view.snapshot()).toMatchObject({ pid });
     expect(view.snapshot().counters).toHaveLength(46);
-    view.close();
+    view[Symbol.dispose]();
   });
 });

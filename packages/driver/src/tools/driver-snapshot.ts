@@ -57,7 +57,7 @@ export class DriverSnapshotReader {
     };
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#cnc.close();
   }
 
@@ -81,12 +81,8 @@ export class DriverSnapshotReader {
 
 /** Takes one snapshot of the driver of a directory. @throws AeronError as `openCncFile`. */
 export async function takeSnapshot(context: DriverFileContext): Promise<DriverSnapshot> {
-  const reader = await DriverSnapshotReader.open(context);
-  try {
-    return reader.snapshot();
-  } finally {
-    reader.close();
-  }
+  using reader = await DriverSnapshotReader.open(context);
+  return reader.snapshot();
 }
 
 /** The age of the driver's last heartbeat, calculated in the same way as in Java Aeron. */

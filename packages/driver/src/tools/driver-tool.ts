@@ -51,13 +51,9 @@ function driverLines({ path, cncVersion, pid, timestampMs, startTimestampMs, hea
 }
 
 async function readInfo(context: ToolContext, task: DriverToolTask): Promise<DriverFileInfo> {
-  const cnc = await openCncFile(context);
-  try {
-    if (task === 'terminate' || task === 'alive') {
-      checkDriverAlive(context.platform, cnc);
-    }
-    return driverInfo(cnc, context.platform);
-  } finally {
-    cnc.close();
+  using cnc = await openCncFile(context);
+  if (task === 'terminate' || task === 'alive') {
+    checkDriverAlive(context.platform, cnc);
   }
+  return driverInfo(cnc, context.platform);
 }

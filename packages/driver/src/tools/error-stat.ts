@@ -50,15 +50,11 @@ interface FoundErrors {
 }
 
 async function errorsOfDriver(context: ToolContext): Promise<FoundErrors> {
-  const cnc = await openCncFile(context);
-  try {
-    if (!isDriverRunning(context.platform, cnc, DRIVER_TIMEOUT_MS)) {
-      context.printWarning(plainText(driverStoppedMessage(cnc)));
-    }
-    return { path: cnc.path, title: cncFileLine(cnc.path), errors: distinctErrors(cnc.errorLog) };
-  } finally {
-    cnc.close();
+  using cnc = await openCncFile(context);
+  if (!isDriverRunning(context.platform, cnc, DRIVER_TIMEOUT_MS)) {
+    context.printWarning(plainText(driverStoppedMessage(cnc)));
   }
+  return { path: cnc.path, title: cncFileLine(cnc.path), errors: distinctErrors(cnc.errorLog) };
 }
 
 function errorsOfFile({ platform }: ToolContext, path: string, offset: number): FoundErrors {

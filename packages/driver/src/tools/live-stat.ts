@@ -37,28 +37,13 @@ export interface StatTerminal {
  */
 export async function liveStat(
   context: ToolContext,
-  options: StatOptions,
+  { filter, updateIntervalMs }: StatOptions,
   openTerminal: () => StatTerminal,
 ): Promise<void> {
-  const view = await DriverSnapshotReader.open(context);
-  try {
-    const terminal = openTerminal();
-    try {
-      await refreshUntilAborted(context, options, view, terminal);
-    } finally {
-      terminal.close();
-    }
-  } finally {
-    view.close();
-  }
-}
-
-async function refreshUntilAborted(
-  { platform, signal }: ToolContext,
-  { filter, updateIntervalMs }: StatOptions,
-  reader: DriverSnapshotReader,
-  terminal: StatTerminal,
-): Promise<void> {
+  const { platform, signal } = context;
+  using reader = await DriverSnapshotReader.open(context);
+  using cleanup = new DisposableStack();
+  const terminal = cleanup.adopt(openTerminal(), (opened) => opened.close());
   let top = 0;
   let previous: DriverSnapshot | undefined;
   let snapshot: DriverSnapshot | undefined;

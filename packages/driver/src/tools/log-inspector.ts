@@ -19,8 +19,7 @@ import {
   packTail,
   RawTail,
 } from '@aeron/codecs/internal';
-import type { AtomicBuffer } from '@aeron/core/internal';
-import { formatLongDate, printableLines } from '@aeron/core/internal';
+import { type AtomicBuffer, formatLongDate, printableLines } from '@aeron/core/internal';
 import { jsonLine } from './text.ts';
 import { joinLines, type ToolContext } from './tool-context.ts';
 
@@ -44,9 +43,11 @@ export function* inspectLog({ platform, json, signal }: ToolContext, options: In
   const log = LogBuffers.map(platform.mapper, options.path, 'read-only');
   try {
     const info = logInfo(log);
+    const title = `${formatLongDate(platform.clock.epochMs())} Inspection dump for ${options.path}`;
+    const { defaultHeader, ...fields } = info;
     yield json
-      ? jsonLine(logDocument(options.path, info))
-      : joinLines(titleLines(options.path, platform.clock.epochMs()));
+      ? jsonLine({ path: options.path, ...fields, defaultHeader: headerInfo(defaultHeader) })
+      : joinLines([SEPARATOR_LINE, title, SEPARATOR_LINE]);
     yield json ? '' : joinLines(infoLines(info, options.skipDefaultHeader));
     for (const [index, term] of log.terms.entries()) {
       yield json ? '' : joinLines(['', SEPARATOR_LINE, `Index ${index} Term Data`, '']);
@@ -60,10 +61,6 @@ export function* inspectLog({ platform, json, signal }: ToolContext, options: In
   } finally {
     log.close();
   }
-}
-
-function titleLines(path: string, nowMs: number): string[] {
-  return [SEPARATOR_LINE, `${formatLongDate(nowMs)} Inspection dump for ${path}`, SEPARATOR_LINE];
 }
 
 /** Formats the metadata of a log. */
@@ -114,10 +111,6 @@ function bodyOf({ header, bodyOffset, bodyLength }: FrameSlot, options: InspectO
   return bodyText(header.buffer, bodyOffset, length, options.format, options.isTerminal);
 }
 
-function logDocument(path: string, { defaultHeader, ...info }: LogInfo): object {
-  return { path, ...info, defaultHeader: headerInfo(defaultHeader) };
-}
-
 /** Formats a frame, complete or not, as a line of JSON. Yields nothing for a gap. */
 function* frameDocument(partition: number, slot: FrameSlot, options: InspectOptions): Generator<string> {
   if (slot.kind === 'frame' || slot.header.frameLength < 0) {
@@ -129,17 +122,8 @@ function* frameDocument(partition: number, slot: FrameSlot, options: InspectOpti
 
 function headerInfo(header: DataHeaderFlyweight): object {
   const { frameLength, version, type, termOffset, sessionId, streamId, termId, reservedValue } = header;
-  return {
-    frameLength,
-    version,
-    flags: flagBits(header),
-    type,
-    termOffset,
-    sessionId,
-    streamId,
-    termId,
-    reservedValue,
-  };
+  const flags = flagBits(header);
+  return { frameLength, version, flags, type, termOffset, sessionId, streamId, termId, reservedValue };
 }
 
 // Formats message bodies as hexadecimal digits or characters. Works in chunks, because a body can exceed the maximum
@@ -185,22 +169,9 @@ export interface TailInfo {
   readonly position: number;
 }
 
-export interface LogInfo {
-  readonly isConnected: boolean;
-  readonly initialTermId: number;
-  readonly termCount: number;
-  readonly activeIndex: number;
-  readonly termLength: number;
-  readonly mtuLength: number;
-  readonly pageSize: number;
-  /** The position at which the stream ends. It is the maximum int64 until the end is known. */
-  readonly endOfStreamPosition: bigint;
-  readonly defaultHeader: DataHeaderFlyweight;
-  /** The tail counter of each of the three terms. */
-  readonly tails: readonly TailInfo[];
-}
+type LogInfo = ReturnType<typeof logInfo>;
 
-function logInfo(log: LogBuffers): LogInfo {
+function logInfo(log: LogBuffers) {
   const { metadata, termLength, mtuLength, pageSize, initialTermId } = log;
   const termCount = activeTermCount(metadata);
   return {
@@ -211,6 +182,7 @@ function logInfo(log: LogBuffers): LogInfo {
     termLength,
     mtuLength,
     pageSize,
+    // It is the maximum int64 until the end is known.
     endOfStreamPosition: metadata.getBigInt64Volatile(LOG_METADATA_END_OF_STREAM_POSITION_OFFSET),
     defaultHeader: new DataHeaderFlyweight().wrap(metadata, LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET),
     tails: log.terms.map((_, index) => tailInfo(log, index)),

@@ -25,15 +25,12 @@ export async function* lossStat(context: ToolContext): AsyncGenerator<string> {
   const mapped = platform.mapper.map(path, { access: 'read-only' });
   try {
     const losses = readLossReport(new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length));
-    yield json ? jsonLine({ path, losses }) : joinLines(lossLines(losses));
+    yield json
+      ? jsonLine({ path, losses })
+      : joinLines([HEADER, ...losses.map(lossLine), `${losses.length} loss entries`]);
   } finally {
     mapped.unmap();
   }
-}
-
-/** Formats the report: a header, one line per stream, and the number of streams. */
-function lossLines(losses: readonly StreamLoss[]): string[] {
-  return [HEADER, ...losses.map(lossLine), `${losses.length} loss entries`];
 }
 
 function lossLine(loss: StreamLoss): string {

@@ -63,16 +63,11 @@ function streamPositions(counters: readonly CopiedCounter[]): StreamPositions[] 
     streamId,
     channel: rows.map(({ label }) => channelFromLabel(label)).reduce(longerString, channel),
     positions: rows.map((row) => ({
-      name: nameOfLabel(row.label),
+      name: row.label.split(':')[0] ?? '',
       registrationId: row.stream.registrationId,
       value: row.value,
     })),
   }));
-}
-
-function nameOfLabel(label: string): string {
-  const end = label.indexOf(':');
-  return end < 0 ? label : label.slice(0, end);
 }
 
 function longerString(a: string, b: string): string {
