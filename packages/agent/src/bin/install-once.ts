@@ -113,15 +113,9 @@ export function collectSettings(args: readonly string[], environment: Settings['
 
 /** Parses the event logging properties from `-Dname=value` and `-D name=value` arguments, as aeronmd does. */
 function parseDefineArgs(args: readonly string[]): Record<string, string> {
-  const properties: Record<string, string> = {};
-  args.forEach((argument, index) => {
-    const define = argument === '-D' ? args[index + 1] : argument.startsWith('-D') ? argument.slice(2) : undefined;
-    const match = /^(aeron\.event\.[^=]*)=(.*)$/s.exec(define ?? '');
-    if (match !== null) {
-      properties[match[1] ?? ''] = match[2] ?? '';
-    }
-  });
-  return properties;
+  const defines = args.map((each, index) => (each === '-D' ? `-D${args[index + 1]}` : each));
+  const matches = defines.map((each) => /^-D(aeron\.event\.[^=]*)=(.*)$/s.exec(each)).filter((match) => match !== null);
+  return Object.fromEntries(matches.map(([, name, value]) => [name, value]));
 }
 
 /** Finds the reader thread's built script: next to this file, or one level up if this file is in a subdirectory. */

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Logs events defined by the user, from any thread of the process. */
 
-import type { EventRows, EventSource, EventTable } from '@aeron/codecs/internal';
-import { createEventSource } from '@aeron/codecs/internal';
+import { createEventSource, type EventRows, type EventSource, type EventTable } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
 
 /**

@@ -85,21 +85,10 @@ function resolveEventIds(table: EventTable, token: string): number[] | undefined
   if (/^\d+$/.test(token)) {
     return rows.some(([, { id }]) => id === Number(token)) ? [Number(token)] : undefined;
   }
-  return table.typeCode === EventTypeCode.DRIVER ? eventIdsOfCDriverMask(rows, token) : undefined;
+  const isCDriverMask = table.typeCode === EventTypeCode.DRIVER && /^0x[0-9a-f]{1,8}$/i.test(token);
+  return isCDriverMask ? rows.filter(([each]) => isInMask(each, Number(token))).map(([, { id }]) => id) : undefined;
 }
 
-function eventIdsOfCDriverMask(
-  rows: readonly [string, { readonly id: number }][],
-  token: string,
-): number[] | undefined {
-  if (!/^0x[0-9a-f]{1,8}$/i.test(token)) {
-    return undefined;
-  }
-  const mask = Number(token);
-  return rows
-    .filter(
-      ([name]) =>
-        mask >= C_DRIVER_MASK_ALL || C_DRIVER_MASK_BITS.some(({ bits, pattern }) => mask & bits && pattern.test(name)),
-    )
-    .map(([, { id }]) => id);
+function isInMask(name: string, mask: number): boolean {
+  return mask >= C_DRIVER_MASK_ALL || C_DRIVER_MASK_BITS.some(({ bits, pattern }) => mask & bits && pattern.test(name));
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends a request to the process that logs the events of the driver in an Aeron directory, and awaits the reply. */
-import { AeronError, isAeronError, type Platform, withFields } from '@aeron/core/internal';
+import { AeronError, delay, isAeronError, type Platform, withFields } from '@aeron/core/internal';
 import { ControlFile } from './control-file.ts';
 import { type ControlRequest, type ControlResponse, parseResponse } from './control-messages.ts';
 
@@ -22,42 +22,28 @@ export interface ControlCallOptions {
  * when it rejects the request.
  */
 export async function sendControlRequest(call: ControlCallOptions, request: ControlRequest): Promise<ControlResponse> {
-  const file = openFile(call);
-  try {
-    const generation = await send(call, file, JSON.stringify(request));
-    const response = await awaitResponse(call, file, generation);
-    if (response.problem !== undefined) {
-      throw new AeronError('INVALID_ARGUMENT', response.problem);
-    }
-    return response;
-  } finally {
-    file.close();
+  const { platform, aeronDirectory } = call;
+  using cleanup = new DisposableStack();
+  const file = cleanup.adopt(openFile(call), (opened) => opened.close());
+  if (!platform.host.isProcessAlive(file.pid)) {
+    throw new AeronError('AERON', withFields`process exited: pid=${file.pid} aeron.dir=${aeronDirectory}`);
   }
+  const response = await awaitResponse(call, file, await send(call, file, JSON.stringify(request)));
+  if (response.problem !== undefined) {
+    throw new AeronError('INVALID_ARGUMENT', response.problem);
+  }
+  return response;
 }
 
 function openFile({ platform, aeronDirectory }: ControlCallOptions): ControlFile {
   try {
-    const file = ControlFile.open(platform, aeronDirectory);
-    if (!platform.host.isProcessAlive(file.pid)) {
-      const { pid } = file;
-      file.close();
-      throw new AeronError('AERON', withFields`process exited: pid=${pid} aeron.dir=${aeronDirectory}`);
-    }
-    return file;
-  } catch (error) {
-    if (isAeronError(error, 'FILE_ACCESS')) {
-      const advice =
-        'start the driver with --import @aeron/agent/register if it runs in Node.js. This command cannot change ' +
-        'the events of a Java or C driver: start that driver with aeron.event.log or AERON_EVENT_LOG';
-      throw new AeronError(
-        'AERON',
-        withFields`no process with event logging found: aeron.dir=${aeronDirectory}; ${advice}`,
-        {
-          cause: error,
-        },
-      );
-    }
-    throw error;
+    return ControlFile.open(platform, aeronDirectory);
+  } catch (cause) {
+    const advice =
+      'start the driver with --import @aeron/agent/register if it runs in Node.js. This command cannot change ' +
+      'the events of a Java or C driver: start that driver with aeron.event.log or AERON_EVENT_LOG';
+    const message = withFields`no process with event logging found: aeron.dir=${aeronDirectory}; ${advice}`;
+    throw isAeronError(cause, 'FILE_ACCESS') ? new AeronError('AERON', message, { cause }) : cause;
   }
 }
 
@@ -114,7 +100,5 @@ async function sleepOrTimeOut(
       withFields`event control request timed out because the target process did not respond: aeron.dir=${aeronDirectory} timeoutMs=${timeoutMs}`,
     );
   }
-  await new Promise<void>((resolve) => {
-    platform.scheduler.after(POLL_INTERVAL_MS, resolve, true);
-  });
+  await delay(platform.scheduler, POLL_INTERVAL_MS);
 }

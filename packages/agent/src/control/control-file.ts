@@ -13,9 +13,9 @@
 import {
   AeronError,
   AtomicBuffer,
+  checkFormatVersion,
   FORMATS,
   type MappedFile,
-  newerVersionError,
   type Platform,
   withFields,
 } from '@aeron/core/internal';
@@ -70,33 +70,31 @@ export class ControlFile {
   /** Opens the control file. @throws AeronError FILE_ACCESS if missing; CONFIGURATION if invalid; FORMAT_TOO_NEW. */
   static open({ mapper }: Pick<Platform, 'mapper'>, aeronDirectory: string): ControlFile {
     const file = mapper.map(controlFilePath(aeronDirectory), { access: 'read-write' });
-    const headerView = new DataView(file.memory, file.memoryOffset, file.length);
-    const hasMagic = file.length >= VERSION_OFFSET + 4 && headerView.getInt32(MAGIC_OFFSET, true) === MAGIC;
-    const versionError =
-      hasMagic &&
-      newerVersionError(FORMATS.eventControl, headerView.getInt32(VERSION_OFFSET, true), `path=${file.path}`);
-    if (versionError) {
+    try {
+      const header = new DataView(file.memory, file.memoryOffset, file.length);
+      if (file.length >= VERSION_OFFSET + 4 && header.getInt32(MAGIC_OFFSET, true) === MAGIC) {
+        checkFormatVersion(FORMATS.eventControl, header.getInt32(VERSION_OFFSET, true), `path=${file.path}`);
+      }
+      if (file.length !== CONTROL_FILE_LENGTH) {
+        throw new AeronError(
+          'CONFIGURATION',
+          withFields`invalid event control file, its length is wrong: path=${file.path} length=${file.length}`,
+        );
+      }
+      const control = new ControlFile(file);
+      const magic = control.#buffer.getInt32Volatile(MAGIC_OFFSET);
+      const version = control.#buffer.getInt32(VERSION_OFFSET);
+      if (magic !== MAGIC || version !== VERSION) {
+        throw new AeronError(
+          'CONFIGURATION',
+          withFields`invalid or incompatible event control file: path=${file.path} magic=${magic} version=${version} expected=${VERSION}`,
+        );
+      }
+      return control;
+    } catch (error) {
       file.unmap();
-      throw versionError;
+      throw error;
     }
-    if (file.length !== CONTROL_FILE_LENGTH) {
-      file.unmap();
-      throw new AeronError(
-        'CONFIGURATION',
-        withFields`invalid event control file, its length is wrong: path=${file.path} length=${file.length}`,
-      );
-    }
-    const control = new ControlFile(file);
-    const magic = control.#buffer.getInt32Volatile(MAGIC_OFFSET);
-    const version = control.#buffer.getInt32(VERSION_OFFSET);
-    if (magic !== MAGIC || version !== VERSION) {
-      control.close();
-      throw new AeronError(
-        'CONFIGURATION',
-        withFields`invalid or incompatible event control file: path=${file.path} magic=${magic} version=${version} expected=${VERSION}`,
-      );
-    }
-    return control;
   }
 
   get pid(): number {

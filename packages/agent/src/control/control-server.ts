@@ -120,12 +120,8 @@ export class ControlServer {
       return `unknown event code: ${unknownEvents.join(', ')}`;
     }
     const oldEventMask = memory.enabled(table.typeCode);
-    const newEventMask =
-      action === 'set'
-        ? selected
-        : action === 'on'
-          ? withEvents(oldEventMask, selected)
-          : withoutEvents(oldEventMask, selected);
+    const changed = (action === 'on' ? withEvents : withoutEvents)(oldEventMask, selected);
+    const newEventMask = action === 'set' ? selected : changed;
     memory.setEnabled(table.typeCode, newEventMask);
     if (!hasAnyEvent(oldEventMask) && hasAnyEvent(newEventMask)) {
       this.#logStart(table);

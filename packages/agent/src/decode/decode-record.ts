@@ -9,8 +9,7 @@
 
 import { CborTag, type EventCatalogue, typeCodeOf } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
-import type { LogEvent, LogField, LogValue } from './log-event.ts';
-import { MalformedRecordError } from './log-event.ts';
+import { type LogEvent, type LogField, type LogValue, MalformedRecordError, type MessageKind } from './log-event.ts';
 
 const MajorType = { UNSIGNED: 0, NEGATIVE: 1, BYTES: 2, TEXT: 3, ARRAY: 4, MAP: 5, TAG: 6, SIMPLE: 7 } as const;
 const FALSE = 20;
@@ -22,6 +21,13 @@ const RECORD_ARRAY_LENGTH = 5;
 const MAX_FIELDS = 256;
 const NO_TAG = 0;
 const NULL_ADDRESS_EXTRA_BYTES = 2;
+const KINDS_BY_TAG: Readonly<Record<number, MessageKind | 'address'>> = {
+  [CborTag.IPV4]: 'address',
+  [CborTag.IPV6]: 'address',
+  [CborTag.FRAME]: 'frame',
+  [CborTag.COMMAND]: 'command',
+  [CborTag.SBE]: 'sbe',
+};
 
 /**
  * Decodes a record of the ring buffer.
@@ -111,7 +117,7 @@ class CborInput {
 
   text(): string {
     this.#readInitialByte();
-    return this.#ascii(this.#readLength(MajorType.TEXT));
+    return this.#readText();
   }
 
   bool(): boolean {
@@ -142,9 +148,9 @@ class CborInput {
       case MajorType.NEGATIVE:
         return { kind: 'number', value: this.#readNumber() };
       case MajorType.TEXT:
-        return { kind: tag === CborTag.ENUM ? 'enum' : 'text', value: this.#ascii(this.#readLength(MajorType.TEXT)) };
+        return { kind: tag === CborTag.ENUM ? 'enum' : 'text', value: this.#readText() };
       case MajorType.BYTES:
-        return decodeTaggedBytes(tag, this.#bytes(this.#readLength(MajorType.BYTES)));
+        return { kind: KINDS_BY_TAG[tag] ?? 'bytes', value: this.#readBytes() };
       case MajorType.SIMPLE:
         return this.#readSimpleValue(kind);
       default:
@@ -165,11 +171,13 @@ class CborInput {
     return this.#offset - length;
   }
 
-  #ascii(length: number): string {
+  #readText(): string {
+    const length = this.#readLength(MajorType.TEXT);
     return this.#buffer.getAscii(this.#consume(length), length);
   }
 
-  #bytes(length: number): Uint8Array {
+  #readBytes(): Uint8Array {
+    const length = this.#readLength(MajorType.BYTES);
     return Uint8Array.from(this.#buffer.subarray(this.#consume(length), length));
   }
 
@@ -237,21 +245,5 @@ class CborInput {
         return value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
       }
     }
-  }
-}
-
-function decodeTaggedBytes(tag: number, value: Uint8Array): LogValue {
-  switch (tag) {
-    case CborTag.IPV4:
-    case CborTag.IPV6:
-      return { kind: 'address', value };
-    case CborTag.FRAME:
-      return { kind: 'frame', value };
-    case CborTag.COMMAND:
-      return { kind: 'command', value };
-    case CborTag.SBE:
-      return { kind: 'sbe', value };
-    default:
-      return { kind: 'bytes', value };
   }
 }

@@ -15,8 +15,7 @@ import { JsonLines } from '../text/json-lines.ts';
 import type { LineFormat } from '../text/line-format.ts';
 import { ModernText } from '../text/modern-text.ts';
 import type { EventWriter } from '../writers/event-writer.ts';
-import { type LineOutput, StreamOutput } from '../writers/line-output.ts';
-import { LineWriter } from '../writers/line-writer.ts';
+import { type LineOutput, lineWriter, StreamOutput } from '../writers/line-output.ts';
 import { CollectingWriter, CountingWriter } from '../writers/memory-writers.ts';
 import { RollingFile } from '../writers/rolling-file.ts';
 import { findExport, type LoadModule } from './load-extensions.ts';
@@ -60,30 +59,25 @@ export function newLineFormat(
  * log file can't be opened.
  */
 export function createWriter(config: AgentConfig, dependencies: WriterDependencies): EventWriter {
+  const { catalogue, platform, load } = dependencies;
   const format = newLineFormat(config, dependencies);
   switch (resolveReader(config.eventLogReader)) {
     case 'default':
-      return new LineWriter(format, newOutput(config, format, dependencies), dependencies.platform.clock);
+      return lineWriter(format, newOutput(config, format, dependencies), platform.clock);
     case 'collecting':
       return new CollectingWriter();
     case 'counting':
       return new CountingWriter();
     default:
-      return loadWriter(
-        { config, format, catalogue: dependencies.catalogue, platform: dependencies.platform },
-        dependencies.load,
-      );
+      return loadWriter({ config, format, catalogue, platform }, load);
   }
 }
 
 function newOutput(config: AgentConfig, format: LineFormat, dependencies: WriterDependencies): LineOutput {
   const { platform, warn, onError } = dependencies;
+  const { clock } = platform;
   const firstLine = (): string =>
-    format.started(
-      platform.clock.nanoTime(),
-      formatTimestamp(platform.clock.epochMs()),
-      formatEnabledLoggers(dependencies),
-    );
+    format.started(clock.nanoTime(), formatTimestamp(clock.epochMs()), formatEnabledLoggers(dependencies));
   const { eventLogFilename: path } = config;
   return path === undefined
     ? new StreamOutput(dependencies.print, firstLine())

@@ -132,20 +132,13 @@ export class EventLog {
     const id = ++this.#lastRequestId;
     const { scheduler } = this.#platform;
     return new Promise((resolve, reject) => {
+      const onTimeout = (): void => {
+        this.#pendingRequests.delete(id);
+        const message = withFields`event reader timed out, so the thread that writes the event log may be stalled: timeoutMs=${RESPONSE_TIMEOUT_MS}`;
+        reject(new AeronError('TIMEOUT', message));
+      };
       // The timer also keeps the process alive until the response arrives. The reader thread does not.
-      const timer = scheduler.after(
-        RESPONSE_TIMEOUT_MS,
-        () => {
-          this.#pendingRequests.delete(id);
-          reject(
-            new AeronError(
-              'TIMEOUT',
-              withFields`event reader timed out, so the thread that writes the event log may be stalled: timeoutMs=${RESPONSE_TIMEOUT_MS}`,
-            ),
-          );
-        },
-        true,
-      );
+      const timer = scheduler.after(RESPONSE_TIMEOUT_MS, onTimeout, true);
       this.#pendingRequests.set(id, ({ problem, value }) => {
         scheduler.cancel(timer);
         if (problem === undefined) {

@@ -2,8 +2,7 @@
 /** Formats events as JSON, one document per line, with wall-clock time. */
 
 import { eventIdOf } from '@aeron/codecs/internal';
-import type { Clock } from '@aeron/core/internal';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { type Clock, NS_PER_MS } from '@aeron/core/internal';
 import type { LogEvent, LogValue } from '../decode/log-event.ts';
 import { commandFields } from './command-text.ts';
 import { frameFields } from './frame-text.ts';

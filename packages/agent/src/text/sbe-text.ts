@@ -16,12 +16,7 @@ const CREDENTIALS_FIELD = 'encodedCredentials';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-interface SbeMessageEntry {
-  readonly name: string;
-  readonly flyweight: SbeFlyweight;
-}
-
-const MESSAGES: ReadonlyMap<number, SbeMessageEntry> = new Map(
+const MESSAGES: ReadonlyMap<number, { readonly name: string; readonly flyweight: SbeFlyweight }> = new Map(
   Object.entries(ARCHIVE_SCHEMA.messages).map(([name, { templateId, Flyweight }]) => [
     templateId,
     { name, flyweight: new Flyweight() },

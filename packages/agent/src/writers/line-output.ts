@@ -1,4 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
+/** Writes events as lines. */
+import type { Clock } from '@aeron/core/internal';
+import type { LineFormat } from '../text/line-format.ts';
+import type { EventWriter } from './event-writer.ts';
+
+export function lineWriter(format: LineFormat, output: LineOutput, clock: Pick<Clock, 'nanoTime'>): EventWriter {
+  return {
+    onEvent: (event) => output.write(format.line(event)),
+    onDropped: (count, total) => output.write(format.dropped(clock.nanoTime(), count, total)),
+    flush: () => output.flush(),
+    close: () => output.close(),
+  };
+}
+
 /** Destination of log lines. */
 export interface LineOutput {
   /** Writes one line. Pass the line without a line terminator. */

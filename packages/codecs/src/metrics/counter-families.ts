@@ -57,76 +57,53 @@ interface FamilyInfo {
 function createFamily({ name, kind, unit, isHistogram = false, doc }: FamilyInfo): CounterFamily {
   const { unit: metricUnit, factor } = unit === undefined ? NO_UNIT : UNIT_CONVERSIONS[unit];
   // In the help text, "the label" means the counter's label. Reword it, or readers would think of a Prometheus label.
-  return {
-    nameParts: name.toLowerCase().split('_'),
-    kind,
-    unit: metricUnit,
-    isHistogram,
-    factor,
-    help: doc.replace(/(?<=the )label/gi, 'label in aeron-stat'),
-  };
+  const help = doc.replace(/(?<=the )label/gi, 'label in aeron-stat');
+  return { nameParts: name.toLowerCase().split('_'), kind, unit: metricUnit, isHistogram, factor, help };
+}
+
+function gauge(name: string, doc: string, unit?: CounterUnit): CounterFamily {
+  return createFamily({ name, kind: 'gauge', doc, ...(unit && { unit }) });
 }
 
 /** The `up` metric: 1 while the driver runs. It is the only metric that is always present. */
-export const UP_FAMILY: CounterFamily = createFamily({
-  name: 'UP',
-  kind: 'gauge',
-  doc: '1 if the driver is running, 0 if not.',
-});
+export const UP_FAMILY: CounterFamily = gauge('UP', '1 if the driver is running, 0 if not.');
 
 /** The age of the driver's heartbeat. This metric exists only if the source of the counters reports that age. */
-export const HEARTBEAT_AGE_FAMILY: CounterFamily = createFamily({
-  name: 'DRIVER_HEARTBEAT_AGE',
-  kind: 'gauge',
-  unit: 'ms',
-  doc: "Time since the driver's last heartbeat.",
-});
+export const HEARTBEAT_AGE_FAMILY: CounterFamily = gauge(
+  'DRIVER_HEARTBEAT_AGE',
+  "Time since the driver's last heartbeat.",
+  'ms',
+);
 
 /** The `cluster_up` metric, derived from the state of the consensus module. */
-export const CLUSTER_UP_FAMILY: CounterFamily = createFamily({
-  name: 'CLUSTER_UP',
-  kind: 'gauge',
-  doc: '1 if the member is running.',
-});
+export const CLUSTER_UP_FAMILY: CounterFamily = gauge('CLUSTER_UP', '1 if the member is running.');
 
 /** The `cluster_ready` metric, derived from the consensus module state, the election state and the problem counters. */
-export const CLUSTER_READY_FAMILY: CounterFamily = createFamily({
-  name: 'CLUSTER_READY',
-  kind: 'gauge',
-  doc: '1 if the member is the leader, or has caught up with a leader.',
-});
+export const CLUSTER_READY_FAMILY: CounterFamily = gauge(
+  'CLUSTER_READY',
+  '1 if the member is the leader, or has caught up with a leader.',
+);
 
 /** The number of stream ids in use, which may be more than have series. */
-export const STREAMS_FAMILY: CounterFamily = createFamily({
-  name: 'STREAMS',
-  kind: 'gauge',
-  doc: 'Number of streams, by stream id and media.',
-});
+export const STREAMS_FAMILY: CounterFamily = gauge('STREAMS', 'Number of streams, by stream id and media.');
 
 /** The metrics of a stream, by the property of `StreamLoad` that they show. */
 export const STREAM_LOAD_FAMILIES = {
-  subscriberCount: createFamily({
-    name: 'STREAM_SUBSCRIBERS',
-    kind: 'gauge',
-    doc: 'Number of subscribers, counted once for each publisher.',
-  }),
-  subscriberLagBytes: createFamily({
-    name: 'STREAM_SUBSCRIBER_LAG',
-    kind: 'gauge',
-    unit: 'bytes',
-    doc: 'Data that the slowest subscriber on this driver has not read.',
-  }),
-  senderLagBytes: createFamily({
-    name: 'STREAM_SENDER_LAG',
-    kind: 'gauge',
-    unit: 'bytes',
-    doc: 'Data that is published but not sent, for the publication with the most.',
-  }),
-  backpressuredCount: createFamily({
-    name: 'STREAM_BACKPRESSURED_PUBLICATIONS',
-    kind: 'gauge',
-    doc: 'Number of publications that reject offers, because a subscriber or the network is slow.',
-  }),
+  subscriberCount: gauge('STREAM_SUBSCRIBERS', 'Number of subscribers, counted once for each publisher.'),
+  subscriberLagBytes: gauge(
+    'STREAM_SUBSCRIBER_LAG',
+    'Data that the slowest subscriber on this driver has not read.',
+    'bytes',
+  ),
+  senderLagBytes: gauge(
+    'STREAM_SENDER_LAG',
+    'Data that is published but not sent, for the publication with the most.',
+    'bytes',
+  ),
+  backpressuredCount: gauge(
+    'STREAM_BACKPRESSURED_PUBLICATIONS',
+    'Number of publications that reject offers, because a subscriber or the network is slow.',
+  ),
 } as const;
 
 const SYSTEM_FAMILIES: readonly CounterFamily[] = SYSTEM_COUNTERS.map(createFamily);
@@ -135,12 +112,7 @@ const SYSTEM_FAMILIES: readonly CounterFamily[] = SYSTEM_COUNTERS.map(createFami
 export type CounterRow =
   DriverCounterRow | ArchiveCounterRow | (Omit<ClusterCounterRow, 'key'> & { readonly key: 'cluster' | 'none' });
 
-interface CounterTypeFamily {
-  readonly row: CounterRow;
-  readonly family: CounterFamily;
-}
-
-const COUNTER_TYPE_FAMILIES: readonly CounterTypeFamily[] = [
+const COUNTER_TYPE_FAMILIES: readonly { readonly row: CounterRow; readonly family: CounterFamily }[] = [
   ...Object.entries<CounterRow>(DRIVER_COUNTERS),
   ...Object.entries<CounterRow>(SUBJECT_COUNTERS),
   // Drop the prefix `TOTAL_`, because the name of a metric that only increases ends with `total` anyway.
@@ -154,11 +126,10 @@ const COUNTER_TYPE_FAMILIES: readonly CounterTypeFamily[] = [
 ].map(([name, row]) => ({ row, family: createFamily({ name, ...row }) }));
 
 /** The catch-all metric for counters that have no dedicated one. The counter's label identifies each sample. */
-const CATCH_ALL_FAMILY: CounterFamily = createFamily({
-  name: 'COUNTER',
-  kind: 'gauge',
-  doc: 'Application counters without a dedicated metric, and counters that this version does not recognise.',
-});
+const CATCH_ALL_FAMILY: CounterFamily = gauge(
+  'COUNTER',
+  'Application counters without a dedicated metric, and counters that this version does not recognise.',
+);
 
 /** All built-in metrics, that is, all except those that the application defines. */
 export const COUNTER_FAMILIES: readonly CounterFamily[] = [

@@ -101,14 +101,8 @@ export function readSamples(source: CountersSource, custom: CustomFamilies, filt
 }
 
 function statusSample(family: CounterFamily, value: number): CounterSample {
-  return {
-    family,
-    value: value * family.factor,
-    counterId: NULL_COUNTER_ID,
-    typeId: NULL_COUNTER_ID,
-    label: '',
-    labels: {},
-  };
+  const noCounter = { counterId: NULL_COUNTER_ID, typeId: NULL_COUNTER_ID, label: '', labels: {} };
+  return { family, value: value * family.factor, ...noCounter };
 }
 
 function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSample[] {
@@ -134,13 +128,8 @@ function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSam
       samples.push(sample);
       if (labels['stream_id'] !== undefined) {
         const logId = typeId === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId ? referenceId : registrationId;
-        positions.push({
-          typeId,
-          value,
-          logId,
-          streamId: Number(labels['stream_id']),
-          channel: labels['channel'] ?? '',
-        });
+        const streamId = Number(labels['stream_id']);
+        positions.push({ typeId, value, logId, streamId, channel: labels['channel'] ?? '' });
       }
     }
   }
@@ -222,17 +211,17 @@ function createSample(counters: CountersReader, id: number, custom: CustomFamili
     ? { counter_id: String(id), label }
     : isSystemFamily(family)
       ? {}
-      : labelsOf(counters, id, { typeId, label, row });
+      : labelsOf(counters, id, typeId, label, row);
   return { family, value, counterId: id, typeId, label, labels: le === undefined ? labels : { ...labels, le } };
 }
 
-interface CounterInfo {
-  readonly typeId: number;
-  readonly label: string;
-  readonly row: CounterRow | undefined;
-}
-
-function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: CounterInfo): CounterLabels {
+function labelsOf(
+  counters: CountersReader,
+  id: number,
+  typeId: number,
+  label: string,
+  row?: CounterRow,
+): CounterLabels {
   const registration_id = String(counters.getRoundedRegistrationId(id));
   const key = counters.getCounterKey(id);
   switch (row?.key) {

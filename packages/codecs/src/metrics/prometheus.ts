@@ -193,11 +193,7 @@ export function prometheusName(
   if (fullName !== undefined) {
     return fullName;
   }
-  const needsNoUnitSuffix = unit === undefined || nameParts.includes(unit);
-  return [
-    prefix,
-    ...nameParts,
-    ...(needsNoUnitSuffix ? [] : [unit]),
-    ...(kind === 'count' && !isHistogram ? ['total'] : []),
-  ].join('_');
+  const unitSuffix = unit === undefined || nameParts.includes(unit) ? [] : [unit];
+  const totalSuffix = kind === 'count' && !isHistogram ? ['total'] : [];
+  return [prefix, ...nameParts, ...unitSuffix, ...totalSuffix].join('_');
 }

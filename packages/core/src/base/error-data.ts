@@ -64,8 +64,7 @@ export function errorFromData(data: ErrorData): Error {
 const MAX_ERRORS_IN_CHAIN = 16;
 
 export function errorText(error: Error): string {
-  const seen = new Set<unknown>();
-  return formatErrorChain(error, seen);
+  return formatErrorChain(error, new Set());
 }
 
 /** Whether a string from `errorText` describes a warning. Java Aeron marks its warnings in the same way. */

@@ -17,12 +17,8 @@ export function isApproved(callbackName: string, check: () => unknown, onError: 
     // The result may be a promise. Handle its rejection, which would otherwise crash the process.
     Promise.resolve(result).catch((error) => onError(toError(error)));
     const type = Object.prototype.toString.call(result);
-    onError(
-      new AeronError(
-        'INVALID_ARGUMENT',
-        withFields`request rejected: ${callbackName} must return true or false: result=${type}`,
-      ),
-    );
+    const message = withFields`request rejected: ${callbackName} must return true or false: result=${type}`;
+    onError(new AeronError('INVALID_ARGUMENT', message));
   } catch (error) {
     onError(toError(error));
   }

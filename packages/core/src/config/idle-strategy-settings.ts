@@ -166,12 +166,8 @@ function createBackoff(initArgs: string | undefined): IdleStrategy {
       withFields`idle strategy backoff requires 1 ns <= minPark <= maxPark: minParkPeriodNs=${minParkPeriodNs} maxParkPeriodNs=${maxParkPeriodNs}`,
     );
   }
-  return new BackoffIdleStrategy({
-    maxSpins: Number(spins),
-    maxYields: Number(yields),
-    minParkPeriodNs,
-    maxParkPeriodNs,
-  });
+  const counts = { maxSpins: Number(spins), maxYields: Number(yields) };
+  return new BackoffIdleStrategy({ ...counts, minParkPeriodNs, maxParkPeriodNs });
 }
 
 function createControllable(dependencies: IdleStrategyDependencies): IdleStrategy {

@@ -103,12 +103,8 @@ export function isSettingSet<T extends SettingsTable>(
   key: keyof T['rows'] & string,
   sources: SettingsSources<T>,
 ): boolean {
-  const input = findSuppliedValue(
-    key,
-    table.rows[key] as Setting<unknown, unknown>,
-    sources.options ?? {},
-    sources,
-  )?.input;
+  const row = table.rows[key] as Setting<unknown, unknown>;
+  const input = findSuppliedValue(key, row, sources.options ?? {}, sources)?.input;
   return input !== undefined && !isReset(input);
 }
 

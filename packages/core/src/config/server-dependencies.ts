@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options that archive, consensus module and service container have in common. */
 
-import type { Logger } from '@aeron/base/internal';
-import { Expect, type OptionKinds } from '@aeron/base/internal';
+import { Expect, type Logger, type OptionKinds } from '@aeron/base/internal';
 import type { ErrorHandler } from '../agent/agent.ts';
 import { ExpectObject } from '../base/expect-object.ts';
 import type { Platform } from '../platform/platform.ts';

@@ -154,7 +154,6 @@ export function decimal<const S extends IntegerInfo>(info: S): Setting<OptionalU
     parse: (input) => (/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(input) ? checkBounds(Number(input)) : expected),
     accept: (option: unknown) =>
       typeof option === 'number' && Number.isFinite(option) ? checkBounds(option) : expected,
-    format: String,
   });
 }
 
@@ -170,13 +169,11 @@ export function int64<const S extends InfoWithDefault<bigint>>(
   };
   return defineSetting(info, {
     kind: 'int64',
-    bounds: '',
     parse,
     accept: (option: unknown) =>
       typeof option === 'bigint' || Number.isSafeInteger(option)
         ? parse(String(option))
         : { problem: 'expected a bigint or an integer' },
-    format: String,
   });
 }
 
@@ -195,14 +192,12 @@ export function boolean<const S extends InfoWithDefault<boolean>>(
 ): Setting<OptionalUnlessDefault<S, boolean>, boolean> {
   return defineSetting(info, {
     kind: 'boolean',
-    bounds: '',
     parse: (text) => {
       const value = BOOLEAN_TEXTS.get(text.toLowerCase());
       return value === undefined ? { problem: 'expected true or false' } : { value };
     },
     accept: (option: unknown) =>
       typeof option === 'boolean' ? { value: option } : { problem: 'expected true or false' },
-    format: String,
   });
 }
 
@@ -223,7 +218,6 @@ export function text<const S extends TextInfo>(info: S): Setting<OptionalUnlessD
     bounds: info.maxLength === undefined ? '' : `at most ${maxLength} characters`,
     parse,
     accept: (option: unknown) => (typeof option === 'string' ? parse(option) : { problem: 'expected a string' }),
-    format: String,
   });
 }
 
@@ -250,7 +244,6 @@ export function choice<const C extends string, const S extends ChoiceInfo<C>>(
     bounds: choices.join(', '),
     parse,
     accept: (option: unknown) => parse(String(option)),
-    format: String,
   });
 }
 
@@ -258,19 +251,14 @@ export function choice<const C extends string, const S extends ChoiceInfo<C>>(
 export function list<const S extends InfoWithDefault<string>>(
   info: S,
 ): Setting<OptionalUnlessDefault<S, readonly string[]>, readonly string[]> {
-  const parse = (input: string): Parsed<readonly string[]> => ({
-    value: Object.freeze(
-      input
-        .split(',')
-        .map((part) => part.trim())
-        .filter((part) => part !== ''),
-    ),
-  });
+  const parse = (input: string): Parsed<readonly string[]> => {
+    const parts = input.split(',').map((part) => part.trim());
+    return { value: Object.freeze(parts.filter((part) => part !== '')) };
+  };
   const isStringArray = (option: unknown): option is readonly string[] =>
     Array.isArray(option) && option.every((part) => typeof part === 'string');
   return defineSetting<S, readonly string[], readonly string[]>(info, {
     kind: 'list',
-    bounds: '',
     parse,
     accept: (option: unknown) =>
       isStringArray(option) ? { value: Object.freeze([...option]) } : { problem: 'expected a list of strings' },
@@ -335,10 +323,12 @@ function boundsText(min: string | number | undefined, max: string | number | und
 
 interface SettingCodec<V> {
   readonly kind: string;
-  readonly bounds: string;
+  /** Default: none. */
+  readonly bounds?: string;
   parse(text: string): Parsed<V>;
   accept(option: unknown): Parsed<V>;
-  format(value: V): string;
+  /** Default: `String`. */
+  format?(value: V): string;
 }
 
 function defineSetting<const S extends InfoWithDefault<unknown>, V, I>(
@@ -346,6 +336,7 @@ function defineSetting<const S extends InfoWithDefault<unknown>, V, I>(
   behaviour: SettingCodec<V>,
 ): Setting<OptionalUnlessDefault<S, V>, I> {
   const { property, environment, uriParameter, debugFactor, isBasic, doc } = info;
+  const { format = String } = behaviour;
   const defaultInput: unknown = info.default;
   const parsedDefault = defaultInput === undefined ? undefined : parseStringOrValue(behaviour, defaultInput);
   if (parsedDefault?.problem !== undefined) {
@@ -359,12 +350,12 @@ function defineSetting<const S extends InfoWithDefault<unknown>, V, I>(
     ...(debugFactor === undefined ? {} : { debugFactor }),
     ...(isBasic === undefined ? {} : { isBasic }),
     kind: behaviour.kind,
-    bounds: behaviour.bounds,
+    bounds: behaviour.bounds ?? '',
     defaultValue: parsedDefault?.value,
-    defaultText: parsedDefault === undefined ? undefined : behaviour.format(parsedDefault.value),
+    defaultText: parsedDefault === undefined ? undefined : format(parsedDefault.value),
     parse: (input) => behaviour.parse(input),
     accept: (option) => parseStringOrValue(behaviour, option),
-    format: (value) => (value === undefined ? undefined : behaviour.format(value)),
+    format: (value) => (value === undefined ? undefined : format(value)),
   };
   return Object.freeze(setting) as Setting<OptionalUnlessDefault<S, V>, I>;
 }

@@ -82,21 +82,15 @@ export async function claimMarkFile(platform: MarkFilePlatform, options: MarkFil
     const hasReservedSpace = reserveDiskSpace(file, options);
     mapped = platform.mapper.map(path, { access: 'read-write' });
     const buffer = new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length);
-    const oldLayout = hasMessageHeader(buffer) ? options.checkExisting?.(buffer) : undefined;
+    const hasMessageHeader = buffer.getBigInt64(0) !== 0n;
+    const oldLayout = hasMessageHeader ? options.checkExisting?.(buffer) : undefined;
     const previousHeader = new MarkFileHeader(buffer, oldLayout ?? options.layout);
     await awaitClaim(platform, options, previousHeader, isLocked);
     claimedHeader = previousHeader;
     const errorLog = openErrorLog(platform, options, { buffer, oldLayout, hasReservedSpace });
     claimedHeader = writeOwner(platform, options, { buffer, oldLayout, isLocked });
-    return new MarkFile({
-      platform,
-      file,
-      mapped,
-      buffer,
-      errorLog,
-      header: claimedHeader,
-      failedVersion: options.failedVersion,
-    });
+    const { failedVersion } = options;
+    return new MarkFile({ platform, file, mapped, buffer, errorLog, header: claimedHeader, failedVersion });
   } catch (error) {
     if (isNew) {
       deleteUnfinishedMarkFile(platform.files, file);
@@ -141,10 +135,6 @@ function reserveDiskSpace(file: OpenFile, { path, layout, length }: MarkFileOpti
     }
     throw asFileError(error, 'create', path, length);
   }
-}
-
-function hasMessageHeader(buffer: AtomicBuffer): boolean {
-  return buffer.getBigInt64(0) !== 0n;
 }
 
 /** Saves the previous owner's errors to a text file, and returns the buffer for the new error log. */

@@ -124,11 +124,8 @@ export function parseCommandLine<T extends SettingsTable>(
         values[key] = command.getOptionValue(option.attributeName());
         optionNames[key] = option.long ?? option.short ?? key;
       }
-      return resolveSettings(definition.settings as T, {
-        ...sources,
-        options: values as SettingsOptions<T>,
-        optionNames,
-      });
+      const optionSources = { options: values as SettingsOptions<T>, optionNames };
+      return resolveSettings(definition.settings as T, { ...sources, ...optionSources });
     },
   };
 }
@@ -267,15 +264,10 @@ function trailingHelp(
  * the arguments that come before the command.
  */
 function chosenCommand({ arguments: rows = [], commands = {} }: CommandLineDefinition, args: readonly string[]) {
-  const index = Math.max(
-    0,
-    rows.findIndex(({ usage }) => usage.slice(1, -1) === 'command'),
-  );
-  const names = [
-    args.slice(index, index + 2).join(' '),
-    args[index],
-    args[index]?.startsWith('-') ? args[0] : undefined,
-  ];
+  const commandIndex = rows.findIndex(({ usage }) => usage.slice(1, -1) === 'command');
+  const index = Math.max(0, commandIndex);
+  const beforeOptions = args[index]?.startsWith('-') ? args[0] : undefined;
+  const names = [args.slice(index, index + 2).join(' '), args[index], beforeOptions];
   const name = names.find((each) => each !== undefined && Object.hasOwn(commands, each));
   return name === undefined ? undefined : { name, row: commands[name] as CommandInfo };
 }
@@ -284,11 +276,8 @@ function chosenCommand({ arguments: rows = [], commands = {} }: CommandLineDefin
 function argumentOrderHint(definition: CommandLineDefinition, args: readonly string[]): string | undefined {
   const { name, arguments: rows = [], commands = {} } = definition;
   const [first = '', ...rest] = args;
-  if (
-    rows[1]?.usage !== '<command>' ||
-    !Object.hasOwn(commands, first) ||
-    chosenCommand(definition, args) !== undefined
-  ) {
+  const isCommandFirst = rows[1]?.usage === '<command>' && Object.hasOwn(commands, first);
+  if (!isCommandFirst || chosenCommand(definition, args) !== undefined) {
     return undefined;
   }
   const directory = rest.find((word) => !/^\d+$|:\d/.test(word)) ?? rows[0]?.usage;

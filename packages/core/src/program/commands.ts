@@ -24,17 +24,15 @@ export interface CommandInfo {
 
 /** Formats the list of commands for the help text, by group, in the order of their declaration. */
 export function commandsText(commands: Readonly<Record<string, CommandInfo>>): string {
-  const rows = Object.entries(commands);
-  const linesOf = ([name, { usage = '', doc }]: (typeof rows)[number]): string[] => {
+  const linesOf = ([name, { usage = '', doc }]: [string, CommandInfo]): string[] => {
     const usageLine = `  ${name} ${usage}`.trimEnd();
     const [first = '', ...rest] = wrapWords(doc, DESCRIPTION_COLUMN);
     return usageLine.length + 2 > DESCRIPTION_COLUMN
       ? [usageLine, first, ...rest]
       : [usageLine + first.slice(usageLine.length), ...rest];
   };
-  return [...new Set(rows.map(([, { group }]) => group))]
-    .map((title) => [`${title}:`, ...rows.filter(([, { group }]) => group === title).flatMap(linesOf)].join('\n'))
-    .join('\n\n');
+  const groups = Map.groupBy(Object.entries(commands), ([, { group }]) => group);
+  return Array.from(groups, ([title, rows]) => [`${title}:`, ...rows.flatMap(linesOf)].join('\n')).join('\n\n');
 }
 
 /** Looks up a command. @throws ConfigurationError if it is unknown, or if the argument count is wrong. */

@@ -79,11 +79,7 @@ async function readFileOrPreset(path: string, presets: URL | undefined): Promise
 
 /** Returns the OS error code, or else a message. For a failed connection, the code is in the error's `cause`. */
 function reasonOf(error: unknown): string {
-  const { code, cause, message } = error as {
-    code?: unknown;
-    cause?: { code?: unknown; message?: unknown };
-    message?: string;
-  };
+  const { code, cause, message } = error as NodeJS.ErrnoException & { cause?: NodeJS.ErrnoException };
   return String(code ?? cause?.code ?? cause?.message ?? message);
 }
 

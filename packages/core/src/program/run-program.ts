@@ -178,11 +178,9 @@ async function createProgramContext<T extends SettingsTable>(
   const commandLine = parseCommandLine(definition, args);
   const isPropertiesFile = (word: string): boolean =>
     program.presets !== undefined && (program.arguments === undefined || word.endsWith('.properties'));
-  const warnings = await loadSettings(
-    { ...program, otherSettings },
-    commandLine.sources,
-    commandLine.arguments.filter(isPropertiesFile),
-  );
+  const tables = program.settings === undefined ? otherSettings : [program.settings, ...otherSettings];
+  const files = commandLine.arguments.filter(isPropertiesFile);
+  const warnings = await loadSettings(program, new KnownSettings(tables), commandLine.sources, files);
   const logOptions = resolveSettings(logSettings, hasLogOptions ? commandLine.sources : { environment: {} });
   const output = standardLogger({ ...logOptions, usesStandardOutput: !commandLine.has('--json') });
   const logger: StandardLogger = {
@@ -260,16 +258,11 @@ function withPropertiesFiles<T extends SettingsTable>(program: Program<T>): Comm
  * @throws ConfigurationError if a server has an unknown setting that could change membership or security.
  */
 async function loadSettings(
-  {
-    settings,
-    otherSettings = [],
-    presets,
-    isServer,
-  }: Pick<Program, 'settings' | 'otherSettings' | 'presets' | 'isServer'>,
+  { presets, isServer }: Pick<Program, 'presets' | 'isServer'>,
+  known: KnownSettings,
   sources: ProgramSettings,
   files: readonly string[],
 ): Promise<string[]> {
-  const known = new KnownSettings(settings === undefined ? otherSettings : [settings, ...otherSettings]);
   const unknown = [known.checkEnvironment(process.env), known.checkNames(Object.keys(sources.properties))];
   for (const file of files) {
     unknown.push(known.checkFile(file, await loadProperties(sources, file, presets)));

@@ -2,8 +2,6 @@
 /** Formats times as the Java tools do, in the local time zone. */
 
 const MAX_DATE_MS = 8.64e15;
-const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
-const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
 /** `HH:mm:ss` */
 export function formatTime(epochMs: number): string {
@@ -33,7 +31,7 @@ export function formatLongDate(epochMs: number): string {
   const zone = new Intl.DateTimeFormat('en-US', { timeZoneName: 'short' })
     .formatToParts(date)
     .find(({ type }) => type === 'timeZoneName')?.value;
-  const day = `${DAYS[date.getDay()]} ${MONTHS[date.getMonth()]} ${zeroPad(date.getDate(), 2)}`;
+  const day = date.toDateString().slice(0, 'Mon Jan 02'.length);
   return `${day} ${formatTime(epochMs)} ${zone ?? 'GMT'} ${date.getFullYear()}`;
 }
 

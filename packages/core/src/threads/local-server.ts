@@ -20,11 +20,10 @@ export async function runServer(
     termination ??= isAeronError(error, 'TERMINATED') ? error : undefined;
     server.onError(error);
   };
-  const { agent: work, idleStrategy, countsBytes } = server;
+  const { agent, idleStrategy, countsBytes } = server;
   try {
-    const options = { agent: work, idleStrategy, countsBytes, errorHandler };
-    const agent = runAgent(options, platform, sharing);
-    return new LocalServer(server, agent, () => termination);
+    const running = runAgent({ agent, idleStrategy, countsBytes, errorHandler }, platform, sharing);
+    return new LocalServer(server, running, () => termination);
   } catch (error) {
     // An error from closing is ignored, because the original error is thrown below.
     await server.threads?.close().catch(() => undefined);

@@ -204,8 +204,7 @@ export class EventLoopUsage {
 
   /** Whether any socket is still open. If the first one in the list has closed, removes all closed sockets first. */
   #hasSockets(): boolean {
-    const state = this.#sockets[0]?.state;
-    if (state === 'closed' || state === 'failed') {
+    if (this.#sockets[0] !== undefined && isClosed(this.#sockets[0])) {
       this.#sockets = this.#sockets.filter((socket) => !isClosed(socket));
     }
     return this.#sockets.length > 0;

@@ -9,19 +9,13 @@
  *     startServerThread   a worker thread does the same; its module calls `serveServerThread`
  */
 import type { Agent, ErrorHandler } from '../agent/agent.ts';
-import type { IdleStrategy } from '../agent/idle-strategy.ts';
 import type { AgentThreads } from './agent-threads.ts';
+import type { RunAgentOptions } from './run-agent.ts';
 
 /** A server that is assembled and open to clients, but whose agent has not been started yet. */
-export interface Server {
+export interface Server extends Pick<RunAgentOptions, 'idleStrategy' | 'countsBytes'> {
   /** The agent that runs in this thread: the conductor, or a CompositeAgent of all agents. */
   readonly agent: Agent;
-  readonly idleStrategy: IdleStrategy;
-  /**
-   * Whether the agent includes the bytes that it transfers in its work count. If so, the idle strategy `wake` can
-   * detect a heavy load, and polls while that load lasts. Default false.
-   */
-  readonly countsBytes?: boolean | undefined;
   /** The threads that run the other agents. They have already started, and are closed before `agent`. */
   readonly threads?: AgentThreads | undefined;
   /** Receives the errors of the agents. Must not throw. */

@@ -19,7 +19,8 @@ export class RelayedThreads implements Threads {
   readonly mayBlock: boolean;
   readonly #localThreads: Threads;
   readonly #sendRequest: (request: ThreadRequest) => void;
-  readonly #threads: RelayedThread[] = [];
+  /** The listeners of each thread, by its id. */
+  readonly #listeners: ThreadListeners[] = [];
 
   /** @param localThreads the threads API of the server's own thread. It provides `park` for that thread. */
   constructor(localThreads: Threads, request: (request: ThreadRequest) => void) {
@@ -28,11 +29,28 @@ export class RelayedThreads implements Threads {
     this.#sendRequest = request;
   }
 
+  /** The thread's events arrive in later event loop iterations, so the caller has time to add listeners. */
   spawn(name: string, module: string, data: unknown): ThreadHandle {
-    const thread = new RelayedThread(name, this.#threads.length, this.#sendRequest);
-    this.#threads.push(thread);
-    this.#sendRequest({ step: 'spawn', id: thread.id, name, module, data });
-    return thread;
+    const { promise: exited, resolve: onExit } = Promise.withResolvers<number>();
+    const listeners: ThreadListeners = { onExit };
+    const id = this.#listeners.push(listeners) - 1;
+    this.#sendRequest({ step: 'spawn', id, name, module, data });
+    return {
+      name,
+      exited,
+      post: (message) => this.#sendRequest({ step: 'post', id, message }),
+      onMessage: (listener) => {
+        listeners.onMessage = listener;
+      },
+      onError: (listener) => {
+        listeners.onError = listener;
+      },
+      setKeepAlive: () => undefined, // the parent thread sets keep-alive for all threads of the server
+      terminate: async () => {
+        this.#sendRequest({ step: 'terminate', id });
+        await exited;
+      },
+    };
   }
 
   park(durationNs: number): void {
@@ -40,64 +58,25 @@ export class RelayedThreads implements Threads {
   }
 
   onEvent(event: ThreadEvent): void {
-    this.#threads[event.id]?.onEvent(event);
-  }
-}
-
-/**
- * A handle for a thread that the owner started for the server. Its events arrive in later event loop iterations, so the
- * caller of `spawn` has time to add listeners.
- */
-class RelayedThread implements ThreadHandle {
-  readonly name: string;
-  readonly id: number;
-  readonly exited: Promise<number>;
-  readonly #sendRequest: (request: ThreadRequest) => void;
-  #onMessage: (message: unknown) => void = () => undefined;
-  #onError: (error: Error) => void = () => undefined;
-  readonly #exitResolvers = Promise.withResolvers<number>();
-
-  constructor(name: string, id: number, request: (request: ThreadRequest) => void) {
-    this.name = name;
-    this.id = id;
-    this.#sendRequest = request;
-    this.exited = this.#exitResolvers.promise;
-  }
-
-  post(message: unknown): void {
-    this.#sendRequest({ step: 'post', id: this.id, message });
-  }
-
-  onMessage(listener: (message: unknown) => void): void {
-    this.#onMessage = listener;
-  }
-
-  onError(listener: (error: Error) => void): void {
-    this.#onError = listener;
-  }
-
-  setKeepAlive(): void {
-    // no-op: the parent thread sets keep-alive for all threads of the server
-  }
-
-  async terminate(): Promise<void> {
-    this.#sendRequest({ step: 'terminate', id: this.id });
-    await this.exited;
-  }
-
-  onEvent(event: ThreadEvent): void {
+    const listeners = this.#listeners[event.id];
     switch (event.step) {
       case 'message':
-        this.#onMessage(event.message);
+        listeners?.onMessage?.(event.message);
         break;
       case 'error':
-        this.#onError(errorFromData(event.error));
+        listeners?.onError?.(errorFromData(event.error));
         break;
       case 'exited':
-        this.#exitResolvers.resolve(event.exitCode);
+        listeners?.onExit(event.exitCode);
         break;
     }
   }
+}
+
+interface ThreadListeners {
+  onMessage?: (message: unknown) => void;
+  onError?: (error: Error) => void;
+  readonly onExit: (exitCode: number) => void;
 }
 
 /** Runs in the owner (parent) thread, and starts the threads that a server requests. */

@@ -75,7 +75,7 @@ export class ThreadedServer {
   readonly #thread: ThreadHandle;
   readonly #agentThreads: ThreadRelay;
   readonly #handlers: ThreadHandlers;
-  #onReady: () => void = () => undefined;
+  readonly #ready = Promise.withResolvers<void>();
   #onPrepared: () => void = () => undefined;
   #isReady = false;
   #failure: Error | undefined;
@@ -92,16 +92,15 @@ export class ThreadedServer {
     this.#agentThreads = new ThreadRelay(platform, (event) => this.#post({ kind: 'thread-event', event }));
     this.#handlers = handlers;
     thread.onMessage((message) => this.#onMessage(message as MessageFromWorker));
-    thread.onError((error) => this.#recordFailure(error));
+    thread.onError((error) => {
+      this.#failure ??= error;
+    });
     const ended = thread.exited.then(async (exitCode) => {
       this.#hasExited = true;
       await this.#agentThreads.close();
       this.#onExit(exitCode);
     });
-    const ready = new Promise<void>((resolve) => {
-      this.#onReady = resolve;
-    });
-    this.started = Promise.race([ready, ended]).then(() => this);
+    this.started = Promise.race([this.#ready.promise, ended]).then(() => this);
     this.closed = this.started.then(() => ended);
     this.closed.catch(() => undefined);
   }
@@ -120,10 +119,9 @@ export class ThreadedServer {
       return;
     }
     const { scheduler } = this.#platform;
+    const { promise: prepared, resolve } = Promise.withResolvers<void>();
+    this.#onPrepared = resolve;
     const timer = scheduler.after(CLOSE_TIMEOUT_MS[this.#role], () => this.#onPrepared(), false);
-    const prepared = new Promise<void>((resolve) => {
-      this.#onPrepared = resolve;
-    });
     this.#post({ kind: 'prepare-close' });
     await Promise.race([prepared, this.#thread.exited]);
     scheduler.cancel(timer);
@@ -162,7 +160,7 @@ export class ThreadedServer {
       case 'ready':
         this.info = message.info;
         this.#isReady = true;
-        this.#onReady();
+        this.#ready.resolve();
         break;
       case 'error':
         this.#handlers.onError(errorFromData(message.error));
@@ -184,26 +182,21 @@ export class ThreadedServer {
         this.#agentThreads.onRequest(message.request);
         break;
       case 'failed':
-        this.#recordFailure(errorFromData(message.error));
+        this.#failure ??= errorFromData(message.error);
         break;
       case 'closed':
         this.#hasClosed = true;
         if (message.error !== undefined) {
-          this.#recordFailure(errorFromData(message.error));
+          this.#failure ??= errorFromData(message.error);
         }
         break;
     }
   }
 
   #onCloseTimeout(): void {
-    this.#recordFailure(
-      new AeronError('AERON', withFields`${this.#role} thread did not exit in time: name=${this.#thread.name}`),
-    );
+    const text = withFields`${this.#role} thread did not exit in time: name=${this.#thread.name}`;
+    this.#failure ??= new AeronError('AERON', text);
     this.terminate();
-  }
-
-  #recordFailure(error: Error): void {
-    this.#failure ??= error;
   }
 
   /** Handles the exit of the worker thread. @throws Error if the server has failed. */
@@ -213,7 +206,7 @@ export class ThreadedServer {
     }
     if (this.#failure === undefined && !this.#hasClosed) {
       const text = withFields`${this.#role} thread exited unexpectedly: name=${this.#thread.name} exitCode=${exitCode}`;
-      this.#recordFailure(new AeronError('AERON', text, { category: 'FATAL' }));
+      this.#failure ??= new AeronError('AERON', text, { category: 'FATAL' });
     }
     if (this.#failure !== undefined) {
       if (this.#isReady) {

@@ -59,15 +59,9 @@ const generateProgram: Program<typeof settings> = {
     for (const name of obsoleteFileNames) {
       rmSync(join(directory, name));
     }
-    context.print(
-      `${directory}: files=${files.length} changed=${changedFiles.length} removed=${obsoleteFileNames.length}`,
-      {
-        directory,
-        files: files.length,
-        changed: changedFiles.length,
-        removed: obsoleteFileNames.length,
-      },
-    );
+    const counts = { files: files.length, changed: changedFiles.length, removed: obsoleteFileNames.length };
+    const summary = `files=${counts.files} changed=${counts.changed} removed=${counts.removed}`;
+    context.print(`${directory}: ${summary}`, { directory, ...counts });
     return undefined;
   },
 };

@@ -31,11 +31,8 @@ export const printProgram: Program<typeof settings> = {
     const input = await (capture === undefined
       ? buffer(addAbortSignal(context.signal, process.stdin))
       : readFile(capture).catch((error) => Promise.reject(withPath(error, capture))));
-    for (const { jsonSchema, ...message } of decode(
-      hex ? parseHex(decodeTextFile(input, capture ?? 'standard input')) : input,
-      offset,
-      prefix,
-    )) {
+    const bytes = hex ? parseHex(decodeTextFile(input, capture ?? 'standard input')) : input;
+    for (const { jsonSchema, ...message } of decode(bytes, offset, prefix)) {
       context.print(JSON.stringify(message), message);
       await drainOutput(context.signal);
     }

@@ -29,65 +29,44 @@ export interface DecodedMessage {
  */
 export type MessageDecoder = (bytes: Uint8Array, start?: number, prefixLength?: number) => Generator<DecodedMessage>;
 
-type Layouts = ReadonlyMap<
-  number,
-  { readonly name: string; readonly layout: ReturnType<typeof blockLayout>; readonly jsonSchema: object }
->;
-
 export function createDecoder({ schema, definitions, messages }: ParsedSchema): MessageDecoder {
+  const { header, isLittleEndian } = schema;
   const types = layoutTypes(definitions);
-  const layouts = new Map(
+  const byTemplateId = new Map(
     messages.map((each) => {
       const layout = blockLayout(each, types);
       return [each.templateId, { name: each.name, layout, jsonSchema: jsonSchemaOf(layout) }];
     }),
   );
-  return (bytes, start = 0, prefixLength = 0) => decodeMessages(schema, layouts, bytes, start, prefixLength);
-}
-
-function* decodeMessages(
-  schema: ParsedSchema['schema'],
-  byTemplateId: Layouts,
-  bytes: Uint8Array,
-  start: number,
-  prefixLength: number,
-): Generator<DecodedMessage> {
-  const { header, isLittleEndian } = schema;
-  const buffer = new AtomicBuffer(bytes);
-  let end = start;
-  while (end !== bytes.length) {
-    const offset = end + prefixLength;
-    try {
-      const headerReader = new SbeJsonReader(buffer, offset, isLittleEndian);
-      const [schemaId, templateId, version] = [
-        headerReader.peek(header.schemaId),
-        headerReader.peek(header.templateId),
-        headerReader.peek(header.version),
-      ];
-      const row = byTemplateId.get(templateId);
-      if (schemaId !== schema.id || row === undefined) {
-        throw new RangeError(
-          `the message is not defined in schema ${schema.id}: schemaId=${schemaId} templateId=${templateId}`,
-        );
+  return function* decodeMessages(bytes, start = 0, prefixLength = 0) {
+    const buffer = new AtomicBuffer(bytes);
+    let end = start;
+    while (end !== bytes.length) {
+      const offset = end + prefixLength;
+      try {
+        const headerReader = new SbeJsonReader(buffer, offset, isLittleEndian);
+        const schemaId = headerReader.peek(header.schemaId);
+        const templateId = headerReader.peek(header.templateId);
+        const version = headerReader.peek(header.version);
+        const row = byTemplateId.get(templateId);
+        if (schemaId !== schema.id || row === undefined) {
+          throw new RangeError(
+            `the message is not defined in schema ${schema.id}: schemaId=${schemaId} templateId=${templateId}`,
+          );
+        }
+        const reader = new SbeJsonReader(buffer, offset + header.length, isLittleEndian, version);
+        const fields = reader.readBlock(row.layout, headerReader.peek(header.blockLength));
+        yield { offset, message: row.name, version, fields, jsonSchema: row.jsonSchema };
+        end = reader.position;
+      } catch (error) {
+        if (!(error instanceof RangeError)) {
+          throw error;
+        }
+        const message = withFields`failed to decode the message at offset=${offset}: ${error.message}`;
+        throw new AeronError('INVALID_MESSAGE', message);
       }
-      const reader = new SbeJsonReader(buffer, offset + header.length, isLittleEndian, version);
-      yield {
-        offset,
-        message: row.name,
-        version,
-        fields: reader.readBlock(row.layout, headerReader.peek(header.blockLength)),
-        jsonSchema: row.jsonSchema,
-      };
-      end = reader.position;
-    } catch (error) {
-      throw error instanceof RangeError
-        ? new AeronError(
-            'INVALID_MESSAGE',
-            withFields`failed to decode the message at offset=${offset}: ${error.message}`,
-          )
-        : error;
     }
-  }
+  };
 }
 
 function layoutTypes(definitions: readonly Definition[]): LayoutTypes {

@@ -126,12 +126,8 @@ function putData(data: Data, { name: owner, schema }: Scope): string {
   return call('putByteData', checkedData(data, `'${owner}'`, 'value'));
 }
 
-function checkedData(
-  { name, encoding, maxLength }: Data,
-  owner: string,
-  value: string,
-  textCheck = 'checkText',
-): string {
+function checkedData(data: Data, owner: string, value: string, textCheck = 'checkText'): string {
+  const { name, encoding, maxLength } = data;
   const checkArguments = `${owner}, '${name}', ${value}, ${maxLength}`;
   return encoding === 'bytes' ? `checkBytes(${checkArguments})` : `${textCheck}(${checkArguments}, '${encoding}')`;
 }
@@ -208,17 +204,12 @@ export function emitPlainObjectMethods(
       body(`set(_values: ${type}): this`, [...write, 'return this;']),
     ];
   }
+  const checkedRead = ['const values = {', ...read, '};', ...wrappedChecks, 'return values;'];
   const doc = schema.isUserSchema
     ? 'A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject.'
     : 'A copy, which stays valid when the buffer is used again.';
   return [
-    body(
-      `toObject(): ${type}`,
-      wrappedChecks.length === 0
-        ? ['return {', ...read, '};']
-        : ['const values = {', ...read, '};', ...wrappedChecks, 'return values;'],
-      doc,
-    ),
+    body(`toObject(): ${type}`, wrappedChecks.length === 0 ? ['return {', ...read, '};'] : checkedRead, doc),
     body(
       `set(values: ${inputType(name, schema)}): this`,
       [...write, 'return this;'],

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the accessors of fixed-length fields. Offsets are literals, so each accessor is a small function. */
 import { type Constant, ENCODING_LENGTH, type Field, type FieldType, type Schema } from '../model/model.ts';
-import { is64Bit, readBigint, readNumberField, writeInt64, writeNumber } from '../model/numbers.ts';
+import { emitOffset, is64Bit, readBigint, readNumberField, writeInt64, writeNumber } from '../model/numbers.ts';
 import {
   emitCheckedElement,
   emitCheckedValue,
@@ -56,31 +56,23 @@ export function plainField(field: Field, schema: Schema): string {
  */
 export function fieldAccessors(field: Field, schema: Schema, owner: string): string[][] {
   const { name, type, offset, length } = field;
-  const at = offset === 0 ? 'this.offset' : `this.offset + ${offset}`;
+  const at = emitOffset('this.offset', offset);
   if (isScalar(type)) {
     return scalarAccessors(field, scalarExpressions(type, field.nullValue, schema, at), schema, at, owner);
   }
   const checkArguments = `${owner}, '${name}', value, ${length}`;
   const put = (octets: string): string => `putFixedOctets(this.buffer, ${at}, ${length}, ${octets});`;
   switch (type.kind) {
-    case 'text':
+    case 'text': {
+      const doc = `All bytes of \`${name}\`, without a copy.`;
+      const bytesField = { ...field, name: `${name}Bytes`, doc, absent: 'new Uint8Array(0)' };
+      const write = put(`checkText(${checkArguments}, '${type.encoding}')`);
       return [
         emitVersionedGetter(field, 'string', `getFixedText(this.buffer, ${at}, ${length}, '${type.encoding}')`),
-        setter(name, 'string | Uint8Array', [
-          ...setterGuard(field, owner),
-          put(`checkText(${checkArguments}, '${type.encoding}')`),
-        ]),
-        emitVersionedGetter(
-          {
-            ...field,
-            name: `${name}Bytes`,
-            doc: `All bytes of \`${name}\`, without a copy.`,
-            absent: 'new Uint8Array(0)',
-          },
-          'Uint8Array',
-          `this.buffer.subarray(${at}, ${length})`,
-        ),
+        setter(name, 'string | Uint8Array', [...setterGuard(field, owner), write]),
+        emitVersionedGetter(bytesField, 'Uint8Array', `this.buffer.subarray(${at}, ${length})`),
       ];
+    }
     case 'bytes':
       return [
         emitVersionedGetter(field, 'Uint8Array', `this.buffer.subarray(${at}, ${length})`),

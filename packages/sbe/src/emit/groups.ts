@@ -59,6 +59,12 @@ function emitClass(group: Group, scope: Scope, hasFollowingParts: boolean, owner
 /** Emits the fields of the group's flyweight, and the methods that point the flyweight at a group in a buffer. */
 function wrapMembers(group: Group, { schema }: Scope): string[][] {
   const { header } = group;
+  const keepVersion = schema.isUserSchema ? ['this.actingVersion = actingVersion;'] : [];
+  const wrapNothing = body(
+    `wrapNothing(${schema.isUserSchema ? 'actingVersion: number' : ''}): this`,
+    [...keepVersion, 'this.buffer = NO_BUFFER;', 'this.count = 0;', 'this.#passed = 0;', 'return this;'],
+    'For older senders.',
+  );
   return [
     [
       'buffer: AtomicBuffer = NO_BUFFER;',
@@ -85,21 +91,7 @@ function wrapMembers(group: Group, { schema }: Scope): string[][] {
       ],
       'Moves to the group whose header is at `start`, before its first element.',
     ),
-    ...(group.sinceVersion === 0
-      ? []
-      : [
-          body(
-            `wrapNothing(${schema.isUserSchema ? 'actingVersion: number' : ''}): this`,
-            [
-              ...(schema.isUserSchema ? ['this.actingVersion = actingVersion;'] : []),
-              'this.buffer = NO_BUFFER;',
-              'this.count = 0;',
-              'this.#passed = 0;',
-              'return this;',
-            ],
-            'For older senders.',
-          ),
-        ]),
+    ...(group.sinceVersion === 0 ? [] : [wrapNothing]),
   ];
 }
 

@@ -15,18 +15,15 @@ export interface LayoutTypes {
 
 /** The layout of a message, or of an element of a group. */
 export function blockLayout(block: Block, types: LayoutTypes): SbeLayout {
-  const groups = block.groups.map((group) => {
-    const { length, blockLength, count } = group.header;
-    return {
-      name: group.name,
-      headerLength: length,
-      blockLength,
-      count,
-      elementBytes: group.blockLength,
-      elements: types.elements(group),
-      ...sinceVersionProperty(group),
-    };
-  });
+  const groups = block.groups.map((group) => ({
+    name: group.name,
+    headerLength: group.header.length,
+    blockLength: group.header.blockLength,
+    count: group.header.count,
+    elementBytes: group.blockLength,
+    elements: types.elements(group),
+    ...sinceVersionProperty(group),
+  }));
   const data = block.data.map((one) => ({
     name: one.name,
     lengthEncoding: one.lengthEncoding,

@@ -4,13 +4,9 @@ import { ENCODING_LENGTH, type Encoding, type Field, type Schema } from '../mode
 import { emitOffset, is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 
 /** Describes a field as an array of numbers. `at` is a source expression for the offset of element `index`. */
-function elementsOf({ type, offset, length, range }: Field): {
-  encoding: Encoding;
-  count: number;
-  at: string;
-  value: string;
-} {
-  const encoding = 'encoding' in type && type.kind !== 'text' && type.encoding !== 'char' ? type.encoding : 'u8';
+function elementsOf({ type, offset, length, range }: Field) {
+  const encoding: Encoding =
+    'encoding' in type && type.kind !== 'text' && type.encoding !== 'char' ? type.encoding : 'u8';
   const count = length / ENCODING_LENGTH[encoding];
   const at = emitOffset('this.offset', offset) + (count === 1 ? '' : ` + index * ${ENCODING_LENGTH[encoding]}`);
   return { encoding, count, at, value: `${range?.nullValue}${is64Bit(encoding) ? 'n' : ''}` };

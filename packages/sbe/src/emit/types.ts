@@ -13,14 +13,9 @@ import { body, getter, joinMembers, withDocComment } from './source-text.ts';
 /** Emits an enumeration as an object of its values, and their union type. */
 export function emitEnumeration({ name, doc, values }: Enumeration): string[][] {
   const rows = values.flatMap((row) => withDocComment(row.doc, [`${row.name}: ${row.value},`]));
-  return [
-    [
-      ...withDocComment(doc, [`export const ${name} = {`, ...rows, '} as const;']),
-      ...withDocComment(`A value of {@link ${name}}.`, [
-        `export type ${name} = (typeof ${name})[keyof typeof ${name}];`,
-      ]),
-    ],
-  ];
+  const object = withDocComment(doc, [`export const ${name} = {`, ...rows, '} as const;']);
+  const union = `export type ${name} = (typeof ${name})[keyof typeof ${name}];`;
+  return [[...object, ...withDocComment(`A value of {@link ${name}}.`, [union])]];
 }
 
 /** Emits an SBE set as an object with the bit mask of each flag. */
@@ -71,13 +66,9 @@ export function emitComposite(composite: Composite): string[][] {
     ),
     ...compositeJson(composite),
   ];
-  return [
-    plainInterface(
-      name,
-      fields.map((field) => plainField(field, schema)),
-    ),
-    withDocComment(doc, [`export class ${name}Flyweight {`, ...joinMembers(blocks), '}']),
-  ];
+  const plainFields = fields.map((field) => plainField(field, schema));
+  const flyweight = [`export class ${name}Flyweight {`, ...joinMembers(blocks), '}'];
+  return [plainInterface(name, plainFields), withDocComment(doc, flyweight)];
 }
 
 /** Emits the schema's table of messages, which is used to dispatch a received message by its template id. */

@@ -52,11 +52,8 @@ export function readBlock(
     if (child.tag === 'group') {
       const name = names.add(child, ['With']);
       const className = types.names.identifier('group', ownerName + capitalized(name));
-      groups.push({
-        name,
-        sinceVersion: addedIn,
-        ...readGroup(child, types, className, Math.max(since, sinceVersion)),
-      });
+      const group = readGroup(child, types, className, Math.max(since, sinceVersion));
+      groups.push({ name, sinceVersion: addedIn, ...group });
     } else if (child.tag === 'data') {
       data.push(readData(child, types, names, addedIn));
     } else {
@@ -83,14 +80,8 @@ export function readBlock(
   if (blockLength < end) {
     throw element.error(`has a blockLength of ${blockLength}`, `Its fields need at least ${end}.`);
   }
-  return {
-    blockLength,
-    fields,
-    constants,
-    groups,
-    data,
-    history: historyOf(element, positionedFields, blockLengthField, types.warn),
-  };
+  const history = historyOf(element, positionedFields, blockLengthField, types.warn);
+  return { blockLength, fields, constants, groups, data, history };
 }
 
 /** Returns the first schema version that has this field, group or data element. */
@@ -117,11 +108,8 @@ function readField(
   const nameAndDoc = { name: names.add(child, accessorSuffixesOf(resolved.type)), doc: child.doc || resolved.doc };
   const presence = child.get('presence');
   if (resolved.constant === undefined && (presence !== 'constant' || resolved.length === 0)) {
-    return fieldOf(
-      resolved,
-      { ...nameAndDoc, offset, sinceVersion },
-      presence === undefined ? undefined : presence === 'optional',
-    );
+    const isOptional = presence === undefined ? undefined : presence === 'optional';
+    return fieldOf(resolved, { ...nameAndDoc, offset, sinceVersion }, isOptional);
   }
   const reference = child.get('valueRef');
   const constant = reference === undefined ? resolved.constant : types.valueRef(reference, child);

@@ -78,10 +78,7 @@ export class Element {
 
   /** Reads an attribute as a non-negative integer. Returns `fallback` if the attribute is missing. */
   integer(attribute: string, fallback?: number): number {
-    const value = fallback === undefined ? this.require(attribute) : this.get(attribute);
-    if (value === undefined) {
-      return fallback ?? 0;
-    }
+    const value = fallback === undefined ? this.require(attribute) : (this.get(attribute) ?? String(fallback));
     if (!/^\+?\d{1,10}$/.test(value)) {
       throw this.error(`has an invalid ${attribute}: "${value}"`, 'Use a non-negative integer.');
     }

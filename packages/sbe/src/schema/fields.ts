@@ -48,16 +48,8 @@ export function fieldOf(
   const noFlags = type.kind === 'bigint' ? '0n' : '0';
   const empty = flags === undefined ? (EMPTY_VALUE_EXPRESSIONS[type.kind] ?? 'undefined') : noFlags;
   const absent = isOptional || info.sinceVersion > 0 ? empty : '';
-  return {
-    ...info,
-    type,
-    length,
-    range,
-    flags,
-    newerValues,
-    absent,
-    nullValue: absent === 'undefined' ? range?.nullValue : undefined,
-  };
+  const nullValue = absent === 'undefined' ? range?.nullValue : undefined;
+  return { ...info, type, length, range, flags, newerValues, absent, nullValue };
 }
 
 /** Returns the name suffixes of the additional accessors that are generated for a field of this type. */

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parses a user's SBE schema file into the model from which code is generated. */
 
-import type { Definition, HeaderField, Message, Schema } from '../model/model.ts';
-import { STANDARD_HEADER } from '../model/model.ts';
+import { type Definition, type HeaderField, type Message, type Schema, STANDARD_HEADER } from '../model/model.ts';
 import { capitalized } from '../model/names.ts';
 import { readBlock } from './blocks.ts';
 import { type Element, type ReadInclude, readElements, type SchemaFile, type Warn } from './element.ts';
@@ -70,12 +69,8 @@ function collectElements(element: Element, tags: readonly string[], warn: Warn):
 function readSchemaWithoutHeader(root: Element, { path }: SchemaFile, warn: Warn): Schema {
   const byteOrder = root.get('byteOrder') ?? 'littleEndian';
   if (!BYTE_ORDERS.includes(byteOrder)) {
-    warn(
-      root.error(
-        `has the unknown byteOrder "${byteOrder}", so littleEndian is used`,
-        `Use ${BYTE_ORDERS.join(' or ')}.`,
-      ),
-    );
+    const advice = `Use ${BYTE_ORDERS.join(' or ')}.`;
+    warn(root.error(`has the unknown byteOrder "${byteOrder}", so littleEndian is used`, advice));
   }
   const name = (root.get('package') ?? '').split(/[^A-Za-z0-9_]+/).at(-1) ?? '';
   return {
@@ -117,15 +112,7 @@ function readMessages(elements: readonly Element[], types: Types): Message[] {
     const block = readBlock(element, types, named.name, sinceVersion, schema.header.blockLength);
     requireFitsHeaderField(element, 'id', templateId, schema.header.templateId);
     requireFitsHeaderField(element, 'blockLength', block.blockLength, schema.header.blockLength);
-    return {
-      kind: 'sbe-message',
-      schema,
-      ...named,
-      templateId,
-      sinceVersion,
-      doc: element.doc,
-      withOffsets: false,
-      ...block,
-    };
+    const { doc } = element;
+    return { kind: 'sbe-message', schema, ...named, templateId, sinceVersion, doc, withOffsets: false, ...block };
   });
 }

@@ -318,13 +318,8 @@ export class Types {
     const memberVersions = members
       .filter(([, resolved]) => resolved.length > 0)
       .map(([child, resolved]) => Math.max(child.integer('sinceVersion', 0), resolved.extendedInVersion ?? 0));
-    return {
-      type: { kind: 'composite', name: named.name },
-      length,
-      doc,
-      depth,
-      extendedInVersion: Math.max(0, ...memberVersions),
-    };
+    const extendedInVersion = Math.max(0, ...memberVersions);
+    return { type: { kind: 'composite', name: named.name }, length, doc, depth, extendedInVersion };
   }
 }
 
