@@ -267,7 +267,10 @@ export class StreamReceivers {
 
   onStatusMessage(report: ReceiverReport, now: CycleTime): void {
     if (report.isEndOfStream) {
-      this.liveness.onImageGone(report, now);
+      // Once the stream has ended, this is also how a receiver says that it has everything.
+      if (!this.#state.isEndOfStream) {
+        this.liveness.onImageGone(report, now);
+      }
       this.liveness.remove(report.receiverIdLow, report.receiverIdHigh);
     } else {
       this.liveness.onStatusMessage(report.receiverIdLow, report.receiverIdHigh, now, report);
