@@ -19,6 +19,7 @@ import {
   GUARDED_SOURCES_LEVEL,
   prepareGlobals,
   runDeterministically,
+  runInUtc,
 } from './deterministic-globals.ts';
 import { validInputOf } from './valid-input.ts';
 
@@ -116,7 +117,7 @@ export class CallerScope {
     this.#isInLog = isInLog;
     work.begin(this.#rules.limits.maxWork);
     try {
-      const result = isInLog ? runDeterministically(this.#deterministicValues, run) : run();
+      const result = isInLog ? runDeterministically(this.#deterministicValues, run) : runInUtc(run);
       work.spend(0);
       return result;
     } finally {

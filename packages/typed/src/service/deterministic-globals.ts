@@ -89,6 +89,17 @@ export function runDeterministically<Result>(current: ClusterValues, run: () => 
   }
 }
 
+/** Runs a query or a check. It has the member's clock, but must agree with the commands on what day it is. */
+export function runInUtc<Result>(run: () => Result): Result {
+  const { Now } = temporal;
+  temporal.Now = ClusterTemporalNow;
+  try {
+    return run();
+  } finally {
+    temporal.Now = Now;
+  }
+}
+
 /**
  * Makes the tracer use the real clock and `Math.random`. Span ids must not consume the handler's deterministic random
  * numbers, because other members may trace differently.

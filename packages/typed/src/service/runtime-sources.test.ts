@@ -49,6 +49,20 @@ it.each<[() => unknown, (nowMs: number) => unknown]>([
   expect(value).toEqual(expected(nowMs));
 });
 
+it('a query has the same default time zone as a command', () => {
+  const realNow = Temporal.Now;
+  const zone = jest.spyOn(realNow, 'timeZoneId').mockReturnValue('Pacific/Kiritimati');
+  const read = () => Temporal.Now.timeZoneId();
+  const definition = defineService({ version: 1 }).command('write', v.void(), read).query('read', v.void(), read);
+  const client = new TestService(definition).connect('ann');
+  expect([client.attempt('write'), client.askLeader(client.query('read'))]).toMatchObject([
+    { result: 'UTC' },
+    { result: 'UTC' },
+  ]);
+  expect(Temporal.Now).toBe(realNow);
+  zone.mockRestore();
+});
+
 it('hrtime has whole milliseconds, and borrows a second only if it must', () => {
   const starts: [number, number][] = [
     [0, 0],
