@@ -525,10 +525,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** The handler is called when any client adds a counter. @returns an id for `removeAvailableCounterHandler`. */
   addAvailableCounterHandler(handler: AvailableCounterHandler): number {
-    checkArgument('handler', handler, Expect.function);
-    const id = this.#nextHandlerId();
-    this.#conductor.callbacks.availableCounterHandlers.add(id, handler);
-    return id;
+    return this.#addHandler(this.#conductor.callbacks.availableCounterHandlers, handler);
   }
 
   /** Removes a handler. @returns false if it was not registered. */
@@ -539,10 +536,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** Adds a handler for counters that are freed. @returns an id for `removeUnavailableCounterHandler`. */
   addUnavailableCounterHandler(handler: UnavailableCounterHandler): number {
-    checkArgument('handler', handler, Expect.function);
-    const id = this.#nextHandlerId();
-    this.#conductor.callbacks.unavailableCounterHandlers.add(id, handler);
-    return id;
+    return this.#addHandler(this.#conductor.callbacks.unavailableCounterHandlers, handler);
   }
 
   /** Removes a handler. @returns false if it was not registered. */
@@ -553,10 +547,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** Adds a handler for when the client closes, for any reason. @returns an id for `removeCloseHandler`. */
   addCloseHandler(handler: () => void): number {
-    checkArgument('handler', handler, Expect.function);
-    const id = this.#nextHandlerId();
-    this.#conductor.callbacks.closeHandlers.add(id, handler);
-    return id;
+    return this.#addHandler(this.#conductor.callbacks.closeHandlers, handler);
   }
 
   /** Removes a handler. @returns false if it was not registered. */
@@ -653,9 +644,12 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.waitSchedule.yielder.settleFairly(call());
   }
 
-  #nextHandlerId(): number {
+  #addHandler<Handler>(handlers: { add(id: number, handler: Handler): void }, handler: Handler): number {
+    checkArgument('handler', handler, Expect.function);
     this.#conductor.callbacks.guard.ensureUsable();
-    return this.#conductor.proxy.nextCorrelationId();
+    const id = this.#conductor.proxy.nextCorrelationId();
+    handlers.add(id, handler);
+    return id;
   }
 }
 

@@ -104,12 +104,8 @@ export class DriverDirectory {
   async isDriverActive(options: DriverActivityOptions = {}): Promise<boolean> {
     checkOptions('options', options, { driverTimeoutMs: Expect.duration, log: Expect.function, signal: Expect.signal });
     const { driverTimeoutMs = DRIVER_TIMEOUT_MS, ...activityOptions } = options;
-    return await isDriverActive(
-      this.#platform,
-      this.path,
-      toMilliseconds('driverTimeoutMs', driverTimeoutMs),
-      activityOptions,
-    );
+    const timeoutMs = toMilliseconds('driverTimeoutMs', driverTimeoutMs);
+    return await isDriverActive(this.#platform, this.path, timeoutMs, activityOptions);
   }
 
   /**

@@ -96,10 +96,7 @@ export function readableStream(
       },
       cancel: close,
     },
-    {
-      highWaterMark,
-      size: (chunk) => (objectMode ? 1 : (chunk as Uint8Array).byteLength),
-    },
+    { highWaterMark, size: (chunk) => (objectMode ? 1 : (chunk as Uint8Array).byteLength) },
   ) as ReadableStream<Uint8Array>;
 }
 

@@ -231,7 +231,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
   #finishClose(): void {
     this.#removeExitCallback();
     this.#removeBeforeExitCallback?.();
-    this.logs.unmapLingering();
+    this.logs.unmapExpired(Number.POSITIVE_INFINITY);
     this.#sendClientClose();
     this.liveness.markClosed();
     this.callbacks.guard.state = 'closed';

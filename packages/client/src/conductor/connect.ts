@@ -134,10 +134,8 @@ function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: Cli
     return { reason: new DriverTimeoutError(text), delayMs: DEAD_DRIVER_RETRY_DELAY_MS };
   }
   if (hasDriverProcessExited(cnc, config.platform.host)) {
-    return {
-      reason: new DriverTimeoutError(withFields`the driver process exited: pid=${cnc.pid}`),
-      delayMs: DEAD_DRIVER_RETRY_DELAY_MS,
-    };
+    const reason = new DriverTimeoutError(withFields`the driver process exited: pid=${cnc.pid}`);
+    return { reason, delayMs: DEAD_DRIVER_RETRY_DELAY_MS };
   }
   return undefined;
 }
@@ -151,9 +149,7 @@ function toConnectError(reason: AeronError, config: ClientConfig): AeronError {
   const details = withFields`aeronDirectory=${aeronDirectory} driverTimeoutMs=${settings.driverTimeoutMs}`;
   return new DriverTimeoutError(
     withFields`no media driver: ${details}: ${reason.message}: ${adviceFor(reason, config)}`,
-    {
-      cause: reason,
-    },
+    { cause: reason },
   );
 }
 

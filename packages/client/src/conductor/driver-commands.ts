@@ -164,11 +164,8 @@ export class DriverCommands {
       try {
         const correlationId = this.#conductor.proxy.send(name, fields);
         onSent?.(correlationId);
-        const response = this.#awaitResponse(
-          { correlationId, name, channel: channelOf(fields) },
-          { deadlineNs, timeoutNs },
-          signal,
-        );
+        const command = { correlationId, name, channel: channelOf(fields) };
+        const response = this.#awaitResponse(command, { deadlineNs, timeoutNs }, signal);
         this.#wake();
         return (await response) as CommandResult<Name>;
       } catch (error) {

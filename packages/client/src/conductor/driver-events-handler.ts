@@ -157,10 +157,8 @@ export class DriverEventsHandler implements EventHandlers {
     }
   }
 
-  ON_NEXT_AVAILABLE_SESSION_ID({
-    correlationId,
-    nextSessionId,
-  }: EventFlyweights['ON_NEXT_AVAILABLE_SESSION_ID']): void {
+  ON_NEXT_AVAILABLE_SESSION_ID(event: EventFlyweights['ON_NEXT_AVAILABLE_SESSION_ID']): void {
+    const { correlationId, nextSessionId } = event;
     this.#conductor.commands.take(correlationId, 'ON_NEXT_AVAILABLE_SESSION_ID')?.waiter?.resolve(nextSessionId);
   }
 

@@ -50,7 +50,7 @@ export class Liveness {
   readonly #cnc: CncFile;
   /** How long the driver waits for a heartbeat before it removes the client. */
   readonly #livenessTimeoutNs: number;
-  #lastServiceNs: number;
+  lastServiceNs: number;
   #lastKeepAliveNs: number;
   #driverHeartbeatMs: number;
   /** When the driver's heartbeat last changed, by the monotonic clock. */
@@ -63,18 +63,14 @@ export class Liveness {
     this.#counters = counters;
     this.#cnc = cnc;
     this.#livenessTimeoutNs = cnc.clientLivenessTimeoutNs;
-    this.#lastServiceNs = this.#lastKeepAliveNs = config.platform.clock.nanoTime();
+    this.lastServiceNs = this.#lastKeepAliveNs = config.platform.clock.nanoTime();
     this.#driverHeartbeatMs = proxy.driverHeartbeatMs;
-    this.#driverHeartbeatChangedNs = this.#lastServiceNs;
-  }
-
-  get lastServiceNs(): number {
-    return this.#lastServiceNs;
+    this.#driverHeartbeatChangedNs = this.lastServiceNs;
   }
 
   /** Records a duty cycle. @throws ConductorServiceTimeoutError if the driver may have removed this paused client. */
   onService(nowNs: number, hasPendingCommands: boolean): void {
-    const intervalNs = nowNs - this.#lastServiceNs;
+    const intervalNs = nowNs - this.lastServiceNs;
     // Without a heartbeat counter a removal is invisible, and an unread response may name a resource that was freed.
     const isUnverifiable = this.#heartbeatCounter === undefined && hasPendingCommands;
     if (intervalNs > this.#livenessTimeoutNs && (isUnverifiable || this.isRemovedByDriver())) {
@@ -88,16 +84,12 @@ export class Liveness {
     // A pause of this process adds at most half the driver timeout to the age of the driver's heartbeat. After a
     // suspend, the client may resume before the driver does.
     this.#driverHeartbeatChangedNs += Math.max(0, intervalNs - (this.#config.settings.driverTimeoutMs * NS_PER_MS) / 2);
-    this.#lastServiceNs = nowNs;
+    this.lastServiceNs = nowNs;
   }
 
   /** The next time at which `keepAlive` must be called. */
   get nextKeepAliveNs(): number {
     return this.#lastKeepAliveNs + this.#config.settings.keepAliveIntervalNs;
-  }
-
-  isKeepAliveDue(nowNs: number): boolean {
-    return nowNs - this.#lastKeepAliveNs > this.#config.settings.keepAliveIntervalNs;
   }
 
   /**
@@ -108,7 +100,7 @@ export class Liveness {
    * @throws DriverTimeoutError when the driver is gone; AeronError when the driver has removed this client.
    */
   keepAlive(nowNs: number, eventsPosition: number): number {
-    if (!this.isKeepAliveDue(nowNs)) {
+    if (nowNs - this.#lastKeepAliveNs <= this.#config.settings.keepAliveIntervalNs) {
       return 0;
     }
     this.#checkDriverAlive(nowNs);

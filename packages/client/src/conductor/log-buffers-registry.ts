@@ -61,11 +61,6 @@ export class LogBuffersRegistry {
     return expired.length;
   }
 
-  /** Unmaps all logs that are no longer used, without waiting for their deadlines. */
-  unmapLingering(): void {
-    this.unmapExpired(Number.POSITIVE_INFINITY);
-  }
-
   #map(id: number, path: string, channel: string): LogBuffers {
     const { platform, settings } = this.#config;
     try {

@@ -38,19 +38,16 @@ export class Registrations {
   /** Creates a subscription as soon as ADD_SUBSCRIPTION is sent, so that it exists before any image arrives. */
   openSubscription(registrationId: number, channel: string, streamId: number, handlers: ImageHandlers): void {
     const { config, resources } = this.#conductor;
+    const { dependencies } = config;
+    const { availableImageHandler = dependencies.availableImageHandler } = handlers;
+    const { unavailableImageHandler = dependencies.unavailableImageHandler } = handlers;
     const subscription = new Subscription({
       conductor: this.#facade,
       channel,
       streamId,
       registrationId,
-      availableImageHandler: handlerOrDefault(
-        handlers.availableImageHandler,
-        config.dependencies.availableImageHandler,
-      ),
-      unavailableImageHandler: handlerOrDefault(
-        handlers.unavailableImageHandler,
-        config.dependencies.unavailableImageHandler,
-      ),
+      availableImageHandler: availableImageHandler ?? undefined,
+      unavailableImageHandler: unavailableImageHandler ?? undefined,
     });
     resources.set(registrationId, subscription);
   }
@@ -164,8 +161,4 @@ export class Registrations {
     commands.take(correlationId)?.waiter?.reject(reason);
     return true;
   }
-}
-
-function handlerOrDefault<H>(handler: H | null | undefined, defaultHandler: H | undefined): H | undefined {
-  return handler === undefined ? defaultHandler : (handler ?? undefined);
 }

@@ -3,7 +3,6 @@
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import { Backoff, toError, withFields } from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
-import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import { addRequesterStreams, type RequesterStreams } from '../requests/request-streams.ts';
 import type { StreamOpener } from '../requests/stream-opener.ts';
 import type { Header } from '../subscription/header.ts';
@@ -119,7 +118,7 @@ export class PublisherLink {
   /** Sends a frame, unless there is no connection. `onNewConnection` then sends the whole state anyway. */
   send(kind: number, id = 0, value = 0, flags = 0, text = ''): void {
     if (this.#attempt?.image !== undefined) {
-      this.#offer(this.#attempt.publication, kind, id, value, flags, text);
+      this.#offer(this.#attempt, kind, id, value, flags, text);
     }
   }
 
@@ -155,25 +154,12 @@ export class PublisherLink {
       this.close();
     } else {
       const { settings, platform } = this.#conductor.config;
-      this.#offer(
-        publication,
-        Kind.HELLO,
-        0,
-        PROTOCOL_VERSION,
-        Flag.PARTS,
-        `${settings.clientName}@${platform.host.hostName}`,
-      );
+      const name = `${settings.clientName}@${platform.host.hostName}`;
+      this.#offer(attempt, Kind.HELLO, 0, PROTOCOL_VERSION, Flag.PARTS, name);
     }
   }
 
-  #offer(
-    publication: ExclusivePublication,
-    kind: number,
-    id: number,
-    value: number,
-    flags: number,
-    text: string,
-  ): void {
+  #offer({ publication }: Attempt, kind: number, id: number, value: number, flags: number, text: string): void {
     const frame = this.#frame;
     const textLength = Buffer.byteLength(text);
     writeHeader(frame, kind, id, value, flags, textLength);

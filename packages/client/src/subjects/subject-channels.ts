@@ -21,6 +21,7 @@ const MESSAGE_PARAMETERS = [
   'term-length',
 ];
 const PATTERN_PARAMETERS = ['endpoint', 'peer-images'];
+const PARAMETERS = [...PATH_PARAMETERS, ...MESSAGE_PARAMETERS, ...PATTERN_PARAMETERS];
 
 export interface SubjectChannels {
   readonly streams: Required<RequestChannels>;
@@ -46,15 +47,14 @@ export function subjectChannels(channel: string, streamId: number): SubjectChann
     throw new ConfigurationError(withFields`subjects cannot use a spy channel: ${details}`);
   }
   uri.forEachParameter((name, value) => {
-    const targets = [
-      ...([...PATH_PARAMETERS, ...PATTERN_PARAMETERS].includes(name) ? [patterns] : []),
-      ...([...PATH_PARAMETERS, ...MESSAGE_PARAMETERS].includes(name) ? [messages] : []),
-    ];
-    if (targets.length === 0) {
+    if (!PARAMETERS.includes(name)) {
       throw new ConfigurationError(withFields`subjects do not support a channel parameter: name=${name} ${details}`);
     }
-    for (const target of targets) {
-      target.put(name, value);
+    if (!MESSAGE_PARAMETERS.includes(name)) {
+      patterns.put(name, value);
+    }
+    if (!PATTERN_PARAMETERS.includes(name)) {
+      messages.put(name, value);
     }
   });
   if (uri.isUdp) {

@@ -239,17 +239,15 @@ export class SubjectSubscriber extends EventEmitter<SubjectSubscriberEvents> {
   #linksFor(channels: string | readonly string[]): PublisherLink[] {
     checkArgument('channels', channels, Expect.either(Expect.text, Expect.listOf(Expect.text)));
     const list = [channels].flat();
-    const links = list.map(
-      (channel) =>
-        this.#links.find((link) => link.channel === channel) ??
-        new PublisherLink(
-          this.#aeron,
-          this.#conductor,
-          channel,
-          subjectChannels(channel, this.#streamId),
-          this.#listener,
-        ),
-    );
+    const newLink = (channel: string): PublisherLink =>
+      new PublisherLink(
+        this.#aeron,
+        this.#conductor,
+        channel,
+        subjectChannels(channel, this.#streamId),
+        this.#listener,
+      );
+    const links = list.map((channel) => this.#links.find((link) => link.channel === channel) ?? newLink(channel));
     if (new Set(links.map((link) => link.channels.address)).size < links.length) {
       throw new ConfigurationError(
         withFields`a subscriber needs each publisher's channel once: channels=${list.join(' ')}`,

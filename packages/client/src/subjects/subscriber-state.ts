@@ -75,8 +75,11 @@ export class SubscriberState {
       return false;
     }
     const batch = this.#batch;
-    if (batch.length > 0 && record.length > this.#room && !this.#trySend()) {
-      return false;
+    if (batch.length > 0 && record.length > this.#room) {
+      if (!this.#canSend) {
+        return false;
+      }
+      this.#send();
     }
     this.#beginRecords(route);
     batch.append(record.buffer, record.start, record.length);
@@ -130,14 +133,6 @@ export class SubscriberState {
 
   get #canSend(): boolean {
     return this.#wire.isReady && this.window.isOpen;
-  }
-
-  #trySend(): boolean {
-    const canSend = this.#canSend;
-    if (canSend) {
-      this.#send();
-    }
-    return canSend;
   }
 
   #send(): void {
