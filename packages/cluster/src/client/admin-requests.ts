@@ -2,8 +2,8 @@
 /** Requests for the leader's consensus module, not a service: take a snapshot, and list or change the members. */
 import { AeronError, type Clock, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
 import type { MemberReport, MemberRequest } from '../protocol/member-request.ts';
-import type { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterWaitOptions } from './cluster-client-options.ts';
+import type { ClusterLink } from './cluster-link.ts';
 import type { ClusterAdminResponse } from './egress-stream.ts';
 
 /**
@@ -13,25 +13,20 @@ import type { ClusterAdminResponse } from './egress-stream.ts';
 const MEMBERSHIP_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_NS = 100_000_000;
 
-interface AdminDependencies {
-  readonly clock: Pick<Clock, 'nanoTime'>;
-  readonly session: () => AeronCluster | undefined;
-  readonly nextCorrelationId: () => number;
-  /** Calls `probe` until it returns a value. `describeWait` describes the wait in the timeout error message. */
-  readonly until: <T>(
-    describeWait: () => string,
-    probe: () => T | undefined,
-    options: ClusterWaitOptions,
-  ) => Promise<T>;
-}
+/** Calls `probe` until it returns a value. `describeWait` describes the wait in the timeout error message. */
+type PollUntil = <T>(describeWait: () => string, probe: () => T | undefined, options: ClusterWaitOptions) => Promise<T>;
 
 export class AdminRequests {
-  readonly #dependencies: AdminDependencies;
+  readonly #clock: Clock;
+  readonly #link: ClusterLink;
+  readonly #until: PollUntil;
   /** The pending requests by correlation id, each with its last response and the error with which it must fail. */
   readonly #pending = new Map<number | bigint, { response?: ClusterAdminResponse; failure?: Error }>();
 
-  constructor(dependencies: AdminDependencies) {
-    this.#dependencies = dependencies;
+  constructor(clock: Clock, link: ClusterLink, until: PollUntil) {
+    this.#clock = clock;
+    this.#link = link;
+    this.#until = until;
   }
 
   get size(): number {
@@ -54,7 +49,7 @@ export class AdminRequests {
   async snapshot(options: ClusterWaitOptions): Promise<void> {
     let isSent = false;
     const step = (correlationId: number, response: ClusterAdminResponse | undefined) => {
-      isSent = isSent || this.#dependencies.session()?.sendAdminRequestToTakeASnapshot(correlationId) === true;
+      isSent = isSent || this.#link.session?.sendAdminRequestToTakeASnapshot(correlationId) === true;
       return response;
     };
     const { code, message } = await this.#sendAndAwaitResponse(
@@ -69,7 +64,7 @@ export class AdminRequests {
 
   /** Removes a member. It resolves `target` to a member id first, so that the removal is safe to retry. */
   async remove(target: string, { signal, timeoutMs = MEMBERSHIP_TIMEOUT_MS }: ClusterWaitOptions): Promise<void> {
-    const { clock } = this.#dependencies;
+    const clock = this.#clock;
     const startNs = clock.nanoTime();
     const { memberId } = await this.members({ action: 'find', target, address: '' }, { signal, timeoutMs });
     const remainingMs = Math.max(
@@ -84,7 +79,7 @@ export class AdminRequests {
     request: MemberRequest,
     { signal, timeoutMs = MEMBERSHIP_TIMEOUT_MS }: ClusterWaitOptions,
   ): Promise<MemberReport> {
-    const { clock, session } = this.#dependencies;
+    const clock = this.#clock;
     let retryAtNs = Number.NEGATIVE_INFINITY;
     let isSent = false;
     let reason = 'no response from a leader; a leader that runs Java Aeron does not support this request';
@@ -93,7 +88,7 @@ export class AdminRequests {
         return response;
       }
       reason = response?.message ?? reason;
-      if (clock.nanoTime() >= retryAtNs && session()?.sendMemberRequest(request, correlationId)) {
+      if (clock.nanoTime() >= retryAtNs && this.#link.session?.sendMemberRequest(request, correlationId)) {
         isSent = true;
         retryAtNs = clock.nanoTime() + RETRY_INTERVAL_NS;
       }
@@ -124,13 +119,12 @@ export class AdminRequests {
     step: (correlationId: number, response: ClusterAdminResponse | undefined) => ClusterAdminResponse | undefined,
     options: ClusterWaitOptions,
   ): Promise<ClusterAdminResponse> {
-    const { nextCorrelationId, until } = this.#dependencies;
-    await until(
+    await this.#until(
       () => 'an open client',
       () => true,
       options,
     );
-    const correlationId = nextCorrelationId();
+    const correlationId = this.#link.aeron.nextCorrelationId();
     const request = this.#pending.getOrInsert(correlationId, {});
     try {
       const probe = (): ClusterAdminResponse | undefined => {
@@ -139,7 +133,7 @@ export class AdminRequests {
         }
         return step(correlationId, request.response);
       };
-      return await until(describeWait, probe, options);
+      return await this.#until(describeWait, probe, options);
     } finally {
       this.#pending.delete(correlationId);
     }

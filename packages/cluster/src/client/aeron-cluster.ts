@@ -103,10 +103,8 @@ const sharedStates = new WeakMap<Aeron, Map<string, SharedSessionState>>();
 
 function sharedStateOf(aeron: Aeron, { channels, settings }: ClusterClientConfig): SharedSessionState {
   const cluster = `${channels.ingress} ${settings.ingressStreamId} ${settings.ingressEndpoints}`;
-  const byCluster = sharedStates.get(aeron) ?? new Map<string, SharedSessionState>();
-  const shared = byCluster.get(cluster) ?? { broadcaster: undefined, lastLeaderContactNs: Number.NEGATIVE_INFINITY };
-  sharedStates.set(aeron, byCluster.set(cluster, shared));
-  return shared;
+  const byCluster = sharedStates.getOrInsert(aeron, new Map());
+  return byCluster.getOrInsert(cluster, { broadcaster: undefined, lastLeaderContactNs: Number.NEGATIVE_INFINITY });
 }
 
 /**
@@ -262,9 +260,7 @@ export class AeronCluster {
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
     checkMessageAndRange(message, offset, length);
-    if (this.config.settings.readFromStandby) {
-      throw standbyQueriesOnlyError();
-    }
+    this.#checkNotStandby();
     return this.#offer((publication) => offerWithHeader(this.#header, publication, message, offset, length));
   }
 
@@ -291,9 +287,7 @@ export class AeronCluster {
    * @throws AeronError INVALID_ARGUMENT for a length out of bounds.
    */
   tryClaim(length: number, claim: BufferClaim): number {
-    if (this.config.settings.readFromStandby) {
-      throw standbyQueriesOnlyError();
-    }
+    this.#checkNotStandby();
     checkArgument('length', length, CLAIM_LENGTH);
     return this.#offer((publication) => {
       const result = publication.tryClaim(SESSION_HEADER_LENGTH + length, claim);
@@ -326,9 +320,7 @@ export class AeronCluster {
     if (this.isClosed) {
       throw new AeronError('CLOSED', withFields`the session is closed: clusterSessionId=${this.clusterSessionId}`);
     }
-    if (this.config.settings.readFromStandby) {
-      throw standbyQueriesOnlyError();
-    }
+    this.#checkNotStandby();
     const { leadershipTermId, clusterSessionId } = this;
     const requestType = AdminRequestType.SNAPSHOT;
     const fields = { leadershipTermId, clusterSessionId, correlationId, requestType, payload: NO_PAYLOAD };
@@ -340,9 +332,7 @@ export class AeronCluster {
    * @internal Asks to list or change the members. `onAdminResponse` gets the response. @returns whether it was sent.
    */
   sendMemberRequest(request: MemberRequest, correlationId: number): boolean {
-    if (this.config.settings.readFromStandby) {
-      throw standbyQueriesOnlyError();
-    }
+    this.#checkNotStandby();
     const { leadershipTermId, clusterSessionId } = this;
     checkMemberRequestLength(request.target + request.address);
     const fields = { ...memberRequestFields(request, correlationId), leadershipTermId, clusterSessionId };
@@ -466,6 +456,12 @@ export class AeronCluster {
   /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #checkNotStandby(): void {
+    if (this.config.settings.readFromStandby) {
+      throw new AeronError('INVALID_ARGUMENT', 'a standby session accepts only queries: readFromStandby=true');
+    }
   }
 
   #offer(offer: (publication: Publication) => number): number {
@@ -647,8 +643,4 @@ const NO_PAYLOAD = new Uint8Array(0);
 
 function rethrow(error: Error): never {
   throw error;
-}
-
-function standbyQueriesOnlyError(): AeronError {
-  return new AeronError('INVALID_ARGUMENT', 'a standby session accepts only queries: readFromStandby=true');
 }

@@ -271,12 +271,7 @@ export class AsyncConnect {
     const request = { correlationId, responseChannel, replaced: this.#replacedSession, incarnationId };
     responses.expect(correlationId, member);
     const offer = (): number => offerConnectRequest(member.publication, this.#config, request);
-    return yield* this.#sendAndAwaitResponse(
-      ['SEND_CONNECT_REQUEST', 'AWAIT_CONNECT_RESPONSE'],
-      member,
-      offer,
-      responses,
-    );
+    return yield* this.#sendAndAwaitResponse('CONNECT', member, offer, responses);
   }
 
   *#respondToChallenge(
@@ -289,23 +284,19 @@ export class AsyncConnect {
     responses.expect(correlationId, member);
     const offer = (): number =>
       offerChallengeResponse(member.publication, correlationId, { clusterSessionId, encodedCredentials });
-    return yield* this.#sendAndAwaitResponse(
-      ['SEND_CHALLENGE_RESPONSE', 'AWAIT_CHALLENGE_RESPONSE'],
-      member,
-      offer,
-      responses,
-    );
+    return yield* this.#sendAndAwaitResponse('CHALLENGE', member, offer, responses);
   }
 
   *#sendAndAwaitResponse(
-    [sendStep, awaitStep]: readonly [ConnectStep, ConnectStep],
+    exchange: 'CONNECT' | 'CHALLENGE',
     { publication }: ConnectedMember,
     offer: () => number,
     responses: ResponseReader,
   ): Task<Response | undefined, ConnectStep> {
     const { clock } = this.#config.platform;
+    const sendStep = exchange === 'CONNECT' ? 'SEND_CONNECT_REQUEST' : 'SEND_CHALLENGE_RESPONSE';
     this.#responseDeadlineNs = clock.nanoTime() + RESPONSE_TIMEOUT_NS;
-    for (let isSent = false; ; yield isSent ? awaitStep : sendStep) {
+    for (let isSent = false; ; yield isSent ? `AWAIT_${exchange}_RESPONSE` : sendStep) {
       isSent ||= offer() > 0;
       const response = responses.poll();
       if (responses.hasImage) {

@@ -39,7 +39,6 @@ import {
   type ClusterLinkListener,
   type ClusterSessionInfo,
   type SessionLossCause,
-  sessionInfo,
 } from './cluster-link.ts';
 import type { ConnectPermit } from './connect-limiter.ts';
 import { ConnectionStatus } from './connection-status.ts';
@@ -135,12 +134,7 @@ export class ClientPoller {
       replaceSession: () => this.link.replaceSession(),
     });
     this.requests.correlationIdOf = correlationIdOf;
-    this.adminRequests = new AdminRequests({
-      clock: config.platform.clock,
-      session: () => this.link.session,
-      nextCorrelationId: () => this.link.aeron.nextCorrelationId(),
-      until: (what, probe, options) => this.#pollUntil(what, probe, options),
-    });
+    this.adminRequests = new AdminRequests(config.platform.clock, this.link, this.#pollUntil.bind(this));
     this.#runner = new SessionRunner(this, config);
   }
 
@@ -149,8 +143,12 @@ export class ClientPoller {
   }
 
   get session(): ClusterSessionInfo | undefined {
-    const session = this.link.session;
-    return session && sessionInfo(session);
+    const { session } = this.link;
+    if (session === undefined) {
+      return undefined;
+    }
+    const { clusterSessionId, leadershipTermId, leaderMemberId } = session;
+    return { clusterSessionId, leadershipTermId, leaderMemberId };
   }
 
   /** Schedules a poll. Call it when the application starts a new wait, such as for a response or a message. */

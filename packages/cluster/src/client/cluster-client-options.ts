@@ -51,10 +51,7 @@ export function resolveClusterConnect(
   connectOptionValidators: Readonly<Record<string, ArgumentKind>>,
 ): ClusterClientConfig {
   const config = resolveConnectOptions('cluster', clusterClientSettings, options, connectOptionValidators);
-  return Object.freeze({
-    ...config,
-    channels: clusterChannels(config.settings, config.platform),
-  });
+  return Object.freeze({ ...config, channels: clusterChannels(config.settings, config.platform) });
 }
 
 /** The timeout and the abort signal of a call that waits for the cluster. */

@@ -219,17 +219,15 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     checkMessage(message);
     checkArgument('requestKey', requestKey, EXPECT_KEY);
     checkOptions<ClusterWaitOptions>('options', options, isQuery ? WAIT_OPTIONS : REQUEST_OPTIONS);
-    const {
-      signal,
-      onSent,
-      idempotent = isQuery,
-      timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS,
-    } = options;
-    const limitMs = toMilliseconds('timeoutMs', timeoutMs);
+    const { signal, onSent, idempotent = isQuery } = options;
+    const timeoutMs = toMilliseconds(
+      'timeoutMs',
+      options.timeoutMs ?? this.config.settings.messageTimeoutNs / NS_PER_MS,
+    );
     const extendsTimeoutOnProgress = options.timeoutMs === undefined;
     const limits = {
       signal,
-      timeoutMs: limitMs,
+      timeoutMs,
       extendsTimeoutOnProgress,
       idempotent,
       isQuery,

@@ -31,14 +31,6 @@ export interface ClusterSessionInfo {
   readonly leaderMemberId: number;
 }
 
-export function sessionInfo({
-  clusterSessionId,
-  leadershipTermId,
-  leaderMemberId,
-}: ClusterSessionInfo): ClusterSessionInfo {
-  return { clusterSessionId, leadershipTermId, leaderMemberId };
-}
-
 /** The events of a {@link ClusterClient}, with the arguments of their listeners. */
 export interface ClusterClientEvents {
   message: [message: ClusterMessage];

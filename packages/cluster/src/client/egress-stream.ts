@@ -75,30 +75,17 @@ export class EgressStream {
     this.#assembler = new ControlledFragmentAssembler((buffer, offset, length, header) =>
       this.#onMessage(buffer, offset, length, header),
     );
-    const isForThisSession = (message: { readonly clusterSessionId: number }): boolean =>
-      message.clusterSessionId === clusterSessionId;
-    this.#router = new SbeRouter(CLUSTER_SCHEMA, {
-      SessionEvent: (message, image) => {
-        if (isForThisSession(message)) {
-          observer.onSessionEvent(sessionEventOf(message), image);
-        }
-      },
-      NewLeaderEvent: (message, image) => {
-        if (isForThisSession(message)) {
-          const { leadershipTermId, leaderMemberId, ingressEndpoints } = message;
-          observer.onNewLeader({ leadershipTermId, leaderMemberId, ingressEndpoints }, image);
-        }
-      },
-      RelayEvent: (message) => {
-        if (isForThisSession(message)) {
-          this.relayListener?.onEvent(message.toObject());
-        }
-      },
-      AdminResponse: (message) => {
-        if (isForThisSession(message)) {
-          listener.onAdminResponse?.(adminResponseOf(message));
-        }
-      },
+    const forThisSession =
+      <Message extends { readonly clusterSessionId: number }>(handle: (message: Message, image: Image) => void) =>
+      (message: Message, image: Image): void =>
+        message.clusterSessionId === clusterSessionId ? handle(message, image) : undefined;
+    this.#router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, Image>(CLUSTER_SCHEMA, {
+      SessionEvent: forThisSession((message, image) => observer.onSessionEvent(sessionEventOf(message), image)),
+      NewLeaderEvent: forThisSession(({ leadershipTermId, leaderMemberId, ingressEndpoints }, image) =>
+        observer.onNewLeader({ leadershipTermId, leaderMemberId, ingressEndpoints }, image),
+      ),
+      RelayEvent: forThisSession((message) => this.relayListener?.onEvent(message.toObject())),
+      AdminResponse: forThisSession((message) => listener.onAdminResponse?.(adminResponseOf(message))),
     });
   }
 
@@ -197,12 +184,8 @@ export function sessionEventOf(message: SessionEventFlyweight): ClusterSessionEv
 
 function adminResponseOf(message: AdminResponseFlyweight): ClusterAdminResponse {
   const { correlationId, responseCode, message: text, payload } = message;
-  return {
-    correlationId,
-    code: adminResponseCodeName(responseCode) ?? 'ERROR',
-    message: text,
-    payload: payload.slice(),
-  };
+  const code = adminResponseCodeName(responseCode) ?? 'ERROR';
+  return { correlationId, code, message: text, payload: payload.slice() };
 }
 
 /** A message from the cluster. Its data is a copy, which the application may keep. */
