@@ -153,11 +153,8 @@ export class BackupSession {
     const copies = yield* copySnapshots(this.#archive, from, snapshots, this.#dependencies.memberFiles);
     const requiredFileLists = yield* readFileLists(this.#archive, REPLAY_TARGET, copies);
     if (requiredFileLists.some(({ length }) => length > 0)) {
-      yield* this.#copyFiles(
-        from,
-        requiredFileLists,
-        yield* this.#readStoredFileLists(latestSnapshots(recordingLog.entries) ?? []),
-      );
+      const storedFileLists = yield* this.#readStoredFileLists(latestSnapshots(recordingLog.entries) ?? []);
+      yield* this.#copyFiles(from, requiredFileLists, storedFileLists);
     }
     this.#hasCheckedServiceFiles = true;
     // Add the copies to the recording log immediately, so that they are not copied again after a later failure. The
@@ -190,10 +187,8 @@ export class BackupSession {
     const sources = [from, ...otherMemberSources].map(
       (each) => new ArchiveFileSource(this.#archive, each, config.clusterId),
     );
-    const copied = yield* new FileCopier(platform, config.clusterDirectoryName, storedFileLists).copy(
-      requiredFileLists,
-      sources,
-    );
+    const copier = new FileCopier(platform, config.clusterDirectoryName, storedFileLists);
+    const copied = yield* copier.copy(requiredFileLists, sources);
     if (copied.fileCount > 0) {
       logger.log('BACKUP_PROGRESS', withFields`the backup copied service files: ${copiedText(copied)}`);
     }
@@ -233,12 +228,8 @@ export class BackupSession {
 
   /** Keeps copying the log until it is time for the next backup query. */
   *#follow(source: RecordedLog): Task<void> {
-    const {
-      counters,
-      emit,
-      enter,
-      platform: { clock },
-    } = this.#dependencies;
+    const { counters, emit, enter } = this.#dependencies;
+    const { clock } = this.#dependencies.platform;
     const isQueryDue = (): boolean => clock.epochMs() >= counters.queryDeadline.get();
     enter('BACKING_UP');
     yield* this.#catchUp(source);

@@ -160,7 +160,7 @@ async function createAgent(
   dependencies: Omit<BackupDependencies, 'emitNewEntries' | 'counters' | 'enter' | 'subscription'>,
   markFile: MarkFile,
 ): Promise<BackupAgent> {
-  const { aeron, config, emit, platform } = dependencies;
+  const { aeron, config, emit, platform, recordingLog } = dependencies;
   const counters = {
     state: await addCounter(aeron, dependencies, 'BACKUP_STATE'),
     logPosition: await addCounter(aeron, dependencies, 'BACKUP_LIVE_LOG_POSITION'),
@@ -197,32 +197,22 @@ async function createAgent(
   };
   writeHeader(dependencies, markFile, archiveConfig.settings.controlRequestStreamId);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
-  const emitNewEntries = createNewEntriesEmitter(dependencies);
+  let emittedEntries = [...recordingLog.entries];
+  const emitNewEntries = (): void => {
+    if (recordingLog.entries.length !== emittedEntries.length) {
+      const knownIds = new Set(emittedEntries.map(({ recordingId }) => recordingId));
+      emittedEntries = [...recordingLog.entries];
+      const retrieved = emittedEntries.filter((each) => each.type === 'SNAPSHOT' && !knownIds.has(each.recordingId));
+      emit('recordingLogUpdated', emittedEntries, retrieved);
+    }
+  };
   return new BackupAgent({ ...dependencies, emitNewEntries, counters, enter, subscription }, archive, () =>
     markFile.updateActivity(platform.clock.epochMs()),
   );
 }
 
-function createNewEntriesEmitter({
-  emit,
-  recordingLog,
-}: Pick<BackupDependencies, 'emit' | 'recordingLog'>): () => void {
-  let emittedEntries = [...recordingLog.entries];
-  return () => {
-    if (recordingLog.entries.length !== emittedEntries.length) {
-      const knownIds = new Set(emittedEntries.map(({ recordingId }) => recordingId));
-      emittedEntries = [...recordingLog.entries];
-      const retrieved = emittedEntries.filter(
-        ({ type, recordingId }) => type === 'SNAPSHOT' && !knownIds.has(recordingId),
-      );
-      emit('recordingLogUpdated', emittedEntries, retrieved);
-    }
-  };
-}
-
 function addCounter(aeron: Aeron, { config }: BackupPlan, name: ClusterCounterName) {
-  const details = clusterCounter(name, config.clusterId);
-  return addDescribedCounter(aeron, details);
+  return addDescribedCounter(aeron, clusterCounter(name, config.clusterId));
 }
 
 function writeHeader({ config }: BackupPlan, markFile: MarkFile, archiveStreamId: number): void {

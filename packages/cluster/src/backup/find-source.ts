@@ -95,14 +95,8 @@ export function* queryMember(
   const preface: BackupQuery['preface'] = { origin: undefined, summary: undefined };
   const channel = withEndpoint(config.consensusChannel, endpoint);
   const responseChannel = yield* until('RESOLVE_PORT', () => subscription.tryResolveChannelEndpointPort());
-  const response = yield* queryBackup({
-    ...dependencies,
-    channel,
-    responseChannel,
-    configurations,
-    preface,
-    logPosition,
-  });
+  const query = { ...dependencies, channel, responseChannel, configurations, preface, logPosition };
+  const response = yield* queryBackup(query);
   const { memberId, clusterMembers } = response;
   const members = parseClusterMembers(clusterMembers);
   const member = members.find(({ id }) => id === memberId);
@@ -113,13 +107,8 @@ export function* queryMember(
     );
   }
   // A Java member sends no configuration, because a Java cluster's membership is static and all members vote.
-  return {
-    endpoint,
-    member,
-    response,
-    ...preface,
-    configuration: configurations.get(memberId) ?? initialMembersOf(members),
-  };
+  const configuration = configurations.get(memberId) ?? initialMembersOf(members);
+  return { endpoint, member, response, ...preface, configuration };
 }
 
 export function* connectToSource(

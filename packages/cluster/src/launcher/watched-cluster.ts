@@ -67,15 +67,12 @@ export class WatchedCluster {
         await this.#restart();
       }
     }
-    await this.#stop();
+    await this.#detach()?.close();
     return true;
   }
 
   async #restart(): Promise<void> {
-    const cluster = this.#cluster;
-    // Detach the cluster during the restart, so that `restartStopped` and the exit handler ignore its nodes.
-    this.#cluster = undefined;
-    this.#hasExited = false;
+    const cluster = this.#detach();
     if (await cluster?.unload()) {
       // A node reports each imported file only once per process, so keep watching the files of the old code.
       this.#resetWatchedFiles([...this.#changeTimesByPath.keys()]);
@@ -124,11 +121,12 @@ export class WatchedCluster {
     void cluster.ended.then(() => (this.#cluster === cluster ? this.#onEnded(cluster) : undefined));
   }
 
-  async #stop(): Promise<void> {
+  /** Makes `restartStopped` and the exit handler ignore the nodes of the cluster. */
+  #detach(): DevCluster | undefined {
     const cluster = this.#cluster;
     this.#cluster = undefined;
     this.#hasExited = false;
-    await cluster?.close();
+    return cluster;
   }
 
   async #onEnded(cluster: DevCluster): Promise<void> {

@@ -46,11 +46,8 @@ export function* durablePosition(archive: ArchiveSession, recordingId: number): 
  */
 export function* makeDurable(archive: ArchiveSession, recordingId: number, position: number): Task<void> {
   const { clock } = archive.config.platform;
-  const checkProgress = watchProgress(
-    clock,
-    SYNC_TIMEOUT_NS,
-    withFields`disk sync stalled: recordingId=${recordingId} target=${position}`,
-  );
+  const problem = withFields`disk sync stalled: recordingId=${recordingId} target=${position}`;
+  const checkProgress = watchProgress(clock, SYNC_TIMEOUT_NS, problem);
   for (;;) {
     const nextQueryNs = clock.nanoTime() + SYNC_QUERY_INTERVAL_NS;
     const syncedPosition = yield* durablePosition(archive, recordingId);

@@ -203,12 +203,8 @@ class BlockRangeFetch {
         this.#pool.poll();
         position = intactRange.end;
       } else if (position > 0 && checksum !== undefined && (yield* this.#hasIncarnationMismatch(position, problems))) {
-        return {
-          missing: [{ from, to }],
-          problems,
-          isPrefixForeign: position === from,
-          foreignSource: this.#lastSource,
-        };
+        const isPrefixForeign = position === from;
+        return { missing: [{ from, to }], problems, isPrefixForeign, foreignSource: this.#lastSource };
       } else {
         const end = yield* this.#skip(position);
         result = { missing: addRange(result.missing, { from: position, to: end }), problems };
@@ -229,20 +225,15 @@ class BlockRangeFetch {
   ): Task<IntactRange | undefined> {
     const pool = this.#pool;
     for (let source = this.#lastSource ?? (yield* pool.next(problems)); source; source = yield* pool.next(problems)) {
-      const reader = this.#readers.get(source) ?? this.#newReader(source);
-      this.#readers.set(source, reader);
+      const reader = this.#readers.getOrInsertComputed(source, (each) => this.#newReader(each));
       const intactRange = yield* reader.intactRangeAt(position);
       if (intactRange !== undefined && !checksumsDiffer(intactRange.previousChecksum, checksum)) {
         this.#lastSource = source;
         return intactRange;
       }
       if (source.poll() === true) {
-        problems.set(
-          source,
-          intactRange === undefined
-            ? (reader.problem ?? 'its copy is corrupt in that range')
-            : OTHER_INCARNATION_REASON,
-        );
+        const corruption = reader.problem ?? 'its copy is corrupt in that range';
+        problems.set(source, intactRange === undefined ? corruption : OTHER_INCARNATION_REASON);
         if (intactRange === undefined && reader.problem === undefined && !this.#notifiedSources.has(source)) {
           const { serviceId, file } = this.#request;
           this.#notifiedSources.add(source);

@@ -43,12 +43,8 @@ export function* readRecording(archive: ArchiveSession, range: RecordingRange, o
 /** Opens a replay of the range, which must not be empty. */
 export function openRangeReplay(archive: ArchiveSession, range: RecordingRange): Task<Replay> {
   const { recordingId, replayChannel, replayStreamId, startPosition: position, stopPosition } = range;
-  return openReplay(archive, {
-    recordingId,
-    replayChannel,
-    replayStreamId,
-    params: { position, length: stopPosition - position },
-  });
+  const params = { position, length: stopPosition - position };
+  return openReplay(archive, { recordingId, replayChannel, replayStreamId, params });
 }
 
 /**

@@ -100,24 +100,19 @@ function* repairBlockRange(pool: SourcePool, target: RepairTarget, blockRange: B
 
 /** Fetches a block range into memory. If a source delivers blocks of another incarnation, retries without it. */
 function* fetchToMemory(pool: SourcePool, target: RepairTarget, blockRange: BlockRange) {
-  for (const excludedSources: FileSource[] = []; ;) {
-    const bufferedBlocks: (readonly [position: number, bytes: Uint8Array])[] = [];
+  for (const without: FileSource[] = []; ;) {
+    const held: (readonly [position: number, bytes: Uint8Array])[] = [];
     let bufferedEnd = blockRange.from;
-    const fetched = yield* fetchBlockRange(
-      pool,
-      { ...target, without: excludedSources },
-      blockRange,
-      (position, bytes) => {
-        if (position - blockRange.from < MAX_BUFFERED_BYTES) {
-          bufferedBlocks.push([position, bytes]);
-          bufferedEnd = position + bytes.length;
-        }
-      },
-    );
+    const fetched = yield* fetchBlockRange(pool, { ...target, without }, blockRange, (position, bytes) => {
+      if (position - blockRange.from < MAX_BUFFERED_BYTES) {
+        held.push([position, bytes]);
+        bufferedEnd = position + bytes.length;
+      }
+    });
     if (fetched.foreignSource === undefined) {
-      return { ...fetched, held: bufferedBlocks, bufferedEnd, without: excludedSources };
+      return { ...fetched, held, bufferedEnd, without };
     }
-    excludedSources.push(fetched.foreignSource);
+    without.push(fetched.foreignSource);
   }
 }
 

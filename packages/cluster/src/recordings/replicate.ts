@@ -116,11 +116,8 @@ export function* replicate(
       failure = error;
     },
   });
-  const checkProgress = watchProgress(
-    aeron.platform.clock,
-    source.progressTimeoutNs,
-    withFields`replication stalled: ${details}`,
-  );
+  const stalled = withFields`replication stalled: ${details}`;
+  const checkProgress = watchProgress(aeron.platform.clock, source.progressTimeoutNs, stalled);
   try {
     yield* awaitDone('COPY_RECORDING', request);
     while (!hasEnded && failure === undefined) {
@@ -211,15 +208,10 @@ export function* deleteOrphanedCopies(archive: ArchiveSession, memberFiles: Memb
 
 /** Stops and purges a copy. @returns undefined if the archive rejects that, or the copy does not stop in time. */
 function deleteCopy(archive: ArchiveSession, recordingId: number): Task<true | undefined> {
-  const { aeron, config } = archive;
+  const { clock } = archive.aeron.platform;
   const problem = withFields`timed out waiting for the replication to stop: recordingId=${recordingId}`;
   function* stopAndPurge(): Task<true> {
-    yield* withTimeout(
-      aeron.platform.clock,
-      config.settings.messageTimeoutNs,
-      problem,
-      stopRecording(archive, recordingId),
-    );
+    yield* withTimeout(clock, archive.config.settings.messageTimeoutNs, problem, stopRecording(archive, recordingId));
     yield* purgeRecording(archive, recordingId);
     return true;
   }

@@ -68,6 +68,8 @@ const MAX_TERM_LENGTH = 128 * 1024 ** 2;
 const TERM_TO_MAX_MESSAGE_RATIO = 8;
 /** An upper bound for the header and the fixed-length fields of any entry. */
 const MAX_ENTRY_FIXED_LENGTH = 128;
+const NOT_THE_SNAPSHOT =
+  'recording.log lists a recording as a snapshot, but that recording does not contain the expected snapshot';
 
 /** A recording that is expected to hold a snapshot of `owner`. */
 export interface SnapshotLocation extends ReplaySource {
@@ -299,13 +301,17 @@ export interface StoredSnapshot {
   readonly body: Iterable<{ readonly data: Uint8Array }>;
 }
 
+/** Returns the stop position, or Infinity if a crash left the recording without one, so that all data is read. */
+export function stopOrInfinity({ stopPosition }: StoredRecording): number {
+  return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
+}
+
 /** Like `openSnapshot`, for a snapshot in the files of an archive or a backup. */
 export function readStoredSnapshot(
   recording: StoredRecording,
   owner: SnapshotLocation['owner'] = 'service',
 ): StoredSnapshot {
-  const { startPosition, stopPosition } = recording;
-  const end = stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
+  const end = stopOrInfinity(recording);
   const markersRouter = markerRouter();
   const entries: StoredMessage[] = [];
   function* bodyFrom(position: number): Generator<{ readonly data: Uint8Array }> {
@@ -313,7 +319,7 @@ export function readStoredSnapshot(
       yield { data: Buffer.from(buffer.subarray(offset, length)) }; // a copy, because a service may keep it
     }
   }
-  for (const { buffer, offset, length, position } of recording.messages(startPosition, end)) {
+  for (const { buffer, offset, length, position } of recording.messages(recording.startPosition, end)) {
     const marker = markersRouter.route(buffer, offset, length, undefined);
     if (marker === undefined) {
       checkMessageNotNewer(CLUSTER_SCHEMA, buffer, offset, length);
@@ -324,10 +330,17 @@ export function readStoredSnapshot(
       return { label: marker, entries, body: bodyFrom(position) };
     }
   }
-  throw new AeronError(
-    'SNAPSHOT_UNUSABLE',
-    'recording.log lists a recording as a snapshot, but that recording does not contain the expected snapshot',
-  );
+  throw new AeronError('SNAPSHOT_UNUSABLE', NOT_THE_SNAPSHOT);
+}
+
+/** Returns the service files that a stored snapshot lists. */
+export function listedFilesOf({ entries }: StoredSnapshot): ListedFile[] {
+  const files: ListedFile[] = [];
+  const router = new SbeRouter(CLUSTER_SCHEMA, { ServiceFileList: ({ lines }) => parseFileList(lines, files) });
+  for (const { buffer, offset, length } of entries) {
+    router.route(buffer, offset, length, undefined);
+  }
+  return files;
 }
 
 function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, SnapshotMarkerFields & SnapshotLabel> {
@@ -365,14 +378,12 @@ export function* verifySnapshot(
   if (corruption !== undefined) {
     return plainText(corruptionText('a snapshot', corruption));
   }
-  const problem =
-    'recording.log lists a recording as a snapshot, but that recording does not contain the expected snapshot';
   let snapshot: OpenSnapshot | undefined;
   try {
     snapshot = yield* openSnapshot(archive, location);
     const { label, files, range, replay } = snapshot;
     if (logPosition > 0 && label.logPosition !== logPosition) {
-      return `${problem}: recordingId=${location.recordingId} logPosition=${label.logPosition} expected=${logPosition}`;
+      return `${NOT_THE_SNAPSHOT}: recordingId=${location.recordingId} logPosition=${label.logPosition} expected=${logPosition}`;
     }
     if (!(yield* canVerify(archive))) {
       yield* readReplay(replay, range); // a Java archive checks frames only while it replays them
@@ -380,7 +391,7 @@ export function* verifySnapshot(
     return { ...label, files };
   } catch (error) {
     if (isAeronError(error, 'SNAPSHOT_UNUSABLE') || isAeronError(error, 'INVALID_MESSAGE')) {
-      return `${problem}: ${error.message}`;
+      return `${NOT_THE_SNAPSHOT}: ${error.message}`;
     }
     throw error;
   } finally {

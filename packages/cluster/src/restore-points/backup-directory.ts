@@ -175,15 +175,9 @@ export class BackupDirectory {
     }
     // Syncs the manifest deletions first, so that a power failure cannot restore a manifest without its parts.
     this.parts.wrapDiskErrors(() => this.#files.syncDirectory(`${this.path}/points`));
-    const neededNames = new Set<string>();
-    for (const point of this.points) {
-      for (const { name } of [this.withExtendedLog(point), ...olderRestorePoint(point)].flatMap(partsOf)) {
-        neededNames.add(name);
-      }
-    }
-    for (const { name } of this.unfinished?.files.flatMap(({ parts }) => parts) ?? []) {
-      neededNames.add(name);
-    }
+    const ranges = this.points.flatMap((point) => [this.withExtendedLog(point), ...olderRestorePoint(point)]);
+    const unfinishedParts = this.unfinished?.files.flatMap(({ parts }) => parts) ?? [];
+    const neededNames = new Set([...ranges.flatMap(partsOf), ...unfinishedParts].map(({ name }) => name));
     return yield* this.parts.deleteAllExcept((name) => neededNames.has(name) || isInUse(name));
   }
 
@@ -193,11 +187,8 @@ export class BackupDirectory {
     if (next?.bridge === undefined || next.log.startPosition <= point.log.stopPosition) {
       return point;
     }
-    const log = {
-      ...point.log,
-      stopPosition: next.log.startPosition,
-      parts: [...point.log.parts, ...next.bridge.parts],
-    };
+    const parts = [...point.log.parts, ...next.bridge.parts];
+    const log = { ...point.log, stopPosition: next.log.startPosition, parts };
     return { ...point, log, timeMs: next.startTimeMs, configuration: next.configuration };
   }
 

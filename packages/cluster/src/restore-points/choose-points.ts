@@ -58,16 +58,14 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
   const furthest = coveringPoints.toSorted((a, b) => b.log.stopPosition - a.log.stopPosition)[0];
   const chosen = coveringPoints.find((point) => timeMs === undefined || timeMs < point.timeMs) ?? furthest;
   if (chosen === undefined) {
+    const describe = (point: RestorePoint): string => {
+      const [from, to] = rangeOf(point);
+      return `restore point ${point.id} covers ${format(from)} to ${format(to)}`;
+    };
     const nearest = [
       candidates.toSorted((a, b) => rangeOf(a)[1] - rangeOf(b)[1]).findLast((point) => rangeOf(point)[1] < target),
       candidates.toSorted((a, b) => rangeOf(a)[0] - rangeOf(b)[0]).find((point) => rangeOf(point)[0] > target),
-    ].flatMap((point) =>
-      point
-        ? `restore point ${point.id} covers ${rangeOf(point)
-            .map((each) => format(each))
-            .join(' to ')}`
-        : [],
-    );
+    ].flatMap((point) => (point ? describe(point) : []));
     const problem = `the log in the backup does not cover --to=${format(target)}`;
     const advice =
       'Each restore point covers a range that ends at its last log entry, and list-points shows these ranges. Choose a time or position within a range, or choose a restore point with --point';

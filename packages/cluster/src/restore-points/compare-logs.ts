@@ -144,34 +144,25 @@ export class LogComparison {
   #isReadableAt(endPosition: number): Task<boolean> {
     const { startPosition, termBufferLength } = this.#logDescriptor;
     const termStartPosition = Math.floor((endPosition - 1) / termBufferLength) * termBufferLength;
-    return this.#hasMatchingEntry(
-      Math.max(startPosition, termStartPosition),
-      this.#endPosition,
-      (_buffer, _offset, _length, position) => position >= endPosition,
-    );
+    const reachesEnd: OnMessage = (_buffer, _offset, _length, position) => position >= endPosition;
+    return this.#hasMatchingEntry(Math.max(startPosition, termStartPosition), this.#endPosition, reachesEnd);
   }
 
   /** Whether the member's log has the last entry of `log`. Returns undefined if the member purged that range. */
   *hasLastEntryOf(log: PointRecording): Task<boolean | undefined> {
     const { backup } = this.#dependencies;
-    let [startPosition, last]: [number, Uint8Array] = [
-      Math.max(log.startPosition, log.parts.at(-1)?.position ?? 0),
-      new Uint8Array(),
-    ];
-    for (const { buffer, offset, length, position } of assembleMessages(
-      readPartFrames(backup.parts, log, startPosition),
-    )) {
+    let startPosition = Math.max(log.startPosition, log.parts.at(-1)?.position ?? 0);
+    let last: Uint8Array = new Uint8Array();
+    const entries = assembleMessages(readPartFrames(backup.parts, log, startPosition));
+    for (const { buffer, offset, length, position } of entries) {
       [startPosition, last] =
         position < log.stopPosition ? [position, last] : [startPosition, buffer.subarray(offset, length)];
     }
     if (startPosition < this.#logDescriptor.startPosition) {
       return undefined;
     }
-    return yield* this.#hasMatchingEntry(
-      startPosition,
-      log.stopPosition,
-      (buffer, offset, length) => Buffer.compare(last, buffer.subarray(offset, length)) === 0,
-    );
+    const isLast: OnMessage = (buffer, offset, length) => Buffer.compare(last, buffer.subarray(offset, length)) === 0;
+    return yield* this.#hasMatchingEntry(startPosition, log.stopPosition, isLast);
   }
 
   /** Replays this range of the member's log, and returns whether any entry matches. */

@@ -60,10 +60,8 @@ export function* copyOlderFiles(
   lists: FileLists,
   pool: SourcePool,
 ): Task<PointFile[]> {
-  const known = new Map<string, PointFile[]>();
-  for (const file of knownFiles.toSorted((a, b) => b.length - a.length)) {
-    known.set(fileKey(file), [...(known.get(fileKey(file)) ?? []), file]);
-  }
+  const longestFirst = knownFiles.toSorted((a, b) => b.length - a.length);
+  const known = Map.groupBy(longestFirst, fileKey);
   const writer = new FilePartWriter(dependencies.backup.parts);
   const files: PointFile[] = [];
   for (const file of filesOf(lists)) {
@@ -91,15 +89,11 @@ function* copyFile(
   }
   for (const excludedSources: FileSource[] = []; ;) {
     writer.begin(file, prefix?.parts ?? [], known?.parts ?? []);
-    const fetchTask = fetchFile(
-      pool,
-      { serviceId, file, without: excludedSources },
-      prefix ?? EMPTY_FILE_PREFIX,
-      (_, bytes) => {
-        writer.add(bytes);
-        progress.advance(bytes.length);
-      },
-    );
+    const request = { serviceId, file, without: excludedSources };
+    const fetchTask = fetchFile(pool, request, prefix ?? EMPTY_FILE_PREFIX, (_, bytes) => {
+      writer.add(bytes);
+      progress.advance(bytes.length);
+    });
     const { foreignSource, isPrefixForeign, missing, problems } = yield* withSyncBackPressure(backup.parts, fetchTask);
     if (
       prefix !== undefined &&

@@ -7,6 +7,7 @@ import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots } from '../files/recording-log-entry.ts';
 import { SourcePool } from '../recordings/fetch-file.ts';
 import { directorySource } from '../recordings/file-sources.ts';
+import { stopOrInfinity } from '../recordings/snapshot-format.ts';
 import type { BackupDirectory } from './backup-directory.ts';
 import type { RestoreTarget } from './choose-points.ts';
 import { copyFiles } from './file-parts.ts';
@@ -64,32 +65,15 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
     const { startTimeMs, timeMs, fileLists, clockRegressions } = reader;
     if (position === 0 || startTimeMs <= (target.timeMs ?? startTimeMs)) {
       const pool = new SourcePool(clock, [directorySource(files, directory)]);
-      const copied = {
-        incarnation: MIRROR_INCARNATION,
-        files: yield* copyFiles(mirror, MIRROR_INCARNATION, fileLists, pool),
-      };
+      const contents = { snapshots, log, files: yield* copyFiles(mirror, MIRROR_INCARNATION, fileLists, pool) };
+      const times = { startTimeMs, timeMs, clockRegressions };
       const configuration = readNewestCopy(files, directory)?.backedUpConfiguration;
       yield* backup.parts.flush();
-      backup.add({
-        id: 1,
-        ...copied,
-        startTimeMs,
-        timeMs,
-        configuration,
-        snapshots,
-        log,
-        clockRegressions,
-        replaced: [],
-      });
+      backup.add({ id: 1, incarnation: MIRROR_INCARNATION, ...contents, ...times, configuration, replaced: [] });
       return;
     }
     maxSnapshotPosition = position - 1;
   }
-}
-
-/** Returns the stop position, or Infinity if a crash left the recording without one, so that all data is read. */
-function stopOrInfinity({ stopPosition }: { readonly stopPosition: number }): number {
-  return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
 function* importRecording(

@@ -217,13 +217,8 @@ export function decodeManifest<Content extends PointFiles>(bytes: Uint8Array, pa
 }
 
 /** Checks that no name in a manifest escapes its directory, and that the parts leave no gaps. */
-function isWellFormed({
-  files,
-  snapshots = [],
-  log,
-  bridge,
-  older,
-}: Pick<PointFiles, 'files'> & Partial<RestorePoint>): boolean {
+function isWellFormed(content: Pick<PointFiles, 'files'> & Partial<RestorePoint>): boolean {
+  const { files, snapshots = [], log, bridge, older } = content;
   const isContiguous = (parts: readonly BackupPart[]): boolean =>
     parts.every(
       (part, i) => PART_PATH_PATTERN.test(part.name) && (i === 0 || part.position === parts[i - 1]?.endPosition),

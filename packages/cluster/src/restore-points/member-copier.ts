@@ -70,12 +70,8 @@ export class MemberCopier {
     for (const { recordingId, ...info } of source.response.snapshots.toSorted((a, b) => a.serviceId - b.serviceId)) {
       const stream = yield* requireRecording(this.#archive, recordingId);
       const writer = new RecordingWriter(backup.parts, stream.startPosition);
-      const recording = yield* this.#copy(
-        'a snapshot',
-        stream,
-        writer,
-        yield* recordedPosition(this.#archive, recordingId),
-      );
+      const stopPosition = yield* recordedPosition(this.#archive, recordingId);
+      const recording = yield* this.#copy('a snapshot', stream, writer, stopPosition);
       snapshots.push({ ...info, timestamp: Number(info.timestamp), ...recording });
     }
     return snapshots;

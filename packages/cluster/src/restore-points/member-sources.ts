@@ -69,15 +69,8 @@ export class MemberSources {
     const serviceId = lists.findIndex(({ length }) => length > 0);
     const file = lists[serviceId]?.at(-1);
     // Reads one byte periodically, so that the member postpones purging even while the backup reads only local files.
-    this.#sendKeepAlive = () =>
-      file &&
-      archive.request('ReadFileRequest', {
-        clusterId,
-        serviceId,
-        fileName: storedName(file.name),
-        position: 0,
-        length: 1,
-      });
+    const firstByte = file && { clusterId, serviceId, fileName: storedName(file.name), position: 0, length: 1 };
+    this.#sendKeepAlive = () => firstByte && archive.request('ReadFileRequest', firstByte);
   }
 
   poll(): void {

@@ -6,10 +6,10 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, SCHEMA_ID_OFFSET, type Task, withFields } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
 import type { NewTerm } from '../files/recording-log.ts';
-import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';
+import type { FileLists, ListedFile } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
-import { ownerAt, readStoredSnapshot } from '../recordings/snapshot-format.ts';
+import { listedFilesOf, ownerAt, readStoredSnapshot } from '../recordings/snapshot-format.ts';
 import { nowMsOf } from '../service/cluster-time.ts';
 import type { ClockRegression, PointRecording, PointSnapshot } from './manifest.ts';
 import type { PartStore } from './part-store.ts';
@@ -111,7 +111,8 @@ export class SnapshotAndLogReader {
   }
 
   #readSnapshot(snapshot: StoredSnapshot, index: number): ListedFile[] {
-    const { label, entries, body } = readStoredSnapshot(snapshot.recording, ownerAt(index));
+    const stored = readStoredSnapshot(snapshot.recording, ownerAt(index));
+    const { label, body } = stored;
     // A snapshot at position 0 was seeded from an earlier log, and its label may have any position, so skip that check.
     if (snapshot.serviceId !== index - 1 || (snapshot.logPosition > 0 && label.logPosition !== snapshot.logPosition)) {
       const details = withFields`serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
@@ -121,14 +122,7 @@ export class SnapshotAndLogReader {
     this.isTyped ||= first !== undefined && isTypedSnapshot(first.data);
     this.appVersion = label.appVersion;
     this.#timeUnit = index === 0 ? label.timeUnit : this.#timeUnit;
-    const files: ListedFile[] = [];
-    const fileListRouter = new SbeRouter(CLUSTER_SCHEMA, {
-      ServiceFileList: ({ lines }) => parseFileList(lines, files),
-    });
-    for (const { buffer, offset, length } of entries) {
-      fileListRouter.route(buffer, offset, length, undefined);
-    }
-    return files.filter(({ length }) => length > 0);
+    return listedFilesOf(stored).filter(({ length }) => length > 0);
   }
 
   #msOf(time: number): number {

@@ -160,12 +160,8 @@ export class RestorePointTaker {
       }
     }
     const timeoutMessage = withFields`no response from the member. It is down, partitioned or stalled: endpoint=${this.endpoint}`;
-    yield* withTimeout(
-      this.#dependencies.platform.clock,
-      STALL_TIMEOUT_NS,
-      timeoutMessage,
-      this.#updateTargetPosition(),
-    );
+    const { clock } = this.#dependencies.platform;
+    yield* withTimeout(clock, STALL_TIMEOUT_NS, timeoutMessage, this.#updateTargetPosition());
     return yield* this.#finishPoint(this.#baseSnapshots as BaseSnapshots, refresh);
   }
 
@@ -264,11 +260,8 @@ export class RestorePointTaker {
     try {
       // Finish copying the log first. On a slow link, a running copy of the log would make the reads of files time out.
       yield* this.#awaitTargetPosition();
-      return {
-        snapshots,
-        reader,
-        files: yield* copyFiles(dependencies, this.#incarnation, reader.fileLists, sources.pool),
-      };
+      const files = yield* copyFiles(dependencies, this.#incarnation, reader.fileLists, sources.pool);
+      return { snapshots, reader, files };
     } catch (error) {
       if (isAeronError(error, 'SNAPSHOT_UNUSABLE')) {
         const { response } = yield* queryMember(dependencies, this.#source.endpoint, this.#snapshotPosition);
@@ -293,20 +286,15 @@ export class RestorePointTaker {
     this.#writer.flushPart();
     yield* this.#dependencies.backup.parts.flush();
     const logParts = [...(previous?.older?.log.parts ?? []), ...this.#writer.parts];
-    return {
-      ...base,
-      older: yield* this.#copier.older(this.#source, { ...base, logParts }, !this.#retryState.hasFailed),
-    };
+    const older = yield* this.#copier.older(this.#source, { ...base, logParts }, !this.#retryState.hasFailed);
+    return { ...base, older };
   }
 
   #awaitTargetPosition(): Task<void> {
     const timeoutMessage =
       'no log data arrived from the member. The cluster may lack the majority that it needs to commit new entries:';
-    return this.#logCopy.awaitPosition(
-      this.#targetPosition,
-      this.#dependencies.config.progressTimeoutNs,
-      timeoutMessage,
-    );
+    const { progressTimeoutNs } = this.#dependencies.config;
+    return this.#logCopy.awaitPosition(this.#targetPosition, progressTimeoutNs, timeoutMessage);
   }
 
   *#finishPoint({ snapshots, files, reader, older }: BaseSnapshots, shouldVerifyAllParts: boolean): Task<RestorePoint> {
@@ -325,15 +313,12 @@ export class RestorePointTaker {
       const details = withFields`logPosition=${log.stopPosition} expected=${reader.logPosition}`;
       throw new AeronError('CLUSTER', withFields`the log does not match the snapshot: ${details}`);
     }
-    const times = {
-      startTimeMs: reader.startTimeMs,
-      timeMs: reader.timeMs,
-      clockRegressions: [...reader.clockRegressions],
-    };
     const point = {
       id: backup.nextId,
       ...this.#lineage,
-      ...times,
+      startTimeMs: reader.startTimeMs,
+      timeMs: reader.timeMs,
+      clockRegressions: [...reader.clockRegressions],
       takenAtMs: Math.floor(platform.clock.epochMs()),
       timeAhead: timeAheadOf(this.#source, log.stopPosition),
       configuration,
@@ -368,12 +353,8 @@ export class RestorePointTaker {
       backup.add({ ...point, continuedId: previous.id, bridge: { afterId: previous.id, parts } });
     } else if (force || previous.log.stopPosition < point.log.stopPosition) {
       const replaced = [...previous.replaced, { id: previous.id, logPosition: previous.log.stopPosition }];
-      backup.add({
-        ...point,
-        continuedId: previous.continuedId,
-        bridge: previous.bridge,
-        replaced: replaced.slice(-MAX_REPLACED_COUNT),
-      });
+      const { continuedId, bridge } = previous;
+      backup.add({ ...point, continuedId, bridge, replaced: replaced.slice(-MAX_REPLACED_COUNT) });
       backup.remove([previous.id]);
     }
     return backup.points.at(-1) as RestorePoint;

@@ -53,11 +53,8 @@ export function clusterCounter(
 ): ClusterCounterDetails {
   const key = AtomicBuffer.allocate(4);
   key.putInt32(CLUSTER_KEY_OFFSETS.clusterId, clusterId);
-  return {
-    typeId: CLUSTER_COUNTERS[name].typeId,
-    label: `${text} - clusterId=${clusterId}${versionSuffix(name)}`,
-    key,
-  };
+  const label = `${text} - clusterId=${clusterId}${versionSuffix(name)}`;
+  return { typeId: CLUSTER_COUNTERS[name].typeId, label, key };
 }
 
 /** Returns the details of a service's counter. @param text replaces the default label from `CLUSTER_COUNTERS`. */

@@ -95,9 +95,9 @@ export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleCon
 }
 
 async function addCommitLatency(aeron: Aeron, clusterId: number): Promise<LatencyHistogram> {
-  const { typeId, label } = CLUSTER_COUNTERS.COMMIT_LATENCY;
+  const { label } = CLUSTER_COUNTERS.COMMIT_LATENCY;
   const add = async (text: string) =>
-    (await addDescribedCounter(aeron, { ...clusterCounter('COMMIT_LATENCY', clusterId, text), typeId })).id;
+    (await addDescribedCounter(aeron, clusterCounter('COMMIT_LATENCY', clusterId, text))).id;
   return new LatencyHistogram(aeron.countersReader, await Promise.all(histogramLabels(label).map(add)));
 }
 
@@ -162,8 +162,7 @@ export async function addContainerCounters(
     const suffix = thresholdNs === undefined ? '' : `: threshold=${formatDurationNs(thresholdNs)}`;
     const prefix = name === 'HEARTBEAT' ? `service-${config.serviceId} ` : '';
     const label = `${prefix}${CLUSTER_COUNTERS[name].label}${suffix}`;
-    const details = serviceCounter(name, config.clusterId, config.serviceId, label);
-    return addDescribedCounter(aeron, details);
+    return addDescribedCounter(aeron, serviceCounter(name, config.clusterId, config.serviceId, label));
   };
   const { maxCycle, longCycles, maxSnapshot, longSnapshots, counter, ...counters } = await awaitAllValues({
     errors: add('CONTAINER_ERRORS'),
@@ -180,12 +179,8 @@ export async function addContainerCounters(
     snapshotTime: add('CONTAINER_SNAPSHOT_TIME'),
     heartbeat: add('HEARTBEAT'),
   });
-  const pauses = new PauseMonitor({
-    subject: `service ${config.serviceId}`,
-    counter,
-    platform: aeron.platform,
-    logger,
-  });
+  const { platform } = aeron;
+  const pauses = new PauseMonitor({ subject: `service ${config.serviceId}`, counter, platform, logger });
   return {
     ...counters,
     pauses,

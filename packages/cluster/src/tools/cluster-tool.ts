@@ -140,11 +140,7 @@ export function createToolContext<Table extends SettingsTable>(
   return {
     directory: platform.files.canonical(directory),
     platform,
-    print: printer(settings.isJson, (text) => {
-      for (const line of text.split('\n')) {
-        print(line);
-      }
-    }),
+    print: printer(settings.isJson, (text) => text.split('\n').forEach((line) => void print(line))),
     // Prints the reason for a rejection to standard output, because Java Aeron does, and scripts look for it there.
     printRejection: (text) => (settings.isJson ? printError : print)(printableLines(text)),
     printProgress,

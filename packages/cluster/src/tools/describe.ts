@@ -129,13 +129,8 @@ export async function describeSnapshot(context: ClusterToolContext): Promise<num
     replay.close();
     return position;
   });
-  context.print(
-    ...entry('Consensus Module Snapshot End', {
-      memberId: readMark(context).header.memberId,
-      recordingId,
-      length: endPosition,
-    }),
-  );
+  const { memberId } = readMark(context).header;
+  context.print(...entry('Consensus Module Snapshot End', { memberId, recordingId, length: endPosition }));
   return EXIT_SUCCESS;
 }
 

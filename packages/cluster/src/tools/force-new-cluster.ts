@@ -12,6 +12,7 @@ import { FIXES, fixText } from '../consensus/start-rejections.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { type MemberRecord, readNewestCopy, validEntries } from '../files/member-record.ts';
 import { clearRemovalMarker } from '../files/removal-marker.ts';
+import { stopOrInfinity } from '../recordings/snapshot-format.ts';
 import { whileStopped } from './mark-files.ts';
 import {
   describeIncarnation,
@@ -19,7 +20,7 @@ import {
   prepareIncarnation,
   singleMemberIncarnation,
 } from './new-incarnation.ts';
-import { corruptionMessage, findMemberLog, recordingsOf, stopOrInfinity } from './stored-log.ts';
+import { corruptionMessage, findMemberLog, recordingsOf } from './stored-log.ts';
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
 /** An archive rebuilds a corrupt catalog from its commit files at startup. This tool can't, hence this advice. */

@@ -16,7 +16,7 @@ import { formatDuration, type GuardedCounter, isAeronError, withFields } from '@
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { findClusterCounter, readClusterCounter } from '../status/cluster-counter-details.ts';
 import { hasExited, readMark } from './mark-files.ts';
-import { type ClusterToolContext, limitMs, waitFor } from './tool-context.ts';
+import { type ClusterToolContext, limitMs, waitFor, withoutSignal } from './tool-context.ts';
 
 const CLIENT_NAME = 'cluster-tool';
 const WATCH_INTERVAL_MS = 400;
@@ -101,7 +101,7 @@ export function withNodeArchive<Result>(
 ): Promise<Result> {
   const actOnArchive = async ({ aeron, header }: LiveNode): Promise<Result> => {
     // Overrides the control channel and stream id, because the values in the member's settings are for remote clients.
-    const archive = await AeronArchive.connect({
+    await using archive = await AeronArchive.connect({
       aeron,
       properties: context.properties,
       controlRequestChannel: 'aeron:ipc',
@@ -110,11 +110,7 @@ export function withNodeArchive<Result>(
       signal: context.signal,
       clientName: CLIENT_NAME,
     });
-    try {
-      return await action(archive);
-    } finally {
-      await archive.close();
-    }
+    return await action(archive);
   };
   // An archive in another process can outlive its consensus module.
   return withNode(
@@ -206,11 +202,7 @@ export async function requestFromModule<Name extends ClusterMessageName, Respons
     if (!(isSent && context.signal.aborted && cancellation !== undefined)) {
       throw error;
     }
-    return await sendAndAwaitResponse(
-      { ...context, signal: new AbortController().signal },
-      CANCEL_TIMEOUT_MS,
-      cancellation,
-    );
+    return await sendAndAwaitResponse(withoutSignal(context), CANCEL_TIMEOUT_MS, cancellation);
   } finally {
     // Close immediately, because the services share this stream. An unpolled subscription would block their messages.
     subscription.close();

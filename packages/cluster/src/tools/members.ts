@@ -95,18 +95,14 @@ export async function showMembers(context: ClusterToolContext): Promise<number> 
   const report = await withNode(context, async (node) => {
     const membership = await queryMembers(context, node);
     const known = membership && !isJavaMember(node) ? await queryStates(context, node) : undefined;
-    return (
-      membership && {
-        queriedId: membership.memberId,
-        members: (known ?? statesFromMembership(membership)).map(rowOf),
-        featureLevel: featureLevelOf(node),
-      }
-    );
+    return membership && { membership, known, featureLevel: featureLevelOf(node) };
   });
   if (report === undefined) {
     return fail(context, 'timeout waiting for response from node');
   }
-  const { queriedId, members, featureLevel } = report;
+  const { membership, known, featureLevel } = report;
+  const queriedId = membership.memberId;
+  const members = (known ?? statesFromMembership(membership)).map(rowOf);
   const leaderId = members.find((member) => member.isLeader)?.id ?? null;
   const lines = [
     ...alignColumns([TABLE_HEADER, ...members.map(formatCells)]),
@@ -147,13 +143,8 @@ async function queryStates(context: ClusterToolContext, node: LiveNode): Promise
 }
 
 /** Derives the member states from a Java member's response. Only a leader knows the others' positions. */
-function statesFromMembership({
-  activeMembers,
-  currentTimeNs,
-  leaderMemberId,
-  memberId,
-  passiveMembers,
-}: ClusterMembership) {
+function statesFromMembership(membership: ClusterMembership): PartialMemberInfo[] {
+  const { activeMembers, currentTimeNs, leaderMemberId, memberId, passiveMembers } = membership;
   const responderLogPosition = activeMembers.find((member) => member.memberId === memberId)?.logPosition ?? 0;
   return [...activeMembers, ...passiveMembers].map((member): PartialMemberInfo => {
     const { memberId: id, ingressEndpoint, consensusEndpoint, logEndpoint, catchupEndpoint, archiveEndpoint } = member;

@@ -72,15 +72,8 @@ export function replaceEntries(
   // Appends the consensus module's snapshot last, because its entry completes a snapshot set.
   for (const [index, snapshot] of [...snapshots.entries()].reverse()) {
     const { leadershipTermId, termBaseLogPosition, logPosition, timestamp, serviceId } = snapshot;
-    const recordingId = snapshotIds[index] ?? -1;
-    recordingLog.appendSnapshot({
-      leadershipTermId,
-      termBaseLogPosition,
-      logPosition,
-      timestamp,
-      serviceId,
-      recordingId,
-    });
+    const fields = { leadershipTermId, termBaseLogPosition, logPosition, timestamp, serviceId };
+    recordingLog.appendSnapshot({ ...fields, recordingId: snapshotIds[index] ?? -1 });
   }
   for (const term of terms) {
     recordingLog.storeTerm({ ...term, recordingId: logRecordingId });

@@ -155,12 +155,8 @@ export async function backupQuery(context: ClusterToolContext, [delay]: readonly
     if (nextQueryMs === undefined || deadline?.isStillAllocated !== true) {
       return fail(context, 'the backup is not running');
     }
-    context.print(
-      `${formatDateTime(nowMs)} ${delay === undefined ? 'next' : 'setting next'}: ${formatDateTime(nextQueryMs)}`,
-      {
-        nextQueryMs,
-      },
-    );
+    const label = delay === undefined ? 'next' : 'setting next';
+    context.print(`${formatDateTime(nowMs)} ${label}: ${formatDateTime(nextQueryMs)}`, { nextQueryMs });
     return EXIT_SUCCESS;
   });
 }

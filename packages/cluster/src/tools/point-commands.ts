@@ -29,21 +29,13 @@ export function listPoints(context: ClusterToolContext): number {
     const [time, fromTime, toTime] = [point.timeMs, start.startTimeMs, extendedPoint.timeMs].map(timeText);
     const isCorrupt = !partsOf(point).every((part) => backup.parts.quickCheck(part));
     const restoredBytes = restoredBytesOf(point);
-    const [fromPosition, logPosition, toPosition] = [
-      start.log.startPosition,
-      log.stopPosition,
-      extendedPoint.log.stopPosition,
-    ];
+    const logPosition = log.stopPosition;
+    const fromPosition = start.log.startPosition;
+    const toPosition = extendedPoint.log.stopPosition;
     const summaryLine = `point=${id} time=${time} ${formatPositions(point)} restoredBytes=${restoredBytes} incarnation=${incarnation}`;
     const rangeText = `  covers ${fromTime} to ${toTime}, positions ${fromPosition} to ${toPosition}`;
-    const info = {
-      point: id,
-      timeMs: point.timeMs,
-      snapshotPosition: snapshots[0]?.logPosition ?? null,
-      logPosition,
-      restoredBytes,
-      incarnation,
-    };
+    const snapshotPosition = snapshots[0]?.logPosition ?? null;
+    const info = { point: id, timeMs: point.timeMs, snapshotPosition, logPosition, restoredBytes, incarnation };
     const ranges = { fromTimeMs: start.startTimeMs, toTimeMs: extendedPoint.timeMs, fromPosition, toPosition };
     context.print(`${summaryLine}${isCorrupt ? ' CORRUPT' : ''}\n${rangeText}`, { ...info, ...ranges, isCorrupt });
   }
@@ -136,14 +128,9 @@ export async function withBackup<Result>(
   try {
     if (scratchDirectory !== undefined) {
       const archiveDirectory = files.canonical(settings.archiveDirectoryName ?? `${directory}/archive`);
-      const mirror = {
-        platform,
-        directory,
-        archiveDirectory,
-        backup: backup.lockToWrite(),
-        progress: createProgress(context),
-      };
-      await whileStopped(context, () => runPointTask(context, importMirror(mirror, target), mirror.progress));
+      const mirror = { platform, directory, archiveDirectory, backup: backup.lockToWrite() };
+      const progress = createProgress(context);
+      await whileStopped(context, () => runPointTask(context, importMirror({ ...mirror, progress }, target), progress));
     } else {
       rejectArchiveDirectory(directory, settings);
       backup.lockToRead();

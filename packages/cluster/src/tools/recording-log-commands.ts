@@ -27,10 +27,8 @@ export function printRecordingLog({ platform, directory, print }: ClusterToolCon
 
 /** Sorts the entries of recording.log. As in Java Aeron, the command fails if there is nothing to sort. */
 export async function sortRecordingLog(context: ClusterToolContext): Promise<number> {
-  const {
-    directory,
-    platform: { files },
-  } = context;
+  const { directory } = context;
+  const { files } = context.platform;
   const readEntries = (): IndexedEntry[] => readRecordingLog(files, directory);
   if (
     files.kind(`${directory}/${RECORDING_LOG_NAME}`) === 'none' ||
@@ -46,10 +44,8 @@ export async function sortRecordingLog(context: ClusterToolContext): Promise<num
 
 /** Keeps only the newest snapshots in recording.log, and sets their log position to 0. The member starts a new log. */
 export function seedRecordingLog(context: ClusterToolContext): Promise<number> {
-  const {
-    directory,
-    platform: { files },
-  } = context;
+  const { directory } = context;
+  const { files } = context.platform;
   const path = `${directory}/${RECORDING_LOG_NAME}`;
   return whileStopped(context, () => {
     const snapshots = latestSnapshots(readRecordingLog(files, directory));
@@ -161,7 +157,7 @@ export async function reconfigure(context: ClusterToolContext): Promise<number> 
   }
   const entries = readRecordingLog(context.platform.files, context.directory);
   const [snapshot] = latestSnapshots(entries) ?? [];
-  const term = entries.findLast(({ type, isValid }) => type === 'TERM' && isValid);
+  const term = entries.findLast(isValidTerm);
   if (snapshot?.logPosition === 0 && term === undefined) {
     context.print('the member is already prepared for a new log');
     return EXIT_SUCCESS;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Repairs service files from a backup, even while the member runs. See docs/internals/recovery.md#service-files. */
 
-import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
-import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, EXIT_SUCCESS, Progress, type Task, withFields } from '@aeron/core/internal';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { type ByteRange, lengthOfRanges, rangesText, subtractRanges } from '../files/byte-ranges.ts';
@@ -15,13 +13,12 @@ import {
   inspectFile,
   type ListedFile,
   markFile,
-  parseFileList,
   serviceFilesDirectory,
 } from '../files/service-file-list.ts';
 import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource } from '../recordings/file-sources.ts';
 import { repairBlocks } from '../recordings/repair-blocks.ts';
-import { readStoredSnapshot } from '../recordings/snapshot-format.ts';
+import { listedFilesOf, readStoredSnapshot } from '../recordings/snapshot-format.ts';
 import { backupFileSources } from '../restore-points/backup-directory.ts';
 import { listsTopicFile } from '../restore-points/service-kind.ts';
 import { servicesDirectory } from './mark-files.ts';
@@ -154,11 +151,6 @@ function newestFileLists({ directory, platform: { files }, settings }: ClusterTo
         withFields`${problem}. If the archive directory is elsewhere, specify it with --archive-dir`,
       );
     }
-    const listed: ListedFile[] = [];
-    const router = new SbeRouter(CLUSTER_SCHEMA, { ServiceFileList: ({ lines }) => parseFileList(lines, listed) });
-    for (const { buffer, offset, length } of readStoredSnapshot(recording).entries) {
-      router.route(buffer, offset, length, undefined);
-    }
-    return listed;
+    return listedFilesOf(readStoredSnapshot(recording));
   });
 }

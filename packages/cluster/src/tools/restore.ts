@@ -38,10 +38,8 @@ export interface OpenRestorePoint {
 }
 
 export async function restore(context: ClusterToolContext, args: readonly string[]): Promise<number> {
-  const {
-    platform: { files },
-    settings,
-  } = context;
+  const { settings } = context;
+  const { files } = context.platform;
   const [clusterDirectory = '', archiveDirectory = ''] = args.slice(0, 2).map((path) => files.canonical(path));
   const target = { files, clusterDirectory, archiveDirectory };
   const restoreTarget = { pointId: settings.pointId, ...parseTarget(settings.to) };
@@ -63,12 +61,8 @@ export async function restore(context: ClusterToolContext, args: readonly string
     const configuration = membersToRestore(context, point, args.slice(2));
     const oldEndpoints = (point.configuration ?? configuration).members.map(({ endpoints }) => endpoints);
     const hasNewAddresses = !configuration.members.some(({ endpoints }) => oldEndpoints.includes(endpoints));
-    const incarnation = {
-      sourceId: sourceIdOf(reader, configuration),
-      configuration,
-      hasNewAddresses,
-      logPosition: reader.logPosition,
-    };
+    const sourceId = sourceIdOf(reader, configuration);
+    const incarnation = { sourceId, configuration, hasNewAddresses, logPosition: reader.logPosition };
     checkFreeSpace(point, target);
     await writeMemberDirectories(context, openedPoint, target, incarnation);
   }).catch((error) => {
@@ -94,18 +88,12 @@ export async function openPoint(
   }
   const point = { ...truncatePointAt(basePoint, reader.logPosition), timeMs: reader.timeMs };
   checkNoOmittedEntries(backup.points, point, restoreTarget);
-  const warning =
-    restoreTarget.timeMs === undefined
-      ? undefined
-      : checkClusterTime(
-          backup.points,
-          point,
-          restoreTarget.timeMs,
-          reader.nextTimeMs,
-          Math.floor(context.platform.clock.epochMs()),
-        );
-  if (warning !== undefined) {
-    context.print(warning);
+  if (restoreTarget.timeMs !== undefined) {
+    const nowMs = Math.floor(context.platform.clock.epochMs());
+    const warning = checkClusterTime(backup.points, point, restoreTarget.timeMs, reader.nextTimeMs, nowMs);
+    if (warning !== undefined) {
+      context.print(warning);
+    }
   }
   return { backup, reader, point };
 }

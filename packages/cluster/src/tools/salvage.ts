@@ -21,6 +21,7 @@ import { type MemberRecord, readNewestCopy, validEntries } from '../files/member
 import { latestSnapshots, type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
 import { clearRemovalMarker } from '../files/removal-marker.ts';
 import { recordingIdentity } from '../module/recovery/inspect-disk.ts';
+import { stopOrInfinity } from '../recordings/snapshot-format.ts';
 import { timeText } from '../restore-points/manifest.ts';
 import { SnapshotAndLogReader } from '../restore-points/read-point.ts';
 import { whileStopped } from './mark-files.ts';
@@ -31,7 +32,7 @@ import {
   replaceEntries,
   singleMemberIncarnation,
 } from './new-incarnation.ts';
-import { archiveDirectoryOf, corruptionMessage, findMemberLog, stopOrInfinity } from './stored-log.ts';
+import { archiveDirectoryOf, corruptionMessage, findMemberLog } from './stored-log.ts';
 import { type ClusterToolContext, fail, runDiskTask } from './tool-context.ts';
 
 /** Disk space needed for the catalog and the commit files, in addition to the copied data, in bytes. */
@@ -160,13 +161,8 @@ export function salvage(context: ClusterToolContext): Promise<number> {
       print('This was a dry run: nothing was changed.');
       return EXIT_SUCCESS;
     }
-    commitSalvage(
-      context,
-      source,
-      salvaged,
-      incarnation,
-      await runDiskTask(context, copySalvaged(context, source, salvaged)),
-    );
+    const recordingIds = await runDiskTask(context, copySalvaged(context, source, salvaged));
+    commitSalvage(context, source, salvaged, incarnation, recordingIds);
     print(
       `The member is salvaged. Start it${hasOtherVoters ? `, and then add the other members one at a time. ${FIXES.JOIN}` : '.'}`,
     );
@@ -247,12 +243,8 @@ function copySalvaged(
   const path = source.archiveDirectory;
   const copyOf = (stored: ArchivedRecording, startPosition: number, stopPosition: number) => {
     const { frames: _, messages: __, recordingId: ___, ...descriptor } = stored;
-    const info = {
-      ...descriptor,
-      startPosition,
-      stopPosition,
-      stopTimestamp: Math.max(stored.stopTimestamp, reader.timeMs),
-    };
+    const stopTimestamp = Math.max(stored.stopTimestamp, reader.timeMs);
+    const info = { ...descriptor, startPosition, stopPosition, stopTimestamp };
     return { info, frames: source.readFrames(stored, startPosition, stopPosition) };
   };
   const copies = [
@@ -291,13 +283,8 @@ function commitSalvage(
   };
   try {
     clearRemovalMarker(platform.files, directory);
-    prepareIncarnation(
-      context,
-      files,
-      incarnation,
-      () => replaceEntries(files, salvaged.snapshots, salvaged.reader.terms, recordingIds),
-      changes,
-    );
+    const editLog = (): void => replaceEntries(files, salvaged.snapshots, salvaged.reader.terms, recordingIds);
+    prepareIncarnation(context, files, incarnation, editLog, changes);
   } finally {
     files.close();
   }

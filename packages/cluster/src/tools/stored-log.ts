@@ -13,7 +13,7 @@ import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts'
 import { type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
 import { recordingIdentity } from '../module/recovery/inspect-disk.ts';
-import { readStoredSnapshot, type StoredSnapshot } from '../recordings/snapshot-format.ts';
+import { readStoredSnapshot, type StoredSnapshot, stopOrInfinity } from '../recordings/snapshot-format.ts';
 import { BackupDirectory, fileReader, type ReadFile } from '../restore-points/backup-directory.ts';
 import { choosePoint } from '../restore-points/choose-points.ts';
 import { olderRestorePoint } from '../restore-points/manifest.ts';
@@ -122,11 +122,6 @@ export function recordingsOf(
 ): ReadonlyMap<number, ArchivedRecording> | undefined {
   const location = archiveDirectoryOf(files, directory, archiveDirectory);
   return location === undefined ? undefined : storedRecordings(files, location);
-}
-
-/** Returns the recording's stop position, or Infinity if the catalog has no stop position for it. */
-export function stopOrInfinity({ stopPosition }: StoredRecording): number {
-  return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
 /** Returns the recording of a member's log. Undefined if it is missing, or if its id now belongs to a different log. */

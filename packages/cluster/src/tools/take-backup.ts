@@ -26,7 +26,7 @@ import { RestorePointTaker, type RetryState, type TakerDependencies } from '../r
 import { restoredBytesOf } from '../restore-points/write-point.ts';
 import { embeddedDriverOptions, toolLogger } from './embedded-archive.ts';
 import { createProgress, prune, reportUnverified, runPointTask } from './point-commands.ts';
-import { type ClusterToolContext, fail } from './tool-context.ts';
+import { type ClusterToolContext, fail, withoutSignal } from './tool-context.ts';
 
 /** A failed attempt that added data to the backup counts as only a quarter of an attempt. */
 const MAX_ATTEMPTS = 3;
@@ -58,17 +58,9 @@ export async function takeBackup(context: ClusterToolContext, [endpoints = '']: 
     backup.lockToWrite();
     return await withToolDriver({ ...embeddedDriverOptions(context), logger: toolLogger(print) }, async (aeron) => {
       const subscription = await aeron.addSubscription(plan.config.consensusChannel, plan.config.consensusStreamId);
-      const copyOptions = { follows: settings.follow, readsLocalFiles: settings.readsLocalFiles };
-      return new BackupRun(context, {
-        ...plan,
-        ...copyOptions,
-        acceptedIncarnation: settings.acceptedIncarnation,
-        print,
-        aeron,
-        subscription,
-        backup,
-        progress: createProgress(context),
-      }).run();
+      const { follow: follows, readsLocalFiles, acceptedIncarnation } = settings;
+      const options = { ...plan, follows, readsLocalFiles, acceptedIncarnation, progress: createProgress(context) };
+      return new BackupRun(context, { ...options, print, aeron, subscription, backup }).run();
     });
   } catch (error) {
     addresses.explainFailure(plan.logger);
@@ -216,11 +208,6 @@ class BackupRun {
   #run<Result>(taker: RestorePointTaker, task: Task<Result>, context = this.#context): Promise<Result> {
     return runPointTask(context, withPolling(taker, task), this.#dependencies.progress);
   }
-}
-
-/** Returns a context that cannot be aborted, for the short steps that save progress after an interrupt. */
-function withoutSignal(context: ClusterToolContext): ClusterToolContext {
-  return { ...context, signal: new AbortController().signal };
 }
 
 function adviceFor(error: unknown): string {

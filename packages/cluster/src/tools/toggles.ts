@@ -142,11 +142,12 @@ async function setToggleAndWait(
     if (hasExited(context, node.header)) {
       return 'gone';
     }
+    if (isStopAction || node.aeron.isClosed) {
+      return undefined;
+    }
     const isDone =
-      action === 'SUSPEND'
-        ? () => state?.get() === MODULE_STATES.SUSPENDED
-        : () => counter.get() === TOGGLE_VALUES.NEUTRAL;
-    return !isStopAction && !node.aeron.isClosed && isDone() ? 'done' : undefined;
+      action === 'SUSPEND' ? state?.get() === MODULE_STATES.SUSPENDED : counter.get() === TOGGLE_VALUES.NEUTRAL;
+    return isDone ? 'done' : undefined;
   };
   const outcome = await waitFor(
     context,

@@ -47,6 +47,11 @@ export function limitMs({ settings }: ClusterToolContext, minMs: number): number
   return Math.max(minMs, settings.timeoutNs / NS_PER_MS);
 }
 
+/** Returns a context that cannot be aborted, for the short steps that follow an interrupt. */
+export function withoutSignal(context: ClusterToolContext): ClusterToolContext {
+  return { ...context, signal: new AbortController().signal };
+}
+
 /** Polls `probe` until it returns a value other than undefined. @returns that value, or undefined on a timeout. */
 export async function waitFor<Result>(
   { platform, signal }: ClusterToolContext,

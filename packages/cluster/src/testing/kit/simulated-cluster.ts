@@ -224,11 +224,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * `until`. The promise never rejects, because a failure that the simulation finds in the meantime aborts the run.
    */
   advance(durationMs: Duration): Promise<void> {
-    return rejectOnThrow(() => {
-      checkArgument('durationMs', durationMs, Expect.duration);
-      const endMs = this.nowMs + toMilliseconds('durationMs', durationMs);
-      return this.#timeline.when(() => this.nowMs >= endMs);
-    });
+    return this.throughout(durationMs, () => undefined);
   }
 
   /**
@@ -262,14 +258,12 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   async poll(condition: () => Promise<boolean>, limitMs: Duration = DEFAULT_WAIT_TIMEOUT_MS): Promise<void> {
     checkArgument('condition', condition, Expect.function);
     checkArgument('limitMs', limitMs, Expect.timeout);
-    for (
-      const endMs = this.nowMs + toMilliseconds('limitMs', limitMs);
-      !(await condition());
-      await this.advance(POLL_INTERVAL_MS)
-    ) {
+    const endMs = this.nowMs + toMilliseconds('limitMs', limitMs);
+    while (!(await condition())) {
       if (this.nowMs >= endMs) {
         throw new AeronError('TIMEOUT', `timed out waiting for ${condition}: limitMs=${limitMs}`);
       }
+      await this.advance(POLL_INTERVAL_MS);
     }
   }
 
@@ -394,7 +388,11 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     checkArgument('from', from, EXPECT_NODE_OR_CLIENTS);
     checkArgument('to', to, EXPECT_NODE_OR_CLIENTS);
     this.note(`the network link is down: from=${this.#hostOf(from).name} to=${this.#hostOf(to).name}`);
-    this.#partitionOneWay(this.#hostOf(from), this.#hostOf(to));
+    for (const source of this.#hostOf(from).addresses) {
+      for (const target of this.#hostOf(to).addresses) {
+        this.world.network.partitionOneWay(source, target);
+      }
+    }
   }
 
   /** Partitions these members from the others in both directions, until `heal`. Clients still reach all members. */
@@ -550,14 +548,6 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   #hostOf(end: SimulatedNode | 'clients'): SimulatedHost {
     return end === CLIENT_HOST ? this.world.host(CLIENT_HOST) : end.host;
-  }
-
-  #partitionOneWay(from: SimulatedHost, to: SimulatedHost): void {
-    for (const source of from.addresses) {
-      for (const target of to.addresses) {
-        this.world.network.partitionOneWay(source, target);
-      }
-    }
   }
 
   async #wait(description: string, condition: () => boolean, limitMs = DEFAULT_WAIT_TIMEOUT_MS): Promise<void> {
