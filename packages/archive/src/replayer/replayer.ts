@@ -98,16 +98,10 @@ export class Replayer implements Agent {
     try {
       session = new ReplaySession(command, this.#dependencies, job);
       this.#sessions.set(replaySessionId, session);
-    } catch (error) {
+    } catch (thrown) {
       job.close();
-      const failure = { code: 'GENERIC', message: toError(error).message } as const;
-      this.#queues.replies.send({
-        type: 'replayEnded',
-        replaySessionId,
-        position,
-        isComplete: false,
-        error: failure,
-      });
+      const error = { code: 'GENERIC', message: toError(thrown).message } as const;
+      this.#queues.replies.send({ type: 'replayEnded', replaySessionId, position, isComplete: false, error });
     }
   }
 

@@ -243,12 +243,8 @@ class Export {
           this.#reportLoss(message, fields);
         }
         const merge = new TimeMerge(readers, range, clock);
-        for await (const message of pullStored(
-          { clock, scheduler },
-          new EventLoopYielder({ clock, scheduler }),
-          merge,
-          signal,
-        )) {
+        const yielder = new EventLoopYielder({ clock, scheduler });
+        for await (const message of pullStored({ clock, scheduler }, yielder, merge, signal)) {
           const source = this.#sourcesByRecordingId.get(message.recordingId) as Source;
           this.#count(source, message);
           if (message.skippedBytes > 0) {

@@ -18,6 +18,7 @@ import {
   FORMATS,
   replaceFile,
   withFields,
+  withOpenFile,
 } from '@aeron/core/internal';
 import { parseSegmentFileName } from '../common/segment-files.ts';
 import { existingLayout } from '../server/base/archive-mark-file.ts';
@@ -161,9 +162,7 @@ function readJournal({ platform }: ArchiveToolContext, journalPath: string): rea
     throw new AeronError(
       'FILE_ACCESS',
       withFields`another tool started this migration, so it cannot be resumed here: path=${journalPath}: ${advice}`,
-      {
-        cause,
-      },
+      { cause },
     );
   }
 }
@@ -189,13 +188,10 @@ function writeMarkVersion(context: ArchiveToolContext, version: number): void {
   const content = new AtomicBuffer(context.platform.files.read(path));
   const { version: offset } = existingLayout(content);
   content.putInt32(offset, version);
-  const file = context.platform.files.open(path, 'read-write');
-  try {
+  withOpenFile(context.platform.files, path, 'read-write', (file) => {
     file.write(offset, content.bytes, offset, Int32Array.BYTES_PER_ELEMENT);
     file.sync();
-  } finally {
-    file.close();
-  }
+  });
 }
 
 function describeVersion(version: number): string {

@@ -51,13 +51,8 @@ export async function verify(context: ArchiveToolContext, options: VerifyOptions
     const { recordingId } = options;
     const selected = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
     const checksum = options.checksum === undefined ? undefined : await loadChecksum('checksum', options.checksum);
-    const verifier = new Verifier(
-      context,
-      options,
-      checksum,
-      commitRecords,
-      startProgress(context, selected, (id) => options.isComplete === true || commitRecords.has(id)),
-    );
+    const progress = startProgress(context, selected, (id) => options.isComplete === true || commitRecords.has(id));
+    const verifier = new Verifier(context, options, checksum, commitRecords, progress);
     let errorCount = 0;
     for (const recording of selected) {
       errorCount += (await verifier.verify(recording)) ? 0 : 1;
@@ -89,9 +84,7 @@ class Verifier {
     this.#checksum = checksum;
     this.#segments = segmentStoreOf(context).list();
     this.#commitRecords = commitRecords;
-    this.#mismatchedDescriptors = new Map(
-      this.#checksum === undefined ? [] : findChecksumMismatches(context, this.#checksum),
-    );
+    this.#mismatchedDescriptors = new Map(checksum && findChecksumMismatches(context, checksum));
   }
 
   /** @returns whether the recording has no error. */
@@ -130,18 +123,12 @@ class Verifier {
     const computedValue = end?.position ?? (await this.#computeStopPosition(recording, checksum));
     if (computedValue !== stopPosition) {
       const effect = `corrected the catalog, so the stop position now matches the segment files: stopPosition=${computedValue} oldStopPosition=${stopPosition}`;
-      this.#updateCatalogAndReport(
-        recordingId,
-        { stopPosition: computedValue, stopTimestamp: this.#context.platform.clock.epochMs() },
-        effect,
-      );
+      const stopTimestamp = this.#context.platform.clock.epochMs();
+      this.#updateCatalogAndReport(recordingId, { stopPosition: computedValue, stopTimestamp }, effect);
     }
     if (state === RecordingState.INVALID && this.#segments.has(recordingId)) {
-      this.#updateCatalogAndReport(
-        recordingId,
-        { state: RecordingState.VALID },
-        'the recording is marked valid again, and is visible to clients',
-      );
+      const effect = 'the recording is marked valid again, and is visible to clients';
+      this.#updateCatalogAndReport(recordingId, { state: RecordingState.VALID }, effect);
     }
     this.#context.print(`(recordingId=${recordingId}) OK`, { recordingId, isValid: true });
     return true;
@@ -182,11 +169,8 @@ class Verifier {
       const positions = `startPosition=${startPosition} and/or stopPosition=${stopPosition}`;
       return `${prefix} Invariant violation: ${positions} exceed max segment file position=${end - 1}`;
     }
-    return this.#frameProblemOf(
-      recording,
-      this.#checksAllSegments ? startPosition : Math.max(startPosition, lastSegmentBase),
-      checksumStats,
-    );
+    const from = this.#checksAllSegments ? startPosition : Math.max(startPosition, lastSegmentBase);
+    return this.#frameProblemOf(recording, from, checksumStats);
   }
 
   /** Verifies all frames of a recording that has a commit file. @returns the recording's end, and any problem. */
@@ -259,11 +243,7 @@ class Verifier {
 
   #updateCatalogAndReport(recordingId: number, changes: Partial<RecordingDescriptor>, effect: string): void {
     const checksum = this.#checksum;
-    changeCatalog(
-      this.#context,
-      (catalog) => catalog.update(recordingId, changes),
-      checksum === undefined ? {} : { checksum },
-    );
+    changeCatalog(this.#context, (catalog) => catalog.update(recordingId, changes), checksum && { checksum });
     this.#context.print(`(recordingId=${recordingId}) CHANGED: ${effect}`, { recordingId, effect });
   }
 }

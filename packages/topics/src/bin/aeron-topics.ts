@@ -135,22 +135,14 @@ async function runServer(
   settings: ToolSettings,
 ): Promise<undefined> {
   const { self, members, directory, join, standby, health, securityKeyFile, securityPeersFile } = settings;
-  const options = {
-    self,
-    members,
-    directory,
-    join,
-    health,
-    securityKeyFile,
-    securityPeersFile,
-    gateway: gatewayOf(settings),
-  };
+  const gateway = gatewayOf(settings);
+  const options = { self, members, directory, join, health, securityKeyFile, securityPeersFile, gateway };
   const member = await serve({ ...options, logger, standby: standby || undefined, properties: sources.properties });
-  const gateway = member.gatewayUrl === undefined ? '' : `, and its gateway is at ${member.gatewayUrl}`;
+  const gatewayText = member.gatewayUrl === undefined ? '' : `, and its gateway is at ${member.gatewayUrl}`;
   programLogger.memberId = member.memberId;
   programLogger.log(
     'STARTED',
-    `member ${member.memberId} of the topic server is running at ${self ?? 'localhost:9000'}${gateway}`,
+    `member ${member.memberId} of the topic server is running at ${self ?? 'localhost:9000'}${gatewayText}`,
   );
   await Promise.race([member.closed, signal.aborted || once(signal, 'abort')]);
   await member.close();
@@ -202,14 +194,10 @@ async function runClient({ resolve, signal, sources, has }: Context, name: strin
   }
   const waitOptions = { signal, connectTimeoutMs: timeoutMs };
   const options = { ...waitOptions, securityKeyFile, securityPeersFile, properties: sources.properties };
+  const { allowInsecureToken } = settings;
   const connectTo = (addresses: readonly string[] | undefined, areUrls = addresses?.[0]?.includes('://')) =>
     areUrls
-      ? connect({
-          ...waitOptions,
-          url: addresses ?? [],
-          token: tokenOf(settings),
-          allowInsecureToken: settings.allowInsecureToken,
-        })
+      ? connect({ ...waitOptions, url: addresses ?? [], token: tokenOf(settings), allowInsecureToken })
       : connect({ ...options, members: addresses });
   const connecting = standby
     ? connect({ ...options, standby: members?.[0] as string })

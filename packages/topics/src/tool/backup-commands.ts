@@ -47,22 +47,9 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
         ...(securityKeyFile !== undefined && { 'aeron.security.key.file': securityKeyFile }),
         ...(securityPeersFile !== undefined && { 'aeron.security.peers.file': securityPeersFile }),
       };
-      const options = {
-        ...call,
-        properties,
-        catchupEndpoint,
-        follow,
-        isQuick,
-        keepLast,
-        keepWithinMs,
-        acceptedIncarnation,
-      };
-      return runClusterTool(
-        path,
-        options,
-        'backup',
-        members.map((peer) => memberFromAddress(0, peer).consensusEndpoint).join(),
-      );
+      const options = { catchupEndpoint, follow, isQuick, keepLast, keepWithinMs, acceptedIncarnation };
+      const endpoints = members.map((peer) => memberFromAddress(0, peer).consensusEndpoint);
+      return runClusterTool(path, { ...call, properties, ...options }, 'backup', endpoints.join());
     },
   },
   'list-points': {
@@ -103,14 +90,8 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
     options: ['directory', 'members', 'pointId', 'to'],
     run({ settings, ...call }, path) {
       const { directory = DEFAULT_DIRECTORY, members = [], pointId, to } = settings;
-      return runClusterTool(
-        path,
-        { ...call, pointId, to },
-        'restore',
-        `${directory}/cluster`,
-        `${directory}/archive`,
-        ...members,
-      );
+      const targets = [`${directory}/cluster`, `${directory}/archive`];
+      return runClusterTool(path, { ...call, pointId, to }, 'restore', ...targets, ...members);
     },
   },
 };

@@ -126,12 +126,8 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       );
       const topic = await openExistingTopic(call, name);
       const { firstOffset, nextOffset } = await topic.info({ signal });
-      await printMessages(
-        call,
-        topic,
-        from ?? { offset: Math.max(firstOffset, nextOffset - DEFAULT_TAIL_MESSAGE_COUNT) },
-        end,
-      );
+      const recentOffset = Math.max(firstOffset, nextOffset - DEFAULT_TAIL_MESSAGE_COUNT);
+      await printMessages(call, topic, from ?? { offset: recentOffset }, end);
     },
   },
   copy: {
@@ -200,10 +196,8 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     options: ['force'],
     async run(call, name, consumer, cursor) {
       const to = parsePosition(cursor);
-      const moved = await (await openExistingTopic(call, name)).resetConsumer(consumer, to, {
-        force: call.settings.force,
-        signal: call.signal,
-      });
+      const topic = await openExistingTopic(call, name);
+      const moved = await topic.resetConsumer(consumer, to, { force: call.settings.force, signal: call.signal });
       await show(call, [moved], () => [`reset consumer ${consumer}: offset=${moved.offset} lag=${moved.lagMessages}`]);
     },
   },
@@ -226,15 +220,12 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       const { signal } = call;
       const topic = await openExistingTopic(call, name);
       const deadLetters = topic.deadLetters(consumer);
-      const {
-        firstOffset,
-        nextOffset,
-        redriveOffset = 0,
-      } = await deadLetters.info({ signal }).catch((error) => {
+      const info = await deadLetters.info({ signal }).catch((error) => {
         throw error?.code === 'UNKNOWN_TOPIC'
           ? new ConfigurationError(withFields`shared consumer not found: topic=${name} consumer=${consumer}`)
           : error;
       });
+      const { firstOffset, nextOffset, redriveOffset = 0 } = info;
       await printMessages(call, deadLetters, { offset: Math.max(firstOffset, redriveOffset) }, { offset: nextOffset });
     },
   },
@@ -423,11 +414,8 @@ async function verify(call: ToolCall, name?: string): Promise<void> {
 /** Shows all grants, or those of one caller. The grants for `*` are included, because they apply to that caller too. */
 async function showGrants(call: ToolCall, caller?: string): Promise<void> {
   const grants = await call.client.admin.grants({ signal: call.signal });
-  await show(
-    call,
-    grants.filter((each) => caller === undefined || [caller, EVERY_CALLER].includes(each.caller)),
-    grantTable,
-  );
+  const shown = grants.filter((each) => caller === undefined || [caller, EVERY_CALLER].includes(each.caller));
+  await show(call, shown, grantTable);
 }
 
 /** Opens an existing topic. It never creates one, because the name may be mistyped. */
@@ -445,12 +433,8 @@ async function printMessages(
   from: TopicPosition,
   end: TopicPosition | undefined,
 ): Promise<void> {
-  for await (const batch of topic.readBatches({
-    from,
-    end,
-    ignoreDelays: call.settings.ignoreDelays,
-    signal: call.signal,
-  })) {
+  const { settings, signal } = call;
+  for await (const batch of topic.readBatches({ from, end, ignoreDelays: settings.ignoreDelays, signal })) {
     await show<Message<unknown>>(call, batch, (messages) => messages.map(messageLine));
   }
 }
@@ -501,14 +485,11 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
     }
     throw error;
   }
-  const result = {
-    count: lastResult.isDuplicate ? 0 : acknowledgedCount,
-    lastOffset: lastResult.offset,
-    isDuplicate: lastResult.isDuplicate,
-  };
-  const text = lastResult.isDuplicate
-    ? `not published, because the topic already has a message with this id: offset=${lastResult.offset}`
-    : `published: count=${acknowledgedCount}${acknowledgedCount === 0 ? '' : ` lastOffset=${lastResult.offset}`}`;
+  const { offset: lastOffset, isDuplicate } = lastResult;
+  const result = { count: isDuplicate ? 0 : acknowledgedCount, lastOffset, isDuplicate };
+  const text = isDuplicate
+    ? `not published, because the topic already has a message with this id: offset=${lastOffset}`
+    : `published: count=${acknowledgedCount}${acknowledgedCount === 0 ? '' : ` lastOffset=${lastOffset}`}`;
   await show(call, [result], () => [text]);
 }
 
@@ -521,9 +502,7 @@ function parseJson(text: string, line: number): never {
     }
     throw new ConfigurationError(
       withFields`each value must be JSON if --typed is set or the encoding of the topic is "values": line=${line}: ${(cause as Error).message}`,
-      {
-        cause,
-      },
+      { cause },
     );
   }
 }

@@ -115,12 +115,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     streamId: number,
     options?: ArchiveWaitOptions,
   ): Promise<RecordingDescriptor[]> {
-    const fields = {
-      fromRecordingId,
-      recordCount: clampCount('recordCount', recordCount),
-      channel: channelFragment,
-      streamId,
-    };
+    const count = clampCount('recordCount', recordCount);
+    const fields = { fromRecordingId, recordCount: count, channel: channelFragment, streamId };
     return (await this.request('ListRecordingsForUriRequest', fields, options)).descriptors;
   }
 
@@ -217,10 +213,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING; the errors of `request`.
    */
   async truncateRecording(recordingId: number, position: number, options?: ArchiveWaitOptions): Promise<number> {
-    return await this[REQUEST_DELETION](
-      (each) => this.request('TruncateRecordingRequest', { recordingId, position }, each),
-      options,
-    );
+    return await this.#delete('TruncateRecordingRequest', { recordingId, position }, options);
   }
 
   /**
@@ -230,10 +223,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * @throws the errors of `truncateRecording`.
    */
   async purgeRecording(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
-    return await this[REQUEST_DELETION](
-      (each) => this.request('PurgeRecordingRequest', { recordingId }, each),
-      options,
-    );
+    return await this.#delete('PurgeRecordingRequest', { recordingId }, options);
   }
 
   /**
@@ -264,10 +254,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
 
   /** Deletes the files of detached segments. @returns the number of files. @throws the errors of `request`. */
   async deleteDetachedSegments(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
-    return await this[REQUEST_DELETION](
-      (each) => this.request('DeleteDetachedSegmentsRequest', { recordingId }, each),
-      options,
-    );
+    return await this.#delete('DeleteDetachedSegmentsRequest', { recordingId }, options);
   }
 
   /**
@@ -278,10 +265,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
    */
   async purgeSegments(recordingId: number, newStartPosition: number, options?: ArchiveWaitOptions): Promise<number> {
-    return await this[REQUEST_DELETION](
-      (each) => this.request('PurgeSegmentsRequest', { recordingId, newStartPosition }, each),
-      options,
-    );
+    return await this.#delete('PurgeSegmentsRequest', { recordingId, newStartPosition }, options);
   }
 
   /**
@@ -359,6 +343,10 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await Promise.race([response, unsupportedCheck])).relevantId;
   }
 
+  #delete<Name extends ArchiveRequestName>(name: Name, fields: NewRequestFields<Name>, options?: ArchiveWaitOptions) {
+    return this[REQUEST_DELETION]((each) => this.request(name, fields, each), options);
+  }
+
   async #stopRecording([target, second, third]: StopRecordingArguments): Promise<unknown> {
     if (typeof target === 'number') {
       return this.request('StopRecordingSubscriptionRequest', { subscriptionId: target }, second as ArchiveWaitOptions);
@@ -371,6 +359,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return this.request('StopRecordingRequest', { channel, streamId: target.streamId }, second as ArchiveWaitOptions);
   }
 }
+
+type NewRequestFields<Name extends ArchiveRequestName> = Omit<ArchiveRequestFields<Name>, 'correlationId'>;
 
 type StopRecordingArguments = [
   target: string | number | Publication,
