@@ -172,29 +172,17 @@ export function readCncMetadata(buffer: AtomicBuffer): CncMetadata {
 const METADATA_TO_VALUES_RATIO = COUNTER_METADATA_LENGTH / COUNTER_LENGTH;
 
 function checkMetadata(metadata: CncMetadata): void {
-  const ringCapacity = metadata.toDriverBufferLength - RING_BUFFER_TRAILER_LENGTH;
-  const broadcastCapacity = metadata.toClientsBufferLength - BROADCAST_TRAILER_LENGTH;
-  const valuesLength = metadata.countersValuesBufferLength;
-  requireValidField(isPowerOfTwo(ringCapacity), 'toDriverBufferLength', metadata.toDriverBufferLength);
-  requireValidField(isPowerOfTwo(broadcastCapacity), 'toClientsBufferLength', metadata.toClientsBufferLength);
-  requireValidField(
-    valuesLength > 0 && valuesLength % COUNTER_LENGTH === 0,
-    'countersValuesBufferLength',
-    valuesLength,
-  );
-  const metadataLength = metadata.countersMetadataBufferLength;
-  requireValidField(
-    metadataLength >= valuesLength * METADATA_TO_VALUES_RATIO,
-    'countersMetadataBufferLength',
-    metadataLength,
-  );
-  requireValidField(metadata.errorLogBufferLength > 0, 'errorLogBufferLength', metadata.errorLogBufferLength);
-  requireValidField(isPageSize(metadata.filePageSize), 'filePageSize', metadata.filePageSize);
-  requireValidField(metadata.clientLivenessTimeoutNs > 0, 'clientLivenessTimeoutNs', metadata.clientLivenessTimeoutNs);
-}
-
-function requireValidField(condition: boolean, name: string, value: number): void {
-  if (!condition) {
-    throw new AeronError('CNC_CORRUPT', `CnC file has an invalid field: ${name}=${value}`);
-  }
+  const requireValid = (name: keyof CncMetadata, isValid: (value: number) => boolean): void => {
+    if (!isValid(metadata[name])) {
+      throw new AeronError('CNC_CORRUPT', `CnC file has an invalid field: ${name}=${metadata[name]}`);
+    }
+  };
+  const minMetadataLength = metadata.countersValuesBufferLength * METADATA_TO_VALUES_RATIO;
+  requireValid('toDriverBufferLength', (length) => isPowerOfTwo(length - RING_BUFFER_TRAILER_LENGTH));
+  requireValid('toClientsBufferLength', (length) => isPowerOfTwo(length - BROADCAST_TRAILER_LENGTH));
+  requireValid('countersValuesBufferLength', (length) => length > 0 && length % COUNTER_LENGTH === 0);
+  requireValid('countersMetadataBufferLength', (length) => length >= minMetadataLength);
+  requireValid('errorLogBufferLength', (length) => length > 0);
+  requireValid('filePageSize', isPageSize);
+  requireValid('clientLivenessTimeoutNs', (timeoutNs) => timeoutNs > 0);
 }

@@ -34,9 +34,7 @@ interface FieldValues {
 }
 
 /** The fields of an event, in the order of the record. */
-export interface EventFields {
-  readonly [name: string]: FieldKind;
-}
+export type EventFields = Readonly<Record<string, FieldKind>>;
 
 /** The format of an event in releases of Java Aeron up to 1.52. */
 export interface ClassicForm {
@@ -62,9 +60,7 @@ export interface LogEventRow<F extends EventFields = EventFields> {
 }
 
 /** Events by name. */
-export interface EventRows {
-  readonly [name: string]: LogEventRow;
-}
+export type EventRows = Readonly<Record<string, LogEventRow>>;
 
 /** All events of one component. */
 export interface EventTable<R extends EventRows = EventRows> {

@@ -5,8 +5,7 @@ import { throwInvalidChannel } from './control-protocol-error.ts';
 import { needsScope } from './ip-addresses.ts';
 import type { NameParameter, NameResolution, NameResolver } from './name-resolver.ts';
 
-// A request to resolve `host:port` to a socket address.
-
+/** A request to resolve `host:port` to a socket address. */
 export interface AddressRequest {
   /** `host:port`, or a name that the resolver replaces with a `host:port`. */
   readonly text: string;
@@ -42,8 +41,7 @@ export class AddressResolution {
   }
 }
 
-// The parts of `host:port`, `ip:port` or `[ip6%scope]:port`, before name resolution.
-
+/** The parts of `host:port`, `ip:port` or `[ip6%scope]:port`, before name resolution. */
 export interface HostAndPort {
   /** A name, or a numeric address without brackets and scope. */
   readonly host: string;
@@ -52,8 +50,8 @@ export interface HostAndPort {
   readonly port: number;
 }
 
-const NAME_AND_PORT = /^([^:]*):(\d+)$/;
-const IPV6_AND_PORT = /^\[([:0-9a-fA-F]*)(?:%([\w.~-]*))?\]:(\d+)$/;
+const NAME_AND_PORT = /^(?<host>[^:]*):(?<digits>\d+)$/;
+const IPV6_AND_PORT = /^\[(?<host>[:0-9a-fA-F]*)(?:%(?<scope>[\w.~-]*))?\]:(?<digits>\d+)$/;
 
 /**
  * Parses `host:port`. @throws AeronError INVALID_URI if it is malformed or has no port.
@@ -63,32 +61,19 @@ export function parseHostAndPort(text: string): HostAndPort {
   if (text === '') {
     return throwInvalidChannel('address must not be empty');
   }
-  const nameMatch = NAME_AND_PORT.exec(text);
-  if (nameMatch !== null) {
-    return { host: nameMatch[1] ?? '', scope: undefined, port: parsePort(nameMatch[2] ?? '', text) };
-  }
-  const ipv6Match = IPV6_AND_PORT.exec(text);
-  if (ipv6Match !== null) {
-    const scope = ipv6Match[2] === '' ? undefined : ipv6Match[2];
-    return { host: ipv6Match[1] ?? '', scope, port: parsePort(ipv6Match[3] ?? '', text) };
-  }
-  return throwInvalidChannel(invalidFormatMessage(text));
-}
-
-function parsePort(digits: string, text: string): number {
+  const parts = (NAME_AND_PORT.exec(text) ?? IPV6_AND_PORT.exec(text))?.groups;
+  const { host = '', scope, digits } = parts ?? throwInvalidChannel(invalidFormatMessage(text));
   const port = Number(digits);
-  return port <= PORT_MAX
-    ? port
-    : throwInvalidChannel(withFields`port out of range, must be at most ${PORT_MAX}: port=${digits} address=${text}`);
+  if (port > PORT_MAX) {
+    throwInvalidChannel(withFields`port out of range, must be at most ${PORT_MAX}: port=${digits} address=${text}`);
+  }
+  return { host, scope: scope || undefined, port };
 }
 
 function invalidFormatMessage(text: string): string {
-  if (!text.includes(':') || text.endsWith(':')) {
-    return text.startsWith('[')
-      ? `[address]:port is required for ipv6: ${text}`
-      : `address:port is required for ipv4: ${text}`;
+  const hasNoPort = !text.includes(':') || text.endsWith(':');
+  if (hasNoPort ? text.startsWith('[') : /^\[.*\]$/.test(text)) {
+    return `[address]:port is required for ipv6: ${text}`;
   }
-  return /^\[.*\]$/.test(text)
-    ? `[address]:port is required for ipv6: ${text}`
-    : `invalid format, must be host:port: ${text}`;
+  return hasNoPort ? `address:port is required for ipv4: ${text}` : `invalid format, must be host:port: ${text}`;
 }

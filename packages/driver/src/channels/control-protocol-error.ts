@@ -36,7 +36,6 @@ export interface ErrorResponse {
 
 /** The maximum number of nested causes to examine, because a chain of causes can be circular. */
 const CAUSE_DEPTH_LIMIT = 16;
-const NO_SPACE_ERROR_CODE = 'ENOSPC';
 
 /**
  * Returns the error code and the message for a client. An unexpected error gets the code GENERIC_ERROR, and its message
@@ -80,8 +79,7 @@ export function clientErrorText({ errorCode, message }: ErrorResponse): string {
 function isStorageSpaceError(error: Error): boolean {
   let current: unknown = error;
   for (let depth = 0; current instanceof Error && depth < CAUSE_DEPTH_LIMIT; depth++) {
-    const code: unknown = 'code' in current ? current.code : undefined;
-    if (code === NO_SPACE_ERROR_CODE || isAeronError(current, 'STORAGE_SPACE')) {
+    if (('code' in current && current.code === 'ENOSPC') || isAeronError(current, 'STORAGE_SPACE')) {
       return true;
     }
     current = current.cause;

@@ -85,10 +85,14 @@ export function searchInterface(
       `prefix out of range, must be at most ${subnetBytes.length * 8}: ${address.address}/${prefixLength}`,
     );
   }
-  const candidates = firstMatchPerInterface(interfaces(), (candidate) => {
+  const firstMatches = new Map<string, NetworkInterface>();
+  for (const candidate of interfaces()) {
     const bytes = parseIpAddress(candidate.address);
-    return bytes !== undefined && isPrefixEqual(bytes, subnetBytes, prefixLength);
-  }).sort(byPreference);
+    if (bytes !== undefined && isPrefixEqual(bytes, subnetBytes, prefixLength)) {
+      firstMatches.getOrInsert(candidate.name, candidate);
+    }
+  }
+  const candidates = [...firstMatches.values()].sort(byPreference);
   const match = candidates.find(({ supportsMulticast, isLoopback }) => supportsMulticast || isLoopback);
   if (match === undefined) {
     const list = candidates.map(({ name, address: text, prefixLength: bits }) => `${name}=${text}/${bits}`).join(' ');
@@ -118,29 +122,8 @@ export function findNamedInterface(
   return toFoundInterface(match, port);
 }
 
-export function findInterfaceAddress(
-  name: string,
-  family: SocketAddress['family'],
-  interfaces: readonly NetworkInterface[],
-): string | undefined {
-  return interfaces.find((candidate) => candidate.name === name && candidate.family === family)?.address;
-}
-
 function toFoundInterface({ name, family, address }: NetworkInterface, port: number): FoundInterface {
   return { name, address: { family, address, port }, hostText: hostAddressText(address, name) };
-}
-
-function firstMatchPerInterface(
-  interfaces: readonly NetworkInterface[],
-  matches: (candidate: NetworkInterface) => boolean,
-): NetworkInterface[] {
-  const byName = new Map<string, NetworkInterface>();
-  for (const candidate of interfaces) {
-    if (!byName.has(candidate.name) && matches(candidate)) {
-      byName.set(candidate.name, candidate);
-    }
-  }
-  return [...byName.values()];
 }
 
 function byPreference(a: NetworkInterface, b: NetworkInterface): number {

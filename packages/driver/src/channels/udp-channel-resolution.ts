@@ -19,7 +19,6 @@ import { throwInvalidChannel, throwInvalidUri } from './control-protocol-error.t
 import {
   ANY_INTERFACE,
   type FoundInterface,
-  findInterfaceAddress,
   findNamedInterface,
   type InterfaceSpec,
   parseInterfaceSpec,
@@ -197,9 +196,9 @@ export class UdpChannelResolution {
     if (isWildcardAddress(address.address)) {
       return { family, address: wildcardAddress(family), port: address.port };
     }
-    const familyAddress =
-      name === undefined ? undefined : findInterfaceAddress(name, family, this.#dependencies.interfaces());
-    return familyAddress === undefined ? address : { family, address: familyAddress, port: address.port };
+    const interfaces = name === undefined ? [] : this.#dependencies.interfaces();
+    const match = interfaces.find((candidate) => candidate.name === name && candidate.family === family);
+    return match === undefined ? address : { family, address: match.address, port: address.port };
   }
 
   /** Formats the endpoint as `host:port`. As in Java Aeron, a host name is kept, and not replaced by its address. */

@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks that an MTU fits into the socket's send buffer, and a receiver window into its receive buffer. */
 
-import { AeronError, type MessageText, withFields } from '@aeron/core/internal';
+import { AeronError, type MessageText, type SocketBufferLimits, withFields } from '@aeron/core/internal';
 import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { SocketBufferLengths } from '../shared/agent-commands.ts';
 
 /** The operating system's default buffer sizes in bytes. 0 means unknown, which disables the checks. */
-export interface DefaultSocketBuffers {
-  readonly defaultSend: number;
-  readonly defaultReceive: number;
-}
+type DefaultSocketBuffers = Pick<SocketBufferLimits, 'defaultSend' | 'defaultReceive'>;
 
 export interface ChannelPair {
   readonly channel: UdpChannel;

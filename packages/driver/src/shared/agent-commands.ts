@@ -32,6 +32,12 @@ interface EndpointSpec extends SocketBufferLengths {
   readonly channel: UdpChannel;
 }
 
+/** A destination of an endpoint, or `ENDPOINT_ITSELF`. */
+interface Destination {
+  readonly endpointId: number;
+  readonly destinationId: number;
+}
+
 /** A session of a stream at a receive channel endpoint. */
 interface EndpointSession<SessionId = number> {
   readonly endpointId: number;
@@ -85,7 +91,7 @@ export type SenderCommand =
       /** The address that the URI resolves to. It identifies a destination that was added under another host name. */
       readonly address?: SocketAddress | undefined;
     }
-  | { readonly kind: 'remove-send-destination-by-id'; readonly endpointId: number; readonly destinationId: number }
+  | ({ readonly kind: 'remove-send-destination-by-id' } & Destination)
   | {
       readonly kind: 'send-endpoint-resolved';
       readonly endpointId: number;
@@ -146,13 +152,8 @@ export type ReceiverCommand =
   /** The response to `create-image` if the conductor did not create the image. */
   | ({ readonly kind: 'setup-rejected'; readonly rejection?: SetupRejection } & EndpointSession)
   | ({ readonly kind: 'remove-cool-down' } & EndpointSession)
-  | {
-      readonly kind: 'add-receive-destination';
-      readonly endpointId: number;
-      readonly destinationId: number;
-      readonly channel: UdpChannel;
-    }
-  | { readonly kind: 'remove-receive-destination'; readonly endpointId: number; readonly destinationId: number }
+  | ({ readonly kind: 'add-receive-destination'; readonly channel: UdpChannel } & Destination)
+  | ({ readonly kind: 'remove-receive-destination' } & Destination)
   | { readonly kind: 'change-path'; readonly endpointId: number; readonly target: string; readonly isAdded: boolean }
   | { readonly kind: 'path-resolved'; readonly target: string; readonly address: SocketAddress | undefined }
   | { readonly kind: 'reject-image'; readonly correlationId: number; readonly reason: string }
@@ -170,36 +171,18 @@ export type ReceiverCommand =
       readonly correlationId: number;
       readonly responseSessionId: number | undefined;
     }
-  | {
-      readonly kind: 'receive-endpoint-resolved';
-      readonly endpointId: number;
-      readonly destinationId: number;
-      readonly address: SocketAddress;
-    };
+  | ({ readonly kind: 'receive-endpoint-resolved'; readonly address: SocketAddress } & Destination);
 
 /** Sender, receiver → conductor. */
 export type ConductorCommand =
   /** The values for the counters of a path. Without them, its counters are freed. */
   | { readonly kind: 'path-report'; readonly name: string; readonly values: PathValues | undefined }
   /** The sockets are open. */
-  | {
-      readonly kind: 'endpoint-opened';
-      readonly endpointId: number;
-      readonly destinationId: number;
-      readonly localAddress: SocketAddress;
-      readonly socketSendBufferLength: number;
-      readonly socketReceiveBufferLength: number;
-    }
-  | {
-      readonly kind: 'endpoint-failed';
-      readonly endpointId: number;
-      readonly destinationId: number;
-      readonly message: string;
-      readonly osCode: string;
-    }
+  | ({ readonly kind: 'endpoint-opened'; readonly localAddress: SocketAddress } & Destination & SocketBufferLengths)
+  | ({ readonly kind: 'endpoint-failed'; readonly message: string; readonly osCode: string } & Destination)
   /** The agent has released the endpoint, so the conductor can free its counters. */
   | { readonly kind: 'endpoint-closed'; readonly endpointId: number }
-  | { readonly kind: 'destination-closed'; readonly endpointId: number; readonly destinationId: number }
+  | ({ readonly kind: 'destination-closed' } & Destination)
   /** The response to each command that adds or removes a destination of a publication, even if the command failed. */
   | { readonly kind: 'send-destinations-changed' }
   | { readonly kind: 'publication-released'; readonly registrationId: number }

@@ -42,15 +42,6 @@ export interface QueueContents {
   readonly 'from-receiver': ConductorCommand;
 }
 
-export const QUEUE_NAMES: readonly (keyof QueueContents)[] = [
-  'to-native',
-  'from-native',
-  'to-sender',
-  'from-sender',
-  'to-receiver',
-  'from-receiver',
-];
-
 export type DriverQueues = AgentQueues<QueueContents>;
 export type DriverQueueMemory = RingQueueMemory<QueueContents>;
 
@@ -62,6 +53,8 @@ const READER_BY_QUEUE: Readonly<Record<keyof QueueContents, WaitQueueName>> = {
   'to-receiver': 'receiver',
   'from-receiver': 'conductor',
 };
+
+export const QUEUE_NAMES = Object.keys(READER_BY_QUEUE) as readonly (keyof QueueContents)[];
 
 /** Creates the queues between threads, and lets a command or a stream's progress wake the thread that handles it. */
 export function threadQueues(memory: DriverQueueMemory, { stateMemory, wakeFile }: AgentResources): DriverQueues {

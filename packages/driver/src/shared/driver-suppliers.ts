@@ -43,8 +43,6 @@ export function checkSuppliers(suppliers: DriverSuppliers): void {
   }
 }
 
-const NO_SUPPLIERS: DriverSuppliers = {};
-
 /**
  * Loads the module that the settings name, if any, and returns its export `suppliers`.
  *
@@ -54,7 +52,7 @@ export async function loadSuppliers({
   suppliersModule,
 }: Pick<DriverConfig, 'suppliersModule'>): Promise<DriverSuppliers> {
   if (suppliersModule === undefined) {
-    return NO_SUPPLIERS;
+    return {};
   }
   const suppliers = await importConfigured('aeron.driver.suppliers.module', suppliersModule, 'suppliers');
   if (typeof suppliers !== 'object' || suppliers === null) {

@@ -10,7 +10,6 @@ import {
   type CncFile,
   cncFilePath,
   type DriverActivityPlatform,
-  type DriverCheckOptions,
   IMAGES_DIRECTORY,
   isDriverRunning,
   mapCncFile,
@@ -151,45 +150,30 @@ async function checkPreviousDriver(
     ? (text: string) => logger.log('DIRECTORY_EXISTS', text.replace(/^INFO: /, ''))
     : undefined;
   const driverTimeoutMs = previousDriver === 'unknown' ? config.driverTimeoutMs : 0;
-  const cnc = await mapOldCncFile(platform, { ...config, driverTimeoutMs }, { log, signal }).catch((error: unknown) => {
+  const mapping = mapExistingCncFile(platform, config.aeronDirectoryName, driverTimeoutMs, { log, signal });
+  using cnc = await mapping.catch((error: unknown) => {
+    if (isAeronError(error, 'CNC_CORRUPT') || isAeronError(error, 'CNC_VERSION')) {
+      throw new AeronError(error.code, `${error.message}: ${DELETE_HINT}`, { cause: error });
+    }
     if (previousDriver === 'unknown' || !isAeronError(error, 'DRIVER_TIMEOUT')) {
       throw error;
     }
     return undefined;
   });
-  try {
-    const hasHeartbeat = cnc !== undefined && isDriverRunning(platform, cnc, config.driverTimeoutMs, log);
-    if (previousDriver === 'active' || (previousDriver === 'unknown' && hasHeartbeat)) {
-      const isProcessAlive = previousDriver === 'active' || platform.host.isProcessAlive(cnc?.pid ?? 0);
-      const hint =
-        cnc === undefined
-          ? STARTING_DRIVER_HINT
-          : isProcessAlive
-            ? ACTIVE_DRIVER_HINT
-            : processNotFoundHint(config.driverTimeoutMs);
-      const details = withFields`pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
-      throw new AeronError('ACTIVE_DRIVER', withFields`active media driver detected: ${details}: ${hint}`);
-    }
-    if (cnc !== undefined) {
-      savePreviousErrors(platform, config, cnc, logger);
-    }
-  } finally {
-    cnc?.close();
+  const hasHeartbeat = cnc !== undefined && isDriverRunning(platform, cnc, config.driverTimeoutMs, log);
+  if (previousDriver === 'active' || (previousDriver === 'unknown' && hasHeartbeat)) {
+    const isProcessAlive = previousDriver === 'active' || platform.host.isProcessAlive(cnc?.pid ?? 0);
+    const hint =
+      cnc === undefined
+        ? STARTING_DRIVER_HINT
+        : isProcessAlive
+          ? ACTIVE_DRIVER_HINT
+          : processNotFoundHint(config.driverTimeoutMs);
+    const details = withFields`pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
+    throw new AeronError('ACTIVE_DRIVER', withFields`active media driver detected: ${details}: ${hint}`);
   }
-}
-
-async function mapOldCncFile(
-  platform: DriverActivityPlatform,
-  config: DriverConfig,
-  options: DriverCheckOptions,
-): Promise<CncFile | undefined> {
-  try {
-    return await mapExistingCncFile(platform, config.aeronDirectoryName, config.driverTimeoutMs, options);
-  } catch (error) {
-    if (isAeronError(error, 'CNC_CORRUPT') || isAeronError(error, 'CNC_VERSION')) {
-      throw new AeronError(error.code, `${error.message}: ${DELETE_HINT}`, { cause: error });
-    }
-    throw error;
+  if (cnc !== undefined) {
+    savePreviousErrors(platform, config, cnc, logger);
   }
 }
 

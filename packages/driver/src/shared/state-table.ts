@@ -65,12 +65,7 @@ export interface StateSlot {
 const buffersByMemory = new WeakMap<SharedArrayBuffer, AtomicBuffer>();
 
 export function stateBuffer(memory: SharedArrayBuffer): AtomicBuffer {
-  let buffer = buffersByMemory.get(memory);
-  if (buffer === undefined) {
-    buffer = new AtomicBuffer(memory);
-    buffersByMemory.set(memory, buffer);
-  }
-  return buffer;
+  return buffersByMemory.getOrInsertComputed(memory, () => new AtomicBuffer(memory));
 }
 
 export function stateSlot(memory: SharedArrayBuffer, index: number): StateSlot {

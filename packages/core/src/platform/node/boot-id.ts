@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Identifies the current boot of the machine. */
 import { readFileSync } from 'node:fs';
-import { bindKoffi, lazyBinding } from './native/bind-koffi.ts';
-
-interface Koffi {
-  load(path: null): { func(definition: string): (...values: unknown[]) => number };
-}
+import { bindKoffi, type Koffi, lazyBinding } from './native/bind-koffi.ts';
 
 /** Enough bytes for a UUID string and its terminating NUL. */
 const TEXT_LENGTH = 64;
 
 const boundSysctl = lazyBinding(() =>
   process.platform === 'darwin'
-    ? bindKoffi((koffi: Koffi) =>
+    ? bindKoffi((koffi: Koffi<number>) =>
         koffi.load(null).func('int sysctlbyname(const char *, void *, void *, void *, size_t)'),
       )
     : new Error('only macOS has kern.bootsessionuuid'),

@@ -1,16 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Advisory file locks through flock(2), for which Node has no API. */
-import { bindKoffi, lazyBinding } from './native/bind-koffi.ts';
+import { bindKoffi, type Koffi, lazyBinding } from './native/bind-koffi.ts';
 import { win32 } from './native/win32.ts';
 
 const LOCK_EXCLUSIVE = 2;
 const LOCK_NON_BLOCKING = 4;
-
-interface Koffi {
-  load(path: string | null): { func(definition: string): (...values: unknown[]) => unknown };
-  errno(): number;
-  os: { errno: Readonly<Record<string, number>> };
-}
 
 type Lock = (descriptor: number) => 'locked' | 'busy' | 'unsupported';
 

@@ -9,7 +9,7 @@ import { realTime, withoutTrace } from '@aeron/base/internal';
 import type { WaitResult, WakePipe, WakePipes, WakePipeWriter } from '../platform.ts';
 import { NS_PER_SECOND } from '../time-units.ts';
 import { tryLock } from './file-lock.ts';
-import { bindKoffi } from './native/bind-koffi.ts';
+import { bindKoffi, type Koffi } from './native/bind-koffi.ts';
 import { type EventLoop, eventLoop } from './native/event-loop.ts';
 import { type FileAccess, modesFor } from './native/file-access.ts';
 import { POLLIN } from './native/native-sockets.ts';
@@ -238,20 +238,16 @@ export interface NativeCalls {
   readonly eventLoop: EventLoop;
 }
 
-interface Koffi {
-  load(path: null): { func<Call = (...values: unknown[]) => number>(definition: string): Call };
-}
-
 let loaded: NativeCalls | Error | undefined;
 
 /** Loads the bindings. @returns undefined except in Node on 64-bit Linux. */
 function nativeCalls(): NativeCalls | undefined {
   const loop = eventLoop();
-  loaded ??= loop && bindKoffi((koffi: Koffi) => bind(koffi, loop));
+  loaded ??= loop && bindKoffi((koffi: Koffi<number>) => bind(koffi, loop));
   return loaded instanceof Error ? undefined : loaded;
 }
 
-function bind(koffi: Koffi, loop: EventLoop): NativeCalls {
+function bind(koffi: Koffi<number>, loop: EventLoop): NativeCalls {
   const library = koffi.load(null);
   return {
     mkfifo: library.func('int mkfifo(const char *, uint32_t)'),

@@ -7,7 +7,7 @@ import type { BackgroundSyncs } from './background-syncs.ts';
 import { namingPath, withPath } from './error-path.ts';
 import { tryLock } from './file-lock.ts';
 import { reserveSpace } from './mapping/reserve-space.ts';
-import { bindKoffi, lazyBinding } from './native/bind-koffi.ts';
+import { bindKoffi, type Koffi, lazyBinding } from './native/bind-koffi.ts';
 import { MemoryAddresses } from './native/memory-addresses.ts';
 import { blockingSync } from './thread-watch.ts';
 
@@ -119,10 +119,6 @@ export class NodeOpenFile implements OpenFile {
 /** Writes to a file. Returns the bytes written, or 0 on failure: retry with `fs` to get the error. */
 type DirectWrite = (descriptor: number, source: Uint8Array, offset: number, length: number, position: number) => number;
 
-interface Koffi {
-  load(path: string | null): { func(definition: string): (...values: unknown[]) => number };
-}
-
 /**
  * The minimum buffer size for writing through the C library. Such a write requires a one-time lookup of the buffer's
  * address, which is worthwhile for term buffers, but not for small buffers that are written only once.
@@ -147,7 +143,7 @@ const tryDirectWrite: DirectWrite = (descriptor, source, offset, length, positio
   return typeof write === 'function' ? write(descriptor, source, offset, length, position) : 0;
 };
 
-function bind(koffi: Koffi): DirectWrite {
+function bind(koffi: Koffi<number>): DirectWrite {
   const library = koffi.load(null);
   // The result is declared as `int`, which koffi returns faster. That is safe, because Linux writes less than 2^31
   // bytes at a time.
@@ -164,10 +160,6 @@ function bind(koffi: Koffi): DirectWrite {
 
 type Seek = (descriptor: number, offset: number, whence: number) => number | bigint;
 
-interface SeekingKoffi {
-  load(path: string | null): { func(definition: string): Seek };
-}
-
 /** Values of `whence` in lseek(2), on platforms that support holes. */
 const WHENCE_BY_PLATFORM: Readonly<Record<string, { readonly data: number; readonly hole: number }>> = {
   linux: { data: 3, hole: 4 },
@@ -179,7 +171,7 @@ const WHENCE_BY_PLATFORM: Readonly<Record<string, { readonly data: number; reado
 const STAT_BLOCK_BYTES = 512;
 
 const getLseek = lazyBinding((): Seek | Error =>
-  bindKoffi((koffi: SeekingKoffi) => koffi.load(null).func('int64_t lseek(int, int64_t, int)')),
+  bindKoffi((koffi: Koffi) => koffi.load(null).func<Seek>('int64_t lseek(int, int64_t, int)')),
 );
 
 /**

@@ -6,7 +6,7 @@
  * @hot
  */
 import { AEAD_TAG_LENGTH, type Aead } from '../platform.ts';
-import { bindKoffi } from './native/bind-koffi.ts';
+import { bindKoffi, type Koffi } from './native/bind-koffi.ts';
 import { MemoryAddresses } from './native/memory-addresses.ts';
 
 const GET_TAG = 0x10;
@@ -14,10 +14,6 @@ const SET_TAG = 0x11;
 const KEY_LENGTH = 32;
 const INPUT_ADDRESS_SLOT = 0;
 const OUTPUT_ADDRESS_SLOT = 1;
-
-interface Koffi {
-  load(path: string | null): { func(definition: string): unknown };
-}
 
 /** The functions of OpenSSL, and the memory that all ciphers of a thread share. Pointers are numbers. */
 export type OpenSsl = ReturnType<typeof bind>;

@@ -56,7 +56,7 @@ export class SocketOpener {
       this.#setCommonOptions(descriptor, options, isCoalescing);
       this.#callWithSockaddr(descriptor, 'bind', bind);
       if (multicast !== undefined) {
-        bind.family === 'IPv6' ? this.#joinIPv6(descriptor, multicast) : this.#joinIPv4(descriptor, multicast);
+        this.#join(descriptor, bind, multicast);
       }
       if (options.connect !== undefined) {
         this.connect(descriptor, options.connect);
@@ -84,12 +84,7 @@ export class SocketOpener {
 
   /** See `DatagramSocket.rejoin`. */
   rejoin(descriptor: number, { bind, multicast }: DatagramOptions): boolean {
-    if (multicast === undefined) {
-      return false;
-    }
-    return rejoinGroup(
-      bind.family === 'IPv6' ? this.#callsForIPv6(descriptor, multicast) : this.#callsForIPv4(descriptor, multicast),
-    );
+    return multicast !== undefined && rejoinGroup(this.#multicastCalls(descriptor, bind, multicast));
   }
 
   /** Tries to set a UDP option, and returns whether the kernel supports the option. */
@@ -183,30 +178,25 @@ export class SocketOpener {
     this.#native.setsockopt(descriptor, level, option, this.#scratch.address, INT_LENGTH);
   }
 
-  #joinIPv4(descriptor: number, multicast: Multicast): void {
+  #join(descriptor: number, bind: SocketAddress, multicast: Multicast): void {
     const { ttl, loopback } = multicast;
-    const { select, join } = this.#callsForIPv4(descriptor, multicast);
+    const { select, join } = this.#multicastCalls(descriptor, bind, multicast);
+    const [level, ttlOption, loopOption] =
+      bind.family === 'IPv6'
+        ? [linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_HOPS, linux.IPV6_MULTICAST_LOOP]
+        : [linux.IPPROTO_IP, linux.IP_MULTICAST_TTL, linux.IP_MULTICAST_LOOP];
     select();
     join?.();
     if (ttl !== undefined) {
-      this.#setIntOption(descriptor, linux.IPPROTO_IP, linux.IP_MULTICAST_TTL, ttl);
+      this.#setIntOption(descriptor, level, ttlOption, ttl);
     }
     if (loopback !== undefined) {
-      this.#setIntOption(descriptor, linux.IPPROTO_IP, linux.IP_MULTICAST_LOOP, loopback ? 1 : 0);
+      this.#setIntOption(descriptor, level, loopOption, loopback ? 1 : 0);
     }
   }
 
-  #joinIPv6(descriptor: number, multicast: Multicast): void {
-    const { ttl, loopback } = multicast;
-    const { select, join } = this.#callsForIPv6(descriptor, multicast);
-    select();
-    join?.();
-    if (ttl !== undefined) {
-      this.#setIntOption(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_HOPS, ttl);
-    }
-    if (loopback !== undefined) {
-      this.#setIntOption(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_LOOP, loopback ? 1 : 0);
-    }
+  #multicastCalls(descriptor: number, { family }: SocketAddress, multicast: Multicast): MulticastCalls {
+    return family === 'IPv6' ? this.#callsForIPv6(descriptor, multicast) : this.#callsForIPv4(descriptor, multicast);
   }
 
   #callsForIPv4(descriptor: number, { group, interfaceAddress }: Multicast): MulticastCalls {

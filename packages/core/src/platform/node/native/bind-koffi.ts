@@ -2,19 +2,35 @@
 import { createRequire } from 'node:module';
 import { findInPnpmStore, installedUrl } from './installed-file.ts';
 
+export type NativeFunction<Result = unknown> = (...values: unknown[]) => Result;
+
+/** The parts of koffi that the platform uses. `Result` is what the bound functions return. */
+export interface Koffi<Result = unknown> {
+  load(path: string | null): {
+    func<Call = NativeFunction<Result>>(...definition: unknown[]): Call;
+    symbol(name: string): unknown;
+  };
+  struct(members: Readonly<Record<string, string>>): unknown;
+  view(address: bigint, length: number): ArrayBuffer;
+  sizeof(type: string): number;
+  errno(): number;
+  readonly os: { readonly errno: Readonly<Record<string, number>> };
+  readonly node: { readonly env: unknown };
+}
+
 /**
  * Binds functions of the C library with koffi.
  *
  * @param bind creates the functions. The type of its parameter need only declare the parts of koffi that `bind` uses.
  * @returns what `bind` returned, or an Error if koffi does not support this machine or the library lacks a function.
  */
-export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | Error {
+export function bindKoffi<Module, Bound>(bind: (koffi: Module) => Bound): Bound | Error {
   const { module, error } = loadKoffi();
   if (error !== undefined) {
     return error;
   }
   try {
-    return bind(((module as { default?: Koffi }).default ?? module) as Koffi);
+    return bind(((module as { default?: Module }).default ?? module) as Module);
   } catch (cause) {
     return cause instanceof Error ? cause : new Error(String(cause));
   }

@@ -2,16 +2,11 @@
 /** This thread's libuv loop, through koffi. */
 import { isMainThread } from 'node:worker_threads';
 import { realTime } from '@aeron/base/internal';
-import { bindKoffi, lazyBinding } from './bind-koffi.ts';
+import { bindKoffi, type Koffi, lazyBinding } from './bind-koffi.ts';
 import { isBunOrDeno } from './runtime.ts';
 
 const UV_POLL = 8;
 const UV_READABLE = 1;
-
-interface Koffi {
-  load(path: null): { func(definition: string): (...values: unknown[]) => number; symbol(name: string): unknown };
-  readonly node: { readonly env: unknown };
-}
 
 export interface EventLoop {
   /** The loop's epoll descriptor. It is readable while the loop has events to deliver. */
@@ -37,7 +32,7 @@ export function eventLoop(): EventLoop | undefined {
   return loaded instanceof Error ? undefined : loaded;
 }
 
-function bind(koffi: Koffi): EventLoop {
+function bind(koffi: Koffi<number>): EventLoop {
   const library = koffi.load(null);
   const result = [null];
   check(

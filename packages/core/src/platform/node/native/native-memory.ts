@@ -3,7 +3,7 @@
  * The functions of the C library for mapping files, called through koffi. They are loaded on first use, in each thread,
  * so that the mmap-io provider works without koffi.
  */
-import { bindKoffi, lazyBinding } from './bind-koffi.ts';
+import { bindKoffi, type Koffi, lazyBinding, type NativeFunction } from './bind-koffi.ts';
 import type { NativeMemory } from './memory-calls.ts';
 import { win32 } from './win32.ts';
 
@@ -29,16 +29,6 @@ const MS_SYNC_BY_PLATFORM: Readonly<Record<string, number>> = { linux: 4, androi
 // some file systems do not support posix_fallocate
 const UNSUPPORTED_CODES = new Set(['EOPNOTSUPP', 'ENOTSUP', 'ENOSYS', 'EINVAL']);
 const FALLBACK_PAGE_SIZE = process.platform === 'darwin' && process.arch === 'arm64' ? 16384 : 4096;
-
-type NativeFunction = (...values: unknown[]) => unknown;
-
-interface Koffi {
-  load(path: string | null): { func(definition: string): NativeFunction };
-  view(address: bigint, length: number): ArrayBuffer;
-  errno(): number;
-  sizeof(type: string): number;
-  os: { errno: Readonly<Record<string, number>> };
-}
 
 /** Returns the native memory functions, or an Error if they can't be used on this machine. */
 export const nativeMemory = lazyBinding(load);

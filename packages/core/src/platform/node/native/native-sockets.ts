@@ -5,7 +5,7 @@
  * functions take typed arrays instead, because V8 would allocate a heap number for each address.
  */
 import { getSystemErrorName } from 'node:util';
-import { bindKoffi, lazyBinding } from './bind-koffi.ts';
+import { bindKoffi, type Koffi, lazyBinding } from './bind-koffi.ts';
 import { cancelCloseAtThreadExit, closeAtThreadExit } from './thread-exit.ts';
 
 /** Bindings of the C socket functions. A result of -1 means a failure: call `errno` directly afterwards. */
@@ -28,13 +28,6 @@ export interface NativeSockets {
   inetNtop(family: number, source: number, target: number, length: number): string | null;
   /** The view's memory must not move. That is guaranteed for mapped memory, and for views of more than 64 bytes. */
   addressOf(memory: Uint8Array, value: number, length: number): number;
-  errno(): number;
-}
-
-type NativeFunction = (...values: unknown[]) => unknown;
-
-interface Koffi {
-  load(path: string | null): { func(definition: string): NativeFunction };
   errno(): number;
 }
 
@@ -72,32 +65,31 @@ function trackDescriptor(descriptor: number): number {
 
 function bind(koffi: Koffi): NativeSockets {
   const library = koffi.load(null);
-  const bindFunction = <F>(definition: string): F => library.func(definition) as unknown as F;
-  const socket = bindFunction<NativeSockets['socket']>('int socket(int, int, int)');
-  const close = bindFunction<NativeSockets['close']>('int close(int)');
-  const epollCreate = bindFunction<NativeSockets['epollCreate']>('int epoll_create1(int)');
+  const socket = library.func<NativeSockets['socket']>('int socket(int, int, int)');
+  const close = library.func<NativeSockets['close']>('int close(int)');
+  const epollCreate = library.func<NativeSockets['epollCreate']>('int epoll_create1(int)');
   return {
     socket: (family, type, protocol) => trackDescriptor(socket(family, type, protocol)),
     close: (descriptor) => {
       cancelCloseAtThreadExit(descriptor);
       return close(descriptor);
     },
-    bind: bindFunction('int bind(int, uintptr_t, uint32_t)'),
-    connect: bindFunction('int connect(int, uintptr_t, uint32_t)'),
-    getsockname: bindFunction('int getsockname(int, uintptr_t, uintptr_t)'),
-    setsockopt: bindFunction('int setsockopt(int, int, int, uintptr_t, uint32_t)'),
-    getsockopt: bindFunction('int getsockopt(int, int, int, uintptr_t, uintptr_t)'),
-    sendmmsg: bindFunction('int sendmmsg(int, void *, uint32_t, int)'),
-    recvmmsg: bindFunction('int recvmmsg(int, void *, uint32_t, int, void *)'),
+    bind: library.func('int bind(int, uintptr_t, uint32_t)'),
+    connect: library.func('int connect(int, uintptr_t, uint32_t)'),
+    getsockname: library.func('int getsockname(int, uintptr_t, uintptr_t)'),
+    setsockopt: library.func('int setsockopt(int, int, int, uintptr_t, uint32_t)'),
+    getsockopt: library.func('int getsockopt(int, int, int, uintptr_t, uintptr_t)'),
+    sendmmsg: library.func('int sendmmsg(int, void *, uint32_t, int)'),
+    recvmmsg: library.func('int recvmmsg(int, void *, uint32_t, int, void *)'),
     epollCreate: (flags) => trackDescriptor(epollCreate(flags)),
-    epollControl: bindFunction('int epoll_ctl(int, int, int, uintptr_t)'),
-    epollWait: bindFunction('int epoll_wait(int, void *, int, int)'),
-    schedYield: bindFunction('int sched_yield()'),
-    ppoll: bindFunction('int ppoll(void *, size_t, void *, void *)'),
-    inetPton: bindFunction('int inet_pton(int, const char *, uintptr_t)'),
-    inetNtop: bindFunction('const char *inet_ntop(int, uintptr_t, uintptr_t, uint32_t)'),
+    epollControl: library.func('int epoll_ctl(int, int, int, uintptr_t)'),
+    epollWait: library.func('int epoll_wait(int, void *, int, int)'),
+    schedYield: library.func('int sched_yield()'),
+    ppoll: library.func('int ppoll(void *, size_t, void *, void *)'),
+    inetPton: library.func('int inet_pton(int, const char *, uintptr_t)'),
+    inetNtop: library.func('const char *inet_ntop(int, uintptr_t, uintptr_t, uint32_t)'),
     // `memset` with length 0 writes nothing, and returns the address of its argument.
-    addressOf: bindFunction('uintptr_t memset(void *, int, size_t)'),
+    addressOf: library.func('uintptr_t memset(void *, int, size_t)'),
     errno: () => koffi.errno(),
   };
 }

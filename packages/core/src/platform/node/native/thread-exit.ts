@@ -6,16 +6,8 @@
  * docs/internals/transport.md#files-and-processes.
  */
 import { isMainThread } from 'node:worker_threads';
-import { bindKoffi, lazyBinding } from './bind-koffi.ts';
+import { bindKoffi, type Koffi, lazyBinding } from './bind-koffi.ts';
 import { isBunOrDeno } from './runtime.ts';
-
-type NativeFunction = (...values: unknown[]) => unknown;
-
-interface Koffi {
-  load(path: null): { func(...definition: unknown[]): NativeFunction; symbol(name: string): unknown };
-  struct(members: Readonly<Record<string, string>>): unknown;
-  readonly node: { readonly env: unknown };
-}
 
 interface ThreadExitHooks {
   addClose(descriptor: number): void;

@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { bindKoffi, lazyBinding } from './bind-koffi.ts';
-
-interface Koffi {
-  load(path: null): { func(definition: string): (padLength: number) => number };
-}
+import { bindKoffi, type Koffi, lazyBinding } from './bind-koffi.ts';
 
 const mallocTrim = lazyBinding(() =>
   process.platform === 'linux'
-    ? bindKoffi((koffi: Koffi) => koffi.load(null).func('int malloc_trim(size_t)'))
+    ? bindKoffi((koffi: Koffi<number>) => koffi.load(null).func('int malloc_trim(size_t)'))
     : new Error('only glibc has malloc_trim'),
 );
 

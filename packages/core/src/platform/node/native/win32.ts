@@ -1,14 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The Windows calls that replace mmap(2) and flock(2), through koffi. */
-import { bindKoffi } from './bind-koffi.ts';
+import { bindKoffi, type Koffi } from './bind-koffi.ts';
 import type { NativeMemory } from './memory-calls.ts';
-
-type NativeFunction = (...values: unknown[]) => unknown;
-
-interface Koffi {
-  load(path: string | null): { func(definition: string): NativeFunction };
-  view(address: bigint, length: number): ArrayBuffer;
-}
 
 /** The Windows bindings, which are loaded once in each thread. */
 export interface Win32 {
