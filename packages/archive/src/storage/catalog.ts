@@ -194,7 +194,7 @@ export class Catalog {
 
   /** Updates a recording in any state. @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if the result is invalid. */
   update(recordingId: number, changes: RecordingChanges): RecordingDescriptor {
-    return this.#update(recordingId, changes, undefined);
+    return this.#update(recordingId, changes);
   }
 
   /** Like `update`, but starts no sync. A power failure may undo the change until `awaitDurable` completes. */
@@ -210,11 +210,7 @@ export class Catalog {
     }
   }
 
-  #update(
-    recordingId: number,
-    changes: RecordingChanges,
-    requestedSync: CatalogSyncMode | undefined,
-  ): RecordingDescriptor {
+  #update(recordingId: number, changes: RecordingChanges, requestedSync?: CatalogSyncMode): RecordingDescriptor {
     const entry = this.#entryOf(recordingId);
     if (entry === undefined) {
       throw new ArchiveError('UNKNOWN_RECORDING', `unknown recording id: ${recordingId}`);
@@ -242,11 +238,8 @@ export class Catalog {
     const { descriptor, durablePosition } = commitRecord;
     this.nextRecordingId = descriptor.recordingId + 1;
     const boot = this.recoveryMark(descriptor.recordingId)?.boot ?? 0;
-    this.#write(this.#entryWithCapacity(descriptor), descriptor, sync, commitRecord, {
-      durablePosition,
-      boot,
-      generation: 0,
-    });
+    const mark = { durablePosition, boot, generation: 0 };
+    this.#write(this.#entryWithCapacity(descriptor), descriptor, sync, commitRecord, mark);
   }
 
   /**

@@ -55,7 +55,7 @@ export class CommitRecords {
         this.#records.delete(recordingId);
       } else if (shouldSync) {
         // An existing commit file needs no directory sync, because the catalog has just synced the directory.
-        this.store(record, this.#files.kind(commitFilePath(this.#directory, recordingId)) === 'file');
+        this.store(record, this.#files.kind(this.#pathOf(record)) === 'file');
       } else {
         this.#append(record);
       }
@@ -69,7 +69,7 @@ export class CommitRecords {
   store(record: CommitRecord, isDirectorySynced = false): void {
     this.#append(record);
     this.#writtenRecords.delete(record);
-    syncFile(this.#files, commitFilePath(this.#directory, record.descriptor.recordingId));
+    syncFile(this.#files, this.#pathOf(record));
     if (!isDirectorySynced) {
       this.#files.syncDirectory(this.#directory);
     }
@@ -118,30 +118,28 @@ export class CommitRecords {
     if (!this.#writtenRecords.has(record)) {
       this.#append(record);
     }
-    const path = commitFilePath(this.#directory, record.descriptor.recordingId);
-    const syncs = [startFileSync(this.#files, path), this.#files.startDirectorySync(this.#directory)];
+    const syncs = [startFileSync(this.#files, this.#pathOf(record)), this.#files.startDirectorySync(this.#directory)];
     this.#syncs.set(record, syncs);
     return syncs;
   }
 
+  #pathOf({ descriptor }: CommitRecord): string {
+    return commitFilePath(this.#directory, descriptor.recordingId);
+  }
+
   #append(record: CommitRecord): void {
     const line = encodeCommitRecord(record);
-    withOpenFile(
-      this.#files,
-      commitFilePath(this.#directory, record.descriptor.recordingId),
-      'open-or-create',
-      (file) => {
-        const offset = Math.max(file.length(), COMMIT_RECORDS_OFFSET);
-        if (offset > COMPACTION_THRESHOLD_BYTES && record.descriptor.stopPosition >= 0) {
-          replaceFile(this.#files, file.path, newFileContent(line, record));
-        } else if (file.length() === 0) {
-          file.write(0, newFileContent(line, record), 0, COMMIT_RECORDS_OFFSET + line.length);
-        } else {
-          file.write(offset, line, 0, line.length);
-        }
-        this.#writtenRecords.add(record);
-      },
-    );
+    withOpenFile(this.#files, this.#pathOf(record), 'open-or-create', (file) => {
+      const offset = Math.max(file.length(), COMMIT_RECORDS_OFFSET);
+      if (offset > COMPACTION_THRESHOLD_BYTES && record.descriptor.stopPosition >= 0) {
+        replaceFile(this.#files, file.path, newFileContent(line, record));
+      } else if (file.length() === 0) {
+        file.write(0, newFileContent(line, record), 0, COMMIT_RECORDS_OFFSET + line.length);
+      } else {
+        file.write(offset, line, 0, line.length);
+      }
+      this.#writtenRecords.add(record);
+    });
   }
 }
 

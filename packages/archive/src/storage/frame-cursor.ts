@@ -54,12 +54,7 @@ export class FrameCursor {
   #bufferLength = 0;
 
   /** Starts at the frame at `position`. Pass a `buffer` from `createFrameBuffer` to reuse it across cursors. */
-  constructor(
-    store: SegmentStore,
-    info: FrameValidationFields,
-    position: number,
-    buffer: AtomicBuffer = createFrameBuffer(),
-  ) {
+  constructor(store: SegmentStore, info: FrameValidationFields, position: number, buffer = createFrameBuffer()) {
     this.buffer = buffer;
     this.#info = info;
     this.#verifier = new FrameVerifier(info, []);
@@ -119,11 +114,8 @@ export class FrameCursor {
   hasLostPages(): boolean {
     const end = this.offset + this.frameLength;
     let isAfterData = false;
-    for (
-      let at = this.offset + PAGE_LENGTH - (this.fileOffset % PAGE_LENGTH);
-      at + PAGE_LENGTH <= end;
-      at += PAGE_LENGTH
-    ) {
+    const firstPageOffset = this.offset + PAGE_LENGTH - (this.fileOffset % PAGE_LENGTH);
+    for (let at = firstPageOffset; at + PAGE_LENGTH <= end; at += PAGE_LENGTH) {
       const next = at + PAGE_LENGTH;
       const isZero = this.buffer.subarray(at, PAGE_LENGTH).every((byte) => byte === 0);
       isAfterData = isZero && (isAfterData || this.buffer.getInt32(at - 4) !== 0);
@@ -136,6 +128,10 @@ export class FrameCursor {
 
   close(): void {
     this.#reader.close();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   #hasHeader(): boolean {
@@ -170,11 +166,7 @@ export function createFrameBuffer(): AtomicBuffer {
 
 /** Checks that a frame of the recording starts at this position. @returns the problem, or undefined. */
 export function frameProblem(store: SegmentStore, info: FrameValidationFields, position: number): string | undefined {
-  const frame = new FrameCursor(store, info, position);
+  using frame = new FrameCursor(store, info, position);
   frame.readsAhead = false;
-  try {
-    return frame.next() ? undefined : (frame.problem ?? 'the data is missing');
-  } finally {
-    frame.close();
-  }
+  return frame.next() ? undefined : (frame.problem ?? 'the data is missing');
 }

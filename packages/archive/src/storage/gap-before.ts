@@ -33,11 +33,8 @@ export function channelWithGap(catalog: Catalog, start: Start, outage: Outage): 
   return uri.toString();
 }
 
-function gapStartOf(
-  catalog: Catalog,
-  start: Start,
-  { isResumed, isKept, mayBeOlder, missingFrom }: Outage,
-): number | undefined {
+function gapStartOf(catalog: Catalog, start: Start, outage: Outage): number | undefined {
+  const { isResumed, isKept, mayBeOlder, missingFrom } = outage;
   const { streamId, sessionId, initialTermId, originalChannel, startPosition } = start;
   const stated = missingFrom ?? previousStopOf(start);
   const own = catalog.findLast({ streamId, sessionId, includesDeleted: true });

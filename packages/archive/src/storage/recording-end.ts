@@ -91,10 +91,8 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
   const verify = (from: number, to: number): VerifiedRange => verifyFrames(store, descriptor, spans, from, to);
   const wasActive = descriptor.stopPosition === NULL_POSITION;
   const lastAcked = wasActive ? verify(termStartOf(descriptor, durablePosition - 1), durablePosition) : undefined;
-  const tail = verify(
-    tailStartOf(record, restart.mayHaveMissingBlocks),
-    wasActive ? Number.POSITIVE_INFINITY : descriptor.stopPosition,
-  );
+  const tailEnd = wasActive ? Number.POSITIVE_INFINITY : descriptor.stopPosition;
+  const tail = verify(tailStartOf(record, restart.mayHaveMissingBlocks), tailEnd);
   // All writes of a stopped recording have finished, so its tail can be torn only if the machine crashed.
   const mayBeTorn = wasActive ? lastAcked?.problem === undefined : restart.mayHaveMissingBlocks;
   const isTailTorn = mayBeTorn && tail.problem !== undefined && isTorn(store, record, tail);
@@ -208,20 +206,16 @@ export function findIntactEnd(
   checksum?: Checksum,
 ): IntactEnd & { readonly frameEnd: number } {
   frameBuffer ??= createFrameBuffer();
-  const frame = new FrameCursor(store, recording, Math.max(recording.startPosition, from), frameBuffer);
+  using frame = new FrameCursor(store, recording, Math.max(recording.startPosition, from), frameBuffer);
   let tornPosition: number | undefined;
-  try {
-    while (frame.next()) {
-      const isLost = !frame.isPadding && (!frame.isComplete || hasLostData(frame, checksum, mayHaveMissingBlocks));
-      // If the recording stopped after this frame, zeros at its end are more likely data than a lost write.
-      const mayBeCut = checksum === undefined && !frame.isPadding && frame.endPosition !== recording.stopPosition;
-      tornPosition = isLost || (mayBeCut && frame.looksTorn()) ? frame.position : undefined;
-      if (isLost && (mayHaveMissingBlocks || !frame.isComplete)) {
-        break;
-      }
+  while (frame.next()) {
+    const isLost = !frame.isPadding && (!frame.isComplete || hasLostData(frame, checksum, mayHaveMissingBlocks));
+    // If the recording stopped after this frame, zeros at its end are more likely data than a lost write.
+    const mayBeCut = checksum === undefined && !frame.isPadding && frame.endPosition !== recording.stopPosition;
+    tornPosition = isLost || (mayBeCut && frame.looksTorn()) ? frame.position : undefined;
+    if (isLost && (mayHaveMissingBlocks || !frame.isComplete)) {
+      break;
     }
-  } finally {
-    frame.close();
   }
   const { position, problem, endPosition: frameEnd } = frame;
   return tornPosition === undefined || problem !== undefined

@@ -303,12 +303,8 @@ function withExternalChanges(
     ...(hasChangedChannels && { strippedChannel, originalChannel }),
   };
   const durablePosition = wasTruncated ? Math.min(stopPosition, record.durablePosition) : record.durablePosition;
-  return {
-    ...record,
-    descriptor: { ...committedDescriptor, ...changes },
-    durablePosition,
-    corruption: remainingCorruption(record.corruption, changes),
-  };
+  const corruption = remainingCorruption(record.corruption, changes);
+  return { ...record, descriptor: { ...committedDescriptor, ...changes }, durablePosition, corruption };
 }
 
 function isTruncated(

@@ -311,4 +311,8 @@ export class SegmentReader {
     this.#file?.close();
     this.#file = undefined;
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }

@@ -82,30 +82,26 @@ function* readFrames(
   const { files, directory } = store;
   const { recordingId } = recording;
   const verifier = new FrameVerifier(recording, readCommitFile(files, directory, recordingId).record?.spans ?? []);
-  const frame = new FrameCursor(store, recording, from);
-  try {
-    while (frame.endPosition < to) {
-      const isRead = readNextFrame(frame) && frame.isComplete;
-      const { buffer, offset, frameLength, endPosition: position } = frame;
-      const isIntact = isRead && verifier.isIntact(buffer, offset, frameLength, frame.position);
-      if (isRead && !isIntact && onCorrected !== undefined && correctOneBit(verifier, frame, recording)) {
-        onCorrected(frame.position);
-      } else if (!isIntact) {
-        if (!isRead && to === Number.POSITIVE_INFINITY) {
-          return;
-        }
-        const problem = isRead
-          ? 'its checksum does not match'
-          : (frame.problem ?? 'it is missing, or was deleted concurrently');
-        const details = withFields`directory=${directory} recordingId=${recordingId} position=${frame.position}`;
-        throw new AeronError('FILE_ACCESS', withFields`cannot read a frame because ${problem}: ${details}`);
+  using frame = new FrameCursor(store, recording, from);
+  while (frame.endPosition < to) {
+    const isRead = readNextFrame(frame) && frame.isComplete;
+    const { buffer, offset, frameLength, endPosition: position } = frame;
+    const isIntact = isRead && verifier.isIntact(buffer, offset, frameLength, frame.position);
+    if (isRead && !isIntact && onCorrected !== undefined && correctOneBit(verifier, frame, recording)) {
+      onCorrected(frame.position);
+    } else if (!isIntact) {
+      if (!isRead && to === Number.POSITIVE_INFINITY) {
+        return;
       }
-      if (position <= to) {
-        yield frame;
-      }
+      const problem = isRead
+        ? 'its checksum does not match'
+        : (frame.problem ?? 'it is missing, or was deleted concurrently');
+      const details = withFields`directory=${directory} recordingId=${recordingId} position=${frame.position}`;
+      throw new AeronError('FILE_ACCESS', withFields`cannot read a frame because ${problem}: ${details}`);
     }
-  } finally {
-    frame.close();
+    if (position <= to) {
+      yield frame;
+    }
   }
 }
 

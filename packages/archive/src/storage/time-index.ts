@@ -88,23 +88,19 @@ export class TimeIndex {
     const { startPosition, termBufferLength, mtuLength } = this.#recording;
     const position = this.positionAt(timeMs);
     const termStart = position - (position % termBufferLength);
-    const reader = new SegmentReader(this.#store, this.#recording);
+    using reader = new SegmentReader(this.#store, this.#recording);
     const header = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH);
-    try {
-      // A message stays in one term, and all its fragments but the last are as long as the MTU.
-      for (let at = position; at >= Math.max(termStart, startPosition) && reader.open(at); at -= mtuLength) {
-        reader.read(at, header.bytes, 0, DATA_HEADER_BLOCK_LENGTH);
-        if (header.getInt32(0) === 0 || header.getInt32(DATA_HEADER_TERM_OFFSET_OFFSET) !== at - termStart) {
-          break;
-        }
-        if ((header.getUint8(DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_BEGIN_FLAG) !== 0) {
-          return at;
-        }
+    // A message stays in one term, and all its fragments but the last are as long as the MTU.
+    for (let at = position; at >= Math.max(termStart, startPosition) && reader.open(at); at -= mtuLength) {
+      reader.read(at, header.bytes, 0, DATA_HEADER_BLOCK_LENGTH);
+      if (header.getInt32(0) === 0 || header.getInt32(DATA_HEADER_TERM_OFFSET_OFFSET) !== at - termStart) {
+        break;
       }
-      return position;
-    } finally {
-      reader.close();
+      if ((header.getUint8(DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_BEGIN_FLAG) !== 0) {
+        return at;
+      }
     }
+    return position;
   }
 
   /** The time of the data from a position to the end of its segment, for which the files have no entry. */

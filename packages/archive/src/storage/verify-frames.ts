@@ -38,25 +38,21 @@ export function verifyFrames(
   to: number,
   onProgress?: (length: number) => void,
 ): VerifiedRange {
-  const reader = new SegmentReader(store, recording);
+  using reader = new SegmentReader(store, recording);
   const verifier = new FrameVerifier(recording, spans);
   let position = from;
-  try {
-    while (position < to) {
-      const lengthOrFault = reader.open(position)
-        ? verifyBlock(reader, verifier, position, to)
-        : { problem: 'the segment file is missing', isUnwritten: true };
-      if (typeof lengthOrFault !== 'number') {
-        const problem = `${lengthOrFault.problem}: segmentFile=${reader.nameOf(position)}`;
-        return { ...lengthOrFault, problem, position, lastEpoch: verifier.lastEpoch };
-      }
-      position += lengthOrFault;
-      onProgress?.(lengthOrFault);
+  while (position < to) {
+    const lengthOrFault = reader.open(position)
+      ? verifyBlock(reader, verifier, position, to)
+      : { problem: 'the segment file is missing', isUnwritten: true };
+    if (typeof lengthOrFault !== 'number') {
+      const problem = `${lengthOrFault.problem}: segmentFile=${reader.nameOf(position)}`;
+      return { ...lengthOrFault, problem, position, lastEpoch: verifier.lastEpoch };
     }
-    return { position, problem: undefined, isUnwritten: false, lastEpoch: verifier.lastEpoch };
-  } finally {
-    reader.close();
+    position += lengthOrFault;
+    onProgress?.(lengthOrFault);
   }
+  return { position, problem: undefined, isUnwritten: false, lastEpoch: verifier.lastEpoch };
 }
 
 /** Whether the error means that file descriptors or memory ran out. It is then no sign of a corrupt file. */

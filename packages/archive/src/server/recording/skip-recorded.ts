@@ -33,22 +33,18 @@ export function skipRecorded({ catalog, store, onError }: ConductorDependencies,
 
 /** A recording can stop within a message. The next one then needs all of that message. */
 function lastMessageEnd(store: SegmentStore, recording: RecordingDescriptor, from: number): number {
-  const frame = new FrameCursor(store, recording, from);
+  using frame = new FrameCursor(store, recording, from);
   let end = from;
-  try {
-    while (frame.endPosition < recording.stopPosition && frame.next()) {
-      const flags = frame.buffer.getUint8(frame.offset + DATA_HEADER_FLAGS_OFFSET);
-      end = frame.isPadding || (flags & DATA_HEADER_END_FLAG) !== 0 ? frame.endPosition : end;
-    }
-  } finally {
-    frame.close();
+  while (frame.endPosition < recording.stopPosition && frame.next()) {
+    const flags = frame.buffer.getUint8(frame.offset + DATA_HEADER_FLAGS_OFFSET);
+    end = frame.isPadding || (flags & DATA_HEADER_END_FLAG) !== 0 ? frame.endPosition : end;
   }
   return end;
 }
 
 /** The bytes are compared, because a channel can give a new publication the ids and positions of an old one. */
 function skipEqualFrames(store: SegmentStore, recording: RecordingDescriptor, image: Image, end: number): void {
-  const frame = new FrameCursor(store, recording, image.position);
+  using frame = new FrameCursor(store, recording, image.position);
   let isEqual = true;
   const compare = (buffer: AtomicBuffer, offset: number, length: number) => {
     isEqual = false;
@@ -66,13 +62,9 @@ function skipEqualFrames(store: SegmentStore, recording: RecordingDescriptor, im
     }
     return isEqual ? ControlledAction.CONTINUE : ControlledAction.ABORT;
   };
-  try {
-    // Each poll reads one term at most.
-    for (let position = -1; isEqual && image.position > position;) {
-      position = image.position;
-      image.boundedControlledPoll(compare, end, image.termBufferLength);
-    }
-  } finally {
-    frame.close();
+  // Each poll reads one term at most.
+  for (let position = -1; isEqual && image.position > position;) {
+    position = image.position;
+    image.boundedControlledPoll(compare, end, image.termBufferLength);
   }
 }

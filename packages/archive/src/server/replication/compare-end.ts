@@ -128,23 +128,15 @@ function lastFrames(
   sourceStart: number,
 ): MessageSpan | undefined {
   const { startPosition, stopPosition: end, termBufferLength } = copy;
-  const readStartPosition = Math.max(
-    startPosition,
-    sourceStart,
-    end - MAX_COMPARED_BYTES,
-    end - 1 - ((end - 1) % termBufferLength),
-  );
+  const lastTermStart = end - 1 - ((end - 1) % termBufferLength);
+  const readStartPosition = Math.max(startPosition, sourceStart, end - MAX_COMPARED_BYTES, lastTermStart);
   if (readStartPosition >= end) {
     return undefined;
   }
   const buffer = AtomicBuffer.allocate(end - readStartPosition);
-  const reader = new SegmentReader(store, copy);
-  try {
-    if (reader.open(readStartPosition)) {
-      reader.read(readStartPosition, buffer.bytes, 0, buffer.capacity);
-    }
-  } finally {
-    reader.close();
+  using reader = new SegmentReader(store, copy);
+  if (reader.open(readStartPosition)) {
+    reader.read(readStartPosition, buffer.bytes, 0, buffer.capacity);
   }
   let start: number | undefined;
   let hash = 0;
@@ -157,10 +149,8 @@ function lastFrames(
     }
     start ??= readStartPosition + offset;
     if (!isPaddingFrame(buffer, offset)) {
-      hash = mixIntoHash(
-        hash,
-        hashOfPayload(buffer, offset + DATA_HEADER_BLOCK_LENGTH, length - DATA_HEADER_BLOCK_LENGTH),
-      );
+      const payloadLength = length - DATA_HEADER_BLOCK_LENGTH;
+      hash = mixIntoHash(hash, hashOfPayload(buffer, offset + DATA_HEADER_BLOCK_LENGTH, payloadLength));
     }
     offset += alignFrame(length);
   }
