@@ -13,11 +13,7 @@ export interface RecordingCorruption {
   readonly reason: string;
 }
 
-export function toCorruption({
-  recordingId,
-  intactPosition,
-  ackedPosition,
-  reason,
-}: RecordingCorruptionFlyweight): RecordingCorruption {
+export function toCorruption(message: RecordingCorruptionFlyweight): RecordingCorruption {
+  const { recordingId, intactPosition, ackedPosition, reason } = message;
   return { recordingId, intactPosition, ackedPosition, reason };
 }

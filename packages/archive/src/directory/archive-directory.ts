@@ -144,12 +144,8 @@ export class ArchiveDirectory {
     if (deleted !== undefined) {
       throw rangeDeleted(deleted);
     }
-    return yield* pullStored(
-      this.#platform,
-      this.#yielder,
-      new TimeMerge(readers, { fromMs, endMs, speed }, this.#platform.clock),
-      signal,
-    );
+    const merge = new TimeMerge(readers, { fromMs, endMs, speed }, this.#platform.clock);
+    return yield* pullStored(this.#platform, this.#yielder, merge, signal);
   }
 
   #createReader(

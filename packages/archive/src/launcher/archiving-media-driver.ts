@@ -123,12 +123,8 @@ export class ArchivingMediaDriver implements AsyncDisposable {
     launchDriver: (options: MediaDriverOptions) => Promise<MediaDriver>,
   ): Promise<ArchivingMediaDriver> {
     const { promise: terminationRequested, resolve: onTerminationRequested } = Promise.withResolvers<void>();
-    const driver = await launchDriver({
-      onTerminationRequested,
-      properties: { ...SPY_CONNECTION_PROPERTIES, ...properties },
-      ...common,
-      ...driverOptions,
-    });
+    const defaults = { onTerminationRequested, properties: { ...SPY_CONNECTION_PROPERTIES, ...properties } };
+    const driver = await launchDriver({ ...defaults, ...common, ...driverOptions });
     try {
       const archive = await Archive.launch({
         ...common,

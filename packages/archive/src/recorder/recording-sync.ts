@@ -314,12 +314,8 @@ export class RecordingSync {
       // Record the position before the write, because a write that fails halfway may still have stored it.
       this.#highestMarkerPosition = Math.max(this.#highestMarkerPosition, position);
       const { epoch, boot, version } = protection;
-      this.#commitFile.write(
-        0,
-        putSyncMarker(markerSectorBuffer, { position, epoch, boot }, version),
-        0,
-        SECTOR_LENGTH,
-      );
+      const marker = putSyncMarker(markerSectorBuffer, { position, epoch, boot }, version);
+      this.#commitFile.write(0, marker, 0, SECTOR_LENGTH);
       return sync?.(this.#commitFile);
     } finally {
       if (sync !== undefined) {

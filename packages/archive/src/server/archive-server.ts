@@ -92,12 +92,8 @@ export async function assembleArchiveServer(setup: ArchiveSetup): Promise<Archiv
     platform,
     markFileOptions(config, { logger: hooks.logger, signal }, usesNativeFileFormat(platform.files, config)),
     async (markFile) => {
-      updateMarkFileLink(
-        platform.files,
-        `${config.archiveDirectoryName}/${MARK_LINK_NAME}`,
-        config.archiveDirectoryName,
-        config.markFileDirectoryName,
-      );
+      const linkPath = `${config.archiveDirectoryName}/${MARK_LINK_NAME}`;
+      updateMarkFileLink(platform.files, linkPath, config.archiveDirectoryName, config.markFileDirectoryName);
       const errors = new ServerErrorHandler(markFile, platform.clock, hooks);
       const events = createEventSource(archiveEvents, platform);
       const storage = openStorage(platform, config, { logger: hooks.logger, events }, setup.checksums.recorder);
@@ -159,14 +155,8 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     if (events.isAnyOn) {
       events.log('START', { version: VERSION });
     }
-    const agentDependencies = {
-      ...thread,
-      config,
-      checksums: setup.checksums,
-      fileIoCounterIds: counters.fileIo,
-      queues,
-      onError,
-    };
+    const fileIoCounterIds = counters.fileIo;
+    const agentDependencies = { ...thread, config, checksums: setup.checksums, fileIoCounterIds, queues, onError };
     return {
       archiveId,
       agent: isDedicated ? conductor : createSharedAgent(agentDependencies, conductor),

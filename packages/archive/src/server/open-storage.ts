@@ -83,15 +83,8 @@ export function openStorage(
         withFields`corrupt catalog entry: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`,
       );
     }
-    const repairs = recoverRecordings(catalog, {
-      files,
-      clock,
-      config,
-      checksum,
-      bootId,
-      commitFiles,
-      isStrict: config.strictRecovery,
-    });
+    const isStrict = config.strictRecovery;
+    const repairs = recoverRecordings(catalog, { files, clock, config, checksum, bootId, commitFiles, isStrict });
     reportRecovery(catalog, repairs, logger);
     return {
       catalog,

@@ -6,6 +6,7 @@ import { checkOptions, Expect } from '@aeron/core/internal';
 import { type Checksum, isBuiltInChecksum, loadChecksum } from '../checksum/checksum.ts';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
+import type { Catalog } from '../storage/catalog.ts';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { changeCatalog, findRecording, readCatalog, readCommitRecords } from './catalog-view.ts';
@@ -53,15 +54,9 @@ export async function addChecksums(context: ArchiveToolContext, options: AddChec
         writeFrameChecksums(context, recording, from, { checksum, progress, spans: spans ?? [] });
       }
     }
-    changeCatalog(
-      context,
-      (catalog) => {
-        for (const recording of selected) {
-          catalog.update(recording.recordingId, {});
-        }
-      },
-      { checksum },
-    );
+    const rewriteEntries = (catalog: Catalog): void =>
+      selected.forEach((each) => void catalog.update(each.recordingId, {}));
+    changeCatalog(context, rewriteEntries, { checksum });
   });
 }
 
@@ -69,11 +64,7 @@ function writeFrameChecksums(
   context: ArchiveToolContext,
   recording: RecordingDescriptor,
   from: number,
-  {
-    checksum,
-    progress,
-    spans,
-  }: { readonly checksum: Checksum; readonly progress: Progress; readonly spans: readonly EpochSpan[] },
+  { checksum, progress, spans }: { checksum: Checksum; progress: Progress; spans: readonly EpochSpan[] },
 ): void {
   const checksumView = new DataView(new ArrayBuffer(4));
   const bytes = new Uint8Array(checksumView.buffer);

@@ -88,14 +88,8 @@ export function changeCatalog<T>(
   const config = { archiveDirectoryName: context.directory, catalogCapacity, catalogFileSyncLevel: 1 };
   const catalog = new Catalog(config, { files: context.platform.files, checksum });
   try {
-    restoreCatalog(
-      catalog,
-      segmentStoreOf(context),
-      new ComponentLogger(
-        'archive',
-        loggerFromSink(({ message }) => context.print(message)),
-      ),
-    );
+    const printer = loggerFromSink(({ message }) => context.print(message));
+    restoreCatalog(catalog, segmentStoreOf(context), new ComponentLogger('archive', printer));
     return change(catalog);
   } finally {
     catalog.close();

@@ -60,10 +60,8 @@ export async function deleteOrphanedSegments(context: ArchiveToolContext, record
     );
     for (const recording of selected) {
       const orphaned = (segments.get(recording.recordingId) ?? []).filter((base) => isOrphaned(recording, base));
-      deleteFiles(
-        context,
-        segmentStoreOf(context).withTimeFiles(orphaned.map((base) => segmentFileName(recording.recordingId, base))),
-      );
+      const names = orphaned.map((base) => segmentFileName(recording.recordingId, base));
+      deleteFiles(context, segmentStoreOf(context).withTimeFiles(names));
     }
   });
 }

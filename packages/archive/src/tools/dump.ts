@@ -110,10 +110,6 @@ function printFrame({ print }: ArchiveToolContext, recordingId: number, frame: F
   const fragment =
     isBegin && isEnd ? '' : `Fragmented frame. ${isBegin ? 'BEGIN_FRAGMENT' : ''}${isEnd ? 'END_FRAGMENT' : ''}\n`;
   const data = buffer.subarray(offset + DATA_HEADER_BLOCK_LENGTH, length);
-  print(`${head}${fragment}${hexDump(data)}`, {
-    ...info,
-    isBegin,
-    isEnd,
-    base64: Buffer.from(data).toString('base64'),
-  });
+  const base64 = Buffer.from(data).toString('base64');
+  print(`${head}${fragment}${hexDump(data)}`, { ...info, isBegin, isEnd, base64 });
 }

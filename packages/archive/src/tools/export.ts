@@ -193,12 +193,9 @@ class Export {
     const store = segmentStoreOf(this.#context);
     const extent = findExtent(store, recording);
     const onLoss = ({ error }: Loss): void => this.#reportLoss(error.message, error.fields);
-    const reader = new StoredReader(store, extent, {
-      from: this.#from,
-      onLoss,
-      defaultTimeMs: startTimestamp,
-      deletedBytes: this.#deletedBytes.get(recordingId),
-    });
+    const deletedBytes = this.#deletedBytes.get(recordingId);
+    const options = { from: this.#from, onLoss, defaultTimeMs: startTimestamp, deletedBytes };
+    const reader = new StoredReader(store, extent, options);
     if (!reader.hasTimes) {
       if ((this.#from ?? this.#to) !== undefined) {
         throw noTimesError(recordingId);

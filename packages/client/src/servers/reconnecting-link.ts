@@ -21,14 +21,8 @@ export interface ConnectAttempt<Opened> extends SessionConnector<Opened> {
 /** Builds the options for the Aeron client that an archive or cluster client creates when none is supplied. */
 export function ownAeronOptions(config: Config, signal?: AbortSignal) {
   const { settings, platform, errorHandler, logger } = config;
-  return {
-    aeronDirectoryName: settings.aeronDirectoryName,
-    clientName: settings.clientName,
-    platform,
-    errorHandler,
-    logger,
-    ...(signal && { signal }),
-  };
+  const { aeronDirectoryName, clientName } = settings;
+  return { aeronDirectoryName, clientName, platform, errorHandler, logger, ...(signal && { signal }) };
 }
 
 /** The base class of a client that reconnects. It makes progress only while its subclass keeps calling `connect`. */

@@ -159,11 +159,8 @@ export function requireCapableSnapshotWriter(
   { acceptedSnapshotVersion = 0 }: ReaderVersionSettings,
 ): void {
   const isAfterVersionChange = snapshot.logPosition >= versionChange.logPosition;
-  if (
-    isAfterVersionChange &&
-    snapshot.appVersion < versionChange.minReaderVersion &&
-    versionChange.appVersion > acceptedSnapshotVersion
-  ) {
+  const isWriterTooOld = snapshot.appVersion < versionChange.minReaderVersion;
+  if (isAfterVersionChange && isWriterTooOld && versionChange.appVersion > acceptedSnapshotVersion) {
     const details = withFields`snapshotVersion=${formatVersion(snapshot.appVersion)} minReaderVersion=${formatVersion(versionChange.minReaderVersion)} logPosition=${versionChange.logPosition}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
@@ -200,12 +197,9 @@ export function requireSameBuild(versionChange: MinReaderVersionChange, reader: 
 export function requireLeaderNewEnough(
   leaderVersion: number,
   versionChange: MinReaderVersionChange,
-  reader: ReaderVersionSettings,
+  { acceptedSnapshotVersion = 0 }: ReaderVersionSettings,
 ): void {
-  if (
-    leaderVersion < versionChange.minReaderVersion &&
-    versionChange.appVersion > (reader.acceptedSnapshotVersion ?? 0)
-  ) {
+  if (leaderVersion < versionChange.minReaderVersion && versionChange.appVersion > acceptedSnapshotVersion) {
     const version = formatVersion(leaderVersion);
     const details = withFields`leaderVersion=${version} minReaderVersion=${formatVersion(versionChange.minReaderVersion)} logPosition=${versionChange.logPosition}`;
     throw new AeronError(

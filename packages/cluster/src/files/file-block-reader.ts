@@ -131,11 +131,8 @@ export class FileBlockReader {
       return;
     }
     const parts = startsInWindow && from < window.to ? [window.bytesOf(from, window.to)] : [];
-    for (
-      let position = startsInWindow ? window.to : from;
-      position < Math.min(to, this.#readableEnd);
-      position += MAX_READ_LENGTH
-    ) {
+    const start = startsInWindow ? window.to : from;
+    for (let position = start; position < Math.min(to, this.#readableEnd); position += MAX_READ_LENGTH) {
       const current = this.#readAhead?.position === position ? this.#readAhead : this.#startRead(position);
       this.#readAhead =
         position + MAX_READ_LENGTH < this.#readableEnd ? this.#startRead(position + MAX_READ_LENGTH) : undefined;

@@ -111,12 +111,8 @@ export class FileWindow {
     }
     const previousChecksum = this.#uint32At(position + PREVIOUS_CHECKSUM_OFFSET);
     const checksum = this.#uint32At(position + CHECKSUM_OFFSET);
-    const expectedHeaderChecksum = headerChecksum(
-      checksumSeed(this.#nameHash, position, previousChecksum),
-      length,
-      checksum,
-    );
-    return expectedHeaderChecksum === this.#uint32At(position + HEADER_CHECKSUM_OFFSET)
+    const seed = checksumSeed(this.#nameHash, position, previousChecksum);
+    return headerChecksum(seed, length, checksum) === this.#uint32At(position + HEADER_CHECKSUM_OFFSET)
       ? { end: position + length, previousChecksum, checksum }
       : undefined;
   }

@@ -89,11 +89,8 @@ export class MemberFiles {
     this.#record = recoverMemberFiles(this.#directory, options, randomId(host));
     this.#commitPosition = this.#record.commitPosition;
     const path = this.#directory.pathOf(RECORDING_LOG_NAME);
-    this.#recordingLogFile = new MemoryFile(
-      path,
-      this.#record.recordingLog,
-      () => this.#isInEditLogCallback || this.change({}),
-    );
+    const onChange = () => this.#isInEditLogCallback || this.change({});
+    this.#recordingLogFile = new MemoryFile(path, this.#record.recordingLog, onChange);
     this.recordingLog = new RecordingLog(this.#recordingLogFile);
     this.summary = new LogSummary(this.#record.summary);
   }
@@ -158,10 +155,8 @@ export class MemberFiles {
     try {
       this.#commitFile ??= this.#directory.files.open(this.#directory.pathOf(this.#commitFileName), 'read-write');
       if (this.#commitFile !== 'failed') {
-        const bytes = encodeCommitPosition(
-          (this.#backgroundChange?.record ?? this.#record).generation,
-          this.#commitPosition,
-        );
+        const { generation } = this.#backgroundChange?.record ?? this.#record;
+        const bytes = encodeCommitPosition(generation, this.#commitPosition);
         this.#commitFile.write(COMMIT_POSITION_OFFSET, bytes, 0, bytes.length);
       }
     } catch (error) {
@@ -316,12 +311,8 @@ export class MemberFiles {
     this.#batchedChanges = {};
     this.#adoptInvalidations();
     const old = this.#record;
-    const record = {
-      ...old,
-      recordingLog: this.#recordingLogFile.content,
-      commitPosition: this.#commitPosition,
-      ...changes,
-    };
+    const recordingLog = this.#recordingLogFile.content;
+    const record = { ...old, recordingLog, commitPosition: this.#commitPosition, ...changes };
     if (Object.entries(record).every(([key, value]) => value === old[key as keyof MemberRecord])) {
       return undefined;
     }

@@ -45,12 +45,8 @@ export const NO_VOTE: Vote = { candidateTermId: -1, logPosition: -1, timestamp: 
 export function encodeNodeState(vote: Vote, length = UNPADDED_LENGTH): Uint8Array {
   const content = AtomicBuffer.allocate(length);
   content.putInt32(NODE_STATE_HEADER_VERSION_OFFSET, CLUSTER_PROTOCOL_VERSION);
-  writeFrame(
-    content,
-    writeFrame(content, FIRST_ENTRY_OFFSET, CANDIDATE_TERM_TEMPLATE_ID, CANDIDATE_TERM_LENGTH),
-    FOOTER_TEMPLATE_ID,
-    0,
-  );
+  const footerOffset = writeFrame(content, FIRST_ENTRY_OFFSET, CANDIDATE_TERM_TEMPLATE_ID, CANDIDATE_TERM_LENGTH);
+  writeFrame(content, footerOffset, FOOTER_TEMPLATE_ID, 0);
   const term = termAt(content, FIRST_ENTRY_OFFSET);
   term.candidateTermId = vote.candidateTermId;
   term.logPosition = vote.logPosition;

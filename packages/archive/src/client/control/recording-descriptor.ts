@@ -70,11 +70,6 @@ const SIGNAL_NAMES_BY_VALUE: ReadonlyMap<number, RecordingSignalName> = new Map(
 
 export function signalEventOf(message: RecordingSignalEventFlyweight): RecordingSignalEvent {
   const { recordingId, subscriptionId, position, correlationId } = message;
-  return {
-    signal: SIGNAL_NAMES_BY_VALUE.get(message.signal) ?? 'UNKNOWN',
-    recordingId,
-    subscriptionId,
-    position,
-    correlationId,
-  };
+  const signal = SIGNAL_NAMES_BY_VALUE.get(message.signal) ?? 'UNKNOWN';
+  return { signal, recordingId, subscriptionId, position, correlationId };
 }

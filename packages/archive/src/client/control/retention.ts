@@ -73,10 +73,6 @@ export function retentionFields(
 
 export function retentionResultOf(message: RetentionResultFlyweight): RetentionResult {
   const { recordingId, newStartPosition, deletedBytes, isDeleted } = message;
-  return {
-    recordingId,
-    newStartPosition: newStartPosition === NULL_VALUE ? undefined : newStartPosition,
-    deletedBytes,
-    isDeleted,
-  };
+  const start = newStartPosition === NULL_VALUE ? undefined : newStartPosition;
+  return { recordingId, newStartPosition: start, deletedBytes, isDeleted };
 }

@@ -107,12 +107,8 @@ export class PersistentSubscription {
         return link.session;
       },
     };
-    this.#follower = new RecordingFollower(
-      client,
-      { ...recording, live: { channel: liveChannel, streamId: liveStreamId }, isJavaCompatible: true },
-      this.#stream,
-      this.#wrapListener(listener),
-    );
+    const target = { ...recording, live: { channel: liveChannel, streamId: liveStreamId }, isJavaCompatible: true };
+    this.#follower = new RecordingFollower(client, target, this.#stream, this.#wrapListener(listener));
     this.#task = this.#follower.run();
   }
 

@@ -76,11 +76,8 @@ export async function* pullMessages(
         const mayAwaitResponse = subscription === undefined && (!client.isConnected || client.session?.isAwaited);
         waiter.source = subscription?.wakeSource ?? client.aeron.waitSchedule.anyEventSource;
         waiter.wakeAt(Math.min(subscription ? nowNs + STEADY_POLL_INTERVAL_NS : backoffEndNs, dueNs));
-        await nextIteration(
-          waiter,
-          isIdle && dueNs > nowNs,
-          mayAwaitResponse || hasInvokedAgents(client.aeron, client.config),
-        );
+        const mustPoll = mayAwaitResponse || hasInvokedAgents(client.aeron, client.config);
+        await nextIteration(waiter, isIdle && dueNs > nowNs, mustPoll);
       }
     }
   } finally {

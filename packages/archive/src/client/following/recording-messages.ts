@@ -206,25 +206,19 @@ async function openSource(
     const fixedPosition = position === FROM_START ? descriptor.startPosition : position;
     const isFromStart = fixedPosition === descriptor.startPosition;
     const first = await firstTimeEntry(client, recordingId, position, signal);
+    const atStart = isFromStart ? first : await firstTimeEntry(client, recordingId, FROM_START, signal);
     const isMerged = recordingIds.length > 1;
     const target = { recordingId, ...address, end, isMerged, failsAtReplayLimit: failsAtReplayLimit && !isMerged };
     return {
       descriptor,
       deletedBytes: deletedBytes.get(recordingId) ?? 0,
       isFromStart,
-      startsBehind: isMark(
-        isFromStart ? first : await firstTimeEntry(client, recordingId, FROM_START, signal),
-        'BEHIND',
-      ),
+      startsBehind: isMark(atStart, 'BEHIND'),
       firstTimeMs: first?.timeMs ?? Number.MIN_SAFE_INTEGER,
       createReader: (isStartFixed, isAhead) => {
         const stream = new MessageStream(isStartFixed ? fixedPosition : position);
-        return new RecordingReader(client, { ...target, isAhead }, stream, {
-          ...options,
-          copy: true,
-          times: true,
-          gapOf: gapOf(recordingId),
-        });
+        const readerOptions = { ...options, copy: true, times: true, gapOf: gapOf(recordingId) };
+        return new RecordingReader(client, { ...target, isAhead }, stream, readerOptions);
       },
     };
   };

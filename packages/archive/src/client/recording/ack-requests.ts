@@ -147,19 +147,14 @@ export class AckRequests {
   ): Promise<number> {
     const ackedPosition = await this.#waitForPosition(durability, position, { ...options, publication });
     if (ackedPosition > this.#stream.claims.unsentPosition) {
-      const error = new AeronError(
-        'ARCHIVE',
-        withFields`${PADDED_CLAIM_MESSAGE}: position=${this.#stream.claims.unsentPosition}`,
-      );
+      const text = withFields`${PADDED_CLAIM_MESSAGE}: position=${this.#stream.claims.unsentPosition}`;
+      const error = new AeronError('ARCHIVE', text);
       this.#listener.onInterrupted(publication, error);
       throw error;
     }
-    const response = {
-      durability,
-      position: ackedPosition,
-      strongestLevel: highestDurabilityLevel(this.#stream.client.session),
-    };
-    if (this.#stream.ackedPositions.onAck({ ...response, isInterrupted: publication.isClosed })) {
+    const strongestLevel = highestDurabilityLevel(this.#stream.client.session);
+    const response = { durability, position: ackedPosition, strongestLevel, isInterrupted: publication.isClosed };
+    if (this.#stream.ackedPositions.onAck(response)) {
       this.#listener.onProgress();
       this.#stream.unackedMessages.release(ackedPosition);
     }

@@ -242,12 +242,13 @@ export class RecordedPublications {
         ackedPosition,
         this.#durableEntries.get(lastEntry.publication)?.position ?? 0,
       );
-      this.#durableEntries.set(lastEntry.publication, {
+      const durable = {
         recordingId,
         sessionId,
         position: highestDurablePosition,
         truncationCount: ack.truncationCount,
-      });
+      };
+      this.#durableEntries.set(lastEntry.publication, durable);
     }
     return ackedPosition;
   }

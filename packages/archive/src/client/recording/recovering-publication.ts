@@ -366,12 +366,8 @@ export class RecoveringPublication {
 
   #fail(cause: Error): void {
     if (!this.hasEnded) {
-      const failure = notRecordedError(
-        this.recordingId,
-        this.#stream.ackedPositions.position,
-        this.#stream.position,
-        cause,
-      );
+      const { ackedPositions, position } = this.#stream;
+      const failure = notRecordedError(this.recordingId, ackedPositions.position, position, cause);
       this.#offerQueue.failure = failure;
       this.#stream.abandon(this.#stream.publication, failure);
       this.close();

@@ -41,14 +41,8 @@ export class Durability {
   /** Returns the state that the recorder needs to sync this recording. */
   describe({ recordingId, startPosition, segmentFileLength, termBufferLength }: RecordingDescriptor): SyncedRecording {
     const durablePosition = this.#dependencies.catalog.durablePosition(recordingId);
-    return {
-      recordingId,
-      startPosition,
-      segmentFileLength,
-      termBufferLength,
-      durablePosition,
-      revision: this.revisionOf(recordingId),
-    };
+    const revision = this.revisionOf(recordingId);
+    return { recordingId, startPosition, segmentFileLength, termBufferLength, durablePosition, revision };
   }
 
   revisionOf(recordingId: number): number {

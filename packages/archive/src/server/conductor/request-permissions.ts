@@ -130,15 +130,9 @@ export interface TargetFields {
 }
 
 /** The local recording ids in a request. A replication's source id belongs to another archive, and is omitted. */
-function referencedRecordingIds({
-  recordingId,
-  srcRecordingId,
-  dstRecordingId,
-  srcControlChannel,
-}: TargetFields): (number | bigint)[] {
-  return [recordingId, srcControlChannel === undefined ? srcRecordingId : undefined, dstRecordingId].filter(
-    (id) => id !== undefined,
-  );
+function referencedRecordingIds(message: TargetFields): (number | bigint)[] {
+  const localSourceId = message.srcControlChannel === undefined ? message.srcRecordingId : undefined;
+  return [message.recordingId, localSourceId, message.dstRecordingId].filter((id) => id !== undefined);
 }
 
 /** @throws ArchiveError UNAUTHORISED_ACTION, UNKNOWN_RECORDING. */

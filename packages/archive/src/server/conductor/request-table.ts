@@ -150,13 +150,10 @@ export const REQUESTS = {
   AttachSegmentsRequest: respondInOrder(({ recordingId }, { segments }, request) =>
     segments.attach(request, checkRecordingIdRange(recordingId)),
   ),
-  MigrateSegmentsRequest: respondInOrder(({ srcRecordingId, dstRecordingId }, { segments, dependencies }, request) =>
-    segments.migrate(
-      request,
-      requireRecording(dependencies.catalog, srcRecordingId).recordingId,
-      checkRecordingIdRange(dstRecordingId),
-    ),
-  ),
+  MigrateSegmentsRequest: respondInOrder(({ srcRecordingId, dstRecordingId }, { segments, dependencies }, request) => {
+    const source = requireRecording(dependencies.catalog, srcRecordingId);
+    segments.migrate(request, source.recordingId, checkRecordingIdRange(dstRecordingId));
+  }),
   UpdateChannelRequest: withDeferredResponse(updateChannel),
 
   StartPositionRequest: ({ recordingId }, { dependencies }) =>
@@ -239,15 +236,8 @@ function requestedReplay(
   message: ReplayRequestFlyweight | BoundedReplayRequestFlyweight,
   { image }: ControlRequest,
 ): RequestedReplay {
-  const { recordingId, position, length, replayStreamId, replayChannel, fileIoMaxLength } = message;
-  const replayRequest = {
-    recordingId,
-    position,
-    length,
-    streamId: replayStreamId,
-    channel: replayChannel,
-    fileIoMaxLength,
-  };
+  const { recordingId, position, length, replayStreamId: streamId, replayChannel: channel, fileIoMaxLength } = message;
+  const replayRequest = { recordingId, position, length, streamId, channel, fileIoMaxLength };
   return tokenOf(message) === undefined
     ? replayRequest
     : { ...replayRequest, responseCorrelationId: image.correlationId };
@@ -258,14 +248,8 @@ function requestedReplication(
   message: ReplicateRequestFlyweight | TaggedReplicateRequestFlyweight,
 ): RequestedReplication {
   const { srcRecordingId, dstRecordingId, srcControlChannel, srcControlStreamId, liveDestination } = message;
-  return {
-    ...DEFAULT_REPLICATION_OPTIONS,
-    srcRecordingId,
-    dstRecordingId,
-    srcControlChannel,
-    srcControlStreamId,
-    liveDestination,
-  };
+  const fields = { srcRecordingId, dstRecordingId, srcControlChannel, srcControlStreamId, liveDestination };
+  return { ...DEFAULT_REPLICATION_OPTIONS, ...fields };
 }
 
 function tagsOf({ channelTagId, subscriptionTagId }: TaggedReplicateRequestFlyweight) {

@@ -104,9 +104,8 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
   for (const deletion of planRetention(retained, effectiveLimits(archive, rules, retained), segmentTimes.nowMs)) {
     // Skip a deletion that is out of date. Between the steps, a client may have extended, truncated or purged the
     // recording.
-    if (
-      recordings.get(deletion.recordingId)?.descriptor.stopPosition === catalog.find(deletion.recordingId)?.stopPosition
-    ) {
+    const { recordingId } = deletion;
+    if (recordings.get(recordingId)?.descriptor.stopPosition === catalog.find(recordingId)?.stopPosition) {
       yield rules.isDryRun ? { ...deletion, isDeleted: false } : yield* applyDeletion(archive, deletion);
     }
   }
@@ -262,9 +261,8 @@ export class Retention implements Session {
       if (recording === undefined || streamIds?.includes(recording.streamId) === false) {
         continue;
       }
-      const expiredUpToPosition = new TimeIndex(store, recording, position).positionAt(
-        platform.clock.epochMs() - maxAgeMs,
-      );
+      const index = new TimeIndex(store, recording, position);
+      const expiredUpToPosition = index.positionAt(platform.clock.epochMs() - maxAgeMs);
       if (expiredUpToPosition > Math.max(segmentBasePosition(recording, position), recording.startPosition)) {
         const problem = withFields`retention cannot delete expired data because it is in the last segment of an active recording: recordingId=${recordingId}`;
         const advice = 'Have the publisher start a new recording regularly, or use a topic from @aeron/topics';
@@ -283,13 +281,8 @@ function retentionRules(config: ArchiveConfig): RetentionRules {
   };
 }
 
-function formatOutcome({
-  recordingId,
-  newStartPosition,
-  deletedBytes,
-  isDeleted,
-  problem,
-}: RetentionOutcome): MessageText {
+function formatOutcome(outcome: RetentionOutcome): MessageText {
+  const { recordingId, newStartPosition, deletedBytes, isDeleted, problem } = outcome;
   const part = newStartPosition === undefined ? 'all' : `before position ${newStartPosition}`;
   const fields = withFields`recordingId=${recordingId} part=${part} bytes=${deletedBytes}`;
   if (problem !== undefined) {
@@ -315,15 +308,8 @@ export function startRetention(
   const mayDelete = (recording: RecordingDescriptor): boolean =>
     request.permissions.mayChange(toOwnedResource(recording)) &&
     actionIdsOf('RetentionRequest').every((actionId) => request.session.isAuthorised(actionId, subjectOf(recording)));
-  const pass = retentionPass(archive, {
-    maxAgeMs,
-    maxBytes,
-    maxCount,
-    streamIds,
-    isDryRun: message.isDryRun,
-    mayDelete,
-  });
-  archive.dependencies.sessions.add(new RetentionRequestSession(request, pass));
+  const rules = { maxAgeMs, maxBytes, maxCount, streamIds, isDryRun: message.isDryRun, mayDelete };
+  archive.dependencies.sessions.add(new RetentionRequestSession(request, retentionPass(archive, rules)));
 }
 
 /** Runs a client's retention pass. Pauses under back pressure, and stops when the client disconnects. */

@@ -219,12 +219,8 @@ export class Segments {
     const deleteEmptySegments = (): void => {
       release();
       const fileNames = this.#dependencies.store.fileNamesOf(source, source.stopPosition);
-      deletions.start(request, {
-        recordingId: sourceId,
-        removesRecordingEnd: true,
-        fileNames,
-        count: migration.renames.length,
-      });
+      const count = migration.renames.length;
+      deletions.start(request, { recordingId: sourceId, removesRecordingEnd: true, fileNames, count });
     };
     const task = this.#migrate(migration, sourceId, destinationId);
     this.#dependencies.sessions.run(task, deleteEmptySegments, (error) => {
@@ -330,10 +326,8 @@ export class Segments {
     const endPosition = this.#operations.recordings.find(recordingId)?.position ?? recording.stopPosition;
     checkNewStartPosition(recording, newStartPosition, endPosition);
     const replays = this.#operations.replays.of(recordingId).filter(({ position }) => position < newStartPosition);
-    checkNoReplays(
-      isEviction ? [] : replays,
-      withFields`invalid detach: replay in progress - newStartPosition=${newStartPosition}`,
-    );
+    const problem = withFields`invalid detach: replay in progress - newStartPosition=${newStartPosition}`;
+    checkNoReplays(isEviction ? [] : replays, problem);
     return recording;
   }
 }

@@ -34,17 +34,14 @@ export function createOperations(dependencies: ConductorDependencies): ServerOpe
   const recordings = new Recordings(dependencies, deletions);
   const integrity = new IntegrityChecker(dependencies, recordings);
   const replays = new Replays(dependencies, recordings, integrity);
+  const tokenQuotas = new PeerQuotas('REPLAY_TOKENS', dependencies.counters.limits.REPLAY_TOKENS);
   return Object.freeze({
     dependencies,
     recordings,
     positionWaits: new PositionWaits(dependencies, recordings),
     integrity,
     replays,
-    replayTokens: new ReplayTokens(
-      platform,
-      config.connectTimeoutNs,
-      new PeerQuotas('REPLAY_TOKENS', dependencies.counters.limits.REPLAY_TOKENS),
-    ),
+    replayTokens: new ReplayTokens(platform, config.connectTimeoutNs, tokenQuotas),
     replications: new Replications(dependencies, recordings),
     listings: new Listings(dependencies, recordings),
     segments: new Segments(dependencies, { recordings, replays, deletions }),

@@ -87,12 +87,9 @@ class ResponseChannel {
   /** Sends queued messages until back pressured. @returns the number of messages sent. */
   flush(): number {
     let count = 0;
-    for (
-      let next = this.#unsentMessages.at(0);
-      next !== undefined && this.#tryOffer(next, next.length);
-      next = this.#unsentMessages.at(0)
-    ) {
-      this.#unsentMessages.shift();
+    const unsent = this.#unsentMessages;
+    for (let next = unsent.at(0); next !== undefined && this.#tryOffer(next, next.length); next = unsent.at(0)) {
+      unsent.shift();
       count++;
     }
     return count;
@@ -208,12 +205,8 @@ export class ControlResponses extends ResponseChannel {
 
   /** Sends an authentication challenge. @returns false if back pressured. */
   tryChallenge(correlationId: number | bigint, encodedChallenge: Uint8Array): boolean {
-    challengeMessage.wrapAndApplyHeader(encodeBuffer, 0).set({
-      controlSessionId: this.#controlSessionId,
-      correlationId,
-      version: PROTOCOL_VERSION,
-      encodedChallenge,
-    });
+    const fields = { controlSessionId: this.#controlSessionId, correlationId, version: PROTOCOL_VERSION };
+    challengeMessage.wrapAndApplyHeader(encodeBuffer, 0).set({ ...fields, encodedChallenge });
     return this.offer(encodeBuffer, challengeMessage.encodedLength);
   }
 

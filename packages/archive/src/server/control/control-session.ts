@@ -87,6 +87,7 @@ export class ControlSession implements Session, SessionProxy {
     onClosed: (session: ControlSession) => void,
   ) {
     const { events, platform, config } = dependencies;
+    const { controlSessionId } = info;
     this.info = info;
     this.order = new RequestOrder(platform.clock);
     this.authentication = new Authentication(dependencies, this, info.image.identity);
@@ -95,18 +96,12 @@ export class ControlSession implements Session, SessionProxy {
     this.#correlationId = info.correlationId;
     this.#clientResources = new ClientResources(dependencies, info);
     this.#deadlineNs = platform.clock.nanoTime() + config.connectTimeoutNs;
-    this.#state = new StateMachine(
-      `control-session-${info.controlSessionId}`,
-      TRANSITIONS,
-      'INIT',
-      (oldState, newState) => {
-        if (events.isOn.CONTROL_SESSION_STATE_CHANGE) {
-          const { controlSessionId } = info;
-          const reason = plainText(this.#endReason);
-          events.log('CONTROL_SESSION_STATE_CHANGE', { oldState, newState, controlSessionId, reason });
-        }
-      },
-    );
+    this.#state = new StateMachine(`control-session-${controlSessionId}`, TRANSITIONS, 'INIT', (oldState, newState) => {
+      if (events.isOn.CONTROL_SESSION_STATE_CHANGE) {
+        const reason = plainText(this.#endReason);
+        events.log('CONTROL_SESSION_STATE_CHANGE', { oldState, newState, controlSessionId, reason });
+      }
+    });
   }
 
   get sessionId(): number {
@@ -319,10 +314,9 @@ export class ControlSession implements Session, SessionProxy {
       image.reject(plainText(this.#endReason)).catch(onError);
     }
     const details = withFields`controlSessionId=${this.sessionId} (controlResponseStreamId=${responseStreamId} controlResponseChannel=${responseChannel})`;
-    warn(
-      image.identity,
-      () => new AeronError('CONTROL_SESSION_CLOSED', withFields`${details} terminated: ${this.#endReason}`),
-    );
+    const createWarning = () =>
+      new AeronError('CONTROL_SESSION_CLOSED', withFields`${details} terminated: ${this.#endReason}`);
+    warn(image.identity, createWarning);
   }
 }
 

@@ -169,11 +169,8 @@ export class ActiveRecording implements Session {
     this.#stopReason = error.message;
     this.hasFailed = true;
     this.#requesters.fail(error);
-    this.#dependencies.onError(
-      new ArchiveError('GENERIC', withFields`recording failed: recordingId=${recordingId}: ${error.message}`, {
-        cause: error,
-      }),
-    );
+    const text = withFields`recording failed: recordingId=${recordingId}: ${error.message}`;
+    this.#dependencies.onError(new ArchiveError('GENERIC', text, { cause: error }));
   }
 
   get isDormant(): boolean {
@@ -345,13 +342,8 @@ export class ActiveRecording implements Session {
     const { events } = this.#dependencies;
     if (events.isOn.RECORDING_SESSION_STATE_CHANGE) {
       const { recordingId, position } = this;
-      events.log('RECORDING_SESSION_STATE_CHANGE', {
-        oldState,
-        newState,
-        recordingId,
-        position,
-        reason: this.#stopReason,
-      });
+      const reason = this.#stopReason;
+      events.log('RECORDING_SESSION_STATE_CHANGE', { oldState, newState, recordingId, position, reason });
     }
   }
 }

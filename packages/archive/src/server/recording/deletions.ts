@@ -122,7 +122,10 @@ export class Deletions {
         yield* pendingChanges.add(change);
       }
     } catch (error) {
-      ignoreFullDisk(error);
+      // A deletion frees space, so it must proceed even if a full disk keeps it from being persisted.
+      if (!isOutOfSpace(error)) {
+        throw error;
+      }
     }
     try {
       plan.check?.();
@@ -200,11 +203,4 @@ export class Deletions {
 
 function busyError(recordingId: number): ArchiveError {
   return new ArchiveError('GENERIC', `another delete operation in progress for recording id: ${recordingId}`);
-}
-
-/** Rethrows any error except a full disk. A deletion frees space, so it must proceed even if it can't be persisted. */
-function ignoreFullDisk(error: unknown): void {
-  if (!isOutOfSpace(error)) {
-    throw error;
-  }
 }

@@ -389,12 +389,8 @@ export class Recordings {
 
   #updateSpace(change: Partial<StorageSpace>): void {
     const thresholdBytes = this.#dependencies.config.lowStorageSpaceThreshold;
-    const previousSpace = this.storageSpace ?? {
-      isLow: false,
-      usableBytes: 0,
-      thresholdBytes,
-      failedRecordingCount: 0,
-    };
+    const initialSpace = { isLow: false, usableBytes: 0, thresholdBytes, failedRecordingCount: 0 };
+    const previousSpace = this.storageSpace ?? initialSpace;
     this.storageSpace = { ...previousSpace, ...change };
   }
 

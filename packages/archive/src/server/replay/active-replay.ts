@@ -113,11 +113,8 @@ export class ActiveReplay implements Session {
     this.#stopReason = error.message;
     const { events } = this.#dependencies;
     if (events.isOn.REPLAY_SESSION_ERROR) {
-      events.log('REPLAY_SESSION_ERROR', {
-        sessionId: this.#replaySessionId ?? 0n,
-        recordingId,
-        errorMessage: error.message,
-      });
+      const sessionId = this.#replaySessionId ?? 0n;
+      events.log('REPLAY_SESSION_ERROR', { sessionId, recordingId, errorMessage: error.message });
     }
     const text = `failed to create replay publication: ${error.message}`;
     this.#request.fail(this.#publication === undefined ? new ArchiveError('GENERIC', text) : error);

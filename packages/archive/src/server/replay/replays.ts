@@ -56,11 +56,8 @@ export class Replays {
 
   constructor(dependencies: ConductorDependencies, recordings: Recordings, integrity: IntegrityChecker) {
     const { config, counters } = dependencies;
-    this.#quotas = new PeerQuotas(
-      'REPLAYS',
-      counters.limits.REPLAYS,
-      quotaBoundsOf(config.maxConcurrentReplays, config.peerMaxReplays),
-    );
+    const bounds = quotaBoundsOf(config.maxConcurrentReplays, config.peerMaxReplays);
+    this.#quotas = new PeerQuotas('REPLAYS', counters.limits.REPLAYS, bounds);
     this.#integrity = integrity;
     this.#dependencies = dependencies;
     this.#recordings = recordings;

@@ -24,12 +24,11 @@ const MATCHING_FIELDS = ['initialTermId', 'termBufferLength', 'mtuLength', 'stre
  *   source.
  */
 export function prepareDestination(
-  dependencies: ConductorDependencies,
+  { catalog, store }: ConductorDependencies,
   dstRecordingId: number,
   source: SourceDescriptor,
   isForMember: boolean,
 ): RecordingDescriptor {
-  const { catalog } = dependencies;
   const { recordingId, ...info } = source;
   const { startPosition, startTimestamp } = source;
   const empty = { ...info, stopPosition: startPosition, stopTimestamp: startTimestamp };
@@ -43,7 +42,8 @@ export function prepareDestination(
   if (destination.startPosition === destination.stopPosition) {
     const changes = isForMember ? { ...empty, ...fieldsKeptForMember(destination) } : empty;
     checkContinuation({ ...destination, ...changes }, source);
-    deleteEmptySegment(dependencies, destination);
+    // Delete the empty segment file, because the new segments may have a different length.
+    store.remove(dstRecordingId, segmentBasePosition(destination, destination.startPosition));
     // No sync is needed yet: the catalog entry is empty, and is synced before any copied data counts as durable.
     return catalog.updateWithoutSync(dstRecordingId, changes);
   }
@@ -54,12 +54,6 @@ export function prepareDestination(
 function fieldsKeptForMember(empty: RecordingDescriptor): Partial<RecordingDescriptor> {
   const { startPosition, stopPosition, startTimestamp, stopTimestamp, originalChannel } = empty;
   return { startPosition, stopPosition, startTimestamp, stopTimestamp, originalChannel };
-}
-
-/** Deletes the segment file of an empty recording, because the new segments may have a different length. */
-function deleteEmptySegment({ store }: ConductorDependencies, recording: RecordingDescriptor): void {
-  const basePosition = segmentBasePosition(recording, recording.startPosition);
-  store.remove(recording.recordingId, basePosition);
 }
 
 function checkContinuation(destination: RecordingDescriptor, source: SourceDescriptor): void {

@@ -71,13 +71,8 @@ export function planReplication(requested: RequestedReplication, replicationId: 
   }
   // Treat a stop position above MAX_SAFE_INTEGER as unbounded. After rounding, it would overflow the replay request.
   const stopPosition = requested.stopPosition > Number.MAX_SAFE_INTEGER ? NULL_VALUE : requested.stopPosition;
-  return {
-    ...requested,
-    dstRecordingId: Number(requested.dstRecordingId),
-    stopPosition,
-    replicationId,
-    isMultiDestination,
-  };
+  const dstRecordingId = Number(requested.dstRecordingId);
+  return { ...requested, dstRecordingId, stopPosition, replicationId, isMultiDestination };
 }
 
 /** Returns the replay's session id. A live merge uses the source's id, so replay and live data form one image. */

@@ -158,12 +158,8 @@ export class ReplicationSession implements Session {
     const recording = yield* describeSource(source, plan);
     // A recording that is being truncated to its start looks empty already, but its files are still in use.
     this.#recordings.checkEndIdle(plan.dstRecordingId);
-    const destination = prepareDestination(
-      this.#dependencies,
-      plan.dstRecordingId,
-      recording,
-      this.#request.session.shouldProtectRecordings,
-    );
+    const isForMember = this.#request.session.shouldProtectRecordings;
+    const destination = prepareDestination(this.#dependencies, plan.dstRecordingId, recording, isForMember);
     const { recordingId, stopPosition } = destination;
     this.#dstRecordingId = recordingId;
     // If the source's session id differs from the copy's, the source has recorded another publication since, and its

@@ -119,12 +119,8 @@ export function* replayFromSource(
       : undefined;
     const length = stopPosition === NULL_VALUE ? undefined : stopPosition - position;
     const channel = replayChannel(plan, sessionId, endpoint);
-    const { limitCounterId, ...fields } = replayFields(recordingId, channel, streamId, {
-      position,
-      length,
-      fileIoMaxLength,
-      replayToken,
-    });
+    const params = { position, length, fileIoMaxLength, replayToken };
+    const { limitCounterId, ...fields } = replayFields(recordingId, channel, streamId, params);
     const request = source.request('ReplayRequest', fields, { proxy: requestStream, onAsyncError });
     onRequest(request);
     yield* awaitDone('REPLAY', request);

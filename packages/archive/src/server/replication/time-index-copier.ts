@@ -62,10 +62,8 @@ export class TimeIndexCopier {
     copy: ReplicatedRecording,
     state: State,
   ): Task<TimeIndexCopier | undefined, State> {
-    const request = source.request('ReadTimesRequest', {
-      recordingId: copy.srcRecordingId,
-      position: Number.MAX_SAFE_INTEGER,
-    });
+    const recordingId = copy.srcRecordingId;
+    const request = source.request('ReadTimesRequest', { recordingId, position: Number.MAX_SAFE_INTEGER });
     const idRequest = source.request('ArchiveIdRequest', {});
     yield* until(state, () => idRequest.isDone || undefined);
     source.abandon(request);

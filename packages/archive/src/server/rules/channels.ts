@@ -82,12 +82,8 @@ export function strippedChannel(uri: ChannelUri, overrides: Parameters = {}): st
 export function publicationChannel(uri: ChannelUri, identity: Identity, overrides: Parameters): string {
   // An IPC publication needs no owner, because it uses memory only if a local subscriber reads it.
   const owner = isLocal(identity) || uri.isIpc ? undefined : identity;
-  return requestedChannel(
-    uri,
-    identity,
-    { owner, ...overrides },
-    (name) => SIDES_BY_NAME.get(name)?.includes('P') ?? true,
-  );
+  const isForPublications = (name: string): boolean => SIDES_BY_NAME.get(name)?.includes('P') ?? true;
+  return requestedChannel(uri, identity, { owner, ...overrides }, isForPublications);
 }
 
 /**
