@@ -293,3 +293,10 @@ it('has metrics, and forgets a subscriber that has left', async () => {
   subscriber.close();
   expect(await read()).toMatchObject({ subscribers: 0, subscriptions: 0 });
 });
+
+it('names the second port of an unreachable publisher', async () => {
+  const world = await SubjectWorld.start();
+  await world.settle(world.spawn('edge').aeron.addSubjectSubscriber(CHANNELS.udp, STREAM_ID));
+  await world.advance(4000, 20);
+  expect(world.reported).toMatchObject([{ code: 'PUBLISHER_UNREACHABLE', fields: { control: 'server:9001' } }]);
+});

@@ -269,8 +269,8 @@ export class PublisherLink {
     }
     if (this.#owesWarning) {
       this.#owesWarning = false;
-      const { details, isIpc, streams } = this.channels;
-      const advice = isIpc ? '' : `. The publisher must also be reachable at ${streams.responseChannel}`;
+      const { details, isIpc, controlAddress } = this.channels;
+      const advice = isIpc ? '' : withFields`. Its second port must also be reachable: control=${controlAddress}`;
       const text = withFields`a subject publisher is unreachable, and the subscriber keeps trying: ${details}: ${this.#lastProblem}${advice}`;
       this.#conductor.callbacks.reportError(new AeronError('PUBLISHER_UNREACHABLE', text));
     }
