@@ -90,6 +90,17 @@ describeUnless(NOT_POSIX)('aeron-tail', () => {
     expect(stderr).toContain('bytes=');
   });
 
+  it('rejects a malformed channel as a usage error, without waiting for a driver', async () => {
+    const tail = fixture.start(join(ROOT, 'packages/client/dist/bin/aeron-tail.js'), [
+      '-d',
+      `${directory}-no`,
+      'ipc',
+      '1',
+    ]);
+    await until(() => tail.hasExited, 'the exit');
+    expect(await tail.kill('SIGINT')).toMatchObject({ code: 2, stderr: expect.stringContaining('channel=ipc') });
+  });
+
   it('prints the kept values of matching subjects, their updates and removals', async () => {
     await using publisher = await aeron.addSubjectPublisher(CHANNEL, ++streamId, { keepLast: true });
     publisher.publish('price.a', '1');

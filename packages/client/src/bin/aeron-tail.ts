@@ -40,6 +40,7 @@ void runProgram({
     if (!/^-?\d+$/.test(stream)) {
       throw new AeronError('INVALID_ARGUMENT', withFields`the stream id is not a whole number: stream=${stream}`);
     }
+    checkChannel(channel);
     const { signal } = context;
     const show = await createShow(context, schema);
     const errorHandler = (error: Error): void => warn(error.message);
@@ -51,6 +52,15 @@ void runProgram({
     return undefined;
   },
 });
+
+/** A malformed channel is a usage error, and needs no driver. */
+function checkChannel(channel: string): void {
+  try {
+    ChannelUri.parse(channel);
+  } catch (cause) {
+    throw isAeronError(cause, 'INVALID_URI') ? new AeronError('INVALID_ARGUMENT', cause.message, { cause }) : cause;
+  }
+}
 
 interface TailOptions {
   readonly latest: boolean;
