@@ -115,3 +115,9 @@ describe('SimulatedWorld', () => {
     expect(() => world.platform('a').threads.spawn('x', 'unknown', null)).toThrow('module=unknown');
   });
 });
+
+it('keeps its time in whole nanoseconds, because agents store it as an int64', () => {
+  const world = new SimulatedWorld(1);
+  world.step(200 / 3);
+  expect(world.nowNs).toBe(67);
+});

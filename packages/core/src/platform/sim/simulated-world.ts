@@ -131,9 +131,9 @@ export class SimulatedWorld {
     this.names.set(hostName, host.addresses);
   }
 
-  /** Moves time forward. @returns number of events that ran. */
+  /** Moves time forward, by whole nanoseconds as a real clock does. @returns number of events that ran. */
   step(durationNs: number): number {
-    return this.#events.runUntil(this.#events.nowNs + durationNs);
+    return this.#events.runUntil(this.#events.nowNs + Math.round(durationNs));
   }
 
   /** Moves time forward until the condition is true. @returns false if that did not happen within `limitNs`. */
