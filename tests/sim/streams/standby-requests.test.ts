@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A requester with a list of responders. The restart table has the other events. */
+import { Aeron } from '@aeron/client';
+import { testLogger } from '@aeron/core/internal-testing';
+import { MediaDriver } from '@aeron/driver';
 import { SEED } from '../../support/seed.ts';
 import { SubjectWorld } from '../subjects/subject-world.ts';
 
@@ -59,6 +62,34 @@ it.each(['closes', 'is killed', 'is cut off'] as const)(
     expect(handled).toEqual(['first', ...results.flatMap((result, i) => (result === 'edge' ? [`${i}`] : []))]);
   },
 );
+
+it('gets responses within 3 s from a primary that restarts at once with its driver', async () => {
+  const startPrimary = async () => {
+    const platform = world.world.platform('primary');
+    const aeronDirectoryName = `/dev/shm/aeron-${world.world.nowNs}`;
+    const options = { aeronDirectoryName, platform, environment: {}, counterValuesBufferLength: '1m' };
+    const driver = await MediaDriver.launch({ ...options, threadingMode: 'INVOKER', logger: testLogger() });
+    const aeron = Aeron.connectNow({ aeronDirectoryName, platform, useConductorAgentInvoker: true });
+    let isRunning = true;
+    for (const invoker of [driver.invoker, aeron.conductorAgentInvoker]) {
+      world.invoke({ invoke: () => (isRunning ? (invoker?.invoke() ?? 0) : 0) });
+    }
+    await world.settle(aeron.addResponder(channelsOf('primary'), () => 'primary'));
+    return () => {
+      isRunning = false;
+      platform.crash();
+    };
+  };
+  const kill = await startPrimary();
+  await respond('edge');
+  const requester = await addRequester([channelsOf('primary'), STANDBY]);
+  expect((await world.settle(requester.request('first'))).text()).toBe('primary');
+  kill();
+  await world.advance(500, 10);
+  await startPrimary();
+  await world.advance(2400, 10);
+  expect((await world.settle(requester.request('second', { timeoutMs: 1000 }))).text()).toBe('primary');
+});
 
 it('keeps requests in order until any responder starts, and returns to the primary', async () => {
   const requester = await addRequester();

@@ -177,7 +177,7 @@ export class AgentEvents {
    * A repeated SETUP for that session means that the image does not exist yet.
    *
    * A SETUP for a different session comes from a restarted responder. It is accepted only once the previous responder
-   * is gone, so that no one can take over the subscription from a live responder.
+   * is gone or unreachable, so that no one can take over the subscription from a live responder.
    */
   #onResponseSetup({ responseCorrelationId, responseSessionId }: Event<'response-setup'>): void {
     const { subscriptionLinks, receiver } = this.#dependencies;
@@ -194,7 +194,10 @@ export class AgentEvents {
       bindResponseSession(link, endpoint, responseSessionId, this.#dependencies);
     } else if (sessionId === responseSessionId) {
       receiver.send({ kind: 'request-setup', endpointId: endpoint.endpointId, streamId, sessionId });
-    } else if (isResponse && !linkedStreams.some(({ isAcceptingSubscriptions }) => isAcceptingSubscriptions)) {
+    } else if (
+      isResponse &&
+      linkedStreams.every((each) => !each.isAcceptingSubscriptions || each.isSenderUnreachable)
+    ) {
       bindResponseSession(link, endpoint, responseSessionId, this.#dependencies);
     }
   }

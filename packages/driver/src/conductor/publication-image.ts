@@ -167,6 +167,11 @@ export class PublicationImage implements TrackedStream, Subscribable {
     return this.#isRebuilding && this.#flow.hasGap;
   }
 
+  get isSenderUnreachable(): boolean {
+    const lastHeardNs = Math.max(this.#sharedState.lastPacketTimeNs, this.#timeOfLastStateChangeNs);
+    return this.#dependencies.clock.nanoTime() - lastHeardNs > SENDER_UNREACHABLE_NS;
+  }
+
   get isAcceptingSubscriptions(): boolean {
     if (this.#subscribers.isEmpty) {
       return false;
@@ -374,6 +379,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
 const STUCK_GAP_NS = 11_000_000_000;
 /** If the sender is silent for this long, a gap does not count as stuck: total packet loss is a different fault. */
 const SENDER_IDLE_NS = 1_500_000_000;
+/** An idle sender sends a heartbeat at least once a second, so this survives the loss of one. */
+const SENDER_UNREACHABLE_NS = 2_500_000_000;
 
 /**
  * Detects a network path that drops large datagrams, which leaves a gap that is never filled. Lost NAKs have the same

@@ -23,6 +23,8 @@ export interface Subscribable {
   readonly sourceIdentity: string;
   readonly log: ScannedLog & { readonly path: string };
   readonly isAcceptingSubscriptions: boolean;
+  /** Whether a remote sender has missed several heartbeats. */
+  readonly isSenderUnreachable?: boolean;
   /** Whether the subscription matches the channel, the stream id and the session id. */
   matchesSubscription(link: SubscriptionLink): boolean;
   /** The position at which the subscription starts. */
