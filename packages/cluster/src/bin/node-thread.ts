@@ -19,6 +19,7 @@ async function runNodeThread({
   onError,
   log,
   callOwner,
+  extendCloseTimeout,
 }: ServerThread<NodeThreadData, never>): Promise<StartedServer> {
   const parts = ['driver', 'archive', 'module'] as const;
   // Log directly from this thread, so that logging still works if the service blocks the parent thread.
@@ -32,6 +33,7 @@ async function runNodeThread({
     errorHandler: data.hasErrorHandler ? onError : undefined,
     logger: new ComponentLogger('node', targetLogger),
     beforeModuleStart: callOwner,
+    duringLastSnapshot: extendCloseTimeout,
   });
   const close = (): Promise<void> => node.close().then(() => node.closed);
   return {

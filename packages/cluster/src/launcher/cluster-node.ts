@@ -90,6 +90,8 @@ export interface ClusterNodeOptions {
   readonly signal?: AbortSignal;
   /** Awaited before each start of the consensus module, so that services in another thread can restart with it. */
   readonly beforeModuleStart?: () => Promise<void>;
+  /** Called each second while `close` waits for its snapshot, which has a timeout of its own. */
+  readonly duringLastSnapshot?: () => void;
 }
 
 export interface RunningNode extends Component {
@@ -283,9 +285,11 @@ class NodeLauncher implements Reloadable {
     }
     const { snapshotIntervalNs, snapshotLogBytes, snapshotReplayTimeNs } = module.config;
     if (snapshotIntervalNs > 0 || snapshotLogBytes > 0 || snapshotReplayTimeNs > 0) {
+      const timer = realTime.setInterval(() => this.#options.duringLastSnapshot?.(), 1000);
       await module.takeLastSnapshot().catch((error: Error) => {
         this.#options.logger.log('STOPPING', `the member is stopping without a snapshot: ${error.message}`);
       });
+      realTime.clearInterval(timer);
     }
   }
 

@@ -297,7 +297,7 @@ export function* readFileLists(
 export interface StoredSnapshot {
   readonly label: SnapshotLabel;
   readonly entries: readonly StoredMessage[];
-  /** The messages of the snapshot's body. Each is valid only until the next one is read. */
+  /** The messages of the snapshot's body. Each is a copy, so a reader may keep it. */
   readonly body: Iterable<{ readonly data: Uint8Array }>;
 }
 
@@ -316,7 +316,7 @@ export function readStoredSnapshot(
   const entries: StoredMessage[] = [];
   function* bodyFrom(position: number): Generator<{ readonly data: Uint8Array }> {
     for (const { buffer, offset, length } of recording.messages(position, end)) {
-      yield { data: Buffer.from(buffer.subarray(offset, length)) }; // a copy, because a service may keep it
+      yield { data: Buffer.from(buffer.subarray(offset, length)) };
     }
   }
   for (const { buffer, offset, length, position } of recording.messages(recording.startPosition, end)) {

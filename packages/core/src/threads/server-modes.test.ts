@@ -237,3 +237,41 @@ it('a thread that exits right after its server has closed releases the files onc
   running.closeNow();
   expect(all.events).toEqual(['files released']);
 });
+
+it.each([
+  [0, 10, ['failed hasClosed=false']],
+  [12, 22, ['failed hasClosed=false']],
+  [29, 30, []],
+])('a thread that needs 30 s to close, and extends the timeout for %i s, ends after %i s', async (...row) => {
+  const [extendedSeconds, expectedSeconds, expectedEvents] = row;
+  const { world, platform, events } = fixture();
+  const closed = Promise.withResolvers<void>();
+  let extend = (): void => undefined;
+  world.registerThread('slow-module', (context) => {
+    void serveServerThread(context, async (thread) => {
+      extend = thread.extendCloseTimeout;
+      return { server: { closed: closed.promise, close: () => closed.promise, closeNow: () => undefined } };
+    });
+  });
+  const onFailure = (_: Error, hasClosed: boolean): void => void events.push(`failed hasClosed=${hasClosed}`);
+  const spec = { name: 'server', module: 'slow-module', data: undefined };
+  const running = await settled(world, startServerThread(platform, spec, { onError: () => undefined, onFailure }));
+  extend(); // must not count as a request to close
+  await step(world);
+  expect(running.isClosing).toBe(false);
+  let hasEnded = false;
+  const onEnd = (): void => {
+    hasEnded = true;
+  };
+  running.close().then(onEnd, onEnd);
+  let steps = 0;
+  while (!hasEnded && steps < 4000) {
+    await step(world);
+    if (++steps % 100 === 0 && steps <= 100 * extendedSeconds) {
+      extend();
+    } else if (steps === 3000) {
+      closed.resolve();
+    }
+  }
+  expect([Math.round(steps / 100), events]).toEqual([expectedSeconds, expectedEvents]);
+});

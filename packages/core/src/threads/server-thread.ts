@@ -26,6 +26,8 @@ export interface ServerThread<Data, Message> {
   post(message: Message): void;
   /** Calls the owner's `onCall` handler, and resolves when the handler has finished. Make only one call at a time. */
   callOwner(): Promise<void>;
+  /** Restarts the timeout after which the owner terminates a closing thread. Does nothing before `close`. */
+  extendCloseTimeout(): void;
   /** Wraps this thread's platform, so that the owner (parent) thread spawns any further threads for the server. */
   platform(base: Platform): Platform;
 }
@@ -88,6 +90,7 @@ export async function serveServerThread<Data, Message>(
           onOwnerCallDone = resolve;
           post({ kind: 'call' });
         }),
+      extendCloseTimeout: () => post({ kind: 'closing' }),
       platform: (base) => {
         threads = new RelayedThreads(base.threads, (request) => post({ kind: 'thread-request', request }));
         return { ...base, threads };

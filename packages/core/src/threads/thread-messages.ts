@@ -27,6 +27,8 @@ export type MessageFromWorker =
   /** Asks the owner to run its `onCall` handler. The server waits for the response `done`. */
   | { readonly kind: 'call' }
   | { readonly kind: 'prepared' }
+  /** Restarts the timeout of `close`. */
+  | { readonly kind: 'closing' }
   | { readonly kind: 'thread-request'; readonly request: ThreadRequest }
   | { readonly kind: 'closed'; readonly error?: ErrorData };
 

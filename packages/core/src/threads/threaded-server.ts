@@ -130,8 +130,7 @@ export class ThreadedServer {
   close(): Promise<void> {
     if (!this.isClosing && !this.#hasExited) {
       this.#post(CLOSE);
-      const { scheduler } = this.#platform;
-      this.#closeTimer = scheduler.after(CLOSE_TIMEOUT_MS[this.#role], () => this.#onCloseTimeout(), false);
+      this.#startCloseTimer();
     }
     return this.closed;
   }
@@ -178,6 +177,12 @@ export class ThreadedServer {
       case 'prepared':
         this.#onPrepared();
         break;
+      case 'closing':
+        if (this.isClosing && !this.#hasExited) {
+          this.#platform.scheduler.cancel(this.#closeTimer);
+          this.#startCloseTimer();
+        }
+        break;
       case 'thread-request':
         this.#agentThreads.onRequest(message.request);
         break;
@@ -191,6 +196,11 @@ export class ThreadedServer {
         }
         break;
     }
+  }
+
+  #startCloseTimer(): void {
+    const { scheduler } = this.#platform;
+    this.#closeTimer = scheduler.after(CLOSE_TIMEOUT_MS[this.#role], () => this.#onCloseTimeout(), false);
   }
 
   #onCloseTimeout(): void {
