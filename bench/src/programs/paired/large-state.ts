@@ -78,7 +78,7 @@ async function startFilled(environment: JobEnvironment, kind: StateKind, memberC
   await fill(rowCountOf(slice), slice.size);
   const stop = async (): Promise<void> => {
     await client.close();
-    await Promise.all(members.map(({ program }) => program.kill('SIGKILL')));
+    await Promise.all(members.map(({ program }) => program.stop()));
   };
   return { size: slice.size, members, call, stop };
 }
