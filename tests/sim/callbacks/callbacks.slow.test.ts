@@ -45,7 +45,8 @@ const CALLBACKS = {
   'isApproved rejects all but true': 'AuthorisationService TerminationValidator',
   'a promise is awaited': `
     AeronRunCallback ArchiveToolContext.promptToContinue ArchiveToolContext.confirm Authenticator ConsumeOptions.loadCheckpoint
-    ArchiveToolContext.drain RequestHandler WritablePublication openOnce`,
+    ArchiveToolContext.drain RequestHandler SubjectCallbacks.onCaughtUp SubjectCallbacks.onGap WritablePublication
+    openOnce`,
   'it is told of something, and its result is not read': `
     Aeron.addCloseHandler Aeron.printCounters Aeron.removeCloseHandler ArchiveRequestOptions.onDone
     ArchiveSessionListener ArchiveToolContext.print ArchiveToolContext.printProgress AvailableCounterHandler
